@@ -9,6 +9,7 @@ use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::SeedableRng;
 
 use super::time::Micros;
+use super::wide;
 
 /// What a key is for. Part of the key, so that equal ordinals of different things stay independent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,7 +79,7 @@ impl Dice {
     /// Uniform in `0..n`, by Lemire's multiplication; the bias is below 2⁻³² for every `n` used here.
     pub fn below(&mut self, n: u64) -> u64 {
         assert!(n > 0, "a die needs at least one face");
-        ((u128::from(self.word()) * u128::from(n)) >> 64) as u64
+        wide::product(self.word(), n).1
     }
 
     /// Uniform in `lo..=hi` microseconds.

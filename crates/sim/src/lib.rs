@@ -41,6 +41,7 @@ mod queue;
 mod system;
 mod time;
 mod trace;
+mod wide;
 mod world;
 
 pub use connection::CloseReason;

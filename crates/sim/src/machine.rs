@@ -202,7 +202,15 @@ impl<S: System> Machine<S> {
     /// How long a step takes on it, with this input.
     pub(super) fn cost_us(&self, input: &Input<S>) -> Micros {
         let cost_us = self.process.as_ref().map_or(0, |process| S::cost_us(process, input));
-        cost_us.saturating_mul(u64::from(self.slow_permille)) / 1000
+        self.slowed_us(cost_us)
+    }
+
+    /// How long it takes for what a machine of normal speed does in this time.
+    pub(super) fn slowed_us(&self, normal_us: Micros) -> Micros {
+        match self.slow_permille {
+            1000 => normal_us,
+            slow => normal_us.saturating_mul(slow.into()) / 1000,
+        }
     }
 
     /// Whether it takes nothing more for now.

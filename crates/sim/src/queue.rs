@@ -1,14 +1,19 @@
 //! The event queue: ordered by time, then by order of entry (first in, first out).
 //!
-//! A line with the soonest at its end. In a quick network most of what enters is due in a few milliseconds, and passes the few
-//! that are sooner; the timers far ahead in the line do not move. In a slow one hundreds of messages are under way: then the
-//! place is searched by halves. That beats a heap, whose every removal sinks to the bottom. The line holds places only: what is
-//! due stays where it was put until its turn comes.
+//! A timing wheel (Varghese and Lauck 1987). The next two seconds are cut into buckets, each a short list in order, so entering
+//! costs the same with ten messages under way and with a thousand. What is due later waits in one sorted line. Both hold numbers
+//! of shelves only: what is due stays where it was put until its turn comes.
 
 use super::time::SimTime;
 
-/// So many of the soonest are passed one by one.
-const NEAR: usize = 16;
+/// How long a bucket lasts.
+const BUCKET_US: u64 = 2_048;
+/// Buckets of the wheel. Every checkpoint has a copy of it, so it is small.
+const BUCKETS: usize = 1_024;
+/// Words with one bit for each bucket.
+const WORDS: usize = BUCKETS / 64;
+/// In place of a shelf's number.
+const NONE: u32 = u32::MAX;
 
 /// A place in line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -17,28 +22,63 @@ pub(super) struct Place {
     order: u64,
 }
 
-/// A place, and where lies what is due then.
+impl Place {
+    /// How many buckets have passed before it since the beginning.
+    #[inline]
+    fn tick(self) -> u64 {
+        self.at.us() / BUCKET_US
+    }
+}
+
+#[inline]
+fn bucket_of(tick: u64) -> usize {
+    (tick % BUCKETS as u64) as usize
+}
+
+/// When a shelf is due.
 #[derive(Clone, Copy, Debug)]
 struct Slot {
     place: Place,
-    shelf: u32,
+    /// The next shelf of its bucket, and after the last one the first; [`NONE`] if it waits beyond the wheel.
+    next: u32,
 }
 
 /// What is still to happen.
 #[derive(Clone, Debug)]
 pub(super) struct Queue<T> {
-    /// The soonest last.
-    line: Vec<Slot>,
     shelves: Vec<Option<T>>,
+    /// One for each shelf.
+    slots: Vec<Slot>,
     empty: Vec<u32>,
+    /// The last shelf of each bucket: most of what enters goes behind it.
+    tails: Box<[u32; BUCKETS]>,
+    /// Which buckets hold anything.
+    filled: [u64; WORDS],
+    /// Where the wheel begins: the tick of what came up last.
+    tick: u64,
+    /// What lay beyond the wheel when it entered, the soonest last.
+    beyond: Vec<u32>,
+    /// The shelf that comes up next.
+    soonest: u32,
     next_order: u64,
 }
 
 impl<T> Queue<T> {
     pub(super) fn new() -> Self {
-        Self { line: Vec::new(), shelves: Vec::new(), empty: Vec::new(), next_order: 0 }
+        Self {
+            shelves: Vec::new(),
+            slots: Vec::new(),
+            empty: Vec::new(),
+            tails: Box::new([NONE; BUCKETS]),
+            filled: [0; WORDS],
+            tick: 0,
+            beyond: Vec::new(),
+            soonest: NONE,
+            next_order: 0,
+        }
     }
 
+    #[inline(always)]
     pub(super) fn push(&mut self, at: SimTime, what: T) {
         let place = self.reserve(at);
         self.push_at(place, what);
@@ -51,63 +91,204 @@ impl<T> Queue<T> {
         place
     }
 
-    /// Enters at a place that was reserved, and has not come up yet.
+    /// Enters at a place that was reserved, and has not come up yet. Inlined, so that what enters is made on its shelf.
+    #[inline(always)]
     pub(super) fn push_at(&mut self, place: Place, what: T) {
+        let shelf = self.line_up(place);
+        self.shelves[shelf as usize].get_or_insert(what);
+    }
+
+    /// An empty shelf that is due at this place.
+    fn line_up(&mut self, place: Place) -> u32 {
         let shelf = self.empty.pop().unwrap_or_else(|| {
             self.shelves.push(None);
+            self.slots.push(Slot { place, next: NONE });
             u32::try_from(self.shelves.len() - 1).expect("everything that is due comes from a buffer with a limit")
         });
-        self.shelves[shelf as usize] = Some(what);
-        let is_later = |slot: &Slot| slot.place > place;
-        let near = self.line.len().saturating_sub(NEAR);
-        let later = match self.line[near..].iter().rposition(is_later) {
-            Some(sooner) => near + sooner + 1,
-            None => self.line[..near].partition_point(is_later),
+        let next = if place.tick().wrapping_sub(self.tick) < BUCKETS as u64 {
+            self.link(shelf, place)
+        } else {
+            let later = self.beyond.partition_point(|other| self.slot(*other).place > place);
+            self.beyond.insert(later, shelf);
+            NONE
         };
-        self.line.insert(later, Slot { place, shelf });
+        self.slots[shelf as usize] = Slot { place, next };
+        if self.is_before(place, self.soonest) {
+            self.soonest = shelf;
+        }
+        shelf
+    }
+
+    /// Puts a shelf into its bucket; gives the one that follows it there.
+    fn link(&mut self, shelf: u32, place: Place) -> u32 {
+        let bucket = bucket_of(place.tick());
+        let mut before = self.tails[bucket];
+        if before == NONE {
+            self.tails[bucket] = shelf;
+            self.filled[bucket / 64] |= 1 << (bucket % 64);
+            return shelf;
+        }
+        if self.slot(before).place < place {
+            self.tails[bucket] = shelf;
+        } else {
+            before = self.last_before(place, before);
+        }
+        std::mem::replace(&mut self.slots[before as usize].next, shelf)
+    }
+
+    /// Takes a shelf out of its bucket, in which it follows `before`.
+    fn unlink(&mut self, bucket: usize, before: u32, shelf: u32) {
+        if before == shelf {
+            self.tails[bucket] = NONE;
+            self.filled[bucket / 64] &= !(1 << (bucket % 64));
+            return;
+        }
+        self.slots[before as usize].next = self.slot(shelf).next;
+        if self.tails[bucket] == shelf {
+            self.tails[bucket] = before;
+        }
+    }
+
+    /// In the bucket with this tail, which is not before `place`: the last shelf that is, or else the tail.
+    fn last_before(&self, place: Place, tail: u32) -> u32 {
+        let mut before = tail;
+        while self.slot(self.slot(before).next).place < place {
+            before = self.slot(before).next;
+        }
+        before
+    }
+
+    fn slot(&self, shelf: u32) -> &Slot {
+        &self.slots[shelf as usize]
+    }
+
+    /// Whether a place comes before a shelf's; every place comes before [`NONE`].
+    fn is_before(&self, place: Place, shelf: u32) -> bool {
+        self.slots.get(shelf as usize).is_none_or(|slot| place < slot.place)
+    }
+
+    fn find_soonest(&self) -> u32 {
+        let on_wheel = self.first_bucket().map_or(NONE, |bucket| self.slot(self.tails[bucket]).next);
+        let beyond = self.beyond.last().copied();
+        beyond.filter(|shelf| self.is_before(self.slot(*shelf).place, on_wheel)).unwrap_or(on_wheel)
+    }
+
+    /// Once around the wheel from its beginning: the first bucket that holds anything.
+    fn first_bucket(&self) -> Option<usize> {
+        let from = bucket_of(self.tick);
+        let ahead = self.filled[from / 64] >> (from % 64);
+        if ahead != 0 {
+            return Some(from + ahead.trailing_zeros() as usize);
+        }
+        let word = (0..WORDS).map(|step| (from / 64 + 1 + step) % WORDS).find(|word| self.filled[*word] != 0)?;
+        Some(word * 64 + self.filled[word].trailing_zeros() as usize)
     }
 
     /// When the next thing happens.
     pub(super) fn next_at(&self) -> Option<SimTime> {
-        self.line.last().map(|slot| slot.place.at)
+        self.slots.get(self.soonest as usize).map(|slot| slot.place.at)
     }
 
+    #[inline]
     pub(super) fn pop(&mut self) -> Option<(Place, T)> {
-        let Slot { place, shelf } = self.line.pop()?;
+        let shelf = self.soonest;
+        let Slot { place, next } = *self.slots.get(shelf as usize)?;
+        if next == NONE {
+            self.beyond.pop();
+        } else {
+            let bucket = bucket_of(place.tick());
+            self.unlink(bucket, self.tails[bucket], shelf);
+        }
+        self.tick = self.tick.max(place.tick());
+        self.soonest = self.find_soonest();
         self.empty.push(shelf);
-        let what = self.shelves[shelf as usize].take().expect("every slot has its shelf");
+        let what = self.shelves[shelf as usize].take().expect("what is in line lies on its shelf");
         Some((place, what))
     }
 
     /// What was due at this place is not any more.
     pub(super) fn remove(&mut self, place: Place) {
-        if let Ok(index) = self.line.binary_search_by(|slot| place.cmp(&slot.place)) {
-            let Slot { shelf, .. } = self.line.remove(index);
-            self.shelves[shelf as usize] = None;
-            self.empty.push(shelf);
+        let Some(shelf) = self.take_from_wheel(place).or_else(|| self.take_from_beyond(place)) else { return };
+        self.shelves[shelf as usize] = None;
+        self.empty.push(shelf);
+        if shelf == self.soonest {
+            self.soonest = self.find_soonest();
         }
+    }
+
+    fn take_from_wheel(&mut self, place: Place) -> Option<u32> {
+        let bucket = bucket_of(place.tick());
+        let tail = Some(self.tails[bucket]).filter(|tail| *tail != NONE && self.slot(*tail).place >= place)?;
+        let before = self.last_before(place, tail);
+        let shelf = Some(self.slot(before).next).filter(|shelf| self.slot(*shelf).place == place)?;
+        self.unlink(bucket, before, shelf);
+        Some(shelf)
+    }
+
+    fn take_from_beyond(&mut self, place: Place) -> Option<u32> {
+        let index = self.beyond.binary_search_by(|shelf| place.cmp(&self.slot(*shelf).place)).ok()?;
+        Some(self.beyond.remove(index))
     }
 
     /// Gives back the room of the busiest moments. What happens, and when, stays the same.
     pub(super) fn shrink(&mut self) {
-        let mut shelves = Vec::with_capacity(self.line.len());
-        for slot in &mut self.line {
-            shelves.push(self.shelves[slot.shelf as usize].take());
-            slot.shelf = shelves.len() as u32 - 1;
+        let mut tight = Self { tick: self.tick, next_order: self.next_order, ..Self::new() };
+        while let Some((place, what)) = self.pop() {
+            tight.push_at(place, what);
         }
-        self.shelves = shelves;
-        self.empty = Vec::new();
+        *self = tight;
     }
 
     /// What is still to happen, in no particular order: for pictures, never for decisions.
     pub(super) fn iter(&self) -> impl Iterator<Item = (SimTime, &T)> {
-        self.line.iter().filter_map(|slot| Some((slot.place.at, self.shelves[slot.shelf as usize].as_ref()?)))
+        self.slots.iter().zip(&self.shelves).filter_map(|(slot, what)| Some((slot.place.at, what.as_ref()?)))
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
+    use crate::{Dice, Domain};
+
+    #[test]
+    fn whatever_enters_and_is_taken_back_all_comes_up_as_from_a_sorted_set() {
+        let turn_us = BUCKET_US * BUCKETS as u64;
+        for seed in 0..100 {
+            let mut dice = Dice::keyed(seed, Domain::Timer, 0, 0);
+            let (mut queue, mut sorted, mut ever) = (Queue::new(), BTreeSet::new(), Vec::new());
+            let mut now = SimTime::ZERO;
+            for _ in 0..2_000 {
+                match dice.below(100) {
+                    0..50 => {
+                        // At once, in one bucket, on the wheel, around its end, and turns ahead.
+                        let end = (turn_us - 2 * BUCKET_US, turn_us + BUCKET_US);
+                        let ranges = [(0, 0), (0, BUCKET_US), (0, turn_us), end, (0, 5 * turn_us)];
+                        let (lo, hi) = ranges[dice.below(5) as usize];
+                        let place = queue.reserve(now.after(dice.between(lo, hi)));
+                        queue.push_at(place, place);
+                        sorted.insert(place);
+                        ever.push(place);
+                    }
+                    50..65 => {
+                        // Some have come up already, or were taken back before.
+                        let Some(place) = ever.iter().nth_back(dice.below(20) as usize) else { continue };
+                        queue.remove(*place);
+                        sorted.remove(place);
+                    }
+                    65 => queue.shrink(),
+                    _ => {
+                        let first = sorted.pop_first();
+                        assert_eq!(queue.pop(), first.zip(first), "seed {seed}");
+                        now = first.map_or(now, |place| place.at);
+                    }
+                }
+                assert_eq!(queue.next_at(), sorted.first().map(|place| place.at), "seed {seed}");
+            }
+            assert_eq!(queue.iter().map(|(_, place)| *place).collect::<BTreeSet<_>>(), sorted, "seed {seed}");
+        }
+    }
 
     #[test]
     fn equal_times_come_first_in_first_out() {

@@ -10,6 +10,7 @@ use super::disk::Ticket;
 use super::machine::Status;
 use super::system::{Output, System, Wire, Words};
 use super::time::SimTime;
+use super::wide;
 use super::world::{Fault, MachineId, Origin};
 
 /// Why a message did not arrive.
@@ -307,8 +308,8 @@ impl TraceHash {
 
     fn add(&mut self, word: u64) {
         // One multiplication a word, folded: the mixing step of wyhash (Wang Yi, public domain).
-        let product = u128::from(self.0 ^ word) * u128::from(0x9e37_79b9_7f4a_7c15_u64);
-        self.0 = (product as u64) ^ ((product >> 64) as u64) ^ word.rotate_left(32);
+        let (low, high) = wide::product(self.0 ^ word, 0x9e37_79b9_7f4a_7c15);
+        self.0 = low ^ high ^ word.rotate_left(32);
     }
 }
 

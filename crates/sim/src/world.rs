@@ -285,7 +285,7 @@ impl<S: System> World<S> {
     }
 
     /// Runs the next event; false if there is none.
-    #[inline(never)] // it is long, and the page has to fetch it
+    #[inline(never)] // it is long: one copy for each sink is enough
     pub fn advance(&mut self, sink: &mut impl Sink<S>) -> bool {
         let Some((place, due)) = self.queue.pop() else { return false };
         let at = place.at;
@@ -422,8 +422,7 @@ impl<S: System> World<S> {
                 Output::Close(peer) => self.close(id, peer, sink),
                 Output::SetTimer(timer, lo, hi) => self.set_timer(id, timer, lo, hi),
                 Output::Work(timer, takes_us) => {
-                    let slow = u64::from(self.machines[id.index()].slow_permille);
-                    let takes_us = takes_us.saturating_mul(slow) / 1000;
+                    let takes_us = self.machines[id.index()].slowed_us(takes_us);
                     self.set_timer(id, timer, takes_us, takes_us);
                 }
                 Output::CancelTimer(timer) => self.cancel_timer(id, timer),

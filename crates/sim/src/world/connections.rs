@@ -41,7 +41,7 @@ impl<S: System> World<S> {
     }
 
     /// The sender knows of no connection that stands.
-    #[inline(never)]
+    #[cold]
     fn send_unconnected(&mut self, pair: Pair, side: usize, segment: Segment<S>, sink: &mut impl Sink<S>) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
         let Segment { id, brief, .. } = segment;
@@ -204,7 +204,7 @@ impl<S: System> World<S> {
     }
 
     /// Something did not get through in a direction: it is tried again after a pause, and each pause is twice the last.
-    #[inline(never)]
+    #[cold]
     fn try_later(&mut self, pair: Pair, side: usize) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
         let known = self.connections.get_mut(pair).expect("it is tried on a connection");
@@ -295,7 +295,7 @@ impl<S: System> World<S> {
         }
     }
 
-    #[inline(never)]
+    #[cold]
     pub(super) fn retry(&mut self, id: u64, from: MachineId, to: MachineId, sink: &mut impl Sink<S>) {
         let pair = Pair::new(from, to);
         let side = pair.side(from);
@@ -310,7 +310,7 @@ impl<S: System> World<S> {
     }
 
     /// A process closes its end; the other end hears of it behind what was sent before.
-    #[inline(never)]
+    #[cold]
     pub(super) fn close(&mut self, machine: MachineId, peer: MachineId, sink: &mut impl Sink<S>) {
         let pair = Pair::new(machine, peer);
         let side = pair.side(machine);
@@ -339,7 +339,7 @@ impl<S: System> World<S> {
     }
 
     /// `to` learns, or decides, that its connection with `peer` is over.
-    #[inline(never)]
+    #[cold]
     pub(super) fn hang_up(
         &mut self,
         id: u64,

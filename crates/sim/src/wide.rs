@@ -1,0 +1,47 @@
+//! The whole product of two words, which every draw and every word of the trace hash needs.
+
+/// Its low and its high word.
+#[inline(always)]
+pub(super) fn product(a: u64, b: u64) -> (u64, u64) {
+    if cfg!(target_arch = "wasm32") { by_halves(a, b) } else { at_once(a, b) }
+}
+
+#[inline(always)]
+fn at_once(a: u64, b: u64) -> (u64, u64) {
+    let product = u128::from(a) * u128::from(b);
+    (product as u64, (product >> 64) as u64)
+}
+
+/// WebAssembly has no instruction for it, and for `u128` the compiler calls a function that answers through memory.
+#[inline(always)]
+fn by_halves(a: u64, b: u64) -> (u64, u64) {
+    const LOW: u64 = 0xffff_ffff;
+    // Nothing wraps; saying so spares the checks, which would call that very function.
+    let times_plus = |x: u64, y: u64, carry: u64| x.wrapping_mul(y).wrapping_add(carry);
+    let low = times_plus(a & LOW, b & LOW, 0);
+    let middle = times_plus(a >> 32, b & LOW, low >> 32);
+    // Nearly all dice. With two unknown factors the optimiser recognises the rest, and calls the function after all.
+    if b <= LOW {
+        return (a.wrapping_mul(b), middle >> 32);
+    }
+    let other = times_plus(a & LOW, b >> 32, middle & LOW);
+    (a.wrapping_mul(b), times_plus(a >> 32, b >> 32, (middle >> 32) + (other >> 32)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Dice, Domain};
+
+    #[test]
+    fn by_halves_the_product_is_the_same() {
+        let mut dice = Dice::keyed(1, Domain::Step, 0, 0);
+        let mut words = vec![0, 1, u32::MAX.into(), 1 << 32, u64::MAX];
+        words.extend((0..100).map(|_| dice.word()));
+        for a in &words {
+            for b in &words {
+                assert_eq!(by_halves(*a, *b), at_once(*a, *b), "{a} × {b}");
+            }
+        }
+    }
+}
