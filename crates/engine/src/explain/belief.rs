@@ -125,7 +125,6 @@ impl Belief {
 }
 
 /// All that are wrong, the most important first.
-#[inline(never)]
 pub fn beliefs(world: &World<Ha>) -> Vec<Belief> {
     let mut all = follow(world);
     all.extend(rule(world));

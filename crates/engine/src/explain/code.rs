@@ -28,7 +28,6 @@ pub struct Code {
 }
 
 /// The function with this place in it; none in a program that was built without the sources around it.
-#[inline(never)]
 pub fn code_at(place: Source) -> Option<Code> {
     let all = String::from_utf8(decompress_to_vec_with_limit(PACKED, LONGEST).ok()?).ok()?;
     let path = place.file().replace('\\', "/");

@@ -9,7 +9,6 @@ use crate::ha::{Ha, Node};
 use crate::sim::{Machine, MachineId, Micros, World};
 
 /// The member that leads the manager in the newest term, on a machine that runs or is frozen.
-#[inline(never)]
 pub fn manager(world: &World<Ha>) -> Option<MachineId> {
     let members = world.config().members();
     let leads = members.iter().filter_map(|id| Some((world.machine(*id).process()?.leads()?, *id)));
@@ -17,7 +16,6 @@ pub fn manager(world: &World<Ha>) -> Option<MachineId> {
 }
 
 /// The registry as the manager has it: its leader's, or else the newest that anybody knows.
-#[inline(never)]
 pub fn registry(world: &World<Ha>) -> Option<Rc<Registry>> {
     let leader = manager(world).and_then(|id| member(world.machine(id)));
     if let Some(leader) = leader {
@@ -38,7 +36,6 @@ pub fn member(machine: &Machine<Ha>) -> Option<&Member> {
 }
 
 /// How long the manager's leader waits for a word of a worker before it has its claim revoked.
-#[inline(never)]
 pub fn manager_waits(world: &World<Ha>, worker: u8) -> Option<Micros> {
     let machine = world.machine(manager(world)?);
     let leader = member(machine)?;

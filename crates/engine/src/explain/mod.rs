@@ -140,7 +140,6 @@ impl Explanation {
     }
 
     /// The same with an outlook that holds for it, however far that has seen.
-    #[inline(never)]
     pub fn with(player: &Player, outlook: &Outlook) -> Self {
         let (now, world) = (player.now(), player.world());
         let fare = fare(player);

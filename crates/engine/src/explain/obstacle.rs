@@ -115,7 +115,6 @@ impl Votes {
 }
 
 /// Why a node is not master or leader; none if it is, or if it can never be.
-#[inline(never)]
 pub fn why_not_master(world: &World<Ha>, id: MachineId) -> Option<Obstacle> {
     let config = world.config();
     let has_standbys = config.shape().masters == Masters::One && config.layout.data.len() > 1;

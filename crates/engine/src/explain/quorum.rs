@@ -18,7 +18,6 @@ pub struct Quorum {
 
 impl Quorum {
     /// Of the system as it runs; none where no majority decides.
-    #[inline(never)]
     pub fn of(world: &World<Ha>) -> Option<Self> {
         let voters = voters(world)?;
         Some(Self { voters: voters.len(), up: voters.iter().filter(|id| has_a_say(world, **id)).count() })
@@ -36,7 +35,6 @@ impl Quorum {
 }
 
 /// Who has to agree when something is decided, dead or alive; none where no majority decides.
-#[inline(never)]
 pub fn voters(world: &World<Ha>) -> Option<Vec<MachineId>> {
     let config = world.config();
     match (configuration(world), config.shape().decider) {
@@ -64,7 +62,6 @@ pub fn hear_each_other(world: &World<Ha>, one: MachineId, other: MachineId) -> b
 }
 
 /// The members that an ensemble goes by: its leader's, or else the newest ones that are committed.
-#[inline(never)]
 pub fn configuration(world: &World<Ha>) -> Option<Vec<MachineId>> {
     if let Some(leader) = manager(world) {
         return member(world.machine(leader)).map(Member::members);

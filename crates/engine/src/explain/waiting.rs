@@ -78,7 +78,6 @@ pub enum Lack {
 }
 
 /// The oldest write that clients wait for; a canary only where there is no other.
-#[inline(never)]
 pub fn oldest_write(world: &World<Ha>) -> Option<Waiting> {
     let mut oldest: Option<((bool, u8, Micros), Waiting)> = None;
     for site in &world.config().layout.clients {

@@ -5,7 +5,7 @@ use super::Player;
 use crate::ha::Ha;
 use crate::ha::roles::{Roles, Watch};
 use crate::measure::Ledger;
-use crate::measure::ears::{Ears, Told};
+use crate::measure::recorder::{Recorder, Told};
 use crate::sim::{SimTime, World};
 
 /// The world of a player from its playhead on, without new faults. The player stays where it is.
@@ -15,7 +15,7 @@ use crate::sim::{SimTime, World};
 pub struct Ahead {
     world: World<Ha>,
     roles: Roles,
-    ears: Ears,
+    recorder: Recorder,
 }
 
 impl Player {
@@ -23,15 +23,15 @@ impl Player {
     pub fn ahead(&self) -> Ahead {
         let world = self.world().clone();
         let (config, seed) = (self.world().config(), self.seed);
-        let ears = Ears { instant: self.ears.instant.clone(), ..Ears::new(config, seed) };
-        Ahead { roles: Roles::of(config), ears, world }
+        let recorder = Recorder { instant: self.recorder.instant.clone(), ..Recorder::new(config, seed) };
+        Ahead { roles: Roles::of(config), recorder, world }
     }
 }
 
 impl Ahead {
     /// Plays on up to and including `until`.
     pub fn play(&mut self, until: SimTime) {
-        self.world.run_until(until, &mut Watch { roles: &mut self.roles, sink: &mut self.ears });
+        self.world.run_until(until, &mut Watch { roles: &mut self.roles, sink: &mut self.recorder });
     }
 
     /// How far it is.
@@ -46,11 +46,11 @@ impl Ahead {
 
     /// The ledger there.
     pub fn ledger(&self) -> &Ledger {
-        &self.ears.instant.ledger
+        &self.recorder.instant.ledger
     }
 
     /// The turns of the story since the copy was made.
     pub fn story(&self) -> &[Told] {
-        self.ears.memory.story(u64::MAX).0
+        self.recorder.memory.story(u64::MAX).0
     }
 }

@@ -2,7 +2,7 @@
 
 use super::limits;
 use crate::measure::Lists;
-use crate::measure::ears::Instant;
+use crate::measure::recorder::Instant;
 use crate::scenario::Run;
 use crate::sim::{Micros, SimTime};
 

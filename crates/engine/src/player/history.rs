@@ -92,7 +92,7 @@ impl Player {
     /// Another course of events begins at the playhead, which is at `at`, before user's action number `index`.
     fn fork(&mut self, at: SimTime, index: usize) {
         let order = self.world().events();
-        self.ears.memory.forget_from(order);
+        self.recorder.memory.forget_from(order);
         self.checkpoints.cut(at, index);
         self.furthest = None;
         self.branch = self.branch.wrapping_add(1);

@@ -52,8 +52,8 @@ pub use travel::StepBy;
 use checkpoint::{Checkpoint, Checkpoints};
 
 use crate::ha::Ha;
-use crate::measure::ears::Ears;
-pub use crate::measure::ears::Told;
+use crate::measure::recorder::Recorder;
+pub use crate::measure::recorder::Told;
 use crate::measure::{Breach, Ledger};
 pub use crate::measure::{Flight, Lost};
 use crate::scenario::{Action, Run, Scenario};
@@ -68,7 +68,7 @@ pub struct Player {
     scenario: Scenario,
     seed: u64,
     run: Run,
-    ears: Ears,
+    recorder: Recorder,
     /// The user's actions on this branch, in order of time; those from `done` on lie in the future.
     actions: Vec<(SimTime, Action)>,
     done: usize,
@@ -93,19 +93,19 @@ impl Player {
     pub fn with_seed(scenario: Scenario, seed: u64) -> Self {
         let begin = || {
             let mut run = Run::new(&scenario, seed);
-            let mut ears = Ears::new(run.world().config(), seed);
-            run.start(&mut ears);
-            (run, ears)
+            let mut recorder = Recorder::new(run.world().config(), seed);
+            run.start(&mut recorder);
+            (run, recorder)
         };
         // Begun twice, not cloned: a first visit would wait until a browser has compiled how to clone all that there is.
-        let (run, Ears { instant, .. }) = begin();
+        let (run, Recorder { instant, .. }) = begin();
         let start = Checkpoint { run, instant, lists: None, bytes: 0, done: 0 };
-        let (run, ears) = begin();
+        let (run, recorder) = begin();
         Self {
             scenario,
             seed,
             run,
-            ears,
+            recorder,
             actions: Vec::new(),
             done: 0,
             undone: Vec::new(),
@@ -168,13 +168,13 @@ impl Player {
 
     /// The ledger at the playhead.
     pub fn ledger(&self) -> &Ledger {
-        &self.ears.instant.ledger
+        &self.recorder.instant.ledger
     }
 
     /// The first promise of a protocol that did not hold, up to the playhead. If nothing that was done explains it, the
     /// run does not go on from there.
     pub fn breach(&self) -> Option<Breach> {
-        self.ears.instant.promises.breach()
+        self.recorder.instant.promises.breach()
     }
 
     /// The ledger at the furthest moment of this branch: what a ribbon shows beyond the playhead.
@@ -184,7 +184,7 @@ impl Player {
 
     /// The trace hash up to the playhead.
     pub fn hash(&self) -> u64 {
-        self.ears.instant.hash.value()
+        self.recorder.instant.hash.value()
     }
 
     /// Changes whenever another course of events begins: then nothing that was drawn of the future holds.
@@ -194,39 +194,39 @@ impl Player {
 
     /// The story up to the playhead, oldest first; see [`limits::STORY`].
     pub fn story(&self) -> &[Told] {
-        let (story, now) = self.ears.memory.story(self.world().events());
+        let (story, now) = self.recorder.memory.story(self.world().events());
         &story[..now]
     }
 
     /// The story from the playhead to the furthest moment of this branch.
     pub fn story_ahead(&self) -> &[Told] {
-        let (story, now) = self.ears.memory.story(self.world().events());
+        let (story, now) = self.recorder.memory.story(self.world().events());
         &story[now..]
     }
 
     /// Whether the beginning of the story is no longer kept.
     pub fn story_is_cut(&self) -> bool {
-        self.ears.memory.story_cut
+        self.recorder.memory.story_cut
     }
 
     /// The newest events of all kinds up to the playhead, oldest first; see [`limits::RING`].
     pub fn wire(&self) -> impl DoubleEndedIterator<Item = &Told> + ExactSizeIterator {
-        self.ears.memory.ring(self.world().events())
+        self.recorder.memory.ring(self.world().events())
     }
 
     /// The same with those after the playhead, as far as they are known: their numbers follow each other without a gap.
     pub fn whole_wire(&self) -> impl DoubleEndedIterator<Item = &Told> + ExactSizeIterator {
-        self.ears.memory.whole_ring()
+        self.recorder.memory.whole_ring()
     }
 
     /// What is on its way now, in the order in which it was first sent.
     pub fn flights(&self) -> impl DoubleEndedIterator<Item = &Flight> + ExactSizeIterator {
-        self.ears.instant.flights.flying().iter()
+        self.recorder.instant.flights.flying().iter()
     }
 
     /// The messages lost last, oldest first; see [`limits::LOSSES`].
     pub fn losses(&self) -> impl DoubleEndedIterator<Item = &Lost> {
-        self.ears.instant.flights.lost()
+        self.recorder.instant.flights.lost()
     }
 
     /// The user's actions on this branch, in order of time; some may lie in the future of the playhead.

@@ -86,11 +86,11 @@ fn a_checkpointed_run_equals_a_straight_one() {
     player.play(at(200_000), || false);
 
     let mut run = Run::new(&scenario, 9);
-    let mut ears = (TraceHash::new(9), Ledger::new(run.world().config()));
-    run.start(&mut ears);
-    run.run_until(at(200_000), &mut ears);
-    assert_eq!(player.hash(), ears.0.value());
-    assert_eq!(player.ledger().figures(player.now()), ears.1.figures(run.now()));
+    let mut recorder = (TraceHash::new(9), Ledger::new(run.world().config()));
+    run.start(&mut recorder);
+    run.run_until(at(200_000), &mut recorder);
+    assert_eq!(player.hash(), recorder.0.value());
+    assert_eq!(player.ledger().figures(player.now()), recorder.1.figures(run.now()));
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use super::checkpoint::Checkpoint;
 use super::{Player, limits};
 use crate::measure::Breach;
-use crate::measure::ears::Heard;
+use crate::measure::recorder::Heard;
 use crate::sim::SimTime;
 
 /// How far a step goes.
@@ -49,9 +49,9 @@ impl Player {
     /// The same, but stops soon after a fault that comes by itself, a suspicion, or a change of master; then
     /// gives true.
     pub fn play_to_trouble(&mut self, until: SimTime, enough: impl FnMut() -> bool) -> bool {
-        self.ears.heard = Heard::default();
+        self.recorder.heard = Heard::default();
         self.run_to(until, enough, Stops { trouble: true, ..Stops::NOWHERE });
-        self.ears.heard.trouble
+        self.recorder.heard.trouble
     }
 
     /// Goes to a moment: everything up to and including its microsecond has happened.
@@ -63,10 +63,10 @@ impl Player {
     pub fn step_forward(&mut self, by: StepBy) -> bool {
         let last = self.now().after(limits::STEP_US);
         while self.next_at().is_some_and(|at| at <= last) {
-            self.ears.heard = Heard::default();
+            self.recorder.heard = Heard::default();
             self.tick();
             self.pass();
-            if by.is_in(self.ears.heard) {
+            if by.is_in(self.recorder.heard) {
                 return true;
             }
         }
@@ -82,7 +82,7 @@ impl Player {
         loop {
             if by == StepBy::Story {
                 // The story tells in which stretch to look.
-                let (story, before) = self.ears.memory.story(from.1);
+                let (story, before) = self.recorder.memory.story(from.1);
                 if let Some(told) = before.checked_sub(1).map(|last| story[last]) {
                     from = from.min((told.at, told.order));
                 }
@@ -109,13 +109,13 @@ impl Player {
         let mut stop = None;
         self.restore(start);
         while self.next_at().is_some_and(|at| at <= here.0) {
-            self.ears.heard = Heard::default();
+            self.recorder.heard = Heard::default();
             self.tick();
             let reached = (self.now(), self.world().events());
             if reached >= here {
                 break;
             }
-            if by.is_in(self.ears.heard) {
+            if by.is_in(self.recorder.heard) {
                 stop = Some(reached.1);
             }
         }
@@ -135,13 +135,13 @@ impl Player {
         let Some(next) = self.next_at() else { return };
         let grid = self.checkpoints.next_at(self.now());
         if grid < next {
-            self.run.run_until(grid, &mut self.ears);
+            self.run.run_until(grid, &mut self.recorder);
             self.keep();
         }
         if self.run.next_at().is_some_and(|at| at <= next) {
-            self.run.advance(&mut self.ears);
+            self.run.advance(&mut self.recorder);
         } else {
-            self.run.run_until(next, &mut self.ears);
+            self.run.run_until(next, &mut self.recorder);
             self.do_next();
         }
     }
@@ -160,29 +160,29 @@ impl Player {
             while self.now() < goal {
                 let before = self.world().events();
                 let slice_us = if stops.trouble { self.slice_us.min(limits::TROUBLE_US) } else { self.slice_us };
-                self.run.run_until(goal.min(self.now().after(slice_us)), &mut self.ears);
+                self.run.run_until(goal.min(self.now().after(slice_us)), &mut self.recorder);
                 let events = self.world().events() - before;
                 if events > 2 * limits::SLICE_EVENTS {
                     self.slice_us = (self.slice_us / 2).max(1);
                 } else if events < limits::SLICE_EVENTS / 2 {
                     self.slice_us = (self.slice_us * 2).min(limits::SLICE_US);
                 }
-                self.ears.instant.promises.audit(self.now(), self.run.world());
+                self.recorder.instant.promises.audit(self.now(), self.run.world());
                 if self.at_fault().is_some() {
                     break;
                 }
-                if self.now() < goal && (enough() || stops.trouble && self.ears.heard.trouble) {
+                if self.now() < goal && (enough() || stops.trouble && self.recorder.heard.trouble) {
                     return self.pass();
                 }
             }
             if self.at_fault().is_some() {
                 continue;
             }
-            self.run.run_until(self.now(), &mut self.ears); // the playhead may stand amid a microsecond
+            self.run.run_until(self.now(), &mut self.recorder); // the playhead may stand amid a microsecond
             self.keep();
             if action.is_some_and(|at| at <= self.now()) {
                 self.do_next();
-            } else if self.now() >= until || stops.trouble && self.ears.heard.trouble || enough() {
+            } else if self.now() >= until || stops.trouble && self.recorder.heard.trouble || enough() {
                 return self.pass();
             }
         }
@@ -197,7 +197,7 @@ impl Player {
     /// of events is passed over.
     pub(super) fn do_next(&mut self) {
         let (_, action) = &self.actions[self.done];
-        let _ = self.run.act(action, &mut self.ears);
+        let _ = self.run.act(action, &mut self.recorder);
         self.done += 1;
     }
 
@@ -211,7 +211,13 @@ impl Player {
 
     fn checkpoint(&mut self) -> Checkpoint {
         let bytes = self.run.share_memory() + self.run.layout().machines() * limits::MACHINE_BYTES;
-        Checkpoint { run: self.run.clone(), instant: self.ears.instant.clone(), lists: None, bytes, done: self.done }
+        Checkpoint {
+            run: self.run.clone(),
+            instant: self.recorder.instant.clone(),
+            lists: None,
+            bytes,
+            done: self.done,
+        }
     }
 
     /// Beyond the furthest point, the playhead itself is the furthest point.
@@ -233,11 +239,11 @@ impl Player {
     }
 
     pub(super) fn restore(&mut self, checkpoint: Checkpoint) {
-        self.ears.memory.resume_at(checkpoint.order());
+        self.recorder.memory.resume_at(checkpoint.order());
         self.run = checkpoint.run;
-        self.ears.instant = checkpoint.instant;
+        self.recorder.instant = checkpoint.instant;
         if let Some(lists) = &checkpoint.lists {
-            self.ears.instant.ledger.take_back(lists);
+            self.recorder.instant.ledger.take_back(lists);
         }
         self.done = checkpoint.done;
     }
@@ -260,7 +266,7 @@ impl Player {
             return None;
         }
         // Somebody who looks around there wants to see how it came about.
-        if self.ears.memory.reaches(best.order()) || to.since(best.at()) >= limits::LOOK_BACK_US {
+        if self.recorder.memory.reaches(best.order()) || to.since(best.at()) >= limits::LOOK_BACK_US {
             return Some(best);
         }
         let earlier = SimTime::from_us(to.us().saturating_sub(limits::LOOK_BACK_US));

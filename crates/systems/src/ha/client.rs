@@ -207,14 +207,12 @@ impl Client {
 
     /// Somebody says that it holds the virtual address. Who says so last has it; only an answer that comes when the question
     /// has long been settled (its sender was frozen) is not waited for any more.
-    #[inline(never)]
     fn announced(&mut self, from: MachineId, asked: bool, out: &mut Outbox<Ha>) {
         if std::mem::take(&mut self.asking) || !asked {
             self.set_route(from, 0, out);
         }
     }
 
-    #[inline(never)]
     fn resolved(&mut self, node: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
         self.asking = false;
         self.set_route(node, epoch, out);
@@ -235,7 +233,6 @@ impl Client {
     }
 
     /// The cached answer is too old, or there is none: ask again, and use the old one until the answer is there.
-    #[inline(never)]
     fn expire(&mut self, out: &mut Outbox<Ha>) {
         let sentinels = &self.config.layout.sentinels;
         if self.asking && !sentinels.is_empty() {
@@ -443,7 +440,6 @@ impl Client {
         }
     }
 
-    #[inline(never)]
     fn timed_out(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
         let Some(pending) = self.slots[slot] else { return };
         if let Some(target) = pending.target {

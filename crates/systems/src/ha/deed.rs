@@ -45,7 +45,6 @@ fn is_like(one: &Fault<Ha>, other: &Fault<Ha>) -> bool {
 
 impl Deed {
     /// Of what the trace calls a fault.
-    #[inline(never)]
     pub fn of(fault: &Fault<Ha>) -> Self {
         match (fault, look_up(fault)) {
             // Who sends less breaks nothing, and nobody is parted where all are in one group.
@@ -71,7 +70,6 @@ pub fn remedy(fault: &Fault<Ha>) -> Option<Fault<Ha>> {
 }
 
 /// Whom it is about: not the leader who is told to add a member, but the member.
-#[inline(never)]
 pub fn about(fault: &Fault<Ha>) -> Option<MachineId> {
     match *fault {
         Fault::Command(

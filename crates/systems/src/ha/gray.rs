@@ -40,7 +40,6 @@ impl Gray {
     }
 
     /// A fault, a release, or the end of either; `persist` keeps the release on the node's disk.
-    #[inline(never)]
     pub fn command(&mut self, command: Command, out: &mut Outbox<Ha>, persist: impl FnOnce(Write, &mut Outbox<Ha>)) {
         let (trouble, bad_release) = match command {
             Command::Gray { hang: true } => (Trouble::Hangs, self.bad_release),

@@ -64,7 +64,7 @@ pub struct Node {
 }
 
 /// The kinds of processes.
-#[derive(Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum NodeKind {
     /// A master or standby.
     Data(Box<DataNode>),
@@ -94,38 +94,6 @@ pub enum NodeKind {
     Gateway(Box<Gateway>),
     /// Watches a master and its replicas, and replaces the master.
     Sentinel(Box<Sentinel>),
-}
-
-impl Clone for NodeKind {
-    fn clone(&self) -> Self {
-        match self {
-            Self::Data(node) => Self::Data(node.clone()),
-            Self::Proxy(proxy) => Self::Proxy(proxy.clone()),
-            Self::Client(client) => Self::Client(client.clone()),
-            _ => self.clone_rare(),
-        }
-    }
-}
-
-impl NodeKind {
-    /// Those that the first visit does not need: so it does not have to wait for their code.
-    #[inline(never)]
-    fn clone_rare(&self) -> Self {
-        match self {
-            Self::Member(member) => Self::Member(member.clone()),
-            Self::Witness(witness) => Self::Witness(witness.clone()),
-            Self::Dns(dns) => Self::Dns(dns.clone()),
-            Self::Fencer(fencer) => Self::Fencer(fencer.clone()),
-            Self::Operator(operator) => Self::Operator(operator.clone()),
-            Self::Storage(storage) => Self::Storage(storage.clone()),
-            Self::Worker(worker) => Self::Worker(worker.clone()),
-            Self::Balancer(balancer) => Self::Balancer(balancer.clone()),
-            Self::Holder(holder) => Self::Holder(holder.clone()),
-            Self::Gateway(gateway) => Self::Gateway(gateway.clone()),
-            Self::Sentinel(sentinel) => Self::Sentinel(sentinel.clone()),
-            Self::Data(_) | Self::Proxy(_) | Self::Client(_) => unreachable!("these are cloned where they are"),
-        }
-    }
 }
 
 impl System for Ha {

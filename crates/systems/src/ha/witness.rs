@@ -35,7 +35,6 @@ impl Witness {
         self.voter.consider(&self.config, candidate, ask, Respondent { last: None, busy: false, yields: false })
     }
 
-    #[inline(never)]
     pub(super) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
             Input::Start if first && !self.config.cold_start => {

@@ -113,7 +113,6 @@ impl Ledger {
     }
 
     /// The manager says who lives, and who owns what. Claims are the business of every shard.
-    #[inline(never)]
     fn registry_says(&mut self, at: SimTime, member: MachineId, note: &registry::Note) {
         match *note {
             registry::Note::Expired { worker, .. } => {
@@ -145,7 +144,6 @@ impl Ledger {
     }
 
     /// A Sentinel finds the master down, or up again.
-    #[inline(never)]
     fn sentinel_says(&mut self, at: SimTime, sentinel: MachineId, note: &Note) {
         for account in &mut self.accounts {
             match *note {

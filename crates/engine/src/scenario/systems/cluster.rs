@@ -213,7 +213,6 @@ fn managed(cluster: &Cluster, jvm: Jvm, workers: &Workers, layout: &Layout) -> C
 }
 
 /// One shard, which all data nodes hold.
-#[inline(never)]
 pub(super) fn leased(lease: &ManagerLease, jvm: Jvm, layout: &Layout) -> ClusterConfig {
     let cluster = Cluster { manager: lease.ensemble.clone(), members: lease.members.0, ..Cluster::default() };
     let nodes = layout.data.len() as u8;

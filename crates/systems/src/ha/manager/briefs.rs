@@ -15,7 +15,6 @@ fn is_probes(cmd: &Cmd) -> bool {
     cmd.request().is_some_and(|id| id.canary)
 }
 
-#[inline(never)]
 pub(in crate::ha) fn raft_brief(message: &raft::Message<Cmd>) -> Brief {
     use raft::Message as M;
     let of = |kind, number, count| Brief { kind, canary: false, epoch: message.term(), number, count, lane: 0 };
@@ -44,7 +43,6 @@ pub(in crate::ha) fn raft_brief(message: &raft::Message<Cmd>) -> Brief {
     }
 }
 
-#[inline(never)]
 pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
     use zab::Message as M;
     let short = message.brief();
@@ -80,7 +78,6 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
     }
 }
 
-#[inline(never)]
 pub(in crate::ha) fn registry_brief(message: &registry::Message) -> Brief {
     use registry::Message as M;
     let of = |kind, number, count| Brief { kind, canary: false, epoch: 0, number, count, lane: 0 };

@@ -11,22 +11,12 @@ use crate::ha::message::{Op, OpKind, Standing};
 use crate::sim::MachineId;
 
 /// The durable state of a member.
-#[derive(Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum MemberDisk {
     /// Of Raft.
     Raft(raft::Durable<Cmd>),
     /// Of Zab.
     Zab(zab::Durable<Ensemble>),
-}
-
-impl Clone for MemberDisk {
-    #[inline(never)] // so the first visit does not have to wait for it
-    fn clone(&self) -> Self {
-        match self {
-            Self::Raft(disk) => Self::Raft(disk.clone()),
-            Self::Zab(disk) => Self::Zab(disk.clone()),
-        }
-    }
 }
 
 impl MemberDisk {
@@ -35,7 +25,6 @@ impl MemberDisk {
     /// A warm ensemble was set up with its first member as leader: in term 1 all have voted for it, or all have
     /// accepted its epoch 1. A cold one knows no leader; what its logs begin with was written in term or epoch 1, by
     /// the member that has most of it.
-    #[inline(never)]
     pub fn provision(config: &Config, ensemble: &EnsembleConfig, index: usize) -> Self {
         let data = config.members();
         let entries = |index: usize| ensemble.logs.get(index).copied().unwrap_or(0);

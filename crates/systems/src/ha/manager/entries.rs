@@ -26,7 +26,8 @@ impl<'a> LogRef<'a> {
     pub fn last_index(self) -> u32 {
         match self {
             Self::Data(log) => log.last_index(),
-            _ => self.member_last_index(),
+            Self::Raft(log) => log.last_index(),
+            Self::Zab(log) => zab_base(log) + log.len(),
         }
     }
 
@@ -34,7 +35,8 @@ impl<'a> LogRef<'a> {
     pub fn base_index(self) -> u32 {
         match self {
             Self::Data(log) => log.base_index(),
-            _ => self.member_base_index(),
+            Self::Raft(log) => log.base(),
+            Self::Zab(log) => zab_base(log),
         }
     }
 
@@ -42,7 +44,8 @@ impl<'a> LogRef<'a> {
     pub fn last(self) -> Pos {
         match self {
             Self::Data(log) => log.last(),
-            _ => self.member_last(),
+            Self::Raft(log) => place(log.last()),
+            Self::Zab(log) => Pos { epoch: log.last().epoch(), index: self.last_index() },
         }
     }
 
@@ -50,7 +53,9 @@ impl<'a> LogRef<'a> {
     pub fn pos(self, index: u32) -> Option<Pos> {
         match self {
             Self::Data(log) => log.pos(index),
-            _ => self.member_pos(index),
+            Self::Raft(log) => log.pos(index).map(place),
+            Self::Zab(log) if index == zab_base(log) => Some(Pos { epoch: log.floor().epoch(), index }),
+            Self::Zab(_) => self.get(index).map(|entry| Pos { epoch: entry.epoch, index }),
         }
     }
 
@@ -58,7 +63,14 @@ impl<'a> LogRef<'a> {
     pub fn get(self, index: u32) -> Option<Entry> {
         match self {
             Self::Data(log) => log.get(index).copied(),
-            _ => self.member_get(index),
+            Self::Raft(log) => log.get(index).map(|entry| match &entry.payload {
+                raft::Payload::Command(cmd) => said(entry.term, cmd),
+                raft::Payload::Noop | raft::Payload::Members(_) => said(entry.term, &OPENS),
+            }),
+            Self::Zab(log) => {
+                let record = log.get(index.checked_sub(zab_base(log) + 1)?)?;
+                Some(said(record.zxid.epoch(), &record.txn))
+            }
         }
     }
 
@@ -71,7 +83,6 @@ impl<'a> LogRef<'a> {
     }
 
     /// The change of the registry that the entry at `index` asks for, if it does.
-    #[inline(never)]
     pub fn order(self, index: u32) -> Option<Order> {
         let cmd = match self {
             Self::Data(_) => return None,
@@ -85,65 +96,11 @@ impl<'a> LogRef<'a> {
     }
 
     /// The transaction with this zxid, if this is a log of Zab and has it.
-    #[inline(never)]
     pub fn transaction(self, epoch: u32, counter: u32) -> Option<Entry> {
         let Self::Zab(log) = self else { return None };
         let zxid = zab::Zxid::new(epoch, counter);
         let record = log.get(log.place_behind(zxid).checked_sub(1)?)?;
         (record.zxid == zxid).then(|| said(epoch, &record.txn))
-    }
-
-    // The page's first visit has no ensemble, and need not fetch what follows.
-
-    #[inline(never)]
-    fn member_last_index(self) -> u32 {
-        match self {
-            Self::Data(log) => log.last_index(),
-            Self::Raft(log) => log.last_index(),
-            Self::Zab(log) => zab_base(log) + log.len(),
-        }
-    }
-
-    #[inline(never)]
-    fn member_base_index(self) -> u32 {
-        match self {
-            Self::Data(log) => log.base_index(),
-            Self::Raft(log) => log.base(),
-            Self::Zab(log) => zab_base(log),
-        }
-    }
-
-    #[inline(never)]
-    fn member_last(self) -> Pos {
-        match self {
-            Self::Data(log) => log.last(),
-            Self::Raft(log) => place(log.last()),
-            Self::Zab(log) => Pos { epoch: log.last().epoch(), index: self.member_last_index() },
-        }
-    }
-
-    #[inline(never)]
-    fn member_pos(self, index: u32) -> Option<Pos> {
-        match self {
-            Self::Raft(log) => log.pos(index).map(place),
-            Self::Zab(log) if index == zab_base(log) => Some(Pos { epoch: log.floor().epoch(), index }),
-            _ => self.member_get(index).map(|entry| Pos { epoch: entry.epoch, index }),
-        }
-    }
-
-    #[inline(never)]
-    fn member_get(self, index: u32) -> Option<Entry> {
-        match self {
-            Self::Data(log) => log.get(index).copied(),
-            Self::Raft(log) => log.get(index).map(|entry| match &entry.payload {
-                raft::Payload::Command(cmd) => said(entry.term, cmd),
-                raft::Payload::Noop | raft::Payload::Members(_) => said(entry.term, &OPENS),
-            }),
-            Self::Zab(log) => {
-                let record = log.get(index.checked_sub(zab_base(log) + 1)?)?;
-                Some(said(record.zxid.epoch(), &record.txn))
-            }
-        }
     }
 }
 

@@ -183,7 +183,6 @@ impl Member {
         self.config.ensemble().expect("only an ensemble has members")
     }
 
-    #[inline(never)]
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
             Input::Start => self.start(now, first, out),

@@ -249,17 +249,19 @@ impl DataNode {
         let needed = if self.is_managed() { self.holders.count_ones() } else { self.config.layout.majority() as u32 };
         let Some(lease) = self.config.nodes.fencing.lease else { return };
         let State::Master(master) = &mut self.state else { return };
-        let Some(known) = master.rounds.iter_mut().find(|known| known.0 == round) else { return };
-        known.2 |= 1 << from.index();
-        if known.2.count_ones() >= needed {
+        let Some((_, sent_at, granters)) = master.rounds.iter_mut().find(|(number, ..)| *number == round) else {
+            return;
+        };
+        *granters |= 1 << from.index();
+        if granters.count_ones() >= needed {
             // The holder counts from the sending of the heartbeat that a majority has answered.
-            let until = known.1.after(lease.length_us);
+            let until = sent_at.after(lease.length_us);
             if master.lease_until.is_none_or(|old| until > old) {
                 master.lease_until = Some(until);
                 let left = until.since(now);
                 out.set_timer(Timer::Lease, left, left);
             }
-            master.rounds.retain(|known| known.0 > round);
+            master.rounds.retain(|(number, ..)| *number > round);
             self.commit(now, out);
         }
     }
@@ -283,7 +285,6 @@ impl DataNode {
     }
 
     /// Gives up the role. What waits for its acknowledgement stays unknown to its client.
-    #[inline(never)]
     pub(super) fn step_down(&mut self, now: LocalTime, why: StepDown, out: &mut Outbox<Ha>) {
         let State::Master(master) = std::mem::replace(&mut self.state, State::Standby) else { return };
         out.note(Note::SteppedDown { epoch: master.epoch, why });
@@ -359,7 +360,6 @@ impl DataNode {
         self.commit(now, out);
     }
 
-    #[inline(never)]
     pub(super) fn in_sync_recorded(
         &mut self,
         now: LocalTime,
@@ -408,7 +408,6 @@ impl DataNode {
     }
 
     /// Writes have waited too long for a standby.
-    #[inline(never)]
     pub(super) fn degrade(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let me = self.index;
         let State::Master(master) = &mut self.state else { return };
@@ -464,7 +463,6 @@ impl DataNode {
     // ---- handing over --------------------------------------------------------------------------------
 
     /// A planned switchover: stop taking writes, wait until the other has everything, hand over.
-    #[inline(never)]
     pub(super) fn switchover(&mut self, now: LocalTime, to: Option<MachineId>, out: &mut Outbox<Ha>) {
         let limit = self.silence_limit_us();
         let State::Master(master) = &mut self.state else { return };
@@ -502,7 +500,6 @@ impl DataNode {
         }
     }
 
-    #[inline(never)]
     pub(super) fn switchover_failed(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         if let State::Master(master) = &mut self.state
             && let Some(to) = master.switching_to.take()
@@ -525,7 +522,6 @@ impl DataNode {
         }
     }
 
-    #[inline(never)]
     pub(super) fn failback(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let State::Master(master) = &mut self.state else { return };
         master.failback_armed = master.peers[0].linked;
@@ -553,7 +549,6 @@ impl DataNode {
             .fold(0, |set, index| set | 1 << index)
     }
 
-    #[inline(never)]
     pub(super) fn shoot_silent_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let limit = self.silence_limit_us();
         let Some(fencer) = self.config.layout.fencer else { return };

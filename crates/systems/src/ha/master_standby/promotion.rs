@@ -53,7 +53,6 @@ pub enum Stage {
 
 impl DataNode {
     /// It is decided: this node is to be master in `epoch`.
-    #[inline(never)]
     pub(super) fn decided(
         &mut self,
         now: LocalTime,
@@ -126,7 +125,6 @@ impl DataNode {
     }
 
     /// Time to shoot, or the last shot was not answered.
-    #[inline(never)]
     pub(super) fn fence_timer(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         if let State::Master(_) = self.state {
             return self.shoot_silent_standbys(now, out);
@@ -155,7 +153,6 @@ impl DataNode {
         out.set_timer(Timer::Fence, patience, patience);
     }
 
-    #[inline(never)]
     pub(super) fn fence_reply(
         &mut self,
         now: LocalTime,

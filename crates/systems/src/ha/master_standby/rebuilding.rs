@@ -28,7 +28,6 @@ pub enum Rebuild {
 
 impl DataNode {
     /// The master's data are needed as a whole: true while they are on their way, and what else it sends is of no use.
-    #[inline(never)]
     pub(super) fn rebuilds(&mut self, master: MachineId, out: &mut Outbox<Ha>) -> bool {
         let takes_us = self.config.nodes.copy_us;
         if takes_us == 0 || self.rebuild == Rebuild::Done {
@@ -46,7 +45,6 @@ impl DataNode {
     }
 
     /// Everything is copied, as it was when that began. The rest comes as to any other standby.
-    #[inline(never)]
     pub(super) fn rebuilt(&mut self, out: &mut Outbox<Ha>) {
         if let (Rebuild::UnderWay, State::Standby, Some(master)) = (self.rebuild, &self.state, self.voter.master) {
             self.rebuild = Rebuild::Done;

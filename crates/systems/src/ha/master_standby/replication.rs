@@ -148,7 +148,6 @@ impl DataNode {
         }
     }
 
-    #[inline(never)]
     pub(super) fn append_refused(
         &mut self,
         now: LocalTime,

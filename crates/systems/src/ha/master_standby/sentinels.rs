@@ -24,7 +24,6 @@ impl DataNode {
     }
 
     /// It starts: for the first time, or as what it was.
-    #[inline(never)]
     pub(super) fn start_watched(&mut self, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
         if first && self.index == 0 {
             self.become_master(now, 1, 0, out);
@@ -47,7 +46,6 @@ impl DataNode {
     }
 
     /// A Sentinel asks or orders.
-    #[inline(never)]
     pub(super) fn sentinel_says(
         &mut self,
         now: LocalTime,

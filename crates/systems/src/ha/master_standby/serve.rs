@@ -145,7 +145,6 @@ impl DataNode {
         }
     }
 
-    #[inline(never)]
     pub(super) fn take_backup(&mut self, out: &mut Outbox<Ha>) {
         self.schedule_backup(out);
         let upto = self.committed.max(self.log.base_index());
@@ -158,7 +157,6 @@ impl DataNode {
     }
 
     /// The operator gives this node its last good backup back. What came after it is lost.
-    #[inline(never)]
     pub(super) fn restore(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let (Some(snapshot), Some(backup)) = (self.backup.clone(), self.config.nodes.backup) else { return };
         let was_master = self.as_master().is_some();
@@ -175,7 +173,6 @@ impl DataNode {
         self.state = State::Restoring(snapshot, 0);
     }
 
-    #[inline(never)]
     pub(super) fn restored(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let State::Restoring(snapshot, _) = &self.state else { return };
         let snapshot = Rc::clone(snapshot);

@@ -157,7 +157,6 @@ impl Balancer {
         self.retries
     }
 
-    #[inline(never)]
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) {
         match *input {
             Input::Start => {

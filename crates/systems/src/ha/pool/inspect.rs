@@ -109,7 +109,6 @@ pub fn standing(world: &World<Ha>, index: usize) -> Standing {
 }
 
 /// How near the pool is to its limit; none before it is known, or without a balancer.
-#[inline(never)]
 pub fn load(world: &World<Ha>) -> Option<Load> {
     let options = options(world)?;
     let window_us = WINDOW as Micros * 1_000_000;

@@ -119,7 +119,6 @@ impl Worker {
         1_000 + (extra * left / warm_up.lasts_us.max(1)) as u32
     }
 
-    #[inline(never)]
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match *input {
             Input::Start => {

@@ -151,7 +151,6 @@ pub enum Abort {
 }
 
 /// A message in short.
-#[inline(never)]
 pub(in crate::ha) fn brief(message: &Message) -> Brief {
     let of = |kind, epoch, number, count| Brief { kind, canary: false, epoch, number, count, lane: 0 };
     let id = |machine: MachineId| u32::from(machine.number());

@@ -108,7 +108,6 @@ impl Sentinel {
         }
     }
 
-    #[inline(never)]
     pub(super) fn step(
         &mut self,
         now: LocalTime,

@@ -112,7 +112,6 @@ impl Gateway {
         self.forwarded.len()
     }
 
-    #[inline(never)]
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         self.now = now;
         let waits_for = self.deadlines.front().copied();

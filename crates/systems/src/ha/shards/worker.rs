@@ -143,7 +143,6 @@ impl Worker {
         self.contender.as_deref()
     }
 
-    #[inline(never)]
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         self.registrar.has_lost(self.lost());
         self.registrar.reigns(self.reigns(now));

@@ -70,7 +70,6 @@ impl Account {
 
     /// The manager's leader (or who speaks for it) finds that a worker's lease has run out: where that one was master,
     /// this is the detection of its failure.
-    #[inline(never)]
     pub(in super::super) fn lease_expired(&mut self, at: SimTime, by: MachineId, worker: u8, books: &mut Books) {
         if let Some(machine) = self.machine_of(worker) {
             self.missed(at, by, machine, books);
@@ -78,7 +77,6 @@ impl Account {
     }
 
     /// The master of the clients' data does not answer the manager, or a Sentinel, any more.
-    #[inline(never)]
     pub(in super::super) fn missed(&mut self, at: SimTime, by: MachineId, machine: MachineId, books: &mut Books) {
         self.now = at;
         if self.promotions.newest().is_some_and(|(master, _)| master == machine) {

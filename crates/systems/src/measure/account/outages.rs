@@ -87,7 +87,6 @@ impl Account {
         self.seats.cut_off(at, cut_off);
     }
 
-    #[inline(never)]
     pub(in super::super) fn fault(&mut self, at: SimTime, origin: Origin, fault: &Fault<Ha>, books: &mut Books) {
         self.now = at;
         let status = fault.machine().and_then(|machine| self.statuses[machine.index()]);
@@ -157,7 +156,6 @@ impl Account {
     }
 
     /// The next turn of a site is settled, at `now`.
-    #[inline(never)]
     pub(in super::super) fn settle_next(&mut self, now: SimTime, books: &mut Books) {
         self.now = now;
         match self.sites.turn_next() {
@@ -214,7 +212,6 @@ impl Account {
         Phases::of(incident.started, now, promotion.as_ref(), incident.noticed.or(missed.then_some(now)))
     }
 
-    #[inline(never)]
     fn outage_begins(&mut self, started: SimTime, opening: Opening, books: &mut Books) {
         let (cause, fault_at) = self.cause(started, self.now, &opening);
         let since = self.related_since(fault_at, started);
@@ -237,7 +234,6 @@ impl Account {
         books.link_failovers(self.shard, number, since, self.now);
     }
 
-    #[inline(never)]
     fn outage_ends(&mut self, ended: SimTime, by: Option<MachineId>, books: &mut Books) {
         let Open { opening, incident, number } = self.open.take().expect("an outage that ends has begun");
         let mut incident = Rc::unwrap_or_clone(incident);

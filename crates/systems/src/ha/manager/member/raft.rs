@@ -113,7 +113,6 @@ impl RaftCore {
 
 impl Member {
     /// One step of the core, and all that comes of it. `asked`: the write that is proposed.
-    #[inline(never)]
     pub(super) fn raft(&mut self, now: LocalTime, input: Input<Cmd>, asked: Option<Asked>, out: &mut Outbox<Ha>) {
         let Core::Raft(core) = &mut self.core else { return };
         let before = core.before();

@@ -38,7 +38,6 @@ impl ZabCore {
 
 impl Member {
     /// One step of the core, and all that comes of it. `asked`: the write that is proposed.
-    #[inline(never)]
     pub(super) fn zab(&mut self, now: LocalTime, input: Input<Ensemble>, asked: Option<Asked>, out: &mut Outbox<Ha>) {
         let from = if let Input::Message { from, .. } = &input { Some(*from) } else { None };
         // Until it is refused.

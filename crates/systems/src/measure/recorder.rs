@@ -52,7 +52,7 @@ pub struct Memory {
 
 /// The sink.
 #[derive(Clone, Debug)]
-pub struct Ears {
+pub struct Recorder {
     /// What is true at this instant.
     pub instant: Instant,
     /// What has been told so far.
@@ -72,7 +72,7 @@ pub struct Heard {
     pub trouble: bool,
 }
 
-impl Ears {
+impl Recorder {
     /// Of a run that has not begun.
     pub fn new(config: &Config, seed: u64) -> Self {
         let instant = Instant {
@@ -88,11 +88,11 @@ impl Ears {
 
 /// Runs the next event; false if there is none. The world's loop for the player is compiled here, where it is to be fast:
 /// because [`World::advance`] is never inlined, the crates above take it from here.
-pub fn advance(world: &mut World<Ha>, ears: &mut Watch<'_, Ears>) -> bool {
-    world.advance(ears)
+pub fn advance(world: &mut World<Ha>, recorder: &mut Watch<'_, Recorder>) -> bool {
+    world.advance(recorder)
 }
 
-impl Sink<Ha> for Ears {
+impl Sink<Ha> for Recorder {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         self.instant.ledger.event(at, order, event);
         self.instant.promises.event(at, event, &self.instant.ledger);
