@@ -184,6 +184,11 @@ impl<T> Queue<T> {
         Some(word * 64 + self.filled[word].trailing_zeros() as usize)
     }
 
+    /// How much is still to happen.
+    pub(super) fn len(&self) -> usize {
+        self.shelves.len() - self.empty.len()
+    }
+
     /// When the next thing happens.
     pub(super) fn next_at(&self) -> Option<SimTime> {
         self.slots.get(self.soonest as usize).map(|slot| slot.place.at)

@@ -246,6 +246,11 @@ impl<S: System> World<S> {
         self.order
     }
 
+    /// How much is under way: messages, timers that run, and inputs that wait for their turn.
+    pub fn pending(&self) -> usize {
+        self.queue.len() + self.machines.iter().map(Machine::waiting).sum::<usize>()
+    }
+
     /// When the next thing happens.
     pub fn next_at(&self) -> Option<SimTime> {
         self.queue.next_at()

@@ -9,10 +9,12 @@ pub const CHECKPOINT_US: Micros = 30_000_000;
 pub const ACTIONS: usize = 4_096;
 /// Most checkpoints; at this number every other one goes, and the time between them doubles.
 pub const CHECKPOINTS: usize = 1024;
-/// Most bytes that they may take together, by the logs in them and their machines; beyond, every other one goes, too.
+/// Most bytes that they may take together, by their logs, machines and what is under way; beyond, every other one goes, too.
 pub const CHECKPOINT_BYTES: usize = 128 << 20;
 /// What a machine takes of a checkpoint beside its logs, about.
 pub const MACHINE_BYTES: usize = 6 << 10;
+/// What a message or timer under way takes, about, with what clients, balancers and the ledger remember of its request.
+pub const PENDING_BYTES: usize = 320;
 /// How far the newest events reach back at least after a journey in time, if the run is that old.
 pub const LOOK_BACK_US: Micros = 5_000_000;
 /// Events between two questions whether it is enough for this frame.

@@ -318,6 +318,16 @@ fn checkpoints_are_bounded_by_what_they_take_and_share_what_they_can() {
     assert!(then > 0 && list[..then].iter().zip(player.ledger().incidents()).all(|(a, b)| a.started == b.started));
 }
 
+/// It has no logs and few machines, and yet a thousand of its checkpoints take 200 MiB.
+#[test]
+fn checkpoints_of_an_overloaded_pool_count_the_requests_that_wait() {
+    let overloaded = crate::scenario::preset("overload-cascade").unwrap();
+    let mut player = Player::new(crate::scenario::parse(overloaded.json).unwrap());
+    player.seek(at(300_000));
+    let each = player.checkpoints.bytes() / player.checkpoints.size().0;
+    assert!(each * limits::CHECKPOINTS > limits::CHECKPOINT_BYTES, "{each} bytes each: they are thinned too late");
+}
+
 #[test]
 fn seeking_anywhere_in_an_hour_runs_no_more_than_one_interval() {
     let mut player = Player::new(calm());

@@ -210,7 +210,9 @@ impl Player {
     }
 
     fn checkpoint(&mut self) -> Checkpoint {
-        let bytes = self.run.share_memory() + self.run.layout().machines() * limits::MACHINE_BYTES;
+        let bytes = self.run.share_memory()
+            + self.run.layout().machines() * limits::MACHINE_BYTES
+            + self.run.world().pending() * limits::PENDING_BYTES;
         Checkpoint {
             run: self.run.clone(),
             instant: self.recorder.instant.clone(),

@@ -133,9 +133,9 @@ fn other_seeds_are_found_after_days_and_with_a_coarse_clock() {
 }
 
 /// The highest speed for a while; `HA_LAB_HOURS` simulated hours of `HA_LAB_SCENARIO` if they are given. What is counted
-/// levels off; what is measured is printed.
+/// levels off; the speed is printed.
 #[test]
-fn a_long_run_at_the_highest_speed_takes_no_more_and_more_elements() {
+fn a_long_run_at_the_highest_speed_takes_no_more_and_more_elements_or_memory() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(
         "for (const name of ['instantiate', 'instantiateStreaming']) {
@@ -156,8 +156,7 @@ fn a_long_run_at_the_highest_speed_takes_no_more_and_more_elements() {
     lab.get("dialog").wait_gone();
     lab.choose("speed", 18);
     let elements = || lab.browser.eval("return document.querySelectorAll('*').length").as_u64().expect("a number");
-    let memory =
-        || lab.browser.eval("return window.memoryOfTheLab?.buffer.byteLength ?? 0").as_u64().expect("a number");
+    let memory = || lab.browser.eval("return window.memoryOfTheLab.buffer.byteLength").as_u64().expect("a number");
     let begun = std::time::Instant::now();
     let mut most = 0;
     for step in 1..=10 {
@@ -170,5 +169,6 @@ fn a_long_run_at_the_highest_speed_takes_no_more_and_more_elements() {
         println!("{scenario}, {:.2} h: {} elements, {mib} MiB, {:.0}×", to_s / 3_600.0, elements(), to_s / took);
     }
     assert!(most < 2_500, "{most} elements");
+    assert!(memory() < 200 << 20, "{} MiB", memory() >> 20);
     lab.close();
 }
