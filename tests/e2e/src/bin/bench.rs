@@ -59,6 +59,7 @@ fn main() {
         lab.wait_until("the largest stage stands", || lab.machines("").len() > 13);
     });
     spacetime();
+    worlds();
 }
 
 fn ready(empty: &Path, page: &Path) {
@@ -190,6 +191,33 @@ fn spacetime() {
              }, 16);",
         );
     });
+}
+
+/// From the click to the last of a hundred worlds: of both sides of a comparison, and before a challenge's judge.
+fn worlds() {
+    println!("\na hundred worlds");
+    let time = |lab: &Lab, what: &str, button: &str, is_over: &dyn Fn() -> bool| {
+        lab.get(button).wait();
+        lab.pause();
+        let start = Instant::now();
+        lab.get(button).click();
+        lab.wait_until("all are played", is_over);
+        println!("{:>10.1} s  {what}", start.elapsed().as_secs_f64());
+    };
+    for scenario in ["async-loss", "leader-crash"] {
+        let lab = Lab::open(&format!("?scenario={scenario}&at=5s"), DESKTOP);
+        lab.get("what-if").click();
+        lab.css("[data-testid^='offer-']").click();
+        time(&lab, &format!("{scenario}, compared"), "worlds-start", &|| {
+            lab.browser.find("[data-testid='worlds-start'], [data-testid='worlds-stop']").is_none()
+        });
+    }
+    for step in [2, 4, 8, 12] {
+        let lab = Lab::open(&format!("?lesson=8-challenges&step={step}"), DESKTOP);
+        time(&lab, &format!("the challenge of step {step}, judged; the bar is 5"), "judge", &|| {
+            !lab.get("judged").text().is_empty()
+        });
+    }
 }
 
 fn quantile(values: &mut [f64], share: f64) -> f64 {

@@ -2,7 +2,9 @@
 //! not stop, nothing sticks out or is cut off, and what was typed stays.
 //!
 //! The page's clock is the test's, so a seed leads to the same place again: `HALAB_SEED=7 ./dev e2e at_random`. `./dev prove
-//! at_random` tries many more.
+//! at_random` tries many more, and `HALAB_MINUTES=60` goes on from that seed for so long.
+
+use std::time::{Duration, Instant};
 
 use ha_lab_e2e::webdriver::key;
 use ha_lab_e2e::{Lab, Size};
@@ -100,11 +102,18 @@ fn number(name: &str) -> Option<u64> {
 
 #[test]
 fn whatever_is_done_at_random_nothing_breaks_sticks_out_or_gets_lost() {
+    let end = number("HALAB_MINUTES").map(|minutes| Instant::now() + Duration::from_mins(minutes));
     let seeds = match number("HALAB_SEED") {
+        first if end.is_some() => first.unwrap_or(0)..u64::MAX,
         Some(seed) => seed..seed + 1,
         None => 0..SEEDS * number("HALAB_TIMES").unwrap_or(1),
     };
-    let failed: Vec<String> = seeds.filter_map(|seed| visit(seed).err()).collect();
+    let mut failed = Vec::new();
+    for seed in seeds.take_while(|_| end.is_none_or(|end| Instant::now() < end)) {
+        let wrong = visit(seed).err();
+        println!("seed {seed}: {}", wrong.as_deref().unwrap_or("nothing wrong"));
+        failed.extend(wrong);
+    }
     assert!(failed.is_empty(), "{}", failed.join("\n\n"));
 }
 
