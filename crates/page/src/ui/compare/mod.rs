@@ -31,7 +31,7 @@ pub use side::view as panel;
 pub use stages::{mark, view};
 
 /// Its style sheet.
-const STYLE: &str = include_str!("../../../../../assets/styles/compare.css");
+pub const STYLE: &str = include_str!("../../../../../assets/styles/compare.css");
 /// Real time in one frame for finding the first difference.
 const LOOK_MS: f64 = 3.0;
 /// How much of the first run's past the other one has at once, in simulated time. More comes as one goes there.
@@ -79,7 +79,7 @@ pub enum Wish {
 
 impl Beside {
     /// The scenario beside the lab's run, with what was done by hand only there.
-    fn new(lab: &Lab, moment::Beside { scenario, only }: moment::Beside) -> Self {
+    pub fn new(lab: &Lab, moment::Beside { scenario, only }: moment::Beside) -> Self {
         let mut twin = lab.twin(Player::with_seed(scenario, lab.player.seed()));
         let of = courses(&lab.player, &only);
         let deeds = together(lab.player.actions(), &only);
