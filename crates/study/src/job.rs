@@ -1,7 +1,7 @@
 //! Work in pieces, for whoever is free: Web Workers, that share nothing with the page.
 //!
-//! 1. A [`Task`] is the whole: years of a plant, crashes of a scenario's master, or two scenarios in many worlds. It is cut
-//!    into [`Job`]s whose size does not depend on who does them.
+//! 1. A [`Task`] is the whole: years of a plant, crashes of a scenario's master, two scenarios in many worlds, or
+//!    a solution before its judge. It is cut into [`Job`]s whose size does not depend on who does them.
 //! 2. A [`Course`] hands the jobs out, one at a time, and takes the [`Answer`]s in whatever order they come.
 //! 3. What has come back is put together in the order of the jobs, never past a gap: what a course shows in between is what
 //!    a shorter study would have come to, and in the end it is the same bytes as in one piece.
@@ -26,6 +26,7 @@ use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
 use super::failover::{self, Measured};
+use super::judge::{Case, Judged, WORLDS};
 use super::worlds::{Comparison, World};
 use super::years::{Diagram, DiagramStudy, DiagramTally, Plant, RareTally, Study, Tally};
 use super::{GREATEST_SEED, limits};
@@ -75,6 +76,8 @@ pub enum Task {
         /// How long each run is, in simulated time.
         until_us: u64,
     },
+    /// The solution of a challenge, in all the worlds in which it has to hold.
+    Judge(Case),
 }
 
 /// A piece of a task that makes sense by itself.
@@ -134,6 +137,8 @@ pub enum Job {
         /// How long each run is, in simulated time.
         until_us: u64,
     },
+    /// The solution of a challenge, in the world with this number.
+    Judge(Case, u64),
 }
 
 /// What a job came to.
@@ -150,6 +155,8 @@ pub enum Answer {
     Failovers(Vec<Measured>),
     /// Of worlds, in the order of their seeds.
     Worlds(Vec<World>),
+    /// Of a solution in one world.
+    Judged(Judged),
     /// It could not be done: why, in English, for a report.
     Refused(String),
 }
@@ -214,6 +221,10 @@ impl Job {
                     seeds(seed, runs).map(|seed| failover::measure(&scenario, seed)).collect();
                 measured.map_or_else(Answer::nobody, Answer::Failovers)
             }
+            Self::Judge(case, world) => match case.trial() {
+                Ok(trial) => Answer::Judged(trial.world(world)),
+                Err(problems) => Answer::Refused(problems.to_string()),
+            },
             Self::Worlds { sides, seed, runs, until_us } => match compared(&sides, seed, runs, until_us) {
                 Ok(comparison) => Answer::Worlds(comparison.run(1)),
                 Err(refused) => refused,
@@ -251,6 +262,8 @@ pub enum Sum {
     Failovers(Vec<Measured>),
     /// Of worlds, in the order of their seeds.
     Worlds(Vec<World>),
+    /// Of a solution, in the order of its worlds.
+    Judged(Vec<Judged>),
 }
 
 /// An answer that a course cannot take.
@@ -291,6 +304,7 @@ impl Course {
             }
             // One by one: whoever waits sees the first of them at once, and no worker is left with a long rest.
             Task::Worlds { runs, .. } => (*runs.min(&limits::RUNS), Sum::Worlds(Vec::new())),
+            Task::Judge(_) => (WORLDS, Sum::Judged(Vec::new())),
         };
         Self { task, jobs, next: 0, early: LiteMap::new(), merged: 0, sum }
     }
@@ -327,6 +341,7 @@ impl Course {
             Task::Worlds { sides, seed, until_us, .. } => {
                 Job::Worlds { sides: sides.clone(), seed: seed + number, runs: 1, until_us: *until_us }
             }
+            Task::Judge(case) => Job::Judge(case.clone(), number),
         };
         Some((number, job))
     }
@@ -342,6 +357,7 @@ impl Course {
             (Answer::Years(_) | Answer::Rare(_), Sum::Years(..))
             | (Answer::Diagram(_), Sum::Diagram(_))
             | (Answer::Failovers(_), Sum::Failovers(_))
+            | (Answer::Judged(_), Sum::Judged(_))
             | (Answer::Worlds(_), Sum::Worlds(_)) => {}
             _ => return Err(Untaken::Other),
         }
@@ -354,6 +370,7 @@ impl Course {
                 (Answer::Diagram(tally), Sum::Diagram(sum)) => sum.add(&tally),
                 (Answer::Failovers(runs), Sum::Failovers(all)) => all.extend(runs),
                 (Answer::Worlds(worlds), Sum::Worlds(all)) => all.extend(worlds),
+                (Answer::Judged(world), Sum::Judged(all)) => all.push(world),
                 _ => return Err(Untaken::Other),
             }
             self.merged += 1;

@@ -22,11 +22,13 @@
 //! # Ok::<(), ha_lab_engine::scenario::Problems>(())
 //! ```
 
+use serde::{Deserialize, Serialize};
+
 use super::progress::Progress;
 use super::runs::spread;
 use super::worlds::{in_world, instants, played};
 use crate::ha::{Config, Part};
-use crate::lesson::{Challenge, Claim, Step, Verdict};
+use crate::lesson::{Challenge, Claim, Fact, Step, Verdict};
 use crate::moment::{Moment, Shown};
 use crate::player::Session;
 use crate::scenario::timings::set;
@@ -45,8 +47,24 @@ pub struct Trial {
     instants: Vec<Micros>,
 }
 
+/// A trial as workers are given it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Case {
+    scenario: String,
+    facts: Vec<Fact>,
+    until_us: Micros,
+}
+
+impl Case {
+    pub(super) fn trial(self) -> Result<Trial, Problems> {
+        let (scenario, until) = (parse(&self.scenario)?, SimTime::from_us(self.until_us));
+        let goal = Claim { until: Some(until), facts: self.facts };
+        Ok(Trial { instants: instants([&scenario]), scenario, goal, until })
+    }
+}
+
 /// What came of a solution in one world.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Judged {
     /// The number of the world, from 0.
     pub world: u64,
@@ -111,6 +129,11 @@ impl Trial {
         }
         let until = goal.until.unwrap_or(step.moment.session.now);
         Ok(Self { instants: instants([&scenario]), scenario, goal: goal.clone(), until })
+    }
+
+    /// For workers to play.
+    pub fn case(&self) -> Case {
+        Case { scenario: self.scenario.to_json(), facts: self.goal.facts.clone(), until_us: self.until.us() }
     }
 
     fn scenario(&self, world: u64) -> Scenario {

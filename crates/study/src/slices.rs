@@ -23,7 +23,7 @@ use crate::scenario::{Scenario, parse};
 /// What is done of a job.
 #[derive(Debug)]
 pub enum Slices {
-    /// A chunk of years takes a blink: it is done at once.
+    /// A chunk of years, or one run for the judge, takes a blink: it is done at once.
     Whole(Job),
     /// Crashes take seconds: each is simulated second by second.
     Crashes {

@@ -21,7 +21,7 @@ pub struct Claim {
 }
 
 /// One thing that is claimed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fact {
     /// A figure lies within bounds.
     Within(Figure, Bounds),
@@ -30,7 +30,7 @@ pub enum Fact {
 }
 
 /// A figure that something can be claimed of.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Figure {
     /// How many outages there were; one that lasts counts.
     Outages,
@@ -48,6 +48,8 @@ pub enum Figure {
     LostWrites,
     /// Reads that missed an acknowledged write.
     StaleReads,
+    /// Writes that users were told are done.
+    AcknowledgedWrites,
 }
 
 /// In what a figure is counted.
@@ -62,7 +64,7 @@ pub enum Measure {
 }
 
 /// The smallest and the greatest that will do, in the figure's [`Measure`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bounds {
     /// At least this.
     pub least: Option<u64>,
@@ -80,20 +82,28 @@ pub enum Master {
 }
 
 /// What was found.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Found {
     /// So much, in the figure's [`Measure`].
     Amount(u64),
     /// This part of the time.
-    Share(Share),
+    Share(#[serde(with = "WrittenShare")] Share),
     /// This master.
     Master(Master),
     /// Nothing was measured.
     Nothing,
 }
 
+/// A share on its way from a worker.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Share")]
+struct WrittenShare {
+    good: u64,
+    all: u64,
+}
+
 /// What became of one thing that was claimed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Verdict {
     /// What was claimed.
     pub fact: Fact,
@@ -118,7 +128,7 @@ pub struct Played {
 
 impl Figure {
     /// All of them, in the order in which they are written.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Outages,
         Self::LongestOutage,
         Self::Downtime,
@@ -127,6 +137,7 @@ impl Figure {
         Self::SplitBrains,
         Self::LostWrites,
         Self::StaleReads,
+        Self::AcknowledgedWrites,
     ];
 
     /// The field that claims it.
@@ -140,6 +151,7 @@ impl Figure {
             Self::SplitBrains => "split_brains",
             Self::LostWrites => "lost_writes",
             Self::StaleReads => "stale_reads",
+            Self::AcknowledgedWrites => "acknowledged_writes",
         }
     }
 
@@ -162,6 +174,7 @@ impl Figure {
             Self::SplitBrains => figures.split_brains.into(),
             Self::LostWrites => figures.writes.lost,
             Self::StaleReads => figures.reads.stale,
+            Self::AcknowledgedWrites => figures.writes.acked,
         })
     }
 }

@@ -15,6 +15,7 @@ pub fn figure(lang: Lang, figure: Figure) -> &'static str {
         Figure::SplitBrains => f.split_brains.name,
         Figure::LostWrites => f.lost_writes.name,
         Figure::StaleReads => f.stale_reads.name,
+        Figure::AcknowledgedWrites => words!(lang, "Acknowledged writes", "已确认的写入"),
     }
 }
 

@@ -1,9 +1,7 @@
-//! A challenge: its goal, and the judge, who plays the reader's system in a hundred worlds. The page does it itself, a little at a
-//! time: all of them take a second or two, and workers would take as long to start.
+//! A challenge: its goal, and the judge, who plays the reader's system in a hundred worlds. Workers do the playing.
 
 use std::collections::BTreeSet;
 
-use gloo_timers::callback::Timeout;
 use yew::{Html, html};
 
 use super::super::app::{Ask, Msg, on};
@@ -11,21 +9,20 @@ use super::super::browser;
 use super::super::icons::Icon;
 use super::super::lab::{Dialog, Lab};
 use super::super::parts::{Button, class_list};
-use super::super::years::card::bar;
+use super::super::workers::{Crew, Told, Trouble, Turn};
+use super::super::years::card::{bar, said};
 use super::{Class, Wish};
 use crate::i18n::challenge as say;
 use crate::i18n::lesson::{claimed, found};
 use crate::lesson::{Challenge, Fact, Step};
 use crate::scenario::Scenario;
 use crate::study::judge::{Judged, Trial, Unfit, WORLDS, machines};
+use crate::study::{Sum, Task};
 use crate::view::form::Page;
 use crate::view::lesson::Playing;
 
 /// Challenges that were solved in this browser, by their English names.
 const SOLVED: &str = "solved";
-/// How long the page works for the judge before it is a page again, and how long it then is.
-const SLICE_MS: f64 = 12.0;
-const PAUSE_MS: u32 = 4;
 
 /// A solution before its judge.
 pub struct Judging {
@@ -42,7 +39,8 @@ struct Hearing {
     played: u64,
     failed: u64,
     worst: Option<Judged>,
-    pause: Option<Timeout>,
+    /// Who plays, until all is played; or why they cannot.
+    crew: Result<Option<Crew>, Trouble>,
 }
 
 /// Calls the judge.
@@ -50,38 +48,34 @@ pub fn start(lab: &mut Lab, ask: &Ask) {
     let solution = lab.player.scenario().clone();
     let Some(class) = &mut lab.class else { return };
     let Some(step) = class.playing.as_ref().map(Playing::step) else { return };
-    let hearing = Trial::new(step, &solution).map(|trial| Hearing {
-        trial,
-        played: 0,
-        failed: 0,
-        worst: None,
-        pause: Some(pause(ask)),
+    let told = ask.reform(|told| Msg::Lesson(Wish::Judged(told)));
+    let hearing = Trial::new(step, &solution).map(|trial| {
+        let crew = Crew::start(Task::Judge(trial.case()), &told).map(Some);
+        Hearing { trial, played: 0, failed: 0, worst: None, crew }
     });
     class.judging = Some(Judging { challenge: name(step).to_owned(), solution, hearing });
 }
 
-fn pause(ask: &Ask) -> Timeout {
-    let ask = ask.clone();
-    Timeout::new(PAUSE_MS, move || ask.emit(Msg::Lesson(Wish::Judged)))
-}
-
-/// Plays some more worlds.
-pub fn go_on(lab: &mut Lab, ask: &Ask) {
+/// Hears a worker.
+pub fn hear(lab: &mut Lab, told: Told) {
     let Some(class) = &mut lab.class else { return };
     let Some(Judging { challenge, hearing: Ok(hearing), .. }) = &mut class.judging else { return };
-    let until = browser::now_ms() + SLICE_MS;
-    while hearing.played < WORLDS && browser::now_ms() < until {
-        let judged = hearing.trial.world(hearing.played);
-        hearing.played += 1;
-        if !judged.holds() {
-            hearing.failed += 1;
-            if hearing.worst.as_ref().is_none_or(|worst| worst.miss() < judged.miss()) {
-                hearing.worst = Some(judged);
-            }
+    let Ok(Some(crew)) = &mut hearing.crew else { return };
+    let turn = crew.hear(told);
+    let Sum::Judged(worlds) = crew.course().sum() else { return };
+    for judged in worlds.iter().skip(hearing.played as usize).filter(|judged| !judged.holds()) {
+        hearing.failed += 1;
+        if hearing.worst.as_ref().is_none_or(|worst| worst.miss() < judged.miss()) {
+            hearing.worst = Some(judged.clone());
         }
     }
-    hearing.pause = (hearing.played < WORLDS).then(|| pause(ask));
-    if hearing.pause.is_none() && hearing.failed == 0 && class.solved.insert(challenge.clone()) {
+    hearing.played = worlds.len() as u64;
+    match turn {
+        Turn::Nothing | Turn::Further => {}
+        Turn::Over => hearing.crew = Ok(None),
+        Turn::Stuck(trouble) => hearing.crew = Err(trouble),
+    }
+    if hearing.played == WORLDS && hearing.failed == 0 && class.solved.insert(challenge.clone()) {
         browser::keep(SOLVED, &serde_json::to_string(&class.solved).unwrap_or_default());
     }
     lab.dirty = true;
@@ -119,7 +113,10 @@ pub fn view(lab: &Lab, class: &Class, playing: &Playing, ask: &Ask) -> Html {
     let judging = judging.filter(|one| one.challenge == name(step) && one.solution == *lab.player.scenario());
     let unfit = judging.and_then(|judging| judging.hearing.as_ref().err()).map(|why| say::unfit(lab.lang, why));
     let judging = judging.and_then(|judging| judging.hearing.as_ref().ok());
-    let is_over = judging.is_some_and(|judging| judging.pause.is_none());
+    // After trouble, the judge can be called again.
+    let trouble = judging.and_then(|judging| judging.crew.as_ref().err());
+    let judging = judging.filter(|_| trouble.is_none());
+    let is_over = judging.is_some_and(|judging| judging.played == WORLDS);
     let is_solved = judging.is_some_and(|judging| is_over && judging.failed == 0);
     html! {
         <>
@@ -132,6 +129,7 @@ pub fn view(lab: &Lab, class: &Class, playing: &Playing, ask: &Ask) -> Html {
                 { for challenge.goal.facts.iter().map(|fact| goal(lab, fact, judging.filter(|_| is_over))) }
                 { most(lab, challenge) }
             </ul>
+            if let Some(trouble) = trouble { { said(lab, trouble) } }
             if let Some(why) = &unfit { <p class="error" role="status" data-testid="unfit">{ why.clone() }</p> }
             if let Some(judging) = judging.filter(|_| !is_over) {
                 { bar(judging.played, WORLDS, crate::i18n::compare::played(lab.lang, judging.played, WORLDS)) }

@@ -97,8 +97,8 @@ pub enum Wish {
     Answer(Answer),
     /// Judge the system that stands on the stage.
     Judge,
-    /// Play some more worlds.
-    Judged,
+    /// A worker of the judge has said something.
+    Judged(super::workers::Told),
     /// Show the worst of them.
     Worst,
     /// On to the next step, or back.
@@ -219,6 +219,10 @@ pub fn open(lab: &mut Lab, lesson: Lesson) {
 pub fn fulfil(lab: &mut Lab, wish: Wish, ask: &Ask) -> bool {
     match wish {
         Wish::Heard(text) => return pair::hear(lab, &text),
+        Wish::Judged(told) => {
+            judge::hear(lab, told);
+            return false;
+        }
         Wish::Beat => {
             pair::beat(lab);
             return false;
@@ -245,7 +249,6 @@ fn grant(lab: &mut Lab, wish: Wish, ask: &Ask) {
         Wish::Run => program::run(lab, ask),
         Wish::Answer(answer) => program::hear(lab, answer),
         Wish::Judge => judge::start(lab, ask),
-        Wish::Judged => judge::go_on(lab, ask),
         Wish::Worst => judge::show_worst(lab),
         Wish::Turn(forward) => {
             let to = class.playing.as_ref().and_then(|playing| if forward { playing.next() } else { playing.back() });
@@ -314,7 +317,7 @@ fn grant(lab: &mut Lab, wish: Wish, ask: &Ask) {
         Wish::Present => pair::present(lab, ask),
         Wish::OpenHall => pair::open_hall(lab),
         Wish::EndPresent => pair::end(lab),
-        Wish::Heard(_) | Wish::Beat => {}
+        Wish::Heard(_) | Wish::Beat | Wish::Judged(_) => {}
         Wish::FromZero => pair::from_zero(lab),
         Wish::HandOut(what) => {
             class.addresses = hand_out::addresses(class);
@@ -415,7 +418,7 @@ fn side(lab: &Lab, ask: &Ask) -> Option<Html> {
 fn line_of(lab: &Lab, text: &Text) -> Html {
     let pieces = lines(either(lab.lang, text)).into_iter().filter_map(|line| match line {
         Line::Words(pieces) => Some(pieces),
-        Line::Heading(_) | Line::Code(_) => None,
+        Line::Heading(_) | Line::Code(_) | Line::Table(_) => None,
     });
     let pieces = pieces.flatten().map(|piece| match piece {
         Piece::Plain(text) | Piece::Link(text, _) => html! { { unbroken(text) } },
@@ -433,20 +436,36 @@ fn paragraphs(lab: &Lab, text: &Text) -> Html {
 /// The same beside the stage: terms explain themselves, and the program that can be changed has a place of its own.
 fn explained(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
     let lines = lines(either(lab.lang, text)).into_iter();
-    let lines = lines.filter(|line| !matches!(line, Line::Code(code) if Some(&**code) == program));
+    let lines = lines
+        .filter(|line| !matches!(line, Line::Code(code) if program.is_some_and(|program| code.starts_with(program))));
     html! { <>{ for lines.map(|line| shown(line, &|words| terms(lab, &words))) }</> }
 }
 
 fn shown(line: Line, words: &impl Fn(String) -> Html) -> Html {
+    let all = |pieces: &[Piece]| -> Html { pieces.iter().map(|one| piece(*one, words)).collect() };
     match line {
         Line::Heading(title) => html! { <h3>{ title.to_owned() }</h3> },
         Line::Code(code) => html! { <pre tabindex="0"><code>{ code }</code></pre> },
-        Line::Words(pieces) => html! { <p>{ for pieces.into_iter().map(|piece| match piece {
-            Piece::Plain(text) => words(unbroken(text)),
-            Piece::Strong(text) => html! { <strong>{ words(unbroken(text)) }</strong> },
-            Piece::Code(text) => html! { <code>{ text.to_owned() }</code> },
-            Piece::Link(text, to) => html! { <a href={to.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a> },
-        }) }</p> },
+        Line::Words(pieces) => html! { <p>{ all(&pieces) }</p> },
+        Line::Table(rows) => html! {
+            <table class="table l-table" data-testid="lesson-table">
+                <thead><tr>{ for rows[0].iter().map(|cell| html! { <th scope="col">{ all(cell) }</th> }) }</tr></thead>
+                <tbody>{ for rows[1..].iter().map(|row| html! {
+                    <tr>{ for row.iter().map(|cell| html! { <td>{ all(cell) }</td> }) }</tr>
+                }) }</tbody>
+            </table>
+        },
+    }
+}
+
+fn piece(piece: Piece, words: &impl Fn(String) -> Html) -> Html {
+    match piece {
+        Piece::Plain(text) => words(unbroken(text)),
+        Piece::Strong(text) => html! { <strong>{ words(unbroken(text)) }</strong> },
+        Piece::Code(text) => html! { <code>{ text.to_owned() }</code> },
+        Piece::Link(text, to) => {
+            html! { <a href={to.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a> }
+        }
     }
 }
 

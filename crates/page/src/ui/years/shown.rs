@@ -119,7 +119,7 @@ impl Shown {
                 self.hung_us.clone_from(&tally.hung_us);
                 &tally.whole
             }
-            Sum::Failovers(_) | Sum::Worlds(_) => return,
+            Sum::Failovers(_) | Sum::Worlds(_) | Sum::Judged(_) => return,
         };
         if tally.years == self.tally.years {
             return;

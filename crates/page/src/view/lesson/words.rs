@@ -1,5 +1,5 @@
 //! The few signs that a lesson's text may have: `## ` before a heading, four spaces before code, `**strong**`,
-//! `` `code` ``, and `[words](https://…)`. Everything else is as it was typed.
+//! `` `code` ``, `[words](https://…)`, and `| rows | of a table |`. Everything else is as it was typed.
 
 /// A line, or several of code.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -10,6 +10,8 @@ pub enum Line<'a> {
     Code(String),
     /// A paragraph.
     Words(Vec<Piece<'a>>),
+    /// Rows of cells. There is a first one, which names the columns.
+    Table(Vec<Vec<Vec<Piece<'a>>>>),
 }
 
 /// A part of a paragraph.
@@ -36,6 +38,14 @@ pub fn lines(text: &str) -> Vec<Line<'_>> {
             }
         } else if let Some(heading) = line.strip_prefix("## ") {
             lines.push(Line::Heading(heading.trim()));
+        } else if let Some(row) = line.trim().strip_prefix('|').and_then(|row| row.strip_suffix('|')) {
+            let cells = row.split('|').map(|cell| pieces(cell.trim())).collect();
+            match lines.last_mut() {
+                // The rule below the names of the columns.
+                Some(Line::Table(_)) if row.chars().all(|sign| "|-: ".contains(sign)) => {}
+                Some(Line::Table(rows)) => rows.push(cells),
+                _ => lines.push(Line::Table(vec![cells])),
+            }
         } else if !line.trim().is_empty() {
             lines.push(Line::Words(pieces(line.trim())));
         }
@@ -108,7 +118,7 @@ mod tests {
 
     #[test]
     fn what_only_looks_like_a_sign_stays_as_it_was_typed() {
-        for typed in ["2 * 3 ** 4", "**", "a [note] (1)", "[x](javascript:alert(1))", "**open", "#1"] {
+        for typed in ["2 * 3 ** 4", "**", "a [note] (1)", "[x](javascript:alert(1))", "**open", "#1", "|", "|x| > 1"] {
             assert_eq!(lines(typed), [Words(vec![Plain(typed)])], "{typed}");
         }
     }
