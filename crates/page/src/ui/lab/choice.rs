@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use super::Lab;
 use crate::ha::Part;
+use crate::view::spacetime::Where;
 use crate::why::{self, Cause};
 
 impl Lab {
@@ -32,9 +33,11 @@ impl Lab {
         self.chosen = Some(cause.order);
         self.chosen_on = self.player.branch();
         // Whose state machine shows what happened.
-        let machine =
-            cause.event.machine().filter(|machine| matches!(self.part(*machine), Part::Data(_) | Part::Member(_)));
-        self.selected = machine.unwrap_or(self.selected);
+        if let Where::Lane(machine) = Where::of(&cause.event)
+            && matches!(self.part(machine), Part::Data(_) | Part::Member(_))
+        {
+            self.selected = machine;
+        }
     }
 
     /// The link that is chosen.
