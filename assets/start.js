@@ -12,7 +12,7 @@
   }
   root.dataset.frame = place;
   // Whether the address leads to a moment: newcomers need nothing of the program that reads those.
-  if (location.hash.startsWith('#m=') || query.has('scenario')) root.dataset.moment = '';
+  if (location.hash.startsWith('#m=') || /[?&](scenario|seed|start|at)=/.test(location.search)) root.dataset.moment = '';
   const inTab = (name) => 'ha-lab.' + place + name;
   const dark = matchMedia('(prefers-color-scheme: dark)').matches;
   root.dataset.theme = query.get('theme') || kept('theme') || (dark ? 'dark' : 'light');

@@ -1,14 +1,11 @@
-// <ha-lab scenario="split-brain"></ha-lab>: HA Lab in any page. See docs/embedding.md.
-customElements.get('ha-lab') || (() => {
+// HA Lab in any page. See docs/embedding.md.
+if (!customElements.get('ha-lab')) {
   const home = new URL('.', (document.currentScript ?? document.querySelector('script[src*="ha-lab.js"]')).src);
-  const make = (tag, more, ...inside) => {
-    const element = Object.assign(document.createElement(tag), more);
-    element.append(...inside);
-    return element;
-  };
+  const make = (tag, more) => Object.assign(document.createElement(tag), more);
   const runs = typeof WebAssembly === 'object';
   const styles = new CSSStyleSheet();
-  styles.replaceSync(`:host, iframe { display: block } iframe { width: 100%; border: 0 } [hidden] { display: none }
+  styles.replaceSync(`:host, iframe, img { display: block } a { word-break: break-all }
+    iframe { width: 100%; border: 0 } [hidden] { display: none }
     @media print { iframe { display: none } [hidden] { display: block } }`);
   // A file has no origin to name.
   const to = home.origin === 'null' ? '*' : home.origin;
@@ -16,30 +13,27 @@ customElements.get('ha-lab') || (() => {
 
   customElements.define('ha-lab', class extends HTMLElement {
     static observedAttributes = ['scenario', 'moment', 'theme', 'lang', 'height'];
+    #link = make('a');
     #frame;
     #queue = [];
     #ends;
-    #look = '';
+    #look;
     #shown = true;
 
     constructor() {
       super();
-      const root = this.attachShadow({ mode: 'open' });
-      root.adoptedStyleSheets = [styles];
-      // For paper, and for browsers without WebAssembly.
-      const link = make('a', { href: home }, make('img', { src: new URL('ha-lab.svg', home), alt: '' }), make('p', {}, 'HA Lab: ' + home));
-      root.append(make('slot', { hidden: runs }, link));
+      this.attachShadow({ mode: 'open' }).adoptedStyleSheets = [styles];
+      this.shadowRoot.appendChild(make('slot', { hidden: runs })).append(this.#link);
     }
 
     connectedCallback() {
+      const src = this.#point();
       if (!runs) return;
-      const query = new URLSearchParams({ embed: '', origin, ...this.#looks() });
-      for (const name of asked) if (this.hasAttribute(name)) query.set(name, this.getAttribute(name));
-      const moment = this.getAttribute('moment');
-      const address = new URL('index.html?' + query, home);
-      if (moment) address.hash = 'm=' + moment.split('#m=').pop();
-      const title = this.title || (/^zh/i.test(query.get('lang')) ? '高可用实验室' : 'HA Lab');
-      this.#frame = make('iframe', { loading: 'lazy', src: address, title, name: 'ha-lab-' + [...document.querySelectorAll('ha-lab')].indexOf(this) });
+      const looks = this.#looks();
+      src.search += '&embed&' + new URLSearchParams({ origin, ...looks });
+      const title = this.title || (/^zh/i.test(looks.lang) ? '高可用实验室' : 'HA Lab');
+      const name = 'ha-lab-' + [...document.querySelectorAll('ha-lab')].indexOf(this);
+      this.#frame = make('iframe', { loading: 'lazy', src, title, name });
       this.#size(420);
       // Where React and its like do not look.
       this.shadowRoot.append(this.#frame);
@@ -70,9 +64,23 @@ customElements.get('ha-lab') || (() => {
     play() { this.#ask('play') }
     pause() { this.#ask('pause') }
     seek(at_s) { this.#ask('seek', { at_s }) }
-    kill(on = 'master') { this.#ask('kill', { on }) }
-    restart(on = 'master') { this.#ask('restart', { on }) }
-    load(what) { this.#ask('load', typeof what === 'string' ? { scenario: what } : what) }
+    kill(on) { this.#ask('kill', { on }) }
+    restart(on) { this.#ask('restart', { on }) }
+    load(what) {
+      if (typeof what === 'string') what = { scenario: what };
+      this.#point((name) => what[name]);
+      this.#ask('load', what);
+    }
+
+    // The link for paper, and for browsers without WebAssembly.
+    #point(get = (name) => this.getAttribute(name)) {
+      const url = new URL('index.html', home);
+      for (const name of asked) if (get(name) != null) url.searchParams.set(name, get(name));
+      if (get('moment')) url.hash = 'm=' + get('moment').split('#m=').pop();
+      this.#link.href = url;
+      this.#link.replaceChildren(make('img', { src: home + 'ha-lab.svg', alt: 'HA Lab' }), url);
+      return url;
+    }
 
     #ask(what, more) {
       const message = { ...more, 'ha-lab': 1, do: what };
@@ -92,7 +100,6 @@ customElements.get('ha-lab') || (() => {
       this.dispatchEvent(new CustomEvent(event, { detail }));
     }
 
-    // The height that somebody has written, or the one that the lab needs.
     #size(wanted) {
       const height = this.getAttribute('height') ?? wanted;
       if (height) this.#frame.style.height = isNaN(height) ? height : height + 'px';
@@ -114,4 +121,4 @@ customElements.get('ha-lab') || (() => {
       this.#shown = shown;
     }
   });
-})();
+}

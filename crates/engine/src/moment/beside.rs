@@ -52,7 +52,16 @@ impl Beside {
     /// Says what is wrong with it.
     pub fn from_link(word: &str) -> Result<Option<Self>, MomentError> {
         let document = serde_json::from_str(&link::unpack(word)?).map_err(|_| MomentError::Damaged)?;
-        let moment = Moment::from_value(&document)?;
+        Self::from_value(&document)
+    }
+
+    /// The same of a document that has been read.
+    ///
+    /// # Errors
+    ///
+    /// Says what is wrong with it.
+    pub fn from_value(document: &Value) -> Result<Option<Self>, MomentError> {
+        let moment = Moment::from_value(document)?;
         if !document[WITH].is_object() {
             return Ok(None);
         }

@@ -40,8 +40,12 @@ pub(super) fn pack(text: &str) -> String {
     format!("{PACKED}{}", URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), BEST)))
 }
 
-/// The text that a word holds.
-pub(super) fn unpack(word: &str) -> Result<String, MomentError> {
+/// The text that a word holds: what the file of its moment has in it.
+///
+/// # Errors
+///
+/// Says what is wrong with the word.
+pub fn unpack(word: &str) -> Result<String, MomentError> {
     let word = word.trim();
     let word = word.split_once(MARK).map_or(word, |(_, word)| word);
     let Some(packed) = word.strip_prefix(PACKED) else {

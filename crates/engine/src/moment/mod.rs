@@ -35,6 +35,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 pub use beside::Beside;
+pub use link::unpack;
 
 use crate::player::{Player, Session, SessionError};
 use crate::scenario::{Scenario, Target, Text, parse, preset, presets, shorten, to_value};
@@ -73,6 +74,18 @@ pub struct Shown {
     /// Thousandths of real time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub speed_permille: Option<u32>,
+    /// `stage` or `spacetime`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub view: Option<String>,
+    /// The chosen event, by its number in the trace.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub event: Option<u64>,
+    /// What led to that event is listed.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub why: bool,
+    /// The outage that is taken apart, by its place in the ledger.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outage: Option<usize>,
 }
 
 /// Why a text is no moment.

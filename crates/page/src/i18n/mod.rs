@@ -118,7 +118,7 @@ pub use labels::{ClusterOptions, Figures, Label, Options, PoolOptions, option};
 pub use message::{kind, message, message_between, timer, timer_among};
 pub use names::Names;
 pub use note::{note, refusal};
-pub use notice::{carried_over, moved_to_redo, no_moment, redone, undone};
+pub use notice::{carried_over, moved_to_redo, no_moment, out_of_range, passed_over, redone, undone};
 pub use number::{
     clock, clock_fine, count, duration, length, nines, on_axis, parts, percent, percent_number, ppm, times, unbroken,
 };

@@ -1,8 +1,9 @@
 //! What the page says about itself.
 
-use super::{Lang, action};
+use super::{Lang, action, count, length};
 use crate::moment::MomentError;
 use crate::scenario::Action;
+use crate::typed::Wanted;
 
 /// Acting in the past has moved later actions out of the way.
 pub fn moved_to_redo(lang: Lang, actions: usize) -> String {
@@ -80,4 +81,20 @@ pub fn no_moment(lang: Lang, why: &MomentError) -> String {
         }
     };
     say!(lang, "This link cannot be opened: {reason}.", "无法打开此链接：{reason}。")
+}
+
+/// A number is none of those that its field takes.
+pub fn out_of_range(lang: Lang, wanted: Wanted, least: u64, most: u64) -> String {
+    let is_time = matches!(wanted, Wanted::Time { .. });
+    let [least, most] = [least, most].map(|end| if is_time { length(lang, end) } else { count(end) });
+    if is_time {
+        say!(lang, "It must be a time from {least} to {most}.", "时间应在 {least}到 {most}之间。")
+    } else {
+        say!(lang, "It must be a whole number from {least} to {most}.", "应为 {least} 到 {most} 之间的整数。")
+    }
+}
+
+/// A field of the address cannot be used, and why.
+pub fn passed_over(lang: Lang, field: &str, why: &str) -> String {
+    say!(lang, "“{field}” in the address was ignored. {why}", "已忽略网址中的参数“{field}”：{why}")
 }

@@ -20,6 +20,10 @@ texts! {
     numbers: "Figures", "指标";
     save_svg: "Save as SVG", "保存为 SVG";
     save_png: "Save as PNG", "保存为 PNG";
+    save_moment: "Save as file", "保存为文件";
+    opened: "Moment opened.", "已打开保存的时刻。";
+    file_bad: "This file is not a moment that the lab can open:", "无法打开这个文件中保存的时刻：";
+    code_on_paper: "The QR code of this link is too fine for a screen. The printed sheet has it.", "此链接的二维码太密，在屏幕上难以识别，请打印后扫码。";
     print: "Print…", "打印…";
     no_states: "This machine has no roles to change between.", "这台机器没有可切换的角色。";
 }
@@ -34,12 +38,12 @@ impl Lang {
     }
 }
 
-/// Why a link has no code: it has so many letters, and a code that phones can read holds so many.
+/// Why a link has no code: it has so many letters, and a code holds so many.
 pub fn no_code(lang: Lang, length: usize, most: usize) -> String {
     let (length, most) = (count(length as u64), count(most as u64));
     say!(
         lang,
-        "No QR code: the link has {length} characters, and phones read at most {most} from a screen.",
-        "没有二维码：链接有 {length} 个字符，而手机能从屏幕上识别的二维码最多容纳 {most} 个。"
+        "No QR code: the link has {length} characters, and a code holds at most {most}.",
+        "没有二维码：链接有 {length} 个字符，而二维码最多容纳 {most} 个。"
     )
 }

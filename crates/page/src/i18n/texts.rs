@@ -70,7 +70,7 @@ texts! {
     link_copy: "Copy", "复制";
     link_copied: "Link copied.", "链接已复制。";
     link_by_hand: "This browser lets no page copy: select the link and copy it yourself.", "此浏览器不允许页面写入剪贴板：请选中链接后手动复制。";
-    link_long: "This link is long, and some programs cut long links. If it does not open elsewhere, save the scenario as a file and send that.", "此链接较长，有些软件会把它截断。如果对方打不开，请把场景存为文件后发送。";
+    link_long: "This link is long, and some programs cut long links. If it does not open elsewhere, save the moment as a file and send that.", "此链接较长，有些软件会把它截断。如果对方打不开，请把这一刻保存为文件后发送。";
     link_differs: "This link was made with another version of the lab. The same was done here, but it went differently.", "此链接由其他版本的实验室生成。这里重复了相同的操作，但结果有所不同。";
     opened: "Scenario opened.", "场景已打开。";
 

@@ -448,11 +448,16 @@ impl App {
     }
 
     fn play(&mut self, scenario: Scenario) {
+        self.show_the_lab();
+        self.lab.load(scenario);
+    }
+
+    /// Makes way for another run.
+    fn show_the_lab(&mut self) {
         self.close();
         if self.lab.numbers {
             browser::go_to(numbers::LAB);
         }
-        self.lab.load(scenario);
         // What stands around the stage has another size with it.
         self.fitted = false;
     }
@@ -466,6 +471,11 @@ impl App {
             }
             Some(Err(unusable)) => return self.lab.unusable = Some(unusable),
             None => {}
+        }
+        match text.as_ref().map_or(Ok(false), |text| self.lab.open_file(text)) {
+            Ok(true) => return self.show_the_lab(),
+            Err(unusable) => return self.lab.unusable = Some(unusable),
+            Ok(false) => {}
         }
         let read = text.map_err(Unusable::NoText);
         match read.and_then(|text| scenario::parse(&text).map_err(|problems| Unusable::Wrong(problems.0))) {

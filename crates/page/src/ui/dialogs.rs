@@ -137,6 +137,7 @@ fn errors(lab: &Lab) -> Html {
         None => return html! {},
         Some(Unusable::NoText(why)) => (no_text(lab.lang, *why), &[][..]),
         Some(Unusable::Wrong(problems)) => (t.file_bad.into(), &problems[..]),
+        Some(Unusable::Moment(problems)) => (lab.lang.share().file_bad.into(), &problems[..]),
         Some(Unusable::Lesson(problems)) => (lab.lang.lesson().file_bad.into(), &problems[..]),
     };
     html! {

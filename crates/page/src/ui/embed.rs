@@ -15,8 +15,9 @@ use super::lab::{Lab, asked_for};
 use super::parts::Button;
 use super::stage;
 use crate::i18n::{live, percent};
-use crate::player::Session;
+use crate::moment::Moment;
 use crate::sim::SimTime;
+use crate::view::entry::Entry;
 use host::Host;
 
 /// Height of the bar below a small stage, as main.css has it.
@@ -51,7 +52,7 @@ pub struct Embed {
     end: Option<SimTime>,
     loops: bool,
     /// What its host has asked for, at its beginning.
-    begin: Option<Session>,
+    begin: Option<Moment>,
     /// Who asks and is told; none if the address did not say.
     host: Option<Host>,
     /// Where it was when it was looked at last.
@@ -99,13 +100,14 @@ impl Embed {
 /// Reads the rest of what the host has asked for, and begins to listen, once the whole program is here.
 #[inline(never)]
 pub fn settle(lab: &mut Lab, ask: &Ask) {
-    let begin = lab.asked_session();
+    let begin = lab.asked_moment();
+    lab.tell_misread();
     let Some(embed) = &mut lab.embed else { return };
     embed.begin = Some(begin);
     if std::mem::replace(&mut embed.is_settled, true) {
         return;
     }
-    embed.end = asked_for("end").and_then(|text| super::lab::time(&text));
+    embed.end = asked_for("end").and_then(|text| Entry::TIME.read(&text)).map(SimTime::from_us);
     embed.loops = browser::search().contains("loop");
     embed.host = asked_for("origin").map(Host::new);
     if embed.host.is_some() {
@@ -137,26 +139,29 @@ fn again(lab: &mut Lab) {
 }
 
 /// Plays something else, from where it says.
-fn begin_with(lab: &mut Lab, session: Session) {
+fn begin_with(lab: &mut Lab, mut moment: Moment) {
+    // It speaks the language of the page around.
+    moment.shown.lang = None;
     let was_playing = lab.pace.playing;
     if let Some(embed) = &mut lab.embed {
-        embed.was = session.now;
-        embed.begin = Some(session.clone());
+        embed.was = moment.session.now;
+        embed.begin = Some(moment.clone());
     }
-    lab.resume(session);
+    lab.open(moment);
     lab.pace.playing = was_playing;
 }
 
 /// After each frame: stops at the end, or begins again; and tells the host what has happened.
 #[inline(never)]
 pub fn turn(lab: &mut Lab) {
+    host::catch_up(lab);
     let (now, is_on_its_way) = (lab.player.now(), lab.is_on_its_way());
     let Some(embed) = lab.embed.as_mut().filter(|embed| embed.is_settled && !is_on_its_way) else { return };
     let was = std::mem::replace(&mut embed.was, now);
     let end = embed.end.filter(|end| was < *end && *end <= now);
     let is_over = lab.pace.playing && end.is_some();
     // Who has done something by hand wants to see what came of it.
-    let is_theirs = embed.begin.as_ref().is_some_and(|begin| begin.actions.len() < lab.player.actions().len());
+    let is_theirs = embed.begin.as_ref().is_some_and(|begin| begin.session.actions.len() < lab.player.actions().len());
     let loops = embed.loops && !is_theirs;
     let host = embed.host.take();
     // It may have run past it while the rest of the program was still on its way.

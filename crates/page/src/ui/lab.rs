@@ -2,6 +2,7 @@
 
 mod address;
 mod choice;
+mod file;
 mod fit;
 mod kept;
 mod moving;
@@ -37,7 +38,7 @@ use crate::study::predict::Prediction;
 use crate::view::{self, Path, Plan, form};
 use crate::why::Cause;
 
-pub use address::{asked_for, time, written};
+pub use address::{asked_for, misread, written};
 pub use moving::RING;
 pub use shown::{Dialog, Filter, Tab, Unusable};
 
@@ -52,8 +53,6 @@ const RESUME_MS: f64 = 40.0;
 const RENDER_MS: f64 = 100.0;
 /// Real time between two announcements to screen readers.
 const SPEAK_MS: f64 = 2_000.0;
-/// Real time between two savings of the session.
-const SAVE_MS: f64 = 2_000.0;
 
 /// The page's state.
 pub struct Lab {
@@ -143,7 +142,7 @@ pub struct Lab {
     rendered_at: f64,
     saved_at: f64,
     /// What was saved then.
-    saved: (SimTime, u32, usize),
+    saved: Option<Box<kept::Place>>,
     told_unkept: bool,
     /// Where the lab is on its way to.
     resume_to: Option<SimTime>,
@@ -153,8 +152,10 @@ pub struct Lab {
     address: String,
     /// The hash of the trace that a link has promised for there.
     promised: Option<u64>,
-    /// The same, and what the link wants to be shown with which the page was opened: until the whole program is here.
-    asked: Option<Box<(Option<u64>, Shown)>>,
+    /// What it wants to be marked there.
+    awaited: Option<Box<Shown>>,
+    /// What the page was opened with: until the whole program is here.
+    asked: Option<Box<kept::Asked>>,
     /// The playhead is being dragged: time stands still.
     pub held: bool,
     /// Something has changed since the last frame was painted.
@@ -193,7 +194,7 @@ pub struct Lab {
 
 /// What a lab begins with: the run, where it is on its way to, how it is played, what was left for it, and what a link has asked
 /// for.
-type Begun = (Player, Option<SimTime>, Pace, Option<Left>, Option<Box<(Option<u64>, Shown)>>);
+type Begun = (Player, Option<SimTime>, Pace, Option<Left>, Option<Box<kept::Asked>>);
 
 /// Where main.css lays the page out for a phone.
 const NARROW: &str = "(max-width: 940px)";
@@ -272,13 +273,14 @@ impl Lab {
             last_frame: None,
             rendered_at: 0.0,
             saved_at: 0.0,
-            saved: Default::default(),
+            saved: None,
             told_unkept: false,
             resume_to,
             origin: None,
             address: String::new(),
             // Compared when the lab gets there.
-            promised: asked.as_ref().and_then(|asked| asked.0),
+            promised: asked.as_ref().and_then(|asked| asked.hash),
+            awaited: None,
             asked,
             held: false,
             dirty: true,
@@ -339,6 +341,7 @@ impl Lab {
         self.player = player;
         self.beside = None;
         self.origin = None;
+        (self.promised, self.awaited, self.saved) = (None, None, None);
         self.predicted.take();
         let slow_at_faults = self.pace.slow_at_faults;
         self.pace = Pace::new(self.player.scenario().view.speed_permille);
@@ -403,6 +406,14 @@ impl Lab {
         if !was_past && self.player.now() < self.player.explored() {
             self.say(self.lang.texts().in_the_past);
         }
+    }
+
+    /// Goes to a moment however far: what was never played is played a slice in each frame.
+    pub fn set_out(&mut self, to: SimTime) {
+        self.player.seek(to.min(self.player.explored()));
+        self.moved();
+        (self.promised, self.awaited) = (None, None);
+        self.resume_to = (self.player.now() < to).then_some(to);
     }
 
     /// The master, as pictures see it.
@@ -475,7 +486,7 @@ impl Lab {
             let is_held = |player: &Player| player.breach().is_some_and(|breach| breach.because.is_none());
             if self.player.play(to, enough) >= to || is_held(&self.player) {
                 self.moved();
-                self.compare_with_promise();
+                self.arrive();
             }
         } else {
             let now = self.player.now();

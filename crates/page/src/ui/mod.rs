@@ -13,6 +13,7 @@ mod code;
 mod compare;
 mod dialogs;
 mod embed;
+mod entry;
 mod explain;
 mod guide;
 mod icons;

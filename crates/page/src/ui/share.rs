@@ -1,4 +1,4 @@
-//! What one takes along of a moment: its link, the link as a code for phones, figures of it, and a sheet to be printed.
+//! What one takes along of a moment: its link, a code for phones, its file, figures of it, and a sheet to be printed.
 
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::js_sys::{Array, Function, Reflect};
@@ -13,6 +13,7 @@ use super::lab::Lab;
 use super::parts::{Button, text};
 use super::styles::Styles;
 use crate::i18n::{clock, no_code};
+use crate::moment::unpack;
 use crate::view::figure::{Look, Palette, What, spacetime_as};
 use crate::view::{qr, saved};
 
@@ -56,16 +57,15 @@ pub fn fulfil(lab: &mut Lab, wish: Wish) {
 pub fn view(lab: &Lab, ask: &Ask) -> Html {
     let s = lab.lang.share();
     let link = lab.link();
-    let code = code_or_why(lab, &link);
     let body = html! {
         <>
             <Styles css={STYLES} />
             <div class="body share">
                 { address(lab, &link, ask) }
                 { figure(lab, ask) }
-                <div class="code">{ code.clone() }<p class="fine">{ s.code_explain }</p></div>
+                <div class="code">{ code_or_why(lab, &link) }</div>
             </div>
-            { sheet(lab, &link, code) }
+            { sheet(lab, &link) }
         </>
     };
     frame(lab, ask, "sharing", s.title, s.explain, body, html! {})
@@ -75,6 +75,7 @@ pub fn view(lab: &Lab, ask: &Ask) -> Html {
 fn address(lab: &Lab, link: &str, ask: &Ask) -> Html {
     let (t, s) = (lab.lang.texts(), lab.lang.share());
     let select = |event: yew::FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
+    let name = saved::of_scenario(lab.player.scenario(), lab.lang, "moment", Some(lab.player.now()), "json");
     html! {
         <div class="address">
             <div class="link">
@@ -82,6 +83,10 @@ fn address(lab: &Lab, link: &str, ask: &Ask) -> Html {
                     data-testid="moment" onfocus={select} />
                 { Button { test: "moment-copy".into(), class: "primary", text: t.link_copy, ..Button::default() }
                     .html(ask, Msg::Copy(link.to_owned())) }
+                if let Ok(text) = unpack(link) {
+                    <a class="button" data-testid="save-moment" download={name}
+                        href={browser::data_url("application/json", &text)}>{ s.save_moment }</a>
+                }
             </div>
             if link.len() > HANDY { <p data-testid="moment-long">{ t.link_long }</p> }
         </div>
@@ -90,8 +95,13 @@ fn address(lab: &Lab, link: &str, ask: &Ask) -> Html {
 
 /// The code of the link, or why it has none.
 fn code_or_why(lab: &Lab, link: &str) -> Html {
-    let why = || html! { <p data-testid="no-code">{ no_code(lab.lang, link.len(), qr::LONGEST) }</p> };
-    code::view(link, lab.lang.share().code).unwrap_or_else(why)
+    let s = lab.lang.share();
+    if let Some(code) = code::view(link, s.code) {
+        return html! { <>{ code }<p class="fine">{ s.code_explain }</p></> };
+    }
+    let most = qr::LONGEST_ON_PAPER;
+    let why = if link.len() <= most { s.code_on_paper.to_owned() } else { no_code(lab.lang, link.len(), most) };
+    html! { <p data-testid="no-code">{ why }</p> }
 }
 
 /// The chosen figure as an SVG, in this theme.
@@ -141,7 +151,10 @@ fn figure(lab: &Lab, ask: &Ask) -> Html {
 }
 
 /// What is printed instead of the page: the figure in light colours, what it shows, and the way back to it.
-fn sheet(lab: &Lab, link: &str, code: Html) -> Html {
+fn sheet(lab: &Lab, link: &str) -> Html {
+    let code = code::on_paper(link, lab.lang.share().code);
+    // A large code takes the room of letters that nobody would type.
+    let is_spelled = link.len() <= qr::LONGEST || code.is_none();
     let scenario = lab.player.scenario();
     let title = text(lab.lang, &scenario.title);
     let title = if title.is_empty() { lab.lang.texts().own_system } else { title };
@@ -156,9 +169,9 @@ fn sheet(lab: &Lab, link: &str, code: Html) -> Html {
                 <div>
                     <h2>{ format!("{title} · {}", clock(lab.player.now().us())) }</h2>
                     <p class="told">{ text(lab.lang, &scenario.story) }</p>
-                    <p class="where">{ link.to_owned() }</p>
+                    if is_spelled { <p class="where">{ link.to_owned() }</p> }
                 </div>
-                { code }
+                { code.unwrap_or_default() }
             </div>
         </section>
     }

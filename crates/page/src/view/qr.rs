@@ -12,12 +12,14 @@ use std::fmt::Write as _;
 
 use qrcodegen::{QrCode, QrCodeEcc, QrSegment, Version};
 
-/// The largest size that is made, of the 40 that there are: with its margin it is 105 squares wide. Three pixels for each of
+/// The largest size for a screen, of the 40 that there are: with its margin it is 105 squares wide. Three pixels for each of
 /// them make 315, which is as much as a dialog, a phone's screen and a slide's corner have for it; with fewer, the squares run
 /// into each other in a phone's camera.
 const LARGEST: u8 = 20;
 /// The longest text in bytes that such a code holds.
 pub const LONGEST: usize = 858;
+/// The same on paper, which has room for the largest size.
+pub const LONGEST_ON_PAPER: usize = 2_953;
 /// Squares that stay white around a code (ISO/IEC 18004).
 const MARGIN: i32 = 4;
 
@@ -32,10 +34,18 @@ pub struct Code {
 
 /// The code of a text; none if it is longer than [`LONGEST`].
 pub fn code(text: &str) -> Option<Code> {
-    let (least, most) = (Version::MIN, Version::new(LARGEST));
+    up_to(text, Version::new(LARGEST))
+}
+
+/// The same for paper; none if it is longer than [`LONGEST_ON_PAPER`].
+pub fn on_paper(text: &str) -> Option<Code> {
+    up_to(text, Version::MAX)
+}
+
+fn up_to(text: &str, most: Version) -> Option<Code> {
     // A screen has no scratches: with the least correction the squares are the largest.
     let segments = QrSegment::make_segments(text);
-    let code = QrCode::encode_segments_advanced(&segments, QrCodeEcc::Low, least, most, None, true).ok()?;
+    let code = QrCode::encode_segments_advanced(&segments, QrCodeEcc::Low, Version::MIN, most, None, true).ok()?;
     let mut path = String::new();
     for y in 0..code.size() {
         let mut x = 0;
@@ -60,5 +70,7 @@ mod tests {
         let code_of = |length| code(&"a".repeat(length));
         assert_eq!(code_of(LONGEST).map(|code| code.side), Some(105));
         assert_eq!(code_of(LONGEST + 1), None);
+        let printed = |length| on_paper(&"a".repeat(length)).map(|code| code.side);
+        assert_eq!([LONGEST_ON_PAPER, LONGEST_ON_PAPER + 1].map(printed), [Some(185), None]);
     }
 }

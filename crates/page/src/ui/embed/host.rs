@@ -14,12 +14,14 @@ use crate::i18n::{self, Lang};
 use crate::scenario::{Action, Target, read_back, to_value};
 use crate::sim::SimTime;
 use crate::ui::browser;
-use crate::ui::lab::{Lab, written};
+use crate::ui::lab::{Lab, misread, written};
 
 /// The version that is spoken.
 const VERSION: u64 = 1;
 /// Nothing that can be asked for is longer, in letters.
 const LONGEST: usize = 20_000;
+/// Most commands that wait.
+const WAITING: usize = 100;
 
 /// The page around.
 pub struct Host {
@@ -31,11 +33,21 @@ pub struct Host {
     /// Thousandths of a percent.
     availability: Option<u64>,
     height: f64,
+    /// Commands for the moment to which the lab is on its way, and all that came after them.
+    waiting: Vec<Value>,
 }
 
 impl Host {
     pub fn new(origin: String) -> Self {
-        Self { origin, is_greeted: false, failovers: 0, outages: (0, true), availability: None, height: 0.0 }
+        Self {
+            origin,
+            is_greeted: false,
+            failovers: 0,
+            outages: (0, true),
+            availability: None,
+            height: 0.0,
+            waiting: Vec::new(),
+        }
     }
 
     /// Says something.
@@ -108,9 +120,36 @@ pub fn hear(lab: &mut Lab, event: &MessageEvent) {
     if said["ha-lab"] != VERSION {
         return;
     }
-    if let Err(why) = obey(lab, &said)
-        && let Some(host) = lab.embed.as_ref().and_then(|embed| embed.host.as_ref())
-    {
+    take(lab, said);
+}
+
+/// Does what has waited, once the lab is there.
+pub fn catch_up(lab: &mut Lab) {
+    if !lab.is_on_its_way() {
+        for said in host_of(lab).map(|host| std::mem::take(&mut host.waiting)).unwrap_or_default() {
+            take(lab, said);
+        }
+    }
+}
+
+fn host_of(lab: &mut Lab) -> Option<&mut Host> {
+    lab.embed.as_mut()?.host.as_mut()
+}
+
+/// Obeys, now or in its turn: a kill after a seek happens where that leads.
+fn take(lab: &mut Lab, said: Value) {
+    let is_on_its_way = lab.is_on_its_way();
+    let Some(host) = host_of(lab) else { return };
+    let waits = match said["do"].as_str() {
+        Some("load" | "look") => false,
+        Some("kill" | "restart") if is_on_its_way => true,
+        _ => !host.waiting.is_empty(),
+    };
+    if waits && host.waiting.len() < WAITING {
+        return host.waiting.push(said);
+    }
+    let done = if waits { Err(format!("{WAITING} commands are waiting already")) } else { obey(lab, &said) };
+    if let (Err(why), Some(host)) = (done, host_of(lab)) {
         host.say("refused", json!({ "do": said["do"], "why": why }));
     }
     lab.dirty = true;
@@ -120,6 +159,8 @@ fn obey(lab: &mut Lab, said: &Value) -> Result<(), String> {
     let field = |name: &str| match &said[name] {
         Value::Null => None,
         Value::String(text) => Some(text.clone()),
+        // 1.125 is not to be taken for thousands.
+        Value::Number(number) if number.is_f64() => number.as_f64().map(|number| format!("{number:.6}")),
         other => Some(other.to_string()),
     };
     // Whoever is not named is the master.
@@ -132,14 +173,19 @@ fn obey(lab: &mut Lab, said: &Value) -> Result<(), String> {
         "pause" => lab.pace.playing = false,
         "seek" => {
             let at_s = said["at_s"].as_f64().filter(|at_s| (0.0..=1e9).contains(at_s)).ok_or("at_s is no time")?;
-            lab.player.seek(SimTime::from_us((at_s * 1e6) as u64));
-            lab.moved();
+            lab.set_out(SimTime::from_us((at_s * 1e6) as u64));
         }
         "kill" => act(lab, Action::MachineCrash { on: on()? })?,
         "restart" => act(lab, Action::Restart { on: on()? })?,
         "load" => {
+            if let Some((name, why)) = misread(lab.lang, field).next() {
+                return Err(format!("{name}: {why}"));
+            }
             let moment = written(field).map_err(|why| i18n::no_moment(lab.lang, &why))?;
-            begin_with(lab, moment.session);
+            if let Some(host) = host_of(lab) {
+                host.waiting.clear();
+            }
+            begin_with(lab, moment);
         }
         "look" => {
             if let Some(theme) = said["theme"].as_str() {

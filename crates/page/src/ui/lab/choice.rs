@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use super::Lab;
 use crate::ha::Part;
+use crate::moment::Shown;
 use crate::view::spacetime::Where;
 use crate::why::{self, Cause};
 
@@ -15,6 +16,18 @@ impl Lab {
         match self.lit.first().copied() {
             Some(cause) => self.look_at(&cause),
             None => self.chosen = None,
+        }
+    }
+
+    /// Marks the event and the outage of a link. Playhead and selection stay as the link has them.
+    #[inline(never)]
+    pub(super) fn mark(&mut self, shown: &Shown) {
+        self.incident = shown.outage;
+        if let Some(order) = shown.event.filter(|order| *order < self.player.world().events()) {
+            self.lit = why::chain(&self.player, order).into();
+            self.chosen = self.lit.first().map(|cause| cause.order);
+            self.chosen_on = self.player.branch();
+            self.asks_why = shown.why;
         }
     }
 

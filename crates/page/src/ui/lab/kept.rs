@@ -1,11 +1,12 @@
-//! What a reload goes on with: the scenario, the moment, what was done by hand, and how fast it played.
+//! What a reload goes on with: the scenario, the moment, what was done by hand, what was shown, and how fast it played.
 //!
 //! The tab keeps it, so each tab has its own, and a copy of a tab has a copy. A browser may refuse to keep anything; the page
 //! says so once.
 
-use super::{Lab, SAVE_MS, address};
+use super::{Lab, address};
 use crate::moment::{Moment, Shown};
 use crate::player::{Pace, Player, Session};
+use crate::scenario::{read_back, to_value};
 use crate::sim::{Micros, SimTime};
 use crate::ui::browser;
 
@@ -15,10 +16,28 @@ const SESSION: &str = "session";
 const LEFT: &str = "left";
 /// Whether it played, how fast, and whether it slowed down at faults.
 const PACE: &str = "pace";
+/// What the page showed of it.
+const SHOWN: &str = "shown";
 /// What the page after a defect was told: `1`, to go to just before it; `0`, to begin anew.
 const RESUME: &str = "resume";
 /// How far before the last moment that was kept somebody wants to be who looks for a defect.
 const BEFORE_US: Micros = 1_000_000;
+/// Real time between two savings of the session.
+const SAVE_MS: f64 = 2_000.0;
+/// The same while the lab stands still, which is when people copy its address.
+const SAVE_STILL_MS: f64 = 400.0;
+
+/// Changes with everything that is worth keeping: playhead, course of events, deeds, whether it plays, what is shown.
+pub(super) type Place = (SimTime, u32, usize, bool, Shown);
+
+/// What a link or a reload asks for beside the run.
+pub(super) struct Asked {
+    /// What is promised of the trace.
+    pub hash: Option<u64>,
+    pub shown: Shown,
+    /// It comes from the address, and not from what the tab has kept.
+    pub is_link: bool,
+}
 
 /// What is gone on with.
 pub(super) struct TakenUp {
@@ -31,7 +50,7 @@ pub(super) struct TakenUp {
     /// What was played before an outage of years was opened.
     pub left: Option<Box<Session>>,
     /// What a link has promised of the trace there, and what the page is to show.
-    pub asked: Option<Box<(Option<u64>, Shown)>>,
+    pub asked: Option<Box<Asked>>,
 }
 
 impl TakenUp {
@@ -41,7 +60,10 @@ impl TakenUp {
         let (player, to) = moment.session.resume();
         let mut pace = Pace::new(player.scenario().view.speed_permille);
         pace.playing = false;
-        Self { player, to, pace, left: None, asked: Some(Box::new((moment.hash, moment.shown))) }
+        // A guest does not stay at the very beginning.
+        let hash = moment.hash.filter(|_| to > SimTime::ZERO);
+        let asked = Asked { hash, shown: moment.shown, is_link: true };
+        Self { player, to, pace, left: None, asked: Some(Box::new(asked)) }
     }
 }
 
@@ -90,11 +112,20 @@ fn read(text: &str) -> Option<TakenUp> {
         pace.playing = false;
     }
     let left = browser::tab_kept(LEFT).and_then(|left| Session::from_json(&left).ok()).map(Box::new);
-    Some(TakenUp { player, to, pace, left, asked: None })
+    // A defect may lie in what was shown.
+    let asked = shown().filter(|_| wish.is_none()).map(|shown| Box::new(Asked { hash: None, shown, is_link: false }));
+    Some(TakenUp { player, to, pace, left, asked })
+}
+
+/// What was shown before a reload. Who comes by a plain address sees the stage, and a language in the address counts.
+fn shown() -> Option<Shown> {
+    let text = browser::tab_kept(SHOWN).filter(|_| !browser::hash().is_empty())?;
+    let shown: Shown = read_back(&text).ok()?;
+    Some(Shown { lang: shown.lang.filter(|_| address::asked_for("lang").is_none()), ..shown })
 }
 
 fn forget() {
-    for name in [SESSION, PACE, LEFT] {
+    for name in [SESSION, PACE, LEFT, SHOWN] {
         browser::tab_forget(name);
     }
 }
@@ -112,14 +143,15 @@ impl Lab {
             return;
         }
         self.saved_at = browser::now_ms();
-        self.saved = self.place();
+        self.saved = Some(Box::new(self.place()));
         let mut session = self.player.session();
         // Who is on the way to a moment is kept there.
         session.now = self.resume_to.unwrap_or(session.now);
         let Pace { playing, speed_permille, slow_at_faults, .. } = self.pace;
         let pace = format!("{} {speed_permille} {}", u8::from(playing), u8::from(slow_at_faults));
         let left = self.left.as_ref().map_or_else(String::new, |left| left.to_json());
-        let all = [(SESSION, &session.to_json()), (PACE, &pace), (LEFT, &left)];
+        let shown = to_value(&self.shown()).to_string();
+        let all = [(SESSION, &session.to_json()), (PACE, &pace), (LEFT, &left), (SHOWN, &shown)];
         let is_kept = all.iter().all(|(name, text)| browser::tab_keep(name, text));
         if !is_kept {
             // What was kept before is of another moment: better nothing than that.
@@ -131,7 +163,8 @@ impl Lab {
 
     /// Saves if something has changed since it last did, every now and then.
     pub(super) fn save_in_time(&mut self, now_ms: f64) {
-        if self.whole && self.embed.is_none() && now_ms - self.saved_at > SAVE_MS && self.saved != self.place() {
+        let every_ms = if self.pace.playing { SAVE_MS } else { SAVE_STILL_MS };
+        if self.whole && self.embed.is_none() && now_ms - self.saved_at > every_ms && self.has_changed() {
             self.save();
         }
     }
@@ -144,8 +177,12 @@ impl Lab {
         }
     }
 
-    /// Changes with everything that is worth keeping.
-    fn place(&self) -> (SimTime, u32, usize) {
-        (self.player.now(), self.player.branch(), self.player.actions().len())
+    #[inline(never)]
+    fn has_changed(&self) -> bool {
+        self.saved.as_deref() != Some(&self.place())
+    }
+
+    fn place(&self) -> Place {
+        (self.player.now(), self.player.branch(), self.player.actions().len(), self.pace.playing, self.shown())
     }
 }

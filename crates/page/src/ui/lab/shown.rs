@@ -73,4 +73,6 @@ pub enum Unusable {
     Wrong(Vec<Problem>),
     /// This is wrong with the lesson in it.
     Lesson(Vec<Problem>),
+    /// This is wrong with the moment in it.
+    Moment(Vec<Problem>),
 }

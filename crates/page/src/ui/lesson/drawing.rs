@@ -1,11 +1,11 @@
 //! The paper on which a reader draws how availability will go, and on which the run then draws how it went.
 
 use web_sys::PointerEvent;
-use yew::{Html, InputEvent, KeyboardEvent, html};
+use yew::{Html, KeyboardEvent, html};
 
 use super::super::app::{Ask, Msg};
 use super::super::browser;
-use super::super::dialogs::typed;
+use super::super::entry::NumberField;
 use super::super::lab::Lab;
 use super::super::parts::class_list;
 use super::Wish;
@@ -14,6 +14,7 @@ use crate::i18n::forecast as say;
 use crate::i18n::{Lang, unbroken};
 use crate::lesson::{ALL, Came, Curve, Foreseen, Step};
 use crate::sim::Micros;
+use crate::view::entry::Entry;
 use crate::view::fixed;
 use crate::view::lesson::{Answers, Drawing, Grid, Pen, curve_of};
 
@@ -223,17 +224,17 @@ fn field(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, ask: &Ask) -> Html {
 fn typing(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, ask: &Ask) -> Html {
     let f = lab.lang.forecast();
     let outage = drawn.and_then(|drawn| drawn.outage(grid));
-    let step = fixed(grid.step_us as f64 / 1e6, 1).to_string();
     let seconds =
         |us: Option<Micros>| us.map(|us| fixed(us as f64 / 1e6, 1).to_string().trim_end_matches(".0").to_owned());
-    let input = |test: &'static str, label: &'static str, value: Option<String>, pen: fn(String) -> Pen| {
-        let ask = ask.clone();
-        let oninput = move |event: InputEvent| ask.emit(Msg::Lesson(Wish::Draw(pen(typed(&event)))));
+    let left = drawn.and_then(|drawn| drawn.left(grid)).map(|left| left.to_string());
+    let field = |entry: Entry, id: &str, label: &str, value: Option<String>, pen: fn(String) -> Pen| {
+        let ontype = ask.reform(move |text| Msg::Lesson(Wish::Draw(pen(text))));
         html! {
-            <input type="number" min="0" step={step.clone()} inputmode="decimal" data-testid={test} aria-label={label}
-                value={value.unwrap_or_default()} {oninput} />
+            <NumberField id={id.to_owned()} label={label.to_owned()} lang={lab.lang} {entry} {ontype}
+                value={value.unwrap_or_default()} />
         }
     };
+    let input = |id, label, value, pen: fn(String) -> Pen| field(Entry::TIME, id, label, value, pen);
     html! {
         <p class="l-typed">
             if height_now(lab) == 0 {
@@ -246,7 +247,7 @@ fn typing(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, ask: &Ask) -> Html {
                 { f.outage_for }
                 { input("outage-for", f.for_label, seconds(outage.map(|(_, lasts)| lasts)), Pen::For) }
                 { f.outage_left }
-                { input("outage-left", f.left_label, drawn.and_then(|drawn| drawn.left(grid)).map(|left| left.to_string()), Pen::Left) }
+                { field(Entry::PERCENT, "outage-left", f.left_label, left, Pen::Left) }
                 { f.outage_end }
             }
         </p>

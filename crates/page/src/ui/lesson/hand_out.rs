@@ -142,7 +142,7 @@ fn way(lab: &Lab, address: &str) -> Html {
         if address.len() > TYPED { w.link } else { address.split_once("//").map_or(address, |(_, short)| short) };
     html! {
         <p class="p-way">
-            { code::view(address, lab.lang.share().code).unwrap_or_default() }
+            { code::on_paper(address, lab.lang.share().code).unwrap_or_default() }
             <a href={address.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a>
         </p>
     }

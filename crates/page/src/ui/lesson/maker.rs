@@ -5,7 +5,8 @@ use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, html};
 
 use super::super::app::{Ask, Msg, on};
-use super::super::dialogs::{complaint, typed};
+use super::super::dialogs::complaint;
+use super::super::entry::NumberField;
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::panel::chosen;
@@ -15,6 +16,7 @@ use super::{Class, STYLE, Wish};
 use crate::i18n::{Lang, clock};
 use crate::lesson::{Foreseen, Question, Step, limits};
 use crate::sim::SimTime;
+use crate::view::entry::Entry;
 use crate::view::lesson::{Draft, Edit, Field, Gap, either, letter};
 
 /// The dialog's inside, and its foot.
@@ -205,8 +207,7 @@ fn kind(lab: &Lab, draft: &Draft, at: usize, question: &Question, ask: &Ask) -> 
         let of = kinds.get(chosen(&event)).copied().flatten();
         picks.emit(Msg::Lesson(Wish::Edit(Edit::Foresee(at, of))));
     };
-    let types = ask.clone();
-    let oninput = move |event: InputEvent| types.emit(Msg::Lesson(Wish::Edit(Edit::After(at, typed(&event)))));
+    let ontype = ask.reform(move |text| Msg::Lesson(Wish::Edit(Edit::After(at, text))));
     html! {
         <p class="m-row">
             <label>{ f.kind }
@@ -216,8 +217,8 @@ fn kind(lab: &Lab, draft: &Draft, at: usize, question: &Question, ask: &Ask) -> 
             </label>
             if let Some(forecast) = &question.forecast {
                 <label>{ f.after }
-                    <input type="number" min="1" data-testid={format!("maker-after-{at}")}
-                        value={(forecast.until.since(now) / 1_000_000).to_string()} {oninput} />
+                    <NumberField id={format!("maker-after-{at}")} label={f.after.to_owned()} lang={lab.lang} {ontype}
+                        entry={Entry::WAIT} value={((forecast.until.since(now) / 10_000) as f64 / 1e2).to_string()} />
                 </label>
             }
         </p>

@@ -1,17 +1,17 @@
 //! A question: chosen by who plays alone, or counted hand by hand; the right answer comes last.
 
-use wasm_bindgen::JsCast as _;
-use yew::{Html, InputEvent, html};
+use yew::{Html, html};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::browser;
-use super::super::dialogs::typed;
+use super::super::entry::NumberField;
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::parts::{Button, class_list};
 use super::{Wish, forecast, line_of, pair, paragraphs, run};
 use crate::lesson::{Choice, Question};
-use crate::view::lesson::{Advice, Answers, Deed, MOST_HANDS, Playing, letter};
+use crate::view::entry::Entry;
+use crate::view::lesson::{Advice, Answers, Deed, Playing, letter};
 
 /// Who sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -118,21 +118,18 @@ pub fn item(
 /// How many hands it gets. Enter leads to the next one.
 fn hands(lab: &Lab, place: usize, name: &str, answers: &Answers, ask: &Ask) -> Html {
     let value = answers.votes.last().and_then(|vote| vote.get(place)).copied().unwrap_or_default();
-    let typing = ask.clone();
-    let oninput = move |event: InputEvent| typing.emit(Msg::Lesson(Wish::Hands(place, typed(&event))));
+    let ontype = ask.reform(move |text| Msg::Lesson(Wish::Hands(place, text)));
     let onkeydown = move |event: yew::KeyboardEvent| {
         if event.key() == "Enter" {
             browser::focus(&format!("hands-{}", place + 1));
         }
     };
     html! {
-        <input type="number" min="0" max={MOST_HANDS.to_string()} inputmode="numeric" id={format!("hands-{place}")}
-            data-testid={format!("hands-{name}")} aria-label={format!("{} {name}", lab.lang.lesson().hands)}
-            value={if value == 0 { String::new() } else { value.to_string() }} {oninput} {onkeydown}
-            onfocus={|event: yew::FocusEvent| {
-                let input = event.target().and_then(|target| target.dyn_into::<web_sys::HtmlInputElement>().ok());
-                if let Some(input) = input { input.select() }
-            }} />
+        <span class="l-count" {onkeydown}>
+            <NumberField id={format!("hands-{place}")} test={format!("hands-{name}")}
+                label={format!("{} {name}", lab.lang.lesson().hands)} lang={lab.lang} entry={Entry::HANDS} {ontype}
+                value={if value == 0 { String::new() } else { value.to_string() }} />
+        </span>
     }
 }
 

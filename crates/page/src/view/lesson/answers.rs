@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Drawing;
 use crate::lesson::{Came, Question};
+use crate::view::entry::Entry;
 
 /// Most hands for one choice.
 pub const MOST_HANDS: u32 = 9_999;
@@ -67,7 +68,7 @@ impl Answers {
 
     /// So many hands for a choice, as typed: what is no number is none.
     pub fn count(&mut self, choice: usize, hands: &str) {
-        let hands = hands.trim().parse::<u32>().unwrap_or_default().min(MOST_HANDS);
+        let hands = Entry::HANDS.read(hands).unwrap_or_default() as u32;
         if let Some(counted) = self.votes.last_mut().and_then(|vote| vote.get_mut(choice)) {
             *counted = hands;
         }

@@ -10,6 +10,7 @@ use crate::lesson::{Choice, Forecast, Foreseen, Lesson, Question, Step, limits};
 use crate::moment::{Moment, Shown, file_name_of};
 use crate::scenario::{Problem, Text};
 use crate::sim::SimTime;
+use crate::view::entry::Entry;
 
 /// A lesson, and what of it is open.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -234,10 +235,9 @@ impl Draft {
             }
             Edit::After(at, typed) => {
                 let now = self.lesson.steps.get(at).map_or(SimTime::ZERO, |step| step.moment.session.now);
-                let seconds = typed.trim().parse::<u64>().unwrap_or_default().clamp(1, limits::HOURS * 3_600);
                 let forecast = self.question(at).and_then(|question| question.forecast.as_mut());
-                if let Some(forecast) = forecast {
-                    forecast.until = now.after(seconds * 1_000_000);
+                if let (Some(forecast), Some(us)) = (forecast, Entry::WAIT.read(&typed)) {
+                    forecast.until = now.after(us);
                 }
             }
             Edit::Drop(_) => {}

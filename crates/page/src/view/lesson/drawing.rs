@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::lesson::{Came, Curve, Dip, Forecast, Step};
 use crate::measure::Ledger;
 use crate::sim::{Micros, SimTime};
+use crate::view::entry::Entry;
 
 /// Most columns of a drawing: a key for each must not be too many.
 const MOST: u64 = 40;
@@ -157,18 +158,18 @@ impl Drawing {
             }
             Pen::After(typed) => {
                 let (_, lasts) = self.outage(grid).unwrap_or((0, grid.step_us));
-                if let Some(after) = seconds(&typed) {
+                if let Some(after) = Entry::TIME.read(&typed) {
                     self.put_outage((after, lasts), grid);
                 }
             }
             Pen::For(typed) => {
                 let (after, _) = self.outage(grid).unwrap_or((0, 0));
-                if let Some(lasts) = seconds(&typed) {
+                if let Some(lasts) = Entry::TIME.read(&typed) {
                     self.put_outage((after, lasts), grid);
                 }
             }
             Pen::Left(typed) => {
-                let percent = typed.trim().parse().ok().filter(|percent| *percent <= 100_u8);
+                let percent = Entry::PERCENT.read(&typed).map(|percent| percent as u8);
                 if let (Some(percent), Some(Dip { least, .. })) = (percent, self.curve(grid).dip()) {
                     let is_low = |height: &&mut u8| u16::from(**height) * 10 == least;
                     self.heights.iter_mut().filter(is_low).for_each(|height| *height = percent);
@@ -238,12 +239,6 @@ fn height(share: f64) -> u8 {
         percent if percent > 100.0 - NEAR => 100,
         percent => (percent + 0.5) as u8,
     }
-}
-
-/// Seconds as typed; none if it is no number.
-fn seconds(typed: &str) -> Option<Micros> {
-    let seconds: f64 = typed.trim().replace(',', ".").parse().ok()?;
-    (0.0..1e9).contains(&seconds).then_some((seconds * 1e6) as Micros)
 }
 
 /// What came, if it is a curve.
