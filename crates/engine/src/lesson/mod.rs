@@ -45,7 +45,7 @@ pub use forecast::{Came, Forecast, Foreseen};
 pub use ready::{Chapter, Ready, chapters, ready};
 
 use crate::moment::Moment;
-use crate::scenario::{Problems, Text};
+use crate::scenario::{Problems, Scenario, Text};
 
 /// The number of the format that is written, and the highest that is read.
 pub const VERSION: u64 = 1;
@@ -66,6 +66,8 @@ pub struct Lesson {
 pub struct Step {
     /// What is shown.
     pub moment: Moment,
+    /// What is played beside it, with the same seed and deeds.
+    pub beside: Option<Box<Scenario>>,
     /// For those who see it.
     pub text: Text,
     /// For who presents it.
@@ -129,7 +131,7 @@ impl Step {
     /// A moment that nothing is said about yet.
     pub fn of(moment: Moment) -> Self {
         let (text, notes) = (Text::default(), Text::default());
-        Self { moment, text, notes, question: None, claim: None, challenge: None }
+        Self { moment, beside: None, text, notes, question: None, claim: None, challenge: None }
     }
 
     /// Whether whoever is at another step gets here by playing on: it is a pause point of the same run. What was done by hand
@@ -142,6 +144,7 @@ impl Step {
             && done == there.actions
             && more.iter().all(|(at, _)| *at >= there.now)
             && here.scenario == there.scenario
+            && self.beside == before.beside
     }
 }
 

@@ -146,8 +146,8 @@ impl Prose {
                 let Some(section) = prose.steps.last_mut() else { continue };
                 match kind.trim() {
                     "lab" => section.lab = Some(block.join("\n")),
-                    // Figures of the text, for a test to compute: see docs/lesson-format.md.
-                    "theory" => {}
+                    // Figures of the text, for `halab check`: see docs/lesson-format.md.
+                    "theory" | "claims" | "log" => {}
                     _ => section.text.extend(block.iter().map(|line| format!("    {line}"))),
                 }
                 is_new = true;
@@ -183,7 +183,8 @@ impl Section {
         {
             why.push(bare.to_owned());
         } else {
-            match self.text.last_mut().filter(|_| !is_new) {
+            // A row of a table is a line of its own.
+            match self.text.last_mut().filter(|before| !is_new && !bare.starts_with('|') && !before.starts_with('|')) {
                 Some(before) => add(before, bare),
                 None => self.text.push(bare.to_owned()),
             }

@@ -178,7 +178,7 @@ impl Reader {
 
     /// A step if all of it could be read, and its moment for the next one.
     fn step(&mut self, at: &Place, before: &Before) -> (Option<Step>, Option<Moment>) {
-        if !self.object(at, &["moment", "text", "notes", "question", "claim", "challenge"]) {
+        if !self.object(at, &["moment", "text", "notes", "question", "claim", "challenge", "beside"]) {
             return (None, None);
         }
         let moment = self.moment(at, before);
@@ -187,7 +187,8 @@ impl Reader {
         let question = at.field("question").and_then(|question| self.question(&question, moment.as_ref()));
         let claim = at.field("claim").and_then(|claim| self.claim(&claim, moment.as_ref()));
         let challenge = at.field("challenge").and_then(|challenge| self.challenge(&challenge, moment.as_ref()));
-        let step = moment.clone().map(|moment| Step { moment, text, notes, question, claim, challenge });
+        let beside = at.field("beside").and_then(|beside| self.scenario(&beside)).map(Box::new);
+        let step = moment.clone().map(|moment| Step { moment, beside, text, notes, question, claim, challenge });
         (step, moment)
     }
 

@@ -8,7 +8,7 @@ use super::{Challenge, Lesson, Question, Step, VERSION, limits};
 use crate::ha::Part;
 use crate::ha::inspect::short_name;
 use crate::moment::{Moment, Shown};
-use crate::scenario::{Text, parse, presets, time_text, to_text};
+use crate::scenario::{Text, parse, presets, time_text, to_text, to_value};
 
 /// A lesson in the order in which one reads it.
 #[derive(Serialize)]
@@ -25,6 +25,8 @@ struct Document<'a> {
 struct Entry<'a> {
     #[serde(skip_serializing_if = "Value::is_null")]
     moment: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    beside: Value,
     #[serde(skip_serializing_if = "is_empty")]
     text: &'a Text,
     #[serde(skip_serializing_if = "is_empty")]
@@ -74,6 +76,7 @@ pub(super) fn lesson(lesson: &Lesson) -> String {
 fn entry<'a>(step: &'a Step, before: Option<&Moment>) -> Entry<'a> {
     Entry {
         moment: moment(&step.moment, before),
+        beside: step.beside.as_deref().map_or(Value::Null, to_value),
         text: &step.text,
         notes: &step.notes,
         question: step.question.as_ref().map(asked),

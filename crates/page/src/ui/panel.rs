@@ -25,7 +25,7 @@ const BAR: f64 = 352.0;
 #[inline(never)]
 pub fn view(lab: &Lab, ask: &Ask) -> Html {
     if let Some(beside) = &lab.beside {
-        return super::compare::panel(lab, beside, ask);
+        return lesson::beside_two(lab, ask).unwrap_or_else(|| super::compare::panel(lab, beside, ask));
     }
     let t = lab.lang.texts();
     let figures = lab.player.ledger().figures(lab.player.now());

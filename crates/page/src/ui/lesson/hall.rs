@@ -26,6 +26,7 @@ pub fn view(lab: &Lab, class: &Class, ask: &Ask) -> Html {
     html! {
         <div class="guest hall" data-testid="hall">
             <Styles css={STYLE} />
+            if lab.beside.is_some() { <Styles css={super::super::compare::STYLE} /> }
             <h1 class="sr">{ text(lab.lang, &lab.player.scenario().title).to_owned() }</h1>
             { stage::view(lab, ask) }
             <footer class="h-foot">

@@ -26,6 +26,7 @@ use super::app::{Ask, Msg};
 use super::browser;
 use super::guide::terms;
 use super::lab::{Dialog, Lab, Unusable, asked_for};
+use super::styles::Styles;
 use crate::i18n::unbroken;
 use crate::lesson::{Came, Chapter, Lesson};
 use crate::scenario::{Problem, Text};
@@ -404,6 +405,20 @@ pub fn in_panel(lab: &Lab, ask: &Ask) -> (Html, bool) {
         Some(class) => (side(lab, ask).unwrap_or_default(), class.playing.is_none() || !class.is_open),
         None => (html! {}, true),
     }
+}
+
+/// The whole panel at a step that compares two runs: the figures of one of them would mislead.
+#[inline(never)]
+pub fn beside_two(lab: &Lab, ask: &Ask) -> Option<Html> {
+    let step = lab.class.as_ref()?.playing.as_ref()?.step();
+    (step.beside.is_some() && !stands_above(lab)).then(|| {
+        html! {
+            <aside class="panel l-two" aria-label={lab.lang.compare().panel}>
+                <Styles css={super::compare::STYLE} />
+                { side(lab, ask).unwrap_or_default() }
+            </aside>
+        }
+    })
 }
 
 fn side(lab: &Lab, ask: &Ask) -> Option<Html> {

@@ -336,6 +336,7 @@ fn take_over(lab: &mut Lab, whole: Whole) {
     take_speed(lab, whole.speed);
     let lesson = whole.lesson.and_then(|(document, name)| Playing::new(Lesson::parse(&document).ok()?, name));
     run::take_up(lab, lesson.map(|playing| playing.at(whole.progress)));
+    run::show_beside(lab);
     run::keep_all(lab);
 }
 

@@ -10,10 +10,9 @@ use super::super::browser;
 use super::super::lab::Lab;
 use super::super::parts::Button;
 use super::{Wish, chapter};
-use crate::scenario::Action;
 use crate::sim::SimTime;
 use crate::view::lesson::Playing;
-use crate::view::lesson::program::{Answer, EVERY_US, node, of, report, script};
+use crate::view::lesson::program::{Answer, EVERY_US, in_python, of, report, script};
 
 /// Real time after which a program that does not answer is ended.
 const PATIENCE_MS: f64 = 2_000.0;
@@ -80,6 +79,12 @@ pub fn view(lab: &Lab, playing: &Playing, program: Option<&Program>, ask: &Ask) 
             if let Some(error) = program.and_then(|program| program.error.as_ref()) {
                 <p class="error" role="alert" data-testid="program-error">{ error.clone() }</p>
             }
+            if let Some(python) = in_python(playing.step()) {
+                <details data-testid="program-python">
+                    <summary>{ "Python" }</summary>
+                    <pre tabindex="0"><code>{ python }</code></pre>
+                </details>
+            }
         </div>
     }
 }
@@ -119,7 +124,7 @@ fn start(script: &str, next: SimTime, ask: &Ask) -> Option<Runs> {
     let failed = Closure::<dyn FnMut(ErrorEvent)>::new(move |event: ErrorEvent| {
         event.prevent_default();
         let error = Some(event.message()).filter(|message| !message.is_empty());
-        fails.emit(Msg::Lesson(Wish::Answer(Answer { promote: Vec::new(), error: error.or(Some(String::new())) })));
+        fails.emit(Msg::Lesson(Wish::Answer(Answer { error: error.or(Some(String::new())), ..Answer::default() })));
     });
     worker.set_onmessage(Some(heard.as_ref().unchecked_ref()));
     worker.set_onerror(Some(failed.as_ref().unchecked_ref()));
@@ -163,15 +168,14 @@ pub fn hear(lab: &mut Lab, answer: Answer) {
     let Some(runs) = program.runs.as_mut() else { return };
     runs.asked_ms = None;
     runs.next = runs.next.after(EVERY_US);
+    let actions = answer.actions(&lab.player);
     if let Some(error) = answer.error {
         program.runs = None;
         program.error = Some(if error.is_empty() { lab.lang.lesson().program_not_allowed.to_owned() } else { error });
         lab.pace.playing = false;
     }
-    for name in answer.promote {
-        if let Some(on) = node(&lab.player, &name) {
-            lab.act(Action::Promote { on });
-        }
+    for action in actions {
+        lab.act(action);
     }
     lab.dirty = true;
 }

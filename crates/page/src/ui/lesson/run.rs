@@ -2,10 +2,11 @@
 
 use super::super::app::Ask;
 use super::super::browser;
+use super::super::compare::Beside;
 use super::super::lab::Lab;
 use super::{chapter, forecast, pair, shelf};
 use crate::lesson::Lesson;
-use crate::moment::Moment;
+use crate::moment::{self, Moment};
 use crate::sim::SimTime;
 use crate::view::lesson::{Deed, Move, Playing, Progress};
 
@@ -126,8 +127,19 @@ pub fn make(lab: &mut Lab, to: Move) {
         (Move::Show(_), _) => show(lab, here),
         _ => {}
     }
+    show_beside(lab);
     keep(lab);
     lab.dirty = true;
+}
+
+/// Puts beside the run what its step compares it with, and nothing else.
+pub fn show_beside(lab: &mut Lab) {
+    let Some(playing) = lab.class.as_ref().and_then(|class| class.playing.as_ref()) else { return };
+    let wanted = playing.step().beside.as_deref();
+    if wanted != lab.beside.as_ref().map(|beside| beside.lab.player.scenario()) {
+        let wanted = wanted.map(|scenario| moment::Beside { scenario: scenario.clone(), only: Vec::new() });
+        lab.beside = wanted.map(|wanted| Box::new(Beside::new(lab, wanted)));
+    }
 }
 
 /// Keeps how far it is.
@@ -183,6 +195,7 @@ fn play_on(lab: &mut Lab, before: SimTime, ahead: Moment) {
 pub fn play_from(lab: &mut Lab, moment: Moment, until: SimTime) {
     if lab.is_on_its_way() || lab.player.now() != moment.session.now || !is_played(lab, &moment) {
         show(lab, moment);
+        show_beside(lab);
     }
     lab.goal = Some(until);
     lab.pace.playing = true;

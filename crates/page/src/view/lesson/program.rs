@@ -9,22 +9,24 @@ use crate::ha::inspect::short_name;
 use crate::i18n::Doing;
 use crate::lesson::Step;
 use crate::player::Player;
-use crate::scenario::Target;
+use crate::scenario::{Action, Target};
 use crate::sim::Micros;
 use crate::view::nodes;
 
 /// Simulated time between two looks.
 pub const EVERY_US: Micros = 100_000;
 
-/// Around what the reader writes: `look` is called with what [`report`] says, and `promote` is what it may do.
+/// Around what the reader writes: `look` is called with what [`report`] says, and may `promote`, `kill` and `stop`.
 const SCRIPT: &str = "
-let wishes = [];
-const promote = (node) => { wishes.push(String(node)); };
+let wishes;
+const promote = (node) => { wishes.promote.push(String(node)); };
+const kill = (node) => { wishes.kill.push(String(node)); };
+const stop = (node) => { wishes.stop.push(String(node)); };
 onmessage = ({ data }) => {
-  wishes = [];
+  wishes = { promote: [], kill: [], stop: [] };
   let error = null;
   try { const { silence, now } = JSON.parse(data); look(silence, now); } catch (wrong) { error = String(wrong); }
-  postMessage(JSON.stringify({ promote: wishes, error }));
+  postMessage(JSON.stringify({ ...wishes, error }));
 };
 ";
 
@@ -33,16 +35,42 @@ onmessage = ({ data }) => {
 pub struct Answer {
     /// Nodes that are to be promoted.
     pub promote: Vec<String>,
+    /// Nodes whose process is to die at once.
+    pub kill: Vec<String>,
+    /// Nodes whose process is told to end.
+    pub stop: Vec<String>,
     /// What went wrong in it.
     pub error: Option<String>,
 }
 
+impl Answer {
+    /// What is to be done. Names of nodes that are not there are passed over.
+    pub fn actions(&self, player: &Player) -> Vec<Action> {
+        let named = |name: &String| node(player, name);
+        let killed = self.kill.iter().filter_map(named).map(|on| Action::ProcessCrash { on });
+        let stopped = self.stop.iter().filter_map(named).map(|on| Action::Stop { on });
+        let promoted = self.promote.iter().filter_map(named).map(|on| Action::Promote { on });
+        killed.chain(stopped).chain(promoted).collect()
+    }
+}
+
 /// The program of a step, if it has one: the first code in its text that looks at something.
 pub fn of(step: &Step) -> Option<String> {
-    lines(&step.text.en).into_iter().find_map(|line| match line {
+    versions(step).map(|(program, _)| program)
+}
+
+/// The same program in Python, to read: it follows the other at once.
+pub fn in_python(step: &Step) -> Option<String> {
+    versions(step)?.1
+}
+
+fn versions(step: &Step) -> Option<(String, Option<String>)> {
+    let mut code = lines(&step.text.en).into_iter().find_map(|line| match line {
         Line::Code(code) if code.contains("function look(") => Some(code),
         _ => None,
-    })
+    })?;
+    let python = code.find("\ndef look(").map(|at| code.split_off(at).trim_start().to_owned());
+    Some((code, python))
 }
 
 /// The whole script for a program.
