@@ -1,6 +1,8 @@
 //! `halab advise`: which designs fit what an engineer answers, as they turn out when they are played.
 
 use std::io::{self, Write};
+use std::process::ExitCode;
+use std::thread;
 
 use ha_lab::i18n::choose as say;
 use ha_lab::i18n::{Lang, evaluate::percent, numbers};
@@ -12,6 +14,7 @@ use serde_json::{Value as Json, json};
 use super::Failure;
 use super::args::{Command, SHORTEST, Topic, count, duration_us, mean_us, text, usage, word};
 use super::evaluate::objective;
+use super::watch::{ended, watched};
 
 const EN: Lang = Lang::En;
 /// Longest outage that can be accepted, in hours: a month.
@@ -81,22 +84,27 @@ fn named(name: &str) -> Result<&'static Design, Failure> {
     })
 }
 
-pub fn advise(options: &AdviseOptions, out: &mut impl Write) -> Result<(), Failure> {
+pub fn advise(options: &AdviseOptions, out: &mut impl Write) -> Result<ExitCode, Failure> {
     let needs = &options.needs;
     if let Some(design) = options.scenario {
         let mut scenario = to_play(design, needs);
         (scenario.title, scenario.story) = (say::title(design), say::story());
         writeln!(out, "{}", scenario.to_json().trim_end())?;
-        return Ok(out.flush()?);
+        out.flush()?;
+        return Ok(ExitCode::SUCCESS);
     }
-    let choice = Choice::on_all_cores(needs);
+    let threads = thread::available_parallelism().map_or(1, usize::from);
+    let (choice, done, all) =
+        watched("the runs", |progress| (Choice::watched(needs, threads, progress), progress.done(), progress.all()));
+    let Some(choice) = choice else { return Ok(ended(done, all, |runs| format!("{runs} runs"))) };
     if options.json {
         serde_json::to_writer_pretty(&mut *out, &to_json(&choice, needs)).map_err(io::Error::from)?;
         writeln!(out)?;
     } else {
         print(&choice, needs, out)?;
     }
-    Ok(out.flush()?)
+    out.flush()?;
+    Ok(ExitCode::SUCCESS)
 }
 
 fn to_json(choice: &Choice, needs: &Needs) -> Json {

@@ -11,7 +11,8 @@ use lexopt::prelude::*;
 use serde_json::{Value as Json, json};
 
 use super::args::{Command, Topic, usage};
-use super::opened::{Kind, Opened, open};
+use super::opened::{Kind, Opened, open_with_prose};
+use super::proofread::{self, Finding};
 use super::watch::{ended, watched};
 use super::{Failure, INTERRUPTED};
 
@@ -29,13 +30,14 @@ halab check FILE... [--json]
 
 Says of each scenario, moment and lesson whether it is valid. If not, names every field that is wrong: what it was, and what
 would be right. Plays what a lesson claims and what its runs answer (docs/lesson-format.md), and prints what was claimed and
-what happened.
+what happened. Names a lesson's dead links and missing translations, and computes the figures of one in Markdown.
 
   FILE           a file, a ready scenario's name, a link of the page, or - for standard input
   --json         print it as JSON, problems included
 
-Exit status: 0 if all is well, 1 if a claim does not hold, a question has no answer, or a link plays differently than when it
-was made, 2 if something is not valid.
+Exit status: 0 if all is well, 1 if a claim does not hold, a question has no answer, a link plays differently than when it
+was made, or a lesson in Markdown has a dead link, a missing translation or a wrong figure;
+2 if something is not valid.
 ";
 
 /// Reads the arguments of `halab check`.
@@ -68,8 +70,8 @@ pub fn check(options: &CheckOptions, out: &mut impl Write) -> Result<ExitCode, F
     let mut end = End::Well;
     let mut files = Vec::new();
     for file in &options.files {
-        let (ended, report) = match open(file) {
-            Ok((opened, name)) => one(&opened, &name, options.json, out)?,
+        let (ended, report) = match open_with_prose(file) {
+            Ok((opened, name, prose)) => one(&opened, &name, &prose, options.json, out)?,
             Err(failure) => (End::Invalid, refused(&failure, options.json)),
         };
         files.push(report);
@@ -105,7 +107,7 @@ fn refused(failure: &Failure, json: bool) -> Json {
     }
 }
 
-fn one(opened: &Opened, name: &str, json: bool, out: &mut impl Write) -> io::Result<(End, Json)> {
+fn one(opened: &Opened, name: &str, prose: &[String], json: bool, out: &mut impl Write) -> io::Result<(End, Json)> {
     let (kind, steps) = match opened {
         Opened::Scenario(_) => (Kind::Scenario, Vec::new()),
         Opened::Moment(moment) => (Kind::Moment, vec![Step::of((**moment).clone())]),
@@ -113,16 +115,25 @@ fn one(opened: &Opened, name: &str, json: bool, out: &mut impl Write) -> io::Res
     };
     let what = |steps: u64| if steps == 1 { "1 step".to_owned() } else { format!("{steps} steps") };
     let all = steps.len() as u64;
+    let mut findings = if let Opened::Lesson(lesson) = opened { proofread::words(lesson) } else { Vec::new() };
     let played = watched(&what(all), |progress| {
         progress.expect(all);
         let mut played = Vec::new();
         for step in &steps {
             let Some(one) = step.play(|| progress.is_stopped()) else { break };
+            let figures = proofread::figures(played.len() + 1, step, prose, progress);
+            if progress.is_stopped() {
+                break;
+            }
+            findings.extend(figures);
             played.push(one);
             progress.reach(played.len() as u64);
         }
         played
     });
+    findings.sort_by_key(|finding| finding.step);
+    // In JSON, any text may leave a language out.
+    let is_strict = !prose.is_empty();
     if !json {
         match opened {
             Opened::Scenario(_) => writeln!(out, "{name} is a valid scenario.")?,
@@ -138,6 +149,10 @@ fn one(opened: &Opened, name: &str, json: bool, out: &mut impl Write) -> io::Res
             print(number + 1, played, kind, out)?;
             answer(number + 1, step, played, out)?;
         }
+        print_findings(&findings, is_strict, out)?;
+        if prose.iter().any(String::is_empty) {
+            writeln!(out, "It has one language only: NAME.en.md and NAME.zh.md belong side by side.")?;
+        }
     }
     let is_well = |(step, played): (&Step, &Played)| {
         played.is_same != Some(false)
@@ -147,7 +162,7 @@ fn one(opened: &Opened, name: &str, json: bool, out: &mut impl Write) -> io::Res
     let end = if (played.len() as u64) < all {
         ended(played.len() as u64, all, what);
         End::Stopped
-    } else if steps.iter().zip(&played).all(is_well) {
+    } else if steps.iter().zip(&played).all(is_well) && (!is_strict || findings.iter().all(|finding| finding.holds)) {
         End::Well
     } else {
         End::Differs
@@ -156,7 +171,25 @@ fn one(opened: &Opened, name: &str, json: bool, out: &mut impl Write) -> io::Res
     if kind != Kind::Scenario {
         report["steps"] = steps.iter().zip(&played).map(|(step, played)| step_json(step, played)).collect();
     }
+    if kind == Kind::Lesson {
+        let one = |one: &Finding| json!({ "step": one.step, "of": one.of, "said": one.said, "holds": one.holds });
+        report["text"] = findings.iter().map(one).collect();
+    }
     Ok((end, report))
+}
+
+fn print_findings(findings: &[Finding], is_strict: bool, out: &mut impl Write) -> io::Result<()> {
+    let wrong = if is_strict { "FAILS" } else { "note " };
+    for together in findings.chunk_by(|one, other| one.step == other.step) {
+        match together[0].step {
+            Some(step) => writeln!(out, "step {step}, its text")?,
+            None => writeln!(out, "before the first step")?,
+        }
+        for Finding { said, holds, .. } in together {
+            writeln!(out, "  {}  {}", if *holds { "holds" } else { wrong }, said.replace(char::is_control, " "))?;
+        }
+    }
+    Ok(())
 }
 
 /// In quotation marks; whoever wrote the file shall not write to the terminal.

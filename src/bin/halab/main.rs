@@ -13,6 +13,7 @@ mod judge;
 mod link;
 mod opened;
 mod predict;
+mod proofread;
 mod report;
 mod run;
 mod serve;
@@ -93,7 +94,7 @@ fn act(command: Command, mut out: impl Write) -> Result<ExitCode, Failure> {
         Command::Theory { file } => theory::theory(&file, &mut out)?,
         Command::Predict(options) => predict::predict(&options, &mut out)?,
         Command::Evaluate(options) => evaluate::evaluate(&options, &mut out)?,
-        Command::Advise(options) => advise::advise(&options, &mut out)?,
+        Command::Advise(options) => return advise::advise(&options, &mut out),
         Command::Serve(options) => return serve::serve(&options, &mut out),
         Command::Years(options) => return years::years(&options, &mut out),
         Command::Merge { files, json } => years::merge_files(&files, json, &mut out)?,

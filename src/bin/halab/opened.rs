@@ -72,7 +72,7 @@ fn kind_of(text: &str) -> Kind {
 }
 
 /// Opens a lesson that is written as prose, with its other language if that lies beside it: `name.en.md` and `name.zh.md`.
-fn prose(from: &str) -> Result<(Opened, String), Failure> {
+fn prose(from: &str) -> Result<(Opened, String, Vec<String>), Failure> {
     let (stem, is_chinese) = match from.strip_suffix(".zh.md") {
         Some(stem) => (stem, true),
         None => (from.strip_suffix(".en.md").unwrap_or(from), false),
@@ -83,13 +83,18 @@ fn prose(from: &str) -> Result<(Opened, String), Failure> {
         if Path::new(&beside).exists() { input::read(&beside, lesson::limits::LARGEST)?.0 } else { String::new() };
     let (en, zh) = if is_chinese { (&other, &this) } else { (&this, &other) };
     match Lesson::from_prose(en, zh) {
-        Ok(lesson) => Ok((Opened::Lesson(lesson), name)),
+        Ok(lesson) => Ok((Opened::Lesson(lesson), name, vec![this, other])),
         Err(problems) => Err(Failure::Document { name, kind: Kind::Lesson, problems }),
     }
 }
 
 /// Opens a file, a ready scenario, a link, or standard input; gives what to call it, too.
 pub fn open(from: &str) -> Result<(Opened, String), Failure> {
+    open_with_prose(from).map(|(opened, name, _)| (opened, name))
+}
+
+/// The same, and the texts of its files if it is written as prose.
+pub fn open_with_prose(from: &str) -> Result<(Opened, String, Vec<String>), Failure> {
     if Path::new(from).extension().is_some_and(|ending| ending == "md") {
         return prose(from);
     }
@@ -105,7 +110,7 @@ pub fn open(from: &str) -> Result<(Opened, String), Failure> {
         Kind::Lesson => Lesson::parse(&text).map(Opened::Lesson),
     };
     match (opened, kind) {
-        (Ok(opened), _) => Ok((opened, name)),
+        (Ok(opened), _) => Ok((opened, name, Vec::new())),
         (Err(problems), Kind::Scenario) => Err(Failure::Scenario { name, problems }),
         (Err(problems), kind) => Err(Failure::Document { name, kind, problems }),
     }

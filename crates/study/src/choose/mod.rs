@@ -272,10 +272,15 @@ const PROPOSED: usize = 3;
 impl Choice {
     /// Plays everything on so many threads.
     pub fn of(needs: &Needs, threads: usize) -> Self {
+        Self::watched(needs, threads, &Progress::default()).expect("nobody stops it")
+    }
+
+    /// The same with an eye on it. None if it was stopped: a design that was spared a blow would look too good.
+    pub fn watched(needs: &Needs, threads: usize, progress: &Progress) -> Option<Self> {
         let jobs = Job::all(needs);
-        let play = |place: u64| jobs[place as usize].play(needs);
-        let seen = spread(jobs.len() as u64, threads, &Progress::default(), play);
-        Self::from(needs, &jobs, &seen)
+        progress.expect(jobs.len() as u64);
+        let seen = spread(jobs.len() as u64, threads, progress, |place| jobs[place as usize].play(needs));
+        (seen.len() == jobs.len()).then(|| Self::from(needs, &jobs, &seen))
     }
 
     /// The same on all cores.

@@ -65,3 +65,10 @@ fn more_nines_ask_for_more_copies_and_faster_failovers() {
     assert!((60.0..80.0).contains(&pair), "{pair}");
     assert!(three[1] > five[1]);
 }
+
+#[test]
+fn nothing_is_proposed_after_a_stop() {
+    let stopped = Progress::until(std::sync::Arc::new(true.into()));
+    assert!(Choice::watched(&Needs::default(), 2, &stopped).is_none());
+    assert!(stopped.done() < stopped.all());
+}
