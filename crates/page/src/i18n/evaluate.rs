@@ -16,7 +16,7 @@ texts! {
     ways: "What to do with numbers", "用数字做什么";
     page_title: "HA Lab: evaluate a real system", "高可用实验室：评估真实系统";
     title: "How available was your system?", "你的系统可用性如何？";
-    explain: "Paste the list of its incidents, or open the file: when each began, when it was over, and why, if you know. It stays in this browser.", "粘贴故障清单，或打开文件：每次何时开始、何时恢复，知道原因也写上。数据不会离开这个浏览器。";
+    explain: "Paste the list of its incidents, or open the file: when each began, when it was over, and why, if you know. It stays in this browser. Without a list, you see below what your objective allows, and when its alerts fire.", "粘贴故障清单，或打开文件：每次何时开始、何时恢复，知道原因也写上。数据不会离开这个浏览器。没有清单也可以：下面是按可用性目标算出的错误预算和告警规则。";
     list: "Incidents, one a row, with the names of the columns above", "故障清单：每行一次，第一行为列名";
     open: "Open a CSV file", "打开 CSV 文件";
     example: "Load an example", "载入示例";

@@ -40,6 +40,9 @@ fn a_list_of_incidents_leads_to_figures_and_into_the_lab() {
 #[test]
 fn what_can_mean_two_days_is_asked_and_a_file_opens() {
     let lab = Lab::open("?lang=en#evaluate", DESKTOP);
+    // Without a list, the objective alone has its budget and its alerts.
+    assert!(lab.get("e-allowed").wait().text().starts_with("43.2"));
+    assert!(lab.get("e-alerts").text().contains("14.4"));
     write(&lab, "start,minutes\n05/03/2024,10\n");
     lab.get("e-refused").wait();
     assert_eq!(lab.get("e-order-0").text(), "2024-03-05");
@@ -59,7 +62,7 @@ fn what_can_mean_two_days_is_asked_and_a_file_opens() {
 #[test]
 fn designs_are_played_before_they_are_proposed() {
     let lab = Lab::open("?lang=zh#choose", DESKTOP);
-    lab.get("c-backwards").wait();
+    lab.css("[data-testid='c-backwards'] .term").wait();
     lab.get("c-play").click();
     // On a busy machine all of them take longer than anybody waits for one thing.
     let played = || {

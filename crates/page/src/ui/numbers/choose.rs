@@ -5,6 +5,7 @@ use yew::{Event, Html, html};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::browser;
+use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::panel::chosen;
 use super::super::years::card::bar;
@@ -176,7 +177,7 @@ fn questions(lab: &Lab, desk: &Desk, needs: &Needs, ask: &Ask) -> Html {
         let onchange = move |event: Event| ask.emit(wish(Wish::Answer(question, chosen(&event))));
         html! {
             <div class="c-question">
-                <label for={id}>{ name }</label>
+                <label for={id}>{ terms(lab, name) }</label>
                 <select {id} data-testid={id} data-index={here.to_string()} {onchange}>
                     { for all.into_iter().enumerate().map(|(place, one)| html! { <option selected={place == here}>{ one }</option> }) }
                 </select>
@@ -214,7 +215,7 @@ fn proposed(lab: &Lab, adviser: &Adviser, needs: &Needs, ask: &Ask) -> Html {
     html! {
         <section id="n-result" tabindex="-1" class="c-result">
             <h2>{ t.title }</h2>
-            <p class="fine">{ t.explain }</p>
+            <p class="fine">{ terms(lab, t.explain) }</p>
             if let Some((_, jobs, seen)) = &adviser.playing {
                 { bar(seen.len() as u64, jobs.len() as u64, say::played(lab.lang, seen.len(), jobs.len())) }
             } else {
@@ -246,15 +247,18 @@ fn one(lab: &Lab, verdict: &Verdict, ask: &Ask) -> Html {
     ];
     html! {
         <article class="n-card c-design" key={verdict.design.name} data-testid={format!("c-{}", verdict.design.name)}>
-            <h2>{ say::design(lang, verdict.design) }</h2>
+            <h2>{ terms(lab, say::design(lang, verdict.design)) }</h2>
             <dl>{ for rows.into_iter().filter_map(|(name, value)| Some((name, value?))).map(|(name, value)| html! {
-                <div><dt>{ name }</dt><dd>{ value }</dd></div>
+                <div><dt>{ terms(lab, name) }</dt><dd>{ value }</dd></div>
             }) }</dl>
             if verdict.lacks.is_empty() {
-                <p class="fine"><b>{ t.weak }</b>{ super::super::parts::colon(lang) }{ say::weak(lang, verdict.weak) }</p>
+                <p class="fine"><b>{ t.weak }</b>{ super::super::parts::colon(lang) }
+                    { terms(lab, &say::weak(lang, verdict.weak)) }</p>
             } else {
                 <ul class="c-lacks" aria-label={t.lacks}>
-                    { for verdict.lacks.iter().map(|lack| html! { <li>{ say::lack(lang, *lack, verdict) }</li> }) }
+                    { for verdict.lacks.iter().map(|lack| html! {
+                        <li>{ terms(lab, &say::lack(lang, *lack, verdict)) }</li>
+                    }) }
                 </ul>
             }
             <p><button type="button" data-testid={format!("c-open-{}", verdict.design.name)}
@@ -268,12 +272,12 @@ fn backwards(lab: &Lab, adviser: &Adviser) -> Html {
     html! {
         <section class="n-card wide" data-testid="c-backwards">
             <h2>{ t.backwards }</h2>
-            <p class="fine">{ t.backwards_explain }</p>
+            <p class="fine">{ terms(lab, t.backwards_explain) }</p>
             <dl class="n-facts">
                 { for adviser.backwards.iter().flat_map(|(_, ways)| ways).map(|way| html! {
                     <div>
                         <dt>{ say::copies(lang, way.copies) }
-                            <small>{ if way.by_majority { t.majority } else { t.one_enough } }</small></dt>
+                            <small>{ terms(lab, if way.by_majority { t.majority } else { t.one_enough }) }</small></dt>
                         <dd>{ say::way(lang, way) }</dd>
                     </div>
                 }) }
@@ -288,7 +292,7 @@ fn everything(lab: &Lab, choice: &Choice) -> Html {
     html! {
         <section class="n-card wide" data-testid="c-all">
             <h2>{ t.all }</h2>
-            <p class="fine">{ t.premises }</p>
+            <p class="fine">{ terms(lab, t.premises) }</p>
             <div class="b-table c-table" tabindex="0" role="region" aria-label={t.all}>
                 <table class="table">
                     <thead><tr>{ for [t.design, t.crash, t.zone, t.split, t.year, t.count].map(|head| html! {

@@ -12,7 +12,7 @@ use super::charts::{BAR_ROW, Frame, bar_chart, table};
 use super::{Part, Wish as Numbers, fields};
 use crate::i18n::evaluate as say;
 use crate::i18n::{Label, numbers};
-use crate::study::evaluate::{Evaluation, Mean, Order, Refusal};
+use crate::study::evaluate::{Alert, Evaluation, Mean, Order, Refusal};
 use crate::study::limits;
 use crate::theory::Share;
 use crate::theory::explore::{Architecture, Input};
@@ -99,7 +99,15 @@ pub fn view(lab: &Lab, desk: &Desk, ask: &Ask) -> Html {
             { inputs(lab, desk, form, ask) }
             <div class="n-out">
                 { match &form.answer {
-                    None => introduction(lab, ask),
+                    None => html! {
+                        <>
+                        { introduction(lab, ask) }
+                        <div class="n-cards">
+                            { budget(lab, desk.budget.allowed_s(), None) }
+                            { alerts(lab, &Alert::usual(&desk.budget), None) }
+                        </div>
+                        </>
+                    },
                     Some(Err(why)) => refused(lab, why, ask),
                     Some(Ok(found)) => results(lab, found, ask),
                 } }
@@ -265,9 +273,9 @@ fn results(lab: &Lab, found: &Evaluation, ask: &Ask) -> Html {
         <div class="n-cards">
             { help(lab, found) }
             { tests(lab, found, ask) }
-            { budget(lab, found) }
+            { budget(lab, found.spent.allowed_s, Some(found)) }
             { causes(lab, found) }
-            { alerts(lab, found) }
+            { alerts(lab, &found.alerts, Some(found)) }
             { rest(lab, found, ask) }
         </div>
         </>
@@ -319,20 +327,22 @@ fn tests(lab: &Lab, found: &Evaluation, ask: &Ask) -> Html {
     }
 }
 
-fn budget(lab: &Lab, found: &Evaluation) -> Html {
+/// What the objective allows; with a list, also what was spent.
+fn budget(lab: &Lab, allowed_s: f64, found: Option<&Evaluation>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.evaluate());
-    let spent = &found.spent;
     let row = |name: &'static str, seconds: i64, test: &'static str| {
-        let class = if seconds as f64 > spent.allowed_s { "bad" } else { "good" };
-        html! { <div {class}><dt>{ name }</dt><dd data-testid={test}>{ say::of_budget(lang, seconds, spent.allowed_s) }</dd></div> }
+        let class = if seconds as f64 > allowed_s { "bad" } else { "good" };
+        html! { <div {class}><dt>{ name }</dt><dd data-testid={test}>{ say::of_budget(lang, seconds, allowed_s) }</dd></div> }
     };
     html! {
         <section class="n-card" data-testid="e-budget">
             <h2>{ terms(lab, t.budget) }</h2>
             <dl class="n-facts">
-                <div><dt>{ t.allowed }</dt><dd data-testid="e-allowed">{ numbers::time(lang, spent.allowed_s) }</dd></div>
-                { row(t.last, spent.last_s, "e-last") }
-                { row(t.worst, spent.worst.0, "e-worst") }
+                <div><dt>{ t.allowed }</dt><dd data-testid="e-allowed">{ numbers::time(lang, allowed_s) }</dd></div>
+                if let Some(found) = found {
+                    { row(t.last, found.spent.last_s, "e-last") }
+                    { row(t.worst, found.spent.worst.0, "e-worst") }
+                }
             </dl>
         </section>
     }
@@ -360,10 +370,12 @@ fn causes(lab: &Lab, found: &Evaluation) -> Html {
     }
 }
 
-fn alerts(lab: &Lab, found: &Evaluation) -> Html {
+/// The alerts of the objective; with a list, also which outages each would have caught.
+fn alerts(lab: &Lab, alerts: &[Alert], found: Option<&Evaluation>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.evaluate());
-    let all = found.outages.len();
-    let first = |place: Option<usize>| {
+    let heads = [t.windows, t.burn, t.spends, t.after].into_iter().chain(found.map(|_| t.caught));
+    let first = |found: &Evaluation, place: Option<usize>| {
+        let all = found.outages.len();
         say::outages(lang, found.outages.iter().filter(|one| one.alert.map(|(alert, _)| alert) == place).count(), all)
     };
     html! {
@@ -372,28 +384,30 @@ fn alerts(lab: &Lab, found: &Evaluation) -> Html {
             <p class="fine">{ t.alerts_explain }</p>
             <div class="b-table" tabindex="0" role="region" aria-label={t.alerts}>
                 <table class="table">
-                    <thead><tr>{ for [t.windows, t.burn, t.spends, t.after, t.caught].map(|head| html! {
+                    <thead><tr>{ for heads.map(|head| html! {
                         <th scope="col">{ head }</th>
                     }) }</tr></thead>
                     <tbody>
-                        { for found.alerts.iter().enumerate().map(|(place, alert)| html! {
+                        { for alerts.iter().enumerate().map(|(place, alert)| html! {
                             <tr>
                                 <th scope="row">{ say::windows(lang, alert) }{ " " }
                                     <small>{ if alert.pages { t.pages } else { t.ticket } }</small></th>
                                 <td>{ say::times(alert.burn) }</td>
                                 <td>{ numbers::share(lang, alert.share, 2) }</td>
                                 <td>{ alert.after_s.map_or_else(|| t.never.to_owned(), |after_s| say::length(lang, after_s)) }</td>
-                                <td>{ first(Some(place)) }</td>
+                                if let Some(found) = found { <td>{ first(found, Some(place)) }</td> }
                             </tr>
                         }) }
-                        <tr>
-                            <th scope="row">{ t.nobody }</th><td></td><td></td><td></td>
-                            <td data-testid="e-unnoticed">{ first(None) }</td>
-                        </tr>
+                        if let Some(found) = found {
+                            <tr>
+                                <th scope="row">{ t.nobody }</th><td></td><td></td><td></td>
+                                <td data-testid="e-unnoticed">{ first(found, None) }</td>
+                            </tr>
+                        }
                     </tbody>
                 </table>
             </div>
-            { outages(lab, found) }
+            if let Some(found) = found { { outages(lab, found) } }
         </section>
     }
 }
