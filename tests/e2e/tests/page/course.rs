@@ -4,6 +4,9 @@ use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 use crate::settings::set;
 
+/// Its place among the speeds.
+const TENFOLD: usize = 12;
+
 #[test]
 fn a_chapter_asks_before_it_shows_and_is_remembered() {
     let lab = Lab::open("?lang=en", DESKTOP);
@@ -39,6 +42,20 @@ fn a_famous_outage_fits_a_phone() {
     lab.get("question").wait();
     assert!(lab.get("lesson-text").text().contains("断线 43 秒"));
     lab.assert_fits_the_width();
+    lab.visit("?lang=zh&lesson=outage-github&step=2");
+    assert!(lab.get("lesson-table").wait().text().contains("东海岸断线"));
+    lab.assert_fits_the_width();
+    lab.close();
+}
+
+#[test]
+fn etcd_and_zookeeper_stand_side_by_side_until_the_chapter_goes_on() {
+    let lab = Lab::open("?lang=en&lesson=3-clusters&step=4", DESKTOP);
+    assert!(lab.get("run-2").wait().text().contains("ZooKeeper"));
+    lab.assert_in_view(&["lesson-table", "lesson-next"]);
+    lab.assert_no_barriers("a step with two runs");
+    lab.get("lesson-next").click();
+    lab.get("run-2").wait_gone();
     lab.close();
 }
 
@@ -49,6 +66,7 @@ fn programs_decide_who_is_master_and_are_changed() {
     // Machines are numbered: 0 is A.
     let runs = |what: &str, master: &str| {
         lab.get("program-run").click();
+        lab.choose("speed", TENFOLD);
         lab.wait_until(what, || lab.clock() > 16.0);
         lab.pause();
         assert_eq!(lab.master_now().as_deref(), Some(master), "{what}");
@@ -59,6 +77,14 @@ fn programs_decide_who_is_master_and_are_changed() {
     lab.visit("?lang=en&lesson=5-code&step=3");
     lab.wait_until("the master will die", || lab.get("lesson-step").text().starts_with("Step 3"));
     runs("a patient one replaces a dead master", "1");
+
+    lab.get("lesson-next").click();
+    lab.wait_until("only a cable will break", || lab.get("lesson-step").text().starts_with("Step 4"));
+    runs("the same one replaces a master that only B cannot hear", "1");
+    let bad = lab.browser.eval("return [...document.querySelectorAll('.tiles .bad')].map(e => e.textContent).join()");
+    assert!(bad.to_string().contains("Lost writes"), "{bad}");
+    lab.css("[data-testid='program-python'] summary").click();
+    assert!(lab.get("program-python").text().contains("def look(silence, now):"));
 
     lab.visit("?lang=en&lesson=5-code&step=5");
     lab.wait_until("a cable will break", || lab.get("lesson-step").text().starts_with("Step 5"));
