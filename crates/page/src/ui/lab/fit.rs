@@ -66,6 +66,7 @@ impl Lab {
     fn draw(&mut self, is_new: bool) {
         if let Some(beside) = &mut self.beside {
             beside.lab.fit();
+            self.dirty |= std::mem::take(&mut beside.lab.dirty);
         }
         self.narrow = !self.is_small() && browser::matches(NARROW);
         if let Some(shown) = &mut self.spacetime {
