@@ -551,6 +551,9 @@ fn two_scenarios_are_compared_in_the_same_worlds() {
     let worlds = compared["worlds"].as_array().unwrap();
     assert_eq!(worlds.len(), 8);
     assert!(worlds.iter().all(|world| world["b"]["lost_writes"] == 0 && world["a"]["response_us"]["p99"].is_u64()));
+    let took = |name: &str| compared["summary"][name]["b"]["p50"].as_u64().expect(name);
+    assert!(took("read_median_us") < took("write_median_us"), "only a write waits for the standbys");
+    assert!(took("read_median_us") < took("read_p99_us") && took("write_p99_us") == took("response_p99_us"));
     let lost = &compared["summary"]["lost_writes"];
     assert!(
         lost["a"]["p50"].as_u64() > Some(0) && lost["b"]["max"] == 0 && lost["b_less"].as_u64() > Some(4),

@@ -62,6 +62,10 @@ pub struct Side {
     pub unserved: u64,
     /// How long half and 99 % of the writes took at most; of reads where nothing is written.
     pub response_us: Option<[Micros; 2]>,
+    /// The same of writes alone.
+    pub write_response_us: Option<[Micros; 2]>,
+    /// The same of reads alone.
+    pub read_response_us: Option<[Micros; 2]>,
 }
 
 /// One seed, and what both sides came to with it.
@@ -172,14 +176,17 @@ fn play(scenario: &Scenario, until_us: Micros) -> Side {
     let until = SimTime::from_us(until_us);
     let (_, ledger) = played(scenario, until);
     let figures = ledger.figures(until);
-    let response = figures.write_response.or(figures.read_response);
+    let [write_response_us, read_response_us] = [figures.write_response, figures.read_response]
+        .map(|response| response.map(|Response { median_us, p99_us }| [median_us, p99_us]));
     Side {
         downtime_us: figures.downtime_us,
         longest_outage_us: figures.achieved_recovery_us.unwrap_or(0),
         open: ledger.incidents().iter().any(|incident| incident.open()),
         lost: figures.writes.lost,
         unserved: figures.writes.failed + figures.writes.unknown + figures.reads.failed,
-        response_us: response.map(|Response { median_us, p99_us }| [median_us, p99_us]),
+        response_us: write_response_us.or(read_response_us),
+        write_response_us,
+        read_response_us,
     }
 }
 

@@ -38,9 +38,10 @@ pub struct CompareOptions {
 pub const COMPARE_HELP: &str = "\
 halab compare A [B] [--set FIELD=VALUE]... [--runs N] [--seed S] [--until TIME] [--json]
 
-Plays two scenarios in N worlds and prints what they come to: outages, lost writes, and how long writes take. In each world both
-have the same clients, and every scheduled fault comes up to 2 s earlier or later, at the same time for both. Before that it
-says where the two runs part as they are written: the first change of master, outage or request that ends otherwise.
+Plays two scenarios in N worlds and prints what they come to: outages, lost writes, and how long writes and reads take.
+In each world both have the same clients, and every scheduled fault comes up to 2 s earlier or later, at the same time
+for both. Before that it says where the two runs part as they are written: the first change of master, outage or request
+that ends otherwise.
 
   A, B           files, names of ready scenarios (halab list), or links; without B it is A with what --set says
   --set FIELD=VALUE
@@ -117,13 +118,21 @@ pub fn compare(options: &CompareOptions, out: &mut impl Write) -> Result<ExitCod
 type Of = fn(&Side) -> Option<u64>;
 
 /// What is summed up, with its name for programs.
-const SUMMED: [(&str, Measure, Of); 6] = [
+const SUMMED: [(&str, Measure, Of); 8] = [
     ("downtime_us", Measure::Downtime, |side| Some(side.downtime_us)),
     ("longest_outage_us", Measure::LongestOutage, |side| Some(side.longest_outage_us)),
     ("lost_writes", Measure::LostWrites, |side| Some(side.lost)),
     ("unserved_requests", Measure::Unserved, |side| Some(side.unserved)),
-    ("response_median_us", Measure::WriteMedian, |side| side.response_us.map(|[median, _]| median)),
-    ("response_p99_us", Measure::WriteSlowest, |side| side.response_us.map(|[_, slowest]| slowest)),
+    ("write_median_us", Measure::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
+    ("write_p99_us", Measure::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
+    ("read_median_us", Measure::ReadMedian, |side| side.read_response_us.map(|[median, _]| median)),
+    ("read_p99_us", Measure::ReadSlowest, |side| side.read_response_us.map(|[_, slowest]| slowest)),
+];
+
+/// For programs that want one response time: that of writes, or of reads where nothing is written.
+const EITHER: [(&str, Of); 2] = [
+    ("response_median_us", |side| side.response_us.map(|[median, _]| median)),
+    ("response_p99_us", |side| side.response_us.map(|[_, slowest]| slowest)),
 ];
 
 /// In how many worlds the second side had less of it, and in how many more.
@@ -155,13 +164,16 @@ fn turn(turn: Option<Turn>, scenario: &Scenario) -> Json {
 }
 
 fn side(side: &Side) -> Json {
+    let response = |us: Option<[u64; 2]>| us.map(|[median, p99]| json!({ "median": median, "p99": p99 }));
     json!({
         "downtime_us": side.downtime_us,
         "longest_outage_us": side.longest_outage_us,
         "open": side.open,
         "lost_writes": side.lost,
         "unserved_requests": side.unserved,
-        "response_us": side.response_us.map(|[median, p99]| json!({ "median": median, "p99": p99 })),
+        "response_us": response(side.response_us),
+        "write_response_us": response(side.write_response_us),
+        "read_response_us": response(side.read_response_us),
     })
 }
 
@@ -171,9 +183,9 @@ fn json_of(study: &Comparison, names: &[String; 2], first: Option<Difference>, w
             json!({ "min": least, "p10": tenth, "p50": median, "p90": ninth, "max": most })
         })
     };
-    let summary = SUMMED.iter().map(|(name, _, of)| {
-        let ([a, b], (less, more)) = (ranges(worlds, *of), less_and_more(worlds, *of));
-        ((*name).to_owned(), json!({ "a": range(a), "b": range(b), "b_less": less, "b_more": more }))
+    let summary = SUMMED.into_iter().map(|(name, _, of)| (name, of)).chain(EITHER).map(|(name, of)| {
+        let ([a, b], (less, more)) = (ranges(worlds, of), less_and_more(worlds, of));
+        (name.to_owned(), json!({ "a": range(a), "b": range(b), "b_less": less, "b_more": more }))
     });
     json!({
         "engine_version": env!("CARGO_PKG_VERSION"),
@@ -230,7 +242,8 @@ fn print(
         });
         let [(a, around_a), (b, around_b)] = cells;
         let (less, more) = less_and_more(worlds, of);
-        let verdict = say::in_worlds(EN, less, more, worlds.len());
+        let measured = worlds.iter().filter(|world| world.sides.iter().all(|side| of(side).is_some())).count();
+        let verdict = if measured > 0 { say::in_worlds(EN, less, more, measured) } else { String::new() };
         writeln!(out, "{:24} {a:>10} {around_a:>20}   {b:>10} {around_b:>20}   {verdict}", say::measure(EN, measure))?;
     }
     Ok(())

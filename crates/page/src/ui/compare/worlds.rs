@@ -3,6 +3,7 @@
 use yew::{Html, html};
 
 use super::super::app::{Ask, Msg, on};
+use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::workers::{Crew, Told, Trouble, Turn};
 use super::super::years::card::bar;
@@ -73,11 +74,14 @@ impl Worlds {
 type Of = fn(&Side) -> Option<u64>;
 
 /// What is shown of the worlds.
-const SHOWN: [(Measure, Of); 4] = [
+const SHOWN: [(Measure, Of); 7] = [
     (Measure::LongestOutage, |side| Some(side.longest_outage_us)),
     (Measure::LostWrites, |side| Some(side.lost)),
     (Measure::Unserved, |side| Some(side.unserved)),
-    (Measure::WriteSlowest, |side| side.response_us.map(|[_, slowest]| slowest)),
+    (Measure::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
+    (Measure::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
+    (Measure::ReadMedian, |side| side.read_response_us.map(|[median, _]| median)),
+    (Measure::ReadSlowest, |side| side.read_response_us.map(|[_, slowest]| slowest)),
 ];
 
 /// The way to them, how far they are, and what they came to.
@@ -94,7 +98,7 @@ pub fn view(lab: &Lab, worlds: &Worlds, ask: &Ask) -> Html {
                     <button type="button" data-testid="worlds-stop" onclick={on(ask, Msg::Compare(Wish::Worlds(false)))}>{ t.stop }</button>
                 </div>
             } else if done < RUNS {
-                <p class="fine">{ t.worlds_explain }</p>
+                <p class="fine">{ terms(lab, t.worlds_explain) }</p>
                 <button type="button" data-testid="worlds-start"
                     onclick={on(ask, Msg::Compare(Wish::Worlds(true)))}>{ t.play_worlds }</button>
             }
@@ -133,7 +137,10 @@ fn spread(lab: &Lab, worlds: &[World], measure: Measure, of: Of) -> Option<Html>
     };
     Some(html! {
         <div class="w-spread" key={say::measure(lab.lang, measure)} data-testid={format!("spread-{measure:?}")}>
-            <h3>{ say::measure(lab.lang, measure) }<span>{ say::in_worlds(lab.lang, better, worse, pairs().count()) }</span></h3>
+            <h3>
+                <span>{ terms(lab, say::measure(lab.lang, measure)) }</span>
+                <span class="w-verdict">{ say::in_worlds(lab.lang, better, worse, pairs().count()) }</span>
+            </h3>
             { row(0) }
             { row(1) }
             <p class="w-ends"><span>{ said(heap.range.0) }</span><span>{ said(heap.range.1) }</span></p>
