@@ -42,7 +42,7 @@ pub use manager::{manager, manager_waits, member, registry};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
 pub use quorum::{Quorum, configuration, has_a_say, hear_each_other, voters};
-pub use waiting::{Hold, Lack, Waiting, oldest_write};
+pub use waiting::{Hold, Lack, Waiting, oldest_write, oldest_write_of};
 
 use crate::ha::cluster::registry::ttl_us;
 use crate::ha::config::Decision;
@@ -104,6 +104,8 @@ pub struct Forecast {
     pub served: Option<SimTime>,
     /// When clients notice that something is wrong, if they have not yet.
     pub unserved: Option<SimTime>,
+    /// How often writes stop being served.
+    pub relapses: usize,
     /// So far it was looked ahead.
     pub until: SimTime,
 }
@@ -254,6 +256,7 @@ fn forecast(world: &World<Ha>, now: SimTime, outlook: &Outlook) -> Forecast {
         master,
         served: outlook.served_again(now),
         unserved: outlook.stops_serving(now),
+        relapses: outlook.relapses(now),
         until: outlook.until(),
     }
 }

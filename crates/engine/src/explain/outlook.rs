@@ -136,6 +136,11 @@ impl Outlook {
         (serves && since > now).then_some(since)
     }
 
+    /// How often writes stop being served after `now`, as far as it has seen.
+    pub fn relapses(&self, now: SimTime) -> usize {
+        self.service.iter().filter(|(since, serves)| *since > now && !serves).count()
+    }
+
     /// When writes are no longer served, if they are at `now`.
     pub fn stops_serving(&self, now: SimTime) -> Option<SimTime> {
         let place = self.service.partition_point(|(since, _)| *since <= now);

@@ -78,10 +78,15 @@ pub enum Lack {
 }
 
 /// The oldest write that clients wait for; a canary only where there is no other.
-#[inline(never)]
 pub fn oldest_write(world: &World<Ha>) -> Option<Waiting> {
+    oldest_write_of(world, &world.config().layout.clients)
+}
+
+/// The same among the writes of these sites. A machine that is no site has none.
+#[inline(never)]
+pub fn oldest_write_of(world: &World<Ha>, sites: &[MachineId]) -> Option<Waiting> {
     let mut oldest: Option<((bool, u8, Micros), Waiting)> = None;
-    for site in &world.config().layout.clients {
+    for site in sites {
         let machine = world.machine(*site);
         let Some(NodeKind::Client(client)) = machine.process().map(|process| &process.kind) else { continue };
         let now = machine.local(world.now());

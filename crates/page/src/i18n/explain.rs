@@ -12,7 +12,7 @@ use super::card::rough;
 use super::{Dialect, Lang, Names};
 use crate::explain::{Belief, Explanation, Fare, Forecast, Hold, Reality, Standstill, Trouble};
 use crate::player::Told;
-use crate::sim::{MachineId, SimTime};
+use crate::sim::{MachineId, Micros, SimTime};
 
 /// The fixed texts around them.
 #[derive(Debug)]
@@ -68,6 +68,8 @@ impl Lang {
 const MOST: usize = 4;
 /// Machines that are named one by one.
 const NAMED: usize = 3;
+/// A service that has settled sooner than this only stumbles as it recovers.
+const RESTLESS_US: Micros = 20_000_000;
 
 /// The moment in at most four sentences. `complete`: what comes was looked at to the end.
 #[inline(never)]
@@ -139,14 +141,15 @@ impl Teller<'_> {
         let lang = self.lang;
         let Some(leader) = now.leader else {
             return vec![
-                words!(lang, "Everything runs, and all clients are served.", "一切正常，所有客户端都得到响应。").into(),
+                words!(lang, "Everything is running, and all clients are served.", "一切正常，所有客户端都得到响应。")
+                    .into(),
             ];
         };
         let (chief, who) = (self.chief(leader), self.name(leader));
         let mut all = vec![say!(
             lang,
-            "{who} is the {chief}, all others know that, and clients are served: nobody is wrong.",
-            "{who} 是{chief}，其他机器也都知道，客户端的请求正常得到响应：没有谁弄错。"
+            "{who} is the {chief}, all the others know that, and clients are served.",
+            "{who} 是{chief}，其他机器也都知道，客户端的请求正常得到响应。"
         )];
         if let Some(notice_us) = now.notice_us {
             let limit = rough(lang, notice_us);
@@ -193,7 +196,8 @@ impl Teller<'_> {
         let (one, other) = (self.name(one), self.name(other));
         say!(
             self.lang,
-            "{one} and {other} both believe they are the master, and can confirm contradicting writes: that is split brain.",
+            "{one} and {other} both believe they are the master, and can confirm conflicting writes: that is \
+             split brain.",
             "{one} 和 {other} 都以为自己是主节点，可能确认互相冲突的写入：这就是脑裂。"
         )
     }
@@ -211,8 +215,15 @@ impl Teller<'_> {
                         "{leader} 是{chief}，客户端的请求正常得到响应。"
                     )
                 }
+                None if now.forecast.unserved.is_some() => {
+                    words!(lang, "Clients have not noticed anything yet.", "客户端暂时还没有察觉异常。").into()
+                }
                 None => words!(lang, "Clients are served.", "客户端的请求正常得到响应。").into(),
             },
+            Fare::Unknown if now.split.is_none() => {
+                let (leader, chief) = now.leader.map(|leader| (self.name(leader), self.chief(leader)))?;
+                say!(lang, "{leader} is the {chief}.", "{leader} 是{chief}。")
+            }
             Fare::Unknown | Fare::Served => return None,
             Fare::Unanswered { since } => {
                 let since = self.since(since);
@@ -221,7 +232,7 @@ impl Teller<'_> {
             Fare::Partly => {
                 words!(lang, "Some writes fail, others are answered.", "一部分写请求失败，另一部分仍有响应。").into()
             }
-            Fare::Down { since: None, .. } => words!(lang, "Writes fail.", "写请求正在失败。").into(),
+            Fare::Down { since: None, .. } => words!(lang, "Writes are failing.", "写请求正在失败。").into(),
             Fare::Down { since: Some(since), reads: true } => {
                 let since = self.since(since);
                 say!(
@@ -234,7 +245,7 @@ impl Teller<'_> {
                 let since = self.since(since);
                 say!(
                     lang,
-                    "For {since} clients have been able neither to write nor to read.",
+                    "Clients have been unable to read or write for {since}.",
                     "客户端已有 {since}既不能写也不能读。"
                 )
             }
@@ -247,7 +258,7 @@ impl Teller<'_> {
         match reality {
             Reality::Gone(Standstill::Down) => say!(lang, "{whom} is down", "{whom} 已宕机"),
             Reality::Gone(Standstill::Frozen) => say!(lang, "{whom} is frozen", "{whom} 已冻结"),
-            Reality::Gone(Standstill::Starting) => say!(lang, "{whom} is only starting up", "{whom} 还在启动"),
+            Reality::Gone(Standstill::Starting) => say!(lang, "{whom} has not finished starting up", "{whom} 还在启动"),
             Reality::CutOff => say!(lang, "{whom} is cut off by the network", "{whom} 的网络不通"),
             Reality::NotMaster => say!(lang, "{whom} is not {chief} any more", "{whom} 已不是{chief}"),
         }
@@ -258,11 +269,11 @@ impl Teller<'_> {
         match belief {
             Belief::Follow { who, whom, reality, .. } => {
                 let (reality, is_one) = (self.reality(*whom, *reality), who.len() == 1);
-                let (chief, who) = (self.chief(*whom), self.list(who));
+                let (chief, who, whom) = (self.chief(*whom), self.list(who), self.name(*whom));
                 let verb = if is_one { "believes" } else { "believe" };
                 say!(
                     lang,
-                    "{reality}, but {who} still {verb} it is the {chief}.",
+                    "{reality}, but {who} still {verb} {whom} is the {chief}.",
                     "{reality}，但 {who} 还把它当作{chief}。"
                 )
             }
@@ -288,18 +299,23 @@ impl Teller<'_> {
                 say!(
                     lang,
                     "{who} still believes it is the {chief}, but it has lost its majority: it needs {needed} voters, itself \
-                     included, and reaches {heard}.",
-                    "{who} 仍以为自己是{chief}，却已联系不上多数派：至少要有 {needed} 个（含自己），现在只有 {heard} 个。"
+                     included, and can reach only {heard}.",
+                    "{who} 仍以为自己是{chief}，却已联系不上多数派：至少要有 {needed} 个投票成员（含自己），现在只有 {heard} 个。"
                 )
             }
             Belief::Ask { who, whom, reality } => {
                 let is_one = who.len() == 1;
-                let (reality, whom, who) = (self.reality(*whom, *reality), self.name(*whom), self.list(who));
+                let reality = match reality {
+                    // It may well be the sender who is cut off from everybody else.
+                    Reality::CutOff => words!(lang, "the network between them is cut", "它们之间的网络不通").into(),
+                    _ => format!("{}{}", words!(lang, "", " "), self.reality(*whom, *reality)),
+                };
+                let (whom, who) = (self.name(*whom), self.list(who));
                 let verb = if is_one { "sends" } else { "send" };
                 say!(
                     lang,
                     "{who} still {verb} requests to {whom}, but {reality}.",
-                    "{who} 仍把请求发给 {whom}，但 {reality}。"
+                    "{who} 仍把请求发给 {whom}，但{reality}。"
                 )
             }
             Belief::Miss { who, whom, is_cut } => {
@@ -309,13 +325,13 @@ impl Teller<'_> {
                 if *is_cut {
                     say!(
                         lang,
-                        "{who} {verb} {whom} is dead, but it runs: only the network between them is cut.",
+                        "{who} {verb} {whom} is dead, but {whom} is running: only the network between them is cut.",
                         "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是它们之间的网络断了。"
                     )
                 } else {
                     say!(
                         lang,
-                        "{who} {verb} {whom} is dead, but it runs: it was only silent for too long.",
+                        "{who} {verb} {whom} is dead, but {whom} is running: it was only silent for too long.",
                         "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是沉默得太久。"
                     )
                 }
@@ -327,6 +343,10 @@ impl Teller<'_> {
                     "{reality}, and nobody can take over from it: the manager has no leader.",
                     "{reality}，但谁也不能接替它：集群管理器没有领导者。"
                 )
+            }
+            Belief::Claim { worker, reality: Reality::CutOff, .. } => {
+                let reality = self.reality(*worker, Reality::CutOff);
+                say!(lang, "{reality}, but the manager is still waiting for it.", "{reality}，但集群管理器还在等它。")
             }
             Belief::Claim { worker, reality, .. } => {
                 let reality = self.reality(*worker, *reality);
@@ -342,19 +362,19 @@ impl Teller<'_> {
 
     /// Who seems well and is not.
     fn gray(&self, who: &[MachineId], hangs: bool) -> String {
-        let (verb, them) = if who.len() == 1 { ("answers", "it is") } else { ("answer", "they are") };
+        let (verb, them) = if who.len() == 1 { ("shows", "it looks") } else { ("show", "they look") };
         let who = self.list(who);
         if hangs {
             say!(
                 self.lang,
-                "{who} {verb} heartbeats, so everybody believes {them} well, but requests get no answer there.",
-                "{who} 照常响应心跳，所以大家都以为正常，其实请求在那里得不到响应。"
+                "{who} still {verb} signs of life, so {them} healthy, but requests get no answer there.",
+                "{who} 仍能通过存活检查，看起来一切正常，其实请求在那里得不到响应。"
             )
         } else {
             say!(
                 self.lang,
-                "{who} {verb} heartbeats, so everybody believes {them} well, but requests fail there.",
-                "{who} 照常响应心跳，所以大家都以为正常，其实请求在那里会出错。"
+                "{who} still {verb} signs of life, so {them} healthy, but requests fail there.",
+                "{who} 仍能通过存活检查，看起来一切正常，其实请求在那里会出错。"
             )
         }
     }
@@ -377,7 +397,7 @@ impl Teller<'_> {
             Trouble::Frozen(_) => say!(lang, "{who} {is} frozen.", "{who} 已冻结。"),
             Trouble::Poisoned(_) => say!(
                 lang,
-                "{who} {has} bad data and cannot serve: copies do not help, for the bad data was copied, too.",
+                "{who} {has} bad data and cannot serve: copies do not help, because the bad data was copied, too.",
                 "{who} 的数据已损坏，无法提供服务：副本也没有用，因为坏数据同样被复制了。"
             ),
             Trouble::DiskFull(_) => say!(lang, "{who} cannot write to disk.", "{who} 的磁盘无法写入。"),
@@ -387,7 +407,7 @@ impl Teller<'_> {
 
     /// What comes next, and how it ends.
     fn forecast(&self, now: &Explanation, complete: bool) -> Vec<String> {
-        let Forecast { next, master, served, .. } = now.forecast;
+        let Forecast { next, master, served, relapses, until, .. } = now.forecast;
         let mut all = Vec::new();
         if let Some(next) = next {
             let (when, what) = (self.until(next.at), next::turn(self.lang, &next.event, self.names));
@@ -399,6 +419,16 @@ impl Teller<'_> {
         let is_it = |told: &Told, (at, who)| told.at == at && told.event.machine() == Some(who);
         let is_said = next.zip(master).is_some_and(|(next, master)| is_it(&next, master));
         match (master.filter(|_| !is_said), served) {
+            // The last recovery in sight is not the end of it, so its time says nothing.
+            _ if relapses > 2 && until.since(self.at) >= RESTLESS_US => {
+                let span = self.until(until);
+                all.push(say!(
+                    self.lang,
+                    "If nothing else happens, the service comes and goes: writes are interrupted {relapses} times in \
+                     the next {span}.",
+                    "如果不再发生别的事，服务会时好时坏：接下来的 {span}里，写入会中断 {relapses} 次。"
+                ));
+            }
             (Some((at, who)), served) => all.push(self.outcome(at, who, served)),
             (None, served) if now.fare == Fare::Served => all.extend(self.relapse(now, served)),
             (None, Some(served)) => {
@@ -421,32 +451,37 @@ impl Teller<'_> {
         Some(match served.map(|served| self.until(served)) {
             Some(until) => say!(
                 self.lang,
-                "If nothing else happens, writes fail in {from}, and are answered again in {until}.",
-                "如果不再发生别的事，{from}后写请求会失败，{until}后恢复响应。"
+                "If nothing else happens, writes start failing in {from}, and are answered again in {until}.",
+                "如果不再发生别的事，{from}后写请求开始失败，{until}后恢复响应。"
             ),
             None => say!(
                 self.lang,
-                "If nothing else happens, writes fail in {from}, and that does not get better by itself.",
-                "如果不再发生别的事，{from}后写请求会失败，而且不会自行好转。"
+                "If nothing else happens, writes start failing in {from}, and that will not get better by itself.",
+                "如果不再发生别的事，{from}后写请求开始失败，而且不会自行好转。"
             ),
         })
     }
 
     fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>) -> String {
         let (who, chief, when) = (self.name(who), self.chief(who), self.until(at));
+        let rises = if self.names.shards > 1 {
+            words!(self.lang, "takes over a shard", "接管分片").into()
+        } else {
+            say!(self.lang, "becomes {chief}", "成为{chief}")
+        };
         match served {
             Some(served) if served > at => {
                 let later = self.until(served);
                 say!(
                     self.lang,
-                    "If nothing else happens, {who} is {chief} in {when}, and writes are answered again in {later}.",
-                    "如果不再发生别的事，{when}后 {who} 成为{chief}，{later}后写请求恢复响应。"
+                    "If nothing else happens, {who} {rises} in {when}, and writes are answered again in {later}.",
+                    "如果不再发生别的事，{when}后 {who} {rises}，{later}后写请求恢复响应。"
                 )
             }
             _ => say!(
                 self.lang,
-                "If nothing else happens, {who} is {chief} in {when}.",
-                "如果不再发生别的事，{when}后 {who} 成为{chief}。"
+                "If nothing else happens, {who} {rises} in {when}.",
+                "如果不再发生别的事，{when}后 {who} {rises}。"
             ),
         }
     }
@@ -459,8 +494,8 @@ impl Teller<'_> {
             (None, Some(write)) if matches!(write.why, Hold::Copies { .. } | Hold::Disk { .. }) => {
                 waiting(lang, write, self.names)
             }
-            _ => return words!(lang, "This does not get better by itself.", "情况不会自行好转。").into(),
+            _ => return words!(lang, "This will not get better by itself.", "情况不会自行好转。").into(),
         };
-        say!(lang, "This does not get better by itself. {why}", "情况不会自行好转。{why}")
+        say!(lang, "This will not get better by itself. {why}", "情况不会自行好转。{why}")
     }
 }

@@ -14,7 +14,7 @@ pub(super) fn turn(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
     match what {
         Event::Machine { machine, status: Status::Up, .. } => {
             let who = name(*machine);
-            say!(lang, "{who} is up again", "{who} 恢复运行")
+            say!(lang, "{who} is up and running again", "{who} 恢复运行")
         }
         Event::Machine { machine, .. } => {
             let who = name(*machine);
@@ -45,8 +45,8 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             let silent = rough(lang, silent_us);
             say!(
                 lang,
-                "{who} has waited {silent} for a {chief} and looks for one itself",
-                "{who} 等了 {silent}仍没有{chief}，开始自己想办法"
+                "{who} stops waiting for a {chief}, after {silent} without one",
+                "{who} 等满 {silent}仍不见{chief}，不再等下去"
             )
         }
         Note::Trusted { master } => {
@@ -54,7 +54,7 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             say!(lang, "{who} hears {master} again", "{who} 又能收到 {master} 的消息")
         }
         Note::Canvassing { .. } if names.decides_alone => {
-            say!(lang, "{who} wants to take over, and asks nobody's leave", "{who} 准备接任，不需要征得同意")
+            say!(lang, "{who} wants to take over, without asking anybody", "{who} 准备接任，不需要征得同意")
         }
         Note::Canvassing { .. } => say!(lang, "{who} asks the others for their votes", "{who} 向其他成员拉票"),
         Note::OperatorCalled { .. } => words!(lang, "the operator is called", "值班人员接到呼叫").into(),
@@ -64,7 +64,7 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
         }
         Note::FenceOrdered { target, .. } => {
             let target = name(target);
-            say!(lang, "{who} has the power of {target} cut", "{who} 下令切断 {target} 的电源")
+            say!(lang, "{who} orders {target} to be switched off", "{who} 下令切断 {target} 的电源")
         }
         Note::FenceFailed { target, .. } => {
             let target = name(target);
@@ -86,7 +86,7 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             let shard = u32::from(lane) + 1;
             say!(lang, "{who} takes over shard {shard}", "{who} 接管分片 {shard}")
         }
-        Note::BecameMaster { .. } => say!(lang, "{who} is the new {chief}", "{who} 成为新的{chief}"),
+        Note::BecameMaster { .. } => say!(lang, "{who} becomes the new {chief}", "{who} 成为新的{chief}"),
         Note::SteppedDown { why, .. } => steps_down(lang, &who, chief, why),
         Note::Routed { to, .. } => {
             let to = name(to);
@@ -107,12 +107,16 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
         Note::Degraded { on: true, .. } => {
             say!(
                 lang,
-                "{who} stops waiting for the others and confirms writes alone",
-                "{who} 不再等其他节点，独自确认写入"
+                "{who} stops waiting for its standbys and confirms writes alone",
+                "{who} 不再等备节点，独自确认写入"
             )
         }
         Note::Degraded { on: false, .. } => {
-            say!(lang, "{who} has enough others again and waits for them", "{who} 的备节点又够了，恢复等待它们确认")
+            say!(
+                lang,
+                "{who} has enough standbys again and waits for them before it confirms a write",
+                "{who} 的备节点又够了，恢复等待它们确认"
+            )
         }
         Note::Panics { on: true } => {
             say!(
@@ -135,7 +139,7 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
         Note::Failsafe { .. } => {
             say!(
                 lang,
-                "{who} loses the manager, and goes on because all others hear it",
+                "{who} loses contact with the manager, but carries on because all its standbys hear it",
                 "{who} 与管理器失联，但因其他副本都能收到它的消息而继续工作"
             )
         }
@@ -195,8 +199,8 @@ fn registry(lang: Lang, who: &str, said: &registry::Note, names: &Names) -> Stri
             let (worker, silent) = (names.node(worker), rough(lang, silent_us));
             say!(
                 lang,
-                "the manager has heard nothing of {worker} for {silent} and ends its {claim}",
-                "集群管理器已有 {silent}没有 {worker} 的消息，收回它的{claim}"
+                "the manager ends {worker}'s {claim}, after {silent} without a word from it",
+                "{worker} 失联满 {silent}，集群管理器收回它的{claim}"
             )
         }
         registry::Note::Assigned { shard, worker, .. } | registry::Note::HandedOver { shard, to: worker, .. } => {
@@ -221,13 +225,13 @@ fn registry(lang: Lang, who: &str, said: &registry::Note, names: &Names) -> Stri
             if names.shards > 1 {
                 say!(
                     lang,
-                    "shard {shard} belongs to nobody: no worker that runs has all of its data",
+                    "shard {shard} belongs to nobody: no running worker has all of its data",
                     "分片 {shard} 无归属，因为没有运行中的节点拥有它的全部数据"
                 )
             } else {
                 words!(
                     lang,
-                    "nobody may take over: no worker that runs has all of the data",
+                    "nobody may take over: no running worker has all of the data",
                     "谁也不能接任，因为没有运行中的节点拥有全部数据"
                 )
                 .into()

@@ -23,8 +23,8 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
             let (master, silent, limit) = (name(*master), rough(lang, *silent_us), length(lang, *limit_us));
             say!(
                 lang,
-                "{me} has a {chief}, {master}: it heard it {silent} ago, and only doubts it after {limit}.",
-                "{me} 有{chief} {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
+                "{me} heard from its {chief}, {master}, {silent} ago, and suspects it only after {limit} of silence.",
+                "{me} 的{chief}是 {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
             )
         }
         Obstacle::Follows { master, left_us, .. } => {
@@ -64,8 +64,8 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
                 (Some(left), 0 | 1) => {
                     say!(
                         lang,
-                        "{me} takes over in {left}, without asking anybody.",
-                        "{me} 无需征得同意，{left}后着手接任。"
+                        "{me} tries to take over in {left}, without asking anybody.",
+                        "{me} 无需征得同意，{left}后尝试接任。"
                     )
                 }
                 (Some(left), _) => say!(
@@ -138,7 +138,7 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
         }
         Obstacle::Manager { leaderless: true, .. } => say!(
             lang,
-            "{me} needs the manager's word, and the manager has no leader who could decide.",
+            "Only the manager can promote {me}, and the manager has no leader to decide that.",
             "{me} 要由集群管理器指定，而管理器没有领导者，无法作决定。"
         ),
         Obstacle::Manager { owner: Some(owner), left_us, .. } => {
@@ -146,7 +146,7 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
             match left(*left_us) {
                 Some(left) => say!(
                     lang,
-                    "The manager has made {owner} the master, and gives it {left} more to show that it lives.",
+                    "The manager has made {owner} the master, and gives it {left} more to show that it is alive.",
                     "集群管理器指定的主节点是 {owner}，还会再等它 {left}。"
                 ),
                 None => say!(lang, "The manager has made {owner} the master.", "集群管理器指定的主节点是 {owner}。"),
@@ -154,7 +154,7 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
         }
         Obstacle::Manager { .. } => say!(
             lang,
-            "The manager finds nobody running who surely has all data.",
+            "The manager finds no running node that is sure to have all the data.",
             "集群管理器找不到确定拥有全部数据、又在运行的节点。"
         ),
     };
@@ -206,7 +206,7 @@ pub fn waiting(lang: Lang, write: &Waiting, names: &Names) -> String {
                     say!(lang, "it was sent to {to}, which is frozen", "它发给了 {to}，而 {to} 已冻结")
                 }
                 Reality::Gone(Standstill::Starting) => {
-                    say!(lang, "it was sent to {to}, which is only starting up", "它发给了 {to}，而 {to} 还在启动")
+                    say!(lang, "it was sent to {to}, which is still starting up", "它发给了 {to}，而 {to} 还在启动")
                 }
                 Reality::Gone(Standstill::Down) => {
                     say!(lang, "it was sent to {to}, which is down", "它发给了 {to}，而 {to} 已宕机")
@@ -238,13 +238,14 @@ pub fn waiting(lang: Lang, write: &Waiting, names: &Names) -> String {
             let missing = missing.join(words!(lang, ", ", "，"));
             say!(
                 lang,
-                "{master} has it, but may confirm it only when {needed} more have it, and {have} do: {missing}",
-                "{master} 已收到，但要另外 {needed} 台机器也有才能确认，现在只有 {have} 台：{missing}"
+                "{master} may confirm it only once it is on {needed} of the other machines, and it is on {have} \
+                 ({missing})",
+                "{master} 已收到，但要另外 {needed} 台机器也有才能确认，现在是 {have} 台（{missing}）"
             )
         }
     };
     let said =
-        say!(lang, "a write of {site} has waited for {since}: {why}.", "{site} 的一个写请求已等了 {since}：{why}。");
+        say!(lang, "a write from {site} has waited for {since}: {why}.", "{site} 的一个写请求已等了 {since}：{why}。");
     names.finish(lang, said)
 }
 
@@ -254,7 +255,7 @@ fn lack(lang: Lang, who: &str, why: Lack) -> String {
         Lack::Gone(Standstill::Frozen) => say!(lang, "{who} is frozen", "{who} 已冻结"),
         Lack::Gone(Standstill::Starting) => say!(lang, "{who} is starting up", "{who} 正在启动"),
         Lack::CutOff => say!(lang, "{who} is cut off", "{who} 的网络不通"),
-        Lack::Behind => say!(lang, "{who} is being sent it", "正在发给 {who}"),
+        Lack::Behind => say!(lang, "it is on its way to {who}", "正在发给 {who}"),
     }
 }
 
@@ -271,11 +272,7 @@ pub fn guard(lang: Lang, who: MachineId, note: &Note, config: &Config, names: &N
                     say!(lang, "no answer for {silent}, limit {limit}", "已有 {silent}没有响应，上限 {limit}")
                 }
                 _ if config.members().contains(&who) => {
-                    say!(
-                        lang,
-                        "nothing heard for {silent}: its patience was used up",
-                        "已有 {silent}没有消息，耐心用尽"
-                    )
+                    say!(lang, "nothing heard for {silent}: its timeout has run out", "已有 {silent}没有消息，等待超时")
                 }
                 (_, SilenceLimit::Missed { heartbeats }, _) => {
                     let limit = length(lang, nodes.detection.heartbeat_us * Micros::from(heartbeats));
@@ -305,8 +302,8 @@ pub fn guard(lang: Lang, who: MachineId, note: &Note, config: &Config, names: &N
             let lease = length(lang, nodes.fencing.lease?.length_us);
             say!(
                 lang,
-                "the last lease of {lease} has passed on every voter's clock",
-                "最后一份 {lease}的租约在每个投票成员的时钟上都已过去"
+                "the last lease of {lease} has run out on every voter's clock",
+                "最后一份 {lease}的租约在每个投票成员的时钟上都已到期"
             )
         }
         Note::SteppedDown { why: StepDown::LeaseLost, .. } => {

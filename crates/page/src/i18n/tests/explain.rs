@@ -23,8 +23,14 @@ fn a_crash_is_explained_by_who_is_wrong_and_what_comes_next() {
     let player = playing("crash", 11_000_000);
     let said = [Lang::En, Lang::Zh].map(|lang| said(lang, &player).join("\n"));
     println!("{}\n{}", said[0], said[1]);
-    assert!(said[0].contains("A is down, but B and C still believe it is the master."), "{}", said[0]);
+    assert!(said[0].contains("A is down, but B and C still believe A is the master."), "{}", said[0]);
     assert!(said[1].contains("A 已宕机，但 B、C 还把它当作主节点。"), "{}", said[1]);
+}
+
+#[test]
+fn no_recovery_is_promised_to_a_service_that_comes_and_goes() {
+    let said = said(Lang::En, &playing("passive-ejection", 17_548_000)).join(" ");
+    assert!(said.contains("comes and goes") && !said.contains("answered again"), "{said}");
 }
 
 /// `MOMENTS=30 cargo test -p ha-lab-page reads -- --nocapture` prints so many moments, to be read.
