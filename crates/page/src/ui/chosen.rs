@@ -3,6 +3,7 @@
 use yew::{Html, html};
 
 use super::app::{Ask, Msg, on};
+use super::guide::terms;
 use super::icons::Icon;
 use super::lab::{Lab, Tab};
 use super::log::Kind;
@@ -10,9 +11,11 @@ use super::parts::Button;
 use super::styles::Styles;
 use crate::i18n::why::{let_go, link, why};
 use crate::i18n::{clock, unbroken};
-use crate::sim::{Event, MachineId, Scope};
+use crate::sim::MachineId;
+use crate::view::chosen::place;
+use crate::view::spacetime::Where;
 use crate::view::{Scale, fixed, tenths, whole};
-use crate::why::{outage_began, split_brain_began};
+use crate::why::{Cause, outage_began, split_brain_began};
 
 const STYLES: &str = include_str!("../../../../assets/styles/why.css");
 
@@ -65,16 +68,12 @@ pub fn door(lab: &Lab, ask: &Ask, test: &str, wish: Wish) -> Html {
 /// The event, and what led to it.
 #[inline(never)]
 pub fn view(lab: &Lab, ask: &Ask) -> Html {
-    let (Some(chosen), Some(first)) = (lab.chosen, lab.lit.first()) else { return html! {} };
-    let question = unbroken(&link(lab.lang, first, &lab.names));
+    let Some(first) = lab.chosen.and(lab.lit.first()) else { return html! {} };
     let links = lab.lit.iter().skip(1);
     html! {
         <section class="because" aria-label={why(lab.lang)} data-testid="because">
             <p>
-                <button type="button" class="asked" aria-current={(chosen == first.order).then_some("true")}
-                    onclick={on(ask, Msg::Why(Wish::Follow(first.order)))}>
-                    <time>{ clock(first.at.us()) }</time><span>{ question }</span>
-                </button>
+                { row(lab, first, None, ask) }
                 { Button { class: "text", test: "why".into(), text: why(lab.lang), pressed: Some(lab.asks_why), ..Button::default() }
                     .html(ask, Msg::Why(Wish::Ask)) }
                 { Button { class: "quiet icon", test: "let-go".into(), icon: Some(Icon::Cross), title: let_go(lab.lang),
@@ -85,14 +84,7 @@ pub fn view(lab: &Lab, ask: &Ask) -> Html {
                     { for links.map(|cause| {
                         let kind = Kind::of(&cause.event);
                         html! {
-                            <li key={cause.order} class={kind.class()}>
-                                <button type="button" aria-current={(chosen == cause.order).then_some("true")}
-                                    onclick={on(ask, Msg::Why(Wish::Follow(cause.order)))}>
-                                    <time>{ clock(cause.at.us()) }</time>
-                                    { kind.icon().sized(12) }
-                                    <span>{ unbroken(&link(lab.lang, cause, &lab.names)) }</span>
-                                </button>
-                            </li>
+                            <li key={cause.order} class={kind.class()}>{ row(lab, cause, Some(kind.icon()), ask) }</li>
                         }
                     }) }
                 </ol>
@@ -101,21 +93,17 @@ pub fn view(lab: &Lab, ask: &Ask) -> Html {
     }
 }
 
-/// The machines that an event is about; two of them if it is about the way between them.
-fn ends(event: &Event<crate::ha::Ha>) -> (Option<MachineId>, Option<MachineId>) {
-    match event {
-        Event::Sent { from, to, .. }
-        | Event::Arrived { from, to, .. }
-        | Event::Lost { from, to, .. }
-        | Event::Held { from, to, .. }
-        | Event::Resent { from, to, .. } => (Some(*from), Some(*to)),
-        Event::Opened { machine, peer } | Event::Closed { machine, peer, .. } => (Some(*machine), Some(*peer)),
-        Event::Fault { fault, .. } => match fault.scope() {
-            Scope::Machine(machine) => (Some(machine), None),
-            Scope::Way(a, b) | Scope::Link(a, b) => (Some(a), Some(b)),
-            Scope::Network => (None, None),
-        },
-        _ => (event.machine(), None),
+/// A link of the chain. A click anywhere leads to it, but only its time is a button: terms cannot stand in one.
+fn row(lab: &Lab, cause: &Cause, icon: Option<Icon>, ask: &Ask) -> Html {
+    let (time, said) = (clock(cause.at.us()), unbroken(&link(lab.lang, cause, &lab.names)));
+    let label = format!("{time} {said}");
+    html! {
+        <span class="led" aria-current={(lab.chosen == Some(cause.order)).then_some("true")}
+            onclick={on(ask, Msg::Why(Wish::Follow(cause.order)))}>
+            <button type="button" aria-label={label}><time>{ time }</time></button>
+            { icon.map(|icon| icon.sized(12)) }
+            <span>{ terms(lab, &said) }</span>
+        </span>
     }
 }
 
@@ -130,12 +118,19 @@ pub fn on_stage(lab: &Lab) -> Html {
     let here = std::iter::once(chosen).chain(lab.lit.iter());
     let marks = here.enumerate().flat_map(|(index, cause)| {
         let class = if index == 0 { "here" } else { "" };
-        let (one, other) = ends(&cause.event);
+        let place = place(&cause.event);
+        let (one, other) = match place {
+            Where::Lane(machine) => (Some(machine), None),
+            Where::Between(a, b) => (Some(a), Some(b)),
+            Where::All => (None, None),
+        };
+        // What befalls the whole network is marked on everybody, but not where that would hide the rest of a chain.
+        let all = lab.plan.places.iter().map(|drawn| drawn.machine).filter(|_| index == 0 && place == Where::All);
         let (one, other) = (one.filter(is_drawn), other.filter(is_drawn));
         let way = one.zip(other).filter(|(a, b)| !ways.contains(&(*a, *b)) && !ways.contains(&(*b, *a)));
         ways.extend(way);
         let way = way.map(|(from, to)| html! { <path {class} d={lab.plan.route(from, to).0.d} /> });
-        let new = one.into_iter().chain(other).filter(|machine| {
+        let new = one.into_iter().chain(other).chain(all).filter(|machine| {
             let is_new = !frames.contains(machine);
             frames.extend(is_new.then_some(*machine));
             is_new

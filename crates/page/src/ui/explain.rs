@@ -6,11 +6,11 @@ use yew::{Component, Context, Html, Properties, html};
 
 use super::app::{Ask, Msg, on};
 use super::browser;
+use super::guide::terms;
 use super::icons::Icon;
 use super::lab::Lab;
 use super::styles::Styles;
-use crate::explain::{Code, Explanation, Outlook, code_at, oldest_write, why_not_master};
-use crate::ha::Part;
+use crate::explain::{Code, Explanation, Outlook, code_at, oldest_write_of, why_not_master};
 use crate::ha::note::Note;
 use crate::i18n::explain::{explanation, guard, obstacle, waiting};
 use crate::i18n::{Dialect, Lang, Names, unbroken};
@@ -126,7 +126,9 @@ pub fn card(lab: &Lab, ask: &Ask) -> Html {
                 { fold.sized(12) }{ t.heading }
             </button>
             if is_open {
-                <ul>{ for lab.explainer.sentences.iter().map(|sentence| html! { <li>{ unbroken(sentence) }</li> }) }</ul>
+                <ul>{ for lab.explainer.sentences.iter().map(|sentence| html! {
+                    <li>{ terms(lab, &unbroken(sentence)) }</li>
+                }) }</ul>
             }
         </section>
     }
@@ -134,28 +136,27 @@ pub fn card(lab: &Lab, ask: &Ask) -> Html {
 
 /// The reasons of the selected machine: the condition behind its last step, its code, and why it is not master.
 #[inline(never)]
-pub fn reasons(lab: &Lab, last: Option<&Note>) -> Html {
+pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::Source>) -> Html {
     let t = lab.lang.explain();
     let world = lab.player.world();
-    let (who, machine) = (lab.selected, world.machine(lab.selected));
+    let who = lab.selected;
     let condition = last.and_then(|note| guard(lab.lang, who, note, world.config(), &lab.names.spoken_by(who)));
     let obstacle = why_not_master(world, who).map(|why| obstacle(lab.lang, who, &why, &lab.names.spoken_by(who)));
-    let waits = matches!(lab.part(who), Part::Client(_)).then(|| oldest_write(world)).flatten();
-    let waits = waits.filter(|write| write.site == who).map(|write| waiting(lab.lang, &write, &lab.names));
+    let waits = oldest_write_of(world, &[who]).map(|write| waiting(lab.lang, &write, &lab.names));
     let is_pair = lab.names.spoken_by(who).dialect == Dialect::Pair;
     let question = if is_pair { t.why_not_master } else { t.why_not_leader };
     html! {
         <>
             if let Some(condition) = condition {
-                <p class="why" data-testid="guard"><b>{ t.condition }</b>{ " " }{ condition }</p>
+                <p class="why" data-testid="guard"><b>{ t.condition }</b>{ " " }{ terms(lab, &condition) }</p>
             }
             if let Some(obstacle) = obstacle {
-                <p class="why" data-testid="why-not"><b>{ question }</b>{ " " }{ obstacle }</p>
+                <p class="why" data-testid="why-not"><b>{ question }</b>{ " " }{ terms(lab, &obstacle) }</p>
             }
             if let Some(waits) = waits {
-                <p class="why" data-testid="why-waits"><b>{ t.why_no_answer }</b>{ " " }{ waits }</p>
+                <p class="why" data-testid="why-waits"><b>{ t.why_no_answer }</b>{ " " }{ terms(lab, &waits) }</p>
             }
-            if let Some(place) = last.and(machine.turned_at()) {
+            if let Some(place) = code {
                 <details class="code" data-testid="code">
                     <summary>{ t.code }</summary>
                     <Source {place} explain={t.code_explain} />

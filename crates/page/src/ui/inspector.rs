@@ -20,9 +20,9 @@ use crate::i18n::{
     Dialect, clock, duration, event, message_between, only, progress, role, sentinel_facts, status, term_heading,
     timer_among, variables,
 };
-use crate::player::Told as Happened;
 use crate::sim::{Event as Told, MachineId, Status};
 use crate::sort;
+use crate::view::chosen::{just_now, last_change};
 use crate::view::{self, State, StateMachine, only_node, tenths};
 
 /// The inspector.
@@ -100,7 +100,9 @@ fn diagram(lab: &Lab) -> Html {
     let name = |state: State| machine.name(lab.lang, state);
     let state = || status(lab.lang, lab.player.world().machine(lab.selected).status());
     let label = here.map_or_else(state, name);
-    let is_chosen = lab.chosen.is_some() && last_change(lab).map(|told| told.order) == lab.chosen;
+    let event = just_now(&lab.player, lab.chosen).filter(|told| told.event.machine() == Some(lab.selected));
+    let step = event.and_then(|told| machine.step_of(&lab.player, told));
+    let (is_chosen, last) = (step.is_some(), step.or(*last));
     html! {
         <svg class="machine" width="100%" viewBox={format!("0 0 352 {}", view::whole(diagram.height))} role="img"
             aria-label={format!("{}: {label}", t.state_machine)}>
@@ -117,7 +119,7 @@ fn diagram(lab: &Lab) -> Html {
                     <path d={arrow.d.clone()} marker-end="url(#tip)" />
                 }) }
                 // What happened lies above what can happen.
-                { for diagram.arrows.iter().filter(|arrow| *last == Some((arrow.from, arrow.to))).map(|arrow| html! {
+                { for diagram.arrows.iter().filter(|arrow| last == Some((arrow.from, arrow.to))).map(|arrow| html! {
                     <path d={arrow.d.clone()} marker-end="url(#taken)"
                         class={class_list(&[("taken", true), ("chosen", is_chosen)])} data-testid="last-step" />
                 }) }
@@ -133,29 +135,22 @@ fn diagram(lab: &Lab) -> Html {
     }
 }
 
-/// The last thing that changed the selected machine's role or state.
-fn last_change(lab: &Lab) -> Option<&Happened> {
-    let is_change = |what: &Told<crate::ha::Ha>| match what {
-        Told::Machine { .. } => true,
-        Told::Note { note, .. } => note.is_turn(),
-        _ => false,
-    };
-    let mut story = lab.player.story().iter().rev();
-    story.find(|told| told.event.machine() == Some(lab.selected) && is_change(&told.event))
-}
-
-/// The same as a sentence with its moment, with the reasons, and with a way to what led to it.
+/// The selected machine's last change as a sentence with its moment, with the reasons, and a way to what led to it.
 fn last_change_told(lab: &Lab, ask: &Ask) -> Html {
-    let Some(told) = last_change(lab) else { return reasons(lab, None) };
+    let Some(told) = last_change(&lab.player, lab.selected, lab.chosen) else { return reasons(lab, None, None) };
+    // A machine knows the code of its newest step only.
+    let is_newest = last_change(&lab.player, lab.selected, None).is_some_and(|newest| newest.order == told.order);
+    let code = lab.player.world().machine(lab.selected).turned_at().filter(|_| is_newest);
     let t = lab.lang.texts();
     let note = if let Told::Note { note, .. } = &told.event { Some(note) } else { None };
     html! {
         <>
             <p class="why">
-                <b>{ t.last_change }{ " " }{ clock(told.at.us()) }</b>{ " " }{ event(lab.lang, &told.event, &lab.names) }{ " " }
+                <b>{ t.last_change }{ " " }{ clock(told.at.us()) }</b>{ " " }
+                { terms(lab, &event(lab.lang, &told.event, &lab.names)) }{ " " }
                 { door(lab, ask, "why-changed", Wish::Explain(told.order)) }
             </p>
-            { reasons(lab, note) }
+            { reasons(lab, note, note.and(code)) }
         </>
     }
 }

@@ -6,7 +6,7 @@ use crate::ha::Node;
 use crate::ha::inspect::Role;
 use crate::ha::master_standby::DataNode;
 use crate::i18n::{Dialect, Lang, Names, role};
-use crate::player::Player;
+use crate::player::{Player, Told};
 use crate::sim::MachineId;
 
 /// A node's state machine.
@@ -42,6 +42,13 @@ impl StateMachine {
         let said = said.filter(|event| event.machine() == Some(machine));
         let last = here.and_then(|here| diagram.last_step(here, said));
         Some(Self { diagram, here, last, dialect })
+    }
+
+    /// The transition that an event of this node is, if it is one. More may have followed in the same instant.
+    pub fn step_of(&self, player: &Player, event: &Told) -> Option<(State, State)> {
+        let until = player.story().partition_point(|told| told.order <= event.order);
+        let said = player.story()[..until].iter().rev().map(|told| &told.event);
+        self.diagram.step_by(said.filter(|said| said.machine() == event.event.machine()))
     }
 
     /// What a state is called.

@@ -320,6 +320,18 @@ impl Diagram {
         states.windows(2).map(|two| (two[0], two[1])).collect()
     }
 
+    /// The transition that a node made with the newest of what it said, newest first; none if it stayed where it was.
+    pub fn step_by<'a>(&self, said: impl Iterator<Item = &'a Event<Ha>> + Clone) -> Option<(State, State)> {
+        let mut states = said.clone().map(|event| self.said(event));
+        let to = states.next()??;
+        match states.flatten().next()? {
+            // Also who reopens in a new epoch, and does not say that it is promoting.
+            _ if to == State::Master => Some((State::Promoting, to)),
+            from if from == to => None,
+            _ => self.last_step(to, said),
+        }
+    }
+
     /// The last transition of a node that is in `here` now, as far as it said so, newest first; none if it has done nothing but
     /// start, or nobody remembers.
     pub fn last_step<'a>(&self, here: State, said: impl Iterator<Item = &'a Event<Ha>>) -> Option<(State, State)> {

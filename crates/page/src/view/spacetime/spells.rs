@@ -65,6 +65,8 @@ pub struct Spell {
 #[derive(Clone, Debug)]
 struct Lane {
     part: Part,
+    /// It is a member of an ensemble.
+    is_member: bool,
     status: Status,
     /// Bit *i*: it leads shard *i*.
     leads: u32,
@@ -105,8 +107,9 @@ impl Spells {
 
     fn begin(config: &Config) -> Self {
         let shape = config.shape();
-        let lane = |(_, part): &(MachineId, Part)| Lane {
+        let lane = |(machine, part): &(MachineId, Part)| Lane {
             part: *part,
+            is_member: config.members().contains(machine),
             status: Status::Down,
             leads: 0,
             role: Being::Helps,
@@ -164,9 +167,10 @@ impl Spells {
 impl Lane {
     fn at_first(&self, has_roles: bool, shards: u8, warm: bool) -> Being {
         match self.part {
+            // Raft begins as a follower, and Zab says that it looks for a leader.
+            _ if self.is_member => Being::Serves,
             Part::Data(_) if has_roles && shards == 1 && !warm => Being::Seeks,
-            Part::Member(_) if !warm => Being::Seeks,
-            Part::Data(_) | Part::Member(_) => Being::Serves,
+            Part::Data(_) => Being::Serves,
             _ => Being::Helps,
         }
     }
@@ -184,7 +188,7 @@ impl Lane {
     fn say(&mut self, shard: u8, note: &Note, shards: u8) {
         let bit = 1 << (shard % 32);
         let role = match note {
-            Note::BecameMaster { .. } | Note::SwitchoverFailed { .. } | Note::Raft(raft::Note::BecameLeader { .. }) => {
+            Note::BecameMaster { .. } | Note::SwitchoverFailed { .. } => {
                 self.leads |= bit;
                 return;
             }
@@ -200,12 +204,18 @@ impl Lane {
                 Being::Serves
             }
             Note::Trusted { .. } | Note::Zab(zab::Note::Established { leading: false, .. }) => Being::Serves,
+            // Who stands once more says so next.
+            Note::CanvassFailed { .. } if self.is_member => Being::Serves,
             Note::Suspected { .. }
             | Note::NoMaster { .. }
             | Note::Canvassing { .. }
             | Note::Decided { .. }
             | Note::Promoting { .. }
-            | Note::Raft(raft::Note::BecamePreCandidate { .. } | raft::Note::BecameCandidate { .. })
+            | Note::Raft(
+                raft::Note::BecamePreCandidate { .. }
+                | raft::Note::BecameCandidate { .. }
+                | raft::Note::BecameLeader { .. },
+            )
             | Note::Zab(zab::Note::Looking { .. } | zab::Note::LostLeader { .. } | zab::Note::Halted) => Being::Seeks,
             Note::Outside => Being::Helps,
             _ => return,

@@ -1,13 +1,16 @@
 //! Everything that the diagram shows happened, where and when it stands there; and what happened is there.
 
+mod pictures;
+
 use super::*;
+use crate::ha::inspect::Role;
 use crate::ha::message::Kind;
 use crate::ha::note::{Note, StepDown};
 use crate::i18n::{Lang, Names};
 use crate::scenario::{Action, Scenario, Target, parse, preset, presets};
 use crate::sim::{Event, Status};
 use crate::view::figure::Type;
-use crate::view::{Mark, Point, Rect, Tint};
+use crate::view::{Mark, Point, Rect};
 
 const WIDTH: f64 = 880.0;
 const HEIGHT: f64 = 460.0;
@@ -15,7 +18,7 @@ const HEIGHT: f64 = 460.0;
 /// Draws nothing and remembers everything.
 #[derive(Default)]
 struct Notebook {
-    marks: Vec<(Point, Tint)>,
+    marks: Vec<(Point, Mark)>,
     crosses: Vec<Point>,
     fills: Vec<(Rect, &'static str)>,
     lines: Vec<(Point, Point)>,
@@ -30,7 +33,7 @@ impl Brush for Notebook {
         self.fills.push((rect, colour));
     }
     fn mark(&mut self, at: Point, mark: Mark) {
-        self.marks.push((at, mark.tint));
+        self.marks.push((at, mark));
     }
     fn cross(&mut self, at: Point, _: f64) {
         self.crosses.push(at);
@@ -153,7 +156,7 @@ fn a_bar_says_what_its_machine_is() {
             for machine in &diagram.lanes.machines {
                 let real = world.machine(*machine);
                 let leads = real.process().is_some_and(|process| {
-                    process.leads().is_some() || process.data_nodes().any(|node| node.as_master().is_some())
+                    process.role() == Role::Leader || process.data_nodes().any(|node| node.as_master().is_some())
                 });
                 let expected = match real.status() {
                     Status::Down | Status::Crashed => Being::Down,
@@ -176,49 +179,6 @@ fn a_bar_says_what_its_machine_is() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-/// Promotions, faults and outages of every ready scenario stand at their moment, and on their machine.
-#[test]
-fn the_whole_story_of_every_ready_scenario_is_in_the_diagram() {
-    for preset in presets() {
-        let mut player = Player::new(parse(preset.json).expect("valid"));
-        player.seek(at(45_000));
-        let mut diagram = open(&player);
-        let end = diagram.end();
-        diagram.axis.fit(end);
-        let (notebook, _) = drawn(&player, &diagram);
-        let name = preset.name;
-        let near = |one: Point, x: f64, y: f64| (one.x - x).abs() < 1.0 && (one.y - y).abs() < 2.5;
-        for told in player.story() {
-            let y = diagram.axis.y(told.at.us() as f64);
-            let is_there = match Turn::of(told.at, &told.event) {
-                Some(Turn::Promotion) => {
-                    let x = diagram.lanes.x(told.event.machine().expect("somebody is master"));
-                    notebook.marks.iter().any(|(at, tint)| *tint == Tint::Accent && near(*at, x, y))
-                }
-                Some(Turn::Fault) => {
-                    let x = match Where::of(&told.event) {
-                        Where::Lane(machine) => diagram.lanes.x(machine),
-                        Where::Between(a, b) => f64::midpoint(diagram.lanes.x(a), diagram.lanes.x(b)),
-                        Where::All => diagram.lanes.gutter + 6.0,
-                    };
-                    notebook.crosses.iter().any(|at| near(*at, x, y))
-                }
-                _ => true,
-            };
-            assert!(is_there, "{name}: {told:?} is not at its place");
-        }
-        for outage in player.ledger().incidents() {
-            // A shard's outage is a part of the service's.
-            let middle = outage.started.us() + outage.outage_us(player.now()) / 2;
-            let y = diagram.axis.y(middle as f64);
-            let is_red = |(rect, colour): &(Rect, &str)| {
-                matches!(*colour, "--down-line" | "--warn-line") && rect.y - 2.5 <= y && y <= rect.bottom() + 2.5
-            };
-            assert!(notebook.fills.iter().any(is_red), "{name}: the outage from {:?} is not marked", outage.started);
-        }
-    }
 }
 
 #[test]
