@@ -6,6 +6,7 @@ use yew::{Event, Html, InputEvent, html};
 
 use super::app::{Ask, Msg, on};
 use super::dialogs::typed;
+use super::guide::terms;
 use super::icons::Icon;
 use super::lab::{Lab, Tab};
 use super::panel::chosen;
@@ -126,13 +127,13 @@ pub fn tab(lab: &Lab) -> Html {
             { table(lab, &both) }
             { scale(lab, &both) }
             <p class="p-said" data-testid="conclusion">
-                { conclusion(lab.lang, both.verdict, both.observed.outages, both.reason()) }
+                { terms(lab, &conclusion(lab.lang, both.verdict, both.observed.outages, both.reason())) }
             </p>
             if prediction.by_hand {
-                <p class="fine">{ reckoned(lab.lang, lab.once.every_us, REPAIR_US) }</p>
+                <p class="fine">{ terms(lab, &reckoned(lab.lang, lab.once.every_us, REPAIR_US)) }</p>
             }
             <h3>{ p.model }</h3>
-            <p>{ model(lab.lang, &prediction.model) }</p>
+            <p>{ terms(lab, &model(lab.lang, &prediction.model)) }</p>
             if !steps.is_empty() {
                 <h3>{ heading }</h3>
                 { made_of(lab, steps) }
@@ -150,7 +151,7 @@ fn table(lab: &Lab, both: &Both) -> Html {
     let seen_share = chance.then(|| share(lab, observed.unavailability));
     let a_year_seen = observed.outages_per_year_bounds().filter(|_| chance);
     let row = |name: &'static str, said: String, seen: String| {
-        html! { <tr><th scope="row">{ name }</th><td>{ said }</td><td>{ seen }</td></tr> }
+        html! { <tr><th scope="row">{ terms(lab, name) }</th><td>{ said }</td><td>{ seen }</td></tr> }
     };
     let failover = prediction.failover_us();
     html! {
@@ -214,10 +215,11 @@ fn made_of(lab: &Lab, steps: &[Step]) -> Html {
                 { for steps.iter().map(|step| html! {
                     <div style={format!("--c:var(--p{})", place(step))}>
                         <dt title={phase(lab.lang, step.phase).explain}>
-                            { phase(lab.lang, step.phase).name }<b>{ time(lab, Some(step.us())) }</b>
+                            <span>{ terms(lab, phase(lab.lang, step.phase).name) }</span>
+                            <b>{ time(lab, Some(step.us())) }</b>
                         </dt>
                         { for step.parts.iter().map(|one| html! {
-                            <dd><span>{ part(lab.lang, one) }</span><b>{ time(lab, Some(one.us)) }</b></dd>
+                            <dd><span>{ terms(lab, &part(lab.lang, one)) }</span><b>{ time(lab, Some(one.us)) }</b></dd>
                         }) }
                     </div>
                 }) }
@@ -238,8 +240,8 @@ fn rests_on(lab: &Lab, premises: &[Premise]) -> Html {
                     <li title={label.explain}>
                         <span class={class}>{ icon.sized(12) }</span>
                         <span>
-                            { label.name }
-                            if premise.broken.is_some() { <small>{ label.explain }</small> }
+                            { terms(lab, label.name) }
+                            if premise.broken.is_some() { <small>{ terms(lab, label.explain) }</small> }
                         </span>
                         <em class={class}>{ breach(lab.lang, premise.broken) }</em>
                     </li>

@@ -3,6 +3,7 @@
 use yew::{Html, html};
 
 use super::super::app::{Ask, Msg, on};
+use super::super::guide::terms;
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::styles::Styles;
@@ -37,7 +38,7 @@ fn parting(lab: &Lab, beside: &Beside, ask: &Ask) -> Html {
                 <button type="button" class="small-text" data-testid="to-difference"
                     onclick={on(ask, Msg::Compare(Wish::Parting))}>{ t.show }</button>
             </h2>
-            <p>{ say::difference(lab.lang, &first, [&lab.names, &beside.lab.names]) }</p>
+            <p>{ terms(lab, &say::difference(lab.lang, &first, [&lab.names, &beside.lab.names])) }</p>
         </section>
     }
 }
@@ -71,7 +72,7 @@ fn line(lab: &Lab, row: &Row) -> Html {
     };
     html! {
         <tr key={say::measure(lab.lang, row.measure)}>
-            <th scope="row">{ say::measure(lab.lang, row.measure) }</th>
+            <th scope="row">{ terms(lab, say::measure(lab.lang, row.measure)) }</th>
             <td>{ cell(0) }</td>
             <td>{ cell(1) }</td>
             <td {class} title={sign.map(|(_, word)| word)}>

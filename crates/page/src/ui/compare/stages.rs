@@ -3,6 +3,7 @@
 use yew::{Html, html};
 
 use super::super::app::{Ask, Msg, on};
+use super::super::guide::terms;
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::said::{alarm, notice};
@@ -27,7 +28,7 @@ pub fn view(lab: &Lab, ask: &Ask) -> Html {
                     <button type="button" class="small-text" data-testid={format!("keep-{}", place + 1)}
                         onclick={on(ask, Msg::Compare(Wish::Keep(place)))}>{ lab.lang.compare().keep }</button>
                 </header>
-                <p class="w-tale" data-testid={format!("tale-{}", place + 1)}>{ told(run) }</p>
+                <p class="w-tale" data-testid={format!("tale-{}", place + 1)}>{ terms(lab, &told(run)) }</p>
                 if lab.narrow { { alarm(run, asks) } }
                 { stage::picture(run, asks) }
             </section>

@@ -2,6 +2,7 @@
 
 use yew::{Html, html};
 
+use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::numbers::charts::{BAR_ROW, Frame, bar_chart, share_head, table};
 use super::{Drawn, Figures};
@@ -60,7 +61,7 @@ pub fn blame(lab: &Lab, drawn: &Drawn, figures: &Figures) -> Html {
     html! {
         <div data-testid="y-blame">
             <h3>{ t.blame }</h3>
-            <p class="fine">{ t.blame_explain }</p>
+            <p class="fine">{ terms(lab, t.blame_explain) }</p>
             { bar_chart(t.blame.into(), frame.width, &drawn, &texts) }
             { table(lab, "year-blocks", &heads, &all) }
         </div>

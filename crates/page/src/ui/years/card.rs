@@ -4,6 +4,7 @@ use yew::{Event, Html, InputEvent, html};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::dialogs::typed;
+use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::panel::chosen;
 use super::super::workers::Trouble;
@@ -61,10 +62,12 @@ pub fn view(lab: &Lab, desk: &Desk, ask: &Ask) -> Html {
     html! {
         <section class="n-card n-years" data-testid="n-years">
             <h2>{ t.title }</h2>
-            <p class="fine">{ t.explain }</p>
+            <p class="fine">{ terms(lab, t.explain) }</p>
             { match subject {
                 Ok(_) => controls(lab, years, (true, years.crew.is_some()), progress(lab, years), ask),
-                Err(why) => html! { <p class="n-cannot" data-testid="y-cannot">{ cannot(lab, desk, &why) }</p> },
+                Err(why) => html! {
+                    <p class="n-cannot" data-testid="y-cannot">{ terms(lab, &cannot(lab, desk, &why)) }</p>
+                },
             } }
             { trouble(lab, years) }
             if let Some(shown) = &years.shown {

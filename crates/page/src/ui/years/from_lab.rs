@@ -9,6 +9,7 @@ use yew::{Event, Html, InputEvent, html};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::dialogs::typed;
+use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::numbers;
 use super::super::panel::chosen;
@@ -248,7 +249,7 @@ pub fn body(lab: &Lab, ask: &Ask) -> Html {
                     <p class="y-worst">
                         <button type="button" class="primary" data-testid="y-worst-open"
                             onclick={on(ask, Msg::Years(Wish::Worst))}>{ t.worst_open }</button>
-                        <span class="fine">{ t.worst_explain }</span>
+                        <span class="fine">{ terms(lab, t.worst_explain) }</span>
                     </p>
                 }
                 { results::view(lab, shown, from.years.crew.is_some()) }
@@ -274,7 +275,7 @@ fn inputs(lab: &Lab, from: &FromLab, shape: Shape, ask: &Ask) -> Html {
         let oninput = move |event: InputEvent| ask.emit(Msg::Years(wish(typed(&event))));
         html! {
             <div class="y-field">
-                <label for={id}>{ name }</label>
+                <label for={id}>{ terms(lab, name) }</label>
                 <input {id} data-testid={id} type="text" inputmode="decimal" autocomplete="off" value={text.to_owned()}
                     aria-invalid={(!right).then_some("true")} disabled={from.runs()} {oninput} />
                 if !right { <p class="wrong">{ asked(text).unwrap_or_else(|| wrong.to_owned()) }</p> }
@@ -295,7 +296,7 @@ fn inputs(lab: &Lab, from: &FromLab, shape: Shape, ask: &Ask) -> Html {
             }
             if from.leans {
                 <div class="y-field">
-                    <label for="y-all">{ t.all_fail }</label>
+                    <label for="y-all">{ terms(lab, t.all_fail) }</label>
                     <input id="y-all" data-testid="y-all" type="checkbox" checked={from.all_fail} disabled={from.runs()}
                         onchange={toggle} />
                 </div>
@@ -330,27 +331,28 @@ fn assumptions(lab: &Lab, from: &FromLab, shape: Shape) -> Html {
         let [median, p90, most] = [summary.quantiles_us[2], summary.quantiles_us[3], summary.max_us];
         say::failover_cost(lang, &count(all), &duration(lang, median), &duration(lang, p90), &duration(lang, most))
     });
+    let unmeasured = if victim(&from.scenario).is_some() { t.will_measure } else { t.nobody_takes_over };
     let one_shard = from.scenario.shape().masters == Masters::EachShard;
     html! {
         <section class="y-assumed" data-testid="y-assumed">
             <h3>{ t.assumed }</h3>
             <ul>
-                if let Some(cost) = cost { <li data-testid="y-cost"><b>{ cost }</b></li> }
-                if open > 0 { <li>{ say::nobody(lang, open, all) }</li> }
+                if let Some(cost) = cost { <li data-testid="y-cost"><b>{ terms(lab, &cost) }</b></li> }
+                if open > 0 { <li>{ terms(lab, &say::nobody(lang, open, all)) }</li> }
                 if from.measured.is_empty() {
-                    <li>{ if victim(&from.scenario).is_some() { t.will_measure } else { t.nobody_takes_over } }</li>
+                    <li>{ terms(lab, unmeasured) }</li>
                 }
-                if from.scenario.view.eye_times { <li>{ t.eye_times }</li> }
-                <li>{ t.independent }</li>
-                <li>{ say::crews(lang, shape.nodes) }</li>
-                if from.needed > 1 { <li>{ t.needed_note }</li> }
-                if shape.nodes > 1 && agrees_in_sync(&from.scenario) { <li>{ t.in_sync_note }</li> }
-                if one_shard { <li data-testid="y-shard">{ t.one_shard }</li> }
+                if from.scenario.view.eye_times { <li>{ terms(lab, t.eye_times) }</li> }
+                <li>{ terms(lab, t.independent) }</li>
+                <li>{ terms(lab, &say::crews(lang, shape.nodes)) }</li>
+                if from.needed > 1 { <li>{ terms(lab, t.needed_note) }</li> }
+                if shape.nodes > 1 && agrees_in_sync(&from.scenario) { <li>{ terms(lab, t.in_sync_note) }</li> }
+                if one_shard { <li data-testid="y-shard">{ terms(lab, t.one_shard) }</li> }
                 if from.all_fail && from.leans {
-                    <li>{ t.supports_fail }</li>
-                    if manager(&from.scenario).is_some() { <li>{ t.static_stability }</li> }
+                    <li>{ terms(lab, t.supports_fail) }</li>
+                    if manager(&from.scenario).is_some() { <li>{ terms(lab, t.static_stability) }</li> }
                 } else {
-                    <li>{ t.nodes_only }</li>
+                    <li>{ terms(lab, t.nodes_only) }</li>
                 }
             </ul>
         </section>

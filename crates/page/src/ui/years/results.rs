@@ -4,6 +4,7 @@
 use yew::{Html, html};
 
 use super::super::browser;
+use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::numbers::charts::{BAR_ROW, Frame, bar_chart, saved_as, share_head, table, time_head};
 use super::super::parts::colon;
@@ -64,7 +65,7 @@ fn figures(lab: &Lab, shown: &Shown, found: &Figures) -> Html {
     let percent = |down: f64| format!("{}{sign}", say::percent(down, error));
     let interval = found.interval();
     let tile = |name: &'static str, value: String, test: &'static str| {
-        html! { <div><dt>{ name }</dt><dd data-testid={test}>{ value }</dd></div> }
+        html! { <div><dt>{ terms(lab, name) }</dt><dd data-testid={test}>{ value }</dd></div> }
     };
     let us = |us: u64| time(lab, us as f64 / 1e6);
     let quantile = |permille| tally.year_quantile_us(permille).unwrap_or_default();
@@ -97,11 +98,11 @@ fn figures(lab: &Lab, shown: &Shown, found: &Figures) -> Html {
                                 if let Some(verdict) = verdict { <p class="fine" data-testid="y-verdict">{ verdict }</p> }
                             </>
                         },
-                        None => html! { <p class="fine" data-testid="y-no-model">{ t.no_model }</p> },
+                        None => html! { <p class="fine" data-testid="y-no-model">{ terms(lab, t.no_model) }</p> },
                     } }
                 </div>
             </div>
-            if found.is_rare() { <p class="fine" data-testid="y-rare">{ t.rare }</p> }
+            if found.is_rare() { <p class="fine" data-testid="y-rare">{ terms(lab, t.rare) }</p> }
             <dl class="n-tiles">
                 { tile(t.outages, figure::digits(estimate.outages_per_year, 3), "y-outages") }
                 { tile(t.mean_year, time(lab, found.mean_s()), "y-mean") }
@@ -162,7 +163,7 @@ fn distribution(lab: &Lab, shown: &Shown, found: &Figures) -> Html {
     html! {
         <>
             <h3>{ t.distribution }</h3>
-            <p class="fine">{ t.distribution_explain }</p>
+            <p class="fine">{ terms(lab, t.distribution_explain) }</p>
             <svg class="n-chart" viewBox={format!("0 0 {width} {height}")} role="img" aria-label={t.distribution}>
                 { for y.ticks(5).into_iter().map(|tick| {
                     let at = tenths(y.at(tick)).to_string();
@@ -281,7 +282,7 @@ fn narrowing(lab: &Lab, shown: &Shown, found: &Figures) -> Html {
     html! {
         <>
             <h3>{ t.narrowing }</h3>
-            <p class="fine">{ t.narrowing_explain }</p>
+            <p class="fine">{ terms(lab, t.narrowing_explain) }</p>
             <svg class="n-chart" viewBox={format!("0 0 {width} {height}")} role="img" aria-label={t.narrowing} data-testid="y-narrowing">
                 { for up.iter().zip(labels(&up, |tick, more| figure::share(lab.lang, tick, 3 + more))).map(|(tick, label)| {
                     let at = tenths(y.at(*tick)).to_string();
