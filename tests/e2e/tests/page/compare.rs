@@ -4,6 +4,10 @@ use ha_lab_e2e::lab::number;
 use ha_lab_e2e::webdriver::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
+use crate::guide::explains;
+use crate::languages::in_both;
+use crate::settings::set;
+
 /// Plays a ready scenario beside itself with the offer that is called so.
 fn compare(lab: &Lab, name: &str) {
     lab.get("what-if").click();
@@ -39,6 +43,8 @@ fn synchronous_replication_saves_what_asynchronous_loses() {
         let lost = lost.expect("a row of lost writes");
         assert!(number(&lost).is_some_and(|lost| lost > 0.0) && lost.contains('−'), "{lost}");
         assert!(lab.get("tale-1").text() != lab.get("tale-2").text());
+        explains(&lab, "w-figures");
+        explains(&lab, "tale-1");
         lab.assert_no_barriers("two runs side by side");
         lab.assert_fits_the_width();
         lab.assert_in_view(&["run-1", "run-2", "ribbon", "play"]);
@@ -99,7 +105,15 @@ fn a_hundred_worlds_are_played_in_the_background() {
     lab.get("worlds-start").click();
     lab.get("spread-LostWrites").wait();
     lab.wait_until("all are played", || lab.browser.find("[data-testid='worlds-stop']").is_none());
-    assert!(lab.get("spread-LostWrites").text().contains("Run 2 is better in"), "{}", lab.get("worlds").text());
+    in_both(&lab, [["Run 2 is better in", "write", "read"], ["更好", "写", "读"]], |[better, write, read]| {
+        assert!(lab.get("spread-LostWrites").text().contains(better), "{}", lab.get("worlds").text());
+        for (measure, what) in
+            [("WriteMedian", write), ("WriteSlowest", write), ("ReadMedian", read), ("ReadSlowest", read)]
+        {
+            let said = lab.get(&format!("spread-{measure}")).text();
+            assert!(said.to_lowercase().contains(what), "{measure}: {said}");
+        }
+    });
     lab.assert_no_barriers("many worlds");
     lab.close();
 }
@@ -123,18 +137,46 @@ fn outages_of_one_run_stand_under_one_another_with_their_phases_aligned() {
     let lab = Lab::open("?lang=en&scenario=failback&at=55s", DESKTOP);
     lab.get("compare-outages").click();
     lab.get("outages").wait();
-    let phases = lab.browser.eval(
-        "return [...document.querySelectorAll(\"[data-testid='outages'] li\")]
-           .map(outage => [...outage.querySelectorAll('i')].map(phase => [phase.textContent.replace(/ [0-9].*/, ''), phase.style.left]))",
-    );
-    let outages = phases.as_array().expect("a list");
-    assert_eq!(outages.len(), 2, "{phases}");
-    let of = |place: usize| outages[place].as_array().expect("its phases");
-    let shared: Vec<_> =
-        of(0).iter().filter_map(|one| Some((one, of(1).iter().find(|two| two[0] == one[0])?))).collect();
-    assert!(!shared.is_empty() && shared.iter().all(|(one, two)| one[1] == two[1]), "{phases}");
+    in_both(&lab, ["detect", "发现"], |detect| {
+        let phases = lab.browser.eval(
+            "return [...document.querySelectorAll(\"[data-testid='outages'] li\")]
+           .map(outage => [...outage.querySelectorAll('i')]
+             .map(phase => [phase.textContent.replace(/ [0-9].*/, ''), phase.style.left]))",
+        );
+        let outages = phases.as_array().expect("a list");
+        assert_eq!(outages.len(), 2, "{phases}");
+        let of = |place: usize| outages[place].as_array().expect("its phases");
+        let shared: Vec<_> =
+            of(0).iter().filter_map(|one| Some((one, of(1).iter().find(|two| two[0] == one[0])?))).collect();
+        assert!(!shared.is_empty() && shared.iter().all(|(one, two)| one[1] == two[1]), "{phases}");
+        assert!(phases.to_string().to_lowercase().contains(detect), "{phases}");
+    });
     lab.assert_no_barriers("outages compared");
     lab.get("compare-outages").click();
     lab.get("outages").wait_gone();
+    lab.close();
+}
+
+#[test]
+fn any_setting_and_any_ready_scenario_of_the_same_system_can_stand_beside_a_run() {
+    let lab = Lab::open("?lang=en&scenario=crash&at=2s", DESKTOP);
+    let cards = |run: usize| lab.browser.find_all(&format!("[data-testid='run-{run}'] [data-role='standby']")).len();
+    in_both(&lab, ["The master crashes", "主节点崩溃"], |title| {
+        lab.get("what-if").click();
+        lab.get("what-if-settings").click();
+        lab.get("apply").wait();
+        set(&lab, "-system-master_standby-standbys", "4");
+        lab.get("apply-beside").click();
+        lab.wait_until("only the second run has four standbys", || [cards(1), cards(2)] == [2, 4]);
+        lab.get("keep-1").click();
+
+        lab.get("what-if").click();
+        lab.get("what-if-ready").wait();
+        let other = lab.browser.eval("return document.querySelector('[data-testid=what-if-ready]').options[1].text");
+        lab.choose("what-if-ready", 1);
+        assert_eq!(other, lab.css("[data-testid='run-2'] h2").text());
+        assert_eq!(title, lab.css("[data-testid='run-1'] h2").text());
+        lab.get("keep-1").click();
+    });
     lab.close();
 }

@@ -2,10 +2,13 @@
 
 use ha_lab_e2e::{DESKTOP, Lab};
 
+use crate::guide::explains;
+use crate::languages::in_both;
+
 #[test]
 fn a_moment_is_explained_in_both_languages() {
     let said = [
-        ("en", "A is down, but B and C still believe it is the master.", "A is down."),
+        ("en", "A is down, but B and C still believe A is the master.", "A is down."),
         ("zh", "A 已宕机，但 B、C 还把它当作主节点。", "A 已宕机。"),
     ];
     for (language, wrong, why_not) in said {
@@ -33,4 +36,35 @@ fn a_moment_is_explained_in_both_languages() {
         });
         lab.close();
     }
+}
+
+#[test]
+fn every_site_says_why_it_waits_and_a_step_names_its_condition() {
+    let lab = Lab::open("?scenario=crash&at=14s&lang=en", DESKTOP);
+    let said = [["which is down", "suspects", "3 heartbeats missed"], ["已宕机", "怀疑", "错过 3 次心跳"]];
+    lab.wait_until("it is there", || lab.clock() >= 14.0);
+    in_both(&lab, said, |[down, suspects, missed]| {
+        lab.browser.eval(&format!(
+            "[...document.querySelectorAll('[data-testid=log] > .log button')]
+               .findLast(row => row.textContent.includes('{suspects}')).click()"
+        ));
+        lab.get("tab-node").click();
+        lab.wait_until("the condition is named", || lab.get("guard").text().contains(missed));
+        explains(&lab, "guard");
+        explains(&lab, "explain");
+        let sites = lab.machines("[data-role='client']");
+        assert_eq!(sites.len(), 2);
+        for (site, number) in sites.iter().zip([" 1 ", " 2 "]) {
+            lab.get(&format!("node-{site}")).click();
+            lab.wait_until("the site says what its own write waits for", || {
+                let said = lab.get("why-waits").text().replace('\u{a0}', " ");
+                said.contains(number) && said.contains(down)
+            });
+        }
+        lab.get("tab-theory").click();
+        explains(&lab, "theory");
+        lab.assert_no_barriers("terms in a prediction");
+        lab.get("tab-log").click();
+    });
+    lab.close();
 }

@@ -1,10 +1,23 @@
 //! Words that explain themselves, scenarios that are found by what people ask, and the way on.
 
+use std::cmp::Ordering;
+
+use ha_lab_e2e::lab::number;
 use ha_lab_e2e::webdriver::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
+use crate::languages::in_both;
+
 /// A term on the panel; they come as soon as the page knows which ones there are.
 const TERM: &str = ".tiles .term";
+
+/// The first term in this part of the page opens its card, which is closed again.
+pub fn explains(lab: &Lab, part: &str) {
+    lab.css(&format!("[data-testid='{part}'] .term")).click();
+    lab.get("word").wait();
+    lab.browser.press(&[key::ESCAPE]);
+    lab.get("word").wait_gone();
+}
 
 #[test]
 fn a_term_explains_itself_to_a_mouse_a_finger_and_the_keyboard() {
@@ -75,21 +88,27 @@ fn the_list_of_terms_is_searched_in_either_language_and_leads_to_a_scenario() {
 #[test]
 fn scenarios_are_found_by_a_symptom_in_the_other_language() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("scenario-open").click();
-    assert!(lab.get("question-0").text().contains("What happens when the master dies?"));
-    lab.get("scenario-search").type_text("双主");
-    lab.wait_until("the best one comes first", || {
-        let first = lab.browser.eval("return document.querySelector('[data-testid=found] button')?.dataset.testid");
-        first == "preset-split-brain"
+    let said = [["when the master dies?", "双主", "Split brain"], ["主节点宕机后", "two masters", "脑裂"]];
+    in_both(&lab, said, |[question, symptom, title]| {
+        lab.get("scenario-open").click();
+        assert!(lab.get("question-0").text().contains(question));
+        lab.get("scenario-search").type_text(symptom);
+        lab.wait_until("the best one comes first", || {
+            let first = lab.browser.eval("return document.querySelector('[data-testid=found] button')?.dataset.testid");
+            first == "preset-split-brain"
+        });
+        lab.assert_no_barriers("a search among the scenarios");
+        lab.get("preset-split-brain").click();
+        lab.wait_until("it plays", || lab.css("h1").text().starts_with(title));
     });
-    lab.assert_no_barriers("a search among the scenarios");
-    lab.get("preset-split-brain").click();
-    lab.wait_until("it plays", || lab.css("h1").text().starts_with("Split brain"));
     // Whoever has watched it is told what comes next.
     lab.visit("?lang=en&scenario=split-brain&at=59s");
     lab.get("play").click();
+    in_both(&lab, ["Split brain prevented", "防住脑裂"], |next| {
+        lab.wait_until("the next one is named", || lab.get("way-on").text().contains(next));
+    });
     lab.get("next-scenario").click();
-    lab.wait_until("the next one plays", || lab.css("h1").text().starts_with("Split brain prevented"));
+    lab.wait_until("the next one plays", || lab.css("h1").text().starts_with("防住脑裂"));
     lab.close();
 }
 
@@ -105,7 +124,7 @@ fn on_a_phone_the_questions_are_opened_one_by_one() {
 }
 
 #[test]
-fn the_first_failover_leads_to_the_first_lesson() {
+fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     assert!(!lab.get("way-on").is_shown(), "first there is only the hint at the kill button");
@@ -114,21 +133,47 @@ fn the_first_failover_leads_to_the_first_lesson() {
     lab.get("lesson-text").wait();
     assert!(lab.get("lesson-text").text().contains("A is the master"));
     assert!(!lab.get("way-on").is_shown());
+    let step = || number(&lab.get("lesson-step").text()).map_or(0, |step| step as usize);
+    // The step, how many masters its stage has, and what it says.
+    let stations = [
+        (1, 1, ["A is the master", "A 是主节点"]),
+        (5, 2, ["Split brain", "这就是脑裂"]),
+        (10, 1, ["writes are missing", "写入不见了"]),
+        (12, 0, ["gets only its own", "只有自己的一票"]),
+    ];
+    for (station, masters, said) in stations {
+        lab.wait_until("the path leads there", || {
+            // A step that plays may arrive by itself just before the key that was to cut it short.
+            match step().cmp(&station) {
+                Ordering::Less => lab.browser.press(&[key::PAGE_DOWN]),
+                Ordering::Equal if !lab.is_playing() => return true,
+                _ => lab.browser.press(&[key::PAGE_UP]),
+            }
+            false
+        });
+        lab.wait_until("the stage shows it", || lab.machines("[data-role='master'][data-state='up']").len() == masters);
+        in_both(&lab, said, |said| lab.wait_until(said, || lab.get("lesson-text").text().contains(said)));
+        lab.get("lang").click();
+    }
     lab.close();
 }
 
 #[test]
 fn five_runs_show_what_four_words_mean() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("scenario-open").click();
-    lab.get("runs-open").click();
-    let downtime = |run: &str| lab.css(&format!("[data-testid='run-{run}'] [data-testid='downtime']")).text();
-    lab.wait_until("all are played", || lab.browser.find_all("[data-testid='downtime']").len() == 5);
-    assert_eq!(downtime("no-interruption"), "none");
-    for run in ["single-node", "crash", "only-balancer", "no-copies"] {
-        assert!(downtime(run).ends_with(" s"), "{run}: {}", downtime(run));
-    }
-    lab.assert_no_barriers("runs side by side");
+    in_both(&lab, [["none", " s"], ["无", "秒"]], |[none, seconds]| {
+        lab.get("scenario-open").click();
+        lab.get("runs-open").click();
+        let downtime = |run: &str| lab.css(&format!("[data-testid='run-{run}'] [data-testid='downtime']")).text();
+        lab.wait_until("all are played", || lab.browser.find_all("[data-testid='downtime']").len() == 5);
+        assert_eq!(downtime("no-interruption"), none);
+        for run in ["single-node", "crash", "only-balancer", "no-copies"] {
+            assert!(downtime(run).ends_with(seconds), "{run}: {}", downtime(run));
+        }
+        lab.assert_no_barriers("runs side by side");
+        lab.browser.press(&[key::ESCAPE]);
+        lab.get("dialog").wait_gone();
+    });
     lab.close();
 }
 
@@ -136,7 +181,21 @@ fn five_runs_show_what_four_words_mean() {
 fn a_manager_says_how_many_of_its_members_may_fail() {
     let lab = Lab::open("?lang=en&scenario=majority-loss&at=5s", DESKTOP);
     lab.get("tab-node").click();
-    lab.get("majorities").wait();
-    assert!(lab.get("majorities").text().contains("are up"), "{}", lab.get("majorities").text());
+    lab.wait_until("it is there", || lab.clock() >= 5.0);
+    let marked = "return [...document.querySelectorAll('[data-testid=majorities] [aria-current]')]
+                    .map(cell => cell.textContent).join()";
+    let says = |said: &str| lab.wait_until(said, || lab.get("majorities").text().contains(said));
+    let said = [
+        ["4", "5 of 5 are up: 2 more may fail", "4 of 5 are up: 1 more may fail"],
+        ["3", "5 个中 4 个正常：还能再坏 1 个", "5 个中 3 个正常：不能再坏了"],
+    ];
+    in_both(&lab, said, |[victim, before, after]| {
+        says(before);
+        lab.get(&format!("kill-{victim}")).click();
+        lab.pause();
+        lab.get("node-0").click();
+        says(after);
+        assert_eq!(lab.browser.eval(marked), "5,3,2", "a dead member still counts");
+    });
     lab.close();
 }

@@ -6,6 +6,14 @@ fn has_chinese(text: &str) -> bool {
     text.chars().any(|letter| ('\u{4e00}'..='\u{9fff}').contains(&letter))
 }
 
+/// Checks an English page with the first of these, and the same page in Chinese with the second.
+pub fn in_both<T>(lab: &Lab, [english, chinese]: [T; 2], check: impl Fn(T)) {
+    check(english);
+    lab.get("lang").click();
+    lab.css("html[lang^='zh']").wait();
+    check(chinese);
+}
+
 #[test]
 fn the_language_changes_everywhere_and_is_remembered() {
     let lab = Lab::open("?lang=en", DESKTOP);

@@ -1,6 +1,9 @@
 //! A projector and a phone.
 
+use ha_lab_e2e::lab::number;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+
+use crate::languages::in_both;
 
 #[test]
 fn a_projector_shows_everything_without_scrolling() {
@@ -68,5 +71,64 @@ fn the_theme_can_be_switched_and_is_remembered() {
     let dark = background();
     lab.visit("");
     lab.wait_until("dark is remembered", || background() == dark);
+    lab.close();
+}
+
+#[test]
+fn a_phone_has_the_whole_legend_and_the_explanation_right_below_the_machines() {
+    let lab = Lab::open("?lang=en&scenario=worker-crash&at=11s", PHONE);
+    in_both(&lab, ["is down", "已宕机"], |down| {
+        lab.wait_until("the moment is explained", || lab.get("explain").text().contains(down));
+        let gap = lab.browser.eval(
+            "const place = css => document.querySelector(css).getBoundingClientRect();
+             return place('[data-testid=explain]').top - place('#picture').bottom",
+        );
+        assert!(gap.as_f64().is_some_and(|gap| (-1.0..24.0).contains(&gap)), "{gap}");
+        let seen = lab.browser.eval(
+            "document.querySelector('.legend').scrollIntoView({ block: 'center' });
+             return [...document.querySelectorAll('.legend li')].filter(item => {
+               const r = item.getBoundingClientRect(), y = r.y + r.height / 2;
+               return [r.left + 2, r.right - 2].every(x => item.contains(document.elementFromPoint(x, y)));
+             }).length",
+        );
+        assert_eq!(seen, 9, "eight marks and the scale of time, none cut off or covered");
+        lab.browser.eval("scrollTo(0, 0)");
+    });
+    lab.close();
+}
+
+#[test]
+fn the_panel_has_response_times_tabs_that_stay_and_only_the_nines_that_are_reached() {
+    let lab = Lab::open("?lang=en&scenario=crash&at=90s", DESKTOP);
+    lab.wait_until("it is there", || lab.clock() >= 90.0);
+    let nines = || lab.browser.find_all(".nine.on").len();
+    let tabs = || {
+        let places = lab.browser.eval(
+            "return [...document.querySelectorAll('[data-testid^=tab-]')]
+               .map(tab => tab.getBoundingClientRect()).flatMap(r => [r.left, r.top])",
+        );
+        serde_json::from_value::<[f64; 8]>(places).expect("four tabs")
+    };
+    in_both(&lab, [["write", "read"], ["写", "读"]], |kinds| {
+        let part =
+            |nth: usize, css: &str| lab.css(&format!("[data-testid='responses'] > :nth-child({nth}) {css}")).text();
+        for (nth, kind) in (1..).zip(kinds) {
+            let said = part(nth, "").to_lowercase();
+            assert!(said.contains(kind) && said.replace(char::is_whitespace, "").contains("99%"), "{said}");
+        }
+        let [write, read] = [1, 2].map(|nth| number(&part(nth, "b")).expect("a median"));
+        assert!(write > read && read > 0.0, "only a write waits for a standby: {write}, {read}");
+        let before = tabs();
+        for tab in ["tab-node", "tab-messages", "tab-theory", "tab-log"] {
+            lab.get(tab).click();
+            lab.css(&format!("[data-testid='{tab}'][aria-pressed='true']")).wait();
+            let after = tabs();
+            assert!(before.iter().zip(after).all(|(was, is)| (was - is).abs() < 1.0), "{tab}: {before:?}, {after:?}");
+        }
+    });
+    assert!((90.0..99.0).contains(&lab.availability()) && nines() == 1, "{} %", lab.availability());
+    lab.get("ribbon").drag(0.22, 0.22);
+    lab.wait_until("the outage weighs more", || (70.0..90.0).contains(&lab.availability()));
+    assert_eq!((lab.browser.find_all(".nine").len(), nines()), (5, 0));
     lab.close();
 }

@@ -2,16 +2,19 @@
 
 use ha_lab_e2e::webdriver::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use serde_json::json;
+
+use crate::languages::in_both;
 
 /// The diagram of a failover: the master is killed there, with its lane selected.
-fn fail_over(language: &str) -> (Lab, String) {
+fn fail_over(language: &str) -> Lab {
     let lab = Lab::open(&format!("?lang={language}"), DESKTOP);
     let master = lab.master();
     lab.get("show-diagram").click();
     lab.get("spacetime").wait();
     lab.get(&format!("lane-{master}")).click();
     lab.browser.press(&["k"]);
-    (lab, master)
+    lab
 }
 
 /// How many messages are in sight.
@@ -25,11 +28,80 @@ fn in_sight(lab: &Lab) -> [f64; 2] {
         .map(|name| lab.get("spacetime").attribute(name).and_then(|us| us.parse().ok()).unwrap_or_default())
 }
 
+/// Moves the mouse to a place of the window, and reads what the diagram says there.
+fn point_at(lab: &Lab, (x, y): (f64, f64)) -> String {
+    let to = json!({"type": "pointerMove", "duration": 0, "origin": "viewport", "x": x as i64, "y": y as i64});
+    let actions = json!({"actions": [{"type": "pointer", "id": "mouse", "actions": [to]}]});
+    lab.browser.command("POST", "/actions", &actions).expect("the mouse moves");
+    lab.css("#st-tip").text()
+}
+
+/// The first place, going down between two lanes or along one, at which the diagram says these words.
+pub fn place_in_diagram(lab: &Lab, lanes: [&str; 2], words: &str) -> (f64, f64) {
+    let search = format!(
+        "const canvas = document.getElementById('spacetime'), tip = document.getElementById('st-tip');
+         const [a, b] = {lanes:?}
+           .map(id => document.querySelector(`[data-testid=lane-${{id}}]`).getBoundingClientRect());
+         const x = Math.round((a.left + b.right) / 2), room = canvas.getBoundingClientRect(), found = [];
+         const send = async (kind, y) => {{
+           const mouse = {{bubbles: true, pointerType: 'mouse', clientX: x, clientY: y}};
+           canvas.dispatchEvent(new PointerEvent(kind, mouse));
+           await null;
+         }};
+         for (let y = Math.ceil(room.top); y < room.bottom; y += 2) {{
+           await send('pointermove', y);
+           if (!tip.hidden && tip.textContent.includes({words:?})) found.push(y);
+           else if (found.length) break;
+         }}
+         await send('pointercancel', 0);
+         return [x, found[found.length >> 1] ?? null];"
+    );
+    let mut place = None;
+    lab.wait_until(&format!("the diagram says “{words}” somewhere"), || {
+        let found = lab.browser.eval_async(&search);
+        place = found[0].as_f64().zip(found[1].as_f64());
+        place.is_some()
+    });
+    place.expect("just found")
+}
+
+/// The diagram of a failover that is over.
+fn after_failover() -> Lab {
+    let lab = Lab::open("?lang=en&scenario=crash&at=20s", DESKTOP);
+    lab.wait_until("it is there", || lab.clock() >= 20.0);
+    lab.get("show-diagram").click();
+    lab.wait_until("messages are in sight", || shown(&lab) > 0);
+    lab
+}
+
+#[test]
+fn a_message_is_read_by_pointing_and_chosen_by_a_click_and_the_diagram_is_saved_as_png() {
+    let lab = after_failover();
+    in_both(&lab, ["vote “yes”", "投票“同意”"], |vote| {
+        let (x, y) = place_in_diagram(&lab, ["1", "2"], vote);
+        lab.wait_until("the message is read", || point_at(&lab, (x, y)).contains(vote));
+        let read = lab.css("#st-tip").text();
+        lab.browser.click_at(x, y);
+        lab.wait_until("it is chosen", || lab.get("st-said").text() == read && lab.clock() < 15.0);
+        lab.get("let-go").click();
+    });
+    lab.get("st-picture").click();
+    lab.browser.eval("HTMLAnchorElement.prototype.click = function () { window.saved = [this.download, this.href] }");
+    lab.get("save-png").click();
+    lab.wait_until("a PNG is saved", || lab.browser.eval("return 'saved' in window") == true);
+    let saved = lab.browser.eval_async(
+        "const image = new Image(); image.src = saved[1]; await image.decode();
+         return [saved[0].replace(/[0-9.]+s/, 'TIME'), image.naturalWidth]",
+    );
+    assert_eq!(saved, json!(["ha-lab-crash-spacetime-TIME.png", 1920]));
+    lab.close();
+}
+
 #[test]
 fn a_failover_is_found_read_and_taken_along_in_both_languages() {
     let languages = [("en", "who became", "is master now"), ("zh", "谁成为了", "成为主节点")];
     for (language, question, sentence) in languages {
-        let (lab, _) = fail_over(language);
+        let lab = fail_over(language);
         lab.wait_until("messages are in sight", || shown(&lab) > 0);
         lab.get("st-search").type_text(question);
         lab.css("#st-list li").wait();
@@ -62,26 +134,26 @@ fn a_failover_is_found_read_and_taken_along_in_both_languages() {
 
 #[test]
 fn the_diagram_zooms_with_buttons_and_keys_and_leaves_the_wheel_to_the_page() {
-    let (lab, _) = fail_over("en");
-    lab.pause();
+    let lab = after_failover();
     let length = || in_sight(&lab)[1] - in_sight(&lab)[0];
-    lab.wait_until("something is in sight", || length() > 0.0);
-    let before = length();
-    lab.browser.turn_wheel(500.0, 300.0, 240);
-    lab.get("st-in").click();
-    lab.wait_until("half as much is in sight", || length() < 0.8 * before);
-    assert!(length() > 0.3 * before, "the wheel alone does not zoom");
-    lab.browser.eval("document.getElementById('spacetime').focus()");
-    lab.browser.press(&["0"]);
-    lab.wait_until("all of it is in sight", || in_sight(&lab)[0] == 0.0 && length() >= before * 0.9);
+    let is_pressed = |test: &str| lab.get(test).attribute("aria-pressed").as_deref() == Some("true");
+    in_both(&lab, ["heartbeat", "心跳"], |heartbeats| {
+        let before = length();
+        lab.browser.turn_wheel(500.0, 300.0, 240);
+        lab.get("st-in").click();
+        lab.wait_until("half as much is in sight", || length() < 0.8 * before);
+        assert!(length() > 0.3 * before, "the wheel alone does not zoom");
+        lab.browser.eval("document.getElementById('spacetime').focus()");
+        lab.browser.press(&["0"]);
+        lab.wait_until("all of it is in sight", || in_sight(&lab)[0] == 0.0 && length() >= before * 0.9);
+        let folded = shown(&lab);
+        assert!(lab.get("fold-pulse").text().to_lowercase().contains(heartbeats));
+        lab.get("fold-pulse").click();
+        lab.wait_until("heartbeats are shown, too", || is_pressed("fold-pulse") && shown(&lab) > folded);
+        lab.get("fold-pulse").click();
+    });
     lab.get("st-by-order").click();
-    lab.wait_until("each event has its row", || {
-        lab.get("st-by-order").attribute("aria-pressed").as_deref() == Some("true") && shown(&lab) > 0
-    });
-    lab.get("fold-pulse").click();
-    lab.wait_until("heartbeats are shown, too", || {
-        lab.get("fold-pulse").attribute("aria-pressed").as_deref() == Some("true")
-    });
+    lab.wait_until("each event has its row", || is_pressed("st-by-order") && shown(&lab) > 0);
     lab.shot("spacetime-rows");
     lab.close();
 }

@@ -3,12 +3,16 @@
 use ha_lab_e2e::webdriver::key;
 use ha_lab_e2e::{DESKTOP, Lab};
 
+use crate::guide::explains;
+use crate::languages::in_both;
+use crate::spacetime::place_in_diagram;
+
 #[test]
 fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
     for (lang, silence) in [("en", "Nothing has come from A since"), ("zh", "没有再收到 A 的消息")] {
         // The master crashes after ten seconds.
         let lab = Lab::open(&format!("?lang={lang}&scenario=crash&at=30s"), DESKTOP);
-        lab.pause();
+        lab.wait_until("it is there", || lab.clock() >= 30.0);
         let new = lab.master();
         lab.css("[data-testid='log'] .rise button").click();
         lab.css(".log .rise [aria-current='true']").wait();
@@ -21,6 +25,8 @@ fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
 
         lab.get("why").click();
         lab.wait_until("the silence is named", || lab.get("because").text().contains(silence));
+        explains(&lab, "because");
+        lab.assert_no_barriers("what led to an event");
         lab.css("[data-testid='because'] li:last-child button").click();
         lab.wait_until("the chain ends at the crash", || (lab.clock() - 10.0).abs() < 0.01);
         assert_ne!(lab.master_now(), Some(new), "nobody has taken over yet");
@@ -30,4 +36,29 @@ fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
         assert!(!lab.get("chosen").is_shown());
         lab.close();
     }
+}
+
+#[test]
+fn an_event_goes_from_the_log_to_the_diagram_and_back() {
+    let lab = Lab::open("?lang=en&scenario=crash&at=20s", DESKTOP);
+    lab.wait_until("it is there", || lab.clock() >= 20.0);
+    let new = lab.master();
+    lab.get("show-diagram").click();
+    let letters = |css: &str| lab.css(css).text().replace(|letter: char| !letter.is_alphanumeric(), "");
+    let in_log = || letters("[data-testid='log'] > .log [aria-current]");
+    let agree = || letters("[data-testid='st-said']") == in_log();
+    in_both(&lab, ["master", "主节点"], |master| {
+        lab.css("[data-testid='log'] > .log .rise button").click();
+        lab.wait_until("the diagram says what the log says", || agree() && in_log().contains(master));
+        lab.css(&format!("[data-testid='lane-{new}'][aria-pressed='true']")).wait();
+
+        let (x, y) = place_in_diagram(&lab, ["0", "0"], "00:10.000");
+        lab.browser.click_at(x, y);
+        lab.css("[data-testid='log'] > .log .fault [aria-current]").wait();
+        lab.wait_until("the log says what the diagram says", || agree() && (lab.clock() - 10.0).abs() < 0.001);
+        lab.css("[data-testid='lane-0'][aria-pressed='true']").wait();
+        lab.get("to-end").click();
+        lab.wait_until("it is back", || lab.clock() >= 20.0);
+    });
+    lab.close();
 }
