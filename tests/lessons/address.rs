@@ -1,11 +1,12 @@
 //! A virtual address: who has it, who says so, and what clients make of it.
 
 use crate::chaos::{MS, S};
-use crate::lab::{A, B, Lab, Seen, lab};
+use crate::lab::{A, B, Lab, Seen, crash, lab};
 use ha_lab::ha::Ha;
 use ha_lab::ha::message::{Brief, Kind};
 use ha_lab::ha::note::Note;
-use ha_lab::scenario::{Action, Decision, Fencing, ReplicationMode, Router, Stonith, Target};
+use ha_lab::scenario::timings::timings;
+use ha_lab::scenario::{Action, Decision, Fencing, ReplicationMode, Router, Stonith, Target, parse};
 use ha_lab::sim::{Event, Fault, MachineId};
 
 /// A pair behind an address, whose standby decides alone.
@@ -74,4 +75,17 @@ fn an_owner_that_repeats_itself_has_its_clients_back_before_they_ask() {
     assert!(before.len() > 4 && before.windows(2).all(|two| two[1] - two[0] >= beat), "{before:?}");
     let back = seen.notes.iter().find(|(at, _, note)| *at > 4 * S && matches!(note, Note::Routed { to: A, .. }));
     assert!(back.is_some_and(|(at, ..)| *at < 4 * S + beat + 100 * MS), "{back:?}");
+}
+
+#[test]
+fn keepalived_takes_the_address_back_unless_it_is_told_not_to() {
+    let keepalived = timings().iter().find(|timing| timing.name == "keepalived").expect("it is known");
+    let scenario = parse(&keepalived.over(&serde_json::json!({ "version": 1 })).to_string()).expect("valid");
+    let lab = Lab(scenario).at(2_000, crash(Target::Node(0))).at(10_000, Action::Restart { on: Target::Node(0) });
+    let owners = |seen: &Seen| seen.masters().into_iter().map(|(_, owner)| owner).collect::<Vec<_>>();
+    let seen = lab.run(25_000);
+    assert_eq!(owners(&seen), [A, B, A]);
+    assert!(seen.writes_done(22_000, 25_000) > 0, "clients follow the address");
+    let nopreempt = lab.with(|system| system.failback_after_us = None);
+    assert_eq!(owners(&nopreempt.run(25_000)), [A, B]);
 }

@@ -12,6 +12,7 @@ mod clients;
 mod copying;
 mod failover;
 mod frozen;
+mod inherited;
 mod law;
 mod leases;
 mod lost;

@@ -327,6 +327,14 @@ impl Spot<'_> {
         });
     }
 
+    /// A stylus that goes from place to place inside the element, see [`Browser::drag`].
+    pub fn pen(&self, places: &[f64]) {
+        self.with("touched", |browser, handle| {
+            browser.pen(handle, places);
+            Ok(())
+        });
+    }
+
     pub fn is_shown(&self) -> bool {
         self.try_handle().is_some_and(|handle| self.lab.browser.is_displayed(&handle) == Ok(true))
     }

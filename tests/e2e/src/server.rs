@@ -8,6 +8,15 @@ use std::sync::{Arc, Mutex};
 
 use ha_lab_serve::{Body, Server, folder as files};
 
+/// What a careful host allows: the policy of `docs/embedding.md`.
+pub const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; \
+    connect-src 'self'; img-src 'self' data:; manifest-src 'self'";
+
+/// A page under a content security policy.
+pub fn under(policy: &str, page: &str) -> String {
+    page.replacen("<head>", &format!("<head><meta http-equiv=\"Content-Security-Policy\" content=\"{policy}\">"), 1)
+}
+
 /// Serves `folder` on a free port.
 ///
 /// # Errors

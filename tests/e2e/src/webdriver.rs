@@ -251,6 +251,11 @@ impl Browser {
         self.stroke("touch", element, places, rest_ms);
     }
 
+    /// The same with a stylus, in an element that is in sight.
+    pub fn pen(&self, element: &Handle, places: &[f64]) {
+        self.stroke("pen", element, places, 0);
+    }
+
     fn stroke(&self, with: &str, element: &Handle, places: &[f64], rest_ms: u32) {
         let rect = self.must("GET", &format!("/element/{}/rect", element.0), &Value::Null);
         let width = rect["width"].as_f64().unwrap_or_default();

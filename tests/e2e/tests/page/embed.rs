@@ -2,15 +2,12 @@
 
 use std::fs;
 
-use ha_lab_e2e::lab::page_folder;
+use ha_lab_e2e::lab::{page_folder, repository};
+use ha_lab_e2e::server::{POLICY, under};
 use ha_lab_e2e::webdriver::{Browser, key};
 use ha_lab_e2e::{DESKTOP, FRAME, Lab, Size};
 use ha_lab_serve::{Body, Server, folder};
 use serde_json::{Value, json};
-
-/// What a careful host allows.
-const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; \
-    connect-src 'self'; img-src 'self' data:; manifest-src 'self'";
 
 /// Somebody's page, with the lab of the same host in `lab/`.
 fn host(page: &str) -> Server {
@@ -22,8 +19,11 @@ fn host(page: &str) -> Server {
         // The same page, as a host with a strict policy has it.
         "lab/strict.html" => {
             let page = fs::read_to_string(page_folder().join("index.html")).ok()?;
-            let policy = format!("<head><meta http-equiv=\"Content-Security-Policy\" content=\"{POLICY}\">");
-            Some(Body { bytes: page.replacen("<head>", &policy, 1).into_bytes().into(), is_gzip: false })
+            Some(Body { bytes: under(POLICY, &page).into_bytes().into(), is_gzip: false })
+        }
+        "scorm.html" => {
+            let page = fs::read_to_string(repository().join("tests/hosts/scorm/index.html")).ok()?;
+            Some(Body { bytes: page.replace("ha-lab/", "lab/").into_bytes().into(), is_gzip: false })
         }
         path => lab(ha_lab_serve::Request { path: path.strip_prefix("lab/")?, ..request }),
     })
@@ -138,7 +138,7 @@ fn an_element_takes_orders_and_tells_what_happens() {
     );
     assert_eq!(browser.eval("return window.bad ?? null"), Value::Null, "what is typed stays text");
 
-    // A page that is not the one around, and one with another origin, are not heard.
+    // A page that is not the one around is not heard.
     enter(&browser, "a.shadowRoot.querySelector('iframe')");
     assert_eq!(
         browser.eval("const is = document.documentElement; return [is.lang, is.dataset.theme, is.dataset.frame]"),
@@ -231,4 +231,126 @@ fn nobody_misses_what_happens_out_of_sight() {
     let scrolled = browser.eval("return scrollY").as_f64().expect("a number");
     browser.turn_wheel(300.0, top + 200.0, -300);
     until(&browser, "the page scrolls", &format!("scrollY < {scrolled} - 100"));
+}
+
+/// A page with `<ha-lab id=a>`, whose events are listed in `told`.
+fn element(attributes: &str) -> Server {
+    host(&format!(
+        "<!doctype html><html lang=en><title>t</title><script src=lab/ha-lab.js></script>
+        <ha-lab id=a {attributes}></ha-lab>
+        <script>window.told = {{ ready: [], failover: [], outage: [], end: [], refused: [] }};
+          for (const event in told) a.addEventListener(event, (e) => told[event].push(e.detail));
+          window.inside = (css) => a.shadowRoot.querySelector('iframe').contentDocument.querySelector(css);</script>"
+    ))
+}
+
+#[test]
+fn an_element_plays_seeks_and_loads() {
+    let server = element("controls=all height=680 seed=77 start=4s");
+    let browser = visitor(&server, DESKTOP);
+    let says = |css: &str, words: &str| {
+        until(&browser, &format!("{css} says {words}"), &format!("inside('{css}')?.textContent.includes('{words}')"));
+    };
+    assert_eq!(until(&browser, "it is ready", "told.ready[0]?.at_s"), 4.0);
+    says(".transport .end", "77");
+    // Thirty years away: it still listens on its way there.
+    browser.eval("a.seek(1e9); a.seek(-1)");
+    until(&browser, "it answers", "told.refused.length === 1");
+    browser.eval("a.load({ start: 1.125 }); a.seek(20); a.kill(); a.seek(30); a.pause()");
+    let at_s = until(&browser, "a standby has taken over", "told.failover[0]?.at_s").as_f64().expect("a time");
+    assert!((21.0..25.0).contains(&at_s), "the kill waits for the seek, and the failover is at {at_s}");
+    says("[data-testid=clock]", "00:30.0");
+    browser.eval("a.play()");
+    until(&browser, "it plays", "!inside('[data-testid=clock]').textContent.includes('00:30.0')");
+    browser.eval("a.pause(); a.load({ scenario: 'crash', seed: 'seven' })");
+    until(&browser, "it says why not", "told.refused[1]?.why.includes('seven')");
+    let moment = json!({ "moment": 1, "of": "crash", "at": 12_000_000, "hash": "1", "shown": { "view": "spacetime" } });
+    browser.eval(&format!("a.load({{ moment: '{}' }})", super::links::packed(&browser, &moment)));
+    says(".notice", "another version");
+    says("[data-testid=clock]", "00:12.0");
+    until(&browser, "it is shown as it was", "inside('[data-testid=spacetime]') !== null");
+}
+
+#[test]
+fn a_bare_clip_loops_and_paper_leads_to_its_moment() {
+    let server = element("scenario=crash start=2s end=2.2s controls=none autoplay loop");
+    let browser = visitor(&server, DESKTOP);
+    until(&browser, "it has ended twice", "told.end.length > 1");
+    let there = "return ['stage', 'play', 'availability'].map(id => inside(`[data-testid=${id}]`) !== null)";
+    assert_eq!(browser.eval(there), json!([true, false, false]));
+    let seen = "['iframe', 'a'].filter(tag => a.shadowRoot.querySelector(tag).checkVisibility()).join()";
+    assert_eq!(browser.eval(&format!("return {seen}")), "iframe");
+    browser.put_on_paper(true);
+    until(&browser, "paper has the link alone", &format!("{seen} === 'a'"));
+    browser.put_on_paper(false);
+    let link = "a.shadowRoot.querySelector('a').text";
+    assert_eq!(browser.eval(&format!("return {link}.includes('?scenario=crash&start=2s')")), true);
+    assert_eq!(browser.eval(&format!("a.load('flapping'); return {link}.split('?')[1]")), "scenario=flapping");
+}
+
+#[test]
+fn without_webassembly_there_is_a_picture_and_a_link() {
+    let server = host(
+        "<!doctype html><title>t</title><script>delete window.WebAssembly</script><script src=lab/ha-lab.js></script>
+        <ha-lab id=a moment='#m=1.abc'></ha-lab><ha-lab><p id=own>Two masters</p></ha-lab>",
+    );
+    let browser = visitor(&server, DESKTOP);
+    until(&browser, "the picture is there", "a.shadowRoot.querySelector('img').naturalWidth > 0");
+    let found = "const link = a.shadowRoot.querySelector('a');
+        return [link.hash, link.checkVisibility(), own.checkVisibility(), a.shadowRoot.querySelector('iframe')]";
+    assert_eq!(browser.eval(found), json!(["#m=1.abc", true, true, null]));
+}
+
+#[test]
+fn the_script_has_at_most_5_kb() {
+    let bytes = fs::read(page_folder().join("ha-lab.js")).expect("the page is built").len();
+    assert!(bytes <= 5 * 1_024, "{bytes}");
+}
+
+#[test]
+fn a_page_of_another_origin_than_was_named_is_neither_heard_nor_told() {
+    let other = host("");
+    let named = other.url().trim_end_matches('/').to_owned();
+    let server = host(&format!(
+        "<!doctype html><title>t</title><iframe id=a src='lab/?embed&origin={named}' width=640 height=400></iframe>
+        <script>window.told = 0; addEventListener('message', () => told++)</script>"
+    ));
+    let browser = visitor(&server, DESKTOP);
+    let bar = "a.contentDocument.querySelector('[data-ready]:not([data-part]) [data-testid=play]')";
+    // The lab's listener was there first, so it has had its turn when this one has.
+    let obeys = || {
+        browser.eval_async(&format!(
+            "const frame = a.contentWindow, drawn = () => new Promise(done => frame.requestAnimationFrame(done));
+             await drawn(); await drawn();
+             const heard = new Promise(done => frame.addEventListener('message', done));
+             window.eval(`a.contentWindow.postMessage({{ 'ha-lab': 1, do: 'play' }}, origin)`);
+             await heard; await drawn(); await drawn();
+             return {bar}.getAttribute('aria-pressed')"
+        ))
+    };
+    until(&browser, "it is ready", &format!("{bar} !== null"));
+    assert_eq!(obeys(), "false");
+    assert_eq!(browser.eval("return told"), 0);
+    browser.eval("a.src = 'lab/?embed&origin=' + location.origin");
+    until(&browser, "the page that was named is told", "told > 0");
+    assert_eq!(obeys(), "true");
+    // Browsers report the messages that they did not deliver.
+    browser.complaints();
+}
+
+#[test]
+fn a_learning_platform_hears_when_the_task_is_done() {
+    let server = host(
+        "<!doctype html><title>t</title><script>window.calls = []; window.API = {};
+          for (const name of ['Initialize', 'SetValue', 'Commit', 'Finish'])
+            API['LMS' + name] = (...given) => { calls.push([name, ...given].join(' ').trim()); return 'true' };
+        </script><iframe id=a src=scorm.html width=800 height=600></iframe>",
+    );
+    let browser = visitor(&server, DESKTOP);
+    assert_eq!(browser.eval("return calls"), json!(["Initialize"]));
+    browser.eval("const lab = a.contentDocument.querySelector('ha-lab'); lab.kill(); lab.seek(9); lab.pause()");
+    until(&browser, "it is done", "calls.includes('Commit')");
+    browser.eval("a.src = 'about:blank'");
+    let calls = until(&browser, "it is left", "calls.includes('Finish') && calls");
+    assert_eq!(calls, json!(["Initialize", "SetValue cmi.core.lesson_status completed", "Commit", "Finish"]));
 }

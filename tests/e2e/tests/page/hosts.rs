@@ -3,17 +3,37 @@
 use std::env;
 use std::path::PathBuf;
 
+use ha_lab_e2e::DESKTOP;
+use ha_lab_e2e::server::{POLICY, under};
 use ha_lab_e2e::webdriver::{Browser, key};
-use ha_lab_e2e::{DESKTOP, server};
-use ha_lab_serve::Server;
+use ha_lab_serve::{Server, folder};
 
 const LAB: &str = "document.querySelector('ha-lab')";
 
-/// Opens what was built from `tests/hosts/NAME`.
+/// The policy of the page around. The nonce is for the scripts that mdBook and the deck have in their pages.
+const AROUND: &str = "default-src 'none'; script-src 'self' 'nonce-host'; style-src 'self'; img-src 'self' data:; \
+    font-src 'self' data:; frame-src 'self'";
+
+/// Opens what was built from `tests/hosts/NAME`; the host's pages and the lab's have their policies.
 fn open(name: &str) -> (Browser, Server) {
     let hosts =
         env::var_os("HA_LAB_HOSTS").map(PathBuf::from).expect("./dev e2e builds the hosts and says where they are");
-    let server = server::start(&hosts.join(name)).unwrap_or_else(|error| panic!("{name} is not built: {error}"));
+    assert!(hosts.join(name).join("index.html").exists(), "{name} is not built");
+    let find = folder(hosts.join(name));
+    let server = Server::start(0, move |request| {
+        let mut body = find(request)?;
+        if request.path.rsplit('.').next() == Some("html") {
+            let page = String::from_utf8_lossy(&body.bytes);
+            let page = if request.path.contains("ha-lab/") {
+                under(POLICY, &page)
+            } else {
+                under(AROUND, &page.replace("<script>", "<script nonce=host>"))
+            };
+            body.bytes = page.into_bytes().into();
+        }
+        Some(body)
+    })
+    .expect("a port");
     let browser = Browser::start();
     browser.resize(DESKTOP.width, DESKTOP.height);
     (browser, server)
@@ -29,6 +49,20 @@ fn until(browser: &Browser, what: &str, code: &str) {
     panic!("waited in vain until {what}\n{}", browser.complaints().join("\n"));
 }
 
+/// Both policies are in force, and the element has its styles all the same.
+fn assert_strict(browser: &Browser) {
+    let found = browser.eval(&format!(
+        "const frame = {LAB}.shadowRoot.querySelector('iframe');
+         const runs = (page) => {{
+           page.head.append(Object.assign(page.createElement('script'), {{ text: 'document.title = 1' }}));
+           return page.title === '1';
+         }};
+         return [runs(document), runs(frame.contentDocument), frame.offsetWidth === {LAB}.offsetWidth,
+           getComputedStyle(frame).display, frame.offsetHeight > 300]"
+    ));
+    assert_eq!(found, serde_json::json!([false, false, true, "block", true]));
+}
+
 fn a_reader_kills_the_master(name: &str, page: &str) {
     let (browser, server) = open(name);
     browser.goto(&format!("{}{page}", server.url()));
@@ -36,6 +70,7 @@ fn a_reader_kills_the_master(name: &str, page: &str) {
         .eval(&format!("{LAB}.addEventListener('failover', () => {{ window.done = true }}); {LAB}.scrollIntoView()"));
     browser.eval(&format!("{LAB}.kill()"));
     until(&browser, "a standby has taken over", "window.done === true");
+    assert_strict(&browser);
 }
 
 #[test]
@@ -62,6 +97,7 @@ fn in_a_talk_with_reveal_js() {
     assert_eq!(browser.eval("return window.at <= 2"), true, "it plays before its slide is shown");
     browser.press(&[key::RIGHT]);
     until(&browser, "it plays on its slide", "window.at > 2.5");
+    assert_strict(&browser);
     // In the middle of the lab, where there is no button.
     browser.click_at(640.0, 300.0);
     std::thread::sleep(std::time::Duration::from_millis(300));

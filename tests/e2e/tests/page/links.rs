@@ -1,6 +1,45 @@
 //! A link is a moment: the address bar holds it, and whoever opens it sees the same.
 
+use std::process::Command;
+use std::{env, fs};
+
+use ha_lab_e2e::lab::{number, repository};
+use ha_lab_e2e::webdriver::Browser;
 use ha_lab_e2e::{DESKTOP, Lab};
+use serde_json::{Value, json};
+
+/// A moment as the end of an address.
+pub fn packed(browser: &Browser, moment: &Value) -> String {
+    let word = browser.eval_async(&format!(
+        "const stream = new Blob([JSON.stringify({moment})]).stream().pipeThrough(new CompressionStream('deflate-raw'));
+         return btoa(String.fromCharCode(...new Uint8Array(await new Response(stream).arrayBuffer())))"
+    ));
+    format!("#m=1.{}", word.as_str().expect("a word").replace('+', "-").replace('/', "_").replace('=', ""))
+}
+
+/// The moment in a link.
+fn unpacked(lab: &Lab, link: &str) -> Value {
+    let Some((_, word)) = link.split_once("#m=1.") else { return Value::Null };
+    lab.browser.eval_async(&format!(
+        "const bytes = new Blob([Uint8Array.from(atob('{}'), letter => letter.charCodeAt())]);
+         return await new Response(bytes.stream().pipeThrough(new DecompressionStream('deflate-raw'))).json()",
+        word.replace('-', "+").replace('_', "/")
+    ))
+}
+
+/// Follows a link that says nothing of what is shown; gives the moment that the page writes when it is there.
+pub fn follow(lab: &Lab, link: &str) -> Value {
+    lab.browser.eval(&format!("location.hash = '{link}'"));
+    lab.wait_until("the page has written its own link", || !address(lab).ends_with(link));
+    unpacked(lab, &address(lab))
+}
+
+fn halab(arguments: &[&str]) -> String {
+    let halab = env::var("HALAB").expect("HALAB is where the command line is: ./dev e2e builds it and says so");
+    let run = Command::new(halab).args(arguments).output().expect("halab runs");
+    assert!(run.status.success(), "{}", String::from_utf8_lossy(&run.stderr));
+    String::from_utf8(run.stdout).expect("text").trim().to_owned()
+}
 
 fn address(lab: &Lab) -> String {
     lab.browser.eval("return location.search + location.hash").as_str().unwrap_or_default().to_owned()
@@ -76,4 +115,107 @@ fn a_link_that_leads_nowhere_says_why_and_the_lab_runs() {
         lab.wait_until("there is a master all the same", || lab.master_now().is_some());
         lab.close();
     }
+}
+
+/// By its golden story: just after its first fault has led to another master, or else five seconds after that fault.
+fn telling_s(name: &str) -> f64 {
+    let story = fs::read_to_string(repository().join(format!("tests/golden/{name}.txt"))).expect("its story");
+    let first = |words: &str, after: f64| {
+        story.lines().filter(|line| line.contains(words)).filter_map(number).find(|at| *at > after)
+    };
+    let fault = first("[plan]", 0.0).unwrap_or_default();
+    first("IS MASTER", fault).map_or(fault + 5.0, |at| at + 0.5)
+}
+
+/// The page comes to the trace that the command line has promised, and its own link is short.
+fn assert_opens(lab: &Lab, name: &str, link: &str) {
+    let (promised, found) = (unpacked(lab, link), follow(lab, link));
+    assert!(promised["hash"].is_string(), "{name}");
+    for field in ["hash", "at", "did"] {
+        assert_eq!(found[field], promised[field], "{field} of {name}");
+    }
+    assert!(lab.browser.url().len() < 2_000, "{name}");
+}
+
+#[test]
+fn the_link_of_every_ready_scenario_opens_to_its_trace() {
+    let lab = Lab::open("?lang=en&at=1s", DESKTOP);
+    for file in repository().join("assets/scenarios").read_dir().expect("the ready scenarios") {
+        let path = file.expect("a file").path();
+        let name = path.file_stem().and_then(|name| name.to_str()).expect("a name");
+        assert_opens(&lab, name, &halab(&["link", name, "--at", &format!("{:.2}s", telling_s(name))]));
+    }
+    lab.close();
+}
+
+#[test]
+fn thirty_deeds_open_to_their_trace_and_another_trace_is_told() {
+    let lab = Lab::open("?lang=en&at=1s", DESKTOP);
+    let deed = |n: usize| {
+        let what = ["machine_crash", "restart", "freeze", "thaw"][n % 4];
+        json!([n * 1_913_377 + 1_000_003, { what: { "on": { "node": n / 2 % 5 } } }])
+    };
+    let mut own = json!({
+        "moment": 1, "seed": 4_711, "at": 60_000_000, "did": (0..30).map(deed).collect::<Value>(),
+        "but": {
+            "title": [{ "en": "Our orders database", "zh": "订单数据库" }],
+            "story": [{ "en": "Five machines in two rooms, on a bad day.", "zh": "五台机器，两个机房，故障不断的一天。" }],
+            "system": { "master_standby": { "standbys": [4], "recovery_us": [750_000] } },
+        },
+    });
+    assert_opens(&lab, "thirty deeds", &halab(&["link", &packed(&lab.browser, &own)]));
+    assert!(lab.browser.find(".notice").is_none());
+    own["hash"] = "1".into();
+    assert_eq!(follow(&lab, &packed(&lab.browser, &own))["did"], own["did"], "the same deeds are played");
+    assert!(lab.css(".notice").text().contains("another version of the lab"));
+    lab.close();
+}
+
+#[test]
+fn a_link_and_a_reload_show_what_was_shown() {
+    let lab = Lab::open("?lang=en&at=1s", DESKTOP);
+    let again = json!([[45_000_000, { "machine_crash": { "on": "master" } }]]);
+    follow(&lab, &packed(&lab.browser, &json!({ "moment": 1, "of": "crash", "at": 60_000_000, "did": again })));
+    let shown = || unpacked(&lab, &address(&lab))["shown"].clone();
+    lab.css("[data-testid='log'] .rise button").click();
+    lab.get("why").click();
+    let because = lab.get("because").text();
+    lab.get("to-end").click();
+    lab.css(".pager button").click();
+    lab.get("show-diagram").click();
+    lab.wait_until("the address has the view", || shown()["view"] == "spacetime");
+    // The playhead stays where it is.
+    lab.get("tab-messages").click();
+    lab.wait_until("the address has the tab", || shown()["tab"] == "messages");
+    let (link, before) = (address(&lab), shown());
+    let is_the_same = || {
+        lab.get("spacetime").wait();
+        lab.get("messages").wait();
+        lab.css("[data-testid='ribbon'] .link.chosen").wait();
+        assert_eq!(lab.css(".pager > span").text(), "1/2");
+        assert_eq!(shown(), before);
+    };
+    lab.browser.command("POST", "/refresh", &json!({})).expect("a reload");
+    is_the_same();
+    lab.visit("?lang=en&scenario=single-node");
+    lab.wait_until("the tab is elsewhere", || shown()["view"] == "stage");
+    lab.visit(&link);
+    is_the_same();
+    lab.get("tab-log").click();
+    assert_eq!(lab.get("because").text(), because);
+    lab.close();
+}
+
+#[test]
+fn numbers_in_addresses_and_lessons_are_read_or_complained_of() {
+    let lab = Lab::open("?lang=en&scenario=crash&seed=seven&at=1,500", DESKTOP);
+    let said = lab.css(".notice").text();
+    assert!(said.contains("“seven” is not a number") && said.contains("1500 or 1.5"), "{said}");
+    lab.visit("?lang=en&lesson=1-availability");
+    lab.get("outage-for").type_text("5000 ms");
+    lab.get("outage-after").type_text(" soon");
+    lab.get("outage-after-wrong").wait();
+    assert_eq!(lab.browser.eval("return document.getElementById('outage-for').value"), "5");
+    lab.shot("misread");
+    lab.close();
 }

@@ -62,3 +62,41 @@ fn machines_are_called_as_their_owners_call_them() {
     lab.shot("named");
     lab.close();
 }
+
+#[test]
+fn a_long_moment_has_a_code_on_paper_and_travels_as_a_file() {
+    let lab = Lab::open("?lang=en&at=1s", DESKTOP);
+    let deed = |n: u64| json!([n * 40_000 + n.pow(3) % 39_989, "heal"]);
+    let moment = json!({
+        "moment": 1, "of": "crash", "at": 14_000_000, "did": (1..280).map(deed).collect::<Vec<_>>(),
+        "with": { "of": "async-loss" },
+    });
+    super::links::follow(&lab, &super::links::packed(&lab.browser, &moment));
+    let link = || lab.browser.eval("return location.hash");
+    let before = link();
+    lab.get("moment-open").click();
+    assert!(lab.get("no-code").text().contains("printed sheet"));
+    lab.shot("share-long");
+    lab.browser.put_on_paper(true);
+    lab.css(".sheet .qr").wait();
+    let square = "const code = document.querySelector('.sheet .qr');
+                  return code.getBoundingClientRect().width / code.viewBox.baseVal.width * 25.4 / 96";
+    assert!(lab.browser.eval(square).as_f64() > Some(0.49), "a square has half a millimetre");
+    lab.browser.put_on_paper(false);
+    assert_eq!(lab.get("save-moment").attribute("download").as_deref(), Some("ha-lab-crash-moment-14.000s.json"));
+    let text = "return await (await fetch(document.querySelector(\"[data-testid='save-moment']\").href)).text()";
+    let text = lab.browser.eval_async(text).as_str().expect("a text").to_owned();
+
+    lab.visit("?lang=en&scenario=single-node");
+    lab.get("scenario-open").click();
+    let open = |name: &str, text: &str| {
+        let path = std::env::temp_dir().join(format!("ha-lab-{}-{name}.json", std::process::id()));
+        std::fs::write(&path, text).expect("the file can be written");
+        lab.get("file-input").type_text(&path.to_string_lossy());
+    };
+    open("half-a-moment", &text[..text.len() / 2]);
+    assert!(lab.get("error-box").text().contains("not a moment"));
+    open("moment", &text);
+    lab.wait_until("deeds, trace and the run beside it are the same", || link() == before);
+    lab.close();
+}

@@ -75,3 +75,21 @@ fn a_long_story_can_be_read_whole_on_every_screen() {
         lab.close();
     }
 }
+
+#[test]
+fn a_split_brain_colours_the_ribbon_the_figure_and_the_story() {
+    let lab = Lab::open("?lang=en&scenario=split-brain&at=20s", DESKTOP);
+    lab.wait_until("it is there", || lab.clock() >= 20.0);
+    let red = "const sample = document.body.appendChild(document.createElement('i'));
+        const is = (css, paint, red = '--down') => {
+          sample.style.color = `var(${red})`;
+          const wanted = getComputedStyle(sample).color;
+          return [...document.querySelectorAll(css)].some(one => getComputedStyle(one)[paint].includes(wanted));
+        };
+        return [is('.ribbon .split:not(.after)', 'backgroundImage', '--down-line'), is('.big .number', 'color'),
+          is('.alarm', 'color'), /two masters/i.test(document.querySelector('.story').textContent)].join()";
+    assert_eq!(lab.browser.eval(red), "true,true,true,true");
+    lab.get("ribbon").drag(0.2, 0.05);
+    lab.wait_until("before it, nothing is", || lab.browser.eval(red) == "false,false,false,false");
+    lab.close();
+}

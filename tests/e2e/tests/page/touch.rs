@@ -35,3 +35,25 @@ fn a_touch_cuts_a_link_and_a_long_one_selects_no_text() {
     assert_eq!(lab.browser.eval("return getSelection().toString()"), "");
     lab.close();
 }
+
+#[test]
+fn a_stylus_kills_travels_in_time_and_draws() {
+    let lab = Lab::open("?lang=en&at=20s", DESKTOP);
+    // Its driver has no stylus.
+    if lab.browser.is_firefox() {
+        return lab.close();
+    }
+    lab.wait_until("it is there", || lab.clock() >= 20.0);
+    lab.browser.eval("addEventListener('pointerdown', (event) => { window.pointer = event.pointerType }, true)");
+    let master = lab.master();
+    lab.get(&format!("kill-{master}")).pen(&[0.5]);
+    lab.get(&format!("restart-{master}")).wait();
+    assert_eq!(lab.browser.eval("return window.pointer"), "pen");
+    lab.get("ribbon").pen(&[0.3, 0.1, 0.02]);
+    lab.wait_until("the past is back", || lab.clock() < 3.0);
+    lab.visit("?lang=en&lesson=1-availability");
+    lab.get("curve-field").wait().pen(&[0.2, 0.4, 0.6]);
+    let left = "return Math.abs(document.getElementById('outage-left').value - 50) < 3";
+    lab.wait_until("a line is drawn at half height", || lab.browser.eval(left) == true);
+    lab.close();
+}
