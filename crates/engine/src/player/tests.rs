@@ -329,6 +329,28 @@ fn checkpoints_of_an_overloaded_pool_count_the_requests_that_wait() {
 }
 
 #[test]
+fn the_outage_counter_never_counts_back() {
+    let mut overshoots = 0;
+    for preset in presets() {
+        let mut player = Player::new(crate::scenario::parse(preset.json).unwrap());
+        let mut before = Vec::new();
+        for ms in (0..60_000).step_by(70) {
+            player.seek(at(ms));
+            let (ledger, now) = (player.ledger(), player.now());
+            let mut counted = vec![ledger.counted_downtime_us(now)];
+            counted.extend(ledger.incidents().iter().map(|one| one.outage_us(ledger.counted_until(one, now))));
+            let place = format!("halab link {} --at {ms}ms", preset.name);
+            assert!(before.iter().zip(&counted).all(|(was, is)| was <= is), "{before:?}, then {counted:?}: {place}");
+            let behind_us = ledger.figures(now).downtime_us - counted[0];
+            assert!(behind_us <= 2 * player.scenario().clients.timeout_us, "it has stopped counting: {place}");
+            overshoots += u32::from(behind_us > 0);
+            before = counted;
+        }
+    }
+    assert!(overshoots > 0, "counting up to now would have gone too far");
+}
+
+#[test]
 fn seeking_anywhere_in_an_hour_runs_no_more_than_one_interval() {
     let mut player = Player::new(calm());
     player.seek(at(3_600_000));

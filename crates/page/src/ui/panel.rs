@@ -121,7 +121,7 @@ fn tiles(lab: &Lab, figures: &Figures) -> Html {
         html! { <div class={if bad { "bad" } else { "" }} title={label.explain}><dt>{ name }</dt><dd>{ value }</dd></div> }
     };
     let time = |us: Option<Micros>| us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang, us));
-    let downtime = match figures.downtime_us {
+    let downtime = match lab.player.ledger().counted_downtime_us(lab.player.now()) {
         0 => length(lab.lang, 0),
         us => duration(lab.lang, us),
     };
@@ -246,8 +246,8 @@ fn taken_apart(lab: &Lab, index: usize, ask: &Ask) -> Html {
     // Of very many outages the oldest are forgotten, but not that they were.
     let all = lab.player.ledger().figures(lab.player.now()).outages.max(incidents.len() as u64);
     let incident = &incidents[index];
-    let now = lab.player.now();
-    let phases = phases(lab, &lab.player.ledger().phases(incident, now));
+    let until = lab.player.ledger().counted_until(incident, lab.player.now());
+    let phases = phases(lab, &lab.player.ledger().phases(incident, until));
     let shown = parts(lab.lang, &phases.map(|(_, _, us)| us));
     let bar = view::parts(&phases.map(|(_, _, us)| us), BAR);
     let pager = (incidents.len() > 1).then(|| {
@@ -314,7 +314,8 @@ const BESIDE: usize = 4;
 fn beside_others(lab: &Lab, index: usize) -> Html {
     let (ledger, now) = (lab.player.ledger(), lab.player.now());
     let shown = &ledger.incidents()[(index + 1).saturating_sub(BESIDE)..=index];
-    let named: Vec<_> = shown.iter().map(|one| phases(lab, &ledger.phases(one, now))).collect();
+    let named: Vec<_> =
+        shown.iter().map(|one| phases(lab, &ledger.phases(one, ledger.counted_until(one, now)))).collect();
     let lengths: Vec<_> = named.iter().map(|phases| phases.map(|(_, _, us)| us)).collect();
     let rows = shown.iter().zip(&named).zip(view::aligned(&lengths)).map(|((outage, phases), bar)| {
         html! {
@@ -329,7 +330,7 @@ fn beside_others(lab: &Lab, index: usize) -> Html {
                         html! { <i key={part.phase} {style} title={said.clone()}><span class="sr">{ said }</span></i> }
                     }) }
                 </span>
-                <b>{ duration(lab.lang, outage.outage_us(now)) }</b>
+                <b>{ duration(lab.lang, outage.outage_us(ledger.counted_until(outage, now))) }</b>
             </li>
         }
     });

@@ -257,7 +257,7 @@ fn rests_on(lab: &Lab, premises: &[Premise]) -> Html {
 pub fn in_a_year(lab: &Lab, incident: &Incident, ask: &Ask) -> Html {
     let (t, p) = (lab.lang.texts(), lab.lang.predict());
     let once = &lab.once;
-    let outage_us = incident.outage_us(lab.player.now());
+    let outage_us = incident.outage_us(lab.player.ledger().counted_until(incident, lab.player.now()));
     let year_us: u128 = 365 * 86_400_000_000;
     let yearly_us = year_us * u128::from(outage_us) / u128::from(once.every_us + outage_us).max(1);
     let nines = view::nines_of(outage_us, once.every_us);

@@ -28,7 +28,7 @@ pub fn tale_of(player: &Player) -> Option<Tale> {
         (_, Some(last)) if figures.outages > 1 && !last.open() => {
             (None, Service::Often(figures.outages, figures.any_down_us))
         }
-        (_, Some(last)) => (cause_of(last), service_in(last, now)),
+        (_, Some(last)) => (cause_of(last), service_in(last, ledger.counted_until(last, now))),
         _ => return None,
     };
     let whom = match shape.masters {

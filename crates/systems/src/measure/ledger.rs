@@ -228,6 +228,18 @@ impl Ledger {
         self.probes && self.accounts.iter().any(Account::is_unsure)
     }
 
+    /// Up to when a counter on a screen counts an outage at `now`. Its end is booked a while after it came, so one that counted
+    /// up to `now` would have to count back.
+    pub fn counted_until(&self, incident: &Incident, now: SimTime) -> SimTime {
+        let sites = &self.accounts[usize::from(incident.shard)].sites;
+        incident.ended.unwrap_or_else(|| sites.surely_down_until(now).max(incident.started))
+    }
+
+    /// The downtime, counted in the same way.
+    pub fn counted_downtime_us(&self, now: SimTime) -> Micros {
+        self.sum(|one| one.sites.down_us(self.lead, one.sites.surely_down_until(now))) / u64::from(self.shards())
+    }
+
     /// The change points of the service's state, as far as they are settled.
     pub fn ribbon(&self) -> &[Stretch] {
         self.whole.ribbon()

@@ -241,6 +241,21 @@ impl Sites {
         tally.down_us
     }
 
+    /// While the service is down in the books: until when it certainly was, whatever is still to be settled.
+    pub(super) fn surely_down_until(&self, now: SimTime) -> SimTime {
+        let of_site = |site: usize| {
+            let detector = &self.detectors[site][self.lead];
+            match self.edges.iter().find(|edge| (edge.site, edge.kind) == (site, self.lead)) {
+                Some(Edge { at, what: What::Up(_), .. }) => *at,
+                None if detector.live(now) == Live::Down => detector.horizon(now),
+                _ => SimTime::ZERO,
+            }
+        };
+        let sites = || (0..self.count).map(of_site);
+        let half_were_down = |at: &SimTime| 2 * sites().filter(|until| until >= at).count() >= self.count;
+        sites().filter(half_were_down).max().unwrap_or(now)
+    }
+
     /// Whether any site knows how the service is since `from`.
     pub(super) fn know_since(&self, from: SimTime) -> bool {
         self.detectors.iter().any(|pair| pair[self.lead].knows_since(from))

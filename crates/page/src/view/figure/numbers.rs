@@ -66,7 +66,8 @@ fn rows(player: &Player, figures: &Figures, look: &Look) -> Vec<(Label, String, 
     let plain = |label: Label, number: u64| (label, count(number), false);
     let loss = |label: Label, number: u64| (number > 0).then(|| (label, count(number), true));
     let share = figures.availability.requests.map(|it| (f.by_requests, percent(lang, it.good, it.all), false));
-    let downtime = if figures.downtime_us == 0 { length(lang, 0) } else { duration(lang, figures.downtime_us) };
+    let downtime_us = player.ledger().counted_downtime_us(player.now());
+    let downtime = if downtime_us == 0 { length(lang, 0) } else { duration(lang, downtime_us) };
     let rows = [
         share,
         Some((f.downtime, downtime, false)),

@@ -28,7 +28,8 @@ pub fn outage(player: &Player, look: &Look) -> String {
         svg.text(Point::new(MARGIN, 76.0), BAR.w, Type::plain(16.0, "--muted"), t.no_outage);
         return svg.finish();
     };
-    let phases = phases(look, &ledger.phases(incident, now));
+    let until = ledger.counted_until(incident, now);
+    let phases = phases(look, &ledger.phases(incident, until));
     let us = phases.map(|(_, us)| us);
     let shown = parts(lang, &us);
     let named = phases.iter().filter(|(_, us)| *us > 0).count() as f64;
@@ -44,7 +45,7 @@ pub fn outage(player: &Player, look: &Look) -> String {
     let times = Type::plain(13.0, "--muted");
     let clock = |at: SimTime| clock(at.us());
     svg.text(Point::new(BAR.x, BAR.y - 8.0), 200.0, times, &clock(incident.started));
-    svg.text(Point::new(BAR.right(), BAR.y - 8.0), 200.0, times.to_the_left(), &clock(incident.ended.unwrap_or(now)));
+    svg.text(Point::new(BAR.right(), BAR.y - 8.0), 200.0, times.to_the_left(), &clock(until));
     let mut x = BAR.x;
     for part in view::parts(&us, BAR.w) {
         let w = part.share * BAR.w;
