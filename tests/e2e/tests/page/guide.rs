@@ -91,7 +91,8 @@ fn scenarios_are_found_by_a_symptom_in_the_other_language() {
     let said = [["when the master dies?", "双主", "Split brain"], ["主节点宕机后", "two masters", "脑裂"]];
     in_both(&lab, said, |[question, symptom, title]| {
         lab.get("scenario-open").click();
-        assert!(lab.get("question-0").text().contains(question));
+        let top = "return document.querySelector('[data-testid=question-0]')?.textContent";
+        lab.wait_until(question, || lab.browser.eval(top).as_str().is_some_and(|top| top.contains(question)));
         lab.get("scenario-search").type_text(symptom);
         lab.wait_until("the best one comes first", || {
             let first = lab.browser.eval("return document.querySelector('[data-testid=found] button')?.dataset.testid");
