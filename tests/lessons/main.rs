@@ -21,6 +21,7 @@ mod planned;
 mod pool;
 mod proxies;
 mod recurring;
+mod refusals;
 mod returning;
 mod shooting;
 mod storage;

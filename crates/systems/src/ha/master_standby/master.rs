@@ -77,13 +77,15 @@ pub struct Peer {
     pub mark: (u32, LocalTime),
     /// How long it took to get up to the last such mark: so far it is behind. None: it is not known to follow closely.
     pub behind_us: Option<Micros>,
+    /// In which round of heartbeats, and behind which index, several batches were sent of which it has accepted none yet.
+    pub probed: Option<(u32, u32)>,
 }
 
 impl Peer {
     /// It begins to follow a log that ends at `last`.
     pub(super) fn begin(&mut self, last: u32, now: LocalTime) {
         (self.linked, self.has, self.heard_at) = (true, 0, now);
-        (self.mark, self.behind_us) = ((last, now), None);
+        (self.mark, self.behind_us, self.probed) = ((last, now), None, None);
     }
 
     /// Its log agrees with one that ends at `last` up to here. A busy log is never still, so whoever follows it is never
@@ -91,10 +93,22 @@ impl Peer {
     /// rounds, Ongaro §4.2.1).
     pub(super) fn reached(&mut self, has: u32, last: u32, now: LocalTime) {
         self.has = self.has.max(has);
+        self.probed = None;
         if self.has >= self.mark.0 {
             self.behind_us = Some(if self.has >= last { 0 } else { now.since(self.mark.1) });
             self.mark = (last, now);
         }
+    }
+
+    /// Whether the log behind `index` is to be sent in this round, where it takes several batches. If the first is refused, all
+    /// are; were each refusal answered with all of them again, they would multiply. So only one that leads further back counts
+    /// (etcd's `MaybeDecrTo`), until the next heartbeat: the batches may have been passed over without a word.
+    pub(super) fn probes(&mut self, round: u32, index: u32) -> bool {
+        let is_new = self.probed.is_none_or(|(then, behind)| then != round || index < behind);
+        if is_new {
+            self.probed = Some((round, index));
+        }
+        is_new
     }
 
     /// It has everything, but for what the log got in the last `limit_us`.
@@ -116,6 +130,7 @@ impl DataNode {
             heard_at: now,
             mark: (base.index, now),
             behind_us: None,
+            probed: None,
         };
         let shot = if let State::Promoting(promotion) = &self.state { promotion.shot } else { 0 };
         let announcements = if first_epoch { 0 } else { self.announcements_due() };

@@ -136,8 +136,11 @@ impl DataNode {
                 out.stream(to, Message::Append { epoch, before, entries: Rc::new([]), committed });
             }
             Some(before) => {
-                peer.next = before.index + 1;
-                self.send_log(index, out);
+                let is_one_batch = self.log.last_index() - before.index <= BATCH as u32;
+                if is_one_batch || peer.probes(master.round, before.index) {
+                    peer.next = before.index + 1;
+                    self.send_log(index, out);
+                }
             }
             None => {
                 let snapshot = Rc::new(self.log.snapshot(committed.max(self.log.base_index())));
