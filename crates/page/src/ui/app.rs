@@ -88,6 +88,8 @@ impl Component for App {
             event.prevent_default();
             return self.update(ctx, msg);
         }
+        // Workers answer a hundred times in a few seconds: the frames show that ten times a second.
+        let can_wait = matches!(msg, Msg::Lesson(lesson::Wish::Judged(_)) | Msg::Compare(compare::Wish::Told(_)));
         match msg {
             Msg::Fit => {
                 let was_narrow = self.lab.narrow;
@@ -139,7 +141,7 @@ impl Component for App {
         }
         self.lab.lead();
         self.lab.dirty = true;
-        true
+        !can_wait
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {

@@ -1,7 +1,7 @@
 //! What the page costs: how soon it is ready, beside an empty page, and how long its frames take. `./dev bench page`.
 //!
 //! Usage: `bench EMPTY_FOLDER PAGE_FOLDER [QUERY]`. Frames are timed of the first visit, and of the largest stage; with a
-//! query, of the scenario that it chooses.
+//! query, of the scenario that it chooses. `bench views` times the space-time diagram and a hundred worlds alone.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -42,6 +42,10 @@ const WATCH_FRAMES: &str = "
 
 fn main() {
     let args: Vec<String> = env::args().skip(1).collect();
+    if args == ["views"] {
+        spacetime();
+        return worlds();
+    }
     let (empty, page, queries) = match args.as_slice() {
         [empty, page, queries @ ..] if queries.len() < 2 => (empty, page, queries),
         _ => panic!("usage: bench EMPTY_FOLDER PAGE_FOLDER [QUERY]"),

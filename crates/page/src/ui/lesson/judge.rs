@@ -48,6 +48,8 @@ pub fn start(lab: &mut Lab, ask: &Ask) {
     let solution = lab.player.scenario().clone();
     let Some(class) = &mut lab.class else { return };
     let Some(step) = class.playing.as_ref().map(Playing::step) else { return };
+    // A stage that goes on moving would take a core from the workers.
+    lab.pace.playing = false;
     let told = ask.reform(|told| Msg::Lesson(Wish::Judged(told)));
     let hearing = Trial::new(step, &solution).map(|trial| {
         let crew = Crew::start(Task::Judge(trial.case()), &told).map(Some);
