@@ -4,10 +4,10 @@
 //! The faults that a scenario brings along are left out, and its master crashes at a random moment instead. Either the mean is
 //! as predicted, or an assumption that is broken is named.
 //!
-//! `cargo test --profile checked --test predictions -- --nocapture` prints both for all of them.
+//! `cargo test --profile checked --test predictions -- --nocapture` prints both for each system.
 
 use ha_lab::scenario::timings::timings;
-use ha_lab::scenario::{Faults, Scenario, parse, presets, to_text, to_value};
+use ha_lab::scenario::{Scenario, parse, presets, to_text, to_value};
 use ha_lab::study::failover::measure_all;
 use ha_lab::study::predict::{Prediction, Rates};
 
@@ -30,9 +30,15 @@ fn subjects() -> impl Iterator<Item = (String, Scenario)> {
 
 #[test]
 fn every_ready_scenario_is_as_predicted_or_names_what_is_broken() {
-    let mut wrong = Vec::new();
-    for (name, mut scenario) in subjects() {
-        scenario.faults = Faults::default();
+    let (mut tried, mut wrong) = (Vec::new(), Vec::new());
+    for (name, scenario) in subjects() {
+        // Without their faults and words, many are the same.
+        let Scenario { system, router, clients, network, machines, .. } = scenario;
+        let scenario = Scenario { system, router, clients, network, machines, ..Scenario::default() };
+        if tried.contains(&scenario) {
+            continue;
+        }
+        tried.push(scenario.clone());
         let prediction = Prediction::of(&scenario, Rates::NEVER);
         // Whoever waits for the failed node does so for an hour: twice is enough to see that.
         let crashes = if prediction.failover_us().is_some() { CRASHES } else { 2 };

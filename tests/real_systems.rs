@@ -85,7 +85,8 @@ fn compare(system: &str, alike: Alike) {
     files.retain(|file| file.file_name().is_some_and(|name| name.to_string_lossy().starts_with(system)));
     files.sort();
     assert!(!files.is_empty(), "nothing was measured of {system}");
-    let runs = often::times(RUNS).to_string();
+    // What is compared together shares its kills, and no seed is used twice in it.
+    let runs = often::times(RUNS) / if alike == Alike::AllTogether { files.len() as u64 } else { 1 };
     let mut off = Vec::new();
     let (mut all_real, mut all_lab) = (Vec::new(), Vec::new());
     println!("| system | flags | | p10 | median | p90 | KS |\n| --- | --- | --- | --- | --- | --- | --- |");
@@ -94,9 +95,11 @@ fn compare(system: &str, alike: Alike) {
         let measured: Measured =
             serde_json::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
         let Measured { system, version, flags, halab, outages_ms, .. } = measured;
+        let seed = if alike == Alike::AllTogether { all_lab.len() + 1 } else { 1 };
+        let (runs, seed) = (runs.to_string(), seed.to_string());
         let mut arguments = vec!["failover"];
         arguments.extend(halab.iter().map(String::as_str));
-        arguments.extend(["--runs", &runs, "--seed", "1"]);
+        arguments.extend(["--runs", &runs, "--seed", &seed]);
         let command = format!("halab {}", arguments.join(" "));
         arguments.push("--json");
         let (real, lab) = (Sample::of(outages_ms), in_the_lab(&arguments));

@@ -28,6 +28,20 @@ const WATCH_FIRST_DOWN: &str = "
     });
     watch.observe(document, {attributes: true, childList: true, subtree: true});";
 
+/// Kills the master soon after the page is ready. The first part lasts for some seconds, and on a busy machine a click from outside
+/// comes later than that.
+const KILL_SOON: &str = "
+    new MutationObserver((_, ready) => {
+      if (!document.documentElement?.dataset.ready) return;
+      ready.disconnect();
+      setTimeout(() => {
+        const kill = document.querySelector('[data-testid=kill-0]');
+        kill.focus();
+        kill.dispatchEvent(new MouseEvent('mouseup', {bubbles: true}));
+        kill.click();
+      }, 300);
+    }).observe(document, {attributes: true, subtree: true});";
+
 #[test]
 fn the_first_visit_does_not_wait_for_the_second_part() {
     let lab = Lab::open("?lang=en", DESKTOP);
@@ -42,10 +56,10 @@ fn who_is_quicker_than_the_second_part_gets_it_at_once() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(HELD);
     lab.before_each_page(WATCH_FIRST_DOWN);
+    lab.before_each_page(KILL_SOON);
     lab.browser.goto(&format!("{}?lang=en", lab.url()));
-    let master = lab.master();
-    lab.get(&format!("kill-{master}")).click();
-    lab.wait_until("it is down", || lab.machines("[data-state='down']") == [master.clone()]);
+    let master = "0";
+    lab.wait_until("it is down", || lab.machines("[data-state='down']") == [master]);
     let asked = lab.browser.eval("return window.askedUntilDown");
     assert_eq!(asked, json!([]), "the first machine can be killed without the second part");
     lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
@@ -60,11 +74,9 @@ fn a_second_part_that_is_lost_is_said_in_plain_words() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(HELD);
     lab.before_each_page(LOST);
-    lab.browser.goto(&format!("{}?lang=en", lab.url()));
     // Sooner or later it is needed, with a failover sooner.
-    let kill = "document.querySelector('[data-testid^=kill-]')?.click()";
-    lab.wait_until("the machines stand", || lab.browser.find("[data-testid^='kill-']").is_some());
-    lab.browser.eval(kill);
+    lab.before_each_page(KILL_SOON);
+    lab.browser.goto(&format!("{}?lang=en", lab.url()));
     lab.wait_until("the page says so", || lab.browser.find(".failure[role='alert']").is_some());
     let text = lab.css(".failure").text();
     assert!(text.contains("did not arrive"), "{text}");

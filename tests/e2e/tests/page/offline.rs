@@ -286,6 +286,7 @@ fn without_workers_the_page_itself_simulates_and_stays_awake() {
              setInterval(() => {{ const now = performance.now(); longest = Math.max(longest, now - last); last = now }}, 10);"
         ));
         lab.wait_until("it is ready", || lab.browser.find("html[data-ready='1']:not([data-part])").is_some());
+        lab.pause();
         lab.browser.eval("window.longest = 0");
         lab.get("y-open").click();
         lab.get("y-run").click();

@@ -96,9 +96,11 @@ fn a_browser_that_keeps_nothing_is_named_once_and_no_page_claims_otherwise() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page("Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') };");
     lab.visit("?lang=en");
-    let said = || lab.browser.find(".notice").is_some() && lab.css(".notice").text().contains("keeps nothing");
+    // A notice goes by itself after some seconds, so it may be gone between two commands.
+    let said =
+        || lab.browser.eval("return document.querySelector('.notice')?.innerText.includes('keeps nothing')") == true;
     lab.wait_until("the page says so", said);
-    lab.css(".notice button").click();
+    lab.browser.eval("document.querySelector('.notice button')?.click()");
     lab.css(".notice").wait_gone();
     let clock = lab.clock();
     lab.wait_until("time for another try to save has passed", || lab.clock() > clock + 5.0);

@@ -66,9 +66,10 @@ fn a_long_story_can_be_read_whole_on_every_screen() {
         lab.get("story").click();
         lab.wait_until("all of it is there", || words(lab.get("dialog").text()).ends_with(&story[story.len() - 20..]));
         let before = lab.clock();
+        lab.browser.eval_async("for (let frame = 0; frame < 20; frame++) await new Promise(requestAnimationFrame)");
+        assert!(lab.clock() <= before, "time stands still while one reads");
         lab.browser.press(&[key::ESCAPE]);
         lab.wait_until("it is closed", || lab.browser.find("dialog").is_none());
-        assert!(lab.clock() - before < 2.0, "time stands still while one reads");
         let focused = lab.browser.eval("return document.activeElement.dataset.testid");
         assert_eq!(focused, "stage", "after a click the keys belong to the stage");
         lab.wait_until("time goes on", || lab.clock() > before + 0.1);

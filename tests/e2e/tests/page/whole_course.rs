@@ -8,10 +8,10 @@ fn has(lab: &Lab, id: &str) -> bool {
     lab.browser.find(&format!("[data-testid='{id}']")).is_some()
 }
 
-/// A hundred worlds for each challenge take their time. So every other one is judged in English and the rest in Chinese, and with
+/// It takes its time. So every other chapter, and every other challenge, is taken in English and the rest in Chinese; with
 /// `HALAB_TIMES`, as `./dev prove` sets it, all of them in both.
-fn is_judged(lang: &str, at: u32) -> bool {
-    std::env::var_os("HALAB_TIMES").is_some() || at.is_multiple_of(2) == (lang == "en")
+fn has_turn(lang: &str, number: u32) -> bool {
+    std::env::var_os("HALAB_TIMES").is_some() || number.is_multiple_of(2) == (lang == "en")
 }
 
 /// Answers what the step asks, and waits for what is said to that.
@@ -47,10 +47,15 @@ fn go_on(lab: &Lab, from: &str) {
     let before = label();
     lab.get("lesson-next").click();
     lab.wait_until(&format!("it goes on after {from}"), || step() != from || label() != before);
-    if step() == from {
-        lab.get("lesson-next").click();
-        lab.wait_until(&format!("the step after {from}"), || step() != from);
-    }
+    // Look and click in one go: if the run got there in between, the click would lead a step too far. Texts may lag a
+    // tenth of a second behind; a resize brings them up to date.
+    lab.browser.eval_async(&format!(
+        "const part = name => document.querySelector(`[data-testid='lesson-${{name}}']`);
+         dispatchEvent(new Event('resize'));
+         await null;
+         if (part('step').textContent.match(/\\d+/)[0] === '{from}'.match(/\\d+/)[0]) part('next').click()"
+    ));
+    lab.wait_until(&format!("the step after {from}"), || step() != from);
 }
 
 fn take(lang: &str, which: impl Fn(&str) -> bool) {
@@ -62,7 +67,10 @@ fn take(lang: &str, which: impl Fn(&str) -> bool) {
     );
     let chapters: Vec<&str> = chapters.as_array().expect("a list").iter().filter_map(|name| name.as_str()).collect();
     assert!(chapters.len() >= 13, "{chapters:?}");
-    for name in chapters.into_iter().filter(|name| which(name)) {
+    for (place, name) in (0..).zip(chapters).filter(|(_, name)| which(name)) {
+        if !has_turn(lang, place) && !name.ends_with("challenges") {
+            continue;
+        }
         lab.visit(&format!("?lang={lang}&lesson={name}"));
         lab.get("lesson-step").wait();
         let steps = lab.browser.eval("return document.querySelector(\"[data-testid='lesson-step']\").innerText");
@@ -73,7 +81,7 @@ fn take(lang: &str, which: impl Fn(&str) -> bool) {
             println!("{lang}: {place}");
             assert_eq!(number(step.trim_start_matches(|c: char| !c.is_ascii_digit())), Some(f64::from(at)), "{place}");
             assert!(lab.get("lesson-text").text().chars().count() > 20, "{place}: it says something");
-            answer(&lab, &place, is_judged(lang, at));
+            answer(&lab, &place, has_turn(lang, at));
             if f64::from(at) < steps.expect("a number") {
                 go_on(&lab, &step);
             }
