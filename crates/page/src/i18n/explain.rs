@@ -141,7 +141,7 @@ impl Teller<'_> {
         let lang = self.lang;
         let Some(leader) = now.leader else {
             return vec![
-                words!(lang, "Everything is running, and all clients are served.", "一切正常，所有客户端都得到响应。")
+                words!(lang, "Everything is running, and all clients are served.", "一切正常，各客户端都能得到响应。")
                     .into(),
             ];
         };
@@ -232,7 +232,7 @@ impl Teller<'_> {
             Fare::Partly => {
                 words!(lang, "Some writes fail, others are answered.", "一部分写请求失败，另一部分仍有响应。").into()
             }
-            Fare::Down { since: None, .. } => words!(lang, "Writes are failing.", "写请求正在失败。").into(),
+            Fare::Down { since: None, .. } => words!(lang, "Writes are failing.", "目前写请求失败。").into(),
             Fare::Down { since: Some(since), reads: true } => {
                 let since = self.since(since);
                 say!(

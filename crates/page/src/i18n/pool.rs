@@ -100,7 +100,7 @@ pub fn standing(lang: Lang, standing: Standing) -> String {
         Standing::Regardless => words!(
             lang,
             "its checks fail, but the balancer panics and sends to all",
-            "检查失败，但均衡器处于恐慌模式，照样分来请求"
+            "检查失败，但均衡器处于恐慌模式，仍向它分发请求"
         )
         .into(),
         Standing::Ejected(left_us) => {

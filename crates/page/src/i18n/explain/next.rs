@@ -115,7 +115,7 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             say!(
                 lang,
                 "{who} has enough standbys again and waits for them before it confirms a write",
-                "{who} 的备节点又够了，恢复等待它们确认"
+                "{who} 又有了足够的备节点，写入重新等它们确认"
             )
         }
         Note::Panics { on: true } => {

@@ -240,7 +240,7 @@ pub fn waiting(lang: Lang, write: &Waiting, names: &Names) -> String {
                 lang,
                 "{master} may confirm it only once it is on {needed} of the other machines, and it is on {have} \
                  ({missing})",
-                "{master} 已收到，但要另外 {needed} 台机器也有才能确认，现在是 {have} 台（{missing}）"
+                "{master} 已收到，但要复制到另外 {needed} 台机器才能确认，目前只有 {have} 台（{missing}）"
             )
         }
     };

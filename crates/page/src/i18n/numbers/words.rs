@@ -126,7 +126,7 @@ table! {
     availability_short: "Availability", "可用性";
     b_some: "Parallel: some of them are needed", "并联：至少需要几个";
     b_promised: "Part known by its SLA alone", "部件：只知道 SLA";
-    b_promised_explain: "Nobody says how long its outages last. So the downtime is computed, and the number of outages is not.", "没人说明它每次中断多久，所以只能算出停机时间，算不出中断次数。";
+    b_promised_explain: "Nobody says how long its outages last. So the downtime is computed, and the number of outages is not.", "不知道它每次中断多久，所以只能算出停机时间，算不出中断次数。";
     b_known_availability: "Availability of the part", "部件的可用性";
     b_known_explain: "From a contract or from measurements; the MTTR only says how often it breaks.", "来自合同或实测；MTTR 只决定故障频率。";
     b_edit: "Edit", "编辑";
