@@ -100,7 +100,12 @@ impl Driver {
             self.command("POST", "/window", &json!({ "handle": used }))?;
             self.command("DELETE", "/window", &Value::Null)?;
         }
-        self.command("POST", "/window", &json!({ "handle": fresh["handle"] }))?;
+        self.command("POST", "/window", &json!({ "handle": fresh["handle"] })).map(drop)
+    }
+
+    /// Before somebody else uses the browser.
+    pub fn tidy(&self) -> Result<(), String> {
+        self.open_fresh_tab()?;
         if self.is_firefox() { firefox::tidy(self) } else { chromium::complaints(self).map(drop) }
     }
 }

@@ -72,7 +72,8 @@ pub(crate) fn prepare(driver: &Driver) -> Result<(), String> {
 
 /// Before somebody else uses the browser.
 pub(crate) fn tidy(driver: &Driver) -> Result<(), String> {
-    in_window(driver, "Services.prefs.clearUserPref('ui.prefersReducedMotion'); complaints.length = 0").map(drop)
+    in_window(driver, "Services.prefs.clearUserPref('ui.prefersReducedMotion')")?;
+    complaints(driver).map(drop)
 }
 
 /// A script of the browser's window, not of the page.
@@ -114,7 +115,27 @@ pub(crate) fn set_medium(driver: &Driver, medium: &str) -> Result<(), String> {
     in_window(driver, &format!("gBrowser.selectedBrowser.browsingContext.mediumOverride = '{medium}'")).map(drop)
 }
 
+/// A stylus that goes through these places of the page. Firefox knows one, but its WebDriver does not.
+pub(crate) fn pen(driver: &Driver, places: &Value) -> Result<(), String> {
+    let stroke = format!(
+        "const page = gBrowser.selectedBrowser.getBoundingClientRect(), places = {places};
+         const pen = {{ inputSource: MouseEvent.MOZ_SOURCE_PEN, identifier: windowUtils.DEFAULT_PEN_POINTER_ID, clickCount: 1 }};
+         const send = (kind, [x, y], buttons) => new Promise((sent) =>
+           window.synthesizeMouseEvent(kind, page.x + x, page.y + y, {{ ...pen, buttons }}, {{ isAsyncEnabled: true }}, sent));
+         return (async () => {{
+           await send('mousedown', places[0], 1);
+           for (const place of places.slice(1)) await send('mousemove', place, 1);
+           await send('mouseup', places.at(-1), 0);
+         }})();"
+    );
+    in_window(driver, &stroke).map(drop)
+}
+
 pub(crate) fn complaints(driver: &Driver) -> Result<Vec<String>, String> {
-    let heard = in_window(driver, "return complaints.splice(0)")?;
+    // The first window listens for all.
+    let heard = in_window(
+        driver,
+        "return [...Services.wm.getEnumerator(null)].find((one) => one.complaints).complaints.splice(0)",
+    )?;
     Ok(heard.as_array().into_iter().flatten().map(|one| one.as_str().unwrap_or_default().to_owned()).collect())
 }

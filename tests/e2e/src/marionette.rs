@@ -34,6 +34,7 @@ impl Marionette {
         match (method, parts.as_slice()) {
             ("POST", ["moz", "context"]) => named("Marionette:SetContext"),
             ("POST", ["url"]) => named("WebDriver:Navigate"),
+            ("POST", ["refresh"]) => named("WebDriver:Refresh"),
             ("GET", ["url"]) => named("WebDriver:GetCurrentURL"),
             ("POST", ["execute", "sync"]) => named("WebDriver:ExecuteScript"),
             ("POST", ["execute", "async"]) => named("WebDriver:ExecuteAsyncScript"),

@@ -52,7 +52,7 @@ impl Browser {
     /// If the driver or the browser does not start.
     pub fn start() -> Self {
         let idle = IDLE.lock().ok().and_then(|mut idle| idle.pop());
-        let driver = idle.filter(|driver| driver.open_fresh_tab().is_ok()).unwrap_or_else(Driver::start);
+        let driver = idle.filter(|driver| driver.tidy().is_ok()).unwrap_or_else(Driver::start);
         Self { driver: Some(driver) }
     }
 
@@ -94,6 +94,15 @@ impl Browser {
 
     pub fn goto(&self, url: &str) {
         self.must("POST", "/url", &json!({"url": url}));
+    }
+
+    /// Leaves one empty tab. A page that was only left may live on behind the back button.
+    ///
+    /// # Panics
+    ///
+    /// If the browser refuses.
+    pub fn close_all_pages(&self) {
+        self.driver().open_fresh_tab().unwrap_or_else(|error| panic!("a fresh tab: {error}"));
     }
 
     pub fn url(&self) -> String {
@@ -252,8 +261,19 @@ impl Browser {
     }
 
     /// The same with a stylus, in an element that is in sight.
+    ///
+    /// # Panics
+    ///
+    /// If the browser refuses.
     pub fn pen(&self, element: &Handle, places: &[f64]) {
-        self.stroke("pen", element, places, 0);
+        if !self.is_firefox() {
+            return self.stroke("pen", element, places, 0);
+        }
+        let script = "const { x, y, width, height } = arguments[0].getBoundingClientRect();
+            return arguments[1].map((share) => [x + share * width, y + height / 2])";
+        let places =
+            self.must("POST", "/execute/sync", &json!({"script": script, "args": [{ELEMENT: element.0}, places]}));
+        firefox::pen(self.driver(), &places).unwrap_or_else(|error| panic!("the stylus: {error}"));
     }
 
     fn stroke(&self, with: &str, element: &Handle, places: &[f64], rest_ms: u32) {

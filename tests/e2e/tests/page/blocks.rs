@@ -78,7 +78,7 @@ fn a_diagram_is_built_with_the_keyboard_alone() {
 fn an_sla_alone_gives_the_downtime_and_leaves_the_rest_open() {
     let lab = open("?lang=en");
     assert!(text(&lab, "b-alone-mean").ends_with("days"), "{}", text(&lab, "b-alone-mean"));
-    lab.get("b-3").click();
+    lab.css("[data-testid='b-3'] rect").click();
     lab.choose("b-kind", 2);
     lab.wait_until("nobody knows how often it is down", || text(&lab, "n-outages") == "–");
     assert!(text(&lab, "n-availability").starts_with("99.9") && text(&lab, "n-downtime").ends_with('h'));

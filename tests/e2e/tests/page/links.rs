@@ -149,24 +149,24 @@ fn the_link_of_every_ready_scenario_opens_to_its_trace() {
 }
 
 #[test]
-fn thirty_deeds_open_to_their_trace_and_another_trace_is_told() {
+fn thirty_actions_open_to_their_trace_and_another_trace_is_told() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
-    let deed = |n: usize| {
+    let action = |n: usize| {
         let what = ["machine_crash", "restart", "freeze", "thaw"][n % 4];
         json!([n * 1_913_377 + 1_000_003, { what: { "on": { "node": n / 2 % 5 } } }])
     };
     let mut own = json!({
-        "moment": 1, "seed": 4_711, "at": 60_000_000, "did": (0..30).map(deed).collect::<Value>(),
+        "moment": 1, "seed": 4_711, "at": 60_000_000, "did": (0..30).map(action).collect::<Value>(),
         "but": {
             "title": [{ "en": "Our orders database", "zh": "订单数据库" }],
             "story": [{ "en": "Five machines in two rooms, on a bad day.", "zh": "五台机器，两个机房，故障不断的一天。" }],
             "system": { "master_standby": { "standbys": [4], "recovery_us": [750_000] } },
         },
     });
-    assert_opens(&lab, "thirty deeds", &halab(&["link", &packed(&lab.browser, &own)]));
+    assert_opens(&lab, "thirty actions", &halab(&["link", &packed(&lab.browser, &own)]));
     assert!(lab.browser.find(".notice").is_none());
     own["hash"] = "1".into();
-    assert_eq!(follow(&lab, &packed(&lab.browser, &own))["did"], own["did"], "the same deeds are played");
+    assert_eq!(follow(&lab, &packed(&lab.browser, &own))["did"], own["did"], "the same actions are played");
     assert!(lab.css(".notice").text().contains("another version of the lab"));
     lab.close();
 }

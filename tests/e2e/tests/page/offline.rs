@@ -189,9 +189,8 @@ fn a_new_build_takes_over_once_no_page_is_open() {
     host.has_now(&next.0);
     visit(&lab, &host.url());
     lab.get("renewal").wait();
-    lab.browser.goto("about:blank");
     lab.wait_until("the new one has taken over", || {
-        lab.browser.goto("about:blank");
+        lab.browser.close_all_pages();
         std::thread::sleep(std::time::Duration::from_secs(1));
         visit(&lab, &host.url());
         build(&lab) != old

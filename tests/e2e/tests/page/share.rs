@@ -66,9 +66,9 @@ fn machines_are_called_as_their_owners_call_them() {
 #[test]
 fn a_long_moment_has_a_code_on_paper_and_travels_as_a_file() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
-    let deed = |n: u64| json!([n * 40_000 + n.pow(3) % 39_989, "heal"]);
+    let action = |n: u64| json!([n * 40_000 + n.pow(3) % 39_989, "heal"]);
     let moment = json!({
-        "moment": 1, "of": "crash", "at": 14_000_000, "did": (1..280).map(deed).collect::<Vec<_>>(),
+        "moment": 1, "of": "crash", "at": 14_000_000, "did": (1..280).map(action).collect::<Vec<_>>(),
         "with": { "of": "async-loss" },
     });
     super::links::follow(&lab, &super::links::packed(&lab.browser, &moment));
@@ -97,6 +97,6 @@ fn a_long_moment_has_a_code_on_paper_and_travels_as_a_file() {
     open("half-a-moment", &text[..text.len() / 2]);
     assert!(lab.get("error-box").text().contains("not a moment"));
     open("moment", &text);
-    lab.wait_until("deeds, trace and the run beside it are the same", || link() == before);
+    lab.wait_until("actions, trace and the run beside it are the same", || link() == before);
     lab.close();
 }

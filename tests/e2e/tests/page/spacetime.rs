@@ -39,20 +39,24 @@ fn point_at(lab: &Lab, (x, y): (f64, f64)) -> String {
 /// The first place, going down between two lanes or along one, at which the diagram says these words.
 pub fn place_in_diagram(lab: &Lab, lanes: [&str; 2], words: &str) -> (f64, f64) {
     let search = format!(
-        "const canvas = document.getElementById('spacetime'), tip = document.getElementById('st-tip');
+        "// The diagram moves to the playhead when it is next drawn.
+         for (const _ of [1, 2]) await new Promise(requestAnimationFrame);
+         const canvas = document.getElementById('spacetime'), tip = document.getElementById('st-tip');
          const [a, b] = {lanes:?}
            .map(id => document.querySelector(`[data-testid=lane-${{id}}]`).getBoundingClientRect());
-         const x = Math.round((a.left + b.right) / 2), room = canvas.getBoundingClientRect(), found = [];
+         const x = Math.round((a.left + b.right) / 2), room = canvas.getBoundingClientRect(), stretches = [[]];
          const send = async (kind, y) => {{
            const mouse = {{bubbles: true, pointerType: 'mouse', clientX: x, clientY: y}};
            canvas.dispatchEvent(new PointerEvent(kind, mouse));
            await null;
          }};
-         for (let y = Math.ceil(room.top); y < room.bottom; y += 2) {{
+         for (let y = Math.ceil(room.top); y < room.bottom; y++) {{
            await send('pointermove', y);
-           if (!tip.hidden && tip.textContent.includes({words:?})) found.push(y);
-           else if (found.length) break;
+           if (!tip.hidden && tip.textContent.includes({words:?})) stretches.at(-1).push(y);
+           else stretches.push([]);
          }}
+         // At its edge, a line that passes by is as near.
+         const [found] = stretches.sort((one, other) => other.length - one.length);
          await send('pointercancel', 0);
          return [x, found[found.length >> 1] ?? null];"
     );

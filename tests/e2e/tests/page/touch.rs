@@ -39,10 +39,6 @@ fn a_touch_cuts_a_link_and_a_long_one_selects_no_text() {
 #[test]
 fn a_stylus_kills_travels_in_time_and_draws() {
     let lab = Lab::open("?lang=en&at=20s", DESKTOP);
-    // Its driver has no stylus.
-    if lab.browser.is_firefox() {
-        return lab.close();
-    }
     lab.wait_until("it is there", || lab.clock() >= 20.0);
     lab.browser.eval("addEventListener('pointerdown', (event) => { window.pointer = event.pointerType }, true)");
     let master = lab.master();

@@ -52,9 +52,12 @@ fn an_event_goes_from_the_log_to_the_diagram_and_back() {
         lab.wait_until("the diagram says what the log says", || agree() && in_log().contains(master));
         lab.css(&format!("[data-testid='lane-{new}'][aria-pressed='true']")).wait();
 
-        let (x, y) = place_in_diagram(&lab, ["0", "0"], "00:10.000");
-        lab.browser.click_at(x, y);
-        lab.css("[data-testid='log'] > .log .fault [aria-current]").wait();
+        // What is still being loaded may move the diagram between aim and click.
+        lab.wait_until("the crash is chosen", || {
+            let (x, y) = place_in_diagram(&lab, ["0", "0"], "00:10.000");
+            lab.browser.click_at(x, y);
+            lab.css("[data-testid='log'] > .log .fault [aria-current]").is_shown()
+        });
         lab.wait_until("the log says what the diagram says", || agree() && (lab.clock() - 10.0).abs() < 0.001);
         lab.css("[data-testid='lane-0'][aria-pressed='true']").wait();
         lab.get("to-end").click();
