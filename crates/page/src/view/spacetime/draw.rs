@@ -412,7 +412,9 @@ impl<'a> Drawing<'a> {
                 Turn::Fault => Type::bold(11.5, "--down"),
                 _ => Type::plain(11.0, "--ink"),
             };
-            let at = Point::new(x + 10.0, it.y(told.at, told.order) + 4.0);
+            // The playhead stands on a chosen event, and would strike out its name.
+            let lift = if self.chosen == Some(told.order) { 9.0 } else { 0.0 };
+            let at = Point::new(x + 10.0, it.y(told.at, told.order) + 4.0 - lift);
             labels.put(at, word, &text, (2.0 * it.lanes.pitch - 22.0).clamp(40.0, 230.0));
         }
     }
