@@ -207,7 +207,7 @@ fn print(number: usize, played: &Played, kind: Kind, out: &mut impl Write) -> io
         writeln!(out, "step {number}, {}", i18n::clock(played.at.us()))?;
     }
     if played.is_same == Some(false) {
-        writeln!(out, "  differs  Another release made the link: the same deeds lead to another run in this one.")?;
+        writeln!(out, "  differs  Another release made the link: the same actions lead to another run in this one.")?;
     }
     for verdict in &played.verdicts {
         let word = if verdict.holds { "holds" } else { "FAILS" };

@@ -81,7 +81,7 @@ pub fn run(options: &RunOptions, out: &mut impl Write) -> Result<ExitCode, Failu
     let reached = watched(&what, |progress| run_watched(&mut run, until, &session.actions, &mut listeners, progress));
     let code = ended(reached.us(), until.us(), |us| i18n::length(Lang::En, us));
     if reached == until && promised.is_some_and(|hash| hash != listeners.hash.value()) {
-        eprintln!("halab: another release made {name}: the same deeds lead to another run in this one");
+        eprintln!("halab: another release made {name}: the same actions lead to another run in this one");
     }
     let until = reached;
     if let (Some(trace), Some(path)) = (listeners.trace, &options.trace) {
@@ -119,19 +119,19 @@ pub fn run(options: &RunOptions, out: &mut impl Write) -> Result<ExitCode, Failu
 fn run_watched(
     run: &mut Run,
     until: SimTime,
-    deeds: &[(SimTime, Action)],
+    actions: &[(SimTime, Action)],
     listeners: &mut Listeners,
     progress: &Progress,
 ) -> SimTime {
     const STEP_US: Micros = 1_000_000;
     progress.expect(until.us());
     let mut reached = SimTime::ZERO;
-    let mut deeds = deeds.iter().peekable();
+    let mut actions = actions.iter().peekable();
     loop {
-        while let Some((at, deed)) = deeds.next_if(|(at, _)| *at <= reached) {
+        while let Some((at, action)) = actions.next_if(|(at, _)| *at <= reached) {
             run.run_until(*at, listeners);
             // What cannot be done in this course of events is passed over, as on the page.
-            let _ = run.act(deed, listeners);
+            let _ = run.act(action, listeners);
         }
         run.run_until(reached, listeners);
         progress.reach(reached.us());

@@ -1,6 +1,6 @@
 //! Two runs side by side: what differs between them first, and their figures with the difference.
 //!
-//! Both have the same seed and the same deeds by hand, so the clients ask the same at the same times, and the same breaks.
+//! Both have the same seed and the same actions by hand, so the clients ask the same at the same times, and the same breaks.
 //! Messages part at once all the same: one copy more to wait for, and everything comes a little later. Nobody learns from that.
 //! [`Parting`] looks for the first thing that people would tell: a role, an outage, or the fate of a write.
 //!

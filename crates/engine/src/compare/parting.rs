@@ -60,7 +60,7 @@ pub struct Parting {
 struct Side {
     run: Run,
     heard: (Ledger, Fates),
-    deeds: Vec<(SimTime, Action)>,
+    actions: Vec<(SimTime, Action)>,
     done: usize,
 }
 
@@ -85,20 +85,20 @@ impl Sink<Ha> for Fates {
 }
 
 impl Side {
-    fn new(Session { scenario, seed, actions: deeds, .. }: Session) -> Self {
+    fn new(Session { scenario, seed, actions, .. }: Session) -> Self {
         let mut run = Run::new(&scenario, seed);
         let fates = Fates { reads: !run.shape().stores_data, ended: LiteMap::new() };
         let mut heard = (Ledger::new(run.world().config()), fates);
         run.start(&mut (&mut heard as &mut dyn Sink<Ha>));
-        Self { run, heard, deeds, done: 0 }
+        Self { run, heard, actions, done: 0 }
     }
 
     fn run_until(&mut self, until: SimTime) {
         let heard = &mut (&mut self.heard as &mut dyn Sink<Ha>);
-        while let Some((at, deed)) = self.deeds.get(self.done).filter(|(at, _)| *at <= until) {
+        while let Some((at, action)) = self.actions.get(self.done).filter(|(at, _)| *at <= until) {
             self.run.run_until(*at, heard);
             // What cannot be done in this course of events is passed over, as the player does it.
-            let _ = self.run.act(deed, heard);
+            let _ = self.run.act(action, heard);
             self.done += 1;
         }
         self.run.run_until(until, heard);
@@ -123,7 +123,7 @@ impl Side {
 }
 
 impl Parting {
-    /// Of two sessions; what counts is their scenarios, seeds and deeds, from the start.
+    /// Of two sessions; what counts is their scenarios, seeds and actions, from the start.
     pub fn new(sessions: [Session; 2]) -> Self {
         let scenario = &sessions[0].scenario;
         let (moment_us, patience_us) = (moment_us(scenario), patience_us(scenario));

@@ -66,7 +66,7 @@ pub struct Lesson {
 pub struct Step {
     /// What is shown.
     pub moment: Moment,
-    /// What is played beside it, with the same seed and deeds.
+    /// What is played beside it, with the same seed and actions.
     pub beside: Option<Box<Scenario>>,
     /// For those who see it.
     pub text: Text,

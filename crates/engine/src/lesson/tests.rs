@@ -210,10 +210,10 @@ fn a_claim_fits_to_its_moment() {
 fn what_is_wrong_in_a_link_has_its_place_in_it() {
     let moment = |fields: &str| format!(r#"{{"moment": {{"moment": 1, "of": "crash", {fields}}}}}"#);
     says(&moment(r#""at": 0, "but": {"clients": {"sites": [9]}}"#), "steps[0].moment.but.clients.sites: found 9;");
-    let deed = r#"[1, {"slow": {"on": "master", "permille": 0}}]"#;
-    let deeds = vec![r#"[0, "heal"]"#; 300].join(", ");
+    let action = r#"[1, {"slow": {"on": "master", "permille": 0}}]"#;
+    let actions = vec![r#"[0, "heal"]"#; 300].join(", ");
     says(
-        &moment(&format!(r#""at": 0, "did": [{deeds}, {deed}]"#)),
+        &moment(&format!(r#""at": 0, "did": [{actions}, {action}]"#)),
         "steps[0].moment.did[300][1].slow.permille: found 0;",
     );
     says(&moment(r#""at": 0, "did": [[5, "heal"], [4, "heal"]]"#), "expected actions in order of time");

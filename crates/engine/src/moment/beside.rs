@@ -1,4 +1,4 @@
-//! What is watched beside a moment: the same seed, deeds and playhead in another scenario.
+//! What is watched beside a moment: the same seed, actions and playhead in another scenario.
 //!
 //! It stands in the moment's text under `with`, as a difference from the moment's own scenario or from a ready one, whichever is
 //! shorter: "the same, but synchronous" takes a few letters. Who does not know that field still opens the moment.
@@ -36,8 +36,8 @@ impl Moment {
             with = ready;
         }
         if !beside.only.is_empty() {
-            let deeds = beside.only.iter().map(|(at, action)| json!([at.us(), to_value(action)])).collect();
-            with.insert("did".into(), deeds);
+            let actions = beside.only.iter().map(|(at, action)| json!([at.us(), to_value(action)])).collect();
+            with.insert("did".into(), actions);
         }
         text.insert(WITH.into(), Value::Object(with));
         link::pack(&Value::Object(text).to_string())
@@ -73,7 +73,7 @@ impl Beside {
         let mut scenario = to_value(&base);
         difference::lay(&with["but"], &mut scenario);
         let session = json!({
-            "seed": 0, "now_us": 0, "scenario": scenario, "undone": [], "actions": wrong::deeds(&with["did"]),
+            "seed": 0, "now_us": 0, "scenario": scenario, "undone": [], "actions": wrong::actions(&with["did"]),
         });
         let session = Session::from_json(&session.to_string()).map_err(in_with)?;
         Ok(Some(Self { scenario: session.scenario, only: session.actions }))

@@ -42,7 +42,7 @@ use crate::scenario::{Scenario, Target, Text, parse, preset, presets, shorten, t
 
 /// The number of the format that is written.
 pub const VERSION: u64 = 1;
-/// The longest text that is read, in bytes: a scenario of the greatest length with a thousand deeds has half of it.
+/// The longest text that is read, in bytes: a scenario of the greatest length with a thousand actions has half of it.
 pub const LONGEST: usize = 1 << 20;
 /// The latest playhead, in microseconds: 100,000 hours, which a page at its highest speed reaches after four days.
 pub const LATEST_US: u64 = 100_000 * 3_600_000_000;
@@ -152,10 +152,10 @@ impl Moment {
         if *seed != scenario.seed {
             text.insert("seed".into(), (*seed).into());
         }
-        for (field, deeds) in [("did", actions), ("undone", undone)] {
-            if !deeds.is_empty() {
-                let deeds = deeds.iter().map(|(at, action)| json!([at.us(), to_value(action)])).collect();
-                text.insert(field.into(), deeds);
+        for (field, actions) in [("did", actions), ("undone", undone)] {
+            if !actions.is_empty() {
+                let actions = actions.iter().map(|(at, action)| json!([at.us(), to_value(action)])).collect();
+                text.insert(field.into(), actions);
             }
         }
         text.insert("at".into(), now.us().into());
@@ -202,7 +202,7 @@ impl Moment {
         let seed = if document["seed"].is_null() { &scenario["seed"] } else { &document["seed"] };
         let session = json!({
             "seed": seed, "now_us": document["at"], "scenario": scenario,
-            "actions": wrong::deeds(&document["did"]), "undone": wrong::deeds(&document["undone"]),
+            "actions": wrong::actions(&document["did"]), "undone": wrong::actions(&document["undone"]),
         });
         let hash = document["hash"].as_str().and_then(|hash| u64::from_str_radix(hash, 16).ok());
         // What it showed is not worth refusing the rest for.

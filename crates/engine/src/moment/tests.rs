@@ -21,7 +21,7 @@ fn every_ready_scenario_at_its_end_is_a_few_words() {
     }
 }
 
-/// Thirty deeds on a system of one's own still fit into an address that every program passes on.
+/// Thirty actions on a system of one's own still fit into an address that every program passes on.
 #[test]
 fn what_was_changed_and_done_goes_along() {
     let mut scenario = parse(preset("crash").expect("there is one").json).expect("valid");
@@ -30,12 +30,12 @@ fn what_was_changed_and_done_goes_along() {
     for second in 1..=30_u32 {
         player.seek(at(u64::from(second) * 1_037));
         let on = Target::Node((second % 3) as u8);
-        let deed = match second % 3 {
+        let action = match second % 3 {
             0 => Action::Slow { on, permille: 2_000 + second },
             1 => Action::ClockRate { on, ppb: 10_000 * i64::from(second) },
             _ => Action::Delay { between: (on, Target::Site(2)), latency_us: 1_000 * second, jitter_us: 0 },
         };
-        player.act(deed).expect("possible");
+        player.act(action).expect("possible");
     }
     player.undo();
     player.seek(at(40_000));
@@ -47,7 +47,7 @@ fn what_was_changed_and_done_goes_along() {
     assert_eq!(read, moment);
     let (mut again, now) = read.session.resume();
     again.seek(now);
-    assert_eq!(Some(again.hash()), moment.hash, "the same deeds lead to the same trace");
+    assert_eq!(Some(again.hash()), moment.hash, "the same actions lead to the same trace");
 }
 
 /// A link that an earlier release has made.

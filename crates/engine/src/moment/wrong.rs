@@ -44,7 +44,7 @@ pub(super) fn check(document: &Value) -> Result<(), MomentError> {
     for list in ["did", "undone"] {
         match &document[list] {
             Value::Null => {}
-            Value::Array(deeds) if deeds.len() <= limits::ACTIONS => {}
+            Value::Array(actions) if actions.len() <= limits::ACTIONS => {}
             Value::Array(_) => complain(list, Expected::List(Some(limits::ACTIONS))),
             _ => complain(list, Expected::List(None)),
         }
@@ -52,10 +52,10 @@ pub(super) fn check(document: &Value) -> Result<(), MomentError> {
     if problems.is_empty() { Ok(()) } else { Err(SessionError::Scenario(Problems(problems)).into()) }
 }
 
-/// Deeds as a session has them.
-pub(super) fn deeds(list: &Value) -> Value {
-    let deeds = list.as_array().into_iter().flatten();
-    deeds.map(|deed| json!({ "at_us": deed[0], "do": deed[1] })).collect()
+/// Actions as a session has them.
+pub(super) fn actions(list: &Value) -> Value {
+    let actions = list.as_array().into_iter().flatten();
+    actions.map(|action| json!({ "at_us": action[0], "do": action[1] })).collect()
 }
 
 /// A moment is read as a session; here its problems get the places that they have in the moment. What a ready scenario says
@@ -65,10 +65,10 @@ pub(super) fn in_moment(error: SessionError) -> SessionError {
     for problem in &mut problems.0 {
         let path = &problem.path;
         let of = |list: &str| path.strip_prefix(list).filter(|rest| rest.starts_with('['));
-        let deed = |rest: &str| rest.replacen("].do", "][1]", 1).replacen("].at_us", "][0]", 1);
+        let in_list = |rest: &str| rest.replacen("].do", "][1]", 1).replacen("].at_us", "][0]", 1);
         problem.path = match (of("actions"), of("undone")) {
-            (Some(rest), _) => format!("did{}", deed(rest)),
-            (_, Some(rest)) => format!("undone{}", deed(rest)),
+            (Some(rest), _) => format!("did{}", in_list(rest)),
+            (_, Some(rest)) => format!("undone{}", in_list(rest)),
             _ => format!("but.{path}"),
         };
     }

@@ -6,7 +6,7 @@ use super::walk::{Came, Walk};
 use crate::ha::cluster::{raft, registry, zab};
 use crate::ha::message::Timer;
 use crate::ha::note::Note;
-use crate::ha::{Deed, Ha};
+use crate::ha::{Ha, Impact};
 use crate::sim::{Event, Fault, Loss, MachineId, Origin, SimTime, Status, Tier};
 
 /// What a timer is for.
@@ -210,6 +210,6 @@ impl Walk<'_> {
             Event::Fault { fault, .. } if is_it(&fault) => Some((told.order, fault)),
             _ => None,
         });
-        faults.take(1).find(|(_, fault)| Deed::of(fault) == Deed::Harm).map(|(order, _)| order)
+        faults.take(1).find(|(_, fault)| Impact::of(fault) == Impact::Harm).map(|(order, _)| order)
     }
 }

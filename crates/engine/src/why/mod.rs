@@ -1,4 +1,4 @@
-//! Why something happened: from any event back through messages, timeouts and silence to a fault, a deed by hand, a client's
+//! Why something happened: from any event back through messages, timeouts and silence to a fault, an action by hand, a client's
 //! request or the start.
 //!
 //! A process is a step function, so what it sends and says was caused by the one input that it answered. The trace does not

@@ -64,10 +64,10 @@ pub(super) fn short(mut links: Vec<Cause>) -> Vec<Cause> {
     links.dedup_by_key(|link| link.order);
     let is_end = |link: &Cause| link.order == asked.order || link.order == end.order;
     // What is done to a machine says as much as what it does then.
-    let deeds: Vec<SimTime> =
+    let actions: Vec<SimTime> =
         links.iter().filter(|link| matches!(link.event, Event::Fault { .. })).map(|link| link.at).collect();
     links.retain(|link| {
-        let is_told = matches!(link.event, Event::Machine { .. }) && deeds.contains(&link.at);
+        let is_told = matches!(link.event, Event::Machine { .. }) && actions.contains(&link.at);
         is_end(link) || !is_told && dullness(link) < DULL
     });
     while links.len() > limits::LINKS {

@@ -6,7 +6,7 @@ use super::walk::{Came, Walk};
 use crate::ha::cluster::{raft, registry, zab};
 use crate::ha::message::{Brief, Command, Kind, NodeTimer, Timer};
 use crate::ha::note::Note;
-use crate::ha::{Deed, Ha, remedy};
+use crate::ha::{Ha, Impact, remedy};
 use crate::sim::{Event, Fault, MachineId, Scope, SimTime, Status};
 use crate::sort;
 
@@ -185,7 +185,7 @@ impl Walk<'_> {
         let mut started = Vec::new();
         for told in self.story(before) {
             match told.event {
-                Event::Fault { fault, .. } if Deed::of(&fault) == Deed::Harm => {
+                Event::Fault { fault, .. } if Impact::of(&fault) == Impact::Harm => {
                     let is_over = remedy(&fault).is_some_and(|remedy| mended.contains(&remedy))
                         || matches!(fault, Fault::Cut(..)) && mended.contains(&Fault::Heal)
                         || ends_with_a_start(&fault).is_some_and(|machine| started.contains(&machine));

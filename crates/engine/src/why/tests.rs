@@ -40,7 +40,7 @@ fn a_killed_master_falls_silent_and_is_suspected_voted_out_and_replaced() {
 /// Every ready scenario: outages, split brains, and the last turn of each kind, which has most behind it. With `HALAB_TIMES`, as
 /// `./dev prove` sets it, each turn of the story.
 #[test]
-fn every_turn_of_every_ready_scenario_leads_back_to_a_fault_a_deed_or_the_start() {
+fn every_turn_of_every_ready_scenario_leads_back_to_a_fault_an_action_or_the_start() {
     let is_thorough = std::env::var_os("HALAB_TIMES").is_some();
     let mut broken = Vec::new();
     for preset in presets() {

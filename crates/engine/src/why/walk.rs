@@ -5,7 +5,7 @@ use super::silence::concerns;
 use super::{Cause, How, limits, short};
 use crate::ha::message::Timer;
 use crate::ha::note::Note;
-use crate::ha::{Config, Deed, Ha};
+use crate::ha::{Config, Ha, Impact};
 use crate::player::{Player, Told};
 use crate::sim::{Event, MachineId, SimTime, Status};
 
@@ -143,7 +143,7 @@ impl Walk<'_> {
                 note: Note::BecameMaster { .. } | Note::Routed { .. } | Note::Health { up: true, .. },
                 ..
             } => way.contains(machine),
-            Event::Fault { fault, .. } => Deed::of(fault) == Deed::Repair && concerns(fault, &way),
+            Event::Fault { fault, .. } => Impact::of(fault) == Impact::Repair && concerns(fault, &way),
             _ => false,
         };
         let opened = self.story(turn).take_while(|told| told.at > SimTime::ZERO).find(|told| opens(&told.event));

@@ -356,11 +356,11 @@ impl App {
             }
             Msg::Outages => lab.outages_beside = !lab.outages_beside,
             Msg::OnceEvery(text) => {
-                lab.once.typed(text);
+                lab.outage_interval.typed(text);
                 keep_once(lab);
             }
             Msg::OnceIn(place) => {
-                lab.once.measured_in(place);
+                lab.outage_interval.measured_in(place);
                 keep_once(lab);
             }
             Msg::Share(wish) => share::fulfil(lab, wish),
@@ -496,7 +496,7 @@ fn title(lab: &Lab) -> &'static str {
 
 /// How often outages are assumed to happen is remembered, if it can be read.
 fn keep_once(lab: &mut Lab) {
-    if let Some(once) = lab.once.kept() {
+    if let Some(once) = lab.outage_interval.kept() {
         remember(lab, "once", &once);
     }
 }

@@ -124,7 +124,7 @@ pub struct Lab {
     /// Which figure is shared.
     pub figure: view::figure::What,
     /// How often such an outage is assumed to happen.
-    pub once: view::Once,
+    pub outage_interval: view::OutageInterval,
     /// What was said to screen readers last.
     pub spoken: String,
     to_say: Vec<String>,
@@ -260,7 +260,9 @@ impl Lab {
             incident: None,
             outages_beside: false,
             figure: view::figure::What::default(),
-            once: browser::kept("once").and_then(|kept| view::Once::from_kept(&kept)).unwrap_or_default(),
+            outage_interval: browser::kept("once")
+                .and_then(|kept| view::OutageInterval::from_kept(&kept))
+                .unwrap_or_default(),
             spoken: String::new(),
             to_say: Vec::new(),
             spoke_at: 0.0,

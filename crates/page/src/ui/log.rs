@@ -13,7 +13,7 @@ use crate::ha::note::Note;
 use crate::i18n::{clock, event, unbroken};
 use crate::player::Told;
 use crate::sim::{Event, SimTime, Status, Tier};
-use crate::view::Deed;
+use crate::view::Impact;
 
 /// Rows that are shown at most.
 const ROWS: usize = 120;
@@ -47,10 +47,10 @@ pub(super) enum Kind {
 impl Kind {
     pub(super) fn of(event: &Event<Ha>) -> Self {
         match event {
-            Event::Fault { fault, .. } => match Deed::of(fault) {
-                Deed::Harm => Self::Fault,
-                Deed::Repair => Self::Up,
-                Deed::Order => Self::Order,
+            Event::Fault { fault, .. } => match Impact::of(fault) {
+                Impact::Harm => Self::Fault,
+                Impact::Repair => Self::Up,
+                Impact::Order => Self::Order,
             },
             Event::Machine { status: Status::Up | Status::Starting | Status::Booting, .. } => Self::Up,
             Event::Lost { .. } | Event::Machine { .. } => Self::Fault,

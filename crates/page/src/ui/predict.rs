@@ -31,7 +31,7 @@ const PARTS: f64 = 1e12;
 
 /// What theory says, reckoned again only for another scenario or another rate: the panel is drawn ten times a second.
 fn prediction(lab: &Lab) -> Rc<Prediction> {
-    let every_us = lab.once.every_us;
+    let every_us = lab.outage_interval.every_us;
     let mut known = lab.predicted.borrow_mut();
     if let Some((_, prediction)) = known.as_ref().filter(|(of_us, _)| *of_us == every_us) {
         return Rc::clone(prediction);
@@ -130,7 +130,7 @@ pub fn tab(lab: &Lab) -> Html {
                 { terms(lab, &conclusion(lab.lang, both.verdict, both.observed.outages, both.reason())) }
             </p>
             if prediction.by_hand {
-                <p class="fine">{ terms(lab, &reckoned(lab.lang, lab.once.every_us, REPAIR_US)) }</p>
+                <p class="fine">{ terms(lab, &reckoned(lab.lang, lab.outage_interval.every_us, REPAIR_US)) }</p>
             }
             <h3>{ p.model }</h3>
             <p>{ terms(lab, &model(lab.lang, &prediction.model)) }</p>
@@ -256,33 +256,33 @@ fn rests_on(lab: &Lab, premises: &[Premise]) -> Html {
 #[inline(never)]
 pub fn in_a_year(lab: &Lab, incident: &Incident, ask: &Ask) -> Html {
     let (t, p) = (lab.lang.texts(), lab.lang.predict());
-    let once = &lab.once;
+    let interval = &lab.outage_interval;
     let outage_us = incident.outage_us(lab.player.ledger().counted_until(incident, lab.player.now()));
     let year_us: u128 = 365 * 86_400_000_000;
-    let yearly_us = year_us * u128::from(outage_us) / u128::from(once.every_us + outage_us).max(1);
-    let nines = view::nines_of(outage_us, once.every_us);
+    let yearly_us = year_us * u128::from(outage_us) / u128::from(interval.every_us + outage_us).max(1);
+    let nines = view::nines_of(outage_us, interval.every_us);
     let on_type = ask.clone();
     let oninput = move |event: InputEvent| on_type.emit(Msg::OnceEvery(typed(&event)));
     let on_unit = ask.clone();
     let onchange = move |event: Event| on_unit.emit(Msg::OnceIn(chosen(&event)));
     let units = [p.per_hours, p.per_days, p.per_months];
-    let width = format!("--chars:{}", once.text.chars().count().clamp(2, 7));
-    let place = view::Unit::ALL.iter().position(|unit| *unit == once.unit).unwrap_or(0);
+    let width = format!("--chars:{}", interval.text.chars().count().clamp(2, 7));
+    let place = view::Unit::ALL.iter().position(|unit| *unit == interval.unit).unwrap_or(0);
     html! {
         <div class="fine p-once">
             <label>
                 { t.cost_assumption }
                 <input type="text" inputmode="decimal" autocomplete="off" spellcheck="false" data-testid="once-every"
-                    title={p.once_label} value={once.text.clone()} aria-invalid={once.wrong.then_some("true")}
-                    aria-describedby={once.wrong.then_some("once-wrong")} style={width} {oninput} />
+                    title={p.once_label} value={interval.text.clone()} aria-invalid={interval.wrong.then_some("true")}
+                    aria-describedby={interval.wrong.then_some("once-wrong")} style={width} {oninput} />
             </label>
             <select aria-label={p.once_unit} data-testid="once-unit" data-index={place.to_string()} {onchange}>
                 { for view::Unit::ALL.iter().zip(units).map(|(unit, name)| html! {
-                    <option selected={*unit == once.unit}>{ name }</option>
+                    <option selected={*unit == interval.unit}>{ name }</option>
                 }) }
             </select>
             <b data-testid="in-a-year">{ cost(lab.lang, u64::try_from(yearly_us).unwrap_or(u64::MAX), nines) }</b>
-            if once.wrong {
+            if interval.wrong {
                 <p class="wrong" id="once-wrong" data-testid="once-wrong" role="alert">{ once_wrong(lab.lang) }{ " " }{ p.still }</p>
             }
         </div>

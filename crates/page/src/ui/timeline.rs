@@ -17,7 +17,7 @@ use crate::measure::State;
 use crate::player::{SPEEDS, StepBy, Told};
 use crate::sim::{Event, Fault, MachineId, SimTime};
 use crate::sort;
-use crate::view::{Deed, Scale, about, fixed, spread};
+use crate::view::{Impact, Scale, about, fixed, spread};
 
 /// The timeline.
 #[inline(never)]
@@ -125,9 +125,9 @@ fn stroke(&Told { at, order, ref event }: &Told) -> Option<Stroke> {
     };
     match event {
         Event::Fault { fault, .. } => {
-            let (class, icon) = match (Deed::of(fault), fault) {
-                (Deed::Repair, _) => ("", Icon::Turn),
-                (Deed::Order, _) => ("", Icon::Person),
+            let (class, icon) = match (Impact::of(fault), fault) {
+                (Impact::Repair, _) => ("", Icon::Turn),
+                (Impact::Order, _) => ("", Icon::Person),
                 (_, Fault::Freeze(_)) => ("fault", Icon::Snow),
                 (_, Fault::Cut(..) | Fault::Partition(_)) => ("fault", Icon::Scissors),
                 _ => ("fault", Icon::Cross),

@@ -7,7 +7,7 @@ use std::mem::discriminant;
 
 use serde_json::{Value, json};
 
-use super::form::{self, Control, Field, InForm as _, Page, Unit, chosen};
+use super::form::{self, Control, Field, Page, Unit, chosen};
 use crate::i18n::{Lang, about};
 use crate::scenario::{Scenario, parse, to_value};
 use crate::sort;

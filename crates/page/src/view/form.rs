@@ -23,11 +23,10 @@ use crate::scenario::{
 };
 use crate::sort;
 
-pub use crate::ha::options::Unit;
 pub use draft::Draft;
 pub use lists::{change_list, field_of, toggled};
 pub(super) use options::{ALL, Which};
-pub use unit::InForm;
+pub use unit::Unit;
 
 /// A page of the form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::form::{ALL, Choice, Control, Form, InForm as _, Item, Unit, chosen, plain};
-use super::who::Who;
+use super::form::{ALL, Choice, Control, Form, Item, Unit, chosen, plain};
+use super::targets::Targets;
 use crate::i18n::{Lang, about, length, zone_choice};
 use crate::scenario::{Class, RandomFaults, to_value};
 
@@ -25,21 +25,21 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
     {
         form.inner_options("/machines/jvm", ALL);
     }
-    let who = Who::of(form.document(), lang);
-    names(form, &who, lang);
-    zones(form, &who, lang);
-    clocks(form, &who, lang);
+    let targets = Targets::of(form.document(), lang);
+    names(form, &targets, lang);
+    zones(form, &targets, lang);
+    clocks(form, &targets, lang);
     let down = "/machines/down";
-    let choices = who.members(&who.places(), form.value(down));
+    let choices = targets.members(&targets.places(), form.value(down));
     form.add(down, lang.schedule_options().down, Control::Set(choices, None), false);
 }
 
 /// What machines are called by those who run them.
-fn names(form: &mut Form, who: &Who, lang: Lang) {
+fn names(form: &mut Form, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
     let all = "/machines/names";
     let given = form.value(all).as_array().map_or(&[][..], Vec::as_slice);
-    let places: Vec<Value> = who.places().iter().map(to_value).collect();
+    let places: Vec<Value> = targets.places().iter().map(to_value).collect();
     let next = places.iter().find(|place| given.iter().all(|one| one["on"] != **place)).or(places.first());
     let name = (1..=given.len() + 1)
         .map(|number| format!("db-{number}"))
@@ -47,7 +47,7 @@ fn names(form: &mut Form, who: &Who, lang: Lang) {
     let item = json!({ "on": next, "name": name });
     form.list(all, s.names, item, &mut |form, at, _| {
         let (on, name) = (format!("{at}/on"), format!("{at}/name"));
-        let choices = who.choices(&who.places(), form.value(&on));
+        let choices = targets.choices(&targets.places(), form.value(&on));
         let title = name_of(&choices, form.value(&on));
         form.add(&on, s.named, Control::Choice(choices), true);
         form.add(&name, s.own_name, Control::Text(false), true);
@@ -55,20 +55,20 @@ fn names(form: &mut Form, who: &Who, lang: Lang) {
     });
 }
 
-fn zones(form: &mut Form, who: &Who, lang: Lang) {
+fn zones(form: &mut Form, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
     let all = "/network/zones";
     form.list(all, s.zones, json!([]), &mut |form, at, index| {
-        let choices = who.members(&who.places(), form.value(at));
+        let choices = targets.members(&targets.places(), form.value(at));
         form.add(at, s.zone_of, Control::Set(choices, Some(all.to_owned())), true);
         Item { title: zone_choice(lang, index + 1, &[]), ..Item::default() }
     });
 }
 
-fn clocks(form: &mut Form, who: &Who, lang: Lang) {
+fn clocks(form: &mut Form, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
     let all = "/machines/clocks";
-    let places: Vec<Value> = who.places().iter().map(to_value).collect();
+    let places: Vec<Value> = targets.places().iter().map(to_value).collect();
     let listed = |place: &&Value| {
         form.document()
             .pointer(all)
@@ -79,7 +79,7 @@ fn clocks(form: &mut Form, who: &Who, lang: Lang) {
     let item = json!({ "on": next, "offset_us": 0, "rate_ppb": 0 });
     form.list(all, s.clocks, item, &mut |form, at, _| {
         let on = format!("{at}/on");
-        let choices = who.choices(&who.places(), form.value(&on));
+        let choices = targets.choices(&targets.places(), form.value(&on));
         let title = name_of(&choices, form.value(&on));
         form.add(&on, s.clock_of, Control::Choice(choices), true);
         form.inner_options(at, ALL);
@@ -97,7 +97,7 @@ fn clocks(form: &mut Form, who: &Who, lang: Lang) {
 #[inline(never)]
 pub(super) fn random_failures(form: &mut Form, lang: Lang) {
     let (o, a) = (lang.options(), lang.actions());
-    let who = Who::of(form.document(), lang);
+    let targets = Targets::of(form.document(), lang);
     form.list("/faults/random", o.random_failures, to_value(&RandomFaults::default()), &mut |form, at, _| {
         let classes = [
             (Class::Data, o.data_nodes),
@@ -112,7 +112,7 @@ pub(super) fn random_failures(form: &mut Form, lang: Lang) {
             (Class::Sentinels, o.by_sentinels),
         ];
         let on = format!("{at}/on");
-        let is_there = |class: Class| who.has(class) || form.value(&on) == &to_value(&class);
+        let is_there = |class: Class| targets.has(class) || form.value(&on) == &to_value(&class);
         let classes: Vec<Choice> = classes
             .into_iter()
             .filter(|(class, _)| is_there(*class))

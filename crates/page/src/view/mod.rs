@@ -39,7 +39,7 @@ mod marks;
 mod member;
 mod network;
 mod node;
-mod once;
+mod outage_interval;
 mod path;
 mod plan;
 pub mod pool;
@@ -51,11 +51,13 @@ mod schedule_form;
 pub mod spacetime;
 mod states;
 mod tale;
+mod targets;
 mod timeline;
-mod who;
 mod wording;
 
-pub use crate::ha::{Deed, about};
+/// Its name in version 0.1.
+pub use crate::ha::Impact as Deed;
+pub use crate::ha::{Impact, about};
 pub use card::{CELLS, Cell, LogView, cells, ring, window};
 pub use figures::{Aligned, NineBox, Part as PhasePart, aligned, foremost, nine_boxes, nines_of, parts};
 pub use fitting::{filling, fitting};
@@ -64,7 +66,9 @@ pub use machine::StateMachine;
 pub use marks::{Mark, Shape, Tint, is_crowded, mark, progress};
 pub use network::Network;
 pub use node::{Health, NodeView, countdown, is_of_probe, leading_log, nodes, only_node, way_leads_to};
-pub use once::{Once, Unit};
+/// Its name in version 0.1.
+pub use outage_interval::OutageInterval as Once;
+pub use outage_interval::{OutageInterval, Unit};
 pub use path::{Path, Point, Rect};
 pub use plan::{Density, Link, Place, Plan, Way};
 pub use quorum::{Quorum, configuration};

@@ -6,9 +6,9 @@
 use serde_json::{Value, json};
 
 use super::acts::is_offered;
-use super::form::{Choice, Control, Form, InForm as _, Item, Unit, variant};
+use super::form::{Choice, Control, Form, Item, Unit, variant};
 use super::machines_form::{distributions, name_of};
-use super::who::Who;
+use super::targets::Targets;
 use crate::ha::action::{ANY, Group, Menu, Whom};
 use crate::i18n::{Label, Lang, about, action_label, length, within, zone_choice};
 use crate::scenario::{Action, RandomFaults, Target, to_value};
@@ -21,21 +21,21 @@ const LATER_US: u64 = 5_000_000;
 /// The fields.
 #[inline(never)]
 pub(super) fn fields(form: &mut Form, lang: Lang) {
-    let who = Who::of(form.document(), lang);
+    let targets = Targets::of(form.document(), lang);
     let scheduled = form.document().pointer(ALL).and_then(Value::as_array);
     let last = scheduled.into_iter().flatten().filter_map(|entry| times(entry).1.as_u64()).max();
     let at_us = last.map_or(FIRST_US, |last| last.saturating_add(LATER_US));
-    let first = who.data().first().map(to_value).unwrap_or_default();
+    let first = targets.data().first().map(to_value).unwrap_or_default();
     let item = json!({ "at_us": at_us, "do": { "machine_crash": { "on": first } } });
-    form.list(ALL, lang.options().schedule, item, &mut |form, at, _| entry(form, at, &who, lang));
+    form.list(ALL, lang.options().schedule, item, &mut |form, at, _| entry(form, at, &targets, lang));
 }
 
 /// What comes and goes at random.
 #[inline(never)]
 pub(super) fn recurring(form: &mut Form, lang: Lang) {
     let o = lang.options();
-    let who = Who::of(form.document(), lang);
-    let first = who.data().first().map(to_value).unwrap_or_default();
+    let targets = Targets::of(form.document(), lang);
+    let first = targets.data().first().map(to_value).unwrap_or_default();
     let RandomFaults { mttf_us, mttr_us, distribution, .. } = RandomFaults::default();
     let item = json!({
         "do": { "slow": { "on": first, "permille": 10_000 } },
@@ -43,7 +43,7 @@ pub(super) fn recurring(form: &mut Form, lang: Lang) {
     });
     form.list("/faults/recurring", o.recurring, item, &mut |form, at, _| {
         let lead = form.value(&format!("{at}/mttf_us")).as_u64().map_or_else(String::new, |mttf| length(lang, mttf));
-        let title = action(form, &format!("{at}/do"), &who, |action| action.undo().is_some(), lang);
+        let title = action(form, &format!("{at}/do"), &targets, |action| action.undo().is_some(), lang);
         form.inner(at, &[("mttf_us", o.comes_after, Unit::Seconds), ("mttr_us", o.lasts, Unit::Seconds)]);
         form.add(&format!("{at}/distribution"), o.distribution, Control::Choice(distributions(lang)), true);
         Item { lead, title, folds: true }
@@ -58,7 +58,7 @@ fn times(entry: &Value) -> (&Value, &Value) {
     }
 }
 
-fn entry(form: &mut Form, at: &str, who: &Who, lang: Lang) -> Item {
+fn entry(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> Item {
     let s = lang.schedule_options();
     let entry = form.value(at);
     let (lo, hi) = times(entry);
@@ -75,7 +75,7 @@ fn entry(form: &mut Form, at: &str, who: &Who, lang: Lang) -> Item {
     form.add(at, s.when, Control::Choice(whens), true);
     form.inner(at, &[("at_us", s.at, Unit::Seconds)]);
     form.inner(&format!("{at}/between_us"), &[("0", s.earliest, Unit::Seconds), ("1", s.latest, Unit::Seconds)]);
-    let title = action(form, &format!("{at}/do"), who, |_| true, lang);
+    let title = action(form, &format!("{at}/do"), targets, |_| true, lang);
     Item { lead, title, folds: true }
 }
 
@@ -85,10 +85,10 @@ fn later(us: &Value) -> Value {
 }
 
 /// What is done, with all that belongs to it; says it in a line.
-fn action(form: &mut Form, at: &str, who: &Who, may: impl Fn(&Action) -> bool, lang: Lang) -> String {
+fn action(form: &mut Form, at: &str, targets: &Targets, may: impl Fn(&Action) -> bool, lang: Lang) -> String {
     let s = lang.schedule_options();
     let now = form.value(at);
-    let mut kinds = kinds(now, who, lang);
+    let mut kinds = kinds(now, targets, lang);
     kinds.retain(|(action, kind)| may(action) || variant(&kind.contents) == variant(now));
     let mut like = kinds.iter().find(|(_, kind)| variant(&kind.contents) == variant(now)).map(|(like, _)| like.clone());
     let kinds: Vec<Choice> = kinds.into_iter().map(|(_, kind)| kind).collect();
@@ -98,30 +98,30 @@ fn action(form: &mut Form, at: &str, who: &Who, may: impl Fn(&Action) -> bool, l
     let mut says = Vec::new();
     let mut target = |form: &mut Form, field: &str, label: Label, whom: &[Target]| {
         let at = format!("{base}/{field}");
-        let choices = who.choices(whom, form.value(&at));
+        let choices = targets.choices(whom, form.value(&at));
         says.push(within(lang, &name_of(&choices, form.value(&at))));
         form.add(&at, label, Control::Choice(choices), true);
     };
     match like.as_mut().map(|action| action.row(ANY, ANY).whom) {
-        Some(Whom::Machine(_)) => target(form, "on", s.on, &who.anybody()),
-        Some(Whom::Node(_)) => target(form, "on", s.on, &who.data()),
-        Some(Whom::Server(_)) => target(form, "on", s.on, &who.servers()),
+        Some(Whom::Machine(_)) => target(form, "on", s.on, &targets.anybody()),
+        Some(Whom::Node(_)) => target(form, "on", s.on, &targets.data()),
+        Some(Whom::Server(_)) => target(form, "on", s.on, &targets.servers()),
         Some(Whom::Way(..)) => {
-            target(form, "from", s.from, &who.anybody());
-            target(form, "to", s.to, &who.anybody());
+            target(form, "from", s.from, &targets.anybody());
+            target(form, "to", s.to, &targets.anybody());
         }
         Some(Whom::Link(_)) => {
-            target(form, "between/0", s.one_end, &who.anybody());
-            target(form, "between/1", s.other_end, &who.anybody());
+            target(form, "between/0", s.one_end, &targets.anybody());
+            target(form, "between/1", s.other_end, &targets.anybody());
         }
         Some(Whom::Heir(_)) => {
-            heir(form, &format!("{base}/to"), who, lang);
+            heir(form, &format!("{base}/to"), targets, lang);
             says.extend(
-                form.document().pointer(&format!("{base}/to")).filter(|to| !to.is_null()).map(|to| who.name(to)),
+                form.document().pointer(&format!("{base}/to")).filter(|to| !to.is_null()).map(|to| targets.name(to)),
             );
         }
-        Some(Whom::Groups(_)) => says.push(partition(form, &format!("{base}/groups"), who, lang)),
-        Some(Whom::Zone(_)) => says.push(zone(form, &format!("{base}/zone"), who, lang)),
+        Some(Whom::Groups(_)) => says.push(partition(form, &format!("{base}/groups"), targets, lang)),
+        Some(Whom::Zone(_)) => says.push(zone(form, &format!("{base}/zone"), targets, lang)),
         Some(Whom::Shard(_)) => says.push(shard(form, &format!("{base}/shard"), lang)),
         Some(Whom::Nodes | Whom::Manager | Whom::Clients | Whom::Client | Whom::Network) | None => {}
     }
@@ -155,29 +155,29 @@ fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
 }
 
 /// To whom the master hands over.
-fn heir(form: &mut Form, at: &str, who: &Who, lang: Lang) {
+fn heir(form: &mut Form, at: &str, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
-    let nodes: Vec<Target> = who.data().into_iter().filter(|target| target.is_place()).collect();
+    let nodes: Vec<Target> = targets.data().into_iter().filter(|target| target.is_place()).collect();
     let mut choices = vec![Choice::new(s.most_advanced, Value::Null)];
-    choices.extend(who.choices(&nodes, form.value(at)));
+    choices.extend(targets.choices(&nodes, form.value(at)));
     form.add(at, s.heir, Control::Choice(choices), true);
 }
 
 /// How many groups there are, and who is in which.
-fn partition(form: &mut Form, at: &str, who: &Who, lang: Lang) -> String {
+fn partition(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
     let s = lang.schedule_options();
     let groups = form.value(at).as_array().cloned().unwrap_or_default();
-    let so_many = |count: usize| resized(&groups, count, &who.places().iter().map(to_value).collect::<Vec<_>>());
+    let so_many = |count: usize| resized(&groups, count, &targets.places().iter().map(to_value).collect::<Vec<_>>());
     let counts = [s.two_groups, s.three_groups, s.four_groups];
     let counts = counts.iter().zip(2..).map(|(label, count)| Choice::new(*label, so_many(count))).collect();
     form.add(at, s.groups, Control::Choice(counts), true);
     let labels = [s.first_group, s.second_group, s.third_group, s.fourth_group];
     let mut sides = Vec::new();
     for (index, group) in groups.iter().enumerate() {
-        let choices = who.members(&who.anybody(), group);
+        let choices = targets.members(&targets.anybody(), group);
         let label = labels[index.min(labels.len() - 1)];
         form.add(&format!("{at}/{index}"), label, Control::Set(choices, Some(at.to_owned())), true);
-        let names: Vec<String> = who.names(group).iter().map(|name| within(lang, name)).collect();
+        let names: Vec<String> = targets.names(group).iter().map(|name| within(lang, name)).collect();
         sides.push(names.join(" + "));
     }
     sides.join(" | ")
@@ -198,12 +198,12 @@ fn resized(groups: &[Value], count: usize, places: &[Value]) -> Value {
 }
 
 /// Which zone; says its name.
-fn zone(form: &mut Form, at: &str, who: &Who, lang: Lang) -> String {
-    let zones = &who.scenario.network.zones;
+fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
+    let zones = &targets.scenario.network.zones;
     let now = form.value(at);
     let named = |(index, zone): (usize, &Vec<Target>)| Choice {
         group: "",
-        name: zone_choice(lang, index + 1, &who.names(&to_value(zone))).into(),
+        name: zone_choice(lang, index + 1, &targets.names(&to_value(zone))).into(),
         explain: "",
         contents: json!(index),
     };
@@ -245,25 +245,25 @@ fn whom(action: &Value) -> Option<&Value> {
 
 /// Every action that can be done to this system, each with what it begins with; the present one is always among them.
 #[inline(never)]
-fn kinds(now: &Value, who: &Who, lang: Lang) -> Vec<(Action, Choice)> {
+fn kinds(now: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)> {
     let keep = |among: &[Target]| {
         let kept = whom(now).and_then(|now| among.iter().find(|target| to_value(*target) == *now));
         kept.or(among.first()).copied().unwrap_or(Target::Master)
     };
-    let on = keep(&who.anybody());
+    let on = keep(&targets.anybody());
     // The other end of a link: whoever comes first and is another machine.
-    let other = who.places().into_iter().rev().find(|place| *place != on).unwrap_or(on);
-    let (node, server) = (keep(&who.data()), keep(&who.servers()));
+    let other = targets.places().into_iter().rev().find(|place| *place != on).unwrap_or(on);
+    let (node, server) = (keep(&targets.data()), keep(&targets.servers()));
     let menu = Menu { on, other, node, server, heir: None, zones: 1, shards: 1 };
     let is_offered = |action: &Action| match action {
-        Action::ZoneDown { .. } | Action::ZoneUp { .. } => !who.scenario.network.zones.is_empty(),
+        Action::ZoneDown { .. } | Action::ZoneUp { .. } => !targets.scenario.network.zones.is_empty(),
         Action::AddMember { .. }
         | Action::RemoveMember { .. }
         | Action::ForceNewCluster { .. }
-        | Action::ManagerFull { .. } => who.has_manager(),
-        Action::Promote { .. } if who.shape.has_ensemble() => false,
-        Action::RestoreBackup { .. } => who.scenario.has_backups(),
-        _ => is_offered(action, &who.layout),
+        | Action::ManagerFull { .. } => targets.has_manager(),
+        Action::Promote { .. } if targets.shape.has_ensemble() => false,
+        Action::RestoreBackup { .. } => targets.scenario.has_backups(),
+        _ => is_offered(action, &targets.layout),
     };
     let entry = |(group, amounts): (Group, Vec<Action>)| {
         let action = amounts.into_iter().next()?;

@@ -5,7 +5,7 @@
 
 use super::foremost;
 use crate::ha::shape::Masters;
-use crate::ha::{Deed, Ha};
+use crate::ha::{Ha, Impact};
 use crate::i18n::{Data, Service, Tale, Whom};
 use crate::measure::{Cause, Incident, Remedy};
 use crate::player::Player;
@@ -49,7 +49,7 @@ pub fn tale_of(player: &Player) -> Option<Tale> {
 /// What was broken last, and when.
 fn last_harm(player: &Player) -> Option<(SimTime, Fault<Ha>)> {
     player.story().iter().rev().find_map(|told| match &told.event {
-        Event::Fault { fault, .. } if Deed::of(fault) == Deed::Harm => Some((told.at, *fault)),
+        Event::Fault { fault, .. } if Impact::of(fault) == Impact::Harm => Some((told.at, *fault)),
         _ => None,
     })
 }

@@ -4,7 +4,7 @@ use super::{Model, Phase, Prediction, step};
 use crate::ha::action::{ANY, Kind, Row, Whom};
 use crate::ha::message::Command;
 use crate::ha::shape::Decider;
-use crate::ha::{Deed, Ha, remedy};
+use crate::ha::{Ha, Impact, remedy};
 use crate::measure::{Cause, Incident};
 use crate::scenario::{
     Action, Decision, Distribution, MasterStandby, Proxy, RandomKind, Router, Scenario, SilenceLimit, Strategy, Theory,
@@ -243,7 +243,7 @@ fn broken_by_plan(action: &Action) -> Option<Assumption> {
 /// What a fault that somebody did breaks, beside the chance.
 fn broken_by(fault: &Fault<Ha>) -> Option<Assumption> {
     match fault {
-        _ if Deed::of(fault) != Deed::Harm => None,
+        _ if Impact::of(fault) != Impact::Harm => None,
         Fault::Command(_, Command::BadRelease) => Some(Assumption::Independent),
         Fault::Command(_, Command::Load(_)) => Some(Assumption::Capacity),
         Fault::ClockJump(..) | Fault::ClockRate(..) => None,

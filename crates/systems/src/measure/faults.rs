@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use super::limits;
 use crate::ha::message::Command;
-use crate::ha::{Deed, Ha, remedy};
+use crate::ha::{Ha, Impact, remedy};
 use crate::sim::{Fault, MachineId, Origin, SimTime, Status};
 
 /// A fault that was active in an incident.
@@ -83,7 +83,7 @@ impl Faults {
             Fault::Command(..) => !status.has_process(),
             _ => !fault.changes(status),
         };
-        if origin == Origin::Process || idle || Deed::of(&fault) != Deed::Harm {
+        if origin == Origin::Process || idle || Impact::of(&fault) != Impact::Harm {
             return;
         }
         self.forget(at);

@@ -1,7 +1,7 @@
-//! Two runs side by side: the same seed, clients and deeds, and one setting changed.
+//! Two runs side by side: the same seed, clients and actions, and one setting changed.
 //!
 //! The first run is the lab's own, with everything that can be done there. The other one is a lab that [follows](Beside::follow) it:
-//! after every frame and every wish it is brought to the same deeds and the same moment. So whatever moves or undoes the first
+//! after every frame and every wish it is brought to the same actions and the same moment. So whatever moves or undoes the first
 //! run does it to both, without knowing of the second.
 
 mod choose;
@@ -53,7 +53,7 @@ pub struct Beside {
     headings: (Lang, [String; 2]),
 }
 
-/// What tells two courses of events from what they were before: seed, branch and number of deeds.
+/// What tells two courses of events from what they were before: seed, branch and number of actions.
 type Courses = (u64, u32, usize, usize);
 
 /// What can be wished for.
@@ -82,8 +82,8 @@ impl Beside {
     pub fn new(lab: &Lab, moment::Beside { scenario, only }: moment::Beside) -> Self {
         let mut twin = lab.twin(Player::with_seed(scenario, lab.player.seed()));
         let of = courses(&lab.player, &only);
-        let deeds = together(lab.player.actions(), &only);
-        twin.player.follow(lab.player.seed(), &deeds, lab.player.explored().min(SimTime::from_us(EXPLORED_US)));
+        let actions = together(lab.player.actions(), &only);
+        twin.player.follow(lab.player.seed(), &actions, lab.player.explored().min(SimTime::from_us(EXPLORED_US)));
         let parting = parting(&lab.player, &twin.player);
         let headings = (lab.lang, stages::headings([lab, &twin]));
         Self { lab: twin, only, parting, of, worlds: Worlds::default(), headings }
@@ -94,19 +94,19 @@ impl Beside {
         moment::Beside { scenario: self.lab.player.scenario().clone(), only: self.only.clone() }
     }
 
-    /// Comes to the same moment with the same deeds, and looks a little further for the first difference.
+    /// Comes to the same moment with the same actions, and looks a little further for the first difference.
     #[inline(never)]
     pub fn follow(&mut self, page: &Lab) {
         let leader = &page.player;
         self.lab.heed(page);
-        let deeds;
-        let deeds = if self.only.is_empty() {
+        let actions;
+        let actions = if self.only.is_empty() {
             leader.actions()
         } else {
-            deeds = together(leader.actions(), &self.only);
-            &deeds
+            actions = together(leader.actions(), &self.only);
+            &actions
         };
-        self.lab.player.follow(leader.seed(), deeds, leader.now());
+        self.lab.player.follow(leader.seed(), actions, leader.now());
         let of = courses(leader, &self.only);
         if of != self.of {
             self.of = of;
@@ -140,9 +140,9 @@ fn parting(one: &Player, other: &Player) -> Parting {
     Parting::new([one.session(), Session { seed: one.seed(), ..other.session() }])
 }
 
-/// The deeds of both lists, in order of time.
-fn together(deeds: &[(SimTime, Action)], only: &[(SimTime, Action)]) -> Vec<(SimTime, Action)> {
-    let mut all = [deeds, only].concat();
+/// The actions of both lists, in order of time.
+fn together(actions: &[(SimTime, Action)], only: &[(SimTime, Action)]) -> Vec<(SimTime, Action)> {
+    let mut all = [actions, only].concat();
     sort::by_key(&mut all, |(at, _)| *at); // stable: at one instant, first what was done in both
     all
 }

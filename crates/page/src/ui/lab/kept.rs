@@ -27,7 +27,7 @@ const SAVE_MS: f64 = 2_000.0;
 /// The same while the lab stands still, which is when people copy its address.
 const SAVE_STILL_MS: f64 = 400.0;
 
-/// Changes with everything that is worth keeping: playhead, course of events, deeds, whether it plays, what is shown.
+/// Changes with everything that is worth keeping: playhead, course of events, actions, whether it plays, what is shown.
 pub(super) type Place = (SimTime, u32, usize, bool, Shown);
 
 /// What a link or a reload asks for beside the run.

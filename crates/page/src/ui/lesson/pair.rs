@@ -17,7 +17,7 @@ use crate::moment::Moment;
 use crate::player::StepBy;
 use crate::scenario::Scenario;
 use crate::sim::SimTime;
-use crate::view::lesson::{Beat, Deed, Here, Playing, Remedy, Said, Speed, Watch, Whole};
+use crate::view::lesson::{Beat, Here, Operation, Playing, Remedy, Said, Speed, Watch, Whole};
 
 /// What a window is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -201,9 +201,9 @@ fn speed(lab: &Lab) -> Speed {
 }
 
 /// Tells the other window what was done here.
-pub fn did(lab: &Lab, from: Here, deed: Deed) {
+pub fn did(lab: &Lab, from: Here, operation: Operation) {
     if let Some(pair) = pair(lab) {
-        pair.say(&Said::Did { from, deed, speed: speed(lab), progress: run::progress(lab) });
+        pair.say(&Said::Did { from, operation, speed: speed(lab), progress: run::progress(lab) });
     }
 }
 
@@ -268,19 +268,19 @@ pub fn tell(lab: &mut Lab, before: Told) {
     if scenario != *lab.player.scenario() {
         return tell_all(lab);
     }
-    let deed = match what {
-        What::Step(by, forward) => Deed::Step { story: by == StepBy::Story, forward },
-        What::Undo => Deed::Undo,
-        What::Redo => Deed::Redo,
-        What::Restart => Deed::Restart(lab.player.seed()),
+    let operation = match what {
+        What::Step(by, forward) => Operation::Step { story: by == StepBy::Story, forward },
+        What::Undo => Operation::Undo,
+        What::Redo => Operation::Redo,
+        What::Restart => Operation::Restart(lab.player.seed()),
         What::Act => {
             let new = lab.player.actions().get(done..).unwrap_or_default();
-            Deed::Act(new.iter().map(|(_, action)| action.clone()).collect())
+            Operation::Act(new.iter().map(|(_, action)| action.clone()).collect())
         }
         What::Other if here(lab) == from && speed(lab) == was => return,
-        What::Other => Deed::Go(lab.player.now().us()),
+        What::Other => Operation::Go(lab.player.now().us()),
     };
-    did(lab, from, deed);
+    did(lab, from, operation);
 }
 
 // ---- hearing -------------------------------------------------------------------------------------
@@ -297,13 +297,13 @@ pub fn hear(lab: &mut Lab, text: &str) -> bool {
             }
         }
         Said::Whole(whole) => take_over(lab, *whole),
-        Said::Did { from, deed, speed, progress } => {
+        Said::Did { from, operation, speed, progress } => {
             // Who is on the way to a moment misses what was done meanwhile: the next beat tells.
-            if !lab.is_on_its_way() || matches!(deed, Deed::Lesson(_)) {
+            if !lab.is_on_its_way() || matches!(operation, Operation::Lesson(_)) {
                 if !lab.is_on_its_way() && here(lab) != from {
                     lab.player.seek(SimTime::from_us(from.at_us));
                 }
-                obey(lab, deed);
+                obey(lab, operation);
                 take_speed(lab, speed);
             }
             let playing = lab.class.as_mut().and_then(|class| class.playing.take());
@@ -340,23 +340,23 @@ fn take_over(lab: &mut Lab, whole: Whole) {
     run::keep_all(lab);
 }
 
-fn obey(lab: &mut Lab, deed: Deed) {
-    match deed {
-        Deed::Go(to) => lab.player.seek(SimTime::from_us(to)),
-        Deed::Step { story, forward } => {
+fn obey(lab: &mut Lab, operation: Operation) {
+    match operation {
+        Operation::Go(to) => lab.player.seek(SimTime::from_us(to)),
+        Operation::Step { story, forward } => {
             let by = if story { StepBy::Story } else { StepBy::Event };
             let _ = if forward { lab.player.step_forward(by) } else { lab.player.step_back(by) };
         }
-        Deed::Act(actions) => {
+        Operation::Act(actions) => {
             for action in actions {
                 // What cannot be done here was not done there; and if it was, the traces will tell.
                 let _ = lab.player.act(action);
             }
         }
-        Deed::Undo => _ = lab.undo(),
-        Deed::Redo => _ = lab.redo(),
-        Deed::Restart(seed) => _ = lab.player.restart(Some(seed)),
-        Deed::Lesson(to) => return run::make(lab, to),
+        Operation::Undo => _ = lab.undo(),
+        Operation::Redo => _ = lab.redo(),
+        Operation::Restart(seed) => _ = lab.player.restart(Some(seed)),
+        Operation::Lesson(to) => return run::make(lab, to),
     }
     lab.moved();
 }
@@ -365,7 +365,7 @@ fn beat_of(lab: &Lab) -> Beat {
     Beat {
         at_us: lab.player.now().us(),
         hash: format!("{:016x}", lab.player.hash()),
-        deeds: lab.player.actions_done(),
+        actions: lab.player.actions_done(),
         speed: speed(lab),
         step: run::progress(lab).step,
         is_on_its_way: lab.is_on_its_way(),
@@ -390,7 +390,7 @@ fn compare(lab: &mut Lab, theirs: Beat) {
     let remedy = if pair.role == Role::Speaker && !pair.waits { pair.watch.compare(&mine, &theirs) } else { None };
     pair.heard = Some((theirs, browser::now_ms()));
     match remedy {
-        Some(Remedy::Go(to)) => did(lab, here(lab), Deed::Go(to.us())),
+        Some(Remedy::Go(to)) => did(lab, here(lab), Operation::Go(to.us())),
         Some(Remedy::Whole) => {
             tell_all(lab);
             lab.say(lab.lang.lesson().mended);

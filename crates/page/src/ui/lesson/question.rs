@@ -11,7 +11,7 @@ use super::super::parts::{Button, class_list};
 use super::{Wish, forecast, line_of, pair, paragraphs, run};
 use crate::lesson::{Choice, Question};
 use crate::view::entry::Entry;
-use crate::view::lesson::{Advice, Answers, Deed, Playing, letter};
+use crate::view::lesson::{Advice, Answers, Operation, Playing, letter};
 
 /// Who sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub fn answer(lab: &mut Lab, how: impl FnOnce(&mut Answers)) {
     how(answers);
     run::keep(lab);
     let here = pair::here(lab);
-    pair::did(lab, here, Deed::Go(here.at_us));
+    pair::did(lab, here, Operation::Go(here.at_us));
 }
 
 /// The question with its answers.

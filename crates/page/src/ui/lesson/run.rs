@@ -8,7 +8,7 @@ use super::{chapter, forecast, pair, shelf};
 use crate::lesson::Lesson;
 use crate::moment::{self, Moment};
 use crate::sim::SimTime;
-use crate::view::lesson::{Deed, Move, Playing, Progress};
+use crate::view::lesson::{Move, Operation, Playing, Progress};
 
 /// What the tab keeps: the lesson, or the name of a ready one.
 const LESSON: &str = "lesson";
@@ -105,7 +105,7 @@ pub fn leave(lab: &mut Lab) {
 pub fn make_and_tell(lab: &mut Lab, to: Move) {
     let from = pair::here(lab);
     make(lab, to);
-    pair::did(lab, from, Deed::Lesson(to));
+    pair::did(lab, from, Operation::Lesson(to));
 }
 
 /// Goes to a step.

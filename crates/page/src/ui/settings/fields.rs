@@ -17,7 +17,7 @@ use super::super::parts::class_list;
 use super::mark;
 use crate::i18n::{Lang, about, expected, should_be};
 use crate::scenario::{Expected, Problem};
-use crate::view::form::{Choice, Control, Field, InForm as _, Item, Unit, change_list, chosen, field_of, toggled};
+use crate::view::form::{Choice, Control, Field, Item, Unit, change_list, chosen, field_of, toggled};
 
 /// What the fields are about, and where wishes go.
 struct Sheet<'a> {

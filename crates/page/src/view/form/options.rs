@@ -50,12 +50,12 @@ impl Form<'_> {
         let label = said(option.name).unwrap_or(Label { name: "", explain: "" });
         match (option.holds, option.when_on) {
             (Holds::Flag, _) => self.add(&pointer, label, Control::Flag, inner),
-            (Holds::Number { unit, .. }, None) => self.add(&pointer, label, Control::Number(unit), inner),
+            (Holds::Number { unit, .. }, None) => self.add(&pointer, label, Control::Number(unit.into()), inner),
             (Holds::Number { unit, .. }, Some(when_on)) => {
                 // The switch may have words of its own.
                 let switch = said(&format!("has_{}", option.name)).unwrap_or(label);
                 self.add(&pointer, switch, Control::Present(json!(when_on)), inner);
-                self.number_if_any(&pointer, label, unit);
+                self.number_if_any(&pointer, label, unit.into());
             }
             (Holds::Length(_) | Holds::Part(_), _) => {}
         }

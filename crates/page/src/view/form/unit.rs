@@ -2,37 +2,53 @@
 
 use serde_json::{Value, json};
 
-use crate::ha::options::Unit;
+use crate::ha::options;
 use crate::i18n::numbers::not_read;
 use crate::i18n::{Lang, Texts, number_between};
 use crate::typed::{self, Unread, Wanted};
 
-/// How people read and type the numbers of the document.
-pub trait InForm: Copy {
-    /// Units of the document in one that is shown.
-    fn scale(self) -> u64;
-
-    /// What stands behind the number.
-    fn name(self, t: &Texts) -> &'static str;
-
-    /// The number as it is shown, exactly.
-    fn show(self, value: &Value) -> String;
-
-    /// A range of the document's numbers, as it is said at the field.
-    fn between(self, range: (i64, i64), lang: Lang) -> String;
-
-    /// The number that was typed; what is none stays a text, for the reader to complain about.
-    fn read(self, text: &str) -> Value;
-
-    /// What was understood, if the text is another than the one that is shown for it.
-    fn understood(self, text: &str) -> Option<String>;
-
-    /// Why a text is no number, if that is more than a wrong number: it can mean two things, or is not finished.
-    fn not_read(self, text: &str, lang: Lang) -> Option<String>;
+/// How people read and type the numbers of the document. A type of this crate, because its public methods need the texts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unit {
+    /// As it is.
+    Count,
+    /// Microseconds in milliseconds.
+    Ms,
+    /// Microseconds in seconds.
+    Seconds,
+    /// Parts in a million in per cent.
+    Ppm,
+    /// Parts in a million of what is nearly all, such as an availability.
+    Availability,
+    /// Thousandths in per cent.
+    Permille,
+    /// Thousandths as a number.
+    Milli,
+    /// Thousandths as so many times.
+    Times,
+    /// Parts in a billion in milliseconds gained each second.
+    Drift,
 }
 
-impl InForm for Unit {
-    fn scale(self) -> u64 {
+impl From<options::Unit> for Unit {
+    fn from(unit: options::Unit) -> Self {
+        match unit {
+            options::Unit::Count => Self::Count,
+            options::Unit::Ms => Self::Ms,
+            options::Unit::Seconds => Self::Seconds,
+            options::Unit::Ppm => Self::Ppm,
+            options::Unit::Availability => Self::Availability,
+            options::Unit::Permille => Self::Permille,
+            options::Unit::Milli => Self::Milli,
+            options::Unit::Times => Self::Times,
+            options::Unit::Drift => Self::Drift,
+        }
+    }
+}
+
+impl Unit {
+    /// Units of the document in one that is shown.
+    pub fn scale(self) -> u64 {
         match self {
             Self::Count => 1,
             Self::Ms | Self::Milli | Self::Times => 1_000,
@@ -42,7 +58,8 @@ impl InForm for Unit {
         }
     }
 
-    fn name(self, t: &Texts) -> &'static str {
+    /// What stands behind the number.
+    pub fn name(self, t: &Texts) -> &'static str {
         match self {
             Self::Count | Self::Milli => "",
             Self::Ms => t.unit_ms,
@@ -53,7 +70,8 @@ impl InForm for Unit {
         }
     }
 
-    fn show(self, value: &Value) -> String {
+    /// The number as it is shown, exactly.
+    pub fn show(self, value: &Value) -> String {
         let number = match value {
             Value::Number(number) if number.is_i64() => number.as_i64().unwrap_or_default(),
             Value::Number(other) => return other.to_string(),
@@ -69,24 +87,28 @@ impl InForm for Unit {
         format!("{text}{}", if is_small { "%" } else { "" })
     }
 
-    fn between(self, (min, max): (i64, i64), lang: Lang) -> String {
+    /// A range of the document's numbers, as it is said at the field.
+    pub fn between(self, (min, max): (i64, i64), lang: Lang) -> String {
         let shown = |number: i64| self.show(&json!(number));
         number_between(lang, &shown(min), &shown(max), self.name(lang.texts()))
     }
 
-    fn read(self, text: &str) -> Value {
+    /// The number that was typed; what is none stays a text, for the reader to complain about.
+    pub fn read(self, text: &str) -> Value {
         let (wanted, places) = wanted(self);
         // A part of a unit is no whole number of them: 1.5 standbys are none, 1.5 ms are.
         let number = typed::read(text, wanted).ok().and_then(|number| number.shifted(places).whole());
         number.and_then(|number| i64::try_from(number).ok()).map_or_else(|| json!(text), |number| json!(number))
     }
 
-    fn understood(self, text: &str) -> Option<String> {
+    /// What was understood, if the text is another than the one that is shown for it.
+    pub fn understood(self, text: &str) -> Option<String> {
         let shown = self.read(text).is_number().then(|| self.show(&self.read(text)))?;
         (!typed::is_clearly(text, &shown)).then_some(shown)
     }
 
-    fn not_read(self, text: &str, lang: Lang) -> Option<String> {
+    /// Why a text is no number, if that is more than a wrong number: it can mean two things, or is not finished.
+    pub fn not_read(self, text: &str, lang: Lang) -> Option<String> {
         let why = typed::read(text, wanted(self).0).err()?;
         (!matches!(why, Unread::Empty | Unread::NoNumber { .. })).then(|| not_read(lang, &why))
     }

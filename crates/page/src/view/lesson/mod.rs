@@ -17,7 +17,7 @@ pub use draft::{Draft, Edit, Field};
 pub use drawing::{Drawing, Grid, Pen, curve_of};
 pub use gap::Gap;
 pub use playing::{Move, Playing, Progress};
-pub use said::{Beat, Deed, Here, Remedy, Said, Speed, Watch, Whole};
+pub use said::{Beat, Here, Operation, Remedy, Said, Speed, Watch, Whole};
 pub use words::{Line, Piece, lines};
 
 use crate::i18n::Lang;

@@ -24,7 +24,7 @@ pub enum Said {
         /// Where the playhead was.
         from: Here,
         /// What it was.
-        deed: Deed,
+        operation: Operation,
         /// How it plays since.
         speed: Speed,
         /// How far the lesson is.
@@ -71,7 +71,7 @@ pub struct Whole {
 
 /// What can be done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Deed {
+pub enum Operation {
     /// The playhead went there, or stayed there.
     Go(u64),
     /// A step.
@@ -101,7 +101,7 @@ pub struct Beat {
     /// The hash of its trace up to there, in hexadecimal: no number of JavaScript is as long.
     pub hash: String,
     /// How much had been done by hand up to there.
-    pub deeds: usize,
+    pub actions: usize,
     /// How it plays.
     pub speed: Speed,
     /// The step of its lesson.
@@ -148,7 +148,7 @@ impl Watch {
         if here.is_on_its_way || hall.is_on_its_way {
             return None;
         }
-        let is_same = here.step == hall.step && here.speed == hall.speed && here.deeds == hall.deeds;
+        let is_same = here.step == hall.step && here.speed == hall.speed && here.actions == hall.actions;
         let remedy = if is_same && here.speed.playing {
             let drift = here.at_us.abs_diff(hall.at_us);
             (drift > DRIFT_MS * u64::from(here.speed.permille)).then(|| Remedy::Go(SimTime::from_us(here.at_us)))
@@ -171,22 +171,22 @@ mod tests {
     const STILL: Speed = Speed { playing: false, permille: 1_000, slow_at_faults: false };
 
     fn beat(at_us: u64, hash: &str) -> Beat {
-        Beat { at_us, hash: hash.to_owned(), deeds: 0, speed: STILL, step: 0, is_on_its_way: false }
+        Beat { at_us, hash: hash.to_owned(), actions: 0, speed: STILL, step: 0, is_on_its_way: false }
     }
 
     #[test]
     fn what_is_said_is_what_is_heard() {
         let from = Here { at_us: 9_000_001, events: 77 };
-        let deeds = [
-            Deed::Act(vec![Action::MachineCrash { on: Target::Master }, Action::Freeze { on: Target::Node(1) }]),
-            Deed::Step { story: true, forward: false },
-            Deed::Restart(u64::MAX),
-            Deed::Lesson(Move::Play(3)),
+        let operations = [
+            Operation::Act(vec![Action::MachineCrash { on: Target::Master }, Action::Freeze { on: Target::Node(1) }]),
+            Operation::Step { story: true, forward: false },
+            Operation::Restart(u64::MAX),
+            Operation::Lesson(Move::Play(3)),
         ];
-        for deed in deeds {
+        for operation in operations {
             let mut progress = Progress::default();
             progress.answers.insert(2, super::super::Answers::new(4));
-            let said = Said::Did { from, deed, speed: STILL, progress };
+            let said = Said::Did { from, operation, speed: STILL, progress };
             assert_eq!(Said::from_text(&said.to_text()), Some(said));
         }
         for noise in ["", "null", "{}", r#"{"Did": 1}"#, r#"{"Beat": {"at_us": -1}}"#] {

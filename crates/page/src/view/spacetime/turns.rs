@@ -4,7 +4,7 @@ use crate::ha::Ha;
 use crate::ha::cluster::{raft, zab};
 use crate::ha::note::Note;
 use crate::sim::{Event, MachineId, Scope, SimTime, Status};
-use crate::view::{Deed, Mark, Shape, Tint, about};
+use crate::view::{Impact, Mark, Shape, Tint, about};
 
 /// A turn of the story, as a mark on a lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,10 +31,10 @@ impl Turn {
     /// Of an event; none if it is no turn of the story, or only that everything is up at the start.
     pub fn of(at: SimTime, event: &Event<Ha>) -> Option<Self> {
         match event {
-            Event::Fault { fault, .. } => Some(match Deed::of(fault) {
-                Deed::Harm => Self::Fault,
-                Deed::Repair => Self::Repair,
-                Deed::Order => Self::Order,
+            Event::Fault { fault, .. } => Some(match Impact::of(fault) {
+                Impact::Harm => Self::Fault,
+                Impact::Repair => Self::Repair,
+                Impact::Order => Self::Order,
             }),
             Event::Machine { status: Status::Up, .. } if at == SimTime::ZERO => None,
             Event::Machine { status: Status::Up | Status::Starting | Status::Booting, .. } => Some(Self::Repair),

@@ -470,9 +470,9 @@ impl Member {
                 return pos;
             }
         };
-        let once = self.options().idempotence;
+        let is_idempotent = self.options().idempotence;
         let poisoned = self.state.poisoned;
-        let applied = Rc::make_mut(&mut self.state).apply(pos, request, op, once);
+        let applied = Rc::make_mut(&mut self.state).apply(pos, request, op, is_idempotent);
         if self.state.poisoned && !poisoned {
             out.note(Note::Poisoned { pos });
         }

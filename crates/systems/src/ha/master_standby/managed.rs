@@ -279,10 +279,10 @@ impl DataNode {
     pub(super) fn asked_again(&mut self, from: MachineId, id: RequestId, attempt: u8, out: &mut Outbox<Ha>) -> bool {
         let is_it = |(_, entry): &(Pos, &Entry)| entry.request == Some(id);
         let Some(first) = self.log.entries().rev().find(is_it).map(|(pos, _)| pos) else { return false };
-        let once = self.config.ensemble().is_some_and(|ensemble| ensemble.idempotence);
+        let is_idempotent = self.config.ensemble().is_some_and(|ensemble| ensemble.idempotence);
         let committed = self.committed;
         let State::Master(master) = &mut self.state else { return false };
-        if !once {
+        if !is_idempotent {
             let pos = Pos { epoch: master.epoch, index: self.log.last_index() + 1 };
             out.note(Note::Repeated { id, first, pos, twice: true });
         } else if first.index <= committed {
@@ -296,7 +296,7 @@ impl DataNode {
                 self.arm_degrade(false, out);
             }
         }
-        once
+        is_idempotent
     }
 
     /// What it wants the manager to do.

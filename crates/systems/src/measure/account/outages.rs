@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use super::super::books::Books;
 use super::super::faults::FaultRef;
-use super::super::incident::{Cause, Incident, Phases, Remedy};
+use super::super::incident::{Cause, Incident, Remedy};
 use super::super::limits;
+use super::super::phases::Phases;
 use super::super::probe::{Failure, Turn};
 use super::super::service::{Change, Opening};
 use super::{Account, Open};

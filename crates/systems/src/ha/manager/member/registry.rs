@@ -364,10 +364,10 @@ impl Member {
         if self.gray.trouble != Trouble::None {
             return;
         }
-        let once = self.is_zab();
+        let is_one_shot = self.is_zab();
         for (client, watches) in self.desk.clients.iter_mut().filter(|(_, watches)| **watches) {
-            *watches = !once;
-            tell(*client, if once { Message::Fired { revision } } else { Message::Map(Rc::clone(&map)) }, out);
+            *watches = !is_one_shot;
+            tell(*client, if is_one_shot { Message::Fired { revision } } else { Message::Map(Rc::clone(&map)) }, out);
         }
     }
 

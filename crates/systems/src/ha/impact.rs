@@ -7,9 +7,9 @@ use super::message::Command;
 use super::system::Ha;
 use crate::sim::{Fault, MachineId, Scope};
 
-/// What was done, as the trace tells it.
+/// What a fault of the trace does to the system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Deed {
+pub enum Impact {
     /// Something breaks.
     Harm,
     /// Something is as it was.
@@ -43,7 +43,7 @@ fn is_like(one: &Fault<Ha>, other: &Fault<Ha>) -> bool {
     }
 }
 
-impl Deed {
+impl Impact {
     /// Of what the trace calls a fault.
     pub fn of(fault: &Fault<Ha>) -> Self {
         match (fault, look_up(fault)) {
@@ -90,20 +90,26 @@ mod tests {
     fn who_adds_a_member_breaks_nothing() {
         let [leader, new] = [0, 3].map(MachineId::from_index);
         let added = Fault::Command(leader, Command::AddMember(new));
-        assert_eq!((Deed::of(&added), about(&added)), (Deed::Order, Some(new)));
-        assert_eq!(Deed::of(&Fault::Command(leader, Command::AcceptLoss(1))), Deed::Order);
-        assert_eq!(Deed::of(&Fault::Command(leader, Command::BadRelease)), Deed::Harm);
+        assert_eq!((Impact::of(&added), about(&added)), (Impact::Order, Some(new)));
+        assert_eq!(Impact::of(&Fault::Command(leader, Command::AcceptLoss(1))), Impact::Order);
+        assert_eq!(Impact::of(&Fault::Command(leader, Command::BadRelease)), Impact::Harm);
     }
 
     #[test]
     fn a_dial_at_its_normal_value_breaks_nothing() {
         let [m, n] = [0, 3].map(MachineId::from_index);
-        let load = |permille| Deed::of(&Fault::Command(m, Command::Load(permille)));
-        assert_eq!([Deed::of(&Fault::Slow(m, 1000)), Deed::of(&Fault::Slow(m, 300))], [Deed::Repair, Deed::Harm]);
-        assert_eq!([Deed::of(&Fault::Loss(n, m, 0)), Deed::of(&Fault::Loss(n, m, 1))], [Deed::Repair, Deed::Harm]);
+        let load = |permille| Impact::of(&Fault::Command(m, Command::Load(permille)));
+        assert_eq!(
+            [Impact::of(&Fault::Slow(m, 1000)), Impact::of(&Fault::Slow(m, 300))],
+            [Impact::Repair, Impact::Harm]
+        );
+        assert_eq!(
+            [Impact::of(&Fault::Loss(n, m, 0)), Impact::of(&Fault::Loss(n, m, 1))],
+            [Impact::Repair, Impact::Harm]
+        );
         assert_eq!(
             [load(500), load(1000), load(2000)],
-            [Deed::Order, Deed::Repair, Deed::Harm],
+            [Impact::Order, Impact::Repair, Impact::Harm],
             "less load is no fault"
         );
     }

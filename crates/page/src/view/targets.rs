@@ -14,7 +14,7 @@ use crate::scenario::{Class, Scenario, Target, mended, read_as, to_value};
 const LARGEST_TARGET: usize = 100;
 
 /// A draft's machines and roles.
-pub(super) struct Who {
+pub(super) struct Targets {
     /// What can be read of the draft.
     pub(super) scenario: Scenario,
     /// Its machines.
@@ -26,7 +26,7 @@ pub(super) struct Who {
     lang: Lang,
 }
 
-impl Who {
+impl Targets {
     #[inline(never)]
     pub(super) fn of(document: &Value, lang: Lang) -> Self {
         let scenario = mended(document);

@@ -34,9 +34,9 @@ const MOST: u64 = 100_000;
 /// A hundredth of a unit is the least.
 const PARTS: u64 = 100;
 
-/// The field.
+/// The field for the time from one outage to the next.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Once {
+pub struct OutageInterval {
     /// What stands in it.
     pub text: String,
     /// Its unit.
@@ -47,13 +47,13 @@ pub struct Once {
     pub wrong: bool,
 }
 
-impl Default for Once {
+impl Default for OutageInterval {
     fn default() -> Self {
         Self { text: "30".into(), unit: Unit::Day, every_us: 30 * Unit::Day.us(), wrong: false }
     }
 }
 
-impl Once {
+impl OutageInterval {
     /// Something was typed.
     pub fn typed(&mut self, text: String) {
         self.text = text;
@@ -84,9 +84,9 @@ impl Once {
     /// What was kept, if it can be read.
     pub fn from_kept(kept: &str) -> Option<Self> {
         let (place, text) = kept.split_once(' ')?;
-        let mut once = Self { unit: *Unit::ALL.get(place.parse::<usize>().ok()?)?, ..Self::default() };
-        once.typed(text.to_owned());
-        (!once.wrong).then_some(once)
+        let mut interval = Self { unit: *Unit::ALL.get(place.parse::<usize>().ok()?)?, ..Self::default() };
+        interval.typed(text.to_owned());
+        (!interval.wrong).then_some(interval)
     }
 }
 
@@ -96,28 +96,28 @@ mod tests {
 
     #[test]
     fn the_last_good_value_stays() {
-        let mut once = Once::default();
-        once.typed("2.5".into());
-        assert_eq!((once.every_us, once.wrong), (216_000_000_000, false));
+        let mut interval = OutageInterval::default();
+        interval.typed("2.5".into());
+        assert_eq!((interval.every_us, interval.wrong), (216_000_000_000, false));
         for text in ["", "0", "-3", "many", "1.2.3", "100001", "2.", "1,500"] {
-            once.typed(text.into());
-            assert_eq!((once.every_us, once.wrong, once.kept()), (216_000_000_000, true, None), "'{text}'");
+            interval.typed(text.into());
+            assert_eq!((interval.every_us, interval.wrong, interval.kept()), (216_000_000_000, true, None), "'{text}'");
         }
-        once.typed("12 小时".into());
-        assert_eq!((once.every_us, once.wrong), (43_200_000_000, false));
-        once.typed(" 4 ".into());
-        once.measured_in(2);
-        assert_eq!(once.every_us, 4 * 30 * 86_400_000_000);
+        interval.typed("12 小时".into());
+        assert_eq!((interval.every_us, interval.wrong), (43_200_000_000, false));
+        interval.typed(" 4 ".into());
+        interval.measured_in(2);
+        assert_eq!(interval.every_us, 4 * 30 * 86_400_000_000);
     }
 
     #[test]
     fn it_is_remembered() {
-        let mut once = Once::default();
-        once.measured_in(0);
-        once.typed("12.25".into());
-        assert_eq!(Once::from_kept(&once.kept().unwrap()), Some(once));
+        let mut interval = OutageInterval::default();
+        interval.measured_in(0);
+        interval.typed("12.25".into());
+        assert_eq!(OutageInterval::from_kept(&interval.kept().unwrap()), Some(interval));
         for kept in ["", "9 1", "1 x", "1"] {
-            assert_eq!(Once::from_kept(kept), None, "'{kept}'");
+            assert_eq!(OutageInterval::from_kept(kept), None, "'{kept}'");
         }
     }
 }
