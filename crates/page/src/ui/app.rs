@@ -25,6 +25,8 @@ pub struct App {
     fitted: bool,
     /// The language of the document's title.
     titled: Option<Lang>,
+    /// The event that stood above the log when the page was last drawn.
+    explained: Option<u64>,
     /// What had the focus when a dialog was opened.
     focused: Option<web_sys::Element>,
 }
@@ -65,7 +67,7 @@ impl Component for App {
             // This runs once the page has been built. Yew calls rendered() later: first it lets the browser draw.
             yew::platform::spawn_local(async { browser::say_ready() });
         }
-        Self { lab, frame: None, ready, fitted: false, titled: None, focused: None }
+        Self { lab, frame: None, ready, fitted: false, titled: None, explained: None, focused: None }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
@@ -190,6 +192,13 @@ impl Component for App {
         parts::sync_selects();
         if self.lab.numbers {
             numbers::drawn(&self.lab);
+        }
+        if self.lab.spacetime.is_some() {
+            spacetime::rendered(&mut self.lab);
+        }
+        let explained = self.lab.chosen.and(self.lab.lit.first()).map(|cause| cause.order);
+        if std::mem::replace(&mut self.explained, explained) != explained {
+            chosen::bring_into_sight();
         }
         if first {
             self.next_frame(ctx);

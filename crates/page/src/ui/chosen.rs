@@ -59,6 +59,14 @@ pub fn fulfil(lab: &mut Lab, wish: Wish) {
     }
 }
 
+/// It stands above the log, which may have been scrolled to choose it.
+#[inline(never)]
+pub fn bring_into_sight() {
+    if let Some(tab) = super::browser::by_id("because").and_then(|it| it.closest(".tab").ok()?) {
+        tab.set_scroll_top(0);
+    }
+}
+
 /// A way to what led to something.
 #[inline(never)]
 pub fn door(lab: &Lab, ask: &Ask, test: &str, wish: Wish) -> Html {
@@ -71,7 +79,7 @@ pub fn view(lab: &Lab, ask: &Ask) -> Html {
     let Some(first) = lab.chosen.and(lab.lit.first()) else { return html! {} };
     let links = lab.lit.iter().skip(1);
     html! {
-        <section class="because" aria-label={why(lab.lang)} data-testid="because">
+        <section class="because" id="because" aria-label={why(lab.lang)} data-testid="because">
             <p>
                 { row(lab, first, None, ask) }
                 { Button { class: "text", test: "why".into(), text: why(lab.lang), pressed: Some(lab.asks_why), ..Button::default() }

@@ -7,6 +7,13 @@ use crate::guide::explains;
 use crate::languages::in_both;
 use crate::spacetime::place_in_diagram;
 
+fn is_in_sight(lab: &Lab, css: &str) -> bool {
+    lab.browser.eval(&format!(
+        "const it = document.querySelector({css:?}), {{ x, y, width, height }} = it.getBoundingClientRect();
+         return it.contains(document.elementFromPoint(x + width / 2, y + height / 2))"
+    )) == true
+}
+
 #[test]
 fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
     for (lang, silence) in [("en", "Nothing has come from A since"), ("zh", "没有再收到 A 的消息")] {
@@ -25,6 +32,7 @@ fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
 
         lab.get("why").click();
         lab.wait_until("the silence is named", || lab.get("because").text().contains(silence));
+        assert!(is_in_sight(&lab, ".because li:nth-child(2)"), "the answer needs no scrolling");
         explains(&lab, "because");
         lab.assert_no_barriers("what led to an event");
         lab.css("[data-testid='because'] li:last-child button").click();
@@ -51,8 +59,16 @@ fn an_event_goes_from_the_log_to_the_diagram_and_back() {
         lab.css("[data-testid='log'] > .log .rise button").click();
         lab.wait_until("the diagram says what the log says", || agree() && in_log().contains(master));
         lab.css(&format!("[data-testid='lane-{new}'][aria-pressed='true']")).wait();
+        assert!(is_in_sight(&lab, "[data-testid='why']"));
+        let squeezed = "await new Promise(requestAnimationFrame);
+            const canvas = document.getElementById('spacetime');
+            return canvas.height / devicePixelRatio - canvas.clientHeight";
+        assert!(
+            (0..3).any(|_| lab.browser.eval_async(squeezed) == 0),
+            "the notice about the past takes room, and the picture follows"
+        );
 
-        // What is still being loaded may move the diagram between aim and click.
+        // The notice may go between aim and click, and the diagram grows.
         lab.wait_until("the crash is chosen", || {
             let (x, y) = place_in_diagram(&lab, ["0", "0"], "00:10.000");
             lab.browser.click_at(x, y);

@@ -42,6 +42,11 @@ impl Canvas {
         Some(Self { context, colours: Vec::new(), family, font: (0.0, false), size: (width, height) })
     }
 
+    /// Whether its element still has the size for which it draws.
+    pub fn fits(&self) -> bool {
+        browser::by_id(ID).is_none_or(|it| (f64::from(it.client_width()), f64::from(it.client_height())) == self.size)
+    }
+
     /// An empty picture.
     pub fn clear(&self) {
         self.context.clear_rect(0.0, 0.0, self.size.0, self.size.1);

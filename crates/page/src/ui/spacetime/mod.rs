@@ -134,6 +134,16 @@ pub fn fulfil(lab: &mut Lab, wish: Wish, ask: &Ask) -> bool {
     renders
 }
 
+/// A notice or a longer legend takes room from the canvas. In a squeezed picture, clicks would miss.
+#[inline(never)]
+pub fn rendered(lab: &mut Lab) {
+    if let Some(shown) = &mut lab.spacetime
+        && shown.canvas.take_if(|canvas| !canvas.fits()).is_some()
+    {
+        lab.dirty = true;
+    }
+}
+
 /// One frame of it.
 #[inline(never)]
 pub fn paint(lab: &mut Lab) {
