@@ -53,14 +53,16 @@ impl Sample {
         self.0[(self.0.len() * percent).div_ceil(100).max(1) - 1]
     }
 
-    /// Which share was over after this long.
-    fn share_by(&self, time: f64) -> f64 {
-        self.0.partition_point(|one| *one <= time) as f64 / self.0.len() as f64
+    /// How many were over after this long.
+    fn over_by(&self, time: f64) -> usize {
+        self.0.partition_point(|one| *one <= time)
     }
 
+    /// In whole numbers, so that no rounding decides at the limit.
     fn distance(&self, other: &Self) -> f64 {
-        let times = self.0.iter().chain(&other.0);
-        times.map(|time| (self.share_by(*time) - other.share_by(*time)).abs()).fold(0.0, f64::max)
+        let (ours, theirs) = (self.0.len(), other.0.len());
+        let apart = |time: &f64| (self.over_by(*time) * theirs).abs_diff(other.over_by(*time) * ours);
+        self.0.iter().chain(&other.0).map(apart).max().expect("a failover") as f64 / (ours * theirs) as f64
     }
 }
 
@@ -132,8 +134,14 @@ fn redis_sentinel() {
     compare("redis-", Alike::EachSetting);
 }
 
-/// Its failovers scatter by 20 ms only, and the real one drifts by half of that within one setting: `docs/fidelity.md`.
+/// The lab is given how fast the machine was: the mean time of each step, out of ZooKeeper's log.
 #[test]
 fn zookeeper() {
-    compare("zookeeper-", Alike::AllTogether);
+    compare("zookeeper-", Alike::EachSetting);
+}
+
+/// On the machine that the preset's times are from, settings were measured one after the other, and differ by its drift.
+#[test]
+fn zookeeper_as_the_preset_has_it() {
+    compare("preset-zookeeper-", Alike::AllTogether);
 }

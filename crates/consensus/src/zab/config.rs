@@ -11,6 +11,8 @@ pub struct Work {
     /// The process of a leader that was killed takes its time to end, and a member that has lost its leader, or its quorum,
     /// ends its server before it looks for another; until then it hears no votes.
     pub stop_us: Micros,
+    /// The follower with the highest id takes so much longer for that: where leaders are killed in a row, its JVM is new.
+    pub cold_us: Micros,
     /// A vote goes through the queues of its sender. They hold one: a newer vote takes the place of an older one.
     pub vote_us: Micros,
     /// An elected leader prepares to be followed; who comes earlier is refused.

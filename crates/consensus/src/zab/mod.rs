@@ -405,8 +405,10 @@ impl<A: Service> Zab<A> {
     fn become_looking(&mut self, why: Why, out: &mut Outbox<A>) {
         // Most of it is the end of the leader's process, which is the same for all.
         let (served, stop_us) = (self.serves(), self.core.config.work.stop_us);
+        let heir = self.core.voters().all().iter().filter(|member| *member != self.core.vote.leader).max();
+        let cold_us = if heir == Some(self.core.me) { self.core.config.work.cold_us } else { 0 };
         self.leave(why, out);
-        if served && out.work(stop_us, stop_us / 4) {
+        if served && out.work(stop_us + cold_us, stop_us / 4 + cold_us / 2) {
             self.role = Role::Stopping(why);
         } else {
             self.look(why, out);

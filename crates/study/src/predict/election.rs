@@ -235,7 +235,7 @@ fn zab(zookeeper: &Zookeeper, members: u32, times: &Times, words: Words) -> Elec
         detect: Step::new(Phase::Detect, [Part { term, us: silence_us.max(0.0) }]),
         decide: Step::new(
             Phase::Decide,
-            [work(jvm.stop_us), trips(3, node), trips(1, told * node), votes, waits, comes],
+            [work(jvm.stop_us + jvm.cold_us), trips(3, node), trips(1, told * node), votes, waits, comes],
         ),
         // The leader's epoch and its history are agreed on.
         open: Step::new(

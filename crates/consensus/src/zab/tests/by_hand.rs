@@ -226,7 +226,7 @@ fn a_vote_that_was_lost_with_its_connection_is_told_again_at_once() {
 /// What a leader has to do beside talking, as long as others wait for it.
 #[test]
 fn work_takes_its_time_at_every_step() {
-    let work = Work { stop_us: 20 * MS, vote_us: 4 * MS, listen_us: 8 * MS, serve_us: 40 * MS };
+    let work = Work { stop_us: 20 * MS, cold_us: 10 * MS, vote_us: 4 * MS, listen_us: 8 * MS, serve_us: 40 * MS };
     let (mut hand, said) = Hand::of(Config { work, ..config(3) }, 2, &disk(&[1]));
     assert!(sent(&said, 0).is_empty() && timer_us(&said, Timer::Restart) == Some(2 * MS), "up to half less");
     assert_eq!(sent(&hand.give(Input::Timer(Timer::Restart)), 0).len(), 1, "now its vote is on the way");
@@ -247,6 +247,7 @@ fn work_takes_its_time_at_every_step() {
     hand.give(Input::Timer(Timer::HalfTick));
     let said = hand.give(Input::Timer(Timer::HalfTick));
     assert!(said.contains(&Effect::ServiceStopped) && hand.zab.state() == State::Stopping);
+    assert_eq!(timer_us(&said, Timer::Restart), Some(15 * MS), "only a follower is cold");
     hand.give(Input::Timer(Timer::Restart));
     assert_eq!(hand.zab.state(), State::Looking);
 }

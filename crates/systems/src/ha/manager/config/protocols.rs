@@ -216,6 +216,7 @@ impl Zookeeper {
             connect_retry_us: self.connect_retry_us,
             work: zab::Work {
                 stop_us: jvm.stop_us,
+                cold_us: jvm.cold_us,
                 vote_us: jvm.vote_us,
                 listen_us: jvm.listen_us,
                 serve_us: jvm.serve_us,
@@ -232,6 +233,8 @@ impl Zookeeper {
 pub struct Jvm {
     /// A killed leader's process ends, and a member that has lost its leader ends its server before it looks for another.
     pub stop_us: Micros,
+    /// The follower with the highest id takes so much longer for that: where leaders are killed in a row, its JVM is new.
+    pub cold_us: Micros,
     /// A vote goes through the queues of its sender.
     pub vote_us: Micros,
     /// An elected leader prepares to be followed. Who comes earlier is refused, and tries again.
@@ -245,6 +248,7 @@ pub struct Jvm {
 impl HasOptions for Jvm {
     const OPTIONS: &'static [Field] = &[
         ms("stop_us", 0, 60 * SECOND),
+        ms("cold_us", 0, 60 * SECOND),
         ms("vote_us", 0, 60 * SECOND),
         ms("listen_us", 0, 60 * SECOND),
         ms("serve_us", 0, 60 * SECOND),
