@@ -80,7 +80,7 @@ labels! {
     notify: "Notification interval", "First pause before a vote is sent again; it doubles."; "通知间隔", "重发选票前的第一次停顿，之后加倍。";
     connect_retry: "Connection retry", "Pause between two tries to reach the elected leader."; "重连间隔", "两次尝试连接当选领导者之间的停顿。";
     stop_work of "jvm_stop": "Work: ending the server", "Mean time until a member that has lost its leader looks for another."; "耗时：停止服务", "失去领导者的成员先停掉自己的服务，再开始选举；这里是平均耗时。";
-    cold_work of "jvm_cold": "Work: a cold JVM", "The follower with the highest id was restarted a moment ago, and takes this much longer to end its server."; "耗时：JVM 未预热", "编号最大的跟随者刚重启过，停止服务平均要多花这些时间。";
+    cold_work of "jvm_cold": "Work: a cold JVM", "The follower with the highest id was restarted a moment ago, and takes this much longer to end its server."; "耗时：新的 JVM", "编号最大的跟随者刚重启过，停止服务平均要多花这些时间。";
     vote_work of "jvm_vote": "Work: a vote", "Mean time until a vote leaves its sender."; "耗时：发出选票", "一张选票从投出到离开发送方的平均耗时。";
     listen_work of "jvm_listen": "Work: preparing to lead", "Mean time until an elected leader can be followed. A follower that comes earlier must try again."; "耗时：准备领导", "当选者从当选到能接受跟随者的平均耗时；来早了的成员要重试。";
     serve_work of "jvm_serve": "Work: starting the server", "Mean time until a leader with a quorum serves."; "耗时：启动服务", "领导者得到法定人数后，到开始提供服务的平均耗时。";
