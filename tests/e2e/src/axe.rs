@@ -19,14 +19,6 @@ pub fn violations(browser: &Browser) -> String {
            runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
            resultTypes: ['violations'],
          });
-         // Axe takes what is scrolled out of its box for covered by what stands below the box: it is asked again in sight.
-         for (const rule of run.violations.filter(rule => rule.id === 'target-size')) {
-           for (const node of rule.nodes.splice(0)) {
-             const element = document.querySelector(node.target[0]);
-             element?.scrollIntoView({ block: 'center', behavior: 'instant' });
-             if (!element || (await axe.run(element, { runOnly: [rule.id] })).violations.length) rule.nodes.push(node);
-           }
-         }
          return run.violations.flatMap(rule => rule.nodes.map(node => [rule.id, node.target.join(' '), node.failureSummary]));",
     );
     let rows = found.as_array().unwrap_or_else(|| panic!("axe did not run: {found}"));

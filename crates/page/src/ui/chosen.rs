@@ -62,9 +62,12 @@ pub fn fulfil(lab: &mut Lab, wish: Wish) {
 /// It stands above the log, which may have been scrolled to choose it.
 #[inline(never)]
 pub fn bring_into_sight() {
-    if let Some(tab) = super::browser::by_id("because").and_then(|it| it.closest(".tab").ok()?) {
-        tab.set_scroll_top(0);
+    let Some(tab) = super::browser::by_id("because").and_then(|it| it.closest(".tab").ok()?) else { return };
+    // The row that the keyboard chose may go out of sight, and the focus must not.
+    if let Ok(Some(_)) = tab.query_selector(":focus-visible") {
+        super::browser::focus_in_place(tab.query_selector(".because .text").ok().flatten());
     }
+    tab.set_scroll_top(0);
 }
 
 /// A way to what led to something.

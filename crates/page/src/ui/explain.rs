@@ -21,6 +21,7 @@ use crate::view::{Plan, whole};
 
 /// What only this needs of the style sheet.
 const STYLES: &str = include_str!("../../../../assets/styles/explain.css");
+const CODE_STYLES: &str = include_str!("../../../../assets/styles/code.css");
 /// Under this name the browser remembers whether it is folded.
 const KEPT: &str = "explain";
 /// Real time between two tellings while it plays.
@@ -157,6 +158,7 @@ pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::Source>) -> Htm
                 <p class="why" data-testid="why-waits"><b>{ t.why_no_answer }</b>{ " " }{ terms(lab, &waits) }</p>
             }
             if let Some(place) = code {
+                <Styles css={CODE_STYLES} />
                 <details class="code" data-testid="code">
                     <summary>{ t.code }</summary>
                     <Source {place} explain={t.code_explain} />

@@ -21,7 +21,9 @@ fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
         let lab = Lab::open(&format!("?lang={lang}&scenario=crash&at=30s"), DESKTOP);
         lab.wait_until("it is there", || lab.clock() >= 30.0);
         let new = lab.master();
-        lab.css("[data-testid='log'] .rise button").click();
+        lab.browser.press(&[key::TAB]);
+        lab.css("[data-testid='log'] .rise button").type_text(key::ENTER);
+        lab.css("[data-testid='why']:focus").wait();
         lab.css(".log .rise [aria-current='true']").wait();
         assert!(lab.clock() < 30.0, "the playhead goes to the event");
         lab.css(&format!("[data-testid='chosen'] .here[data-machine='{new}']")).wait();
