@@ -24,6 +24,7 @@ mod legend;
 mod lesson;
 mod log;
 mod msg;
+mod node_card;
 mod numbers;
 mod paint;
 mod panel;

@@ -3,7 +3,7 @@
 //! A worker's card shows what the worker itself believes. Of one that does not run it shows what the manager still
 //! believes of it: until its claim has run out, its shards are its own.
 
-use super::node::{Health, doing, membership, seen_as, since};
+use super::node_state::{Health, doing, membership, seen_as, since};
 pub(super) use crate::explain::member;
 pub use crate::explain::{manager, manager_waits, registry};
 use crate::ha::cluster::registry::{Registry, Shard, ttl_us};

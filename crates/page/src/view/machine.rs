@@ -1,6 +1,6 @@
 //! The state machine of one node as it is now: where in its picture the node is, and how it came there.
 
-use super::node::only_node;
+use super::node_state::only_node;
 use super::states::{Diagram, State, diagram, raft_diagram, zab_diagram};
 use crate::ha::Node;
 use crate::ha::inspect::Role;

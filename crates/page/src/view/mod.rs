@@ -38,7 +38,7 @@ mod machines_form;
 mod marks;
 mod member;
 mod network;
-mod node;
+mod node_state;
 mod outage_interval;
 mod path;
 mod plan;
@@ -65,7 +65,7 @@ pub use fixed::{Fixed, fixed, tenths, whole};
 pub use machine::StateMachine;
 pub use marks::{Mark, Shape, Tint, is_crowded, mark, progress};
 pub use network::Network;
-pub use node::{Health, NodeView, countdown, is_of_probe, leading_log, nodes, only_node, way_leads_to};
+pub use node_state::{Health, NodeView, countdown, is_of_probe, leading_log, nodes, only_node, way_leads_to};
 /// Its name in version 0.1.
 pub use outage_interval::OutageInterval as Once;
 pub use outage_interval::{OutageInterval, Unit};

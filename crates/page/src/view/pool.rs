@@ -7,7 +7,7 @@ use crate::ha::pool::{Balancer, Worker};
 use crate::sim::{MachineId, World};
 
 use super::card::CELLS;
-use super::node::Health;
+use super::node_state::Health;
 
 /// A worker's card.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

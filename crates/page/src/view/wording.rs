@@ -5,7 +5,7 @@
 //! texts, and the rest stays in functions of its own.
 
 use super::cluster::{Hold, MemberView, Standing, WorkerView as Holder};
-use super::node::{Health, NodeView};
+use super::node_state::{Health, NodeView};
 use super::plan::Density;
 use super::pool::WorkerView;
 use crate::ha::Ha;
