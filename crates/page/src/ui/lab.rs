@@ -150,6 +150,8 @@ pub struct Lab {
     origin: Option<Origin>,
     /// The moment that stands in the address bar.
     address: String,
+    /// What stood behind `#` when the page last read or wrote the address.
+    seen_hash: Option<String>,
     /// The hash of the trace that a link has promised for there.
     promised: Option<u64>,
     /// What it wants to be marked there.
@@ -280,6 +282,7 @@ impl Lab {
             resume_to,
             origin: None,
             address: String::new(),
+            seen_hash: None,
             // Compared when the lab gets there.
             promised: asked.as_ref().and_then(|asked| asked.hash),
             awaited: None,

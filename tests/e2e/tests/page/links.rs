@@ -96,6 +96,34 @@ fn back_leads_to_the_run_before() {
     lab.close();
 }
 
+/// A browser changes the address at once and says so later. On a busy machine the page saves its moment in between.
+#[test]
+fn an_address_is_not_written_over_before_the_page_has_heard_of_it() {
+    let lab = Lab::start(DESKTOP);
+    lab.before_each_page("addEventListener('hashchange', (news) => news.isTrusted && news.stopImmediatePropagation())");
+    lab.visit("?lang=en");
+    lab.get("view-numbers").click();
+    let saved = || lab.browser.eval("return sessionStorage.getItem('ha-lab.session')");
+    let before = saved();
+    lab.wait_until("the page has saved its moment", || saved() != before);
+    assert_eq!(address(&lab), "?lang=en#numbers");
+    lab.browser.eval("dispatchEvent(new Event('hashchange'))");
+    lab.get("n-availability").wait();
+    lab.close();
+}
+
+#[test]
+fn the_address_holds_a_paused_moment_again_after_the_numbers() {
+    let lab = Lab::open("?scenario=crash&at=3s", DESKTOP);
+    lab.wait_until("the address holds the moment", || address(&lab).contains("#m="));
+    let before = address(&lab);
+    lab.get("view-numbers").click();
+    lab.get("n-availability").wait();
+    lab.get("view-lab").click();
+    lab.wait_until("it holds the same moment again", || address(&lab) == before);
+    lab.close();
+}
+
 #[test]
 fn an_address_can_be_written_by_hand() {
     let lab = Lab::open("?scenario=split-brain&at=12+s&seed=7&lang=zh", DESKTOP);

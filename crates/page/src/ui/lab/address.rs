@@ -150,9 +150,8 @@ impl Lab {
         if self.numbers || self.resume_to.is_some() || self.embed.is_some() {
             return;
         }
-        // The browser has just gone back or on, and the page has yet to hear of it: that entry is not to be written over.
-        let is_known = |word: &str| word == self.address || browser::tab_kept(KNOWN).as_deref() == Some(word);
-        if !anew && browser::hash().strip_prefix(MOMENT).is_some_and(|word| !is_known(word)) {
+        // A link or the back button changes the address at once, and the page hears of it later: until then it is left alone.
+        if !anew && self.seen_hash != Some(browser::hash()) {
             return;
         }
         let moment = self.moment();
@@ -162,6 +161,7 @@ impl Lab {
             // The page itself remembers it, too: a browser may keep nothing.
             browser::tab_keep(KNOWN, &word);
             self.address = word;
+            self.seen_hash = Some(browser::hash());
         }
     }
 
@@ -169,6 +169,8 @@ impl Lab {
     #[inline(never)]
     pub fn open_address(&mut self) {
         let (hash, search) = (browser::hash(), browser::search());
+        // The next save puts the moment in the place of `#lab` or `#stage`, even if time stands still.
+        (self.seen_hash, self.saved) = (Some(hash.clone()), None);
         let word = hash.strip_prefix(MOMENT);
         if word == Some(&self.address) {
             return;
