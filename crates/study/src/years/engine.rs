@@ -7,6 +7,9 @@
 //! `lives` has what happens to nodes, `service` who leads, `outside` what befalls several at once, `supports` what the service
 //! leans on beside its nodes, `account` the sums.
 //! `moves` shows the same as a Markov chain, for rare states.
+//!
+//! An event takes some tens of nanoseconds, so calls count: what only special plants need is `#[cold]`, and the path of a plain
+//! failure and repair is inlined.
 
 mod account;
 mod lives;
@@ -212,10 +215,11 @@ impl<'a> Chunk<'a> {
 
     /// What happens next, if that is before the end.
     pub(super) fn step(&mut self, end: Micros) -> bool {
-        let (mut first, mut at) = (0, NEVER);
-        for (node, timer) in self.timers[..usize::from(self.plant.nodes)].iter().enumerate() {
-            if *timer < at {
-                (first, at) = (node, *timer);
+        // A pair needs no loop. The timer of a node that is not there never goes off.
+        let (mut first, mut at) = (usize::from(self.timers[1] < self.timers[0]), self.timers[0].min(self.timers[1]));
+        for node in 2..usize::from(self.plant.nodes) {
+            if self.timers[node] < at {
+                (first, at) = (node, self.timers[node]);
             }
         }
         let of_nodes = at;
@@ -239,6 +243,7 @@ impl<'a> Chunk<'a> {
     }
 
     /// Lets something happen, and settles what it changes.
+    #[inline(always)]
     pub(super) fn happen(&mut self, next: Next) {
         match next {
             Next::Node(node) => self.node_timer(node),
@@ -301,6 +306,7 @@ impl<'a> Chunk<'a> {
     }
 
     /// The first that may lead.
+    #[inline(always)]
     fn heir(&self) -> Option<u8> {
         (0..self.plant.nodes).find(|node| self.is_up(*node) && self.has_everything(*node))
     }

@@ -111,7 +111,7 @@ impl Dice {
     }
 
     /// A time.
-    #[inline]
+    #[inline(always)]
     pub fn draw(&mut self, times: &Times) -> Micros {
         match times {
             Times::Exponential { mean_us } => rounded(self.exponential() * *mean_us as f64),

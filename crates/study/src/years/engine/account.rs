@@ -4,6 +4,7 @@ use super::{Cause, Chunk, Micros, Outage, PREFERRED, Running, YEAR_US};
 
 impl Chunk<'_> {
     /// Notes what has become of the service.
+    #[inline(always)]
     pub(super) fn settle(&mut self) {
         debug_assert!(
             self.leader.is_some() || self.running != Running::Nothing || !self.has_heir() || self.takeover.is_none(),
@@ -56,6 +57,7 @@ impl Chunk<'_> {
         }
     }
 
+    #[inline(always)]
     fn why_down(&self) -> Option<Cause> {
         if self.leader.is_some() || (self.takeover.is_none() && self.up >= self.plant.needed) {
             return self.missing_support();
@@ -78,6 +80,7 @@ impl Chunk<'_> {
     }
 
     /// Counts the time down for one cause, in the years in which it was.
+    #[inline(always)]
     pub(super) fn close_cause(&mut self) {
         let Some(cause) = self.down else { return };
         self.tally.down_us[cause as usize] += u128::from(self.now - self.cause_from);

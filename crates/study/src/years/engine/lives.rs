@@ -4,6 +4,7 @@ use super::{Chunk, Micros, NEVER, Node, Plant, Times};
 use crate::years::times::LONGEST_US;
 
 impl<'a> Chunk<'a> {
+    #[inline(always)]
     pub(super) fn node_timer(&mut self, node: u8) {
         match self.nodes[usize::from(node)] {
             Node::Up => self.fail(node),
@@ -18,6 +19,7 @@ impl<'a> Chunk<'a> {
         }
     }
 
+    #[inline(always)]
     fn fail(&mut self, node: u8) {
         self.tally.failures += 1;
         let served = !self.outside.is_dark(node);
@@ -41,6 +43,7 @@ impl<'a> Chunk<'a> {
         }
     }
 
+    #[inline(always)]
     fn repaired(&mut self, node: u8) {
         self.repairing -= 1;
         if !self.queue.is_empty() {
@@ -73,6 +76,7 @@ impl<'a> Chunk<'a> {
         }
     }
 
+    #[cold]
     fn change_stress(&mut self, before: u8, up: u8) {
         if self.stress.is_empty() || before.max(1) == up.max(1) {
             return;
@@ -85,7 +89,7 @@ impl<'a> Chunk<'a> {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn begin_life(&mut self, node: u8) {
         if self.plain {
             self.timers[usize::from(node)] = self.now + self.dice.draw(&self.plant.up);
@@ -94,6 +98,7 @@ impl<'a> Chunk<'a> {
         }
     }
 
+    #[cold]
     fn begin_special_life(&mut self, node: u8) {
         let place = usize::from(node);
         if let Some(dormancy) = self.dormancy {
@@ -141,6 +146,7 @@ impl<'a> Chunk<'a> {
         }
     }
 
+    #[cold]
     fn wake_from(&mut self, node: u8, dormancy: f64) {
         let place = usize::from(node);
         if self.awake & (1 << node) != 0 {
@@ -177,6 +183,7 @@ impl<'a> Chunk<'a> {
     }
 
     /// Lives stand still, or go on.
+    #[cold]
     pub(super) fn rest(&mut self, resting: bool) {
         self.resting = resting;
         for place in 0..usize::from(self.plant.nodes) {
@@ -189,6 +196,7 @@ impl<'a> Chunk<'a> {
         }
     }
 
+    #[cold]
     pub(super) fn test_later(&mut self, node: u8) {
         let times = self.takeover.and_then(|takeover| takeover.unseen_until.as_ref());
         self.timers[usize::from(node)] = times.map_or(NEVER, |times| self.now + self.dice.draw(times));

@@ -94,6 +94,7 @@ impl Chunk<'_> {
     }
 
     /// Everybody who is up fails, and who was dead unseen is found.
+    #[cold]
     pub(super) fn common_cause(&mut self) {
         for node in 0..self.plant.nodes {
             match self.nodes[usize::from(node)] {
@@ -121,6 +122,7 @@ impl Chunk<'_> {
     }
 
     /// A zone fails, and its nodes are cut off with it; or it is back. What happens to a node by itself goes on beneath.
+    #[cold]
     pub(super) fn zone_timer(&mut self, zone: usize) {
         let plant = self.plant;
         let (was_dark, had_heir) = (self.outside.dark, self.has_heir());
@@ -169,6 +171,7 @@ impl Chunk<'_> {
     }
 
     /// A window begins, or what is maintained is done.
+    #[cold]
     pub(super) fn maintenance_timer(&mut self) {
         let Some(maintenance) = &self.plant.maintenance else { return };
         self.outside.maintenance = NEVER;
@@ -183,6 +186,7 @@ impl Chunk<'_> {
     }
 
     /// Who has a turn is taken down once everybody is up and the service too; who leads hands over first.
+    #[cold]
     pub(super) fn go_on_with_maintenance(&mut self) {
         let Some(maintenance) = &self.plant.maintenance else { return };
         if let Upkeep::Switching(node) = self.outside.upkeep
@@ -267,6 +271,7 @@ impl Chunk<'_> {
     }
 
     /// Whom it needed: those who are maintained, those whose zone has failed, or others.
+    #[cold]
     pub(super) fn why_too_few(&self) -> Cause {
         if self.up >= self.plant.needed {
             return Cause::Stale;

@@ -119,6 +119,7 @@ impl Chunk<'_> {
         }
     }
 
+    #[cold]
     fn hand_over(&mut self) {
         let Some(failback) = self.takeover.and_then(|takeover| takeover.failback.as_ref()) else { return };
         self.handing_over = self.leader.take().unwrap_or(PREFERRED);
@@ -132,6 +133,7 @@ impl Chunk<'_> {
     }
 
     /// Somebody else leads now, if anybody else is left.
+    #[cold]
     fn switched_over(&mut self) {
         let old = self.handing_over;
         let Some(node) = (0..self.plant.nodes).find(|node| *node != old && self.is_up(*node)) else {

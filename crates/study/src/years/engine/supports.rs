@@ -130,6 +130,7 @@ impl Chunk<'_> {
         self.supports.iter().position(|support| support.next() == self.now).unwrap_or(0) as u8
     }
 
+    #[cold]
     pub(super) fn support_timer(&mut self, number: usize) {
         let froze = self.is_frozen();
         let too_long = self.supports[number].goes_off(self.now, &mut self.dice);
