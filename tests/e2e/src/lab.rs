@@ -71,7 +71,12 @@ impl Lab {
             .unwrap_or_else(|error| panic!("no page in {} ({error}): build it with ./dev build", folder.display()));
         let browser = Browser::start();
         browser.resize(size.width, size.height);
-        Self { browser, server, first }
+        let lab = Self { browser, server, first };
+        if let Ok(lag) = env::var("HA_LAB_LAG_MS") {
+            let lag: u32 = lag.parse().expect("HA_LAB_LAG_MS is a number of milliseconds");
+            lab.before_each_page(&format!("const LAG_MS = {lag};\n{}", include_str!("lag.js")));
+        }
+        lab
     }
 
     /// Goes to the page, once more or for the first time, and waits until it is ready.
@@ -80,6 +85,7 @@ impl Lab {
         self.wait(PATIENCE_TO_LOAD, "the page is ready and whole", || {
             self.browser.find("html[data-ready='1']:not([data-part])").is_some()
         });
+        self.browser.settle();
     }
 
     /// Code that runs in every page from the next one on, before the page's own.

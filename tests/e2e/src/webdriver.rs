@@ -15,6 +15,10 @@ use crate::{chromium, firefox};
 /// The name under which WebDriver hands out elements.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
+/// Waits until the page has handled what it was told. After 16 ms of work Yew goes on with a timer, and timers keep their order:
+/// one turn for the message, one for `rendered`, and the same again for what that asks for.
+pub const SETTLE: &str = "for (const _ of [1, 2, 3, 4]) await new Promise((turn) => setTimeout(turn, 4));";
+
 /// A key as WebDriver writes it.
 pub mod key {
     pub const TAB: &str = "\u{e004}";
@@ -70,13 +74,27 @@ impl Browser {
         self.driver().is_firefox()
     }
 
-    /// One call of the protocol, below `/session/{id}`.
+    /// One call of the protocol, below `/session/{id}`. Input is over when the page has handled it.
     ///
     /// # Errors
     ///
     /// What the driver says, when it refuses.
     pub fn command(&self, method: &str, path: &str, body: &Value) -> Result<Value, String> {
-        self.driver().command(method, path, body)
+        let answer = self.driver().command(method, path, body)?;
+        let script = body["script"].as_str().unwrap_or_default();
+        if ["/click", "/value", "/actions"].iter().any(|input| path.ends_with(input))
+            || ["dispatchEvent(", ".click()"].iter().any(|input| script.contains(input))
+        {
+            self.settle();
+        }
+        Ok(answer)
+    }
+
+    /// See [`SETTLE`].
+    pub fn settle(&self) {
+        let script = format!("(async () => {{ {SETTLE} }})().then(arguments[0])");
+        // A click may have closed the page, or left it.
+        drop(self.driver().command("POST", "/execute/async", &json!({"script": script, "args": []})));
     }
 
     fn must(&self, method: &str, path: &str, body: &Value) -> Value {
@@ -121,6 +139,9 @@ impl Browser {
             chromium::resize(self.driver(), width, height)
         };
         done.unwrap_or_else(|error| panic!("{width} × {height}: {error}"));
+        // The page hears of it with the next frame, if it is in sight and has any.
+        self.eval_async("await new Promise((next) => { requestAnimationFrame(next); setTimeout(next, 500) })");
+        self.settle();
     }
 
     /// From now on the page sees somebody who wants less motion.

@@ -37,11 +37,15 @@ impl Component for App {
 
     fn create(ctx: &Context<Self>) -> Self {
         let ask: Ask = ctx.link().callback(|msg| msg);
-        let on_key = ask.clone();
+        let link = ctx.link().clone();
         browser::listen("keydown", move |event| {
             use wasm_bindgen::JsCast as _;
-            if let Ok(key) = event.dyn_into::<KeyboardEvent>() {
-                on_key.emit(Msg::Key(key));
+            if let Some(key) = event.dyn_into::<KeyboardEvent>().ok().filter(|key| !key.default_prevented()) {
+                // After a long frame Yew holds messages back for a moment: by then Space would have scrolled the page.
+                if link.get_component().is_some_and(|app| keys::meaning(&key, &app.lab).is_some()) {
+                    key.prevent_default();
+                }
+                link.send_message(Msg::Key(key));
             }
         });
         let on_whole = ask.clone();
@@ -87,7 +91,6 @@ impl Component for App {
         }
         if let Msg::Key(event) = msg {
             let Some(msg) = keys::meaning(&event, &self.lab) else { return false };
-            event.prevent_default();
             return self.update(ctx, msg);
         }
         // Workers answer a hundred times in a few seconds: the frames show that ten times a second.
@@ -439,6 +442,8 @@ impl App {
         }
         guide::turn(&mut self.lab, Some(dialog));
         self.lab.dialog = Some(dialog);
+        // As soon as it is built: on a slow machine rendered() comes later, and an Escape before that would be lost.
+        yew::platform::spawn_local(async { dialogs::show_modal() });
     }
 
     fn close(&mut self) {

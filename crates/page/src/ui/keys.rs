@@ -53,7 +53,6 @@ pub fn meaning(event: &KeyboardEvent, lab: &Lab) -> Option<Msg> {
         || event.ctrl_key()
         || event.meta_key()
         || event.alt_key()
-        || event.default_prevented()
         || lab.dialog.is_some()
         || lab.class.as_ref().is_some_and(|class| class.hand_out.is_some())
     {

@@ -1,6 +1,6 @@
 //! For everyone: the keyboard alone, screen readers, people who cannot bear motion.
 
-use ha_lab_e2e::webdriver::key;
+use ha_lab_e2e::webdriver::{SETTLE, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 /// Walks with Tab until the focus stands on the element. A hook that Tab cannot reach cannot be used without a mouse.
@@ -62,6 +62,31 @@ fn space_pauses_and_plays_after_a_click_and_presses_what_was_reached_by_tab() {
     lab.css("dialog[open]").wait_gone();
     lab.browser.press(&[key::SPACE]);
     lab.wait_until("it goes on after a dialog", || lab.is_playing());
+    lab.close();
+}
+
+/// After 16 ms of work Yew takes a break until its next timer. Here everything takes longer, and no timer gets its turn.
+#[test]
+fn on_a_slow_machine_a_dialog_opens_at_once_and_space_does_not_scroll() {
+    let lab = Lab::open("?lang=en", DESKTOP);
+    lab.pause();
+    let after = |first: &str, question: &str| {
+        lab.browser.eval_async(&format!(
+            "const {{ Date }} = window, {{ now }} = Date;
+             const press = (key) => document.body.dispatchEvent(new KeyboardEvent('keydown', {{ key, bubbles: true, cancelable: true }}));
+             let time = now();
+             Date.now = () => time;
+             {SETTLE}
+             Date.now = () => time += 20;
+             press('{first}');
+             for (let turn = 0; turn < 20; turn++) await null;
+             Date.now = now;
+             return {question}"
+        ))
+    };
+    assert_eq!(after("n", "press(' ')"), false, "the browser must not scroll for it");
+    lab.wait_until("the lab plays", || lab.is_playing());
+    assert_eq!(after("?", "document.querySelector('dialog').open"), true);
     lab.close();
 }
 
