@@ -6,6 +6,9 @@
   let [held, at, last] = [false, 0, 0];
   // Whoever asks often has worked long: so the lab ends its part of a frame at the same event each time.
   performance.now = () => held ? at += 0.25 : now();
+  // Yew takes a break when this clock says that it has worked long, and frames would be lost.
+  const today = Date.now();
+  Date.now = () => today;
   window.requestAnimationFrame = (draw) => {
     waiting.set(++last, draw);
     const id = last;

@@ -100,14 +100,14 @@ fn back_leads_to_the_run_before() {
 #[test]
 fn an_address_is_not_written_over_before_the_page_has_heard_of_it() {
     let lab = Lab::start(DESKTOP);
-    lab.before_each_page("addEventListener('hashchange', (news) => news.isTrusted && news.stopImmediatePropagation())");
+    lab.before_each_page("addEventListener('hashchange', (news) => window.hears || news.stopImmediatePropagation())");
     lab.visit("?lang=en");
     lab.get("view-numbers").click();
     let saved = || lab.browser.eval("return sessionStorage.getItem('ha-lab.session')");
     let before = saved();
     lab.wait_until("the page has saved its moment", || saved() != before);
     assert_eq!(address(&lab), "?lang=en#numbers");
-    lab.browser.eval("dispatchEvent(new Event('hashchange'))");
+    lab.browser.eval("window.hears = true; dispatchEvent(new Event('hashchange'))");
     lab.get("n-availability").wait();
     lab.close();
 }

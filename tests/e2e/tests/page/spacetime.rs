@@ -1,6 +1,6 @@
 //! The space-time diagram: a lane for each machine, messages between them, and ways to find one.
 
-use ha_lab_e2e::webdriver::key;
+use ha_lab_e2e::webdriver::{SETTLE, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use serde_json::json;
 
@@ -41,6 +41,10 @@ pub fn place_in_diagram(lab: &Lab, lanes: [&str; 2], words: &str) -> (f64, f64) 
     let search = format!(
         "// The diagram moves to the playhead when it is next drawn.
          for (const _ of [1, 2]) await new Promise(requestAnimationFrame);
+         // Each move must be answered before the next. Yew takes a break after 16 ms, so its clock stands still.
+         const {{ Date }} = window, {{ now }} = Date, begun = now();
+         Date.now = () => begun;
+         {SETTLE}
          const canvas = document.getElementById('spacetime'), tip = document.getElementById('st-tip');
          const [a, b] = {lanes:?}
            .map(id => document.querySelector(`[data-testid=lane-${{id}}]`).getBoundingClientRect());
@@ -58,6 +62,7 @@ pub fn place_in_diagram(lab: &Lab, lanes: [&str; 2], words: &str) -> (f64, f64) 
          // At its edge, a line that passes by is as near.
          const [found] = stretches.sort((one, other) => other.length - one.length);
          await send('pointercancel', 0);
+         Date.now = now;
          return [x, found[found.length >> 1] ?? null];"
     );
     let mut place = None;
@@ -82,11 +87,13 @@ fn after_failover() -> Lab {
 fn a_message_is_read_by_pointing_and_chosen_by_a_click_and_the_diagram_is_saved_as_png() {
     let lab = after_failover();
     in_both(&lab, ["vote “yes”", "投票“同意”"], |vote| {
-        let (x, y) = place_in_diagram(&lab, ["1", "2"], vote);
-        lab.wait_until("the message is read", || point_at(&lab, (x, y)).contains(vote));
-        let read = lab.css("#st-tip").text();
-        lab.browser.click_at(x, y);
-        lab.wait_until("it is chosen", || lab.get("st-said").text() == read && lab.clock() < 15.0);
+        // A notice that goes away gives the diagram more room: then the message is elsewhere.
+        lab.wait_until("the message is read and chosen", || {
+            let (x, y) = place_in_diagram(&lab, ["1", "2"], vote);
+            let read = point_at(&lab, (x, y));
+            lab.browser.click_at(x, y);
+            read.contains(vote) && lab.get("st-said").text() == read && lab.clock() < 15.0
+        });
         lab.get("let-go").click();
     });
     lab.get("st-picture").click();

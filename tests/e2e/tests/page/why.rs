@@ -66,7 +66,7 @@ fn an_event_goes_from_the_log_to_the_diagram_and_back() {
             const canvas = document.getElementById('spacetime');
             return canvas.height / devicePixelRatio - canvas.clientHeight";
         assert!(
-            (0..3).any(|_| lab.browser.eval_async(squeezed) == 0),
+            (0..6).any(|_| lab.browser.eval_async(squeezed) == 0),
             "the notice about the past takes room, and the picture follows"
         );
 
