@@ -42,7 +42,9 @@ pub fn move_out(module: &mut Module, id: FunctionId, reached: &[bool]) {
     flow.before(function, &function.block(function.entry_block()).instrs, Locals::new());
     let moved: Vec<(End, Moved)> =
         ends.into_iter().filter_map(|end| Some((end, Moved::new(function, end, &flow, types, locals)?))).collect();
-    for ((seq, from), moved) in moved {
+    let name = funcs.get(id).name.clone().unwrap_or_default();
+    for ((seq, from), mut moved) in moved {
+        moved.builder.name(name.clone());
         let call = Instr::Call(Call { func: moved.builder.finish(moved.takes.clone(), &mut module.funcs) });
         let function = module.funcs.get_mut(id).kind.unwrap_local_mut();
         let instead = moved.connection.instead(function, &moved.takes, call);

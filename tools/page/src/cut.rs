@@ -13,11 +13,12 @@ use walrus::ir::{Call, Const, GlobalGet, GlobalSet, Instr, Load, Store, UnaryOp,
 use walrus::passes::gc;
 use walrus::{
     ConstExpr, DataId, DataKind, ElementId, ElementItems, ElementKind, ExportId, ExportItem, FunctionBuilder,
-    FunctionId, FunctionKind, GlobalId, GlobalKind, LocalId, MemoryId, Module, ModuleConfig, TableId, TypeId, ValType,
+    FunctionId, FunctionKind, GlobalId, GlobalKind, LocalId, MemoryId, Module, TableId, TypeId, ValType,
 };
 
 use crate::cold::{self, each, plain};
 use crate::data::Linked;
+use crate::order::by_name;
 use crate::watch::{places, with_bodies};
 
 /// The name under which the whole program imports the first part.
@@ -25,9 +26,6 @@ const FIRST: &str = "first";
 
 /// Functions with these in their names do the same in every first visit.
 const OURS: [&str; 2] = ["ha_lab", "yew"];
-
-/// What the linker noted for us, and no browser needs.
-pub const OF_THE_LINKER: [&str; 3] = ["linking", "reloc.CODE", "reloc.DATA"];
 
 /// The program in one piece, and which of its [`places`] first visitors reach.
 #[derive(Clone, Copy)]
@@ -44,7 +42,7 @@ pub fn in_two(program: Program, linked: &[u8]) -> Result<(Vec<u8>, Vec<u8>)> {
     let pieces = first.take_data(&later)?;
     let mut whole = Parts::of(program)?;
     whole.take_over(&slots, pieces)?;
-    Ok((first.module.emit_wasm(), whole.module.emit_wasm()))
+    Ok((by_name(&first.module.emit_wasm())?, by_name(&whole.module.emit_wasm())?))
 }
 
 /// The functions of the first part with their sizes in instructions, the largest first: to see what the budget goes for.
@@ -76,11 +74,7 @@ struct Parts {
 
 impl Parts {
     fn of(program: Program) -> Result<Self> {
-        let mut module =
-            ModuleConfig::new().generate_name_section(false).generate_producers_section(false).parse(program.bytes)?;
-        for section in OF_THE_LINKER {
-            module.customs.remove_raw(section);
-        }
+        let mut module = Module::from_buffer(program.bytes)?;
         let (mut stays, mut reached) = (BTreeSet::new(), program.reached);
         for id in with_bodies(&module) {
             let places = places(module.funcs.get(id).kind.unwrap_local()).len();

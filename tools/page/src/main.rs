@@ -19,6 +19,7 @@ mod data;
 mod glue;
 mod html;
 mod offline;
+mod order;
 mod parts;
 mod plain;
 mod single;

@@ -18,11 +18,10 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use anyhow::{Context as _, Result};
-use walrus::ModuleConfig;
 
 use crate::cut::{self, Program};
 use crate::html::{checksum, program};
-use crate::{glue, visit, watch};
+use crate::{glue, order, visit, watch};
 
 /// The files that belong to the program. Their names begin alike and end in what they are.
 struct Page {
@@ -51,13 +50,9 @@ pub fn in_two(folder: &Path, linked: &Path) -> Result<()> {
     fs::write(page.file("_bg.wasm"), first)?;
     fs::write(page.file("_more.wasm"), more)?;
     fs::write(page.file(".js"), glue::with_more(&script, &format!("{}_more.wasm", page.stem))?)?;
-    without_names(&page.folder.join("worker_bg.wasm"))
-}
-
-/// The workers' program stays in one piece; but nobody reads the names of its functions there.
-fn without_names(module: &Path) -> Result<()> {
-    let mut program = ModuleConfig::new().generate_name_section(false).parse(&fs::read(module)?)?;
-    Ok(fs::write(module, program.emit_wasm())?)
+    // The workers' program stays in one piece.
+    let worker = page.folder.join("worker_bg.wasm");
+    Ok(fs::write(&worker, order::by_name(&fs::read(&worker)?)?)?)
 }
 
 impl Page {

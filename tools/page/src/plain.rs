@@ -14,11 +14,10 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use walrus::ModuleConfig;
 use wasm_bindgen_cli_support::Bindgen;
 
-use crate::cut::OF_THE_LINKER;
 use crate::html::checksum;
+use crate::order::by_name;
 use crate::texts::Texts;
 
 /// What `index.html` calls it.
@@ -46,11 +45,7 @@ pub fn write(dist: &Path, linked: &Path, texts: &Texts) -> Result<()> {
     bindgen.generate(&folder)?;
     let [script, module] = ["app.js", "app_bg.wasm"].map(|file| fs::read(folder.join(file)));
     fs::remove_dir_all(&folder)?;
-    let mut module = ModuleConfig::new().generate_name_section(false).parse(&module?)?;
-    for section in OF_THE_LINKER {
-        module.customs.remove_raw(section);
-    }
-    let program = packed(&module.emit_wasm())?;
+    let program = packed(&by_name(&module?)?)?;
     let texts = packed(&serde_json::to_vec(texts)?)?;
     let script = START
         .replace("%TEXTS%", &texts)

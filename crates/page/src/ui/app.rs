@@ -2,10 +2,11 @@
 
 use gloo_render::{AnimationFrame, request_animation_frame};
 use web_sys::KeyboardEvent;
-use yew::{Component, Context, Html, html};
+use yew::{Component, Context, Html};
 
 use super::lab::{Dialog, Lab, Tab, Unusable};
 pub use super::msg::{Ask, Msg, on};
+use super::template::html;
 use super::{
     browser, chosen, compare, dialogs, embed, explain, guide, keys, lesson, numbers, panel, parts, said, share,
     spacetime, stage, timeline, years,

@@ -1,6 +1,6 @@
 //! The chosen event: what led to it as sentences, and its marks on the stage and on the ribbon.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::app::{Ask, Msg, on};
 use super::guide::terms;
@@ -9,6 +9,7 @@ use super::lab::{Lab, Tab};
 use super::log::Kind;
 use super::parts::Button;
 use super::styles::Styles;
+use super::template::html;
 use crate::i18n::why::{let_go, link, why};
 use crate::i18n::{clock, unbroken};
 use crate::sim::MachineId;

@@ -1,6 +1,6 @@
 //! A cluster on the page: its workers' cards, its manager's members, its balancers, and what the inspector says of them.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::app::{Ask, Msg, on};
 use super::browser::by_id;
@@ -10,6 +10,7 @@ use super::lab::{Dialog, Lab, RING};
 use super::parts::{Button, class_list};
 use super::stage::{badge, chip, flags, place};
 use super::styles::Styles;
+use super::template::html;
 use crate::ha::cluster::registry::Registry;
 use crate::ha::cluster::{Gateway, Member, Protocol, Worker};
 use crate::ha::config::ReplicationMode;
@@ -118,6 +119,8 @@ fn card(lab: &Lab, worker: &WorkerView, ask: &Ask) -> Html {
         html! {}
     };
     let more = format!("{}: {name}", t.more_about);
+    // A small card has no room for more beside "restart", nor a large one beside "accept loss"; "break something" has it all.
+    let has_menu = if small { worker.health != Health::Down } else { worker.ownerless.is_empty() };
     html! {
         <article class={classes} style={place(lab.plan.rect(machine))} key={format!("m{machine:?}")}
             data-testid={format!("node-{number}")} data-role="holder" data-state={worker.health.word()}
@@ -139,8 +142,7 @@ fn card(lab: &Lab, worker: &WorkerView, ask: &Ask) -> Html {
             <div class="acts">
                 { kill }
                 if !small || worker.standing == Standing::Spare { { second } }
-                // A small card has no room for more beside "restart", nor a large one beside "accept loss"; "break something" has it all.
-                if if small { worker.health != Health::Down } else { worker.ownerless.is_empty() } {
+                if has_menu {
                     { Button { class: "menu", icon: Some(Icon::Dots), title: &more, ..Button::default() }
                         .html(ask, Msg::Open(Dialog::Faults(machine))) }
                 }

@@ -1,7 +1,8 @@
 //! A QR code on the page.
 
-use yew::{Html, html};
+use yew::Html;
 
+use super::template::html;
 use crate::view::qr;
 
 /// The code of a text; none if it is too long for one.

@@ -3,7 +3,7 @@
 use js_sys::Uint8Array;
 use wasm_bindgen::{JsCast as _, closure::Closure};
 use web_sys::{FileReader, HtmlDialogElement, HtmlInputElement, TextDecoder, TextDecoderOptions};
-use yew::{Event, Html, InputEvent, TargetCast as _, html};
+use yew::{Event, Html, InputEvent, TargetCast as _};
 
 use super::app::{Ask, Msg};
 use super::browser;
@@ -12,6 +12,7 @@ use super::keys::KEYS;
 use super::lab::{Dialog, Lab, Unusable};
 use super::panel::chosen;
 use super::parts::{Button, colon, text};
+use super::template::html;
 use super::{compare, guide, lesson, settings, share, years};
 use crate::i18n::{expected, found, no_text, place, unbroken};
 use crate::scenario::{LARGEST, Problem};

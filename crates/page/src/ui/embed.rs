@@ -6,7 +6,7 @@
 mod host;
 
 use web_sys::MessageEvent;
-use yew::{Html, MouseEvent, html};
+use yew::{Html, MouseEvent};
 
 use super::app::{Ask, Msg};
 use super::browser;
@@ -14,6 +14,7 @@ use super::icons::Icon;
 use super::lab::{Lab, asked_for};
 use super::parts::Button;
 use super::stage;
+use super::template::html;
 use crate::i18n::{live, percent};
 use crate::moment::Moment;
 use crate::sim::SimTime;

@@ -1,9 +1,10 @@
 //! A field for one number. What is typed stays as it is while somebody types; what cannot be read says why.
 
 use web_sys::HtmlInputElement;
-use yew::{Callback, Component, Context, FocusEvent, Html, InputEvent, Properties, TargetCast as _, html};
+use yew::{Callback, Component, Context, FocusEvent, Html, InputEvent, Properties, TargetCast as _};
 
 use super::dialogs::typed;
+use super::template::html;
 use crate::i18n::Lang;
 use crate::view::entry::Entry;
 

@@ -2,7 +2,7 @@
 //!
 //! While it plays, the sentences change twice a second at most. What comes next is looked at in slices, so that no frame waits.
 
-use yew::{Component, Context, Html, Properties, html};
+use yew::{Component, Context, Html, Properties};
 
 use super::app::{Ask, Msg, on};
 use super::browser;
@@ -10,6 +10,7 @@ use super::guide::terms;
 use super::icons::Icon;
 use super::lab::Lab;
 use super::styles::Styles;
+use super::template::html;
 use crate::explain::{Code, Explanation, Outlook, code_at, oldest_write_of, why_not_master};
 use crate::ha::note::Note;
 use crate::i18n::explain::{explanation, guard, obstacle, waiting};
@@ -113,7 +114,7 @@ pub fn corner(lab: &Lab, alarm: Html, ask: &Ask) -> Html {
     html! { <div class="corner" {style}>{ alarm }{ card(lab, ask) }</div> }
 }
 
-/// The sentences, in the free corner of the stage; below it on a phone.
+/// The sentences, in the free corner of the stage; at its lower edge on a phone.
 #[inline(never)]
 pub fn card(lab: &Lab, ask: &Ask) -> Html {
     let t = lab.lang.explain();

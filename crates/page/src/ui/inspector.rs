@@ -1,6 +1,6 @@
 //! The inspector: the log, the selected machine from the inside, and its messages.
 
-use yew::{Event, Html, html};
+use yew::{Event, Html};
 
 use super::app::{Ask, Msg};
 use super::chosen::{Wish, door};
@@ -11,6 +11,7 @@ use super::lab::{Filter, Lab, Tab};
 use super::log::{Log, rows};
 use super::panel::{chosen, tab_button};
 use super::parts::{Button, class_list};
+use super::template::html;
 use crate::ha::cluster::Member;
 use crate::ha::inspect::{Role, log_of};
 use crate::ha::master_standby::DataNode;

@@ -1,9 +1,10 @@
 //! The legend below the stage.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::guide::terms;
 use super::lab::Lab;
+use super::template::html;
 
 /// What the moving marks mean, and how time is shown.
 #[inline(never)]

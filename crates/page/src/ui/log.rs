@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
-use yew::{Html, Properties, component, html};
+use yew::{Html, Properties, component};
 
 use super::app::{Ask, Msg, on};
 use super::icons::Icon;
 use super::lab::{Filter, Lab};
 use super::parts::class_list;
+use super::template::html;
 use crate::ha::Ha;
 use crate::ha::note::Note;
 use crate::i18n::{clock, event, unbroken};

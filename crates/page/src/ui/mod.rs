@@ -37,6 +37,7 @@ mod share;
 mod spacetime;
 mod stage;
 mod styles;
+mod template;
 mod texts;
 mod timeline;
 mod timings;

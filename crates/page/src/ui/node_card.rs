@@ -1,12 +1,13 @@
 //! Draws a node on the stage: name, role, log and buttons.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::app::{Ask, Msg, on};
 use super::icons::Icon;
 use super::lab::{Dialog, Lab};
 use super::parts::{Button, class_list};
 use super::stage::{badge, flags, is_selected, place};
+use super::template::html;
 use crate::i18n::{Doing, text, unbroken};
 use crate::scenario::{Action, Target};
 use crate::view::{self, Cell, Density, Health, NodeView, Wording};

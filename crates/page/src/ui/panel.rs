@@ -2,7 +2,7 @@
 
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlSelectElement;
-use yew::{Event, Html, html};
+use yew::{Event, Html};
 
 use super::app::{Ask, Msg, on};
 use super::chosen::{Wish, door};
@@ -11,6 +11,7 @@ use super::icons::Icon;
 use super::inspector;
 use super::lab::Lab;
 use super::parts::{Button, class_list, colon, comma};
+use super::template::html;
 use super::{lesson, predict, years};
 use crate::i18n::{Label, cause, clock, count, duration, length, live, nines, parts, percent, percent_number, slowest};
 use crate::measure::{Figures, Live, Phases, Response};

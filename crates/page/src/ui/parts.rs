@@ -1,10 +1,11 @@
 //! Small pieces that the whole page is made of, and its header.
 
-use yew::{AttrValue, Html, classes, html};
+use yew::{AttrValue, Html};
 
 use super::app::{Ask, Msg, on};
 use super::icons::Icon;
 use super::lab::{Dialog, Lab};
+use super::template::html;
 use crate::i18n::{Lang, text};
 use crate::view::form::Page;
 
@@ -147,12 +148,13 @@ pub fn preferences(lab: &Lab, ask: &Ask) -> Html {
 }
 
 /// Classes from words that hold.
-pub fn class_list(parts: &[(&'static str, bool)]) -> yew::Classes {
-    let mut classes = classes!();
-    for (name, holds) in parts {
-        if *holds {
-            classes.push(*name);
+pub fn class_list(parts: &[(&'static str, bool)]) -> String {
+    let mut classes = String::new();
+    for (name, _) in parts.iter().filter(|(name, holds)| *holds && !name.is_empty()) {
+        if !classes.is_empty() {
+            classes.push(' ');
         }
+        classes.push_str(name);
     }
     classes
 }

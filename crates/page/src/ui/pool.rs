@@ -1,12 +1,13 @@
 //! A pool on the page: its nodes' cards, its balancers, and what is configured.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::app::{Ask, Msg, on};
 use super::icons::Icon;
 use super::lab::{Dialog, Lab};
 use super::parts::{Button, class_list};
 use super::stage::{badge, chip, flags, place};
+use super::template::html;
 use crate::ha::pool::inspect::{Load, Pressure, Standing, balancers, load, options};
 use crate::ha::pool::{Strategy, WINDOW};
 use crate::i18n::{PoolOptions, pool, status};

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use yew::{Event, Html, InputEvent, html};
+use yew::{Event, Html, InputEvent};
 
 use super::app::{Ask, Msg, on};
 use super::dialogs::typed;
@@ -11,6 +11,7 @@ use super::icons::Icon;
 use super::lab::{Lab, Tab};
 use super::panel::chosen;
 use super::styles::Styles;
+use super::template::html;
 use crate::i18n::predict::{
     a_year, assumption, breach, conclusion, few, model, once_wrong, part, phase, reckoned, verdict,
 };

@@ -5,7 +5,7 @@ mod fields;
 
 use serde_json::Value;
 use web_sys::HtmlTextAreaElement;
-use yew::{Html, InputEvent, TargetCast as _, html};
+use yew::{Html, InputEvent, TargetCast as _};
 
 use super::app::{Ask, Msg, on};
 use super::compare::Wish;
@@ -14,6 +14,7 @@ use super::icons::Icon;
 use super::lab::{Dialog, Lab};
 use super::parts::colon;
 use super::styles::Styles;
+use super::template::html;
 use crate::i18n::{Lang, about, expected};
 use crate::scenario::Problem;
 use crate::view::form::{self, Draft, Field, Page, field_of};

@@ -3,7 +3,7 @@
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::js_sys::{Array, Function, Reflect};
 use web_sys::{HtmlCanvasElement, HtmlElement, HtmlInputElement};
-use yew::{Html, TargetCast as _, html};
+use yew::{Html, TargetCast as _};
 
 use super::app::{Ask, Msg};
 use super::browser;
@@ -12,6 +12,7 @@ use super::dialogs::frame;
 use super::lab::Lab;
 use super::parts::{Button, text};
 use super::styles::Styles;
+use super::template::html;
 use crate::i18n::{clock, no_code};
 use crate::moment::unpack;
 use crate::view::figure::{Look, Palette, What, spacetime_as};

@@ -1,7 +1,7 @@
 //! The stage: clients, router, nodes and the wires between them. Still parts are HTML and SVG; what moves is
 //! painted on the canvas.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::app::{Ask, Msg, on};
 use super::icons::Icon;
@@ -9,6 +9,7 @@ use super::lab::{Dialog, Lab};
 use super::node_card::card;
 use super::parts::{Button, class_list};
 use super::said::{alarm, hint, notice, story};
+use super::template::html;
 use crate::ha::cluster::{EnsembleConfig, Protocol, Reads};
 use crate::ha::config::{Decision, ReplicationMode, Router};
 use crate::ha::pool::inspect::Pressure;

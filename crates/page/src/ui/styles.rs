@@ -2,9 +2,10 @@
 
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::js_sys::{Array, Function, Reflect};
-use yew::{Component, Context, Html, Properties, html};
+use yew::{Component, Context, Html, Properties};
 
 use super::browser;
+use super::template::html;
 
 /// Where a document keeps such sheets.
 const ADOPTED: &str = "adoptedStyleSheets";

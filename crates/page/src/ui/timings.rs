@@ -1,11 +1,12 @@
 //! The defaults of real systems, each with its sources and with what the lab leaves out of it.
 
 use serde_json::Value;
-use yew::{Html, html};
+use yew::Html;
 
 use super::app::{Ask, Msg, on};
 use super::lab::Lab;
 use super::parts::text;
+use super::template::html;
 use crate::scenario::timings::{Sourced, Status, timings};
 
 /// All of them; the one that the draft already follows is marked.

@@ -84,6 +84,7 @@ mod history;
 mod incident;
 mod ledger;
 pub mod limits;
+pub mod loops;
 mod nodes;
 mod phases;
 mod probe;

@@ -8,9 +8,8 @@ use super::flights::Flights;
 use super::{Ledger, Promises, limits};
 use crate::ha::message::Timer;
 use crate::ha::note::Note;
-use crate::ha::roles::Watch;
 use crate::ha::{Config, Ha};
-use crate::sim::{Event, Origin, SimTime, Sink, Tier, TraceHash, World};
+use crate::sim::{Event, Origin, SimTime, Sink, Tier, TraceHash};
 
 /// An event, when it happened, and its number in the trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,12 +83,6 @@ impl Recorder {
         let memory = Memory { ring: VecDeque::new(), ring_next: 0, story: Vec::new(), story_next: 0, story_cut: false };
         Self { instant, memory, heard: Heard::default() }
     }
-}
-
-/// Runs the next event; false if there is none. The world's loop for the player is compiled here, where it is to be fast:
-/// because [`World::advance`] is never inlined, the crates above take it from here.
-pub fn advance(world: &mut World<Ha>, recorder: &mut Watch<'_, Recorder>) -> bool {
-    world.advance(recorder)
 }
 
 impl Sink<Ha> for Recorder {

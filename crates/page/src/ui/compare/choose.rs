@@ -1,12 +1,13 @@
 //! The dialog in which one says what should be another.
 
-use yew::{Event, Html, html};
+use yew::{Event, Html};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::lab::{Dialog, Lab};
 use super::super::panel::chosen;
 use super::super::parts::text;
 use super::super::styles::Styles;
+use super::super::template::html;
 use super::{STYLE, Wish};
 use crate::view::compare::{kin, offers};
 use crate::view::form::Page;

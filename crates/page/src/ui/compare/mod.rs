@@ -9,12 +9,13 @@ mod side;
 mod stages;
 mod worlds;
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::app::{Ask, Msg};
 use super::browser;
 use super::lab::{Dialog, Lab};
 use super::parts::Button;
+use super::template::html;
 use super::workers::Told;
 use crate::compare::{Difference, Parting};
 use crate::ha::Part;

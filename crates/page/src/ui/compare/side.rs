@@ -1,12 +1,13 @@
 //! The panel of a comparison: where the runs part, their figures with the difference, and many worlds.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg, on};
 use super::super::guide::terms;
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::styles::Styles;
+use super::super::template::html;
 use super::{Beside, STYLE, Wish, both, worlds};
 use crate::compare::{Row, side_by_side};
 use crate::i18n::{clock, compare as say};

@@ -1,12 +1,13 @@
 //! Both stages, and what happened on each.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg, on};
 use super::super::guide::terms;
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::said::{alarm, notice};
+use super::super::template::html;
 use super::super::{legend, stage};
 use super::{Wish, both};
 use crate::i18n::{compare as say, tale};

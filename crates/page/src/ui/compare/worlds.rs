@@ -1,10 +1,11 @@
 //! The same comparison in a hundred worlds: played by the workers, shown as small heaps on one scale.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg, on};
 use super::super::guide::terms;
 use super::super::lab::Lab;
+use super::super::template::html;
 use super::super::workers::{Crew, Told, Trouble, Turn};
 use super::super::years::card::bar;
 use super::Wish;

@@ -1,13 +1,14 @@
 //! The card about a term: what it is, what real systems call it, and the scenario that shows it.
 
 use web_sys::Element;
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg};
 use super::super::browser;
 use super::super::icons::Icon;
 use super::super::lab::{Dialog, Lab};
 use super::super::parts::{Button, text};
+use super::super::template::html;
 use super::{Guide, focus_soon, place_of, terms};
 use crate::scenario::{parse, presets};
 use crate::view::guide::{SYSTEMS, Sign, Term, signs};

@@ -1,8 +1,9 @@
 //! Members, majority, losses survived: the table that every cluster is built by, with the ensemble that runs marked in it.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::lab::Lab;
+use super::super::template::html;
 use super::terms;
 use crate::i18n::guide::now_up;
 use crate::view::Quorum;

@@ -1,12 +1,13 @@
 //! The way on: after the first failover to the first lesson, and after a ready scenario to the next one.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg, on};
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::lesson;
 use super::super::parts::text;
+use super::super::template::html;
 use super::place_of;
 use crate::scenario::{Scenario, Text, parse, presets};
 use crate::view::guide::next;

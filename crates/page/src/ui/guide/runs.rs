@@ -1,10 +1,11 @@
 //! One machine dies, and five systems answer: what four big words mean, side by side. Each run is played here, one after the other.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg};
 use super::super::lab::Lab;
 use super::super::parts::text;
+use super::super::template::html;
 use super::super::texts;
 use super::card::watch;
 use super::{Guide, Text, Wish};

@@ -1,12 +1,13 @@
 //! The ready scenarios by what people ask, and a search that knows symptoms, systems and both languages.
 
-use yew::{Html, InputEvent, html};
+use yew::{Html, InputEvent};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::dialogs::typed;
 use super::super::icons::Icon;
 use super::super::lab::{Dialog, Lab};
 use super::super::parts::text;
+use super::super::template::html;
 use super::on::{next_up, played};
 use super::{Wish, place_of};
 use crate::i18n::guide::{level, minutes};

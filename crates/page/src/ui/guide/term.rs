@@ -2,11 +2,12 @@
 
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
-use yew::{Callback, Html, KeyboardEvent, MouseEvent, TargetCast as _, html};
+use yew::{Callback, Html, KeyboardEvent, MouseEvent, TargetCast as _};
 
 use super::super::app::Msg;
 use super::super::lab::Lab;
 use super::super::styles::Styles;
+use super::super::template::html;
 use super::Wish;
 
 const STYLE: &str = include_str!("../../../../../assets/styles/guide.css");

@@ -3,12 +3,13 @@
 use std::cmp::Ordering;
 
 use web_sys::js_sys::{Array, JsString, Object};
-use yew::{Html, InputEvent, html};
+use yew::{Html, InputEvent};
 
 use super::super::app::{Ask, Msg};
 use super::super::dialogs::typed;
 use super::super::lab::Lab;
 use super::super::parts::{Button, text};
+use super::super::template::html;
 use super::card::{about, watch};
 use super::{Text, Wish};
 use crate::view::guide::Glossary;

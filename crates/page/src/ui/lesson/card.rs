@@ -1,12 +1,13 @@
 //! The lesson beside the stage: at which step it is, what is said there, what is asked, and the way on.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg};
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::parts::Button;
 use super::super::styles::Styles;
+use super::super::template::html;
 use super::{Class, STYLE, Wish, chapter, explained, judge, program, question};
 use crate::i18n::step_of;
 use crate::view::lesson::{Move, Playing, either};

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg, on};
 use super::super::browser;
 use super::super::lab::Lab;
+use super::super::template::html;
 use super::super::texts;
 use super::{Wish, run};
 use crate::i18n::Lang;

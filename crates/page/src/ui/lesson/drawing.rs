@@ -1,13 +1,14 @@
 //! The paper on which a reader draws how availability will go, and on which the run then draws how it went.
 
 use web_sys::PointerEvent;
-use yew::{Html, KeyboardEvent, html};
+use yew::{Html, KeyboardEvent};
 
 use super::super::app::{Ask, Msg};
 use super::super::browser;
 use super::super::entry::NumberField;
 use super::super::lab::Lab;
 use super::super::parts::class_list;
+use super::super::template::html;
 use super::Wish;
 use super::question::Mode;
 use crate::i18n::forecast as say;

@@ -1,7 +1,7 @@
 //! A question that the run answers: the reader clicks a machine on the stage, or draws a line; that stands, the run goes on, and
 //! what came of it is told beside what was expected.
 
-use yew::{Html, KeyboardEvent, html};
+use yew::{Html, KeyboardEvent};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::browser;
@@ -9,6 +9,7 @@ use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::parts::{Button, class_list};
 use super::super::stage::place;
+use super::super::template::html;
 use super::question::{Mode, item};
 use super::{Wish, drawing, pair, paragraphs, question, run};
 use crate::i18n::{Lang, Names, forecast as say};

@@ -1,6 +1,6 @@
 //! The window for the hall: the stage, one figure, and large type. All the rest is in the lecturer's window.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg};
 use super::super::browser;
@@ -11,6 +11,7 @@ use super::super::lab::Lab;
 use super::super::parts::{Button, text};
 use super::super::stage;
 use super::super::styles::Styles;
+use super::super::template::html;
 use super::{Class, STYLE, Wish, pair, paragraphs, question};
 use crate::i18n::{clock, percent};
 

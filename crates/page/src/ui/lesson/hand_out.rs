@@ -1,6 +1,6 @@
 //! A lesson on paper: a card for each step, with its address. Students get the questions, the lecturer the answers as well.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg};
 use super::super::browser;
@@ -8,6 +8,7 @@ use super::super::code;
 use super::super::lab::Lab;
 use super::super::parts::{Button, class_list};
 use super::super::styles::Styles;
+use super::super::template::html;
 use super::{Class, STYLE, Wish, drawing, forecast, line_of, paragraphs};
 use crate::i18n::step_of;
 use crate::lesson::{Came, Question, Step};

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg, on};
 use super::super::browser;
 use super::super::icons::Icon;
 use super::super::lab::{Dialog, Lab};
 use super::super::parts::{Button, class_list};
+use super::super::template::html;
 use super::super::workers::{Crew, Told, Trouble, Turn};
 use super::super::years::card::{bar, said};
 use super::{Class, Wish};

@@ -2,7 +2,7 @@
 
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
-use yew::{Html, InputEvent, html};
+use yew::{Html, InputEvent};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::dialogs::complaint;
@@ -12,6 +12,7 @@ use super::super::lab::Lab;
 use super::super::panel::chosen;
 use super::super::parts::{Button, class_list, text};
 use super::super::styles::Styles;
+use super::super::template::html;
 use super::{Class, STYLE, Wish};
 use crate::i18n::{Lang, clock};
 use crate::lesson::{Foreseen, Question, Step, limits};

@@ -20,13 +20,14 @@ mod speaker;
 
 use std::collections::BTreeSet;
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::app::{Ask, Msg};
 use super::browser;
 use super::guide::terms;
 use super::lab::{Dialog, Lab, Unusable, asked_for};
 use super::styles::Styles;
+use super::template::html;
 use crate::i18n::unbroken;
 use crate::lesson::{Came, Chapter, Lesson};
 use crate::scenario::{Problem, Text};

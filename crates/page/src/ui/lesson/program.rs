@@ -3,12 +3,13 @@
 
 use wasm_bindgen::{JsCast as _, JsValue, closure::Closure};
 use web_sys::{ErrorEvent, MessageEvent, Worker};
-use yew::{Html, InputEvent, TargetCast as _, html};
+use yew::{Html, InputEvent, TargetCast as _};
 
 use super::super::app::{Ask, Msg};
 use super::super::browser;
 use super::super::lab::Lab;
 use super::super::parts::Button;
+use super::super::template::html;
 use super::{Wish, chapter};
 use crate::sim::SimTime;
 use crate::view::lesson::Playing;

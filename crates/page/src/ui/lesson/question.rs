@@ -1,6 +1,6 @@
 //! A question: chosen by who plays alone, or counted hand by hand; the right answer comes last.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg, on};
 use super::super::browser;
@@ -8,6 +8,7 @@ use super::super::entry::NumberField;
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::parts::{Button, class_list};
+use super::super::template::html;
 use super::{Wish, forecast, line_of, pair, paragraphs, run};
 use crate::lesson::{Choice, Question};
 use crate::view::entry::Entry;

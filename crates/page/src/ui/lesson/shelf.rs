@@ -2,10 +2,11 @@
 
 use std::sync::OnceLock;
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg, on};
 use super::super::lab::{Dialog, Lab};
+use super::super::template::html;
 use super::Wish;
 use crate::lesson::{Lesson, ready};
 use crate::scenario::Text;

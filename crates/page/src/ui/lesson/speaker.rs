@@ -1,12 +1,13 @@
 //! The lecturer's column: the time, the notes, what comes next, and what the hall shows.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::app::{Ask, Msg};
 use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::parts::{Button, class_list};
 use super::super::styles::Styles;
+use super::super::template::html;
 use super::{Class, STYLE, Wish, card, pair, paragraphs, question};
 use crate::view::lesson::{Playing, either};
 

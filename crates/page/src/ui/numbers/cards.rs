@@ -1,12 +1,13 @@
 //! The result, and the cards below it.
 
-use yew::{Event, Html, html};
+use yew::{Event, Html};
 
 use super::super::app::{Ask, Msg};
 use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::panel::chosen;
 use super::super::parts::{class_list, colon};
+use super::super::template::html;
 use super::charts::{BAR_ROW, Curve, Frame, Lines, bar_chart, share_head, table, time_head};
 use super::{Wish, fields};
 use crate::i18n::Label;

@@ -1,9 +1,10 @@
 //! Charts as SVG, with a table and a file behind each.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::browser;
 use super::super::lab::Lab;
+use super::super::template::html;
 use crate::i18n::numbers as say;
 use crate::view::chart::{Bar, Cell, Scale, csv, labels, line};
 use crate::view::{saved, tenths};

@@ -1,13 +1,14 @@
 //! Which architecture fits: questions on the left; on the right what came of playing every design, one run after the other.
 
 use gloo_timers::callback::Timeout;
-use yew::{Event, Html, html};
+use yew::{Event, Html};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::browser;
 use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::panel::chosen;
+use super::super::template::html;
 use super::super::years::card::bar;
 use super::{Wish as Numbers, fields};
 use crate::i18n::{Label, choose as say, numbers};

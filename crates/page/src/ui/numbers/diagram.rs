@@ -1,11 +1,12 @@
 //! The diagram as SVG: each block can be reached by the keyboard, and the weakest is marked by shape, word and colour.
 
-use yew::{Callback, FocusEvent, Html, KeyboardEvent, MouseEvent, html};
+use yew::{Callback, FocusEvent, Html, KeyboardEvent, MouseEvent};
 
 use super::super::app::{Ask, Msg};
 use super::super::browser;
 use super::super::lab::Lab;
 use super::super::parts::{class_list, comma};
+use super::super::template::html;
 use super::editor::{Do, acts, focus_fields};
 use super::{Wish, cards};
 use crate::i18n::Lang;

@@ -1,13 +1,14 @@
 //! Editing a diagram: the fields of the block that is looked at, the acts, files, and what is kept for the next visit.
 
 use web_sys::HtmlInputElement;
-use yew::{Event, Html, InputEvent, KeyboardEvent, MouseEvent, TargetCast as _, html};
+use yew::{Event, Html, InputEvent, KeyboardEvent, MouseEvent, TargetCast as _};
 
 use super::super::app::{Ask, Msg};
 use super::super::browser;
 use super::super::dialogs::{read, typed};
 use super::super::lab::Lab;
 use super::super::panel::chosen;
+use super::super::template::html;
 use super::{Wish, diagram};
 use crate::i18n::numbers as say;
 use crate::i18n::{Label, Lang};

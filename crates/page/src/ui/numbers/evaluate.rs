@@ -1,13 +1,14 @@
 //! A real system evaluated: its list of incidents on the left, what it comes to on the right, and the way into the lab.
 
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
-use yew::{Event, Html, InputEvent, TargetCast as _, html};
+use yew::{Event, Html, InputEvent, TargetCast as _};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::dialogs::{read_table, typed};
 use super::super::guide::{terms, watch};
 use super::super::lab::Lab;
 use super::super::panel::chosen;
+use super::super::template::html;
 use super::charts::{BAR_ROW, Frame, bar_chart, table};
 use super::{Part, Wish as Numbers, fields};
 use crate::i18n::evaluate as say;

@@ -1,6 +1,6 @@
 //! The inputs: a slider and a field for each, its unit, and what is wrong with it.
 
-use yew::{Event, Html, InputEvent, html};
+use yew::{Event, Html, InputEvent};
 
 use super::super::app::{Ask, Msg};
 use super::super::dialogs::typed;
@@ -8,6 +8,7 @@ use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::panel::chosen;
 use super::super::parts::{class_list, colon};
+use super::super::template::html;
 use super::{Wish, editor};
 use crate::i18n::Label;
 use crate::i18n::numbers::{architecture, input, unit, wrong};

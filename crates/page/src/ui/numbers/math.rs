@@ -1,8 +1,9 @@
 //! The formula as `MathML`: with symbols, with the present numbers, and what each symbol means.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::lab::Lab;
+use super::super::template::html;
 use crate::i18n::Lang;
 use crate::i18n::numbers::{digits, share, symbol};
 use crate::theory::explore::Symbol;

@@ -14,11 +14,12 @@ mod math;
 mod ranking;
 
 pub use choose::Adviser;
-use yew::{Html, MouseEvent, html};
+use yew::{Html, MouseEvent};
 
 use super::app::{Ask, Msg, on};
 use super::lab::{Dialog, Lab};
 use super::styles::Styles;
+use super::template::html;
 use super::{browser, dialogs, guide, parts, said, years};
 use crate::theory::explore::{Architecture, Basis, Input};
 use crate::view::desk::{Desk, Field};

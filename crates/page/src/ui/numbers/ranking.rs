@@ -1,10 +1,11 @@
 //! What each block of a diagram contributes, as a table that also stands for the drawing; and what would help most.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::browser;
 use super::super::lab::Lab;
 use super::super::parts::{class_list, colon};
+use super::super::template::html;
 use super::cards::{percent, tile};
 use crate::i18n::numbers as say;
 use crate::theory::Share;

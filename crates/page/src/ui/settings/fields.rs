@@ -4,7 +4,7 @@ use gloo_timers::callback::Timeout;
 use serde_json::{Value, json};
 use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
-use yew::{Event, Html, InputEvent, MouseEvent, Properties, TargetCast as _, component, html, use_state};
+use yew::{Event, Html, InputEvent, MouseEvent, Properties, TargetCast as _, component, use_state};
 
 use super::super::app::{Ask, Msg};
 use super::super::browser;
@@ -14,6 +14,7 @@ use super::super::icons::Icon;
 use super::super::lab::Lab;
 use super::super::panel;
 use super::super::parts::class_list;
+use super::super::template::html;
 use super::mark;
 use crate::i18n::{Lang, about, expected, should_be};
 use crate::scenario::{Expected, Problem};
@@ -259,7 +260,7 @@ impl Sheet<'_> {
                     };
                     html! {
                         <button type="button" key={place} aria-pressed={has(choice).to_string()} title={choice.explain} {onclick}>
-                            { choice.name.clone() }
+                            { &*choice.name }
                         </button>
                     }
                 }) }
@@ -301,7 +302,7 @@ fn choice(ask: &Ask, choices: &[Choice], (pointer, value): (&str, &Value), (id, 
     };
     let mut groups: Vec<(&'static str, Vec<Html>)> = Vec::new();
     for (place, choice) in choices.iter().enumerate() {
-        let option = html! { <option selected={here == Some(place)}>{ choice.name.clone() }</option> };
+        let option = html! { <option selected={here == Some(place)}>{ &*choice.name }</option> };
         match groups.last_mut().filter(|(group, _)| *group == choice.group) {
             Some((_, options)) => options.push(option),
             None => groups.push((choice.group, vec![option])),

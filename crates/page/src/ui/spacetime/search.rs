@@ -1,6 +1,6 @@
 //! The search field: parts of a question are chosen from what there is, and the finds gone through.
 
-use yew::{Html, InputEvent, KeyboardEvent, PointerEvent, TargetCast as _, html};
+use yew::{Html, InputEvent, KeyboardEvent, PointerEvent, TargetCast as _};
 
 use super::{Shown, Wish};
 use crate::i18n::spacetime::finds;
@@ -8,6 +8,7 @@ use crate::ui::app::{Ask, Msg};
 use crate::ui::icons::Icon;
 use crate::ui::lab::Lab;
 use crate::ui::parts::Button;
+use crate::ui::template::html;
 use crate::view::spacetime::{Suggestion, piece};
 
 /// The field.

@@ -1,6 +1,6 @@
 //! The elements around the canvas: the switch to the stage, tools, names of the lanes, and what is folded away.
 
-use yew::{Html, KeyboardEvent, html};
+use yew::{Html, KeyboardEvent};
 
 use super::gestures::{Does, pointer, wheel};
 use super::{ID, Shown, Wish, on, search};
@@ -12,6 +12,7 @@ use crate::ui::lab::Lab;
 use crate::ui::parts::{Button, class_list};
 use crate::ui::said::notice;
 use crate::ui::styles::Styles;
+use crate::ui::template::html;
 use crate::view::spacetime::{Family, Spacing, colour, family, told};
 use crate::view::whole;
 

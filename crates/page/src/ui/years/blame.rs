@@ -1,10 +1,11 @@
 //! On which blocks the downtime of a diagram hung, as the years show it and as theory says.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::numbers::charts::{BAR_ROW, Frame, bar_chart, share_head, table};
+use super::super::template::html;
 use super::{Drawn, Figures};
 use crate::i18n::numbers as figure;
 use crate::i18n::years as say;

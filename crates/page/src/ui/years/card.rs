@@ -1,12 +1,13 @@
 //! The part of the Numbers view that simulates the architecture chosen there.
 
-use yew::{Event, Html, InputEvent, html};
+use yew::{Event, Html, InputEvent};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::dialogs::typed;
 use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::panel::chosen;
+use super::super::template::html;
 use super::super::workers::Trouble;
 use super::results;
 use super::{AMOUNTS, Drawn, Subject, Wish, Years};

@@ -5,7 +5,7 @@
 //! 3. They simulate years of the plant that comes of it, and the same figures and charts are shown as in the Numbers view.
 //! 4. The longest outage opens in the lab. What was played before is kept, and one comes back to it by a button or by undo.
 
-use yew::{Event, Html, InputEvent, html};
+use yew::{Event, Html, InputEvent};
 
 use super::super::app::{Ask, Msg, on};
 use super::super::dialogs::typed;
@@ -15,6 +15,7 @@ use super::super::numbers;
 use super::super::panel::chosen;
 use super::super::parts::Button;
 use super::super::styles::Styles;
+use super::super::template::html;
 use super::super::workers::{Crew, Told, Turn};
 use super::{Subject, Wish, Years, card, results};
 use crate::ha::shape::Masters;

@@ -1,13 +1,14 @@
 //! What a study of years has come to: figures beside the exact ones, causes, the downtime of a year, and the interval as it
 //! narrows. The same in the Numbers view and in the lab.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::super::browser;
 use super::super::guide::terms;
 use super::super::lab::Lab;
 use super::super::numbers::charts::{BAR_ROW, Frame, bar_chart, saved_as, share_head, table, time_head};
 use super::super::parts::colon;
+use super::super::template::html;
 use super::blame::blame;
 use super::{Figures, Known, Shown, Subject, year_s};
 use crate::i18n::numbers as figure;
@@ -81,25 +82,21 @@ fn figures(lab: &Lab, shown: &Shown, found: &Figures) -> Html {
                     <h3>{ t.observed }</h3>
                     <p class="y-big" data-testid="y-availability">{ percent(estimate.unavailability) }</p>
                     <p class="fine" data-testid="y-interval">
-                        { match interval {
-                            Some((low, high)) => html! {
-                                <>{ t.interval }{ colon(lang) }<b>{ percent(high) }{ " – " }{ percent(low) }</b></>
-                            },
-                            None => html! { <b>{ t.too_few }</b> },
-                        } }
+                        if let Some((low, high)) = interval {
+                            { t.interval }{ colon(lang) }<b>{ percent(high) }{ " – " }{ percent(low) }</b>
+                        } else {
+                            <b>{ t.too_few }</b>
+                        }
                     </p>
                 </div>
                 <div>
                     <h3>{ t.exactly }</h3>
-                    { match exact {
-                        Some((exact, verdict)) => html! {
-                            <>
-                                <p class="y-big" data-testid="y-exact">{ exact }</p>
-                                if let Some(verdict) = verdict { <p class="fine" data-testid="y-verdict">{ verdict }</p> }
-                            </>
-                        },
-                        None => html! { <p class="fine" data-testid="y-no-model">{ terms(lab, t.no_model) }</p> },
-                    } }
+                    if let Some((exact, verdict)) = exact {
+                        <p class="y-big" data-testid="y-exact">{ exact }</p>
+                        if let Some(verdict) = verdict { <p class="fine" data-testid="y-verdict">{ verdict }</p> }
+                    } else {
+                        <p class="fine" data-testid="y-no-model">{ terms(lab, t.no_model) }</p>
+                    }
                 </div>
             </div>
             if found.is_rare() { <p class="fine" data-testid="y-rare">{ terms(lab, t.rare) }</p> }

@@ -1,0 +1,129 @@
+//! Writes a module for browsers: without the names of its functions, and with the functions in the order of those names.
+//!
+//! gzip looks 32 KB back. By name, the copies of a generic function and the functions of a file stand together, and are
+//! found there; `walrus` alone orders by size. Nothing else about the module changes.
+
+use std::convert::Infallible;
+
+use anyhow::Result;
+use wasm_encoder::reencode::{Error, Reencode};
+use wasm_encoder::{CodeSection, FunctionSection};
+use wasmparser::{
+    CodeSectionReader, CustomSectionReader, FunctionSectionReader, KnownCustom, Name, Parser, Payload, TypeRef,
+};
+
+/// Of a module that has its names, whatever else it has in custom sections.
+pub fn by_name(bytes: &[u8]) -> Result<Vec<u8>> {
+    let mut module = wasm_encoder::Module::new();
+    Order::of(bytes)?.parse_core_module(&mut module, Parser::new(0), bytes)?;
+    Ok(module.finish())
+}
+
+struct Order {
+    /// The functions with bodies in their new order, each by its old place among those.
+    bodies: Vec<usize>,
+    /// The new number of each function; imported ones come first and keep theirs.
+    numbers: Vec<u32>,
+}
+
+impl Order {
+    fn of(bytes: &[u8]) -> Result<Self> {
+        let (mut imported, mut names) = (0, Vec::new());
+        for payload in Parser::new(0).parse_all(bytes) {
+            match payload? {
+                Payload::ImportSection(imports) => {
+                    for import in imports.into_imports() {
+                        imported += usize::from(matches!(import?.ty, TypeRef::Func(_)));
+                    }
+                }
+                Payload::FunctionSection(functions) => names = vec![""; imported + functions.count() as usize],
+                Payload::CustomSection(custom) => {
+                    let KnownCustom::Name(lists) = custom.as_known() else { continue };
+                    for list in lists {
+                        let Name::Function(list) = list? else { continue };
+                        for naming in list {
+                            let naming = naming?;
+                            names[naming.index as usize] = naming.name;
+                        }
+                    }
+                }
+                _ => {}
+            }
+        }
+        let mut bodies: Vec<usize> = (0..names.len() - imported).collect();
+        bodies.sort_by_key(|body| names[imported + body]);
+        let mut numbers: Vec<u32> = (0..names.len() as u32).collect();
+        for (new, old) in bodies.iter().enumerate() {
+            numbers[imported + old] = (imported + new) as u32;
+        }
+        Ok(Self { bodies, numbers })
+    }
+}
+
+impl Reencode for Order {
+    type Error = Infallible;
+
+    fn function_index(&mut self, function: u32) -> Result<u32, Error> {
+        Ok(self.numbers[function as usize])
+    }
+
+    fn parse_function_section(&mut self, new: &mut FunctionSection, old: FunctionSectionReader) -> Result<(), Error> {
+        let types = old.into_iter().collect::<Result<Vec<_>, _>>()?;
+        for body in &self.bodies {
+            new.function(types[*body]);
+        }
+        Ok(())
+    }
+
+    fn parse_code_section(&mut self, new: &mut CodeSection, old: CodeSectionReader) -> Result<(), Error> {
+        let old = old.into_iter().collect::<Result<Vec<_>, _>>()?;
+        self.bodies.clone().into_iter().try_for_each(|body| self.parse_function_body(new, old[body].clone()))
+    }
+
+    fn parse_custom_section(&mut self, _: &mut wasm_encoder::Module, _: CustomSectionReader) -> Result<(), Error> {
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use walrus::ir::{Call, Const, Instr, Value};
+    use walrus::{ExportItem, FunctionBuilder, FunctionId, Module};
+
+    use super::*;
+
+    #[test]
+    fn functions_stand_by_name_and_every_call_still_finds_its_own() {
+        let mut module = Module::default();
+        let nothing = module.types.add(&[], &[]);
+        let (imported, _) = module.add_import_func("host", "z", nothing);
+        let mut add = |name: &str, mark: i32, calls: FunctionId| {
+            let mut builder = FunctionBuilder::new(&mut module.types, &[], &[]);
+            builder.name(name.into()).func_body().i32_const(mark).drop().call(calls);
+            builder.finish(Vec::new(), &mut module.funcs)
+        };
+        let b = add("b", 2, imported);
+        let c = add("c", 3, b);
+        let a = add("a", 1, c);
+        module.exports.add("start", a);
+
+        let module = Module::from_buffer(&by_name(&module.emit_wasm()).unwrap()).unwrap();
+        let parts = |id| {
+            let function = module.funcs.get(id).kind.unwrap_local();
+            match function.block(function.entry_block()).instrs.as_slice() {
+                [(Instr::Const(Const { value: Value::I32(mark) }), _), _, (Instr::Call(Call { func }), _)] => {
+                    (*mark, *func)
+                }
+                other => panic!("{other:?}"),
+            }
+        };
+        assert_eq!(module.funcs.iter_local().map(|(id, _)| parts(id).0).collect::<Vec<_>>(), [1, 2, 3]);
+        assert!(module.funcs.iter().all(|function| function.name.is_none()));
+        let ExportItem::Function(start) = module.exports.iter().next().unwrap().item else { panic!("a function") };
+        let (first, next) = parts(start);
+        let (second, next) = parts(next);
+        let (third, next) = parts(next);
+        assert_eq!([first, second, third], [1, 3, 2]);
+        assert_eq!(module.imports.get_func("host", "z").unwrap(), next);
+    }
+}
