@@ -150,7 +150,7 @@ pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
         }
         Fault::MachineCrash(m) => {
             let m = one(m);
-            say!(lang, "{m} crashes, the whole machine", "{m} 整机崩溃")
+            say!(lang, "{m}'s machine crashes", "{m} 整机崩溃")
         }
         Fault::PowerLoss(m) => {
             let m = one(m);

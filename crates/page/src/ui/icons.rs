@@ -1,7 +1,8 @@
 //! Icons as inline SVG: glyphs of this kind are missing on many machines.
 
-use yew::{AttrValue, Html, html};
+use yew::{AttrValue, Html};
 
+use super::template::html;
 use crate::view::Sign;
 
 /// An icon of 16 × 16, drawn in the colour of its text.
@@ -19,6 +20,8 @@ pub enum Icon {
     Restart,
     /// From the beginning, with other dice.
     Dice,
+    /// Slowly.
+    Snail,
     /// Take back.
     Undo,
     /// Do again.
@@ -99,6 +102,9 @@ impl Icon {
             Self::Back => ("M13 2.5v11", "M10 3v10L2.5 8z"),
             Self::Restart => ("M13 8a5 5 0 1 1-1.6-3.7M13.2 1.8v3h-3", ""),
             Self::Dice => ("M3 3h10v10H3z", "M5 5h2v2H5zM9 9h2v2H9zM9 5h2v2H9zM5 9h2v2H5z"),
+            Self::Snail => {
+                ("M1.5 13.5h9a3 3 0 0 0 3-3V4M6.5 13.5a4.5 4.5 0 1 1 4.5-4.5 2.5 2.5 0 0 1-5 0M13.5 6l-2-2.5", "")
+            }
             Self::Undo => ("M3 6.5h6.5a3.5 3.5 0 0 1 0 7H6M6 3.5l-3 3 3 3", ""),
             Self::Redo => ("M13 6.5H6.5a3.5 3.5 0 0 0 0 7H10M10 3.5l3 3-3 3", ""),
             Self::Crown => ("", "M1.5 4l3.5 3L8 2.5 11 7l3.5-3-1.2 9H2.7z"),

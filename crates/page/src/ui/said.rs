@@ -1,12 +1,13 @@
 //! What the stage says in words: how the story begins, what is wrong, and short messages.
 
-use yew::{Html, html};
+use yew::Html;
 
 use super::app::{Ask, Msg};
 use super::chosen::{Wish, door};
 use super::icons::Icon;
 use super::lab::{Dialog, Lab};
 use super::parts::Button;
+use super::template::html;
 use crate::ha::Part;
 use crate::ha::shape::Decider;
 use crate::i18n::cluster::Deciding;
@@ -24,7 +25,7 @@ pub fn story(lab: &Lab, ask: &Ask) -> Html {
         return html! {};
     }
     let room = corner::corner(&lab.plan);
-    let (text, lines, is_whole) = if lab.narrow { (&*text, 2, false) } else { corner::beginning(&text, room) };
+    let (text, lines, is_whole) = if lab.narrow { (&*text, 3, false) } else { corner::beginning(&text, room) };
     let width = (!lab.narrow && lines > 0).then(|| format!("width:{}px", whole(room.w)));
     let label = if lines > 0 && told.is_none() { t.read_on } else { t.read_story };
     let title = format!("{label}: {}", t.story);

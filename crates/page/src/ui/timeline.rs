@@ -1,7 +1,7 @@
 //! The timeline: transport, clock, and the ribbon of the service's state with a playhead to drag.
 
 use web_sys::{KeyboardEvent, PointerEvent};
-use yew::{Event as DomEvent, Html, html};
+use yew::{Event as DomEvent, Html};
 
 use super::app::{Ask, Msg};
 use super::browser;
@@ -10,6 +10,7 @@ use super::icons::Icon;
 use super::lab::Lab;
 use super::panel::chosen;
 use super::parts::{Button, class_list};
+use super::template::html;
 use crate::ha::inspect::short_name;
 use crate::ha::note::Note;
 use crate::i18n::{clock, on_axis, ppm, state, times};
@@ -87,7 +88,7 @@ fn transport(lab: &Lab, ask: &Ask) -> Html {
                 </select>
             </label>
             if let Some((what, speed)) = note { <span class="note">{ what }{ " " }{ times(speed.into()) }</span> }
-            { Button { class: "text", test: "slow-at-faults".into(), text: t.slow_at_faults,
+            { Button { class: "text slow", test: "slow-at-faults".into(), icon: Some(Icon::Snail), text: t.slow_at_faults,
                 pressed: Some(lab.pace.slow_at_faults), ..Button::default() }
                 .html(ask, Msg::SlowAtFaults) }
             <span class="sep"></span>

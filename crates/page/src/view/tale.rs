@@ -98,8 +98,8 @@ mod tests {
     fn it_is_told_as_it_happens() {
         let at = |second| told(ready("crash"), second, Lang::En);
         assert_eq!(at(9), "");
-        assert_eq!(at(11), "A crashes, the whole machine.");
-        assert!(at(14).starts_with("A crashes, the whole machine: nobody has been able to write for "), "{}", at(14));
+        assert_eq!(at(11), "A's machine crashes.");
+        assert!(at(14).starts_with("A's machine crashes: nobody has been able to write for "), "{}", at(14));
         assert!(
             at(30).contains("takes over, and after ") && at(30).ends_with("No acknowledged write is lost."),
             "{}",

@@ -1,7 +1,7 @@
 //! A projector and a phone.
 
 use ha_lab_e2e::lab::number;
-use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
 
 use crate::languages::in_both;
 
@@ -74,16 +74,42 @@ fn the_theme_can_be_switched_and_is_remembered() {
     lab.close();
 }
 
+/// Whether both ends of an element are in sight, and nothing lies on them.
+fn is_seen_whole(lab: &Lab, id: &str) -> bool {
+    let code = format!(
+        "const one = document.querySelector(\"[data-testid='{id}']\"), r = one.getBoundingClientRect();
+         return [r.top + 3, r.bottom - 3].every(y => one.contains(document.elementFromPoint(r.x + r.width / 2, y)))"
+    );
+    lab.browser.eval(&code) == true
+}
+
 #[test]
-fn a_phone_has_the_whole_legend_and_the_explanation_right_below_the_machines() {
+fn a_short_phone_shows_the_kill_button_and_all_of_the_transport_without_scrolling() {
+    let lab = Lab::open("?lang=en", Size { width: 375, height: 635 });
+    let kill = format!("kill-{}", lab.master());
+    in_both(&lab, ["en", "zh"], |language| {
+        for id in
+            [&kill, "restart", "restart-new", "play", "speed", "slow-at-faults", "undo", "redo", "clock", "ribbon"]
+        {
+            assert!(is_seen_whole(&lab, id), "{id}, {language}");
+        }
+    });
+    lab.close();
+}
+
+#[test]
+fn a_phone_has_the_whole_legend_and_the_explanation_beside_the_machines() {
     let lab = Lab::open("?lang=en&scenario=worker-crash&at=11s", PHONE);
     in_both(&lab, ["is down", "已宕机"], |down| {
         lab.wait_until("the moment is explained", || lab.get("explain").text().contains(down));
-        let gap = lab.browser.eval(
-            "const place = css => document.querySelector(css).getBoundingClientRect();
-             return place('[data-testid=explain]').top - place('#picture').bottom",
-        );
-        assert!(gap.as_f64().is_some_and(|gap| (-1.0..24.0).contains(&gap)), "{gap}");
+        let dead = format!("node-{}", lab.machines("[data-state='down']")[0]);
+        assert!(is_seen_whole(&lab, "explain") && is_seen_whole(&lab, &dead), "without scrolling");
+        // The manager's members stand lowest.
+        lab.browser.eval("scrollTo(0, 150)");
+        for machine in lab.machines("") {
+            assert!(is_seen_whole(&lab, &format!("node-{machine}")), "machine {machine}");
+        }
+        assert!(is_seen_whole(&lab, "explain"), "beside all of them");
         let seen = lab.browser.eval(
             "document.querySelector('.legend').scrollIntoView({ block: 'center' });
              return [...document.querySelectorAll('.legend li')].filter(item => {
