@@ -10,9 +10,10 @@ mod programs;
 use std::fs;
 use std::path::Path;
 
-use ha_lab::lesson::{Lesson, chapters};
+use ha_lab::lesson::Lesson;
 use ha_lab::study::judge::Trial;
 use ha_lab::study::{Course, Sum, Task, Word};
+use ha_lab::view::lesson::chapters;
 use ha_lab::view::lesson::{Line, Piece, lines};
 use program::halab;
 use serde_json::Value;

@@ -1,4 +1,4 @@
-//! Lists what is ready to be taught: whoever puts a file into `assets/lessons/` or `assets/course/` has it on the page.
+//! Lists what is ready to be taught: whoever puts a file into `assets/lessons/` has it on the page.
 //! And packs the functions in which processes tell of themselves, for `src/explain/code.rs`.
 
 #[path = "build/code.rs"]
@@ -21,20 +21,6 @@ fn main() {
         format!("Ready {{ name: {name:?}, json: include_str!({:?}) }},\n", file.display().to_string())
     });
     write("lessons.rs", format!("&[{}]", lessons.collect::<String>()));
-    let chapters = names(&assets.join("course"), ".en.md").into_iter().map(|(name, file)| {
-        let en = fs::read_to_string(&file).expect("a chapter can be read");
-        let zh = fs::read_to_string(file.with_file_name(format!("{name}.zh.md"))).unwrap_or_default();
-        let title = |text: &str| text.lines().find_map(|line| line.strip_prefix("# ")).unwrap_or_default().to_owned();
-        let steps = en.lines().filter(|line| line.starts_with("## ")).count();
-        format!(
-            "Chapter {{ name: {name:?}, en: {:?}, zh: {:?}, title: [{:?}, {:?}], steps: {steps} }},\n",
-            format!("{name}.en.md"),
-            format!("{name}.zh.md"),
-            title(&en),
-            title(&zh)
-        )
-    });
-    write("chapters.rs", format!("&[{}]", chapters.collect::<String>()));
     // In a package of this crate alone the others are elsewhere: then there is no code to show.
     let functions = code::functions(&crates, &PROCESSES);
     write("code", miniz_oxide::deflate::compress_to_vec(functions.as_bytes(), BEST));

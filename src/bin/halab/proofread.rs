@@ -8,12 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ha_lab::i18n::lesson::{claimed, found};
 use ha_lab::i18n::{self, Lang, Names};
-use ha_lab::lesson::{Lesson, Step, VERSION, chapters, ready};
+use ha_lab::lesson::{Lesson, Step, VERSION, ready};
 use ha_lab::moment::Moment;
 use ha_lab::scenario::{Text, preset};
 use ha_lab::study::Progress;
 use ha_lab::theory;
 use ha_lab::typed::{Wanted, read};
+use ha_lab::view::lesson::chapters;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 

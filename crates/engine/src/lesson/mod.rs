@@ -42,7 +42,7 @@ pub use challenge::Challenge;
 pub use claim::{Bounds, Claim, Fact, Figure, Found, Master, Measure, Played, Verdict};
 pub use curve::{ALL, Curve, Difference, Dip};
 pub use forecast::{Came, Forecast, Foreseen};
-pub use ready::{Chapter, Ready, chapters, ready};
+pub use ready::{Ready, ready};
 
 use crate::moment::Moment;
 use crate::scenario::{Problems, Scenario, Text};

@@ -11,7 +11,8 @@ use super::super::template::html;
 use super::super::texts;
 use super::{Wish, run};
 use crate::i18n::Lang;
-use crate::lesson::{Chapter, Lesson, chapters};
+use crate::lesson::Lesson;
+use crate::view::lesson::{Chapter, chapters};
 use crate::view::lesson::{Playing, Progress};
 
 /// How far each chapter has been read, for all visits.

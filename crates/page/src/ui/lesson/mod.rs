@@ -29,8 +29,9 @@ use super::lab::{Dialog, Lab, Unusable, asked_for};
 use super::styles::Styles;
 use super::template::html;
 use crate::i18n::unbroken;
-use crate::lesson::{Came, Chapter, Lesson};
+use crate::lesson::{Came, Lesson};
 use crate::scenario::{Problem, Text};
+use crate::view::lesson::Chapter;
 use crate::view::lesson::program::Answer;
 use crate::view::lesson::{Draft, Edit, Line, Move, Pen, Piece, Playing, either, lines};
 

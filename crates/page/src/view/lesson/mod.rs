@@ -3,6 +3,7 @@
 
 mod address;
 mod answers;
+mod course;
 mod draft;
 mod drawing;
 mod gap;
@@ -13,6 +14,7 @@ mod words;
 
 pub use address::address;
 pub use answers::{Advice, Answers, MOST_HANDS};
+pub use course::{Chapter, chapters};
 pub use draft::{Draft, Edit, Field};
 pub use drawing::{Drawing, Grid, Pen, curve_of};
 pub use gap::Gap;
