@@ -89,6 +89,8 @@ pub enum Trouble {
     Poisoned(Vec<MachineId>),
     /// The disks of these take no writes.
     DiskFull(Vec<MachineId>),
+    /// Nothing passes between these two, which both hold data and run.
+    Apart([MachineId; 2]),
     /// More is sent than can be served, or nearly so.
     Load(Load),
 }
@@ -102,8 +104,12 @@ pub struct Forecast {
     pub master: Option<(SimTime, MachineId)>,
     /// When writes are served again.
     pub served: Option<SimTime>,
+    /// When some are served again, if the others are not in the end.
+    pub partly: Option<SimTime>,
     /// When clients notice that something is wrong, if they have not yet.
     pub unserved: Option<SimTime>,
+    /// Whether any write fails; otherwise they only wait.
+    pub fails: bool,
     /// How often writes stop being served.
     pub relapses: usize,
     /// So far it was looked ahead.
@@ -131,6 +137,8 @@ pub struct Explanation {
     pub obstacle: Option<(MachineId, Obstacle)>,
     /// Writes are not served: what the oldest one waits for.
     pub write: Option<Waiting>,
+    /// Acknowledged writes that are gone.
+    pub lost: u64,
     /// What comes next.
     pub forecast: Forecast,
 }
@@ -160,6 +168,7 @@ impl Explanation {
             troubles: troubles(world),
             obstacle: if has_roles && leader.is_none() { nearest() } else { None },
             write: oldest_write(world).filter(|_| !matches!(fare, Fare::Served | Fare::Unknown)),
+            lost: player.ledger().lost(),
             forecast: forecast(world, now, outlook),
             leader,
             fare,
@@ -227,6 +236,11 @@ fn troubles(world: &World<Ha>) -> Vec<Trouble> {
         Trouble::Frozen(which(&|id| status(id) == Status::Frozen)),
     ];
     all.retain(|trouble| !trouble.who().is_empty());
+    let layout = &world.config().layout;
+    // The workers of a pool have nothing to say to each other.
+    let running = which(&|id| layout.data.contains(&id) && status(id) == Status::Up && !layout.is_pool());
+    let mut pairs = running.iter().flat_map(|one| running.iter().map(|other| [*one, *other]));
+    all.extend(pairs.find(|[one, other]| !hear_each_other(world, *one, *other)).map(Trouble::Apart));
     all.extend(load(world).filter(|load| load.pressure() == Pressure::Over).map(Trouble::Load));
     all
 }
@@ -236,6 +250,7 @@ impl Trouble {
     pub fn who(&self) -> &[MachineId] {
         match self {
             Self::Down(who) | Self::Frozen(who) | Self::Poisoned(who) | Self::DiskFull(who) => who,
+            Self::Apart(both) => both,
             Self::Load(_) => &[],
         }
     }
@@ -254,7 +269,9 @@ fn forecast(world: &World<Ha>, now: SimTime, outlook: &Outlook) -> Forecast {
         next: turns.first().copied(),
         master,
         served: outlook.served_again(now),
+        partly: outlook.partly_served(now),
         unserved: outlook.stops_serving(now),
+        fails: outlook.sees_failures(now),
         relapses: outlook.relapses(now),
         until: outlook.until(),
     }

@@ -35,6 +35,9 @@ pub struct Outlook {
     read: usize,
     /// Whether writes are served, from when on.
     service: Vec<(SimTime, bool)>,
+    /// When a write was last seen to have failed, and since when some but not all have been failing.
+    failed_at: Option<SimTime>,
+    partly_since: Option<SimTime>,
     quiet_since: Option<SimTime>,
 }
 
@@ -63,6 +66,8 @@ impl Outlook {
             turns: Vec::new(),
             read: 0,
             service: vec![(now, serves)],
+            failed_at: None,
+            partly_since: None,
             quiet_since: None,
         }
     }
@@ -85,7 +90,10 @@ impl Outlook {
                 }
             }
             self.read = ahead.story().len();
-            let serves = ahead.ledger().service(self.until).writes == Live::Up;
+            let writes = ahead.ledger().service(self.until).writes;
+            let serves = writes == Live::Up;
+            self.failed_at = (writes >= Live::Failing).then_some(self.until).or(self.failed_at);
+            self.partly_since = self.partly_since.or(Some(self.until)).filter(|_| writes == Live::PartlyDown);
             if self.service.last().is_none_or(|(_, before)| *before != serves) {
                 self.service.push((self.until, serves));
             }
@@ -134,6 +142,16 @@ impl Outlook {
     pub fn served_again(&self, now: SimTime) -> Option<SimTime> {
         let (since, serves) = self.service.last().copied()?;
         (serves && since > now).then_some(since)
+    }
+
+    /// When some writes are served again and others still not, if it stays so as far as it has seen.
+    pub fn partly_served(&self, now: SimTime) -> Option<SimTime> {
+        self.partly_since.filter(|since| *since > now)
+    }
+
+    /// Whether a write fails after `now`, as far as it has seen.
+    pub fn sees_failures(&self, now: SimTime) -> bool {
+        self.failed_at.is_some_and(|at| at > now)
     }
 
     /// How often writes stop being served after `now`, as far as it has seen.

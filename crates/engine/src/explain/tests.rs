@@ -64,6 +64,16 @@ fn judge_forecast(moment: &str, player: &Player, outlook: &Outlook, forecast: Fo
         assert_eq!(serves, served, "{moment}: writes at {} µs", then.us());
         judged += 1;
     }
+    if let Some(then) = forecast.partly.filter(|then| *then < disturbed) {
+        assert_eq!(there(then).ledger().service(then).writes, Live::PartlyDown, "{moment}: at {} µs", then.us());
+        judged += 1;
+    }
+    // Who is told that writes only wait sees none fail.
+    if let Some(then) = forecast.served.filter(|then| *then < disturbed && !forecast.fails) {
+        let outages = |player: &Player| player.ledger().incidents().iter().filter(|one| !one.open()).count();
+        let begun = player.ledger().incidents().len();
+        assert!(outages(&there(then)) <= begun, "{moment}: an outage before {} µs", then.us());
+    }
     if let Some((then, who)) = forecast.master.filter(|(then, _)| *then < disturbed) {
         let there = there(then);
         let leads = there.world().machine(who).process().is_some_and(truth::leads);
@@ -82,6 +92,11 @@ fn who_is_called_wrong_is_wrong_and_every_forecast_comes_true() {
         for belief in &now.beliefs {
             truth::judge(player.world(), belief).unwrap_or_else(|why| panic!("{moment}: {belief:?}: {why}"));
             wrong += 1;
+        }
+        for trouble in &now.troubles {
+            let Trouble::Apart([one, other]) = *trouble else { continue };
+            let network = player.world().network();
+            assert!(!network.passes(one, other) || !network.passes(other, one), "{moment}: {trouble:?}");
         }
         let all_run = player.world().machines().all(|(_, machine)| machine.status() == Status::Up);
         assert!(all_run || !now.is_calm(), "{moment}: calm, but somebody is down");

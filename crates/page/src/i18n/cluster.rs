@@ -187,7 +187,7 @@ pub fn no_majority(lang: Lang, of: Deciding, up: usize, voters: usize) -> String
         Deciding::Everything => say!(
             lang,
             "{up} of {voters} up, {needed} needed: nothing can be decided",
-            "{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：什么也决定不了"
+            "{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：无法作出任何决定"
         ),
         Deciding::Owners => say!(
             lang,

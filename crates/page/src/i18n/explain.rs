@@ -3,6 +3,7 @@
 //! For somebody who hears of this for the first time: short sentences with names and numbers, no more than four, the most
 //! important first. What the page calls something, they call it too.
 
+mod forecast;
 mod next;
 mod reason;
 
@@ -10,9 +11,8 @@ pub use reason::{guard, obstacle, waiting};
 
 use super::card::rough;
 use super::{Dialect, Lang, Names};
-use crate::explain::{Belief, Explanation, Fare, Forecast, Hold, Reality, Standstill, Trouble};
-use crate::player::Told;
-use crate::sim::{MachineId, Micros, SimTime};
+use crate::explain::{Belief, Explanation, Fare, Reality, Standstill, Trouble};
+use crate::sim::{MachineId, SimTime};
 
 /// The fixed texts around them.
 #[derive(Debug)]
@@ -68,8 +68,6 @@ impl Lang {
 const MOST: usize = 4;
 /// Machines that are named one by one.
 const NAMED: usize = 3;
-/// A service that has settled sooner than this only stumbles as it recovers.
-const RESTLESS_US: Micros = 20_000_000;
 
 /// The moment in at most four sentences. `complete`: what comes was looked at to the end.
 #[inline(never)]
@@ -151,6 +149,7 @@ impl Teller<'_> {
             "{who} is the {chief}, all the others know that, and clients are served.",
             "{who} 是{chief}，其他机器也都知道，客户端的请求正常得到响应。"
         )];
+        all.extend(self.lost(now.lost));
         if let Some(notice_us) = now.notice_us {
             let limit = rough(lang, notice_us);
             all.push(say!(
@@ -184,12 +183,20 @@ impl Teller<'_> {
         }
         let unknown = now.troubles.iter().filter_map(|trouble| self.and_more(trouble, &known));
         causes.extend(unknown.collect::<Vec<_>>());
+        causes.extend(self.lost(now.lost));
         let coming = self.forecast(now, complete);
         let mut all: Vec<String> = self.fare(now).into_iter().collect();
         let room = MOST - all.len() - coming.len().min(2);
         all.extend(causes.into_iter().take(room));
         all.extend(coming.into_iter().take(2));
         all
+    }
+
+    /// Served is not the same as correct.
+    fn lost(&self, lost: u64) -> Option<String> {
+        let (count, writes) = (super::count(lost), if lost == 1 { "write has" } else { "writes have" });
+        (lost > 0)
+            .then(|| say!(self.lang, "{count} acknowledged {writes} been lost.", "已有 {count} 条已确认的写入丢失。"))
     }
 
     fn split(&self, [one, other]: [MachineId; 2]) -> String {
@@ -225,6 +232,11 @@ impl Teller<'_> {
                 say!(lang, "{leader} is the {chief}.", "{leader} 是{chief}。")
             }
             Fare::Unknown | Fare::Served => return None,
+            // Each goes its own way there, and one that waits says nothing of the others.
+            Fare::Unanswered { since } if self.names.stateless || self.names.shards > 1 => {
+                let since = self.since(since);
+                say!(lang, "Some writes have had no answer for {since}.", "一部分写请求已有 {since}没有得到响应。")
+            }
             Fare::Unanswered { since } => {
                 let since = self.since(since);
                 say!(lang, "Writes have had no answer for {since}.", "写请求已有 {since}没有得到响应。")
@@ -285,6 +297,15 @@ impl Teller<'_> {
                     "{who} 已冻结：醒来时它仍会以为自己是{chief}，其实 {by} 已经接替。"
                 )
             }
+            // Elected is not yet in office: the forecast may still have that to tell.
+            Belief::Rule { who, over: Some((by, _)), .. } if self.names.spoken_by(*who).dialect != Dialect::Pair => {
+                let (who, by) = (self.name(*who), self.name(*by));
+                say!(
+                    lang,
+                    "{who} still believes it is the leader, but the others have elected {by}.",
+                    "{who} 仍以为自己是领导者，其实其他成员已选出 {by}。"
+                )
+            }
             Belief::Rule { who, over: Some((by, _)), .. } => {
                 let (who, by, chief) = (self.name(*who), self.name(*by), self.chief(*who));
                 say!(
@@ -331,8 +352,8 @@ impl Teller<'_> {
                 } else {
                     say!(
                         lang,
-                        "{who} {verb} {whom} is dead, but {whom} is running: it was only silent for too long.",
-                        "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是沉默得太久。"
+                        "{who} {verb} {whom} is dead, but {whom} is running: nothing came from it for too long.",
+                        "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是太久没有收到它的消息。"
                     )
                 }
             }
@@ -368,13 +389,13 @@ impl Teller<'_> {
             say!(
                 self.lang,
                 "{who} still {verb} signs of life, so {them} healthy, but requests get no answer there.",
-                "{who} 仍能通过存活检查，看起来一切正常，其实请求在那里得不到响应。"
+                "{who} 仍能通过存活检查，看起来一切正常，其实发给它的请求得不到响应。"
             )
         } else {
             say!(
                 self.lang,
                 "{who} still {verb} signs of life, so {them} healthy, but requests fail there.",
-                "{who} 仍能通过存活检查，看起来一切正常，其实请求在那里会出错。"
+                "{who} 仍能通过存活检查，看起来一切正常，其实发给它的请求会出错。"
             )
         }
     }
@@ -385,6 +406,11 @@ impl Teller<'_> {
         let who: Vec<MachineId> = trouble.who().iter().copied().filter(|id| !known.contains(id)).collect();
         if let Trouble::Load(load) = trouble {
             return Some(super::pool::pressure(lang, *load).to_owned());
+        }
+        if let Trouble::Apart([one, other]) = *trouble {
+            let (one, other) = (self.name(one), self.name(other));
+            let said = say!(lang, "The network between {one} and {other} is cut.", "{one} 与 {other} 之间的网络不通。");
+            return (who.len() == 2).then_some(said);
         }
         if who.is_empty() {
             return None;
@@ -401,101 +427,7 @@ impl Teller<'_> {
                 "{who} 的数据已损坏，无法提供服务：副本也没有用，因为坏数据同样被复制了。"
             ),
             Trouble::DiskFull(_) => say!(lang, "{who} cannot write to disk.", "{who} 的磁盘无法写入。"),
-            Trouble::Load(_) => return None,
+            Trouble::Apart(_) | Trouble::Load(_) => return None,
         })
-    }
-
-    /// What comes next, and how it ends.
-    fn forecast(&self, now: &Explanation, complete: bool) -> Vec<String> {
-        let Forecast { next, master, served, relapses, until, .. } = now.forecast;
-        let mut all = Vec::new();
-        if let Some(next) = next {
-            let (when, what) = (self.until(next.at), next::turn(self.lang, &next.event, self.names));
-            all.push(say!(self.lang, "In {when}, {what}.", "{when}后，{what}。"));
-        }
-        if !complete {
-            return all;
-        }
-        let is_it = |told: &Told, (at, who)| told.at == at && told.event.machine() == Some(who);
-        let is_said = next.zip(master).is_some_and(|(next, master)| is_it(&next, master));
-        match (master.filter(|_| !is_said), served) {
-            // The last recovery in sight is not the end of it, so its time says nothing.
-            _ if relapses > 2 && until.since(self.at) >= RESTLESS_US => {
-                let span = self.until(until);
-                all.push(say!(
-                    self.lang,
-                    "If nothing else happens, the service comes and goes: writes are interrupted {relapses} times in \
-                     the next {span}.",
-                    "如果不再发生别的事，服务会时好时坏：接下来的 {span}里，写入会中断 {relapses} 次。"
-                ));
-            }
-            (Some((at, who)), served) => all.push(self.outcome(at, who, served)),
-            (None, served) if now.fare == Fare::Served => all.extend(self.relapse(now, served)),
-            (None, Some(served)) => {
-                let when = self.until(served);
-                all.push(say!(
-                    self.lang,
-                    "If nothing else happens, writes are answered again in {when}.",
-                    "如果不再发生别的事，{when}后写请求恢复响应。"
-                ));
-            }
-            (None, None) if now.fare != Fare::Unknown => all.push(self.stuck(now)),
-            (None, None) => {}
-        }
-        all
-    }
-
-    /// Writes are served, and will not always be.
-    fn relapse(&self, now: &Explanation, served: Option<SimTime>) -> Option<String> {
-        let from = self.until(now.forecast.unserved?);
-        Some(match served.map(|served| self.until(served)) {
-            Some(until) => say!(
-                self.lang,
-                "If nothing else happens, writes start failing in {from}, and are answered again in {until}.",
-                "如果不再发生别的事，{from}后写请求开始失败，{until}后恢复响应。"
-            ),
-            None => say!(
-                self.lang,
-                "If nothing else happens, writes start failing in {from}, and that will not get better by itself.",
-                "如果不再发生别的事，{from}后写请求开始失败，而且不会自行好转。"
-            ),
-        })
-    }
-
-    fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>) -> String {
-        let (who, chief, when) = (self.name(who), self.chief(who), self.until(at));
-        let rises = if self.names.shards > 1 {
-            words!(self.lang, "takes over a shard", "接管分片").into()
-        } else {
-            say!(self.lang, "becomes {chief}", "成为{chief}")
-        };
-        match served {
-            Some(served) if served > at => {
-                let later = self.until(served);
-                say!(
-                    self.lang,
-                    "If nothing else happens, {who} {rises} in {when}, and writes are answered again in {later}.",
-                    "如果不再发生别的事，{when}后 {who} {rises}，{later}后写请求恢复响应。"
-                )
-            }
-            _ => say!(
-                self.lang,
-                "If nothing else happens, {who} {rises} in {when}.",
-                "如果不再发生别的事，{when}后 {who} {rises}。"
-            ),
-        }
-    }
-
-    /// Nothing gets better by itself: what is missing.
-    fn stuck(&self, now: &Explanation) -> String {
-        let lang = self.lang;
-        let why = match (&now.obstacle, &now.write) {
-            (Some((who, why)), _) => obstacle(lang, *who, why, self.names),
-            (None, Some(write)) if matches!(write.why, Hold::Copies { .. } | Hold::Disk { .. }) => {
-                waiting(lang, write, self.names)
-            }
-            _ => return words!(lang, "This will not get better by itself.", "情况不会自行好转。").into(),
-        };
-        say!(lang, "This will not get better by itself. {why}", "情况不会自行好转。{why}")
     }
 }

@@ -150,7 +150,7 @@ pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
         }
         Fault::MachineCrash(m) => {
             let m = one(m);
-            say!(lang, "{m}'s machine crashes", "{m} 整机崩溃")
+            say!(lang, "{m} crashes", "{m} 整机崩溃")
         }
         Fault::PowerLoss(m) => {
             let m = one(m);
@@ -286,7 +286,7 @@ fn command(lang: Lang, m: &str, order: Command, names: &Names) -> String {
         }
         Command::Recover => say!(lang, "{m} is put right", "{m} 已修复"),
         Command::BadRelease => {
-            say!(lang, "a bad release reaches {m}: it fails every request", "坏版本发布到 {m}：所有请求都会失败")
+            say!(lang, "a bad release reaches {m}: it fails every request", "{m} 上线了有缺陷的版本：所有请求都会失败")
         }
         Command::Restore => say!(lang, "{m} is told to restore the last good backup", "{m} 开始恢复最近的完好备份"),
         Command::Drain(node) => {

@@ -26,7 +26,7 @@ texts! {
     previous: "Previous find", "上一个";
     next: "Next find", "下一个";
     nothing: "Nothing found", "没有找到";
-    no_such: "There is no such thing in this run.", "本次运行中没有这样的内容。";
+    no_such: "Nothing in this run is called that. Ask one part at a time: “vote”, then “to B”.", "本次运行中没有找到。可以逐项添加条件：先输入“投票”，再输入“发给 B”。";
     by_time: "Time", "按时间";
     by_order: "Order", "按顺序";
     by_time_explain: "Space events as time passed", "按真实时间排布事件";

@@ -27,6 +27,8 @@ pub enum Service {
     Unhurt,
     /// It has been down for so long.
     Down(Micros),
+    /// It is back after about so long; what ended the outage is not booked yet.
+    Back(Micros),
     /// It was back after so long, because this node took over.
     TakenOver(MachineId, Micros),
     /// It was back after so long, and this node is master, as somebody had planned.
@@ -57,7 +59,7 @@ pub enum Data {
     Kept,
     /// So many acknowledged writes are gone.
     Lost(u64),
-    /// Two masters took writes beside each other for so long, and so many acknowledged ones are gone.
+    /// Two masters could confirm conflicting writes for so long, and so many acknowledged ones are gone.
     Split(Micros, u64),
 }
 
@@ -70,6 +72,10 @@ pub fn tale(lang: Lang, tale: &Tale, names: &Names) -> String {
             let what = what(lang, fault, names);
             if service.is_empty() {
                 say!(lang, "{what}.", "{what}。")
+            } else if what.contains([':', '：']) {
+                // One colon is enough for a sentence.
+                let service = names.finish(lang, service);
+                say!(lang, "{what}. {service}.", "{what}。{service}。")
             } else {
                 say!(lang, "{what}: {service}.", "{what}：{service}。")
             }
@@ -97,6 +103,19 @@ fn service(lang: Lang, tale: &Tale, names: &Names) -> String {
     match tale.service {
         Service::Unsure => String::new(),
         Service::Unhurt => words!(lang, "clients notice nothing", "客户端没有受到影响").into(),
+        // One bad node of a pool is enough for an outage, while the others go on.
+        Service::Down(us) if tale.whom == Whom::Everybody => {
+            let us = time(us);
+            say!(lang, "requests have been failing for {us}", "请求失败已持续 {us}")
+        }
+        Service::Often(outages, us) if tale.whom == Whom::Everybody => {
+            let (outages, us) = (count(outages), time(us));
+            say!(lang, "{outages} outages so far, {us} in all", "共中断 {outages} 次，累计 {us}")
+        }
+        Service::Back(us) => {
+            let us = time(us);
+            say!(lang, "after {us} {again}", "{us}后{again}")
+        }
         Service::Down(us) => {
             let us = time(us);
             say!(lang, "nobody has been able to {able} for {us}", "已有 {us}无法{able}")
@@ -125,7 +144,7 @@ fn service(lang: Lang, tale: &Tale, names: &Names) -> String {
             let (outages, us) = (count(outages), time(us));
             say!(
                 lang,
-                "in {outages} outages nobody could {able} for {us} in all",
+                "{outages} outages so far: for {us} in all, nobody could {able}",
                 "共中断 {outages} 次，累计 {us}无法{able}"
             )
         }
@@ -145,8 +164,8 @@ fn data(lang: Lang, became: Data) -> String {
             let us = duration(lang, us);
             let split = say!(
                 lang,
-                "For {us} two masters took writes beside each other.",
-                "有 {us}存在两个主节点同时接受写入。"
+                "For {us} two masters could confirm conflicting writes.",
+                "有 {us}同时存在两个主节点，可能确认互相冲突的写入。"
             );
             if lost == 0 { split } else { split + words!(lang, " ", "") + &data(lang, Data::Lost(lost)) }
         }

@@ -459,7 +459,7 @@ fn the_story_of_a_failover_can_be_read() {
         turns.map(|(_, what)| event(lang, what, &names)).collect()
     };
     let turns = [
-        ("A's machine crashes (by hand).", "A 整机崩溃（手动）。"),
+        ("A crashes (by hand).", "A 整机崩溃（手动）。"),
         ("suspects A: no heartbeat for ", "怀疑 A 已失效：已有 "),
         ("asks the voters whether it may be master in epoch 2", "向投票成员征询能否在纪元 2 成为主节点"),
         ("is to be master in epoch 2: 2 of 3 voters agreed", "在纪元 2 成为主节点：3 个投票成员中 2 个同意"),

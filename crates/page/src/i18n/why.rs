@@ -1,8 +1,12 @@
 //! The links of a chain of causes as sentences.
 
-use super::{Lang, Names, clock, event};
-use crate::sim::{Event, SimTime};
+use super::{Dialect, Lang, Names, clock, event};
+use crate::ha::note::Note;
+use crate::sim::{Event, Micros, SimTime};
 use crate::why::{Cause, How};
+
+/// Two times that differ by less read alike.
+const SAME_US: Micros = 10_000;
 
 /// The question.
 pub fn why(lang: Lang) -> &'static str {
@@ -30,5 +34,14 @@ pub fn link(lang: Lang, cause: &Cause, names: &Names) -> String {
         return missing;
     }
     let said = event(lang, &cause.event, names);
-    if lang == Lang::En { format!("{said} {missing}") } else { said + &missing }
+    // Otherwise the two times would seem to contradict each other.
+    let others = match cause.event {
+        Event::Note { machine, note: Note::Suspected { silent_us, .. }, .. }
+            if silent_us > cause.at.since(since) + SAME_US && names.spoken_by(machine).dialect == Dialect::Pair =>
+        {
+            words!(lang, " Only heartbeats count as a sign of life.", "判断存活只看心跳，其他消息不算。")
+        }
+        _ => "",
+    };
+    say!(lang, "{said} {missing}{others}", "{said}{missing}{others}")
 }

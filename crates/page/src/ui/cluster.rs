@@ -269,9 +269,10 @@ pub fn chips(lab: &Lab, ask: &Ask) -> Html {
         ReplicationMode::SemiSync { .. } => o.semi_sync.name,
         ReplicationMode::Sync => o.sync.name,
     };
+    // One row, so the protocol goes without saying what it is.
     html! {
         <>
-            { chip(ask, o.protocol.name, protocol, form::Page::System) }
+            { chip(ask, "", protocol, form::Page::System) }
             { members_chip(lab, ask) }
             { chip(ask, c.shards.name, &say::cut(lab.lang, cluster.workers.shards, cluster.workers.copies), form::Page::System) }
             { chip(ask, o.replication.name, replication, form::Page::Replication) }

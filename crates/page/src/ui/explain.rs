@@ -17,7 +17,7 @@ use crate::i18n::explain::{explanation, guard, obstacle, waiting};
 use crate::i18n::{Dialect, Lang, Names, unbroken};
 use crate::player::Player;
 use crate::sim;
-use crate::view::corner::right_corner;
+use crate::view::corner::{depth, right_corner};
 use crate::view::{Plan, whole};
 
 /// What only this needs of the style sheet.
@@ -110,7 +110,7 @@ pub fn toggle(lab: &mut Lab) -> bool {
 #[inline(never)]
 pub fn corner(lab: &Lab, alarm: Html, ask: &Ask) -> Html {
     let room = right_corner(&lab.plan);
-    let style = format!("width:{}px;max-height:{}px", whole(room.w), whole(room.h.max(ROOM)));
+    let style = format!("width:{}px;max-height:{}px", whole(room.w), whole(depth(&lab.plan, room, ROOM)));
     html! { <div class="corner" {style}>{ alarm }{ card(lab, ask) }</div> }
 }
 

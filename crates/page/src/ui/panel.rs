@@ -319,9 +319,12 @@ fn beside_others(lab: &Lab, index: usize) -> Html {
         shown.iter().map(|one| phases(lab, &ledger.phases(one, ledger.counted_until(one, now)))).collect();
     let lengths: Vec<_> = named.iter().map(|phases| phases.map(|(_, _, us)| us)).collect();
     let rows = shown.iter().zip(&named).zip(view::aligned(&lengths)).map(|((outage, phases), bar)| {
+        // Shards go down in the same instant.
+        let shard =
+            super::cluster::has_shards(lab).then(|| crate::i18n::cluster::shard(lab.lang, outage.shard) + " · ");
         html! {
-            <li key={outage.started.us()}>
-                <time>{ clock(outage.started.us()) }</time>
+            <li key={format!("{}-{}", outage.started.us(), outage.shard)}>
+                <time>{ shard }{ clock(outage.started.us()) }</time>
                 <span>
                     { for bar.iter().map(|part| {
                         let (_, label, us) = phases[part.phase];

@@ -2,6 +2,7 @@
 
 use super::path::Rect;
 use super::plan::Plan;
+use crate::ha::Part;
 
 /// Height of a line of the story.
 pub const LINE: f64 = 18.0;
@@ -24,6 +25,17 @@ pub fn corner(plan: &Plan) -> Rect {
 pub fn right_corner(plan: &Plan) -> Rect {
     let room = free(plan, |x| plan.width - x);
     Rect { x: plan.width - room.right(), ..room }
+}
+
+/// How far down sentences in that corner may go: over wires, to the first machine. Where that leaves less than `least`, and
+/// somebody still wants to read them, to the nodes.
+pub fn depth(plan: &Plan, corner: Rect, least: f64) -> f64 {
+    let boxes = plan.places.iter().map(|place| place.rect).chain(plan.hub);
+    let below = boxes.filter(|rect| rect.right() > corner.x && rect.x < corner.right());
+    let nodes = plan.places.iter().filter(|place| matches!(place.part, Part::Data(_))).map(|place| place.rect);
+    let room =
+        |tops: &mut dyn Iterator<Item = Rect>| tops.map(|rect| rect.y).fold(plan.height, f64::min) - GAP - corner.y;
+    Some(room(&mut { below })).filter(|room| *room >= least).unwrap_or_else(|| room(&mut { nodes }))
 }
 
 /// The largest such box on the side from which `x` is measured.
@@ -86,6 +98,9 @@ mod tests {
             }
             let other = right_corner(&plan);
             assert!(plan.places.iter().all(|place| !place.rect.overlaps(other)), "{}: {other:?}", preset.name);
+            let deep = Rect { h: depth(&plan, other, 0.0), ..other };
+            let is_clear = plan.places.iter().all(|place| !place.rect.overlaps(deep));
+            assert!(deep.h >= other.h && (is_clear || other.h < LINE), "{}: {deep:?}", preset.name);
             // The beginning of every story can be read there.
             for text in [&player.scenario().story.en, &player.scenario().story.zh] {
                 let (said, lines, is_whole) = beginning(text, room);

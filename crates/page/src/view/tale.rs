@@ -7,9 +7,10 @@ use super::foremost;
 use crate::ha::shape::Masters;
 use crate::ha::{Ha, Impact};
 use crate::i18n::{Data, Service, Tale, Whom};
-use crate::measure::{Cause, Incident, Remedy};
+use crate::measure::{Cause, Incident, Live, Remedy};
 use crate::player::Player;
 use crate::sim::{Event, Fault, SimTime};
+use crate::sort;
 
 /// What is to be told at the playhead; none while nothing has gone wrong.
 #[inline(never)]
@@ -17,7 +18,15 @@ pub fn tale_of(player: &Player) -> Option<Tale> {
     let (ledger, now) = (player.ledger(), player.now());
     let figures = ledger.figures(now);
     let shape = player.world().config().shape();
-    let last = ledger.incidents().get(foremost(ledger)).map(|last| &**last);
+    let all = || ledger.incidents().iter().map(|one| &**one);
+    let last = all().nth(foremost(ledger));
+    // One fault that takes several shards down is one story, and over when the last of them is back.
+    let is_one_event = usize::from(ledger.shards()) >= all().len()
+        && last.is_some_and(|last| {
+            all().all(|one| one.fault_at.is_some() && one.fault_at == last.fault_at && !one.open())
+        })
+        && sort::distinct(all().map(|one| one.shard)).len() == all().len();
+    let last = if is_one_event { all().max_by_key(|one| one.ended) } else { last };
     let harm = last_harm(player);
     // What broke after the last outage is the newer story.
     let is_newer = |at: SimTime| ledger.incidents().iter().all(|one| one.ended.is_some_and(|ended| at > ended));
@@ -25,10 +34,13 @@ pub fn tale_of(player: &Player) -> Option<Tale> {
         (Some((at, fault)), _) if is_newer(at) => {
             (Some(fault), if is_known(player, at) { Service::Unhurt } else { Service::Unsure })
         }
-        (_, Some(last)) if figures.outages > 1 && !last.open() => {
+        (_, Some(last)) if figures.outages > 1 && !last.open() && !is_one_event => {
             (None, Service::Often(figures.outages, figures.any_down_us))
         }
-        (_, Some(last)) => (cause_of(last), service_in(last, ledger.counted_until(last, now))),
+        (_, Some(last)) => {
+            let is_served = ledger.service(now).writes == Live::Up;
+            (cause_of(last), service_in(last, ledger.counted_until(last, now), is_served))
+        }
         _ => return None,
     };
     let whom = match shape.masters {
@@ -54,10 +66,11 @@ fn last_harm(player: &Player) -> Option<(SimTime, Fault<Ha>)> {
     })
 }
 
-/// Whether clients would have noticed by now what was broken then.
+/// Whether clients would have noticed by now what was broken then. Without a probe, nobody can tell.
 fn is_known(player: &Player, at: SimTime) -> bool {
     let clients = &player.scenario().clients;
-    let patience_us = clients.timeout_us + 2 * clients.canary_us.unwrap_or_default();
+    let Some(canary_us) = clients.canary_us else { return false };
+    let patience_us = clients.timeout_us + 2 * canary_us;
     !player.ledger().is_unsure() && player.now() > at.after(patience_us)
 }
 
@@ -66,10 +79,11 @@ fn cause_of(incident: &Incident) -> Option<Fault<Ha>> {
     (incident.cause == Cause::Fault).then(of).flatten().map(|fault| fault.fault)
 }
 
-fn service_in(incident: &Incident, now: SimTime) -> Service {
+fn service_in(incident: &Incident, now: SimTime, is_served: bool) -> Service {
     let us = incident.outage_us(now);
     let master = incident.promoted.map(|(node, _)| node);
     match (incident.remedy, master) {
+        (None, _) if is_served => Service::Back(us),
         (None, _) => Service::Down(us),
         (Some(Remedy::Planned), master) => Service::HandedOver(master, us),
         (Some(Remedy::Failover), Some(master)) => Service::TakenOver(master, us),
@@ -98,14 +112,20 @@ mod tests {
     fn it_is_told_as_it_happens() {
         let at = |second| told(ready("crash"), second, Lang::En);
         assert_eq!(at(9), "");
-        assert_eq!(at(11), "A's machine crashes.");
-        assert!(at(14).starts_with("A's machine crashes: nobody has been able to write for "), "{}", at(14));
+        assert_eq!(at(11), "A crashes.");
+        assert!(at(14).starts_with("A crashes: nobody has been able to write for "), "{}", at(14));
         assert!(
             at(30).contains("takes over, and after ") && at(30).ends_with("No acknowledged write is lost."),
             "{}",
             at(30)
         );
         assert!(told(ready("crash"), 30, Lang::Zh).contains("接管"));
+    }
+
+    #[test]
+    fn a_worker_that_takes_two_shards_down_is_one_story() {
+        let said = told(ready("worker-crash"), 25, Lang::En);
+        assert!(said.starts_with("A crashes: B takes over, and after ") && said.contains("all shards"), "{said}");
     }
 
     /// The setting that makes a story wrong makes another tale.
@@ -137,9 +157,13 @@ mod tests {
                 };
                 let is_of_one = |us| ledger.incidents().iter().any(|one| !one.open() && one.outage_us(at) == us);
                 let is_down = ledger.incidents().iter().any(|one| one.open());
-                assert_eq!(is_down, matches!(service, Service::Down(_)), "{place}");
+                assert_eq!(is_down, matches!(service, Service::Down(_) | Service::Back(_)), "{place}");
+                let is_served = ledger.service(at).writes == Live::Up;
                 let is_true = match service {
-                    Service::Unsure | Service::Unhurt | Service::Down(_) => true,
+                    Service::Unsure => true,
+                    Service::Unhurt => figures.availability.time.is_some(),
+                    Service::Down(_) => !is_served,
+                    Service::Back(_) => is_served,
                     Service::TakenOver(who, us) => {
                         is_of_one(us) && ledger.failovers().iter().any(|one| one.to == who && !one.planned)
                     }

@@ -39,6 +39,19 @@ fn a_moment_is_explained_in_both_languages() {
 }
 
 #[test]
+fn the_explanation_is_whole_on_a_crowded_stage() {
+    let lab = Lab::open("?scenario=worker-crash&at=13s&lang=en", DESKTOP);
+    in_both(&lab, ["answered again", "恢复响应"], |end| {
+        lab.wait_until("it is told to its end", || lab.get("explain").text().contains(end));
+        let hidden = lab
+            .browser
+            .eval("const all = document.querySelector('.moment ul'); return all.scrollHeight - all.clientHeight");
+        assert_eq!(hidden, 0, "pixels are cut off");
+    });
+    lab.close();
+}
+
+#[test]
 fn every_site_says_why_it_waits_and_a_step_names_its_condition() {
     let lab = Lab::open("?scenario=crash&at=14s&lang=en", DESKTOP);
     let said = [["which is down", "suspects", "3 heartbeats missed"], ["已宕机", "怀疑", "错过 3 次心跳"]];

@@ -223,6 +223,7 @@ fn every_word_on_the_stage_of_a_hall_can_be_read_from_the_last_row() {
             lab.visit(&format!("?lang={lang}&scenario={scenario}&at=14s&hall=last-row"));
             lab.get("hall").wait();
             lab.wait_until("it is there", || lab.get("hall").text().contains("00:14"));
+            assert!(lab.get("hall-tale").text().chars().count() > 5, "{scenario}, {lang}: what happened is told");
             let illegible = lab.browser.eval(ILLEGIBLE);
             assert_eq!(illegible, "", "{scenario}, {lang}");
         }

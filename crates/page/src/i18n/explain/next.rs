@@ -186,7 +186,7 @@ fn steps_down(lang: Lang, who: &str, chief: &str, why: StepDown) -> String {
         }
         StepDown::Handover => say!(lang, "{who} hands over", "{who} 移交角色"),
         StepDown::Restore | StepDown::DiskFailed | StepDown::Removed => {
-            say!(lang, "{who} is {chief} no longer", "{who} 不再是{chief}")
+            say!(lang, "{who} is no longer {chief}", "{who} 不再是{chief}")
         }
     }
 }

@@ -187,7 +187,7 @@ fn votes(lang: Lang, me: &str, votes: &Votes, names: &Names) -> String {
 fn why_not(lang: Lang, why: Refusal, chief: &str) -> String {
     match why {
         // It may be dead by now: whoever asks too early is refused all the same.
-        Refusal::HearsMaster => say!(lang, "it heard the {chief} only a moment ago", "它刚刚还收到过{chief}的消息"),
+        Refusal::HearsMaster => say!(lang, "it has not given up on the {chief} yet", "它还没有认定{chief}已失效"),
         _ => refusal(lang, why).to_owned(),
     }
 }

@@ -33,6 +33,22 @@ fn no_recovery_is_promised_to_a_service_that_comes_and_goes() {
     assert!(said.contains("comes and goes") && !said.contains("answered again"), "{said}");
 }
 
+/// What a reader of each of these moments has to be told, and what would mislead.
+#[test]
+fn what_matters_is_said_and_nothing_worse_than_it_is() {
+    for (name, second, wanted, misleading) in [
+        ("no-interruption", 13, "none fails", "failing"),
+        ("no-interruption", 14, "Some writes have had no answer", "failing"),
+        ("stale-reads", 14, "some writes are answered again", "will not get better"),
+        ("split-brain", 16, "The network between A and B is cut.", "served"),
+        ("split-brain", 16, "it stays that way", "answered again"),
+        ("async-loss", 20, "acknowledged writes have been lost", "failing"),
+    ] {
+        let said = said(Lang::En, &playing(name, second * 1_000_000)).join(" ");
+        assert!(said.contains(wanted) && !said.contains(misleading), "?scenario={name}&at={second}s: {said}");
+    }
+}
+
 /// `MOMENTS=30 cargo test -p ha-lab-page reads -- --nocapture` prints so many moments, to be read.
 #[test]
 fn whatever_happens_it_reads_as_at_most_four_sentences() {

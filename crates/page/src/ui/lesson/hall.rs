@@ -13,7 +13,8 @@ use super::super::stage;
 use super::super::styles::Styles;
 use super::super::template::html;
 use super::{Class, STYLE, Wish, pair, paragraphs, question};
-use crate::i18n::{clock, percent};
+use crate::i18n::{clock, percent, tale, unbroken};
+use crate::view::tale_of;
 
 /// The whole page in the hall.
 #[inline(never)]
@@ -31,7 +32,8 @@ pub fn view(lab: &Lab, class: &Class, ask: &Ask) -> Html {
             <h1 class="sr">{ text(lab.lang, &lab.player.scenario().title).to_owned() }</h1>
             { stage::view(lab, ask) }
             <footer class="h-foot">
-                <div class="h-text" aria-live="polite">
+                <div class="h-text" aria-live={step.map(|_| "polite")}>
+                    if step.is_none() { <p data-testid="hall-tale">{ told(lab) }</p> }
                     if let Some((_, step)) = step { <div data-testid="lesson-text">{ paragraphs(lab, &step.text) }</div> }
                     if let Some((playing, asked)) = asked { { question::view(lab, playing, asked, question::Mode::Shown, ask) } }
                 </div>
@@ -51,6 +53,12 @@ pub fn view(lab: &Lab, class: &Class, ask: &Ask) -> Html {
             { dialogs::view(lab, ask) }
         </div>
     }
+}
+
+/// Without a lesson, what happened in this run; until something does, what it is called.
+fn told(lab: &Lab) -> String {
+    let title = || text(lab.lang, &lab.player.scenario().title).to_owned();
+    tale_of(&lab.player).map_or_else(title, |told| unbroken(&tale(lab.lang, &told, &lab.names)).to_string())
 }
 
 /// How to answer by phone.

@@ -248,8 +248,20 @@ pub fn pieces(player: &Player, tape: &Tape, machines: &[MachineId]) -> Vec<Piece
     all
 }
 
-/// Whether what was typed, word by word, is in a text.
+/// What people add to a question, and what changes nothing in it.
+const FILLERS: [&str; 5] = ["all", "every", "the", "message", "messages"];
+const FILLERS_ZH: [&str; 6] = ["所有", "全部", "消息", "每一", "每", "的"];
+
+/// Whether what was typed is in a text: word by word, in singular or plural, and Chinese character by character.
 pub fn fits(typed: &str, text: &str) -> bool {
+    let is_han = |letter: char| letter >= '\u{2e80}';
     let text = text.to_lowercase();
-    typed.to_lowercase().split_whitespace().all(|word| text.contains(word))
+    let typed = FILLERS_ZH.iter().fold(typed.to_lowercase(), |typed, filler| typed.replace(filler, " "));
+    let words = typed.split(|letter: char| letter.is_whitespace() || is_han(letter) || letter == '?');
+    let mut words = words.filter(|word| !FILLERS.contains(word));
+    words.all(|word| text.contains(word.strip_suffix('s').filter(|one| one.len() > 2).unwrap_or(word)))
+        && typed
+            .chars()
+            .filter(|letter| is_han(*letter) && letter.is_alphanumeric())
+            .all(|letter| text.contains(letter))
 }

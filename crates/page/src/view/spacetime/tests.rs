@@ -311,6 +311,15 @@ fn what_is_typed_is_offered_as_parts_of_a_question() {
         offered("after down", Lang::En)
     );
     assert!(offered("no such thing", Lang::En).is_empty());
+    // As people type it; the last is the example in the empty field.
+    for (typed, same, lang) in [
+        ("all heartbeats", "heartbeat", Lang::En),
+        ("所有投给B的票", "投给 B 票", Lang::Zh),
+        ("A 宕机之后", "A 宕机 之后", Lang::Zh),
+    ] {
+        assert!(!offered(typed, lang).is_empty(), "{typed}");
+        assert_eq!(offered(typed, lang), offered(same, lang));
+    }
 }
 
 #[test]
