@@ -143,6 +143,7 @@ impl<S: System> Connections<S> {
 pub(super) struct Pair(MachineId, MachineId);
 
 impl Pair {
+    #[inline]
     pub(super) fn new(a: MachineId, b: MachineId) -> Self {
         assert_ne!(a, b, "a machine needs no connection with itself");
         if a < b { Self(a, b) } else { Self(b, a) }

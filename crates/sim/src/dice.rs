@@ -4,10 +4,6 @@
 //! of the message), so a machine's failures do not change when a client asks one question more, and two
 //! architectures can be given the same failures and the same clients.
 
-use rand::Rng;
-use rand_xoshiro::SplitMix64;
-use rand_xoshiro::rand_core::SeedableRng;
-
 use super::time::Micros;
 use super::wide;
 
@@ -41,13 +37,18 @@ pub(super) struct Series(u64);
 
 /// A generator that belongs to one key.
 ///
-/// `SplitMix64`, because a key is used for one or a few draws and its seeding costs nothing.
+/// `SplitMix64`, because a key is used for one or a few draws and its seeding costs nothing. It is `mix` of a counter, so
+/// no library is called for it: that call took a fifteenth of the time wherever the whole program is not optimised at once.
 #[derive(Clone, Debug)]
-pub struct Dice(SplitMix64);
+pub struct Dice(u64);
+
+/// What `SplitMix64` counts in.
+const GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
 
 /// The finaliser of `SplitMix64` (Steele, Lea and Flood 2014): a bijection that scatters every bit.
+#[inline]
 const fn mix(word: u64) -> u64 {
-    let z = word.wrapping_add(0x9e37_79b9_7f4a_7c15);
+    let z = word.wrapping_add(GAMMA);
     let z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
     z ^ (z >> 31)
@@ -55,39 +56,48 @@ const fn mix(word: u64) -> u64 {
 
 impl Series {
     /// What the keys (`seed`, `domain`, `who`, …) have in common.
+    #[inline]
     pub(super) const fn new(seed: u64, domain: Domain, who: u64) -> Self {
         Self(mix(mix(seed ^ ((domain as u64) << 56)) ^ who))
     }
 
     /// The dice of the key with this ordinal.
+    #[inline]
     pub(super) fn dice(self, ordinal: u64) -> Dice {
-        Dice(SplitMix64::seed_from_u64(mix(self.0 ^ ordinal)))
+        Dice(mix(self.0 ^ ordinal))
     }
 }
 
 impl Dice {
     /// The dice of the key (`seed`, `domain`, `who`, `ordinal`).
+    #[inline]
     pub fn keyed(seed: u64, domain: Domain, who: u64, ordinal: u64) -> Self {
         Series::new(seed, domain, who).dice(ordinal)
     }
 
     /// 64 random bits.
+    #[inline]
     pub fn word(&mut self) -> u64 {
-        self.0.next_u64()
+        let word = mix(self.0);
+        self.0 = self.0.wrapping_add(GAMMA);
+        word
     }
 
     /// Uniform in `0..n`, by Lemire's multiplication; the bias is below 2⁻³² for every `n` used here.
+    #[inline]
     pub fn below(&mut self, n: u64) -> u64 {
         assert!(n > 0, "a die needs at least one face");
         wide::product(self.word(), n).1
     }
 
     /// Uniform in `lo..=hi` microseconds.
+    #[inline]
     pub fn between(&mut self, lo: Micros, hi: Micros) -> Micros {
         if hi <= lo { lo } else { lo + self.below((hi - lo).saturating_add(1).max(1)) }
     }
 
     /// True with a probability of `ppm` in a million.
+    #[inline]
     pub fn chance_ppm(&mut self, ppm: u32) -> bool {
         match ppm {
             0 => false,
@@ -113,6 +123,15 @@ mod tests {
         let mut first = Dice::keyed(1, Domain::Message, 3, 9);
         let _other = Dice::keyed(1, Domain::Message, 3, 10).word();
         assert_eq!(first.word(), Dice::keyed(1, Domain::Message, 3, 9).word());
+    }
+
+    #[test]
+    fn dice_are_the_generator_of_the_library() {
+        use rand::{Rng as _, SeedableRng as _};
+        let (mut ours, mut theirs) = (Dice(u64::MAX - 7), rand_xoshiro::SplitMix64::seed_from_u64(u64::MAX - 7));
+        for _ in 0..100 {
+            assert_eq!(ours.word(), theirs.next_u64());
+        }
     }
 
     #[test]

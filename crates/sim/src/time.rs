@@ -84,6 +84,7 @@ impl Clock {
         self.rate_ppb
     }
 
+    #[inline]
     pub(super) fn local(&self, sim: SimTime) -> LocalTime {
         let passed = sim.since(self.sim_base);
         if self.rate_ppb == 0 {
@@ -94,6 +95,7 @@ impl Clock {
     }
 
     /// The first simulated instant at which the local clock shows at least `local`.
+    #[inline]
     pub(super) fn sim(&self, local: LocalTime) -> SimTime {
         let wait = local.since(self.local_base);
         if self.rate_ppb == 0 {

@@ -69,6 +69,7 @@ pub struct Config {
 
 impl Timing {
     /// The range of the election timeout.
+    #[inline]
     pub fn election_us(&self) -> (Micros, Micros) {
         match *self {
             Self::Continuous { election_lo_us, election_hi_us, .. } => (election_lo_us, election_hi_us),
@@ -96,6 +97,7 @@ impl Timing {
     }
 
     /// From one heartbeat to the next.
+    #[inline]
     pub fn heartbeat_us(&self) -> Micros {
         match *self {
             Self::Continuous { heartbeat_us, .. } => heartbeat_us,

@@ -57,6 +57,7 @@ impl Followers {
     }
 
     /// How far this one is, to note that it is further.
+    #[inline]
     pub(super) fn get_mut(&mut self, machine: MachineId) -> Option<&mut Progress> {
         self.0.iter_mut().find(|(follower, _)| *follower == machine).map(|(_, progress)| progress)
     }
@@ -168,6 +169,7 @@ impl Progress {
     }
 
     /// It has the log up to `matched`.
+    #[inline]
     pub(super) fn accepted(&mut self, matched: u32) {
         self.matched = self.matched.max(matched);
         let again = self.matched + 1;
