@@ -269,7 +269,6 @@ pub fn chips(lab: &Lab, ask: &Ask) -> Html {
         ReplicationMode::SemiSync { .. } => o.semi_sync.name,
         ReplicationMode::Sync => o.sync.name,
     };
-    // One row, so the protocol goes without saying what it is.
     html! {
         <>
             { chip(ask, "", protocol, form::Page::System) }

@@ -161,7 +161,7 @@ fn ensemble_chips(lab: &Lab, ensemble: &EnsembleConfig, ask: &Ask) -> Html {
     };
     html! {
         <>
-            { chip(ask, o.protocol.name, protocol, form::Page::System) }
+            { chip(ask, "", protocol, form::Page::System) }
             { super::cluster::members_chip(lab, ask) }
             { chip(ask, o.read_level.name, reads, form::Page::System) }
             { chip(ask, o.router.name, router_name(lab.lang, config.router), form::Page::Router) }
@@ -179,7 +179,7 @@ fn router_name(lang: Lang, router: Router) -> &'static str {
     }
 }
 
-/// One of them.
+/// One of them. The protocol goes without a name: with it, the row would be too long.
 pub(super) fn chip(ask: &Ask, name: &'static str, value: &str, page: form::Page) -> Html {
     html! {
         <button type="button" class="chip" onclick={on(ask, Msg::Open(Dialog::Settings(page)))}>

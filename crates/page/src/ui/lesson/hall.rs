@@ -58,7 +58,7 @@ pub fn view(lab: &Lab, class: &Class, ask: &Ask) -> Html {
 /// Without a lesson, what happened in this run; until something does, what it is called.
 fn told(lab: &Lab) -> String {
     let title = || text(lab.lang, &lab.player.scenario().title).to_owned();
-    tale_of(&lab.player).map_or_else(title, |told| unbroken(&tale(lab.lang, &told, &lab.names)).to_string())
+    tale_of(&lab.player).map_or_else(title, |told| unbroken(&tale(lab.lang, &told, &lab.names)))
 }
 
 /// How to answer by phone.
