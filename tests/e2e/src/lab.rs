@@ -72,11 +72,9 @@ impl Lab {
         let browser = Browser::start();
         browser.resize(size.width, size.height);
         let lab = Self { browser, server, first };
-        let frames = include_str!("frames.js");
-        if let Some(lag) = milliseconds("HA_LAB_LAG_MS") {
-            lab.before_each_page(&format!("const LAG_MS = {lag};\n{frames}{}", include_str!("lag.js")));
-        } else if let Some(pause) = milliseconds("HA_LAB_FRAME_MS") {
-            lab.before_each_page(&format!("const pause = () => {pause};\n{frames}"));
+        if let Ok(lag) = env::var("HA_LAB_LAG_MS") {
+            let lag: u32 = lag.parse().expect("HA_LAB_LAG_MS is a number of milliseconds");
+            lab.before_each_page(&format!("const LAG_MS = {lag};\n{}", include_str!("lag.js")));
         }
         lab
     }
@@ -355,12 +353,6 @@ impl Spot<'_> {
     pub fn wait_gone(&self) {
         self.lab.wait_until(&format!("{} is gone", self.css), || !self.is_shown());
     }
-}
-
-/// What this variable of the environment says, unless that is 0.
-fn milliseconds(name: &str) -> Option<u32> {
-    let said = env::var(name).ok()?.parse().unwrap_or_else(|_| panic!("{name} is a number of milliseconds"));
-    (said > 0).then_some(said)
 }
 
 /// The first number in a text, whatever stands around it.
