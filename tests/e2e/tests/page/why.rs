@@ -36,6 +36,8 @@ fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
         lab.wait_until("the silence is named", || lab.get("because").text().contains(silence));
         assert!(is_in_sight(&lab, ".because li:nth-child(2)"), "the answer needs no scrolling");
         explains(&lab, "because");
+        // The notice about the past lies on the legend for some seconds, and whether it still does is chance.
+        lab.css(".notice").wait_gone();
         lab.assert_no_barriers("what led to an event");
         lab.css("[data-testid='because'] li:last-child button").click();
         lab.wait_until("the chain ends at the crash", || (lab.clock() - 10.0).abs() < 0.01);
