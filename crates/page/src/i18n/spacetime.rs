@@ -19,14 +19,14 @@ texts! {
     how: "Time goes down, and each machine has a lane. Arrow keys go from event to event, left and right along a message; plus and minus zoom, 0 shows the whole run, the page keys move it.", "时间自上而下，每台机器一条泳道。上下方向键在事件之间移动，左右方向键沿消息移动；加号和减号缩放，0 显示整个过程，翻页键滚动。";
     read: "Click a message or a mark to read it.", "点击消息或标记，即可查看内容。";
     search: "Find messages and events", "查找消息与事件";
-    search_hint: "Find: “vote”, “to B”, “after A is down”…", "查找：投票、发给 B、A 宕机之后……";
+    search_hint: "Find: “votes”, “lost heartbeats”, “to B after A is down”…", "查找：投票、丢失的心跳、A 宕机后发给 B……";
     suggestions: "Suggestions", "建议";
     remove: "Remove", "移除";
     clear: "Clear the search", "清除查找";
     previous: "Previous find", "上一个";
     next: "Next find", "下一个";
     nothing: "Nothing found", "没有找到";
-    no_such: "Nothing in this run is called that. Ask one part at a time: “vote”, then “to B”.", "本次运行中没有找到。可以逐项添加条件：先输入“投票”，再输入“发给 B”。";
+    no_such: "Nothing in this run is called that. Name a kind of message, a machine or an event: “votes to B”.", "本次运行中没有找到。可以输入消息类型、机器或事件，例如“发给 B 的投票”。";
     by_time: "Time", "按时间";
     by_order: "Order", "按顺序";
     by_time_explain: "Space events as time passed", "按真实时间排布事件";

@@ -144,6 +144,25 @@ fn a_failover_is_found_read_and_taken_along_in_both_languages() {
 }
 
 #[test]
+fn a_question_is_typed_in_one_go() {
+    let lab = after_failover();
+    in_both(&lab, ["lost messages to A after A went down", "A宕机之后发给A的丢失的消息"], |phrase| {
+        lab.get("st-search").type_text(phrase);
+        lab.css("#st-list li").wait();
+        lab.browser.press(&[key::ENTER]);
+        let parts = || lab.browser.find_all("[data-testid='st-part']").len();
+        lab.wait_until("it has three parts", || parts() == 3);
+        let count = lab.get("st-count").text();
+        assert!(ha_lab_e2e::lab::number(&count).is_some_and(|found| found > 0.0), "{count}");
+        for left in (0..3).rev() {
+            lab.get("st-part").click();
+            lab.wait_until("a part is taken away", || parts() == left);
+        }
+    });
+    lab.close();
+}
+
+#[test]
 fn the_diagram_zooms_with_buttons_and_keys_and_leaves_the_wheel_to_the_page() {
     let lab = after_failover();
     let length = || in_sight(&lab)[1] - in_sight(&lab)[0];

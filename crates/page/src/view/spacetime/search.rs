@@ -16,8 +16,6 @@ pub enum What {
     Kind(Kind),
     /// Votes for this one.
     VoteFor(MachineId),
-    /// Messages that did not arrive.
-    Lost,
     /// Turns of the story.
     Turn(Turn),
 }
@@ -36,6 +34,8 @@ pub struct Moment {
 pub enum Piece {
     /// What.
     What(What),
+    /// Only messages that did not arrive.
+    Lost,
     /// From whom.
     From(MachineId),
     /// To whom.
@@ -50,6 +50,7 @@ pub enum Piece {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Query {
     what: Option<What>,
+    lost: bool,
     from: Option<MachineId>,
     to: Option<MachineId>,
     after: Option<Moment>,
@@ -62,6 +63,7 @@ impl Query {
     pub fn with(mut self, piece: Piece) -> Self {
         match piece {
             Piece::What(what) => self.what = Some(what),
+            Piece::Lost => self.lost = true,
             Piece::From(machine) => self.from = Some(machine),
             Piece::To(machine) => self.to = Some(machine),
             Piece::After(moment) => self.after = Some(moment),
@@ -75,6 +77,7 @@ impl Query {
     pub fn without(mut self, piece: Piece) -> Self {
         match piece {
             Piece::What(_) => self.what = None,
+            Piece::Lost => self.lost = false,
             Piece::From(_) => self.from = None,
             Piece::To(_) => self.to = None,
             Piece::After(_) => self.after = None,
@@ -87,6 +90,7 @@ impl Query {
     pub fn pieces(&self) -> Vec<Piece> {
         let pieces = [
             self.what.map(Piece::What),
+            self.lost.then_some(Piece::Lost),
             self.from.map(Piece::From),
             self.to.map(Piece::To),
             self.after.map(Piece::After),
@@ -106,12 +110,12 @@ impl Query {
             None => true,
             Some(What::Kind(kind)) => message.brief.kind == kind,
             Some(What::VoteFor(whom)) => voted_for(message) == Some(whom),
-            Some(What::Lost) => matches!(message.fate, Fate::Lost(_)),
             Some(What::Turn(_)) => false,
         };
         let sent = message.sent.map_or(0, |(_, order)| order);
         let counts = if self.to.is_some() { message.ended.unwrap_or(u64::MAX) } else { sent };
         is_it
+            && (!self.lost || matches!(message.fate, Fate::Lost(_)))
             && self.from.is_none_or(|from| from == message.from)
             && self.to.is_none_or(|to| to == message.to)
             && self.after.is_none_or(|after| counts > after.order)
@@ -120,7 +124,7 @@ impl Query {
 
     /// Whether a turn of the story is meant: only if turns are asked for.
     pub fn finds_turn(&self, told: &Told) -> bool {
-        let Some(What::Turn(turn)) = self.what else { return false };
+        let (Some(What::Turn(turn)), false) = (self.what, self.lost) else { return false };
         let place = Where::of(&told.event);
         Turn::of(told.at, &told.event) == Some(turn)
             && [self.from, self.to].into_iter().flatten().all(|machine| place.has(machine))
@@ -192,7 +196,7 @@ impl Question {
                 all.with(Piece::To(whom)).with(Piece::After(moment))
             }
             Self::AfterSuperseded(whom, moment) => all.with(Piece::From(whom)).with(Piece::After(moment)),
-            Self::Lost => all.with(Piece::What(What::Lost)),
+            Self::Lost => all.with(Piece::Lost),
             Self::Promotions => all.with(Piece::What(What::Turn(Turn::Promotion))),
         }
     }
@@ -236,7 +240,7 @@ pub fn pieces(player: &Player, tape: &Tape, machines: &[MachineId]) -> Vec<Piece
     let turns = story().filter_map(|told| Turn::of(told.at, &told.event));
     let turns = sort::distinct(turns.filter(|turn| *turn != Turn::Other));
     let mut all: Vec<Piece> = turns.into_iter().map(|turn| Piece::What(What::Turn(turn))).collect();
-    all.push(Piece::What(What::Lost));
+    all.push(Piece::Lost);
     all.extend(candidates(tape).into_iter().map(|whom| Piece::What(What::VoteFor(whom))));
     all.extend(kinds.into_iter().map(|kind| Piece::What(What::Kind(kind))));
     all.extend(machines.iter().flat_map(|machine| [Piece::To(*machine), Piece::From(*machine)]));
@@ -246,22 +250,4 @@ pub fn pieces(player: &Player, tape: &Tape, machines: &[MachineId]) -> Vec<Piece
         all.extend([Piece::After(moment), Piece::Before(moment)]);
     }
     all
-}
-
-/// What people add to a question, and what changes nothing in it.
-const FILLERS: [&str; 5] = ["all", "every", "the", "message", "messages"];
-const FILLERS_ZH: [&str; 6] = ["所有", "全部", "消息", "每一", "每", "的"];
-
-/// Whether what was typed is in a text: word by word, in singular or plural, and Chinese character by character.
-pub fn fits(typed: &str, text: &str) -> bool {
-    let is_han = |letter: char| letter >= '\u{2e80}';
-    let text = text.to_lowercase();
-    let typed = FILLERS_ZH.iter().fold(typed.to_lowercase(), |typed, filler| typed.replace(filler, " "));
-    let words = typed.split(|letter: char| letter.is_whitespace() || is_han(letter) || letter == '?');
-    let mut words = words.filter(|word| !FILLERS.contains(word));
-    words.all(|word| text.contains(word.strip_suffix('s').filter(|one| one.len() > 2).unwrap_or(word)))
-        && typed
-            .chars()
-            .filter(|letter| is_han(*letter) && letter.is_alphanumeric())
-            .all(|letter| text.contains(letter))
 }

@@ -1,5 +1,6 @@
 //! Everything that the diagram shows happened, where and when it stands there; and what happened is there.
 
+mod phrases;
 mod pictures;
 
 use super::*;

@@ -1,6 +1,7 @@
 //! What the parts of a question are called, and what is offered while somebody types.
 
-use super::search::{Piece, Question, What, fits, pieces};
+use super::phrase::{fits, readings};
+use super::search::{Piece, Question, What, pieces};
 use super::tape::{Family, Tape, told};
 use super::turns::Turn;
 use super::{Query, Spacetime};
@@ -45,7 +46,7 @@ pub fn piece(lang: Lang, piece: Piece, player: &Player, names: &Names) -> String
     match piece {
         Piece::What(What::Kind(of)) => kind(lang, of).to_owned(),
         Piece::What(What::VoteFor(whom)) => say::votes_for(lang, whom, names),
-        Piece::What(What::Lost) => lang.spacetime().lost.to_owned(),
+        Piece::Lost => lang.spacetime().lost.to_owned(),
         Piece::What(What::Turn(of)) => turn(lang, of).to_owned(),
         Piece::From(who) => say::from(lang, who, names),
         Piece::To(who) => say::to(lang, who, names),
@@ -82,8 +83,8 @@ pub struct Suggestion {
 }
 
 impl Spacetime {
-    /// What fits to what was typed so far: whole questions first, of which each has an answer. Where nothing was typed, they
-    /// are examples, one of each sort.
+    /// What fits to what was typed so far: ready questions first, of which each has an answer, then what was typed as several
+    /// parts, then single ones. Where nothing was typed, the questions are examples, one of each sort.
     pub fn suggest(&self, typed: &str, player: &Player, lang: Lang, names: &Names) -> Vec<Suggestion> {
         let tape: &Tape = &self.tape;
         let is_typed = !typed.trim().is_empty();
@@ -98,12 +99,18 @@ impl Spacetime {
         let known = self.query.pieces();
         let is_known = |one: &Piece| known.iter().any(|it| std::mem::discriminant(it) == std::mem::discriminant(one));
         let parts = pieces(player, tape, &self.lanes.machines).into_iter().filter(|one| !is_known(one));
-        let parts = parts.map(|one| Suggestion {
-            text: piece(lang, one, player, names),
-            query: self.query.with(one),
-            whole: false,
-        });
-        let fitting = whole.chain(parts.filter(|one| fits(typed, &one.text)));
+        let parts: Vec<(Piece, String)> = parts.map(|one| (one, piece(lang, one, player, names))).collect();
+        let made_of = |taken: Vec<usize>| Suggestion {
+            text: taken.iter().map(|part| parts[*part].1.as_str()).collect::<Vec<_>>().join(" · "),
+            query: taken.iter().fold(self.query, |query, part| query.with(parts[*part].0)),
+            whole: taken.len() > 1,
+        };
+        let mut several: Vec<Suggestion> = readings(typed, &parts).into_iter().map(made_of).collect();
+        // The closest reading stays even without an answer: that nothing was lost is one.
+        let mut is_closest = true;
+        several.retain(|one| std::mem::take(&mut is_closest) || one.query.has_answer(player, tape));
+        let single = (0..parts.len()).filter(|part| fits(typed, &parts[*part].1)).map(|part| made_of(vec![part]));
+        let fitting = whole.chain(several).chain(single);
         let mut all: Vec<Suggestion> = fitting.take(if is_typed { 4 * MOST } else { MOST }).collect();
         // What begins with what was typed is what was meant, more often than not.
         let start = typed.trim().to_lowercase();
