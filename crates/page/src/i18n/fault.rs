@@ -221,6 +221,10 @@ pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
             let (a, b) = (one(a), one(b));
             say!(lang, "the link between {a} and {b} is as fast as before", "{a} 与 {b} 之间的延迟恢复正常")
         }
+        Fault::Delay(a, b, latency, 0) => {
+            let (a, b, latency) = (one(a), one(b), length(lang, latency.into()));
+            say!(lang, "the link between {a} and {b} takes {latency} longer", "{a} 与 {b} 之间的延迟增加 {latency}")
+        }
         Fault::Delay(a, b, latency, jitter) => {
             let (a, b) = (one(a), one(b));
             let (latency, jitter) = (length(lang, latency.into()), length(lang, jitter.into()));

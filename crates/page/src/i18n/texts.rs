@@ -231,6 +231,7 @@ texts! {
 
     // Inspector.
     inspector: "Inspector", "节点详情";
+    more_room: "More room for this tab, in place of the figures", "收起指标，展开这一栏";
     variables: "Variables", "变量";
     timers: "Timers", "定时器";
     no_timers: "No timer runs.", "没有运行中的定时器。";

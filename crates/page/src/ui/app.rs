@@ -118,6 +118,10 @@ impl Component for App {
                 self.look_where(ctx);
             }
             Msg::Where => self.look_where(ctx),
+            Msg::Copy(link) => {
+                let copied = browser::copy(&link);
+                ctx.link().send_future(async { Msg::Copied(copied.await) });
+            }
             Msg::Years(wish) => {
                 if matches!(wish, years::Wish::Worst | years::Wish::Back) {
                     self.close();
@@ -239,6 +243,7 @@ impl App {
             | Msg::Leave
             | Msg::Whole
             | Msg::Where
+            | Msg::Copy(_)
             | Msg::Years(_)
             | Msg::Compare(_)
             | Msg::Spacetime(_)
@@ -306,11 +311,12 @@ impl App {
             Msg::Tab(tab) => lab.tab = tab,
             Msg::Filter(filter) => lab.filter = filter,
             Msg::OnlySelected => lab.only_selected = !lab.only_selected,
+            Msg::Tall => lab.is_tall = !lab.is_tall,
             Msg::Open(dialog) => self.open(dialog),
             // What lies above closes first.
             Msg::Close if guide::close_card(lab) => {}
             Msg::Close => self.close(),
-            Msg::Copy(link) => lab.say(if browser::copy(&link) { t.link_copied } else { t.link_by_hand }),
+            Msg::Copied(is_done) => lab.say(if is_done { t.link_copied } else { t.link_by_hand }),
             Msg::Lang => {
                 lab.speak_in(lab.lang.other());
                 remember(lab, "lang", lab.lang.tag());

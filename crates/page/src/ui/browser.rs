@@ -187,15 +187,18 @@ pub fn write_address(hash: &str, anew: bool) -> bool {
     written.is_ok()
 }
 
-/// Puts a text into the clipboard; false where the browser has none for pages, as over plain HTTP.
-pub fn copy(text: &str) -> bool {
+/// Puts a text into the clipboard; false where the browser refuses, or has none for pages, as over plain HTTP.
+pub fn copy(text: &str) -> impl Future<Output = bool> + use<> {
     let navigator: JsValue = window().navigator().into();
     let has_one = web_sys::js_sys::Reflect::get(&navigator, &"clipboard".into()).is_ok_and(|found| found.is_object());
-    if has_one {
-        // Whether it worked comes too late to be of use; the text stands selected on the page.
-        let _ = window().navigator().clipboard().write_text(text);
+    // It is asked at once: browsers allow it only during the click.
+    let asked = has_one.then(|| window().navigator().clipboard().write_text(text));
+    async move {
+        match asked {
+            Some(answer) => answer.await.is_ok(),
+            None => false,
+        }
     }
-    has_one
 }
 
 /// Opens a page of its own.

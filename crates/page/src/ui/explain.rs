@@ -106,12 +106,12 @@ pub fn toggle(lab: &mut Lab) -> bool {
     browser::keep(KEPT, if is_open { "1" } else { "0" })
 }
 
-/// The free corner of the stage: what is alarming, and below it the sentences. What has no room there is scrolled.
+/// The sentences in the free corner of the stage. What has no room there comes out under the pointer, or with the focus.
 #[inline(never)]
-pub fn corner(lab: &Lab, alarm: Html, ask: &Ask) -> Html {
+pub fn corner(lab: &Lab, ask: &Ask) -> Html {
     let room = right_corner(&lab.plan);
-    let style = format!("width:{}px;max-height:{}px", whole(room.w), whole(depth(&lab.plan, room, ROOM)));
-    html! { <div class="corner" {style}>{ alarm }{ card(lab, ask) }</div> }
+    let style = format!("width:{}px;--depth:{}px", whole(room.w), whole(depth(&lab.plan, room, ROOM)));
+    html! { <div class="corner" {style}>{ card(lab, ask) }</div> }
 }
 
 /// The sentences, in the free corner of the stage; at its lower edge on a phone.

@@ -7,6 +7,7 @@ use super::chosen::{Wish, door};
 use super::cluster::has_shards;
 use super::explain::reasons;
 use super::guide::{majorities, terms};
+use super::icons::Icon;
 use super::lab::{Filter, Lab, Tab};
 use super::log::{Log, rows};
 use super::panel::{chosen, tab_button};
@@ -46,13 +47,17 @@ pub fn view(lab: &Lab, ask: &Ask) -> Html {
         Tab::Theory => lab.lang.predict().tab.to_owned(),
     };
     html! {
-        <section class="inspector" aria-label={t.inspector}>
+        <section class={class_list(&[("inspector", true), ("tall", lab.is_tall)])} aria-label={t.inspector}>
             <div class="tabs">
                 { tab(Tab::Log, t.log_heading, "tab-log") }
                 { tab(Tab::Node, &node, "tab-node") }
                 { tab(Tab::Messages, t.messages, "tab-messages") }
                 { tab(Tab::Theory, lab.lang.predict().tab, "tab-theory") }
-                if lab.tab == Tab::Log { <span class="end">{ filters(lab, ask) }</span> }
+                <span class="end">
+                    if lab.tab == Tab::Log { { filters(lab, ask) } }
+                    { Button { test: "tall".into(), class: "raise", icon: Some(if lab.is_tall { Icon::Down } else { Icon::Up }),
+                        title: t.more_room, pressed: Some(lab.is_tall), ..Button::default() }.html(ask, Msg::Tall) }
+                </span>
             </div>
             <div class="tab" tabindex="0" role="region" aria-label={shown}>
                 { match lab.tab {
@@ -94,6 +99,12 @@ fn filters(lab: &Lab, ask: &Ask) -> Html {
     }
 }
 
+/// The width to which a state's name is squeezed, if a wide font would let it reach out of its box.
+fn squeezed(name: &str, box_width: f64) -> Option<String> {
+    let room = box_width - 6.0;
+    (name.is_ascii() && name.len() as f64 * 5.4 > room).then(|| view::whole(room).to_string())
+}
+
 fn diagram(lab: &Lab) -> Html {
     let t = lab.lang.texts();
     let Some(machine) = StateMachine::of(&lab.player, &lab.names, lab.selected, 352.0) else { return html! {} };
@@ -128,7 +139,8 @@ fn diagram(lab: &Lab) -> Html {
                     <g class={if *here == Some(*state) { "here" } else { "" }}>
                         <rect x={tenths(rect.x).to_string()} y={tenths(rect.y).to_string()} width={tenths(rect.w).to_string()}
                             height={tenths(rect.h).to_string()} rx="7" />
-                        <text x={tenths(rect.x + rect.w / 2.0).to_string()} y={tenths(rect.y + 17.0).to_string()}>{ name(*state) }</text>
+                        <text x={tenths(rect.x + rect.w / 2.0).to_string()} y={tenths(rect.y + 17.0).to_string()}
+                            textLength={squeezed(name(*state), rect.w)} lengthAdjust="spacingAndGlyphs">{ name(*state) }</text>
                     </g>
                 }) }
             </g>

@@ -92,6 +92,8 @@ pub struct Lab {
     pub filter: Filter,
     /// The log shows only events of the selected machine.
     pub only_selected: bool,
+    /// The inspector has the room of the figures.
+    pub is_tall: bool,
     /// What is open.
     pub dialog: Option<Dialog>,
     /// The other end for faults of a wire.
@@ -246,6 +248,7 @@ impl Lab {
             tab: Tab::Log,
             filter: Filter::Story,
             only_selected: false,
+            is_tall: false,
             dialog: None,
             other: layout.data.get(1).copied().unwrap_or(layout.data[0]),
             amounts: LiteMap::new(),

@@ -62,10 +62,14 @@ pub enum Msg {
     Filter(Filter),
     /// Only events of the selected machine.
     OnlySelected,
+    /// The inspector takes the room of the figures, or gives it back.
+    Tall,
     /// Open something.
     Open(Dialog),
     /// Copy the address of this moment.
     Copy(String),
+    /// Whether the browser has done that.
+    Copied(bool),
     /// Close it.
     Close,
     /// The other language.

@@ -63,10 +63,12 @@ pub fn picture(lab: &Lab, ask: &Ask) -> Html {
             { cards(lab, ask) }
             if lab.class.is_some() && !lab.is_half() { { super::lesson::on_stage(lab, ask) } }
             if lab.chosen.is_some() { { super::chosen::on_stage(lab) } }
-            if lab.whole && !lab.narrow && !lab.is_half() { { story(lab, ask) } }
             if lab.whole && !lab.narrow && !lab.is_small() && !lab.is_half() {
-                { super::explain::corner(lab, alarm(lab, ask), ask) }
+                // The tale is short, so the alarm stands below it, and the other corner belongs to the explanation.
+                <div class="told">{ story(lab, ask) }{ alarm(lab, ask) }</div>
+                { super::explain::corner(lab, ask) }
             } else if !lab.narrow {
+                if lab.whole && !lab.is_half() { { story(lab, ask) } }
                 { alarm(lab, ask) }
             }
             { hint(lab) }
@@ -146,11 +148,10 @@ fn chips(lab: &Lab, ask: &Ask) -> Html {
     }
 }
 
-/// How the members of an ensemble agree, and what their clients may read.
+/// How the members of an ensemble agree, and what their clients may read. The router would take a second row; the stage shows it.
 #[inline(never)]
 fn ensemble_chips(lab: &Lab, ensemble: &EnsembleConfig, ask: &Ask) -> Html {
     let o = lab.lang.options();
-    let config = lab.player.world().config();
     let protocol = match ensemble.protocol {
         Protocol::Raft(_) => o.etcd.name,
         Protocol::Zab(_) => o.zookeeper.name,
@@ -164,7 +165,6 @@ fn ensemble_chips(lab: &Lab, ensemble: &EnsembleConfig, ask: &Ask) -> Html {
             { chip(ask, "", protocol, form::Page::System) }
             { super::cluster::members_chip(lab, ask) }
             { chip(ask, o.read_level.name, reads, form::Page::System) }
-            { chip(ask, o.router.name, router_name(lab.lang, config.router), form::Page::Router) }
         </>
     }
 }

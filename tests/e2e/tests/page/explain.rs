@@ -40,14 +40,40 @@ fn a_moment_is_explained_in_both_languages() {
 
 #[test]
 fn the_explanation_is_whole_on_a_crowded_stage() {
-    let lab = Lab::open("?scenario=worker-crash&at=13s&lang=en", DESKTOP);
-    in_both(&lab, ["answered again", "恢复响应"], |end| {
-        lab.wait_until("it is told to its end", || lab.get("explain").text().contains(end));
-        let hidden = lab
-            .browser
-            .eval("const all = document.querySelector('.moment ul'); return all.scrollHeight - all.clientHeight");
-        // Some fonts reach a little below their line.
-        assert!(hidden.as_u64().is_some_and(|pixels| pixels < 6), "{hidden} pixels are cut off");
+    let lab = Lab::start(DESKTOP);
+    // The second has an alarm too.
+    for (moment, ends) in
+        [("worker-crash&at=13s", ["answered again", "恢复响应"]), ("majority-loss&at=25s", ["refuses", "认定"])]
+    {
+        lab.visit(&format!("?scenario={moment}&lang=en"));
+        in_both(&lab, ends, |end| {
+            lab.wait_until("it is told to its end", || lab.get("explain").text().contains(end));
+            let hidden = lab
+                .browser
+                .eval("const all = document.querySelector('.moment ul'); return all.scrollHeight - all.clientHeight");
+            // Some fonts reach a little below their line.
+            assert!(hidden.as_u64().is_some_and(|pixels| pixels < 6), "{moment}: {hidden} pixels are cut off");
+        });
+    }
+    lab.close();
+}
+
+#[test]
+fn a_members_state_machine_and_its_reasons_are_in_sight_once_the_tab_is_raised() {
+    let lab = Lab::open("?scenario=leader-crash&at=11s&lang=en", DESKTOP);
+    lab.wait_until("it is there", || lab.clock() >= 11.0);
+    lab.get("node-1").click();
+    lab.get("tab-node").click();
+    in_both(&lab, [(), ()], |()| {
+        lab.get("tall").click();
+        lab.get("responses").wait_gone();
+        let below = "const bottom = (css) => document.querySelector(css).getBoundingClientRect().bottom;
+            return Math.max(bottom('.tab .machine'), bottom('[data-testid=why-not]')) > bottom('.tab')";
+        assert_eq!(lab.browser.eval(below), false);
+        lab.assert_in_view(&["availability"]);
+        lab.assert_no_barriers("a raised tab");
+        lab.get("tall").click();
+        lab.get("responses").wait();
     });
     lab.close();
 }

@@ -100,3 +100,16 @@ fn a_long_moment_has_a_code_on_paper_and_travels_as_a_file() {
     lab.wait_until("actions, trace and the run beside it are the same", || link() == before);
     lab.close();
 }
+
+#[test]
+fn a_link_is_said_to_be_copied_only_if_the_browser_took_it() {
+    let lab = Lab::open("?lang=en&scenario=crash&at=12s", DESKTOP);
+    lab.get("moment-open").click();
+    for (answer, said) in [("reject(new DOMException('denied'))", "copy it yourself"), ("resolve()", "Link copied")] {
+        lab.browser.eval(&format!("navigator.clipboard.writeText = () => Promise.{answer}"));
+        lab.get("moment-copy").click();
+        let notice = "return document.querySelector('.notice')?.textContent ?? ''";
+        lab.wait_until(said, || lab.browser.eval(notice).to_string().contains(said));
+    }
+    lab.close();
+}
