@@ -13,7 +13,9 @@ use crate::webdriver::Browser;
 pub fn violations(browser: &Browser) -> String {
     let path = env::var("HA_LAB_AXE").expect("HA_LAB_AXE names axe.min.js: run ./dev e2e");
     let axe = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
-    browser.eval(&format!("if (!window.axe) {{ {axe} }}"));
+    if browser.eval("return !window.axe") == true {
+        browser.eval(&format!("{{ {axe} }}"));
+    }
     // Timeline and explanation stay in sight of a phone, and cut through whatever is scrolled beneath them just now. That is no
     // smaller for it: so they stand in their own places meanwhile.
     let found = browser.eval_async(

@@ -26,6 +26,8 @@ pub(crate) fn capabilities() -> Value {
             "--disable-sync",
             "--force-color-profile=srgb",
             "--lang=en",
+            // Of the program's megabytes a test calls few: the rest need not be checked at each visit.
+            "--js-flags=--wasm-lazy-validation",
         ],
     });
     if let Ok(binary) = env::var("CHROME") {

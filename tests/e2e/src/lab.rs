@@ -12,6 +12,7 @@ use std::{env, fs, thread};
 use ha_lab_serve::Server;
 
 use crate::axe;
+use crate::pace;
 use crate::server;
 use crate::webdriver::{Browser, Handle};
 
@@ -72,9 +73,13 @@ impl Lab {
         let browser = Browser::start();
         browser.resize(size.width, size.height);
         let lab = Self { browser, server, first };
-        if let Ok(lag) = env::var("HA_LAB_LAG_MS") {
-            let lag: u32 = lag.parse().expect("HA_LAB_LAG_MS is a number of milliseconds");
-            lab.before_each_page(&format!("const LAG_MS = {lag};\n{}", include_str!("lag.js")));
+        if let Some(script) = pace::script() {
+            // Storing the whole site at each first visit takes time too. The tests of `offline` do that, with hosts of their own.
+            lab.before_each_page("delete Navigator.prototype.serviceWorker");
+            // Chromium has it in every page already.
+            if lab.browser.is_firefox() {
+                lab.before_each_page(&script);
+            }
         }
         lab
     }
@@ -128,7 +133,7 @@ impl Lab {
                 let complaints = self.browser.complaints().join("\n  ");
                 panic!("waited {patience:?} in vain until {what}\n  picture: {}\n  {complaints}", picture.display());
             }
-            thread::sleep(Duration::from_millis(50));
+            pace::rest(&self.browser, start);
         }
     }
 
@@ -285,7 +290,7 @@ impl Spot<'_> {
                 }
             }
             if done.is_none() {
-                thread::sleep(Duration::from_millis(50));
+                pace::rest(&self.lab.browser, start);
             }
         }
         done.unwrap_or_else(|| {

@@ -14,6 +14,7 @@
 //! - [`driver`] starts a browser and speaks the W3C protocol with it; `marionette` is how Firefox hears that.
 //! - [`webdriver`] does in the browser what a visitor does. What that protocol lacks is in `chromium` and `firefox`.
 //! - [`lab`] knows the page: its stable hooks (`data-testid`), and how to wait for them.
+//! - [`pace`] lets time in the page pass with fewer frames, and faster while a test waits.
 //! - [`axe`] looks for barriers.
 //!
 //! Tests run side by side: each lab has its own server, and a browser that nobody else uses in the meantime.
@@ -25,6 +26,7 @@ pub mod driver;
 mod firefox;
 pub mod lab;
 mod marionette;
+pub mod pace;
 pub mod server;
 pub mod webdriver;
 

@@ -10,7 +10,7 @@ use std::thread;
 use serde_json::{Value, json};
 
 use crate::driver::Driver;
-use crate::{chromium, firefox};
+use crate::{chromium, firefox, pace};
 
 /// The name under which WebDriver hands out elements.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
@@ -57,7 +57,16 @@ impl Browser {
     pub fn start() -> Self {
         let idle = IDLE.lock().ok().and_then(|mut idle| idle.pop());
         let driver = idle.filter(|driver| driver.tidy().is_ok()).unwrap_or_else(Driver::start);
-        Self { driver: Some(driver) }
+        let browser = Self { driver: Some(driver) };
+        browser.set_pace();
+        browser
+    }
+
+    /// For every page of this tab, and every frame in it.
+    fn set_pace(&self) {
+        if let Some(script) = pace::script().filter(|_| !self.is_firefox()) {
+            self.chromium("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": format!("{{ {script} }}") }));
+        }
     }
 
     /// Ends the browser itself; the next one starts with a new profile.
@@ -121,6 +130,7 @@ impl Browser {
     /// If the browser refuses.
     pub fn close_all_pages(&self) {
         self.driver().open_fresh_tab().unwrap_or_else(|error| panic!("a fresh tab: {error}"));
+        self.set_pace();
     }
 
     pub fn url(&self) -> String {

@@ -152,11 +152,13 @@ fn no_barriers_in_light_and_english() {
 }
 
 #[test]
+#[ignore = "./dev prove runs it: the other two have both themes and both languages"]
 fn no_barriers_in_light_and_chinese() {
     look_for_barriers("light", "zh");
 }
 
 #[test]
+#[ignore = "./dev prove runs it: the other two have both themes and both languages"]
 fn no_barriers_in_dark_and_english() {
     look_for_barriers("dark", "en");
 }

@@ -39,15 +39,17 @@ fn visitor(server: &Server, size: Size) -> Browser {
 
 /// Waits until an expression in the page is true, and gives it.
 fn until(browser: &Browser, what: &str, code: &str) -> Value {
-    for _ in 0..1_200 {
+    let start = std::time::Instant::now();
+    while start.elapsed().as_secs() < 120 {
         let value = browser.eval(&format!("return {code}"));
         if !matches!(value, Value::Null | Value::Bool(false)) {
             return value;
         }
-        std::thread::sleep(std::time::Duration::from_millis(50));
+        ha_lab_e2e::pace::rest(browser, start);
     }
-    fs::write("/tmp/ha-lab-embed.png", browser.screenshot()).expect("a picture");
-    panic!("waited in vain until {what}: /tmp/ha-lab-embed.png\n{}", browser.complaints().join("\n"));
+    let picture = repository().join("target/failed-embed.png");
+    fs::write(&picture, browser.screenshot()).expect("a picture");
+    panic!("waited in vain until {what}: {}\n{}", picture.display(), browser.complaints().join("\n"));
 }
 
 /// Goes into a frame; `frame` is an expression that finds it.

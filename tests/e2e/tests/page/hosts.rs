@@ -40,11 +40,12 @@ fn open(name: &str) -> (Browser, Server) {
 }
 
 fn until(browser: &Browser, what: &str, code: &str) {
-    for _ in 0..1_200 {
+    let start = std::time::Instant::now();
+    while start.elapsed().as_secs() < 120 {
         if browser.eval(&format!("return {code}")) == true {
             return;
         }
-        std::thread::sleep(std::time::Duration::from_millis(50));
+        ha_lab_e2e::pace::rest(browser, start);
     }
     panic!("waited in vain until {what}\n{}", browser.complaints().join("\n"));
 }
