@@ -301,8 +301,14 @@ impl<'a> Chunk<'a> {
     }
 
     /// Whether somebody could lead, as far as is known: enough nodes, and one among them that has everything.
+    #[inline(always)]
     fn has_heir(&self) -> bool {
-        self.up + self.unseen >= self.plant.needed && (self.in_sync == ANYBODY || self.heir().is_some())
+        self.up + self.unseen >= self.plant.needed && (self.in_sync == ANYBODY || self.has_heir_in_sync())
+    }
+
+    #[inline(never)]
+    fn has_heir_in_sync(&self) -> bool {
+        self.heir().is_some()
     }
 
     /// The first that may lead.

@@ -202,6 +202,7 @@ impl<'a> Chunk<'a> {
         self.timers[usize::from(node)] = times.map_or(NEVER, |times| self.now + self.dice.draw(times));
     }
 
+    #[inline(always)]
     pub(super) fn send_to_repair(&mut self, node: u8) {
         if self.repairing < self.plant.crews {
             self.begin_repair(node);
@@ -212,6 +213,7 @@ impl<'a> Chunk<'a> {
         }
     }
 
+    #[inline(always)]
     fn begin_repair(&mut self, node: u8) {
         self.repairing += 1;
         self.nodes[usize::from(node)] = Node::Repairing;

@@ -4,6 +4,7 @@ use super::{Chunk, NEVER, Node, PREFERRED, Running, Times};
 
 impl Chunk<'_> {
     /// Nodes have gone, a bit for each: whom did the service lose?
+    #[inline(always)]
     pub(super) fn lost(&mut self, gone: u32) {
         let Some(takeover) = self.takeover else { return };
         let is_gone = |node: u8| gone & (1 << node) != 0;
@@ -43,6 +44,7 @@ impl Chunk<'_> {
     }
 
     /// A node is up again, and others with it; before, somebody could have led, or not.
+    #[inline(always)]
     pub(super) fn returned(&mut self, node: u8, had_heir: bool) {
         let Some(takeover) = self.takeover else { return };
         if self.leader.is_some() {
@@ -64,6 +66,7 @@ impl Chunk<'_> {
     }
 
     /// The takeover is over: somebody who is up leads, or it is found that nobody is.
+    #[inline(always)]
     pub(super) fn taken_over(&mut self) {
         match self.running {
             Running::FailbackWait => return self.hand_over(),
@@ -94,11 +97,17 @@ impl Chunk<'_> {
         self.wake(node);
         self.wait_for_failback();
         if self.unseen > 0 {
-            for other in 0..self.plant.nodes {
-                let place = usize::from(other);
-                if self.nodes[place] == Node::Unseen && self.timers[place] == NEVER {
-                    self.test_later(other);
-                }
+            self.test_again();
+        }
+    }
+
+    /// Tests of the standbys have rested while nobody led.
+    #[cold]
+    fn test_again(&mut self) {
+        for node in 0..self.plant.nodes {
+            let place = usize::from(node);
+            if self.nodes[place] == Node::Unseen && self.timers[place] == NEVER {
+                self.test_later(node);
             }
         }
     }
@@ -111,6 +120,7 @@ impl Chunk<'_> {
     }
 
     /// If a node leads that is not preferred while the preferred one is up, the service will go back.
+    #[inline(always)]
     fn wait_for_failback(&mut self) {
         let Some(failback) = self.takeover.and_then(|takeover| takeover.failback.as_ref()) else { return };
         let is_away = self.leader.is_some_and(|leader| leader != PREFERRED);
@@ -144,21 +154,35 @@ impl Chunk<'_> {
         self.lead(node);
     }
 
+    #[inline(always)]
     pub(super) fn start(&mut self, running: Running, times: &Times) {
         self.running = running;
         let takes = self.dice.draw(times);
         if takes == 0 {
-            // Nobody notices: it is no outage.
-            return self.taken_over();
+            return self.taken_over_at_once();
         }
         self.service_timer = self.now + takes;
     }
 
+    /// Nobody notices: it is no outage.
+    #[cold]
+    #[inline(never)]
+    fn taken_over_at_once(&mut self) {
+        self.taken_over();
+    }
+
+    #[inline]
     pub(super) fn stop_takeover(&mut self) {
         self.running = Running::Nothing;
         self.service_timer = NEVER;
-        if let Some(node) = self.held.take() {
-            self.send_to_repair(node);
+        if let Some(node) = self.held {
+            self.release_held(node);
         }
+    }
+
+    #[cold]
+    fn release_held(&mut self, node: u8) {
+        self.held = None;
+        self.send_to_repair(node);
     }
 }
