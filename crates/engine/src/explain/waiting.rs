@@ -83,7 +83,6 @@ pub fn oldest_write(world: &World<Ha>) -> Option<Waiting> {
 }
 
 /// The same among the writes of these sites. A machine that is no site has none.
-#[inline(never)]
 pub fn oldest_write_of(world: &World<Ha>, sites: &[MachineId]) -> Option<Waiting> {
     let mut oldest: Option<((bool, u8, Micros), Waiting)> = None;
     for site in sites {

@@ -1,12 +1,12 @@
 //! The words of the space-time diagram: short names of events beside their marks, and the parts of questions.
 
+use super::fault::fault_briefly;
 use super::texts::texts;
-use super::{Dialect, Lang, Names, clock, event as sentence, status, times};
+use super::{Dialect, Lang, Names, clock, event as sentence, status};
 use crate::ha::Ha;
 use crate::ha::cluster::{raft, zab};
-use crate::ha::message::Command;
 use crate::ha::note::{FencedBy, Note, StepDown};
-use crate::sim::{Event, Fault, MachineId, SimTime};
+use crate::sim::{Event, MachineId, SimTime};
 
 texts! {
     /// The fixed texts of the space-time diagram.
@@ -234,73 +234,4 @@ fn note_briefly(lang: Lang, note: &Note, names: &Names) -> Option<String> {
         Note::QueueFull { .. } => words!(lang, "queue full", "队列已满").into(),
         _ => return None,
     })
-}
-
-fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
-    match *fault {
-        Fault::ProcessCrash(_) => words!(lang, "process crash", "进程崩溃").into(),
-        Fault::MachineCrash(_) => words!(lang, "crash", "崩溃").into(),
-        Fault::PowerLoss(_) => words!(lang, "power loss", "断电").into(),
-        Fault::Restart(_) => words!(lang, "restart", "重启").into(),
-        Fault::WipeDisk(_) => words!(lang, "disk lost", "磁盘损坏").into(),
-        Fault::Freeze(_) => words!(lang, "freeze", "冻结").into(),
-        Fault::Thaw(_) => words!(lang, "thaw", "解冻").into(),
-        Fault::Slow(_, 1000) => words!(lang, "normal speed", "恢复正常速度").into(),
-        Fault::Slow(_, permille) => {
-            let by = times(permille.into());
-            say!(lang, "slow, {by}", "变慢 {by}")
-        }
-        Fault::SlowDisk(_, 1000) => words!(lang, "disk at normal speed", "磁盘恢复正常").into(),
-        Fault::SlowDisk(..) => words!(lang, "slow disk", "磁盘变慢").into(),
-        Fault::DiskFull(_, true) => words!(lang, "disk full", "磁盘写满").into(),
-        Fault::DiskFull(_, false) => words!(lang, "disk has room", "磁盘有空间").into(),
-        Fault::Cut(..) => words!(lang, "link cut", "链路断开").into(),
-        Fault::Mend(..) => words!(lang, "link mended", "链路恢复").into(),
-        Fault::Partition(_) => words!(lang, "network split", "网络分区").into(),
-        Fault::Heal => words!(lang, "network whole again", "网络恢复").into(),
-        Fault::Loss(_, _, 0) => words!(lang, "no extra loss", "不再丢包").into(),
-        Fault::Loss(..) => words!(lang, "packet loss", "丢包").into(),
-        Fault::Delay(_, _, 0, 0) => words!(lang, "normal delay", "延迟正常").into(),
-        Fault::Delay(..) => words!(lang, "longer delay", "延迟变长").into(),
-        Fault::ClockJump(..) => words!(lang, "clock jumps", "时钟跳变").into(),
-        Fault::ClockRate(_, 0) => words!(lang, "clock runs true", "时钟准确").into(),
-        Fault::ClockRate(..) => words!(lang, "clock drifts", "时钟漂移").into(),
-        Fault::Command(machine, command) => command_briefly(lang, machine, command, names),
-    }
-}
-
-fn command_briefly(lang: Lang, _: MachineId, command: Command, names: &Names) -> String {
-    match command {
-        Command::Promote => words!(lang, "told to lead", "受命成为主节点").into(),
-        Command::Switchover(_) => words!(lang, "told to hand over", "受命移交").into(),
-        Command::Gray { hang: true } => words!(lang, "requests hang", "请求挂起").into(),
-        Command::Gray { hang: false } => words!(lang, "requests fail", "请求失败").into(),
-        Command::BadRelease => words!(lang, "bad release", "坏版本").into(),
-        Command::Recover => words!(lang, "put right", "已修复").into(),
-        Command::Restore => words!(lang, "restores a backup", "恢复备份").into(),
-        Command::SendPoison => words!(lang, "sends bad data", "发出坏数据").into(),
-        Command::Load(1000) => words!(lang, "usual load", "负载正常").into(),
-        Command::Load(permille) => {
-            let by = times(permille.into());
-            say!(lang, "load {by}", "负载 {by}")
-        }
-        Command::Drain(_) => words!(lang, "drain", "排空").into(),
-        Command::Ready(_) => words!(lang, "in service again", "恢复服务").into(),
-        Command::Join => words!(lang, "joins", "加入").into(),
-        Command::Leave => words!(lang, "leaves", "退出").into(),
-        Command::AddMember(who) => {
-            let who = names.name(lang, who);
-            say!(lang, "{who} is to join", "{who} 将加入")
-        }
-        Command::RemoveMember(who) => {
-            let who = names.name(lang, who);
-            say!(lang, "{who} is to leave", "{who} 将移出")
-        }
-        Command::BeAdded(_) => words!(lang, "to be a member", "将成为成员").into(),
-        Command::AcceptLoss(_) => words!(lang, "loss accepted", "接受丢失").into(),
-        Command::NoSpace(true) => words!(lang, "over its quota", "超出配额").into(),
-        Command::NoSpace(false) => words!(lang, "has room again", "恢复空间").into(),
-        Command::ForceNewCluster => words!(lang, "goes on alone", "单独继续").into(),
-        Command::Stop => words!(lang, "told to stop", "受命停止").into(),
-    }
 }
