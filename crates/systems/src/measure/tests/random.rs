@@ -365,7 +365,7 @@ fn a_second_count_of_real_runs_comes_to_the_same() {
 }
 
 #[test]
-#[ignore = "takes minutes"]
+#[ignore = "minutes: ./dev prove"]
 fn a_second_count_of_many_real_runs_comes_to_the_same() {
     count_real_runs(300, 60);
 }
