@@ -17,7 +17,7 @@ use crate::i18n::explain::{explanation, guard, obstacle, waiting};
 use crate::i18n::{Dialect, Lang, Names, unbroken};
 use crate::player::Player;
 use crate::sim;
-use crate::view::corner::{depth, right_corner};
+use crate::view::corner::{corners, depth};
 use crate::view::{Plan, whole};
 
 /// What only this needs of the style sheet.
@@ -60,7 +60,7 @@ impl Explainer {
     fn is_open(&self, plan: &Plan, narrow: bool) -> bool {
         match self.is_wanted {
             Wish::Said(is_wanted) => is_wanted,
-            _ => narrow || right_corner(plan).h >= ROOM,
+            _ => narrow || corners(plan).1.h >= ROOM,
         }
     }
 
@@ -106,12 +106,19 @@ pub fn toggle(lab: &mut Lab) -> bool {
     browser::keep(KEPT, if is_open { "1" } else { "0" })
 }
 
-/// The sentences in the free corner of the stage. What has no room there comes out under the pointer, or with the focus.
+/// The sentences in one free corner of the stage, and what is `told` in the other. Sentences that have no room come out under
+/// the pointer, or with the focus.
 #[inline(never)]
-pub fn corner(lab: &Lab, ask: &Ask) -> Html {
-    let room = right_corner(&lab.plan);
+pub fn in_corners(lab: &Lab, told: Html, ask: &Ask) -> Html {
+    let (other, room) = corners(&lab.plan);
+    let is_left = room.x < other.x;
     let style = format!("width:{}px;--depth:{}px", whole(room.w), whole(depth(&lab.plan, room, ROOM)));
-    html! { <div class="corner" {style}>{ card(lab, ask) }</div> }
+    html! {
+        <>
+            <div class={if is_left { "told on-right" } else { "told" }}>{ told }</div>
+            <div class={if is_left { "corner on-left" } else { "corner" }} {style}>{ card(lab, ask) }</div>
+        </>
+    }
 }
 
 /// The sentences, in the free corner of the stage; at its lower edge on a phone.

@@ -24,7 +24,7 @@ pub fn story(lab: &Lab, ask: &Ask) -> Html {
     if text.is_empty() {
         return html! {};
     }
-    let room = corner::corner(&lab.plan);
+    let room = if lab.is_small() { corner::corner(&lab.plan) } else { corner::corners(&lab.plan).0 };
     let (text, lines, is_whole) = if lab.narrow { (&*text, 3, false) } else { corner::beginning(&text, room) };
     let width = (!lab.narrow && lines > 0).then(|| format!("width:{}px", whole(room.w)));
     let label = if lines > 0 && told.is_none() { t.read_on } else { t.read_story };

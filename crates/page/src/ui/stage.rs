@@ -65,8 +65,7 @@ pub fn picture(lab: &Lab, ask: &Ask) -> Html {
             if lab.chosen.is_some() { { super::chosen::on_stage(lab) } }
             if lab.whole && !lab.narrow && !lab.is_small() && !lab.is_half() {
                 // The tale is short, so the alarm stands below it, and the other corner belongs to the explanation.
-                <div class="told">{ story(lab, ask) }{ alarm(lab, ask) }</div>
-                { super::explain::corner(lab, ask) }
+                { super::explain::in_corners(lab, html! { <>{ story(lab, ask) }{ alarm(lab, ask) }</> }, ask) }
             } else if !lab.narrow {
                 if lab.whole && !lab.is_half() { { story(lab, ask) } }
                 { alarm(lab, ask) }

@@ -6,6 +6,8 @@ use crate::ha::Part;
 
 /// Height of a line of the story.
 pub const LINE: f64 = 18.0;
+/// Lines of a long explanation, with its heading.
+const LONG: f64 = 9.0;
 /// Height of the button below it.
 pub const BUTTON: f64 = 28.0;
 /// From the story to what is drawn: half a handle, and a message beside its wire.
@@ -25,6 +27,14 @@ pub fn corner(plan: &Plan) -> Rect {
 pub fn right_corner(plan: &Plan) -> Rect {
     let room = free(plan, |x| plan.width - x);
     Rect { x: plan.width - room.right(), ..room }
+}
+
+/// The corners of the story and of the explanation. The explanation is longer: it stands on the right, unless a machine is in
+/// its way there and not on the left.
+pub fn corners(plan: &Plan) -> (Rect, Rect) {
+    let (left, right) = (corner(plan), right_corner(plan));
+    let (deep_left, deep_right) = (depth(plan, left, 0.0), depth(plan, right, 0.0));
+    if deep_right < LONG * LINE && deep_left >= deep_right + 2.0 * LINE { (right, left) } else { (left, right) }
 }
 
 /// How far down sentences in that corner may go: over wires, to the first machine. Where that leaves less than `least`, and
@@ -110,6 +120,17 @@ mod tests {
                 assert!(!is_whole || said == text);
             }
         }
+    }
+
+    #[test]
+    fn the_explanation_makes_way_for_a_name_server() {
+        let is_on_the_right = |name| {
+            let player = crate::player::Player::new(parse(crate::scenario::preset(name).unwrap().json).unwrap());
+            let config = player.world().config();
+            let (story, explanation) = corners(&Plan::new(&config.layout, Way::from(&config.router), 896.0, 474.0));
+            explanation.x > story.x
+        };
+        assert!(is_on_the_right("crash") && !is_on_the_right("dns-long-ttl"));
     }
 
     #[test]

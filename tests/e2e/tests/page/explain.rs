@@ -41,10 +41,12 @@ fn a_moment_is_explained_in_both_languages() {
 #[test]
 fn the_explanation_is_whole_on_a_crowded_stage() {
     let lab = Lab::start(DESKTOP);
-    // The second has an alarm too.
-    for (moment, ends) in
-        [("worker-crash&at=13s", ["answered again", "恢复响应"]), ("majority-loss&at=25s", ["refuses", "认定"])]
-    {
+    // The second has an alarm too, the third a name server in the corner.
+    for (moment, ends) in [
+        ("worker-crash&at=13s", ["answered again", "恢复响应"]),
+        ("majority-loss&at=25s", ["refuses", "认定"]),
+        ("dns-long-ttl&at=19s", ["answered again", "恢复响应"]),
+    ] {
         lab.visit(&format!("?scenario={moment}&lang=en"));
         in_both(&lab, ends, |end| {
             lab.wait_until("it is told to its end", || lab.get("explain").text().contains(end));
