@@ -219,6 +219,7 @@ texts! {
     service: "Service", "服务";
     node: "Node", "节点";
     last_outage: "The last outage, taken apart", "最近一次中断的构成";
+    latest_outage: "The last outage", "最近一次中断";
     this_outage: "The outage so far", "正在发生的中断";
     one_outage: "Outage", "中断";
     not_measured: "Not measured here", "此处不统计";
@@ -322,7 +323,7 @@ texts! {
     key_freeze: "Freeze or thaw the selected node", "冻结或解冻所选节点";
     key_menu: "All actions for the selected node", "所选节点的全部操作";
     key_links: "To the links, to cut them with Enter", "转到链路，可用回车断开";
-    key_tabs: "Next tab of the inspector", "详情面板的下一个标签页";
+    key_tabs: "Next tab of the inspector; more room for it", "切换详情面板的标签页；展开面板";
     key_scenarios: "Scenarios", "场景";
     key_settings: "Settings", "设置";
     key_language: "English or Chinese", "中文或英文";

@@ -27,7 +27,7 @@ pub const KEYS: [(&str, What); 25] = [
     ("f", |t| t.key_freeze),
     ("m", |t| t.key_menu),
     ("c", |t| t.key_links),
-    ("n", |t| t.key_tabs),
+    ("n N", |t| t.key_tabs),
     ("o", |t| t.key_scenarios),
     ("s", |t| t.key_settings),
     ("g", |t| t.slow_at_faults),
@@ -96,6 +96,7 @@ pub fn meaning(event: &KeyboardEvent, lab: &Lab) -> Option<Msg> {
             super::browser::focus("link-0");
             return None;
         }
+        "N" => Msg::Tall,
         "n" => Msg::Tab(match lab.tab {
             Tab::Log => Tab::Node,
             Tab::Node => Tab::Messages,

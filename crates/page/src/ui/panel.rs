@@ -266,7 +266,7 @@ fn taken_apart(lab: &Lab, index: usize, ask: &Ask) -> Html {
         }
     });
     let cause = cause(lab.lang, incident.cause);
-    let title = if incident.open() { t.this_outage } else { t.last_outage };
+    let title = if incident.open() { t.this_outage } else { t.latest_outage };
     // Where there are several shards, which one was down says more, and there is no room for both.
     let shard = super::cluster::has_shards(lab).then(|| crate::i18n::cluster::shard(lab.lang, incident.shard));
     let heading = match shard {

@@ -34,7 +34,7 @@ pub fn view(lab: &Lab, ask: &Ask) -> Html {
             if lab.narrow { <div class="foreword">if lab.whole { { story(lab, ask) } } { alarm(lab, ask) }</div> }
             { picture(lab, ask) }
             if lab.whole && lab.narrow { { super::explain::card(lab, ask) } }
-            if lab.whole { { super::guide::way_on(lab, ask) } }
+            if lab.whole && lab.narrow { { super::guide::way_on(lab, ask) } }
             { notice(lab, ask) }
             <ul class="legend" aria-label={text!(lab.lang, legend)}>if lab.whole { { super::legend::view(lab) } }</ul>
         </main>
@@ -64,8 +64,7 @@ pub fn picture(lab: &Lab, ask: &Ask) -> Html {
             if lab.class.is_some() && !lab.is_half() { { super::lesson::on_stage(lab, ask) } }
             if lab.chosen.is_some() { { super::chosen::on_stage(lab) } }
             if lab.whole && !lab.narrow && !lab.is_small() && !lab.is_half() {
-                // The tale is short, so the alarm stands below it, and the other corner belongs to the explanation.
-                { super::explain::in_corners(lab, html! { <>{ story(lab, ask) }{ alarm(lab, ask) }</> }, ask) }
+                { super::explain::in_corners(lab, told(lab, ask), ask) }
             } else if !lab.narrow {
                 if lab.whole && !lab.is_half() { { story(lab, ask) } }
                 { alarm(lab, ask) }
@@ -73,6 +72,11 @@ pub fn picture(lab: &Lab, ask: &Ask) -> Html {
             { hint(lab) }
         </div>
     }
+}
+
+/// The tale is short, so an alarm and the way on stand below it, and the other corner belongs to the explanation.
+fn told(lab: &Lab, ask: &Ask) -> Html {
+    html! { <>{ story(lab, ask) }{ alarm(lab, ask) }{ super::guide::way_on(lab, ask) }</> }
 }
 
 /// The nodes that clients are led to.

@@ -74,7 +74,7 @@ fn a_members_state_machine_and_its_reasons_are_in_sight_once_the_tab_is_raised()
         assert_eq!(lab.browser.eval(below), false);
         lab.assert_in_view(&["availability"]);
         lab.assert_no_barriers("a raised tab");
-        lab.get("tall").click();
+        lab.browser.press(&["N"]);
         lab.get("responses").wait();
     });
     lab.close();

@@ -130,6 +130,11 @@ fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
     let master = lab.master();
     assert!(!lab.get("way-on").is_shown(), "first there is only the hint at the kill button");
     lab.get(&format!("kill-{master}")).click();
+    lab.get("first-lesson").wait();
+    let is_apart = "const [one, other] = ['way-on', 'explain']
+          .map(id => document.querySelector(`[data-testid=${id}]`).getBoundingClientRect());
+        return one.right <= other.left";
+    assert_eq!(lab.browser.eval(is_apart), true, "the way on leaves the explanation to be read");
     lab.get("first-lesson").click();
     lab.get("lesson-text").wait();
     assert!(lab.get("lesson-text").text().contains("A is the master"));

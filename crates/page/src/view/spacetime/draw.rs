@@ -104,7 +104,7 @@ impl<'a> Drawing<'a> {
             Spacing::Order => Scale { end_us: explored.us().max(1) }.pieces(&stretches, explored, 100_000.0),
         };
         let lanes = &it.lanes;
-        for piece in pieces {
+        for (place, piece) in pieces.iter().enumerate() {
             let (top, bottom) = (it.y_at(piece.from).max(0.0), it.y_at(piece.until).min(it.axis.height));
             if bottom <= top {
                 continue;
@@ -122,7 +122,11 @@ impl<'a> Drawing<'a> {
             let wide = Rect { x: lanes.gutter - 7.0, w: lanes.width - lanes.gutter + 7.0, ..strip };
             brush.fill(wide, soft, 0.55 * piece.share.max(0.3));
             let lasts = duration(self.lang, piece.until.since(piece.from));
-            let text = format!("{} · {lasts}", state(self.lang, piece.state));
+            // An outage that ends for reads before it ends for writes: without its tail it would look shorter than in the panel.
+            let tail =
+                pieces.get(place + 1).filter(|next| piece.state == State::Down && next.state == State::ReadsOnly);
+            let tail = tail.map(|tail| format!(" + {}", duration(self.lang, tail.until.since(tail.from))));
+            let text = format!("{} · {lasts}{}", state(self.lang, piece.state), tail.unwrap_or_default());
             let word = Type::bold(11.0, if strong == "--down-line" { "--down" } else { "--warn" }).to_the_left();
             if bottom - top > 15.0 {
                 labels.put(Point::new(lanes.width - 8.0, top + 12.0), word, &text, 180.0);

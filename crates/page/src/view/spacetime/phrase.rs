@@ -89,10 +89,14 @@ pub fn readings(typed: &str, parts: &[(Piece, String)]) -> Vec<Vec<usize>> {
             for part in (0..parts.len()).filter(is_free) {
                 // Each word of a name serves once.
                 let mut left: Vec<&String> = names[part].iter().collect();
+                // Most words stand in the name of some moment: it is meant only with "before" or "after".
+                let mut is_meant = !matches!(parts[part].0, Piece::After(_) | Piece::Before(_));
                 for (at, word) in typed.iter().enumerate().skip(from) {
                     let Some(place) = left.iter().position(|name| begins(word, name)) else { break };
-                    left.remove(place);
-                    read[at + 1].push(([&taken[..], &[part]].concat(), untyped + left.len()));
+                    is_meant |= ["after", "before", "后", "前"].contains(&left.remove(place).as_str());
+                    if is_meant {
+                        read[at + 1].push(([&taken[..], &[part]].concat(), untyped + left.len()));
+                    }
                 }
             }
         }

@@ -43,6 +43,13 @@ fn what_was_lost_is_narrowed_down_like_everything_else() {
 }
 
 #[test]
+fn a_word_that_only_stands_in_the_name_of_a_moment_does_not_ask_for_that_moment() {
+    let (player, diagram, names) = after_the_crash();
+    let offered = diagram.suggest("votes after A crashed", &player, Lang::En, &names);
+    assert!(offered.len() > 1 && offered.iter().all(|one| !one.text.contains("before")), "{offered:#?}");
+}
+
+#[test]
 fn a_phrase_with_a_word_that_means_nothing_here_is_not_guessed_at() {
     let (player, diagram, names) = after_the_crash();
     for typed in ["lost umbrellas", "heartbeats to Z", &"heartbeats to B ".repeat(500)] {
