@@ -5,6 +5,12 @@ use std::env;
 use serde_json::{Value, json};
 
 use crate::driver::{Driver, timeouts};
+use crate::keeper::Keeper;
+
+/// Where chromedriver listens, once it does.
+pub(crate) fn port(keeper: &Keeper) -> Option<u16> {
+    keeper.output().split_once("started successfully on port ")?.1.split_once('.')?.0.parse().ok()
+}
 
 /// How the browser is started.
 pub(crate) fn capabilities() -> Value {

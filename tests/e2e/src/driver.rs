@@ -1,26 +1,20 @@
 //! A browser and how it is talked to: W3C WebDriver, which Chromium hears over HTTP from chromedriver, and Firefox by itself.
 
+use std::env;
 use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{Ipv4Addr, TcpListener, TcpStream};
-use std::os::unix::process::CommandExt as _;
-use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
-use std::{env, thread};
+use std::net::{Ipv4Addr, TcpStream};
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
+use crate::keeper::Keeper;
 use crate::marionette::Marionette;
 use crate::{chromium, firefox};
 
-/// Ends a program, what it has started and their files as soon as nobody holds the other end of its input any more, however the
-/// tests end.
-const KEEPER: &str = r#"profile=$(mktemp -d); export TMPDIR="$profile"
-"$0" "$@" >/dev/null 2>&1 &
-read -r _
-trap '' TERM; kill 0; sleep 0.2; rm -rf "$profile""#;
-
 /// How long a browser may take to start on a busy machine.
-const PATIENCE: Duration = Duration::from_mins(5);
+pub(crate) const PATIENCE: Duration = Duration::from_mins(5);
+
+const NOT_THERE: &str = "a browser (./dev e2e installs one, or says what to install)";
 
 /// What a script of a test may take on a busy machine, in W3C's words.
 pub(crate) fn timeouts() -> Value {
@@ -30,7 +24,7 @@ pub(crate) fn timeouts() -> Value {
 /// One browser with a profile of its own, and whoever drives it. All end when the value is dropped.
 pub struct Driver {
     wire: Wire,
-    keeper: Child,
+    _keeper: Keeper,
 }
 
 /// How orders reach the browser.
@@ -48,23 +42,22 @@ impl Driver {
     ///
     /// If it does not start, or the name is another one.
     pub fn start() -> Self {
-        let port =
-            TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|free| free.local_addr()).expect("a free port").port();
         match env::var("HA_LAB_BROWSER").as_deref() {
             Err(_) | Ok("chromium") => {
                 let program = env::var("CHROMEDRIVER").unwrap_or_else(|_| "chromedriver".into());
-                let keeper = keep(&program, &[&format!("--port={port}")]);
-                drop(connect(port, &program));
+                let (keeper, port) = Keeper::listening(&program, &["--port=0"], chromium::port).expect(NOT_THERE);
                 let wish = json!({ "capabilities": { "alwaysMatch": chromium::capabilities() } });
                 let answer = call(port, "POST", "/session", &wish).expect("the browser starts");
                 let session = answer["sessionId"].as_str().expect("a session").to_owned();
-                Self { wire: Wire::Chromium { port, session }, keeper }
+                Self { wire: Wire::Chromium { port, session }, _keeper: keeper }
             }
             Ok("firefox") => {
                 let program = env::var("FIREFOX").unwrap_or_else(|_| "firefox".into());
-                let keeper = keep("sh", &["-c", firefox::START, &program, &firefox::settings(port)]);
-                let marionette = Marionette::new(connect(port, &program)).expect("Firefox listens");
-                let driver = Self { wire: Wire::Firefox(marionette), keeper };
+                let start = ["-c", firefox::START, &program, &firefox::settings()];
+                let (keeper, port) = Keeper::listening("sh", &start, firefox::port).expect(NOT_THERE);
+                let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).expect("Firefox listens");
+                let marionette = Marionette::new(stream).expect("Firefox answers");
+                let driver = Self { wire: Wire::Firefox(marionette), _keeper: keeper };
                 firefox::prepare(&driver).expect("Firefox can be driven");
                 driver
             }
@@ -107,37 +100,6 @@ impl Driver {
     pub fn tidy(&self) -> Result<(), String> {
         self.open_fresh_tab()?;
         if self.is_firefox() { firefox::tidy(self) } else { chromium::complaints(self).map(drop) }
-    }
-}
-
-impl Drop for Driver {
-    fn drop(&mut self) {
-        drop(self.keeper.stdin.take());
-        drop(self.keeper.wait());
-    }
-}
-
-fn keep(program: &str, args: &[&str]) -> Child {
-    Command::new("sh")
-        .args(["-c", KEEPER, program])
-        .args(args)
-        .stdin(Stdio::piped())
-        .process_group(0)
-        .spawn()
-        .expect("there is a shell")
-}
-
-fn connect(port: u16, program: &str) -> TcpStream {
-    let start = Instant::now();
-    loop {
-        if let Ok(stream) = TcpStream::connect((Ipv4Addr::LOCALHOST, port)) {
-            return stream;
-        }
-        assert!(
-            start.elapsed() < PATIENCE,
-            "{program} does not listen: ./dev e2e installs it, or says what to install"
-        );
-        thread::sleep(Duration::from_millis(20));
     }
 }
 

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 
 use crate::driver::Driver;
+use crate::keeper::Keeper;
 
 /// A script for the shell. `$0`: Firefox, `$1`: its settings. Its window has room for the largest page.
 pub(crate) const START: &str = r#"printf %s "$1" >"$TMPDIR/user.js"
@@ -36,10 +37,15 @@ const LISTEN: &str = r"
       }, Services.scriptSecurityManager.getSystemPrincipal());
     `), true);";
 
-/// `user.js` of a profile whose browser listens on this port.
-pub(crate) fn settings(port: u16) -> String {
+/// Where Firefox listens, once it does.
+pub(crate) fn port(keeper: &Keeper) -> Option<u16> {
+    keeper.file("MarionetteActivePort")?.trim().parse().ok()
+}
+
+/// `user.js` of a profile.
+pub(crate) fn settings() -> String {
     let settings = json!({
-        "marionette.port": port,
+        "marionette.port": 0,
         "intl.accept_languages": "en",
         // Bars that take room, as most have them who use a mouse.
         "ui.useOverlayScrollbars": 0,

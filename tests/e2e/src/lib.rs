@@ -12,6 +12,7 @@
 //!
 //! - [`server`] hands out the built page, as any static host would.
 //! - [`driver`] starts a browser and speaks the W3C protocol with it; `marionette` is how Firefox hears that.
+//! - `keeper` holds such a program, and learns on which port it listens.
 //! - [`webdriver`] does in the browser what a visitor does. What that protocol lacks is in `chromium` and `firefox`.
 //! - [`lab`] knows the page: its stable hooks (`data-testid`), and how to wait for them.
 //! - [`pace`] lets time in the page pass with fewer frames, and faster while a test waits.
@@ -24,6 +25,7 @@ pub mod axe;
 mod chromium;
 pub mod driver;
 mod firefox;
+mod keeper;
 pub mod lab;
 mod marionette;
 pub mod pace;
