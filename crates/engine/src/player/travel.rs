@@ -210,7 +210,7 @@ impl Player {
     }
 
     fn checkpoint(&mut self) -> Checkpoint {
-        let bytes = self.run.share_memory()
+        let bytes = self.run.share_and_count_memory()
             + self.run.layout().machines() * limits::MACHINE_BYTES
             + self.run.world().pending() * limits::PENDING_BYTES;
         Checkpoint {

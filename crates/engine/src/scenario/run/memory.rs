@@ -7,9 +7,13 @@ use crate::ha::cluster::MemberDisk;
 use crate::ha::{Log, Node};
 
 impl Run {
-    /// Lets logs that are equal share their memory, before a copy of the run is kept. Nothing else changes. Gives how many
-    /// bytes they take together.
-    pub fn share_memory(&mut self) -> usize {
+    /// Lets logs that are equal share their memory, before a copy of the run is kept. Nothing else changes.
+    pub fn share_memory(&mut self) {
+        self.share_and_count_memory();
+    }
+
+    /// The same. Gives how many bytes the logs take together.
+    pub(crate) fn share_and_count_memory(&mut self) -> usize {
         let mut known: Vec<Log> = Vec::new();
         let mut disks: Vec<MemberDisk> = Vec::new();
         self.world.share_memory(|mut process, durable| {

@@ -12,9 +12,10 @@
 
 use crate::ha::config::Config;
 use crate::ha::limits::KEYS;
+use crate::ha::manager::Spread;
 use crate::ha::message::{Op, RequestId, Timer};
 use crate::ha::note::Note;
-use crate::ha::pool::{Candidate, Ejection, Outlier, Picker, Strategy, most_ejected, try_dice};
+use crate::ha::pool::{Candidate, Ejection, Outlier, Picker, most_ejected, try_dice};
 use crate::ha::system::Ha;
 use crate::sim::Outbox;
 
@@ -33,8 +34,7 @@ pub(super) struct Readers {
 
 impl Readers {
     pub(super) fn new(config: &Config) -> Self {
-        let (strategy, ejection) =
-            config.cluster().map_or((Strategy::RoundRobin, None), |of| (of.workers.strategy, of.workers.ejection));
+        let Spread { strategy, ejection, .. } = config.cluster().map(|of| of.workers.spread()).unwrap_or_default();
         let workers = config.layout.data.len();
         let picker = Picker::new(strategy, workers);
         let pickers = vec![[picker.clone(), picker]; usize::from(config.shards())];

@@ -71,6 +71,30 @@ impl Default for Workers {
     }
 }
 
+impl Workers {
+    /// What of these options is the balancers' business.
+    pub fn spread(&self) -> Spread {
+        Spread { strategy: self.strategy, ejection: self.ejection, timeout_us: self.timeout_us }
+    }
+}
+
+/// How balancers spread the reads that any holder of a shard may answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Spread {
+    /// See [`Workers::strategy`].
+    pub strategy: Strategy,
+    /// See [`Workers::ejection`].
+    pub ejection: Option<Ejection>,
+    /// See [`Workers::timeout_us`].
+    pub timeout_us: Micros,
+}
+
+impl Default for Spread {
+    fn default() -> Self {
+        Workers::default().spread()
+    }
+}
+
 impl HasOptions for Workers {
     const OPTIONS: &'static [Field] = &[
         up_to("count", 1, limits::POOL),
