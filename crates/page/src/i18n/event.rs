@@ -100,7 +100,7 @@ pub fn status(lang: Lang, status: Status) -> &'static str {
         Status::Frozen => words!(lang, "Frozen", "冻结"),
         Status::Crashed => words!(lang, "Process down", "进程已退出"),
         Status::Starting => words!(lang, "Starting", "启动中"),
-        Status::Down => words!(lang, "Down", "宕机"),
+        Status::Down => words!(lang, "Down", "已宕机"),
         Status::Booting => words!(lang, "Booting", "开机中"),
     }
 }

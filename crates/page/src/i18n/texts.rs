@@ -114,7 +114,7 @@ texts! {
     router: "Router", "路由";
     master: "Master", "主节点";
     standby: "Standby", "备节点";
-    down_word: "Down", "宕机";
+    down_word: "Down", "已宕机";
     frozen_word: "Frozen", "冻结";
     degraded_word: "Without standbys", "缺少备节点";
     log_forked: "diverged", "已分叉";
