@@ -152,7 +152,8 @@ fn reality(world: &World<Ha>, who: MachineId, whom: MachineId, leads: bool) -> O
 fn takes_itself_for_master(process: &Node) -> bool {
     // Who gets a backup back, or is about to open, is waited for.
     let waited_for = |node: &DataNode| matches!(node.role(), Role::Promoting | Role::Restoring | Role::Fencing);
-    process.masters().is_some() || process.leads().is_some() || process.data_nodes().any(waited_for)
+    let leads = process.leads().is_some() || process.role() == Role::Elected;
+    process.masters().is_some() || leads || process.data_nodes().any(waited_for)
 }
 
 /// Puts together who believes the same.
@@ -298,7 +299,8 @@ fn miss(world: &World<Ha>) -> Vec<Belief> {
                 let alarmed = matches!(member.role(), Role::PreCandidate | Role::Candidate | Role::Looking);
                 manager(world).filter(|_| alarmed && !member.is_outside())
             }
-            NodeKind::Sentinel(sentinel) => Some(sentinel.master()).filter(|_| sentinel.finds_down().0),
+            // While it fails over it names the new master to clients, but it is the old one that it misses.
+            NodeKind::Sentinel(sentinel) => Some(sentinel.memory().master).filter(|_| sentinel.finds_down().0),
             _ => None,
         }
     };

@@ -14,5 +14,5 @@ pub const EVENTS: u64 = 1_000_000;
 pub const TURNS: usize = 256;
 /// Time between two looks at the service.
 pub const STEP_US: Micros = 50_000;
-/// All has settled if nothing is under way for so long.
+/// All has settled if nothing is under way for so long, after every timer has run out or been set anew.
 pub const SETTLED_US: Micros = 1_000_000;

@@ -34,6 +34,7 @@ mod outlook;
 mod quorum;
 #[cfg(test)]
 mod tests;
+mod trouble;
 mod waiting;
 
 pub use belief::{Belief, Reality, Standstill, beliefs};
@@ -42,15 +43,15 @@ pub use manager::{manager, manager_waits, member, registry};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
 pub use quorum::{Quorum, configuration, has_a_say, hear_each_other, voters};
+pub use trouble::Trouble;
 pub use waiting::{Hold, Lack, Waiting, oldest_write, oldest_write_of};
 
+use crate::ha::Ha;
 use crate::ha::cluster::registry::ttl_us;
 use crate::ha::config::Decision;
 use crate::ha::inspect::{best_standby, current_master};
 use crate::ha::note::Note;
-use crate::ha::pool::inspect::{Load, Pressure, load};
 use crate::ha::shape::Masters;
-use crate::ha::{Ha, Node, NodeKind};
 use crate::measure::{Live, SplitBrain};
 use crate::player::{Player, Told};
 use crate::sim::{Event, MachineId, Micros, SimTime, Status, World};
@@ -76,23 +77,8 @@ pub enum Fare {
     },
     /// Some are served, others not; or a write has failed, and it is not known yet whether more do.
     Partly,
-}
-
-/// What is wrong, although nobody is wrong about it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Trouble {
-    /// These do not run.
-    Down(Vec<MachineId>),
-    /// These are frozen.
-    Frozen(Vec<MachineId>),
-    /// Bad data keeps these from serving.
-    Poisoned(Vec<MachineId>),
-    /// The disks of these take no writes.
-    DiskFull(Vec<MachineId>),
-    /// Nothing passes between these two, which both hold data and run.
-    Apart([MachineId; 2]),
-    /// More is sent than can be served, or nearly so.
-    Load(Load),
+    /// Some have just failed; how the others fare is not known yet.
+    Failing,
 }
 
 /// What comes next if nobody does anything more.
@@ -165,7 +151,7 @@ impl Explanation {
             split: player.ledger().split_brain_now(),
             notice_us: leader.and_then(|leader| notice_us(world, leader)),
             beliefs: beliefs(world),
-            troubles: troubles(world),
+            troubles: trouble::troubles(world),
             obstacle: if has_roles && leader.is_none() { nearest() } else { None },
             write: oldest_write(world).filter(|_| !matches!(fare, Fare::Served | Fare::Unknown)),
             lost: player.ledger().lost(),
@@ -194,7 +180,8 @@ fn fare(player: &Player) -> Fare {
     match service.writes {
         Live::Up => Fare::Served,
         Live::Unanswered { since } => Fare::Unanswered { since },
-        Live::Failing | Live::PartlyDown => Fare::Partly,
+        Live::Failing => Fare::Failing,
+        Live::PartlyDown => Fare::Partly,
         Live::Down => {
             let open = ledger.incidents().iter().rev().find(|incident| incident.open());
             Fare::Down { since: open.map(|open| open.started), reads: service.reads == Live::Up }
@@ -217,43 +204,6 @@ fn notice_us(world: &World<Ha>, leader: MachineId) -> Option<Micros> {
         Some(armed.deadline.since(armed.set_at))
     };
     config.layout.data.iter().filter(|id| **id != leader).filter_map(patience).min()
-}
-
-fn troubles(world: &World<Ha>) -> Vec<Trouble> {
-    let clients = &world.config().layout.clients;
-    let which = |is: &dyn Fn(MachineId) -> bool| -> Vec<MachineId> {
-        world.machines().map(|(id, _)| id).filter(|id| !clients.contains(id) && is(*id)).collect()
-    };
-    let status = |id: MachineId| world.machine(id).status();
-    let poisoned = |process: &Node| match &process.kind {
-        NodeKind::Member(member) => member.is_poisoned(),
-        _ => process.data_nodes().any(crate::ha::master_standby::DataNode::is_poisoned),
-    };
-    let mut all = vec![
-        Trouble::Poisoned(which(&|id| world.machine(id).process().is_some_and(poisoned))),
-        Trouble::DiskFull(which(&|id| world.machine(id).disk().is_full())),
-        Trouble::Down(which(&|id| matches!(status(id), Status::Down | Status::Crashed))),
-        Trouble::Frozen(which(&|id| status(id) == Status::Frozen)),
-    ];
-    all.retain(|trouble| !trouble.who().is_empty());
-    let layout = &world.config().layout;
-    // The workers of a pool have nothing to say to each other.
-    let running = which(&|id| layout.data.contains(&id) && status(id) == Status::Up && !layout.is_pool());
-    let mut pairs = running.iter().flat_map(|one| running.iter().map(|other| [*one, *other]));
-    all.extend(pairs.find(|[one, other]| !hear_each_other(world, *one, *other)).map(Trouble::Apart));
-    all.extend(load(world).filter(|load| load.pressure() == Pressure::Over).map(Trouble::Load));
-    all
-}
-
-impl Trouble {
-    /// The machines it is about.
-    pub fn who(&self) -> &[MachineId] {
-        match self {
-            Self::Down(who) | Self::Frozen(who) | Self::Poisoned(who) | Self::DiskFull(who) => who,
-            Self::Apart(both) => both,
-            Self::Load(_) => &[],
-        }
-    }
 }
 
 fn forecast(world: &World<Ha>, now: SimTime, outlook: &Outlook) -> Forecast {

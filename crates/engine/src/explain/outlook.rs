@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use super::belief::beliefs;
 use super::limits;
+use super::trouble::lossy_link;
 use crate::ha::Config;
 use crate::ha::cluster::registry;
 use crate::ha::inspect::Role;
@@ -16,7 +17,7 @@ use crate::ha::note::{FencedBy, Note};
 use crate::ha::{Ha, sentinel};
 use crate::measure::Live;
 use crate::player::{Ahead, Player, Told};
-use crate::sim::{Event, Origin, SimTime, Status, World};
+use crate::sim::{Event, Micros, Origin, SimTime, Status, World};
 
 /// The near future of a run.
 #[derive(Clone, Debug)]
@@ -38,7 +39,9 @@ pub struct Outlook {
     /// When a write was last seen to have failed, and since when some but not all have been failing.
     failed_at: Option<SimTime>,
     partly_since: Option<SimTime>,
+    /// Since when all are served, nobody is wrong and nobody changes roles; and when a timer from before that last ran.
     quiet_since: Option<SimTime>,
+    waited_at: SimTime,
 }
 
 impl Outlook {
@@ -69,6 +72,7 @@ impl Outlook {
             failed_at: None,
             partly_since: None,
             quiet_since: None,
+            waited_at: now,
         }
     }
 
@@ -97,12 +101,15 @@ impl Outlook {
             if self.service.last().is_none_or(|(_, before)| *before != serves) {
                 self.service.push((self.until, serves));
             }
-            if serves && !is_moving(ahead.world()) && beliefs(ahead.world()).is_empty() {
-                self.quiet_since.get_or_insert(self.until);
-            } else {
-                self.quiet_since = None;
+            let is_quiet = serves && !is_moving(ahead.world()) && beliefs(ahead.world()).is_empty();
+            self.quiet_since = self.quiet_since.or(Some(self.until)).filter(|_| is_quiet);
+            // Quiet may be no more than a lease that has not run out yet, or luck on a link that loses messages.
+            if self.quiet_since.is_none_or(|since| waits_for(ahead.world(), self.until.since(since)))
+                || lossy_link(ahead.world()).is_some()
+            {
+                self.waited_at = self.until;
             }
-            let has_settled = self.quiet_since.is_some_and(|since| self.until.since(since) >= limits::SETTLED_US);
+            let has_settled = self.until.since(self.waited_at) >= limits::SETTLED_US;
             if has_settled || self.until >= self.horizon || ahead.world().events() - self.order > limits::EVENTS {
                 self.ahead = None;
             } else if enough() {
@@ -173,6 +180,14 @@ fn takes_long(timer: Timer) -> bool {
         timer,
         Timer::Operator | Timer::Recovery | Timer::Restore | Timer::LeaseWait | Timer::Fence | Timer::FenceDone(_)
     )
+}
+
+/// Whether anybody has a timer running that has not been set anew for so long. A backup changes nothing for anybody.
+fn waits_for(world: &World<Ha>, us: Micros) -> bool {
+    world.machines().filter(|(_, machine)| machine.status() == Status::Up).any(|(_, machine)| {
+        let local = machine.local(world.now());
+        machine.timers().iter().any(|armed| armed.timer != Timer::Backup && local.since(armed.set_at) >= us)
+    })
 }
 
 /// Whether anybody is on the way from one role to another, or up.

@@ -2,6 +2,7 @@
 //!
 //! Moments are drawn from a seed: `LAB_SEED=7 cargo test explain` draws others.
 
+mod by_hand;
 mod lessons;
 mod truth;
 

@@ -244,6 +244,7 @@ impl Teller<'_> {
             Fare::Partly => {
                 words!(lang, "Some writes fail, others are answered.", "一部分写请求失败，另一部分仍有响应。").into()
             }
+            Fare::Failing => words!(lang, "Some writes have just failed.", "刚刚有写请求失败。").into(),
             Fare::Down { since: None, .. } => words!(lang, "Writes are failing.", "目前写请求失败。").into(),
             Fare::Down { since: Some(since), reads: true } => {
                 let since = self.since(since);
@@ -403,22 +404,35 @@ impl Teller<'_> {
     /// What is wrong beside what was said of the machines that are known.
     fn and_more(&self, trouble: &Trouble, known: &[MachineId]) -> Option<String> {
         let lang = self.lang;
-        let who: Vec<MachineId> = trouble.who().iter().copied().filter(|id| !known.contains(id)).collect();
-        if let Trouble::Load(load) = trouble {
-            return Some(super::pool::pressure(lang, *load).to_owned());
-        }
-        if let Trouble::Apart([one, other]) = *trouble {
-            let (one, other) = (self.name(one), self.name(other));
-            let said = say!(lang, "The network between {one} and {other} is cut.", "{one} 与 {other} 之间的网络不通。");
-            return (who.len() == 2).then_some(said);
-        }
-        if who.is_empty() {
-            return None;
-        }
-        let is_one = who.len() == 1;
-        let who = self.list(&who);
-        let (is, has) = if is_one { ("is", "has") } else { ("are", "have") };
+        let news: Vec<MachineId> = trouble.who().iter().copied().filter(|id| !known.contains(id)).collect();
+        let (who, whole) = (self.list(&news), self.list(trouble.who()));
+        let (is, has) = if news.len() == 1 { ("is", "has") } else { ("are", "have") };
+        let is_one = trouble.who().len() == 1;
         Some(match trouble {
+            Trouble::Load(load) => super::pool::pressure(lang, *load).to_owned(),
+            // Nobody is wrong about these, so no other sentence has named them.
+            Trouble::Slow(_) => {
+                let works = if is_one { "works" } else { "work" };
+                say!(lang, "{whole} {works} more slowly than usual.", "{whole} 比平时慢。")
+            }
+            Trouble::SlowDisk(_) => {
+                let has = if is_one { "has a slow disk" } else { "have slow disks" };
+                say!(lang, "{whole} {has}.", "{whole} 的磁盘很慢。")
+            }
+            Trouble::Lossy(both) => {
+                let [one, other] = both.map(|id| self.name(id));
+                say!(lang, "Some messages between {one} and {other} get lost.", "{one} 与 {other} 之间在丢包。")
+            }
+            Trouble::Delayed(both) => {
+                let [one, other] = both.map(|id| self.name(id));
+                say!(lang, "Messages between {one} and {other} are delayed.", "{one} 与 {other} 之间的延迟偏高。")
+            }
+            Trouble::Apart(both) if news.len() == 2 => {
+                let [one, other] = both.map(|id| self.name(id));
+                say!(lang, "The network between {one} and {other} is cut.", "{one} 与 {other} 之间的网络不通。")
+            }
+            Trouble::Apart(_) => return None,
+            _ if news.is_empty() => return None,
             Trouble::Down(_) => say!(lang, "{who} {is} down.", "{who} 已宕机。"),
             Trouble::Frozen(_) => say!(lang, "{who} {is} frozen.", "{who} 已冻结。"),
             Trouble::Poisoned(_) => say!(
@@ -427,7 +441,6 @@ impl Teller<'_> {
                 "{who} 的数据已损坏，无法提供服务：副本也没有用，因为坏数据同样被复制了。"
             ),
             Trouble::DiskFull(_) => say!(lang, "{who} cannot write to disk.", "{who} 的磁盘无法写入。"),
-            Trouble::Apart(_) | Trouble::Load(_) => return None,
         })
     }
 }

@@ -1,6 +1,7 @@
 //! A judge of beliefs who looks for himself: straight into the processes, by none of the room's own means.
 
 use crate::explain::{Belief, Reality, Standstill};
+use crate::ha::inspect::Role;
 use crate::ha::{Ha, Node, NodeKind};
 use crate::sim::{MachineId, Status, World};
 
@@ -30,7 +31,10 @@ fn is_so(world: &World<Ha>, who: &[MachineId], whom: MachineId, reality: Reality
         Reality::Gone(Standstill::Frozen) => status == Status::Frozen,
         Reality::Gone(Standstill::Starting) => matches!(status, Status::Starting | Status::Booting),
         Reality::CutOff => status == Status::Up && who.iter().all(|one| is_cut(*one)),
-        Reality::NotMaster => status == Status::Up && !machine.process().is_some_and(leads),
+        // Who has just been elected is followed with every right.
+        Reality::NotMaster => {
+            status == Status::Up && !machine.process().is_some_and(|it| leads(it) || it.role() == Role::Elected)
+        }
     };
     if holds { Ok(()) } else { Err(format!("{whom:?} is {status:?}")) }
 }
@@ -69,7 +73,14 @@ pub fn judge(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
             }
             is_so(world, who, *whom, *reality)
         }
-        Belief::Miss { whom, .. } => {
+        Belief::Miss { who, whom, .. } => {
+            let watches_another = |id: &&MachineId| match process(**id).map(|process| &process.kind) {
+                Some(NodeKind::Sentinel(sentinel)) => sentinel.memory().master != *whom,
+                _ => false,
+            };
+            if let Some(other) = who.iter().find(watches_another) {
+                return Err(format!("{other:?} misses somebody else"));
+            }
             let machine = world.machine(*whom);
             let lives = machine.status() == Status::Up;
             if lives { Ok(()) } else { Err(format!("it is {:?}", machine.status())) }

@@ -8,6 +8,11 @@ use crate::sim::{MachineId, Micros, SimTime};
 /// A service that has settled sooner than this only stumbles as it recovers.
 const RESTLESS_US: Micros = 20_000_000;
 
+/// Whether some writes may still be answered.
+fn is_partly(now: &Explanation) -> bool {
+    matches!(now.fare, Fare::Partly | Fare::Failing)
+}
+
 impl Teller<'_> {
     /// What comes next, and how it ends.
     pub(super) fn forecast(&self, now: &Explanation, complete: bool) -> Vec<String> {
@@ -33,7 +38,7 @@ impl Teller<'_> {
                     "如果不再发生别的事，服务会时好时坏：接下来的 {span}里，写入会中断 {relapses} 次。"
                 ));
             }
-            (Some((at, who)), served) => all.push(self.outcome(at, who, served)),
+            (Some((at, who)), served) => all.push(self.outcome(at, who, served, now.fare)),
             (None, served) if now.fare == Fare::Served => {
                 all.extend(self.relapse(now, served));
                 if all.is_empty() {
@@ -63,7 +68,7 @@ impl Teller<'_> {
                     "如果不再发生别的事，{when}后写请求恢复响应。"
                 ));
             }
-            (None, None) if let Some(partly) = partly.filter(|_| now.fare != Fare::Partly) => {
+            (None, None) if let Some(partly) = partly.filter(|_| !is_partly(now)) => {
                 let when = self.until(partly);
                 all.push(say!(
                     self.lang,
@@ -99,7 +104,7 @@ impl Teller<'_> {
         })
     }
 
-    fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>) -> String {
+    fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>, fare: Fare) -> String {
         let (who, chief, when) = (self.name(who), self.chief(who), self.until(at));
         let rises = if self.names.shards > 1 {
             words!(self.lang, "takes over a shard", "接管分片").into()
@@ -115,6 +120,11 @@ impl Teller<'_> {
                     "如果不再发生别的事，{when}后 {who} {rises}，{later}后写请求恢复响应。"
                 )
             }
+            None if !matches!(fare, Fare::Served | Fare::Unknown) => say!(
+                self.lang,
+                "If nothing else happens, {who} {rises} in {when}, but that does not end the outage.",
+                "如果不再发生别的事，{when}后 {who} {rises}，但中断不会因此结束。"
+            ),
             _ => say!(
                 self.lang,
                 "If nothing else happens, {who} {rises} in {when}.",
@@ -127,11 +137,10 @@ impl Teller<'_> {
     fn stuck(&self, now: &Explanation) -> String {
         let lang = self.lang;
         let why = match (&now.obstacle, &now.write) {
-            (Some((who, why)), _) => obstacle(lang, *who, why, self.names),
+            // Where somebody is about to take over, a missing master is not what keeps it down.
+            (Some((who, why)), _) if now.forecast.master.is_none() => obstacle(lang, *who, why, self.names),
             // Where some are served, the oldest write may be one of those.
-            (None, Some(write))
-                if now.fare != Fare::Partly && matches!(write.why, Hold::Copies { .. } | Hold::Disk { .. }) =>
-            {
+            (None, Some(write)) if !is_partly(now) && matches!(write.why, Hold::Copies { .. } | Hold::Disk { .. }) => {
                 waiting(lang, write, self.names)
             }
             _ => return words!(lang, "This will not get better by itself.", "情况不会自行好转。").into(),

@@ -82,8 +82,7 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             "the old {chief}'s lease has surely run out, so {who} may take over",
             "旧{chief}的租约必定已过期，{who} 可以接任"
         ),
-        Note::BecameMaster { .. } if names.shards > 1 && names.manager.is_some() => {
-            let shard = u32::from(lane) + 1;
+        Note::BecameMaster { .. } if let Some(shard) = names.shard(lane, machine, machine) => {
             say!(lang, "{who} takes over shard {shard}", "{who} 接管分片 {shard}")
         }
         Note::BecameMaster { .. } => say!(lang, "{who} becomes the new {chief}", "{who} 成为新的{chief}"),

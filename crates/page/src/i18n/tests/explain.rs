@@ -70,3 +70,57 @@ fn whatever_happens_it_reads_as_at_most_four_sentences() {
         }
     }
 }
+
+#[test]
+fn a_member_of_the_manager_becomes_leader_and_owns_no_shard() {
+    let player = playing("worker-crash", 0);
+    let [en, zh] = [Lang::En, Lang::Zh].map(|lang| said(lang, &player).join(" "));
+    assert!(en.contains("M1 becomes the new leader"), "?scenario=worker-crash&at=0s: {en}");
+    assert!(zh.contains("M1 成为新的领导者"), "?scenario=worker-crash&at=0s: {zh}");
+}
+
+/// The first lesson without its own faults, some time after these.
+fn after(actions: &[&str], us: u64) -> Player {
+    let mut scenario = parse(preset("crash").expect("it is ready").json).expect("it is valid");
+    scenario.faults.scheduled.clear();
+    let mut player = Player::new(scenario);
+    player.seek(SimTime::from_us(8_000_000));
+    for action in actions {
+        player.act(serde_json::from_str(action).expect("an action")).expect("it can be done");
+    }
+    player.seek(player.now().after(us));
+    player
+}
+
+#[test]
+fn what_is_slow_or_loses_messages_is_named() {
+    for (action, en, zh) in [
+        (r#"{"slow":{"on":{"node":1},"permille":5000}}"#, "B works more slowly than usual.", "B 比平时慢。"),
+        (r#"{"slow_disk":{"on":{"node":1},"permille":10000}}"#, "B has a slow disk.", "B 的磁盘很慢。"),
+        (
+            r#"{"loss":{"between":[{"node":0},{"node":1}],"ppm":10000}}"#,
+            "between A and B get lost",
+            "A 与 B 之间在丢包",
+        ),
+        (
+            r#"{"delay":{"between":[{"node":0},{"node":1}],"latency_us":9000}}"#,
+            "between A and B are delayed",
+            "延迟偏高",
+        ),
+    ] {
+        let player = after(&[action], 1_000_000);
+        for (lang, wanted) in [(Lang::En, en), (Lang::Zh, zh)] {
+            let said = said(lang, &player).join(" ");
+            assert!(said.contains(wanted), "{action}: {said}");
+        }
+    }
+}
+
+#[test]
+fn a_failover_that_will_not_help_is_not_told_as_the_way_out() {
+    let both = [r#"{"machine_crash":{"on":{"node":0}}}"#, r#"{"machine_crash":{"on":{"proxy":0}}}"#];
+    let early = said(Lang::En, &after(&both, 1_500_000)).join(" ");
+    assert!(early.contains("becomes master") && early.contains("does not end the outage"), "{early}");
+    let late = said(Lang::En, &after(&both, 3_300_000)).join(" ");
+    assert!(late.contains("becomes the new master") && late.ends_with("not get better by itself."), "{late}");
+}
