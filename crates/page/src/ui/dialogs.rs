@@ -22,6 +22,9 @@ use crate::view::acts::{self, Act};
 use crate::view::form::Draft;
 use crate::view::saved;
 
+/// The id of a dialog's search field, if it has one.
+pub const SEARCH: &str = "dialog-search";
+
 /// The open dialog, if one is.
 pub fn view(lab: &Lab, ask: &Ask) -> Html {
     lab.dialog.map_or_else(|| html! {}, |dialog| opened(lab, dialog, ask))
@@ -125,8 +128,22 @@ pub fn frame(lab: &Lab, ask: &Ask, class: &'static str, title: &str, explain: &s
 /// Opens the dialog that has just been rendered above everything else, with the focus in it.
 pub fn show_modal() {
     let dialog = browser::by_id("dialog").and_then(|element| element.dyn_into::<HtmlDialogElement>().ok());
-    if let Some(dialog) = dialog.filter(|dialog| !dialog.open()) {
+    let Some(dialog) = dialog else { return };
+    if !dialog.open() {
         let _ = dialog.show_modal();
+    }
+    offer_search();
+}
+
+/// Who opens a search begins to type, so its field gets the focus: once, when it has come. Under a finger the keyboard would
+/// come up and hide the list.
+#[inline(never)]
+fn offer_search() {
+    const OFFERED: &str = "data-offered";
+    let Some(field) = browser::by_id(SEARCH).filter(|field| !field.has_attribute(OFFERED)) else { return };
+    let _ = field.set_attribute(OFFERED, "");
+    if !browser::matches("(pointer: coarse)") {
+        browser::focus(SEARCH);
     }
 }
 

@@ -113,6 +113,21 @@ fn scenarios_are_found_by_a_symptom_in_the_other_language() {
     lab.close();
 }
 
+/// With the focus on the button that closes it, a space would close the dialog, and the letters after it break machines.
+#[test]
+fn who_opens_a_search_can_type_at_once() {
+    let lab = Lab::open("?lang=en", DESKTOP);
+    let has_focus = |id: &str| lab.browser.eval("return document.activeElement.dataset.testid") == id;
+    lab.get("scenario-open").click();
+    lab.wait_until("the scenarios can be searched", || has_focus("scenario-search"));
+    lab.get("close").click();
+    lab.get("dialog").wait_gone();
+    lab.get("help").click();
+    lab.get("words-open").click();
+    lab.wait_until("the words, which come later, too", || has_focus("word-search"));
+    lab.close();
+}
+
 #[test]
 fn on_a_phone_the_questions_are_opened_one_by_one() {
     let lab = Lab::open("?lang=zh", PHONE);

@@ -3,7 +3,7 @@
 use yew::{Html, InputEvent};
 
 use super::super::app::{Ask, Msg, on};
-use super::super::dialogs::typed;
+use super::super::dialogs::{SEARCH, typed};
 use super::super::icons::Icon;
 use super::super::lab::{Dialog, Lab};
 use super::super::parts::text;
@@ -28,8 +28,8 @@ pub fn scenarios(lab: &Lab, errors: Html, ask: &Ask) -> Html {
     html! {
         <>
             <div class="w-seek">
-                <input type="text" data-testid="scenario-search" autocomplete="off" spellcheck="false" value={guide.scenario.clone()}
-                    placeholder={w.find_scenario} aria-label={w.find_scenario} {oninput} />
+                <input type="text" id={SEARCH} data-testid="scenario-search" autocomplete="off" spellcheck="false"
+                    value={guide.scenario.clone()} placeholder={w.find_scenario} aria-label={w.find_scenario} {oninput} />
             </div>
             <div class="body w-ways" data-testid="scenarios">
                 { errors }

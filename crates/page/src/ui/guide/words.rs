@@ -6,7 +6,7 @@ use web_sys::js_sys::{Array, JsString, Object};
 use yew::{Html, InputEvent};
 
 use super::super::app::{Ask, Msg};
-use super::super::dialogs::typed;
+use super::super::dialogs::{SEARCH, typed};
 use super::super::lab::Lab;
 use super::super::parts::{Button, text};
 use super::super::template::html;
@@ -35,8 +35,8 @@ pub fn body(lab: &Lab, ask: &Ask) -> Html {
     html! {
         <>
             <div class="w-seek">
-                <input type="text" data-testid="word-search" autocomplete="off" spellcheck="false" value={guide.word.clone()}
-                    placeholder={w.find_word} aria-label={w.find_word} {oninput} />
+                <input type="text" id={SEARCH} data-testid="word-search" autocomplete="off" spellcheck="false"
+                    value={guide.word.clone()} placeholder={w.find_word} aria-label={w.find_word} {oninput} />
             </div>
             <div class="body w-list" tabindex="0" data-testid="words">
                 if found.is_empty() { <p class="fine" role="status">{ w.no_word }</p> }
