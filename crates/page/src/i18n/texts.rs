@@ -45,6 +45,8 @@ texts! {
     none: "None", "无";
     yes: "Yes", "是";
     no: "No", "否";
+    switched_on: "On", "开启";
+    switched_off: "Off", "关闭";
     more_about: "More actions", "更多操作";
     skip_to_stage: "Skip to the stage", "跳到系统图";
 

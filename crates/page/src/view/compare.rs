@@ -103,8 +103,8 @@ fn said(field: &Field, document: &Value, lang: Lang) -> String {
     let value = document.pointer(&field.pointer).unwrap_or(&Value::Null);
     match &field.control {
         Control::Choice(choices) => chosen(choices, value).map_or_else(String::new, |at| choices[at].name.to_string()),
-        Control::Flag => if value == true { t.yes } else { t.no }.to_owned(),
-        Control::Present(_) => if value.is_null() { t.no } else { t.yes }.to_owned(),
+        Control::Flag => if value == true { t.switched_on } else { t.switched_off }.to_owned(),
+        Control::Present(_) => if value.is_null() { t.switched_off } else { t.switched_on }.to_owned(),
         Control::Number(unit) => format!("{} {}", unit.show(value), unit.name(t)).trim_end().to_owned(),
         _ => String::new(),
     }

@@ -30,6 +30,16 @@ fn seek(lab: &Lab, share: f64) {
 }
 
 #[test]
+fn a_comparison_that_is_begun_from_the_diagram_shows_both_runs() {
+    let lab = Lab::open("?lang=en&scenario=crash&at=12s", DESKTOP);
+    lab.get("show-diagram").click();
+    lab.get("st-search").wait();
+    compare(&lab, "Epochs: Off");
+    lab.assert_in_view(&["run-1", "run-2"]);
+    lab.close();
+}
+
+#[test]
 fn synchronous_replication_saves_what_asynchronous_loses() {
     for (lang, name) in [("en", "Replication: Synchronous"), ("zh", "复制：同步")] {
         let lab = Lab::open(&format!("?lang={lang}&scenario=async-loss&at=28s"), DESKTOP);

@@ -244,6 +244,9 @@ fn begin(lab: &mut Lab, mut scenario: Scenario) {
     scenario.forget_story_of(lab.player.scenario());
     lab.dialog = None;
     lab.draft = None;
+    // The diagram shows one run only.
+    lab.spacetime = None;
+    lab.dirty = true;
     let beside = Beside::new(lab, moment::Beside { scenario, only: Vec::new() });
     lab.put_beside(Some(Box::new(beside)));
     lab.go(SimTime::ZERO);
