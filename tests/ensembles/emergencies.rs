@@ -31,6 +31,20 @@ fn a_majority_that_is_lost_for_good_is_given_up_by_the_operator() {
     three.holds(!three.acknowledged(58, 60).is_empty(), "three again, and two go on without the third");
 }
 
+/// Left with their disks, the others would elect a leader in the very term in which the survivor elects itself.
+#[test]
+fn those_who_are_given_up_while_they_live_do_not_go_on_as_a_second_ensemble() {
+    for survivor in 0..3 {
+        let others = (0..3).filter(|node| *node != survivor).map(Target::Node);
+        let mut plan = vec![(15, Action::ForceNewCluster { on: Target::Node(survivor) })];
+        plan.extend(others.map(|on| (16, Action::Restart { on })));
+        let seen = see(&changing(&plan));
+        let leaders = seen.acknowledged(16, 60);
+        seen.holds(!leaders.is_empty(), "the survivor serves");
+        seen.holds(leaders.iter().all(|leader| *leader == m(survivor.into())), "and nobody else does");
+    }
+}
+
 /// A leader without its majority goes on writing into its log, and none of that was ever acknowledged.
 #[test]
 fn who_goes_on_alone_drops_what_was_never_committed() {

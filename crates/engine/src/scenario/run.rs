@@ -367,7 +367,11 @@ impl Run {
             Action::ForceNewCluster { on } => {
                 let who = self.running(on, self.resolve(on)?)?;
                 match self.world.machine(who).process().and_then(Node::member) {
-                    Some(member) if member.can_stand_alone() => vec![tell(who, Command::ForceNewCluster)],
+                    Some(member) if member.can_stand_alone() => self
+                        .given_up_by(who)
+                        .map(Fault::WipeDisk)
+                        .chain([tell(who, Command::ForceNewCluster)])
+                        .collect(),
                     Some(_) => return Err(Unable::CannotStandAlone(on)),
                     None => return Err(Unable::NotAServer(on)),
                 }
@@ -413,6 +417,14 @@ impl Run {
         let member = self.world.machine(leader).process().and_then(Node::member);
         let leads = member.is_some_and(|member| member.serves_as_leader().is_some());
         if leads { Ok((who, leader)) } else { Err(Unable::NobodyIs(Target::Leader)) }
+    }
+
+    /// The other servers that remember the old ensemble. With their disks they would go on as a second one under the same
+    /// terms, now or at their next start, and Raft cannot tell the two apart.
+    fn given_up_by(&self, survivor: MachineId) -> impl Iterator<Item = MachineId> {
+        let remembers =
+            |id: MachineId| self.world.machine(id).disk().image().member.as_ref().is_some_and(|disk| !disk.is_blank());
+        self.world.config().members().iter().copied().filter(move |id| *id != survivor && remembers(*id))
     }
 
     /// Tells every balancer that runs.

@@ -49,7 +49,7 @@ labels! {
     accept_loss: "Accept the loss of a shard", "A shard that nobody owns, because no live worker is known to have all of its data, starts again with what is left of it. Acknowledged writes are lost."; "接受分片的数据丢失", "没有存活的工作节点确定拥有该分片的全部数据，因此它没有归属；接受丢失后，它以残存的数据重新开始，部分已确认的写入会丢失。";
     add_member: "Add to the ensemble", "A server catches up, and then counts for majorities."; "加入成员", "服务器先追上日志，然后计入多数派。";
     remove_member: "Remove from the ensemble", "From then on majorities are counted without this server."; "移除成员", "此后多数派不再计入这台服务器。";
-    force_new_cluster: "Force a new cluster", "The majority is lost for good: this etcd-like server goes on alone, with what it has; acknowledged writes that only the others had are lost (--force-new-cluster)."; "强制建立新集群", "多数派永久丢失：这台类似 etcd 的服务器用自己的数据单独继续运行；只存在于其他成员上的已确认写入会丢失（--force-new-cluster）。";
+    force_new_cluster: "Force a new cluster", "The majority is lost for good: this etcd-like server goes on alone, with what it has; the others are wiped, and acknowledged writes that only they had are lost (--force-new-cluster)."; "强制建立新集群", "多数派永久丢失：这台类似 etcd 的服务器用自己的数据单独继续运行；其他成员会被清空，只存在于它们上面的已确认写入会丢失（--force-new-cluster）。";
     manager_full: "Fill the manager", "The database of an etcd-like manager reaches its quota (alarm NOSPACE): it can be read and keeps leases alive, but takes no writes."; "管理器超出配额", "类似 etcd 的管理器数据库达到配额（NOSPACE 告警）：仍可读取、仍为租约续期，但不接受写入。";
     manager_room: "Make room in the manager", "Its database is compacted and the alarm is disarmed: it takes writes again."; "清理管理器", "压缩数据库并解除告警：管理器重新接受写入。";
     leave: "Leave the cluster", "The worker gives its claim back: the manager gives its shards to others at once."; "退出集群", "工作节点交还租约，集群管理器立即把它的分片交给其他工作节点。";

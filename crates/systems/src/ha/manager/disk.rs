@@ -97,6 +97,11 @@ impl MemberDisk {
         Self::Raft(raft::Durable { term, vote: Some(me), log, floor: raft::Pos::default() })
     }
 
+    /// Whether it is that of a spare server of Raft that no ensemble has spoken to yet.
+    pub fn is_blank(&self) -> bool {
+        matches!(self, Self::Raft(disk) if disk.term == 0 && disk.log.members().1 == raft::Members::default())
+    }
+
     /// The log on it.
     pub fn log(&self) -> LogRef<'_> {
         match self {

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use super::super::config::Wire;
 use super::super::entries::place;
 use super::super::raft::{
-    Busy, Change, Config, Durable, Effect, InFlight, Input, Members, Note as Said, Outbox as Effects, Payload, Raft,
-    Refusal as No, Role, Why,
+    Busy, Change, Config, Durable, Effect, InFlight, Input, Members, Message as Word, Note as Said, Outbox as Effects,
+    Payload, Raft, Refusal as No, Role, Why,
 };
 use super::super::service::{Cmd, State};
 use super::peers::Peers;
@@ -99,6 +99,14 @@ impl RaftCore {
         others.max_by_key(|who| (progress.get(*who).map(|progress| progress.matched), std::cmp::Reverse(*who)))
     }
 
+    /// An ensemble of one follows nobody, as etcd takes nothing from removed members: what a leader sent before it was given up
+    /// may still be under way. One that has just removed itself is heard out.
+    fn is_of_old_leader(&self, from: MachineId, body: &Word<Cmd>) -> bool {
+        matches!(body, Word::Append { .. } | Word::Heartbeat { .. } | Word::InstallSnapshot { .. })
+            && self.raft.leader() != Some(from)
+            && self.raft.configuration().1 == Members::of([self.raft.me()])
+    }
+
     fn before(&self) -> Before {
         let (stage, votes, handed_over) = match self.raft.role() {
             Role::Follower => (Stage::Follower, 0, false),
@@ -115,8 +123,12 @@ impl Member {
     /// One step of the core, and all that comes of it. `asked`: the write that is proposed.
     pub(super) fn raft(&mut self, now: LocalTime, input: Input<Cmd>, asked: Option<Asked>, out: &mut Outbox<Ha>) {
         let Core::Raft(core) = &mut self.core else { return };
+        let from = match &input {
+            Input::Message { from, body } if core.is_of_old_leader(*from, body) => return,
+            Input::Message { from, .. } => Some(*from),
+            _ => None,
+        };
         let before = core.before();
-        let from = if let Input::Message { from, .. } = &input { Some(*from) } else { None };
         if matches!(input, Input::Start | Input::TakeOffice) {
             core.ticker.start(now);
         }
