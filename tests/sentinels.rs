@@ -100,6 +100,14 @@ fn three_sentinels_replace_a_master_that_died() {
     assert_eq!(seen.ledger.incidents().len(), 1, "clients ask the Sentinels, and find it");
 }
 
+/// A replica tells the Sentinels for how long its master has been gone, by its own clock.
+#[test]
+fn replicas_whose_clocks_are_set_back_can_still_take_over() {
+    let [one, other] = [1, 2].map(|node| (11, Action::ClockJump { on: Target::Node(node), by_us: -5_000_000 }));
+    let seen = run(redis("{}"), 30, &[(10, crash(Target::Master)), one, other]);
+    assert_eq!(seen.masters().len(), 2, "{:?}", seen.masters());
+}
+
 #[test]
 fn a_quorum_finds_the_master_down_and_a_majority_replaces_it() {
     // One is enough to say that it is down. To replace it takes the votes of two.

@@ -73,8 +73,8 @@ impl DataNode {
         let master = self.as_master();
         let down_s = match self.cut_off_at {
             _ if master.is_some() || self.linked => 0,
-            // Redis counts whole seconds of its clock.
-            Some(at) => i32::try_from(now.us() / SECOND_US - at.us() / SECOND_US).unwrap_or(i32::MAX),
+            // Redis counts whole seconds of its clock, which may have been set back.
+            Some(at) => i32::try_from((now.us() / SECOND_US).saturating_sub(at.us() / SECOND_US)).unwrap_or(i32::MAX),
             None => -1,
         };
         Report {
