@@ -8,24 +8,31 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use ha_lab::explain::beliefs;
 use ha_lab::ha::action::Menu;
+use ha_lab::i18n::Lang;
 use ha_lab::player::Player;
 use ha_lab::scenario::{Action, Target, parse, presets};
 use ha_lab::sim::{Dice, Domain, Micros};
+use ha_lab::view::compare::offers;
 use ha_lab::view::tale_of;
 use often::{on_all_cores, seeds};
 
-const MOST_ACTIONS: u64 = 12;
+/// Of the settings, out of those that "What if" offers.
+const MOST_CHANGES: u64 = 2;
+const MOST_ACTIONS: u64 = 24;
 /// Between two actions: none, a message's way, a timeout, a failover.
 const PAUSES_US: [Micros; 4] = [1, 300_000, 3_000_000, 8_000_000];
 const AFTERWARDS_US: Micros = 12_000_000;
 
 #[test]
 fn nothing_that_can_be_done_by_hand_stops_the_engine() {
-    on_all_cores(seeds(500), |seed| {
+    on_all_cores(seeds(300), |seed| {
         let mut done = Vec::new();
-        if catch_unwind(AssertUnwindSafe(|| play(seed, &mut done))).is_err() {
-            panic!("{}\nagain: HALAB_SEED={seed} cargo test --profile checked --test any_action", done.join("\n"));
-        }
+        let went_on = catch_unwind(AssertUnwindSafe(|| play(seed, &mut done))).is_ok();
+        assert!(
+            went_on,
+            "{}\nagain: HALAB_SEED={seed} cargo test --profile checked --test any_action",
+            done.join("\n")
+        );
     });
 }
 
@@ -43,6 +50,12 @@ fn play(seed: u64, done: &mut Vec<String>) {
         scenario.faults.scheduled.clear();
     }
     done.push(format!("{}{}", preset.name, if is_calm { ", without its own faults" } else { "" }));
+    for _ in 0..dice.below(MOST_CHANGES + 1) {
+        if let Some(offer) = one_of(&mut dice, &offers(&scenario, Lang::En)) {
+            done.push(offer.name.clone());
+            scenario = offer.scenario.clone();
+        }
+    }
     let mut player = Player::new(scenario);
     let layout = player.world().config().layout.clone();
     let targets: Vec<Target> = layout.parts().into_iter().map(|(id, _)| Target::of(&layout, id)).collect();

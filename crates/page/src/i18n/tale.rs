@@ -80,6 +80,7 @@ pub fn tale(lang: Lang, tale: &Tale, names: &Names) -> String {
                 say!(lang, "{what}: {service}.", "{what}：{service}。")
             }
         }
+        None if service.is_empty() => return data(lang, tale.data),
         None => say!(lang, "{service}.", "{service}。"),
     };
     let data = data(lang, tale.data);

@@ -41,6 +41,8 @@ pub fn tale_of(player: &Player) -> Option<Tale> {
             let is_served = ledger.service(now).writes == Live::Up;
             (cause_of(last), service_in(last, ledger.counted_until(last, now), is_served))
         }
+        // Nothing broke and nobody waited, as in a switchover of Redis, and yet the data have suffered.
+        _ if shape.stores_data && (figures.writes.lost > 0 || figures.split_brain_us > 0) => (None, Service::Unsure),
         _ => return None,
     };
     let whom = match shape.masters {
@@ -96,6 +98,7 @@ mod tests {
     use super::*;
     use crate::i18n::{Lang, Names, tale};
     use crate::scenario::{Scenario, parse, preset, presets, to_value};
+    use crate::view::compare::offers;
 
     fn told(scenario: Scenario, second: u64, lang: Lang) -> String {
         let mut player = Player::new(scenario);
@@ -126,6 +129,14 @@ mod tests {
     fn a_worker_that_takes_two_shards_down_is_one_story() {
         let said = told(ready("worker-crash"), 25, Lang::En);
         assert!(said.starts_with("A crashes: B takes over, and after ") && said.contains("all shards"), "{said}");
+    }
+
+    #[test]
+    fn writes_that_are_lost_without_a_fault_or_an_outage_are_told() {
+        let planned = ready("planned-switchover");
+        let offer = offers(&planned, Lang::En).into_iter().find(|offer| offer.name == "Decision: Sentinels");
+        let said = told(offer.expect("it is offered").scenario, 20, Lang::En);
+        assert!(said.starts_with(char::is_alphanumeric) && said.contains("lost."), "{said:?}");
     }
 
     /// The setting that makes a story wrong makes another tale.
