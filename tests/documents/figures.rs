@@ -30,7 +30,7 @@ fn a_moment_is_drawn_with_its_names_as_text() {
     assert!(figure.starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"960.0\" height=\"600.0\""));
     let chinese = prints(&["figure", "crash", "--at", "12s", "--lang", "zh", "--theme", "dark", "--size", "1280x720"]);
     let said = texts(&chinese);
-    for name in ["主节点崩溃", "宕机", "备节点", "站点 1", "代理 P1"] {
+    for name in ["主节点崩溃", "已宕机", "备节点", "站点 1", "代理 P1"] {
         assert!(said.iter().any(|text| text == name), "no {name}: {said:?}");
     }
     assert!(chinese.contains("width=\"1280.0\" height=\"720.0\"") && chinese.contains("#e8edf2"), "light ink on dark");
