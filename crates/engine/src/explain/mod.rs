@@ -75,7 +75,7 @@ pub enum Fare {
         /// Their reads are answered.
         reads: bool,
     },
-    /// Some are served, others not; or a write has failed, and it is not known yet whether more do.
+    /// Some are served, others not.
     Partly,
     /// Some have just failed; how the others fare is not known yet.
     Failing,

@@ -1,12 +1,10 @@
 //! What is broken, whether or not anybody has noticed.
 
 use super::quorum::hear_each_other;
+use crate::ha::action::USUAL;
 use crate::ha::pool::inspect::{Load, Pressure, load};
 use crate::ha::{Ha, Node, NodeKind};
 use crate::sim::{Link, MachineId, Status, World};
-
-/// The speed of a machine or disk to which nothing was done.
-const USUAL_PERMILLE: u32 = 1_000;
 
 /// What is wrong, although nobody is wrong about it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,10 +47,8 @@ pub(super) fn troubles(world: &World<Ha>) -> Vec<Trouble> {
         Trouble::DiskFull(which(&|id| world.machine(id).disk().is_full())),
         Trouble::Down(which(&|id| matches!(status(id), Status::Down | Status::Crashed))),
         Trouble::Frozen(which(&|id| status(id) == Status::Frozen)),
-        Trouble::Slow(which(&|id| status(id) == Status::Up && world.machine(id).slow_permille() > USUAL_PERMILLE)),
-        Trouble::SlowDisk(which(&|id| {
-            status(id) == Status::Up && world.machine(id).disk().slow_permille() > USUAL_PERMILLE
-        })),
+        Trouble::Slow(which(&|id| status(id) == Status::Up && world.machine(id).slow_permille() > USUAL)),
+        Trouble::SlowDisk(which(&|id| status(id) == Status::Up && world.machine(id).disk().slow_permille() > USUAL)),
     ];
     all.retain(|trouble| !trouble.who().is_empty());
     let layout = &world.config().layout;

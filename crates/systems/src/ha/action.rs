@@ -259,7 +259,7 @@ pub const AMOUNTS: &[Field] = &[
 ];
 
 /// Thousandths of what is usual.
-pub(super) const USUAL: u32 = 1_000;
+pub const USUAL: u32 = 1_000;
 
 /// What is known of an action.
 #[derive(Debug)]
