@@ -99,6 +99,7 @@ fn now_s() -> f64 {
 
 #[cfg(not(target_arch = "wasm32"))]
 use std::println as say;
+
 #[cfg(target_arch = "wasm32")]
 use wasm_bindgen_test::console_log as say;
 

@@ -13,8 +13,7 @@ use std::path::Path;
 use ha_lab::lesson::Lesson;
 use ha_lab::study::judge::Trial;
 use ha_lab::study::{Course, Sum, Task, Word};
-use ha_lab::view::lesson::chapters;
-use ha_lab::view::lesson::{Line, Piece, lines};
+use ha_lab::view::lesson::{Line, Piece, chapters, lines};
 use program::halab;
 use serde_json::Value;
 

@@ -119,7 +119,7 @@ fn files_are_clean() {
         let content = read(&file);
         // A sentence and its Chinese stand side by side, however long they are; so do the parts of a style rule.
         let is_code = file.extension().is_some_and(|kind| kind == "rs" || kind == "toml")
-            && !show(&file).starts_with("crates/page/src/i18n/");
+            && !show(&file).starts_with("crates/text/src/");
         let mut complain = |line: usize, what: &str| faults.push(format!("{}:{line}: {what}", show(&file)));
         for (number, line) in content.lines().enumerate() {
             if line.contains('\t') {

@@ -1,13 +1,14 @@
 //! A virtual address: who has it, who says so, and what clients make of it.
 
-use crate::chaos::{MS, S};
-use crate::lab::{A, B, Lab, Seen, crash, lab};
 use ha_lab::ha::Ha;
 use ha_lab::ha::message::{Brief, Kind};
 use ha_lab::ha::note::Note;
 use ha_lab::scenario::timings::timings;
 use ha_lab::scenario::{Action, Decision, Fencing, ReplicationMode, Router, Stonith, Target, parse};
 use ha_lab::sim::{Event, Fault, MachineId};
+
+use crate::chaos::{MS, S};
+use crate::lab::{A, B, Lab, Seen, crash, lab};
 
 /// A pair behind an address, whose standby decides alone.
 fn pair(fencing: Fencing) -> Lab {

@@ -1,11 +1,12 @@
 //! A standby that nobody but the operator may promote: it helps others, and does not take over itself.
 
-use crate::chaos::{MS, S};
-use crate::lab::{A, B, C, Lab, Seen, crash, lab};
 use ha_lab::ha::note::Note;
 use ha_lab::scenario::{
     Action, Decision, ManagerLease, Replication, ReplicationMode, Router, Sentinels, Setup, Target, parse, to_text,
 };
+
+use crate::chaos::{MS, S};
+use crate::lab::{A, B, C, Lab, Seen, crash, lab};
 
 /// Nobody is to promote the last standby, C.
 fn with_barred() -> Lab {

@@ -1,12 +1,13 @@
 //! Routers and clients.
 
-use crate::chaos::{MS, S};
-use crate::lab::{A, Lab, Seen, crash, lab};
 use ha_lab::ha::Ha;
 use ha_lab::ha::message::OpKind;
 use ha_lab::ha::note::{Note, Outcome};
 use ha_lab::scenario::{Action, Dns, ReplicationMode, Router, Setup, SingleNode, Target};
 use ha_lab::sim::{CloseReason, Event, MachineId};
+
+use crate::chaos::{MS, S};
+use crate::lab::{A, Lab, Seen, crash, lab};
 
 #[test]
 fn clients_find_the_new_master_as_late_as_their_cache_expires() {

@@ -1,9 +1,10 @@
 //! A whole copy of the data takes its time, and until then a node is there only on paper.
 
-use crate::chaos::{MS, S};
-use crate::lab::{A, B, C, Lab, crash, isolate, lab};
 use ha_lab::ha::note::Note;
 use ha_lab::scenario::{Action, ReplicationMode, Router, Target};
+
+use crate::chaos::{MS, S};
+use crate::lab::{A, B, C, Lab, crash, isolate, lab};
 
 const COPY_MS: u64 = 4_000;
 

@@ -1,9 +1,10 @@
 //! Somebody takes over, or nobody does.
 
-use crate::chaos::{MS, S};
-use crate::lab::{A, Lab, Seen, crash, isolate, lab};
 use ha_lab::ha::note::Note;
 use ha_lab::scenario::{Action, Decision, Detection, Scenario, Setup, SilenceLimit, SingleNode, Standby, Target};
+
+use crate::chaos::{MS, S};
+use crate::lab::{A, Lab, Seen, crash, isolate, lab};
 
 #[test]
 fn a_standby_takes_over_from_a_master_that_crashes() {

@@ -1,7 +1,5 @@
 //! Machines that stop and go on.
 
-use crate::chaos::{MS, Route, S};
-use crate::lab::{A, B, Seen, lab};
 use ha_lab::ha::Ha;
 use ha_lab::ha::inspect::Role;
 use ha_lab::ha::note::{Note, Stale, StepDown};
@@ -9,6 +7,9 @@ use ha_lab::scenario::{
     Action, Distribution, Durability, Fencing, Lease, Recurring, ReplicationMode, Router, Run, Scheduled, Target,
 };
 use ha_lab::sim::{Event, SimTime, Status};
+
+use crate::chaos::{MS, Route, S};
+use crate::lab::{A, B, Seen, lab};
 
 #[test]
 fn a_frozen_master_wakes_up_and_is_fenced() {

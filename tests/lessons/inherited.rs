@@ -1,10 +1,11 @@
 //! A new master shows nothing of what it has inherited while that can still be lost.
 
-use crate::chaos::{MS, S};
-use crate::lab::{B, crash, lab};
 use ha_lab::ha::message::OpKind;
 use ha_lab::ha::note::{Note, Outcome};
 use ha_lab::scenario::{Action, ReplicationMode, Target};
+
+use crate::chaos::{MS, S};
+use crate::lab::{B, crash, lab};
 
 /// B takes over with writes that C has not, and reaches C only at 6 s. When were such writes read from B?
 fn reads_of_what_only_it_has(mode: ReplicationMode) -> Vec<u64> {

@@ -1,12 +1,13 @@
 //! A laboratory for the lessons: three nodes, quick times, and a way to say what happens when.
 
-use crate::chaos::{Cell, Decider, Fence, MS, Record, Route, Writes, calm};
 use ha_lab::ha::Ha;
 use ha_lab::ha::inspect::Role;
 use ha_lab::ha::message::OpKind;
 use ha_lab::ha::note::{Note, Outcome};
 use ha_lab::scenario::{Action, MasterStandby, Router, Run, Scenario, Scheduled, Setup, Target};
 use ha_lab::sim::{Event, MachineId, SimTime, Sink};
+
+use crate::chaos::{Cell, Decider, Fence, MS, Record, Route, Writes, calm};
 
 pub const A: MachineId = MachineId::from_index(0);
 pub const B: MachineId = MachineId::from_index(1);

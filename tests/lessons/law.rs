@@ -1,8 +1,9 @@
 //! The law of semi-synchronous replication.
 
+use ha_lab::scenario::{Action, ReplicationMode, Scenario, Setup, Target};
+
 use crate::chaos::{Cell, Decider, EVERYTHING, Fence, Route, Writes, observe, report, stormy};
 use crate::often::times;
-use ha_lab::scenario::{Action, ReplicationMode, Scenario, Setup, Target};
 
 /// Acknowledging standbys + standby logs read at promotion > standbys, with the fewest logs that a majority reads.
 fn law_holds(standbys: u8, acknowledging: u8) -> bool {

@@ -1,10 +1,11 @@
 //! One holder at a time.
 
+use ha_lab::scenario::{Action, Fencing, Lease, Run, Scenario, Target};
+use ha_lab::sim::{MachineId, SimTime};
+
 use crate::chaos::{Cell, Decider, EVERYTHING, Fence, MS, Route, S, Writes, report, stormy};
 use crate::lab::{isolate, lab};
 use crate::often::seeds;
-use ha_lab::scenario::{Action, Fencing, Lease, Run, Scenario, Target};
-use ha_lab::sim::{MachineId, SimTime};
 
 /// How many nodes hold a lease at one instant, each by its own clock: the most of a run.
 fn most_lease_holders(scenario: &Scenario) -> usize {

@@ -1,10 +1,11 @@
 //! What is lost: acknowledged writes that are not in the log with which the service goes on.
 
-use crate::chaos::MS;
-use crate::lab::{A, B, crash, isolate, lab};
 use ha_lab::measure::Ledger;
 use ha_lab::scenario::{Action, Decision, ReplicationMode, Router, Run, Scenario, Target, parse};
 use ha_lab::sim::SimTime;
+
+use crate::chaos::MS;
+use crate::lab::{A, B, crash, isolate, lab};
 
 /// The ledger at the end of a scenario, which is printed when a test fails.
 fn ledger(text: &str) -> (Ledger, SimTime) {

@@ -1,10 +1,11 @@
 //! What redundancy does not help against.
 
-use crate::chaos::{MS, S};
-use crate::lab::{A, B, C, Seen, crash, isolate, lab};
 use ha_lab::ha::note::Note;
 use ha_lab::scenario::{Action, Backup, Fallback, MinReplicas, Proxy, ReplicationMode, Router, Target, Unable};
 use ha_lab::sim::MachineId;
+
+use crate::chaos::{MS, S};
+use crate::lab::{A, B, C, Seen, crash, isolate, lab};
 
 #[test]
 fn a_gray_failure_is_missed_by_shallow_checks_and_caught_by_deep_ones() {

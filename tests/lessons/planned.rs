@@ -1,11 +1,12 @@
 //! Switchover and failback.
 
-use crate::chaos::{MS, S};
-use crate::lab::{A, C, crash, lab};
 use ha_lab::ha::inspect::Role;
 use ha_lab::ha::note::{FencedBy, Note};
 use ha_lab::scenario::{Action, Fencing, Lease, Target, Unable};
 use ha_lab::sim::MachineId;
+
+use crate::chaos::{MS, S};
+use crate::lab::{A, C, crash, lab};
 
 #[test]
 fn a_switchover_loses_nothing_and_hardly_anybody_notices() {

@@ -1,9 +1,10 @@
 //! Proxies: how they find out who is there, and who is master.
 
-use crate::chaos::{MS, S};
-use crate::lab::{A, Lab, Seen, crash, lab};
 use ha_lab::ha::note::{Note, Outcome};
 use ha_lab::scenario::{Action, Proxy, Router, Scenario, Target, parse, timings, to_text, to_value};
+
+use crate::chaos::{MS, S};
+use crate::lab::{A, Lab, Seen, crash, lab};
 
 fn proxy() -> Proxy {
     Proxy { proxies: 1, check_us: 100 * MS, check_timeout_us: 100 * MS, fall: 3, rise: 1, ..Proxy::default() }

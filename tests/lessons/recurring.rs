@@ -1,10 +1,11 @@
 //! What comes and goes at random.
 
-use crate::chaos::S;
-use crate::lab::{A, B, Lab, Seen, lab};
 use ha_lab::ha::Ha;
 use ha_lab::scenario::{Action, Distribution, Recurring, Target};
 use ha_lab::sim::{Event, Fault, Origin};
+
+use crate::chaos::S;
+use crate::lab::{A, B, Lab, Seen, lab};
 
 /// The action comes after every 4 s, and lasts for 2 s; or so on average.
 fn every_four_seconds(action: Action, distribution: Distribution) -> Lab {

@@ -1,11 +1,12 @@
 //! The old master comes back.
 
-use crate::chaos::MS;
-use crate::lab::{A, B, C, crash, isolate, lab};
 use ha_lab::ha::inspect::Role;
 use ha_lab::ha::note::{Note, StepDown};
 use ha_lab::scenario::{Action, Decision, Fallback, ReplicationMode, Router, Scheduled, Target};
 use ha_lab::sim::MachineId;
+
+use crate::chaos::MS;
+use crate::lab::{A, B, C, crash, isolate, lab};
 
 #[test]
 fn an_old_master_throws_away_what_nobody_else_has() {

@@ -1,12 +1,13 @@
 //! Nodes that can cut each other's power.
 
-use crate::chaos::{MS, S};
-use crate::lab::{A, B, Lab, Seen, isolate, lab};
 use ha_lab::ha::Ha;
 use ha_lab::ha::inspect::Role;
 use ha_lab::ha::note::Note;
 use ha_lab::scenario::{Action, Decision, Fencing, ReplicationMode, Router, Stonith, Target};
 use ha_lab::sim::{Event, Fault};
+
+use crate::chaos::{MS, S};
+use crate::lab::{A, B, Lab, Seen, isolate, lab};
 
 /// A pair that decides alone and shoots, and a link between them that is cut for ten seconds.
 fn duel(stagger_us: u64, reboot: bool) -> Lab {

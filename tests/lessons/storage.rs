@@ -1,12 +1,13 @@
 //! One storage that all nodes share: nothing to replicate, and nothing to fall back on.
 
-use crate::chaos::{Cell, Decider, EVERYTHING, Fence, MS, Route, S, Writes, observe, stormy};
-use crate::lab::{A, B, C, Lab, crash, lab};
 use ha_lab::ha::NodeKind;
 use ha_lab::ha::note::{Note, Stale};
 use ha_lab::measure::Ledger;
 use ha_lab::scenario::{Action, Decision, Durability, Fencing, ReplicationMode, Router, Run, Target};
 use ha_lab::sim::{MachineId, SimTime};
+
+use crate::chaos::{Cell, Decider, EVERYTHING, Fence, MS, Route, S, Writes, observe, stormy};
+use crate::lab::{A, B, C, Lab, crash, lab};
 
 fn shared() -> Lab {
     lab().with(|system| system.replication.mode = ReplicationMode::SharedStorage)

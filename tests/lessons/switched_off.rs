@@ -1,11 +1,12 @@
 //! Each mechanism, switched off, brings its failure back.
 
-use crate::chaos::{Cell, Decider, EVERYTHING, Fence, MS, Record, Route, Writes, observe, report, stormy};
-use crate::lab::{C, isolate, lab};
-use crate::often::seeds;
 use ha_lab::scenario::{
     Action, Decision, Durability, Fallback, MasterStandby, ReplicationMode, Scenario, Setup, Target,
 };
+
+use crate::chaos::{Cell, Decider, EVERYTHING, Fence, MS, Record, Route, Writes, observe, report, stormy};
+use crate::lab::{C, isolate, lab};
+use crate::often::seeds;
 
 /// The first of many random schedules in which it goes wrong.
 fn first_failure(cell: Cell, change: impl Fn(&mut Scenario), wrong: impl Fn(&Record) -> bool) -> Option<u64> {

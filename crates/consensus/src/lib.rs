@@ -12,5 +12,3 @@ pub mod zab;
 #[cfg(test)]
 #[path = "../../../tests/support/often.rs"]
 mod often;
-
-use ha_lab_sim as sim;

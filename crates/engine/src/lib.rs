@@ -8,13 +8,13 @@
 //!          explain → player
 //!          compare → player
 //! ```
-//!
-//! The lower layers are re-exported, so users need to depend on only one crate.
 
-pub use ha_lab_sim as sim;
-pub use ha_lab_systems::{ha, measure, sort};
-pub use ha_lab_theory as theory;
-pub use ha_lab_typed as typed;
+// Released paths. New code names the crate.
+#[doc(hidden)]
+pub use {
+    ha_lab_sim as sim, ha_lab_systems::ha, ha_lab_systems::measure, ha_lab_systems::sort, ha_lab_theory as theory,
+    ha_lab_typed as typed,
+};
 
 pub mod compare;
 pub mod explain;

@@ -4,6 +4,7 @@ mod connections;
 mod fault;
 mod machines;
 
+pub use fault::{Detail, Fault, Origin, Scope};
 use serde::Serialize;
 
 use super::connection::{CloseReason, Connections, End, Pair, Segment};
@@ -14,8 +15,6 @@ use super::queue::{Place, Queue};
 use super::system::{Input, MessageBrief, Outbox, Output, Process, System, Wire};
 use super::time::{Micros, SimTime};
 use super::trace::{Event, Loss, Sink};
-
-pub use fault::{Detail, Fault, Origin, Scope};
 
 /// The ID of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -16,15 +16,15 @@
 
 use std::ops::Range;
 
+use ha_lab_engine::scenario::{Action, Clients, Faults, Run, Scenario, Scheduled, Target};
+use ha_lab_sim::{Dice, Domain, Micros, SimTime};
+use ha_lab_systems::ha::shape::{Decider, Masters};
+use ha_lab_systems::measure::Ledger;
 use serde::{Deserialize, Serialize};
 
 use super::progress::Progress;
 use super::runs::spread;
 use super::upscale::shape as nodes_of;
-use crate::ha::shape::{Decider, Masters};
-use crate::measure::Ledger;
-use crate::scenario::{Action, Clients, Faults, Run, Scenario, Scheduled, Target};
-use crate::sim::{Dice, Domain, Micros, SimTime};
 
 /// The interval in which the crash happens. It starts in steady state and covers every heartbeat phase.
 pub const CRASH_BETWEEN_US: (Micros, Micros) = (10_000_000, 20_000_000);
@@ -165,8 +165,9 @@ pub fn measure_watched(scenario: &Scenario, seeds: Range<u64>, threads: usize, p
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_engine::scenario::{Decision, MasterStandby, ReplicationMode, Setup, SingleNode, parse, preset};
+
     use super::*;
-    use crate::scenario::{Decision, MasterStandby, ReplicationMode, Setup, SingleNode, parse, preset};
 
     #[test]
     fn the_same_seed_gives_the_same_failover_and_another_one_another() {

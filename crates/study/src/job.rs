@@ -22,6 +22,7 @@
 //! assert_eq!((runs.len(), runs[5].seed, course.is_over()), (6, 6, true));
 //! ```
 
+use ha_lab_engine::scenario::{parse, read_back};
 use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
@@ -30,7 +31,6 @@ use super::judge::{Case, Judged, WORLDS};
 use super::worlds::{Comparison, World};
 use super::years::{Diagram, DiagramStudy, DiagramTally, Plant, RareTally, Study, Tally};
 use super::{GREATEST_SEED, limits};
-use crate::scenario::{parse, read_back};
 
 /// The number of crashes per job, about a second's work on a slow machine.
 pub const RUNS_OF_A_JOB: u64 = 5;
@@ -416,9 +416,10 @@ impl Course {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_engine::scenario::Scenario;
+
     use super::super::years::{Part, Report, Serving, Shard, Takeover, Times};
     use super::*;
-    use crate::scenario::Scenario;
 
     fn pair() -> Plant {
         let hour_us = 3_600_000_000;

@@ -22,18 +22,18 @@
 //! # Ok::<(), ha_lab_engine::scenario::Problems>(())
 //! ```
 
+use ha_lab_engine::lesson::{Challenge, Claim, Fact, Step, Verdict};
+use ha_lab_engine::moment::{Moment, Shown};
+use ha_lab_engine::player::Session;
+use ha_lab_engine::scenario::timings::set;
+use ha_lab_engine::scenario::{Problems, Scenario, parse, to_text, to_value};
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::ha::{Config, Part};
 use serde::{Deserialize, Serialize};
 
 use super::progress::Progress;
 use super::runs::spread;
 use super::worlds::{in_world, instants, played};
-use crate::ha::{Config, Part};
-use crate::lesson::{Challenge, Claim, Fact, Step, Verdict};
-use crate::moment::{Moment, Shown};
-use crate::player::Session;
-use crate::scenario::timings::set;
-use crate::scenario::{Problems, Scenario, parse, to_text, to_value};
-use crate::sim::{Micros, SimTime};
 
 /// The number of runs that a solution must pass.
 pub const WORLDS: u64 = 100;

@@ -18,17 +18,17 @@
 
 use std::ops::Range;
 
+use ha_lab_engine::scenario::{Action, Run, Scenario, Target, Unable, read_back, to_value};
+use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink};
+use ha_lab_systems::ha::action::Menu;
+use ha_lab_systems::ha::message::OpKind;
+use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_systems::ha::{Config, Ha};
 use serde_json::json;
 
 use super::failover::{SHARD, crash_at_us, steady, victim};
 use super::progress::Progress;
 use super::runs::{GREATEST_SEED, spread};
-use crate::ha::action::Menu;
-use crate::ha::message::OpKind;
-use crate::ha::note::{Note, Outcome};
-use crate::ha::{Config, Ha};
-use crate::scenario::{Action, Run, Scenario, Target, Unable, read_back, to_value};
-use crate::sim::{Event, MachineId, Micros, SimTime, Sink};
 
 /// The settings of the clients' probe writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,7 +5,7 @@
 //!
 //! ```
 //! use ha_lab_engine::scenario::{parse, preset};
-//! use ha_lab_engine::sim::SimTime;
+//! use ha_lab_sim::SimTime;
 //! use ha_lab_study::{Study, Summary};
 //!
 //! let scenario = parse(preset("crash").unwrap().json).unwrap();
@@ -15,8 +15,6 @@
 //! let outages = Summary::of(runs.iter().flat_map(|run| run.outages.iter().map(|outage| outage.length_us)));
 //! assert_eq!(outages.unwrap().count, 4, "the master crashes once in each run");
 //! ```
-
-use ha_lab_engine::{ha, lesson, measure, moment, player, scenario, sim, sort, theory, typed};
 
 pub mod choose;
 pub mod evaluate;

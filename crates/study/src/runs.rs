@@ -2,12 +2,15 @@
 
 use std::convert::Infallible;
 
+use ha_lab_engine::scenario::{Objective, Run, Scenario};
+use ha_lab_sim::{Micros, SimTime, TraceHash};
+use ha_lab_systems::measure::{
+    Attainments, Elections, Figures, Incident, Ledger, Phases, Reads, Remedy, Responses, Writes,
+};
+use ha_lab_systems::sort;
+
 use super::limits;
 use super::progress::{Progress, add_up};
-use crate::measure::{Attainments, Elections, Figures, Incident, Ledger, Phases, Reads, Remedy, Responses, Writes};
-use crate::scenario::{Objective, Run, Scenario};
-use crate::sim::{Micros, SimTime, TraceHash};
-use crate::sort;
 
 /// The largest seed: 2⁵³ − 1, which JavaScript can represent exactly.
 pub(super) const GREATEST_SEED: u64 = (1 << 53) - 1;
@@ -44,7 +47,7 @@ pub struct RunResult {
     /// Whether an outage was ongoing at the end.
     pub open: bool,
     /// The run's elections.
-    pub elections: Vec<crate::measure::Election>,
+    pub elections: Vec<ha_lab_systems::measure::Election>,
     /// The write counts.
     pub writes: Writes,
     /// The read counts.

@@ -14,10 +14,11 @@
 //! assert_eq!(answer, job.run());
 //! ```
 
+use ha_lab_engine::scenario::{Scenario, parse};
+
 use super::failover::{Measured, Trial};
 use super::job::{Answer, Job, compared, seeds};
 use super::worlds::{Comparison, World};
-use crate::scenario::{Scenario, parse};
 
 /// The state of a job that runs incrementally.
 #[derive(Debug)]

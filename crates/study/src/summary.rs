@@ -1,6 +1,6 @@
 //! Summary statistics of durations.
 
-use crate::sim::Micros;
+use ha_lab_sim::Micros;
 
 /// The quantiles of a [`Summary`], with their names.
 pub const QUANTILES: [(&str, u64); 6] =

@@ -9,18 +9,18 @@
 
 mod lean;
 
-pub use crate::scenario::Redundancy as Shape;
+pub use ha_lab_engine::scenario::Redundancy as Shape;
+use ha_lab_engine::scenario::{Action, Class, Run, Scenario, Scheduled, Target};
+use ha_lab_sim::{Micros, SimTime, Sink};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::inspect::current_master;
+use ha_lab_systems::ha::shape::{Decider, Masters};
+use ha_lab_systems::measure::Ledger;
 pub use lean::{manager, supports};
 
 use super::failover::{Measured, SHARD, rehearsal, steady};
 use super::predict::agrees_in_sync;
 use super::years::{History, Plant, Serving, Takeover, Times, What};
-use crate::ha::Ha;
-use crate::ha::inspect::current_master;
-use crate::ha::shape::{Decider, Masters};
-use crate::measure::Ledger;
-use crate::scenario::{Action, Class, Run, Scenario, Scheduled, Target};
-use crate::sim::{Micros, SimTime, Sink};
 
 /// The duration of a failover that never happens: a thousand years. The first repaired node serves instead.
 pub const NEVER: Times = Times::Constant { us: 1_000 * super::years::YEAR_US };
@@ -279,10 +279,11 @@ fn leader_at(scenario: &Scenario, at_us: Micros) -> Option<usize> {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_engine::scenario::{Decision, Fallback, MasterStandby, ReplicationMode, Setup, parse, preset, presets};
+
     use super::super::failover::measure;
     use super::super::years::{Event, Outage, Study, SupportKind};
     use super::*;
-    use crate::scenario::{Decision, Fallback, MasterStandby, ReplicationMode, Setup, parse, preset, presets};
 
     const HOUR_US: Micros = 3_600_000_000;
 

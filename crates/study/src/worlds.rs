@@ -18,14 +18,14 @@
 //! assert!(lost(0).median > 0 && lost(1).most == 0);
 //! ```
 
+use ha_lab_engine::scenario::{Run, Scenario, Scheduled};
+use ha_lab_sim::{Dice, Domain, Micros, SimTime};
+use ha_lab_systems::measure::{Ledger, Response};
 use serde::{Deserialize, Serialize};
 
 use super::progress::Progress;
 use super::runs::spread;
 use super::{GREATEST_SEED, limits};
-use crate::measure::{Ledger, Response};
-use crate::scenario::{Run, Scenario, Scheduled};
-use crate::sim::{Dice, Domain, Micros, SimTime};
 
 /// The default number of seeds.
 pub const RUNS: u64 = 100;
@@ -192,8 +192,9 @@ fn play(scenario: &Scenario, until_us: Micros) -> Side {
 mod tests {
     use std::collections::BTreeSet;
 
+    use ha_lab_engine::scenario::{parse, preset, presets};
+
     use super::*;
-    use crate::scenario::{parse, preset, presets};
 
     fn ready(name: &str) -> Scenario {
         parse(preset(name).expect("it is ready").json).expect("and good")

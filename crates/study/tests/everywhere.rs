@@ -20,7 +20,7 @@ fn every_ready_scenario_has_the_same_trace() {
         serde_json::from_str(include_str!("../../../tests/golden/hashes.json")).expect("JSON");
     for preset in ha_lab_engine::scenario::presets() {
         let scenario = ha_lab_engine::scenario::parse(preset.json).expect("a valid scenario");
-        let until = ha_lab_engine::sim::SimTime::from_us(30_000_000);
+        let until = ha_lab_sim::SimTime::from_us(30_000_000);
         let hash = format!("{:016x}", ha_lab_engine::scenario::trace_hash(&scenario, scenario.seed, until));
         assert_eq!(golden[preset.name].as_str(), Some(hash.as_str()), "{}", preset.name);
     }
@@ -29,8 +29,7 @@ fn every_ready_scenario_has_the_same_trace() {
 /// Checks every digit of the reference answers, which covers floating-point arithmetic and `libm`.
 #[test]
 fn theory_answers_with_the_same_digits() {
-    let text =
-        ha_lab_engine::theory::answer(include_str!("../../../tests/oracles/availability.json")).expect("answers");
+    let text = ha_lab_theory::answer(include_str!("../../../tests/oracles/availability.json")).expect("answers");
     // FNV-1a.
     let hash = text
         .bytes()

@@ -2,6 +2,8 @@
 //!
 //! A simulation spends its time in this crate and the two below it.
 
+// Released paths. New code names the crate.
+#[doc(hidden)]
 pub use ha_lab_sim as sim;
 
 pub mod ha;

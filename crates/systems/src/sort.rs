@@ -44,8 +44,9 @@ fn places(order: &mut [usize], compare: &dyn Fn(usize, usize) -> Ordering) {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_sim::{Dice, Domain};
+
     use super::*;
-    use crate::sim::{Dice, Domain};
 
     #[test]
     fn lists_are_sorted_as_the_standard_library_does() {

@@ -5,10 +5,9 @@
 
 use serde_json::{Map, Value as Json};
 
-use super::decimal;
-use super::limits;
 use super::problem::{Kind, Problem, Range, Wrong};
 use super::share::Share;
+use super::{decimal, limits};
 
 /// The field visitor.
 #[derive(Debug)]

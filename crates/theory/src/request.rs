@@ -3,6 +3,7 @@
 //! The family `transient` evaluates a chain at the times in `t_hours`; every other family returns its model's normal results.
 //! Fields other than `family` and `params`, such as an `id`, are ignored.
 
+use ha_lab_typed::{Slip, column_of, slip};
 use serde_json::{Map, Value as Json};
 
 use super::fields::{Fields, quoted};
@@ -12,7 +13,6 @@ use super::outputs::Outputs;
 use super::problem::{Kind, Problem, Range, Wrong};
 use super::strict::{self, Unread};
 use super::transient::Moment;
-use ha_lab_typed::{Slip, column_of, slip};
 
 /// The family that evaluates chains at given times.
 const TRANSIENT: &str = "transient";

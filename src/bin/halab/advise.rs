@@ -4,10 +4,10 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 use std::thread;
 
-use ha_lab::i18n::choose as say;
-use ha_lab::i18n::{Lang, evaluate::percent, numbers};
-use ha_lab::study::choose::{Blow, Choice, Design, Lack, Loss, Needs, Product, Replication, Seen, Verdict, ways};
-use ha_lab::theory::{Share, complement};
+use ha_lab_study::choose::{Blow, Choice, Design, Lack, Loss, Needs, Product, Replication, Seen, Verdict, ways};
+use ha_lab_text::evaluate::percent;
+use ha_lab_text::{Lang, choose as say, numbers};
+use ha_lab_theory::{Share, complement};
 use lexopt::prelude::*;
 use serde_json::{Value as Json, json};
 
@@ -97,7 +97,7 @@ fn check_fault(fault: Blow, design: Option<&Design>, needs: &Needs) -> Result<()
 
 fn named(name: &str) -> Result<&'static Design, Failure> {
     Design::named(&name.to_lowercase()).ok_or_else(|| {
-        let names: Vec<_> = ha_lab::study::choose::DESIGNS.iter().map(|design| design.name).collect();
+        let names: Vec<_> = ha_lab_study::choose::DESIGNS.iter().map(|design| design.name).collect();
         Failure::Usage(format!("--scenario: found '{name}'; expected {}.", names.join(", ")))
     })
 }

@@ -4,8 +4,8 @@ use std::ffi::OsString;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::typed::{self, Decimal, Unread, Wanted};
+use ha_lab_text::{self as i18n, Lang};
+use ha_lab_typed::{self as typed, Decimal, Unread, Wanted};
 use lexopt::prelude::*;
 
 use super::Failure;
@@ -252,7 +252,7 @@ pub(super) fn seed(text: &str) -> Result<u64, Failure> {
 }
 
 pub(super) fn run_count(text: &str) -> Result<u64, Failure> {
-    count("--runs", text, 1..=ha_lab::study::limits::RUNS, "")
+    count("--runs", text, 1..=ha_lab_study::limits::RUNS, "")
 }
 
 /// A whole number in a range; `such` ends what is said of one that is none.

@@ -3,10 +3,10 @@
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use ha_lab::i18n::lesson::{claimed, found};
-use ha_lab::i18n::{self, Lang};
-use ha_lab::lesson::{Fact, Found, Lesson, Master, Played, Step, Verdict};
-use ha_lab::scenario::{Problems, Text};
+use ha_lab_engine::lesson::{Fact, Found, Lesson, Master, Played, Step, Verdict};
+use ha_lab_engine::scenario::{Problems, Text};
+use ha_lab_text::lesson::{claimed, found};
+use ha_lab_text::{self as i18n, Lang};
 use lexopt::prelude::*;
 use serde_json::{Value as Json, json};
 

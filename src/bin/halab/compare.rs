@@ -4,12 +4,12 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 use std::thread;
 
-use ha_lab::compare::{Amount, Difference, Measure, Parting, Turn};
-use ha_lab::i18n::{self, Lang, Names, compare as say};
-use ha_lab::player::Session;
-use ha_lab::scenario::Scenario;
-use ha_lab::sim::SimTime;
-use ha_lab::study::worlds::{AROUND_US, Comparison, RUNS, Range, Side, World};
+use ha_lab_engine::compare::{Amount, Difference, Measure, Parting, Turn};
+use ha_lab_engine::player::Session;
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_sim::SimTime;
+use ha_lab_study::worlds::{AROUND_US, Comparison, RUNS, Range, Side, World};
+use ha_lab_text::{self as i18n, Lang, Names, compare as say};
 use lexopt::prelude::*;
 use serde_json::{Value as Json, json};
 

@@ -2,15 +2,14 @@
 
 use std::io::{self, Write};
 
-use ha_lab::i18n::evaluate as say;
-use ha_lab::i18n::{Lang, numbers};
-use ha_lab::study::evaluate::{
+use ha_lab_study::evaluate::{
     Alert, Column, Evaluation, IncidentFile, Layout, Mean, Order, Question, Refusal, Unit, moment, parse_offset,
     parse_year,
 };
-use ha_lab::study::limits;
-use ha_lab::theory::explore::Budget;
-use ha_lab::typed::Wanted;
+use ha_lab_study::limits;
+use ha_lab_text::{Lang, evaluate as say, numbers};
+use ha_lab_theory::explore::Budget;
+use ha_lab_typed::Wanted;
 use lexopt::prelude::*;
 use serde_json::{Value as Json, json};
 

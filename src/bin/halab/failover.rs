@@ -4,11 +4,11 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 use std::thread;
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::scenario::{Action, Target, Unable};
-use ha_lab::study::Summary;
-use ha_lab::study::failover::victim;
-use ha_lab::study::kill::{Killed, Probe, faults, inject_all};
+use ha_lab_engine::scenario::{Action, Target, Unable};
+use ha_lab_study::Summary;
+use ha_lab_study::failover::victim;
+use ha_lab_study::kill::{Killed, Probe, faults, inject_all};
+use ha_lab_text::{self as i18n, Lang};
 use lexopt::prelude::*;
 use serde_json::json;
 

@@ -3,11 +3,11 @@
 use std::io::Write;
 use std::process::ExitCode;
 
-use ha_lab::i18n::{Lang, Names};
-use ha_lab::player::Player;
-use ha_lab::scenario::Target;
-use ha_lab::sim::{MachineId, SimTime};
-use ha_lab::view::figure::{Look, Palette, What};
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Target;
+use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_text::{Lang, Names};
+use ha_lab_view::figure::{Look, Palette, What};
 use lexopt::prelude::*;
 
 use super::Failure;

@@ -4,10 +4,10 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-use ha_lab::i18n::evaluate::no_table;
-use ha_lab::i18n::{Lang, no_text};
-use ha_lab::scenario;
-use ha_lab::typed::{Found, table_text_of, text_of};
+use ha_lab_engine::scenario;
+use ha_lab_text::evaluate::no_table;
+use ha_lab_text::{Lang, no_text};
+use ha_lab_typed::{Found, table_text_of, text_of};
 
 use super::Failure;
 

@@ -5,12 +5,12 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::thread;
 
-use ha_lab::i18n::Lang;
-use ha_lab::i18n::challenge::unfit;
-use ha_lab::i18n::lesson::{claimed, found};
-use ha_lab::lesson::{Lesson, Step};
-use ha_lab::scenario::Scenario;
-use ha_lab::study::judge::{Judged, Trial, WORLDS};
+use ha_lab_engine::lesson::{Lesson, Step};
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_study::judge::{Judged, Trial, WORLDS};
+use ha_lab_text::Lang;
+use ha_lab_text::challenge::unfit;
+use ha_lab_text::lesson::{claimed, found};
 use lexopt::prelude::*;
 use serde_json::{Value as Json, json};
 

@@ -3,10 +3,10 @@
 use std::io::Write;
 use std::process::ExitCode;
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::moment::Moment;
-use ha_lab::player::Player;
-use ha_lab::sim::SimTime;
+use ha_lab_engine::moment::Moment;
+use ha_lab_engine::player::Player;
+use ha_lab_sim::SimTime;
+use ha_lab_text::{self as i18n, Lang};
 use lexopt::prelude::*;
 
 use super::Failure;

@@ -31,8 +31,8 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 
 use args::{Command, Topic};
-use ha_lab::scenario;
-use ha_lab::study::years::Unmergeable;
+use ha_lab_engine::scenario;
+use ha_lab_study::years::Unmergeable;
 use serde_json::json;
 
 /// What went wrong, in words for the user. Ends the program with status 2.

@@ -2,10 +2,10 @@
 
 use std::io::{self, Write};
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::measure::{Attainment, Attainments};
-use ha_lab::scenario::Objective;
-use ha_lab::study::RunResult;
+use ha_lab_engine::scenario::Objective;
+use ha_lab_study::RunResult;
+use ha_lab_systems::measure::{Attainment, Attainments};
+use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
 /// The results as JSON spells them, in the order in which a study lists them.

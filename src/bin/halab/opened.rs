@@ -3,12 +3,12 @@
 use std::fmt;
 use std::path::Path;
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::lesson::{self, Lesson};
-use ha_lab::moment::{self, Moment};
-use ha_lab::player::{CarriedOver, Player, Session};
-use ha_lab::scenario::{self, Scenario, Target};
-use ha_lab::sim::SimTime;
+use ha_lab_engine::lesson::{self, Lesson};
+use ha_lab_engine::moment::{self, Moment};
+use ha_lab_engine::player::{CarriedOver, Player, Session};
+use ha_lab_engine::scenario::{self, Scenario, Target};
+use ha_lab_sim::SimTime;
+use ha_lab_text::{self as i18n, Lang};
 use serde_json::Value;
 
 use super::overrides::Overrides;

@@ -2,10 +2,10 @@
 //!
 //! The order is always the same: the file, then the preset, then each `--set`. Only the result is validated.
 
-use ha_lab::i18n::{Lang, numbers};
-use ha_lab::scenario::timings::{Timing, set, timings};
-use ha_lab::scenario::{self, LARGEST, Scenario, VERSION};
-use ha_lab::typed::{self, Unread, Wanted};
+use ha_lab_engine::scenario::timings::{Timing, set, timings};
+use ha_lab_engine::scenario::{self, LARGEST, Scenario, VERSION};
+use ha_lab_text::{Lang, numbers};
+use ha_lab_typed::{self as typed, Unread, Wanted};
 use serde_json::Value as Json;
 
 use super::args::text;

@@ -2,9 +2,9 @@
 
 use std::io::{self, Write};
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::sim::Micros;
-use ha_lab::study::predict::{Breach, ERRORS_95, Model, Observed, Prediction, Premise, Rates, Step, Verdict};
+use ha_lab_sim::Micros;
+use ha_lab_study::predict::{Breach, ERRORS_95, Model, Observed, Prediction, Premise, Rates, Step, Verdict};
+use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
 use super::Failure;

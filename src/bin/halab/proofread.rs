@@ -6,15 +6,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ha_lab::i18n::lesson::{claimed, found};
-use ha_lab::i18n::{self, Lang, Names};
-use ha_lab::lesson::{Lesson, Step, VERSION, ready};
-use ha_lab::moment::Moment;
-use ha_lab::scenario::{Text, preset};
-use ha_lab::study::Progress;
-use ha_lab::theory;
-use ha_lab::typed::{Wanted, read};
-use ha_lab::view::lesson::chapters;
+use ha_lab_engine::lesson::{Lesson, Step, VERSION, ready};
+use ha_lab_engine::moment::Moment;
+use ha_lab_engine::scenario::{Text, preset};
+use ha_lab_study::Progress;
+use ha_lab_text::lesson::{claimed, found};
+use ha_lab_text::{self as i18n, Lang, Names};
+use ha_lab_theory as theory;
+use ha_lab_typed::{Wanted, read};
+use ha_lab_view::lesson::chapters;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 

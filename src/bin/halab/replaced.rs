@@ -2,9 +2,9 @@
 
 use std::io::{self, Write};
 
-use ha_lab::scenario::Change;
-use ha_lab::scenario::timings::Timing;
-use ha_lab::view::form::variant;
+use ha_lab_engine::scenario::Change;
+use ha_lab_engine::scenario::timings::Timing;
+use ha_lab_view::form::variant;
 use serde_json::{Value as Json, json};
 
 /// What a preset replaced. Without `--timings` it is empty, and prints nothing.

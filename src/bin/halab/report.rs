@@ -2,12 +2,12 @@
 
 use std::io::{self, Write};
 
-use ha_lab::i18n::{self, Lang, Names};
-use ha_lab::measure::{
+use ha_lab_engine::scenario::{Objective, Run, Scenario};
+use ha_lab_sim::{MachineId, Micros, SimTime};
+use ha_lab_systems::measure::{
     Attainments, Cause, Failover, Figures, Incident, Ledger, Phases, Reads, Remedy, Response, Share, SplitBrain, Writes,
 };
-use ha_lab::scenario::{Objective, Run, Scenario};
-use ha_lab::sim::{MachineId, Micros, SimTime};
+use ha_lab_text::{self as i18n, Lang, Names};
 use serde_json::{Value, json};
 
 use super::objective;

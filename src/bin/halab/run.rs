@@ -5,13 +5,13 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
-use ha_lab::ha::Ha;
-use ha_lab::i18n::{self, Lang, Names};
-use ha_lab::measure::Ledger;
-use ha_lab::scenario::{Action, Run};
-use ha_lab::sim::{Event, Micros, SimTime, Sink, TraceHash};
-use ha_lab::study::Progress;
-use ha_lab::study::predict::{Observed, Prediction};
+use ha_lab_engine::scenario::{Action, Run};
+use ha_lab_sim::{Event, Micros, SimTime, Sink, TraceHash};
+use ha_lab_study::Progress;
+use ha_lab_study::predict::{Observed, Prediction};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::measure::Ledger;
+use ha_lab_text::{self as i18n, Lang, Names};
 
 use super::args::RunOptions;
 use super::opened::{Playing, Source};

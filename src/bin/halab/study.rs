@@ -4,19 +4,18 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 use std::thread;
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::measure::{Election, Phases, Remedy, Response, Responses};
-use ha_lab::scenario::Objective;
-use ha_lab::sim::{Micros, SimTime};
-use ha_lab::study::{QUANTILES, RunResult, Study, Summary};
+use ha_lab_engine::scenario::Objective;
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_study::{QUANTILES, RunResult, Study, Summary};
+use ha_lab_systems::measure::{Election, Phases, Remedy, Response, Responses};
+use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
-use super::Failure;
 use super::args::StudyOptions;
-use super::objective;
 use super::opened::{Loaded, load};
 use super::report::{reads, remedy, response, took, writes};
 use super::watch::{ended, watched};
+use super::{Failure, objective};
 
 const EN: Lang = Lang::En;
 

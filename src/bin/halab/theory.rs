@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use ha_lab::theory::{self, limits};
+use ha_lab_theory::{self as theory, limits};
 
 use super::{Failure, input};
 

@@ -2,10 +2,10 @@
 
 use std::io::{self, BufWriter, Write};
 
-use ha_lab::ha::Ha;
-use ha_lab::ha::message::Brief;
-use ha_lab::i18n::{Lang, Names};
-use ha_lab::sim::{Detail, Event, Fault, MachineId, Scope, SimTime, Sink};
+use ha_lab_sim::{Detail, Event, Fault, MachineId, Scope, SimTime, Sink};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::message::Brief;
+use ha_lab_text::{Lang, Names};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 

@@ -11,8 +11,8 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::study::{Progress, time_left};
+use ha_lab_study::{Progress, time_left};
+use ha_lab_text::{self as i18n, Lang};
 
 /// Jobs that are over by then need no line.
 const PATIENCE: Duration = Duration::from_millis(800);

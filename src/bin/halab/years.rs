@@ -7,16 +7,16 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 use std::thread;
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::scenario::Scenario;
-use ha_lab::sim::Micros;
-use ha_lab::study::failover::{FIRST_SEED, RUNS, measure_watched};
-use ha_lab::study::upscale::{Assumed, plant_of, shape};
-use ha_lab::study::years::{
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_sim::Micros;
+use ha_lab_study::failover::{FIRST_SEED, RUNS, measure_watched};
+use ha_lab_study::upscale::{Assumed, plant_of, shape};
+use ha_lab_study::years::{
     Impossible, Part, Plant, Report, Shard, Study, Unmergeable, merge, read_diagram, read_plant,
 };
-use ha_lab::study::{Summary, limits};
-use ha_lab::typed::{Decimal, Wanted};
+use ha_lab_study::{Summary, limits};
+use ha_lab_text::{self as i18n, Lang};
+use ha_lab_typed::{Decimal, Wanted};
 use lexopt::prelude::*;
 use serde_json::Value as Json;
 

@@ -1,12 +1,11 @@
 //! A program that listens on a port, in a folder of its own, for as long as the tests need it.
 
-use std::fs;
 use std::io::{BufRead, BufReader};
 use std::os::unix::process::CommandExt as _;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{fs, thread};
 
 use crate::driver::PATIENCE;
 

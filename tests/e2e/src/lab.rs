@@ -11,10 +11,8 @@ use std::{env, fs, thread};
 
 use ha_lab_serve::Server;
 
-use crate::axe;
-use crate::pace;
-use crate::server;
 use crate::webdriver::{Browser, Handle};
+use crate::{axe, pace, server};
 
 /// A viewport in CSS pixels.
 #[derive(Clone, Copy, Debug)]

@@ -1,10 +1,11 @@
 //! Who notices that a node is not well, and when.
 
-use super::{MS, S, Seen, crash, lab, node, restart};
 use ha_lab::ha::message::OpKind;
 use ha_lab::ha::note::Note;
 use ha_lab::measure::Cause;
 use ha_lab::scenario::{Action, Ejection, Retries, Target};
+
+use super::{MS, S, Seen, crash, lab, node, restart};
 
 fn out(seen: &Seen) -> Option<u64> {
     seen.first(|note| matches!(note, Note::Health { up: false, .. }))

@@ -1,10 +1,11 @@
 //! The pool compared with real HAProxy and nginx. `docs/fidelity.md` describes the measurements.
 
-use super::{Lab, MS, S, node};
 use ha_lab::ha::note::{Note, Outcome};
 use ha_lab::scenario::{Action, parse, timings};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+
+use super::{Lab, MS, S, node};
 
 /// Simulated runs for each configuration.
 const RUNS: u64 = 40;

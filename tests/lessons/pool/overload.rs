@@ -1,10 +1,11 @@
 //! Capacity, and what happens beyond it.
 
-use super::{Lab, MS, S, Seen, crash, lab, node, restart};
 use ha_lab::ha::note::Note;
 use ha_lab::ha::pool::inspect::{Pressure, load};
 use ha_lab::measure::Cause;
 use ha_lab::scenario::{Action, RetryBudget, Service, WarmUp};
+
+use super::{Lab, MS, S, Seen, crash, lab, node, restart};
 
 /// Four nodes of two servers, 40 ms each: 200 requests a second. 149 come.
 fn near_the_limit(budget: Option<RetryBudget>, seed: u64) -> Lab {

@@ -1,9 +1,10 @@
 //! Which failed requests the balancer retries, and where.
 
-use super::{Lab, MS, S, Seen, crash, lab, node, restart};
 use ha_lab::ha::message::OpKind;
 use ha_lab::ha::note::{Note, Outcome};
 use ha_lab::scenario::{Action, Retries};
+
+use super::{Lab, MS, S, Seen, crash, lab, node, restart};
 
 const ANY_FAILURE: Retries =
     Retries { most: 2, writes: false, budget: None, only_failed_connections: false, same_worker_after_us: None };

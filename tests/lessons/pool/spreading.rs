@@ -1,8 +1,9 @@
 //! How requests are spread over the nodes, in a running system.
 
-use super::{MS, S, Seen, crash, lab};
 use ha_lab::ha::note::Note;
 use ha_lab::scenario::{Retries, RetryBudget, Service, Strategy};
+
+use super::{MS, S, Seen, crash, lab};
 
 fn spread(strategy: Strategy, weights: &[u32]) -> Seen {
     let mut lab = lab().with(|pool| {

@@ -2,12 +2,13 @@
 //!
 //! `HALAB_SEED=n cargo test --test lessons pool::storm` replays one seed.
 
-use super::{Lab, MS, S, lab, node};
-use crate::often::seeds;
 use ha_lab::ha::pool::health::most_ejected;
 use ha_lab::ha::pool::inspect;
 use ha_lab::scenario::{Action, Ejection, Retries, RetryBudget, Service, Strategy, Target, WarmUp};
 use ha_lab::sim::{Dice, Domain};
+
+use super::{Lab, MS, S, lab, node};
+use crate::often::seeds;
 
 const HEALED_MS: u64 = 6_000;
 /// Ejections, probations and what waits in queues are over by then.

@@ -415,9 +415,10 @@ impl Copy<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use walrus::ir::{BinaryOp, UnaryOp};
     use walrus::{InstrSeqBuilder, ModuleConfig};
+
+    use super::*;
 
     /// Adds up numbers in a loop that can be left in four ways: past its end, to a label, round again, with a result.
     fn example() -> (Module, FunctionId) {

@@ -1,10 +1,9 @@
 //! `index.html` with its links for Trunk carried out: the same files and the same text that `trunk build` writes, but for the
 //! checksums in the names. `./dev test` compares the two.
 
-use std::fs;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;
-use std::thread;
+use std::{fs, thread};
 
 use anyhow::{Context as _, Result, anyhow, bail};
 use wasm_bindgen_cli_support::Bindgen;

@@ -5,9 +5,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
-use ha_lab_e2e::server;
 use ha_lab_e2e::webdriver::Browser;
-use ha_lab_e2e::{DESKTOP, FRAME, PHONE, Size};
+use ha_lab_e2e::{DESKTOP, FRAME, PHONE, Size, server};
 use serde_json::json;
 
 use crate::watch::MARKS;

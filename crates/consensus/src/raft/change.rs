@@ -8,6 +8,8 @@
 //! election timeout, the server is close enough (§4.2.1). Without `Config::learner_first`, it counts towards the majority while
 //! its log is still empty.
 
+use ha_lab_sim::MachineId;
+
 use super::io::{Effect, Outbox};
 use super::log::{Command, Payload};
 use super::members::{Change, Members, bit};
@@ -15,7 +17,6 @@ use super::message::Timer;
 use super::note::{Busy, Note};
 use super::role::{CatchUp, Progress, Role};
 use super::{Raft, limits};
-use crate::sim::MachineId;
 
 impl<C: Command> Raft<C> {
     pub(super) fn change(&mut self, change: Change, out: &mut Outbox<C>) {

@@ -1,7 +1,8 @@
 //! Static configuration: timeouts and optional protocol features.
 
+use ha_lab_sim::Micros;
+
 use super::limits;
-use crate::sim::Micros;
 
 /// A server's timeouts. Ranges are inclusive, and the embedder draws from them at random.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::MachineId;
+
 use super::log::{Command, Entry, Log, Pos, Snapshot};
 use super::members::Members;
-use crate::sim::MachineId;
 
 /// The durable state of one server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -6,6 +6,8 @@
 //! A newer term alone does not reset the election timer, except with tick-based timing, as in etcd. This is needed to match the
 //! published election times (`tests/elections.rs`).
 
+use ha_lab_sim::MachineId;
+
 use super::io::{Effect, Outbox};
 use super::log::{Command, Payload, Pos};
 use super::members::bit;
@@ -14,7 +16,6 @@ use super::note::{Note, Refusal, Why};
 use super::role::{Ballots, Leader, Progress, Role};
 use super::transfer::end_transfer;
 use super::{Raft, Timing, members};
-use crate::sim::MachineId;
 
 /// A vote request.
 #[derive(Clone, Copy)]

@@ -2,11 +2,12 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::MachineId;
+
 use super::Raft;
 use super::io::Outbox;
 use super::log::{Command, Entry, Pos};
 use super::message::Message;
-use crate::sim::MachineId;
 
 impl<C: Command> Raft<C> {
     /// Appends entries if the log matches the leader's at `prev`.

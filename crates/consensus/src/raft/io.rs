@@ -1,19 +1,20 @@
 //! The inputs and effects of a server.
 //!
 //! The embedder forwards every effect in order: sends, timers, writes and notes to its own outbox, the rest to the state machine
-//! and the clients. The server numbers its own writes; [`InFlight`] maps the tickets of [`sim::Outbox`](crate::sim::Outbox) to
+//! and the clients. The server numbers its own writes; [`InFlight`] maps the tickets of [`sim::Outbox`](ha_lab_sim::Outbox) to
 //! these numbers.
 
 use std::collections::VecDeque;
 use std::panic::Location;
 use std::rc::Rc;
 
+use ha_lab_sim::{MachineId, Micros, Source, Ticket};
+
 use super::durable::Write;
 use super::log::{Command, Entry, Payload, Pos, Snapshot};
 use super::members::Change;
 use super::message::{Message, Timer};
 use super::note::{Busy, Note};
-use crate::sim::{MachineId, Micros, Source, Ticket};
 
 /// The sequence number of a write since the server last started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -219,9 +220,10 @@ impl InFlight {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_sim::Outbox;
+    use ha_lab_sim::echo::Echo;
+
     use super::*;
-    use crate::sim::Outbox;
-    use crate::sim::echo::Echo;
 
     #[test]
     fn a_sync_covers_all_writes_up_to_its_ticket() {

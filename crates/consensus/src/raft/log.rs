@@ -198,9 +198,10 @@ impl<C> Entry<C> {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_sim::MachineId;
+
     use super::super::members::Change;
     use super::*;
-    use crate::sim::MachineId;
 
     #[derive(Clone, Debug, PartialEq, Eq, Hash)]
     struct Nothing;

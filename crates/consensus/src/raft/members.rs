@@ -1,9 +1,9 @@
 //! Ensemble membership: voters, whose majority decides, and learners, which only receive the log (§4).
 
+use ha_lab_sim::MachineId;
 use serde::Serialize;
 
 use super::limits;
-use crate::sim::MachineId;
 
 /// The bit of a machine in a set of machines.
 pub(super) fn bit(machine: MachineId) -> u32 {

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::Words;
 use serde::Serialize;
 
 use super::log::{Command, Entry, Pos, Snapshot};
-use crate::sim::Words;
 
 /// A message. Each carries its sender's term or, in a pre-vote, the requested term.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

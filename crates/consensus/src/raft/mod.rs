@@ -74,18 +74,17 @@ mod snapshot;
 mod transfer;
 mod view;
 
+use std::rc::Rc;
+
 pub use config::{Config, Timing};
 pub use durable::{Durable, Write};
+use ha_lab_sim::MachineId;
 pub use io::{Effect, InFlight, Input, Outbox, WriteId};
 pub use log::{Command, Entry, Log, Payload, Pos, Snapshot};
 pub use members::{Change, Members};
 pub use message::{Brief, Kind, Message, Timer};
 pub use note::{Busy, Note, Refusal, Why};
 pub use role::{Ballots, CatchUp, Flow, Followers, Leader, Progress, Read, Role, Transfer};
-
-use std::rc::Rc;
-
-use crate::sim::MachineId;
 
 /// One server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,10 +1,10 @@
 //! Trace notes emitted by a server: every transition and its reason.
 
+use ha_lab_sim::{MachineId, Words};
 use serde::Serialize;
 
 use super::log::Pos;
 use super::members::Members;
-use crate::sim::{MachineId, Words};
 
 /// Why a server changed its role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

@@ -9,13 +9,14 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ha_lab_sim::MachineId;
+
 use super::durable::{Durable, Write};
 use super::io::{Effect, Outbox, WriteId};
 use super::log::{Command, Entry};
 use super::message::{Message, Timer};
 use super::note::{Note, Why};
 use super::{Raft, limits};
-use crate::sim::MachineId;
 
 /// Pending writes and the messages that wait for them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

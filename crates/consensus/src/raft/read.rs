@@ -4,6 +4,8 @@
 //! elected another leader when the read arrived. It must first commit an entry of its own term, because until then it does not
 //! know what earlier leaders committed. A follower asks the leader for the index and reads once it has applied that far.
 
+use ha_lab_sim::MachineId;
+
 use super::io::{Effect, Outbox};
 use super::log::Command;
 use super::members::bit;
@@ -11,7 +13,6 @@ use super::message::Message;
 use super::note::{Note, Why};
 use super::role::{Leader, Read, Role};
 use super::{Raft, limits};
-use crate::sim::MachineId;
 
 impl<C: Command> Raft<C> {
     /// Handles a read from a local client.

@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::MachineId;
+use ha_lab_sim::limits::MACHINES;
+
 use super::io::{Effect, Outbox};
 use super::log::{Command, Entry, Payload, Pos};
 use super::message::{Message, Timer};
 use super::note::{Busy, Note, Why};
 use super::role::{Flow, Role};
 use super::{Raft, limits};
-use crate::sim::MachineId;
-use crate::sim::limits::MACHINES;
 
 impl<C: Command> Raft<C> {
     /// Appends a client's command, or forwards or refuses it.

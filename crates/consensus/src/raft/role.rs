@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::sim::MachineId;
+use ha_lab_sim::MachineId;
 
 /// The role of a server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -3,12 +3,13 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::MachineId;
+
 use super::Raft;
 use super::io::{Effect, Outbox};
 use super::log::{Command, Log, Snapshot};
 use super::message::Message;
 use super::note::Note;
-use crate::sim::MachineId;
 
 impl<C: Command> Raft<C> {
     /// §5.1: compacts the log, given the embedder's state after `index`.

@@ -1,13 +1,14 @@
 //! Leadership transfer (§3.10): the leader stops accepting proposals, brings the successor up to date and tells it to campaign at
 //! once. The vote requests are flagged as a transfer, so voters grant them even though they have a leader.
 
+use ha_lab_sim::MachineId;
+
 use super::Raft;
 use super::io::{Effect, Outbox};
 use super::log::Command;
 use super::message::{Message, Timer};
 use super::note::{Busy, Note, Why};
 use super::role::{Role, Transfer};
-use crate::sim::MachineId;
 
 impl<C: Command> Raft<C> {
     pub(super) fn transfer(&mut self, to: MachineId, out: &mut Outbox<C>) {

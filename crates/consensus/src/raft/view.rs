@@ -1,10 +1,11 @@
 //! Accessors for a server's state.
 
+use ha_lab_sim::MachineId;
+
 use super::log::{Command, Log};
 use super::members::{Members, machines};
 use super::role::{Leader, Role};
 use super::{Config, Raft};
-use crate::sim::MachineId;
 
 impl<C: Command> Raft<C> {
     /// Returns the server's ID.

@@ -8,6 +8,8 @@
 //! ticks, and steps down at a full tick if it has no quorum. A machine crash is therefore detected after `syncLimit` ticks, and a
 //! process crash at once, because its connections close.
 
+use ha_lab_sim::MachineId;
+
 use super::durable::Write;
 use super::election::Why;
 use super::io::{Effect, Outbox, Refusal, Timer};
@@ -18,7 +20,6 @@ use super::message::Message;
 use super::note::{Dropped, Note};
 use super::zxid::Zxid;
 use super::{Core, Next, Service, limits};
-use crate::sim::MachineId;
 
 impl Leading {
     /// Returns the zxid of the next proposal, or `None` if the epoch's counter is exhausted.

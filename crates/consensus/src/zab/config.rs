@@ -1,7 +1,8 @@
 //! Ensemble configuration and timeouts. Names in parentheses are ZooKeeper's.
 
+use ha_lab_sim::Micros;
+
 use super::members::Members;
-use crate::sim::Micros;
 
 /// Mean processing delays during a leader change, apart from network and disk time. Actual delays vary by up to half. In
 /// ZooKeeper they come from JVM warm-up. All zero means that processing takes no time.

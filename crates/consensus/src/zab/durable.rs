@@ -10,11 +10,12 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ha_lab_sim::Ticket;
+
 use super::Service;
 use super::io::Outbox;
 use super::log::{Record, Snapshot, TxnLog};
 use super::zxid::Zxid;
-use crate::sim::Ticket;
 
 /// The durable state of one member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -14,6 +14,7 @@
 
 use std::collections::BTreeMap;
 
+use ha_lab_sim::{MachineId, Micros};
 use serde::Serialize;
 
 use super::io::{Outbox, Timer};
@@ -22,7 +23,6 @@ use super::message::Message;
 use super::note::{How, Note};
 use super::zxid::Zxid;
 use super::{Core, Next, Service};
-use crate::sim::{MachineId, Micros};
 
 /// Why a member looks for a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

@@ -15,6 +15,9 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use FollowerPhase as P;
+use ha_lab_sim::{MachineId, Ticket};
+
 use super::durable::Write;
 use super::election::Why;
 use super::io::{Effect, Outbox, Refusal, Timer};
@@ -23,9 +26,6 @@ use super::message::Message;
 use super::note::Note;
 use super::zxid::Zxid;
 use super::{Core, Next, Service, limits};
-use crate::sim::{MachineId, Ticket};
-
-use FollowerPhase as P;
 
 /// The protocol phase of a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

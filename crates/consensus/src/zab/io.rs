@@ -3,6 +3,7 @@
 use std::panic::Location;
 use std::rc::Rc;
 
+use ha_lab_sim::{CloseReason, MachineId, Micros, Source, Ticket, Words};
 use serde::Serialize;
 
 use super::Service;
@@ -11,7 +12,6 @@ use super::log::Snapshot;
 use super::message::Message;
 use super::note::Note;
 use super::zxid::Zxid;
-use crate::sim::{CloseReason, MachineId, Micros, Source, Ticket, Words};
 
 /// An input to a member.
 ///
@@ -195,7 +195,7 @@ pub struct Outbox<A: Service> {
 
 impl<A: Service> Outbox<A> {
     /// Creates an empty outbox. Writes get consecutive tickets starting at `next`. Given
-    /// [`next_ticket`](crate::sim::Outbox::next_ticket), these are the tickets that the simulator will give them.
+    /// [`next_ticket`](ha_lab_sim::Outbox::next_ticket), these are the tickets that the simulator will give them.
     pub fn new(next: Ticket) -> Self {
         Self { items: Vec::new(), next_ticket: next, places: Vec::new() }
     }

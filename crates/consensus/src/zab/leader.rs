@@ -13,6 +13,7 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::{MachineId, Ticket};
 use litemap::LiteMap;
 
 use super::durable::Write;
@@ -22,7 +23,6 @@ use super::message::Message;
 use super::note::{Dropped, Note};
 use super::zxid::Zxid;
 use super::{Core, Members, Next, Service};
-use crate::sim::{MachineId, Ticket};
 
 /// The protocol phase of a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

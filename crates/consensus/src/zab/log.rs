@@ -214,9 +214,10 @@ impl<A: Service> TxnLog<A> {
 
 #[cfg(test)]
 mod tests {
+    use std::rc::Rc;
+
     use super::super::tests::Lab;
     use super::{CHUNK, Record, Snapshot, TxnLog, Zxid};
-    use std::rc::Rc;
 
     /// Builds a log with the given number of transactions in each epoch.
     fn log(counters: &[u32]) -> TxnLog<Lab> {

@@ -8,10 +8,10 @@
 //! Non-voting servers can still follow. They receive everything but count towards no quorum, so a new server catches up before it
 //! is added, and a removed one stays in sync until it is shut down.
 
+use ha_lab_sim::MachineId;
 use serde::Serialize;
 
 use super::zxid::Zxid;
-use crate::sim::MachineId;
 
 /// A set of machines, such as the members of an ensemble or those who have acknowledged something.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]

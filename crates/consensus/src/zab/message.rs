@@ -2,11 +2,12 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{MachineId, MessageBrief, Words};
+
 use super::Service;
 use super::election::Notification;
 use super::log::{Record, Snapshot};
 use super::zxid::Zxid;
-use crate::sim::{MachineId, MessageBrief, Words};
 
 /// A message.
 ///

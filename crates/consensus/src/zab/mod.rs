@@ -88,13 +88,15 @@ mod tests;
 use std::fmt::Debug;
 use std::hash::Hash;
 
-use crate::sim::{CloseReason, Dice, Domain, MachineId, Ticket};
-
 pub use config::{Config, Work};
 pub use durable::{Durable, Storage, Write};
+use election::Looking;
 pub use election::{Ballots, Notification, PeerState, Vote, Why};
 pub use follower::FollowerPhase;
+use follower::Following;
+use ha_lab_sim::{CloseReason, Dice, Domain, MachineId, Ticket};
 pub use io::{Effect, Input, Outbox, Refusal, Timer};
+use leader::Leading;
 pub use leader::{LeaderPhase, Learner, LearnerPhase};
 pub use log::{Record, Snapshot, TxnLog};
 pub use members::{Configuration, Members, Voters};
@@ -102,10 +104,6 @@ pub use message::{Brief, Kind, Message};
 pub use note::{Dropped, How, Note, SyncMode};
 pub use view::State;
 pub use zxid::Zxid;
-
-use election::Looking;
-use follower::Following;
-use leader::Leading;
 
 /// The types that an embedder provides.
 pub trait Service: Copy + Eq + Hash + Debug + 'static {

@@ -1,12 +1,12 @@
 //! Trace notes emitted by a member. The page builds its log and state diagrams from them.
 
+use ha_lab_sim::{MachineId, Words};
 use serde::Serialize;
 
 use super::election::Why;
 use super::io::Refusal;
 use super::members::Members;
 use super::zxid::Zxid;
-use crate::sim::{MachineId, Words};
 
 /// How a leader synchronises a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

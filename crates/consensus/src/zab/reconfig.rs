@@ -7,6 +7,8 @@
 //!
 //! A member that missed the change learns the new configuration during an election, and restarts the election with it.
 
+use ha_lab_sim::MachineId;
+
 use super::durable::Write;
 use super::election::Vote;
 use super::io::{Outbox, Refusal};
@@ -16,7 +18,6 @@ use super::message::Message;
 use super::note::{How, Note};
 use super::zxid::Zxid;
 use super::{Core, Next, Service};
-use crate::sim::MachineId;
 
 /// A smaller ensemble has no member to take over. ZooKeeper also refuses it, unless `standaloneEnabled` is off.
 const MIN_MEMBERS: u32 = 2;

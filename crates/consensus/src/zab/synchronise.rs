@@ -13,6 +13,8 @@
 //! Before the leader is established, its whole history is treated as committed here: either it will commit or the leader will
 //! fail.
 
+use ha_lab_sim::MachineId;
+
 use super::io::Outbox;
 use super::leader::{LeaderPhase, Leading, LearnerPhase};
 use super::log::{Record, TxnLog};
@@ -20,7 +22,6 @@ use super::message::Message;
 use super::note::{Note, SyncMode};
 use super::zxid::Zxid;
 use super::{Core, Service, limits};
-use crate::sim::MachineId;
 
 /// Chooses how to synchronise a follower whose history ends at `theirs` up to `upto`. ZooKeeper sends transactions from its
 /// on-disk log only if they are smaller than a third of a snapshot, which the lab's few keys rule out.

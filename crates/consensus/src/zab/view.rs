@@ -1,10 +1,11 @@
 //! Accessors for a member's state, used by the page.
 
+use ha_lab_sim::MachineId;
+
 use super::follower::FollowerPhase;
 use super::leader::{LeaderPhase, Learner};
 use super::log::TxnLog;
 use super::{Ballots, Config, PeerState, Role, Service, Storage, Vote, Voters, Zab, Zxid};
-use crate::sim::MachineId;
 
 /// The role and phase of a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -8,7 +8,7 @@
 //! use ha_lab_engine::compare::{Parting, Turn};
 //! use ha_lab_engine::player::Session;
 //! use ha_lab_engine::scenario::{parse, preset};
-//! use ha_lab_engine::sim::SimTime;
+//! use ha_lab_sim::SimTime;
 //!
 //! let json = preset("async-loss").unwrap().json;
 //! let sync = json.replace(r#""mode": "async""#, r#""mode": "sync""#);

@@ -3,14 +3,15 @@
 //! Events that happen in both runs at nearly the same time count as equal. The tolerance is based on the probe's
 //! resolution.
 
+use ha_lab_sim::{Event, Micros, SimTime, Sink};
+use ha_lab_systems::ha::message::{OpKind, RequestId};
+use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_systems::ha::{Ha, Part};
+use ha_lab_systems::measure::Ledger;
 use litemap::LiteMap;
 
-use crate::ha::note::{Note, Outcome};
-use crate::ha::{Ha, Part, message::OpKind, message::RequestId};
-use crate::measure::Ledger;
 use crate::player::Session;
 use crate::scenario::{Action, Run, Scenario};
-use crate::sim::{Event, Micros, SimTime, Sink};
 
 /// Simulated time between two comparisons.
 const STEP_US: Micros = 1_000_000;
@@ -78,7 +79,7 @@ impl Sink<Ha> for Fates {
         let Event::Note { note: Note::Finished { id, kind, outcome, .. }, .. } = event else { return };
         if !id.canary && (*kind == OpKind::Write || self.reads && *kind == OpKind::Read) {
             if self.ended.len() == WAITING {
-                crate::ha::limits::drop_first(&mut self.ended);
+                ha_lab_systems::ha::limits::drop_first(&mut self.ended);
             }
             self.ended.insert(*id, (at, *outcome));
         }

@@ -2,8 +2,8 @@
 
 use std::cmp::Ordering;
 
-use crate::measure::{Figures, Response, Share};
-use crate::sim::Micros;
+use ha_lab_sim::Micros;
+use ha_lab_systems::measure::{Figures, Response, Share};
 
 /// A metric to compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

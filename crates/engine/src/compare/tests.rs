@@ -2,15 +2,15 @@
 
 use std::cmp::Ordering;
 
+use ha_lab_sim::{Event, SimTime};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::message::RequestId;
+use ha_lab_systems::ha::note::{Note, Outcome};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::ha::Ha;
-use crate::ha::message::RequestId;
-use crate::ha::note::{Note, Outcome};
 use crate::player::{Player, Session};
 use crate::scenario::{Action, Run, Scenario, Target, parse, preset, presets, to_value};
-use crate::sim::{Event, SimTime};
 
 fn ready(name: &str) -> Scenario {
     parse(preset(name).expect("there is one").json).expect("valid")

@@ -2,15 +2,16 @@
 //!
 //! Beliefs are read directly from process state. Correct beliefs aren't reported.
 
+use ha_lab_sim::{MachineId, Micros, Status, World};
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::master_standby::{DataNode, Trouble};
+use ha_lab_systems::ha::message::{NodeTimer, Timer};
+use ha_lab_systems::ha::shape::{Decider, Masters};
+use ha_lab_systems::ha::{Ha, Node, NodeKind};
+use ha_lab_systems::sort;
+
 use super::manager::{manager, manager_waits, registry};
 use super::quorum::{hear_each_other, runs, voters};
-use crate::ha::inspect::Role;
-use crate::ha::master_standby::{DataNode, Trouble};
-use crate::ha::message::{NodeTimer, Timer};
-use crate::ha::shape::{Decider, Masters};
-use crate::ha::{Ha, Node, NodeKind};
-use crate::sim::{MachineId, Micros, Status, World};
-use crate::sort;
 
 /// The actual state of a machine that another believes to be healthy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

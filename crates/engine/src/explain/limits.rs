@@ -1,6 +1,6 @@
 //! Limits of the lookahead.
 
-use crate::sim::Micros;
+use ha_lab_sim::Micros;
 
 /// The minimum horizon, unless the system settles earlier.
 pub const HORIZON_US: Micros = 60_000_000;

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use crate::ha::cluster::registry::{Registry, Timer as RegistryTimer};
-use crate::ha::cluster::{Member, Protocol};
-use crate::ha::message::Timer;
-use crate::ha::{Ha, Node};
-use crate::sim::{Machine, MachineId, Micros, World};
+use ha_lab_sim::{Machine, MachineId, Micros, World};
+use ha_lab_systems::ha::cluster::registry::{Registry, Timer as RegistryTimer};
+use ha_lab_systems::ha::cluster::{Member, Protocol};
+use ha_lab_systems::ha::message::Timer;
+use ha_lab_systems::ha::{Ha, Node};
 
 /// Returns the manager's leader in the newest term, whether running or frozen.
 pub fn manager(world: &World<Ha>) -> Option<MachineId> {

@@ -11,7 +11,7 @@
 //! use ha_lab_engine::explain::{Belief, Explanation};
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::{Action, Scenario, Target};
-//! use ha_lab_engine::sim::SimTime;
+//! use ha_lab_sim::SimTime;
 //!
 //! let mut player = Player::new(Scenario::default());
 //! player.seek(SimTime::from_us(8_000_000));
@@ -40,6 +40,14 @@ mod waiting;
 
 pub use belief::{Belief, Reality, Standstill, beliefs};
 pub use code::{Code, code_at};
+use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::cluster::registry::ttl_us;
+use ha_lab_systems::ha::config::Decision;
+use ha_lab_systems::ha::inspect::{best_standby, current_master};
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::shape::Masters;
+use ha_lab_systems::measure::{Live, SplitBrain};
 pub use manager::{manager, manager_waits, member, registry};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
@@ -47,15 +55,7 @@ pub use quorum::{Quorum, configuration, has_a_say, hear_each_other, voters};
 pub use trouble::Trouble;
 pub use waiting::{Hold, Lack, Waiting, oldest_write, oldest_write_of};
 
-use crate::ha::Ha;
-use crate::ha::cluster::registry::ttl_us;
-use crate::ha::config::Decision;
-use crate::ha::inspect::{best_standby, current_master};
-use crate::ha::note::Note;
-use crate::ha::shape::Masters;
-use crate::measure::{Live, SplitBrain};
 use crate::player::{Player, Told};
-use crate::sim::{Event, MachineId, Micros, SimTime, Status, World};
 
 /// Whether clients are being served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,18 +2,19 @@
 //!
 //! Votes are predicted with [`DataNode::would_say`], the same logic that answers real candidates.
 
+use ha_lab_sim::{MachineId, Micros, Status, World};
+use ha_lab_systems::ha::cluster::Member;
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::master_standby::{DataNode, State};
+use ha_lab_systems::ha::message::{NodeTimer, Refusal, Timer};
+use ha_lab_systems::ha::note::Deferral;
+use ha_lab_systems::ha::shape::{Decider, Masters};
+use ha_lab_systems::ha::shards::{Database, Worker};
+use ha_lab_systems::ha::{Ask, Ha, Node, NodeKind};
+
 use super::belief::{Standstill, left_us, only, timer_of};
 use super::manager::{manager, manager_waits, registry};
 use super::quorum::{hear_each_other, voters};
-use crate::ha::cluster::Member;
-use crate::ha::inspect::Role;
-use crate::ha::master_standby::{DataNode, State};
-use crate::ha::message::{NodeTimer, Refusal, Timer};
-use crate::ha::note::Deferral;
-use crate::ha::shape::{Decider, Masters};
-use crate::ha::shards::{Database, Worker};
-use crate::ha::{Ask, Ha, Node, NodeKind};
-use crate::sim::{MachineId, Micros, Status, World};
 
 /// What keeps a node from being master.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,20 +5,20 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Event, Micros, Origin, SimTime, Status, World};
+use ha_lab_systems::ha::cluster::registry;
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::master_standby::DataNode;
+use ha_lab_systems::ha::message::Timer;
+use ha_lab_systems::ha::note::{FencedBy, Note};
+use ha_lab_systems::ha::shards::Database;
+use ha_lab_systems::ha::{Config, Ha, sentinel};
+use ha_lab_systems::measure::Live;
+
 use super::belief::beliefs;
 use super::limits;
 use super::trouble::lossy_link;
-use crate::ha::Config;
-use crate::ha::cluster::registry;
-use crate::ha::inspect::Role;
-use crate::ha::master_standby::DataNode;
-use crate::ha::message::Timer;
-use crate::ha::note::{FencedBy, Note};
-use crate::ha::shards::Database;
-use crate::ha::{Ha, sentinel};
-use crate::measure::Live;
 use crate::player::{Ahead, Player, Told};
-use crate::sim::{Event, Micros, Origin, SimTime, Status, World};
 
 /// The near future of a run.
 #[derive(Clone, Debug)]

@@ -1,11 +1,12 @@
 //! Determines the voters, and whether enough of them are up to form a quorum.
 
+use ha_lab_sim::{MachineId, Status, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::cluster::Member;
+use ha_lab_systems::ha::cluster::member::Inside;
+use ha_lab_systems::ha::shape::Decider;
+
 use super::manager::{manager, member};
-use crate::ha::Ha;
-use crate::ha::cluster::Member;
-use crate::ha::cluster::member::Inside;
-use crate::ha::shape::Decider;
-use crate::sim::{MachineId, Status, World};
 
 /// The number of voters, and how many are up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

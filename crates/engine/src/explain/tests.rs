@@ -8,10 +8,11 @@ mod truth;
 
 use std::collections::BTreeSet;
 
+use ha_lab_sim::{Dice, Domain, Origin};
+
 use super::outlook::is_turn;
 use super::*;
 use crate::scenario::{Scenario, parse, presets};
-use crate::sim::{Dice, Domain, Origin};
 
 /// Moments of each scenario.
 const MOMENTS: usize = 10;

@@ -1,11 +1,12 @@
 //! Finds current problems, whether or not the system has detected them.
 
+use ha_lab_sim::{Link, MachineId, Status, World};
+use ha_lab_systems::ha::action::USUAL;
+use ha_lab_systems::ha::pool::inspect::{Load, Pressure, load};
+use ha_lab_systems::ha::shards::Database;
+use ha_lab_systems::ha::{Ha, Node, NodeKind};
+
 use super::quorum::hear_each_other;
-use crate::ha::action::USUAL;
-use crate::ha::pool::inspect::{Load, Pressure, load};
-use crate::ha::shards::Database;
-use crate::ha::{Ha, Node, NodeKind};
-use crate::sim::{Link, MachineId, Status, World};
 
 /// A problem that doesn't involve a false belief.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,7 +44,7 @@ pub(super) fn troubles(world: &World<Ha>) -> Vec<Trouble> {
     let status = |id: MachineId| world.machine(id).status();
     let poisoned = |process: &Node| match &process.kind {
         NodeKind::Member(member) => member.is_poisoned(),
-        _ => process.data_nodes().any(crate::ha::master_standby::DataNode::is_poisoned),
+        _ => process.data_nodes().any(ha_lab_systems::ha::master_standby::DataNode::is_poisoned),
     };
     let database_is_down =
         |process: &Node| process.holder().is_some_and(|worker| worker.database() != Database::Running);

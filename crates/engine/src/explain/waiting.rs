@@ -1,13 +1,14 @@
 //! Finds where the oldest pending write is blocked.
 
+use ha_lab_sim::{MachineId, Micros, Status, World};
+use ha_lab_systems::ha::config::{Durability, Fallback, ReplicationMode};
+use ha_lab_systems::ha::master_standby::{DataNode, Master, Trouble};
+use ha_lab_systems::ha::message::{OpKind, RequestId, Timer};
+use ha_lab_systems::ha::{Ha, Node, NodeKind};
+
 use super::belief::{Reality, Standstill};
 use super::manager::manager;
 use super::quorum::{hear_each_other, voters};
-use crate::ha::config::{Durability, Fallback, ReplicationMode};
-use crate::ha::master_standby::{DataNode, Master, Trouble};
-use crate::ha::message::{OpKind, RequestId, Timer};
-use crate::ha::{Ha, Node, NodeKind};
-use crate::sim::{MachineId, Micros, Status, World};
 
 /// A write that is waiting for a response.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,14 +3,14 @@
 //! An assertion (`Claim`) covers the metrics that the page shows, from the start of the run to the snapshot or a later
 //! time.
 
+use ha_lab_sim::{SimTime, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::inspect::current_master;
+use ha_lab_systems::measure::{Figures, Ledger, Share};
 use serde::{Deserialize, Serialize};
 
 use super::{Came, Step};
-use crate::ha::Ha;
-use crate::ha::inspect::current_master;
-use crate::measure::{Figures, Ledger, Share};
 use crate::player::Player;
-use crate::sim::{SimTime, World};
 
 /// An assertion: a set of conditions that must all hold.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

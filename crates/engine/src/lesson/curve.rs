@@ -3,11 +3,11 @@
 //! The curve is built from the recorded outages, so the area above it equals the downtime that the page shows. Each
 //! shard accounts for an equal fraction.
 
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::measure::Ledger;
 use serde::{Deserialize, Serialize};
 
 use super::limits;
-use crate::measure::Ledger;
-use crate::sim::{Micros, SimTime};
 
 /// Full availability, in thousandths.
 pub const ALL: u16 = 1_000;

@@ -2,13 +2,13 @@
 //!
 //! The answer comes from the engine's state, so an author can't get it wrong.
 
+use ha_lab_sim::SimTime;
 use serde::{Deserialize, Serialize};
 
 use super::claim::{Master, master};
 use super::{Curve, Step};
 use crate::player::Player;
 use crate::scenario::Text;
-use crate::sim::SimTime;
 
 /// A prediction that the reader is asked to make.
 #[derive(Clone, Debug, PartialEq, Eq)]

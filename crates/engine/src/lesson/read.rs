@@ -1,18 +1,18 @@
 //! Parses a lesson and reports all errors in one pass.
 
+use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::shape::Masters;
+use ha_lab_typed::{Wanted, read};
 use serde_json::Value;
 
 use super::claim::{Bounds, Claim, Fact, Figure, Master, Measure};
 use super::{Challenge, Choice, Forecast, Foreseen, Lesson, Question, Step, VERSION, limits};
-use crate::ha::shape::Masters;
 use crate::moment::{Moment, Shown};
 use crate::player::Session;
 use crate::scenario::{
     Advice, EXACT, Expected, MOST, Problem, Problems, Rule, Scenario, Text, document_of, parse, preset, presets, quote,
     single,
 };
-use crate::sim::SimTime;
-use crate::typed::{Wanted, read};
 
 pub(super) fn lesson(text: &str) -> Result<Lesson, Problems> {
     document(&document_of(text, limits::LARGEST)?)

@@ -1,9 +1,10 @@
 //! Lessons round-trip through JSON, and errors are reported with their paths.
 
+use ha_lab_sim::SimTime;
+
 use super::*;
 use crate::player::Player;
 use crate::scenario::{Action, Target, preset};
-use crate::sim::SimTime;
 
 fn at(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1_000)

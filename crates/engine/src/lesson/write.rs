@@ -1,12 +1,12 @@
 //! Serializes a lesson, writing each snapshot in its shortest readable form and omitting defaults.
 
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::inspect::short_name;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
 use super::claim::{Claim, Fact, Figure, Master, Measure};
 use super::{Challenge, Lesson, Question, Step, VERSION, limits};
-use crate::ha::Part;
-use crate::ha::inspect::short_name;
 use crate::moment::{Moment, Shown};
 use crate::scenario::{Text, parse, presets, time_text, to_text, to_value};
 

@@ -4,12 +4,12 @@
 //! so "the same, but synchronous" takes only a few characters. Readers that don't support the field can still open the
 //! snapshot.
 
+use ha_lab_sim::SimTime;
 use serde_json::{Map, Value, json};
 
 use super::{Moment, MomentError, Origin, difference, link, ready_made, wrong};
 use crate::player::{Session, SessionError};
 use crate::scenario::{Action, Problems, Scenario, to_value};
-use crate::sim::SimTime;
 
 /// The other side of a comparison.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -10,7 +10,7 @@
 //! use ha_lab_engine::moment::Moment;
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::{Action, Target, parse, preset};
-//! use ha_lab_engine::sim::SimTime;
+//! use ha_lab_sim::SimTime;
 //!
 //! let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
 //! player.seek(SimTime::from_us(5_000_000));
@@ -31,11 +31,10 @@ mod difference;
 mod link;
 mod wrong;
 
-use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value, json};
-
 pub use beside::Beside;
 pub use link::unpack;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
 
 use crate::player::{Player, Session, SessionError};
 use crate::scenario::{Scenario, Target, Text, parse, preset, presets, shorten, to_value};

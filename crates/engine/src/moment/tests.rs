@@ -1,8 +1,9 @@
 //! Snapshots round-trip and stay short, and invalid input is reported.
 
+use ha_lab_sim::SimTime;
+
 use super::*;
 use crate::scenario::Action;
-use crate::sim::SimTime;
 
 fn at(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1_000)

@@ -1,9 +1,10 @@
 //! Replays past events into a sink that needs more detail than the player stores.
 
+use ha_lab_sim::{SimTime, Sink};
+use ha_lab_systems::ha::Ha;
+
 use super::Player;
-use crate::ha::Ha;
 use crate::scenario::Run;
-use crate::sim::{SimTime, Sink};
 
 impl Player {
     /// Replays this branch from the last checkpoint before `from` up to time `last` or event number `until`, whichever

@@ -1,11 +1,12 @@
 //! Lookahead: runs a copy of the world with no further scheduled faults, random faults or user actions.
 
+use ha_lab_sim::{SimTime, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::roles::{Roles, Watch};
+use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::recorder::{Recorder, Told};
+
 use super::Player;
-use crate::ha::Ha;
-use crate::ha::roles::{Roles, Watch};
-use crate::measure::Ledger;
-use crate::measure::recorder::{Recorder, Told};
-use crate::sim::{SimTime, World};
 
 /// A copy of the player's world that runs on from the playhead without new faults.
 ///

@@ -1,10 +1,11 @@
 //! Checkpoints: complete states from which a run can resume.
 
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::measure::Lists;
+use ha_lab_systems::measure::recorder::Instant;
+
 use super::limits;
-use crate::measure::Lists;
-use crate::measure::recorder::Instant;
 use crate::scenario::Run;
-use crate::sim::{Micros, SimTime};
 
 /// The complete state of a run at one point in time.
 #[derive(Clone, Debug)]

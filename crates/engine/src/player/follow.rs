@@ -1,8 +1,9 @@
 //! Keeps a run in sync with another: the same seed, user actions and playhead.
 
+use ha_lab_sim::SimTime;
+
 use super::Player;
 use crate::scenario::Action;
-use crate::sim::SimTime;
 
 impl Player {
     /// Seeks to `to` on the branch with exactly this seed and these user actions, skipping actions that don't apply.

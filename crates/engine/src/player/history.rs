@@ -1,8 +1,9 @@
 //! User actions, undo and redo.
 
+use ha_lab_sim::SimTime;
+
 use super::{Player, limits};
 use crate::scenario::{Action, Unable};
-use crate::sim::SimTime;
 
 /// The effect of an action on the history.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! The player's limits, which keep memory bounded however long a session runs.
 
-pub use crate::measure::limits::{FLIGHTS, LOSSES, RING, STORY};
-use crate::sim::Micros;
+use ha_lab_sim::Micros;
+pub use ha_lab_systems::measure::limits::{FLIGHTS, LOSSES, RING, STORY};
 
 /// The initial interval between checkpoints, in simulated time.
 pub const CHECKPOINT_US: Micros = 30_000_000;

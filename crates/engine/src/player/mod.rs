@@ -17,7 +17,7 @@
 //! ```
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::{Action, Scenario, Target};
-//! use ha_lab_engine::sim::SimTime;
+//! use ha_lab_sim::SimTime;
 //!
 //! let mut player = Player::new(Scenario::default());
 //! player.seek(SimTime::from_us(8_000_000));
@@ -44,20 +44,19 @@ mod travel;
 mod tests;
 
 pub use ahead::Ahead;
+use checkpoint::{Checkpoint, Checkpoints};
+use ha_lab_sim::{SimTime, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::measure::recorder::Recorder;
+pub use ha_lab_systems::measure::recorder::Told;
+use ha_lab_systems::measure::{Breach, Ledger};
+pub use ha_lab_systems::measure::{Flight, Lost};
 pub use history::Acted;
 pub use pace::{Pace, SPEEDS};
 pub use session::{CarriedOver, Session, SessionError};
 pub use travel::StepBy;
 
-use checkpoint::{Checkpoint, Checkpoints};
-
-use crate::ha::Ha;
-use crate::measure::recorder::Recorder;
-pub use crate::measure::recorder::Told;
-use crate::measure::{Breach, Ledger};
-pub use crate::measure::{Flight, Lost};
 use crate::scenario::{Action, Run, Scenario};
-use crate::sim::{SimTime, World};
 
 /// The exclusive upper bound for randomly chosen seeds.
 const SEEDS: u64 = 1_000_000;

@@ -1,6 +1,6 @@
 //! Playback speed: the ratio of simulated time to real time.
 
-use crate::sim::{Micros, SimTime};
+use ha_lab_sim::{Micros, SimTime};
 
 /// Speeds to choose from, in thousandths of real time: 1/1000 to 1000 in steps of 1, 2, 5.
 pub const SPEEDS: [u32; 19] = [

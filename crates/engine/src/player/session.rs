@@ -1,10 +1,10 @@
 //! Saves and restores sessions as JSON, so that the page can restart just before a crash.
 
+use ha_lab_sim::SimTime;
 use serde_json::{Value, json};
 
 use super::Player;
 use crate::scenario::{self, Action, LENGTHS, Problems, Scenario, Scheduled, to_value};
-use crate::sim::SimTime;
 
 /// The inputs needed to replay a session.
 #[derive(Clone, Debug, PartialEq, Eq)]

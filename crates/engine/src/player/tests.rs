@@ -4,10 +4,11 @@
 
 mod session;
 
+use ha_lab_sim::{Dice, Domain, Event, Fault, Origin, Sink, Tier, TraceHash};
+use ha_lab_systems::measure::Figures;
+
 use super::*;
-use crate::measure::Figures;
 use crate::scenario::{Class, RandomFaults, Scheduled, Target, Unable, presets};
-use crate::sim::{Dice, Domain, Event, Fault, Origin, Sink, Tier, TraceHash};
 
 fn at(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1_000)
@@ -143,7 +144,7 @@ fn acting_in_the_past_moves_later_actions_into_the_redo_branch() {
 #[test]
 fn an_action_is_all_that_a_fork_changes() {
     // Scheduled and random faults come at the same times in every course of events.
-    let faults = |player: &Player| -> Vec<(SimTime, Fault<crate::ha::Ha>)> {
+    let faults = |player: &Player| -> Vec<(SimTime, Fault<ha_lab_systems::ha::Ha>)> {
         let told = player.story().iter();
         told.filter_map(|told| match told.event {
             Event::Fault { origin: Origin::Random, fault } => Some((told.at, fault)),

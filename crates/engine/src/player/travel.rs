@@ -1,10 +1,11 @@
 //! Playing, seeking and stepping.
 
+use ha_lab_sim::SimTime;
+use ha_lab_systems::measure::Breach;
+use ha_lab_systems::measure::recorder::Heard;
+
 use super::checkpoint::Checkpoint;
 use super::{Player, limits};
-use crate::measure::Breach;
-use crate::measure::recorder::Heard;
-use crate::sim::SimTime;
 
 /// How far a step goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

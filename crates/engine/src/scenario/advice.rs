@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use crate::ha::Part;
-use crate::ha::inspect::short_name;
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::inspect::short_name;
 
 /// The expected value and its syntax.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,7 +106,7 @@ impl fmt::Display for Advice {
     }
 }
 
-/// Formats a time for a lesson, such as "12s" or "0.15s". [`typed::read`](crate::typed::read) parses it back without
+/// Formats a time for a lesson, such as "12s" or "0.15s". [`typed::read`](ha_lab_typed::read) parses it back without
 /// loss.
 pub fn time_text(us: u64) -> String {
     let text = format!("{}.{:06}", us / 1_000_000, us % 1_000_000);

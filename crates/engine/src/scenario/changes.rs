@@ -82,8 +82,9 @@ fn is_choice(at: &Path) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn a_default_that_is_spelled_out_is_no_change() {

@@ -6,6 +6,13 @@
 
 use std::mem::discriminant;
 
+use ha_lab_sim::Micros;
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::action::AMOUNTS;
+use ha_lab_systems::ha::config::ClientConfig as Clients;
+use ha_lab_systems::ha::options::{
+    DAY, Field, HasOptions, MS, Unit, count, fields, flag, length, number, part, seconds,
+};
 use serde::{Deserialize, Serialize};
 
 use super::action::Action;
@@ -14,11 +21,6 @@ use super::parse::parse;
 use super::presets::presets;
 use super::ranges::{EXACT, LONGEST};
 use super::systems::Setup;
-use crate::ha::Part;
-use crate::ha::action::AMOUNTS;
-use crate::ha::config::ClientConfig as Clients;
-use crate::ha::options::{DAY, Field, HasOptions, MS, Unit, count, fields, flag, length, number, part, seconds};
-use crate::sim::Micros;
 
 /// The version of the format that this engine reads and writes.
 pub const VERSION: u32 = 1;
@@ -405,9 +407,10 @@ impl Scheduled {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_systems::ha::config::MasterStandby;
+
     use super::super::systems::{Setup, SingleNode};
     use super::*;
-    use crate::ha::config::MasterStandby;
 
     #[test]
     fn a_story_is_told_of_its_own_system_only() {

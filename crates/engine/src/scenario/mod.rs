@@ -28,26 +28,25 @@ mod unable;
 mod wiring;
 mod write;
 
-use crate::ha::action;
-pub use crate::ha::action::{Action, Target};
-pub use crate::ha::cluster::{Claim, Reads as ReadLevel, Wire};
-pub use crate::ha::cluster::{
-    Cluster, Continuous, DataPath, Election, Etcd, Hashicorp, Jvm, Manager, ManagerLease, Members, Ticks, Timing,
-    Workers, Zookeeper,
-};
-pub use crate::ha::config::{
-    Backup, ClientConfig as Clients, Decision, Detection, Dns, Durability, Fallback, Fencing, Lease, MasterStandby,
-    MinReplicas, Proxy, Replication, ReplicationMode, Sentinels, SilenceLimit, Standby, Stonith,
-};
-pub use crate::ha::pool::{
-    BalancerConfig as Balancer, Check, Ejection, PoolConfig as Pool, Retries, RetryBudget, Service, Strategy, WarmUp,
-    WorkerConfig as Worker,
-};
 pub use advice::{Advice, time_text};
 pub use changes::{Change, changes};
 pub use document::{
     Class, Distribution, Faults, Objective, RandomFaults, RandomKind, Recurring, Scenario, Scheduled, Text, VERSION,
     View,
+};
+use ha_lab_systems::ha::action;
+pub use ha_lab_systems::ha::action::{Action, Target};
+pub use ha_lab_systems::ha::cluster::{
+    Claim, Cluster, Continuous, DataPath, Election, Etcd, Hashicorp, Jvm, Manager, ManagerLease, Members,
+    Reads as ReadLevel, Ticks, Timing, Wire, Workers, Zookeeper,
+};
+pub use ha_lab_systems::ha::config::{
+    Backup, ClientConfig as Clients, Decision, Detection, Dns, Durability, Fallback, Fencing, Lease, MasterStandby,
+    MinReplicas, Proxy, Replication, ReplicationMode, Sentinels, SilenceLimit, Standby, Stonith,
+};
+pub use ha_lab_systems::ha::pool::{
+    BalancerConfig as Balancer, Check, Ejection, PoolConfig as Pool, Retries, RetryBudget, Service, Strategy, WarmUp,
+    WorkerConfig as Worker,
 };
 pub use options::{ClockOf, Latency, Machines, NameOf, Network, Router};
 pub use parse::{LARGEST, mended, parse, read_as, settle_numbers};

@@ -1,13 +1,13 @@
 //! Scenario options for a system's environment: routing, network and machines.
 
+use ha_lab_sim::Micros;
+use ha_lab_systems::ha::action::ZONES;
+use ha_lab_systems::ha::cluster::Jvm;
+use ha_lab_systems::ha::config::{Dns, Proxy};
+use ha_lab_systems::ha::options::{DAY, Field, HasOptions, MS, SECOND, Unit, length, ms, number, part, seconds};
 use serde::{Deserialize, Serialize};
 
 use super::action::Target;
-use crate::ha::action::ZONES;
-use crate::ha::cluster::Jvm;
-use crate::ha::config::{Dns, Proxy};
-use crate::ha::options::{DAY, Field, HasOptions, MS, SECOND, Unit, length, ms, number, part, seconds};
-use crate::sim::Micros;
 
 /// How clients find the master.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

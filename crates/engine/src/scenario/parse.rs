@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use ha_lab_typed::{Cause, Slip, column_of, slip};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -14,7 +15,6 @@ use super::problem::{Expected, MOST, Problem, Problems, quote, shorten};
 use super::read::{Place, Wrong, read};
 use super::write::{to_text, to_value};
 use super::{ranges, rules};
-use crate::typed::{Cause, Slip, column_of, slip};
 
 /// The maximum document size in bytes.
 pub const LARGEST: usize = 1 << 20;
@@ -348,9 +348,10 @@ fn expected(path: &Path, wrong: Wrong, in_a_scenario: bool) -> Expected {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_sim::{Dice, Domain};
+
     use super::super::Text;
     use super::*;
-    use crate::sim::{Dice, Domain};
 
     fn said(text: &str) -> Vec<String> {
         parse(text).map_or_else(|problems| problems.0.iter().map(ToString::to_string).collect(), |_| Vec::new())

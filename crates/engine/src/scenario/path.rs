@@ -120,8 +120,9 @@ pub(super) fn visit(value: &Value, pattern: &str, found: &mut impl FnMut(&Path, 
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use serde_json::json;
+
+    use super::*;
 
     #[test]
     fn a_pattern_meets_every_item() {

@@ -1,11 +1,12 @@
 //! The fault plan: when scheduled actions, random failures and repairs, and recurring actions happen.
 
+use ha_lab_sim::{Dice, Domain, Fault, MachineId, Micros, SimTime};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::sort;
+
 use super::action::Action;
 use super::document::{Distribution, RandomKind, Scenario};
 use super::wiring;
-use crate::ha::Ha;
-use crate::sim::{Dice, Domain, Fault, MachineId, Micros, SimTime};
-use crate::sort;
 
 /// A planned action that is due.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,12 +7,12 @@ use std::ops::Deref;
 use std::slice::Iter;
 use std::sync::LazyLock;
 
+use ha_lab_systems::ha::options::{Field, HOUR, HasOptions, Holds};
 use serde_json::Value;
 
 use super::document::Scenario;
 use super::path::{self, Path};
 use super::problem::{Expected, Problem, quote};
-use crate::ha::options::{Field, HOUR, HasOptions, Holds};
 
 /// The inclusive range of a numeric field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,5 +1,9 @@
 //! Cross-field validation rules for scenarios.
 
+use ha_lab_systems::ha::Layout;
+use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::ha::shape::Decider;
+
 use super::action::{ANY, Action, Target, Whom};
 use super::document::{Class, Scenario, Scheduled};
 use super::options::Latency;
@@ -7,9 +11,6 @@ use super::path::Path;
 use super::problem::{Rule, quote};
 use super::wiring;
 use super::write::to_value;
-use crate::ha::Layout;
-use crate::ha::inspect::short_name;
-use crate::ha::shape::Decider;
 
 /// A rule violation.
 pub(super) struct Broken {

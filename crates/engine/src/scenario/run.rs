@@ -2,20 +2,21 @@
 
 mod memory;
 
+use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
+use ha_lab_systems::ha::cluster::EnsembleConfig;
+use ha_lab_systems::ha::cluster::registry::UNHEARD;
+use ha_lab_systems::ha::inspect::best_standby;
+use ha_lab_systems::ha::message::Command;
+use ha_lab_systems::ha::roles::{Roles, Watch};
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{Ha, Layout, Node, Shape};
+
 use super::action::{ANY, Action, Kind, Target, Whom};
 use super::document::Scenario;
 use super::plan::{Plan, Planned};
 use super::unable::Unable;
 use super::write::to_value;
 use super::{ranges, wiring};
-use crate::ha::cluster::EnsembleConfig;
-use crate::ha::cluster::registry::UNHEARD;
-use crate::ha::inspect::best_standby;
-use crate::ha::message::Command;
-use crate::ha::roles::{Roles, Watch};
-use crate::ha::shape::Decider;
-use crate::ha::{Ha, Layout, Node, Shape};
-use crate::sim::{Fault, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
 
 /// The maximum number of skipped actions that are recorded.
 const SKIPPED: usize = 64;
@@ -27,7 +28,7 @@ const SKIPPED: usize = 64;
 ///
 /// ```no_run
 /// use ha_lab_engine::scenario::{Action, Run, Scenario, Target};
-/// use ha_lab_engine::sim::SimTime;
+/// use ha_lab_sim::SimTime;
 ///
 /// let mut run = Run::new(&Scenario::default(), 7);
 /// run.start(&mut ());

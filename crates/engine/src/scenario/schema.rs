@@ -1,12 +1,12 @@
 //! Generates `docs/scenario.schema.json` from the types, their doc comments and the range tables. Compiled only for
 //! tests.
 
+use ha_lab_systems::ha::action::{Action, Menu, Target};
+use ha_lab_systems::ha::limits;
 use serde_json::{Value, json};
 
 use super::Scenario;
 use super::ranges::{LENGTHS, RANGES};
-use crate::ha::action::{Action, Menu, Target};
-use crate::ha::limits;
 
 /// The path of the checked-in schema.
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/scenario.schema.json");

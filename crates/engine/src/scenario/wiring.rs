@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{LinkSpec, MachineId, MachineSpec, WorldSpec};
+use ha_lab_systems::ha::{Config, Ha, Layout, Part, config, limits};
+
 use super::action::Target;
 use super::document::{Class, Scenario};
 use super::options::Router;
 use super::systems::{Beside, Told};
-use crate::ha::{Config, Ha, Layout, Part, config, limits};
-use crate::sim::{LinkSpec, MachineId, MachineSpec, WorldSpec};
 
 impl Scenario {
     /// Returns the machine layout.

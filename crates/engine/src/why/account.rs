@@ -2,13 +2,13 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::{Event, MachineId, Output, SimTime, Sink, Ticket};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::message::Timer;
 use litemap::LiteMap;
 
 use super::limits;
-use crate::ha::Ha;
-use crate::ha::message::Timer;
 use crate::player::{Player, Told};
-use crate::sim::{Event, MachineId, Output, SimTime, Sink, Ticket};
 
 /// An event and its trigger.
 #[derive(Clone, Copy, Debug)]

@@ -1,13 +1,14 @@
 //! Finds an event's direct cause from the simulator's rule that each step handles exactly one input.
 
+use ha_lab_sim::{Event, Fault, Loss, MachineId, Origin, SimTime, Status, Tier};
+use ha_lab_systems::ha::cluster::{raft, registry, zab};
+use ha_lab_systems::ha::message::Timer;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::{Ha, Impact};
+
 use super::How;
 use super::account::Heard;
 use super::walk::{Came, Walk};
-use crate::ha::cluster::{raft, registry, zab};
-use crate::ha::message::Timer;
-use crate::ha::note::Note;
-use crate::ha::{Ha, Impact};
-use crate::sim::{Event, Fault, Loss, MachineId, Origin, SimTime, Status, Tier};
 
 /// The purpose of a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,7 +23,9 @@ pub(super) enum Wait {
 
 impl Wait {
     pub(super) fn of(timer: Timer) -> Self {
-        use {raft::Timer as R, registry::Timer as G, zab::Timer as Z};
+        use raft::Timer as R;
+        use registry::Timer as G;
+        use zab::Timer as Z;
         match timer {
             Timer::Shard(_, timer) => Self::of(timer.plain()),
             Timer::Heartbeat

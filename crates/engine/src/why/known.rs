@@ -1,15 +1,16 @@
 //! Protocol-specific causes that go beyond the last message: a majority of votes, a manager's decision, or an earlier
 //! step of the same failover.
 
+use ha_lab_sim::{Event, MachineId};
+use ha_lab_systems::ha::cluster::{registry, zab};
+use ha_lab_systems::ha::message::{Brief, Kind};
+use ha_lab_systems::ha::note::{Note, StepDown};
+use ha_lab_systems::ha::sentinel;
+
 use super::How;
 use super::account::Heard;
 use super::direct::Wait;
 use super::walk::{Came, Walk};
-use crate::ha::cluster::{registry, zab};
-use crate::ha::message::{Brief, Kind};
-use crate::ha::note::{Note, StepDown};
-use crate::ha::sentinel;
-use crate::sim::{Event, MachineId};
 
 /// A predicate that selects the messages, such as votes, that contribute to a note.
 type Counts<'a> = &'a dyn Fn(&Brief) -> bool;
@@ -122,7 +123,7 @@ impl Walk<'_> {
 
     /// Returns the last matching note before event `before`.
     fn said(&self, before: u64, wanted: impl Fn(MachineId, u8, &Note) -> bool) -> Option<u64> {
-        let is_it = |event: &Event<crate::ha::Ha>| matches!(event, Event::Note { machine, lane, note } if wanted(*machine, *lane, note));
+        let is_it = |event: &Event<ha_lab_systems::ha::Ha>| matches!(event, Event::Note { machine, lane, note } if wanted(*machine, *lane, note));
         self.story(before).find(|told| is_it(&told.event)).map(|told| told.order)
     }
 

@@ -1,6 +1,6 @@
 //! Limits of the causal chain search.
 
-use crate::sim::Micros;
+use ha_lab_sim::Micros;
 
 /// The maximum number of events kept in a replay window.
 pub const KEPT: usize = 1 << 17;

@@ -3,13 +3,13 @@
 //!
 //! A process is a step function, so each of its outputs is caused by the one input it was handling. The trace doesn't
 //! record that input, so part of the run is replayed into a sink that does
-//! ([`Sink::answer`](crate::sim::Sink::answer)). A timeout is caused by a message that never arrived, so for each
+//! ([`Sink::answer`](ha_lab_sim::Sink::answer)). A timeout is caused by a message that never arrived, so for each
 //! timeout the chain shows which machine was silent, since when, and why.
 //!
 //! ```
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::{Action, Scenario, Target};
-//! use ha_lab_engine::sim::{Event, SimTime};
+//! use ha_lab_sim::{Event, SimTime};
 //! use ha_lab_engine::why::{self, How};
 //!
 //! let mut player = Player::new(Scenario::default());
@@ -35,12 +35,12 @@ mod walk;
 #[cfg(test)]
 mod tests;
 
+use ha_lab_sim::{Event, MachineId, SimTime};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::sort;
 pub use turns::{outage_began, outage_ended, split_brain_began};
 
-use crate::ha::Ha;
 use crate::player::Player;
-use crate::sim::{Event, MachineId, SimTime};
-use crate::sort;
 
 /// One link of a causal chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,13 +1,14 @@
 //! Shortens a chain to its decisions, timeouts, the messages behind them and the root cause. Routine message delivery
 //! and disk writes are omitted.
 
+use ha_lab_sim::{Event, SimTime};
+use ha_lab_systems::ha::cluster::{registry, zab};
+use ha_lab_systems::ha::message::Kind;
+use ha_lab_systems::ha::note::{FencedBy, Note};
+use ha_lab_systems::ha::sentinel;
+use ha_lab_systems::sort;
+
 use super::{Cause, How, limits};
-use crate::ha::cluster::{registry, zab};
-use crate::ha::message::Kind;
-use crate::ha::note::{FencedBy, Note};
-use crate::ha::sentinel;
-use crate::sim::{Event, SimTime};
-use crate::sort;
 
 /// Returns how uninformative a link is. Links with the highest score are dropped first.
 fn dullness(cause: &Cause) -> u8 {

@@ -1,14 +1,15 @@
 //! Explains timeouts by finding which message didn't arrive, and why.
 
+use ha_lab_sim::{Event, Fault, MachineId, Scope, SimTime, Status};
+use ha_lab_systems::ha::cluster::{raft, registry, zab};
+use ha_lab_systems::ha::message::{Brief, Command, Kind, NodeTimer, Timer};
+use ha_lab_systems::ha::note::{AgentNote, Note};
+use ha_lab_systems::ha::{Ha, Impact, remedy};
+use ha_lab_systems::sort;
+
 use super::How;
 use super::account::Heard;
 use super::walk::{Came, Walk};
-use crate::ha::cluster::{raft, registry, zab};
-use crate::ha::message::{Brief, Command, Kind, NodeTimer, Timer};
-use crate::ha::note::{AgentNote, Note};
-use crate::ha::{Ha, Impact, remedy};
-use crate::sim::{Event, Fault, MachineId, Scope, SimTime, Status};
-use crate::sort;
 
 impl Walk<'_> {
     /// Explains a timeout that each sign of life resets, most recently while handling event number `armed`.

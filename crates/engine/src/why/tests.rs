@@ -2,11 +2,12 @@
 
 use std::mem::discriminant;
 
+use ha_lab_sim::{Event, SimTime};
+use ha_lab_systems::ha::note::Note;
+
 use super::{Cause, How, chain, chains, outage_began, outage_ended, split_brain_began};
-use crate::ha::note::Note;
 use crate::player::Player;
 use crate::scenario::{Action, Scenario, Target, parse, presets};
-use crate::sim::{Event, SimTime};
 
 /// The numbers of the links, in the trace's order, of which a link is wanted.
 fn place(chain: &[Cause], what: &str, wanted: impl Fn(&Cause) -> bool) -> usize {

@@ -1,12 +1,13 @@
 //! Finds the events that start and end outages and split brains, which have no trace entries of their own.
 
+use ha_lab_sim::{Event, SimTime, Sink};
+use ha_lab_systems::ha::message::OpKind;
+use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_systems::ha::{Config, Ha};
+use ha_lab_systems::measure::{Incident, SplitBrain};
+
 use super::limits;
-use crate::ha::message::OpKind;
-use crate::ha::note::{Note, Outcome};
-use crate::ha::{Config, Ha};
-use crate::measure::{Incident, SplitBrain};
 use crate::player::Player;
-use crate::sim::{Event, SimTime, Sink};
 
 /// Returns the event number of an outage's first failed probe.
 pub fn outage_began(player: &Player, outage: &Incident) -> Option<u64> {

@@ -1,13 +1,14 @@
 //! Walks back from an event through its causes to a root cause.
 
+use ha_lab_sim::{Event, MachineId, SimTime, Status};
+use ha_lab_systems::ha::message::Timer;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::{Config, Ha, Impact};
+
 use super::account::{Account, Heard};
 use super::silence::concerns;
 use super::{Cause, How, limits, short};
-use crate::ha::message::Timer;
-use crate::ha::note::Note;
-use crate::ha::{Config, Ha, Impact};
 use crate::player::{Player, Told};
-use crate::sim::{Event, MachineId, SimTime, Status};
 
 /// A replay window, plus the player for looking up earlier events.
 pub(super) struct Walk<'a> {

@@ -1,8 +1,8 @@
-//! The page's entry point. Everything worth testing is in the library.
+//! The page's entry point.
 
 fn main() {
     #[cfg(target_arch = "wasm32")]
-    ha_lab_page::ui::run();
+    ha_lab_ui::run();
     #[cfg(not(target_arch = "wasm32"))]
-    eprintln!("This binary is the page and runs in a browser: ./dev serve. On the command line take halab.");
+    eprintln!("This binary is the page and runs in a browser: ./dev serve. On the command line use halab.");
 }

@@ -1,8 +1,8 @@
-//! The entry point of a Web Worker. Everything worth testing is in the library.
+//! The entry point of a Web Worker.
 
 fn main() {
     #[cfg(target_arch = "wasm32")]
-    ha_lab_page::ui::work();
+    ha_lab_ui::work();
     #[cfg(not(target_arch = "wasm32"))]
-    eprintln!("This binary runs in a Web Worker of the page: ./dev serve. On the command line take halab.");
+    eprintln!("This binary runs in a Web Worker of the page: ./dev serve. On the command line use halab.");
 }

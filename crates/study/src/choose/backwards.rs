@@ -1,8 +1,9 @@
 //! Backwards: for a wanted availability, how many copies, and how fast a failover has to be.
 
+use ha_lab_theory::Steady;
+use ha_lab_theory::models::Succession;
+
 use crate::predict::Rates;
-use crate::theory::Steady;
-use crate::theory::models::Succession;
 
 /// A number of copies, and how long a failover may take with them.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -1,11 +1,11 @@
 //! The designs that there are to choose from: ordinary scenarios, with the timings of real systems.
 
+use ha_lab_engine::scenario::timings::{Timing, set, timings};
+use ha_lab_engine::scenario::{Scenario, Setup, Target, parse, to_text};
+use ha_lab_sim::Micros;
 use serde_json::{Value, json};
 
 use super::{Blow, Needs};
-use crate::scenario::timings::{Timing, set, timings};
-use crate::scenario::{Scenario, Setup, Target, parse, to_text};
-use crate::sim::Micros;
 
 /// What runs already, or what everybody knows how to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,8 +1,9 @@
 //! The faults that are injected into every design.
 
+use ha_lab_engine::scenario::{Action, Scheduled, Target};
+use ha_lab_sim::Micros;
+
 use super::{Design, Needs};
-use crate::scenario::{Action, Scheduled, Target};
-use crate::sim::Micros;
 
 /// A fault that is injected into a design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -23,16 +23,16 @@ use std::thread;
 pub use backwards::{Way, ways};
 pub use design::{DESIGNS, Design, Product};
 pub use faults::Blow;
+use ha_lab_engine::scenario::{Run, Scenario};
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::sort;
+use ha_lab_theory::Share;
 pub use replication::{Mode, Replication};
 
-use crate::measure::Ledger;
 use crate::predict::{Phase, Prediction, Rates};
 use crate::progress::Progress;
 use crate::runs::spread;
-use crate::scenario::{Run, Scenario};
-use crate::sim::{Micros, SimTime};
-use crate::sort;
-use crate::theory::Share;
 
 /// How much of what was confirmed may be lost when a machine dies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! How a design replicates, read from the scenario that is simulated.
 
-use crate::scenario::{Decision, Fallback, ReplicationMode, Scenario, Theory};
-use crate::sim::Micros;
+use ha_lab_engine::scenario::{Decision, Fallback, ReplicationMode, Scenario, Theory};
+use ha_lab_sim::Micros;
 
 /// Which nodes have a write when it is acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,8 @@
 //! Every design is played, and answers that contradict each other are told apart.
 
+use ha_lab_engine::scenario::Manager;
+
 use super::*;
-use crate::scenario::Manager;
 
 fn verdict<'a>(choice: &'a Choice, name: &str) -> &'a Verdict {
     choice.all.iter().find(|verdict| verdict.design.name == name).unwrap_or_else(|| panic!("{name} was played"))

@@ -4,7 +4,7 @@
 //! matters, the short one that it still goes on (*The Site Reliability Workbook*, ch. 5, “Multiwindow, Multi-Burn-Rate Alerts”).
 //! During an outage everything fails here, so partial failures would be noticed later.
 
-use crate::theory::explore::Budget;
+use ha_lab_theory::explore::Budget;
 
 /// The usual alerts: the share of the budget that may burn in the long window, and its length in seconds. The short window is a
 /// twelfth of it.

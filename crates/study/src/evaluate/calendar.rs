@@ -1,6 +1,8 @@
 //! Resolves the timestamps of a list to UTC. What a cell leaves open (day or month first, the year, the time zone) comes from the
 //! rest of the list or from the user.
 
+use ha_lab_systems::sort;
+
 use super::column::Column;
 use super::list::{Assumptions, Why, short};
 use super::sheet::Row;
@@ -8,7 +10,6 @@ use super::table::Table;
 use super::when::{self, DAY_S, Day, Order, Undecided, When};
 use super::zone::Zone;
 use super::{Question, Refusal};
-use crate::sort;
 
 /// The roles whose cells are timestamps.
 const TIMES: [Column; 6] = [Column::Date, Column::Start, Column::EndDate, Column::End, Column::Noticed, Column::Users];

@@ -3,12 +3,13 @@
 //! The user's choices come first. A column whose content doesn't fit a role never gets it, whatever its name. If two columns fit the
 //! start, end or duration equally well and disagree, the user has to choose.
 
+use ha_lab_systems::sort;
+use ha_lab_typed::Unread;
+
 use super::column::{Column, Name, Rank};
 use super::sheet::Row;
 use super::values::{self, State};
 use super::{Question, Refusal, duration, when};
-use crate::sort;
-use crate::typed::Unread;
 
 /// The number of non-empty cells per column that decide what it holds.
 const SAMPLE: usize = 100;

@@ -1,7 +1,8 @@
 //! Durations as people, spreadsheets and monitoring tools write them.
 
+use ha_lab_typed::{self as typed, Unread, Wanted};
+
 use super::column::is_in;
-use crate::typed::{self, Unread, Wanted};
 
 /// The unit of a duration that is written as a bare number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,13 +1,14 @@
 //! What the incidents come to: means and shares with their intervals, the error budget, alerts, and what would help.
 
+use ha_lab_systems::sort;
+use ha_lab_theory::{Share, gamma_quantile};
+
 use super::alerts::{Alert, Outages};
 use super::list::{Assumptions, Incident, List, Remark, Users, Why};
 use super::table::Layout;
 use super::when::{DAY_S, Order, month_of};
 use super::{Question, Refusal, plan, values};
 use crate::limits;
-use crate::sort;
-use crate::theory::{Share, gamma_quantile};
 
 /// How likely the truth lies beyond each end of an interval.
 const TAIL: f64 = 0.025;

@@ -1,5 +1,8 @@
 //! Turns rows into incidents. A row that can't be counted gets a remark with its line.
 
+use ha_lab_systems::sort;
+use ha_lab_typed::{self as typed, Unread, Wanted};
+
 use super::calendar::{Calendar, Near, Record, Time};
 use super::column::{Column, Name};
 use super::duration::{self, Unit};
@@ -8,8 +11,6 @@ use super::table::{Layout, Table};
 use super::values::{self, State};
 use super::when::{DAY_S, Order};
 use super::{Question, Refusal};
-use crate::sort;
-use crate::typed::{self, Unread, Wanted};
 
 /// An incident as the list has it. Moments are seconds since 1970, on the clock of the list.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -36,12 +36,11 @@ pub use column::Column;
 pub use duration::Unit;
 pub use figures::{Evaluation, Felt, Help, Lever, Mean, Outage, Period, Spent, Test};
 pub use file::IncidentFile;
+use ha_lab_theory::explore::Budget;
 pub use list::{Assumptions, Remark, Why};
 pub use table::Layout;
 pub use when::{DAY_S, Order, civil};
 pub use zone::parse_offset;
-
-use crate::theory::explore::Budget;
 
 /// What is asked of a list.
 #[derive(Clone, Debug, PartialEq)]

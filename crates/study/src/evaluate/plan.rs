@@ -99,8 +99,9 @@ pub fn like(cause: &str) -> Option<&'static str> {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_engine::scenario::preset;
+
     use super::*;
-    use crate::scenario::preset;
 
     #[test]
     fn every_cause_leads_to_a_scenario_that_there_is() {

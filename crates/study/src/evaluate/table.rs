@@ -1,11 +1,13 @@
 //! A sheet split into title, header and data rows, with a role assigned to each useful column.
 
+use ha_lab_systems::sort;
+
 use super::column::{Column, Name};
 use super::detect::{self, Roles};
 use super::duration::Unit;
 use super::sheet::{HEADER_ROWS, Row, Sheet};
 use super::{Question, Refusal, values, when};
-use crate::{limits, sort};
+use crate::limits;
 
 /// The columns of a list, and which of them are used for what.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -4,17 +4,18 @@
 //! As long as nothing else fails, nobody needs the manager (static stability). But a claim that cannot be renewed runs out: a
 //! manager that is away for longer than that takes everything down. So it stands in series with the outages that last so long.
 
+use ha_lab_engine::scenario::{
+    Claim, Class, Cluster, Fallback, Manager, ManagerLease, MasterStandby, Replication, ReplicationMode, Scenario,
+    Workers,
+};
+use ha_lab_systems::ha::cluster::registry;
+use ha_lab_theory::models::Succession;
+
 use super::election::{Election, election, quorum};
 use super::failover::{Times, arrive, silence, way_us, write};
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
 use super::words::Words;
 use super::{HOUR_US, InSeries, Model, Rates, Series, System, agrees_in_sync, long_run};
-use crate::ha::cluster::registry;
-use crate::scenario::{
-    Claim, Class, Cluster, Fallback, Manager, ManagerLease, MasterStandby, Replication, ReplicationMode, Scenario,
-    Workers,
-};
-use crate::theory::models::Succession;
 
 /// How long a manager of so many members takes to elect its leader, in which claims like this are held.
 pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, claim: &Claim) -> f64 {
@@ -57,7 +58,7 @@ impl Managed<'_> {
         let missing = f64::from(self.members - self.members / 2);
         let outage_us = rates.mttr_us / missing;
         let outlasts = libm::exp(-(self.claim.ttl_us as f64) / outage_us);
-        let share = crate::theory::Share::but((too_few * outlasts).min(1.0));
+        let share = ha_lab_theory::Share::but((too_few * outlasts).min(1.0));
         Some(InSeries { part: Series::Manager, share, outages_per_hour: share.down / outage_us * HOUR_US })
     }
 

@@ -3,15 +3,15 @@
 //! Followers wait from the leader's last word on, and every write is a word too. Members that have never talked to each other
 //! need a connection first: the first message takes three trips.
 
+use ha_lab_engine::scenario::{Cluster, Etcd, Manager, ReadLevel, Scenario, Timing, Wire, Zookeeper};
+use ha_lab_sim::{Micros, limits};
+use ha_lab_theory::models::Succession;
+
 use super::failover::{Times, Way, way_us, write};
 use super::race::{Checks, Race};
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips, work};
 use super::words::Words;
 use super::{Model, Rates, System, long_run, ways};
-use crate::scenario::{Cluster, Etcd, Manager, ReadLevel, Scenario, Timing, Wire, Zookeeper};
-use crate::sim::Micros;
-use crate::sim::limits;
-use crate::theory::models::Succession;
 
 /// What an election takes: noticing, deciding, and opening; and the same when a member has just come back to an ensemble without
 /// leader.

@@ -4,16 +4,17 @@
 //! average, and heard a trip later. A first message on a new connection needs three trips: call, answer, message. A dead
 //! master's connections are gone, so a new master has none with anybody.
 
-use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
-use super::{Model, Rates, System, agrees_in_sync, long_run, middle, sentinel};
-use crate::ha::Detector;
-use crate::ha::shape::Decider;
-use crate::scenario::{
+use ha_lab_engine::scenario::{
     Class, Decision, Detection, Dns, Durability, Fallback, Jvm, MasterStandby, Proxy, ReplicationMode, Router,
     Scenario, SilenceLimit, SingleNode,
 };
-use crate::sim::{LocalTime, Micros};
-use crate::theory::models::Succession;
+use ha_lab_sim::{LocalTime, Micros};
+use ha_lab_systems::ha::Detector;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_theory::models::Succession;
+
+use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
+use super::{Model, Rates, System, agrees_in_sync, long_run, middle, sentinel};
 
 /// The times that many parts need.
 #[derive(Clone, Copy)]
@@ -407,7 +408,7 @@ fn has_witness(nodes: u32) -> bool {
 }
 
 /// The chain, or what it comes to on average while a witness that fails too is up, and while it is down.
-fn with_witness(scenario: &Scenario, one: &Succession) -> (crate::theory::Share, f64) {
+fn with_witness(scenario: &Scenario, one: &Succession) -> (ha_lab_theory::Share, f64) {
     let with = long_run(&one.chain());
     let votes = scenario.shape().decider == Decider::Majority;
     let Some(witness) = Rates::of(scenario, Class::Witness).filter(|_| votes && has_witness(one.nodes)) else {
@@ -416,7 +417,7 @@ fn with_witness(scenario: &Scenario, one: &Succession) -> (crate::theory::Share,
     let share = witness.share();
     let without = long_run(&Succession { choose: (one.choose + 1).min(one.nodes), ..one.clone() }.chain());
     let mix = |a: f64, b: f64| share.up * a + share.down * b;
-    let mixed = crate::theory::Share { up: mix(with.0.up, without.0.up), down: mix(with.0.down, without.0.down) };
+    let mixed = ha_lab_theory::Share { up: mix(with.0.up, without.0.up), down: mix(with.0.down, without.0.down) };
     (mixed, mix(with.1, without.1))
 }
 

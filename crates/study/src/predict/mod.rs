@@ -1,4 +1,4 @@
-//! Predicted: from a scenario to a model of [`theory`](crate::theory), its exact answer, and what that rests on.
+//! Predicted: from a scenario to a model of [`theory`](ha_lab_theory), its exact answer, and what that rests on.
 //!
 //! What a failover should last is added up from the configured times, part by part ([`Step`]): how long until somebody
 //! notices, decides, has fenced the old master, has opened, and until the clients are there. With that, the failures and the
@@ -35,16 +35,15 @@ mod tests;
 mod words;
 
 pub use cluster::election_us;
+use ha_lab_engine::scenario::{Action, Class, Decision, Scenario, Target, Theory};
+use ha_lab_sim::Micros;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_theory::models::Succession;
+use ha_lab_theory::{Chain, Share, Steady, YEAR_HOURS};
 pub use observed::{ERRORS_95, Observed, Verdict};
 pub use premise::{Assumption, Breach, Premise};
 pub use rates::Rates;
 pub use step::{Part, Phase, Step, Term};
-
-use crate::ha::shape::Decider;
-use crate::scenario::{Action, Class, Decision, Scenario, Target, Theory};
-use crate::sim::Micros;
-use crate::theory::models::Succession;
-use crate::theory::{Chain, Share, Steady, YEAR_HOURS};
 
 /// Microseconds of an hour.
 pub(super) const HOUR_US: f64 = 3_600e6;

@@ -1,10 +1,11 @@
 //! What a run has shown beside what was predicted: the interval, and whether the two part.
 
+use ha_lab_sim::{Fault, Micros, SimTime};
+use ha_lab_systems::ha::message::Command;
+use ha_lab_systems::measure::{Cause, FaultRef, Incident, Ledger};
+use ha_lab_systems::sort;
+
 use super::Prediction;
-use crate::ha::message::Command;
-use crate::measure::{Cause, FaultRef, Incident, Ledger};
-use crate::sim::{Fault, Micros, SimTime};
-use crate::sort;
 use crate::years::{Cycles, poisson_bounds};
 
 /// Standard errors to both sides that leave 5 % outside.

@@ -1,12 +1,13 @@
 //! A pool: so many workers must be up, and the balancer. Nobody takes over; a dead worker costs single requests until it is
 //! noticed, and those are no outage.
 
+use ha_lab_engine::scenario::{Pool, Scenario};
+use ha_lab_sim::Micros;
+use ha_lab_theory::Chain;
+
 use super::failover::Times;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, trips};
 use super::{HOUR_US, Model, Rates, System, long_run};
-use crate::scenario::{Pool, Scenario};
-use crate::sim::Micros;
-use crate::theory::Chain;
 
 /// A pool behind its balancer.
 pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> System {

@@ -1,15 +1,16 @@
 //! What a prediction rests on, and what of that is broken: by the scenario, or by what happened.
 
-use super::{Model, Phase, Prediction, step};
-use crate::ha::action::{ANY, Kind, Row, Whom};
-use crate::ha::message::Command;
-use crate::ha::shape::Decider;
-use crate::ha::{Ha, Impact, remedy};
-use crate::measure::{Cause, Incident};
-use crate::scenario::{
+use ha_lab_engine::scenario::{
     Action, Decision, Distribution, MasterStandby, Proxy, RandomKind, Router, Scenario, SilenceLimit, Strategy, Theory,
 };
-use crate::sim::{Fault, Origin};
+use ha_lab_sim::{Fault, Origin};
+use ha_lab_systems::ha::action::{ANY, Kind, Row, Whom};
+use ha_lab_systems::ha::message::Command;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{Ha, Impact, remedy};
+use ha_lab_systems::measure::{Cause, Incident};
+
+use super::{Model, Phase, Prediction, step};
 
 /// What a prediction takes for granted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

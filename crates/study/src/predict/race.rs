@@ -10,9 +10,8 @@
 //! irrational step for each member), and at each point the rules of the protocol are gone through with the mean times of
 //! trips and syncs. Where the second timeout comes when the first has already won, there is nothing to go through.
 
+use ha_lab_sim::Micros;
 use litemap::LiteMap;
-
-use crate::sim::Micros;
 
 /// Who races, and how long things take; microseconds.
 #[derive(Clone, Copy, Debug)]

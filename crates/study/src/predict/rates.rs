@@ -1,9 +1,10 @@
 //! How often machines fail, and how long they are down, as the scenario's random faults have it.
 
+use ha_lab_engine::scenario::{Class, Distribution, RandomFaults, RandomKind, Scenario};
+use ha_lab_theory::Share;
+use ha_lab_theory::models::Succession;
+
 use super::{HOUR_US, InSeries, Series, System, long_run, middle};
-use crate::scenario::{Class, Distribution, RandomFaults, RandomKind, Scenario};
-use crate::theory::Share;
-use crate::theory::models::Succession;
 
 /// A billion hours: longer than anybody watches.
 const NEVER_US: f64 = 1e9 * HOUR_US;

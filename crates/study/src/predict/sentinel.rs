@@ -1,9 +1,10 @@
 //! How long a failover by Sentinels takes: the steps of `ha/sentinel`, each with its mean.
 
+use ha_lab_engine::scenario::Sentinels;
+
 use super::failover::Times;
 use super::step::{Part, Term, syncs, trips};
 use super::ways;
-use crate::scenario::Sentinels;
 
 /// Ten to nineteen looks around a second, all equally likely: from one to the next, and from any moment to the next.
 const LOOK_US: (f64, f64) = (71_300.0, 37_200.0);

@@ -1,6 +1,6 @@
 //! The parts that a failover is added up from, each with the formula that gives it.
 
-use crate::sim::Micros;
+use ha_lab_sim::Micros;
 
 /// In which phase of an outage a part lies; the same as those of a measured one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,10 +1,11 @@
 //! What a prediction follows from, one input at a time.
 
-use super::*;
-use crate::scenario::{
+use ha_lab_engine::scenario::{
     Cluster, DataPath, Dns, Fencing, Lease, MasterStandby, Proxy, RandomFaults, RandomKind, ReplicationMode, Router,
     Setup, SilenceLimit, SingleNode,
 };
+
+use super::*;
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -97,7 +98,7 @@ fn more_redundancy_is_more_available_and_a_proxy_that_fails_stands_in_series() {
 #[test]
 fn who_fails_whenever_it_boots_has_a_prediction_too() {
     let cluster = Scenario { system: Setup::Cluster(Cluster::default()), ..Scenario::default() };
-    let pool = Scenario { system: Setup::Pool(crate::scenario::Pool::default()), ..Scenario::default() };
+    let pool = Scenario { system: Setup::Pool(ha_lab_engine::scenario::Pool::default()), ..Scenario::default() };
     for mut scenario in [Scenario::default(), cluster, pool] {
         let often = RandomFaults { on: Class::All, mttf_us: 1_000, ..RandomFaults::default() };
         scenario.faults.random = vec![often.clone(), RandomFaults { kind: RandomKind::ProcessCrash, ..often }];
@@ -141,11 +142,11 @@ fn an_outage_of_a_shard_is_as_long_however_many_there_are() {
 #[test]
 fn a_planned_switchover_is_no_failover_to_hold_a_prediction_against() {
     let observed = |name| {
-        let scenario = crate::scenario::parse(crate::scenario::preset(name).unwrap().json).unwrap();
-        let mut run = crate::scenario::Run::new(&scenario, scenario.seed);
-        let mut ledger = crate::measure::Ledger::new(run.world().config());
+        let scenario = ha_lab_engine::scenario::parse(ha_lab_engine::scenario::preset(name).unwrap().json).unwrap();
+        let mut run = ha_lab_engine::scenario::Run::new(&scenario, scenario.seed);
+        let mut ledger = ha_lab_systems::measure::Ledger::new(run.world().config());
         run.start(&mut ledger);
-        run.run_until(crate::sim::SimTime::from_us(scenario.until_us), &mut ledger);
+        run.run_until(ha_lab_sim::SimTime::from_us(scenario.until_us), &mut ledger);
         Observed::of(&ledger, run.now())
     };
     let planned = observed("planned-switchover");

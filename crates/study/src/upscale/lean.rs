@@ -4,10 +4,11 @@
 //! but the current master keeps serving until its lease expires (static stability). In failsafe mode, or if the master
 //! doesn't check its own clock, it serves indefinitely.
 
+use ha_lab_engine::scenario::{Claim, Manager, Scenario, Target};
+use ha_lab_sim::Micros;
+
 use super::{Assumed, NEVER, apart, together};
 use crate::predict::election_us;
-use crate::scenario::{Claim, Manager, Scenario, Target};
-use crate::sim::Micros;
 use crate::years::{Support, SupportKind, Times};
 
 /// Returns the scenario's manager, if any, with its member count and lease settings.

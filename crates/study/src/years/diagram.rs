@@ -10,7 +10,7 @@
 //!
 //! ```
 //! use ha_lab_study::years::{Diagram, DiagramStudy};
-//! use ha_lab_engine::theory::blocks::Block;
+//! use ha_lab_theory::blocks::Block;
 //!
 //! let row = Block::series("", vec![Block::part("web", 900.0, 1.0), Block::part("database", 900.0, 9.0)]);
 //! let diagram = Diagram::of(&row).unwrap();
@@ -24,6 +24,10 @@
 mod life;
 mod report;
 
+use ha_lab_theory::Share;
+use ha_lab_theory::blocks::{Block, Kind, Known, Spot};
+use ha_lab_theory::explore::Inputs;
+use ha_lab_theory::models::{Model, Single};
 use serde::{Deserialize, Serialize};
 
 use self::life::Life;
@@ -34,10 +38,6 @@ use super::question::plant_of;
 use super::tally::{Tally, YEAR_US, digits_of_list};
 use super::{CHUNK_YEARS, limits};
 use crate::progress::{Progress, add_up};
-use crate::theory::Share;
-use crate::theory::blocks::{Block, Kind, Known, Spot};
-use crate::theory::explore::Inputs;
-use crate::theory::models::{Model, Single};
 
 /// A reliability block diagram: a system model, or a k-of-n group of diagrams.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

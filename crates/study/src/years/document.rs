@@ -3,6 +3,10 @@
 //! Any model that parses can be simulated. Otherwise the error gives the field's path, the value found and the value
 //! expected.
 
+use ha_lab_engine::scenario::{Expected, Problem, Problems, read_as};
+use ha_lab_theory::blocks::{Block, Kind};
+use ha_lab_theory::models::{Composite, Model};
+use ha_lab_theory::{self as theory, Request};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
@@ -11,10 +15,6 @@ use super::limits;
 use super::plant::{Impossible, NODES, Plant, SHORTEST_US, Serving, Takeover};
 use super::question::plant_of;
 use super::times::Times;
-use crate::scenario::{Expected, Problem, Problems, read_as};
-use crate::theory::blocks::{Block, Kind};
-use crate::theory::models::{Composite, Model};
-use crate::theory::{self, Request};
 
 /// The reason a document doesn't yield a system model.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]

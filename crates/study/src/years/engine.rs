@@ -18,6 +18,7 @@ mod outside;
 mod service;
 mod supports;
 
+use ha_lab_sim::Micros;
 pub(super) use moves::Coin;
 use outside::Outside;
 use supports::Supporting;
@@ -25,7 +26,6 @@ use supports::Supporting;
 use super::plant::{NODES, Plant, Serving, Takeover};
 use super::tally::{Cause, Outage, Tally, YEAR_US};
 use super::times::{Dice, Times};
-use crate::sim::Micros;
 
 /// The node that failback returns the service to.
 const PREFERRED: u8 = 0;

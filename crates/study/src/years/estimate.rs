@@ -1,8 +1,9 @@
 //! Estimates long-run unavailability from a tally, with a confidence interval if there is enough data.
 
+use ha_lab_theory::gamma_quantile;
+
 use super::plant::Plant;
 use super::tally::{Cycles, Tally, YEAR_US};
-use crate::theory::gamma_quantile;
 
 /// The minimum effective number of outages for a confidence interval on downtime.
 pub const ENOUGH: f64 = 30.0;

@@ -5,12 +5,12 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::Micros;
 use serde::Serialize;
 
 use super::engine::{Chunk, Node};
 use super::limits;
 use super::tally::Outage;
-use crate::sim::Micros;
 
 /// An outage, with what led to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

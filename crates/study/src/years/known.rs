@@ -4,15 +4,16 @@
 //! durations. The exceptions are a single node, and a pair whose failover time is constant or starts with a missed
 //! heartbeat.
 
+use ha_lab_sim::Micros;
+use ha_lab_theory::models::{
+    self, Alike, Coverage, Delay, Different, DuringFailover, Failover, KOfN, Latent, LoadShared, ManagedCluster, Pair,
+    QuorumLeader, Series, Single, Standby, Timed, Unequal, WhileDown,
+};
+use ha_lab_theory::{Model, Share, limits};
+
 use super::plant::{Failback, Plant, Serving, Takeover};
 use super::question;
 use super::times::Times;
-use crate::sim::Micros;
-use crate::theory::models::{self, Alike, Delay, Different, DuringFailover, Failover, KOfN, Latent, LoadShared};
-use crate::theory::models::{
-    Coverage, ManagedCluster, Pair, QuorumLeader, Series, Single, Standby, Timed, Unequal, WhileDown,
-};
-use crate::theory::{Model, Share, limits};
 
 const HOUR_US: f64 = 3.6e9;
 const SECOND_US: f64 = 1e6;

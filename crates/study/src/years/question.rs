@@ -3,15 +3,16 @@
 //! Only exact equivalents are simulated, with the same states, repair order and failure behavior. Times are rounded to
 //! the microsecond, and the coverage must be a whole number of parts per million.
 
+use ha_lab_engine::scenario::{Expected, Problem};
+use ha_lab_sim::Micros;
+use ha_lab_theory::Model;
+use ha_lab_theory::models::{
+    Delay, Distribution, DuringFailover, Failover, KOfN, ManagedCluster, Series, Single, WhileDown,
+};
+
 use super::plant::{Failback, NODES, NodeTimes, Plant, Serving, Takeover};
 use super::support::{Support, SupportKind};
 use super::times::Times;
-use crate::scenario::{Expected, Problem};
-use crate::sim::Micros;
-use crate::theory::Model;
-use crate::theory::models::{
-    Delay, Distribution, DuringFailover, Failover, KOfN, ManagedCluster, Series, Single, WhileDown,
-};
 
 const HOUR_US: f64 = 3.6e9;
 const SECOND_US: f64 = 1e6;

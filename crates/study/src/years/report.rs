@@ -2,6 +2,8 @@
 //!
 //! The same tally gives the same report, wherever its chunks were run.
 
+use ha_lab_sim::Micros;
+use ha_lab_theory::{Share, Value};
 use serde_json::{Map, Value as Json, json};
 
 use super::Study;
@@ -10,8 +12,6 @@ use super::history::History;
 use super::known::model_of;
 use super::rare::RareTally;
 use super::tally::{ALL_CAUSES, Cause, Tally, YEAR_US};
-use crate::sim::Micros;
-use crate::theory::{Share, Value};
 
 /// The number of standard errors in a two-sided 95% interval.
 const ERRORS_95: f64 = 1.96;

@@ -3,6 +3,7 @@
 //! Shard `i` of `n` runs every `n`th chunk, starting with the `i`th. Its result file identifies the study, so [`merge`]
 //! can reject mismatched, duplicate and missing shards. The merged result is bit-for-bit that of an unsplit study.
 
+use ha_lab_engine::scenario::{Problems, read_as};
 use serde::{Deserialize, Serialize};
 
 use super::document::check;
@@ -11,7 +12,6 @@ use super::rare::RareTally;
 use super::tally::Tally;
 use super::{CHUNK_YEARS, Impossible, Study, limits};
 use crate::Progress;
-use crate::scenario::{Problems, read_as};
 
 /// Version of the format of shards.
 pub const FORMAT: u32 = 4;

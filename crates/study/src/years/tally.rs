@@ -1,10 +1,10 @@
 //! The totals of a long-term simulation. All are integers, so merging gives the same result in any order or grouping.
 
+use ha_lab_engine::scenario::{Expected, Problem, Problems, read_as};
+use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::{CHUNK_YEARS, limits};
-use crate::scenario::{Expected, Problem, Problems, read_as};
-use crate::sim::Micros;
 
 /// A year of 365 days.
 pub const YEAR_US: Micros = 365 * 24 * 3_600 * 1_000_000;

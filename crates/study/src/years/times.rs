@@ -1,11 +1,10 @@
 //! Probability distributions for uptimes, repairs and failovers, in microseconds.
 
+use ha_lab_sim::Micros;
 use rand::Rng;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::SeedableRng;
 use serde::{Deserialize, Serialize};
-
-use crate::sim::Micros;
 
 /// The longest duration ever drawn: ten thousand years.
 pub(super) const LONGEST_US: f64 = 3.2e17;

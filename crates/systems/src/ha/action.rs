@@ -9,6 +9,7 @@
 //! [`Action::listed`] lists useful values, and [`AMOUNTS`] gives the parameters' ranges. Scenarios, metrics,
 //! predictions and the page all use these tables.
 
+use ha_lab_sim::{Fault, MachineId};
 use serde::{Deserialize, Serialize};
 
 use super::limits;
@@ -16,7 +17,6 @@ use super::message::Command;
 use super::options::{DAY, Field, SECOND, Unit, fields, length, ms, number, seconds, up_to};
 use super::system::Ha;
 pub use super::target::Target;
-use crate::sim::{Fault, MachineId};
 
 /// A fault, its repair, or an operator command.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -1,11 +1,11 @@
 //! Message summaries for the trace and the visualization: the kind of message and its key numbers.
 
+use ha_lab_sim::{MessageBrief, Words};
 use serde::Serialize;
 
 use super::manager::briefs;
 use super::message::{Answer, Message, OpKind, Refusal};
 use super::sentinel;
-use crate::sim::{MessageBrief, Words};
 
 /// A message summary for the trace and the visualization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

@@ -8,6 +8,7 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{CloseReason, Dice, Domain, Input, LocalTime, MachineId, Micros, Outbox};
 use litemap::LiteMap;
 
 use super::config::{Config, Dns, Router, SystemKind};
@@ -17,7 +18,6 @@ use super::message::{Answer, Command, Message, Op, OpKind, Pos, RequestId, Timer
 use super::note::{Note, Outcome};
 use super::pool::{Grant, RetryTokens};
 use super::system::Ha;
-use crate::sim::{CloseReason, Dice, Domain, Input, LocalTime, MachineId, Micros, Outbox};
 
 /// A restarted client group continues with the request number that it would have reached at one request (or one probe
 /// per shard) in this interval.

@@ -6,17 +6,17 @@ mod clients;
 mod nodes;
 mod route;
 
-use super::manager::{Agent, ClusterConfig, EnsembleConfig};
-pub use super::sentinel::{MinReplicas, Sentinels};
-pub use super::system::SystemKind;
-use crate::sim::MachineId;
-
 pub use clients::ClientConfig;
+use ha_lab_sim::MachineId;
 pub use nodes::{
     Backup, Decision, Detection, Durability, Fallback, Fencing, Lease, MasterStandby, MasterStandby as NodeConfig,
     Monitor, Replication, ReplicationMode, SilenceLimit, Standby, Stonith,
 };
 pub use route::{Dns, Proxy};
+
+use super::manager::{Agent, ClusterConfig, EnsembleConfig};
+pub use super::sentinel::{MinReplicas, Sentinels};
+pub use super::system::SystemKind;
 
 /// The complete configuration of a system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

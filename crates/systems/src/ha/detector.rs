@@ -4,9 +4,10 @@
 //! that a heartbeat comes even later than now. It is turned into a timer here: the silence after which phi
 //! would reach the threshold. The normal distribution's tail is approximated as Akka does.
 
+use ha_lab_sim::{LocalTime, Micros};
+
 use super::config::{Detection, SilenceLimit};
 use super::limits::PHI_SAMPLES;
-use crate::sim::{LocalTime, Micros};
 
 /// A failure detector for one sender of heartbeats.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

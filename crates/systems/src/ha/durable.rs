@@ -2,11 +2,12 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{LocalTime, MachineId};
+
 use super::entry::{Entry, InSync, Pos, Snapshot};
 use super::log::Log;
 use super::manager::{Cmd, Ensemble, MemberDisk, raft, zab};
 use super::sentinel;
-use crate::sim::{LocalTime, MachineId};
 
 /// The durable state of one machine. Each kind of process uses its part of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]

@@ -1,9 +1,9 @@
 //! Types shared by all systems: requests and answers, log entries and positions, and the in-sync set.
 
+use ha_lab_sim::MachineId;
 use serde::Serialize;
 
 use super::limits::KEYS;
-use crate::sim::MachineId;
 
 /// A log position: the epoch of the master that wrote the entry, and its index.
 ///

@@ -6,13 +6,14 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Dice, Domain, Input, MachineId, Micros, Outbox};
+
 use super::config::{Config, Decision};
 use super::durable::{Durable, Write};
 use super::message::{InSync, Message, Pos, Timer};
 use super::note::Note;
 use super::system::Ha;
 use super::voter::{Safe, Unsafe};
-use crate::sim::{Dice, Domain, Input, MachineId, Micros, Outbox};
 
 /// A device that can cut a node's power (STONITH).
 ///

@@ -1,10 +1,11 @@
 //! Gray failure: a node that answers heartbeats and shallow checks, but serves no request successfully.
 
+use ha_lab_sim::Outbox;
+
 use super::durable::{Durable, Write};
 use super::message::Command;
 use super::note::Note;
 use super::system::Ha;
-use crate::sim::Outbox;
 
 /// The gray failure of a node that still answers heartbeats.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -2,10 +2,11 @@
 
 use std::mem::discriminant;
 
+use ha_lab_sim::{Fault, MachineId, Scope};
+
 use super::action::{ANY, Action, Kind, Menu, Row, Target, USUAL};
 use super::message::Command;
 use super::system::Ha;
-use crate::sim::{Fault, MachineId, Scope};
 
 /// The effect of a fault in the trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,5 +1,7 @@
 //! Inspection of processes for the visualization, target selection and tests. Protocols must never use it.
 
+use ha_lab_sim::{Machine, MachineId, World};
+
 use super::config::Part;
 use super::gray::Trouble;
 use super::log::Log;
@@ -11,7 +13,6 @@ use super::pool::{Balancer, Worker};
 use super::sentinel::Sentinel;
 use super::shards;
 use super::system::{Ha, Node, NodeKind};
-use crate::sim::{Machine, MachineId, World};
 
 /// A process's current role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

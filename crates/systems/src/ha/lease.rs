@@ -1,8 +1,9 @@
 //! How a voter grants the master's lease. For the leases of a manager ensemble, see `manager/registry`.
 
+use ha_lab_sim::{LocalTime, Micros};
+
 use super::config::{Config, Lease};
 use super::voter::Voter;
-use crate::sim::{LocalTime, Micros};
 
 impl Voter {
     /// Returns how long a lease that this voter granted may still be valid, by its own clock.

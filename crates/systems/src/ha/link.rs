@@ -1,7 +1,8 @@
 //! The sender's view of its connection to one peer, used to tell whether a failed request may have been executed.
 
+use ha_lab_sim::{CloseReason, MachineId, Outbox};
+
 use crate::ha::system::Ha;
-use crate::sim::{CloseReason, MachineId, Outbox};
 
 /// The state of the connection to one peer. Each request keeps a copy from the time it was sent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -1,8 +1,9 @@
 //! The replicated log of a data node: a snapshot of what came before, and the newest entries.
 
+use ha_lab_consensus::chunks::{CHUNK, Chunks};
+
 use super::entry::{Entry, OpKind, Pos, Snapshot};
 use super::limits;
-use ha_lab_consensus::chunks::{CHUNK, Chunks};
 
 /// A log that keeps its newest entries and compacts older ones into a snapshot.
 ///

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{MachineId, Words};
 use serde::Serialize;
 
 pub use super::brief::{Brief, Kind};
@@ -12,7 +13,6 @@ use super::manager::{Cmd, Ensemble, raft, registry, zab};
 pub use super::node_timer::NodeTimer;
 use super::sentinel;
 pub use super::voter::Refusal;
-use crate::sim::{MachineId, Words};
 
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,6 +1,6 @@
 //! The simulated systems: masters and standbys, clients, routers, and the machines that decide on failover.
 //!
-//! This is the one implementation of [`System`](crate::sim::System). Every process is an enum variant, so a
+//! This is the one implementation of [`System`](ha_lab_sim::System). Every process is an enum variant, so a
 //! world can be cloned, compared and hashed. A single node is a master without standbys: the same code, with
 //! nobody to take over.
 

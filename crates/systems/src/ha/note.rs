@@ -4,12 +4,12 @@
 //! The milestones of a failover, in order: [`Note::Suspected`] → [`Note::Decided`] → [`Note::Fenced`] →
 //! [`Note::BecameMaster`] → [`Note::Routed`]. A planned switchover begins with [`Note::SwitchoverBegan`].
 
+use ha_lab_sim::{MachineId, Micros, Words};
 use serde::Serialize;
 
 use super::manager::{raft, registry, zab};
 use super::message::{InSync, OpKind, Pos, Refusal, RequestId};
 use super::sentinel;
-use crate::sim::{MachineId, Micros, Words};
 
 /// How a request ended for its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

@@ -2,7 +2,7 @@
 //!
 //! Scenario validation, the JSON Schema and the settings form all use these lists.
 
-use crate::sim::Micros;
+use ha_lab_sim::Micros;
 
 /// A type whose fields can be set.
 pub trait HasOptions {

@@ -1,8 +1,9 @@
 //! Tracks the current master from the trace, to resolve targets such as "the master".
 
+use ha_lab_sim::{Event, MachineId, Output, SimTime, Sink};
+
 use super::note::Note;
 use super::{Config, Ha};
-use crate::sim::{Event, MachineId, Output, SimTime, Sink};
 
 /// The current and previous master, going by the newest epoch that has begun.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

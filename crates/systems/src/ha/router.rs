@@ -5,6 +5,7 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{CloseReason, Input, LocalTime, MachineId, Micros, Outbox};
 use litemap::LiteMap;
 
 use super::config::{Config, Proxy as Options, Router};
@@ -14,7 +15,6 @@ use super::message::{Answer, Message, Op, OpKind, RequestId, Timer};
 use super::note::{Note, Stale};
 use super::pool::{try_dice, turns};
 use super::system::Ha;
-use crate::sim::{CloseReason, Input, LocalTime, MachineId, Micros, Outbox};
 
 /// A proxy: checks the nodes' health and forwards requests to the master.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

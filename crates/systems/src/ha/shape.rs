@@ -101,7 +101,7 @@ impl Config {
     }
 
     /// Returns how long a master tries to renew its lease before it steps down, if that is limited.
-    pub(in crate::ha) fn retry_timeout_us(&self) -> Option<crate::sim::Micros> {
+    pub(in crate::ha) fn retry_timeout_us(&self) -> Option<ha_lab_sim::Micros> {
         self.cluster()?.workers.claim.retry_timeout_us
     }
 }

@@ -4,10 +4,11 @@
 //! exits. Real servers close their listening socket for this. The simulator multiplexes all requests to a peer on one
 //! connection, so they are refused one by one, like HTTP/2 streams after a `GOAWAY`.
 
+use ha_lab_sim::{Input, Micros, Outbox, System};
+
 use super::message::{Answer, Command, Message, Timer};
 use super::note::Note;
 use super::system::{Ha, NodeKind};
-use crate::sim::{Input, Micros, Outbox, System};
 
 /// The longest wait for requests in progress. A proxy has no request timeout, so it could otherwise wait forever.
 const GRACE_PERIOD_US: Micros = 30_000_000;

@@ -23,6 +23,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Input, MachineId, Micros, Outbox};
+
 use super::config::{Config, Durability};
 use super::durable::{Durable, Write};
 use super::log::Log;
@@ -30,7 +32,6 @@ use super::message::{Entry, Message, Pos, Timer};
 use super::note::{Note, Stale};
 use super::system::Ha;
 use super::voter::{Safe, Unsafe};
-use crate::sim::{Input, MachineId, Micros, Outbox};
 
 /// A volume that all data nodes share.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

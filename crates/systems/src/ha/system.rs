@@ -4,6 +4,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Dice, Input, LocalTime, MachineId, Micros, Outbox, Process, System};
+
 use super::client::Client;
 use super::config::{Config, Part, Router};
 use super::durable::{Durable, Write};
@@ -21,7 +23,6 @@ use super::shards::{self, Gateway};
 use super::shutdown::Shutdown;
 use super::storage::Storage;
 use super::witness::Witness;
-use crate::sim::{Dice, Input, LocalTime, MachineId, Micros, Outbox, Process, System};
 
 /// The kind of system: what runs on the machines of [`Part::Data`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -293,7 +294,7 @@ impl Process<Ha> for Node {
 mod tests {
     #[test]
     fn an_event_fits_in_64_bytes() {
-        let bytes = size_of::<crate::sim::Event<super::Ha>>();
+        let bytes = size_of::<ha_lab_sim::Event<super::Ha>>();
         assert!(bytes <= 64, "{bytes}");
     }
 }

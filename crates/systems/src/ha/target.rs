@@ -1,9 +1,9 @@
 //! The target of an action: a fixed machine, or a role.
 
+use ha_lab_sim::MachineId;
 use serde::{Deserialize, Serialize};
 
 use super::config::{Layout, Part};
-use crate::sim::MachineId;
 
 /// The target of an action. In JSON: `"master"`, or `{"node": 1}`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -4,6 +4,7 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::{LocalTime, MachineId, Outbox, Ticket};
 use serde::Serialize;
 
 use super::config::{Config, Decision, ReplicationMode};
@@ -12,7 +13,6 @@ use super::durable::{Durable, Write};
 use super::message::{InSync, Message, Pos, Timer};
 use super::note::Note;
 use super::system::Ha;
-use crate::sim::{LocalTime, MachineId, Outbox, Ticket};
 
 /// A voter's view of the master, and its votes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
+
 use super::config::Config;
 use super::durable::Durable;
 use super::message::{Message, Pos, Timer};
 use super::note::{Note, Stale};
 use super::system::Ha;
 use super::voter::{Ask, Refusal, Respondent, Safe, Unsafe, Voter};
-use crate::sim::{Input, LocalTime, MachineId, Outbox};
 
 /// A voter without data.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -9,6 +9,8 @@ mod outages;
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Micros, SimTime, Status};
+
 use super::books::Books;
 use super::faults::Faults;
 use super::figures::{Reads, Writes};
@@ -25,7 +27,6 @@ use super::tenure::Tenure;
 use crate::ha::config::ReplicationMode;
 use crate::ha::shape::Decider;
 use crate::ha::{Config, Part};
-use crate::sim::{Micros, SimTime, Status};
 
 /// Totals of the outages that have ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

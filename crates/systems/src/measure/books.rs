@@ -5,11 +5,12 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{MachineId, SimTime};
+
 use super::capped::{Capped, Pieces};
 use super::incident::Incident;
 use super::limits;
 use super::split_brain::{SplitBrain, SplitBrains};
-use crate::sim::{MachineId, SimTime};
 
 /// A change of master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

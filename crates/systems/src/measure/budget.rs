@@ -1,7 +1,8 @@
 //! The error budget of an availability objective.
 
+use ha_lab_sim::{Micros, SimTime};
+
 use super::incident::Incident;
-use crate::sim::{Micros, SimTime};
 
 /// The error budget of one window of time that ends now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

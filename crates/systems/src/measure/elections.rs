@@ -5,12 +5,12 @@
 //! node fails before it starts serving. In a master-standby system the master counts as leader. A cluster's elections
 //! are those of its manager, since shard owners are not elected.
 
-use crate::ha::note::Note;
-use crate::ha::{Config, Ha};
-use crate::sim::{Event, MachineId, Micros, SimTime, Sink, Status};
+use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink, Status};
 
 use super::capped::Capped;
 use super::limits;
+use crate::ha::note::Note;
+use crate::ha::{Config, Ha};
 
 /// One change of the leader, or its first election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

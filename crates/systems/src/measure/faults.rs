@@ -2,10 +2,11 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Status};
+
 use super::limits;
 use crate::ha::message::Command;
 use crate::ha::{Ha, Impact, remedy};
-use crate::sim::{Fault, MachineId, Origin, SimTime, Status};
 
 /// A fault that was active in an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,8 +1,9 @@
 //! The metrics of a run at one instant.
 
+use ha_lab_sim::Micros;
+
 use super::nodes::NodeFigures;
 use super::responses::Response;
-use crate::sim::Micros;
 
 /// A ratio of good events or time to the total.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -2,10 +2,11 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::{Event, Loss, MachineId, SimTime, Wire};
+
 use super::limits;
 use crate::ha::Ha;
 use crate::ha::message::Brief;
-use crate::sim::{Event, Loss, MachineId, SimTime, Wire};
 
 /// A message in flight. Its progress is (now − sent) / (arrives − sent).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

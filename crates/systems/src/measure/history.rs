@@ -19,12 +19,12 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{MachineId, SimTime};
 use litemap::LiteMap;
 
 use super::limits;
 use crate::ha::limits::KEYS;
 use crate::ha::message::{Pos, RequestId};
-use crate::sim::{MachineId, SimTime};
 
 /// A bitmap of the writes at [`limits::PAGE_PLACES`] consecutive log indexes of one branch.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,9 +1,10 @@
 //! One outage of the service, with its cause and what ended it.
 
+use ha_lab_sim::{MachineId, Micros, SimTime};
+
 use super::faults::FaultRef;
 use super::phases::Phases;
 use super::promotions::Promotion;
-use crate::sim::{MachineId, Micros, SimTime};
 
 /// The cause of an outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -12,6 +12,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink};
+
 use super::account::Account;
 use super::books::{self, Books, Failover};
 use super::budget::Budget;
@@ -30,7 +32,6 @@ use crate::ha::limits::KEYS;
 use crate::ha::message::Kind;
 use crate::ha::note::Note;
 use crate::ha::{Config, Ha, Part};
-use crate::sim::{Event, MachineId, Micros, SimTime, Sink};
 
 /// The metrics recorder of a run. It is fed only by the trace, and is cheap to clone.
 #[derive(Clone, Debug, PartialEq, Eq)]

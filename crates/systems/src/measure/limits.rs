@@ -1,7 +1,7 @@
 //! All limits of the metrics recorder. It is part of every checkpoint, so its size must not grow with the length of the
 //! run. Sums and counts stay exact beyond the limits; only lists drop their oldest items.
 
-use crate::sim::Micros;
+use ha_lab_sim::Micros;
 
 /// Probes of one client group and kind that can await their result.
 pub const CANARIES: usize = 1_024;

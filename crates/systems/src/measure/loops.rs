@@ -4,11 +4,12 @@
 //! [`World::advance`] is never inlined, so they use the copies that these functions instantiate: one of each, optimized
 //! for speed.
 
+use ha_lab_sim::{Sink, World};
+
 use super::Ledger;
 use super::recorder::Recorder;
 use crate::ha::Ha;
 use crate::ha::roles::Watch;
-use crate::sim::{Sink, World};
 
 /// Advances the world for the player.
 pub fn recorded(world: &mut World<Ha>, recorder: &mut Watch<'_, Recorder>) -> bool {

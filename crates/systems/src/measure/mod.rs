@@ -1,6 +1,6 @@
 //! Metrics: availability, outages and their phases, lost and stale data, split brain, and error budgets.
 //!
-//! The metrics recorder, [`Ledger`], is a [`Sink`](crate::sim::Sink) and knows only what the trace contains. Its
+//! The metrics recorder, [`Ledger`], is a [`Sink`](ha_lab_sim::Sink) and knows only what the trace contains. Its
 //! invariants are:
 //!
 //! - **The phases of an outage add up to its duration**, and a shard's outages add up to its downtime.
@@ -16,7 +16,7 @@
 //! use ha_lab_systems::ha::message::{OpKind, Pos, RequestId};
 //! use ha_lab_systems::ha::note::{Note, Outcome};
 //! use ha_lab_systems::measure::Ledger;
-//! use ha_lab_systems::sim::{Event, SimTime, Sink};
+//! use ha_lab_sim::{Event, SimTime, Sink};
 //!
 //! # let config = Config {
 //! #     seed: 1,

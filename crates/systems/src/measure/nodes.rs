@@ -1,6 +1,6 @@
 //! Up and down times of every machine.
 
-use crate::sim::{Micros, SimTime, Status};
+use ha_lab_sim::{Micros, SimTime, Status};
 
 /// One machine's uptime counters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,8 +1,9 @@
 //! Whether a run met its objectives for availability, recovery time and data loss.
 
+use ha_lab_sim::{Micros, SimTime};
+
 use super::figures::{Figures, Share};
 use super::ledger::Ledger;
-use crate::sim::{Micros, SimTime};
 
 /// The result of a run for one objective.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

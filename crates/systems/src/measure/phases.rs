@@ -1,7 +1,8 @@
 //! The breakdown of an outage: detection, decision, fencing, promotion, redirection.
 
+use ha_lab_sim::{Micros, SimTime};
+
 use super::promotions::Promotion;
-use crate::sim::{Micros, SimTime};
 
 /// The phases of an outage, in order. They add up to exactly its duration.
 ///

@@ -7,8 +7,9 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::{MachineId, Micros, SimTime};
+
 use super::limits;
-use crate::sim::{MachineId, Micros, SimTime};
 
 /// A probe whose result, or that of an earlier probe, is not known yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,6 +13,8 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ha_lab_sim::{Event, Fault, MachineId, SimTime, World};
+
 use super::{Ledger, limits};
 use crate::ha::cluster::Member;
 use crate::ha::cluster::registry::Note as Said;
@@ -21,7 +23,6 @@ use crate::ha::message::Command;
 use crate::ha::note::Note;
 use crate::ha::shape::Decider;
 use crate::ha::{Config, Ha, Node, Part};
-use crate::sim::{Event, Fault, MachineId, SimTime, World};
 
 /// A violated invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -222,10 +223,11 @@ pub fn audit(world: &World<Ha>) -> Option<Promise> {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_sim::Origin;
+
     use super::super::tests::tale::cluster;
     use super::*;
     use crate::ha::message::Pos;
-    use crate::sim::Origin;
 
     const MS: u64 = 1_000;
 

@@ -3,10 +3,11 @@
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 
+use ha_lab_sim::{MachineId, SimTime};
+
 use super::limits;
 use crate::ha::limits::{BALANCERS, SEATS, SITES};
 use crate::ha::note::FencedBy;
-use crate::sim::{MachineId, SimTime};
 
 /// The milestones that a data node has reached on its way to becoming master.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -4,12 +4,13 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::{Event, Origin, SimTime, Sink, Tier, TraceHash};
+
 use super::flights::Flights;
 use super::{Ledger, Promises, limits};
 use crate::ha::message::Timer;
 use crate::ha::note::Note;
 use crate::ha::{Config, Ha};
-use crate::sim::{Event, Origin, SimTime, Sink, Tier, TraceHash};
 
 /// An event, when it happened, and its number in the trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

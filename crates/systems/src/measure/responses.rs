@@ -3,7 +3,7 @@
 //! [`Responses`] is a histogram whose buckets are at most 0.8% wide, so quantiles are accurate to 0.4% however long the
 //! run.
 
-use crate::sim::Micros;
+use ha_lab_sim::Micros;
 
 /// Buckets per doubling.
 const CLASSES: u64 = 128;

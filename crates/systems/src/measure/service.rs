@@ -4,11 +4,12 @@
 //! waits here until no group can report an earlier one, and is then final. With one group there is no wait. Each shard
 //! tracks its groups separately, and the metrics recorder finalizes all shards together.
 
+use ha_lab_sim::{MachineId, Micros, SimTime};
+
 use super::faults::FaultRef;
 use super::limits;
 use super::probe::{Detector, Failure, Live, Success, Turn};
 use crate::ha::limits::SITES;
-use crate::sim::{MachineId, Micros, SimTime};
 
 /// The kind of probe, as an index into pairs.
 pub(super) const WRITES: usize = 0;

@@ -4,6 +4,8 @@
 //! replication mode needs. With shared storage, the storage must be running, reachable, and not reject the node. Two
 //! nodes that merely both believe that they are master are only a *dual master*.
 
+use ha_lab_sim::{MachineId, Micros, SimTime, Status};
+
 use super::capped::Capped;
 use super::limits;
 use super::service::{State, Stretch};
@@ -11,7 +13,6 @@ use crate::ha::Config;
 use crate::ha::config::{Fallback, ReplicationMode};
 use crate::ha::limits::{SEATS, SHARDS};
 use crate::ha::message::InSync;
-use crate::sim::{MachineId, Micros, SimTime, Status};
 use crate::sort;
 
 /// Two nodes that were able to acknowledge conflicting writes.

@@ -3,10 +3,11 @@
 //! The system is down when all shards are, and partly down when any shard, or any client group of a shard, is. Each
 //! shard's account has its own downtime, and this module computes what depends on several shards.
 
+use ha_lab_sim::{Micros, SimTime};
+
 use super::capped::Capped;
 use super::limits;
 use super::service::{READS, State, Stretch, WRITES};
-use crate::sim::{Micros, SimTime};
 
 /// How many shards are affected, for one kind of probe.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,10 +1,10 @@
 //! The availability of a block diagram and each block's contribution.
 
-use super::super::limits;
-use super::super::models::{exactly, how_many_up};
-use super::super::problem::Wrong;
-use super::super::share::Share;
 use super::{Block, Kind, Spot};
+use crate::limits;
+use crate::models::{exactly, how_many_up};
+use crate::problem::Wrong;
+use crate::share::Share;
 
 const YEAR_HOURS: f64 = super::super::YEAR_HOURS;
 

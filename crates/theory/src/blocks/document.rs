@@ -2,12 +2,12 @@
 
 use serde_json::{Map, Value as Json};
 
-use super::super::explore::{Amount, Architecture, Inputs};
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::models::Single;
-use super::super::problem::{Range, Wrong};
 use super::{ARCHITECTURES, Block, Kind, Known};
+use crate::explore::{Amount, Architecture, Inputs};
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::models::Single;
+use crate::problem::{Range, Wrong};
 
 impl HasFields for Block {
     fn fields(&mut self, at: &mut Fields) {

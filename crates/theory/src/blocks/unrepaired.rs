@@ -1,8 +1,8 @@
 //! The lifetime of a block diagram without repair.
 
-use super::super::explore::{Architecture, Input, Inputs};
-use super::super::models::{Distribution, Lives, Mean, Piece};
 use super::{Block, Kind};
+use crate::explore::{Architecture, Input, Inputs};
+use crate::models::{Distribution, Lives, Mean, Piece};
 
 impl Block {
     /// Returns the same diagram without repair. `None` if a part's lifetime is unknown, or depends on more than the number of

@@ -1,14 +1,14 @@
 //! The results for an architecture: availability, outage frequency and downtime by cause.
 
-use super::super::decimal;
-use super::super::models::{Different, Model, Single};
-use super::super::outputs::{Value, YEAR_HOURS};
-use super::super::problem::Wrong;
-use super::super::share::Share;
-use super::super::steady::Steady;
-use super::super::{chain::Chain, limits};
 use super::architecture::{Architecture, Inputs};
 use super::input::Input;
+use crate::chain::Chain;
+use crate::models::{Different, Model, Single};
+use crate::outputs::{Value, YEAR_HOURS};
+use crate::problem::Wrong;
+use crate::share::Share;
+use crate::steady::Steady;
+use crate::{decimal, limits};
 
 /// A validation error, for one input or for their combination.
 #[derive(Clone, Debug, PartialEq)]

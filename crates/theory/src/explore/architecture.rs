@@ -1,13 +1,13 @@
 //! The architectures, their inputs, and the models that they become.
 
-use super::super::decimal;
-use super::super::models::{
+use super::answer::Complaint;
+use super::input::Input;
+use crate::decimal;
+use crate::models::{
     Alike, Coverage, Failback, Failover, KOfN, Latent, LoadShared, ManagedCluster, Model, Pair, QuorumLeader, Series,
     Single, Standby, WhileDown,
 };
-use super::super::problem::Wrong;
-use super::answer::Complaint;
-use super::input::Input;
+use crate::problem::Wrong;
 
 const HOUR_S: f64 = 3_600.0;
 

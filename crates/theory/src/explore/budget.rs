@@ -1,7 +1,7 @@
 //! The error budget: what an objective allows in a window, and how fast an availability burns it.
 
-use super::super::decimal;
-use super::super::share::Share;
+use crate::decimal;
+use crate::share::Share;
 
 /// A service level objective (SLO) over a window.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -1,10 +1,10 @@
 //! Parameter sweeps: availability as a function of one input.
 
-use super::super::article::Row;
-use super::super::limits;
-use super::super::share::Share;
 use super::architecture::{Architecture, Inputs};
 use super::input::{Input, Scale};
+use crate::article::Row;
+use crate::limits;
+use crate::share::Share;
 
 /// A point of a curve: the value of the input, and the availability there.
 pub type Point = (f64, Share);

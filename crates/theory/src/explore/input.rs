@@ -1,9 +1,9 @@
 //! The inputs of architectures: their kinds, slider ranges and valid ranges.
 
-use super::super::decimal;
-use super::super::limits;
-use super::super::problem::{Kind, Range, Wrong};
 use ha_lab_typed::{Unread, Wanted};
+
+use crate::problem::{Kind, Range, Wrong};
+use crate::{decimal, limits};
 
 /// Seconds of an hour.
 const HOUR_S: f64 = 3_600.0;

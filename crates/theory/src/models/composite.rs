@@ -1,10 +1,10 @@
 //! A block diagram as a model: its availability and a table of each block's contribution to downtime.
 
-use super::super::blocks::{Block, Ranked, check_size};
-use super::super::fields::{Fields, HasFields};
-use super::super::outputs::{Outputs, Value, YEAR_HOURS};
-use super::super::problem::Wrong;
 use super::Theory;
+use crate::blocks::{Block, Ranked, check_size};
+use crate::fields::{Fields, HasFields};
+use crate::outputs::{Outputs, Value, YEAR_HOURS};
+use crate::problem::Wrong;
 
 /// A block diagram.
 #[derive(Clone, Debug, Default, PartialEq)]

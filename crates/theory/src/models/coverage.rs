@@ -1,12 +1,12 @@
 //! Pairs with imperfect failover: imperfect coverage, undetected standby failures and failback.
 
-use super::super::chain::Chain;
-use super::super::decimal;
-use super::super::fields::{Fields, HasFields};
-use super::super::outputs::{Outputs, YEAR_HOURS};
-use super::super::steady::Steady;
 use super::failover::{HOUR_S, UU, classroom};
 use super::{Theory, steady_outputs, summary};
+use crate::chain::Chain;
+use crate::decimal;
+use crate::fields::{Fields, HasFields};
+use crate::outputs::{Outputs, YEAR_HOURS};
+use crate::steady::Steady;
 
 /// A failover that succeeds automatically with probability `coverage`, and otherwise waits for an operator (`UC`). All delays are
 /// exponential. The failed node's repair runs meanwhile and ends the outage if it finishes first.

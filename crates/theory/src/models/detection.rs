@@ -1,10 +1,10 @@
 //! Failure detection: detection time and false alarms.
 
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::Outputs;
 use super::Theory;
 use super::quorum::up_to;
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::outputs::Outputs;
 
 /// A node sends a heartbeat every period and is declared dead after a timeout without one. A crash is uniform within the period,
 /// so detection takes timeout − U(0, period). Network delay is ignored.

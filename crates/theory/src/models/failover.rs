@@ -4,14 +4,13 @@
 //! in repair, `DD` both down. A master repaired during the failover resumes its role ("resume"), and a standby failure during it
 //! leaves both down. The textbook approximation ignores this race and is slightly pessimistic.
 
-use super::super::chain::{Chain, State};
-use super::super::decimal;
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::{Outputs, YEAR_HOURS};
-use super::super::problem::Range;
-use super::super::steady::Steady;
 use super::{Theory, steady_outputs, summary};
+use crate::chain::{Chain, State};
+use crate::fields::{Fields, HasFields};
+use crate::outputs::{Outputs, YEAR_HOURS};
+use crate::problem::Range;
+use crate::steady::Steady;
+use crate::{decimal, limits};
 
 /// Seconds of an hour.
 pub const HOUR_S: f64 = 3_600.0;

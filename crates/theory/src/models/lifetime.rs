@@ -3,14 +3,14 @@
 //! Without repair, the system's reliability at any time follows from that of its parts, as for availability. Only the mean
 //! lifetime needs an integral.
 
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::{Outputs, Value};
-use super::super::problem::{Range, Wrong};
-use super::super::share::Share;
 use super::Theory;
 use super::quorum::how_many_up;
 use super::single::{Constant, Distribution, Lognormal, Mean, Weibull};
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::outputs::{Outputs, Value};
+use crate::problem::{Range, Wrong};
+use crate::share::Share;
 
 /// A part, or a group of them.
 #[derive(Clone, Debug, PartialEq)]

@@ -7,12 +7,12 @@
 //! States are (data nodes up, their phase, members up, whether the manager has a leader). Phases: `L` one serves, `E` a failed
 //! node's lease is expiring, `R` one is being promoted with no lease outstanding, `N` all data nodes are down.
 
-use super::super::chain::Chain;
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::Outputs;
 use super::failover::HOUR_S;
 use super::{Theory, steady_outputs};
+use crate::chain::Chain;
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::outputs::Outputs;
 
 /// Data nodes and the manager that grants one of them the lease to serve.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,10 +1,10 @@
 //! What an availability allows: downtime per year, month, week and day.
 
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::Outputs;
-use super::super::share::Share;
 use super::Theory;
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::outputs::Outputs;
+use crate::share::Share;
 
 /// Minutes of a day.
 const DAY_MIN: f64 = 1_440.0;

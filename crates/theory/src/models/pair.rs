@@ -1,11 +1,11 @@
 //! Two redundant nodes with instant, perfect failover: the upper bound on what redundancy can give.
 
-use super::super::chain::Chain;
-use super::super::fields::{Fields, HasFields};
-use super::super::outputs::Outputs;
-use super::super::problem::Range;
 use super::single::Single;
 use super::{Theory, steady_outputs, up_and_down};
+use crate::chain::Chain;
+use crate::fields::{Fields, HasFields};
+use crate::outputs::Outputs;
+use crate::problem::Range;
 
 /// The kind of standby.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -2,15 +2,15 @@
 
 use std::iter::zip;
 
-use super::super::chain::Chain;
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::{Outputs, YEAR_HOURS};
-use super::super::problem::Range;
-use super::super::share::Share;
-use super::super::steady::Steady;
 use super::failover::HOUR_S;
 use super::{Theory, steady_outputs, summary};
+use crate::chain::Chain;
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::outputs::{Outputs, YEAR_HOURS};
+use crate::problem::Range;
+use crate::share::Share;
+use crate::steady::Steady;
 
 /// Returns the range 1 to `n`, or to the limit if `n` is itself invalid.
 pub(super) fn up_to(n: u32) -> (u32, u32) {

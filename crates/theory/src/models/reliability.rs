@@ -1,15 +1,14 @@
 //! Reliability: the probability of no service failure up to a given time, and the mean time to the first failure.
 
-use super::super::chain::Chain;
-use super::super::decimal;
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::{Outputs, Value};
-use super::super::problem::Range;
-use super::super::steady::mean_hours_to_failure;
-use super::super::transient::reliability;
 use super::Theory;
 use super::quorum::up_to;
+use crate::chain::Chain;
+use crate::fields::{Fields, HasFields};
+use crate::outputs::{Outputs, Value};
+use crate::problem::Range;
+use crate::steady::mean_hours_to_failure;
+use crate::transient::reliability;
+use crate::{decimal, limits};
 
 /// The structure of a system.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,8 +1,8 @@
 //! What asynchronous replication loses when the master dies: the recovery point.
 
-use super::super::fields::{Fields, HasFields};
-use super::super::outputs::Outputs;
 use super::Theory;
+use crate::fields::{Fields, HasFields};
+use crate::outputs::Outputs;
 
 /// The standby is always the same time behind, and writes come as a Poisson process: Poisson(w·L) of them are lost.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,11 +1,11 @@
 //! Sampling error: two one-year simulations of the same node measure different availabilities.
 
-use super::super::decimal::mean_decayed;
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::Outputs;
-use super::super::share::Share;
 use super::Theory;
+use crate::decimal::mean_decayed;
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::outputs::Outputs;
+use crate::share::Share;
 
 /// The mean and standard deviation of the availability measured in one run of a node that starts up.
 #[derive(Clone, Debug, Default, PartialEq)]

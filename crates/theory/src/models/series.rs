@@ -1,11 +1,11 @@
 //! Components in series: the service needs all of them.
 
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::{Outputs, Value};
-use super::super::share::Share;
 use super::single::Single;
 use super::{Theory, up_and_down};
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::outputs::{Outputs, Value};
+use crate::share::Share;
 
 /// Whether parts go on ageing, and failing, while the service is down for another.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,12 +1,12 @@
 //! One node: up for MTTF on average, down for MTTR.
 
-use super::super::chain::Chain;
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::Outputs;
-use super::super::problem::{Kind, Range, Wrong};
-use super::super::share::Share;
 use super::{Theory, steady_outputs};
+use crate::chain::Chain;
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::outputs::Outputs;
+use crate::problem::{Kind, Range, Wrong};
+use crate::share::Share;
 
 /// One repairable node, exponential times. A = MTTF / (MTTF + MTTR).
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,12 +1,12 @@
 //! Cold spares, which are switched off until needed. Generalises `pair-cold` beyond two nodes.
 
-use super::super::chain::Chain;
-use super::super::fields::{Fields, HasFields};
-use super::super::limits;
-use super::super::outputs::Outputs;
-use super::super::problem::Range;
 use super::failover::HOUR_S;
 use super::{Theory, steady_outputs};
+use crate::chain::Chain;
+use crate::fields::{Fields, HasFields};
+use crate::limits;
+use crate::outputs::Outputs;
+use crate::problem::Range;
 
 /// `k` equal nodes serve, and all of them are needed; `spares` more are off, and cannot fail. While too few are left,
 /// nothing runs, and nothing fails.

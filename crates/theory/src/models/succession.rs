@@ -9,8 +9,8 @@
 //! Failover time is modelled as exponential although it hardly varies: while it is short compared with the time between failures,
 //! only its mean matters. A node that returns during a failover does not abort it.
 
-use super::super::chain::Chain;
 use super::failover::HOUR_S;
+use crate::chain::Chain;
 
 /// A leader and its potential successors.
 #[derive(Clone, Debug, PartialEq)]

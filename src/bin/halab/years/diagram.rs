@@ -3,8 +3,8 @@
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use ha_lab::study::years::{Diagram, DiagramStudy, Exact as Theory, YEAR_US, poisson_bounds};
-use ha_lab::theory::Share;
+use ha_lab_study::years::{Diagram, DiagramStudy, Exact as Theory, YEAR_US, poisson_bounds};
+use ha_lab_theory::Share;
 
 use super::print::{Exact, Figures, print};
 use super::{YearsOptions, years_of};

@@ -2,10 +2,10 @@
 
 use std::io::{self, Write};
 
-use ha_lab::i18n::{self, Lang};
-use ha_lab::sim::Micros;
-use ha_lab::study::years::{Cause, Estimate, Tally};
-use ha_lab::theory::Share;
+use ha_lab_sim::Micros;
+use ha_lab_study::years::{Cause, Estimate, Tally};
+use ha_lab_text::{self as i18n, Lang};
+use ha_lab_theory::Share;
 
 /// What a study has shown, with what theory says.
 pub struct Figures<'a> {

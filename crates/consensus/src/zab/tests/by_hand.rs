@@ -2,8 +2,9 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{CloseReason, Ticket};
+
 use super::net::{Lab, MS, S, config, id};
-use crate::sim::{CloseReason, Ticket};
 use crate::zab::{
     Config, Configuration, Durable, Effect, Input, LeaderPhase, Message, Notification, Outbox, PeerState, Record,
     Refusal, Snapshot, State, Timer, Vote, Work, Write, Zab, Zxid,

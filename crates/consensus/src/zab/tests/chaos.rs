@@ -4,9 +4,10 @@
 
 use std::fmt::Write as _;
 
+use ha_lab_sim::{Dice, Domain};
+
 use super::net::{Config, MS, Net, S, config, id};
 use crate::often::seeds;
-use crate::sim::{Dice, Domain};
 use crate::zab::Zab;
 
 /// A fault or a request to the ensemble.

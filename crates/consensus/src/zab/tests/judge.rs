@@ -12,9 +12,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::zab::{Durable, Members, Service, Zxid};
-
 use super::net::{Lab, id};
+use crate::zab::{Durable, Members, Service, Zxid};
 
 /// One delivered transaction.
 pub type Applied = (Zxid, u32);

@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
+use ha_lab_sim::{CloseReason, Dice, Domain, MachineId, Ticket};
+
 use super::judge::{Applied, Judge};
 use super::wires::Wire;
-use crate::sim::{CloseReason, Dice, Domain, MachineId, Ticket};
 pub use crate::zab::Config;
 use crate::zab::{Durable, Effect, Input, Members, Note, Outbox, Service, State, Timer, Voters, Write, Zab};
 

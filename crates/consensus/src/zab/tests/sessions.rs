@@ -8,10 +8,11 @@
 #[path = "../../../../../tests/support/history.rs"]
 mod history;
 
+use ha_lab_sim::{Dice, Domain};
+use history::{Event, Op, What, by_key, is_linearizable, tell};
+
 use super::net::{MS, Net, S, config};
 use crate::often::seeds;
-use crate::sim::{Dice, Domain};
-use history::{Event, Op, What, by_key, is_linearizable, tell};
 
 const MEMBERS: usize = 3;
 const KEYS: u32 = 4;

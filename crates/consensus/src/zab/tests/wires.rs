@@ -3,8 +3,9 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::{CloseReason, MachineId};
+
 use super::net::{Due, Lab, MS, Net};
-use crate::sim::{CloseReason, MachineId};
 use crate::zab::{Input, Message};
 
 /// The connection between two machines: the newest one, and what each end believes.

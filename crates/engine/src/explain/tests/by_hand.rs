@@ -1,11 +1,12 @@
 //! Tests what users do but built-in scenarios don't: killing any machine, or all machines of one kind.
 
+use ha_lab_sim::{MachineId, Micros, SimTime};
+use ha_lab_systems::measure::Live;
+
 use super::{judge_forecast, truth};
 use crate::explain::{Explanation, Fare, Outlook, beliefs, limits};
-use crate::measure::Live;
 use crate::player::Player;
 use crate::scenario::{Action, Target, parse, preset};
-use crate::sim::{MachineId, Micros, SimTime};
 
 /// One of each kind of system, and of each way to find the master.
 const SYSTEMS: [&str; 11] = [

@@ -1,11 +1,12 @@
 //! Checks the explanations of specific situations.
 
+use ha_lab_sim::{Event, MachineId, SimTime};
+use ha_lab_systems::ha::message::Refusal;
+use ha_lab_systems::ha::note::Note;
+
 use crate::explain::{Belief, Explanation, Fare, Hold, Lack, Obstacle, Reality, Standstill, why_not_master};
-use crate::ha::message::Refusal;
-use crate::ha::note::Note;
 use crate::player::Player;
 use crate::scenario::{Action, Scenario, Target, parse, preset};
-use crate::sim::{Event, MachineId, SimTime};
 
 fn at(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1_000)

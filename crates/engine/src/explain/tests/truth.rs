@@ -1,9 +1,10 @@
 //! An independent check of beliefs, which reads process state without this module's helpers.
 
+use ha_lab_sim::{MachineId, Status, World};
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::{Ha, Node, NodeKind};
+
 use crate::explain::{Belief, Reality, Standstill};
-use crate::ha::inspect::Role;
-use crate::ha::{Ha, Node, NodeKind};
-use crate::sim::{MachineId, Status, World};
 
 /// Whom a process holds for its master or leader.
 fn master_of(process: &Node) -> Option<MachineId> {

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use ha_lab_systems::ha::cluster::MemberDisk;
+use ha_lab_systems::ha::{Log, Node};
+
 use super::Run;
-use crate::ha::cluster::MemberDisk;
-use crate::ha::{Log, Node};
 
 impl Run {
     /// Makes equal logs share memory, without changing behavior. Call this before storing a copy of the run.

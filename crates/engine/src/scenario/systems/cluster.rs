@@ -1,15 +1,18 @@
 //! A cluster: a consensus ensemble that either stores the data in its log or assigns shards to workers.
 
+use ha_lab_systems::ha::cluster::{
+    ClusterConfig, DataPath, Election, EnsembleConfig, ManagerLease, Members, Reads, Timing,
+};
+use ha_lab_systems::ha::config::{
+    Decision, Detection, Fencing, Lease, NodeConfig, Replication, ReplicationMode, Standby, SystemKind,
+};
+use ha_lab_systems::ha::shape::Shape;
+use ha_lab_systems::ha::{self, Layout, limits};
+
 use super::super::options::Router;
 use super::super::problem::Rule;
 use super::super::rules::Checker;
 use super::{Beside, Claim, Clients, Cluster, Jvm, Manager, Redundancy, System, Theory, Told, Workers, master_standby};
-use crate::ha::cluster::{ClusterConfig, DataPath, Election, EnsembleConfig, ManagerLease, Members, Reads, Timing};
-use crate::ha::config::{
-    Decision, Detection, Fencing, Lease, NodeConfig, Replication, ReplicationMode, Standby, SystemKind,
-};
-use crate::ha::shape::Shape;
-use crate::ha::{self, Layout, limits};
 
 /// The maximum clock drift assumed between nodes that grant a lease in failsafe mode.
 const FAILSAFE_DRIFT_PPM: u32 = 1_000;

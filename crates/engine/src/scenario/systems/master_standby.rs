@@ -1,14 +1,15 @@
 //! A master with standbys, under any failover decision mode.
 
+use ha_lab_systems::ha::cluster::ManagerLease;
+use ha_lab_systems::ha::config::{
+    Decision, Fallback, Fencing, MasterStandby, NodeConfig, Replication, ReplicationMode, Sentinels, SystemKind,
+};
+use ha_lab_systems::ha::shape::{Decider, Shape};
+use ha_lab_systems::ha::{self, Layout, limits};
+
 use super::super::problem::Rule;
 use super::super::rules::Checker;
 use super::{Beside, Claim, Clients, Jvm, Manager, Redundancy, System, Theory, Told, cluster};
-use crate::ha::cluster::ManagerLease;
-use crate::ha::config::{
-    Decision, Fallback, Fencing, MasterStandby, NodeConfig, Replication, ReplicationMode, Sentinels, SystemKind,
-};
-use crate::ha::shape::{Decider, Shape};
-use crate::ha::{self, Layout, limits};
 
 impl System for MasterStandby {
     fn shape(&self) -> Shape {

@@ -9,18 +9,16 @@ mod master_standby;
 mod pool;
 mod single_node;
 
+use ha_lab_systems::ha::cluster::{Claim, Cluster, Jvm, Manager, Workers};
+use ha_lab_systems::ha::config::{ClientConfig as Clients, MasterStandby, NodeConfig, SystemKind};
+use ha_lab_systems::ha::options::{Field, HasOptions, part};
+use ha_lab_systems::ha::pool::PoolConfig as Pool;
+use ha_lab_systems::ha::{Layout, Shape, limits};
 use serde::{Deserialize, Serialize};
+pub use single_node::SingleNode;
 
 use super::document::Scenario;
 use super::rules::Checker;
-use crate::ha::cluster::Claim;
-use crate::ha::cluster::{Cluster, Jvm, Manager, Workers};
-use crate::ha::config::{ClientConfig as Clients, MasterStandby, NodeConfig, SystemKind};
-use crate::ha::options::{Field, HasOptions, part};
-use crate::ha::pool::PoolConfig as Pool;
-use crate::ha::{Layout, Shape, limits};
-
-pub use single_node::SingleNode;
 
 /// The architecture-specific behavior of a system's options.
 pub(crate) trait System {

@@ -1,13 +1,14 @@
 //! A load-balanced pool: stateless workers behind a balancer.
 
+use ha_lab_systems::ha::config::SystemKind;
+use ha_lab_systems::ha::pool::Strategy;
+use ha_lab_systems::ha::shape::Shape;
+use ha_lab_systems::ha::{self, Layout, limits};
+
 use super::super::options::Router;
 use super::super::problem::Rule;
 use super::super::rules::Checker;
 use super::{Beside, Clients, Jvm, Pool, Redundancy, SingleNode, System, Theory, Told};
-use crate::ha::config::SystemKind;
-use crate::ha::pool::Strategy;
-use crate::ha::shape::Shape;
-use crate::ha::{self, Layout, limits};
 
 impl System for Pool {
     fn shape(&self) -> Shape {

@@ -1,14 +1,16 @@
 //! A single node: a master without standbys, so there is no replication or failover.
 
+use ha_lab_sim::Micros;
+use ha_lab_systems::ha::config::{
+    Backup, Durability, Fallback, Fencing, NodeConfig, Replication, ReplicationMode, SystemKind,
+};
+use ha_lab_systems::ha::options::{Field, HOUR, HasOptions, SECOND, ms, part};
+use ha_lab_systems::ha::shape::{Decider, Shape};
+use ha_lab_systems::ha::{self, Layout};
 use serde::{Deserialize, Serialize};
 
 use super::super::rules::Checker;
 use super::{Beside, Clients, Jvm, Redundancy, System, Theory, Told};
-use crate::ha::config::{Backup, Durability, Fallback, Fencing, NodeConfig, Replication, ReplicationMode, SystemKind};
-use crate::ha::options::{Field, HOUR, HasOptions, SECOND, ms, part};
-use crate::ha::shape::{Decider, Shape};
-use crate::ha::{self, Layout};
-use crate::sim::Micros;
 
 /// Options of a single node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -3,8 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
+use ha_lab_sim::Micros;
+
 use super::{Diagram, DiagramTally};
-use crate::sim::Micros;
 use crate::years::engine::Chunk;
 use crate::years::tally::{Cause, Outage, Tally, YEAR_US};
 use crate::years::times::Dice;

@@ -1,7 +1,8 @@
 //! The results of a diagram study, alongside the analytical values.
 
+use ha_lab_theory::{Share, blocks};
+
 use super::{DiagramStudy, DiagramTally};
-use crate::theory::{Share, blocks};
 use crate::years::estimate::Estimate;
 use crate::years::tally::{ALL_CAUSES, Cause};
 

@@ -1,7 +1,8 @@
 //! Diagram simulations agree with the analytical results.
 
+use ha_lab_theory::explore::{Architecture, Input};
+
 use super::*;
-use crate::theory::explore::{Architecture, Input};
 use crate::years::Study;
 
 fn built(name: &str, architecture: Architecture, values: &[(Input, f64)]) -> Block {
@@ -28,7 +29,7 @@ fn study(diagram: &Diagram, seed: u64, years: u64) -> DiagramStudy<'_> {
 /// A one-block diagram has the same outages at the same times as its system model.
 #[test]
 fn a_diagram_of_one_plant_is_that_plant() {
-    for architecture in crate::theory::blocks::ARCHITECTURES {
+    for architecture in ha_lab_theory::blocks::ARCHITECTURES {
         let block = built("", architecture, &[(Input::Mttf, 3.6e5), (Input::Mttr, 36_000.0)]);
         let diagram = Diagram::of(&Block::series("", vec![block])).unwrap();
         let Diagram::Plant(plant) = &diagram.blocks()[0] else { panic!("a plant") };

@@ -1,11 +1,11 @@
 //! Options of the clients, shared by the scenario format and the running clients.
 
+use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
 use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, Unit, count, flag, ms, number, part, up_to};
 use crate::ha::pool::RetryBudget;
-use crate::sim::Micros;
 
 const MEAN_GAP_US: Micros = 800_000;
 const CANARY_US: Micros = 50_000;

@@ -1,6 +1,7 @@
 //! Options of the data nodes, shared by the scenario format and the running nodes. The defaults are those of the
 //! opening scenario, slowed down a hundredfold so that you can watch.
 
+use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
@@ -9,7 +10,6 @@ use crate::ha::options::{
     DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, is_off, ms, number, part, seconds, up_to,
 };
 use crate::ha::sentinel::{MinReplicas, Sentinels};
-use crate::sim::Micros;
 
 /// Options of a master with standbys.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -1,10 +1,10 @@
 //! Options for how clients find the master, shared by the scenario format and the running proxies and clients.
 
+use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
 use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, count, flag, ms, seconds, up_to};
-use crate::sim::Micros;
 
 /// Options of the proxies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

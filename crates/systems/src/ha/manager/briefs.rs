@@ -4,12 +4,13 @@
 //! keep their own names, except that pings count as heartbeats and snapshots as copies. A message forwarded between
 //! members keeps the kind that it has between client and member.
 
+use ha_lab_sim::MessageBrief;
+
 use super::registry::{self, Order, Outcome};
 use super::service::{Cmd, Ensemble};
 use super::{raft, tree, zab};
 use crate::ha::brief::{Brief, Kind};
 use crate::ha::message::Refusal;
-use crate::sim::MessageBrief;
 
 fn is_probes(cmd: &Cmd) -> bool {
     cmd.request().is_some_and(|id| id.canary)

@@ -4,16 +4,15 @@
 mod protocols;
 mod workers;
 
+use ha_lab_sim::{MachineId, Micros};
+pub use protocols::{Continuous, Etcd, Hashicorp, Jvm, Ticks, Timing, Zookeeper};
 use serde::{Deserialize, Serialize};
+pub use workers::{Agent, Claim, Election, ManagerLease, Members, Spread, Workers};
 
 use super::{raft, zab};
 use crate::ha::limits;
 use crate::ha::message::Pos;
 use crate::ha::options::{Field, HasOptions, SECOND, flag, length, ms, part, up_to};
-use crate::sim::{MachineId, Micros};
-
-pub use protocols::{Continuous, Etcd, Hashicorp, Jvm, Ticks, Timing, Zookeeper};
-pub use workers::{Agent, Claim, Election, ManagerLease, Members, Spread, Workers};
 
 /// Options of a cluster: a manager ensemble, and what it manages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

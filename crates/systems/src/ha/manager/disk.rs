@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::MachineId;
+
 use super::config::{EnsembleConfig, Protocol};
 use super::entries::LogRef;
 use super::service::{Cmd, Ensemble, State};
 use super::{raft, zab};
 use crate::ha::config::Config;
 use crate::ha::message::{Op, OpKind, Standing};
-use crate::sim::MachineId;
 
 /// The durable state of a member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -35,7 +35,14 @@ mod zab;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ha_lab_sim::{Input, LocalTime, MachineId, Outbox, Ticket};
+pub use inside::Inside;
 use litemap::LiteMap;
+use passed::Passed;
+use raft::RaftCore;
+use registry::Desk;
+use session::Session;
+use zab::ZabCore;
 
 use super::config::{EnsembleConfig, Protocol, Reads};
 use super::disk::MemberDisk;
@@ -48,14 +55,6 @@ use crate::ha::limits::UNACKNOWLEDGED;
 use crate::ha::message::{Answer, Command, Message, Op, OpKind, Pos, RequestId, Standing, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::system::Ha;
-use crate::sim::{Input, LocalTime, MachineId, Outbox, Ticket};
-
-pub use inside::Inside;
-use passed::Passed;
-use raft::RaftCore;
-use registry::Desk;
-use session::Session;
-use zab::ZabCore;
 
 /// A member of the ensemble.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -1,7 +1,7 @@
 //! The cluster's manager: an ensemble that agrees on one log, and survives as long as its majority does.
 //!
 //! Each protocol core is a pure state machine with its own types, independent of the lab's messages and notes. It takes
-//! an input and returns effects that map one to one onto those of [`sim::Outbox`](crate::sim::Outbox). The process that
+//! an input and returns effects that map one to one onto those of [`sim::Outbox`](ha_lab_sim::Outbox). The process that
 //! embeds it, [`member`], interprets the log.
 
 pub(super) mod briefs;
@@ -13,14 +13,13 @@ pub mod registry;
 mod service;
 pub mod tree;
 
-pub use ha_lab_consensus::{raft, zab};
-
 pub use config::{
     Agent, Claim, Cluster, ClusterConfig, Continuous, DataPath, Election, EnsembleConfig, Etcd, Hashicorp, Jvm,
     Manager, ManagerLease, Members, Protocol, Reads, Spread, Standing, Ticks, Timing, Wire, Workers, Zookeeper,
 };
 pub use disk::MemberDisk;
 pub use entries::LogRef;
+pub use ha_lab_consensus::{raft, zab};
 pub use member::Member;
 pub use service::{Applied, Cmd, Decree, Ensemble, State};
 

@@ -4,11 +4,12 @@
 //! (keepalived: `garp_master_refresh`). A master that was frozen doesn't notice that it lost the address, so clients
 //! that have since been sent to another node must ask for it again.
 
+use ha_lab_sim::{MachineId, Micros, Outbox};
+
 use super::super::message::Message;
 use super::super::system::Ha;
 use super::{DataNode, State};
 use crate::ha::config::Router;
-use crate::sim::{MachineId, Micros, Outbox};
 
 /// How many times a new master announces the virtual IP, one heartbeat apart, since announcements can be lost.
 const ANNOUNCEMENTS: u8 = 3;

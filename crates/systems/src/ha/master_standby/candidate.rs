@@ -4,6 +4,8 @@
 //! the epoch and depose a healthy master when it returns. A node that decides alone runs two rounds only after a boot,
 //! and only with `wait_for_all`: the first round checks that all other nodes are up.
 
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
+
 use super::super::message::{InSync, Message, Pos, Refusal, Timer};
 use super::super::note::Note;
 use super::super::system::Ha;
@@ -12,7 +14,6 @@ use super::promotion::Stage;
 use super::{DataNode, Decided, State};
 use crate::ha::config::Decision;
 use crate::ha::durable::Write;
-use crate::sim::{LocalTime, MachineId, Micros, Outbox};
 
 /// The state of an election in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -12,6 +12,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{LocalTime, MachineId, Outbox};
+
 use super::master::Master;
 use super::replication::Waiting;
 use super::{DataNode, Decided, State};
@@ -22,7 +24,6 @@ use crate::ha::manager::registry::Shard;
 use crate::ha::message::{Answer, Entry, InSync, Message, Pos, RequestId, Timer};
 use crate::ha::note::{FencedBy, Note, StepDown};
 use crate::ha::system::Ha;
-use crate::sim::{LocalTime, MachineId, Outbox};
 
 /// An update that a data node asks the manager to make.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

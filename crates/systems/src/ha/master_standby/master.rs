@@ -2,6 +2,8 @@
 
 use std::collections::VecDeque;
 
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
+
 use super::super::durable::Write;
 use super::super::limits::LEASE_ROUNDS;
 use super::super::message::{Answer, Entry, InSync, Message, Op, OpKind, Timer};
@@ -13,7 +15,6 @@ use super::shared::Stored;
 use super::{DataNode, State};
 use crate::ha::Detector;
 use crate::ha::config::{Decision, Fallback, ReplicationMode};
-use crate::sim::{LocalTime, MachineId, Micros, Outbox};
 
 /// Heartbeats between two attempts to have an in-sync set recorded.
 const PROPOSE_AGAIN_BEATS: u32 = 3;

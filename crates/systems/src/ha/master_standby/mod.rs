@@ -40,8 +40,8 @@ mod standby;
 
 use std::rc::Rc;
 
-pub use super::gray::Trouble;
 pub use candidate::Candidate;
+use ha_lab_sim::{CloseReason, Input, LocalTime, MachineId, Micros, Outbox, Ticket};
 pub(in crate::ha) use managed::Wish;
 pub use master::{Master, Peer};
 pub use promotion::{Fencing, Promotion, Stage};
@@ -52,13 +52,13 @@ use super::config::Config;
 use super::detector::Detector;
 use super::durable::{Durable, Write};
 use super::gray::Gray;
+pub use super::gray::Trouble;
 use super::log::Log;
 use super::message::{Command, Message, Pos, Snapshot, Timer};
 use super::note::{Note, Stale};
 use super::shape::{Decider, Masters, Shape};
 use super::system::Ha;
 use super::voter::{Safe, Unsafe, Voter};
-use crate::sim::{CloseReason, Input, LocalTime, MachineId, Micros, Outbox, Ticket};
 
 /// Returns the shape of a master with standbys, or of a single node if nothing decides on a failover.
 pub const fn shape(decider: Decider) -> Shape {

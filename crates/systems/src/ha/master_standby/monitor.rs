@@ -3,13 +3,14 @@
 //! The monitor is not a machine of its own: the standbys apply its rules. The time of the last failover, which the real
 //! monitor stores, is passed from the master to its standbys and kept on their disks. A promotion by hand ignores both rules.
 
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
+
 use super::{DataNode, State};
 use crate::ha::durable::Write;
 use crate::ha::message::{Message, Timer};
 use crate::ha::note::{Deferral, Note};
 use crate::ha::system::Ha;
 use crate::ha::voter::Safe;
-use crate::sim::{LocalTime, MachineId, Micros, Outbox};
 
 impl DataNode {
     /// Returns what keeps this standby from starting a failover that is otherwise due, and for how much longer.

@@ -1,10 +1,11 @@
 //! Promotion of the chosen node: fence the old master, start the service, and replay the log.
 
+use ha_lab_sim::{LocalTime, MachineId, Outbox};
+
 use super::super::message::{Message, Timer};
 use super::super::note::{FencedBy, Note};
 use super::super::system::Ha;
 use super::{DataNode, Decided, State};
-use crate::sim::{LocalTime, MachineId, Outbox};
 
 /// The progress of fencing the old master.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -4,13 +4,14 @@
 //! complete, even across restarts, it confirms no writes and does not run for election. It still votes, based on its
 //! old log. If the master fails or is replaced meanwhile, the copy starts over.
 
+use ha_lab_sim::{MachineId, Outbox};
+
 use super::{DataNode, State};
 use crate::ha::durable::Write;
 use crate::ha::message::{Message, Timer};
 use crate::ha::note::Note;
 use crate::ha::system::Ha;
 use crate::ha::voter::Safe;
-use crate::sim::{MachineId, Outbox};
 
 /// The progress of a full resync.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{LocalTime, MachineId, Outbox};
+
 use super::super::message::{Answer, Entry, Message, Op, Pos, RequestId};
 use super::super::note::{Note, StepDown};
 use super::super::system::Ha;
 use super::{DataNode, Peer, State};
 use crate::ha::config::{Durability, Fallback, MinReplicas, ReplicationMode};
 use crate::ha::limits::BATCH;
-use crate::sim::{LocalTime, MachineId, Outbox};
 
 /// A read that waits until the value it would return is committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -3,6 +3,8 @@
 //! The node runs no failure detection and no elections. It restarts in its previous role, so a master that was replaced
 //! meanwhile accepts writes again until a Sentinel notices.
 
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
+
 use super::{DataNode, Decided, State};
 use crate::ha::config::Decision;
 use crate::ha::durable::Write;
@@ -11,7 +13,6 @@ use crate::ha::note::StepDown;
 use crate::ha::sentinel::{self, Report};
 use crate::ha::system::Ha;
 use crate::ha::voter::Safe;
-use crate::sim::{LocalTime, MachineId, Micros, Outbox};
 
 /// `repl-diskless-sync-delay`: how long the master waits for more replicas before the first full sync.
 const FIRST_SYNC_US: Micros = 5_000_000;

@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{LocalTime, MachineId, Outbox};
+
 use super::super::durable::Write;
 use super::super::limits::UNACKNOWLEDGED;
 use super::super::message::{Answer, Message, Op, OpKind, RequestId, Timer};
@@ -13,7 +15,6 @@ use super::{DataNode, State};
 use crate::ha::Trouble;
 use crate::ha::config::{ReplicationMode, Router};
 use crate::ha::log::Log;
-use crate::sim::{LocalTime, MachineId, Outbox};
 
 impl DataNode {
     #[expect(clippy::too_many_arguments, reason = "the fields of the message")]

@@ -6,13 +6,14 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{LocalTime, MachineId, Outbox};
+
 use super::super::message::{Message, Timer};
 use super::super::note::Note;
 use super::super::system::Ha;
 use super::promotion::{Promotion, Stage};
 use super::{DataNode, State};
 use crate::ha::log::Log;
-use crate::sim::{LocalTime, MachineId, Outbox};
 
 /// Heartbeats between two retries of writes that the storage has not confirmed.
 const STORE_AGAIN_BEATS: u32 = 3;

@@ -6,12 +6,13 @@
 //!
 //! The announcement only saves time: a node that misses it treats the stop as a crash.
 
+use ha_lab_sim::{LocalTime, MachineId, Outbox};
+
 use super::{DataNode, State};
 use crate::ha::config::{Fallback, ReplicationMode};
 use crate::ha::message::Message;
 use crate::ha::note::{Note, StepDown};
 use crate::ha::system::Ha;
-use crate::sim::{LocalTime, MachineId, Outbox};
 
 impl DataNode {
     /// Stops taking writes.

@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{LocalTime, MachineId, Outbox};
+
 use super::super::durable::Write;
 use super::super::message::{Entry, Message, Pos, Snapshot, Timer};
 use super::super::note::{Deferral, Note, Stale, StepDown};
@@ -10,7 +12,6 @@ use super::super::voter::{Safe, Voter};
 use super::{DataNode, Rebuild, State};
 use crate::ha::config::{Decision, Durability};
 use crate::ha::log::Log;
-use crate::sim::{LocalTime, MachineId, Outbox};
 
 /// How many heartbeats may report missing entries before the standby requests them again.
 const STARVED_BEATS: u8 = 10;

@@ -10,6 +10,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{CloseReason, Input, LocalTime, MachineId, Micros, Outbox};
+
 use super::budget::{Grant, RetryTokens};
 use super::config::{BalancerConfig, Retries, Strategy};
 use super::health::{Checks, Outlier, most_ejected};
@@ -20,7 +22,6 @@ use crate::ha::link::{Link, confirm_refusal};
 use crate::ha::message::{Answer, Command, Message, Op, OpKind, RequestId, Timer};
 use crate::ha::note::Note;
 use crate::ha::system::Ha;
-use crate::sim::{CloseReason, Input, LocalTime, MachineId, Micros, Outbox};
 
 /// The load is measured over this many seconds.
 pub const WINDOW: usize = 5;

@@ -92,8 +92,9 @@ impl RetryTokens {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_sim::{Dice, Domain};
+
     use super::*;
-    use crate::sim::{Dice, Domain};
 
     #[test]
     fn retries_never_exceed_the_burst_and_the_share_of_the_requests() {

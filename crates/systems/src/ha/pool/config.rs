@@ -1,6 +1,7 @@
 //! Options of a pool, shared by the scenario format and the running balancers and workers. The default timings are
 //! slowed down so that you can watch.
 
+use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::budget::RetryBudget;
@@ -8,7 +9,6 @@ use crate::ha::limits;
 use crate::ha::options::{
     Field, HOUR, HasOptions, MS, SECOND, Unit, count, flag, is_off, length, ms, number, part, seconds, up_to,
 };
-use crate::sim::Micros;
 
 /// Options of a pool: stateless workers behind a balancer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -3,9 +3,10 @@
 //! The two are independent. A worker that passes shallow checks can fail every request (gray failure), and only active
 //! checks can test a worker that gets no requests.
 
+use ha_lab_sim::Micros;
+
 use super::config::{Check, Ejection};
 use crate::ha::limits::EJECTIONS;
-use crate::sim::Micros;
 
 /// Active checks of one worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

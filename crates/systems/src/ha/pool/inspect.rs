@@ -4,12 +4,13 @@
 //! Utilization is what the balancers sent in the last seconds, including retries, divided by the capacity of the
 //! available workers. It is also given for one worker less, which warns of a cascading failure before a worker is lost.
 
+use ha_lab_sim::{LocalTime, MachineId, Micros, SimTime, World};
+
 use super::balancer::{Balancer, WINDOW};
 use super::config::PoolConfig;
 use crate::ha::Ha;
 use crate::ha::config::SystemKind;
 use crate::ha::message::Timer;
-use crate::sim::{LocalTime, MachineId, Micros, SimTime, World};
 
 /// A worker's status at a balancer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

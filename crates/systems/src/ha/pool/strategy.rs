@@ -5,9 +5,10 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Dice, Domain};
+
 use super::config::Strategy;
 use crate::ha::entry::RequestId;
-use crate::sim::{Dice, Domain};
 
 /// Points of each worker on the ring (ketama has as many).
 const POINTS: u64 = 160;

@@ -11,6 +11,8 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ha_lab_sim::{Dice, Domain, Input, LocalTime, MachineId, Micros, Outbox};
+
 use super::config::{Service, WorkerConfig};
 use crate::ha::config::{Config, SystemKind};
 use crate::ha::durable::Durable;
@@ -19,7 +21,6 @@ use crate::ha::limits::{CANARIES_WAITING, WORK_SLOTS};
 use crate::ha::message::{Answer, Message, Pos, RequestId, Timer};
 use crate::ha::note::Note;
 use crate::ha::system::Ha;
-use crate::sim::{Dice, Domain, Input, LocalTime, MachineId, Micros, Outbox};
 
 /// A worker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -2,11 +2,12 @@
 
 use std::cmp::Reverse;
 
+use ha_lab_sim::{Dice, LocalTime, MachineId, Micros, Outbox};
+
 use super::message::{Abort, Message, Note, Report};
 use super::watched::{INFO_US, Move, PING_US, Watched};
 use super::{HELLO_US, Said, Sentinel};
 use crate::ha::system::Ha;
-use crate::sim::{Dice, LocalTime, MachineId, Micros, Outbox};
 
 /// `sentinel_ask_period`.
 const ASK_US: Micros = 1_000_000;

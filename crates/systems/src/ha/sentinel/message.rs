@@ -1,9 +1,9 @@
 //! A Sentinel's messages to the nodes and to other Sentinels, and its trace notes.
 
+use ha_lab_sim::{MachineId, Micros, Words};
 use serde::Serialize;
 
 use crate::ha::brief::{Brief, Kind};
-use crate::sim::{MachineId, Micros, Words};
 
 /// A message between a Sentinel and a node, or between two Sentinels; named after the Redis command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -31,6 +31,7 @@ mod watched;
 use std::rc::Rc;
 
 pub use failover::{Failover, Phase};
+use ha_lab_sim::{Dice, Input, LocalTime, MachineId, Micros, Outbox, Ticket};
 pub(in crate::ha) use message::brief;
 pub use message::{Abort, Message, Note, Report};
 pub use options::{MinReplicas, Sentinels};
@@ -42,7 +43,6 @@ use super::durable::{Durable, Write};
 use super::message::{Command, Message as Any, Timer};
 use super::note::Note as Said;
 use super::system::Ha;
-use crate::sim::{Dice, Input, LocalTime, MachineId, Micros, Outbox, Ticket};
 
 /// `CONFIG_DEFAULT_HZ`: the timer fires at least this often per second, and less than twice as often.
 const HZ: u64 = 10;

@@ -1,10 +1,10 @@
 //! Options of Redis Sentinel, shared by the scenario format and the running Sentinels and servers.
 
+use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
 use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, ms, part, seconds, up_to};
-use crate::sim::Micros;
 
 /// Sentinels that monitor the master and its standbys, and run failovers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

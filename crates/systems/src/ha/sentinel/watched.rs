@@ -2,10 +2,11 @@
 //!
 //! The Sentinel checks each about 14 times a second, but sends a request only when the last reply is old enough.
 
+use ha_lab_sim::{Dice, LocalTime, MachineId, Micros, Outbox};
+
 use super::message::{Message, Report};
 use crate::ha::message::Message as Any;
 use crate::ha::system::Ha;
-use crate::sim::{Dice, LocalTime, MachineId, Micros, Outbox};
 
 /// `SENTINEL_PING_PERIOD`.
 pub(super) const PING_US: Micros = 1_000_000;

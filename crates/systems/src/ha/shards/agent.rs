@@ -5,13 +5,14 @@
 //! It releases the lock if that takes longer than the start timeout and a standby can take over. A database that is down or
 //! too far behind is reported as unfit, and the manager doesn't choose it.
 
+use ha_lab_sim::{LocalTime, Outbox};
+
 use crate::ha::manager::Agent as Options;
 use crate::ha::manager::registry::{Order, Registry};
 use crate::ha::master_standby::DataNode;
 use crate::ha::message::Timer;
 use crate::ha::note::{AgentNote, Note};
 use crate::ha::system::Ha;
-use crate::sim::{LocalTime, Outbox};
 
 /// The state of a database process under an agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

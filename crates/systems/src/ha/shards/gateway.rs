@@ -13,6 +13,7 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ha_lab_sim::{Input, Lane, LocalTime, MachineId, Micros, Outbox};
 use litemap::LiteMap;
 
 use super::spread::Readers;
@@ -24,7 +25,6 @@ use crate::ha::message::{Answer, Message, Op, OpKind, RequestId, Timer};
 use crate::ha::note::{Note, Stale};
 use crate::ha::pool::Outlier;
 use crate::ha::system::Ha;
-use crate::sim::{Input, Lane, LocalTime, MachineId, Micros, Outbox};
 
 /// The load balancer of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -10,6 +10,8 @@
 //! Writes and consistent reads always go to the owner, and are unaffected. There are no active health checks: the
 //! balancer learns from the manager whether a worker is alive, and ejection bridges the time until its lease expires.
 
+use ha_lab_sim::Outbox;
+
 use crate::ha::config::Config;
 use crate::ha::limits::KEYS;
 use crate::ha::manager::Spread;
@@ -17,7 +19,6 @@ use crate::ha::message::{Op, RequestId, Timer};
 use crate::ha::note::Note;
 use crate::ha::pool::{Candidate, Ejection, Outlier, Picker, most_ejected, try_dice};
 use crate::ha::system::Ha;
-use crate::sim::Outbox;
 
 /// A balancer's state for distributing reads over replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -15,6 +15,9 @@ mod supervised;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ha_lab_sim::{Input, Lane, LocalTime, MachineId, Micros, Outbox, Ticket};
+use shutdown::Shutdown;
+
 use super::agent::Agent;
 use crate::ha::config::Config;
 use crate::ha::durable::{Durable, Write};
@@ -25,8 +28,6 @@ use crate::ha::master_standby::{DataNode, Wish};
 use crate::ha::message::{Answer, Command, Message, NodeTimer, Pos, Timer};
 use crate::ha::note::StepDown;
 use crate::ha::system::Ha;
-use crate::sim::{Input, Lane, LocalTime, MachineId, Micros, Outbox, Ticket};
-use shutdown::Shutdown;
 
 /// A worker of a sharded cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

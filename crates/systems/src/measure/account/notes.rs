@@ -1,5 +1,7 @@
 //! Updates a shard's metrics from the processes' trace notes.
 
+use ha_lab_sim::{MachineId, SimTime, Status};
+
 use super::super::books::{Books, Failover};
 use super::super::promotions::Promotion;
 use super::super::service::{READS, WRITES};
@@ -9,7 +11,6 @@ use crate::ha::cluster::{raft, zab};
 use crate::ha::limits::SEATS;
 use crate::ha::message::{OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{AgentNote, Note, Outcome, StepDown};
-use crate::sim::{MachineId, SimTime, Status};
 
 impl Account {
     pub(in super::super) fn note(&mut self, at: SimTime, machine: MachineId, note: &Note, books: &mut Books) {

@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Fault, MachineId, Micros, Origin, SimTime, Status};
+
 use super::super::books::Books;
 use super::super::faults::FaultRef;
 use super::super::incident::{Cause, Incident, Remedy};
@@ -13,7 +15,6 @@ use super::{Account, Open};
 use crate::ha::config::ReplicationMode;
 use crate::ha::message::Command;
 use crate::ha::{Ha, Part};
-use crate::sim::{Fault, MachineId, Micros, Origin, SimTime, Status};
 
 impl Account {
     pub(super) fn data_index(&self, machine: MachineId) -> Option<usize> {

@@ -1,12 +1,13 @@
 //! Tests of the metrics for lost writes and stale reads.
 
+use ha_lab_sim::Fault;
+
 use super::tale::{A, B, C, Tale, config, ms, pos};
 use crate::ha::cluster::raft;
 use crate::ha::config::Decision;
 use crate::ha::message::{OpKind, Pos, RequestId};
 use crate::ha::note::{Note, Outcome, StepDown};
 use crate::measure::{Reads, Share, Writes};
-use crate::sim::Fault;
 
 fn tale() -> Tale {
     Tale::new(config(1))
@@ -254,6 +255,6 @@ fn long_histories_are_counted_exactly() {
     tale.promoted(40_000, B, 2, pos(1, 12_345));
     assert_eq!(writes(&tale).lost, 30_000 - 12_345);
     let note = Note::BecameMaster { epoch: 2, base: pos(1, 8_191), logs_read: 1 };
-    crate::sim::Sink::event(&mut short, ms(40_000), 0, &crate::sim::Event::Note { machine: B, lane: 0, note });
+    ha_lab_sim::Sink::event(&mut short, ms(40_000), 0, &ha_lab_sim::Event::Note { machine: B, lane: 0, note });
     assert_eq!(short.figures(ms(50_000)).writes.lost, 30_000 - 8_191);
 }

@@ -1,10 +1,11 @@
 //! Tests of when the service counts as down, and of each outage's cause and phases.
 
+use ha_lab_sim::{Fault, SimTime, Status};
+
 use super::tale::{A, B, C, Tale, config, ms, pos};
 use crate::ha::message::{Command, OpKind};
 use crate::ha::note::{FencedBy, Note, Outcome};
 use crate::measure::{Budget, Cause, Live, Phases, State};
-use crate::sim::{Fault, SimTime, Status};
 
 fn tale() -> Tale {
     Tale::new(config(1))
@@ -476,7 +477,7 @@ fn an_outage_without_any_reason_in_the_trace_is_unknown() {
 fn what_a_fencing_device_does_is_not_a_fault() {
     let mut tale = tale();
     tale.served_but(9000, &[(5000, 6000)]);
-    tale.event(4990, crate::sim::Event::Fault { origin: crate::sim::Origin::Process, fault: Fault::PowerLoss(A) });
+    tale.event(4990, ha_lab_sim::Event::Fault { origin: ha_lab_sim::Origin::Process, fault: Fault::PowerLoss(A) });
     assert_eq!(tale.ledger().incidents()[0].cause, Cause::Unknown);
 }
 
@@ -531,11 +532,11 @@ fn a_clone_goes_on_as_the_original_does() {
             if order == cut {
                 resumed = Some(straight.clone());
             }
-            crate::sim::Sink::event(&mut straight, *at, order as u64, event);
+            ha_lab_sim::Sink::event(&mut straight, *at, order as u64, event);
         }
         let mut resumed = resumed.unwrap();
         for (order, (at, event)) in events.iter().enumerate().skip(cut) {
-            crate::sim::Sink::event(&mut resumed, *at, order as u64, event);
+            ha_lab_sim::Sink::event(&mut resumed, *at, order as u64, event);
         }
         assert_eq!(straight, resumed);
     }

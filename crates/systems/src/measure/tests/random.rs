@@ -2,6 +2,10 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{
+    Dice, Domain, Event, Fault, LinkSpec, MachineId, MachineSpec, Origin, SimTime, Sink, Status, Wire, World, WorldSpec,
+};
+
 use super::recount::System;
 use super::tale::{Tale, cluster, config};
 use crate::ha::cluster::registry;
@@ -11,9 +15,6 @@ use crate::ha::note::{Note, Outcome, StepDown};
 use crate::ha::{Config, Ha, Layout};
 use crate::measure::{Ledger, MeansByRemedy, Phases, Remedy};
 use crate::often::seeds;
-use crate::sim::{
-    Dice, Domain, Event, Fault, LinkSpec, MachineId, MachineSpec, Origin, SimTime, Sink, Status, Wire, World, WorldSpec,
-};
 
 /// Computes the metrics both ways after some of the events, and compares them.
 fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: usize) {

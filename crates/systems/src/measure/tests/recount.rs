@@ -5,6 +5,7 @@ mod logs;
 mod manager;
 mod system;
 
+use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime, Status};
 pub use system::System;
 
 use crate::ha::config::{Fallback, ReplicationMode};
@@ -13,7 +14,6 @@ use crate::ha::message::{Brief, Command, InSync, Kind, OpKind, Pos, Refusal, Req
 use crate::ha::note::{Note, Outcome};
 use crate::ha::{Config, Ha, Part};
 use crate::measure::{NodeFigures, Reads, Writes};
-use crate::sim::{Event, Fault, MachineId, Origin, SimTime, Status};
 
 /// Everything that has happened to one shard, in order.
 struct Recount<'a> {

@@ -1,11 +1,12 @@
 //! Tests of which nodes are able to acknowledge writes.
 
+use ha_lab_sim::Status;
+
 use super::tale::{A, B, C, Tale, config, ms};
 use crate::ha::config::{Fallback, Lease, ReplicationMode};
 use crate::ha::message::{InSync, Pos, RequestId};
 use crate::ha::note::{Note, StepDown};
 use crate::measure::SplitBrain;
-use crate::sim::Status;
 
 fn tale(mode: ReplicationMode, fallback: Fallback) -> Tale {
     let mut config = config(1);

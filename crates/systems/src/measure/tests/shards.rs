@@ -1,11 +1,12 @@
 //! Tests of a cluster's metrics, where each shard is a separate service with an owner assigned by the manager.
 
+use ha_lab_sim::{Fault, Sink, Status};
+
 use super::tale::{A, B, C, Tale, cluster, config, ms, pos};
 use crate::ha::cluster::registry;
 use crate::ha::message::{OpKind, Pos, RequestId};
 use crate::ha::note::{FencedBy, Note, Outcome, StepDown};
 use crate::measure::{Cause, Elections, Live, Phases, State, Stretch};
-use crate::sim::{Fault, Sink, Status};
 
 /// Two shards: A is the owner of the first, B of the second.
 fn tale() -> Tale {

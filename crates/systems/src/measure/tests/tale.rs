@@ -1,5 +1,8 @@
 //! A builder for scripted traces. Times are in milliseconds, and events may be added in any order.
 
+use ha_lab_sim as sim;
+use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime, Sink, Status};
+
 use crate::ha::cluster::{
     Claim, ClusterConfig, EnsembleConfig, ManagerLease, Protocol, Reads, Wire, Workers, raft, registry,
 };
@@ -11,8 +14,6 @@ use crate::ha::message::{Brief, Kind, OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{FencedBy, Note, Outcome};
 use crate::ha::{Config, Ha, Layout};
 use crate::measure::Ledger;
-use crate::sim;
-use crate::sim::{Event, Fault, MachineId, Origin, SimTime, Sink, Status};
 
 pub const A: MachineId = MachineId::from_index(0);
 pub const B: MachineId = MachineId::from_index(1);

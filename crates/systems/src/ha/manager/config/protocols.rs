@@ -1,11 +1,11 @@
 //! Options of Raft and Zab as scenarios write them, and their conversion to each protocol's configuration.
 
+use ha_lab_sim::{MachineId, Micros};
 use serde::{Deserialize, Serialize};
 
 use super::Wire;
 use crate::ha::manager::{raft, zab};
 use crate::ha::options::{Field, HOUR, HasOptions, MS, SECOND, count, flag, is_off, ms, part};
-use crate::sim::{MachineId, Micros};
 
 /// Options of Raft.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

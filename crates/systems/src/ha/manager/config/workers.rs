@@ -1,6 +1,7 @@
 //! Options of the workers and masters that hold leases at a manager, shared by the scenario format and the running
 //! processes.
 
+use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use super::Manager;
@@ -9,7 +10,6 @@ use crate::ha::limits;
 use crate::ha::manager::tree::Recipe;
 use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, is_off, ms, part, seconds, up_to};
 use crate::ha::pool::{Ejection, Strategy};
-use crate::sim::Micros;
 
 /// The workers of a cluster, which hold the data in shards. The manager assigns each shard's owner.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

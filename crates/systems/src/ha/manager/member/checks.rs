@@ -3,7 +3,7 @@
 //! Heartbeats don't reset its timer. The timer fires every one to two heartbeat timeouts, and the follower campaigns if its last
 //! contact is then older than one. Instead of simulating the checks that pass, the member computes the first one that would fail.
 
-use crate::sim::{Dice, Domain, LocalTime, MachineId, Micros};
+use ha_lab_sim::{Dice, Domain, LocalTime, MachineId, Micros};
 
 /// The schedule of one follower's checks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -1,5 +1,7 @@
 //! Read-only accessors of a member, for the visualization, target selection, tests, and its own replies.
 
+use ha_lab_sim::MachineId;
+
 use super::super::disk::MemberDisk;
 use super::super::entries::LogRef;
 use super::super::raft;
@@ -11,7 +13,6 @@ use crate::ha::Trouble;
 use crate::ha::config::Config;
 use crate::ha::inspect::Role;
 use crate::ha::message::{Pos, Standing, Timer};
-use crate::sim::MachineId;
 
 /// The protocol core of a member.
 #[derive(Clone, Copy, Debug)]

@@ -4,13 +4,14 @@
 //! leader, they are queued until there is one. This member answers the client when it has applied the write, or after
 //! etcd's request timeout (`config.go`, `ReqTimeout`).
 
+use ha_lab_sim::{LocalTime, Micros, Outbox};
+
 use super::super::raft::{Config, Input};
 use super::super::service::Cmd;
 use super::{Asked, Core, Member};
 use crate::ha::limits::UNACKNOWLEDGED;
 use crate::ha::message::{Answer, Op, Pos, Timer};
 use crate::ha::system::Ha;
-use crate::sim::{LocalTime, Micros, Outbox};
 
 /// The part of the request timeout for queueing, computation and disk latency. Two election timeouts are added.
 const QUEUES_US: Micros = 5_000_000;

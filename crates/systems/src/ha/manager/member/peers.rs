@@ -1,8 +1,9 @@
 //! Tracks which members a leader is connected to. etcd rejects a membership change that could lose the quorum
 //! (`--strict-reconfig-check`; `etcdserver/server.go`, `mayAddMember` and `mayRemoveMember`).
 
+use ha_lab_sim::{LocalTime, MachineId, Micros};
+
 use super::super::raft::{Busy, Change, Members};
-use crate::sim::{LocalTime, MachineId, Micros};
 
 /// How long a connection may be silent before it counts as down (`rafthttp.ConnReadTimeout`).
 const READ_TIMEOUT_US: Micros = 5_000_000;

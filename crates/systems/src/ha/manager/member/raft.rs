@@ -3,6 +3,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{self as sim, LocalTime, MachineId, Micros, Outbox};
+
 use super::super::config::Wire;
 use super::super::entries::place;
 use super::super::raft::{
@@ -20,7 +22,6 @@ use crate::ha::limits::FOLD_EVERY;
 use crate::ha::message::{Answer, Message, Pos, Refusal, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::system::Ha;
-use crate::sim::{self, LocalTime, MachineId, Micros, Outbox};
 
 /// The Raft core and the state needed to embed it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -22,6 +22,7 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
 use litemap::LiteMap;
 
 use super::super::config::{Protocol, Wire};
@@ -31,12 +32,10 @@ use super::super::registry::{
 use super::super::service::{Cmd, Decree};
 use super::super::tree::{Look, Path, Tree, Watches};
 use super::{Core, Member};
-use crate::ha::Trouble;
 use crate::ha::limits::{ORDERS, WATCH_HISTORY};
 use crate::ha::message::{self, Message as Any, Pos};
-use crate::ha::note;
 use crate::ha::system::Ha;
-use crate::sim::{LocalTime, MachineId, Micros, Outbox};
+use crate::ha::{Trouble, note};
 
 /// How often etcd's lessor checks for expired leases (`lease/lessor.go`: 500 ms). A lease can expire at any time
 /// between two checks, so one random delay in this range is equivalent to simulating them.

@@ -3,10 +3,11 @@
 //! All of a client's requests wait until its session is open. When the member stops serving or the connection closes,
 //! the client must open a session elsewhere. Opening takes `session_us`; if that is 0, clients need no sessions.
 
+use ha_lab_sim::{LocalTime, MachineId, Outbox};
+
 use super::{Asked, Core, Member};
 use crate::ha::message::{Answer, Op, RequestId, Timer};
 use crate::ha::system::Ha;
-use crate::sim::{LocalTime, MachineId, Outbox};
 
 /// A request's ID, attempt number and operation.
 pub(super) type Arrived = (RequestId, u8, Op);

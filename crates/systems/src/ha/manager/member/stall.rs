@@ -6,9 +6,10 @@
 //! Only syncs that take longer than a heartbeat interval block the member here. Shorter ones would delay a message by a few
 //! milliseconds, and change no election.
 
+use ha_lab_sim::{LocalTime, MachineId, Micros};
+
 use super::super::raft::{Config, Message, Timer, Timing};
 use super::super::service::Cmd;
-use crate::sim::{LocalTime, MachineId, Micros};
 
 /// The most messages that wait for a sync. Raft tolerates the loss of the others.
 const HELD: usize = 256;

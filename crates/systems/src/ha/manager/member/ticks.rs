@@ -5,8 +5,9 @@
 //! timeout is drawn on each role change (`raft.go`, `resetRandomizedElectionTimeout`) and kept until the next. This
 //! determines how often a member campaigns just before the others would vote for it.
 
+use ha_lab_sim::{Dice, Domain, LocalTime, MachineId, Micros};
+
 use super::super::raft::{Timer, Timing};
-use crate::sim::{Dice, Domain, LocalTime, MachineId, Micros};
 
 /// How long a member that has just started waits for connections to its peers (`rafthttp.ConnReadTimeout`).
 const CONNECTS_WITHIN_US: Micros = 5_000_000;

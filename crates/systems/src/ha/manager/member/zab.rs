@@ -3,6 +3,8 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{self as sim, LocalTime, MachineId, Outbox};
+
 use super::super::service::{Cmd, Ensemble, State};
 use super::super::zab::{Config, Durable, Effect, Input, Note as Said, Outbox as Effects, Refusal, Why, Zab, Zxid};
 use super::{Asked, Core, Member, Reign, Waiting};
@@ -10,7 +12,6 @@ use crate::ha::durable::Write;
 use crate::ha::message::{Answer, Message, Pos, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::system::Ha;
-use crate::sim::{self, LocalTime, MachineId, Outbox};
 
 /// The core.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

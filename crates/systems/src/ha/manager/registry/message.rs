@@ -4,11 +4,11 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{MachineId, Words};
 use serde::Serialize;
 
 use super::{Logs, Order, Outcome, Registry, Revision};
 use crate::ha::manager::tree;
-use crate::sim::{MachineId, Words};
 
 /// Identifies a client's command, so that the reply can be matched to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -47,14 +47,14 @@ mod registrar;
 mod tests;
 mod ttl;
 
+use std::rc::Rc;
+
 pub use changes::changes;
 pub use message::{Ask, Message, Timer};
 pub use note::Note;
 pub use order::Outcome;
 pub use registrar::{News, Registrar};
 pub use ttl::ttl_us;
-
-use std::rc::Rc;
 
 use super::{Protocol, tree};
 use crate::ha::config::{Config, Durability, Fallback, Replication, ReplicationMode};

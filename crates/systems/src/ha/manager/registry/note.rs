@@ -1,12 +1,12 @@
 //! Trace notes about the registry. Only the ensemble's leader logs a change when it applies it, although a new leader
 //! may repeat the old one's last notes. Workers and balancers log the events of their own sessions.
 
+use ha_lab_sim::{MachineId, Micros, Words};
 use serde::Serialize;
 
 use super::Revision;
 use crate::ha::entry::InSync;
 use crate::ha::manager::tree::{self, Change, Event};
-use crate::sim::{MachineId, Micros, Words};
 
 /// A trace note about the registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

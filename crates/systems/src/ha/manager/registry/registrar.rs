@@ -23,6 +23,8 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
+
 use super::{Logs, Message, Note, Order, Outcome, Registry, Revision, Timer, ttl_us};
 use crate::ha::config::Config;
 use crate::ha::limits::LEASE_ROUNDS;
@@ -30,7 +32,6 @@ use crate::ha::manager::tree::{Look, Path};
 use crate::ha::message::{self, Message as Any};
 use crate::ha::note;
 use crate::ha::system::Ha;
-use crate::sim::{Input, LocalTime, MachineId, Outbox};
 
 /// Unanswered keep-alives after which the client switches to another member.
 const SILENT: u8 = 2;

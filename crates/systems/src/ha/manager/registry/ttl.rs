@@ -1,8 +1,9 @@
 //! The effective TTL of a lease: the requested value, within the manager's bounds.
 
+use ha_lab_sim::Micros;
+
 use crate::ha::config::Config;
 use crate::ha::manager::{Protocol, raft};
-use crate::sim::Micros;
 
 /// Returns the TTL that the manager grants to a lease or session.
 ///

@@ -36,14 +36,13 @@ mod recipe;
 mod tests;
 mod watches;
 
-pub use path::{Path, Word};
-pub use recipe::{Contender, Recipe};
-pub use watches::{Event, Watches};
-
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+pub use path::{Path, Word};
+pub use recipe::{Contender, Recipe};
 use serde::Serialize;
+pub use watches::{Event, Watches};
 
 use super::registry::{Registry, Revision};
 use crate::ha::config::Config;

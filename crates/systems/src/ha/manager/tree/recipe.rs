@@ -14,12 +14,13 @@
 //! Two workers can briefly both believe that they are coordinator, like the owners of a shard: a session ends at the
 //! manager first, and at the worker only when its own clock expires it or it is told.
 
+use ha_lab_sim::{Input, MachineId, Outbox};
+
 use super::super::registry::{Message, News, Note, Order, Outcome, Registrar, Timer};
 use super::{Event, Found, Look, Mode, Op, Path, Session};
 use crate::ha::message::{self, Message as Any};
 use crate::ha::note;
 use crate::ha::system::Ha;
-use crate::sim::{Input, MachineId, Outbox};
 
 /// Keep-alives without a reply after which a request is retried.
 const PATIENCE: u8 = 2;

@@ -1,8 +1,9 @@
 //! Tests of operations on one tree, and of how many watchers a deletion wakes.
 
+use ha_lab_sim::MachineId;
+
 use super::{Change, Error, Event, Look, Mode, Op, Path, Session, Tree, Watches};
 use crate::ha::entry::Pos;
-use crate::sim::MachineId;
 
 const A: Session = (0, 1);
 const B: Session = (1, 1);

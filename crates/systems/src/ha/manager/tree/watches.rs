@@ -4,10 +4,10 @@
 
 use std::collections::BTreeSet;
 
+use ha_lab_sim::MachineId;
 use serde::Serialize;
 
 use super::{Look, Path, Tree};
-use crate::sim::MachineId;
 
 /// The event that a watch reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

@@ -4,11 +4,12 @@
 //! reassigns its shards at once. Each of the two waits is limited to the failure detection timeout. If the manager can't be
 //! reached in that time, the lease expires as after a crash.
 
+use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
+
 use super::Worker;
 use crate::ha::manager::registry::{Order, Revision};
 use crate::ha::message::{Answer, Message, Timer};
 use crate::ha::system::Ha;
-use crate::sim::{Input, LocalTime, MachineId, Outbox};
 
 /// The phase of an orderly stop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

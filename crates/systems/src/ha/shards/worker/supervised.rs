@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{Input, LocalTime, Outbox};
+
 use super::super::agent::Database;
 use super::Worker;
 use crate::ha::manager::registry::News;
 use crate::ha::message::{Answer, Command, Message, Timer};
 use crate::ha::system::Ha;
-use crate::sim::{Input, LocalTime, Outbox};
 
 impl Worker {
     /// Returns the state of the database process. Without an agent it runs as long as the worker does.

@@ -1,9 +1,10 @@
 //! The reference implementation of which log survives.
 
+use ha_lab_sim::{Event, MachineId, Status};
+
 use super::{Promotion, Recount};
 use crate::ha::config::Decision;
 use crate::ha::note::{Note, StepDown};
-use crate::sim::{Event, MachineId, Status};
 
 impl Recount<'_> {
     /// Returns the newest promotion before an event index.

@@ -1,9 +1,10 @@
 //! The reference implementation of a shard's ownership under a manager.
 
+use ha_lab_sim::Event;
+
 use super::Recount;
 use crate::ha::cluster::registry;
 use crate::ha::note::Note;
-use crate::sim::Event;
 
 impl Recount<'_> {
     /// Returns the shard's initial replicas.

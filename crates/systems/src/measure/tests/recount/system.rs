@@ -1,12 +1,13 @@
 //! The reference implementation of the metrics across all shards.
 
+use ha_lab_sim::{Event, SimTime};
+
 use super::{Recount, Span, concerns, covers, cuts};
 use crate::ha::message::OpKind;
 use crate::ha::note::Outcome;
 use crate::ha::{Config, Ha};
 use crate::measure::responses::Responses;
 use crate::measure::{Availability, Figures, MeansByRemedy, Reads, Response, Share, Writes};
-use crate::sim::{Event, SimTime};
 
 /// Rounds a time to its bucket in the recorder's histogram.
 fn class_of(us: u64) -> u64 {

@@ -1,9 +1,10 @@
 //! Tests of leases, watches and commands while the manager is healthy.
 
+use ha_lab_sim::Fault;
+
 use super::stand::{Lab, Like, MS, S, config};
 use crate::ha::manager::registry::{Note, Revision};
 use crate::ha::message::Command;
-use crate::sim::Fault;
 
 const BOTH: [Like; 2] = [Like::Etcd, Like::Zookeeper];
 

@@ -1,9 +1,10 @@
 //! Tests of clients while the manager has faults, and of which clock expires a lease first.
 
+use ha_lab_sim::{Dice, Domain, Fault, MachineId};
+
 use super::stand::{Lab, Like, MS, S, config};
 use crate::ha::manager::registry::Note;
 use crate::often::seeds;
-use crate::sim::{Dice, Domain, Fault, MachineId};
 
 const BOTH: [Like; 2] = [Like::Etcd, Like::Zookeeper];
 

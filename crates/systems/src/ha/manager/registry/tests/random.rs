@@ -1,9 +1,10 @@
 //! Checks the invariants after each of thousands of random commands: most valid, some delayed, some invalid.
 
+use ha_lab_sim::{Dice, Domain};
+
 use crate::ha::entry::InSync;
 use crate::ha::manager::registry::{Order, Outcome, Registry, UNHEARD};
 use crate::often::seeds;
-use crate::sim::{Dice, Domain};
 
 const ORDERS: usize = 400;
 

@@ -4,22 +4,21 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::{
+    self as sim, Dice, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, Micros, Origin, Outbox,
+    Output, Process, SimTime, System, World, WorldSpec,
+};
+
 use super::super::{Note, Order, Registrar, Registry, Revision};
 use crate::ha::config::{
     ClientConfig, Decision, Detection, Durability, Fallback, Fencing, NodeConfig, Part, Replication, ReplicationMode,
     Router, SilenceLimit, Standby, SystemKind,
 };
 use crate::ha::manager::{
-    Claim, ClusterConfig, EnsembleConfig, ManagerLease, Member, MemberDisk, Protocol, Reads, Wire, Workers,
+    Claim, ClusterConfig, EnsembleConfig, ManagerLease, Member, MemberDisk, Protocol, Reads, Wire, Workers, raft, zab,
 };
-use crate::ha::manager::{raft, zab};
 use crate::ha::message::{Brief, Command, Message, Timer};
-use crate::ha::note;
-use crate::ha::{Config, Durable, Ha, Layout, Write};
-use crate::sim::{
-    self, Dice, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, Micros, Origin, Outbox, Output,
-    Process, SimTime, System, World, WorldSpec,
-};
+use crate::ha::{Config, Durable, Ha, Layout, Write, note};
 
 pub const MS: Micros = 1_000;
 pub const S: Micros = 1_000 * MS;

@@ -1,0 +1,209 @@
+//! Actions and their targets in words: for buttons, for undo and redo, and for why one cannot be done.
+
+use ha_lab_engine::scenario::{Action, Target, Unable};
+use ha_lab_sim::Detail;
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::action::{ANY, Whom};
+use ha_lab_systems::ha::message::Command;
+
+use super::{Lang, Names, about, action_label, length, ppm, problem, times};
+
+/// Whom an action is for: "A", "the master".
+pub fn target(lang: Lang, target: Target) -> String {
+    let numbered = |index: u8| u32::from(index) + 1;
+    match target {
+        Target::Master => lang.texts().target_master.into(),
+        Target::Standby => lang.texts().target_standby.into(),
+        Target::OldMaster => lang.texts().target_old_master.into(),
+        Target::Node(index) => Names::data(index).into(),
+        Target::Witness => "W".into(),
+        Target::Proxy(index) => format!("P{}", numbered(index)),
+        Target::Dns => words!(lang, "the name server", "域名服务器").into(),
+        Target::Fencer => words!(lang, "the fencing device", "隔离设备").into(),
+        Target::Operator => words!(lang, "the operator", "值班人员").into(),
+        Target::Balancer(index) => format!("L{}", numbered(index)),
+        Target::Member(index) => format!("M{}", numbered(index)),
+        Target::Leader => words!(lang, "the manager's leader", "集群管理器的领导者").into(),
+        Target::Storage => words!(lang, "the shared storage", "共享存储").into(),
+        Target::Sentinel(index) => {
+            let number = numbered(index);
+            say!(lang, "Sentinel {number}", "哨兵 {number}")
+        }
+        Target::Site(index) => {
+            let number = numbered(index);
+            say!(lang, "site {number}", "站点 {number}")
+        }
+    }
+}
+
+/// An action with its target and its numbers: "Slow down: A, 10×". No sentence, no full stop.
+pub fn action(lang: Lang, action: &Action) -> String {
+    action_among(lang, action, &Names::PLAIN)
+}
+
+/// The same with the names of a system's machines.
+pub fn action_among(lang: Lang, action: &Action, names: &Names) -> String {
+    let mut done = action.clone();
+    let row = done.row(ANY, ANY);
+    let details =
+        [row.fault.map_or_else(String::new, |fault| amount(lang, fault.detail())), whom(lang, row.whom, names)];
+    let details: Vec<String> = details.into_iter().rev().filter(|details| !details.is_empty()).collect();
+    about(lang, action_label(lang, action).name, &details.join(words!(lang, ", ", "，")))
+}
+
+/// Whom an action is for: "A → B"; nothing if that goes without saying.
+pub(super) fn whom(lang: Lang, whom: Whom<'_>, names: &Names) -> String {
+    let of = |whom: &Target| names.target(lang, *whom);
+    match whom {
+        Whom::Machine(on) | Whom::Node(on) | Whom::Server(on) | Whom::Heir(Some(on)) => of(on),
+        Whom::Way(from, to, both_ways) => format!("{} {} {}", of(from), if both_ways { "↔" } else { "→" }, of(to)),
+        Whom::Link((one, other)) => format!("{} ↔ {}", of(one), of(other)),
+        Whom::Groups(groups) => {
+            let side = |group: &Vec<Target>| {
+                let names: Vec<String> = group.iter().map(of).collect();
+                names.join(words!(lang, ", ", "、"))
+            };
+            let sides: Vec<String> = groups.iter().map(side).collect();
+            sides.join(words!(lang, " | ", " ｜ "))
+        }
+        Whom::Zone(zone) => (u32::from(zone) + 1).to_string(),
+        Whom::Shard(shard) => super::cluster::shard(lang, shard),
+        Whom::Heir(None) | Whom::Nodes | Whom::Manager | Whom::Clients | Whom::Client | Whom::Network => String::new(),
+    }
+}
+
+/// How much: "10×", "+5.00 s".
+pub(super) fn amount(lang: Lang, detail: Detail<Ha>) -> String {
+    let sign = |number: i64| if number < 0 { "−" } else { "+" };
+    match detail {
+        Detail::Number("permille", permille) => times(permille.unsigned_abs()),
+        Detail::Command(Command::Load(permille)) => times(permille.into()),
+        Detail::Number("ppm", share) => ppm(lang, share as u32),
+        Detail::Number("ppb", ppb) => format!("{}{}", sign(ppb), ppm(lang, (ppb.unsigned_abs() / 1_000) as u32)),
+        Detail::Number(_, us) => format!("{}{}", sign(us), length(lang, us.unsigned_abs())),
+        Detail::Numbers([(_, latency_us), (_, jitter_us)]) => {
+            format!("{} ± {}", length(lang, latency_us.into()), length(lang, jitter_us.into()))
+        }
+        Detail::None | Detail::Switch(..) | Detail::Groups(_) | Detail::Command(_) => String::new(),
+    }
+}
+
+/// Why an action cannot be done, as a sentence.
+pub fn unable(lang: Lang, why: &Unable) -> String {
+    unable_among(lang, why, &Names::PLAIN)
+}
+
+/// The same with the names of a system's machines.
+pub fn unable_among(lang: Lang, why: &Unable, names: &Names) -> String {
+    let of = |whom: Target| names.target(lang, whom);
+    let text = match why {
+        Unable::NoSuchMachine(whom) => {
+            let whom = of(*whom);
+            say!(lang, "This system has no such machine: {whom}.", "该系统中没有这台机器：{whom}。")
+        }
+        Unable::NobodyIs(whom) => {
+            let whom = of(*whom);
+            say!(lang, "Nobody is {whom} now.", "目前没有{whom}。")
+        }
+        Unable::NotADataNode(whom) => {
+            let whom = of(*whom);
+            say!(lang, "Only a data node can do this, not {whom}.", "此操作只适用于数据节点：{whom} 不是。")
+        }
+        Unable::NotRunning(whom) => {
+            let whom = of(*whom);
+            say!(lang, "Nothing runs on {whom}: start it first.", "{whom} 上没有进程在运行：请先启动它。")
+        }
+        Unable::TooMany(most) => {
+            say!(
+                lang,
+                "One run keeps at most {most} actions by hand: undo some, or start again.",
+                "一次运行最多保留 {most} 个手动操作：请撤销一些，或重新开始。"
+            )
+        }
+        Unable::Stateless => {
+            words!(lang, "In a pool nobody is master, and nothing is stored.", "节点池中没有主节点，也不存储数据。")
+                .into()
+        }
+        Unable::NoBalancer => words!(lang, "This system has no balancer.", "该系统中没有负载均衡器。").into(),
+        Unable::IsMaster(whom) => {
+            let whom = of(*whom);
+            say!(lang, "{whom} is master already.", "{whom} 已经是主节点。")
+        }
+        Unable::NoBackup(whom) => {
+            let whom = of(*whom);
+            say!(lang, "{whom} has no backup that could be restored.", "{whom} 没有可供恢复的备份。")
+        }
+        Unable::SoAlready => {
+            words!(lang, "This would change nothing: it is already so.", "无需操作：现在已经是这样。").into()
+        }
+        Unable::MembersElect => words!(
+            lang,
+            "The members elect their leader: crash the present one, or let it hand over.",
+            "领导者由成员选举产生：可以让现任领导者宕机，或让它交出角色。"
+        )
+        .into(),
+        Unable::ManagerDecides => words!(
+            lang,
+            "The manager decides who is master: take the master down, or let it hand over.",
+            "主节点由集群管理器决定：可以让主节点宕机，或让它交出角色。"
+        )
+        .into(),
+        Unable::IsAMember(whom) => {
+            let whom = of(*whom);
+            say!(
+                lang,
+                "{whom} belongs to the ensemble already: remove it first.",
+                "{whom} 已是集群管理器的成员：请先将其移除。"
+            )
+        }
+        Unable::NotAServer(whom) => {
+            let whom = of(*whom);
+            say!(lang, "{whom} is not a server of the manager.", "{whom} 不是集群管理器的服务器。")
+        }
+        Unable::CannotStandAlone(whom) => {
+            let whom = of(*whom);
+            say!(
+                lang,
+                "{whom} cannot go on alone: only a member like etcd's can that has its data.",
+                "{whom} 无法单独继续运行：只有类似 etcd、数据还在的成员才可以。"
+            )
+        }
+        Unable::NoManager => words!(
+            lang,
+            "This system has no manager that workers could join.",
+            "该系统没有集群管理器，工作节点无处加入。"
+        )
+        .into(),
+        Unable::NoSuchShard(shard) => {
+            let number = u32::from(*shard) + 1;
+            say!(lang, "This system has no shard {number}.", "该系统中没有分片 {number}。")
+        }
+        Unable::ShardHasOwner(shard) => {
+            let number = u32::from(*shard) + 1;
+            say!(
+                lang,
+                "Shard {number} has an owner: there is no loss to accept.",
+                "分片 {number} 有归属节点：无需放弃数据。"
+            )
+        }
+        Unable::NobodyToOwn(shard) => {
+            let number = u32::from(*shard) + 1;
+            say!(
+                lang,
+                "No worker is registered that could own shard {number}: start one first.",
+                "没有已登记的工作节点可以接管分片 {number}：请先启动一个。"
+            )
+        }
+        Unable::NoSuchZone(zone) => {
+            let zone = u32::from(*zone) + 1;
+            say!(lang, "This system has no zone {zone}.", "该系统中没有可用区 {zone}。")
+        }
+        Unable::SameMachine => words!(lang, "Both ends are the same machine.", "两端是同一台机器。").into(),
+        Unable::OutOfRange(what) => {
+            let (path, expected) = (&what.path, problem::expected(lang, &what.expected));
+            say!(lang, "{path}: expected {expected}.", "{path}：应为 {expected}。")
+        }
+        Unable::Groups => words!(lang, "A partition has two to four groups.", "网络分区应有二到四个分组。").into(),
+    };
+    names.finish(lang, text)
+}

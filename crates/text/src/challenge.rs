@@ -1,0 +1,75 @@
+//! The words around challenges and their judge.
+
+use ha_lab_study::judge::Unfit;
+
+use super::texts::texts;
+use super::{Lang, count};
+
+texts! {
+    /// Every fixed text about challenges.
+    ChallengeTexts;
+
+    goal: "Goal", "目标";
+    solved_before: "solved", "已解决";
+    change: "Change the system…", "修改系统…";
+    judge: "Judge it", "提交评判";
+    worst: "Show the worst run", "查看最差的一次";
+    worst_explain: "Beside the goal stands what came out in the worst of them. Look at that run, change the system, and try again.", "目标旁列出的是其中最差一次的结果。先看看那一次发生了什么，再修改系统重试。";
+    share: "The address of this page now leads to your solution: pass it on, or try with fewer machines.", "当前页面的网址就是你的答案，可以直接分享；也可以试试用更少的机器。";
+}
+
+impl Lang {
+    /// The texts about challenges.
+    pub fn challenge(self) -> &'static ChallengeTexts {
+        match self {
+            Self::En => &ChallengeTexts::EN,
+            Self::Zh => &ChallengeTexts::ZH,
+        }
+    }
+}
+
+/// What the judge has found.
+pub fn judged(lang: Lang, failed: u64, worlds: u64) -> String {
+    match failed {
+        0 => say!(lang, "Solved: the goal is kept in all of {worlds} runs.", "已解决：{worlds} 次运行全部达到目标。"),
+        _ => say!(
+            lang,
+            "Not yet: it is missed in {failed} of {worlds} runs.",
+            "还没有：{worlds} 次运行中有 {failed} 次未达到目标。"
+        ),
+    }
+}
+
+/// What was found instead of what is asked for.
+pub fn instead(lang: Lang, found: &str) -> String {
+    say!(lang, " (was {found})", "（实际：{found}）")
+}
+
+/// How many machines there may be, and are.
+pub fn machines(lang: Lang, most: usize, has: usize) -> String {
+    let (most, has) = (count(most as u64), count(has as u64));
+    say!(lang, "Machines: at most {most} (now {has})", "机器：至多 {most} 台（现有 {has} 台）")
+}
+
+/// Why a solution is not even tried.
+pub fn unfit(lang: Lang, why: &Unfit) -> String {
+    match why {
+        Unfit::NoChallenge => words!(lang, "This step is no challenge.", "这一步不是挑战。").into(),
+        Unfit::Machines { has, most } => say!(
+            lang,
+            "This system has {has} machines; at most {most} are allowed.",
+            "这个系统有 {has} 台机器，最多允许 {most} 台。"
+        ),
+        Unfit::Other { field } => say!(
+            lang,
+            "This is another kind of system: it has no “{field}”, which is what may be changed here.",
+            "这是另一类系统：它没有本挑战允许修改的“{field}”。"
+        ),
+        Unfit::Invalid(_) => words!(
+            lang,
+            "These settings do not go together with the faults and users of this challenge.",
+            "这些设置与本挑战中的故障和用户请求不兼容。"
+        )
+        .into(),
+    }
+}

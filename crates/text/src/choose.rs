@@ -1,0 +1,372 @@
+//! Which design fits, in both languages: on the page, and on the command line in English.
+
+use ha_lab_engine::scenario::{Fallback, Text};
+use ha_lab_sim::Micros;
+use ha_lab_study::choose::{Blow, Design, Lack, Loss, Mode, Needs, Product, Replication, Seen, Verdict, Way, Weak};
+use ha_lab_theory::Share;
+
+use super::texts::texts;
+use super::{Lang, duration, evaluate, numbers, predict};
+
+texts! {
+    /// The fixed texts of a choice.
+    ChooseTexts;
+
+    nav: "Choose", "选型";
+    page_title: "HA Lab: choose an architecture", "高可用实验室：选择架构";
+    title: "Which architecture fits?", "哪种架构合适？";
+    explain: "Answer the questions, and the lab simulates every design that your product supports: the master crashes, a zone fails, the network splits, two machines fail.", "回答这些问题后，实验室会模拟你的产品支持的每种方案：主节点宕机、可用区故障、网络分区、两台机器同时或先后故障。";
+    loss: "Of what was confirmed, what may be lost?", "已确认的写入，可以丢多少？";
+    outage: "How long may one failure keep it down?", "一次故障最多可以停多久？";
+    on_call: "Is somebody on call, day and night?", "有没有人昼夜值班？";
+    zones: "Over how many zones can it be spread?", "可以分布在几个可用区？";
+    machines: "How many machines may it take?", "最多用几台机器？";
+    has: "What is there already?", "手头已经有什么？";
+    nothing: "Nothing", "没有";
+    yes: "Yes", "有";
+    no: "No", "没有";
+    mttf: "A machine is up for", "单台机器平均运行";
+    mttr: "Its repair takes", "单台机器平均修复";
+    play: "Play all designs", "演练所有方案";
+    again: "The answers have changed since. This was played before.", "回答已经改变，以下是之前演练的结果。";
+
+    fits: "These fit", "合适的方案";
+    none: "Nothing fits all of this. The nearest is below, with what it lacks.", "没有方案满足全部条件。下面是最接近的一种，以及它缺什么。";
+    near: "This one nearly fits", "差一点的方案";
+    crash: "The master dies", "主节点宕机";
+    zone: "A zone fails", "可用区故障";
+    split: "The network splits", "网络分区";
+    double_fault: "Double fault", "双重故障";
+    replication: "Replication", "复制方式";
+    fallback: "Too few replicas", "副本不足时";
+    note: "Note", "注意";
+    year: "Predicted year", "预计全年";
+    count: "Machines", "机器";
+    weak: "Weak point", "弱点";
+    lacks: "Why not", "原因";
+    open: "Open in the lab", "在实验室打开";
+    open_double_fault: "Open the double fault", "查看双重故障";
+    all: "Everything that was played", "全部演练结果";
+    design: "Design", "方案";
+
+    backwards: "Backwards: what does this availability ask for?", "反过来：这个可用性需要什么？";
+    backwards_explain: "The longest failover, from the failure until another serves, noticing it included. Machines fail by themselves; zones, releases and mistakes come on top.", "允许的最长故障切换时间，从故障发生到新节点开始服务，包括发现故障的时间。这里只算机器各自故障，可用区故障、发布和失误另计。";
+    one_enough: "one is enough", "一个即可";
+    majority: "a majority is needed", "需要多数派";
+    impossible: "not enough, however fast", "再快也不够";
+    anything: "as long as it likes", "不限";
+    repaired: "until it is repaired", "直到修好";
+    premises: "Timings are the defaults of the named systems, and disks survive a crash. The master is cut off a second before it crashes, so its standbys lag behind. In a double fault, a standby crashes before the master or with it, and only the standby returns. Double faults rule out a design only if nothing may be lost. Each fault runs with three seeds, and the worst result counts.", "时间参数取自所列系统的默认值，并假定宕机后磁盘完好。主节点宕机前一秒先与备节点断开，使备节点落后。双重故障指一个备节点先于主节点或与主节点同时宕机，之后只有备节点恢复；只有要求零丢失时，才会因此排除某个方案。每种故障用三个随机种子模拟，取最坏结果。";
+    year_explain: "The predicted year counts only failures of data nodes, with each design's own failover time and the number of nodes that its writes need. Proxies, witnesses, Sentinels and Patroni's etcd never fail in it. The Numbers calculator uses the failover time that you enter, and its pairs never wait for a standby, so its results differ.", "“预计全年”只计算数据节点的故障，采用各方案自己的故障转移时间和写入所需的节点数，并假定代理、见证节点、哨兵和 Patroni 的 etcd 不出故障。“可用性计算”采用你填写的故障转移时间，其主备模型的写入也从不等待备节点，因此结果不同。";
+}
+
+impl Lang {
+    /// The fixed texts of a choice.
+    pub fn choose(self) -> &'static ChooseTexts {
+        match self {
+            Self::En => &ChooseTexts::EN,
+            Self::Zh => &ChooseTexts::ZH,
+        }
+    }
+}
+
+/// What may be lost.
+pub fn loss(lang: Lang, loss: Loss) -> &'static str {
+    match loss {
+        Loss::Nothing => words!(lang, "Nothing", "一点也不能丢"),
+        Loss::Moment => words!(lang, "The last few seconds", "最后几秒"),
+        Loss::Anything => words!(lang, "It does not matter", "无所谓"),
+    }
+}
+
+/// A product, by its own name.
+pub fn product(lang: Lang, product: Product) -> &'static str {
+    match product {
+        Product::Postgres => "PostgreSQL",
+        Product::MySql => "MySQL",
+        Product::Redis => "Redis",
+        Product::MongoDb => "MongoDB",
+        Product::Etcd => words!(lang, "etcd or Kubernetes", "etcd 或 Kubernetes"),
+        Product::ZooKeeper => "ZooKeeper",
+    }
+}
+
+/// What a design is.
+pub fn design(lang: Lang, design: &Design) -> &'static str {
+    match design.name {
+        "single" => words!(lang, "One machine that is repaired", "单台机器，坏了就修"),
+        "operator" => words!(lang, "A pair, and a human who switches over", "一主一备，由人切换"),
+        "keepalived" => words!(lang, "A pair with keepalived (VRRP)", "一主一备，用 keepalived（VRRP）切换"),
+        "pacemaker" => {
+            words!(lang, "A pair with Pacemaker, which shoots the old master", "一主一备，Pacemaker 先关掉旧主节点")
+        }
+        "witness" => words!(lang, "A MySQL pair and a witness that votes", "MySQL 一主一备，加一个见证节点投票"),
+        "redis-sentinel" => words!(lang, "Redis with three Sentinels", "Redis 与三个哨兵"),
+        "patroni" => words!(lang, "PostgreSQL with Patroni, asynchronous", "PostgreSQL 与 Patroni，异步复制"),
+        "patroni-sync" => words!(lang, "PostgreSQL with Patroni, synchronous", "PostgreSQL 与 Patroni，同步复制"),
+        "group-replication" => words!(lang, "MySQL Group Replication, three members", "MySQL 组复制，三个成员"),
+        "mongodb" => words!(lang, "A MongoDB replica set of three", "MongoDB 副本集，三个成员"),
+        "etcd" => words!(lang, "An etcd cluster of three", "etcd 集群，三个成员"),
+        "etcd-5" => words!(lang, "An etcd cluster of five", "etcd 集群，五个成员"),
+        _ => words!(lang, "A ZooKeeper ensemble of three", "ZooKeeper 集群，三个成员"),
+    }
+}
+
+/// The same in both languages, as the title of its scenario.
+pub fn title(of: &Design) -> Text {
+    Text { en: design(Lang::En, of).into(), zh: design(Lang::Zh, of).into() }
+}
+
+/// The description of the scenario in which the master crashes.
+pub fn story() -> Text {
+    fault_story(Blow::Crash)
+}
+
+/// The description of the scenario with this fault.
+pub fn fault_story(fault: Blow) -> Text {
+    let (en, zh) = match fault {
+        Blow::Crash => (
+            "At 14 s the master is cut off from the other nodes, and a second later it crashes. Any write that it acknowledged in between exists nowhere else.",
+            "第 14 秒，主节点与其他节点的连接中断；一秒后它宕机。这期间它确认的写入，其他节点都没有。",
+        ),
+        Blow::Zone => ("At 15 s the master's zone loses power.", "第 15 秒，主节点所在的可用区断电。"),
+        Blow::Split => (
+            "From 15 s to 75 s the master and a third of the clients are cut off from the rest of the network.",
+            "第 15 秒到第 75 秒，主节点和三分之一的客户端与网络的其余部分隔离。",
+        ),
+        Blow::StandbyThenMaster => (
+            "A standby crashes at 15 s, and the master at 60 s. At 65 s the standby returns, without the writes that it missed.",
+            "备节点在第 15 秒宕机，主节点在第 60 秒宕机。第 65 秒备节点恢复，但缺少宕机期间的写入。",
+        ),
+        Blow::MasterAndStandby => (
+            "From 14 s one standby lags behind. At 15 s the master and another standby crash together. That standby returns at 65 s.",
+            "从第 14 秒起，一个备节点开始落后。第 15 秒，主节点和另一个备节点同时宕机，该备节点在第 65 秒恢复。",
+        ),
+    };
+    Text { en: en.into(), zh: zh.into() }
+}
+
+/// The label and value of each result of a design, in the order in which they are shown.
+pub fn results(lang: Lang, verdict: &Verdict) -> Vec<(&'static str, String)> {
+    let t = lang.choose();
+    // The double faults are simulated without replication lag, so they can lose less than a single crash.
+    let double = |seen: Seen| match (seen.lost, verdict.crash.lost) {
+        (0, 1..) => words!(lang, "loses no more than a single crash", "丢失的写入不多于单点宕机").into(),
+        _ => double_fault(lang, seen),
+    };
+    let rows = [
+        (t.replication, Some(mode(lang, verdict.replication.mode).to_owned())),
+        (t.fallback, fallback(lang, verdict.replication)),
+        (t.crash, Some(seen(lang, verdict.crash))),
+        (t.zone, verdict.zone.map(|zone| seen(lang, zone))),
+        (t.split, verdict.split.map(|split| seen(lang, split))),
+        (t.double_fault, verdict.double_fault.map(|(_, seen)| double(seen))),
+        (t.year, Some(year(lang, verdict.availability))),
+        (t.count, Some(verdict.machines.to_string())),
+    ];
+    rows.into_iter().filter_map(|(label, value)| Some((label, value?))).collect()
+}
+
+fn mode(lang: Lang, mode: Mode) -> &'static str {
+    match mode {
+        Mode::Async => words!(lang, "asynchronous", "异步"),
+        Mode::SemiSync => words!(lang, "semi-synchronous", "半同步"),
+        Mode::Sync => words!(lang, "synchronous", "同步"),
+        Mode::Majority => words!(lang, "majority commit", "多数派提交"),
+        _ => words!(lang, "none", "无"),
+    }
+}
+
+fn fallback(lang: Lang, replication: Replication) -> Option<String> {
+    Some(match replication.fallback? {
+        Fallback::Strict => words!(lang, "writes block", "写入阻塞").into(),
+        Fallback::Degrade { after_us } => {
+            let after = super::length(lang, after_us);
+            say!(lang, "asynchronous after {after}", "{after}后降级为异步")
+        }
+    })
+}
+
+/// The replication mode in one line, with the fallback to asynchronous replication if there is one.
+pub fn replication(lang: Lang, replication: Replication) -> String {
+    let mode = mode(lang, replication.mode);
+    match fallback(lang, replication).filter(|_| replication.async_after_us().is_some()) {
+        Some(fallback) => say!(lang, "{mode}; {fallback}", "{mode}，{fallback}"),
+        None => mode.into(),
+    }
+}
+
+/// What a double fault cost. The length of the outage is left out, because it mostly depends on when the standby returns.
+pub fn double_fault(lang: Lang, seen: Seen) -> String {
+    if seen.lost > 0 {
+        let writes = duration(lang, seen.lost_us());
+        say!(lang, "{writes} of writes lost", "丢失 {writes}的写入")
+    } else if seen.outage_us.is_some() {
+        words!(lang, "no writes lost", "不丢写入").into()
+    } else {
+        words!(lang, "no writes lost; down until repaired", "不丢写入，修复前不可用").into()
+    }
+}
+
+/// The settings or limits of the real product that the results of a design depend on.
+pub fn note(lang: Lang, design: &Design, needs: &Needs) -> Option<&'static str> {
+    let existing = needs.has.filter(|has| *has == Product::Redis);
+    Some(match design.product().or(existing)? {
+        Product::Redis => words!(
+            lang,
+            "Redis always replicates asynchronously. Even with WAIT, a failover can lose acknowledged writes. The simulation assumes appendonly yes.",
+            "Redis 的复制总是异步的，即使使用 WAIT，故障转移仍可能丢失已确认的写入。模拟假定已开启 appendonly。"
+        ),
+        Product::Postgres if design.name == "patroni-sync" => words!(
+            lang,
+            "Set synchronous_mode and synchronous_mode_strict, with synchronous_node_count 2. Patroni's default is asynchronous.",
+            "需要开启 synchronous_mode 和 synchronous_mode_strict，并把 synchronous_node_count 设为 2。Patroni 默认使用异步复制。"
+        ),
+        Product::MongoDb => words!(
+            lang,
+            "Needs the write concern w: majority, the default since MongoDB 5.0.",
+            "写关注须为 w: majority，这是 MongoDB 5.0 起的默认值。"
+        ),
+        Product::Etcd | Product::ZooKeeper => words!(
+            lang,
+            "Only for small data, such as configuration and locks. Run a separate cluster, not the one behind Kubernetes or Kafka.",
+            "只适合配置、锁等少量数据。请单独部署集群，不要使用 Kubernetes 或 Kafka 依赖的那一套。"
+        ),
+        Product::Postgres | Product::MySql => return None,
+    })
+}
+
+/// What a blow cost.
+pub fn seen(lang: Lang, seen: Seen) -> String {
+    let down = match seen.outage_us {
+        None => lang.choose().repaired.into(),
+        Some(0) => words!(lang, "no outage", "没有中断").into(),
+        Some(us) => duration(lang, us),
+    };
+    if seen.lost == 0 {
+        return down;
+    }
+    let writes = duration(lang, seen.lost_us());
+    say!(lang, "{down}; {writes} of writes lost", "{down}，丢失 {writes}的写入")
+}
+
+/// A year in one line.
+pub fn year(lang: Lang, availability: Share) -> String {
+    let (share, down) = (evaluate::percent(lang, availability), numbers::time(lang, availability.down * 31_536_000.0));
+    say!(lang, "{share}, {down} down", "{share}，停机 {down}")
+}
+
+/// What a design lacks.
+pub fn lack(lang: Lang, lack: Lack, of: &Verdict) -> String {
+    let cost = |blow: Option<Seen>| blow.map_or_else(String::new, |blow| seen(lang, blow));
+    match lack {
+        Lack::OnCall => words!(lang, "Somebody has to be on call.", "需要有人昼夜值班。").into(),
+        Lack::Machines => {
+            let machines = of.machines;
+            say!(lang, "It takes {machines} machines.", "需要 {machines} 台机器。")
+        }
+        Lack::Outage => {
+            let cost = cost(Some(of.crash));
+            say!(lang, "Down too long when the master dies: {cost}.", "主节点宕机时停得太久：{cost}。")
+        }
+        Lack::Loss => {
+            let cost = duration(lang, of.crash.lost_us().max(of.zone.unwrap_or_default().lost_us()));
+            say!(lang, "It loses confirmed writes: {cost} of them.", "会丢失已确认的写入：{cost}的量。")
+        }
+        Lack::Zone => {
+            let cost = cost(of.zone);
+            say!(lang, "Down too long when a zone fails: {cost}.", "可用区故障时停得太久：{cost}。")
+        }
+        Lack::Split => {
+            let cost = duration(lang, of.split.unwrap_or_default().lost_us());
+            say!(
+                lang,
+                "When the network splits, there are two masters: {cost} of writes are lost.",
+                "网络分区时会有两个主节点：丢失 {cost}的写入。"
+            )
+        }
+        Lack::DoubleFault => {
+            let (fault, seen) = of.double_fault.unwrap_or((Blow::StandbyThenMaster, Seen::default()));
+            let cost = duration(lang, seen.lost_us());
+            if fault == Blow::StandbyThenMaster {
+                say!(
+                    lang,
+                    "If the standby crashes, then the master, and the standby returns first, {cost} of acknowledged writes are lost.",
+                    "如果备节点和主节点先后宕机，而备节点先恢复，会丢失 {cost}的已确认写入。"
+                )
+            } else {
+                say!(
+                    lang,
+                    "If the master and a standby crash together, {cost} of acknowledged writes are lost.",
+                    "如果主节点和一个备节点同时宕机，会丢失 {cost}的已确认写入。"
+                )
+            }
+        }
+        Lack::Replication => words!(
+            lang,
+            "It can acknowledge writes that only one machine has. They are lost if its disk fails.",
+            "已确认的写入可能只存在于一台机器上，这台机器的磁盘损坏就会丢失。"
+        )
+        .into(),
+        Lack::Year => {
+            let year = year(lang, of.availability);
+            say!(lang, "Its year is not good enough: {year}.", "全年可用性不够：{year}。")
+        }
+    }
+}
+
+/// Where a design is weakest.
+pub fn weak(lang: Lang, weak: Weak) -> String {
+    match weak {
+        Weak::Loses => words!(lang, "What was confirmed last can be lost.", "最后确认的写入可能丢失。").into(),
+        Weak::DoubleFault => {
+            words!(lang, "A double fault loses acknowledged writes.", "双重故障会丢失已确认的写入。").into()
+        }
+        Weak::Fallback => words!(
+            lang,
+            "While the standby is down, new writes exist on one machine only.",
+            "备节点宕机期间，新的写入只存在于一台机器上。"
+        )
+        .into(),
+        Weak::Repair => {
+            words!(lang, "Nobody takes over: it waits for the repair.", "没有谁能接管，只能等修好。").into()
+        }
+        Weak::Human => words!(lang, "It is as fast as the human who is called.", "快慢取决于被叫醒的人。").into(),
+        Weak::Zone => {
+            words!(lang, "It does not survive the loss of every zone.", "并非失去任何一个可用区都能撑住。").into()
+        }
+        Weak::Phase(phase, us) => {
+            let (phase, time) = (predict::phase(lang, phase).name, duration(lang, us));
+            say!(lang, "Most of a failover is “{phase}”: {time}.", "切换的大部分时间花在“{phase}”上：{time}。")
+        }
+    }
+}
+
+/// How fast a failover has to be.
+pub fn way(lang: Lang, way: &Way) -> String {
+    let t = lang.choose();
+    match way.failover_s {
+        None => t.impossible.into(),
+        Some(_) if way.copies == 1 => "–".into(),
+        Some(seconds) if seconds >= 86_400.0 => t.anything.into(),
+        Some(seconds) => numbers::time(lang, seconds),
+    }
+}
+
+/// So long may an outage last.
+pub fn limit(lang: Lang, us: Micros) -> String {
+    super::length(lang, us)
+}
+
+/// How many runs have been played.
+pub fn played(lang: Lang, done: usize, all: usize) -> String {
+    say!(lang, "{done} of {all} runs played", "已演练 {done} 次，共 {all} 次")
+}
+
+/// So many copies.
+pub fn copies(lang: Lang, copies: u32) -> String {
+    if copies == 1 {
+        return words!(lang, "1 copy", "1 份副本").into();
+    }
+    say!(lang, "{copies} copies", "{copies} 份副本")
+}

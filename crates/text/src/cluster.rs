@@ -1,0 +1,220 @@
+//! The words on the cards of a cluster, and which shard a sentence is about.
+
+use ha_lab_sim::{MachineId, Micros};
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::note::Note;
+
+use super::card::rough;
+use super::registry::claim;
+use super::{Dialect, Lang, Names, note as say_note};
+
+/// What a machine says, in the words of its tier; a data node or balancer says which shard it is about.
+#[inline(never)]
+pub fn note(lang: Lang, (machine, lane): (MachineId, u8), note: &Note, names: &Names) -> String {
+    let said = say_note(lang, machine, note, &names.spoken_by(machine));
+    let of_shard = matches!(names.part(machine), Some(Part::Data(_) | Part::Balancer(_)));
+    if names.shards < 2 || !of_shard || matches!(note, Note::Registry(_)) {
+        return said;
+    }
+    let number = u32::from(lane) + 1;
+    say!(lang, "shard {number}: {said}", "分片 {number}：{said}")
+}
+
+/// Shards are counted from 1.
+fn numbers(lang: Lang, shards: &[u8]) -> String {
+    let numbers: Vec<String> = shards.iter().map(|shard| (u32::from(*shard) + 1).to_string()).collect();
+    numbers.join(words!(lang, ", ", "、"))
+}
+
+/// A shard as a heading.
+pub fn shard(lang: Lang, shard: u8) -> String {
+    let number = u32::from(shard) + 1;
+    say!(lang, "Shard {number}", "分片 {number}")
+}
+
+/// Several shards, for a tooltip.
+pub fn shards(lang: Lang, shards: &[u8]) -> String {
+    let numbers = numbers(lang, shards);
+    if shards.len() == 1 {
+        say!(lang, "shard {numbers}", "分片 {numbers}")
+    } else {
+        say!(lang, "shards {numbers}", "分片 {numbers}")
+    }
+}
+
+/// What a worker owns, or holds if it owns nothing.
+pub fn owns(lang: Lang, owned: &[u8], held: &[u8]) -> String {
+    let (mine, copies) = (numbers(lang, owned), numbers(lang, held));
+    match (owned.len(), held.len()) {
+        (0, 0) => words!(lang, "holds nothing", "没有分片").into(),
+        (0, _) => say!(lang, "copies of {copies}", "持有副本 {copies}"),
+        (1, _) => say!(lang, "owns shard {mine}", "拥有分片 {mine}"),
+        _ => say!(lang, "owns shards {mine}", "拥有分片 {mine}"),
+    }
+}
+
+/// Shards that nobody owns, on the card of a worker that holds them.
+pub fn without_owner(lang: Lang, shards: &[u8]) -> String {
+    let numbers = numbers(lang, shards);
+    say!(lang, "no owner: shard {numbers}", "分片 {numbers} 无归属")
+}
+
+/// Why nobody owns a shard, and what an operator can do.
+pub fn why_without_owner(lang: Lang, shard: u8, lost: bool) -> String {
+    let number = u32::from(shard) + 1;
+    if lost {
+        say!(
+            lang,
+            "Nobody owns shard {number}: the last disk known to have all of its data is lost.",
+            "分片 {number} 无归属：最后一块确定拥有全部数据的磁盘已损坏。"
+        )
+    } else {
+        say!(
+            lang,
+            "Nobody owns shard {number}: no live worker is known to have all of its data. It waits until one is back.",
+            "分片 {number} 无归属：存活的工作节点中，没有一个确定拥有全部数据；要等这样的节点回来。"
+        )
+    }
+}
+
+/// How long a claim lasts.
+pub fn claim_left(lang: Lang, left_us: Micros, names: &Names) -> String {
+    let (claim, left) = (claim(lang, names), rough(lang, left_us));
+    say!(lang, "{claim} {left}", "{claim} {left}")
+}
+
+/// The same as a number with its unit, for an inspector.
+pub fn time_left(lang: Lang, left_us: Micros) -> String {
+    rough(lang, left_us)
+}
+
+/// What the manager does about a worker that does not run.
+pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: usize) -> String {
+    match left_us {
+        Some(left) => {
+            let left = rough(lang, left);
+            say!(lang, "manager waits {left}", "管理器再等 {left}")
+        }
+        None if claimed => words!(lang, "nobody can replace it", "谁也不能接替它").into(),
+        None if held > 0 => words!(lang, "claim taken from it", "租约已被收回").into(),
+        None => words!(lang, "off the list", "已被除名").into(),
+    }
+}
+
+/// The same where there is little room.
+pub fn waits(lang: Lang, left_us: Option<Micros>) -> String {
+    left_us.map_or_else(String::new, |left| {
+        let left = rough(lang, left);
+        say!(lang, "waits {left}", "再等 {left}")
+    })
+}
+
+/// The member that a worker talks to.
+pub fn via(lang: Lang, member: MachineId, names: &Names) -> String {
+    let member = names.name(lang, member);
+    say!(lang, "via {member}", "经 {member}")
+}
+
+/// A member's term and log: what is committed, and where it ends.
+pub fn member_line(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
+    match names.dialect {
+        Dialect::Raft => say!(lang, "term {term} · {committed}/{last}", "任期 {term} · {committed}/{last}"),
+        _ => say!(lang, "epoch {term} · {committed}/{last}", "纪元 {term} · {committed}/{last}"),
+    }
+}
+
+/// The same where there is little room.
+pub fn member_line_briefly(_: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
+    let era = if names.dialect == Dialect::Raft { 'T' } else { 'E' };
+    format!("{era}{term} · {committed}/{last}")
+}
+
+/// What these numbers are.
+pub fn member_numbers(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
+    match names.dialect {
+        Dialect::Raft => say!(
+            lang,
+            "term {term}, log committed up to {committed} of {last}",
+            "任期 {term}，日志共 {last} 条，已提交 {committed} 条"
+        ),
+        _ => say!(
+            lang,
+            "epoch {term}, log committed up to {committed} of {last}",
+            "纪元 {term}，日志共 {last} 条，已提交 {committed} 条"
+        ),
+    }
+}
+
+/// How many losses an ensemble survives, in short.
+pub fn survives_briefly(lang: Lang, members: usize, losses: usize) -> String {
+    match losses {
+        0 => say!(lang, "{members} · survive no loss", "{members} · 一个都不能坏"),
+        _ => say!(lang, "{members} · survive {losses} down", "{members} · 允许坏 {losses} 个"),
+    }
+}
+
+/// How many losses an ensemble survives; an even one no more than one with a member less.
+pub fn survives(lang: Lang, members: usize, losses: usize, even: bool) -> String {
+    let less = members.saturating_sub(1);
+    match (losses, even) {
+        (0, true) => say!(
+            lang,
+            "{members} members survive no loss: a majority of {members} is both. One member alone fails less often.",
+            "{members} 个成员一个都不能坏：两个成员的多数派就是两个。只用一个成员，出故障的机会反而更少。"
+        ),
+        (0, false) => words!(
+            lang,
+            "A single member survives no loss: nothing is decided without it.",
+            "只有一个成员，一旦宕机就什么也决定不了。"
+        )
+        .into(),
+        (_, true) => say!(
+            lang,
+            "{members} members survive the loss of {losses}, no more than {less} do: the extra one only adds what can fail.",
+            "{members} 个成员允许坏 {losses} 个，和 {less} 个成员一样：多出来的那一个，只是多了一台会坏的机器。"
+        ),
+        (_, false) => say!(
+            lang,
+            "{members} members survive the loss of {losses}: the others are still a majority.",
+            "{members} 个成员允许坏 {losses} 个：剩下的仍是多数派。"
+        ),
+    }
+}
+
+/// Why nothing is decided: too few of those who would have to are up.
+pub fn no_majority(lang: Lang, of: Deciding, up: usize, voters: usize) -> String {
+    let needed = voters / 2 + 1;
+    match of {
+        Deciding::Everything => say!(
+            lang,
+            "{up} of {voters} up, {needed} needed: nothing can be decided",
+            "{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：无法作出任何决定"
+        ),
+        Deciding::Owners => say!(
+            lang,
+            "Manager: {up} of {voters} up, {needed} needed: nobody can take over",
+            "管理器：{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：谁也不能接管"
+        ),
+        Deciding::Promotions => say!(
+            lang,
+            "{up} of {voters} voters up, {needed} needed: nobody can be promoted",
+            "{voters} 个投票成员中有 {up} 个在运行，需要 {needed} 个：无法提升任何节点"
+        ),
+    }
+}
+
+/// What a majority decides.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Deciding {
+    /// Every write.
+    Everything,
+    /// Who owns a shard, or is master.
+    Owners,
+    /// Who is promoted.
+    Promotions,
+}
+
+/// What a cluster is cut into: "3 × 2".
+pub fn cut(lang: Lang, shards: u8, copies: u8) -> String {
+    say!(lang, "{shards} × {copies} copies", "{shards} × {copies} 副本")
+}

@@ -1,0 +1,213 @@
+//! Two runs side by side: what differs, and by how much.
+
+use std::cmp::Ordering;
+
+use ha_lab_engine::compare::{Amount, Difference, Measure, Turn};
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::note::Outcome;
+use ha_lab_systems::measure::Share;
+
+use super::texts::texts;
+use super::{Lang, Names, count, duration, length, percent, percent_number};
+
+texts! {
+    /// Words around a comparison.
+    CompareTexts;
+
+    open: "What if…", "对比…";
+    title: "What if one setting were different?", "如果换一项设置，会怎样？";
+    explain: "The same run is played beside this one: same seed, same clients, same failures.", "与当前运行并排重放一遍：种子、客户端和故障都相同，只有这项设置不同。";
+    others: "Any other setting…", "其他设置…";
+    ready: "Compare with a ready scenario", "与其他场景对比";
+    ready_explain: "Same system, same seed; each has the failures of its own scenario.", "系统类型和种子相同，故障按各自的场景发生。";
+    go: "Compare", "并排对比";
+    in_settings: "Compare with the present run", "与当前运行对比";
+    panel: "Comparison", "对比";
+    keep: "Keep this run", "保留这次运行";
+    first: "First difference", "最早的不同";
+    none_yet: "None so far.", "目前还没有不同。";
+    show: "Show", "查看";
+    figure: "Figure", "指标";
+    difference: "Difference", "差别";
+    better: "better", "更好";
+    worse: "worse", "更差";
+    equal: "equal", "相同";
+    worlds: "In a hundred worlds", "换一百种情形";
+    worlds_explain: "Other clients, other delays, and failures up to 2 s earlier or later; the same for both.", "每次的客户端请求、网络延迟都不同，故障也提前或推迟最多 2 秒；两边始终一致。";
+    play_worlds: "Play both 100 times", "各运行 100 次";
+    stop: "Stop", "停止";
+    only_there: "This machine exists only in the other run: use the buttons on its card.", "只有另一边有这台机器：请用它卡片上的按钮。";
+    outage: "Longest outage", "最长中断";
+    lost: "Lost writes", "丢失的写入";
+    unserved: "Unserved requests", "未完成的请求";
+    availability: "Availability", "可用性";
+    downtime: "Downtime", "停机时间";
+    failovers: "Failovers", "故障切换";
+    split_brain: "Split brain", "脑裂";
+    stale_reads: "Stale reads", "陈旧读";
+    write_median: "Writes, median", "写入（中位数）";
+    write_slowest: "Writes, 99 %", "写入（99%）";
+    read_median: "Reads, median", "读取（中位数）";
+    read_slowest: "Reads, 99 %", "读取（99%）";
+}
+
+impl Lang {
+    /// Words around a comparison.
+    pub fn compare(self) -> &'static CompareTexts {
+        match self {
+            Self::En => &CompareTexts::EN,
+            Self::Zh => &CompareTexts::ZH,
+        }
+    }
+}
+
+/// A run by its place: 1 or 2.
+pub fn run(lang: Lang, place: usize) -> String {
+    let number = place + 1;
+    say!(lang, "Run {number}", "运行 {number}")
+}
+
+/// So many settings differ.
+pub fn differ(lang: Lang, settings: usize) -> String {
+    say!(lang, "{settings} settings differ", "{settings} 项设置不同")
+}
+
+/// What a difference is at its beginning, and on which side.
+#[inline(never)]
+pub fn difference(lang: Lang, difference: &Difference, names: [&Names; 2]) -> String {
+    let [one, other] = [0, 1].map(|place| run(lang, place));
+    let here = usize::from(difference.of[0].is_none());
+    let (here, there, who) = if here == 0 { (&one, &other, names[0]) } else { (&other, &one, names[1]) };
+    match difference.of {
+        [Some(Turn::Master(a)), Some(Turn::Master(b))] => {
+            let (a, b) = (machine(lang, a, names[0]), machine(lang, b, names[1]));
+            say!(lang, "{one}: {a} takes over. {other}: {b} does.", "{one}：{a} 接管。{other}：{b} 接管。")
+        }
+        [Some(Turn::Lost(a)), Some(Turn::Lost(b))] => {
+            let (a, b) = (count(a), count(b));
+            say!(
+                lang,
+                "{one} loses {a} acknowledged writes, {other} loses {b}.",
+                "{one} 丢失 {a} 条已确认的写入，{other} 丢失 {b} 条。"
+            )
+        }
+        [Some(Turn::Request(a)), Some(Turn::Request(b))] => {
+            let (a, b) = (outcome(lang, a), outcome(lang, b));
+            say!(
+                lang,
+                "The same request {a} in {one}, and {b} in {other}.",
+                "同一个请求，在{one} 中{a}，在{other} 中{b}。"
+            )
+        }
+        [Some(Turn::Master(node)), _] | [_, Some(Turn::Master(node))] => {
+            let node = machine(lang, node, who);
+            say!(
+                lang,
+                "{here}: {node} takes over. {there}: not at that time.",
+                "{here}：{node} 接管。{there}：此时没有接管。"
+            )
+        }
+        [Some(Turn::Down), _] | [_, Some(Turn::Down)] => {
+            say!(
+                lang,
+                "{here}: an outage begins. {there}: the service goes on.",
+                "{here}：服务中断。{there}：服务照常。"
+            )
+        }
+        _ => say!(lang, "{here}: the service is back. {there}: not yet.", "{here}：服务恢复。{there}：尚未恢复。"),
+    }
+}
+
+/// A machine by the part that it plays: the other run may have others in between.
+fn machine(lang: Lang, part: Part, names: &Names) -> String {
+    let found = names.machines().find(|machine| names.part(*machine) == Some(part));
+    found.map_or_else(String::new, |machine| names.name(lang, machine))
+}
+
+fn outcome(lang: Lang, outcome: Outcome) -> &'static str {
+    match outcome {
+        Outcome::Done => words!(lang, "succeeds", "成功"),
+        Outcome::Failed => words!(lang, "fails", "失败"),
+        Outcome::Unknown => words!(lang, "gets no answer", "没有响应"),
+    }
+}
+
+/// What is measured, in a word or two.
+pub fn measure(lang: Lang, measure: Measure) -> &'static str {
+    let t = lang.compare();
+    match measure {
+        Measure::Availability => t.availability,
+        Measure::Downtime => t.downtime,
+        Measure::LongestOutage => t.outage,
+        Measure::Failovers => t.failovers,
+        Measure::SplitBrain => t.split_brain,
+        Measure::LostWrites => t.lost,
+        Measure::StaleReads => t.stale_reads,
+        Measure::Unserved => t.unserved,
+        Measure::WriteMedian => t.write_median,
+        Measure::WriteSlowest => t.write_slowest,
+        Measure::ReadMedian => t.read_median,
+        Measure::ReadSlowest => t.read_slowest,
+    }
+}
+
+/// So much of it.
+pub fn amount(lang: Lang, amount: Amount) -> String {
+    match amount {
+        Amount::Count(number) => count(number),
+        Amount::Time(0) => length(lang, 0),
+        Amount::Time(us) => duration(lang, us),
+        Amount::Share(Share { good, all }) => percent(lang, good, all),
+        Amount::Ppm(parts) => {
+            let points = percent_number(parts, 1_000_000);
+            say!(lang, "{points} points", "{points} 个百分点")
+        }
+    }
+}
+
+/// How much more or less the second run has: "+3.2 s", "−4".
+pub fn by(lang: Lang, (way, by): (Ordering, Amount)) -> String {
+    let by = amount(lang, by);
+    match way {
+        Ordering::Less => format!("−{by}"),
+        Ordering::Equal => lang.compare().equal.to_owned(),
+        Ordering::Greater => format!("+{by}"),
+    }
+}
+
+/// How many worlds are done.
+pub fn played(lang: Lang, done: u64, all: u64) -> String {
+    say!(lang, "{done} of {all}", "{done}/{all}")
+}
+
+/// Where the middle of many worlds lies.
+pub fn tenths(lang: Lang, tenth: &str, ninth: &str) -> String {
+    say!(
+        lang,
+        "Median; 8 of 10 worlds lie between {tenth} and {ninth}",
+        "中位数；十次中有八次介于 {tenth} 和 {ninth} 之间"
+    )
+}
+
+/// In how many worlds the second run was better, and in how many worse.
+pub fn in_worlds(lang: Lang, better: usize, worse: usize, all: usize) -> String {
+    let one = run(lang, 0);
+    let other = run(lang, 1);
+    let same = all - better - worse;
+    match (better, worse) {
+        (0, 0) => say!(lang, "Equal in all {all}.", "{all} 次都相同。"),
+        (_, 0) if same == 0 => say!(lang, "{other} is better in all {all}.", "{all} 次都是{other} 更好。"),
+        (0, _) if same == 0 => say!(lang, "{one} is better in all {all}.", "{all} 次都是{one} 更好。"),
+        (_, 0) => {
+            say!(lang, "{other} is better in {better}, equal in {same}.", "{other} 有 {better} 次更好，{same} 次相同。")
+        }
+        (0, _) => {
+            say!(lang, "{one} is better in {worse}, equal in {same}.", "{one} 有 {worse} 次更好，{same} 次相同。")
+        }
+        _ => say!(
+            lang,
+            "{other} is better in {better}, {one} in {worse}.",
+            "{other} 有 {better} 次更好，{one} 有 {worse} 次更好。"
+        ),
+    }
+}

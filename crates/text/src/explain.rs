@@ -1,0 +1,451 @@
+//! A moment explained in a few sentences: how clients fare, who is wrong, what comes next, and why.
+//!
+//! For somebody who hears of this for the first time: short sentences with names and numbers, no more than four, the most
+//! important first. What the page calls something, they call it too.
+
+mod forecast;
+mod next;
+mod reason;
+
+use ha_lab_engine::explain::{Belief, Explanation, Fare, Reality, Standstill, Trouble};
+use ha_lab_sim::{MachineId, SimTime};
+pub use reason::{guard, obstacle, waiting};
+
+use super::card::rough;
+use super::{Dialect, Lang, Names};
+
+/// The fixed texts around them.
+#[derive(Debug)]
+pub struct ExplainTexts {
+    /// Above the sentences.
+    pub heading: &'static str,
+    /// Before the condition of a node's last step.
+    pub condition: &'static str,
+    /// Before the reason why a node is not master.
+    pub why_not_master: &'static str,
+    /// Before the reason why a member does not lead.
+    pub why_not_leader: &'static str,
+    /// Before the reason why a site waits for an answer.
+    pub why_no_answer: &'static str,
+    /// Opens the code.
+    pub code: &'static str,
+    /// Says what it is.
+    pub code_explain: &'static str,
+}
+
+impl ExplainTexts {
+    const EN: Self = Self {
+        heading: "What is going on?",
+        condition: "Why then?",
+        why_not_master: "Why is it not master?",
+        why_not_leader: "Why does it not lead?",
+        why_no_answer: "Why is there no answer?",
+        code: "The code that did it",
+        code_explain: "This is what runs here, from the file that was compiled:",
+    };
+    const ZH: Self = Self {
+        heading: "此刻发生了什么？",
+        condition: "触发条件：",
+        why_not_master: "它为什么不是主节点？",
+        why_not_leader: "它为什么不是领导者？",
+        why_no_answer: "为什么还没有响应？",
+        code: "执行这一步的代码",
+        code_explain: "这就是此刻正在运行的代码，取自编译所用的源文件：",
+    };
+}
+
+impl Lang {
+    /// The fixed texts around the explanation of a moment.
+    pub fn explain(self) -> &'static ExplainTexts {
+        match self {
+            Self::En => &ExplainTexts::EN,
+            Self::Zh => &ExplainTexts::ZH,
+        }
+    }
+}
+
+/// Most sentences about one moment.
+const MOST: usize = 4;
+/// Machines that are named one by one.
+const NAMED: usize = 3;
+
+/// The moment in at most four sentences. `complete`: what comes was looked at to the end.
+#[inline(never)]
+pub fn explanation(lang: Lang, now: &Explanation, complete: bool, names: &Names) -> Vec<String> {
+    let teller = Teller { lang, names, at: now.at };
+    let mut all = if now.is_calm() { teller.calm(now) } else { teller.trouble(now, complete) };
+    all.truncate(MOST);
+    all.into_iter().map(|sentence| names.finish(lang, sentence)).collect()
+}
+
+/// Who finds the words.
+struct Teller<'a> {
+    lang: Lang,
+    names: &'a Names,
+    at: SimTime,
+}
+
+/// What the one who takes the writes is called in a system, or among a machine's peers.
+fn chief(lang: Lang, names: &Names, among: MachineId) -> &'static str {
+    match names.spoken_by(among).dialect {
+        Dialect::Pair => words!(lang, "master", "主节点"),
+        Dialect::Raft | Dialect::Zab => words!(lang, "leader", "领导者"),
+    }
+}
+
+/// Several machines in a sentence: "A, B and C".
+fn list(lang: Lang, names: &Names, who: &[MachineId]) -> String {
+    let shown = if who.len() > NAMED + 1 { NAMED } else { who.len() };
+    let mut said: Vec<String> = who[..shown].iter().map(|id| names.name(lang, *id)).collect();
+    let more = who.len() - shown;
+    match lang {
+        Lang::Zh if more > 0 => format!("{} 等 {} 台机器", said.join("、"), who.len()),
+        Lang::Zh => said.join("、"),
+        Lang::En => {
+            if more > 0 {
+                said.push(format!("{more} more"));
+            }
+            let last = said.pop().unwrap_or_default();
+            if said.is_empty() { last } else { format!("{} and {last}", said.join(", ")) }
+        }
+    }
+}
+
+impl Teller<'_> {
+    fn name(&self, id: MachineId) -> String {
+        self.names.name(self.lang, id)
+    }
+
+    fn list(&self, who: &[MachineId]) -> String {
+        list(self.lang, self.names, who)
+    }
+
+    fn chief(&self, among: MachineId) -> &'static str {
+        chief(self.lang, self.names, among)
+    }
+
+    /// From now until then.
+    fn until(&self, at: SimTime) -> String {
+        rough(self.lang, at.since(self.at))
+    }
+
+    /// From then until now.
+    fn since(&self, at: SimTime) -> String {
+        rough(self.lang, self.at.since(at))
+    }
+
+    /// Nothing is wrong.
+    fn calm(&self, now: &Explanation) -> Vec<String> {
+        let lang = self.lang;
+        let Some(leader) = now.leader else {
+            return vec![
+                words!(lang, "Everything is running, and all clients are served.", "一切正常，各客户端都能得到响应。")
+                    .into(),
+            ];
+        };
+        let (chief, who) = (self.chief(leader), self.name(leader));
+        let mut all = vec![say!(
+            lang,
+            "{who} is the {chief}, all the others know that, and clients are served.",
+            "{who} 是{chief}，其他机器也都知道，客户端的请求正常得到响应。"
+        )];
+        all.extend(self.lost(now.lost));
+        if let Some(notice_us) = now.notice_us {
+            let limit = rough(lang, notice_us);
+            all.push(say!(
+                lang,
+                "If {who} fell silent now, the others would notice after {limit}.",
+                "如果 {who} 此刻失去响应，其他机器要过 {limit}才会发觉。"
+            ));
+        }
+        all
+    }
+
+    /// Something is wrong, or about to change.
+    fn trouble(&self, now: &Explanation, complete: bool) -> Vec<String> {
+        let mut causes: Vec<String> = now.split.iter().map(|split| self.split(split.nodes)).collect();
+        // Who is wrong about a machine that somebody else is wrong about, too, can wait.
+        let mut known = Vec::new();
+        for belief in &now.beliefs {
+            let is_said = now.split.is_some() && matches!(belief, Belief::Rule { .. });
+            if is_said || known.contains(&belief.about()) {
+                continue;
+            }
+            if let Belief::Healthy { hangs, .. } = belief {
+                let same = |other: &&Belief| matches!(other, Belief::Healthy { hangs: other, .. } if other == hangs);
+                let who: Vec<MachineId> = now.beliefs.iter().filter(same).map(Belief::about).collect();
+                causes.push(self.gray(&who, *hangs));
+                known.extend(who);
+            } else {
+                causes.push(self.belief(belief));
+                known.push(belief.about());
+            }
+        }
+        let unknown = now.troubles.iter().filter_map(|trouble| self.and_more(trouble, &known));
+        causes.extend(unknown.collect::<Vec<_>>());
+        causes.extend(self.lost(now.lost));
+        let coming = self.forecast(now, complete);
+        let mut all: Vec<String> = self.fare(now).into_iter().collect();
+        let room = MOST - all.len() - coming.len().min(2);
+        all.extend(causes.into_iter().take(room));
+        all.extend(coming.into_iter().take(2));
+        all
+    }
+
+    /// Served is not the same as correct.
+    fn lost(&self, lost: u64) -> Option<String> {
+        let (count, writes) = (super::count(lost), if lost == 1 { "write has" } else { "writes have" });
+        (lost > 0)
+            .then(|| say!(self.lang, "{count} acknowledged {writes} been lost.", "已有 {count} 条已确认的写入丢失。"))
+    }
+
+    fn split(&self, [one, other]: [MachineId; 2]) -> String {
+        let (one, other) = (self.name(one), self.name(other));
+        say!(
+            self.lang,
+            "{one} and {other} both believe they are the master, and can confirm conflicting writes: that is \
+             split brain.",
+            "{one} 和 {other} 都以为自己是主节点，可能确认互相冲突的写入：这就是脑裂。"
+        )
+    }
+
+    /// What clients notice, if they do.
+    fn fare(&self, now: &Explanation) -> Option<String> {
+        let lang = self.lang;
+        Some(match now.fare {
+            Fare::Served if now.split.is_none() => match now.leader {
+                Some(leader) => {
+                    let (leader, chief) = (self.name(leader), self.chief(leader));
+                    say!(
+                        lang,
+                        "{leader} is the {chief}, and clients are served.",
+                        "{leader} 是{chief}，客户端的请求正常得到响应。"
+                    )
+                }
+                None if now.forecast.unserved.is_some() => {
+                    words!(lang, "Clients have not noticed anything yet.", "客户端暂时还没有察觉异常。").into()
+                }
+                None => words!(lang, "Clients are served.", "客户端的请求正常得到响应。").into(),
+            },
+            Fare::Unknown if now.split.is_none() => {
+                let (leader, chief) = now.leader.map(|leader| (self.name(leader), self.chief(leader)))?;
+                say!(lang, "{leader} is the {chief}.", "{leader} 是{chief}。")
+            }
+            Fare::Unknown | Fare::Served => return None,
+            // Each goes its own way there, and one that waits says nothing of the others.
+            Fare::Unanswered { since } if self.names.stateless || self.names.shards > 1 => {
+                let since = self.since(since);
+                say!(lang, "Some writes have had no answer for {since}.", "一部分写请求已有 {since}没有得到响应。")
+            }
+            Fare::Unanswered { since } => {
+                let since = self.since(since);
+                say!(lang, "Writes have had no answer for {since}.", "写请求已有 {since}没有得到响应。")
+            }
+            Fare::Partly => {
+                words!(lang, "Some writes fail, others are answered.", "一部分写请求失败，另一部分仍有响应。").into()
+            }
+            Fare::Failing => words!(lang, "Some writes have just failed.", "刚刚有写请求失败。").into(),
+            Fare::Down { since: None, .. } => words!(lang, "Writes are failing.", "目前写请求失败。").into(),
+            Fare::Down { since: Some(since), reads: true } => {
+                let since = self.since(since);
+                say!(
+                    lang,
+                    "Clients can read, but for {since} nobody has been able to write.",
+                    "客户端还能读，但已有 {since}无法写入。"
+                )
+            }
+            Fare::Down { since: Some(since), reads: false } => {
+                let since = self.since(since);
+                say!(
+                    lang,
+                    "Clients have been unable to read or write for {since}.",
+                    "客户端已有 {since}既不能写也不能读。"
+                )
+            }
+        })
+    }
+
+    /// What somebody is in truth: the second half of a sentence.
+    fn reality(&self, who: MachineId, reality: Reality) -> String {
+        let (lang, whom, chief) = (self.lang, self.name(who), self.chief(who));
+        match reality {
+            Reality::Gone(Standstill::Down) => say!(lang, "{whom} is down", "{whom} 已宕机"),
+            Reality::Gone(Standstill::Frozen) => say!(lang, "{whom} is frozen", "{whom} 已冻结"),
+            Reality::Gone(Standstill::Starting) => say!(lang, "{whom} has not finished starting up", "{whom} 还在启动"),
+            Reality::CutOff => say!(lang, "{whom} is cut off by the network", "{whom} 的网络不通"),
+            Reality::NotMaster => say!(lang, "{whom} is not {chief} any more", "{whom} 已不是{chief}"),
+        }
+    }
+
+    fn belief(&self, belief: &Belief) -> String {
+        let lang = self.lang;
+        match belief {
+            Belief::Follow { who, whom, reality, .. } => {
+                let (reality, is_one) = (self.reality(*whom, *reality), who.len() == 1);
+                let (chief, who, whom) = (self.chief(*whom), self.list(who), self.name(*whom));
+                let verb = if is_one { "believes" } else { "believe" };
+                say!(
+                    lang,
+                    "{reality}, but {who} still {verb} {whom} is the {chief}.",
+                    "{reality}，但 {who} 还把它当作{chief}。"
+                )
+            }
+            Belief::Rule { who, over: Some((by, _)), frozen: true, .. } => {
+                let (who, by, chief) = (self.name(*who), self.name(*by), self.chief(*who));
+                say!(
+                    lang,
+                    "{who} is frozen: when it wakes up, it will still believe it is the {chief}, but {by} has taken its place.",
+                    "{who} 已冻结：醒来时它仍会以为自己是{chief}，其实 {by} 已经接替。"
+                )
+            }
+            // Elected is not yet in office: the forecast may still have that to tell.
+            Belief::Rule { who, over: Some((by, _)), .. } if self.names.spoken_by(*who).dialect != Dialect::Pair => {
+                let (who, by) = (self.name(*who), self.name(*by));
+                say!(
+                    lang,
+                    "{who} still believes it is the leader, but the others have elected {by}.",
+                    "{who} 仍以为自己是领导者，其实其他成员已选出 {by}。"
+                )
+            }
+            Belief::Rule { who, over: Some((by, _)), .. } => {
+                let (who, by, chief) = (self.name(*who), self.name(*by), self.chief(*who));
+                say!(
+                    lang,
+                    "{who} still believes it is the {chief}, but {by} has taken its place.",
+                    "{who} 仍以为自己是{chief}，其实 {by} 已经接替它。"
+                )
+            }
+            Belief::Rule { who, hears, .. } => {
+                let (who, chief) = (self.name(*who), self.chief(*who));
+                let (heard, needed) = hears.unwrap_or_default();
+                say!(
+                    lang,
+                    "{who} still believes it is the {chief}, but it has lost its majority: it needs {needed} voters, itself \
+                     included, and can reach only {heard}.",
+                    "{who} 仍以为自己是{chief}，却已联系不上多数派：至少要有 {needed} 个投票成员（含自己），现在只有 {heard} 个。"
+                )
+            }
+            Belief::Ask { who, whom, reality } => {
+                let is_one = who.len() == 1;
+                let reality = match reality {
+                    // It may well be the sender who is cut off from everybody else.
+                    Reality::CutOff => words!(lang, "the network between them is cut", "它们之间的网络不通").into(),
+                    _ => format!("{}{}", words!(lang, "", " "), self.reality(*whom, *reality)),
+                };
+                let (whom, who) = (self.name(*whom), self.list(who));
+                let verb = if is_one { "sends" } else { "send" };
+                say!(
+                    lang,
+                    "{who} still {verb} requests to {whom}, but {reality}.",
+                    "{who} 仍把请求发给 {whom}，但{reality}。"
+                )
+            }
+            Belief::Miss { who, whom, is_cut } => {
+                let is_one = who.len() == 1;
+                let (who, whom) = (self.list(who), self.name(*whom));
+                let verb = if is_one { "thinks" } else { "think" };
+                if *is_cut {
+                    say!(
+                        lang,
+                        "{who} {verb} {whom} is dead, but {whom} is running: only the network between them is cut.",
+                        "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是它们之间的网络断了。"
+                    )
+                } else {
+                    say!(
+                        lang,
+                        "{who} {verb} {whom} is dead, but {whom} is running: nothing came from it for too long.",
+                        "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是太久没有收到它的消息。"
+                    )
+                }
+            }
+            Belief::Claim { manager: None, worker, reality, .. } => {
+                let reality = self.reality(*worker, *reality);
+                say!(
+                    lang,
+                    "{reality}, and nobody can take over from it: the manager has no leader.",
+                    "{reality}，但谁也不能接替它：集群管理器没有领导者。"
+                )
+            }
+            Belief::Claim { worker, reality: Reality::CutOff, .. } => {
+                let reality = self.reality(*worker, Reality::CutOff);
+                say!(lang, "{reality}, but the manager is still waiting for it.", "{reality}，但集群管理器还在等它。")
+            }
+            Belief::Claim { worker, reality, .. } => {
+                let reality = self.reality(*worker, *reality);
+                say!(
+                    lang,
+                    "{reality}, but the manager still believes it is alive.",
+                    "{reality}，但集群管理器还以为它活着。"
+                )
+            }
+            Belief::Healthy { who, hangs } => self.gray(&[*who], *hangs),
+        }
+    }
+
+    /// Who seems well and is not.
+    fn gray(&self, who: &[MachineId], hangs: bool) -> String {
+        let (verb, them) = if who.len() == 1 { ("shows", "it looks") } else { ("show", "they look") };
+        let who = self.list(who);
+        if hangs {
+            say!(
+                self.lang,
+                "{who} still {verb} signs of life, so {them} healthy, but requests get no answer there.",
+                "{who} 仍能通过存活检查，看起来一切正常，其实发给它的请求得不到响应。"
+            )
+        } else {
+            say!(
+                self.lang,
+                "{who} still {verb} signs of life, so {them} healthy, but requests fail there.",
+                "{who} 仍能通过存活检查，看起来一切正常，其实发给它的请求会出错。"
+            )
+        }
+    }
+
+    /// What is wrong beside what was said of the machines that are known.
+    fn and_more(&self, trouble: &Trouble, known: &[MachineId]) -> Option<String> {
+        let lang = self.lang;
+        let news: Vec<MachineId> = trouble.who().iter().copied().filter(|id| !known.contains(id)).collect();
+        let (who, whole) = (self.list(&news), self.list(trouble.who()));
+        let (is, has) = if news.len() == 1 { ("is", "has") } else { ("are", "have") };
+        let is_one = trouble.who().len() == 1;
+        Some(match trouble {
+            Trouble::Load(load) => super::pool::pressure(lang, *load).to_owned(),
+            // Nobody is wrong about these, so no other sentence has named them.
+            Trouble::Slow(_) => {
+                let works = if is_one { "works" } else { "work" };
+                say!(lang, "{whole} {works} more slowly than usual.", "{whole} 比平时慢。")
+            }
+            Trouble::SlowDisk(_) => {
+                let has = if is_one { "has a slow disk" } else { "have slow disks" };
+                say!(lang, "{whole} {has}.", "{whole} 的磁盘很慢。")
+            }
+            Trouble::Lossy(both) => {
+                let [one, other] = both.map(|id| self.name(id));
+                say!(lang, "Some messages between {one} and {other} get lost.", "{one} 与 {other} 之间在丢包。")
+            }
+            Trouble::Delayed(both) => {
+                let [one, other] = both.map(|id| self.name(id));
+                say!(lang, "Messages between {one} and {other} are delayed.", "{one} 与 {other} 之间的延迟偏高。")
+            }
+            Trouble::Apart(both) if news.len() == 2 => {
+                let [one, other] = both.map(|id| self.name(id));
+                say!(lang, "The network between {one} and {other} is cut.", "{one} 与 {other} 之间的网络不通。")
+            }
+            Trouble::DatabaseDown(_) => say!(
+                lang,
+                "The database on {whole} is down, and its agent restarts it.",
+                "{whole} 的数据库没有运行，守护进程会就地重启它。"
+            ),
+            Trouble::Apart(_) => return None,
+            _ if news.is_empty() => return None,
+            Trouble::Down(_) => say!(lang, "{who} {is} down.", "{who} 已宕机。"),
+            Trouble::Frozen(_) => say!(lang, "{who} {is} frozen.", "{who} 已冻结。"),
+            Trouble::Poisoned(_) => say!(
+                lang,
+                "{who} {has} bad data and cannot serve: copies do not help, because the bad data was copied, too.",
+                "{who} 的数据已损坏，无法提供服务：副本也没有用，因为坏数据同样被复制了。"
+            ),
+            Trouble::DiskFull(_) => say!(lang, "{who} cannot write to disk.", "{who} 的磁盘无法写入。"),
+        })
+    }
+}

@@ -1,0 +1,151 @@
+//! What comes next if nobody does anything more, and how it ends.
+
+use ha_lab_engine::explain::{Explanation, Fare, Forecast, Hold};
+use ha_lab_engine::player::Told;
+use ha_lab_sim::{MachineId, Micros, SimTime};
+
+use super::{Teller, next, obstacle, waiting};
+
+/// A service that has settled sooner than this only stumbles as it recovers.
+const RESTLESS_US: Micros = 20_000_000;
+
+/// Whether some writes may still be answered.
+fn is_partly(now: &Explanation) -> bool {
+    matches!(now.fare, Fare::Partly | Fare::Failing)
+}
+
+impl Teller<'_> {
+    /// What comes next, and how it ends.
+    pub(super) fn forecast(&self, now: &Explanation, complete: bool) -> Vec<String> {
+        let Forecast { next, master, served, partly, relapses, until, .. } = now.forecast;
+        let mut all = Vec::new();
+        if let Some(next) = next {
+            let (when, what) = (self.until(next.at), next::turn(self.lang, &next.event, self.names));
+            all.push(say!(self.lang, "In {when}, {what}.", "{when}后，{what}。"));
+        }
+        if !complete {
+            return all;
+        }
+        let is_it = |told: &Told, (at, who)| told.at == at && told.event.machine() == Some(who);
+        let is_said = next.zip(master).is_some_and(|(next, master)| is_it(&next, master));
+        match (master.filter(|_| !is_said), served) {
+            // The last recovery in sight is not the end of it, so its time says nothing.
+            _ if relapses > 2 && until.since(self.at) >= RESTLESS_US => {
+                let span = self.until(until);
+                all.push(say!(
+                    self.lang,
+                    "If nothing else happens, the service comes and goes: writes are interrupted {relapses} times in \
+                     the next {span}.",
+                    "如果不再发生别的事，服务会时好时坏：接下来的 {span}里，写入会中断 {relapses} 次。"
+                ));
+            }
+            (Some((at, who)), served) => all.push(self.outcome(at, who, served, now.fare)),
+            (None, served) if now.fare == Fare::Served => {
+                all.extend(self.relapse(now, served));
+                if all.is_empty() {
+                    all.push(
+                        words!(
+                            self.lang,
+                            "If nothing else happens, it stays that way.",
+                            "如果不再发生别的事，情况会保持不变。"
+                        )
+                        .into(),
+                    );
+                }
+            }
+            (None, Some(served)) if !now.forecast.fails && matches!(now.fare, Fare::Unanswered { .. }) => {
+                let when = self.until(served);
+                all.push(say!(
+                    self.lang,
+                    "If nothing else happens, none of them fails: in {when} all are answered as usual.",
+                    "如果不再发生别的事，这些请求不会失败，{when}后恢复正常。"
+                ));
+            }
+            (None, Some(served)) => {
+                let when = self.until(served);
+                all.push(say!(
+                    self.lang,
+                    "If nothing else happens, writes are answered again in {when}.",
+                    "如果不再发生别的事，{when}后写请求恢复响应。"
+                ));
+            }
+            (None, None) if let Some(partly) = partly.filter(|_| !is_partly(now)) => {
+                let when = self.until(partly);
+                all.push(say!(
+                    self.lang,
+                    "If nothing else happens, some writes are answered again in {when}, but others keep failing.",
+                    "如果不再发生别的事，{when}后一部分写请求恢复响应，其余的仍会失败。"
+                ));
+            }
+            (None, None) if now.fare != Fare::Unknown => all.push(self.stuck(now)),
+            (None, None) => {}
+        }
+        all
+    }
+
+    /// Writes are served, and will not always be.
+    fn relapse(&self, now: &Explanation, served: Option<SimTime>) -> Option<String> {
+        let from = self.until(now.forecast.unserved?);
+        Some(match served.map(|served| self.until(served)) {
+            Some(until) if !now.forecast.fails => say!(
+                self.lang,
+                "If nothing else happens, some writes have to wait, but none fails: in {until} all are answered as usual.",
+                "如果不再发生别的事，一部分写请求需要多等一会儿，但不会失败，{until}后恢复正常。"
+            ),
+            Some(until) => say!(
+                self.lang,
+                "If nothing else happens, writes start failing in {from}, and are answered again in {until}.",
+                "如果不再发生别的事，{from}后写请求开始失败，{until}后恢复响应。"
+            ),
+            None => say!(
+                self.lang,
+                "If nothing else happens, writes start failing in {from}, and that will not get better by itself.",
+                "如果不再发生别的事，{from}后写请求开始失败，而且不会自行好转。"
+            ),
+        })
+    }
+
+    fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>, fare: Fare) -> String {
+        let (who, chief, when) = (self.name(who), self.chief(who), self.until(at));
+        let rises = if self.names.shards > 1 {
+            words!(self.lang, "takes over a shard", "接管分片").into()
+        } else {
+            say!(self.lang, "becomes {chief}", "成为{chief}")
+        };
+        match served {
+            Some(served) if served > at => {
+                let later = self.until(served);
+                say!(
+                    self.lang,
+                    "If nothing else happens, {who} {rises} in {when}, and writes are answered again in {later}.",
+                    "如果不再发生别的事，{when}后 {who} {rises}，{later}后写请求恢复响应。"
+                )
+            }
+            None if !matches!(fare, Fare::Served | Fare::Unknown) => say!(
+                self.lang,
+                "If nothing else happens, {who} {rises} in {when}, but that does not end the outage.",
+                "如果不再发生别的事，{when}后 {who} {rises}，但中断不会因此结束。"
+            ),
+            _ => say!(
+                self.lang,
+                "If nothing else happens, {who} {rises} in {when}.",
+                "如果不再发生别的事，{when}后 {who} {rises}。"
+            ),
+        }
+    }
+
+    /// Nothing gets better by itself: what is missing.
+    fn stuck(&self, now: &Explanation) -> String {
+        let lang = self.lang;
+        let why = match (&now.obstacle, &now.write) {
+            // Where somebody is about to take over, a missing master is not what keeps it down.
+            (Some((who, why)), _) if now.forecast.master.is_none() => obstacle(lang, *who, why, self.names),
+            // Where some are served, the oldest write may be one of those.
+            (None, Some(write)) if !is_partly(now) && matches!(write.why, Hold::Copies { .. } | Hold::Disk { .. }) => {
+                waiting(lang, write, self.names)
+            }
+            _ => return words!(lang, "This will not get better by itself.", "情况不会自行好转。").into(),
+        };
+        say!(lang, "This will not get better by itself. {why}", "情况不会自行好转。{why}")
+    }
+}

@@ -1,0 +1,320 @@
+//! Reasons: what keeps a node from being master, what a write waits for, and the numbers behind a node's last step.
+
+use ha_lab_engine::explain::{Hold, Lack, Obstacle, Reality, Standstill, Votes, Waiting};
+use ha_lab_sim::{MachineId, Micros};
+use ha_lab_systems::ha::config::{Decision, SilenceLimit};
+use ha_lab_systems::ha::message::Refusal;
+use ha_lab_systems::ha::note::{FencedBy, Note, StepDown};
+use ha_lab_systems::ha::{Config, Part};
+
+use super::{chief, list, rough};
+use crate::{Lang, Names, agent, length, refusal};
+
+/// Why `who` is not master, as a sentence.
+#[inline(never)]
+pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> String {
+    let name = |id| names.name(lang, id);
+    let (me, chief) = (name(who), chief(lang, names, who));
+    let left = |left_us: Option<Micros>| left_us.map(|us| rough(lang, us));
+    let said = match why {
+        Obstacle::Still(Standstill::Down) => say!(lang, "{me} is down.", "{me} 已宕机。"),
+        Obstacle::Still(Standstill::Frozen) => say!(lang, "{me} is frozen.", "{me} 已冻结。"),
+        Obstacle::Still(Standstill::Starting) => say!(lang, "{me} is starting up.", "{me} 正在启动。"),
+        Obstacle::Follows { master, silence: Some((silent_us, limit_us)), .. } => {
+            let (master, silent, limit) = (name(*master), rough(lang, *silent_us), length(lang, *limit_us));
+            say!(
+                lang,
+                "{me} heard from its {chief}, {master}, {silent} ago, and suspects it only after {limit} of silence.",
+                "{me} 的{chief}是 {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
+            )
+        }
+        Obstacle::Follows { master, left_us, .. } => {
+            let master = name(*master);
+            match left(*left_us) {
+                Some(left) => say!(
+                    lang,
+                    "{me} follows {master}; it would stand for election if it heard nothing for {left} more.",
+                    "{me} 正跟随 {master}；如果再有 {left}收不到它的消息，才会参选。"
+                ),
+                None => say!(lang, "{me} follows {master}.", "{me} 正跟随 {master}。"),
+            }
+        }
+        Obstacle::Amnesia => say!(
+            lang,
+            "{me} has lost its disk and does not know what it had promised: first it has to get the data back.",
+            "{me} 的磁盘丢失，不记得承诺过什么：必须先取回数据。"
+        ),
+        Obstacle::DatabaseDown => say!(lang, "The database on {me} is down.", "{me} 的数据库没有运行。"),
+        Obstacle::Lagging { behind } => agent::lagging(lang, &me, *behind),
+        Obstacle::Deferred { why, left_us } => agent::deferred(lang, &me, *why, *left_us),
+        Obstacle::Barred => say!(
+            lang,
+            "{me} is never promoted by itself: only an operator can order it.",
+            "{me} 被设为从不自动提升：只有人工下令才会成为{chief}。"
+        ),
+        Obstacle::Voteless => say!(lang, "{me} has no vote in the ensemble.", "{me} 在集群中没有投票权。"),
+        Obstacle::NotInSync(members) => {
+            let members = names.members(lang, *members);
+            say!(
+                lang,
+                "{me} may lack confirmed writes: only {members} can be sure to have them all.",
+                "{me} 可能缺少已确认的写入：只有 {members} 确定拥有全部数据。"
+            )
+        }
+        Obstacle::Votes(of) => votes(lang, &me, of, names),
+        Obstacle::Asks { votes: of, left_us } => {
+            let needed = of.needed;
+            match (left(*left_us), needed) {
+                (Some(left), 0 | 1) => {
+                    say!(
+                        lang,
+                        "{me} tries to take over in {left}, without asking anybody.",
+                        "{me} 无需征得同意，{left}后尝试接任。"
+                    )
+                }
+                (Some(left), _) => say!(
+                    lang,
+                    "{me} can get the {needed} votes that it needs; it goes on in {left}.",
+                    "{me} 能得到所需的 {needed} 票，{left}后继续。"
+                ),
+                (None, _) => say!(lang, "{me} is about to take over.", "{me} 即将接任。"),
+            }
+        }
+        Obstacle::Lease { left_us } => {
+            let left = rough(lang, *left_us);
+            say!(
+                lang,
+                "{me} is chosen, but waits {left} more: until then the old {chief}'s lease might still let it write.",
+                "{me} 已被选定，但还要等 {left}：在此之前，旧{chief}可能仍凭租约写入。"
+            )
+        }
+        Obstacle::Power { targets, .. } => {
+            let targets = list(lang, names, targets);
+            say!(
+                lang,
+                "{me} is chosen, but has no proof yet that {targets} is switched off.",
+                "{me} 已被选定，但还没有确认 {targets} 已断电。"
+            )
+        }
+        Obstacle::Opens { left_us } => match left(*left_us) {
+            Some(left) => say!(
+                lang,
+                "{me} is chosen, and is ready in {left}: it starts its service and replays its log.",
+                "{me} 已被选定，正在启动服务并重放日志，{left}后就绪。"
+            ),
+            None => say!(lang, "{me} is chosen, and is getting ready.", "{me} 已被选定，正在准备就任。"),
+        },
+        Obstacle::Copies { left_us } => {
+            let left = left(*left_us).unwrap_or_default();
+            say!(
+                lang,
+                "{me} copies all data from the {chief}, for {left} more.",
+                "{me} 正在从{chief}全量复制数据，还要 {left}。"
+            )
+        }
+        Obstacle::Outdated => say!(
+            lang,
+            "{me} needs a whole copy of the data, and there is no {chief} to copy from.",
+            "{me} 需要全量复制数据，但现在没有{chief}可以复制。"
+        ),
+        Obstacle::Restores { left_us } => {
+            let left = left(*left_us).unwrap_or_default();
+            say!(lang, "{me} restores a backup, for {left} more.", "{me} 正在恢复备份，还要 {left}。")
+        }
+        Obstacle::Operator { left_us: Some(us) } => {
+            let left = rough(lang, *us);
+            say!(
+                lang,
+                "{me} waits for the operator, who has been called and is there in {left}.",
+                "{me} 在等值班人员：已经呼叫，{left}后赶到。"
+            )
+        }
+        Obstacle::Operator { left_us: None } => {
+            say!(lang, "{me} waits for the operator to decide.", "{me} 在等值班人员决定。")
+        }
+        Obstacle::Sentinels { master } => {
+            let master = name(*master);
+            say!(
+                lang,
+                "The Sentinels decide, and their master is {master}.",
+                "由哨兵决定，它们认定的主节点是 {master}。"
+            )
+        }
+        Obstacle::Manager { leaderless: true, .. } => say!(
+            lang,
+            "Only the manager can promote {me}, and the manager has no leader to decide that.",
+            "{me} 要由集群管理器指定，而管理器没有领导者，无法作决定。"
+        ),
+        Obstacle::Manager { owner: Some(owner), left_us, .. } => {
+            let owner = name(*owner);
+            match left(*left_us) {
+                Some(left) => say!(
+                    lang,
+                    "The manager has made {owner} the master, and gives it {left} more to show that it is alive.",
+                    "集群管理器指定的主节点是 {owner}，还会再等它 {left}。"
+                ),
+                None => say!(lang, "The manager has made {owner} the master.", "集群管理器指定的主节点是 {owner}。"),
+            }
+        }
+        Obstacle::Manager { .. } => say!(
+            lang,
+            "The manager finds no running node that is sure to have all the data.",
+            "集群管理器找不到确定拥有全部数据、又在运行的节点。"
+        ),
+    };
+    names.finish(lang, said)
+}
+
+/// Too few agree.
+fn votes(lang: Lang, me: &str, votes: &Votes, names: &Names) -> String {
+    let Votes { needed, agree, refuse, silent } = votes;
+    let has = agree.len();
+    let mut reasons = Vec::new();
+    if !silent.is_empty() {
+        let is_one = silent.len() == 1;
+        let who = list(lang, names, silent);
+        let verb = if is_one { "does" } else { "do" };
+        reasons.push(say!(lang, "{who} {verb} not answer", "{who} 没有回应"));
+    }
+    for (who, why) in refuse {
+        let (who, why) = (names.name(lang, *who), why_not(lang, *why, chief(lang, names, *who)));
+        reasons.push(say!(lang, "{who} refuses, because {why}", "{who} 不同意，因为{why}"));
+    }
+    let reasons = reasons.join(words!(lang, "; ", "；"));
+    say!(
+        lang,
+        "{me} needs {needed} votes and can get only {has}, its own included: {reasons}.",
+        "{me} 需要 {needed} 票，连自己在内只能得到 {has} 票：{reasons}。"
+    )
+}
+
+fn why_not(lang: Lang, why: Refusal, chief: &str) -> String {
+    match why {
+        // It may be dead by now: whoever asks too early is refused all the same.
+        Refusal::HearsMaster => say!(lang, "it has not given up on the {chief} yet", "它还没有认定{chief}已失效"),
+        _ => refusal(lang, why).to_owned(),
+    }
+}
+
+/// What the oldest write waits for, as a sentence.
+#[inline(never)]
+pub fn waiting(lang: Lang, write: &Waiting, names: &Names) -> String {
+    let name = |id| names.name(lang, id);
+    let (site, since) = (name(write.site), rough(lang, write.since_us));
+    let why = match &write.why {
+        Hold::Pause => words!(lang, "it failed, and is tried again soon", "刚刚失败，稍后重试").to_owned(),
+        Hold::Unanswerable { to, reality } => {
+            let to = name(*to);
+            match reality {
+                Reality::Gone(Standstill::Frozen) => {
+                    say!(lang, "it was sent to {to}, which is frozen", "它发给了 {to}，而 {to} 已冻结")
+                }
+                Reality::Gone(Standstill::Starting) => {
+                    say!(lang, "it was sent to {to}, which is still starting up", "它发给了 {to}，而 {to} 还在启动")
+                }
+                Reality::Gone(Standstill::Down) => {
+                    say!(lang, "it was sent to {to}, which is down", "它发给了 {to}，而 {to} 已宕机")
+                }
+                Reality::CutOff | Reality::NotMaster => {
+                    say!(
+                        lang,
+                        "it was sent to {to}, and the network in between is cut",
+                        "它发给了 {to}，而中间的网络不通"
+                    )
+                }
+            }
+        }
+        Hold::OnItsWay { to } => {
+            let to = name(*to);
+            say!(lang, "it is on its way to {to} or back", "它正在去往 {to} 或返回的途中")
+        }
+        Hold::Hangs { node } => {
+            let node = name(*node);
+            say!(lang, "{node} has it and does not answer", "{node} 收到了却不响应")
+        }
+        Hold::Disk { master } => {
+            let master = name(*master);
+            say!(lang, "it is not on the disk of {master} yet", "它还没有写到 {master} 的磁盘")
+        }
+        Hold::Copies { master, have, needed, missing } => {
+            let master = name(*master);
+            let missing: Vec<String> = missing.iter().map(|(who, why)| lack(lang, &name(*who), *why)).collect();
+            let missing = missing.join(words!(lang, ", ", "，"));
+            say!(
+                lang,
+                "{master} may confirm it only once it is on {needed} of the other machines, and it is on {have} \
+                 ({missing})",
+                "{master} 已收到，但要复制到另外 {needed} 台机器才能确认，目前只有 {have} 台（{missing}）"
+            )
+        }
+    };
+    let said =
+        say!(lang, "a write from {site} has waited for {since}: {why}.", "{site} 的一个写请求已等了 {since}：{why}。");
+    names.finish(lang, said)
+}
+
+fn lack(lang: Lang, who: &str, why: Lack) -> String {
+    match why {
+        Lack::Gone(Standstill::Down) => say!(lang, "{who} is down", "{who} 已宕机"),
+        Lack::Gone(Standstill::Frozen) => say!(lang, "{who} is frozen", "{who} 已冻结"),
+        Lack::Gone(Standstill::Starting) => say!(lang, "{who} is starting up", "{who} 正在启动"),
+        Lack::CutOff => say!(lang, "{who} is cut off", "{who} 的网络不通"),
+        Lack::Behind => say!(lang, "it is on its way to {who}", "正在发给 {who}"),
+    }
+}
+
+/// The condition behind a node's last step, in numbers; none where there is nothing to measure.
+#[inline(never)]
+pub fn guard(lang: Lang, who: MachineId, note: &Note, config: &Config, names: &Names) -> Option<String> {
+    let nodes = &config.nodes;
+    let said = match *note {
+        Note::Suspected { silent_us, .. } | Note::NoMaster { silent_us } if silent_us > 0 => {
+            let silent = rough(lang, silent_us);
+            match (names.part(who)?, nodes.detection.limit, &nodes.decision) {
+                (Part::Sentinel(_), _, Decision::Sentinels(sentinels)) => {
+                    let limit = length(lang, sentinels.down_after_us);
+                    say!(lang, "no answer for {silent}, limit {limit}", "已有 {silent}没有响应，上限 {limit}")
+                }
+                _ if config.members().contains(&who) => {
+                    say!(lang, "nothing heard for {silent}: its timeout has run out", "已有 {silent}没有消息，等待超时")
+                }
+                (_, SilenceLimit::Missed { heartbeats }, _) => {
+                    let limit = length(lang, nodes.detection.heartbeat_us * Micros::from(heartbeats));
+                    say!(
+                        lang,
+                        "{heartbeats} heartbeats missed: {silent} since the last, limit {limit}",
+                        "错过 {heartbeats} 次心跳：距上一次已有 {silent}，上限 {limit}"
+                    )
+                }
+                (_, SilenceLimit::Phi { threshold_milli }, _) => {
+                    let phi = f64::from(threshold_milli) / 1_000.0;
+                    say!(
+                        lang,
+                        "φ has reached {phi}: {silent} since the last heartbeat, which is far more than usual",
+                        "φ 达到 {phi}：距上一次心跳已有 {silent}，远超平时"
+                    )
+                }
+            }
+        }
+        Note::Decided { votes, needed, .. } if needed > 1 => {
+            say!(lang, "{votes} votes, {needed} needed", "得到 {votes} 票，需要 {needed} 票")
+        }
+        Note::CanvassFailed { votes, needed, .. } => {
+            say!(lang, "{votes} votes, {needed} needed", "得到 {votes} 票，需要 {needed} 票")
+        }
+        Note::Fenced { by: FencedBy::Lease, .. } => {
+            let lease = length(lang, nodes.fencing.lease?.length_us);
+            say!(
+                lang,
+                "the last lease of {lease} has run out on every voter's clock",
+                "最后一份 {lease}的租约在每个投票成员的时钟上都已到期"
+            )
+        }
+        Note::SteppedDown { why: StepDown::LeaseLost, .. } => {
+            let lease = length(lang, nodes.fencing.lease?.length_us);
+            say!(lang, "its lease of {lease} was not renewed in time", "{lease}的租约没有及时续上")
+        }
+        _ => return None,
+    };
+    Some(said)
+}

@@ -1,0 +1,430 @@
+//! Faults, their undoing, and orders: their names on buttons, and as sentences.
+
+use ha_lab_engine::scenario::Action;
+use ha_lab_sim::{Fault, MachineId, Origin};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::action::{ANY, Whom};
+use ha_lab_systems::ha::message::Command;
+
+use super::action::{amount, whom};
+use super::labels::labels;
+use super::{Label, Lang, Names, length, ppm, times};
+
+labels! {
+    /// What can be done to the system, by hand or by schedule.
+    Actions;
+
+    stop: "Stop the process", "The process is told to end (SIGTERM). A master or leader gives up its role first."; "正常停止进程", "让进程自行退出（SIGTERM）。主节点或领导者会先让出角色。";
+    process_crash: "Kill the process", "The process dies; its operating system closes the connections at once."; "终止进程", "进程退出；操作系统立即关闭它的连接。";
+    database_crash: "Kill only the database", "The database process dies. Its agent keeps running, and restarts it or fails over."; "只终止数据库进程", "数据库进程退出；守护进程仍在运行，会就地重启它或发起故障转移。";
+    machine_crash: "Crash the machine", "The whole machine stops without a word; nobody is told."; "整机崩溃", "整台机器突然停止，没有任何通知。";
+    power_loss: "Cut the power", "The machine stops, and writes that were not synced are lost."; "断电", "机器停止，未落盘的写入丢失。";
+    restart: "Restart", "The machine boots, or its process is started again, from what is on its disk; one that is frozen reboots."; "重启", "机器开机，或重新启动进程，从磁盘上的数据恢复；冻结的机器会强制重启。";
+    wipe_disk: "Lose the disk", "The disk fails with all that is on it; the machine comes back empty."; "磁盘损坏", "磁盘连同全部数据丢失；机器恢复后是空的。";
+    freeze: "Freeze", "The machine stops in mid-step, as in a long pause; it will wake with stale beliefs."; "冻结", "机器中途停住，就像一次长时间的垃圾回收；醒来时，它所知道的已经过时。";
+    thaw: "Thaw", "The frozen machine goes on as if no time had passed."; "解冻", "冻结的机器继续运行，仿佛时间没有流逝。";
+    slow: "Slow down", "Every step of the machine takes longer."; "变慢", "机器的每一步都耗时更久。";
+    slow_disk: "Slow disk", "Every sync of its disk takes longer."; "磁盘变慢", "每次落盘都耗时更久。";
+    disk_full: "Fill the disk", "Writes to its disk fail until there is space again."; "磁盘写满", "磁盘有空间之前，写入都会失败。";
+    disk_room: "Make room on the disk", "Writes to its disk work again."; "清理磁盘", "磁盘重新可以写入。";
+    cut: "Cut the link", "Nothing passes between the two, in one direction or in both."; "断开链路", "两者之间无法通信，可以单向或双向。";
+    mend: "Mend the link", "Messages pass again."; "恢复链路", "消息重新可以通过。";
+    partition: "Partition the network", "Machines of different groups cannot hear each other; each side may think that the other is dead."; "网络分区", "不同分组的机器无法互通；每一侧都可能以为对方已失效。";
+    heal: "Heal the network", "All cuts and partitions are over."; "恢复网络", "所有断开的链路和分区都恢复。";
+    loss: "Lose messages", "A share of the datagrams between the two is dropped."; "丢包", "两者之间的一部分数据报被丢弃。";
+    delay: "Delay messages", "Messages between the two take longer, with jitter."; "延迟", "两者之间的消息变慢，并带有抖动。";
+    zone_down: "Zone outage", "Every machine of the zone loses power at once."; "可用区断电", "该可用区的所有机器同时断电。";
+    zone_up: "Zone restored", "Every machine of the zone boots again."; "可用区恢复", "该可用区的所有机器重新开机。";
+    clock_jump: "Clock jump", "The machine's own clock jumps ahead or back."; "时钟跳变", "机器自身的时钟向前或向后跳。";
+    clock_rate: "Clock drift", "The machine's own clock runs fast or slow; leases rely on it."; "时钟漂移", "机器自身的时钟走快或走慢；租约依赖它。";
+    gray: "Gray failure", "It answers heartbeats and shallow checks, but requests fail or hang."; "灰色故障", "它响应心跳和浅层检查，但请求失败或挂起。";
+    recover: "End the gray failure", "The node serves requests well again."; "结束灰色故障", "节点重新正常处理请求。";
+    bad_release: "Bad release", "A release that fails every request reaches all nodes; no standby helps."; "坏版本发布", "有缺陷的版本发布到全部节点，所有请求都失败；有备节点也没用。";
+    roll_back: "Roll back", "All nodes get the previous release back."; "回滚版本", "所有节点恢复到上一个版本。";
+    poison_write: "Poison write", "A write with bad data: it is replicated everywhere, and every node that applies it stops serving."; "毒丸写入", "一次带坏数据的写入：它会复制到各处，应用它的节点都无法再服务。";
+    restore_backup: "Restore the backup", "The node takes the last good backup; what was written since then is lost."; "恢复备份", "节点恢复最近的完好备份；此后的写入会丢失。";
+    load: "Change the load", "Clients send more or fewer requests than usual."; "改变负载", "客户端发送的请求比平时更多或更少。";
+    promote: "Promote", "Promotes this node by hand, whatever the others think."; "提升", "人工提升：不管其他节点的意见，直接让该节点成为主节点。";
+    drain: "Drain", "The balancer sends the node no new requests; what is under way there may end."; "排空", "负载均衡器不再把新请求发给该节点；已在处理的请求继续完成。";
+    leader_crash: "Crash the manager's leader", "The machine on which the leader of the ensemble runs stops without a word."; "领导者整机崩溃", "集群管理器的领导者所在的机器突然停止，没有任何通知。";
+    join: "Join the cluster", "The worker registers with the manager, and gets shards."; "加入集群", "工作节点到集群管理器登记，随后分得分片。";
+    accept_loss: "Accept the loss of a shard", "A shard that nobody owns, because no live worker is known to have all of its data, starts again with what is left of it. Acknowledged writes are lost."; "接受分片的数据丢失", "没有存活的工作节点确定拥有该分片的全部数据，因此它没有归属；接受丢失后，它以残存的数据重新开始，部分已确认的写入会丢失。";
+    add_member: "Add to the ensemble", "A server catches up, and then counts for majorities."; "加入成员", "服务器先追上日志，然后计入多数派。";
+    remove_member: "Remove from the ensemble", "From then on majorities are counted without this server."; "移除成员", "此后多数派不再计入这台服务器。";
+    force_new_cluster: "Force a new cluster", "The majority is lost for good: this etcd-like server goes on alone, with what it has; the others are wiped, and acknowledged writes that only they had are lost (--force-new-cluster)."; "强制建立新集群", "多数派永久丢失：这台类似 etcd 的服务器用自己的数据单独继续运行；其他成员会被清空，只存在于它们上面的已确认写入会丢失（--force-new-cluster）。";
+    manager_full: "Fill the manager", "The database of an etcd-like manager reaches its quota (alarm NOSPACE): it can be read and keeps leases alive, but takes no writes."; "管理器超出配额", "类似 etcd 的管理器数据库达到配额（NOSPACE 告警）：仍可读取、仍为租约续期，但不接受写入。";
+    manager_room: "Make room in the manager", "Its database is compacted and the alarm is disarmed: it takes writes again."; "清理管理器", "压缩数据库并解除告警：管理器重新接受写入。";
+    leave: "Leave the cluster", "The worker gives its claim back: the manager gives its shards to others at once."; "退出集群", "工作节点交还租约，集群管理器立即把它的分片交给其他工作节点。";
+    ready: "Back into rotation", "The balancer sends the drained node requests again."; "重新启用", "负载均衡器重新把请求发给被排空的节点。";
+    switchover: "Planned switchover", "The master stops taking writes, lets a standby catch up, and hands over without loss."; "计划切换", "主节点停止写入，等备节点追平后移交，不丢数据。";
+}
+
+/// Name and explanation of an action.
+pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
+    let labels = lang.actions();
+    match action {
+        Action::Stop { .. } => &labels.stop,
+        Action::ProcessCrash { .. } => &labels.process_crash,
+        Action::DatabaseCrash { .. } => &labels.database_crash,
+        Action::MachineCrash { .. } => &labels.machine_crash,
+        Action::PowerLoss { .. } => &labels.power_loss,
+        Action::Restart { .. } => &labels.restart,
+        Action::WipeDisk { .. } => &labels.wipe_disk,
+        Action::Freeze { .. } => &labels.freeze,
+        Action::Thaw { .. } => &labels.thaw,
+        Action::Slow { .. } => &labels.slow,
+        Action::SlowDisk { .. } => &labels.slow_disk,
+        Action::DiskFull { full: true, .. } => &labels.disk_full,
+        Action::DiskFull { full: false, .. } => &labels.disk_room,
+        Action::Cut { .. } => &labels.cut,
+        Action::Mend { .. } => &labels.mend,
+        Action::Partition { .. } => &labels.partition,
+        Action::Heal => &labels.heal,
+        Action::Loss { .. } => &labels.loss,
+        Action::Delay { .. } => &labels.delay,
+        Action::ZoneDown { .. } => &labels.zone_down,
+        Action::ZoneUp { .. } => &labels.zone_up,
+        Action::ClockJump { .. } => &labels.clock_jump,
+        Action::ClockRate { .. } => &labels.clock_rate,
+        Action::Gray { .. } => &labels.gray,
+        Action::Recover { .. } => &labels.recover,
+        Action::BadRelease => &labels.bad_release,
+        Action::RollBack => &labels.roll_back,
+        Action::PoisonWrite => &labels.poison_write,
+        Action::RestoreBackup { .. } => &labels.restore_backup,
+        Action::Load { .. } => &labels.load,
+        Action::Promote { .. } => &labels.promote,
+        Action::Switchover { .. } => &labels.switchover,
+        Action::Drain { .. } => &labels.drain,
+        Action::Ready { .. } => &labels.ready,
+        Action::Join { .. } => &labels.join,
+        Action::Leave { .. } => &labels.leave,
+        Action::AcceptLoss { .. } => &labels.accept_loss,
+        Action::AddMember { .. } => &labels.add_member,
+        Action::RemoveMember { .. } => &labels.remove_member,
+        Action::ManagerFull { full: true } => &labels.manager_full,
+        Action::ManagerFull { full: false } => &labels.manager_room,
+        Action::ForceNewCluster { .. } => &labels.force_new_cluster,
+    }
+}
+
+/// An action as one of several that differ in how much, or in which direction.
+pub fn choice(lang: Lang, action: &Action) -> String {
+    choice_among(lang, action, &Names::PLAIN)
+}
+
+/// The same with the names of a system's machines.
+pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
+    let mut done = action.clone();
+    let row = done.row(ANY, ANY);
+    match (action, row.fault, row.whom) {
+        (Action::DiskFull { full: true, .. }, ..) => words!(lang, "full", "写满").into(),
+        (Action::ManagerFull { full: true }, ..) => words!(lang, "over its quota", "超出配额").into(),
+        (Action::ManagerFull { full: false } | Action::DiskFull { full: false, .. }, ..) => {
+            words!(lang, "has room again", "恢复空间").into()
+        }
+        (Action::Gray { hang: false, .. }, ..) => words!(lang, "requests fail", "请求失败").into(),
+        (Action::Gray { hang: true, .. }, ..) => words!(lang, "requests hang", "请求挂起").into(),
+        _ if row.undo.as_ref() == Some(action) => words!(lang, "normal again", "恢复正常").into(),
+        (_, _, Whom::Way(_, _, true)) => lang.texts().both_ways.into(),
+        (_, _, to @ (Whom::Way(..) | Whom::Zone(_) | Whom::Shard(_))) => whom(lang, to, names),
+        (_, fault, _) => fault.map_or_else(String::new, |fault| amount(lang, fault.detail())),
+    }
+}
+
+/// What was done to the system, and by whom.
+#[inline(never)]
+pub fn fault(lang: Lang, origin: Origin, fault: &Fault<Ha>, names: &Names) -> String {
+    let what = what(lang, fault, names);
+    match origin {
+        Origin::Hand => say!(lang, "{what} (by hand).", "{what}（手动）。"),
+        Origin::Schedule => say!(lang, "{what} (scheduled).", "{what}（预设）。"),
+        Origin::Random => say!(lang, "{what} (at random).", "{what}（随机）。"),
+        Origin::Process => say!(lang, "{what} (by the fencing device).", "{what}（由隔离设备执行）。"),
+    }
+}
+
+pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
+    let one = |machine: MachineId| names.name(lang, machine);
+    match *fault {
+        Fault::ProcessCrash(m) => {
+            let m = one(m);
+            say!(lang, "the process on {m} crashes", "{m} 上的进程崩溃")
+        }
+        Fault::MachineCrash(m) => {
+            let m = one(m);
+            say!(lang, "{m} crashes", "{m} 整机崩溃")
+        }
+        Fault::PowerLoss(m) => {
+            let m = one(m);
+            say!(lang, "{m} loses power", "{m} 断电")
+        }
+        Fault::Restart(m) => {
+            let m = one(m);
+            say!(lang, "{m} is started again", "重新启动 {m}")
+        }
+        Fault::WipeDisk(m) => {
+            let m = one(m);
+            say!(lang, "{m} loses its disk and everything on it", "{m} 的磁盘损坏，数据全部丢失")
+        }
+        Fault::Freeze(m) => {
+            let m = one(m);
+            say!(lang, "{m} freezes", "{m} 冻结")
+        }
+        Fault::Thaw(m) => {
+            let m = one(m);
+            say!(lang, "{m} wakes up and goes on as if nothing had happened", "{m} 解冻，接着冻结前的进度继续运行")
+        }
+        Fault::Slow(m, 1000) => {
+            let m = one(m);
+            say!(lang, "{m} works at its normal speed again", "{m} 恢复正常速度")
+        }
+        Fault::Slow(m, permille) => {
+            let (m, times) = (one(m), times(permille.into()));
+            say!(lang, "each step of {m} takes {times} its time", "{m} 变慢：每一步耗时为平时的 {times}")
+        }
+        Fault::SlowDisk(m, 1000) => {
+            let m = one(m);
+            say!(lang, "the disk of {m} works at its normal speed again", "{m} 的磁盘恢复正常速度")
+        }
+        Fault::SlowDisk(m, permille) => {
+            let (m, times) = (one(m), times(permille.into()));
+            say!(lang, "each sync of {m}'s disk takes {times} its time", "{m} 的磁盘变慢：每次落盘耗时为平时的 {times}")
+        }
+        Fault::DiskFull(m, true) => {
+            let m = one(m);
+            say!(lang, "the disk of {m} is full", "{m} 的磁盘已满")
+        }
+        Fault::DiskFull(m, false) => {
+            let m = one(m);
+            say!(lang, "the disk of {m} has room again", "{m} 的磁盘重新有了空间")
+        }
+        Fault::Cut(a, b) => {
+            let (a, b) = (one(a), one(b));
+            say!(lang, "the link from {a} to {b} is cut", "从 {a} 到 {b} 的链路断开")
+        }
+        Fault::Mend(a, b) => {
+            let (a, b) = (one(a), one(b));
+            say!(lang, "the link from {a} to {b} is mended", "从 {a} 到 {b} 的链路恢复")
+        }
+        Fault::Partition(groups) => {
+            let sides = sides(lang, groups, names);
+            say!(lang, "the network is split: {sides}", "网络分区：{sides}")
+        }
+        Fault::Heal => words!(lang, "the network is whole again", "网络恢复连通").into(),
+        Fault::Loss(a, b, 0) => {
+            let (a, b) = (one(a), one(b));
+            say!(lang, "the link between {a} and {b} loses nothing extra any more", "{a} 与 {b} 之间不再额外丢包")
+        }
+        Fault::Loss(a, b, share) => {
+            let (a, b, share) = (one(a), one(b), ppm(lang, share));
+            say!(lang, "the link between {a} and {b} loses {share} of all datagrams", "{a} 与 {b} 之间丢包 {share}")
+        }
+        Fault::Delay(a, b, 0, 0) => {
+            let (a, b) = (one(a), one(b));
+            say!(lang, "the link between {a} and {b} is as fast as before", "{a} 与 {b} 之间的延迟恢复正常")
+        }
+        Fault::Delay(a, b, latency, 0) => {
+            let (a, b, latency) = (one(a), one(b), length(lang, latency.into()));
+            say!(lang, "the link between {a} and {b} takes {latency} longer", "{a} 与 {b} 之间的延迟增加 {latency}")
+        }
+        Fault::Delay(a, b, latency, jitter) => {
+            let (a, b) = (one(a), one(b));
+            let (latency, jitter) = (length(lang, latency.into()), length(lang, jitter.into()));
+            say!(
+                lang,
+                "the link between {a} and {b} takes {latency} longer, with {jitter} of jitter",
+                "{a} 与 {b} 之间的延迟增加 {latency}，抖动 {jitter}"
+            )
+        }
+        Fault::ClockJump(m, by_us) => {
+            let (m, by) = (one(m), length(lang, by_us.unsigned_abs()));
+            if by_us < 0 {
+                say!(lang, "the clock of {m} jumps back by {by}", "{m} 的时钟向后跳 {by}")
+            } else {
+                say!(lang, "the clock of {m} jumps ahead by {by}", "{m} 的时钟向前跳 {by}")
+            }
+        }
+        Fault::ClockRate(m, 0) => {
+            let m = one(m);
+            say!(lang, "the clock of {m} runs true again", "{m} 的时钟恢复准确")
+        }
+        Fault::ClockRate(m, ppb) => {
+            let (m, by) = (one(m), ppm(lang, (ppb.unsigned_abs() / 1_000) as u32));
+            if ppb < 0 {
+                say!(lang, "the clock of {m} runs {by} slow", "{m} 的时钟走慢 {by}")
+            } else {
+                say!(lang, "the clock of {m} runs {by} fast", "{m} 的时钟走快 {by}")
+            }
+        }
+        Fault::Command(m, order) => command(lang, &one(m), order, names),
+    }
+}
+
+/// The sides of a partition: "A, P1 | B, C".
+fn sides(lang: Lang, groups: u64, names: &Names) -> String {
+    let group = |machine: MachineId| groups >> (2 * machine.index()) & 3;
+    let sides: Vec<String> = (0..4)
+        .map(|side| names.list(lang, names.machines().filter(|machine| group(*machine) == side)))
+        .filter(|side| !side.is_empty())
+        .collect();
+    sides.join(words!(lang, " | ", " ｜ "))
+}
+
+fn command(lang: Lang, m: &str, order: Command, names: &Names) -> String {
+    match order {
+        Command::Promote => say!(lang, "{m} is ordered to become master", "命令 {m} 成为主节点"),
+        Command::Switchover(None) => {
+            say!(
+                lang,
+                "{m} is asked to hand over to the most advanced standby",
+                "{m} 按计划把主节点角色交给日志最新的备节点"
+            )
+        }
+        Command::Switchover(Some(to)) => {
+            let to = names.name(lang, to);
+            say!(lang, "{m} is asked to hand over to {to}", "{m} 按计划把主节点角色交给 {to}")
+        }
+        Command::Gray { hang: true } => {
+            say!(lang, "{m} lets requests hang, but answers heartbeats", "{m} 让请求一直挂起，但仍响应心跳")
+        }
+        Command::Gray { hang: false } => {
+            say!(lang, "{m} fails requests, but answers heartbeats", "{m} 让请求出错，但仍响应心跳")
+        }
+        Command::Recover => say!(lang, "{m} is put right", "{m} 已修复"),
+        Command::BadRelease => {
+            say!(lang, "a bad release reaches {m}: it fails every request", "{m} 上线了有缺陷的版本：所有请求都会失败")
+        }
+        Command::Restore => say!(lang, "{m} is told to restore the last good backup", "{m} 开始恢复最近的完好备份"),
+        Command::Drain(node) => {
+            let node = names.name(lang, node);
+            // A worker of a cluster is told itself, a pool's balancer is told of another.
+            if m == node {
+                return say!(lang, "{m} is to be drained", "开始排空 {m}");
+            }
+            say!(lang, "{m} is told to drain {node}", "{m} 开始排空 {node}")
+        }
+        Command::Ready(node) => {
+            let node = names.name(lang, node);
+            if m == node {
+                return say!(lang, "{m} may have shards again", "{m} 可以重新分得分片");
+            }
+            say!(lang, "{m} is told to send requests to {node} again", "{m} 重新把请求发给 {node}")
+        }
+        Command::AddMember(node) => {
+            let node = names.name(lang, node);
+            say!(lang, "{m} is told to add {node} to the ensemble", "{m} 开始把 {node} 加入集群管理器")
+        }
+        Command::BeAdded(_) => {
+            say!(lang, "{m} is told that it is to be a member of the ensemble", "通知 {m}：它将加入集群管理器")
+        }
+        Command::RemoveMember(node) => {
+            let node = names.name(lang, node);
+            say!(lang, "{m} is told to remove {node} from the ensemble", "{m} 开始把 {node} 移出集群管理器")
+        }
+        Command::NoSpace(true) => say!(
+            lang,
+            "the database of {m} is over its quota: it takes no writes",
+            "{m} 的数据库超出配额：不再接受写入"
+        ),
+        Command::NoSpace(false) => {
+            say!(lang, "the database of {m} has room again: it takes writes", "{m} 的数据库恢复空间：重新接受写入")
+        }
+        Command::ForceNewCluster => say!(
+            lang,
+            "the operator gives the other members up: {m} goes on as a new cluster of one",
+            "值班人员放弃其他成员：{m} 作为单成员的新集群继续运行"
+        ),
+        Command::DatabaseCrash => say!(lang, "the database process on {m} is killed", "终止 {m} 的数据库进程"),
+        Command::Stop => say!(lang, "{m} is told to stop", "通知 {m} 正常停止"),
+        Command::AcceptLoss(shard) => {
+            let number = u32::from(shard) + 1;
+            say!(
+                lang,
+                "the operator has {m} accept the loss of shard {number}, which nobody owns",
+                "值班人员通过 {m} 接受分片 {number} 的数据丢失（该分片已无归属）"
+            )
+        }
+        Command::Join => say!(lang, "{m} is told to join the cluster", "{m} 申请加入集群"),
+        Command::Leave => say!(lang, "{m} is told to leave the cluster", "{m} 开始退出集群"),
+        Command::SendPoison => {
+            say!(lang, "{m} sends a write with bad data, a poison write", "{m} 发出一次毒丸写入（坏数据）")
+        }
+        Command::Load(1000) => say!(lang, "{m} sends its usual number of requests again", "{m} 的请求量恢复正常"),
+        Command::Load(permille) => {
+            let times = times(permille.into());
+            say!(lang, "{m} sends {times} its usual number of requests", "{m} 的请求量变为平时的 {times}")
+        }
+    }
+}
+
+/// A fault in two or three words, for the space-time diagram.
+pub(super) fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
+    match *fault {
+        Fault::ProcessCrash(_) => words!(lang, "process crash", "进程崩溃").into(),
+        Fault::MachineCrash(_) => words!(lang, "crash", "崩溃").into(),
+        Fault::PowerLoss(_) => words!(lang, "power loss", "断电").into(),
+        Fault::Restart(_) => words!(lang, "restart", "重启").into(),
+        Fault::WipeDisk(_) => words!(lang, "disk lost", "磁盘损坏").into(),
+        Fault::Freeze(_) => words!(lang, "freeze", "冻结").into(),
+        Fault::Thaw(_) => words!(lang, "thaw", "解冻").into(),
+        Fault::Slow(_, 1000) => words!(lang, "normal speed", "恢复正常速度").into(),
+        Fault::Slow(_, permille) => {
+            let by = times(permille.into());
+            say!(lang, "slow, {by}", "变慢 {by}")
+        }
+        Fault::SlowDisk(_, 1000) => words!(lang, "disk at normal speed", "磁盘恢复正常").into(),
+        Fault::SlowDisk(..) => words!(lang, "slow disk", "磁盘变慢").into(),
+        Fault::DiskFull(_, true) => words!(lang, "disk full", "磁盘写满").into(),
+        Fault::DiskFull(_, false) => words!(lang, "disk has room", "磁盘有空间").into(),
+        Fault::Cut(..) => words!(lang, "link cut", "链路断开").into(),
+        Fault::Mend(..) => words!(lang, "link mended", "链路恢复").into(),
+        Fault::Partition(_) => words!(lang, "network split", "网络分区").into(),
+        Fault::Heal => words!(lang, "network whole again", "网络恢复").into(),
+        Fault::Loss(_, _, 0) => words!(lang, "no extra loss", "不再丢包").into(),
+        Fault::Loss(..) => words!(lang, "packet loss", "丢包").into(),
+        Fault::Delay(_, _, 0, 0) => words!(lang, "normal delay", "延迟正常").into(),
+        Fault::Delay(..) => words!(lang, "longer delay", "延迟变长").into(),
+        Fault::ClockJump(..) => words!(lang, "clock jumps", "时钟跳变").into(),
+        Fault::ClockRate(_, 0) => words!(lang, "clock runs true", "时钟准确").into(),
+        Fault::ClockRate(..) => words!(lang, "clock drifts", "时钟漂移").into(),
+        Fault::Command(_, command) => command_briefly(lang, command, names),
+    }
+}
+
+fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
+    match command {
+        Command::Promote => words!(lang, "told to lead", "受命成为主节点").into(),
+        Command::Switchover(_) => words!(lang, "told to hand over", "受命移交").into(),
+        Command::Gray { hang: true } => words!(lang, "requests hang", "请求挂起").into(),
+        Command::Gray { hang: false } => words!(lang, "requests fail", "请求失败").into(),
+        Command::BadRelease => words!(lang, "bad release", "坏版本").into(),
+        Command::Recover => words!(lang, "put right", "已修复").into(),
+        Command::Restore => words!(lang, "restores a backup", "恢复备份").into(),
+        Command::SendPoison => words!(lang, "sends bad data", "发出坏数据").into(),
+        Command::Load(1000) => words!(lang, "usual load", "负载正常").into(),
+        Command::Load(permille) => {
+            let by = times(permille.into());
+            say!(lang, "load {by}", "负载 {by}")
+        }
+        Command::Drain(_) => words!(lang, "drain", "排空").into(),
+        Command::Ready(_) => words!(lang, "in service again", "恢复服务").into(),
+        Command::Join => words!(lang, "joins", "加入").into(),
+        Command::Leave => words!(lang, "leaves", "退出").into(),
+        Command::AddMember(who) => {
+            let who = names.name(lang, who);
+            say!(lang, "{who} is to join", "{who} 将加入")
+        }
+        Command::RemoveMember(who) => {
+            let who = names.name(lang, who);
+            say!(lang, "{who} is to leave", "{who} 将移出")
+        }
+        Command::BeAdded(_) => words!(lang, "to be a member", "将成为成员").into(),
+        Command::AcceptLoss(_) => words!(lang, "loss accepted", "接受丢失").into(),
+        Command::NoSpace(true) => words!(lang, "over its quota", "超出配额").into(),
+        Command::NoSpace(false) => words!(lang, "has room again", "恢复空间").into(),
+        Command::ForceNewCluster => words!(lang, "goes on alone", "单独继续").into(),
+        Command::DatabaseCrash => words!(lang, "database killed", "数据库崩溃").into(),
+        Command::Stop => words!(lang, "told to stop", "受命停止").into(),
+    }
+}

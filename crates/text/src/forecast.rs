@@ -1,0 +1,199 @@
+//! What a reader foresaw, and what came of it.
+
+use ha_lab_engine::lesson::{Came, Difference, Dip, Foreseen, Master};
+use ha_lab_sim::Micros;
+
+use super::texts::texts;
+use super::{Lang, Names, duration, length, ppm};
+
+texts! {
+    /// The fixed texts about questions that the run answers.
+    ForecastTexts;
+
+    point: "Click the machine in the picture, or its letter here. Then the run goes on.", "点击图中的机器，或下面对应的字母。选定后继续播放。";
+    nobody: "Nobody", "没有";
+    wait: "Your answer stands. Watch what happens.", "已选定。看看会怎样。";
+    again: "Answer again", "重新作答";
+    see: "Play on and see", "继续播放，揭晓答案";
+    available: "Availability", "可用性";
+    draw: "Draw the line: with the mouse, a finger, or the arrow keys.", "画出这条线：用鼠标、手指或方向键。";
+    draw_short: "Draw here", "在这里画";
+    done: "Done: play on and compare", "画好了，继续播放并对比";
+    yours: "Your line", "你画的";
+    real: "This run", "这次运行";
+    outage_after: "Outage after", "再过";
+    outage_for: "s, for", "秒中断，持续";
+    outage_left: "s, with", "秒，其间仍有";
+    outage_end: "% available", "% 可用";
+    over_after: "Over after", "再过";
+    over_end: "s", "秒恢复";
+    over_label: "Seconds until it is over", "几秒后恢复";
+    left_label: "Percent that stay available meanwhile", "中断期间仍可用的百分比";
+    after_label: "Seconds until the outage begins", "几秒后开始中断";
+    for_label: "Seconds that it lasts", "中断持续几秒";
+    now: "now", "现在";
+    chosen: "Your answer", "你的选择";
+    paper: "Draw the line.", "请画出这条线。";
+    kind: "Answered by", "作答方式";
+    by_choice: "choosing an answer", "选择选项";
+    by_master: "clicking who will be master", "点击将成为主节点的机器";
+    by_master_or_nobody: "the same, or nobody", "同上，也可能没有主节点";
+    by_drawing: "drawing the availability", "画出可用性的变化";
+    after: "Answered after (s)", "几秒后揭晓";
+}
+
+impl Lang {
+    /// The fixed texts about questions that the run answers.
+    pub fn forecast(self) -> &'static ForecastTexts {
+        match self {
+            Self::En => &ForecastTexts::EN,
+            Self::Zh => &ForecastTexts::ZH,
+        }
+    }
+}
+
+/// Who was said to be master, and who was: names, or none if nobody.
+pub fn who(lang: Lang, said: Option<Option<&str>>, was: Option<&str>) -> String {
+    match was {
+        Some(name) if said == Some(was) => {
+            return say!(lang, "You said {name}, and so it was.", "你选的是 {name}，这次运行中也正是 {name}。");
+        }
+        None if said == Some(None) => {
+            return words!(lang, "You said nobody, and so it was.", "你选的是“没有”，这次运行中果然没有主节点。")
+                .into();
+        }
+        _ => {}
+    }
+    let was = match was {
+        Some(name) => say!(lang, "In this run it was {name}.", "这次运行中是 {name}。"),
+        None => words!(lang, "In this run it was nobody.", "这次运行中没有主节点。").into(),
+    };
+    let said = match said {
+        Some(Some(name)) => say!(lang, "You said {name}. ", "你选的是 {name}。"),
+        Some(None) => words!(lang, "You said nobody. ", "你选的是“没有”。").into(),
+        None => String::new(),
+    };
+    said + &was
+}
+
+/// A machine that can be chosen: "Node B", or the name that somebody has given to it.
+pub fn node(lang: Lang, names: &Names, place: u8) -> String {
+    let (name, plain) = (names.node(place), Names::data(place));
+    if name == plain.to_string() { say!(lang, "Node {name}", "节点 {name}") } else { name }
+}
+
+/// Chooses a machine.
+pub fn pick(lang: Lang, name: &str) -> String {
+    say!(lang, "Choose {name}", "选 {name}")
+}
+
+/// What the run did, for who has drawn nothing.
+pub fn real(lang: Lang, dip: Option<Dip>) -> String {
+    match dip {
+        None => words!(lang, "There was no outage.", "没有中断。").into(),
+        Some(Dip { us, is_open: true, .. }) => {
+            let us = duration(lang, us);
+            say!(lang, "After {us} the outage was not over.", "中断了 {us}，还没有恢复。")
+        }
+        Some(Dip { us, .. }) => {
+            let us = duration(lang, us);
+            say!(lang, "The outage lasted {us}.", "中断持续了 {us}。")
+        }
+    }
+}
+
+/// What the run answers to a question, for its author.
+pub fn answer(lang: Lang, of: Foreseen, came: &Came) -> String {
+    match came {
+        Came::Availability(curve) => real(lang, curve.dip()),
+        Came::Master(Master::Node(place)) => {
+            let name = Names::data(*place);
+            say!(lang, "Master: {name}", "主节点：{name}")
+        }
+        Came::Master(Master::Nobody) if of == Foreseen::Master => words!(
+            lang,
+            "No node is master then: ask at another time, or for \"master_or_nobody\"",
+            "那时没有主节点：请换一个时刻，或改用 \"master_or_nobody\""
+        )
+        .into(),
+        Came::Master(Master::Nobody) => words!(lang, "Master: nobody", "主节点：无").into(),
+    }
+}
+
+/// So much after the moment of the question.
+pub fn later(lang: Lang, us: Micros) -> String {
+    if us == 0 { lang.forecast().now.to_owned() } else { format!("+{}", length(lang, us)) }
+}
+
+/// Where the pen is on the chart: "5 s: 100 %".
+pub fn pen(lang: Lang, after_us: Micros, percent: u8) -> String {
+    let (after, height) = (length(lang, after_us), ppm(lang, u32::from(percent) * 10_000));
+    say!(lang, "{after}: {height}", "{after}：{height}")
+}
+
+/// How the run differs from what was drawn, in a sentence.
+pub fn difference(lang: Lang, difference: Difference) -> String {
+    let share = |permille: u16| ppm(lang, u32::from(permille + 5) / 10 * 10_000);
+    match difference {
+        Difference::AllWell => {
+            words!(lang, "You expected no outage, and there was none.", "你认为不会中断，果然没有中断。").into()
+        }
+        Difference::Unexpected(Dip { us, is_open: true, .. }) => {
+            let us = duration(lang, us);
+            say!(
+                lang,
+                "You expected no outage. There was one, and after {us} it was not over.",
+                "你认为不会中断，结果中断了，过了 {us}还没有恢复。"
+            )
+        }
+        Difference::Unexpected(Dip { us, .. }) => {
+            let us = duration(lang, us);
+            say!(lang, "You expected no outage; there was one of {us}.", "你认为不会中断，结果中断了 {us}。")
+        }
+        Difference::Spared(us) => {
+            let us = length(lang, us);
+            say!(lang, "You expected {us} of outage; there was none.", "你以为会中断 {us}，结果没有中断。")
+        }
+        Difference::AsLong(Dip { us, .. }) => {
+            let us = duration(lang, us);
+            say!(lang, "Its length is well drawn: the outage lasted {us}.", "时长画得很准：中断持续了 {us}。")
+        }
+        Difference::Length(drawn_us, Dip { us, is_open: true, .. }) => {
+            let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
+            say!(
+                lang,
+                "You expected {drawn} of outage; after {us} it was not over.",
+                "你以为会中断 {drawn}，结果过了 {us}还没有恢复。"
+            )
+        }
+        // It had begun before.
+        Difference::Length(drawn_us, Dip { us, after_us: 0, .. }) => {
+            let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
+            say!(
+                lang,
+                "You expected it to be over after {drawn}; it took {us}.",
+                "你以为再过 {drawn}就会恢复，实际用了 {us}。"
+            )
+        }
+        Difference::Length(drawn_us, Dip { us, .. }) => {
+            let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
+            say!(lang, "You expected {drawn} of outage; it lasted {us}.", "你以为会中断 {drawn}，实际中断了 {us}。")
+        }
+        Difference::Later(us) => {
+            let us = length(lang, us);
+            say!(lang, "It began {us} later than you drew.", "中断比你画的晚开始 {us}。")
+        }
+        Difference::Earlier(us) => {
+            let us = length(lang, us);
+            say!(lang, "It began {us} earlier than you drew.", "中断比你画的早开始 {us}。")
+        }
+        Difference::Depth(drawn, real) => {
+            let (drawn, real) = (share(drawn), share(real));
+            say!(
+                lang,
+                "At worst, {real} of the service was available; you drew {drawn}.",
+                "最差时可用的部分是 {real}，你画的是 {drawn}。"
+            )
+        }
+    }
+}

@@ -1,0 +1,277 @@
+//! What machines are called.
+
+use std::borrow::Cow;
+
+use ha_lab_engine::scenario::{Scenario, Target};
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::cluster::Protocol;
+use ha_lab_systems::ha::config::{Durability, ReplicationMode};
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{Config, Layout, Part};
+
+use super::action::target;
+use super::{Dialect, Lang};
+
+/// The names of a layout's machines, and what else a sentence wants to know about the system.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Names {
+    parts: Vec<Part>,
+    /// What machines are called by those who run them.
+    own: Vec<Own>,
+    /// How many may vote on a promotion.
+    pub voters: usize,
+    /// Whether all data nodes share one storage.
+    pub shared_storage: bool,
+    /// Whether a master that goes on alone has it recorded with who decides that nobody else may be promoted, and
+    /// acknowledges only what is on its disk.
+    pub alone_is_recorded: bool,
+    /// Whether a standby becomes master without anybody's vote or word.
+    pub decides_alone: bool,
+    /// The words for master, standby and epoch.
+    pub dialect: Dialect,
+    /// Whether nothing is stored: any node answers any request.
+    pub stateless: bool,
+    /// Whether a worker's claim is a session (ZooKeeper), not a lease.
+    pub sessions: bool,
+    /// How many shards the data are cut into.
+    pub shards: u8,
+    /// The words of the manager, where it is not the manager that clients talk to, and how many members it has.
+    pub manager: Option<(Dialect, usize)>,
+}
+
+/// A name that somebody has given to a machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Own {
+    machine: MachineId,
+    place: Target,
+    name: String,
+}
+
+impl Names {
+    /// No custom names: every machine has its default name.
+    pub const PLAIN: Self = Self {
+        parts: Vec::new(),
+        own: Vec::new(),
+        voters: 0,
+        shared_storage: false,
+        alone_is_recorded: false,
+        decides_alone: false,
+        dialect: Dialect::Pair,
+        stateless: false,
+        sessions: false,
+        shards: 1,
+        manager: None,
+    };
+
+    /// The names of a scenario's machines, with those that its author has given them.
+    pub fn in_scenario(scenario: &Scenario, config: &Config) -> Self {
+        let place = |(machine, _)| (machine, Target::of(&config.layout, machine));
+        let own = scenario.machines.names.iter().filter_map(|named| {
+            let (machine, place) =
+                config.layout.parts().into_iter().map(place).find(|(_, place)| *place == named.on)?;
+            Some(Own { machine, place, name: named.name.clone() })
+        });
+        Self { own: own.collect(), ..Self::of(config) }
+    }
+
+    /// The names of these machines.
+    pub fn new(layout: &Layout) -> Self {
+        Self {
+            parts: layout.parts().into_iter().map(|(_, part)| part).collect(),
+            own: Vec::new(),
+            voters: layout.voters().count(),
+            shared_storage: layout.storage.is_some(),
+            alone_is_recorded: false,
+            decides_alone: false,
+            dialect: Dialect::Pair,
+            stateless: layout.is_pool(),
+            sessions: false,
+            shards: 1,
+            manager: None,
+        }
+    }
+
+    /// The names of a system's machines, and its words.
+    pub fn of(config: &Config) -> Self {
+        let words = |protocol: &Protocol| match protocol {
+            Protocol::Raft(_) => Dialect::Raft,
+            Protocol::Zab(_) => Dialect::Zab,
+        };
+        let shape = config.shape();
+        let ensemble = config.ensemble().map(|ensemble| words(&ensemble.protocol));
+        let dialect = ensemble.filter(|_| !shape.is_managed()).unwrap_or(Dialect::Pair);
+        let manager = ensemble.filter(|_| shape.is_managed()).map(|dialect| (dialect, config.layout.members.len()));
+        let sessions = manager.is_some_and(|(dialect, _)| dialect == Dialect::Zab);
+        let nodes = &config.nodes;
+        let decides_alone = shape.decider == Decider::Standby;
+        let alone_is_recorded = nodes.replication.mode == ReplicationMode::Sync
+            && nodes.replication.durability == Durability::Synced
+            && !decides_alone;
+        let shards = config.shards();
+        Self { alone_is_recorded, decides_alone, dialect, sessions, shards, manager, ..Self::new(&config.layout) }
+    }
+
+    /// The words that a machine has for what it does: a member of the manager has those of its protocol.
+    #[inline(never)]
+    pub fn spoken_by(&self, machine: MachineId) -> Cow<'_, Self> {
+        match (self.manager, self.part(machine)) {
+            (Some((dialect, voters)), Some(Part::Member(_))) => Cow::Owned(Self { voters, dialect, ..self.clone() }),
+            _ => Cow::Borrowed(self),
+        }
+    }
+
+    /// The number of the shard that a message between these two, or a note of the first, is about, if there are several.
+    pub fn shard(&self, lane: u8, from: MachineId, to: MachineId) -> Option<u32> {
+        let holds = |machine| matches!(self.part(machine), Some(Part::Data(_)));
+        (self.shards > 1 && holds(from) && holds(to)).then_some(u32::from(lane) + 1)
+    }
+
+    /// Every machine.
+    pub fn machines(&self) -> impl Iterator<Item = MachineId> {
+        (0..self.parts.len()).map(MachineId::from_index)
+    }
+
+    /// What a machine is for.
+    pub fn part(&self, machine: MachineId) -> Option<Part> {
+        self.parts.get(machine.index()).copied()
+    }
+
+    /// The name that somebody has given to a machine.
+    pub fn own(&self, machine: MachineId) -> Option<&str> {
+        self.own.iter().find(|own| own.machine == machine).map(|own| own.name.as_str())
+    }
+
+    /// What a place or a role is called within a sentence.
+    pub(super) fn target(&self, lang: Lang, whom: Target) -> String {
+        let own = self.own.iter().find(|own| own.place == whom);
+        own.map_or_else(|| target(lang, whom), |own| own.name.clone())
+    }
+
+    /// A data node's name by its index.
+    pub fn node(&self, index: u8) -> String {
+        let own = self.own.iter().find(|own| own.place == Target::Node(index));
+        own.map_or_else(|| Self::data(index).into(), |own| own.name.clone())
+    }
+
+    /// Finishes a sentence; a name at its beginning stays as it was given.
+    pub(super) fn finish(&self, lang: Lang, text: String) -> String {
+        if lang == Lang::En && self.own.iter().any(|own| text.starts_with(&own.name)) {
+            text
+        } else {
+            finish(lang, text)
+        }
+    }
+
+    /// A machine's name within a sentence: "B", "site 1", "the operator".
+    pub fn name(&self, lang: Lang, machine: MachineId) -> String {
+        if let Some(own) = self.own(machine) {
+            own.to_owned()
+        } else if let Some(part) = self.part(machine) {
+            part_name(lang, part)
+        } else {
+            let number = machine.number();
+            say!(lang, "machine {number}", "机器 {number}")
+        }
+    }
+
+    /// A machine's name as a heading: "B", "Site 1", "Operator".
+    pub fn heading(&self, lang: Lang, machine: MachineId) -> String {
+        let name = self.name(lang, machine);
+        if self.own(machine).is_some() {
+            return name;
+        }
+        finish(lang, name.strip_prefix("the ").unwrap_or(&name).to_owned())
+    }
+
+    /// A data node's or member's name by its index: A, B, C and so on.
+    pub fn data(index: u8) -> char {
+        char::from(b'A' + index)
+    }
+
+    /// Several names in a row.
+    pub fn list(&self, lang: Lang, machines: impl Iterator<Item = MachineId>) -> String {
+        let names: Vec<String> = machines.map(|machine| self.name(lang, machine)).collect();
+        names.join(words!(lang, ", ", "、"))
+    }
+
+    /// The data nodes of a bit set, such as an in-sync set.
+    pub fn members(&self, lang: Lang, bits: u8) -> String {
+        let is_member = |machine: &MachineId| matches!(self.part(*machine), Some(Part::Data(i)) if bits >> i & 1 == 1);
+        self.list(lang, self.machines().filter(is_member))
+    }
+}
+
+fn part_name(lang: Lang, part: Part) -> String {
+    match part {
+        Part::Data(index) => Names::data(index).into(),
+        Part::Witness => "W".into(),
+        Part::Proxy(index) => format!("P{}", index + 1),
+        Part::Dns => words!(lang, "the name server", "域名服务器").into(),
+        Part::Fencer => words!(lang, "the fencing device", "隔离设备").into(),
+        Part::Operator => words!(lang, "the operator", "值班人员").into(),
+        Part::Balancer(index) => format!("L{}", index + 1),
+        Part::Member(index) => format!("M{}", index + 1),
+        Part::Storage => words!(lang, "the shared storage", "共享存储").into(),
+        Part::Sentinel(index) => {
+            let number = index + 1;
+            say!(lang, "Sentinel {number}", "哨兵 {number}")
+        }
+        Part::Client(index) => {
+            let number = index + 1;
+            say!(lang, "site {number}", "站点 {number}")
+        }
+    }
+}
+
+/// Finishes a sentence that was put together with names: it begins with a capital in English, and in Chinese
+/// no space is left between two Han characters ("收到 站点 1 的" becomes "收到站点 1 的").
+pub(super) fn finish(lang: Lang, mut text: String) -> String {
+    match lang {
+        Lang::En => {
+            if let Some(first) = text.get_mut(..1) {
+                first.make_ascii_uppercase();
+            }
+            text
+        }
+        Lang::Zh => {
+            let is_wide = |c: &char| *c >= '\u{3000}';
+            let mut tidy = String::with_capacity(text.len());
+            let mut chars = text.chars().peekable();
+            while let Some(c) = chars.next() {
+                let between =
+                    tidy.chars().next_back().is_some_and(|c| is_wide(&c)) && chars.peek().is_some_and(is_wide);
+                if c != ' ' || !between {
+                    tidy.push(c);
+                }
+            }
+            tidy
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::{Action, parse};
+    use ha_lab_sim::Event;
+    use ha_lab_systems::ha::note::Note;
+
+    use super::*;
+    use crate::{action_among, event};
+
+    #[test]
+    fn a_machine_is_called_as_its_owner_calls_it() {
+        let text = r#"{"version": 1, "machines": {"names": [{"on": {"node": 1}, "name": "db-2"}]}}"#;
+        let scenario = parse(text).unwrap();
+        let names = Names::in_scenario(&scenario, &scenario.config(1));
+        let [a, b] = [0, 1].map(MachineId::from_index);
+        let suspicion = |who, of| {
+            let note = Note::Suspected { master: of, silent_us: 3_000_000 };
+            event(Lang::En, &Event::Note { machine: who, lane: 0, note }, &names)
+        };
+        assert_eq!(suspicion(b, a), "db-2 suspects A: no heartbeat for 3.00 s.");
+        assert_eq!(suspicion(a, b), "A suspects db-2: no heartbeat for 3.00 s.");
+        assert_eq!((names.heading(Lang::En, b), names.members(Lang::Zh, 0b11)), ("db-2".into(), "A、db-2".into()));
+        let freeze = Action::Freeze { on: Target::Node(1) };
+        assert!(action_among(Lang::En, &freeze, &names).ends_with(": db-2"));
+    }
+}

@@ -1,0 +1,101 @@
+//! What the page says about itself.
+
+use ha_lab_engine::moment::MomentError;
+use ha_lab_engine::scenario::Action;
+use ha_lab_typed::Wanted;
+
+use super::{Lang, action, count, length};
+
+/// Acting in the past has moved later actions out of the way.
+pub fn moved_to_redo(lang: Lang, actions: usize) -> String {
+    match actions {
+        1 => words!(
+            lang,
+            "Another course of events begins here. Your later action waits under redo.",
+            "从这一刻起重新推演。原先在此之后的 1 个操作可用“重做”找回。"
+        )
+        .into(),
+        n => say!(
+            lang,
+            "Another course of events begins here. Your {n} later actions wait under redo.",
+            "从这一刻起重新推演。原先在此之后的 {n} 个操作可用“重做”找回。"
+        ),
+    }
+}
+
+/// Actions that are named one by one, at most.
+const NAMED: usize = 3;
+
+/// New settings have been applied: so many actions by hand are done again, and these are not.
+pub fn carried_over(lang: Lang, kept: usize, dropped: &[Action]) -> String {
+    let again = match kept {
+        0 => String::new(),
+        1 => words!(lang, "What you did by hand is done again at its time.", "你之前的操作会在原来的时刻再次执行。")
+            .into(),
+        n => say!(
+            lang,
+            "The {n} things you did by hand are done again, each at its time.",
+            "你之前的 {n} 个操作会在各自原来的时刻再次执行。"
+        ),
+    };
+    if dropped.is_empty() {
+        return again;
+    }
+    let mut names: Vec<String> = dropped.iter().map(|one| action(lang, one)).collect();
+    names.dedup();
+    let more = names.len().saturating_sub(NAMED);
+    let all = names.len();
+    names.truncate(NAMED);
+    let names = names.join(words!(lang, "; ", "；"));
+    let others = if more == 0 { String::new() } else { say!(lang, " and {more} more", " 等共 {all} 项") };
+    let left_out = say!(
+        lang,
+        "Left out, because this system has no place for it: {names}{others}.",
+        "新系统中无法执行、已去掉的操作：{names}{others}。"
+    );
+    if again.is_empty() { left_out } else { format!("{again}{}{left_out}", words!(lang, " ", "")) }
+}
+
+/// What has been undone or redone.
+pub fn undone(lang: Lang, action: &str) -> String {
+    say!(lang, "Undone: {action}", "已撤销：{action}")
+}
+
+/// What has been done again.
+pub fn redone(lang: Lang, action: &str) -> String {
+    say!(lang, "Redone: {action}", "已重做：{action}")
+}
+
+/// Why a link leads nowhere.
+pub fn no_moment(lang: Lang, why: &MomentError) -> String {
+    let reason = match why {
+        MomentError::Newer(_) => {
+            words!(lang, "it was made by a newer version of the lab", "它由更新版本的实验室生成")
+        }
+        MomentError::Unknown(name) => {
+            return say!(lang, "There is no scenario called “{name}”.", "没有名为“{name}”的场景。");
+        }
+        MomentError::TooLong => words!(lang, "it is far too long", "它太长了"),
+        MomentError::Damaged => words!(lang, "a part of it is missing", "它缺了一部分"),
+        MomentError::Session(_) => {
+            words!(lang, "it asks for something that the lab does not have", "其中有实验室不支持的内容")
+        }
+    };
+    say!(lang, "This link cannot be opened: {reason}.", "无法打开此链接：{reason}。")
+}
+
+/// A number is none of those that its field takes.
+pub fn out_of_range(lang: Lang, wanted: Wanted, least: u64, most: u64) -> String {
+    let is_time = matches!(wanted, Wanted::Time { .. });
+    let [least, most] = [least, most].map(|end| if is_time { length(lang, end) } else { count(end) });
+    if is_time {
+        say!(lang, "It must be a time from {least} to {most}.", "时间应在 {least}到 {most}之间。")
+    } else {
+        say!(lang, "It must be a whole number from {least} to {most}.", "应为 {least} 到 {most} 之间的整数。")
+    }
+}
+
+/// A field of the address cannot be used, and why.
+pub fn passed_over(lang: Lang, field: &str, why: &str) -> String {
+    say!(lang, "“{field}” in the address was ignored. {why}", "已忽略网址中的参数“{field}”：{why}")
+}

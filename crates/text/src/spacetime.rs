@@ -1,0 +1,238 @@
+//! The words of the space-time diagram: short names of events beside their marks, and the parts of questions.
+
+use ha_lab_sim::{Event, MachineId, SimTime};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::cluster::{raft, zab};
+use ha_lab_systems::ha::note::{FencedBy, Note, StepDown};
+
+use super::fault::fault_briefly;
+use super::texts::texts;
+use super::{Dialect, Lang, Names, clock, event as sentence, status};
+
+texts! {
+    /// The fixed texts of the space-time diagram.
+    SpacetimeTexts;
+
+    view: "View", "视图";
+    stage: "Stage", "系统图";
+    diagram: "Diagram", "时空图";
+    title: "Space-time diagram", "时空图";
+    how: "Time goes down, and each machine has a lane. Arrow keys go from event to event, left and right along a message; plus and minus zoom, 0 shows the whole run, the page keys move it.", "时间自上而下，每台机器一条泳道。上下方向键在事件之间移动，左右方向键沿消息移动；加号和减号缩放，0 显示整个过程，翻页键滚动。";
+    read: "Click a message or a mark to read it.", "点击消息或标记，即可查看内容。";
+    search: "Find messages and events", "查找消息与事件";
+    search_hint: "Find: “votes”, “lost heartbeats”, “to B after A is down”…", "查找：投票、丢失的心跳、A 宕机后发给 B……";
+    suggestions: "Suggestions", "建议";
+    remove: "Remove", "移除";
+    clear: "Clear the search", "清除查找";
+    previous: "Previous find", "上一个";
+    next: "Next find", "下一个";
+    nothing: "Nothing found", "没有找到";
+    no_such: "Nothing in this run is called that. Name a kind of message, a machine or an event: “votes to B”.", "本次运行中没有找到。可以输入消息类型、机器或事件，例如“发给 B 的投票”。";
+    by_time: "Time", "按时间";
+    by_order: "Order", "按顺序";
+    by_time_explain: "Space events as time passed", "按真实时间排布事件";
+    by_order_explain: "Give each event a row of its own, however close in time", "每个事件各占一行，不论相隔多近";
+    zoom_in: "Closer", "放大";
+    zoom_out: "Further away", "缩小";
+    earlier: "Earlier", "更早";
+    later: "Later", "更晚";
+    fit: "Show the whole run", "显示整个过程";
+    to_playhead: "Back to the playhead", "回到播放位置";
+    bring_back: "Play this stretch again", "重放这一段";
+    forgotten: "Messages from this stretch are no longer kept.", "这一段的消息已不再保留。";
+    picture: "Take along as a picture", "保存为图片";
+    requests: "Requests", "请求";
+    replication: "Replication", "复制";
+    votes: "Votes", "投票";
+    orders: "Orders and routes", "命令与路由";
+    heartbeats: "Heartbeats", "心跳";
+    probe: "Probe", "探测";
+    legend: "Messages to show", "要显示的消息";
+    fold_explain: "Fold away, or show; what was lost is always shown", "折叠或显示；丢失的消息始终显示";
+    lost: "lost messages", "丢失的消息";
+    faults: "faults", "故障";
+    repairs: "repairs", "恢复";
+    commands: "orders of the operator", "值班人员的命令";
+    promotions: "promotions", "提升";
+    step_downs: "masters that step down", "主节点退位";
+    elections: "suspicions and elections", "怀疑与选举";
+    fencing: "fencing", "隔离";
+    other_turns: "other turns of the story", "其他关键事件";
+}
+
+impl Lang {
+    /// The fixed texts of the space-time diagram.
+    pub fn spacetime(self) -> &'static SpacetimeTexts {
+        match self {
+            Self::En => &SpacetimeTexts::EN,
+            Self::Zh => &SpacetimeTexts::ZH,
+        }
+    }
+}
+
+/// So many events are folded away.
+pub fn folded(lang: Lang, count: u32) -> String {
+    if count == 1 {
+        return words!(lang, "1 event is folded away here.", "这里折叠了 1 个事件。").into();
+    }
+    say!(lang, "{count} events are folded away here.", "这里折叠了 {count} 个事件。")
+}
+
+/// So many messages are in sight, from one moment to another.
+pub fn in_sight(lang: Lang, from: SimTime, until: SimTime, messages: u32) -> String {
+    let (from, until) = (clock(from.us()), clock(until.us()));
+    if messages == 1 {
+        return say!(lang, "{from} to {until}, 1 message", "{from} 至 {until}，1 条消息");
+    }
+    say!(lang, "{from} to {until}, {messages} messages", "{from} 至 {until}，{messages} 条消息")
+}
+
+/// One of the finds, by its number, or how many there are.
+pub fn finds(lang: Lang, at: Option<usize>, of: usize) -> String {
+    match at {
+        Some(at) => say!(lang, "{at} of {of}", "第 {at} 个，共 {of} 个"),
+        None => say!(lang, "{of} found", "找到 {of} 个"),
+    }
+}
+
+/// Messages from somebody.
+pub fn from(lang: Lang, who: MachineId, names: &Names) -> String {
+    let who = names.name(lang, who);
+    say!(lang, "from {who}", "来自 {who}")
+}
+
+/// Messages to somebody.
+pub fn to(lang: Lang, who: MachineId, names: &Names) -> String {
+    let who = names.name(lang, who);
+    say!(lang, "to {who}", "发给 {who}")
+}
+
+/// Votes that somebody gets.
+pub fn votes_for(lang: Lang, who: MachineId, names: &Names) -> String {
+    let who = names.name(lang, who);
+    say!(lang, "votes for {who}", "投给 {who} 的票")
+}
+
+/// After something that happened, with its moment.
+pub fn after(lang: Lang, at: SimTime, what: &Event<Ha>, names: &Names) -> String {
+    let (at, what) = (clock(at.us()), turn(lang, what, names));
+    say!(lang, "after {at}: {what}", "{at} 之后：{what}")
+}
+
+/// Before something that happened, with its moment.
+pub fn before(lang: Lang, at: SimTime, what: &Event<Ha>, names: &Names) -> String {
+    let (at, what) = (clock(at.us()), turn(lang, what, names));
+    say!(lang, "before {at}: {what}", "{at} 之前：{what}")
+}
+
+/// What happened, without the full stop.
+fn turn(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
+    sentence(lang, what, names).trim_end_matches(['.', '。']).to_owned()
+}
+
+/// A ready-made question: every vote for somebody.
+pub fn ask_votes(lang: Lang, who: MachineId, names: &Names) -> String {
+    let who = names.name(lang, who);
+    say!(lang, "Every vote for {who}", "投给 {who} 的每一票")
+}
+
+/// What reached somebody after its lease had run out.
+pub fn ask_after_lease(lang: Lang, who: MachineId, names: &Names) -> String {
+    let who = names.name(lang, who);
+    say!(lang, "What reached {who} after its lease ran out", "租约到期后，{who} 还收到了什么")
+}
+
+/// What a master sent after another one had been promoted.
+pub fn ask_after_superseded(lang: Lang, who: MachineId, names: &Names) -> String {
+    let who = names.name(lang, who);
+    say!(lang, "What {who} sent after another became master", "别的节点成为主节点后，{who} 还发出了什么")
+}
+
+/// What was sent to somebody who was down.
+pub fn ask_after_down(lang: Lang, who: MachineId, names: &Names) -> String {
+    let who = names.name(lang, who);
+    say!(lang, "What was sent to {who} after it went down", "{who} 停止后，还有什么发给它")
+}
+
+/// What was lost.
+pub fn ask_lost(lang: Lang) -> &'static str {
+    words!(lang, "What was lost on its way", "哪些消息在途中丢失")
+}
+
+/// Every change of master.
+pub fn ask_promotions(lang: Lang) -> &'static str {
+    words!(lang, "Who became master or leader", "谁成为了主节点或领导者")
+}
+
+/// A turn of the story in two or three words, to stand on the lane of whoever it is about; none if its mark is enough.
+pub fn turn_briefly(lang: Lang, what: &Event<Ha>, names: &Names) -> Option<String> {
+    Some(match what {
+        Event::Fault { fault, .. } => fault_briefly(lang, fault, names),
+        Event::Machine { status: now, .. } => status(lang, *now).to_lowercase(),
+        Event::Note { machine, note: Note::BecameMaster { epoch, .. }, .. } => {
+            match names.spoken_by(*machine).dialect {
+                Dialect::Pair => say!(lang, "master, epoch {epoch}", "主节点，纪元 {epoch}"),
+                Dialect::Raft => say!(lang, "leader, term {epoch}", "领导者，任期 {epoch}"),
+                Dialect::Zab => say!(lang, "leader, epoch {epoch}", "领导者，纪元 {epoch}"),
+            }
+        }
+        Event::Note { note, .. } => return note_briefly(lang, note, names),
+        _ => return None,
+    })
+}
+
+fn note_briefly(lang: Lang, note: &Note, names: &Names) -> Option<String> {
+    let name = |machine: MachineId| names.name(lang, machine);
+    Some(match *note {
+        Note::Suspected { master, .. } => {
+            let master = name(master);
+            say!(lang, "suspects {master}", "怀疑 {master}")
+        }
+        Note::NoMaster { .. } => words!(lang, "hears no master", "没有主节点").into(),
+        Note::Trusted { master } => {
+            let master = name(master);
+            say!(lang, "hears {master} again", "又收到 {master} 的消息")
+        }
+        Note::Canvassing { .. } | Note::Raft(raft::Note::BecameCandidate { .. }) => {
+            words!(lang, "asks for votes", "拉票").into()
+        }
+        Note::Raft(raft::Note::BecamePreCandidate { .. }) => words!(lang, "pre-vote", "预投票").into(),
+        Note::Zab(zab::Note::Looking { .. }) => words!(lang, "looks for a leader", "寻找领导者").into(),
+        Note::Decided { .. } => words!(lang, "is chosen", "选定").into(),
+        Note::CanvassFailed { .. } => words!(lang, "too few votes", "票数不足").into(),
+        Note::FenceOrdered { target, .. } => {
+            let target = name(target);
+            say!(lang, "fences {target}", "隔离 {target}")
+        }
+        Note::FenceFailed { .. } => words!(lang, "fencing fails", "隔离失败").into(),
+        Note::Fenced { by: FencedBy::Nothing | FencedBy::Epoch, .. } => return None,
+        Note::Fenced { .. } => words!(lang, "old master fenced", "旧主节点已隔离").into(),
+        Note::Promoting { .. } => words!(lang, "replays its log", "重放日志").into(),
+        Note::SteppedDown { why: StepDown::LeaseLost, .. } => words!(lang, "lease ran out", "租约到期").into(),
+        Note::SteppedDown { .. } => words!(lang, "steps down", "退位").into(),
+        Note::StaleRefused { from, .. } => {
+            let from = name(from);
+            say!(lang, "refuses {from}", "拒绝 {from}")
+        }
+        Note::Degraded { on: true, .. } => words!(lang, "goes on alone", "独自继续").into(),
+        Note::Rewound { dropped, .. } if dropped > 0 => say!(lang, "drops {dropped}", "丢弃 {dropped} 条"),
+        Note::Poisoned { .. } => words!(lang, "bad data", "数据损坏").into(),
+        Note::OperatorCalled { .. } => words!(lang, "is called", "被呼叫").into(),
+        Note::OperatorActs { .. } => words!(lang, "decides", "作出决定").into(),
+        Note::SwitchoverBegan { to } => {
+            let to = name(to);
+            say!(lang, "hands over to {to}", "移交给 {to}")
+        }
+        Note::SwitchoverFailed { .. } => words!(lang, "goes on as master", "继续担任主节点").into(),
+        Note::Ejected { node, .. } => {
+            let node = name(node);
+            say!(lang, "ejects {node}", "摘除 {node}")
+        }
+        Note::Reinstated { node } => {
+            let node = name(node);
+            say!(lang, "takes {node} back", "恢复 {node}")
+        }
+        Note::QueueFull { .. } => words!(lang, "queue full", "队列已满").into(),
+        _ => return None,
+    })
+}

@@ -1,0 +1,143 @@
+//! What is said of a moment.
+
+use ha_lab_engine::explain::Explanation;
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{parse, preset, presets};
+use ha_lab_sim::{Dice, Domain, SimTime};
+
+use crate::explain::explanation;
+use crate::{Lang, Names};
+
+fn said(lang: Lang, player: &Player) -> Vec<String> {
+    let names = Names::in_scenario(player.scenario(), player.world().config());
+    explanation(lang, &Explanation::of(player), true, &names)
+}
+
+fn playing(name: &str, us: u64) -> Player {
+    let mut player = Player::new(parse(preset(name).expect("it is ready").json).expect("it is valid"));
+    player.seek(SimTime::from_us(us));
+    player
+}
+
+#[test]
+fn a_crash_is_explained_by_who_is_wrong_and_what_comes_next() {
+    let player = playing("crash", 11_000_000);
+    let said = [Lang::En, Lang::Zh].map(|lang| said(lang, &player).join("\n"));
+    println!("{}\n{}", said[0], said[1]);
+    assert!(said[0].contains("A is down, but B and C still believe A is the master."), "{}", said[0]);
+    assert!(said[1].contains("A 已宕机，但 B、C 还把它当作主节点。"), "{}", said[1]);
+}
+
+#[test]
+fn no_recovery_is_promised_to_a_service_that_comes_and_goes() {
+    let said = said(Lang::En, &playing("passive-ejection", 17_548_000)).join(" ");
+    assert!(said.contains("comes and goes") && !said.contains("answered again"), "{said}");
+}
+
+/// What a reader of each of these moments has to be told, and what would mislead.
+#[test]
+fn what_matters_is_said_and_nothing_worse_than_it_is() {
+    for (name, second, wanted, misleading) in [
+        ("no-interruption", 13, "none fails", "failing"),
+        ("no-interruption", 14, "Some writes have had no answer", "failing"),
+        ("stale-reads", 14, "some writes are answered again", "will not get better"),
+        ("split-brain", 16, "The network between A and B is cut.", "served"),
+        ("split-brain", 16, "it stays that way", "answered again"),
+        ("async-loss", 20, "acknowledged writes have been lost", "failing"),
+    ] {
+        let said = said(Lang::En, &playing(name, second * 1_000_000)).join(" ");
+        assert!(said.contains(wanted) && !said.contains(misleading), "?scenario={name}&at={second}s: {said}");
+    }
+}
+
+/// `MOMENTS=30 cargo test -p ha-lab-page reads -- --nocapture` prints so many moments, to be read.
+#[test]
+fn whatever_happens_it_reads_as_at_most_four_sentences() {
+    let wanted = std::env::var("MOMENTS").ok().and_then(|count| count.parse().ok()).unwrap_or(0_usize);
+    let mut read = 0;
+    for (number, preset) in presets().iter().enumerate() {
+        let mut dice = Dice::keyed(wanted as u64, Domain::Step, number as u64, 1);
+        let player = playing(preset.name, 8_000_000 + dice.below(30_000_000));
+        for lang in Lang::ALL {
+            let said = said(lang, &player);
+            assert!((1..=4).contains(&said.len()), "{}: {said:?}", preset.name);
+            for sentence in &said {
+                assert_eq!(super::flaw(lang, sentence), None, "{}: {sentence}", preset.name);
+            }
+            if read < 2 * wanted {
+                println!("{} at {} ms: {}", preset.name, player.now().us() / 1_000, said.join(" | "));
+                read += 1;
+            }
+        }
+    }
+}
+
+#[test]
+fn a_member_of_the_manager_becomes_leader_and_owns_no_shard() {
+    let player = playing("worker-crash", 0);
+    let [en, zh] = [Lang::En, Lang::Zh].map(|lang| said(lang, &player).join(" "));
+    assert!(en.contains("M1 becomes the new leader"), "?scenario=worker-crash&at=0s: {en}");
+    assert!(zh.contains("M1 成为新的领导者"), "?scenario=worker-crash&at=0s: {zh}");
+}
+
+/// The first lesson without its own faults, some time after these.
+fn after(actions: &[&str], us: u64) -> Player {
+    let mut scenario = parse(preset("crash").expect("it is ready").json).expect("it is valid");
+    scenario.faults.scheduled.clear();
+    let mut player = Player::new(scenario);
+    player.seek(SimTime::from_us(8_000_000));
+    for action in actions {
+        player.act(serde_json::from_str(action).expect("an action")).expect("it can be done");
+    }
+    player.seek(player.now().after(us));
+    player
+}
+
+#[test]
+fn what_is_slow_or_loses_messages_is_named() {
+    for (action, en, zh) in [
+        (r#"{"slow":{"on":{"node":1},"permille":5000}}"#, "B works more slowly than usual.", "B 比平时慢。"),
+        (r#"{"slow_disk":{"on":{"node":1},"permille":10000}}"#, "B has a slow disk.", "B 的磁盘很慢。"),
+        (
+            r#"{"loss":{"between":[{"node":0},{"node":1}],"ppm":10000}}"#,
+            "between A and B get lost",
+            "A 与 B 之间在丢包",
+        ),
+        (
+            r#"{"delay":{"between":[{"node":0},{"node":1}],"latency_us":9000}}"#,
+            "between A and B are delayed",
+            "延迟偏高",
+        ),
+    ] {
+        let player = after(&[action], 1_000_000);
+        for (lang, wanted) in [(Lang::En, en), (Lang::Zh, zh)] {
+            let said = said(lang, &player).join(" ");
+            assert!(said.contains(wanted), "{action}: {said}");
+        }
+    }
+}
+
+#[test]
+fn a_failover_that_will_not_help_is_not_told_as_the_way_out() {
+    let both = [r#"{"machine_crash":{"on":{"node":0}}}"#, r#"{"machine_crash":{"on":{"proxy":0}}}"#];
+    let early = said(Lang::En, &after(&both, 1_500_000)).join(" ");
+    assert!(early.contains("becomes master") && early.contains("does not end the outage"), "{early}");
+    let late = said(Lang::En, &after(&both, 3_300_000)).join(" ");
+    assert!(late.contains("becomes the new master") && late.ends_with("not get better by itself."), "{late}");
+}
+
+#[test]
+fn a_deferred_failover_is_forecast_to_its_end() {
+    for timeout_s in [60, 90] {
+        let text = format!(
+            r#"{{"version": 1, "system": {{"master_standby": {{"monitor": {{"replica_timeout_us": {timeout_s}000000}}}}}},
+                "faults": {{"scheduled": [{{"at_us": 1000000, "do": {{"machine_crash": {{"on": "master"}}}}}}]}}}}"#
+        );
+        let mut player = Player::new(parse(&text).expect("it is valid"));
+        for at_us in [3_000_000, 20_000_000] {
+            player.seek(SimTime::from_us(at_us));
+            let said = said(Lang::En, &player).join(" ");
+            assert!(said.contains("writes are answered again"), "{timeout_s} s, at {at_us} µs: {said}");
+        }
+    }
+}

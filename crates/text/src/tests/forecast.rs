@@ -1,0 +1,41 @@
+//! What is said about questions that the run answers.
+
+use ha_lab_engine::lesson::{Difference, Dip};
+
+use super::super::forecast::{answer, difference, real, who};
+use super::check_sentence;
+
+#[test]
+fn what_came_is_said_beside_what_was_expected() {
+    let dip = Dip { after_us: 2_000_000, us: 11_200_000, least: 0, is_open: false };
+    let open = Dip { is_open: true, ..dip };
+    let begun = Dip { after_us: 0, ..dip };
+    let differences = [
+        Difference::AllWell,
+        Difference::Unexpected(dip),
+        Difference::Unexpected(open),
+        Difference::Spared(5_000_000),
+        Difference::AsLong(dip),
+        Difference::Length(5_000_000, dip),
+        Difference::Length(5_000_000, open),
+        Difference::Length(5_000_000, begun),
+        Difference::Later(2_000_000),
+        Difference::Earlier(2_000_000),
+        Difference::Depth(0, 333),
+    ];
+    for one in differences {
+        check_sentence(&format!("{one:?}"), |lang| difference(lang, one));
+    }
+    for dip in [None, Some(dip), Some(open)] {
+        check_sentence(&format!("{dip:?}"), |lang| real(lang, dip));
+    }
+    let node = Some("B");
+    for (said, was) in
+        [(None, node), (Some(node), node), (Some(Some("C")), node), (Some(None), None), (Some(node), None)]
+    {
+        check_sentence(&format!("{said:?}, {was:?}"), |lang| who(lang, said, was));
+    }
+    assert_eq!(difference(super::Lang::En, differences[5]), "You expected 5 s of outage; it lasted 11.2 s.");
+    let nobody = ha_lab_engine::lesson::Came::Master(ha_lab_engine::lesson::Master::Nobody);
+    assert_eq!(answer(super::Lang::En, ha_lab_engine::lesson::Foreseen::MasterOrNobody, &nobody), "Master: nobody");
+}

@@ -1,0 +1,87 @@
+//! What is written in files, for teachers to change, reads as well as what is written in the program.
+
+use serde_json::Value;
+
+use super::super::guide::{GuideTexts, down_for, failed_of, level, minutes, now_up};
+use super::flaw;
+use crate::Lang;
+
+const FILES: [(&str, &str); 3] = [
+    ("assets/texts/glossary.json", include_str!("../../../../assets/texts/glossary.json")),
+    ("assets/texts/one-machine-dies.json", include_str!("../../../../assets/texts/one-machine-dies.json")),
+    ("assets/questions.json", include_str!("../../../../assets/questions.json")),
+];
+
+/// Every pair of texts in a document, with its path.
+fn pairs(place: &str, value: &Value, found: &mut Vec<(String, [String; 2])>) {
+    match value {
+        Value::Object(fields) => {
+            if let [Some(en), Some(zh)] = ["en", "zh"].map(|lang| value[lang].as_str()) {
+                found.push((place.to_owned(), [en, zh].map(str::to_owned)));
+            }
+            for (name, inner) in fields {
+                pairs(&format!("{place}.{name}"), inner, found);
+            }
+        }
+        Value::Array(items) => {
+            for (index, inner) in items.iter().enumerate() {
+                pairs(&format!("{place}[{index}]"), inner, found);
+            }
+        }
+        _ => {}
+    }
+}
+
+#[test]
+fn texts_in_files_are_in_both_languages_and_well_formed() {
+    let mut wrong = Vec::new();
+    for (file, text) in FILES {
+        let mut found = Vec::new();
+        pairs(file, &serde_json::from_str(text).unwrap(), &mut found);
+        assert!(found.len() > 4, "{file}: {} texts", found.len());
+        for (place, texts) in found {
+            for (lang, text) in Lang::ALL.into_iter().zip(&texts) {
+                // Abbreviations such as DNS are names in every language.
+                let is_name = place.rsplit('.').next() == Some("name");
+                let flaw = flaw(lang, text).filter(|flaw| !(is_name && flaw == "no Han in Chinese"));
+                wrong.extend(flaw.map(|flaw| format!("{place}: {flaw}: {text}")));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn every_term_is_explained_in_two_sentences() {
+    let glossary: Value = serde_json::from_str(FILES[0].1).unwrap();
+    for term in glossary["terms"].as_array().unwrap() {
+        let text = |lang: &str| term["text"][lang].as_str().unwrap();
+        let en = text("en").split(". ").count();
+        let zh = text("zh").matches('。').count();
+        assert_eq!((en, zh), (2, 2), "{}: sentences", term["id"]);
+    }
+}
+
+#[test]
+fn the_fixed_texts_around_them_are_well_formed() {
+    for (field, texts) in GuideTexts::ALL {
+        for (lang, text) in Lang::ALL.into_iter().zip(texts) {
+            assert_eq!(flaw(lang, text), None, "{field}: {text}");
+        }
+    }
+    for lang in Lang::ALL {
+        let said = [
+            level(lang, 2).to_owned(),
+            minutes(lang, 2),
+            down_for(lang, 0),
+            down_for(lang, 15_200_000),
+            now_up(lang, 2, 3, Some(0)),
+            now_up(lang, 5, 5, Some(2)),
+            now_up(lang, 1, 3, None),
+        ];
+        for text in said {
+            assert_eq!(flaw(lang, &text), None, "{text}");
+        }
+        assert!(failed_of(lang, 3, 120).contains("120"));
+    }
+}

@@ -1,0 +1,108 @@
+//! A bad file is explained in both languages.
+
+use ha_lab_typed::{Cause, NoText, Unread};
+
+use super::*;
+
+#[test]
+fn a_bad_file_is_explained_in_both_languages() {
+    let text = r#"{"version": 1, "seed": "x", "clients": {"sights": 1, "attempts": 0},
+        "faults": {"scheduled": [{"at_us": 1, "do": {"process_crash": {"on": "dns"}}}, {"do": "heal"}]}}"#;
+    let problems = ha_lab_engine::scenario::parse(text).unwrap_err();
+    assert!(problems.0.len() >= 5, "{problems}");
+    for problem in &problems.0 {
+        assert_eq!(expected(Lang::En, &problem.expected), problem.expected.to_string());
+        let zh = expected(Lang::Zh, &problem.expected);
+        assert!(zh.chars().any(is_han), "{zh}");
+        // Names of fields are quoted as they are, with their own punctuation.
+        assert!(!zh.contains("expected") && zh.trim() == zh, "{zh}");
+    }
+}
+
+/// Of what stands there, only JSON may be left as it is; the reader of JSON speaks English, and is translated.
+#[test]
+fn what_was_found_in_a_bad_file_is_said_in_chinese_too() {
+    let all = |text: &str| {
+        let problems = ha_lab_engine::scenario::parse(text).unwrap_err();
+        let said = problems.0.iter().map(|one| {
+            format!("{}：{}；{}", place(Lang::Zh, &one.path), found(Lang::Zh, one), expected(Lang::Zh, &one.expected))
+        });
+        said.collect::<Vec<_>>().join("\n")
+    };
+    assert_eq!(all(""), "：空白；JSON 文档（没有任何内容）");
+    assert_eq!(
+        all("{\"a and b\": 1,\n}"),
+        "第 1 行第 14 列：{\"a and b\": 1,；JSON 文档（多了一个逗号，后面已没有内容）"
+    );
+    assert!(all("{\"a and b\": nought}").contains("{\"a and b\": nought}；JSON 文档（既不是数字"));
+    assert!(all(r#"{"version": 1, "seed": 1, "seed": 2}"#).starts_with("seed：出现多次；"));
+    let range = r#"{"version": 1, "network": {"between_nodes": {"lo_us": 9, "hi_us": 3}},
+        "faults": {"scheduled": [{"do": "heal"}]}}"#;
+    assert!(all(range).contains("9，大于 3；") && all(range).contains("两者都没有；"), "{}", all(range));
+    let zones = r#"{"version": 1, "network": {"zones": [[{"node": 0}, {"node": 0}]]}}"#;
+    assert!(all(zones).contains("{\"node\":0} 重复出现；"), "{}", all(zones));
+    let english = ha_lab_engine::scenario::parse("").unwrap_err();
+    assert_eq!(found(Lang::En, &english.0[0]), "nothing");
+}
+
+/// Every mistake in a file, every file without a text and every number that is none is explained in both languages.
+#[test]
+fn what_is_typed_and_opened_is_explained_in_both_languages() {
+    for cause in Cause::ALL {
+        let said = format!("{cause} at line 3 column 14");
+        let chinese = unread(&said);
+        assert!(chinese.starts_with("第 3 行第 14 列，") && !chinese.contains("at line"), "{chinese}");
+        assert_ne!(chinese, format!("第 3 行第 14 列，{cause}"), "it is still English");
+    }
+    let field = format!("mttf_hours: {} at line 1 column 2", Cause::Number);
+    assert_eq!(unread(&field), "第 1 行第 2 列，mttf_hours：数字写法有误，应如 0.5 或 -20");
+    let files = [NoText::Unreadable, NoText::Empty, NoText::Picture, NoText::Packed, NoText::Unknown { byte: 35 }];
+    for why in files {
+        check_sentence("no text", |lang| no_text(lang, why));
+    }
+    let found = || "1,500".to_owned();
+    for why in [
+        Unread::Empty,
+        Unread::Unfinished,
+        Unread::NoNumber { found: found() },
+        Unread::Ambiguous { found: found(), readings: ["1500".into(), "1.5".into()] },
+        Unread::Unit { found: "kg".into() },
+    ] {
+        check_sentence("not read", |lang| crate::numbers::not_read(lang, &why));
+    }
+}
+
+#[test]
+fn a_bad_lesson_and_what_came_of_a_claim_are_explained_in_both_languages() {
+    use ha_lab_engine::lesson::Lesson;
+
+    use crate::lesson::{claimed, found};
+    let text = r#"{"lesson": 1, "steps": [{"moment": 7}, {"moment": "1.abc"}, {"moment": "2.abc"},
+        {"moment": {"scenario": "pool-crash"}, "claim": {"master": "A"}, "question": {"ask": {}, "choices": []}},
+        {"moment": {"scenario": "crash", "at": "9"}},
+        {"moment": {"scenario": "crash", "at": "9s"}, "question": {"ask": {}, "choices": [{"text": {}}, {"text": {}}]},
+         "claim": {"until": "1s", "master": "Z", "outages": "x", "downtime": 1, "availability": {"at_least": 1}}}]}"#;
+    let problems = Lesson::parse(text).unwrap_err();
+    assert_eq!(problems.0.len(), 12, "{problems}");
+    for problem in &problems.0 {
+        let zh = expected(Lang::Zh, &problem.expected);
+        assert!(zh.chars().any(is_han) && zh.trim() == zh, "{zh}");
+    }
+
+    let claims = r#"{"lesson": 1, "steps": [{"moment": {"scenario": "crash", "at": "5s"}, "claim": {"master": "nobody",
+        "failovers": {"at_least": 1}, "longest_outage": {"at_most": "8s"}, "availability": {"at_least": "99%"}}}]}"#;
+    let played = Lesson::parse(claims).unwrap().steps[0].play(|| false).unwrap();
+    let said = |lang| {
+        played.verdicts.iter().map(|one| [claimed(lang, &one.fact), found(lang, one)].join(" / ")).collect::<Vec<_>>()
+    };
+    assert_eq!(
+        said(Lang::En),
+        [
+            "Master: nobody / A",
+            "Longest outage: at most 8 s / 0 s",
+            "Availability of the service: at least 99 % / 100 %",
+            "Failovers: at least 1 / 0"
+        ]
+    );
+    assert_eq!(said(Lang::Zh)[..2], ["主节点：无 / A", "最长的一次中断：至多 8 秒 / 0 秒"]);
+}

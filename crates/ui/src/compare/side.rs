@@ -1,0 +1,84 @@
+//! The panel of a comparison: where the runs part, their figures with the difference, and many worlds.
+
+use ha_lab_engine::compare::{Row, side_by_side};
+use ha_lab_text::{clock, compare as say};
+use yew::{Html, html};
+
+use super::super::app::{Ask, Msg, on};
+use super::super::guide::terms;
+use super::super::icons::Icon;
+use super::super::lab::Lab;
+use super::super::styles::Styles;
+use super::{Beside, STYLE, Wish, both, worlds};
+
+/// The panel.
+#[inline(never)]
+pub fn view(lab: &Lab, beside: &Beside, ask: &Ask) -> Html {
+    let t = lab.lang.compare();
+    html! {
+        <aside class="panel w-panel" tabindex="0" aria-label={t.panel}>
+            // Also where the diagram stands in place of the stages.
+            <Styles css={STYLE} />
+            { parting(lab, beside, ask) }
+            { figures(lab) }
+            { worlds::view(lab, &beside.worlds, ask) }
+        </aside>
+    }
+}
+
+fn parting(lab: &Lab, beside: &Beside, ask: &Ask) -> Html {
+    let t = lab.lang.compare();
+    let Some(first) = beside.parting.first() else {
+        return html! { <section data-testid="first-difference"><h2>{ t.first }</h2><p>{ t.none_yet }</p></section> };
+    };
+    html! {
+        <section data-testid="first-difference">
+            <h2>
+                { t.first }{ " · " }{ clock(first.at.us()) }
+                <button type="button" class="small-text" data-testid="to-difference"
+                    onclick={on(ask, Msg::Compare(Wish::Parting))}>{ t.show }</button>
+            </h2>
+            <p>{ terms(lab, &say::difference(lab.lang, &first, [&lab.names, &beside.lab.names])) }</p>
+        </section>
+    }
+}
+
+fn figures(lab: &Lab) -> Html {
+    let t = lab.lang.compare();
+    let Some((runs, _)) = both(lab) else { return html! {} };
+    let figures = runs.map(|run| run.player.ledger().figures(run.player.now()));
+    html! {
+        <table class="w-figures" data-testid="w-figures">
+            <thead><tr>
+                <th scope="col">{ t.figure }</th>
+                { for (0..2).map(|place| html! {
+                    <th scope="col"><span class="w-number" aria-hidden="true">{ place + 1 }</span>
+                        <span class="sr">{ say::run(lab.lang, place) }</span></th>
+                }) }
+                <th scope="col">{ t.difference }</th>
+            </tr></thead>
+            <tbody>{ for side_by_side(figures.each_ref()).iter().map(|row| line(lab, row)) }</tbody>
+        </table>
+    }
+}
+
+fn line(lab: &Lab, row: &Row) -> Html {
+    let t = lab.lang.compare();
+    let cell = |place: usize| row.of[place].map_or_else(|| "–".to_owned(), |amount| say::amount(lab.lang, amount));
+    let (class, sign) = match row.better() {
+        Some(0) => ("worse", Some((Icon::Cross, t.worse))),
+        Some(_) => ("better", Some((Icon::Check, t.better))),
+        None => ("equal", None),
+    };
+    html! {
+        <tr key={say::measure(lab.lang, row.measure)}>
+            <th scope="row">{ terms(lab, say::measure(lab.lang, row.measure)) }</th>
+            <td>{ cell(0) }</td>
+            <td>{ cell(1) }</td>
+            <td {class} title={sign.map(|(_, word)| word)}>
+                { row.difference().map(|by| say::by(lab.lang, by)) }
+                if let Some((icon, word)) = sign { { icon.sized(11) }<span class="sr">{ word }</span> }
+            </td>
+        </tr>
+    }
+}

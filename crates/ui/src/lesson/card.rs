@@ -1,0 +1,93 @@
+//! The lesson beside the stage: at which step it is, what is said there, what is asked, and the way on.
+
+use ha_lab_text::step_of;
+use ha_lab_view::lesson::{Move, Playing, either};
+use yew::{Html, html};
+
+use super::super::app::{Ask, Msg};
+use super::super::icons::Icon;
+use super::super::lab::Lab;
+use super::super::parts::Button;
+use super::super::styles::Styles;
+use super::{Class, STYLE, Wish, chapter, explained, judge, program, question};
+
+/// The card.
+#[inline(never)]
+pub fn view(lab: &Lab, class: &Class, playing: &Playing, ask: &Ask) -> Html {
+    let w = lab.lang.lesson();
+    let step = playing.step();
+    let title = either(lab.lang, &playing.lesson.title);
+    let title = if title.is_empty() { w.untitled } else { title };
+    let mode = if class.counts { question::Mode::Counting } else { question::Mode::Alone };
+    html! {
+        <section class="lesson" data-testid="lesson" aria-label={title.to_owned()}>
+            <Styles css={STYLE} />
+            { bar(lab, class, playing, ask) }
+            if class.is_open {
+                <div class="l-text" tabindex="0" key={playing.progress.step}>
+                    <h2>{ title.to_owned() }</h2>
+                    <div aria-live="polite" data-testid="lesson-text">
+                        { explained(lab, &step.text, program::written(playing).as_deref()) }
+                    </div>
+                    { program::view(lab, playing, class.program.as_ref(), ask) }
+                    { judge::view(lab, class, playing, ask) }
+                    if let Some(asked) = &step.question { { question::view(lab, playing, asked, mode, ask) } }
+                </div>
+                { tools(lab, class, playing, ask) }
+            }
+        </section>
+    }
+}
+
+/// Back, where one is, and on.
+pub fn bar(lab: &Lab, class: &Class, playing: &Playing, ask: &Ask) -> Html {
+    let w = lab.lang.lesson();
+    let next = playing.next();
+    let on = match next {
+        _ if playing.awaited().is_some() => w.skip,
+        None => w.last,
+        Some(_) if playing.progress.on_the_way => w.skip,
+        Some(Move::Play(_)) => w.play_on,
+        Some(_) => w.next,
+    };
+    let place = step_of(lab.lang, playing.progress.step + 1, playing.lesson.steps.len());
+    let fold = if class.is_open { w.fold } else { w.unfold };
+    html! {
+        <div class="l-bar">
+            { Button { test: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: w.back, off: playing.back().is_none(),
+                ..Button::default() }.html(ask, Msg::Lesson(Wish::Turn(false))) }
+            <button type="button" class="quiet l-place" data-testid="lesson-step" aria-expanded={class.is_open.to_string()}
+                title={fold} onclick={super::super::app::on(ask, Msg::Lesson(Wish::Fold))}>{ place }</button>
+            if let Some(chapter) = chapter::next(playing).filter(|_| next.is_none() && playing.awaited().is_none()) {
+                { Button { test: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: w.next_chapter,
+                    title: chapter::title(lab.lang, chapter), ..Button::default() }.html(ask, Msg::Lesson(Wish::Chapter(chapter, 0))) }
+            } else {
+                { Button { test: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: on,
+                    off: next.is_none() && playing.awaited().is_none(),
+                    ..Button::default() }.html(ask, Msg::Lesson(Wish::Turn(true))) }
+            }
+        </div>
+    }
+}
+
+/// What else can be done with a lesson.
+fn tools(lab: &Lab, class: &Class, playing: &Playing, ask: &Ask) -> Html {
+    let (w, t) = (lab.lang.lesson(), lab.lang.texts());
+    let tool = |test: &str, text, title, wish| {
+        Button { test: test.to_owned(), class: "quiet small-text", text, title, ..Button::default() }
+            .html(ask, Msg::Lesson(wish))
+    };
+    let asks = playing.step().question.is_some();
+    html! {
+        <div class="l-tools">
+            if asks {
+                { Button { test: "lesson-count".into(), class: "quiet small-text text", text: w.count_hands, pressed: Some(class.counts),
+                    ..Button::default() }.html(ask, Msg::Lesson(Wish::Count)) }
+            }
+            { tool("lesson-present", w.present, "", Wish::Present) }
+            { tool("lesson-print", w.print, "", Wish::HandOut(Some(super::HandOut::Students))) }
+            { tool("lesson-edit", w.edit_short, w.edit, Wish::Rework) }
+            { tool("lesson-leave", t.close, w.leave, Wish::Leave) }
+        </div>
+    }
+}

@@ -1,0 +1,266 @@
+//! A question that the run answers: the reader clicks a machine on the stage, or draws a line; that stands, the run goes on, and
+//! what came of it is told beside what was expected.
+
+use ha_lab_engine::lesson::{Came, Choice, Forecast, Foreseen, Master, Question, Step};
+use ha_lab_engine::scenario::Text;
+use ha_lab_text::{Lang, Names, forecast as say};
+use ha_lab_view::lesson::{Answers, Pen, Playing, letter};
+use yew::{Html, KeyboardEvent, html};
+
+use super::super::app::{Ask, Msg, on};
+use super::super::browser;
+use super::super::icons::Icon;
+use super::super::lab::Lab;
+use super::super::parts::{Button, class_list};
+use super::super::stage::place;
+use super::question::{Mode, item};
+use super::{Wish, drawing, pair, paragraphs, question, run};
+
+// ---- what happens --------------------------------------------------------------------------------
+
+fn playing(lab: &mut Lab) -> Option<&mut Playing> {
+    lab.class.as_mut()?.playing.as_mut()
+}
+
+/// Chooses an answer. One that the run is to give stands from then on.
+pub fn choose(lab: &mut Lab, choice: usize) {
+    let is_asked = playing(lab).is_some_and(|playing| playing.step().forecast().is_some());
+    let stands = playing(lab).and_then(Playing::answers).is_some_and(|answers| answers.stands);
+    if !stands {
+        question::answer(lab, |answers| answers.chosen = Some(choice));
+    }
+    if is_asked && !stands {
+        see(lab);
+    }
+}
+
+/// Draws on. The other window sees the line when the pen is lifted.
+pub fn draw(lab: &mut Lab, pen: Pen) {
+    let is_done = !matches!(pen, Pen::Down(..) | Pen::Drag(..));
+    let height = drawing::height_now(lab);
+    let Some(playing) = playing(lab) else { return };
+    let Some(grid) = drawing::grid(playing.step()) else { return };
+    let Some(answers) = playing.answers().filter(|answers| !answers.stands) else { return };
+    if !(pen == Pen::Up && answers.drawn.is_none()) {
+        answers.drawn.get_or_insert_with(|| ha_lab_view::lesson::Drawing::new(&grid, height)).draw(pen, &grid);
+    }
+    if is_done {
+        question::answer(lab, |_| {});
+    }
+}
+
+/// The answer stands, and the run goes on from the moment of the question until it has its own.
+pub fn see(lab: &mut Lab) {
+    let Some(playing) = playing(lab) else { return };
+    let moment = playing.step().moment.clone();
+    let Some(answers) = playing.answers() else { return };
+    (answers.stands, answers.came) = (true, None);
+    let Some(until) = playing.awaited() else { return };
+    run::play_from(lab, moment, until);
+    run::keep(lab);
+    pair::tell_all(lab);
+}
+
+/// What a press on the way on means here; false if it means what it always does.
+pub fn goes_on(lab: &mut Lab) -> bool {
+    let Some(playing) = playing(lab) else { return false };
+    if let Some(until) = playing.awaited() {
+        let mut session = playing.step().moment.session.clone();
+        // What was done meanwhile stays done.
+        if *lab.player.scenario() == session.scenario {
+            session = lab.player.session();
+        }
+        session.now = until;
+        lab.resume(session);
+        lab.goal = Some(until);
+        lab.pace.playing = true;
+        pair::tell_all(lab);
+        return true;
+    }
+    let has_drawn = playing.answers().is_some_and(|answers| answers.drawn.is_some() && !answers.stands);
+    if has_drawn {
+        see(lab);
+    }
+    has_drawn
+}
+
+/// The run is where it has the answer; false if nobody has asked it for one.
+pub fn arrive(lab: &mut Lab) -> bool {
+    let Some(playing) = lab.class.as_ref().and_then(|class| class.playing.as_ref()) else { return false };
+    let Some(until) = playing.awaited() else { return false };
+    let step = playing.step();
+    // Somebody has opened another run meanwhile: it has no answer to this question.
+    if *lab.player.scenario() != step.moment.session.scenario {
+        return true;
+    }
+    let (now, forecast) = (step.moment.session.now, step.forecast().cloned());
+    if lab.player.now() > until {
+        lab.player.seek(until);
+    }
+    let came = forecast.map(|forecast| forecast.came(now, &lab.player));
+    if let Some(answers) = self::playing(lab).and_then(Playing::answers) {
+        answers.came = came;
+    }
+    true
+}
+
+// ---- what is seen --------------------------------------------------------------------------------
+
+/// The names of the step's machines, and how many of them can be master.
+fn names(step: &Step) -> (Names, usize) {
+    let session = &step.moment.session;
+    let config = session.scenario.config(session.seed);
+    (Names::in_scenario(&session.scenario, &config), config.layout.data.len())
+}
+
+/// Those who can be master. Nobody comes last.
+pub fn candidates(lang: Lang, step: &Step) -> Vec<String> {
+    let (names, nodes) = names(step);
+    let name = |place| if place < nodes { say::node(lang, &names, place as u8) } else { lang.forecast().nobody.into() };
+    (0..step.answers()).map(name).collect()
+}
+
+/// The place of who was master among them.
+pub fn place_of(came: Option<&Came>, step: &Step) -> Option<usize> {
+    match came? {
+        Came::Master(Master::Node(place)) => Some(usize::from(*place)),
+        Came::Master(Master::Nobody) => step.answers().checked_sub(1),
+        Came::Availability(_) => None,
+    }
+}
+
+/// The question with what can be answered, and what came.
+#[inline(never)]
+pub fn view(lab: &Lab, playing: &Playing, question: &Question, forecast: &Forecast, mode: Mode, ask: &Ask) -> Html {
+    let (w, f) = (lab.lang.lesson(), lab.lang.forecast());
+    let step = playing.step();
+    let none = Answers::new(step.answers());
+    let answers = playing.progress.answers.get(&playing.progress.step).unwrap_or(&none);
+    let draws = forecast.of == Foreseen::Availability;
+    let has_come = answers.came.is_some();
+    let wish = |test: &str, text, class, wish| {
+        Button { test: test.to_owned(), class, text, ..Button::default() }.html(ask, Msg::Lesson(wish))
+    };
+    html! {
+        <div class={class_list(&[("l-ask", true), ("open", !answers.stands), ("answered", has_come)])} role="group"
+            aria-label={w.question} data-testid="question">
+            { paragraphs(lab, &question.ask) }
+            <div role="status" data-testid="came">
+                if has_come {
+                    <div class="l-came">
+                        { if draws { drawing::told(lab, step, answers) } else { told(lab, step, answers) } }
+                        { paragraphs(lab, &forecast.why) }
+                    </div>
+                } else if answers.stands {
+                    <p class="fine">{ f.wait }</p>
+                }
+            </div>
+            if draws {
+                { drawing::view(lab, step, answers, mode, ask) }
+            } else {
+                { machines(lab, step, answers, mode, ask) }
+            }
+            if mode != Mode::Shown {
+                <div class="l-votes">
+                    if has_come {
+                        { wish("answer-again", f.again, "small-text", Wish::Anew) }
+                    } else if !answers.stands && (draws && answers.drawn.is_some() || mode == Mode::Counting) {
+                        { wish("see", if answers.drawn.is_some() { f.done } else { f.see }, "primary", Wish::See) }
+                    }
+                    if mode == Mode::Counting && !draws && answers.votes.len() < 2 && !has_come {
+                        { Button { test: "vote-again".into(), text: w.vote_again, off: !answers.can_vote_again(), ..Button::default() }
+                            .html(ask, Msg::Lesson(Wish::Again)) }
+                    }
+                </div>
+            }
+        </div>
+    }
+}
+
+/// The machines as answers: letters for who plays alone, a list for a hall.
+fn machines(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, ask: &Ask) -> Html {
+    let f = lab.lang.forecast();
+    let (_, nodes) = self::names(step);
+    let names = candidates(lab.lang, step);
+    let right = place_of(answers.came.as_ref(), step);
+    if mode != Mode::Alone {
+        let choices = names.into_iter().enumerate().map(|(place, name)| {
+            let text = Text { en: name.clone(), zh: name };
+            let choice = Choice { text, right: right == Some(place), why: Text::default() };
+            item(lab, (place, &choice), answers, right.is_some(), mode, ask)
+        });
+        return html! { <ol>{ for choices }</ol> };
+    }
+    let button = |(place, name): (usize, String)| {
+        let is_chosen = answers.chosen == Some(place);
+        let letter = letter(place).to_string();
+        html! {
+            <button type="button" key={place} title={name.clone()} aria-label={name.clone()} aria-pressed={is_chosen.to_string()}
+                class={class_list(&[("yes", right == Some(place))])} disabled={answers.stands && !is_chosen && right != Some(place)}
+                data-testid={format!("choice-{letter}")} onclick={on(ask, Msg::Lesson(Wish::Choose(place)))}>
+                if place < nodes { <b class="l-letter" data-letter={letter.clone()}>{ letter.clone() }</b> } else { { name } }
+                if right == Some(place) { { Icon::Check.html() } }
+            </button>
+        }
+    };
+    html! {
+        <>
+            if !answers.stands { <p class="fine">{ f.point }</p> }
+            <div class="l-machines">{ for names.into_iter().enumerate().map(button) }</div>
+        </>
+    }
+}
+
+/// Who was said to be master, and who was.
+fn told(lab: &Lab, step: &Step, answers: &Answers) -> Html {
+    let (names, nodes) = names(step);
+    let name = |place: usize| (place < nodes).then(|| names.node(place as u8));
+    let was = place_of(answers.came.as_ref(), step).and_then(name);
+    let said = answers.chosen.map(name);
+    html! { <p><b>{ say::who(lab.lang, said.as_ref().map(Option::as_deref), was.as_deref()) }</b></p> }
+}
+
+/// On the stage, each machine that can be the answer is a button as large as itself. Afterwards it says which one was chosen.
+#[inline(never)]
+pub fn on_stage(lab: &Lab, ask: &Ask) -> Html {
+    let playing = lab.class.as_ref().and_then(|class| class.playing.as_ref());
+    let Some((playing, step)) = playing.map(|playing| (playing, playing.step())) else { return html! {} };
+    let asks = step.forecast().is_some_and(|forecast| forecast.of != Foreseen::Availability);
+    if !asks || playing.progress.on_the_way || *lab.player.scenario() != step.moment.session.scenario {
+        return html! {};
+    }
+    let answers = playing.progress.answers.get(&playing.progress.step);
+    let stands = answers.is_some_and(|answers| answers.stands);
+    let chosen = answers.and_then(|answers| answers.chosen);
+    let data = &lab.player.world().config().layout.data;
+    if stands || lab.is_hall() {
+        let Some(machine) = chosen.and_then(|chosen| data.get(chosen)) else { return html! {} };
+        return html! {
+            <div class="l-chosen" data-testid="chosen" style={place(lab.plan.rect(*machine))}>
+                <span>{ lab.lang.forecast().chosen }</span>
+            </div>
+        };
+    }
+    let last = data.len() - 1;
+    let button = |(at, machine): (usize, &ha_lab_sim::MachineId)| {
+        let name = lab.names.heading(lab.lang, *machine);
+        let id = |at: usize| format!("pick-{at}");
+        let onkeydown = move |event: KeyboardEvent| {
+            let to = match event.key().as_str() {
+                "ArrowRight" | "ArrowDown" => (at + 1).min(last),
+                "ArrowLeft" | "ArrowUp" => at.saturating_sub(1),
+                _ => return,
+            };
+            event.prevent_default();
+            event.stop_propagation();
+            browser::focus(&id(to));
+        };
+        html! {
+            <button type="button" class="l-pick" key={at} id={id(at)} data-testid={id(at)} style={place(lab.plan.rect(*machine))}
+                aria-label={say::pick(lab.lang, &name)} {onkeydown} onclick={on(ask, Msg::Lesson(Wish::Choose(at)))}>
+                <span>{ say::pick(lab.lang, &name) }</span>
+            </button>
+        }
+    };
+    html! { <>{ for data.iter().enumerate().map(button) }</> }
+}

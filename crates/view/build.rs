@@ -1,0 +1,26 @@
+//! Generates the list of the course's chapters. It is here and not in the engine, so that editing a chapter recompiles little.
+
+use std::path::Path;
+use std::{env, fs};
+
+fn main() {
+    println!("cargo::rerun-if-changed=build.rs");
+    let course = Path::new("../../assets/course");
+    println!("cargo::rerun-if-changed={}", course.display());
+    let files = fs::read_dir(course).into_iter().flatten().flatten();
+    let mut names: Vec<String> =
+        files.filter_map(|file| Some(file.file_name().to_str()?.strip_suffix(".en.md")?.to_owned())).collect();
+    names.sort();
+    let chapters: String = names.iter().map(|name| chapter(course, name)).collect();
+    let list = Path::new(&env::var("OUT_DIR").expect("Cargo sets OUT_DIR")).join("chapters.rs");
+    fs::write(list, format!("&[{chapters}]")).expect("the list can be written");
+}
+
+/// The source code of a `Chapter`, for `src/lesson/course.rs`.
+fn chapter(course: &Path, name: &str) -> String {
+    let [en, zh] = ["en", "zh"].map(|lang| format!("{name}.{lang}.md"));
+    let texts = [&en, &zh].map(|file| fs::read_to_string(course.join(file)).unwrap_or_default());
+    let title = texts.each_ref().map(|text| text.lines().find_map(|line| line.strip_prefix("# ")).unwrap_or_default());
+    let steps = texts[0].lines().filter(|line| line.starts_with("## ")).count();
+    format!("Chapter {{ name: {name:?}, en: {en:?}, zh: {zh:?}, title: {title:?}, steps: {steps} }},\n")
+}

@@ -1,0 +1,91 @@
+//! An outage taken apart, as a still picture: a bar of its phases, and what each of them was.
+
+use ha_lab_engine::player::Player;
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::measure::Phases;
+use ha_lab_text::{Label, cause, clock, duration, parts};
+
+use super::svg::{Paint, Svg, Type};
+use super::{Look, caption, what_and_when};
+use crate::{self as view, Point, Rect};
+
+/// The picture is drawn in this width, and then made as large as it is to be.
+const WIDTH: f64 = 960.0;
+const MARGIN: f64 = 18.0;
+/// Height of a line of the list.
+const ROW: f64 = 30.0;
+const BAR: Rect = Rect { x: MARGIN, y: 112.0, w: WIDTH - 2.0 * MARGIN, h: 52.0 };
+/// The colours of the phases.
+const COLOURS: [&str; 7] = ["--p0", "--p1", "--p2", "--p3", "--p4", "--p5", "--p6"];
+
+/// Draws the outage that lasts, or else the last one.
+pub fn outage(player: &Player, look: &Look) -> String {
+    let t = look.lang.texts();
+    let (ledger, now, lang) = (player.ledger(), player.now(), look.lang);
+    let title = what_and_when(player, look);
+    let Some(incident) = ledger.incidents().get(view::foremost(ledger)) else {
+        let mut svg = Svg::new(look, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
+        caption(&mut svg, player, WIDTH, 1.0);
+        svg.text(Point::new(MARGIN, 76.0), BAR.w, Type::plain(16.0, "--muted"), t.no_outage);
+        return svg.finish();
+    };
+    let until = ledger.counted_until(incident, now);
+    let phases = phases(look, &ledger.phases(incident, until));
+    let us = phases.map(|(_, us)| us);
+    let shown = parts(lang, &us);
+    let named = phases.iter().filter(|(_, us)| *us > 0).count() as f64;
+    let height = BAR.bottom() + 46.0 + named * ROW;
+    let what = if incident.open() { t.this_outage } else { t.last_outage };
+    let mut svg = Svg::new(look, WIDTH, height, &format!("{title}. {what}, {}", shown[0]));
+    caption(&mut svg, player, WIDTH, 1.0);
+    svg.text(Point::new(MARGIN, 70.0), BAR.w - 320.0, Type::bold(20.0, "--ink"), what);
+    let summary = format!("{} · {}", shown[0], cause(lang, incident.cause).name);
+    svg.text(Point::new(BAR.right(), 70.0), 300.0, Type::bold(20.0, "--ink").to_the_left(), &summary);
+
+    // When it began and ended stands at the ends of the bar.
+    let times = Type::plain(13.0, "--muted");
+    let clock = |at: SimTime| clock(at.us());
+    svg.text(Point::new(BAR.x, BAR.y - 8.0), 200.0, times, &clock(incident.started));
+    svg.text(Point::new(BAR.right(), BAR.y - 8.0), 200.0, times.to_the_left(), &clock(until));
+    let mut x = BAR.x;
+    for part in view::parts(&us, BAR.w) {
+        let w = part.share * BAR.w;
+        svg.rect(Rect { x, w: (w - 2.0).max(1.0), ..BAR }, 3.0, Paint::fill(COLOURS[part.phase]));
+        let middle = Point::new(x + w / 2.0, BAR.y + BAR.h / 2.0);
+        // What does not fit stands in the list below.
+        if w > 74.0 {
+            let of = Type::bold(14.0, "--on-phase").centred();
+            svg.text(Point::new(middle.x, middle.y - 3.0), w - 8.0, of, phases[part.phase].0.name);
+            svg.text(Point::new(middle.x, middle.y + 15.0), w - 8.0, of, &shown[part.phase + 1]);
+        }
+        x += w;
+    }
+    let mut y = BAR.bottom() + 34.0;
+    for (index, (label, _)) in phases.iter().enumerate().filter(|(_, (_, us))| *us > 0) {
+        svg.rect(Rect { x: BAR.x, y: y - 12.0, w: 14.0, h: 14.0 }, 3.0, Paint::fill(COLOURS[index]));
+        svg.text(Point::new(BAR.x + 24.0, y), 130.0, Type::bold(15.0, "--ink"), label.name);
+        svg.text(Point::new(BAR.x + 250.0, y), 100.0, Type::bold(15.0, "--ink").to_the_left(), &shown[index + 1]);
+        svg.text(Point::new(BAR.x + 270.0, y), BAR.w - 270.0, Type::plain(14.0, "--muted"), label.explain);
+        y += ROW;
+    }
+    if let Some(us) = incident.notice_us().filter(|us| *us > 0) {
+        let notice = lang.figures().notice;
+        let text = format!("{} {}", notice.name, duration(lang, us));
+        svg.text(Point::new(BAR.x, y - 4.0), BAR.w, Type::plain(13.0, "--muted"), &text);
+    }
+    svg.finish()
+}
+
+/// The phases with their labels, in order.
+fn phases(look: &Look, phases: &Phases) -> [(Label, Micros); 7] {
+    let f = look.lang.figures();
+    [
+        (f.detect, phases.detect_us),
+        (f.decide, phases.decide_us),
+        (f.fence, phases.fence_us),
+        (f.promote, phases.promote_us),
+        (f.redirect, phases.redirect_us),
+        (f.resume, phases.resume_us),
+        (f.repair, phases.repair_us),
+    ]
+}

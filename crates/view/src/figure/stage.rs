@@ -1,0 +1,376 @@
+//! The stage as a still picture: machines, wires, and what is on its way.
+
+use ha_lab_engine::player::Player;
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::config::Router;
+use ha_lab_systems::ha::{NodeKind, Part};
+use ha_lab_systems::sort;
+use ha_lab_text::{Names, cuts_power, holds, pool, sentinel_believes, status, was_called};
+
+use super::cards::{Body, Card, colours};
+use super::svg::{Paint, Svg, Type, width};
+use super::{Look, caption, what_and_when};
+use crate::cluster::{Hold, routes};
+use crate::pool::Place as Slot;
+use crate::{
+    self as view, Cell, Density, Health, Link, Mark, Place, Plan, Point, Rect, Shape, Speaker, Tint, Tone, Way,
+};
+
+/// Room for the title, and for what the marks mean.
+const HEAD: f64 = 40.0;
+const FOOT: f64 = 30.0;
+const MARGIN: f64 = 18.0;
+/// How far a message is beside its wire.
+const LANE: f64 = 4.0;
+/// Most messages that are drawn.
+const MARKS: usize = 400;
+/// How long a message that was lost is seen, in microseconds of who watches.
+const CROSS_US: u64 = 1_400_000;
+
+/// Draws the stage.
+pub fn stage(player: &Player, look: &Look) -> String {
+    let config = player.world().config();
+    let names = Names::in_scenario(player.scenario(), config);
+    let plan = Plan::new(&config.layout, Way::from(&config.router), look.width, look.height - HEAD - FOOT);
+    let height = plan.height + HEAD + FOOT;
+    let mut svg = Svg::new(look, plan.width, height, &what_and_when(player, look));
+    caption(&mut svg, player, plan.width, 1.0);
+    svg.open_group(0.0, HEAD);
+    let scene = Scene { player, plan: &plan, names: &names, look };
+    scene.wires(&mut svg);
+    for place in &plan.places {
+        scene.helper(place, &mut svg);
+    }
+    scene.hub(&mut svg);
+    for one in scene.cards() {
+        card(&one, plan.density, &mut svg);
+    }
+    let seen = scene.messages(&mut svg);
+    svg.close_group();
+    legend(&seen, Point::new(MARGIN, height - 11.0), &mut svg);
+    svg.finish()
+}
+
+/// What is drawn.
+pub(super) struct Scene<'a> {
+    pub(super) player: &'a Player,
+    pub(super) plan: &'a Plan,
+    pub(super) names: &'a Names,
+    pub(super) look: &'a Look,
+}
+
+impl Scene<'_> {
+    /// What its cards say.
+    pub(super) fn speaker(&self) -> Speaker<'_> {
+        Speaker { world: self.player.world(), names: self.names, lang: self.look.lang, density: self.plan.density }
+    }
+
+    fn wires(&self, svg: &mut Svg) {
+        let world = self.player.world();
+        let is_dead = |id: MachineId| !world.machine(id).status().has_process();
+        let ways = view::way_leads_to(world);
+        for line in self.plan.network.iter().flat_map(|network| &network.lines) {
+            svg.path(&line.d, Paint::line("--wire", 3.0));
+        }
+        for link in &self.plan.links {
+            let (a, b) = link.ends;
+            let leads_there = |id: MachineId| ways.iter().any(|(_, to)| *to == Some(id));
+            let is_used = match (world.config().layout.part(a), b) {
+                (Part::Client(_), Some(b)) => self.next_hop(a) == Some(b),
+                (_, Some(b)) => ways.contains(&(a, Some(b))),
+                (Part::Client(_), None) => true,
+                (_, None) => !link.net && leads_there(a),
+            };
+            let paint = if self.is_cut(link) {
+                Paint::line("--down-line", 2.0).dashed("6 6")
+            } else if is_dead(a) || b.is_some_and(is_dead) {
+                Paint::line("--wire", 2.0).dashed("2 6")
+            } else if self.is_impaired(link) {
+                Paint::line("--warn-line", 2.0).dashed("10 4")
+            } else if is_used {
+                Paint::line("--accent-line", 2.5)
+            } else {
+                Paint::line("--wire", 2.0)
+            };
+            svg.path(&link.path.d, paint);
+            if self.is_cut(link) {
+                svg.circle(link.handle, 10.0, Paint::fill("--down-soft").framed("--down-line", 1.0));
+                svg.cross(link.handle, 4.0);
+            }
+        }
+    }
+
+    /// Where a site sends its requests now.
+    fn next_hop(&self, site: MachineId) -> Option<MachineId> {
+        match &self.player.world().machine(site).process()?.kind {
+            NodeKind::Client(client) => client.next_hop(),
+            _ => None,
+        }
+    }
+
+    fn is_cut(&self, link: &Link) -> bool {
+        let network = self.player.world().network();
+        !link.pairs.iter().any(|(a, b)| network.passes(*a, *b) || network.passes(*b, *a))
+    }
+
+    /// On a link of its own: of a common network nobody could say where the trouble is.
+    fn is_impaired(&self, link: &Link) -> bool {
+        let network = self.player.world().network();
+        let fine = |a, b| network.passes(a, b) && !network.link(a, b).is_impaired();
+        !link.net && link.pairs.iter().any(|(a, b)| !fine(*a, *b) || !fine(*b, *a))
+    }
+
+    /// Whoever holds no data.
+    fn helper(&self, at: &Place, svg: &mut Svg) {
+        let lang = self.look.lang;
+        let health = Health::of(self.player.world().machine(at.machine).status());
+        let name = self.names.heading(lang, at.machine);
+        match at.part {
+            Part::Data(_) => {}
+            Part::Client(_) => {
+                let colour = if health == Health::Up { "--muted" } else { "--down" };
+                let (x, y) = (at.rect.x + at.rect.w / 2.0, at.rect.y);
+                let screen = Rect::centred(x, y + 3.0, 26.0, 16.0);
+                svg.rect(screen, 2.0, Paint::fill("--surface").framed(colour, 1.7));
+                svg.path(
+                    &view::Path::line(Point::new(x - 5.0, y + 23.0), Point::new(x + 5.0, y + 23.0)).d,
+                    Paint::line(colour, 1.7),
+                );
+                svg.text(Point::new(x, y + 40.0), at.rect.w, Type::plain(13.0, colour).centred(), &name);
+            }
+            Part::Member(_) => {
+                let says = self.member(at.machine, at.rect.w);
+                small(at.rect, (&name, says.badge.word, &says.line), says.badge.tone, svg);
+            }
+            part => {
+                let t = lang.texts();
+                let kind = match part {
+                    Part::Witness => t.witness,
+                    Part::Proxy(_) => t.proxy,
+                    Part::Balancer(_) => t.balancer,
+                    _ => "",
+                };
+                let tone = match health {
+                    Health::Up => Tone::Spare,
+                    Health::Frozen => Tone::Frozen,
+                    Health::Starting => Tone::Busy,
+                    Health::Down => Tone::Down,
+                };
+                let name = if kind.is_empty() { name } else { format!("{kind} {name}") };
+                small(at.rect, (&name, "", &self.device(at, health)), tone, svg);
+            }
+        }
+    }
+
+    /// What a device is about, in a line.
+    fn device(&self, at: &Place, health: Health) -> String {
+        let (world, lang, names) = (self.player.world(), self.look.lang, self.names);
+        let machine = world.machine(at.machine);
+        let state = status(lang, machine.status()).to_owned();
+        let name = |to: Option<MachineId>| to.map(|to| names.name(lang, to));
+        let Some(process) = machine.process().filter(|_| health == Health::Up) else { return state };
+        match &process.kind {
+            NodeKind::Proxy(proxy) => {
+                name(proxy.target()).map_or_else(|| lang.texts().no_target.to_owned(), |to| format!("→ {to}"))
+            }
+            NodeKind::Dns(dns) => format!("→ {}", names.name(lang, dns.record().0)),
+            NodeKind::Fencer(fencer) => {
+                let data = (0..).zip(&world.config().layout.data);
+                cuts_power(lang, data.filter(|(index, _)| fencer.is_at_work(*index)).map(|(_, id)| *id), names)
+            }
+            NodeKind::Operator(operator) => was_called(lang, operator.calls().iter().map(|call| call.node), names),
+            NodeKind::Storage(storage) => {
+                let epochs = world.config().nodes.fencing.epochs;
+                holds(lang, storage.log().last_index(), epochs.then_some(storage.reserved()))
+            }
+            NodeKind::Sentinel(sentinel) => sentinel_believes(lang, sentinel, names),
+            _ if !world.config().shape().has_roles() => {
+                ha_lab_systems::ha::pool::inspect::load(world).map_or(state, |load| pool::load(lang, load))
+            }
+            _ if matches!(at.part, Part::Balancer(_)) => {
+                let to = (1..).zip(routes(world, at.machine));
+                let to = to.map(|(shard, (_, to))| format!("{shard} → {}", name(to).unwrap_or_else(|| "?".to_owned())));
+                to.collect::<Vec<_>>().join(" · ")
+            }
+            _ => state,
+        }
+    }
+
+    /// Where the clients' ways meet.
+    fn hub(&self, svg: &mut Svg) {
+        let Some(rect) = self.plan.hub else { return };
+        let o = self.look.lang.options();
+        let name = match self.player.world().config().router {
+            Router::Vip => o.vip.name,
+            Router::Dns { .. } => o.dns.name,
+            _ => o.discovery.name,
+        };
+        let targets = sort::distinct(view::way_leads_to(self.player.world()).iter().filter_map(|(_, to)| *to));
+        let to = self.names.list(self.look.lang, targets.into_iter());
+        let text = format!("{name} → {}", if to.is_empty() { "?" } else { &to });
+        svg.rect(rect, rect.h / 2.0, Paint::fill("--surface").framed("--edge", 1.5));
+        let middle = Point::new(rect.x + rect.w / 2.0, rect.y + rect.h / 2.0 + 4.8);
+        svg.text(middle, rect.w - 24.0, Type::bold(13.5, "--ink").centred(), &text);
+    }
+
+    /// What is on its way, and what was lost a moment ago; gives what was to be seen.
+    fn messages(&self, svg: &mut Svg) -> Vec<Shape> {
+        let (player, plan, now) = (self.player, self.plan, self.player.now());
+        let is_of_probe = |flight: &ha_lab_engine::player::Flight| {
+            view::is_of_probe(player.world(), flight.from, flight.to, &flight.brief)
+        };
+        let mut seen = Vec::new();
+        for flight in player.flights().filter(|flight| !is_of_probe(flight)).take(MARKS) {
+            let (path, reversed) = plan.route(flight.from, flight.to);
+            let share = if flight.held {
+                let barrier = plan.cut_point(flight.from, flight.to, |link| self.is_cut(link));
+                let barrier = barrier.map_or(0.5, |at| path.nearest(at));
+                (if reversed { 1.0 - barrier } else { barrier }) - 16.0 / path.length().max(24.0)
+            } else {
+                view::progress(now, flight.sent, flight.arrives)
+            };
+            let mark = view::mark(flight.brief.kind);
+            svg.mark(path.lane(share.max(0.02), reversed, LANE), mark);
+            seen.push(mark.shape);
+        }
+        let lasting_us = CROSS_US * u64::from(player.scenario().view.speed_permille) / 1_000;
+        for lost in player.losses().filter(|lost| !is_of_probe(&lost.flight) && now.since(lost.at) < lasting_us) {
+            let (path, reversed) = plan.route(lost.flight.from, lost.flight.to);
+            let share = view::progress(lost.at, lost.flight.sent, lost.flight.arrives);
+            svg.cross(path.lane(share.clamp(0.08, 0.92), reversed, LANE), 4.5);
+        }
+        seen
+    }
+}
+
+/// A card of two lines: a name with its badge, and what it says.
+fn small(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, svg: &mut Svg) {
+    let Rect { x, y, w, h } = rect;
+    let [edge, fill, _, ink] = colours(tone);
+    svg.rect(rect, 8.0, Paint::fill(fill).framed(edge, 1.5));
+    let (bold, room) = (Type::bold(13.5, "--ink"), w - 20.0);
+    svg.text(Point::new(x + 10.0, y + 19.0), room, bold, name);
+    let used = width(name, bold) + 8.0;
+    svg.text(Point::new(x + 10.0 + used, y + 19.0), room - used, Type::bold(12.0, ink), badge);
+    svg.text(Point::new(x + 10.0, y + h - 10.0), room, Type::plain(12.0, "--muted"), line);
+}
+
+/// A node's card.
+fn card(Card { rect, name, says, body: inside }: &Card, dense: Density, svg: &mut Svg) {
+    let Rect { x, y, w, h } = *rect;
+    let tone = says.badge.tone;
+    let [edge, fill, soft, ink] = colours(tone);
+    let frame = Paint::fill(fill).framed(edge, if tone == Tone::Master { 2.2 } else { 1.5 });
+    let is_broken = matches!(tone, Tone::Down | Tone::Spare);
+    svg.rect(*rect, 10.0, if is_broken { frame.dashed("7 4") } else { frame });
+    let (left, room) = (x + 11.0, w - 22.0);
+    let bold = Type::bold(if dense == Density::Full { 18.0 } else { 16.0 }, "--ink");
+    // Beside the name, or below it where the card is narrow.
+    let word = Type::bold(12.5, ink);
+    let wanted = width(says.badge.word, word) + 14.0;
+    let badge = if dense == Density::Chip {
+        svg.text(Point::new(left, y + 26.0), room, bold, name);
+        Rect { x: left, y: y + 36.0, w: wanted.min(room), h: 20.0 }
+    } else {
+        svg.text(Point::new(left, y + 26.0), room - wanted.min(room / 2.0) - 8.0, bold, name);
+        let wanted = wanted.min((room - width(name, bold) - 8.0).max(room / 2.0));
+        Rect { x: left + room - wanted, y: y + 10.0, w: wanted, h: 20.0 }
+    };
+    svg.rect(badge, 5.0, Paint::fill(soft));
+    let middle = Point::new(badge.x + badge.w / 2.0, badge.y + 14.5);
+    svg.text(middle, badge.w - 6.0, word.centred(), says.badge.word);
+    let line = Type::plain(13.0, if tone == Tone::Down { "--ink" } else { "--muted" });
+    match dense {
+        Density::Full => svg.lines(Point::new(left, y + 54.0), (room, 2), line, &says.line),
+        Density::Compact => svg.lines(Point::new(left, y + 50.0), (room, 1), line, &says.line),
+        Density::Chip => 0,
+    };
+    let end = Type::plain(12.5, "--muted");
+    let [one, two] = &says.ends;
+    let stacked = width(one, end) + width(two, end) + 8.0 > room;
+    let bottom = y + h - 14.0;
+    svg.text(Point::new(left, bottom - if stacked { 17.0 } else { 0.0 }), room, end, one);
+    if stacked {
+        svg.text(Point::new(left, bottom), room, end, two);
+    } else {
+        svg.text(Point::new(left + room, bottom), room, end.to_the_left(), two);
+    }
+    let top = bottom - if dense == Density::Full { 52.0 } else { 50.0 };
+    body(inside, Rect { x: left, y: top, w: room, h: 14.0 }, svg);
+    // Trouble on the left, anything else on the right.
+    for flag in says.flags.into_iter().flatten() {
+        let ink = if flag.is_bad { "--surface" } else { "--on-accent" };
+        let word = Type::bold(12.0, ink);
+        let w = (width(flag.word, word) + 14.0).min(room);
+        let rect = Rect { x: if flag.is_bad { left } else { left + room - w }, y: y - 11.0, w, h: 19.0 };
+        svg.rect(rect, 5.0, Paint::fill(if flag.is_bad { "--down" } else { "--accent" }));
+        svg.text(Point::new(rect.x + 7.0, rect.y + 14.0), rect.w - 12.0, word, flag.word);
+    }
+}
+
+fn body(body: &Body, at: Rect, svg: &mut Svg) {
+    let mut bar = |paints: Vec<Paint>| {
+        let each = (at.w + 2.0) / paints.len().max(1) as f64;
+        for (index, paint) in paints.into_iter().enumerate() {
+            svg.rect(Rect { x: at.x + index as f64 * each, w: each - 2.0, ..at }, 2.0, paint);
+        }
+    };
+    match body {
+        Body::Log(cells) => bar(cells
+            .iter()
+            .map(|cell| match cell {
+                Cell::Committed => Paint::fill("--repl"),
+                Cell::Pending => Paint::fill("--repl-soft"),
+                Cell::Diverged => Paint::fill("--down-soft").framed("--down-line", 1.5),
+                Cell::Missing => Paint::fill("--surface").framed("--edge", 1.0),
+                Cell::Empty => Paint::fill("--line"),
+            })
+            .collect()),
+        Body::Load(places) => bar(places
+            .iter()
+            .map(|place| match place {
+                Slot::Busy => Paint::fill("--repl"),
+                Slot::Taken => Paint::fill("--warn-line"),
+                Slot::Idle => Paint::fill("--surface").framed("--edge", 1.0),
+                Slot::Free => Paint::fill("--line"),
+            })
+            .collect()),
+        Body::Shards(shards) => {
+            for (index, (shard, hold)) in shards.iter().enumerate() {
+                let (round, paint, ink) = match hold {
+                    Hold::Owner => (4.0, Paint::fill("--accent"), "--on-accent"),
+                    Hold::Opening => (4.0, Paint::fill("--vote-soft").framed("--vote", 1.5), "--vote"),
+                    Hold::HandingOver => (4.0, Paint::fill("--accent-soft").framed("--accent", 1.5), "--accent"),
+                    Hold::Follower => (10.0, Paint::fill("--surface").framed("--up", 1.5), "--up"),
+                    Hold::Behind => (10.0, Paint::fill("--surface").framed("--warn-line", 1.5).dashed("3 2"), "--warn"),
+                    Hold::LostOwner => (4.0, Paint::fill("--down-soft").framed("--down-line", 1.5), "--down"),
+                    Hold::LostCopy => (10.0, Paint::fill("--surface").framed("--edge", 1.5).dashed("3 2"), "--ink"),
+                };
+                let each = 26.0_f64.min(at.w / shards.len() as f64);
+                let rect = Rect { x: at.x + index as f64 * each, y: at.y - 4.0, w: each - 4.0, h: 20.0 };
+                svg.rect(rect, round, paint);
+                let middle = Point::new(rect.x + rect.w / 2.0, rect.y + 14.5);
+                svg.text(middle, 30.0, Type::bold(12.5, ink).centred(), &(shard + 1).to_string());
+            }
+        }
+    }
+}
+
+/// What the marks mean that are to be seen.
+fn legend(seen: &[Shape], at: Point, svg: &mut Svg) {
+    let t = svg.look.lang.texts();
+    let all = [
+        (Shape::Dot, Tint::Request, t.legend_request),
+        (Shape::Ring, Tint::Request, t.legend_answer),
+        (Shape::Square, Tint::Replication, t.legend_replication),
+        (Shape::Diamond, Tint::Vote, t.legend_vote),
+        (Shape::Speck, Tint::Heartbeat, t.legend_heartbeat),
+    ];
+    let mut x = at.x;
+    for (shape, tint, name) in all.into_iter().filter(|(shape, ..)| seen.contains(shape)) {
+        let of = Type::plain(12.5, "--muted");
+        svg.mark(Point::new(x + 6.0, at.y - 4.5), Mark { shape, tint, size: 5.0 });
+        svg.text(Point::new(x + 16.0, at.y), 160.0, of, name);
+        x += 34.0 + width(name, of);
+    }
+}

@@ -1,0 +1,311 @@
+//! A line that somebody draws before the run draws its own: how availability will go.
+//!
+//! What always holds: the line goes from the first column to the last. What has not been drawn yet goes on as high as the pen was
+//! left.
+
+use ha_lab_engine::lesson::{Came, Curve, Dip, Forecast, Step};
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::measure::Ledger;
+use serde::{Deserialize, Serialize};
+
+use crate::entry::Entry;
+
+/// Most columns of a drawing: a key for each must not be too many.
+const MOST: u64 = 40;
+/// Most marks on the axis of time.
+const MARKS: u64 = 6;
+/// So near to the top or the bottom, in percent, it is meant.
+const NEAR: f64 = 6.0;
+/// By so much a key lifts the pen, in percent.
+const LIFT: u8 = 10;
+/// Widths that can be counted, in milliseconds.
+const WIDTHS: [u64; 16] = [
+    100, 200, 500, 1_000, 2_000, 5_000, 10_000, 15_000, 30_000, 60_000, 120_000, 300_000, 600_000, 1_800_000,
+    3_600_000, 86_400_000,
+];
+
+/// The paper: a stretch of time in columns.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Grid {
+    /// Where it begins, in microseconds.
+    pub from_us: Micros,
+    /// Where it ends.
+    pub until_us: Micros,
+    /// How wide a column is.
+    pub step_us: Micros,
+}
+
+/// What was drawn.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Drawing {
+    /// How high the line is in each column, in percent.
+    heights: Vec<u8>,
+    /// The last column that was drawn.
+    reach: usize,
+    /// Where the pen is.
+    at: usize,
+}
+
+/// What the pen does. Places are shares of the paper, from the left and from below.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Pen {
+    /// It is put down.
+    Down(f64, f64),
+    /// It is drawn to here.
+    Drag(f64, f64),
+    /// It is lifted.
+    Up,
+    /// A column on, or back.
+    Step(bool),
+    /// Higher, or lower.
+    Lift(bool),
+    /// To the first column, or to the last.
+    End(bool),
+    /// The outage begins after so many seconds, as typed.
+    After(String),
+    /// It lasts for so many seconds, as typed.
+    For(String),
+    /// So many percent are left meanwhile, as typed.
+    Left(String),
+}
+
+fn width(us: Micros, most: u64) -> Micros {
+    let widths = WIDTHS.map(|ms| ms * 1_000);
+    widths.into_iter().find(|width| us.div_ceil(*width) <= most).unwrap_or_else(|| us.div_ceil(most))
+}
+
+impl Grid {
+    /// The paper for a step's question.
+    pub fn of(step: &Step, forecast: &Forecast) -> Self {
+        Self::new(step.moment.session.now, forecast.until)
+    }
+
+    fn new(from: SimTime, until: SimTime) -> Self {
+        let us = until.since(from).max(1);
+        Self { from_us: from.us(), until_us: from.us() + us, step_us: width(us, MOST) }
+    }
+
+    /// How much time there is on it.
+    pub fn us(&self) -> Micros {
+        self.until_us - self.from_us
+    }
+
+    /// How many columns it has.
+    pub fn columns(&self) -> usize {
+        self.us().div_ceil(self.step_us) as usize
+    }
+
+    /// Round times for the axis, after the beginning.
+    pub fn marks(&self) -> impl Iterator<Item = Micros> {
+        let (us, mark) = (self.us(), width(self.us(), MARKS));
+        (0..=us / mark).map(move |number| number * mark)
+    }
+
+    /// The share of its width at which a time stands.
+    pub fn share(&self, at_us: Micros) -> f64 {
+        at_us.saturating_sub(self.from_us) as f64 / self.us() as f64
+    }
+
+    /// What the run has drawn so far.
+    pub fn real(&self, ledger: &Ledger, now: SimTime) -> Curve {
+        Curve::of(ledger, SimTime::from_us(self.from_us), now.min(SimTime::from_us(self.until_us)))
+    }
+}
+
+impl Drawing {
+    /// A line that nobody has touched, as high as things are now.
+    pub fn new(grid: &Grid, permille: u16) -> Self {
+        Self { heights: vec![(permille / 10).min(100) as u8; grid.columns()], reach: 0, at: 0 }
+    }
+
+    /// Whether it was drawn on this paper.
+    pub fn fits(&self, grid: &Grid) -> bool {
+        let columns = grid.columns();
+        self.heights.len() == columns
+            && self.reach < columns
+            && self.at < columns
+            && self.heights.iter().all(|height| *height <= 100)
+    }
+
+    /// Where the pen is: the time after the beginning, and the height in percent.
+    pub fn pen(&self, grid: &Grid) -> (Micros, u8) {
+        (self.at as Micros * grid.step_us, self.heights[self.at])
+    }
+
+    /// The share of the paper up to which it was drawn.
+    pub fn drawn(&self) -> f64 {
+        (self.reach + 1) as f64 / self.heights.len() as f64
+    }
+
+    /// Does something with the pen.
+    pub fn draw(&mut self, pen: Pen, grid: &Grid) {
+        let last = self.heights.len() - 1;
+        match pen {
+            Pen::Down(x, y) => {
+                self.at = self.column(x);
+                self.put(self.at, height(y));
+            }
+            Pen::Drag(x, y) => self.line_to(self.column(x), height(y)),
+            Pen::Up => {}
+            Pen::Step(on) => {
+                self.at = if on { (self.at + 1).min(last) } else { self.at.saturating_sub(1) };
+                self.reach = self.reach.max(self.at);
+            }
+            Pen::End(last_one) => self.at = if last_one { last } else { 0 },
+            Pen::Lift(up) => {
+                let here = self.heights[self.at];
+                self.put(self.at, if up { (here + LIFT).min(100) } else { here.saturating_sub(LIFT) });
+            }
+            Pen::After(typed) => {
+                let (_, lasts) = self.outage(grid).unwrap_or((0, grid.step_us));
+                if let Some(after) = Entry::TIME.read(&typed) {
+                    self.put_outage((after, lasts), grid);
+                }
+            }
+            Pen::For(typed) => {
+                let (after, _) = self.outage(grid).unwrap_or((0, 0));
+                if let Some(lasts) = Entry::TIME.read(&typed) {
+                    self.put_outage((after, lasts), grid);
+                }
+            }
+            Pen::Left(typed) => {
+                let percent = Entry::PERCENT.read(&typed).map(|percent| percent as u8);
+                if let (Some(percent), Some(Dip { least, .. })) = (percent, self.curve(grid).dip()) {
+                    let is_low = |height: &&mut u8| u16::from(**height) * 10 == least;
+                    self.heights.iter_mut().filter(is_low).for_each(|height| *height = percent);
+                }
+            }
+        }
+    }
+
+    fn column(&self, x: f64) -> usize {
+        ((x.clamp(0.0, 1.0) * self.heights.len() as f64) as usize).min(self.heights.len() - 1)
+    }
+
+    fn put(&mut self, column: usize, height: u8) {
+        self.heights[column] = height;
+        self.reach = self.reach.max(column);
+        if column == self.reach {
+            self.heights[column..].fill(height);
+        }
+    }
+
+    /// A straight line from the pen to here: a quick hand leaves no gaps.
+    fn line_to(&mut self, to: usize, height: u8) {
+        let (from, here) = (self.at, f64::from(self.heights[self.at]));
+        let far = from.abs_diff(to);
+        for done in 1..=far {
+            let column = if to > from { from + done } else { from - done };
+            self.put(column, (here + (f64::from(height) - here) * done as f64 / far as f64) as u8);
+        }
+        self.put(to, height);
+        self.at = to;
+    }
+
+    /// The line as a curve.
+    pub fn curve(&self, grid: &Grid) -> Curve {
+        let heights = self.heights.iter().enumerate();
+        let heights = heights.map(|(at, height)| (grid.from_us + at as Micros * grid.step_us, u16::from(*height) * 10));
+        Curve::new(grid.from_us, grid.until_us, heights)
+    }
+
+    /// The outage that was drawn: after how long it begins, and how long it lasts.
+    pub fn outage(&self, grid: &Grid) -> Option<(Micros, Micros)> {
+        self.curve(grid).dip().map(|dip| (dip.after_us, dip.us))
+    }
+
+    /// How many percent were drawn as left meanwhile.
+    pub fn left(&self, grid: &Grid) -> Option<u8> {
+        self.curve(grid).dip().map(|dip| (dip.least / 10) as u8)
+    }
+
+    /// Draws this outage, and nothing else.
+    fn put_outage(&mut self, (after, lasts): (Micros, Micros), grid: &Grid) {
+        let least = self.left(grid).unwrap_or(0);
+        let column = |us: Micros| ((us + grid.step_us / 2) / grid.step_us) as usize;
+        self.heights.fill(100);
+        self.reach = self.heights.len() - 1;
+        let from = column(after).min(self.reach);
+        let until = column(after.saturating_add(lasts)).clamp(from, self.heights.len());
+        self.heights[from..until].fill(least);
+        self.at = from;
+    }
+}
+
+/// A height in percent.
+fn height(share: f64) -> u8 {
+    match share.clamp(0.0, 1.0) * 100.0 {
+        percent if percent < NEAR => 0,
+        percent if percent > 100.0 - NEAR => 100,
+        percent => (percent + 0.5) as u8,
+    }
+}
+
+/// What came, if it is a curve.
+pub fn curve_of(came: Option<&Came>) -> Option<&Curve> {
+    match came {
+        Some(Came::Availability(curve)) => Some(curve),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn grid() -> Grid {
+        Grid::new(SimTime::from_us(9_000_000), SimTime::from_us(40_000_000))
+    }
+
+    #[test]
+    fn a_column_is_a_time_that_can_be_counted() {
+        let grid = grid();
+        assert_eq!((grid.step_us, grid.columns()), (1_000_000, 31));
+        assert_eq!(grid.marks().collect::<Vec<_>>(), [0, 10_000_000, 20_000_000, 30_000_000]);
+        let hour = Grid::new(SimTime::ZERO, SimTime::from_us(3_600_000_000));
+        assert_eq!((hour.step_us, hour.columns()), (120_000_000, 30));
+    }
+
+    #[test]
+    fn a_quick_hand_leaves_no_gaps_and_the_line_goes_on_to_the_end() {
+        let (grid, mut drawing) = (grid(), Drawing::new(&grid(), 1_000));
+        drawing.draw(Pen::Down(0.0, 0.97), &grid);
+        drawing.draw(Pen::Drag(0.15, 1.0), &grid);
+        drawing.draw(Pen::Drag(0.17, 0.03), &grid);
+        assert_eq!(drawing.outage(&grid), Some((5_000_000, 26_000_000)), "nobody has drawn that it ends");
+        drawing.draw(Pen::Drag(0.5, 0.0), &grid);
+        drawing.draw(Pen::Drag(0.52, 1.0), &grid);
+        assert_eq!(drawing.outage(&grid), Some((5_000_000, 11_000_000)));
+        assert!(drawing.fits(&grid) && drawing.drawn() < 0.6);
+        drawing.draw(Pen::Drag(-3.0, 7.0), &grid);
+        assert!(drawing.fits(&grid), "a pen that leaves the paper stays at its edge");
+    }
+
+    #[test]
+    fn keys_draw_what_a_hand_can_draw() {
+        let (grid, mut drawing) = (grid(), Drawing::new(&grid(), 1_000));
+        let mut press = |pen: Pen, times: usize| (0..times).for_each(|_| drawing.draw(pen.clone(), &grid));
+        press(Pen::Step(true), 2);
+        press(Pen::Lift(false), 10);
+        press(Pen::Step(true), 12);
+        press(Pen::Lift(true), 11);
+        assert_eq!(drawing.outage(&grid), Some((2_000_000, 12_000_000)));
+        assert_eq!(drawing.pen(&grid), (14_000_000, 100));
+    }
+
+    #[test]
+    fn an_outage_can_be_typed() {
+        let (grid, mut drawing) = (grid(), Drawing::new(&grid(), 1_000));
+        drawing.draw(Pen::For("12".to_owned()), &grid);
+        drawing.draw(Pen::After(" 1,2 ".to_owned()), &grid);
+        assert_eq!(drawing.outage(&grid), Some((1_000_000, 12_000_000)));
+        drawing.draw(Pen::For("a while".to_owned()), &grid);
+        assert_eq!(drawing.outage(&grid), Some((1_000_000, 12_000_000)), "what is no time changes nothing");
+        drawing.draw(Pen::Left("67".to_owned()), &grid);
+        assert_eq!((drawing.outage(&grid), drawing.left(&grid)), (Some((1_000_000, 12_000_000)), Some(67)));
+        drawing.draw(Pen::For("0".to_owned()), &grid);
+        assert_eq!(drawing.outage(&grid), None);
+        drawing.draw(Pen::For("500".to_owned()), &grid);
+        assert_eq!(drawing.outage(&grid), Some((0, 31_000_000)), "it ends with the paper");
+    }
+}

@@ -1,0 +1,121 @@
+//! A program in the operator's place: what it is told of a run, what it wishes, and the script around it.
+
+use ha_lab_engine::lesson::Step;
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{Action, Target};
+use ha_lab_sim::Micros;
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_text::Doing;
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+
+use super::words::{Line, lines};
+use crate::nodes;
+
+/// Simulated time between two looks.
+pub const EVERY_US: Micros = 100_000;
+
+/// Around what the reader writes: `look` is called with what [`report`] says, and may `promote`, `kill` and `stop`.
+const SCRIPT: &str = "
+let wishes;
+const promote = (node) => { wishes.promote.push(String(node)); };
+const kill = (node) => { wishes.kill.push(String(node)); };
+const stop = (node) => { wishes.stop.push(String(node)); };
+onmessage = ({ data }) => {
+  wishes = { promote: [], kill: [], stop: [] };
+  let error = null;
+  try { const { silence, now } = JSON.parse(data); look(silence, now); } catch (wrong) { error = String(wrong); }
+  postMessage(JSON.stringify({ ...wishes, error }));
+};
+";
+
+/// What a program answers.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+pub struct Answer {
+    /// Nodes that are to be promoted.
+    pub promote: Vec<String>,
+    /// Nodes whose process is to die at once.
+    pub kill: Vec<String>,
+    /// Nodes whose process is told to end.
+    pub stop: Vec<String>,
+    /// What went wrong in it.
+    pub error: Option<String>,
+}
+
+impl Answer {
+    /// What is to be done. Names of nodes that are not there are passed over.
+    pub fn actions(&self, player: &Player) -> Vec<Action> {
+        let named = |name: &String| node(player, name);
+        let killed = self.kill.iter().filter_map(named).map(|on| Action::ProcessCrash { on });
+        let stopped = self.stop.iter().filter_map(named).map(|on| Action::Stop { on });
+        let promoted = self.promote.iter().filter_map(named).map(|on| Action::Promote { on });
+        killed.chain(stopped).chain(promoted).collect()
+    }
+}
+
+/// The program of a step, if it has one: the first code in its text that looks at something.
+pub fn of(step: &Step) -> Option<String> {
+    versions(step).map(|(program, _)| program)
+}
+
+/// The same program in Python, to read: it follows the other at once.
+pub fn in_python(step: &Step) -> Option<String> {
+    versions(step)?.1
+}
+
+fn versions(step: &Step) -> Option<(String, Option<String>)> {
+    let mut code = lines(&step.text.en).into_iter().find_map(|line| match line {
+        Line::Code(code) if code.contains("function look(") => Some(code),
+        _ => None,
+    })?;
+    let python = code.find("\ndef look(").map(|at| code.split_off(at).trim_start().to_owned());
+    Some((code, python))
+}
+
+/// The whole script for a program.
+pub fn script(program: &str) -> String {
+    format!("{program}\n{SCRIPT}")
+}
+
+/// What it is told: the time, and for each standby how long it has heard no heartbeat, in seconds.
+pub fn report(player: &Player) -> String {
+    let layout = &player.world().config().layout;
+    let seconds = |us: Micros| us as f64 / 1e6;
+    let silence = nodes(player).into_iter().filter_map(|node| match node.doing {
+        Doing::Follows { silent_us, .. } | Doing::Suspects { silent_us, .. } => {
+            Some((short_name(layout.part(node.machine)), seconds(silent_us).into()))
+        }
+        _ => None,
+    });
+    json!({ "silence": silence.collect::<Map<String, Value>>(), "now": seconds(player.now().us()) }).to_string()
+}
+
+/// The data node that a program names.
+pub fn node(player: &Player, name: &str) -> Option<Target> {
+    let nodes = player.world().config().layout.data.len() as u8;
+    (0..nodes).find(|place| short_name(Part::Data(*place)) == name).map(Target::Node)
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::{parse, preset};
+    use ha_lab_sim::SimTime;
+
+    use super::*;
+
+    #[test]
+    fn it_hears_how_long_each_standby_has_heard_nothing() {
+        let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
+        player.seek(SimTime::from_us(12_000_000));
+        let report: Value = serde_json::from_str(&report(&player)).unwrap();
+        assert_eq!(report["now"], 12.0);
+        for standby in ["B", "C"] {
+            let silence = report["silence"][standby].as_f64().unwrap();
+            assert!((1.9..3.0).contains(&silence), "the master died at 10 s; {standby}: {silence}");
+        }
+        assert_eq!(report["silence"].get("A"), None);
+        assert_eq!(node(&player, "B"), Some(Target::Node(1)));
+        assert_eq!(node(&player, "X"), None);
+    }
+}

@@ -1,0 +1,94 @@
+//! A member of an ensemble as its card shows it.
+
+use ha_lab_engine::player::Player;
+use ha_lab_sim::Micros;
+use ha_lab_systems::ha::cluster::member::Inside;
+use ha_lab_systems::ha::cluster::{Member, raft, zab};
+use ha_lab_text::Membership;
+
+use super::quorum::{configuration, heard};
+
+/// What it is doing; its timer runs for `left_us` more.
+pub(super) fn member_state(player: &Player, member: &Member, left_us: Micros) -> Membership {
+    if member.is_outside() {
+        return Membership::Outside;
+    }
+    match member.inside() {
+        Inside::Raft(server) => outside(player, server).unwrap_or_else(|| of_raft(player, member, server, left_us)),
+        Inside::Zab(server) if !server.voters().newest().contains(server.me()) => voteless(server),
+        Inside::Zab(server) => of_zab(member, server, left_us),
+    }
+}
+
+type Raft = raft::Raft<ha_lab_systems::ha::cluster::Cmd>;
+
+/// What a server is that has no say. It may not know: nobody tells a removed follower, and it asks for votes in vain.
+fn outside(player: &Player, server: &Raft) -> Option<Membership> {
+    let world = player.world();
+    let members = configuration(world).filter(|members| !members.contains(&server.me()))?;
+    let leader = members.iter().copied().find(|id| {
+        let joins = |leader: &raft::Leader| leader.catch_up.is_some_and(|new| new.server == server.me());
+        let member = super::cluster::member(world.machine(*id)).map(Member::inside);
+        matches!(member, Some(Inside::Raft(server)) if server.as_leader().is_some_and(joins))
+    });
+    Some(match leader {
+        Some(leader) => Membership::Joins { leader },
+        None if server.log().last_index() == 0 => Membership::Spare,
+        None => Membership::Removed,
+    })
+}
+
+fn of_raft(player: &Player, member: &Member, server: &Raft, left_us: Micros) -> Membership {
+    let term = server.term();
+    let (votes, needed) = (server.votes().count() as u32, server.configuration().1.quorum());
+    match server.role() {
+        raft::Role::Leader(_) if member.serves_as_leader().is_some() => {
+            let of = server.configuration().1.voters().count() as u32;
+            Membership::Leads { term, with: heard(player, server.me(), server), of, beat_us: left_us }
+        }
+        raft::Role::Leader(_) => Membership::Takes { term },
+        raft::Role::Candidate(_) => Membership::Stands { term, pre: false, votes, needed },
+        raft::Role::PreCandidate(_) => Membership::Stands { term: term + 1, pre: true, votes, needed },
+        raft::Role::Follower => match server.leader() {
+            Some(leader) => Membership::Follows { leader, term, left_us },
+            None => Membership::Waits { term, left_us },
+        },
+    }
+}
+
+/// It follows like everybody, once it has found the leader; but nobody waits for it.
+fn voteless(server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>) -> Membership {
+    match server.state() {
+        zab::State::Following { leader, .. } if !server.serves() => Membership::Joins { leader },
+        _ if server.config().members.contains(server.me()) => Membership::Removed,
+        _ => Membership::Spare,
+    }
+}
+
+fn of_zab(member: &Member, server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>, left_us: Micros) -> Membership {
+    match server.state() {
+        zab::State::Stopping | zab::State::Looking => {
+            let vote = server.vote();
+            let same = |ballot: &&zab::Notification| ballot.vote.leader == vote.leader;
+            let votes = server.received().map_or(0, |ballots| ballots.values().filter(same).count());
+            Membership::Looks {
+                vote: vote.leader,
+                round: server.round(),
+                votes: votes as u32,
+                needed: server.voters().newest().quorum(),
+            }
+        }
+        zab::State::Following { leader, .. } if server.serves() => {
+            Membership::Follows { leader, term: server.epoch(), left_us }
+        }
+        zab::State::Following { leader, .. } => Membership::Joins { leader },
+        zab::State::Leading { .. } if member.serves_as_leader().is_some() => {
+            let members = server.voters().newest();
+            let serving = server.learners().filter(|(_, learner)| learner.phase == zab::LearnerPhase::Serving);
+            let with = serving.map(|(id, _)| id).chain([server.me()]).filter(|id| members.contains(*id)).count() as u32;
+            Membership::Leads { term: server.epoch(), with, of: members.len(), beat_us: left_us }
+        }
+        zab::State::Leading { .. } => Membership::Takes { term: server.epoch() },
+        zab::State::Halted => Membership::Halted { left_us },
+    }
+}

@@ -1,0 +1,123 @@
+//! How often an outage is assumed to happen: what was typed, in which unit, and the last good value. Whatever is typed, that
+//! one stays.
+
+use ha_lab_sim::Micros;
+use ha_lab_typed::{self as typed, Decimal, Wanted};
+
+/// A unit of time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unit {
+    /// Hours.
+    Hour,
+    /// Days.
+    Day,
+    /// Months of 30 days.
+    Month,
+}
+
+impl Unit {
+    /// From the shortest.
+    pub const ALL: [Self; 3] = [Self::Hour, Self::Day, Self::Month];
+
+    /// How long it is.
+    pub fn us(self) -> Micros {
+        match self {
+            Self::Hour => 3_600_000_000,
+            Self::Day => 86_400_000_000,
+            Self::Month => 30 * 86_400_000_000,
+        }
+    }
+}
+
+/// So many of a unit are the most.
+const MOST: u64 = 100_000;
+/// A hundredth of a unit is the least.
+const PARTS: u64 = 100;
+
+/// The field for the time from one outage to the next.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OutageInterval {
+    /// What stands in it.
+    pub text: String,
+    /// Its unit.
+    pub unit: Unit,
+    /// The last good value.
+    pub every_us: Micros,
+    /// What stands in it is no such number.
+    pub wrong: bool,
+}
+
+impl Default for OutageInterval {
+    fn default() -> Self {
+        Self { text: "30".into(), unit: Unit::Day, every_us: 30 * Unit::Day.us(), wrong: false }
+    }
+}
+
+impl OutageInterval {
+    /// Something was typed.
+    pub fn typed(&mut self, text: String) {
+        self.text = text;
+        self.read();
+    }
+
+    /// Another unit was chosen, by its place.
+    pub fn measured_in(&mut self, place: usize) {
+        self.unit = Unit::ALL[place.min(Unit::ALL.len() - 1)];
+        self.read();
+    }
+
+    fn read(&mut self) {
+        let unit_us = self.unit.us();
+        let every_us = typed::read(&self.text, Wanted::Time { unit_us }).ok().and_then(Decimal::before_the_point);
+        let every_us = every_us.and_then(|us| Micros::try_from(us).ok());
+        let every_us = every_us.filter(|us| (unit_us / PARTS..=unit_us * MOST).contains(us));
+        self.wrong = every_us.is_none();
+        self.every_us = every_us.unwrap_or(self.every_us);
+    }
+
+    /// For another visit; nothing that is wrong is kept.
+    pub fn kept(&self) -> Option<String> {
+        let place = Unit::ALL.iter().position(|unit| *unit == self.unit)?;
+        (!self.wrong).then(|| format!("{place} {}", self.text.trim()))
+    }
+
+    /// What was kept, if it can be read.
+    pub fn from_kept(kept: &str) -> Option<Self> {
+        let (place, text) = kept.split_once(' ')?;
+        let mut interval = Self { unit: *Unit::ALL.get(place.parse::<usize>().ok()?)?, ..Self::default() };
+        interval.typed(text.to_owned());
+        (!interval.wrong).then_some(interval)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_good_value_stays() {
+        let mut interval = OutageInterval::default();
+        interval.typed("2.5".into());
+        assert_eq!((interval.every_us, interval.wrong), (216_000_000_000, false));
+        for text in ["", "0", "-3", "many", "1.2.3", "100001", "2.", "1,500"] {
+            interval.typed(text.into());
+            assert_eq!((interval.every_us, interval.wrong, interval.kept()), (216_000_000_000, true, None), "'{text}'");
+        }
+        interval.typed("12 小时".into());
+        assert_eq!((interval.every_us, interval.wrong), (43_200_000_000, false));
+        interval.typed(" 4 ".into());
+        interval.measured_in(2);
+        assert_eq!(interval.every_us, 4 * 30 * 86_400_000_000);
+    }
+
+    #[test]
+    fn it_is_remembered() {
+        let mut interval = OutageInterval::default();
+        interval.measured_in(0);
+        interval.typed("12.25".into());
+        assert_eq!(OutageInterval::from_kept(&interval.kept().unwrap()), Some(interval));
+        for kept in ["", "9 1", "1 x", "1"] {
+            assert_eq!(OutageInterval::from_kept(kept), None, "'{kept}'");
+        }
+    }
+}

@@ -1,0 +1,289 @@
+//! The page of the settings that says what is done to the system, and when.
+//!
+//! Each entry says when (at a time, or at a random one of a stretch), what, and whom it is for. Another action keeps the
+//! machine that the one before was for, if that makes sense.
+
+use ha_lab_engine::scenario::{Action, RandomFaults, Target, to_value};
+use ha_lab_systems::ha::action::{ANY, Group, Menu, Whom};
+use ha_lab_text::{Label, Lang, about, action_label, length, within, zone_choice};
+use serde_json::{Value, json};
+
+use super::acts::is_offered;
+use super::form::{Choice, Control, Form, Item, Unit, variant};
+use super::machines_form::{distributions, name_of};
+use super::targets::Targets;
+
+const ALL: &str = "/faults/scheduled";
+/// When the first entry happens, and how long after the last one the next.
+const FIRST_US: u64 = 10_000_000;
+const LATER_US: u64 = 5_000_000;
+
+/// The fields.
+#[inline(never)]
+pub(super) fn fields(form: &mut Form, lang: Lang) {
+    let targets = Targets::of(form.document(), lang);
+    let scheduled = form.document().pointer(ALL).and_then(Value::as_array);
+    let last = scheduled.into_iter().flatten().filter_map(|entry| times(entry).1.as_u64()).max();
+    let at_us = last.map_or(FIRST_US, |last| last.saturating_add(LATER_US));
+    let first = targets.data().first().map(to_value).unwrap_or_default();
+    let item = json!({ "at_us": at_us, "do": { "machine_crash": { "on": first } } });
+    form.list(ALL, lang.options().schedule, item, &mut |form, at, _| entry(form, at, &targets, lang));
+}
+
+/// What comes and goes at random.
+#[inline(never)]
+pub(super) fn recurring(form: &mut Form, lang: Lang) {
+    let o = lang.options();
+    let targets = Targets::of(form.document(), lang);
+    let first = targets.data().first().map(to_value).unwrap_or_default();
+    let RandomFaults { mttf_us, mttr_us, distribution, .. } = RandomFaults::default();
+    let item = json!({
+        "do": { "slow": { "on": first, "permille": 10_000 } },
+        "mttf_us": mttf_us, "mttr_us": mttr_us, "distribution": to_value(&distribution),
+    });
+    form.list("/faults/recurring", o.recurring, item, &mut |form, at, _| {
+        let lead = form.value(&format!("{at}/mttf_us")).as_u64().map_or_else(String::new, |mttf| length(lang, mttf));
+        let title = action(form, &format!("{at}/do"), &targets, |action| action.undo().is_some(), lang);
+        form.inner(at, &[("mttf_us", o.comes_after, Unit::Seconds), ("mttr_us", o.lasts, Unit::Seconds)]);
+        form.add(&format!("{at}/distribution"), o.distribution, Control::Choice(distributions(lang)), true);
+        Item { lead, title, folds: true }
+    });
+}
+
+/// The first and the last instant of an entry; null where it says none.
+fn times(entry: &Value) -> (&Value, &Value) {
+    match &entry["between_us"] {
+        Value::Null => (&entry["at_us"], &entry["at_us"]),
+        between => (&between[0], &between[1]),
+    }
+}
+
+fn entry(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> Item {
+    let s = lang.schedule_options();
+    let entry = form.value(at);
+    let (lo, hi) = times(entry);
+    let is_random = !entry["between_us"].is_null();
+    // What is chosen stays as it is written, and the other way takes over its times.
+    let when = |random: bool| match (random == is_random, random) {
+        (true, _) => entry.clone(),
+        (_, true) => json!({ "between_us": [lo, later(lo)], "do": entry["do"] }),
+        (_, false) => json!({ "at_us": lo, "do": entry["do"] }),
+    };
+    let whens = vec![Choice::new(s.at_fixed, when(false)), Choice::new(s.at_random, when(true))];
+    let shown = |us: &Value| us.as_u64().map_or_else(|| Unit::Seconds.show(us), |us| length(lang, us));
+    let lead = if is_random { format!("{} – {}", shown(lo), shown(hi)) } else { shown(lo) };
+    form.add(at, s.when, Control::Choice(whens), true);
+    form.inner(at, &[("at_us", s.at, Unit::Seconds)]);
+    form.inner(&format!("{at}/between_us"), &[("0", s.earliest, Unit::Seconds), ("1", s.latest, Unit::Seconds)]);
+    let title = action(form, &format!("{at}/do"), targets, |_| true, lang);
+    Item { lead, title, folds: true }
+}
+
+/// The end of a stretch that begins there.
+fn later(us: &Value) -> Value {
+    us.as_u64().map_or_else(|| us.clone(), |us| json!(us.saturating_add(LATER_US)))
+}
+
+/// What is done, with all that belongs to it; says it in a line.
+fn action(form: &mut Form, at: &str, targets: &Targets, may: impl Fn(&Action) -> bool, lang: Lang) -> String {
+    let s = lang.schedule_options();
+    let now = form.value(at);
+    let mut kinds = kinds(now, targets, lang);
+    kinds.retain(|(action, kind)| may(action) || variant(&kind.contents) == variant(now));
+    let mut like = kinds.iter().find(|(_, kind)| variant(&kind.contents) == variant(now)).map(|(like, _)| like.clone());
+    let kinds: Vec<Choice> = kinds.into_iter().map(|(_, kind)| kind).collect();
+    let (tag, kind) = (variant(now).to_owned(), name_of(&kinds, now));
+    form.add(at, s.what, Control::Choice(kinds), true);
+    let base = format!("{at}/{tag}");
+    let mut says = Vec::new();
+    let mut target = |form: &mut Form, field: &str, label: Label, whom: &[Target]| {
+        let at = format!("{base}/{field}");
+        let choices = targets.choices(whom, form.value(&at));
+        says.push(within(lang, &name_of(&choices, form.value(&at))));
+        form.add(&at, label, Control::Choice(choices), true);
+    };
+    match like.as_mut().map(|action| action.row(ANY, ANY).whom) {
+        Some(Whom::Machine(_)) => target(form, "on", s.on, &targets.anybody()),
+        Some(Whom::Node(_)) => target(form, "on", s.on, &targets.data()),
+        Some(Whom::Server(_)) => target(form, "on", s.on, &targets.servers()),
+        Some(Whom::Way(..)) => {
+            target(form, "from", s.from, &targets.anybody());
+            target(form, "to", s.to, &targets.anybody());
+        }
+        Some(Whom::Link(_)) => {
+            target(form, "between/0", s.one_end, &targets.anybody());
+            target(form, "between/1", s.other_end, &targets.anybody());
+        }
+        Some(Whom::Heir(_)) => {
+            heir(form, &format!("{base}/to"), targets, lang);
+            says.extend(
+                form.document().pointer(&format!("{base}/to")).filter(|to| !to.is_null()).map(|to| targets.name(to)),
+            );
+        }
+        Some(Whom::Groups(_)) => says.push(partition(form, &format!("{base}/groups"), targets, lang)),
+        Some(Whom::Zone(_)) => says.push(zone(form, &format!("{base}/zone"), targets, lang)),
+        Some(Whom::Shard(_)) => says.push(shard(form, &format!("{base}/shard"), lang)),
+        Some(Whom::Nodes | Whom::Manager | Whom::Clients | Whom::Client | Whom::Network) | None => {}
+    }
+    amounts(form, &base, &tag, lang);
+    let is_one_way = form.value(&format!("{base}/both_ways")) == &json!(false);
+    let link = if is_one_way { " → " } else { " ↔ " };
+    let kind = if form.value(&format!("{base}/full")) == &json!(false) { lang.actions().disk_room.name } else { &kind };
+    about(lang, kind, &says.join(link))
+}
+
+/// The numbers and switches of an action.
+fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
+    let s = lang.schedule_options();
+    let at = |field: &str| format!("{base}/{field}");
+    let one_of_two = |no: Label, yes: Label| vec![Choice::new(no, json!(false)), Choice::new(yes, json!(true))];
+    form.add(&at("both_ways"), s.both_ways, Control::Flag, true);
+    form.add(&at("full"), s.disk, Control::Choice(one_of_two(s.has_room, s.is_full)), true);
+    form.add(&at("hang"), s.requests, Control::Choice(one_of_two(s.requests_fail, s.requests_hang)), true);
+    let permille = if tag == "load" { s.load } else { s.takes };
+    form.inner(
+        base,
+        &[
+            ("permille", permille, Unit::Times),
+            ("ppm", s.lost, Unit::Ppm),
+            ("latency_us", s.longer_by, Unit::Ms),
+            ("jitter_us", s.jitter, Unit::Ms),
+            ("by_us", s.jumps_by, Unit::Seconds),
+            ("ppb", s.gains, Unit::Drift),
+        ],
+    );
+}
+
+/// To whom the master hands over.
+fn heir(form: &mut Form, at: &str, targets: &Targets, lang: Lang) {
+    let s = lang.schedule_options();
+    let nodes: Vec<Target> = targets.data().into_iter().filter(|target| target.is_place()).collect();
+    let mut choices = vec![Choice::new(s.most_advanced, Value::Null)];
+    choices.extend(targets.choices(&nodes, form.value(at)));
+    form.add(at, s.heir, Control::Choice(choices), true);
+}
+
+/// How many groups there are, and who is in which.
+fn partition(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
+    let s = lang.schedule_options();
+    let groups = form.value(at).as_array().cloned().unwrap_or_default();
+    let so_many = |count: usize| resized(&groups, count, &targets.places().iter().map(to_value).collect::<Vec<_>>());
+    let counts = [s.two_groups, s.three_groups, s.four_groups];
+    let counts = counts.iter().zip(2..).map(|(label, count)| Choice::new(*label, so_many(count))).collect();
+    form.add(at, s.groups, Control::Choice(counts), true);
+    let labels = [s.first_group, s.second_group, s.third_group, s.fourth_group];
+    let mut sides = Vec::new();
+    for (index, group) in groups.iter().enumerate() {
+        let choices = targets.members(&targets.anybody(), group);
+        let label = labels[index.min(labels.len() - 1)];
+        form.add(&format!("{at}/{index}"), label, Control::Set(choices, Some(at.to_owned())), true);
+        let names: Vec<String> = targets.names(group).iter().map(|name| within(lang, name)).collect();
+        sides.push(names.join(" + "));
+    }
+    sides.join(" | ")
+}
+
+/// So many groups. A new one begins with somebody who is in none, or comes from the largest: empty ones are refused.
+fn resized(groups: &[Value], count: usize, places: &[Value]) -> Value {
+    let mut groups: Vec<Vec<Value>> =
+        groups.iter().map(|group| group.as_array().cloned().unwrap_or_default()).collect();
+    groups.truncate(count);
+    while groups.len() < count {
+        let free = places.iter().find(|place| groups.iter().all(|group| !group.contains(place))).cloned();
+        let largest = groups.iter_mut().filter(|group| group.len() > 1).max_by_key(|group| group.len());
+        let first = free.or_else(|| largest.and_then(Vec::pop));
+        groups.push(first.into_iter().collect());
+    }
+    groups.into_iter().map(Value::Array).collect()
+}
+
+/// Which zone; says its name.
+fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
+    let zones = &targets.scenario.network.zones;
+    let now = form.value(at);
+    let named = |(index, zone): (usize, &Vec<Target>)| Choice {
+        group: "",
+        name: zone_choice(lang, index + 1, &targets.names(&to_value(zone))).into(),
+        explain: "",
+        contents: json!(index),
+    };
+    let mut choices: Vec<Choice> = zones.iter().enumerate().map(named).collect();
+    let number = now.as_u64().map_or(0, |zone| zone as usize);
+    if number >= zones.len() {
+        let name = ha_lab_text::missing_choice(lang, &zone_choice(lang, number + 1, &[]));
+        choices.push(Choice { group: "", name: name.into(), explain: "", contents: now.clone() });
+    }
+    let says = name_of(&choices, now);
+    form.add(at, lang.schedule_options().zone, Control::Choice(choices), true);
+    says
+}
+
+/// Which shard; says its name.
+fn shard(form: &mut Form, at: &str, lang: Lang) -> String {
+    let shards = form.value("/system/cluster/data/workers/shards").as_u64().unwrap_or(1) as u8;
+    let now = form.value(at);
+    let called = |shard| ha_lab_text::cluster::shard(lang, shard);
+    let choice = |name: String, contents| Choice { group: "", name: name.into(), explain: "", contents };
+    let mut choices: Vec<Choice> = (0..shards).map(|number| choice(called(number), json!(number))).collect();
+    if let Some(number) = now.as_u64().filter(|number| *number >= u64::from(shards)) {
+        let name = called(u8::try_from(number).unwrap_or(u8::MAX - 1));
+        choices.push(choice(ha_lab_text::missing_choice(lang, &name), now.clone()));
+    }
+    let says = name_of(&choices, now);
+    form.add(at, lang.schedule_options().shard, Control::Choice(choices), true);
+    says
+}
+
+/// Whom an action is for, or the first of two.
+fn whom(action: &Value) -> Option<&Value> {
+    let options = action.as_object()?.values().next()?;
+    [options.get("on"), options.get("from"), options.pointer("/between/0"), options.get("to")]
+        .into_iter()
+        .flatten()
+        .find(|target| !target.is_null())
+}
+
+/// Every action that can be done to this system, each with what it begins with; the present one is always among them.
+#[inline(never)]
+fn kinds(now: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)> {
+    let keep = |among: &[Target]| {
+        let kept = whom(now).and_then(|now| among.iter().find(|target| to_value(*target) == *now));
+        kept.or(among.first()).copied().unwrap_or(Target::Master)
+    };
+    let on = keep(&targets.anybody());
+    // The other end of a link: whoever comes first and is another machine.
+    let other = targets.places().into_iter().rev().find(|place| *place != on).unwrap_or(on);
+    let (node, server) = (keep(&targets.data()), keep(&targets.servers()));
+    let menu = Menu { on, other, node, server, heir: None, zones: 1, shards: 1 };
+    let is_offered = |action: &Action| match action {
+        Action::ZoneDown { .. } | Action::ZoneUp { .. } => !targets.scenario.network.zones.is_empty(),
+        Action::AddMember { .. }
+        | Action::RemoveMember { .. }
+        | Action::ForceNewCluster { .. }
+        | Action::ManagerFull { .. } => targets.has_manager(),
+        Action::Promote { .. } if targets.shape.has_ensemble() => false,
+        Action::DatabaseCrash { .. } => targets.scenario.config(0).agent().is_some(),
+        Action::RestoreBackup { .. } => targets.scenario.has_backups(),
+        _ => is_offered(action, &targets.layout),
+    };
+    let entry = |(group, amounts): (Group, Vec<Action>)| {
+        let action = amounts.into_iter().next()?;
+        let contents = to_value(&action);
+        let is_now = variant(&contents) == variant(now);
+        let choice = Choice::new(*action_label(lang, &action), if is_now { now.clone() } else { contents });
+        (is_now || is_offered(&action)).then(|| (action, choice.under(group_name(group, lang))))
+    };
+    Action::listed(menu).into_iter().filter_map(entry).collect()
+}
+
+fn group_name(group: Group, lang: Lang) -> &'static str {
+    let t = lang.schedule_texts();
+    match group {
+        Group::Machines => t.group_machines,
+        Group::Disk => t.group_disk,
+        Group::Network => t.group_network,
+        Group::Clock => t.group_clock,
+        Group::Service => t.group_service,
+        Group::Orders => t.group_orders,
+    }
+}

@@ -1,0 +1,249 @@
+//! The space-time diagram: a lane for each machine, time going down, messages as slanted lines.
+//!
+//! What always holds: everything in it is an event of the player's trace, at its own moment and on its own machines; a stretch
+//! of which nothing is kept says so; whatever is folded away is counted.
+//!
+//! ```
+//! use ha_lab_engine::player::Player;
+//! use ha_lab_engine::scenario::Scenario;
+//! use ha_lab_sim::SimTime;
+//! use ha_lab_view::spacetime::{Family, Spacetime};
+//!
+//! let mut player = Player::new(Scenario::default());
+//! player.seek(SimTime::from_us(5_000_000));
+//! let mut diagram = Spacetime::new(&player, 800.0, 500.0);
+//! diagram.follow(&player);
+//! let heartbeat = diagram.tape.messages().find(|message| message.family == Family::Pulse).expect("a master has a pulse");
+//! assert!(diagram.y(heartbeat.end, 0) > diagram.y(heartbeat.left, 0), "what arrives later stands further down");
+//! ```
+
+mod axis;
+mod brush;
+mod draw;
+mod hit;
+mod labels;
+mod lanes;
+mod phrase;
+mod rows;
+mod search;
+mod spells;
+mod tape;
+mod turns;
+mod words;
+
+#[cfg(test)]
+mod tests;
+
+pub use axis::{Axis, Spacing, tick_name, ticks};
+pub use brush::{Brush, Ink};
+pub use draw::{Drawing, Seen, colour};
+use ha_lab_engine::player::Player;
+use ha_lab_sim::{Micros, SimTime};
+pub use hit::Hit;
+pub use lanes::Lanes;
+pub use rows::{FORGOTTEN, Row, Rows};
+pub use search::{Moment, Piece, Query, Question, What, pieces};
+pub use spells::{Being, Spell, Spells};
+pub use tape::{End, Family, Fate, Message, Tape, told};
+pub use turns::{Turn, Where};
+pub use words::{Suggestion, family, piece};
+
+/// What is in sight at first, in microseconds of who watches.
+const IN_SIGHT_US: Micros = 16_000_000;
+
+/// What is folded away.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Folds {
+    /// By family. What did not arrive as it should is shown all the same, unless it is the probe's.
+    pub away: [bool; Family::ALL.len()],
+    /// Stretches of events, by their numbers, in which nothing is.
+    pub open: Vec<(u64, u64)>,
+}
+
+impl Default for Folds {
+    fn default() -> Self {
+        Self { away: Family::ALL.map(|family| matches!(family, Family::Pulse | Family::Probe)), open: Vec::new() }
+    }
+}
+
+impl Folds {
+    /// Whether a message of this family is shown, with an end in event number `order`.
+    pub fn shows(&self, family: Family, odd: bool, order: u64) -> bool {
+        !self.away[family as usize]
+            || odd && family != Family::Probe
+            || self.open.iter().any(|(from, to)| (*from..=*to).contains(&order))
+    }
+}
+
+/// The diagram as it is shown. See the [module](self).
+#[derive(Clone, Debug)]
+pub struct Spacetime {
+    /// The messages.
+    pub tape: Tape,
+    /// What the machines were.
+    pub spells: Spells,
+    /// Where they stand.
+    pub lanes: Lanes,
+    /// What is in sight.
+    pub axis: Axis,
+    /// What is folded away.
+    pub folds: Folds,
+    /// What is looked for.
+    pub query: Query,
+    /// What was found, by the numbers of the events.
+    pub finds: Vec<u64>,
+    /// Rows, if events are spaced by their order.
+    pub rows: Rows,
+    /// The furthest moment that was reached.
+    explored: SimTime,
+    /// The scale of time, kept while events are spaced by their order.
+    time_per_px: f64,
+}
+
+impl Spacetime {
+    /// The diagram in a room of this size.
+    pub fn new(player: &Player, width: f64, height: f64) -> Self {
+        let speed = u64::from(player.scenario().view.speed_permille);
+        let axis = Axis::new((IN_SIGHT_US * speed / 1_000).max(1_000), height);
+        Self {
+            tape: Tape::default(),
+            spells: Spells::default(),
+            lanes: Lanes::new(&player.world().config().layout, width),
+            axis,
+            folds: Folds::default(),
+            query: Query::default(),
+            finds: Vec::new(),
+            rows: Rows::default(),
+            explored: SimTime::ZERO,
+            time_per_px: axis.per_px,
+        }
+    }
+
+    /// Fits it into another room.
+    pub fn resize(&mut self, player: &Player, width: f64, height: f64) {
+        self.lanes = Lanes::new(&player.world().config().layout, width);
+        self.axis.resize(height);
+    }
+
+    /// Takes in what has happened, and goes along with the playhead.
+    pub fn follow(&mut self, player: &Player) {
+        let has_new = self.tape.follow(player);
+        self.spells.follow(player);
+        self.explored = player.explored();
+        if has_new && !self.query.is_empty() {
+            self.finds = self.query.all(player, &self.tape);
+        }
+        if self.axis.spacing == Spacing::Order {
+            self.rows.fill(player, &self.tape, &self.folds);
+        }
+        if self.axis.follows {
+            self.axis.keep(self.head(player));
+        }
+    }
+
+    /// The unit of a moment. Event number `order` tells what was first in it, where events have rows.
+    pub fn unit(&self, at: SimTime, order: u64) -> f64 {
+        match self.axis.spacing {
+            Spacing::Time => at.us() as f64,
+            Spacing::Order => self.rows.of(order),
+        }
+    }
+
+    /// Where an event stands.
+    pub fn y(&self, at: SimTime, order: u64) -> f64 {
+        self.axis.y(self.unit(at, order))
+    }
+
+    /// Where a moment stands: below everything that had happened by then.
+    pub fn y_at(&self, at: SimTime) -> f64 {
+        self.axis.y(self.unit_at(at))
+    }
+
+    fn unit_at(&self, at: SimTime) -> f64 {
+        match self.axis.spacing {
+            Spacing::Time => at.us() as f64,
+            Spacing::Order => self.rows.until(at),
+        }
+    }
+
+    /// The unit of the playhead.
+    pub fn head(&self, player: &Player) -> f64 {
+        match self.axis.spacing {
+            Spacing::Time => player.now().us() as f64,
+            // It may stand amid a microsecond.
+            Spacing::Order => self.rows.of(player.world().events()).min(self.rows.until(player.now())),
+        }
+    }
+
+    /// The last unit.
+    pub fn end(&self) -> f64 {
+        match self.axis.spacing {
+            Spacing::Time => self.explored.us() as f64,
+            Spacing::Order => self.rows.len() as f64,
+        }
+    }
+
+    /// The moment that stands there.
+    pub fn moment(&self, y: f64) -> SimTime {
+        let unit = self.axis.unit(y);
+        match self.axis.spacing {
+            Spacing::Time => SimTime::from_us(unit.max(0.0) as u64),
+            Spacing::Order => self.rows.at(unit),
+        }
+    }
+
+    /// The stretch of time in sight.
+    pub fn in_sight(&self) -> (SimTime, SimTime) {
+        (self.moment(0.0), self.moment(self.axis.height).min(self.explored))
+    }
+
+    /// Whether messages were sent in the stretch in sight that are not kept.
+    pub fn has_gap(&self) -> bool {
+        let ((from, until), (first, last)) = (self.in_sight(), self.tape.span());
+        from < until && (from < first || until > last)
+    }
+
+    /// Has the last outage in sight, with what led to it and what came of it; without one, what happened last.
+    pub fn show_last(&mut self, player: &Player) {
+        let now = player.now().us();
+        let usual = (self.axis.per_px * self.axis.height) as Micros;
+        let (from, until) = player.ledger().incidents().last().map_or((now.saturating_sub(usual), now), |last| {
+            let from = last.fault_at.unwrap_or(last.started).us();
+            let until = last.ended.map_or(now, SimTime::us);
+            let margin = (until.saturating_sub(from) / 6).max(usual / 16);
+            (from.saturating_sub(margin), (until + margin).min(now))
+        });
+        self.axis.follows = false;
+        self.axis.per_px = until.saturating_sub(from).max(1_000) as f64 / self.axis.height;
+        self.axis.top = from as f64;
+    }
+
+    /// Spaces events in the other way.
+    pub fn space(&mut self, player: &Player, spacing: Spacing) {
+        if spacing == self.axis.spacing {
+            return;
+        }
+        let old = self.head(player);
+        if self.axis.spacing == Spacing::Time {
+            self.time_per_px = self.axis.per_px;
+            self.rows.fill(player, &self.tape, &self.folds);
+        }
+        let before = std::mem::replace(&mut self.axis.spacing, spacing);
+        let new = self.head(player);
+        self.axis.spacing = before;
+        self.axis.space(spacing, old, new, self.time_per_px);
+    }
+
+    /// Looks for something else.
+    pub fn ask(&mut self, player: &Player, query: Query) {
+        self.query = query;
+        self.finds = query.all(player, &self.tape);
+    }
+
+    /// Whether a message is shown: it is not folded away, or was looked for.
+    pub fn shows(&self, message: &Message) -> bool {
+        let ends = [message.sent.map(|(_, order)| order), message.ended];
+        ends.into_iter().flatten().any(|order| self.folds.shows(message.family, message.is_odd(), order))
+            || !self.query.is_empty() && self.query.finds(message)
+    }
+}

@@ -1,0 +1,365 @@
+//! Everything that the diagram shows happened, where and when it stands there; and what happened is there.
+
+mod phrases;
+mod pictures;
+
+use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, presets};
+use ha_lab_sim::{Event, Status};
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::message::Kind;
+use ha_lab_systems::ha::note::{Note, StepDown};
+use ha_lab_text::{Lang, Names};
+
+use super::*;
+use crate::figure::Type;
+use crate::{Mark, Point, Rect};
+
+const WIDTH: f64 = 880.0;
+const HEIGHT: f64 = 460.0;
+
+/// Draws nothing and remembers everything.
+#[derive(Default)]
+struct Notebook {
+    marks: Vec<(Point, Mark)>,
+    crosses: Vec<Point>,
+    fills: Vec<(Rect, &'static str)>,
+    lines: Vec<(Point, Point)>,
+    texts: Vec<String>,
+}
+
+impl Brush for Notebook {
+    fn lines(&mut self, lines: &[(Point, Point)], _: Ink) {
+        self.lines.extend(lines);
+    }
+    fn fill(&mut self, rect: Rect, colour: &'static str, _: f64) {
+        self.fills.push((rect, colour));
+    }
+    fn mark(&mut self, at: Point, mark: Mark) {
+        self.marks.push((at, mark));
+    }
+    fn cross(&mut self, at: Point, _: f64) {
+        self.crosses.push(at);
+    }
+    fn text(&mut self, _: Point, _: Type, text: &str) {
+        self.texts.push(text.to_owned());
+    }
+}
+
+fn at(ms: u64) -> SimTime {
+    SimTime::from_us(ms * 1_000)
+}
+
+fn open(player: &Player) -> Spacetime {
+    let mut diagram = Spacetime::new(player, WIDTH, HEIGHT);
+    diagram.follow(player);
+    diagram
+}
+
+fn drawn(player: &Player, it: &Spacetime) -> (Notebook, Seen) {
+    let names = Names::in_scenario(player.scenario(), player.world().config());
+    let mut notebook = Notebook::default();
+    let drawing = Drawing { it, player, names: &names, lang: Lang::En, chosen: None, lit: &[] };
+    let seen = drawing.draw(&mut notebook);
+    (notebook, seen)
+}
+
+/// The master crashes after eight seconds, and another one takes over.
+fn failover() -> Player {
+    let mut player = Player::new(Scenario::default());
+    player.seek(at(8_000));
+    player.act(Action::MachineCrash { on: Target::Master }).unwrap();
+    player.seek(at(20_000));
+    player
+}
+
+fn ready(name: &str) -> Player {
+    let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
+    player.seek(at(40_000));
+    player
+}
+
+#[test]
+fn a_message_leaves_one_lane_when_it_is_sent_and_reaches_the_other_when_it_arrives() {
+    let player = failover();
+    let diagram = open(&player);
+    let mut arrived = 0;
+    for told in player.wire() {
+        let Event::Arrived { id, from, to, .. } = told.event else { continue };
+        let message = diagram.tape.messages().find(|message| message.id == id).expect("every message is a line");
+        assert_eq!((message.from, message.to, message.end, message.fate), (from, to, told.at, Fate::Arrived));
+        let (start, end) = diagram.line(&player, message).unwrap();
+        assert!((start.x - diagram.lanes.x(from)).abs() < 1e-9 && (end.x - diagram.lanes.x(to)).abs() < 1e-9);
+        assert!(start.y < end.y && (end.y - diagram.axis.y(told.at.us() as f64)).abs() < 1e-9);
+        arrived += 1;
+    }
+    assert!(arrived > 100, "{arrived}");
+}
+
+#[test]
+fn heartbeats_that_arrived_are_folded_away_and_counted_and_lost_ones_stay() {
+    let player = failover();
+    let mut diagram = open(&player);
+    let end = diagram.end();
+    diagram.axis.fit(end);
+    let pulses = || diagram.tape.messages().filter(|message| message.family == Family::Pulse);
+    let lost = pulses().filter(|message| matches!(message.fate, Fate::Lost(_))).count();
+    assert!(lost > 0, "nobody answers where the old master was");
+    assert!(pulses().all(|message| diagram.shows(message) == message.is_odd()));
+    let (_, seen) = drawn(&player, &diagram);
+    assert_eq!(seen.folded[Family::Pulse as usize] as usize, pulses().count() - lost);
+    diagram.folds.away[Family::Pulse as usize] = false;
+    let (_, all) = drawn(&player, &diagram);
+    assert_eq!(all.folded[Family::Pulse as usize], 0);
+    assert_eq!(all.shown, seen.shown + seen.folded[Family::Pulse as usize]);
+}
+
+/// All messages, but not whose replication they are: that is read from the logs of the moment.
+fn lines(diagram: &Spacetime) -> Vec<Message> {
+    diagram.tape.messages().map(|message| Message { family: Family::Request, ..*message }).collect()
+}
+
+#[test]
+fn it_is_the_same_diagram_whether_one_has_watched_or_comes_late() {
+    let mut player = Player::new(Scenario::default());
+    let mut watched = open(&player);
+    for step in 1..150 {
+        player.seek(at(step * 100));
+        if step == 80 {
+            player.act(Action::MachineCrash { on: Target::Master }).unwrap();
+        }
+        watched.follow(&player);
+    }
+    // Into the past and back, and another course of events from there.
+    player.seek(at(6_000));
+    watched.follow(&player);
+    let late = open(&player);
+    assert!(lines(&watched) == lines(&late));
+    player.act(Action::Freeze { on: Target::Master }).unwrap();
+    player.seek(at(18_000));
+    watched.follow(&player);
+    let late = open(&player);
+    assert!(lines(&watched) == lines(&late));
+    for machine in &late.lanes.machines {
+        assert_eq!(watched.spells.of(*machine), late.spells.of(*machine));
+    }
+}
+
+/// Bars say what machines are: compared with the machines themselves.
+#[test]
+fn a_bar_says_what_its_machine_is() {
+    let mut wrong = Vec::new();
+    for preset in presets() {
+        let mut player = Player::new(parse(preset.json).expect("valid"));
+        let mut diagram = open(&player);
+        for second in (3..40).step_by(4) {
+            player.seek(at(second * 1_000 + 317));
+            diagram.follow(&player);
+            let world = player.world();
+            for machine in &diagram.lanes.machines {
+                let real = world.machine(*machine);
+                let leads = real.process().is_some_and(|process| {
+                    process.role() == Role::Leader || process.data_nodes().any(|node| node.as_master().is_some())
+                });
+                let expected = match real.status() {
+                    Status::Down | Status::Crashed => Being::Down,
+                    Status::Frozen => Being::Frozen,
+                    Status::Starting | Status::Booting => Being::Starts,
+                    Status::Up if leads => Being::Leads,
+                    Status::Up => Being::Serves,
+                };
+                let shown = diagram.spells.at(*machine, player.now());
+                // Between its roles a machine can be many things.
+                let is_right = match shown {
+                    Some(Being::Serves | Being::Seeks | Being::Helps) => expected == Being::Serves,
+                    other => other == Some(expected),
+                };
+                if !is_right {
+                    let place = player.world().config().layout.part(*machine);
+                    wrong.push(format!("{} at {second} s: {place:?} is {expected:?}, not {shown:?}", preset.name));
+                }
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn rows_follow_the_order_of_events_and_fold_what_is_not_shown() {
+    let player = failover();
+    let mut diagram = open(&player);
+    diagram.space(&player, Spacing::Order);
+    diagram.follow(&player);
+    let rows: Vec<Row> = diagram.rows.between(0.0, diagram.rows.len() as f64).map(|(_, row)| *row).collect();
+    assert!(rows.windows(2).all(|two| two[0].last < two[1].order), "in order");
+    assert!(rows.windows(2).all(|two| two[0].folded == 0 || two[1].folded == 0), "one fold, not two in a row");
+    let shown = diagram.tape.messages().filter(|message| diagram.shows(message));
+    for message in shown.filter(|message| message.fate == Fate::Arrived) {
+        let (start, end) = diagram.line(&player, message).unwrap();
+        assert!(start.y < end.y, "a message arrives below its beginning");
+    }
+    // A click on a fold opens it.
+    let (index, fold) = rows.iter().enumerate().find(|(_, row)| row.folded > 1).expect("heartbeats are folded");
+    diagram.axis.top = index as f64 - 2.0;
+    let y = diagram.axis.y(index as f64);
+    assert_eq!(diagram.hit(&player, Point::new(diagram.lanes.width - 2.0, y)), Some(Hit::Fold(fold.order, fold.last)));
+    diagram.folds.open.push((fold.order, fold.last));
+    diagram.follow(&player);
+    assert!(diagram.rows.len() >= rows.len() + fold.folded as usize - 1);
+}
+
+#[test]
+fn whoever_points_at_a_message_or_a_mark_means_it() {
+    let player = failover();
+    let mut diagram = open(&player);
+    diagram.axis.follows = false;
+    diagram.axis.per_px = 3_000.0;
+    let promoted =
+        player.story().iter().rfind(|told| matches!(told.event, Event::Note { note: Note::BecameMaster { .. }, .. }));
+    let promoted = promoted.expect("somebody took over");
+    diagram.axis.top = promoted.at.us() as f64 - 600_000.0;
+    let x = diagram.lanes.x(promoted.event.machine().unwrap());
+    let spot = Point::new(x, diagram.y(promoted.at, promoted.order));
+    let hit = diagram.hit(&player, spot);
+    assert_eq!(hit, Some(Hit::Event(promoted.order)), "{:?}", hit.map(|_| told(&player, promoted.order)));
+    let mut found = 0;
+    diagram.axis.per_px = 6_000.0;
+    diagram.axis.top = promoted.at.us() as f64 - 600_000.0;
+    let (from, until) = diagram.in_sight();
+    for message in diagram.tape.messages().filter(|it| diagram.shows(it) && it.fate == Fate::Arrived) {
+        if message.left < from || message.end > until {
+            continue;
+        }
+        let (start, end) = diagram.line(&player, message).unwrap();
+        let near_end = Point::new(start.x + 0.8 * (end.x - start.x), start.y + 0.8 * (end.y - start.y));
+        let Some(Hit::Event(order)) = diagram.hit(&player, near_end) else { panic!("nothing at {near_end:?}") };
+        found += u32::from(diagram.tape.about(&player, order) == Some(message));
+    }
+    assert!(found > 5, "only {found}");
+}
+
+#[test]
+fn the_arrow_keys_reach_every_shown_event_once() {
+    let player = failover();
+    let diagram = open(&player);
+    let mut all = Vec::new();
+    let mut here = diagram.step(&player, Some(0), true);
+    while let Some(order) = here {
+        all.push(order);
+        here = diagram.step(&player, Some(order), true);
+    }
+    assert!(all.windows(2).all(|two| two[0] < two[1]) && all.len() > 50);
+    let back: Vec<u64> = std::iter::successors(all.last().copied(), |order| diagram.step(&player, Some(*order), false))
+        .filter(|order| *order > 0)
+        .collect();
+    assert!(back.iter().rev().eq(&all));
+    let sent = diagram.tape.messages().find(|it| it.fate == Fate::Arrived).unwrap();
+    let (start, end) = (sent.sent.unwrap().1, sent.ended.unwrap());
+    assert_eq!(
+        (diagram.other_end(&player, start, true), diagram.other_end(&player, end, false)),
+        (Some(end), Some(start))
+    );
+}
+
+#[test]
+fn every_vote_for_c() {
+    let mut player = ready("split-votes");
+    player.seek(at(20_000));
+    let mut diagram = open(&player);
+    let voted = diagram.tape.messages().find(|it| it.brief.kind == Kind::VoteGranted).expect("somebody is elected").to;
+    diagram.ask(&player, Query::default().with(Piece::What(What::VoteFor(voted))));
+    let is_meant = |it: &&Message| it.brief.kind == Kind::VoteGranted && it.to == voted;
+    assert_eq!(diagram.finds.len(), diagram.tape.messages().filter(is_meant).count());
+    assert!(diagram.finds.iter().all(|order| is_meant(&diagram.tape.about(&player, *order).unwrap())));
+    let first = diagram.next_find(None, true);
+    assert_eq!(first, diagram.finds.first().copied());
+    assert_eq!(diagram.next_find(first, false), diagram.finds.last().copied(), "around the corner");
+}
+
+#[test]
+fn what_reached_the_old_master_after_its_lease_ran_out() {
+    let is_lost = |event: &Event<ha_lab_systems::ha::Ha>| {
+        matches!(event, Event::Note { note: Note::SteppedDown { why: StepDown::LeaseLost, .. }, .. })
+    };
+    let player = presets()
+        .iter()
+        .map(|preset| ready(preset.name))
+        .find(|player| player.story().iter().any(|told| is_lost(&told.event)));
+    let player = player.expect("a ready scenario is about leases");
+    let mut diagram = open(&player);
+    let question = Question::ready(&player, &diagram.tape)[0];
+    let Question::AfterLease(whom, moment) = question else { panic!("{question:?}") };
+    diagram.ask(&player, question.query());
+    for order in &diagram.finds {
+        let message = diagram.tape.about(&player, *order).unwrap();
+        assert!(message.to == whom && message.ended.is_none_or(|ended| ended > moment.order));
+    }
+}
+
+#[test]
+fn what_is_typed_is_offered_as_parts_of_a_question() {
+    let player = failover();
+    let diagram = open(&player);
+    let names = Names::in_scenario(player.scenario(), player.world().config());
+    let offered = |typed, lang| -> Vec<String> {
+        diagram.suggest(typed, &player, lang, &names).into_iter().map(|one| one.text).collect()
+    };
+    assert!(offered("", Lang::En).contains(&"What was lost on its way".to_owned()), "{:?}", offered("", Lang::En));
+    assert_eq!(offered("to b", Lang::En)[0], "to B");
+    assert!(offered("vote", Lang::En).iter().all(|text| text.to_lowercase().contains("vote")));
+    assert!(offered("发给 b", Lang::Zh).contains(&"发给 B".to_owned()));
+    assert!(
+        offered("after down", Lang::En).iter().any(|text| text.contains("A is down")),
+        "{:?}",
+        offered("after down", Lang::En)
+    );
+    assert!(offered("no such thing", Lang::En).is_empty());
+    // As people type it; the last is the example in the empty field.
+    for (typed, same, lang) in [
+        ("all heartbeats", "heartbeat", Lang::En),
+        ("所有投给B的票", "投给 B 票", Lang::Zh),
+        ("A 宕机之后", "A 宕机 之后", Lang::Zh),
+    ] {
+        assert!(!offered(typed, lang).is_empty(), "{typed}");
+        assert_eq!(offered(typed, lang), offered(same, lang));
+    }
+}
+
+#[test]
+fn a_stretch_whose_messages_are_gone_says_so() {
+    let mut player = Player::new(parse(preset("leader-crash").unwrap().json).unwrap());
+    player.seek(at(400_000));
+    let mut diagram = open(&player);
+    assert!(!diagram.has_gap());
+    let end = diagram.end();
+    diagram.axis.fit(end);
+    let (first, _) = diagram.tape.span();
+    assert!(first > SimTime::ZERO && diagram.has_gap());
+    let (notebook, _) = drawn(&player, &diagram);
+    assert!(notebook.texts.iter().any(|text| text == Lang::En.spacetime().forgotten));
+    // Whoever goes there has them again.
+    player.seek(at(60_000));
+    diagram.follow(&player);
+    assert!(diagram.tape.span().0 < at(56_000) && diagram.tape.span().1 >= at(59_900));
+}
+
+#[test]
+fn time_is_zoomed_around_the_place_that_one_points_at() {
+    let mut axis = Axis::new(10_000_000, 500.0);
+    let before = axis.unit(200.0);
+    axis.zoom(0.25, 200.0, 60_000_000.0);
+    assert!((axis.unit(200.0) - before).abs() < 1.0);
+    let mut early = Axis::new(16_000_000, 500.0);
+    early.zoom(0.5, 100.0, 3_000_000.0);
+    assert!((early.per_px * early.height - 8_000_000.0).abs() < 1.0, "half, also where the run has just begun");
+    for _ in 0..60 {
+        axis.zoom(0.5, 100.0, 60_000_000.0);
+    }
+    assert!((axis.per_px * axis.height - 500.0).abs() < 1e-6, "half a millisecond");
+    for _ in 0..60 {
+        axis.zoom(2.0, 100.0, 7_200_000_000.0);
+    }
+    assert!(axis.per_px * axis.height > 7_200_000_000.0, "hours");
+    let (ticks, distance) = ticks(&axis, 44.0);
+    assert!(ticks.len() <= 12 && distance == 1_800_000_000, "{ticks:?}");
+    assert_eq!(tick_name(ticks[3], distance), "1:30:00");
+}
