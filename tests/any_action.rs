@@ -12,8 +12,8 @@ use ha_lab::i18n::Lang;
 use ha_lab::player::Player;
 use ha_lab::scenario::{Action, Target, parse, presets};
 use ha_lab::sim::{Dice, Domain, Micros};
-use ha_lab::view::compare::offers;
-use ha_lab::view::tale_of;
+use ha_lab::view::compare::alternatives;
+use ha_lab::view::summarize;
 use often::{on_all_cores, seeds};
 
 /// Of the settings, out of those that "What if" offers.
@@ -51,7 +51,7 @@ fn play(seed: u64, done: &mut Vec<String>) {
     }
     done.push(format!("{}{}", preset.name, if is_calm { ", without its own faults" } else { "" }));
     for _ in 0..dice.below(MOST_CHANGES + 1) {
-        if let Some(offer) = one_of(&mut dice, &offers(&scenario, Lang::En)) {
+        if let Some(offer) = one_of(&mut dice, &alternatives(&scenario, Lang::En)) {
             done.push(offer.name.clone());
             scenario = offer.scenario.clone();
         }
@@ -76,7 +76,7 @@ fn play(seed: u64, done: &mut Vec<String>) {
     player.seek(player.now().after(AFTERWARDS_US));
     let lost = player.ledger().figures(player.now()).writes.lost;
     assert!(
-        lost == 0 || tale_of(&player).is_some() || !player.run().shape().stores_data,
+        lost == 0 || summarize(&player).is_some() || !player.run().shape().stores_data,
         "{lost} writes lost, and not a word"
     );
     drop(beliefs(player.world()));

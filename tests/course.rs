@@ -13,7 +13,7 @@ use std::path::Path;
 use ha_lab::lesson::Lesson;
 use ha_lab::study::judge::Trial;
 use ha_lab::study::{Course, Sum, Task, Word};
-use ha_lab::view::lesson::{Line, Piece, chapters, lines};
+use ha_lab::view::lesson::{Line, Span, chapters, lines};
 use program::halab;
 use serde_json::Value;
 
@@ -28,7 +28,7 @@ fn chapter(name: &str) -> Lesson {
 }
 
 /// The rows of a text's table, without the names of its columns.
-fn rows(text: &str) -> Vec<Vec<Vec<Piece<'_>>>> {
+fn rows(text: &str) -> Vec<Vec<Vec<Span<'_>>>> {
     let table = lines(text).into_iter().find_map(|line| if let Line::Table(rows) = line { Some(rows) } else { None });
     table.expect("the step has a table").split_off(1)
 }
@@ -117,10 +117,10 @@ const CONTENTS: [&str; 6] = [
 #[test]
 fn every_topic_of_the_article_leads_to_a_step_with_a_run() {
     let index = chapter("7-choosing").steps.pop().unwrap().text;
-    let topics: Vec<_> = CONTENTS.iter().flat_map(|part| part.split(", ")).map(Piece::Plain).collect();
+    let topics: Vec<_> = CONTENTS.iter().flat_map(|part| part.split(", ")).map(Span::Plain).collect();
     assert_eq!(rows(&index.en).iter().map(|row| row[0][0]).collect::<Vec<_>>(), topics);
     for row in [rows(&index.en), rows(&index.zh)].concat() {
-        let Piece::Link(heading, to) = row[1][0] else { panic!("no link in {row:?}") };
+        let Span::Link(heading, to) = row[1][0] else { panic!("no link in {row:?}") };
         let (name, number) = to.strip_prefix("?lesson=").and_then(|to| to.split_once("&step=")).unwrap();
         let step = chapter(name).steps.swap_remove(number.parse::<usize>().unwrap() - 1);
         let headings = [&step.text.en, &step.text.zh].map(|text| lines(text).remove(0));
@@ -142,7 +142,7 @@ fn the_time_axis_of_each_outage_has_the_times_of_its_run() {
         let axis = chapter(outage.name).steps.swap_remove(1).text;
         for text in [&axis.en, &axis.zh] {
             let seconds = rows(text).into_iter().filter_map(|row| match row[2][0] {
-                Piece::Plain(time) => time.split(' ').find_map(|word| word.parse::<u64>().ok()),
+                Span::Plain(time) => time.split(' ').find_map(|word| word.parse::<u64>().ok()),
                 _ => None,
             });
             assert_eq!(seconds.collect::<Vec<_>>(), logged, "{}", outage.name);

@@ -11,7 +11,7 @@ use ha_lab::ha::{Ha, Part};
 use ha_lab::i18n::{Dialect, Lang, Names};
 use ha_lab::scenario::{Run, parse, presets};
 use ha_lab::sim::{Dice, Domain, Event, MachineId, SimTime, Sink};
-use ha_lab::view::{Diagram, State, acts, diagram, only_node, raft_diagram, zab_diagram};
+use ha_lab::view::{Diagram, State, actions, diagram, only_node, raft_diagram, zab_diagram};
 use often::{on_all_cores, seeds, times};
 
 /// Events of one run.
@@ -93,9 +93,9 @@ fn ways_of(seed: u64) -> Gone {
             let mut machine = || parts[dice.below(parts.len() as u64) as usize].0;
             let (on, to) = (machine(), machine());
             let list = match dice.below(4) {
-                0 if on != to => acts::between(&config.layout, on, to, &names, Lang::En),
-                1 => acts::on_system(&config.layout, scenario.network.zones.len(), &names, Lang::En),
-                _ => acts::on_machine(&config, on, Lang::En),
+                0 if on != to => actions::between(&config.layout, on, to, &names, Lang::En),
+                1 => actions::on_system(&config.layout, scenario.network.zones.len(), &names, Lang::En),
+                _ => actions::on_machine(&config, on, Lang::En),
             };
             let amounts = &list[dice.below(list.len() as u64) as usize].amounts;
             // What cannot be done now is not done.

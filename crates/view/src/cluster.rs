@@ -22,7 +22,7 @@ use super::node_state::{Health, doing, membership, seen_as, since};
 
 /// What a worker is to its cluster, in a word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum WorkerStatus {
     /// Owns shards, and holds others perhaps.
     Owner,
     /// Holds shards that others own.
@@ -41,7 +41,7 @@ pub enum Standing {
 
 /// What a worker is to one shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Hold {
+pub enum ShardRole {
     /// Its master: takes writes.
     Owner,
     /// Is to be its master, and is not open yet.
@@ -64,7 +64,7 @@ pub struct ShardView {
     /// Which.
     pub shard: u8,
     /// What the worker is to it.
-    pub hold: Hold,
+    pub hold: ShardRole,
     /// The newest fencing token that the worker knows of.
     pub token: u32,
 }
@@ -77,7 +77,7 @@ pub struct WorkerView {
     /// Whether it runs.
     pub health: Health,
     /// What it is.
-    pub standing: Standing,
+    pub standing: WorkerStatus,
     /// It is to be emptied.
     pub leaving: bool,
     /// It was to be emptied, and is empty.
@@ -121,7 +121,7 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
     let machine = world.machine(id);
     let holder = machine.process().and_then(Node::holder);
     let shards = holder.map_or_else(|| believed(registry, index), |holder| held(registry, index, holder));
-    let is = |hold: Hold| shards.iter().any(|shard| shard.hold == hold);
+    let is = |hold: ShardRole| shards.iter().any(|shard| shard.hold == hold);
     let nodes = |holder: &Worker| -> Vec<(Trouble, bool)> {
         let nodes = (0..world.config().shards()).filter_map(|shard| holder.node(shard));
         nodes.map(|node| (node.trouble(), node.is_poisoned())).collect()
@@ -131,15 +131,17 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
         machine: id,
         health: Health::of(machine.status()),
         standing: match holder {
-            None => Standing::Gone,
-            Some(holder) if !holder.registrar().has_joined() => Standing::Spare,
+            None => WorkerStatus::Gone,
+            Some(holder) if !holder.registrar().has_joined() => WorkerStatus::Spare,
             Some(holder) if holder.registrar().claim().is_none() => {
                 let failsafe = world.config().cluster().is_some_and(|cluster| cluster.workers.claim.failsafe);
-                if failsafe && is(Hold::Owner) { Standing::Failsafe } else { Standing::Claiming }
+                if failsafe && is(ShardRole::Owner) { WorkerStatus::Failsafe } else { WorkerStatus::Claiming }
             }
-            Some(_) if is(Hold::Owner) || is(Hold::Opening) || is(Hold::HandingOver) => Standing::Owner,
-            Some(_) if shards.is_empty() => Standing::Idle,
-            Some(_) => Standing::Holder,
+            Some(_) if is(ShardRole::Owner) || is(ShardRole::Opening) || is(ShardRole::HandingOver) => {
+                WorkerStatus::Owner
+            }
+            Some(_) if shards.is_empty() => WorkerStatus::Idle,
+            Some(_) => WorkerStatus::Holder,
         },
         ownerless: ownerless(registry).filter(|(_, shard)| shard.is_held_by(index)).map(|(shard, _)| shard).collect(),
         leaving: registry.is_leaving(index),
@@ -161,15 +163,15 @@ fn held(registry: &Registry, index: u8, holder: &Worker) -> Vec<ShardView> {
     let of = |(shard, known): (u8, &Shard)| {
         let node = holder.node(shard)?;
         let hold = match node.role() {
-            Role::Master => Hold::Owner,
-            Role::SteppingDown => Hold::HandingOver,
-            Role::Fencing | Role::Promoting => Hold::Opening,
+            Role::Master => ShardRole::Owner,
+            Role::SteppingDown => ShardRole::HandingOver,
+            Role::Fencing | Role::Promoting => ShardRole::Opening,
             _ if !known.is_held_by(index) => return None,
             Role::Standby if known.in_sync.has(index.into()) || node.voter().in_sync.has(index.into()) => {
-                Hold::Follower
+                ShardRole::Follower
             }
-            Role::Standby if !holder.config().agrees_in_sync() => Hold::Follower,
-            _ => Hold::Behind,
+            Role::Standby if !holder.config().agrees_in_sync() => ShardRole::Follower,
+            _ => ShardRole::Behind,
         };
         Some(ShardView { shard, hold, token: node.voter().epoch })
     };
@@ -180,7 +182,7 @@ fn held(registry: &Registry, index: u8, holder: &Worker) -> Vec<ShardView> {
 fn believed(registry: &Registry, index: u8) -> Vec<ShardView> {
     let holds = |(_, shard): &(u8, &Shard)| shard.is_held_by(index);
     let of = |(number, shard): (u8, &Shard)| {
-        let hold = if shard.owner == Some(index) { Hold::LostOwner } else { Hold::LostCopy };
+        let hold = if shard.owner == Some(index) { ShardRole::LostOwner } else { ShardRole::LostCopy };
         ShardView { shard: number, hold, token: shard.token }
     };
     (0..).zip(registry.shards()).filter(holds).map(of).collect()
@@ -275,7 +277,7 @@ pub fn member_view(player: &Player, id: MachineId) -> MemberView {
 
 /// Where the balancers lead requests: each to the owners that it knows.
 #[inline(never)]
-pub fn ways(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
+pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     let ways = world.config().layout.balancers.iter().flat_map(|id| routes(world, *id));
     sort::distinct(ways.filter(|(_, to)| to.is_some()))
 }
@@ -294,6 +296,17 @@ pub fn survives(members: usize) -> (usize, bool) {
     (losses, members > 1 && members.is_multiple_of(2))
 }
 
+/// Released names of items that have been renamed.
+mod compat {
+    #[doc(hidden)]
+    pub use super::ShardRole as Hold;
+    #[doc(hidden)]
+    pub use super::WorkerStatus as Standing;
+    #[doc(hidden)]
+    pub use super::active_routes as ways;
+}
+pub use compat::*;
+
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::{Action, Target, parse};
@@ -309,7 +322,7 @@ mod tests {
         SimTime::from_us(seconds * 1_000_000)
     }
 
-    fn holds(player: &Player, worker: usize) -> Vec<(u8, Hold)> {
+    fn holds(player: &Player, worker: usize) -> Vec<(u8, ShardRole)> {
         workers(player.world())[worker].shards.iter().map(|shard| (shard.shard, shard.hold)).collect()
     }
 
@@ -319,21 +332,21 @@ mod tests {
             let system = format!(r#"{{ "cluster": {{ "manager": {manager}, "data": {{ "workers": {{}} }} }} }}"#);
             let mut player = player(&system);
             player.seek(at(9));
-            assert_eq!(holds(&player, 0), [(0, Hold::Owner), (2, Hold::Follower)], "{manager}");
-            assert_eq!(workers(player.world())[0].standing, Standing::Owner);
-            assert_eq!(ways(player.world()).len(), 3);
+            assert_eq!(holds(&player, 0), [(0, ShardRole::Owner), (2, ShardRole::Follower)], "{manager}");
+            assert_eq!(workers(player.world())[0].standing, WorkerStatus::Owner);
+            assert_eq!(active_routes(player.world()).len(), 3);
             player.act(Action::MachineCrash { on: Target::Node(0) }).unwrap();
             player.seek(at(10));
-            assert_eq!(holds(&player, 0), [(0, Hold::LostOwner), (2, Hold::LostCopy)], "{manager}");
+            assert_eq!(holds(&player, 0), [(0, ShardRole::LostOwner), (2, ShardRole::LostCopy)], "{manager}");
             let dead = workers(player.world()).swap_remove(0);
-            assert_eq!((dead.standing, dead.claim_left_us), (Standing::Gone, None));
+            assert_eq!((dead.standing, dead.claim_left_us), (WorkerStatus::Gone, None));
             let left = dead.manager_left_us.expect("the leader waits");
             assert!((2_000_000..12_000_000).contains(&left), "{left}");
             player.seek(at(30));
-            assert_eq!(holds(&player, 0), [(0, Hold::LostCopy), (2, Hold::LostCopy)], "{manager}");
-            assert!(holds(&player, 1).contains(&(0, Hold::Owner)), "{:?}", workers(player.world()));
+            assert_eq!(holds(&player, 0), [(0, ShardRole::LostCopy), (2, ShardRole::LostCopy)], "{manager}");
+            assert!(holds(&player, 1).contains(&(0, ShardRole::Owner)), "{:?}", workers(player.world()));
             assert_eq!(workers(player.world())[0].manager_left_us, None);
-            assert!(ways(player.world()).iter().all(|(_, to)| *to != Some(dead.machine)));
+            assert!(active_routes(player.world()).iter().all(|(_, to)| *to != Some(dead.machine)));
         }
     }
 
@@ -342,10 +355,10 @@ mod tests {
         let mut player = Player::new(parse(ha_lab_engine::scenario::preset("manager-down").unwrap().json).unwrap());
         player.seek(at(21));
         let now = workers(player.world());
-        assert!(now.iter().all(|worker| worker.standing == Standing::Failsafe), "{now:?}");
+        assert!(now.iter().all(|worker| worker.standing == WorkerStatus::Failsafe), "{now:?}");
         player.seek(at(30));
         let dead = workers(player.world()).swap_remove(2);
-        assert_eq!((dead.standing, dead.manager_left_us, dead.claimed), (Standing::Gone, None, true));
+        assert_eq!((dead.standing, dead.manager_left_us, dead.claimed), (WorkerStatus::Gone, None, true));
     }
 
     #[test]
@@ -353,10 +366,14 @@ mod tests {
         let mut player = player(r#"{ "cluster": { "data": { "workers": { "spares": 1 } } } }"#);
         player.seek(at(2));
         let standing = |player: &Player, worker: usize| workers(player.world())[worker].standing;
-        assert_eq!(standing(&player, 3), Standing::Spare);
+        assert_eq!(standing(&player, 3), WorkerStatus::Spare);
         player.act(Action::Join { on: Target::Node(3) }).unwrap();
         player.seek(at(20));
-        assert!(matches!(standing(&player, 3), Standing::Owner | Standing::Holder), "{:?}", standing(&player, 3));
+        assert!(
+            matches!(standing(&player, 3), WorkerStatus::Owner | WorkerStatus::Holder),
+            "{:?}",
+            standing(&player, 3)
+        );
         player.act(Action::Drain { on: Target::Node(0) }).unwrap();
         player.seek(at(60));
         let drained = workers(player.world()).swap_remove(0);
@@ -404,7 +421,7 @@ mod tests {
             {
                 let layout = &player.world().config().layout;
                 if layout.data_index(flight.from).is_some() && flight.brief.count == 1 {
-                    let probe = crate::is_of_probe(player.world(), flight.from, flight.to, &flight.brief);
+                    let probe = crate::is_probe_message(player.world(), flight.from, flight.to, &flight.brief);
                     seen[usize::from(flight.brief.lane)][usize::from(probe)] += 1;
                 }
             }

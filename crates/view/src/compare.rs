@@ -14,7 +14,7 @@ use super::form::{self, Control, Field, Page, Unit, chosen};
 
 /// One setting that could be another.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Offer {
+pub struct Alternative {
     /// Which one, and what it would be.
     pub name: String,
     /// What that means.
@@ -55,9 +55,9 @@ const PAGES: [Page; 6] = [Page::System, Page::Replication, Page::Failover, Page:
 
 /// What could be asked of a scenario, the most telling first. Each differs from it in one setting.
 #[inline(never)]
-pub fn offers(scenario: &Scenario, lang: Lang) -> Vec<Offer> {
+pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
     let document = to_value(scenario);
-    let mut found: Vec<(usize, Offer)> = Vec::new();
+    let mut found: Vec<(usize, Alternative)> = Vec::new();
     for field in PAGES.into_iter().flat_map(|page| form::fields(&document, page, lang)) {
         let Some(rank) = TELLING.iter().position(|ending| field.pointer.ends_with(ending)) else { continue };
         for (value, explain) in others(&field, document.pointer(&field.pointer).unwrap_or(&Value::Null)) {
@@ -68,7 +68,7 @@ pub fn offers(scenario: &Scenario, lang: Lang) -> Vec<Offer> {
             // What cannot be had together is no offer.
             let Ok(scenario) = parse(&changed.to_string()) else { continue };
             if !found.iter().any(|(_, other)| other.scenario == scenario) {
-                found.push((rank, Offer { name, explain, scenario }));
+                found.push((rank, Alternative { name, explain, scenario }));
             }
         }
     }
@@ -144,7 +144,10 @@ pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
 }
 
 /// Ready scenarios with the same system as this one, with their places on the shelf.
-pub fn kin<'a>(scenario: &'a Scenario, shelf: &'a [Scenario]) -> impl Iterator<Item = (usize, &'a Scenario)> {
+pub fn similar_scenarios<'a>(
+    scenario: &'a Scenario,
+    shelf: &'a [Scenario],
+) -> impl Iterator<Item = (usize, &'a Scenario)> {
     let is_kin =
         move |other: &Scenario| discriminant(&other.system) == discriminant(&scenario.system) && other != scenario;
     shelf.iter().enumerate().filter(move |(_, other)| is_kin(other))
@@ -152,7 +155,7 @@ pub fn kin<'a>(scenario: &'a Scenario, shelf: &'a [Scenario]) -> impl Iterator<I
 
 /// How something spreads over many worlds: equal steps from the least to the most, and how many worlds fall into each.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Heap {
+pub struct Histogram {
     /// Of either side.
     pub counts: [Vec<u32>; 2],
     /// The highest of all.
@@ -162,7 +165,7 @@ pub struct Heap {
 }
 
 /// Both sides on one scale.
-pub fn heap(samples: [&[u64]; 2], steps: usize) -> Option<Heap> {
+pub fn histogram(samples: [&[u64]; 2], steps: usize) -> Option<Histogram> {
     let all = || samples.into_iter().flatten().copied();
     let (from, to) = (all().min()?, all().max()?);
     let width = u128::from(to - from) + 1;
@@ -174,8 +177,25 @@ pub fn heap(samples: [&[u64]; 2], steps: usize) -> Option<Heap> {
         counts
     });
     let most = counts.iter().flatten().copied().max()?;
-    Some(Heap { counts, most, range: (from, to) })
+    Some(Histogram { counts, most, range: (from, to) })
 }
+
+/// Released names of items that have been renamed.
+mod compat {
+    #[doc(hidden)]
+    #[deprecated = "use `Alternative`"]
+    pub type Offer = super::Alternative;
+    #[doc(hidden)]
+    #[deprecated = "use `Histogram`"]
+    pub type Heap = super::Histogram;
+    #[doc(hidden)]
+    pub use super::alternatives as offers;
+    #[doc(hidden)]
+    pub use super::histogram as heap;
+    #[doc(hidden)]
+    pub use super::similar_scenarios as kin;
+}
+pub use compat::*;
 
 #[cfg(test)]
 mod tests {
@@ -191,10 +211,10 @@ mod tests {
     fn every_scenario_has_telling_offers_that_differ_in_one_setting() {
         for preset in presets() {
             let scenario = ready(preset.name);
-            let offers = offers(&scenario, Lang::En);
-            assert!(!offers.is_empty(), "{}", preset.name);
+            let alternatives = alternatives(&scenario, Lang::En);
+            assert!(!alternatives.is_empty(), "{}", preset.name);
             // One in four of them: looking for every difference takes its time.
-            for offer in offers.iter().step_by(4) {
+            for offer in alternatives.iter().step_by(4) {
                 assert_eq!(offer.scenario.validate(), Ok(()));
                 let changes = changes([&scenario, &offer.scenario], Lang::En);
                 assert_eq!(changes.len(), 1, "{}: {}: {changes:?}", preset.name, offer.name);
@@ -208,23 +228,23 @@ mod tests {
 
     #[test]
     fn the_first_question_to_lost_writes_is_whether_somebody_should_have_waited() {
-        let offers = offers(&ready("async-loss"), Lang::En);
-        assert_eq!(offers[0].name, "Replication: Semi-synchronous");
-        assert_eq!(offers[1].name, "Replication: Synchronous");
+        let alternatives = alternatives(&ready("async-loss"), Lang::En);
+        assert_eq!(alternatives[0].name, "Replication: Semi-synchronous");
+        assert_eq!(alternatives[1].name, "Replication: Synchronous");
     }
 
     #[test]
     fn scenarios_are_compared_with_their_kin() {
         let shelf: Vec<Scenario> = presets().iter().map(|preset| ready(preset.name)).collect();
-        let kin: Vec<_> = kin(&ready("crash"), &shelf).map(|(place, _)| presets()[place].name).collect();
+        let kin: Vec<_> = similar_scenarios(&ready("crash"), &shelf).map(|(place, _)| presets()[place].name).collect();
         assert!(kin.contains(&"async-loss") && !kin.contains(&"crash") && !kin.contains(&"pool-crash"), "{kin:?}");
     }
 
     #[test]
     fn both_sides_lie_on_one_scale() {
-        let heap = heap([&[0, 1, 9], &[9, 9]], 5).expect("a sample");
-        assert_eq!(heap.counts, [vec![2, 0, 0, 0, 1], vec![0, 0, 0, 0, 2]]);
-        assert_eq!((heap.most, heap.range), (2, (0, 9)));
-        assert_eq!(super::heap([&[], &[]], 5), None);
+        let histogram = histogram([&[0, 1, 9], &[9, 9]], 5).expect("a sample");
+        assert_eq!(histogram.counts, [vec![2, 0, 0, 0, 1], vec![0, 0, 0, 0, 2]]);
+        assert_eq!((histogram.most, histogram.range), (2, (0, 9)));
+        assert_eq!(super::histogram([&[], &[]], 5), None);
     }
 }

@@ -8,7 +8,7 @@ use ha_lab_typed::NoText;
 
 /// A field for a day.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
+pub enum DateField {
     /// The first day that was watched.
     From,
     /// The last one.
@@ -132,12 +132,12 @@ impl Form {
         self.service = None;
     }
 
-    fn day(&self, end: End) -> Option<i64> {
-        moment(&self.days[end as usize], end == End::Until)
+    fn day(&self, end: DateField) -> Option<i64> {
+        moment(&self.days[end as usize], end == DateField::Until)
     }
 
     /// Whether something stands in the field of a day that is none.
-    pub fn is_wrong(&self, end: End) -> bool {
+    pub fn is_wrong(&self, end: DateField) -> bool {
         !self.days[end as usize].trim().is_empty() && self.day(end).is_none()
     }
 
@@ -148,7 +148,7 @@ impl Form {
 
     /// Answers again.
     pub fn settle(&mut self, budget: Budget) {
-        let (from, until) = (self.day(End::From), self.day(End::Until));
+        let (from, until) = (self.day(DateField::From), self.day(DateField::Until));
         let question = Question { budget, from, until, service: self.service.clone(), ..self.overrides.question() };
         if let Some(Ok(workbook)) = &self.workbook {
             self.list = workbook.to_csv(&question).unwrap_or_default();
@@ -167,6 +167,13 @@ impl Form {
         self.answer.as_ref()?.as_ref().ok()
     }
 }
+
+/// Released names of items that have been renamed.
+mod compat {
+    #[doc(hidden)]
+    pub use super::DateField as End;
+}
+pub use compat::*;
 
 #[cfg(test)]
 mod tests {
@@ -234,7 +241,7 @@ mod tests {
         form.mean(readings[0].0);
         form.settle(MONTH);
         assert!(form.found().is_some());
-        form.days[End::From as usize] = "soon".into();
-        assert!(form.is_wrong(End::From) && !form.is_wrong(End::Until));
+        form.days[DateField::From as usize] = "soon".into();
+        assert!(form.is_wrong(DateField::From) && !form.is_wrong(DateField::Until));
     }
 }

@@ -5,76 +5,74 @@
 //!
 //! ```
 //! use ha_lab_systems::ha::Layout;
-//! use ha_lab_view::{Density, Plan, Way};
+//! use ha_lab_view::{Density, StageLayout, RouterKind};
 //!
 //! // One master, two standbys, two client sites: full cards fit on a projector.
-//! let plan = Plan::new(&Layout::new(3, false, 0, false, false, false, 2), Way::Address, 896.0, 548.0);
+//! let plan = StageLayout::new(&Layout::new(3, false, 0, false, false, false, 2), RouterKind::Address, 896.0, 548.0);
 //! assert_eq!(plan.density, Density::Full);
 //! assert!(plan.places.iter().all(|place| place.rect.right() <= 896.0));
 //! ```
 
-pub mod acts;
+pub mod actions;
 pub mod blocks;
+pub mod calculator;
+pub mod caption;
 mod card;
+mod card_text;
 pub mod chart;
-pub mod chosen;
 pub mod cluster;
 mod cluster_form;
 pub mod compare;
-pub mod corner;
-pub mod desk;
-pub mod entry;
+mod compat;
 pub mod evaluate;
 pub mod figure;
-mod figures;
-mod fitting;
+pub mod file_name;
 mod fixed;
 pub mod form;
 pub mod formula;
+mod geometry;
 pub mod guide;
 pub mod lesson;
-mod machine;
 mod machines_form;
 mod marks;
 mod member;
+mod metrics;
 mod network;
 mod node_state;
+pub mod number_input;
 mod objective;
 mod outage_interval;
-mod path;
-mod plan;
 pub mod pool;
 mod pool_form;
 pub mod qr;
 mod quorum;
-pub mod saved;
+mod scaling;
 mod schedule_form;
+pub mod selection;
 pub mod spacetime;
-mod states;
-mod tale;
+mod stage_layout;
+mod state_diagram;
+mod state_machine;
+mod summary;
 mod targets;
 mod timeline;
-mod wording;
 
 pub use card::{CELLS, Cell, LogView, cells, ring, window};
-pub use figures::{Aligned, NineBox, Part as PhasePart, aligned, foremost, nine_boxes, nines_of, parts};
-pub use fitting::{filling, fitting};
+pub use card_text::{Badge, CardFormatter, CardText, Flag, Icon, SLIM, Tone};
+pub use compat::*;
 pub use fixed::{Fixed, fixed, tenths, whole};
-/// Its name in version 0.1.
-pub use ha_lab_systems::ha::Impact as Deed;
+pub use geometry::{Path, Point, Rect};
 pub use ha_lab_systems::ha::{Impact, about};
-pub use machine::StateMachine;
 pub use marks::{Mark, Shape, Tint, is_crowded, mark, progress};
+pub use metrics::{AlignedPhase, NineBox, PhasePart, aligned, focused_outage, nine_boxes, nines_of, parts};
 pub use network::Network;
-pub use node_state::{Health, NodeView, countdown, is_of_probe, leading_log, nodes, only_node, way_leads_to};
+pub use node_state::{Health, NodeView, countdown, current_routes, is_probe_message, leading_log, nodes, only_node};
 pub use objective::objective;
-/// Its name in version 0.1.
-pub use outage_interval::OutageInterval as Once;
 pub use outage_interval::{OutageInterval, Unit};
-pub use path::{Path, Point, Rect};
-pub use plan::{Density, Link, Place, Plan, Way};
 pub use quorum::{Quorum, configuration};
-pub use states::{Arrow, Diagram, State, diagram, raft_diagram, zab_diagram};
-pub use tale::tale_of;
-pub use timeline::{Piece, Scale, Tick, spread};
-pub use wording::{Badge, Flag, SLIM, Sign, Speaker, Tone, Wording};
+pub use scaling::{scale_to_fill, scale_to_fit};
+pub use stage_layout::{Density, Link, Placement, RouterKind, StageLayout};
+pub use state_diagram::{Arrow, Diagram, State, diagram, raft_diagram, zab_diagram};
+pub use state_machine::StateMachine;
+pub use summary::summarize;
+pub use timeline::{Scale, Segment, Tick, spread};

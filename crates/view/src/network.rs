@@ -15,8 +15,8 @@
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Layout;
 
-use super::path::{Path, Point, Rect};
-use super::plan::{Density, Plan};
+use super::geometry::{Path, Point, Rect};
+use super::stage_layout::{Density, StageLayout};
 
 /// The network: where it runs, and how machines reach it.
 #[derive(Clone, Debug, PartialEq)]
@@ -96,7 +96,7 @@ impl Tiers {
 
     /// Puts the members below the workers, which end at `top`, and joins all with the network.
     #[inline(never)]
-    pub fn join(&self, plan: &mut Plan, layout: &Layout, top: f64) {
+    pub fn join(&self, plan: &mut StageLayout, layout: &Layout, top: f64) {
         let (width, per_row) = self.members;
         let mut heights = Vec::new();
         let worker_rows = layout.data.len().div_ceil(self.workers.2.max(1));

@@ -141,7 +141,7 @@ pub fn leading_log(world: &World<Ha>) -> LogRef<'_> {
 }
 
 /// Whether a message is there for the probe alone, also the replication of nothing but its writes.
-pub fn is_of_probe(world: &World<Ha>, from: MachineId, to: MachineId, brief: &Brief) -> bool {
+pub fn is_probe_message(world: &World<Ha>, from: MachineId, to: MachineId, brief: &Brief) -> bool {
     let is_probes = |whose: MachineId, index: u32| {
         let entry = cluster::log_of_shard(world.machine(whose), brief.lane).get(index);
         entry.is_some_and(|entry| entry.request.is_some_and(|id| id.canary))
@@ -308,14 +308,14 @@ pub(super) fn since(now: SimTime, id: MachineId, story: &[Told]) -> (Micros, Opt
 }
 
 /// Where the clients' way leads now: to which node, in which epoch, as far as most of them know.
-pub fn way_leads_to(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
+pub fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     use ha_lab_systems::ha::NodeKind;
     let (layout, shape) = (&world.config().layout, world.config().shape());
     if !shape.has_roles() {
-        return super::pool::ways(world);
+        return super::pool::active_routes(world);
     }
     if shape.has_balancers {
-        return super::cluster::ways(world);
+        return super::cluster::active_routes(world);
     }
     let target = |id: &MachineId| match &world.machine(*id).process()?.kind {
         NodeKind::Proxy(proxy) => proxy.target(),
@@ -414,6 +414,6 @@ mod tests {
         let mut player = Player::new(Scenario::default());
         player.seek(at(3));
         let master = ha_lab_systems::ha::inspect::current_master(player.world());
-        assert!(way_leads_to(player.world()).iter().all(|(_, to)| *to == master));
+        assert!(current_routes(player.world()).iter().all(|(_, to)| *to == master));
     }
 }

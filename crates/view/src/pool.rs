@@ -38,7 +38,7 @@ pub struct WorkerView {
 
 /// One place of a worker's bar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum Slot {
     /// A server at work.
     Busy,
     /// A server that waits.
@@ -76,21 +76,21 @@ pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
 }
 
 /// The cells of a worker's bar: its servers in front, the queue behind them.
-pub fn places(worker: &WorkerView) -> [Place; CELLS] {
+pub fn slots(worker: &WorkerView) -> [Slot; CELLS] {
     let servers = usize::from(worker.servers).min(CELLS / 3);
     let busy = share(worker.busy.into(), worker.servers.into(), servers);
     let queue = CELLS - servers;
     let taken = share(worker.queued.into(), worker.queue.into(), queue);
-    let mut places = [Place::Free; CELLS];
-    for (index, place) in places.iter_mut().enumerate() {
+    let mut slots = [Slot::Free; CELLS];
+    for (index, place) in slots.iter_mut().enumerate() {
         *place = match index.checked_sub(servers) {
-            None if index < busy => Place::Busy,
-            None => Place::Idle,
-            Some(index) if index < taken => Place::Taken,
-            Some(_) => Place::Free,
+            None if index < busy => Slot::Busy,
+            None => Slot::Idle,
+            Some(index) if index < taken => Slot::Taken,
+            Some(_) => Slot::Free,
         };
     }
-    places
+    slots
 }
 
 /// Cells for a part of a whole: none for nothing, all for everything, at least one for something.
@@ -100,7 +100,7 @@ fn share(part: usize, whole: usize, cells: usize) -> usize {
 
 /// Where the balancers send requests: each with every worker that gets some.
 #[inline(never)]
-pub fn ways(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
+pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     let data = &world.config().layout.data;
     let of = |(id, balancer): (MachineId, &Balancer)| {
         let targets = balancer.backends().iter().zip(data).filter(|(backend, _)| balancer.sends_to(backend));
@@ -108,6 +108,17 @@ pub fn ways(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     };
     balancers(world).flat_map(of).collect()
 }
+
+/// Released names of items that have been renamed.
+mod compat {
+    #[doc(hidden)]
+    pub use super::Slot as Place;
+    #[doc(hidden)]
+    pub use super::active_routes as ways;
+    #[doc(hidden)]
+    pub use super::slots as places;
+}
+pub use compat::*;
 
 #[cfg(test)]
 mod tests {
@@ -157,7 +168,7 @@ mod tests {
         let standing = |player: &Player, index: usize| workers(player.world())[index].standing;
         assert!(matches!(standing(&player, 0), Standing::Ejected(1..=10_000_000)), "{:?}", standing(&player, 0));
         assert_eq!(standing(&player, 1), Standing::In);
-        assert_eq!(ways(player.world()).len(), 2);
+        assert_eq!(active_routes(player.world()).len(), 2);
         player.act(Action::Drain { on: Target::Node(1) }).unwrap();
         player.seek(SimTime::from_us(17_500_000));
         assert_eq!(standing(&player, 1), Standing::Draining(0));
@@ -173,21 +184,21 @@ mod tests {
         player.seek(SimTime::from_us(20_000_000));
         let workers = workers(player.world());
         assert!(workers.iter().all(|worker| worker.standing == Standing::Regardless), "{workers:?}");
-        assert_eq!(ways(player.world()).len(), workers.len());
+        assert_eq!(active_routes(player.world()).len(), workers.len());
         assert_eq!(load(player.world()).unwrap().workers, workers.len());
     }
 
     #[test]
     fn a_bar_shows_servers_in_front_and_the_queue_behind() {
-        use Place::{Busy as B, Free as F, Idle as I, Taken as T};
+        use Slot::{Busy as B, Free as F, Idle as I, Taken as T};
         let mut player = player("pool-crash");
         player.seek(SimTime::from_us(1_000_000));
         let mut worker = workers(player.world())[0];
         (worker.busy, worker.servers, worker.queued, worker.queue) = (1, 2, 1, 40);
-        assert_eq!(places(&worker), [B, I, T, F, F, F, F, F, F, F, F, F]);
+        assert_eq!(slots(&worker), [B, I, T, F, F, F, F, F, F, F, F, F]);
         (worker.busy, worker.servers, worker.queued) = (8, 8, 40);
-        assert_eq!(places(&worker), [B, B, B, B, T, T, T, T, T, T, T, T]);
+        assert_eq!(slots(&worker), [B, B, B, B, T, T, T, T, T, T, T, T]);
         worker.queue = 0;
-        assert_eq!(places(&worker)[4..], [F; 8]);
+        assert_eq!(slots(&worker)[4..], [F; 8]);
     }
 }

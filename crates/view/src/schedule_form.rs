@@ -8,7 +8,7 @@ use ha_lab_systems::ha::action::{ANY, Group, Menu, Whom};
 use ha_lab_text::{Label, Lang, about, action_label, length, within, zone_choice};
 use serde_json::{Value, json};
 
-use super::acts::is_offered;
+use super::actions::is_offered;
 use super::form::{Choice, Control, Form, Item, Unit, variant};
 use super::machines_form::{distributions, name_of};
 use super::targets::Targets;

@@ -85,7 +85,7 @@ impl Scale {
 
 /// A piece of the ribbon.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Piece {
+pub struct Segment {
     /// Where it begins.
     pub from: SimTime,
     /// Where it ends.
@@ -102,10 +102,10 @@ const GRAIN: f64 = 4.0;
 impl Scale {
     /// A ribbon of `width` pixels with everything up to `explored` in it. However often the service turned, the pieces are
     /// no more than there is room for.
-    pub fn pieces(self, stretches: &[Stretch], explored: SimTime, width: f64) -> Vec<Piece> {
+    pub fn pieces(self, stretches: &[Stretch], explored: SimTime, width: f64) -> Vec<Segment> {
         let grain_us = (GRAIN / width.max(GRAIN) * self.end_us as f64) as Micros;
         let ends = stretches.iter().skip(1).map(|next| next.from).chain([explored]);
-        let mut pieces: Vec<Piece> = Vec::new();
+        let mut pieces: Vec<Segment> = Vec::new();
         // The piece that still takes what is too short to stand alone, and for how long it has not been up.
         let mut open: Option<Micros> = None;
         for (stretch, until) in stretches.iter().zip(ends) {
@@ -123,7 +123,7 @@ impl Scale {
                     }
                 }
                 _ => {
-                    pieces.push(Piece { from: stretch.from, until, state: stretch.state, share: 1.0 });
+                    pieces.push(Segment { from: stretch.from, until, state: stretch.state, share: 1.0 });
                     open = is_short.then_some(hurt_us);
                 }
             }
@@ -183,7 +183,7 @@ mod tests {
         let stretches = turning(10 * SECOND, SECOND, explored);
         let pieces = Scale::new(explored).pieces(&stretches, explored, 1_248.0);
         assert_eq!(pieces.len(), stretches.len());
-        let first = Piece { from: SimTime::ZERO, until: SimTime::from_us(9 * SECOND), state: State::Up, share: 1.0 };
+        let first = Segment { from: SimTime::ZERO, until: SimTime::from_us(9 * SECOND), state: State::Up, share: 1.0 };
         assert_eq!(pieces[0], first);
         // One short outage in a quiet hour is not mixed with the quiet.
         let hour = SimTime::from_us(3_600 * SECOND);
@@ -205,7 +205,7 @@ mod tests {
             assert!(pieces.len() <= 625, "{hours} h: {} pieces for {} turns", pieces.len(), stretches.len());
             assert!(pieces.windows(2).all(|pair| pair[0].until == pair[1].from), "{hours} h: without gaps");
             assert_eq!(pieces.last().map(|last| last.until), Some(explored));
-            let hurt = |piece: &Piece| if piece.state == State::Up { 0.0 } else { piece.share };
+            let hurt = |piece: &Segment| if piece.state == State::Up { 0.0 } else { piece.share };
             let hurt_us: f64 = pieces.iter().map(|piece| hurt(piece) * piece.until.since(piece.from) as f64).sum();
             assert!(
                 (hurt_us / explored.us() as f64 - 0.1).abs() < 0.001,

@@ -7,7 +7,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::figure::{Look, Palette, What};
+use ha_lab_view::figure::{FigureKind, FigureOptions, Palette};
 use lexopt::prelude::*;
 
 use super::Failure;
@@ -25,7 +25,7 @@ pub struct FigureOptions {
     pub at_us: Option<u64>,
     pub seed: Option<u64>,
     pub overrides: Overrides,
-    pub what: What,
+    pub what: FigureKind,
     /// Whose state machine is drawn.
     pub node: Option<String>,
     pub lang: Lang,
@@ -63,7 +63,7 @@ pub fn figure_options(parser: &mut lexopt::Parser) -> Result<Command, Failure> {
         at_us: None,
         seed: None,
         overrides: Overrides::default(),
-        what: What::Stage,
+        what: FigureKind::Stage,
         node: None,
         lang: Lang::En,
         dark: false,
@@ -76,9 +76,9 @@ pub fn figure_options(parser: &mut lexopt::Parser) -> Result<Command, Failure> {
             Long("at") => options.at_us = Some(moment_us(parser)?),
             Long("seed") => options.seed = Some(seed(&text(parser, "--seed")?)?),
             Long("what") => {
-                let words = What::ALL.map(|what| (what.word(), what));
+                let words = FigureKind::ALL.map(|what| (what.word(), what));
                 // The anatomy was called so first.
-                let all = [&words[..], &[("outage", What::Anatomy)]].concat();
+                let all = [&words[..], &[("outage", FigureKind::Anatomy)]].concat();
                 options.what = word("--what", parser, &all)?;
             }
             Long("timings") => options.overrides.read_timings(parser)?,
@@ -117,7 +117,7 @@ pub fn figure(options: &FigureOptions, out: &mut impl Write) -> Result<ExitCode,
     };
     let palette = Palette::of(STYLES, options.dark);
     let (width, height) = (options.size.0.into(), options.size.1.into());
-    let look = Look { lang: options.lang, palette, width, height };
+    let look = FigureOptions { lang: options.lang, palette, width, height };
     let machine = machine(&player, options.node.as_deref(), selected)?;
     out.write_all(options.what.draw(&player, machine, &look).as_bytes())?;
     out.flush()?;

@@ -2,15 +2,15 @@
 
 use ha_lab_theory::blocks::{Block, Spot};
 
-use super::act::{self, Act};
-use crate::desk::Entry;
+use super::edit::{self, Edit};
+use crate::calculator::FieldState;
 
 /// The fields, with their blocks; no block is there twice.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Drafts(Vec<(Spot, Vec<Entry>)>);
+pub struct Drafts(Vec<(Spot, Vec<FieldState>)>);
 
 /// Whether something is wrong in one of these fields.
-pub fn has_wrong(entries: &[Entry]) -> bool {
+pub fn has_wrong(entries: &[FieldState]) -> bool {
     entries.iter().any(|entry| entry.wrong.is_some())
 }
 
@@ -26,22 +26,22 @@ impl Drafts {
     }
 
     /// Keeps the fields of a block, if something is wrong in them.
-    pub fn put(&mut self, spot: &Spot, entries: &[Entry]) {
+    pub fn put(&mut self, spot: &Spot, entries: &[FieldState]) {
         if has_wrong(entries) {
             self.0.push((spot.clone(), entries.to_vec()));
         }
     }
 
     /// The fields of a block, which are not kept any longer.
-    pub fn take(&mut self, spot: &Spot) -> Option<Vec<Entry>> {
+    pub fn take(&mut self, spot: &Spot) -> Option<Vec<FieldState>> {
         let place = self.0.iter().position(|(at, _)| at == spot)?;
         Some(self.0.remove(place).1)
     }
 
     /// Each where its block is after an act on the block at `here`; those whose fields are gone are left out.
     #[must_use]
-    pub fn after(mut self, root: &Block, here: &Spot, act: &Act) -> Self {
-        if matches!(act, Act::Become(_) | Act::AllNeeded(_)) {
+    pub fn after(mut self, root: &Block, here: &Spot, act: &Edit) -> Self {
+        if matches!(act, Edit::Become(_) | Edit::AllNeeded(_)) {
             // Its fields are others now.
             self.take(here);
         }
@@ -53,7 +53,7 @@ impl Drafts {
                 block.name = name(number);
             }
         }
-        let Some((after, _)) = act::done(&marked, here, act) else { return self };
+        let Some((after, _)) = edit::apply(&marked, here, act) else { return self };
         let moved = self.0.into_iter().enumerate().filter_map(|(number, (_, entries))| {
             let mut spot = Spot::new();
             find(&after, &name(number), &mut spot).then_some((spot, entries))

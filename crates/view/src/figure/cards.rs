@@ -3,9 +3,9 @@
 use ha_lab_sim::MachineId;
 
 use super::stage::Scene;
-use crate::cluster::{Hold, member_view, workers};
-use crate::pool::{Place as Slot, places, workers as pool_workers};
-use crate::{CELLS, Cell, Rect, Tone, Wording, cells, leading_log, nodes, window};
+use crate::cluster::{ShardRole, member_view, workers};
+use crate::pool::{Slot, slots, workers as pool_workers};
+use crate::{CELLS, CardText, Cell, Rect, Tone, cells, leading_log, nodes, window};
 
 /// Of the frame, the card, the badge, and its word.
 pub(super) fn colours(tone: Tone) -> [&'static str; 4] {
@@ -27,14 +27,14 @@ pub(super) enum Body {
     /// Its servers and its queue.
     Load([Slot; CELLS]),
     /// Its shards.
-    Shards(Vec<(u8, Hold)>),
+    Shards(Vec<(u8, ShardRole)>),
 }
 
 /// A node's card.
 pub(super) struct Card {
     pub(super) rect: Rect,
     pub(super) name: String,
-    pub(super) says: Wording,
+    pub(super) says: CardText,
     pub(super) body: Body,
 }
 
@@ -43,13 +43,13 @@ impl Scene<'_> {
     pub(super) fn cards(&self) -> Vec<Card> {
         let (player, speaker) = (self.player, self.speaker());
         let world = player.world();
-        let card = |machine: MachineId, says: Wording, body: Body| {
+        let card = |machine: MachineId, says: CardText, body: Body| {
             let name = self.names.heading(self.look.lang, machine);
             Card { rect: self.plan.rect(machine), name, says, body }
         };
         if !world.config().shape().has_roles() {
             let workers = pool_workers(world);
-            return workers.iter().map(|it| card(it.machine, speaker.worker(it), Body::Load(places(it)))).collect();
+            return workers.iter().map(|it| card(it.machine, speaker.worker(it), Body::Load(slots(it)))).collect();
         }
         if world.config().shards() > 1 {
             let shards = |it: &crate::cluster::WorkerView| {
@@ -63,7 +63,7 @@ impl Scene<'_> {
     }
 
     /// What a member of the manager says.
-    pub(super) fn member(&self, machine: MachineId, width: f64) -> Wording {
+    pub(super) fn member(&self, machine: MachineId, width: f64) -> CardText {
         self.speaker().member(machine, &member_view(self.player, machine), width)
     }
 }

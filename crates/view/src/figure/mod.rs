@@ -7,41 +7,41 @@
 //! use ha_lab_text::Lang;
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::Scenario;
-//! use ha_lab_view::figure::{Look, Palette, stage};
+//! use ha_lab_view::figure::{FigureOptions, Palette, stage};
 //!
 //! let styles = ":root { --ink: #16202c; --surface: #fff; } [data-theme=\"dark\"] { --ink: #e8edf2; }";
-//! let look = Look { lang: Lang::En, palette: Palette::of(styles, false), width: 960.0, height: 600.0 };
+//! let look = FigureOptions { lang: Lang::En, palette: Palette::of(styles, false), width: 960.0, height: 600.0 };
 //! let svg = stage(&Player::new(Scenario::default()), &look);
 //! assert!(svg.starts_with("<svg ") && svg.contains(">Master<"));
 //! ```
 
 mod cards;
-mod diagram;
 mod marks;
-mod numbers;
+mod metrics;
 mod outage;
 mod palette;
 mod spacetime;
 mod stage;
+mod state_machine;
 mod svg;
 
-pub use diagram::diagram;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, clock};
-pub use numbers::numbers;
+pub use metrics::numbers;
 pub use outage::outage;
 pub use palette::Palette;
 pub use spacetime::{spacetime, spacetime_as};
 pub use stage::stage;
+pub use state_machine::diagram;
 use svg::Svg;
-pub use svg::{Type, fitting, width};
+pub use svg::{TextStyle, truncate, width};
 
 use crate::Point;
 
 /// What there are figures of.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum What {
+pub enum FigureKind {
     /// The machines, and what is on its way.
     #[default]
     Stage,
@@ -55,7 +55,7 @@ pub enum What {
     Spacetime,
 }
 
-impl What {
+impl FigureKind {
     /// All of them.
     pub const ALL: [Self; 5] = [Self::Stage, Self::Anatomy, Self::Diagram, Self::Numbers, Self::Spacetime];
 
@@ -71,7 +71,7 @@ impl What {
     }
 
     /// Draws it as it is now; `machine` is whose state machine is drawn.
-    pub fn draw(self, player: &Player, machine: MachineId, look: &Look) -> String {
+    pub fn draw(self, player: &Player, machine: MachineId, look: &FigureOptions) -> String {
         match self {
             Self::Stage => stage(player, look),
             Self::Anatomy => outage(player, look),
@@ -84,7 +84,7 @@ impl What {
 
 /// How a figure is to look.
 #[derive(Clone, Debug)]
-pub struct Look {
+pub struct FigureOptions {
     /// Its language.
     pub lang: Lang,
     /// Its colours.
@@ -96,7 +96,7 @@ pub struct Look {
 }
 
 /// The scenario's title in the language, or in the other one.
-fn heading(player: &Player, look: &Look) -> String {
+fn heading(player: &Player, look: &FigureOptions) -> String {
     let title = &player.scenario().title;
     let (mine, other) = if look.lang == Lang::En { (&title.en, &title.zh) } else { (&title.zh, &title.en) };
     let title = if mine.is_empty() { other } else { mine };
@@ -104,18 +104,33 @@ fn heading(player: &Player, look: &Look) -> String {
 }
 
 /// The same with the moment.
-fn what_and_when(player: &Player, look: &Look) -> String {
+fn what_and_when(player: &Player, look: &FigureOptions) -> String {
     format!("{}, {}", heading(player, look), clock(player.now().us()))
 }
 
 /// Both above a figure that is so wide; letters are `scale` times as large as on the stage.
 fn caption(svg: &mut Svg, player: &Player, width: f64, scale: f64) {
-    let (margin, y, word) = (18.0 * scale, 27.0 * scale, Type::bold(17.0 * scale, "--ink"));
+    let (margin, y, word) = (18.0 * scale, 27.0 * scale, TextStyle::bold(17.0 * scale, "--ink"));
     let title = heading(player, svg.look);
     svg.text(Point::new(margin, y), width - 2.0 * margin - 130.0 * scale, word, &title);
-    let time = Type { colour: "--muted", ..word }.to_the_left();
+    let time = TextStyle { colour: "--muted", ..word }.to_the_left();
     svg.text(Point::new(width - margin, y), 120.0 * scale, time, &clock(player.now().us()));
 }
+
+/// Released names of items that have been renamed.
+mod compat {
+    #[doc(hidden)]
+    pub use super::FigureKind as What;
+    #[doc(hidden)]
+    #[deprecated = "use `FigureOptions`"]
+    pub type Look = super::FigureOptions;
+    #[doc(hidden)]
+    #[deprecated = "use `TextStyle`"]
+    pub type Type = super::TextStyle;
+    #[doc(hidden)]
+    pub use super::truncate as fitting;
+}
+pub use compat::*;
 
 #[cfg(test)]
 mod tests;

@@ -5,8 +5,8 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Phases;
 use ha_lab_text::{Label, cause, clock, duration, parts};
 
-use super::svg::{Paint, Svg, Type};
-use super::{Look, caption, what_and_when};
+use super::svg::{Paint, Svg, TextStyle};
+use super::{FigureOptions, caption, what_and_when};
 use crate::{self as view, Point, Rect};
 
 /// The picture is drawn in this width, and then made as large as it is to be.
@@ -19,14 +19,14 @@ const BAR: Rect = Rect { x: MARGIN, y: 112.0, w: WIDTH - 2.0 * MARGIN, h: 52.0 }
 const COLOURS: [&str; 7] = ["--p0", "--p1", "--p2", "--p3", "--p4", "--p5", "--p6"];
 
 /// Draws the outage that lasts, or else the last one.
-pub fn outage(player: &Player, look: &Look) -> String {
+pub fn outage(player: &Player, look: &FigureOptions) -> String {
     let t = look.lang.texts();
     let (ledger, now, lang) = (player.ledger(), player.now(), look.lang);
     let title = what_and_when(player, look);
-    let Some(incident) = ledger.incidents().get(view::foremost(ledger)) else {
+    let Some(incident) = ledger.incidents().get(view::focused_outage(ledger)) else {
         let mut svg = Svg::new(look, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
         caption(&mut svg, player, WIDTH, 1.0);
-        svg.text(Point::new(MARGIN, 76.0), BAR.w, Type::plain(16.0, "--muted"), t.no_outage);
+        svg.text(Point::new(MARGIN, 76.0), BAR.w, TextStyle::plain(16.0, "--muted"), t.no_outage);
         return svg.finish();
     };
     let until = ledger.counted_until(incident, now);
@@ -38,12 +38,12 @@ pub fn outage(player: &Player, look: &Look) -> String {
     let what = if incident.open() { t.this_outage } else { t.last_outage };
     let mut svg = Svg::new(look, WIDTH, height, &format!("{title}. {what}, {}", shown[0]));
     caption(&mut svg, player, WIDTH, 1.0);
-    svg.text(Point::new(MARGIN, 70.0), BAR.w - 320.0, Type::bold(20.0, "--ink"), what);
+    svg.text(Point::new(MARGIN, 70.0), BAR.w - 320.0, TextStyle::bold(20.0, "--ink"), what);
     let summary = format!("{} · {}", shown[0], cause(lang, incident.cause).name);
-    svg.text(Point::new(BAR.right(), 70.0), 300.0, Type::bold(20.0, "--ink").to_the_left(), &summary);
+    svg.text(Point::new(BAR.right(), 70.0), 300.0, TextStyle::bold(20.0, "--ink").to_the_left(), &summary);
 
     // When it began and ended stands at the ends of the bar.
-    let times = Type::plain(13.0, "--muted");
+    let times = TextStyle::plain(13.0, "--muted");
     let clock = |at: SimTime| clock(at.us());
     svg.text(Point::new(BAR.x, BAR.y - 8.0), 200.0, times, &clock(incident.started));
     svg.text(Point::new(BAR.right(), BAR.y - 8.0), 200.0, times.to_the_left(), &clock(until));
@@ -54,7 +54,7 @@ pub fn outage(player: &Player, look: &Look) -> String {
         let middle = Point::new(x + w / 2.0, BAR.y + BAR.h / 2.0);
         // What does not fit stands in the list below.
         if w > 74.0 {
-            let of = Type::bold(14.0, "--on-phase").centred();
+            let of = TextStyle::bold(14.0, "--on-phase").centred();
             svg.text(Point::new(middle.x, middle.y - 3.0), w - 8.0, of, phases[part.phase].0.name);
             svg.text(Point::new(middle.x, middle.y + 15.0), w - 8.0, of, &shown[part.phase + 1]);
         }
@@ -63,21 +63,21 @@ pub fn outage(player: &Player, look: &Look) -> String {
     let mut y = BAR.bottom() + 34.0;
     for (index, (label, _)) in phases.iter().enumerate().filter(|(_, (_, us))| *us > 0) {
         svg.rect(Rect { x: BAR.x, y: y - 12.0, w: 14.0, h: 14.0 }, 3.0, Paint::fill(COLOURS[index]));
-        svg.text(Point::new(BAR.x + 24.0, y), 130.0, Type::bold(15.0, "--ink"), label.name);
-        svg.text(Point::new(BAR.x + 250.0, y), 100.0, Type::bold(15.0, "--ink").to_the_left(), &shown[index + 1]);
-        svg.text(Point::new(BAR.x + 270.0, y), BAR.w - 270.0, Type::plain(14.0, "--muted"), label.explain);
+        svg.text(Point::new(BAR.x + 24.0, y), 130.0, TextStyle::bold(15.0, "--ink"), label.name);
+        svg.text(Point::new(BAR.x + 250.0, y), 100.0, TextStyle::bold(15.0, "--ink").to_the_left(), &shown[index + 1]);
+        svg.text(Point::new(BAR.x + 270.0, y), BAR.w - 270.0, TextStyle::plain(14.0, "--muted"), label.explain);
         y += ROW;
     }
     if let Some(us) = incident.notice_us().filter(|us| *us > 0) {
         let notice = lang.figures().notice;
         let text = format!("{} {}", notice.name, duration(lang, us));
-        svg.text(Point::new(BAR.x, y - 4.0), BAR.w, Type::plain(13.0, "--muted"), &text);
+        svg.text(Point::new(BAR.x, y - 4.0), BAR.w, TextStyle::plain(13.0, "--muted"), &text);
     }
     svg.finish()
 }
 
 /// The phases with their labels, in order.
-fn phases(look: &Look, phases: &Phases) -> [(Label, Micros); 7] {
+fn phases(look: &FigureOptions, phases: &Phases) -> [(Label, Micros); 7] {
     let f = look.lang.figures();
     [
         (f.detect, phases.detect_us),

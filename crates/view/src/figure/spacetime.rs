@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 use ha_lab_engine::player::Player;
 use ha_lab_text::Names;
 
-use super::svg::{Paint, Svg, Type};
-use super::{Look, caption, what_and_when};
-use crate::spacetime::{Brush, Drawing, Ink, Spacetime};
+use super::svg::{Paint, Svg, TextStyle};
+use super::{FigureOptions, caption, what_and_when};
+use crate::spacetime::{Painter, Renderer, Spacetime, Stroke};
 use crate::{Mark, Point, Rect, tenths};
 
 /// Room for the title and the names of the machines.
@@ -18,7 +18,7 @@ const FOOT: f64 = 10.0;
 const LEAST: f64 = 480.0;
 
 /// Draws the last outage with what led to it, or what happened last.
-pub fn spacetime(player: &Player, look: &Look) -> String {
+pub fn spacetime(player: &Player, look: &FigureOptions) -> String {
     let mut diagram = Spacetime::new(player, look.width.max(LEAST), (look.height - HEAD - FOOT).max(200.0));
     diagram.follow(player);
     diagram.show_last(player);
@@ -26,7 +26,7 @@ pub fn spacetime(player: &Player, look: &Look) -> String {
 }
 
 /// Draws what somebody has in sight.
-pub fn spacetime_as(player: &Player, shown: &Spacetime, look: &Look) -> String {
+pub fn spacetime_as(player: &Player, shown: &Spacetime, look: &FigureOptions) -> String {
     let names = Names::in_scenario(player.scenario(), player.world().config());
     let mut diagram = shown.clone();
     let (width, height) = (look.width.max(LEAST), (look.height - HEAD - FOOT).max(200.0));
@@ -41,19 +41,19 @@ pub fn spacetime_as(player: &Player, shown: &Spacetime, look: &Look) -> String {
         svg.text(
             Point::new(lanes.x(*machine), HEAD - 10.0),
             lanes.pitch - 4.0,
-            Type::bold(11.5, "--ink").centred(),
+            TextStyle::bold(11.5, "--ink").centred(),
             &name,
         );
     }
     svg.open_window(Rect { x: 0.0, y: HEAD, w: width, h: height });
-    let drawing = Drawing { it: &diagram, player, names: &names, lang: look.lang, chosen: None, lit: &[] };
+    let drawing = Renderer { it: &diagram, player, names: &names, lang: look.lang, chosen: None, lit: &[] };
     drawing.draw(&mut svg);
     svg.close_window();
     svg.finish()
 }
 
-impl Brush for Svg<'_> {
-    fn lines(&mut self, lines: &[(Point, Point)], ink: Ink) {
+impl Painter for Svg<'_> {
+    fn lines(&mut self, lines: &[(Point, Point)], ink: Stroke) {
         if lines.is_empty() {
             return;
         }
@@ -78,7 +78,7 @@ impl Brush for Svg<'_> {
         Svg::cross(self, at, size);
     }
 
-    fn text(&mut self, at: Point, of: Type, text: &str) {
+    fn text(&mut self, at: Point, of: TextStyle, text: &str) {
         Svg::text(self, at, f64::INFINITY, of, text);
     }
 }

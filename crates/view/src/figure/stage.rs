@@ -8,12 +8,13 @@ use ha_lab_systems::sort;
 use ha_lab_text::{Names, cuts_power, holds, pool, sentinel_believes, status, was_called};
 
 use super::cards::{Body, Card, colours};
-use super::svg::{Paint, Svg, Type, width};
-use super::{Look, caption, what_and_when};
-use crate::cluster::{Hold, routes};
-use crate::pool::Place as Slot;
+use super::svg::{Paint, Svg, TextStyle, width};
+use super::{FigureOptions, caption, what_and_when};
+use crate::cluster::{ShardRole, routes};
+use crate::pool::Slot;
 use crate::{
-    self as view, Cell, Density, Health, Link, Mark, Place, Plan, Point, Rect, Shape, Speaker, Tint, Tone, Way,
+    self as view, CardFormatter, Cell, Density, Health, Link, Mark, Placement, Point, Rect, RouterKind, Shape,
+    StageLayout, Tint, Tone,
 };
 
 /// Room for the title, and for what the marks mean.
@@ -28,10 +29,11 @@ const MARKS: usize = 400;
 const CROSS_US: u64 = 1_400_000;
 
 /// Draws the stage.
-pub fn stage(player: &Player, look: &Look) -> String {
+pub fn stage(player: &Player, look: &FigureOptions) -> String {
     let config = player.world().config();
     let names = Names::in_scenario(player.scenario(), config);
-    let plan = Plan::new(&config.layout, Way::from(&config.router), look.width, look.height - HEAD - FOOT);
+    let plan =
+        StageLayout::new(&config.layout, RouterKind::from(&config.router), look.width, look.height - HEAD - FOOT);
     let height = plan.height + HEAD + FOOT;
     let mut svg = Svg::new(look, plan.width, height, &what_and_when(player, look));
     caption(&mut svg, player, plan.width, 1.0);
@@ -54,21 +56,26 @@ pub fn stage(player: &Player, look: &Look) -> String {
 /// What is drawn.
 pub(super) struct Scene<'a> {
     pub(super) player: &'a Player,
-    pub(super) plan: &'a Plan,
+    pub(super) plan: &'a StageLayout,
     pub(super) names: &'a Names,
-    pub(super) look: &'a Look,
+    pub(super) look: &'a FigureOptions,
 }
 
 impl Scene<'_> {
     /// What its cards say.
-    pub(super) fn speaker(&self) -> Speaker<'_> {
-        Speaker { world: self.player.world(), names: self.names, lang: self.look.lang, density: self.plan.density }
+    pub(super) fn speaker(&self) -> CardFormatter<'_> {
+        CardFormatter {
+            world: self.player.world(),
+            names: self.names,
+            lang: self.look.lang,
+            density: self.plan.density,
+        }
     }
 
     fn wires(&self, svg: &mut Svg) {
         let world = self.player.world();
         let is_dead = |id: MachineId| !world.machine(id).status().has_process();
-        let ways = view::way_leads_to(world);
+        let ways = view::current_routes(world);
         for line in self.plan.network.iter().flat_map(|network| &network.lines) {
             svg.path(&line.d, Paint::line("--wire", 3.0));
         }
@@ -121,7 +128,7 @@ impl Scene<'_> {
     }
 
     /// Whoever holds no data.
-    fn helper(&self, at: &Place, svg: &mut Svg) {
+    fn helper(&self, at: &Placement, svg: &mut Svg) {
         let lang = self.look.lang;
         let health = Health::of(self.player.world().machine(at.machine).status());
         let name = self.names.heading(lang, at.machine);
@@ -136,7 +143,7 @@ impl Scene<'_> {
                     &view::Path::line(Point::new(x - 5.0, y + 23.0), Point::new(x + 5.0, y + 23.0)).d,
                     Paint::line(colour, 1.7),
                 );
-                svg.text(Point::new(x, y + 40.0), at.rect.w, Type::plain(13.0, colour).centred(), &name);
+                svg.text(Point::new(x, y + 40.0), at.rect.w, TextStyle::plain(13.0, colour).centred(), &name);
             }
             Part::Member(_) => {
                 let says = self.member(at.machine, at.rect.w);
@@ -163,7 +170,7 @@ impl Scene<'_> {
     }
 
     /// What a device is about, in a line.
-    fn device(&self, at: &Place, health: Health) -> String {
+    fn device(&self, at: &Placement, health: Health) -> String {
         let (world, lang, names) = (self.player.world(), self.look.lang, self.names);
         let machine = world.machine(at.machine);
         let state = status(lang, machine.status()).to_owned();
@@ -205,22 +212,22 @@ impl Scene<'_> {
             Router::Dns { .. } => o.dns.name,
             _ => o.discovery.name,
         };
-        let targets = sort::distinct(view::way_leads_to(self.player.world()).iter().filter_map(|(_, to)| *to));
+        let targets = sort::distinct(view::current_routes(self.player.world()).iter().filter_map(|(_, to)| *to));
         let to = self.names.list(self.look.lang, targets.into_iter());
         let text = format!("{name} → {}", if to.is_empty() { "?" } else { &to });
         svg.rect(rect, rect.h / 2.0, Paint::fill("--surface").framed("--edge", 1.5));
         let middle = Point::new(rect.x + rect.w / 2.0, rect.y + rect.h / 2.0 + 4.8);
-        svg.text(middle, rect.w - 24.0, Type::bold(13.5, "--ink").centred(), &text);
+        svg.text(middle, rect.w - 24.0, TextStyle::bold(13.5, "--ink").centred(), &text);
     }
 
     /// What is on its way, and what was lost a moment ago; gives what was to be seen.
     fn messages(&self, svg: &mut Svg) -> Vec<Shape> {
         let (player, plan, now) = (self.player, self.plan, self.player.now());
-        let is_of_probe = |flight: &ha_lab_engine::player::Flight| {
-            view::is_of_probe(player.world(), flight.from, flight.to, &flight.brief)
+        let is_probe_message = |flight: &ha_lab_engine::player::Flight| {
+            view::is_probe_message(player.world(), flight.from, flight.to, &flight.brief)
         };
         let mut seen = Vec::new();
-        for flight in player.flights().filter(|flight| !is_of_probe(flight)).take(MARKS) {
+        for flight in player.flights().filter(|flight| !is_probe_message(flight)).take(MARKS) {
             let (path, reversed) = plan.route(flight.from, flight.to);
             let share = if flight.held {
                 let barrier = plan.cut_point(flight.from, flight.to, |link| self.is_cut(link));
@@ -234,7 +241,7 @@ impl Scene<'_> {
             seen.push(mark.shape);
         }
         let lasting_us = CROSS_US * u64::from(player.scenario().view.speed_permille) / 1_000;
-        for lost in player.losses().filter(|lost| !is_of_probe(&lost.flight) && now.since(lost.at) < lasting_us) {
+        for lost in player.losses().filter(|lost| !is_probe_message(&lost.flight) && now.since(lost.at) < lasting_us) {
             let (path, reversed) = plan.route(lost.flight.from, lost.flight.to);
             let share = view::progress(lost.at, lost.flight.sent, lost.flight.arrives);
             svg.cross(path.lane(share.clamp(0.08, 0.92), reversed, LANE), 4.5);
@@ -248,11 +255,11 @@ fn small(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, svg: &
     let Rect { x, y, w, h } = rect;
     let [edge, fill, _, ink] = colours(tone);
     svg.rect(rect, 8.0, Paint::fill(fill).framed(edge, 1.5));
-    let (bold, room) = (Type::bold(13.5, "--ink"), w - 20.0);
+    let (bold, room) = (TextStyle::bold(13.5, "--ink"), w - 20.0);
     svg.text(Point::new(x + 10.0, y + 19.0), room, bold, name);
     let used = width(name, bold) + 8.0;
-    svg.text(Point::new(x + 10.0 + used, y + 19.0), room - used, Type::bold(12.0, ink), badge);
-    svg.text(Point::new(x + 10.0, y + h - 10.0), room, Type::plain(12.0, "--muted"), line);
+    svg.text(Point::new(x + 10.0 + used, y + 19.0), room - used, TextStyle::bold(12.0, ink), badge);
+    svg.text(Point::new(x + 10.0, y + h - 10.0), room, TextStyle::plain(12.0, "--muted"), line);
 }
 
 /// A node's card.
@@ -264,9 +271,9 @@ fn card(Card { rect, name, says, body: inside }: &Card, dense: Density, svg: &mu
     let is_broken = matches!(tone, Tone::Down | Tone::Spare);
     svg.rect(*rect, 10.0, if is_broken { frame.dashed("7 4") } else { frame });
     let (left, room) = (x + 11.0, w - 22.0);
-    let bold = Type::bold(if dense == Density::Full { 18.0 } else { 16.0 }, "--ink");
+    let bold = TextStyle::bold(if dense == Density::Full { 18.0 } else { 16.0 }, "--ink");
     // Beside the name, or below it where the card is narrow.
-    let word = Type::bold(12.5, ink);
+    let word = TextStyle::bold(12.5, ink);
     let wanted = width(says.badge.word, word) + 14.0;
     let badge = if dense == Density::Chip {
         svg.text(Point::new(left, y + 26.0), room, bold, name);
@@ -279,13 +286,13 @@ fn card(Card { rect, name, says, body: inside }: &Card, dense: Density, svg: &mu
     svg.rect(badge, 5.0, Paint::fill(soft));
     let middle = Point::new(badge.x + badge.w / 2.0, badge.y + 14.5);
     svg.text(middle, badge.w - 6.0, word.centred(), says.badge.word);
-    let line = Type::plain(13.0, if tone == Tone::Down { "--ink" } else { "--muted" });
+    let line = TextStyle::plain(13.0, if tone == Tone::Down { "--ink" } else { "--muted" });
     match dense {
         Density::Full => svg.lines(Point::new(left, y + 54.0), (room, 2), line, &says.line),
         Density::Compact => svg.lines(Point::new(left, y + 50.0), (room, 1), line, &says.line),
         Density::Chip => 0,
     };
-    let end = Type::plain(12.5, "--muted");
+    let end = TextStyle::plain(12.5, "--muted");
     let [one, two] = &says.ends;
     let stacked = width(one, end) + width(two, end) + 8.0 > room;
     let bottom = y + h - 14.0;
@@ -300,7 +307,7 @@ fn card(Card { rect, name, says, body: inside }: &Card, dense: Density, svg: &mu
     // Trouble on the left, anything else on the right.
     for flag in says.flags.into_iter().flatten() {
         let ink = if flag.is_bad { "--surface" } else { "--on-accent" };
-        let word = Type::bold(12.0, ink);
+        let word = TextStyle::bold(12.0, ink);
         let w = (width(flag.word, word) + 14.0).min(room);
         let rect = Rect { x: if flag.is_bad { left } else { left + room - w }, y: y - 11.0, w, h: 19.0 };
         svg.rect(rect, 5.0, Paint::fill(if flag.is_bad { "--down" } else { "--accent" }));
@@ -338,19 +345,23 @@ fn body(body: &Body, at: Rect, svg: &mut Svg) {
         Body::Shards(shards) => {
             for (index, (shard, hold)) in shards.iter().enumerate() {
                 let (round, paint, ink) = match hold {
-                    Hold::Owner => (4.0, Paint::fill("--accent"), "--on-accent"),
-                    Hold::Opening => (4.0, Paint::fill("--vote-soft").framed("--vote", 1.5), "--vote"),
-                    Hold::HandingOver => (4.0, Paint::fill("--accent-soft").framed("--accent", 1.5), "--accent"),
-                    Hold::Follower => (10.0, Paint::fill("--surface").framed("--up", 1.5), "--up"),
-                    Hold::Behind => (10.0, Paint::fill("--surface").framed("--warn-line", 1.5).dashed("3 2"), "--warn"),
-                    Hold::LostOwner => (4.0, Paint::fill("--down-soft").framed("--down-line", 1.5), "--down"),
-                    Hold::LostCopy => (10.0, Paint::fill("--surface").framed("--edge", 1.5).dashed("3 2"), "--ink"),
+                    ShardRole::Owner => (4.0, Paint::fill("--accent"), "--on-accent"),
+                    ShardRole::Opening => (4.0, Paint::fill("--vote-soft").framed("--vote", 1.5), "--vote"),
+                    ShardRole::HandingOver => (4.0, Paint::fill("--accent-soft").framed("--accent", 1.5), "--accent"),
+                    ShardRole::Follower => (10.0, Paint::fill("--surface").framed("--up", 1.5), "--up"),
+                    ShardRole::Behind => {
+                        (10.0, Paint::fill("--surface").framed("--warn-line", 1.5).dashed("3 2"), "--warn")
+                    }
+                    ShardRole::LostOwner => (4.0, Paint::fill("--down-soft").framed("--down-line", 1.5), "--down"),
+                    ShardRole::LostCopy => {
+                        (10.0, Paint::fill("--surface").framed("--edge", 1.5).dashed("3 2"), "--ink")
+                    }
                 };
                 let each = 26.0_f64.min(at.w / shards.len() as f64);
                 let rect = Rect { x: at.x + index as f64 * each, y: at.y - 4.0, w: each - 4.0, h: 20.0 };
                 svg.rect(rect, round, paint);
                 let middle = Point::new(rect.x + rect.w / 2.0, rect.y + 14.5);
-                svg.text(middle, 30.0, Type::bold(12.5, ink).centred(), &(shard + 1).to_string());
+                svg.text(middle, 30.0, TextStyle::bold(12.5, ink).centred(), &(shard + 1).to_string());
             }
         }
     }
@@ -368,7 +379,7 @@ fn legend(seen: &[Shape], at: Point, svg: &mut Svg) {
     ];
     let mut x = at.x;
     for (shape, tint, name) in all.into_iter().filter(|(shape, ..)| seen.contains(shape)) {
-        let of = Type::plain(12.5, "--muted");
+        let of = TextStyle::plain(12.5, "--muted");
         svg.mark(Point::new(x + 6.0, at.y - 4.5), Mark { shape, tint, size: 5.0 });
         svg.text(Point::new(x + 16.0, at.y), 160.0, of, name);
         x += 34.0 + width(name, of);

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use ha_lab_text::Lang;
 
-use super::Look;
+use super::FigureOptions;
 use crate::{Point, Rect, fixed, tenths};
 
 /// Fonts that are there on most machines, Chinese ones among them.
@@ -13,13 +13,13 @@ const FONT: &str = "system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, 'Not
 
 /// A picture that is being drawn.
 pub(super) struct Svg<'a> {
-    pub(super) look: &'a Look,
+    pub(super) look: &'a FigureOptions,
     text: String,
 }
 
 /// How a text is written.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Type {
+pub struct TextStyle {
     /// Height of its letters.
     pub size: f64,
     /// Its colour, a custom property of the style sheet.
@@ -30,7 +30,7 @@ pub struct Type {
     pub anchor: &'static str,
 }
 
-impl Type {
+impl TextStyle {
     /// A usual text.
     pub const fn plain(size: f64, colour: &'static str) -> Self {
         Self { size, colour, bold: false, anchor: "start" }
@@ -84,7 +84,7 @@ impl Paint {
 
 impl<'a> Svg<'a> {
     /// An empty picture of this size, drawn as large as there is room; `title` is what it is called for those who do not see it.
-    pub(super) fn new(look: &'a Look, width: f64, height: f64, title: &str) -> Self {
+    pub(super) fn new(look: &'a FigureOptions, width: f64, height: f64, title: &str) -> Self {
         let lang = look.lang.tag();
         let scale = (look.width / width).min(look.height / height);
         let mut svg = Self { look, text: String::new() };
@@ -183,8 +183,8 @@ impl<'a> Svg<'a> {
     }
 
     /// A line of text whose baseline begins here, cut if it is wider than there is room.
-    pub(super) fn text(&mut self, at: Point, room: f64, of: Type, text: &str) {
-        let text = fitting(text, room, of);
+    pub(super) fn text(&mut self, at: Point, room: f64, of: TextStyle, text: &str) {
+        let text = truncate(text, room, of);
         if text.is_empty() {
             return;
         }
@@ -208,7 +208,7 @@ impl<'a> Svg<'a> {
     }
 
     /// A text in at most so many lines; gives how many there are.
-    pub(super) fn lines(&mut self, at: Point, (room, most): (f64, usize), of: Type, text: &str) -> usize {
+    pub(super) fn lines(&mut self, at: Point, (room, most): (f64, usize), of: TextStyle, text: &str) -> usize {
         let lines = broken(text, room, most, of, self.look.lang);
         for (number, line) in lines.iter().enumerate() {
             self.text(Point::new(at.x, at.y + number as f64 * of.size * 1.35), room, of, line);
@@ -218,7 +218,7 @@ impl<'a> Svg<'a> {
 }
 
 /// How wide a text is, about: rather a little too wide, for fonts differ.
-pub fn width(text: &str, of: Type) -> f64 {
+pub fn width(text: &str, of: TextStyle) -> f64 {
     let share = |letter: char| match letter {
         '\u{2e80}'.. => 1.0,
         'm' | 'w' | 'M' | 'W' | '%' | '→' => 0.88,
@@ -230,7 +230,7 @@ pub fn width(text: &str, of: Type) -> f64 {
 }
 
 /// As much of a text as there is room for.
-pub fn fitting(text: &str, room: f64, of: Type) -> String {
+pub fn truncate(text: &str, room: f64, of: TextStyle) -> String {
     if width(text, of) <= room {
         return text.to_owned();
     }
@@ -247,7 +247,7 @@ pub fn fitting(text: &str, room: f64, of: Type) -> String {
 }
 
 /// Broken between words, in Chinese between any two letters but before a punctuation mark.
-fn broken(text: &str, room: f64, most: usize, of: Type, lang: Lang) -> Vec<String> {
+fn broken(text: &str, room: f64, most: usize, of: TextStyle, lang: Lang) -> Vec<String> {
     let mut lines = vec![String::new()];
     let mut pieces = Vec::new();
     for letter in text.chars() {

@@ -17,10 +17,10 @@ fn every_ready_scenario_can_be_drawn() {
         for (width, height) in [(960.0, 600.0), (375.0, 700.0)] {
             let colours = Palette::of(STYLES, number % 3 == 0);
             let palette = Palette::read(|name| colours.get(name).to_owned());
-            let look = Look { lang, palette, width, height };
+            let look = FigureOptions { lang, palette, width, height };
             let machines = player.world().config().layout.parts();
             let machine = machines[number % machines.len()].0;
-            for svg in What::ALL.map(|what| what.draw(&player, machine, &look)) {
+            for svg in FigureKind::ALL.map(|what| what.draw(&player, machine, &look)) {
                 assert!(!svg.contains("NaN") && !svg.contains("inf"), "{}", preset.name);
                 assert!(!svg.contains("\"#000\""), "{}: a colour that the style sheet lacks", preset.name);
             }
@@ -37,10 +37,10 @@ fn a_dark_figure_has_the_colours_of_the_dark_page() {
 
 #[test]
 fn a_text_that_is_too_long_is_cut_or_broken() {
-    use super::svg::{Svg, Type, width};
+    use super::svg::{Svg, TextStyle, width};
     use crate::Point;
-    let look = Look { lang: Lang::Zh, palette: Palette::of(STYLES, false), width: 100.0, height: 100.0 };
-    let of = Type::plain(10.0, "--ink");
+    let look = FigureOptions { lang: Lang::Zh, palette: Palette::of(STYLES, false), width: 100.0, height: 100.0 };
+    let of = TextStyle::plain(10.0, "--ink");
     assert!((width("主节点", of) - 30.0).abs() < 1e-9);
     let mut svg = Svg::new(&look, 100.0, 100.0, "");
     svg.text(Point::new(0.0, 10.0), 60.0, of, "主节点已经宕机，没有谁察觉");

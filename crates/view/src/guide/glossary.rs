@@ -19,7 +19,7 @@ pub const SYSTEMS: [&str; 5] = ["etcd", "ZooKeeper", "Redis", "PostgreSQL", "Kub
 const REMEMBERED: usize = 2_000;
 
 /// What was found in a text, Chinese or not.
-type Marked = BTreeMap<(bool, String), Rc<[Mark]>>;
+type MatchCache = BTreeMap<(bool, String), Rc<[TermMatch]>>;
 
 /// All of them.
 #[derive(Debug, Deserialize)]
@@ -33,7 +33,7 @@ pub struct Glossary {
     #[serde(skip)]
     index: OnceCell<Index>,
     #[serde(skip)]
-    marked: RefCell<Marked>,
+    marked: RefCell<MatchCache>,
 }
 
 /// One of them.
@@ -71,7 +71,7 @@ pub struct Forms {
 
 /// Where a term stands in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Mark {
+pub struct TermMatch {
     /// The bytes of the text.
     pub at: Range<usize>,
     /// Its place among the terms.
@@ -94,12 +94,12 @@ impl Glossary {
     }
 
     /// The terms in a text, from its beginning to its end, each once. Where several begin at one place, the longest counts.
-    pub fn marks(&self, lang: Lang, text: &str) -> Rc<[Mark]> {
+    pub fn marks(&self, lang: Lang, text: &str) -> Rc<[TermMatch]> {
         let key = (lang == Lang::Zh, text.to_owned());
         if let Some(known) = self.marked.borrow().get(&key) {
             return Rc::clone(known);
         }
-        let marks: Rc<[Mark]> = self.look(lang, text).into();
+        let marks: Rc<[TermMatch]> = self.look(lang, text).into();
         let mut marked = self.marked.borrow_mut();
         if marked.len() >= REMEMBERED {
             marked.clear();
@@ -108,19 +108,19 @@ impl Glossary {
         marks
     }
 
-    fn look(&self, lang: Lang, text: &str) -> Vec<Mark> {
+    fn look(&self, lang: Lang, text: &str) -> Vec<TermMatch> {
         // What is no ASCII keeps its length, so places stay the same.
         let small = text.to_ascii_lowercase();
-        let mut found: Vec<Mark> = Vec::new();
+        let mut found: Vec<TermMatch> = Vec::new();
         for (term, known) in self.terms.iter().enumerate() {
             for form in known.forms(lang) {
                 let form = form.to_ascii_lowercase();
                 let places = small.match_indices(&*form).map(|(start, _)| start..start + form.len());
-                found.extend(places.filter(|at| is_whole(&small, at)).map(|at| Mark { at, term }));
+                found.extend(places.filter(|at| is_whole(&small, at)).map(|at| TermMatch { at, term }));
             }
         }
         sort::by_key(&mut found, |mark| (mark.at.start, usize::MAX - mark.at.end, mark.term));
-        let mut marks: Vec<Mark> = Vec::new();
+        let mut marks: Vec<TermMatch> = Vec::new();
         for mark in found {
             let is_free = marks.last().is_none_or(|last| last.at.end <= mark.at.start);
             if is_free && marks.iter().all(|other| other.term != mark.term) {
@@ -176,7 +176,7 @@ fn is_whole(text: &str, at: &Range<usize>) -> bool {
 
 /// What a cell of a tiny picture shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sign {
+pub enum PictureCell {
     /// Nothing.
     Empty,
     /// It works.
@@ -193,15 +193,15 @@ pub enum Sign {
 
 /// A line of a tiny picture: whose it is, and its cells. `A ==xx~~.!12` is A, which works, is down, is unsure, is not there,
 /// sends something, and has 1 and 2.
-pub fn signs(line: &str) -> (&str, Vec<Sign>) {
+pub fn signs(line: &str) -> (&str, Vec<PictureCell>) {
     let (whose, cells) = line.split_once(' ').unwrap_or(("", line));
     let sign = |cell| match cell {
-        '.' => Sign::Empty,
-        '=' => Sign::Well,
-        'x' => Sign::Down,
-        '~' => Sign::Unsure,
-        '!' => Sign::Dot,
-        letter => Sign::Letter(letter),
+        '.' => PictureCell::Empty,
+        '=' => PictureCell::Well,
+        'x' => PictureCell::Down,
+        '~' => PictureCell::Unsure,
+        '!' => PictureCell::Dot,
+        letter => PictureCell::Letter(letter),
     };
     (whose, cells.chars().map(sign).collect())
 }
@@ -304,6 +304,9 @@ mod tests {
     #[test]
     fn a_tiny_picture_is_a_line_of_signs() {
         let (whose, cells) = signs("A =x.M");
-        assert_eq!((whose, &*cells), ("A", &[Sign::Well, Sign::Down, Sign::Empty, Sign::Letter('M')][..]));
+        assert_eq!(
+            (whose, &*cells),
+            ("A", &[PictureCell::Well, PictureCell::Down, PictureCell::Empty, PictureCell::Letter('M')][..])
+        );
     }
 }

@@ -1,11 +1,35 @@
 //! What helps visitors along: the words of the field, the ready scenarios by what people ask, and what comes next.
 
-mod find;
+mod catalog;
+mod demos;
 mod glossary;
-mod runs;
-mod ways;
+mod index;
 
-pub use find::Index;
-pub use glossary::{Glossary, Mark, SYSTEMS, Sign, Term, signs};
-pub use runs::{Observed, Runs, Shown, observe};
-pub use ways::{Question, Way, minutes, next, questions, search, way};
+pub use catalog::{CatalogEntry, Question, catalog_entry, minutes, next, questions, search};
+pub use demos::{Demo, DemoResult, Demos, observe};
+pub use glossary::{Glossary, PictureCell, SYSTEMS, Term, TermMatch, signs};
+pub use index::Index;
+
+/// Released names of items that have been renamed.
+mod compat {
+    #[doc(hidden)]
+    #[deprecated = "use `Demos`"]
+    pub type Runs = super::Demos;
+    #[doc(hidden)]
+    #[deprecated = "use `Demo`"]
+    pub type Shown = super::Demo;
+    #[doc(hidden)]
+    #[deprecated = "use `DemoResult`"]
+    pub type Observed = super::DemoResult;
+    #[doc(hidden)]
+    #[deprecated = "use `CatalogEntry`"]
+    pub type Way = super::CatalogEntry;
+    #[doc(hidden)]
+    #[deprecated = "use `TermMatch`"]
+    pub type Mark = super::TermMatch;
+    #[doc(hidden)]
+    pub use super::PictureCell as Sign;
+    #[doc(hidden)]
+    pub use super::catalog_entry as way;
+}
+pub use compat::*;

@@ -6,7 +6,7 @@ use ha_lab_engine::lesson::{Came, Question};
 use serde::{Deserialize, Serialize};
 
 use super::Drawing;
-use crate::entry::Entry;
+use crate::number_input::NumberInput;
 
 /// Most hands for one choice.
 pub const MOST_HANDS: u32 = 9_999;
@@ -68,7 +68,7 @@ impl Answers {
 
     /// So many hands for a choice, as typed: what is no number is none.
     pub fn count(&mut self, choice: usize, hands: &str) {
-        let hands = Entry::HANDS.read(hands).unwrap_or_default() as u32;
+        let hands = NumberInput::HANDS.read(hands).unwrap_or_default() as u32;
         if let Some(counted) = self.votes.last_mut().and_then(|vote| vote.get_mut(choice)) {
             *counted = hands;
         }

@@ -10,7 +10,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 use serde::{Deserialize, Serialize};
 
-use crate::entry::Entry;
+use crate::number_input::NumberInput;
 
 /// A lesson, and what of it is open.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -71,7 +71,7 @@ pub enum Edit {
 
 /// A question as it is kept, however unfinished.
 #[derive(Serialize, Deserialize)]
-struct KeptQuestion {
+struct StoredQuestion {
     ask: Text,
     choices: Vec<(Text, bool, Text)>,
     /// What the run answers, until when, and why.
@@ -81,9 +81,9 @@ struct KeptQuestion {
 
 /// A draft as it is kept: the lesson without its questions, which its reader might refuse, and they beside it.
 #[derive(Serialize, Deserialize)]
-struct Kept {
+struct StoredDraft {
     lesson: String,
-    questions: Vec<Option<KeptQuestion>>,
+    questions: Vec<Option<StoredQuestion>>,
 }
 
 /// After so long the run answers where no later step says when.
@@ -236,7 +236,7 @@ impl Draft {
             Edit::After(at, typed) => {
                 let now = self.lesson.steps.get(at).map_or(SimTime::ZERO, |step| step.moment.session.now);
                 let forecast = self.question(at).and_then(|question| question.forecast.as_mut());
-                if let (Some(forecast), Some(us)) = (forecast, Entry::WAIT.read(&typed)) {
+                if let (Some(forecast), Some(us)) = (forecast, NumberInput::WAIT.read(&typed)) {
                     forecast.until = now.after(us);
                 }
             }
@@ -275,18 +275,18 @@ impl Draft {
             let Question { ask, choices, forecast } = step.question.take()?;
             let choices = choices.into_iter().map(|Choice { text, right, why }| (text, right, why)).collect();
             let forecast = forecast.map(|Forecast { of, until, why }| (of, until.us(), why));
-            Some(KeptQuestion { ask, choices, forecast })
+            Some(StoredQuestion { ask, choices, forecast })
         });
         let questions = questions.collect();
-        serde_json::to_string(&Kept { lesson: lesson.to_json(), questions }).expect("texts can be written")
+        serde_json::to_string(&StoredDraft { lesson: lesson.to_json(), questions }).expect("texts can be written")
     }
 
     /// What was kept; none if it cannot be read.
     pub fn from_text(text: &str) -> Option<Self> {
-        let Kept { lesson, questions } = ha_lab_engine::scenario::read_back(text).ok()?;
+        let StoredDraft { lesson, questions } = ha_lab_engine::scenario::read_back(text).ok()?;
         let mut lesson = Lesson::parse(&lesson).ok()?;
         for (step, question) in lesson.steps.iter_mut().zip(questions) {
-            step.question = question.map(|KeptQuestion { ask, choices, forecast }| {
+            step.question = question.map(|StoredQuestion { ask, choices, forecast }| {
                 let choices = choices.into_iter().map(|(text, right, why)| Choice { text, right, why }).collect();
                 let forecast = forecast.map(|(of, us, why)| Forecast { of, until: SimTime::from_us(us), why });
                 Question { ask, choices, forecast }
@@ -303,7 +303,7 @@ mod tests {
     use ha_lab_sim::SimTime;
 
     use super::*;
-    use crate::lesson::Gap;
+    use crate::lesson::MissingPart;
 
     fn text(text: &str) -> String {
         text.to_owned()
@@ -341,14 +341,18 @@ mod tests {
         draft.edit(Edit::MoreChoices(0));
         draft.edit(Edit::Type(Field::Choice(0, 2), Lang::En, text("B")));
         assert!(!draft.problems().is_empty());
-        assert_eq!(Gap::all(&draft.lesson), [Gap::Choice(0, 0), Gap::Choice(0, 1), Gap::Right(0)], "each is named");
+        assert_eq!(
+            MissingPart::all(&draft.lesson),
+            [MissingPart::Choice(0, 0), MissingPart::Choice(0, 1), MissingPart::Right(0)],
+            "each is named"
+        );
         let kept = Draft::from_text(&draft.to_text()).expect("it was kept");
         assert_eq!(kept.lesson, draft.lesson);
         for (choice, answer) in ["A", "C"].iter().enumerate() {
             draft.edit(Edit::Type(Field::Choice(0, choice), Lang::En, text(answer)));
         }
         draft.edit(Edit::Right(0, 2));
-        assert_eq!((draft.problems(), Gap::all(&draft.lesson)), (vec![], vec![]));
+        assert_eq!((draft.problems(), MissingPart::all(&draft.lesson)), (vec![], vec![]));
     }
 
     #[test]
@@ -362,12 +366,12 @@ mod tests {
         draft.edit(Edit::Foresee(1, Some(Foreseen::Availability)));
         draft.edit(Edit::Type(Field::Ask(1), Lang::En, text("How long?")));
         draft.edit(Edit::After(1, text("12")));
-        assert_eq!((draft.problems(), Gap::all(&draft.lesson)), (vec![], vec![]));
+        assert_eq!((draft.problems(), MissingPart::all(&draft.lesson)), (vec![], vec![]));
         let until = |step: &Step| step.forecast().map(|forecast| forecast.until.us());
         assert_eq!(draft.lesson.steps.iter().map(until).collect::<Vec<_>>(), [Some(9_000_000), Some(21_000_000)]);
         assert_eq!(Draft::from_text(&draft.to_text()).expect("it was kept").lesson, draft.lesson);
         draft.edit(Edit::Foresee(0, None));
-        assert_eq!(Gap::all(&draft.lesson).len(), 3, "now there are answers to write");
+        assert_eq!(MissingPart::all(&draft.lesson).len(), 3, "now there are answers to write");
     }
 
     #[test]

@@ -8,7 +8,7 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Ledger;
 use serde::{Deserialize, Serialize};
 
-use crate::entry::Entry;
+use crate::number_input::NumberInput;
 
 /// Most columns of a drawing: a key for each must not be too many.
 const MOST: u64 = 40;
@@ -48,7 +48,7 @@ pub struct Drawing {
 
 /// What the pen does. Places are shares of the paper, from the left and from below.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Pen {
+pub enum PenInput {
     /// It is put down.
     Down(f64, f64),
     /// It is drawn to here.
@@ -138,38 +138,38 @@ impl Drawing {
     }
 
     /// Does something with the pen.
-    pub fn draw(&mut self, pen: Pen, grid: &Grid) {
+    pub fn draw(&mut self, pen: PenInput, grid: &Grid) {
         let last = self.heights.len() - 1;
         match pen {
-            Pen::Down(x, y) => {
+            PenInput::Down(x, y) => {
                 self.at = self.column(x);
                 self.put(self.at, height(y));
             }
-            Pen::Drag(x, y) => self.line_to(self.column(x), height(y)),
-            Pen::Up => {}
-            Pen::Step(on) => {
+            PenInput::Drag(x, y) => self.line_to(self.column(x), height(y)),
+            PenInput::Up => {}
+            PenInput::Step(on) => {
                 self.at = if on { (self.at + 1).min(last) } else { self.at.saturating_sub(1) };
                 self.reach = self.reach.max(self.at);
             }
-            Pen::End(last_one) => self.at = if last_one { last } else { 0 },
-            Pen::Lift(up) => {
+            PenInput::End(last_one) => self.at = if last_one { last } else { 0 },
+            PenInput::Lift(up) => {
                 let here = self.heights[self.at];
                 self.put(self.at, if up { (here + LIFT).min(100) } else { here.saturating_sub(LIFT) });
             }
-            Pen::After(typed) => {
+            PenInput::After(typed) => {
                 let (_, lasts) = self.outage(grid).unwrap_or((0, grid.step_us));
-                if let Some(after) = Entry::TIME.read(&typed) {
+                if let Some(after) = NumberInput::TIME.read(&typed) {
                     self.put_outage((after, lasts), grid);
                 }
             }
-            Pen::For(typed) => {
+            PenInput::For(typed) => {
                 let (after, _) = self.outage(grid).unwrap_or((0, 0));
-                if let Some(lasts) = Entry::TIME.read(&typed) {
+                if let Some(lasts) = NumberInput::TIME.read(&typed) {
                     self.put_outage((after, lasts), grid);
                 }
             }
-            Pen::Left(typed) => {
-                let percent = Entry::PERCENT.read(&typed).map(|percent| percent as u8);
+            PenInput::Left(typed) => {
+                let percent = NumberInput::PERCENT.read(&typed).map(|percent| percent as u8);
                 if let (Some(percent), Some(Dip { least, .. })) = (percent, self.curve(grid).dip()) {
                     let is_low = |height: &&mut u8| u16::from(**height) * 10 == least;
                     self.heights.iter_mut().filter(is_low).for_each(|height| *height = percent);
@@ -269,26 +269,26 @@ mod tests {
     #[test]
     fn a_quick_hand_leaves_no_gaps_and_the_line_goes_on_to_the_end() {
         let (grid, mut drawing) = (grid(), Drawing::new(&grid(), 1_000));
-        drawing.draw(Pen::Down(0.0, 0.97), &grid);
-        drawing.draw(Pen::Drag(0.15, 1.0), &grid);
-        drawing.draw(Pen::Drag(0.17, 0.03), &grid);
+        drawing.draw(PenInput::Down(0.0, 0.97), &grid);
+        drawing.draw(PenInput::Drag(0.15, 1.0), &grid);
+        drawing.draw(PenInput::Drag(0.17, 0.03), &grid);
         assert_eq!(drawing.outage(&grid), Some((5_000_000, 26_000_000)), "nobody has drawn that it ends");
-        drawing.draw(Pen::Drag(0.5, 0.0), &grid);
-        drawing.draw(Pen::Drag(0.52, 1.0), &grid);
+        drawing.draw(PenInput::Drag(0.5, 0.0), &grid);
+        drawing.draw(PenInput::Drag(0.52, 1.0), &grid);
         assert_eq!(drawing.outage(&grid), Some((5_000_000, 11_000_000)));
         assert!(drawing.fits(&grid) && drawing.drawn() < 0.6);
-        drawing.draw(Pen::Drag(-3.0, 7.0), &grid);
+        drawing.draw(PenInput::Drag(-3.0, 7.0), &grid);
         assert!(drawing.fits(&grid), "a pen that leaves the paper stays at its edge");
     }
 
     #[test]
     fn keys_draw_what_a_hand_can_draw() {
         let (grid, mut drawing) = (grid(), Drawing::new(&grid(), 1_000));
-        let mut press = |pen: Pen, times: usize| (0..times).for_each(|_| drawing.draw(pen.clone(), &grid));
-        press(Pen::Step(true), 2);
-        press(Pen::Lift(false), 10);
-        press(Pen::Step(true), 12);
-        press(Pen::Lift(true), 11);
+        let mut press = |pen: PenInput, times: usize| (0..times).for_each(|_| drawing.draw(pen.clone(), &grid));
+        press(PenInput::Step(true), 2);
+        press(PenInput::Lift(false), 10);
+        press(PenInput::Step(true), 12);
+        press(PenInput::Lift(true), 11);
         assert_eq!(drawing.outage(&grid), Some((2_000_000, 12_000_000)));
         assert_eq!(drawing.pen(&grid), (14_000_000, 100));
     }
@@ -296,16 +296,16 @@ mod tests {
     #[test]
     fn an_outage_can_be_typed() {
         let (grid, mut drawing) = (grid(), Drawing::new(&grid(), 1_000));
-        drawing.draw(Pen::For("12".to_owned()), &grid);
-        drawing.draw(Pen::After(" 1,2 ".to_owned()), &grid);
+        drawing.draw(PenInput::For("12".to_owned()), &grid);
+        drawing.draw(PenInput::After(" 1,2 ".to_owned()), &grid);
         assert_eq!(drawing.outage(&grid), Some((1_000_000, 12_000_000)));
-        drawing.draw(Pen::For("a while".to_owned()), &grid);
+        drawing.draw(PenInput::For("a while".to_owned()), &grid);
         assert_eq!(drawing.outage(&grid), Some((1_000_000, 12_000_000)), "what is no time changes nothing");
-        drawing.draw(Pen::Left("67".to_owned()), &grid);
+        drawing.draw(PenInput::Left("67".to_owned()), &grid);
         assert_eq!((drawing.outage(&grid), drawing.left(&grid)), (Some((1_000_000, 12_000_000)), Some(67)));
-        drawing.draw(Pen::For("0".to_owned()), &grid);
+        drawing.draw(PenInput::For("0".to_owned()), &grid);
         assert_eq!(drawing.outage(&grid), None);
-        drawing.draw(Pen::For("500".to_owned()), &grid);
+        drawing.draw(PenInput::For("500".to_owned()), &grid);
         assert_eq!(drawing.outage(&grid), Some((0, 31_000_000)), "it ends with the paper");
     }
 }

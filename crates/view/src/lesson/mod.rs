@@ -1,28 +1,28 @@
 //! Lessons, as far as they need no browser: how one is played, what a class answers, how one is made, and what the window in
 //! the hall and the lecturer's tell each other.
 
-mod address;
 mod answers;
 mod course;
 mod draft;
 mod drawing;
-mod gap;
-mod playing;
+mod markdown;
+mod missing;
+mod playback;
 pub mod program;
-mod said;
-mod words;
+mod sync;
+mod url;
 
-pub use address::address;
 pub use answers::{Advice, Answers, MOST_HANDS};
 pub use course::{Chapter, chapters};
 pub use draft::{Draft, Edit, Field};
-pub use drawing::{Drawing, Grid, Pen, curve_of};
-pub use gap::Gap;
+pub use drawing::{Drawing, Grid, PenInput, curve_of};
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::Lang;
-pub use playing::{Move, Playing, Progress};
-pub use said::{Beat, Here, Operation, Remedy, Said, Speed, Watch, Whole};
-pub use words::{Line, Piece, lines};
+pub use markdown::{Line, Span, lines};
+pub use missing::MissingPart;
+pub use playback::{Move, Playback, Progress};
+pub use sync::{Correction, Heartbeat, Operation, Position, Speed, SyncMessage, SyncMonitor, SyncState};
+pub use url::address;
 
 /// The letter of a choice.
 pub fn letter(choice: usize) -> char {
@@ -37,3 +37,33 @@ pub fn either(lang: Lang, text: &Text) -> &str {
     };
     if first.trim().is_empty() { second } else { first }
 }
+
+/// Released names of items that have been renamed.
+mod compat {
+    #[doc(hidden)]
+    #[deprecated = "use `Playback`"]
+    pub type Playing = super::Playback;
+    #[doc(hidden)]
+    pub use super::SyncMessage as Said;
+    #[doc(hidden)]
+    #[deprecated = "use `Heartbeat`"]
+    pub type Beat = super::Heartbeat;
+    #[doc(hidden)]
+    #[deprecated = "use `Position`"]
+    pub type Here = super::Position;
+    #[doc(hidden)]
+    #[deprecated = "use `SyncState`"]
+    pub type Whole = super::SyncState;
+    #[doc(hidden)]
+    pub use super::Correction as Remedy;
+    #[doc(hidden)]
+    #[deprecated = "use `SyncMonitor`"]
+    pub type Watch = super::SyncMonitor;
+    #[doc(hidden)]
+    pub use super::MissingPart as Gap;
+    #[doc(hidden)]
+    pub use super::PenInput as Pen;
+    #[doc(hidden)]
+    pub use super::Span as Piece;
+}
+pub use compat::*;

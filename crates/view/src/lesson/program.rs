@@ -10,7 +10,7 @@ use ha_lab_text::Doing;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-use super::words::{Line, lines};
+use super::markdown::{Line, lines};
 use crate::nodes;
 
 /// Simulated time between two looks.

@@ -1,13 +1,13 @@
 //! Words in the picture: none covers another, and what comes first is kept.
 
-use super::brush::Brush;
-use crate::figure::{Type, fitting, width};
+use super::painter::Painter;
+use crate::figure::{TextStyle, truncate, width};
 use crate::{Point, Rect};
 
 /// A text that has found its place.
 struct Label {
     at: Point,
-    of: Type,
+    of: TextStyle,
     text: String,
     rect: Rect,
 }
@@ -29,13 +29,13 @@ impl Labels {
     }
 
     /// Puts a text there if there is room for it, or for its beginning.
-    pub fn put(&mut self, at: Point, of: Type, text: &str, room: f64) {
+    pub fn put(&mut self, at: Point, of: TextStyle, text: &str, room: f64) {
         if self.all.len() >= MOST || !(4.0..self.height + 10.0).contains(&at.y) {
             return;
         }
         let ends = of.anchor == "end";
         let edge = if ends { at.x } else { self.width - 4.0 - at.x };
-        let short = fitting(text, room.min(edge), of);
+        let short = truncate(text, room.min(edge), of);
         let w = width(&short, of);
         // Less than a few letters say nothing.
         if short.is_empty() || short != text && w < 3.0 * of.size {
@@ -49,7 +49,7 @@ impl Labels {
     }
 
     /// Writes them, each on a ground of its own.
-    pub fn write(&self, brush: &mut impl Brush) {
+    pub fn write(&self, brush: &mut impl Painter) {
         for Label { at, of, text, rect } in &self.all {
             brush.fill(*rect, "--surface", 0.78);
             brush.text(*at, *of, text);

@@ -7,46 +7,46 @@
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::Scenario;
 //! use ha_lab_sim::SimTime;
-//! use ha_lab_view::spacetime::{Family, Spacetime};
+//! use ha_lab_view::spacetime::{Category, Spacetime};
 //!
 //! let mut player = Player::new(Scenario::default());
 //! player.seek(SimTime::from_us(5_000_000));
 //! let mut diagram = Spacetime::new(&player, 800.0, 500.0);
 //! diagram.follow(&player);
-//! let heartbeat = diagram.tape.messages().find(|message| message.family == Family::Pulse).expect("a master has a pulse");
+//! let heartbeat = diagram.tape.messages().find(|message| message.family == Category::Pulse).expect("a master has a pulse");
 //! assert!(diagram.y(heartbeat.end, 0) > diagram.y(heartbeat.left, 0), "what arrives later stands further down");
 //! ```
 
 mod axis;
-mod brush;
-mod draw;
-mod hit;
+mod hit_test;
+mod key_events;
 mod labels;
 mod lanes;
+mod message_log;
+mod painter;
 mod phrase;
+mod render;
 mod rows;
 mod search;
-mod spells;
-mod tape;
-mod turns;
-mod words;
+mod state_history;
+mod suggestions;
 
 #[cfg(test)]
 mod tests;
 
 pub use axis::{Axis, Spacing, tick_name, ticks};
-pub use brush::{Brush, Ink};
-pub use draw::{Drawing, Seen, colour};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
-pub use hit::Hit;
+pub use hit_test::Hit;
+pub use key_events::{EventKind, Location};
 pub use lanes::Lanes;
+pub use message_log::{Category, Delivery, Message, MessageEnd, MessageLog, find_event};
+pub use painter::{Painter, Stroke};
+pub use render::{RenderStats, Renderer, colour};
 pub use rows::{FORGOTTEN, Row, Rows};
-pub use search::{Moment, Piece, Query, Question, What, pieces};
-pub use spells::{Being, Spell, Spells};
-pub use tape::{End, Family, Fate, Message, Tape, told};
-pub use turns::{Turn, Where};
-pub use words::{Suggestion, family, piece};
+pub use search::{EventRef, ExampleQuery, Filter, Query, Subject, pieces};
+pub use state_history::{LaneState, StateHistory, StateSpan};
+pub use suggestions::{Suggestion, family, piece};
 
 /// What is in sight at first, in microseconds of who watches.
 const IN_SIGHT_US: Micros = 16_000_000;
@@ -55,22 +55,22 @@ const IN_SIGHT_US: Micros = 16_000_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Folds {
     /// By family. What did not arrive as it should is shown all the same, unless it is the probe's.
-    pub away: [bool; Family::ALL.len()],
+    pub away: [bool; Category::ALL.len()],
     /// Stretches of events, by their numbers, in which nothing is.
     pub open: Vec<(u64, u64)>,
 }
 
 impl Default for Folds {
     fn default() -> Self {
-        Self { away: Family::ALL.map(|family| matches!(family, Family::Pulse | Family::Probe)), open: Vec::new() }
+        Self { away: Category::ALL.map(|family| matches!(family, Category::Pulse | Category::Probe)), open: Vec::new() }
     }
 }
 
 impl Folds {
     /// Whether a message of this family is shown, with an end in event number `order`.
-    pub fn shows(&self, family: Family, odd: bool, order: u64) -> bool {
+    pub fn shows(&self, family: Category, odd: bool, order: u64) -> bool {
         !self.away[family as usize]
-            || odd && family != Family::Probe
+            || odd && family != Category::Probe
             || self.open.iter().any(|(from, to)| (*from..=*to).contains(&order))
     }
 }
@@ -79,9 +79,9 @@ impl Folds {
 #[derive(Clone, Debug)]
 pub struct Spacetime {
     /// The messages.
-    pub tape: Tape,
+    pub tape: MessageLog,
     /// What the machines were.
-    pub spells: Spells,
+    pub spells: StateHistory,
     /// Where they stand.
     pub lanes: Lanes,
     /// What is in sight.
@@ -106,8 +106,8 @@ impl Spacetime {
         let speed = u64::from(player.scenario().view.speed_permille);
         let axis = Axis::new((IN_SIGHT_US * speed / 1_000).max(1_000), height);
         Self {
-            tape: Tape::default(),
-            spells: Spells::default(),
+            tape: MessageLog::default(),
+            spells: StateHistory::default(),
             lanes: Lanes::new(&player.world().config().layout, width),
             axis,
             folds: Folds::default(),
@@ -247,3 +247,52 @@ impl Spacetime {
             || !self.query.is_empty() && self.query.finds(message)
     }
 }
+
+/// Released names of items that have been renamed.
+mod compat {
+    #[doc(hidden)]
+    pub use super::Painter as Brush;
+    #[doc(hidden)]
+    #[deprecated = "use `Stroke`"]
+    pub type Ink = super::Stroke;
+    #[doc(hidden)]
+    #[deprecated = "use `Renderer`"]
+    pub type Drawing<'a> = super::Renderer<'a>;
+    #[doc(hidden)]
+    #[deprecated = "use `RenderStats`"]
+    pub type Seen = super::RenderStats;
+    #[doc(hidden)]
+    #[deprecated = "use `StateHistory`"]
+    pub type Spells = super::StateHistory;
+    #[doc(hidden)]
+    #[deprecated = "use `StateSpan`"]
+    pub type Spell = super::StateSpan;
+    #[doc(hidden)]
+    pub use super::LaneState as Being;
+    #[doc(hidden)]
+    #[deprecated = "use `MessageLog`"]
+    pub type Tape = super::MessageLog;
+    #[doc(hidden)]
+    pub use super::Category as Family;
+    #[doc(hidden)]
+    pub use super::Delivery as Fate;
+    #[doc(hidden)]
+    #[deprecated = "use `MessageEnd`"]
+    pub type End = super::MessageEnd;
+    #[doc(hidden)]
+    pub use super::EventKind as Turn;
+    #[doc(hidden)]
+    pub use super::Location as Where;
+    #[doc(hidden)]
+    #[deprecated = "use `EventRef`"]
+    pub type Moment = super::EventRef;
+    #[doc(hidden)]
+    pub use super::ExampleQuery as Question;
+    #[doc(hidden)]
+    pub use super::Filter as Piece;
+    #[doc(hidden)]
+    pub use super::Subject as What;
+    #[doc(hidden)]
+    pub use super::find_event as told;
+}
+pub use compat::*;

@@ -6,7 +6,7 @@ use std::mem::discriminant;
 
 use ha_lab_systems::sort;
 
-use super::search::Piece;
+use super::search::Filter;
 
 /// A longer phrase is no question.
 const MOST_WORDS: usize = 32;
@@ -72,7 +72,7 @@ pub fn fits(typed: &str, text: &str) -> bool {
 }
 
 /// The ways to read a phrase as several of these named parts, the closest first: each a list of their numbers.
-pub fn readings(typed: &str, parts: &[(Piece, String)]) -> Vec<Vec<usize>> {
+pub fn readings(typed: &str, parts: &[(Filter, String)]) -> Vec<Vec<usize>> {
     let typed = words_typed(typed);
     if typed.len() > MOST_WORDS {
         return Vec::new();
@@ -91,7 +91,7 @@ pub fn readings(typed: &str, parts: &[(Piece, String)]) -> Vec<Vec<usize>> {
                 // Each word of a name serves once.
                 let mut left: Vec<&String> = names[part].iter().collect();
                 // Most words stand in the name of some moment: it is meant only with "before" or "after".
-                let mut is_meant = !matches!(parts[part].0, Piece::After(_) | Piece::Before(_));
+                let mut is_meant = !matches!(parts[part].0, Filter::After(_) | Filter::Before(_));
                 for (at, word) in typed.iter().enumerate().skip(from) {
                     let Some(place) = left.iter().position(|name| begins(word, name)) else { break };
                     is_meant |= ["after", "before", "后", "前"].contains(&left.remove(place).as_str());

@@ -4,8 +4,8 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::SimTime;
 
 use super::Folds;
-use super::tape::Tape;
-use super::turns::Turn;
+use super::key_events::EventKind;
+use super::message_log::MessageLog;
 
 /// A row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,10 +29,10 @@ pub struct Rows(Vec<Row>);
 
 impl Rows {
     /// Counts them anew.
-    pub fn fill(&mut self, player: &Player, tape: &Tape, folds: &Folds) {
+    pub fn fill(&mut self, player: &Player, tape: &MessageLog, folds: &Folds) {
         self.0.clear();
         let turns = player.story().iter().chain(player.story_ahead());
-        let mut turns = turns.filter(|told| Turn::of(told.at, &told.event).is_some()).peekable();
+        let mut turns = turns.filter(|told| EventKind::of(told.at, &told.event).is_some()).peekable();
         let first = tape.first();
         if first > 0 {
             while let Some(told) = turns.next_if(|told| told.order < first) {

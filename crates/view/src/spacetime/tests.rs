@@ -1,7 +1,7 @@
 //! Everything that the diagram shows happened, where and when it stands there; and what happened is there.
 
+mod consistency;
 mod phrases;
-mod pictures;
 
 use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, presets};
 use ha_lab_sim::{Event, Status};
@@ -11,7 +11,7 @@ use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_text::{Lang, Names};
 
 use super::*;
-use crate::figure::Type;
+use crate::figure::TextStyle;
 use crate::{Mark, Point, Rect};
 
 const WIDTH: f64 = 880.0;
@@ -19,7 +19,7 @@ const HEIGHT: f64 = 460.0;
 
 /// Draws nothing and remembers everything.
 #[derive(Default)]
-struct Notebook {
+struct Recorder {
     marks: Vec<(Point, Mark)>,
     crosses: Vec<Point>,
     fills: Vec<(Rect, &'static str)>,
@@ -27,8 +27,8 @@ struct Notebook {
     texts: Vec<String>,
 }
 
-impl Brush for Notebook {
-    fn lines(&mut self, lines: &[(Point, Point)], _: Ink) {
+impl Painter for Recorder {
+    fn lines(&mut self, lines: &[(Point, Point)], _: Stroke) {
         self.lines.extend(lines);
     }
     fn fill(&mut self, rect: Rect, colour: &'static str, _: f64) {
@@ -40,7 +40,7 @@ impl Brush for Notebook {
     fn cross(&mut self, at: Point, _: f64) {
         self.crosses.push(at);
     }
-    fn text(&mut self, _: Point, _: Type, text: &str) {
+    fn text(&mut self, _: Point, _: TextStyle, text: &str) {
         self.texts.push(text.to_owned());
     }
 }
@@ -55,10 +55,10 @@ fn open(player: &Player) -> Spacetime {
     diagram
 }
 
-fn drawn(player: &Player, it: &Spacetime) -> (Notebook, Seen) {
+fn drawn(player: &Player, it: &Spacetime) -> (Recorder, RenderStats) {
     let names = Names::in_scenario(player.scenario(), player.world().config());
-    let mut notebook = Notebook::default();
-    let drawing = Drawing { it, player, names: &names, lang: Lang::En, chosen: None, lit: &[] };
+    let mut notebook = Recorder::default();
+    let drawing = Renderer { it, player, names: &names, lang: Lang::En, chosen: None, lit: &[] };
     let seen = drawing.draw(&mut notebook);
     (notebook, seen)
 }
@@ -86,7 +86,7 @@ fn a_message_leaves_one_lane_when_it_is_sent_and_reaches_the_other_when_it_arriv
     for told in player.wire() {
         let Event::Arrived { id, from, to, .. } = told.event else { continue };
         let message = diagram.tape.messages().find(|message| message.id == id).expect("every message is a line");
-        assert_eq!((message.from, message.to, message.end, message.fate), (from, to, told.at, Fate::Arrived));
+        assert_eq!((message.from, message.to, message.end, message.fate), (from, to, told.at, Delivery::Arrived));
         let (start, end) = diagram.line(&player, message).unwrap();
         assert!((start.x - diagram.lanes.x(from)).abs() < 1e-9 && (end.x - diagram.lanes.x(to)).abs() < 1e-9);
         assert!(start.y < end.y && (end.y - diagram.axis.y(told.at.us() as f64)).abs() < 1e-9);
@@ -101,21 +101,21 @@ fn heartbeats_that_arrived_are_folded_away_and_counted_and_lost_ones_stay() {
     let mut diagram = open(&player);
     let end = diagram.end();
     diagram.axis.fit(end);
-    let pulses = || diagram.tape.messages().filter(|message| message.family == Family::Pulse);
-    let lost = pulses().filter(|message| matches!(message.fate, Fate::Lost(_))).count();
+    let pulses = || diagram.tape.messages().filter(|message| message.family == Category::Pulse);
+    let lost = pulses().filter(|message| matches!(message.fate, Delivery::Lost(_))).count();
     assert!(lost > 0, "nobody answers where the old master was");
     assert!(pulses().all(|message| diagram.shows(message) == message.is_odd()));
     let (_, seen) = drawn(&player, &diagram);
-    assert_eq!(seen.folded[Family::Pulse as usize] as usize, pulses().count() - lost);
-    diagram.folds.away[Family::Pulse as usize] = false;
+    assert_eq!(seen.folded[Category::Pulse as usize] as usize, pulses().count() - lost);
+    diagram.folds.away[Category::Pulse as usize] = false;
     let (_, all) = drawn(&player, &diagram);
-    assert_eq!(all.folded[Family::Pulse as usize], 0);
-    assert_eq!(all.shown, seen.shown + seen.folded[Family::Pulse as usize]);
+    assert_eq!(all.folded[Category::Pulse as usize], 0);
+    assert_eq!(all.shown, seen.shown + seen.folded[Category::Pulse as usize]);
 }
 
 /// All messages, but not whose replication they are: that is read from the logs of the moment.
 fn lines(diagram: &Spacetime) -> Vec<Message> {
-    diagram.tape.messages().map(|message| Message { family: Family::Request, ..*message }).collect()
+    diagram.tape.messages().map(|message| Message { family: Category::Request, ..*message }).collect()
 }
 
 #[test]
@@ -161,16 +161,16 @@ fn a_bar_says_what_its_machine_is() {
                     process.role() == Role::Leader || process.data_nodes().any(|node| node.as_master().is_some())
                 });
                 let expected = match real.status() {
-                    Status::Down | Status::Crashed => Being::Down,
-                    Status::Frozen => Being::Frozen,
-                    Status::Starting | Status::Booting => Being::Starts,
-                    Status::Up if leads => Being::Leads,
-                    Status::Up => Being::Serves,
+                    Status::Down | Status::Crashed => LaneState::Down,
+                    Status::Frozen => LaneState::Frozen,
+                    Status::Starting | Status::Booting => LaneState::Starts,
+                    Status::Up if leads => LaneState::Leads,
+                    Status::Up => LaneState::Serves,
                 };
                 let shown = diagram.spells.at(*machine, player.now());
                 // Between its roles a machine can be many things.
                 let is_right = match shown {
-                    Some(Being::Serves | Being::Seeks | Being::Helps) => expected == Being::Serves,
+                    Some(LaneState::Serves | LaneState::Seeks | LaneState::Helps) => expected == LaneState::Serves,
                     other => other == Some(expected),
                 };
                 if !is_right {
@@ -193,7 +193,7 @@ fn rows_follow_the_order_of_events_and_fold_what_is_not_shown() {
     assert!(rows.windows(2).all(|two| two[0].last < two[1].order), "in order");
     assert!(rows.windows(2).all(|two| two[0].folded == 0 || two[1].folded == 0), "one fold, not two in a row");
     let shown = diagram.tape.messages().filter(|message| diagram.shows(message));
-    for message in shown.filter(|message| message.fate == Fate::Arrived) {
+    for message in shown.filter(|message| message.fate == Delivery::Arrived) {
         let (start, end) = diagram.line(&player, message).unwrap();
         assert!(start.y < end.y, "a message arrives below its beginning");
     }
@@ -220,12 +220,12 @@ fn whoever_points_at_a_message_or_a_mark_means_it() {
     let x = diagram.lanes.x(promoted.event.machine().unwrap());
     let spot = Point::new(x, diagram.y(promoted.at, promoted.order));
     let hit = diagram.hit(&player, spot);
-    assert_eq!(hit, Some(Hit::Event(promoted.order)), "{:?}", hit.map(|_| told(&player, promoted.order)));
+    assert_eq!(hit, Some(Hit::Event(promoted.order)), "{:?}", hit.map(|_| find_event(&player, promoted.order)));
     let mut found = 0;
     diagram.axis.per_px = 6_000.0;
     diagram.axis.top = promoted.at.us() as f64 - 600_000.0;
     let (from, until) = diagram.in_sight();
-    for message in diagram.tape.messages().filter(|it| diagram.shows(it) && it.fate == Fate::Arrived) {
+    for message in diagram.tape.messages().filter(|it| diagram.shows(it) && it.fate == Delivery::Arrived) {
         if message.left < from || message.end > until {
             continue;
         }
@@ -252,7 +252,7 @@ fn the_arrow_keys_reach_every_shown_event_once() {
         .filter(|order| *order > 0)
         .collect();
     assert!(back.iter().rev().eq(&all));
-    let sent = diagram.tape.messages().find(|it| it.fate == Fate::Arrived).unwrap();
+    let sent = diagram.tape.messages().find(|it| it.fate == Delivery::Arrived).unwrap();
     let (start, end) = (sent.sent.unwrap().1, sent.ended.unwrap());
     assert_eq!(
         (diagram.other_end(&player, start, true), diagram.other_end(&player, end, false)),
@@ -266,7 +266,7 @@ fn every_vote_for_c() {
     player.seek(at(20_000));
     let mut diagram = open(&player);
     let voted = diagram.tape.messages().find(|it| it.brief.kind == Kind::VoteGranted).expect("somebody is elected").to;
-    diagram.ask(&player, Query::default().with(Piece::What(What::VoteFor(voted))));
+    diagram.ask(&player, Query::default().with(Filter::What(Subject::VoteFor(voted))));
     let is_meant = |it: &&Message| it.brief.kind == Kind::VoteGranted && it.to == voted;
     assert_eq!(diagram.finds.len(), diagram.tape.messages().filter(is_meant).count());
     assert!(diagram.finds.iter().all(|order| is_meant(&diagram.tape.about(&player, *order).unwrap())));
@@ -286,8 +286,8 @@ fn what_reached_the_old_master_after_its_lease_ran_out() {
         .find(|player| player.story().iter().any(|told| is_lost(&told.event)));
     let player = player.expect("a ready scenario is about leases");
     let mut diagram = open(&player);
-    let question = Question::ready(&player, &diagram.tape)[0];
-    let Question::AfterLease(whom, moment) = question else { panic!("{question:?}") };
+    let question = ExampleQuery::ready(&player, &diagram.tape)[0];
+    let ExampleQuery::AfterLease(whom, moment) = question else { panic!("{question:?}") };
     diagram.ask(&player, question.query());
     for order in &diagram.finds {
         let message = diagram.tape.about(&player, *order).unwrap();

@@ -16,14 +16,14 @@ fn a_phrase_is_read_as_several_parts_in_both_languages() {
     let (player, diagram, names) = after_the_crash();
     let [a, b] = [0, 1].map(ha_lab_sim::MachineId::from_index);
     let down = player.story().iter().find(|told| matches!(told.event, Event::Machine { status: Status::Down, .. }));
-    let down = down.map(|told| Moment { at: told.at, order: told.order }).expect("A went down");
-    let heartbeats = Piece::What(What::Kind(Kind::Heartbeat));
+    let down = down.map(|told| EventRef { at: told.at, order: told.order }).expect("A went down");
+    let heartbeats = Filter::What(Subject::Kind(Kind::Heartbeat));
     for (english, chinese, meant) in [
-        ("lost heartbeats", "丢失的心跳", vec![heartbeats, Piece::Lost]),
-        ("Heartbeats from A to B", "A发出的发给B的心跳", vec![heartbeats, Piece::From(a), Piece::To(b)]),
-        ("what reached B after A went down?", "A宕机之后发给B的消息", vec![Piece::To(b), Piece::After(down)]),
-        ("to B after A is down", "A 宕机后发给 B", vec![Piece::To(b), Piece::After(down)]),
-        ("messages sent by A before A died", "A 宕机以前来自 A 的消息", vec![Piece::From(a), Piece::Before(down)]),
+        ("lost heartbeats", "丢失的心跳", vec![heartbeats, Filter::Lost]),
+        ("Heartbeats from A to B", "A发出的发给B的心跳", vec![heartbeats, Filter::From(a), Filter::To(b)]),
+        ("what reached B after A went down?", "A宕机之后发给B的消息", vec![Filter::To(b), Filter::After(down)]),
+        ("to B after A is down", "A 宕机后发给 B", vec![Filter::To(b), Filter::After(down)]),
+        ("messages sent by A before A died", "A 宕机以前来自 A 的消息", vec![Filter::From(a), Filter::Before(down)]),
     ] {
         for (typed, lang) in [(english, Lang::En), (chinese, Lang::Zh)] {
             let offered = diagram.suggest(typed, &player, lang, &names);

@@ -1,0 +1,234 @@
+//! Everything that can be done to a system by hand, as a list of buttons: which actions, on whom, how much.
+
+use ha_lab_engine::scenario::{Action, Target};
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::action::{ANY, Menu, Whom};
+use ha_lab_systems::ha::cluster::EnsembleConfig;
+use ha_lab_systems::ha::{Config, Layout};
+use ha_lab_text::{Dialect, Label, Lang, Names, action_label, choice_among};
+
+/// One kind of action and the amounts to choose from.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ActionButton {
+    /// What it is called, and what it does.
+    pub label: Label,
+    /// Each amount with its name; a single one needs no choice.
+    pub amounts: Vec<(String, Action)>,
+}
+
+impl ActionButton {
+    fn new(amounts: &[Action], lang: Lang, names: &Names) -> Option<Self> {
+        let label = *action_label(lang, amounts.first()?);
+        let name = |action: &Action| if amounts.len() > 1 { choice_among(lang, action, names) } else { String::new() };
+        Some(Self { label, amounts: amounts.iter().map(|action| (name(action), action.clone())).collect() })
+    }
+}
+
+/// Whether it makes sense to offer an action in a system, whoever it is for.
+pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
+    let (has_balancers, has_manager) = (!layout.balancers.is_empty(), !layout.members.is_empty());
+    match action {
+        Action::PoisonWrite => !layout.is_pool(),
+        Action::Switchover { .. } => layout.data.len() > 1 && !has_balancers,
+        Action::Promote { .. } => layout.data.len() > 1 && !has_balancers && !has_manager,
+        Action::Drain { .. } | Action::Ready { .. } => has_balancers,
+        Action::Join { .. } | Action::Leave { .. } => has_balancers && has_manager,
+        Action::AcceptLoss { .. } => has_manager,
+        _ => true,
+    }
+}
+
+/// The buttons for those of a menu's actions that are for whom they should be.
+fn acts(
+    menu: Menu,
+    layout: &Layout,
+    (lang, names): (Lang, &Names),
+    is_here: impl Fn(&Action, Whom<'_>) -> bool,
+) -> Vec<ActionButton> {
+    let is_it = |action: &Action| is_offered(action, layout) && is_here(action, action.clone().row(ANY, ANY).whom);
+    let entries = Action::listed(menu).into_iter().map(|(_, amounts)| amounts);
+    entries
+        .filter(|amounts| amounts.first().is_some_and(is_it))
+        .filter_map(|amounts| ActionButton::new(&amounts, lang, names))
+        .collect()
+}
+
+/// What can be done to one machine.
+pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<ActionButton> {
+    let on = Target::of(&config.layout, machine);
+    let menu = Menu { heir: Some(on), shards: config.shards(), ..Menu::of(on) };
+    acts(menu, &config.layout, (lang, &Names::PLAIN), |action, whom| match (action, whom) {
+        (Action::RestoreBackup { .. }, _) if config.nodes.backup.is_none() => false,
+        (Action::DatabaseCrash { .. }, _) if config.agent().is_none() => false,
+        // In an ensemble nobody leads by order.
+        (Action::Promote { .. }, _) if config.shape().has_ensemble() => false,
+        (Action::ForceNewCluster { .. }, _) if !config.ensemble().is_some_and(EnsembleConfig::is_like_etcd) => false,
+        (_, Whom::Machine(_)) => true,
+        (_, Whom::Node(_) | Whom::Shard(_) | Whom::Heir(Some(_))) => config.layout.data_index(machine).is_some(),
+        (_, Whom::Server(_)) => config.ensemble().is_some() && config.members().contains(&machine),
+        _ => false,
+    })
+}
+
+/// What can be done to the wires between two machines.
+pub fn between(layout: &Layout, from: MachineId, to: MachineId, names: &Names, lang: Lang) -> Vec<ActionButton> {
+    let menu = Menu { other: Target::of(layout, to), ..Menu::of(Target::of(layout, from)) };
+    acts(menu, layout, (lang, names), |_, whom| matches!(whom, Whom::Way(..) | Whom::Link(_)))
+}
+
+/// What can be done to the system as a whole.
+pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Vec<ActionButton> {
+    let menu = Menu { zones: zones as u8, ..Menu::of(Target::Master) };
+    let is_like_etcd = [Some(names.dialect), names.manager.map(|(dialect, _)| dialect)].contains(&Some(Dialect::Raft));
+    let mut acts = acts(menu, layout, (lang, names), |_, whom| {
+        is_like_etcd && matches!(whom, Whom::Manager)
+            || matches!(
+                whom,
+                Whom::Zone(_) | Whom::Network | Whom::Nodes | Whom::Clients | Whom::Client | Whom::Heir(None)
+            )
+    });
+    let a = lang.actions();
+    let sides = partitions(layout, names, lang);
+    if !sides.is_empty() {
+        acts.insert(0, ActionButton { label: a.partition, amounts: sides });
+    }
+    if !layout.members.is_empty() {
+        let action = Action::MachineCrash { on: Target::Leader };
+        acts.push(ActionButton { label: a.leader_crash, amounts: vec![(String::new(), action)] });
+    }
+    acts
+}
+
+/// Partitions worth trying: the master alone, the master with half of the clients, each node alone.
+fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action)> {
+    if layout.data.len() < 2 {
+        return Vec::new();
+    }
+    let master = lang.texts().target_master;
+    let rest = lang.texts().the_rest;
+    let others = |but: &[Target]| -> Vec<Target> {
+        let all = layout.parts().into_iter().map(|(machine, _)| Target::of(layout, machine));
+        all.filter(|target| !but.contains(target)).collect()
+    };
+    let mut sides = Vec::new();
+    // A role stands for a machine of the list, so the group of the others is left to who is not named.
+    if !layout.members.is_empty() {
+        let leader = ha_lab_text::target(lang, Target::Leader);
+        sides.push((format!("{leader} | {rest}"), vec![Target::Leader]));
+    }
+    if !layout.balancers.is_empty() {
+        sides.extend(
+            layout
+                .clients
+                .first()
+                .map(|site| (format!("{} | {rest}", names.name(lang, *site)), vec![Target::of(layout, *site)])),
+        );
+    } else if let Some(site) = layout.clients.first() {
+        let group = vec![Target::Master, Target::of(layout, *site)];
+        let name = format!("{master} + {} | {rest}", names.name(lang, *site));
+        sides.push((name, group));
+    }
+    if layout.balancers.is_empty() {
+        sides.push((format!("{master} | {rest}"), vec![Target::Master]));
+    }
+    for node in &layout.data {
+        sides.push((format!("{} | {rest}", names.name(lang, *node)), vec![Target::of(layout, *node)]));
+    }
+    sides
+        .into_iter()
+        .map(|(name, group)| {
+            // Who is not named belongs to the first group, which must not be empty: a client or helper that is on
+            // the other side anyway stands for all the rest.
+            let anchor = others(&group).into_iter().rev().find(|target| !matches!(target, Target::Node(_)));
+            let anchor = anchor.or_else(|| others(&group).into_iter().find(|target| !group.contains(target)));
+            (name, Action::Partition { groups: vec![anchor.into_iter().collect(), group] })
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::player::Player;
+    use ha_lab_engine::scenario::{Backup, MasterStandby, Router, Scenario, Setup, Stonith, Unable};
+    use ha_lab_systems::ha::action::Kind;
+
+    use super::*;
+
+    fn everything() -> Scenario {
+        let mut setup = MasterStandby { backup: Some(Backup::default()), ..MasterStandby::default() };
+        setup.fencing.stonith = Some(Stonith::default());
+        let mut scenario = Scenario { system: Setup::MasterStandby(setup), ..Scenario::default() };
+        scenario.network.zones = vec![vec![Target::Node(0)], vec![Target::Node(1)]];
+        scenario
+    }
+
+    fn all(scenario: &Scenario) -> Vec<ActionButton> {
+        let config = scenario.config(1);
+        let layout = &config.layout;
+        let names = Names::of(&config);
+        let mut acts = on_system(layout, scenario.network.zones.len(), &names, Lang::En);
+        for (machine, _) in layout.parts() {
+            acts.extend(on_machine(&config, machine, Lang::En));
+            if machine.index() > 0 {
+                acts.extend(between(layout, MachineId::from_index(0), machine, &names, Lang::En));
+            }
+        }
+        acts
+    }
+
+    #[test]
+    fn members_come_and_go_by_a_button() {
+        for manager in ["etcd", "zookeeper"] {
+            let text =
+                format!(r#"{{ "version": 1, "system": {{ "cluster": {{ "manager": {{ "{manager}": {{}} }} }} }} }}"#);
+            let scenario = ha_lab_engine::scenario::parse(&text).expect("it is valid");
+            let added = all(&scenario).iter().filter(|act| act.label == Lang::En.actions().add_member).count();
+            assert_eq!(added, 3, "{manager}");
+        }
+    }
+
+    #[test]
+    fn every_fault_has_a_button() {
+        let cluster =
+            ha_lab_engine::scenario::parse(r#"{ "version": 1, "system": { "cluster": {} } }"#).expect("it is valid");
+        let agent =
+            r#"{ "version": 1, "system": { "master_standby": { "decision": { "manager": { "agent": {} } } } } }"#;
+        let agent = ha_lab_engine::scenario::parse(agent).expect("it is valid");
+        let labels: Vec<_> = [everything(), cluster, agent].iter().flat_map(all).map(|act| act.label.name).collect();
+        for (_, amounts) in Action::listed(Menu { zones: 1, ..Menu::of(Target::Master) }) {
+            let Some(mut action) = amounts.into_iter().next() else { continue };
+            let label = action_label(Lang::En, &action).name;
+            assert!(labels.contains(&label) || action.row(ANY, ANY).kind == Kind::Order, "{label}");
+        }
+    }
+
+    #[test]
+    fn every_button_does_something_that_can_be_done() {
+        let of =
+            |text: &str| ha_lab_engine::scenario::parse(&format!(r#"{{ "version": 1, "system": {text} }}"#)).unwrap();
+        let cluster = of(r#"{ "cluster": { "data": { "workers": { "spares": 1 } } } }"#);
+        let managed = of(r#"{ "master_standby": { "decision": { "manager": {} } } }"#);
+        let pool = of(r#"{ "pool": {} }"#);
+        for scenario in [everything(), Scenario { router: Router::Vip, ..everything() }, cluster, managed, pool] {
+            let mut player = Player::new(scenario.clone());
+            player.seek(ha_lab_sim::SimTime::from_us(2_000_000));
+            for act in all(&scenario) {
+                for (name, action) in act.amounts {
+                    let done = player.clone().act(action);
+                    // Who is master or belongs to an ensemble, what is broken and what there is to restore is known when
+                    // the button is pressed, not when it is drawn. So is which shard has no owner.
+                    let too_early = matches!(
+                        done,
+                        Err(Unable::IsAMember(_)
+                            | Unable::ShardHasOwner(_)
+                            | Unable::CannotStandAlone(_)
+                            | Unable::IsMaster(_)
+                            | Unable::NoBackup(_)
+                            | Unable::SoAlready)
+                    );
+                    assert!(done.is_ok() || too_early, "{} {name}: {done:?}", act.label.name);
+                }
+            }
+        }
+    }
+}

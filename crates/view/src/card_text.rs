@@ -1,0 +1,340 @@
+//! What a node's card says: its badge, what it is doing, what stands below its bar, and what is odd about it. The page and
+//! still pictures draw the same words.
+//!
+//! The page shows the cards of a master and its standbys before the whole program is here: what they need asks for single
+//! texts, and the rest stays in functions of its own.
+
+use ha_lab_sim::{MachineId, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::config::Router;
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::pool::inspect::Standing as InPool;
+use ha_lab_text::{
+    Dialect, Doing, Lang, Membership, Names, cluster as say, doing, doing_briefly, pool, role, role_briefly, status,
+    text,
+};
+
+use super::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as Holder};
+use super::node_state::{Health, NodeView};
+use super::pool::WorkerView;
+use super::stage_layout::Density;
+
+/// The look of a state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tone {
+    /// It takes writes.
+    Master,
+    /// All is well.
+    Standby,
+    /// Something is under way.
+    Busy,
+    /// It has heard nothing for too long.
+    Suspects,
+    /// Something is wrong.
+    Warn,
+    /// Nothing runs.
+    Down,
+    /// It stands still.
+    Frozen,
+    /// It takes no part.
+    Spare,
+}
+
+impl Tone {
+    /// For style sheets.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Master => "master",
+            Self::Standby => "standby",
+            Self::Busy => "busy",
+            Self::Suspects => "suspects",
+            Self::Warn => "warn",
+            Self::Down => "down",
+            Self::Frozen => "frozen",
+            Self::Spare => "spare",
+        }
+    }
+}
+
+/// The sign beside a state's word.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Icon {
+    /// It leads.
+    Crown,
+    /// It stands by.
+    Shield,
+    /// It asks for votes.
+    Ballot,
+    /// It cuts somebody off.
+    Bolt,
+    /// It is on its way up.
+    Rise,
+    /// It comes back.
+    Turn,
+    /// It is down, or out.
+    Cross,
+    /// It is frozen.
+    Snow,
+    /// Something is odd.
+    Alert,
+    /// It reads a backup.
+    Disk,
+    /// It serves like all others.
+    Check,
+    /// It waits to be asked in.
+    Person,
+}
+
+/// What a node is, in a word.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Badge {
+    /// The sign beside it.
+    pub sign: Icon,
+    /// The word.
+    pub word: &'static str,
+    /// How it looks.
+    pub tone: Tone,
+}
+
+/// Something about a node that does not show in what it does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Flag {
+    /// What it is.
+    pub word: &'static str,
+    /// It is trouble.
+    pub is_bad: bool,
+}
+
+/// Everything that a card says but the name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CardText {
+    /// What it is.
+    pub badge: Badge,
+    /// What it is doing.
+    pub line: String,
+    /// What stands on the left and on the right below its bar.
+    pub ends: [String; 2],
+    /// What is odd about it, or special.
+    pub flags: [Option<Flag>; 2],
+}
+
+/// What all cards of a picture have in common.
+#[derive(Clone, Copy)]
+pub struct CardFormatter<'a> {
+    /// The system.
+    pub world: &'a World<Ha>,
+    /// What its machines are called.
+    pub names: &'a Names,
+    /// The language.
+    pub lang: Lang,
+    /// How much room there is.
+    pub density: Density,
+}
+
+fn badge(sign: Icon, word: &'static str, tone: Tone) -> Badge {
+    Badge { sign, word, tone }
+}
+
+fn bad(is: bool, word: &'static str) -> Option<Flag> {
+    is.then_some(Flag { word, is_bad: true })
+}
+
+impl CardFormatter<'_> {
+    /// A machine that does not run as it should.
+    fn unwell(&self, machine: MachineId, health: Health) -> Option<Badge> {
+        Some(match health {
+            Health::Down => badge(Icon::Cross, text!(self.lang, down_word), Tone::Down),
+            Health::Frozen => badge(Icon::Snow, text!(self.lang, frozen_word), Tone::Frozen),
+            Health::Starting => badge(Icon::Turn, self.status(machine), Tone::Busy),
+            Health::Up => return None,
+        })
+    }
+
+    fn status(&self, machine: MachineId) -> &'static str {
+        status(self.lang, self.world.machine(machine).status())
+    }
+
+    /// A node with a log of its own.
+    pub fn node(&self, node: &NodeView) -> CardText {
+        let (lang, dense) = (self.lang, self.density);
+        let line = if dense == Density::Full { doing } else { doing_briefly };
+        let log = if node.dataless { String::new() } else { format!("{} {}", text!(lang, log), node.log.last) };
+        let has_address = matches!(self.world.config().router, Router::Vip) && node.answers();
+        CardText {
+            badge: self.unwell(node.machine, node.health).unwrap_or_else(|| self.role(node)),
+            line: line(lang, node.doing, self.names),
+            ends: [log, self.progress(node)],
+            flags: [
+                has_address.then_some(Flag { word: "VIP", is_bad: false }),
+                bad(node.gray, text!(lang, gray)).or(bad(node.degraded, text!(lang, degraded_word))),
+            ],
+        }
+    }
+
+    fn role(&self, node: &NodeView) -> Badge {
+        let lang = self.lang;
+        match node.role {
+            _ if matches!(node.doing, Doing::DatabaseDown { .. }) => {
+                badge(Icon::Cross, text!(lang, database_down), Tone::Warn)
+            }
+            _ if node.poisoned => badge(Icon::Alert, text!(lang, poisoned), Tone::Warn),
+            Some(role) if self.names.dialect != Dialect::Pair => self.member_role(role, node.doing),
+            Some(Role::Master) => badge(Icon::Crown, text!(lang, master), Tone::Master),
+            Some(Role::SteppingDown) => badge(Icon::Crown, text!(lang, role_stepping_down), Tone::Busy),
+            Some(Role::Suspecting) => badge(Icon::Alert, text!(lang, role_suspecting), Tone::Suspects),
+            Some(Role::Candidate) => badge(Icon::Ballot, text!(lang, candidate), Tone::Busy),
+            Some(Role::Fencing) => badge(Icon::Bolt, text!(lang, role_fencing), Tone::Busy),
+            Some(Role::Promoting) => badge(Icon::Rise, text!(lang, role_promoting), Tone::Busy),
+            Some(Role::Restoring) => badge(Icon::Disk, text!(lang, role_restoring), Tone::Busy),
+            Some(Role::Rejoining) => badge(Icon::Turn, text!(lang, role_rejoining), Tone::Warn),
+            _ => badge(Icon::Shield, text!(lang, standby), Tone::Standby),
+        }
+    }
+
+    /// The same for a member of an ensemble.
+    #[inline(never)]
+    fn member_role(&self, now: Role, doing: Doing) -> Badge {
+        let w = self.lang.cluster_texts();
+        match doing {
+            Doing::Member(Membership::Spare) => return badge(Icon::Person, w.standing_spare, Tone::Spare),
+            Doing::Member(Membership::Removed) => return badge(Icon::Cross, w.removed, Tone::Spare),
+            _ => {}
+        }
+        let (sign, tone) = match now {
+            Role::Leader => (Icon::Crown, Tone::Master),
+            Role::SteppingDown => (Icon::Crown, Tone::Busy),
+            Role::Elected => (Icon::Rise, Tone::Busy),
+            Role::PreCandidate => (Icon::Alert, Tone::Suspects),
+            Role::Candidate | Role::Looking => (Icon::Ballot, Tone::Busy),
+            Role::Joining => (Icon::Turn, Tone::Warn),
+            Role::Outside | Role::Halted => (Icon::Cross, Tone::Warn),
+            _ => (Icon::Shield, Tone::Standby),
+        };
+        let word = if self.density == Density::Full { role } else { role_briefly };
+        badge(sign, word(self.lang, now), tone)
+    }
+
+    /// How far a node is with what it has to take over, or to have confirmed.
+    fn progress(&self, node: &NodeView) -> String {
+        let (lang, is_full, small) = (self.lang, self.density == Density::Full, self.density == Density::Chip);
+        let is_master = node.answers();
+        if node.dataless {
+            // A smaller card has no room for it, and the storage stands below.
+            if is_full { text!(lang, on_storage).to_owned() } else { String::new() }
+        } else if small && is_master {
+            // The bar above shows what waits.
+            String::new()
+        } else if let (Some(_), false) = (node.log.diverged, small) {
+            if is_full { text!(lang, log_diverged) } else { text!(lang, log_forked) }.to_owned()
+        } else if is_master && node.unacknowledged > 0 {
+            let word = if is_full { text!(lang, unacknowledged) } else { text!(lang, waiting) };
+            format!("{} {word}", node.unacknowledged)
+        } else if is_master && is_full {
+            format!("{} {}", text!(lang, acknowledged), node.log.committed)
+        } else if is_master {
+            String::new()
+        } else {
+            format!("{} {}", text!(lang, lag), node.lag)
+        }
+    }
+
+    /// A worker of a pool.
+    #[inline(never)]
+    pub fn worker(&self, worker: &WorkerView) -> CardText {
+        let (t, lang) = (self.lang.texts(), self.lang);
+        let standing = || match worker.standing {
+            _ if worker.overflows => badge(Icon::Alert, t.worker_overloaded, Tone::Warn),
+            InPool::Draining(_) => badge(Icon::Turn, t.worker_draining, Tone::Busy),
+            InPool::Ejected(_) => badge(Icon::Alert, t.worker_ejected, Tone::Warn),
+            InPool::Out | InPool::Regardless => badge(Icon::Alert, t.worker_out, Tone::Warn),
+            InPool::Warming(_) => badge(Icon::Rise, t.worker_warming, Tone::Busy),
+            InPool::In | InPool::Unknown => badge(Icon::Check, t.worker_in, Tone::Standby),
+        };
+        let line = match worker.health {
+            Health::Up if self.density == Density::Full => pool::standing(lang, worker.standing),
+            Health::Up => pool::standing_briefly(lang, worker.standing),
+            _ => format!("{} · {}", self.status(worker.machine), pool::standing_briefly(lang, worker.standing)),
+        };
+        let ends = if self.density == Density::Chip {
+            [format!("{}/{}", worker.busy, worker.servers), format!("{}/{}", worker.queued, worker.queue)]
+        } else {
+            [pool::busy(lang, worker.busy, worker.servers), pool::waiting(lang, worker.queued, worker.queue)]
+        };
+        let cold = worker.cold_permille > 1_000 && !worker.gray;
+        CardText {
+            badge: self.unwell(worker.machine, worker.health).unwrap_or_else(standing),
+            line,
+            ends,
+            flags: [cold.then_some(Flag { word: t.cold, is_bad: false }), bad(worker.gray, t.gray)],
+        }
+    }
+
+    /// A worker that holds shards.
+    #[inline(never)]
+    pub fn holder(&self, worker: &Holder) -> CardText {
+        let (t, w, lang) = (self.lang.texts(), self.lang.cluster_texts(), self.lang);
+        let standing = || match worker.standing {
+            _ if worker.poisoned => badge(Icon::Alert, t.poisoned, Tone::Warn),
+            WorkerStatus::Claiming | WorkerStatus::Gone => badge(Icon::Alert, w.standing_claiming, Tone::Warn),
+            WorkerStatus::Failsafe => badge(Icon::Crown, w.standing_failsafe, Tone::Warn),
+            _ if worker.leaving => badge(Icon::Turn, t.worker_draining, Tone::Busy),
+            WorkerStatus::Owner => badge(Icon::Crown, w.standing_owner, Tone::Master),
+            WorkerStatus::Holder => badge(Icon::Shield, w.standing_holder, Tone::Standby),
+            WorkerStatus::Idle => badge(Icon::Check, w.standing_idle, Tone::Standby),
+            WorkerStatus::Spare => badge(Icon::Person, w.standing_spare, Tone::Spare),
+        };
+        let line = match worker.standing {
+            WorkerStatus::Gone => say::manager_waits(lang, worker.manager_left_us, worker.claimed, worker.shards.len()),
+            WorkerStatus::Claiming => w.asks_for_claim.to_owned(),
+            WorkerStatus::Failsafe => w.failsafe.to_owned(),
+            WorkerStatus::Spare => w.outside_cluster.to_owned(),
+            _ if !worker.ownerless.is_empty() => say::without_owner(lang, &worker.ownerless),
+            WorkerStatus::Owner | WorkerStatus::Holder | WorkerStatus::Idle => {
+                let is_owned = |hold| matches!(hold, ShardRole::Owner | ShardRole::Opening | ShardRole::HandingOver);
+                let of = |mine: bool| -> Vec<u8> {
+                    let shards = worker.shards.iter().filter(|shard| is_owned(shard.hold) == mine);
+                    shards.map(|shard| shard.shard).collect()
+                };
+                say::owns(lang, &of(true), &of(false))
+            }
+        };
+        let small = self.density == Density::Chip;
+        let left = match (worker.claim_left_us, worker.standing) {
+            (Some(left), _) => say::claim_left(lang, left, self.names),
+            (None, WorkerStatus::Gone) if small => say::waits(lang, worker.manager_left_us),
+            _ => String::new(),
+        };
+        let via = worker.member.filter(|_| !small && worker.standing != WorkerStatus::Spare);
+        CardText {
+            badge: self.unwell(worker.machine, worker.health).unwrap_or_else(standing),
+            line,
+            ends: [left, via.map_or_else(String::new, |member| say::via(lang, member, self.names))],
+            flags: [None, bad(worker.gray, t.gray)],
+        }
+    }
+
+    /// A member of the manager, in a box of this width.
+    #[inline(never)]
+    pub fn member(&self, machine: MachineId, view: &MemberView, width: f64) -> CardText {
+        let words = self.names.spoken_by(machine);
+        let now = || match view.role {
+            Some(role) => self.member_role(role, view.doing),
+            None => badge(Icon::Turn, self.status(machine), Tone::Busy),
+        };
+        let line = if view.health == Health::Up {
+            let line = if width < SLIM { say::member_line_briefly } else { say::member_line };
+            line(self.lang, (view.term, view.committed, view.last), &words)
+        } else {
+            doing_briefly(self.lang, view.doing, &words)
+        };
+        CardText {
+            badge: self.unwell(machine, view.health).unwrap_or_else(now),
+            line,
+            ends: [String::new(), String::new()],
+            flags: [None; 2],
+        }
+    }
+}
+
+/// Below this width a member's box has fewer letters.
+pub const SLIM: f64 = 140.0;

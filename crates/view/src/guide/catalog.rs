@@ -1,0 +1,200 @@
+//! The ready scenarios by what people ask: `assets/questions.json`. The order there is that in which one would watch them.
+
+use std::sync::OnceLock;
+
+use ha_lab_engine::scenario::{Preset, Scenario, Text, presets};
+use ha_lab_text::{Lang, topic};
+use serde::Deserialize;
+
+use super::Index;
+
+/// A question with the scenarios that answer it.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Question {
+    /// As somebody would ask it.
+    pub ask: Text,
+    /// The easiest ones first.
+    pub scenarios: Vec<CatalogEntry>,
+}
+
+/// How one comes to a scenario.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CatalogEntry {
+    /// Its name.
+    pub name: String,
+    /// From 1, for everybody, to 3.
+    pub level: u8,
+    /// What else somebody might look for who needs it: symptoms, systems, other words.
+    pub words: String,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct File {
+    questions: Vec<Question>,
+}
+
+/// All questions.
+///
+/// # Panics
+///
+/// Never: a test reads the same file.
+pub fn questions() -> &'static [Question] {
+    static QUESTIONS: OnceLock<Vec<Question>> = OnceLock::new();
+    QUESTIONS.get_or_init(|| {
+        let text = include_str!("../../../../assets/questions.json");
+        ha_lab_engine::scenario::read_back::<File>(text).expect("assets/questions.json is well formed").questions
+    })
+}
+
+/// All scenarios in the order of the questions.
+fn ways() -> impl Iterator<Item = &'static CatalogEntry> {
+    questions().iter().flat_map(|question| &question.scenarios)
+}
+
+/// What is known of a scenario.
+pub fn catalog_entry(name: &str) -> Option<&'static CatalogEntry> {
+    ways().find(|way| way.name == name)
+}
+
+/// The scenario to watch after this one; none after the last.
+pub fn next(name: &str) -> Option<&'static str> {
+    ways().skip_while(|way| way.name != name).nth(1).map(|way| &*way.name)
+}
+
+/// How many minutes it takes to watch it all.
+pub fn minutes(scenario: &Scenario) -> u64 {
+    let seconds = scenario.until_us / 1_000 / u64::from(scenario.view.speed_permille.max(1));
+    seconds.saturating_sub(15).div_ceil(60).max(1)
+}
+
+/// What finds scenarios by their places in [`presets`]. In both languages, whatever the page speaks.
+pub fn search(shelf: &[Scenario]) -> Index {
+    let mut index = Index::default();
+    for question in questions() {
+        for way in &question.scenarios {
+            let is_it = |(_, (preset, _)): &(usize, (&Preset, &Scenario))| preset.name == way.name;
+            let Some((place, (preset, scenario))) = presets().iter().zip(shelf).enumerate().find(is_it) else {
+                continue;
+            };
+            for (text, weight) in [
+                (&scenario.title.en, 5.0),
+                (&scenario.title.zh, 5.0),
+                (&way.words, 4.0),
+                (&way.name, 4.0),
+                (&question.ask.en, 2.0),
+                (&question.ask.zh, 2.0),
+                (&scenario.story.en, 1.0),
+                (&scenario.story.zh, 1.0),
+            ] {
+                index.add(place, text, weight);
+            }
+            for lang in Lang::ALL {
+                index.add(place, topic(lang, preset.topic), 1.0);
+            }
+        }
+    }
+    index
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::parse;
+
+    use super::*;
+
+    #[test]
+    fn every_ready_scenario_answers_one_question_and_can_be_found() {
+        let mut answered: Vec<&str> = ways().map(|way| &*way.name).collect();
+        let mut ready: Vec<&str> = presets().iter().map(|preset| preset.name).collect();
+        answered.sort_unstable();
+        ready.sort_unstable();
+        assert_eq!(answered, ready, "assets/questions.json has each ready scenario once");
+        for way in ways() {
+            assert!((1..=3).contains(&way.level), "{}: level {}", way.name, way.level);
+            let is_chinese = |word: &str| word.chars().any(|letter| letter >= '\u{4e00}');
+            let (zh, en): (Vec<_>, Vec<_>) = way.words.split(';').partition(|word| is_chinese(word));
+            assert!(!zh.is_empty() && !en.is_empty(), "{}: words in both languages", way.name);
+        }
+        for question in questions() {
+            assert!(question.ask.en.ends_with('?') && question.ask.zh.ends_with('？'), "{}", question.ask.en);
+        }
+    }
+
+    #[test]
+    fn one_scenario_leads_to_the_next_until_all_are_seen() {
+        let first = &*questions()[0].scenarios[0].name;
+        assert_eq!(std::iter::successors(Some(first), |name| next(name)).count(), presets().len());
+        assert_eq!(next("split-brain"), Some("split-brain-prevented"));
+    }
+
+    #[test]
+    fn the_length_is_that_on_the_screen() {
+        let minutes_of = |name| minutes(&parse(ha_lab_engine::scenario::preset(name).unwrap().json).unwrap());
+        assert_eq!(["crash", "pool-crash", "random-failures"].map(minutes_of), [1, 1, 2]);
+    }
+
+    /// What students and engineers type, and the scenario that they need.
+    const QUERIES: &[(&str, &str)] = &[
+        ("two masters", "split-brain"),
+        ("split brain", "split-brain"),
+        ("双主", "split-brain"),
+        ("脑裂", "split-brain"),
+        ("how to prevent split brain", "split-brain-prevented"),
+        ("怎么防止脑裂", "split-brain-prevented"),
+        ("what happens when the primary dies", "crash"),
+        ("主库挂了怎么办", "crash"),
+        ("master crashed", "crash"),
+        ("Redis Sentinel", "redis-sentinel"),
+        ("哨兵", "redis-sentinel"),
+        ("ｒｅｄｉｓ", "redis-sentinel"),
+        ("patroni", "manager-lease"),
+        ("PostgreSQL failover", "manager-lease"),
+        ("etcd leader election", "leader-crash"),
+        ("zookeeper", "leader-crash-zookeeper"),
+        ("lost writes", "async-loss"),
+        ("主从延迟导致丢数据", "async-loss"),
+        ("半同步", "silent-fallback"),
+        ("fsync", "power-loss"),
+        ("断电丢数据", "power-loss"),
+        ("误删数据", "poison-write"),
+        ("somebody dropped the table", "poison-write"),
+        ("重复扣款", "duplicate-writes"),
+        ("charged twice", "duplicate-writes"),
+        ("GC pause", "frozen-lease"),
+        ("STONITH", "fence-race"),
+        ("two nodes reboot each other", "fence-race"),
+        ("分布式锁 过期", "expired-lease"),
+        ("retry storm", "overload-cascade"),
+        ("雪崩", "overload-cascade"),
+        ("DNS cache", "dns-long-ttl"),
+        ("keepalived", "vip-hanging-connections"),
+        ("monitoring is green but users complain", "gray-failure"),
+        ("监控正常但是用户报错", "gray-failure"),
+        ("no space left on device", "full-disk"),
+        ("why does nobody take over", "no-failover-without-majority"),
+        ("四台服务器", "four-members"),
+        ("how many nodes can fail", "four-members"),
+        ("read your own writes", "standby-reads"),
+        ("读写分离读到旧数据", "standby-reads"),
+        ("CAP theorem", "stale-reads"),
+        ("deploy without downtime", "rolling-restart"),
+        ("负载均衡器宕机", "only-balancer"),
+    ];
+
+    #[test]
+    fn what_people_type_finds_the_right_scenario_among_the_first_three() {
+        let shelf: Vec<Scenario> = presets().iter().map(|preset| parse(preset.json).unwrap()).collect();
+        let index = search(&shelf);
+        let mut missed = Vec::new();
+        for (query, wanted) in QUERIES.iter().copied() {
+            let found: Vec<&str> = index.find(query).into_iter().map(|place| presets()[place].name).collect();
+            if !found.iter().take(3).any(|name| *name == wanted) {
+                missed.push(format!("“{query}” should find {wanted}, and finds {:?}", &found[..found.len().min(5)]));
+            }
+        }
+        assert!(missed.is_empty(), "\n{}", missed.join("\n"));
+    }
+}

@@ -1,0 +1,53 @@
+//! How a step is found again: an address that can be typed, if there is one.
+
+use ha_lab_engine::moment::Moment;
+use ha_lab_engine::scenario::time_text;
+use ha_lab_sim::SimTime;
+use serde_json::Value;
+
+use super::Playback;
+
+/// What stands behind the address of the page to come to this step: `?lesson=NAME&step=3`, `?scenario=crash&at=12s`, or the
+/// whole moment.
+pub fn address(playing: &Playback, step: usize) -> String {
+    match (&playing.name, playing.lesson.steps.get(step)) {
+        (Some(name), _) => format!("?lesson={name}&step={}", step + 1),
+        (None, Some(step)) => by_hand(&step.moment).unwrap_or_else(|| format!("#m={}", step.moment.to_link())),
+        (None, None) => String::new(),
+    }
+}
+
+/// A ready scenario in which nothing was done.
+fn by_hand(moment: &Moment) -> Option<String> {
+    let text: Value = serde_json::from_str(&moment.to_text()).ok()?;
+    let is_plain = ["but", "did", "undone"].iter().all(|field| text.get(field).is_none());
+    let at = SimTime::from_us(moment.session.now.us().min(moment.session.scenario.until_us));
+    let name = text["of"].as_str().filter(|_| is_plain && at == moment.session.now)?;
+    let seed = text.get("seed").map(|seed| format!("&seed={seed}")).unwrap_or_default();
+    Some(format!("?scenario={name}&at={}{seed}", time_text(at.us()).replace(' ', "+")))
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::lesson::Lesson;
+    use ha_lab_engine::scenario::{Action, Target};
+
+    use super::*;
+
+    #[test]
+    fn an_address_is_as_short_as_it_can_be() {
+        let lesson = Lesson::parse(
+            r#"{ "lesson": 1, "steps": [ { "moment": { "scenario": "crash", "at": "12s", "seed": 5 } }, { "moment": { "at": "20s" } } ] }"#,
+        );
+        let mut playing = Playback::new(lesson.unwrap(), None).unwrap();
+        assert_eq!(address(&playing, 0), "?scenario=crash&at=12s&seed=5");
+        let (mut player, to) = playing.lesson.steps[1].moment.session.clone().resume();
+        player.seek(to);
+        player.act(Action::MachineCrash { on: Target::Master }).unwrap();
+        playing.lesson.steps[1].moment = Moment::of(&player);
+        let link = address(&playing, 1);
+        assert_eq!(Moment::from_link(&link).as_ref(), Ok(&playing.lesson.steps[1].moment));
+        playing.name = Some("first-lecture".to_owned());
+        assert_eq!(address(&playing, 1), "?lesson=first-lecture&step=2");
+    }
+}

@@ -1,0 +1,147 @@
+//! The boxes of the nines, and the bar that takes an outage apart.
+
+use ha_lab_sim::Micros;
+use ha_lab_systems::measure::Ledger;
+
+/// How full a box with a 9 in it is.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct NineBox {
+    /// From 0 to 1.
+    pub fill: f64,
+}
+
+/// Five boxes for a number of nines: 1.2 nines fill one box and a fifth of the next.
+///
+/// Without any failure there is no such number; all boxes are full then.
+pub fn nine_boxes(nines: Option<f64>) -> [NineBox; 5] {
+    std::array::from_fn(|index| NineBox { fill: nines.map_or(1.0, |nines| (nines - index as f64).clamp(0.0, 1.0)) })
+}
+
+/// One phase of an outage, as a part of its bar.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct PhasePart {
+    /// Which phase.
+    pub phase: usize,
+    /// How long it took.
+    pub us: u64,
+    /// Its share of the bar.
+    pub share: f64,
+}
+
+/// The parts of a bar of `width` for phases of these lengths. Phases of length 0 have no part.
+///
+/// A short phase still gets a sliver that can be seen; the long ones pay for it.
+pub fn parts(phases_us: &[u64], width: f64) -> Vec<PhasePart> {
+    let whole: u64 = phases_us.iter().sum();
+    let least = 4.0 / width;
+    let real = |us: u64| us as f64 / whole as f64;
+    let present = || phases_us.iter().enumerate().filter(|(_, us)| **us > 0);
+    let slivers = present().filter(|(_, us)| real(**us) < least).count() as f64;
+    let rest: f64 = present().map(|(_, us)| real(*us)).filter(|share| *share >= least).sum();
+    let scale = (1.0 - slivers * least) / rest.max(f64::EPSILON);
+    present()
+        .map(|(phase, us)| {
+            let share = if real(*us) < least { least } else { real(*us) * scale };
+            PhasePart { phase, us: *us, share }
+        })
+        .collect()
+}
+
+/// A phase of one outage among several.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct AlignedPhase {
+    /// Which phase.
+    pub phase: usize,
+    /// Where it begins, as a share of the width.
+    pub from: f64,
+    /// How long it is, as a share of the width.
+    pub share: f64,
+}
+
+/// Several outages under one another on one time scale. Each phase begins at the same place in all of them, behind the longest
+/// that the phase before it was in any.
+pub fn aligned<const PHASES: usize>(outages: &[[Micros; PHASES]]) -> Vec<Vec<AlignedPhase>> {
+    let longest: [Micros; PHASES] =
+        std::array::from_fn(|phase| outages.iter().map(|phases| phases[phase]).max().unwrap_or(0));
+    let whole = longest.iter().sum::<Micros>().max(1) as f64;
+    let begins = |phase: usize| longest[..phase].iter().sum::<Micros>() as f64 / whole;
+    let of = |phases: &[Micros; PHASES]| {
+        let taken = phases.iter().enumerate().filter(|(_, us)| **us > 0);
+        taken.map(|(phase, us)| AlignedPhase { phase, from: begins(phase), share: *us as f64 / whole }).collect()
+    };
+    outages.iter().map(of).collect()
+}
+
+/// The outage to look at first: the one that has gone on for longest, or else the last one.
+pub fn focused_outage(ledger: &Ledger) -> usize {
+    let incidents = ledger.incidents();
+    let open = incidents.iter().position(|incident| incident.open());
+    open.unwrap_or(incidents.len().saturating_sub(1))
+}
+
+/// The nines of a service with one such outage in every such stretch of time.
+pub fn nines_of(outage_us: Micros, every_us: Micros) -> f64 {
+    -libm::log10(outage_us.max(1) as f64 / (outage_us + every_us) as f64)
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::player::{Player, StepBy, Told};
+    use ha_lab_engine::scenario::{parse, preset};
+    use ha_lab_sim::{Event, SimTime};
+    use ha_lab_systems::ha::note::Note;
+
+    use super::*;
+
+    #[test]
+    fn the_parts_fill_the_bar() {
+        for phases in [[2_710_000, 320_000, 0, 150_000, 400_000, 200_000, 0], [1, 0, 0, 9_999_999, 2, 0, 0]] {
+            let parts = parts(&phases, 350.0);
+            let sum: f64 = parts.iter().map(|part| part.share).sum();
+            assert!((sum - 1.0).abs() < 1e-9);
+            assert!(parts.iter().all(|part| part.share * 350.0 >= 3.9), "each can be seen");
+            assert_eq!(parts.len(), phases.iter().filter(|us| **us > 0).count());
+        }
+        assert!(parts(&[0; 7], 350.0).is_empty());
+    }
+
+    #[test]
+    fn each_phase_begins_at_the_same_place_in_all_outages() {
+        let part = |phase, from, share| AlignedPhase { phase, from, share };
+        // Detected slowly and resumed at once; detected at once and resumed slowly.
+        let both = aligned(&[[4_000_000, 0, 1_000_000], [2_000_000, 0, 6_000_000]]);
+        assert_eq!(both, [[part(0, 0.0, 0.4), part(2, 0.4, 0.1)], [part(0, 0.0, 0.2), part(2, 0.4, 0.6)]]);
+        assert_eq!(aligned(&[[0, 0]]), [[]]);
+    }
+
+    #[test]
+    fn nobody_is_fenced_while_an_elected_leader_takes_over() {
+        let mut player = Player::new(parse(preset("leader-crash").unwrap().json).unwrap());
+        // B is elected at 15.8 s, and serves a little later.
+        let is_elected = |told: &Told| matches!(told.event, Event::Note { note: Note::Decided { .. }, .. });
+        while !player.story().iter().any(is_elected) {
+            assert!(player.step_forward(StepBy::Story), "somebody is elected");
+        }
+        player.seek(player.now().after(100_000));
+        let incident = player.ledger().incidents().last().unwrap().clone();
+        let phases = player.ledger().phases(&incident, player.now());
+        assert!(incident.open() && phases.fence_us == 0 && phases.promote_us >= 100_000, "{phases:?}");
+        assert_eq!(phases.sum_us(), incident.outage_us(player.now()));
+    }
+
+    #[test]
+    fn an_outage_that_goes_on_comes_before_one_that_is_over() {
+        let mut player = Player::new(parse(preset("lease-too-long").unwrap().json).unwrap());
+        player.seek(SimTime::from_us(25_000_000));
+        let incidents = player.ledger().incidents();
+        let shown = &incidents[focused_outage(player.ledger())];
+        assert!(shown.open() && !incidents.last().unwrap().open(), "{incidents:?}");
+    }
+
+    #[test]
+    fn one_and_a_fifth_nines_fill_as_many_boxes() {
+        let fills = nine_boxes(Some(1.2)).map(|nine| nine.fill);
+        assert!((fills[0] - 1.0).abs() < 1e-9 && (fills[1] - 0.2).abs() < 1e-9 && fills[2].abs() < 1e-9);
+        assert!(nine_boxes(None).iter().all(|nine| (nine.fill - 1.0).abs() < 1e-9));
+    }
+}

@@ -1,0 +1,128 @@
+//! Turns of the story, as marks on the lanes.
+
+use ha_lab_sim::{Event, MachineId, Scope, SimTime, Status};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::cluster::{raft, zab};
+use ha_lab_systems::ha::note::Note;
+
+use crate::{Impact, Mark, Shape, Tint, about};
+
+/// A turn of the story, as a mark on a lane.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum EventKind {
+    /// Something breaks.
+    Fault,
+    /// Something is as it was, or a machine is up again.
+    Repair,
+    /// An order of the operator.
+    Order,
+    /// Somebody is master or leader from now on.
+    Promotion,
+    /// Somebody is master or leader no more.
+    StepDown,
+    /// Suspicion, votes, elections.
+    Election,
+    /// An old master is kept from writing.
+    Fencing,
+    /// Everything else that belongs to the story.
+    Other,
+}
+
+impl EventKind {
+    /// Of an event; none if it is no turn of the story, or only that everything is up at the start.
+    pub fn of(at: SimTime, event: &Event<Ha>) -> Option<Self> {
+        match event {
+            Event::Fault { fault, .. } => Some(match Impact::of(fault) {
+                Impact::Harm => Self::Fault,
+                Impact::Repair => Self::Repair,
+                Impact::Order => Self::Order,
+            }),
+            Event::Machine { status: Status::Up, .. } if at == SimTime::ZERO => None,
+            Event::Machine { status: Status::Up | Status::Starting | Status::Booting, .. } => Some(Self::Repair),
+            Event::Machine { .. } => Some(Self::Fault),
+            Event::Note { note, .. } if note.is_story() => Some(Self::of_note(note)),
+            _ => None,
+        }
+    }
+
+    fn of_note(note: &Note) -> Self {
+        match note {
+            Note::BecameMaster { .. } => Self::Promotion,
+            Note::SteppedDown { .. }
+            | Note::Raft(raft::Note::SteppedDown { .. })
+            | Note::Zab(zab::Note::SteppedDown { .. }) => Self::StepDown,
+            Note::Suspected { .. }
+            | Note::NoMaster { .. }
+            | Note::Canvassing { .. }
+            | Note::CanvassFailed { .. }
+            | Note::Voted { .. }
+            | Note::Decided { .. }
+            | Note::Raft(
+                raft::Note::BecamePreCandidate { .. }
+                | raft::Note::BecameCandidate { .. }
+                | raft::Note::BecameLeader { .. }
+                | raft::Note::VoteGranted { .. }
+                | raft::Note::VoteRefused { .. },
+            )
+            | Note::Zab(zab::Note::Looking { .. } | zab::Note::Elected { .. } | zab::Note::Voted { .. }) => {
+                Self::Election
+            }
+            Note::FenceOrdered { .. } | Note::FenceFailed { .. } | Note::Fenced { .. } | Note::StaleRefused { .. } => {
+                Self::Fencing
+            }
+            Note::OperatorCalled { .. } | Note::OperatorActs { .. } | Note::SwitchoverBegan { .. } => Self::Order,
+            Note::Poisoned { .. } | Note::TurnedGray { .. } | Note::DiskFailed | Note::QueueFull { .. } => Self::Fault,
+            Note::Recovered | Note::Trusted { .. } => Self::Repair,
+            _ => Self::Other,
+        }
+    }
+
+    /// How it looks; a fault is a cross.
+    pub fn mark(self) -> Option<Mark> {
+        let of = |shape, tint, size| Some(Mark { shape, tint, size });
+        match self {
+            Self::Fault => None,
+            Self::Repair => of(Shape::Ring, Tint::Up, 4.5),
+            Self::Order => of(Shape::Flag, Tint::Accent, 6.0),
+            Self::Promotion => of(Shape::Triangle, Tint::Accent, 7.5),
+            Self::StepDown => of(Shape::Frame, Tint::Accent, 4.5),
+            Self::Election => of(Shape::Lozenge, Tint::Vote, 5.5),
+            Self::Fencing => of(Shape::Bolt, Tint::Warn, 7.0),
+            Self::Other => of(Shape::Dot, Tint::Heartbeat, 2.8),
+        }
+    }
+}
+
+/// Where a turn is marked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Location {
+    /// On a lane.
+    Lane(MachineId),
+    /// Between two lanes.
+    Between(MachineId, MachineId),
+    /// Across all of them.
+    All,
+}
+
+impl Location {
+    /// That of an event of the story.
+    pub fn of(event: &Event<Ha>) -> Self {
+        match event {
+            Event::Fault { fault, .. } => match (fault.scope(), about(fault)) {
+                (Scope::Way(a, b) | Scope::Link(a, b), _) => Self::Between(a, b),
+                (_, Some(machine)) => Self::Lane(machine),
+                _ => Self::All,
+            },
+            _ => event.machine().map_or(Self::All, Self::Lane),
+        }
+    }
+
+    /// Whether a machine is part of it.
+    pub fn has(self, machine: MachineId) -> bool {
+        match self {
+            Self::Lane(one) => one == machine,
+            Self::Between(a, b) => a == machine || b == machine,
+            Self::All => true,
+        }
+    }
+}

@@ -1,0 +1,416 @@
+//! State machines as pictures: what a node does, and every way from there that the code knows.
+//!
+//! ```text
+//! standby ──▶ candidate ──▶ fencing ──▶ promoting ──▶ master
+//!    ▲ ╲          ╰───────────┴────┬──────╯             ↕
+//! rejoining ◀──────────────────────╯   restoring     hand over
+//! ```
+//!
+//! What always holds: no way leads through a box. `tests/states.rs` compares the ways with what nodes do in random runs.
+
+use std::fmt::Write as _;
+
+use ha_lab_sim::Event;
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::cluster::{raft, zab};
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::note::Note;
+
+use super::fixed::tenths;
+use super::geometry::{Point, Rect};
+
+/// A box of the picture.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum State {
+    /// Follows a master, or looks for one.
+    Standby,
+    /// Asks whether it may become master.
+    Candidate,
+    /// Makes sure that the old master cannot write.
+    Fencing,
+    /// Replays its log.
+    Promoting,
+    /// Takes writes.
+    Master,
+    /// Hands over.
+    SteppingDown,
+    /// Brings its data in line with the master's.
+    Rejoining,
+    /// Restores a backup.
+    Restoring,
+    /// Of an ensemble: follows a leader, or waits for one.
+    Follower,
+    /// Asks who would vote for it.
+    PreCandidate,
+    /// Was elected, and cannot commit yet.
+    Elected,
+    /// Leads an ensemble.
+    Leader,
+    /// Looks for a leader (Zab).
+    Looking,
+    /// Is brought to its leader's history (Zab).
+    Joining,
+}
+
+impl State {
+    /// The box for a role; none for who takes no part.
+    pub fn of(role: Role) -> Option<Self> {
+        Some(match role {
+            Role::Standby | Role::Suspecting => Self::Standby,
+            Role::Candidate => Self::Candidate,
+            Role::Fencing => Self::Fencing,
+            Role::Promoting => Self::Promoting,
+            Role::Master => Self::Master,
+            Role::SteppingDown => Self::SteppingDown,
+            Role::Restoring => Self::Restoring,
+            Role::Rejoining => Self::Rejoining,
+            Role::Follower => Self::Follower,
+            Role::PreCandidate => Self::PreCandidate,
+            Role::Elected => Self::Elected,
+            Role::Leader => Self::Leader,
+            Role::Looking => Self::Looking,
+            Role::Joining => Self::Joining,
+            _ => return None,
+        })
+    }
+}
+
+/// A transition.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Arrow {
+    /// From where.
+    pub from: State,
+    /// Where to.
+    pub to: State,
+    /// The `d` of an SVG path.
+    pub d: String,
+}
+
+/// The picture.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Diagram {
+    /// The boxes.
+    pub states: Vec<(State, Rect)>,
+    /// The transitions.
+    pub arrows: Vec<Arrow>,
+    /// How high it is.
+    pub height: f64,
+}
+
+const HEIGHT: f64 = 26.0;
+const GAP: f64 = 9.0;
+/// Upper edges of the two rows of boxes, and where ways run above, between and below them.
+const ROWS: [f64; 2] = [14.0, 64.0];
+const ABOVE: f64 = 5.0;
+const BETWEEN: f64 = 52.0;
+const BELOW: f64 = 98.0;
+/// Room on the right for a way around the boxes.
+const MARGIN: f64 = 8.0;
+
+/// How a way runs.
+#[derive(Clone, Copy)]
+enum Routing {
+    /// Straight to a box of the same row or column.
+    Straight,
+    /// In front of the box, up or down to its height.
+    Step,
+    /// Above the boxes.
+    Above,
+    /// Past the neighbour and above the boxes.
+    StepAbove,
+    /// Between the rows.
+    Between,
+    /// Below the boxes.
+    Below,
+    /// Around the boxes on the right, and below them.
+    Around,
+    /// Straight on, then up.
+    Up,
+}
+
+impl Routing {
+    fn points(self, a: Rect, b: Rect, width: f64) -> Vec<Point> {
+        let at = |rect: Rect, share: f64| rect.x + rect.w * share;
+        let facing = |rect: Rect| if rect.y < BETWEEN { rect.bottom() } else { rect.y };
+        // Ways leave a box on the left of its middle, and come in on the right.
+        let (out, into) = (at(a, 0.4), at(b, 0.6));
+        let before = b.x - GAP / 2.0;
+        let (right, left) = (a.right_middle(), b.left_middle());
+        let places = match self {
+            Self::Straight if (a.x - b.x).abs() < 1.0 => {
+                let x = at(a, if a.y < b.y { 0.2 } else { 0.8 });
+                vec![(x, facing(a)), (x, facing(b))]
+            }
+            Self::Straight => vec![(right.x, right.y), (left.x, left.y)],
+            Self::Step => vec![(right.x, right.y), (before, right.y), (before, left.y), (left.x, left.y)],
+            Self::Above => vec![(out, a.y), (out, ABOVE), (into, ABOVE), (into, b.y)],
+            Self::StepAbove => {
+                let beside = a.right() + GAP / 2.0;
+                vec![(right.x, right.y), (beside, right.y), (beside, ABOVE), (into, ABOVE), (into, b.y)]
+            }
+            Self::Between => vec![(out, facing(a)), (out, BETWEEN), (into, BETWEEN), (into, facing(b))],
+            Self::Below => vec![(out, a.bottom()), (out, BELOW), (into, BELOW), (into, b.bottom())],
+            Self::Around => {
+                let edge = width - MARGIN / 2.0;
+                vec![(right.x, right.y), (edge, right.y), (edge, BELOW), (into, BELOW), (into, b.bottom())]
+            }
+            Self::Up => vec![(right.x, right.y), (at(b, 0.8), right.y), (at(b, 0.8), b.bottom())],
+        };
+        places.into_iter().map(|(x, y)| Point::new(x, y)).collect()
+    }
+}
+
+/// A picture with boxes in columns and two rows.
+fn picture(width: f64, columns: f64, boxes: &[(State, f64, usize)], ways: &[(&[State], Routing, &[State])]) -> Diagram {
+    let w = (width - MARGIN - 2.0 - (columns - 1.0) * GAP) / columns;
+    let place = |(state, column, row): &(State, f64, usize)| {
+        (*state, Rect { x: 2.0 + column * (w + GAP), y: ROWS[*row], w, h: HEIGHT })
+    };
+    let states: Vec<(State, Rect)> = boxes.iter().map(place).collect();
+    let rect = |wanted: State| states.iter().find(|(state, _)| *state == wanted).expect("every state has a box").1;
+    let arrow = |from: State, way: Routing, to: State| {
+        let mut d = String::new();
+        for (place, point) in way.points(rect(from), rect(to), width).into_iter().enumerate() {
+            d.push(if place == 0 { 'M' } else { 'L' });
+            let _ = write!(d, "{} {}", tenths(point.x), tenths(point.y));
+        }
+        Arrow { from, to, d }
+    };
+    let each = |(from, way, to): &(&[State], Routing, &[State])| {
+        let pairs = from.iter().flat_map(|from| to.iter().map(|to| (*from, *to)));
+        pairs.map(|(from, to)| arrow(from, *way, to)).collect::<Vec<_>>()
+    };
+    let arrows = ways.iter().flat_map(each).collect();
+    Diagram { states, arrows, height: BELOW + 3.0 }
+}
+
+/// A master or standby.
+pub fn diagram(width: f64) -> Diagram {
+    use State::{Candidate, Fencing, Master, Promoting, Rejoining, Restoring, Standby, SteppingDown};
+    picture(
+        width,
+        5.0,
+        &[
+            (Standby, 0.0, 0),
+            (Candidate, 1.0, 0),
+            (Fencing, 2.0, 0),
+            (Promoting, 3.0, 0),
+            (Master, 4.0, 0),
+            (Rejoining, 0.0, 1),
+            (Restoring, 2.0, 1),
+            (SteppingDown, 4.0, 1),
+        ],
+        &[
+            (&[Standby], Routing::Straight, &[Candidate]),
+            (&[Candidate], Routing::Straight, &[Fencing]),
+            (&[Fencing], Routing::Straight, &[Promoting]),
+            (&[Promoting], Routing::Straight, &[Master]),
+            (&[Rejoining], Routing::Straight, &[Standby, Restoring]),
+            (&[Rejoining], Routing::Step, &[Candidate]),
+            // Ordered to, or asked by a master that hands over.
+            (&[Standby], Routing::Above, &[Fencing]),
+            // And where rank decides, without being asked.
+            (&[Rejoining], Routing::StepAbove, &[Fencing, Promoting]),
+            // Somebody else is master, or nobody agrees.
+            (&[Candidate, Fencing, Promoting], Routing::Between, &[Standby, Rejoining]),
+            (&[Master], Routing::Straight, &[SteppingDown]),
+            (&[SteppingDown], Routing::Straight, &[Master]),
+            (&[Master], Routing::Around, &[Rejoining]),
+            (&[SteppingDown], Routing::Below, &[Rejoining]),
+            (&[Standby, Candidate, Fencing, Promoting], Routing::Between, &[Restoring]),
+            (&[Restoring], Routing::Up, &[Promoting]),
+        ],
+    )
+}
+
+/// The state machine of a Raft server (Ongaro, figure 3.3), with the round of questions before a campaign, and the time until
+/// an elected leader can commit.
+pub fn raft_diagram(width: f64) -> Diagram {
+    use State::{Candidate, Elected, Follower, Leader, PreCandidate, SteppingDown};
+    picture(
+        width,
+        5.0,
+        &[
+            (Follower, 0.0, 0),
+            (PreCandidate, 1.0, 0),
+            (Candidate, 2.0, 0),
+            (Elected, 3.0, 0),
+            (Leader, 4.0, 0),
+            (SteppingDown, 4.0, 1),
+        ],
+        &[
+            (&[Follower], Routing::Straight, &[PreCandidate]),
+            (&[PreCandidate], Routing::Straight, &[Candidate]),
+            (&[Candidate], Routing::Straight, &[Elected]),
+            (&[Elected], Routing::Straight, &[Leader]),
+            // Without pre-vote, or when the leader asks for it.
+            (&[Follower], Routing::Above, &[Candidate]),
+            (&[Candidate], Routing::Between, &[PreCandidate]),
+            (&[PreCandidate, Candidate, Elected, Leader, SteppingDown], Routing::Between, &[Follower]),
+            (&[Leader], Routing::Straight, &[SteppingDown]),
+            (&[SteppingDown], Routing::Straight, &[Leader]),
+            (&[Elected], Routing::Between, &[SteppingDown]),
+            (&[SteppingDown], Routing::Between, &[Elected]),
+        ],
+    )
+}
+
+/// The state machine of a Zab member: who looks either leads or follows.
+pub fn zab_diagram(width: f64) -> Diagram {
+    use State::{Elected, Follower, Joining, Leader, Looking};
+    picture(
+        width,
+        4.0,
+        &[(Looking, 0.0, 0), (Elected, 1.0, 0), (Leader, 3.0, 0), (Joining, 1.0, 1), (Follower, 2.0, 1)],
+        &[
+            (&[Looking], Routing::Straight, &[Elected]),
+            (&[Elected], Routing::Straight, &[Leader]),
+            (&[Looking], Routing::Step, &[Joining]),
+            (&[Joining], Routing::Straight, &[Follower]),
+            (&[Elected, Leader], Routing::Above, &[Looking]),
+            (&[Joining, Follower], Routing::Below, &[Looking]),
+            // A leader that is removed names the next one.
+            (&[Follower], Routing::Between, &[Elected, Joining]),
+        ],
+    )
+}
+
+impl Diagram {
+    fn has(&self, state: State) -> bool {
+        self.states.iter().any(|(known, _)| *known == state)
+    }
+
+    /// The state in which a node of this kind was when it said this.
+    fn said(&self, event: &Event<Ha>) -> Option<State> {
+        let Event::Note { machine, note, .. } = event else { return None };
+        let state = match note {
+            Note::Canvassing { .. } | Note::CanvassFailed { .. } | Note::Raft(raft::Note::BecameCandidate { .. }) => {
+                State::Candidate
+            }
+            Note::Decided { .. } | Note::Fenced { .. } => State::Fencing,
+            Note::Promoting { .. } => State::Promoting,
+            Note::BecameMaster { .. } if self.has(State::Leader) => State::Leader,
+            Note::BecameMaster { .. } => State::Master,
+            Note::SwitchoverBegan { .. } | Note::SwitchoverFailed { .. } => State::SteppingDown,
+            Note::SteppedDown { .. } => State::Rejoining,
+            Note::Follows { .. } if self.has(State::Follower) => State::Follower,
+            Note::Follows { .. } => State::Standby,
+            Note::Restoring { .. } => State::Restoring,
+            Note::Raft(raft::Note::BecameFollower { .. }) => State::Follower,
+            Note::Raft(raft::Note::BecamePreCandidate { .. }) => State::PreCandidate,
+            Note::Raft(raft::Note::BecameLeader { .. }) => State::Elected,
+            Note::Zab(zab::Note::Looking { .. }) => State::Looking,
+            Note::Zab(zab::Note::Elected { leader, .. }) if leader == machine => State::Elected,
+            Note::Zab(zab::Note::Elected { .. }) => State::Joining,
+            _ => return None,
+        };
+        Some(state).filter(|state| self.has(*state))
+    }
+
+    /// The states through which a node went from `before` to `after` while it said this, oldest first.
+    pub fn went<'a>(
+        &self,
+        before: State,
+        said: impl Iterator<Item = &'a Event<Ha>>,
+        after: State,
+    ) -> Vec<(State, State)> {
+        let mut states = vec![before];
+        states.extend(said.filter_map(|event| self.said(event)));
+        states.push(after);
+        states.dedup();
+        states.windows(2).map(|two| (two[0], two[1])).collect()
+    }
+
+    /// The transition that a node made with the newest of what it said, newest first; none if it stayed where it was.
+    pub fn step_by<'a>(&self, said: impl Iterator<Item = &'a Event<Ha>> + Clone) -> Option<(State, State)> {
+        let mut states = said.clone().map(|event| self.said(event));
+        let to = states.next()??;
+        match states.flatten().next()? {
+            // Also who reopens in a new epoch, and does not say that it is promoting.
+            _ if to == State::Master => Some((State::Promoting, to)),
+            from if from == to => None,
+            _ => self.last_step(to, said),
+        }
+    }
+
+    /// The last transition of a node that is in `here` now, as far as it said so, newest first; none if it has done nothing but
+    /// start, or nobody remembers.
+    pub fn last_step<'a>(&self, here: State, said: impl Iterator<Item = &'a Event<Ha>>) -> Option<(State, State)> {
+        let is = |event: &Event<Ha>, what: fn(&Note) -> bool| matches!(event, Event::Note { note, .. } if what(note));
+        let gave_up = |note: &Note| matches!(note, Note::CanvassFailed { .. } | Note::SwitchoverFailed { .. });
+        let is_silent = |note: &Note| matches!(note, Note::Trusted { .. } | Note::DiskFailed);
+        let mut came = false;
+        for event in said {
+            match self.said(event) {
+                // What it was after it gave up, and until it came here, it did not say.
+                Some(_) if came && is(event, gave_up) => return None,
+                Some(state) if state == here => came = true,
+                // Who follows a master again may have asked the others before, and does not say so.
+                Some(_) if here == State::Standby => return None,
+                Some(state) => {
+                    let is_drawn = self.arrows.iter().any(|arrow| (arrow.from, arrow.to) == (state, here));
+                    return is_drawn.then_some((state, here));
+                }
+                // Nor whether it had asked the others before it heard its master again, or how long its disk kept it out.
+                None if is(event, is_silent) => return None,
+                None if matches!(event, Event::Machine { status, .. } if !status.has_process()) => return None,
+                None => {}
+            }
+        }
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const WIDTH: f64 = 352.0;
+
+    fn all() -> [Diagram; 3] {
+        [diagram(WIDTH), raft_diagram(WIDTH), zab_diagram(WIDTH)]
+    }
+
+    #[test]
+    fn no_state_covers_another_and_all_fit() {
+        for diagram in all() {
+            for (i, (_, a)) in diagram.states.iter().enumerate() {
+                assert!(a.x >= 0.0 && a.right() <= WIDTH && a.bottom() <= diagram.height);
+                assert!(diagram.states.iter().take(i).all(|(_, b)| !a.overlaps(*b)));
+            }
+        }
+    }
+
+    #[test]
+    fn no_way_leads_through_a_state() {
+        for diagram in all() {
+            for arrow in &diagram.arrows {
+                let numbers = |one: &str| one.split(' ').map(|number| number.parse().unwrap()).collect::<Vec<f64>>();
+                let points: Vec<_> = arrow.d[1..].split('L').map(numbers).collect();
+                for two in points.windows(2) {
+                    let (x, y) = (two[0][0].min(two[1][0]), two[0][1].min(two[1][1]));
+                    let (w, h) = ((two[0][0] - two[1][0]).abs(), (two[0][1] - two[1][1]).abs());
+                    assert!(w < 0.2 || h < 0.2, "{arrow:?} goes along the lines");
+                    let inner =
+                        |rect: &Rect| Rect { x: rect.x + 1.0, y: rect.y + 1.0, w: rect.w - 2.0, h: rect.h - 2.0 };
+                    let way = Rect { x, y, w: w.max(0.1), h: h.max(0.1) };
+                    let through = diagram.states.iter().find(|(_, rect)| inner(rect).overlaps(way));
+                    assert!(through.is_none(), "{arrow:?} leads through {through:?}");
+                    assert!(x >= 0.0 && x + w <= WIDTH && y + h <= diagram.height, "{arrow:?} sticks out");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn every_way_is_drawn_once() {
+        for diagram in all() {
+            for (place, one) in diagram.arrows.iter().enumerate() {
+                assert!(
+                    diagram.arrows[..place].iter().all(|other| (other.from, other.to) != (one.from, one.to)),
+                    "{one:?}"
+                );
+            }
+        }
+    }
+}

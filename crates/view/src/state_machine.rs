@@ -1,0 +1,76 @@
+//! The state machine of one node as it is now: where in its picture the node is, and how it came there.
+
+use ha_lab_engine::player::{Player, Told};
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::Node;
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::master_standby::DataNode;
+use ha_lab_text::{Dialect, Lang, Names, role};
+
+use super::node_state::only_node;
+use super::state_diagram::{Diagram, State, diagram, raft_diagram, zab_diagram};
+
+/// A node's state machine.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StateMachine {
+    /// All states, and the ways between them.
+    pub diagram: Diagram,
+    /// The present one; none while there is no process.
+    pub here: Option<State>,
+    /// The last transition, if the node has told of it.
+    pub last: Option<(State, State)>,
+    dialect: Dialect,
+}
+
+impl StateMachine {
+    /// That of a machine, as wide as this; none if it has no roles to change between.
+    #[inline(never)]
+    pub fn of(player: &Player, names: &Names, machine: MachineId, width: f64) -> Option<Self> {
+        let config = player.world().config();
+        let has_log = config.layout.data_index(machine).is_some() && config.shape().stores_data && config.shards() == 1;
+        if !has_log && !config.layout.members.contains(&machine) {
+            return None;
+        }
+        let dialect = names.spoken_by(machine).dialect;
+        let diagram = match dialect {
+            Dialect::Pair => diagram(width),
+            Dialect::Raft => raft_diagram(width),
+            Dialect::Zab => zab_diagram(width),
+        };
+        let role_of = |process: &Node| only_node(process).map_or(process.role(), DataNode::role);
+        let here = player.world().machine(machine).process().and_then(|process| State::of(role_of(process)));
+        let said = player.story().iter().rev().map(|told| &told.event);
+        let said = said.filter(|event| event.machine() == Some(machine));
+        let last = here.and_then(|here| diagram.last_step(here, said));
+        Some(Self { diagram, here, last, dialect })
+    }
+
+    /// The transition that an event of this node is, if it is one. More may have followed in the same instant.
+    pub fn step_of(&self, player: &Player, event: &Told) -> Option<(State, State)> {
+        let until = player.story().partition_point(|told| told.order <= event.order);
+        let said = player.story()[..until].iter().rev().map(|told| &told.event);
+        self.diagram.step_by(said.filter(|said| said.machine() == event.event.machine()))
+    }
+
+    /// What a state is called.
+    pub fn name(&self, lang: Lang, state: State) -> &'static str {
+        let t = lang.texts();
+        match state {
+            State::Candidate if self.dialect != Dialect::Pair => role(lang, Role::Candidate),
+            State::Follower => role(lang, Role::Follower),
+            State::PreCandidate => role(lang, Role::PreCandidate),
+            State::Elected => role(lang, Role::Elected),
+            State::Leader => role(lang, Role::Leader),
+            State::Looking => role(lang, Role::Looking),
+            State::Joining => role(lang, Role::Joining),
+            State::Standby => t.standby,
+            State::Candidate => t.candidate,
+            State::Fencing => t.state_fencing,
+            State::Promoting => t.state_promoting,
+            State::Master => t.master,
+            State::SteppingDown => t.state_stepping_down,
+            State::Rejoining => t.state_rejoining,
+            State::Restoring => t.state_restoring,
+        }
+    }
+}
