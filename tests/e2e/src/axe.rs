@@ -1,23 +1,23 @@
-//! Looks for barriers with axe-core, by the rules of WCAG 2.2 AA.
+//! Checks a page against WCAG 2.2 AA with axe-core.
 
 use std::fmt::Write;
 use std::{env, fs};
 
-use crate::webdriver::Browser;
+use ha_lab_browser::Browser;
 
-/// What axe finds wrong on the page as it stands, one line each; empty if nothing.
+/// Returns the violations in the current page, one per line.
 ///
 /// # Panics
 ///
-/// If axe-core is not there: `./dev e2e` brings it along and names its place in `HA_LAB_AXE`.
+/// If axe-core is missing. `./dev e2e` installs it and sets `HA_LAB_AXE` to its path.
 pub fn violations(browser: &Browser) -> String {
     let path = env::var("HA_LAB_AXE").expect("HA_LAB_AXE names axe.min.js: run ./dev e2e");
     let axe = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     if browser.eval("return !window.axe") == true {
         browser.eval(&format!("{{ {axe} }}"));
     }
-    // Timeline and explanation stay in sight of a phone, and cut through whatever is scrolled beneath them just now. That is no
-    // smaller for it: so they stand in their own places meanwhile.
+    // On a phone, the sticky timeline and explanation overlap whatever is scrolled beneath them, which axe would report
+    // as targets that are too small. Unstick them during the check.
     let found = browser.eval_async(
         "const bars = [...document.querySelectorAll('.time, .moment')].filter(bar => getComputedStyle(bar).position === 'sticky');
          for (const bar of bars) bar.style.bottom = 'auto';

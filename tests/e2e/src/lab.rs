@@ -1,53 +1,39 @@
-//! The page as the tests know it: by its stable hooks, never by its looks.
+//! The page object of the tests. It finds elements by test ID, never by appearance.
 //!
-//! The hooks are `data-testid`s, the same in every language and theme: `stage`, `node-<id>` (with `data-role` and `data-state`),
+//! The `data-testid` attributes are the same in every language and theme: `stage`, `node-<id>` (with `data-role` and `data-state`),
 //! `kill-<id>`, `restart-<id>`, `availability`, `incident-card`, `phase-<name>`, `play` (with `aria-pressed`), `step-forward`,
 //! `step-back`, `undo`, `redo`, `speed`, `clock`, `ribbon`, `log`, `lang`, `theme`, `scenario-open`, `settings-open`,
-//! `file-input`, `error-box`, `help`, `story`. `<html data-ready="1">` says that the first event has been seen and that kill works.
+//! `file-input`, `error-box`, `help`, `story`. `<html data-ready="1">` means that the first event is shown and the kill button works.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
+use ha_lab_browser::{Browser, Handle, Size, pace};
 use ha_lab_serve::Server;
 
-use crate::webdriver::{Browser, Handle};
-use crate::{axe, pace, server};
+use crate::{axe, server};
 
-/// A viewport in CSS pixels.
-#[derive(Clone, Copy, Debug)]
-pub struct Size {
-    pub width: u32,
-    pub height: u32,
-}
+/// Long enough for a failover at the default speed, on a busy machine.
+const TIMEOUT: Duration = Duration::from_mins(2);
+/// Long enough for the page to load on a busy machine. It is shorter because a page that never loads fails every test.
+const LOAD_TIMEOUT: Duration = Duration::from_mins(1);
 
-/// A projector.
-pub const DESKTOP: Size = Size { width: 1280, height: 720 };
-/// A place in somebody's page.
-pub const FRAME: Size = Size { width: 640, height: 400 };
-/// A small phone.
-pub const PHONE: Size = Size { width: 375, height: 812 };
-
-/// Enough for a whole failover at the speed of the first visit, on a busy machine.
-const PATIENCE: Duration = Duration::from_mins(2);
-/// Enough for the page to load on a busy machine. Shorter, since a page that never gets ready fails every test.
-const PATIENCE_TO_LOAD: Duration = Duration::from_mins(1);
-
-/// A visitor with the page open.
+/// A browser and a server for the page.
 pub struct Lab {
     pub browser: Browser,
     server: Server,
-    first: server::First,
+    init_scripts: server::InitScripts,
 }
 
-/// One hook of the page. Looked up anew for each use, since the page redraws.
-pub struct Spot<'a> {
+/// A selector for an element. It is resolved on each use, because rendering replaces elements.
+pub struct Locator<'a> {
     lab: &'a Lab,
     css: String,
 }
 
 impl Lab {
-    /// A first visit: the page with an empty profile, ready to be used. `query` is empty or starts with `?`.
+    /// Opens the page with empty storage, and waits until it is ready. `query` is empty or starts with `?`.
     ///
     /// # Panics
     ///
@@ -58,23 +44,24 @@ impl Lab {
         lab
     }
 
-    /// A browser before its first visit, so that it can be told what it prefers.
+    /// Starts a browser without opening the page, so that a test can set preferences first.
     ///
     /// # Panics
     ///
     /// If the page is not built.
     pub fn start(size: Size) -> Self {
         let folder = page_folder();
-        let first = server::First::default();
-        let server = server::start_with(&folder, first.clone())
+        let init_scripts = server::InitScripts::default();
+        let server = server::start(&folder, init_scripts.clone())
             .unwrap_or_else(|error| panic!("no page in {} ({error}): build it with ./dev build", folder.display()));
         let browser = Browser::start();
         browser.resize(size.width, size.height);
-        let lab = Self { browser, server, first };
+        let lab = Self { browser, server, init_scripts };
         if let Some(script) = pace::script() {
-            // Storing the whole site at each first visit takes time too. The tests of `offline` do that, with hosts of their own.
+            // Caching the site on each first visit is slow. The `offline` tests cover the service worker with their own
+            // servers.
             lab.before_each_page("delete Navigator.prototype.serviceWorker");
-            // Chromium has it in every page already.
+            // `Browser` has already installed it in Chromium.
             if lab.browser.is_firefox() {
                 lab.before_each_page(&script);
             }
@@ -82,56 +69,59 @@ impl Lab {
         lab
     }
 
-    /// Goes to the page, once more or for the first time, and waits until it is ready.
+    /// Navigates to the page, and waits until it is ready.
     pub fn visit(&self, query: &str) {
         self.browser.goto(&format!("{}{query}", self.server.url()));
-        self.wait(PATIENCE_TO_LOAD, "the page is ready and whole", || {
+        self.wait(LOAD_TIMEOUT, "the page is ready and fully loaded", || {
             self.browser.find("html[data-ready='1']:not([data-part])").is_some()
         });
         self.browser.settle();
     }
 
-    /// Code that runs in every page from the next one on, before the page's own.
+    /// Runs `code` before the page's own scripts, in every page that is loaded from now on.
     ///
     /// # Panics
     ///
-    /// If the host of the page has panicked.
+    /// If the server has panicked.
     pub fn before_each_page(&self, code: &str) {
-        self.first.lock().expect("nobody panics with it").push(code.to_owned());
+        self.init_scripts.lock().expect("the lock is not poisoned").push(code.to_owned());
     }
 
-    /// Where the page is, with a slash at the end.
+    /// Returns the page's URL, with a trailing slash.
     pub fn url(&self) -> String {
         self.server.url()
     }
 
     /// The element with this `data-testid`.
-    pub fn get(&self, id: &str) -> Spot<'_> {
+    pub fn get(&self, id: &str) -> Locator<'_> {
         self.css(&format!("[data-testid='{id}']"))
     }
 
-    pub fn css(&self, css: &str) -> Spot<'_> {
-        Spot { lab: self, css: css.to_owned() }
+    pub fn css(&self, css: &str) -> Locator<'_> {
+        Locator { lab: self, css: css.to_owned() }
     }
 
-    /// Waits for something to become true; says what was awaited, and keeps a picture, if it does not.
+    /// Waits for a condition. On timeout, saves a screenshot and reports `what`.
     ///
     /// # Panics
     ///
-    /// When it takes too long.
+    /// On timeout.
     pub fn wait_until(&self, what: &str, is_true: impl FnMut() -> bool) {
-        self.wait(PATIENCE, what, is_true);
+        self.wait(TIMEOUT, what, is_true);
     }
 
-    fn wait(&self, patience: Duration, what: &str, mut is_true: impl FnMut() -> bool) {
+    fn wait(&self, timeout: Duration, what: &str, mut is_true: impl FnMut() -> bool) {
         let start = Instant::now();
         while !is_true() {
-            if start.elapsed() > patience {
-                let picture = self.shot_of_failure();
-                let complaints = self.browser.complaints().join("\n  ");
-                panic!("waited {patience:?} in vain until {what}\n  picture: {}\n  {complaints}", picture.display());
+            if start.elapsed() > timeout {
+                let screenshot = self.shot_of_failure();
+                let errors = self.browser.errors().join("\n  ");
+                panic!(
+                    "timed out after {timeout:?} waiting until {what}\n  screenshot: {}\n  {errors}",
+                    screenshot.display()
+                );
             }
-            pace::rest(&self.browser, start);
+            pace::poll_delay(&self.browser, start);
         }
     }
 
@@ -143,7 +133,7 @@ impl Lab {
         }
     }
 
-    /// The id of the master, awaited.
+    /// Waits until there is one master, and returns its ID.
     pub fn master(&self) -> String {
         self.wait_until("there is one master", || self.master_now().is_some());
         self.master_now().expect("just seen")
@@ -162,17 +152,17 @@ impl Lab {
     ///
     /// # Panics
     ///
-    /// If no number stands there.
+    /// If the panel shows no number.
     pub fn availability(&self) -> f64 {
         let text = self.get("availability").text();
         number(&text).unwrap_or_else(|| panic!("no number in the availability: '{text}'"))
     }
 
-    /// The playhead's place in seconds, read from the clock (`1:02:03.4`, `02:03.4` or `3.4`).
+    /// The playhead's position in seconds, read from the clock (`1:02:03.4`, `02:03.4` or `3.4`).
     ///
     /// # Panics
     ///
-    /// If no time stands there.
+    /// If the clock shows no time.
     pub fn clock(&self) -> f64 {
         let text = self.get("clock").text();
         let digits: String = text.chars().filter(|letter| letter.is_ascii_digit() || ".:".contains(*letter)).collect();
@@ -185,7 +175,7 @@ impl Lab {
         self.get("play").attribute("aria-pressed").as_deref() == Some("true")
     }
 
-    /// Stops the time, if it runs.
+    /// Pauses the simulation if it is running.
     pub fn pause(&self) {
         if self.is_playing() {
             self.get("play").click();
@@ -193,14 +183,14 @@ impl Lab {
         }
     }
 
-    /// Barriers as axe sees them.
+    /// Checks accessibility with axe-core.
     ///
     /// # Panics
     ///
-    /// If there are any; the message lists them.
-    pub fn assert_no_barriers(&self, where_: &str) {
+    /// If there are violations; the message lists them.
+    pub fn assert_accessible(&self, context: &str) {
         let violations = axe::violations(&self.browser);
-        assert!(violations.is_empty(), "axe-core, {where_}:\n{violations}");
+        assert!(violations.is_empty(), "axe-core, {context}:\n{violations}");
     }
 
     /// # Panics
@@ -216,19 +206,19 @@ impl Lab {
         assert_eq!(wide, "", "the page scrolls sideways because of");
     }
 
-    /// Chooses one of a list by its place.
-    pub fn choose(&self, id: &str, place: usize) {
+    /// Selects an option of a `<select>` by index.
+    pub fn choose(&self, id: &str, index: usize) {
         self.get(id).wait();
         self.browser.eval(&format!(
             "const list = document.querySelector(\"[data-testid='{id}']\");
-             list.selectedIndex = {place};
+             list.selectedIndex = {index};
              list.dispatchEvent(new Event('change', {{bubbles: true}}));"
         ));
     }
 
     /// # Panics
     ///
-    /// If one of these cannot be seen whole without scrolling; the message names it.
+    /// If one of these elements is not fully visible without scrolling; the message names it.
     pub fn assert_in_view(&self, ids: &[&str]) {
         let outside = self.browser.eval(&format!(
             "return {ids:?}.filter(id => {{
@@ -239,7 +229,7 @@ impl Lab {
         assert_eq!(outside, "", "outside of the window");
     }
 
-    /// A picture of the viewport, in `target/shots/NAME.png`.
+    /// Saves a screenshot as `target/shots/NAME.png`.
     ///
     /// # Panics
     ///
@@ -248,39 +238,39 @@ impl Lab {
         let folder = repository().join("target/shots");
         fs::create_dir_all(&folder).expect("target/shots can be made");
         let path = folder.join(format!("{name}.png"));
-        fs::write(&path, self.browser.screenshot()).expect("the picture can be written");
+        fs::write(&path, self.browser.screenshot()).expect("the screenshot can be written");
         path
     }
 
-    /// A picture under the name of the test that runs.
+    /// Saves a screenshot named after the current test.
     fn shot_of_failure(&self) -> PathBuf {
         let thread = thread::current();
         self.shot(&format!("failed-{}", thread.name().unwrap_or("main").replace("::", "-")))
     }
 
-    /// Ends the visit. Every test ends with it: a page that complained on the console has failed.
+    /// Checks the console for errors. Every test ends with this call.
     ///
     /// # Panics
     ///
     /// If the console shows errors.
     pub fn close(self) {
-        let complaints = self.browser.complaints();
-        assert!(complaints.is_empty(), "the browser complained:\n{}", complaints.join("\n"));
+        let errors = self.browser.errors();
+        assert!(errors.is_empty(), "the browser logged errors:\n{}", errors.join("\n"));
     }
 }
 
-impl Spot<'_> {
+impl Locator<'_> {
     fn try_handle(&self) -> Option<Handle> {
         self.lab.browser.find(&self.css)
     }
 
-    /// Does something with the element; waits while it is missing, hidden, covered or being redrawn.
+    /// Acts on the element, retrying while it is missing, hidden, covered or stale.
     fn with<T>(&self, what: &str, act: impl Fn(&Browser, &Handle) -> Result<T, String>) -> T {
         let mut done = None;
         let mut last = String::from("there is no such element");
         let what = format!("{} can be {what}", self.css);
         let start = Instant::now();
-        while done.is_none() && start.elapsed() < PATIENCE {
+        while done.is_none() && start.elapsed() < TIMEOUT {
             if let Some(handle) = self.try_handle() {
                 match act(&self.lab.browser, &handle) {
                     Ok(value) => done = Some(value),
@@ -288,11 +278,11 @@ impl Spot<'_> {
                 }
             }
             if done.is_none() {
-                pace::rest(&self.lab.browser, start);
+                pace::poll_delay(&self.lab.browser, start);
             }
         }
         done.unwrap_or_else(|| {
-            panic!("waited in vain until {what}: {last}\n  picture: {}", self.lab.shot_of_failure().display())
+            panic!("timed out waiting until {what}: {last}\n  screenshot: {}", self.lab.shot_of_failure().display())
         })
     }
 
@@ -320,7 +310,7 @@ impl Spot<'_> {
         });
     }
 
-    /// A finger in its middle, for so long.
+    /// Touches the middle of the element for `for_ms`.
     pub fn touch(&self, for_ms: u32) {
         self.with("touched", |browser, handle| {
             browser.touch(handle, &[0.5], for_ms);
@@ -328,7 +318,7 @@ impl Spot<'_> {
         });
     }
 
-    /// A finger that slides inside the element, see [`Browser::drag`].
+    /// Slides a finger inside the element; see [`Browser::drag`].
     pub fn slide(&self, from: f64, to: f64) {
         self.with("touched", |browser, handle| {
             browser.touch(handle, &[from, f64::midpoint(from, to), to], 0);
@@ -336,10 +326,10 @@ impl Spot<'_> {
         });
     }
 
-    /// A stylus that goes from place to place inside the element, see [`Browser::drag`].
-    pub fn pen(&self, places: &[f64]) {
+    /// Moves a stylus through positions inside the element; see [`Browser::drag`].
+    pub fn pen(&self, positions: &[f64]) {
         self.with("touched", |browser, handle| {
-            browser.pen(handle, places);
+            browser.pen(handle, positions);
             Ok(())
         });
     }
@@ -358,7 +348,7 @@ impl Spot<'_> {
     }
 }
 
-/// The first number in a text, whatever stands around it.
+/// Returns the first number in a text.
 pub fn number(text: &str) -> Option<f64> {
     let start = text.find(|letter: char| letter.is_ascii_digit())?;
     let rest = &text[start..];
@@ -366,12 +356,12 @@ pub fn number(text: &str) -> Option<f64> {
     rest[..end].trim_end_matches('.').parse().ok()
 }
 
-/// Where the checkout is.
+/// Returns the root of the repository.
 pub fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// Where the built page is: `dist/`, unless `HA_LAB_DIST` names another folder.
+/// Returns the directory of the built page: `dist/`, or `HA_LAB_DIST` if it is set.
 pub fn page_folder() -> PathBuf {
     env::var_os("HA_LAB_DIST").map_or_else(|| repository().join("dist"), PathBuf::from)
 }

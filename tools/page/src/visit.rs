@@ -5,8 +5,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
-use ha_lab_e2e::webdriver::Browser;
-use ha_lab_e2e::{DESKTOP, FRAME, PHONE, Size, server};
+use ha_lab_browser::{Browser, DESKTOP, FRAME, PHONE, Size};
+use ha_lab_serve::Server;
 use serde_json::json;
 
 use crate::watch::MARKS;
@@ -27,7 +27,7 @@ const FETCHING: Duration = Duration::from_secs(4);
 /// Which places of the program ([`places`](crate::watch::places)) were reached until the page was ready, its first machine
 /// was killed, and a little longer, in any of the visits.
 pub fn reached(folder: &Path) -> Result<Vec<bool>> {
-    let server = server::start(folder)?;
+    let server = Server::start(0, ha_lab_serve::folder(folder.to_owned()))?;
     let mut reached = Vec::new();
     for (size, query, slower) in VISITS {
         let browser = Browser::start();
@@ -69,7 +69,7 @@ fn marks(browser: &Browser) -> Result<String> {
         if let Some(marks) = marks.as_str() {
             return Ok(marks.to_owned());
         }
-        ensure!(start.elapsed() < Duration::from_secs(30), "the page does not get ready: {:?}", browser.complaints());
+        ensure!(start.elapsed() < Duration::from_secs(30), "the page does not get ready: {:?}", browser.errors());
         thread::sleep(Duration::from_millis(50));
     }
 }

@@ -1,22 +1,22 @@
-//! What the page costs: how soon it is ready, beside an empty page, and how long its frames take. `./dev bench page`.
+//! `./dev bench page`: measures the page's load time, compared with an empty page, and its frame times.
 //!
-//! Usage: `bench EMPTY_FOLDER PAGE_FOLDER [QUERY]`. Frames are timed of the first visit, and of the largest stage; with a
-//! query, of the scenario that it chooses. `bench views` times the space-time diagram and a hundred worlds alone.
+//! Usage: `bench EMPTY_FOLDER PAGE_FOLDER [QUERY]`. Frames are timed for the default scenario and the largest stage, or
+//! for the scenario that `QUERY` selects. `bench views` times only the space-time diagram and the studies of 100 runs.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
 use std::{env, thread};
 
-use ha_lab_e2e::lab::{DESKTOP, Lab, repository};
-use ha_lab_e2e::server;
-use ha_lab_e2e::webdriver::Browser;
+use ha_lab_browser::Browser;
+use ha_lab_e2e::lab::repository;
+use ha_lab_e2e::{DESKTOP, Lab, server};
 use serde_json::{Value, json};
 
 const PAIRS: usize = 15;
 const FRAMES_FOR: Duration = Duration::from_secs(30);
 const KILL_AFTER: Duration = Duration::from_secs(5);
 
-/// Notes, in milliseconds since the start of the navigation, when the page says that it is ready.
+/// Records when the page is ready, in milliseconds since the start of navigation.
 const WATCH_READY: &str = "
     const watch = new MutationObserver(() => {
       if (document.documentElement?.dataset.ready === '1' && !window.readyAt) {
@@ -26,7 +26,7 @@ const WATCH_READY: &str = "
     });
     watch.observe(document, {attributes: true, childList: true, subtree: true, attributeFilter: ['data-ready']});";
 
-/// Notes for each animation frame how long its callbacks took, with the microtasks that they left behind (Yew renders in one).
+/// Records how long the callbacks of each animation frame took, including their microtasks (Yew renders in one).
 const WATCH_FRAMES: &str = "
     window.frameTimes = [];
     const ask = window.requestAnimationFrame.bind(window);
@@ -44,7 +44,7 @@ fn main() {
     let args: Vec<String> = env::args().skip(1).collect();
     if args == ["views"] {
         spacetime();
-        return worlds();
+        return hundred_runs();
     }
     let (empty, page, queries) = match args.as_slice() {
         [empty, page, queries @ ..] if queries.len() < 2 => (empty, page, queries),
@@ -60,10 +60,10 @@ fn main() {
         lab.get("scenario-open").click();
         let file = repository().join("benches/largest-stage.json").canonicalize().expect("it is in the repository");
         lab.get("file-input").type_text(&file.to_string_lossy());
-        lab.wait_until("the largest stage stands", || lab.machines("").len() > 13);
+        lab.wait_until("the largest stage is shown", || lab.machines("").len() > 13);
     });
     spacetime();
-    worlds();
+    hundred_runs();
 }
 
 fn ready(empty: &Path, page: &Path) {
@@ -80,7 +80,7 @@ fn ready(empty: &Path, page: &Path) {
         fetched = files;
     }
     let (empty_ms, page_ms) = (quantile(&mut empties, 0.5), quantile(&mut pages, 0.5));
-    println!("{empty_ms:>10.0} {page_ms:>10.0} {:>8.2}  median; the bar is 1.5", page_ms / empty_ms);
+    println!("{empty_ms:>10.0} {page_ms:>10.0} {:>8.2}  median", page_ms / empty_ms);
     println!("\nfetched until ready, gzip -9:");
     let mut total = 0;
     for file in fetched.as_array().into_iter().flatten() {
@@ -88,11 +88,11 @@ fn ready(empty: &Path, page: &Path) {
         total += bytes;
         println!("{bytes:>10}  {}", file[0].as_str().unwrap_or_default());
     }
-    println!("{total:>10}  together; the bar is 204800");
+    println!("{total:>10}  in total");
 }
 
 fn time_until_ready(folder: &Path) -> (f64, Value) {
-    let server = server::start_packed(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
+    let server = server::start_gzipped(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
     let browser = Browser::start();
     browser.resize(DESKTOP.width, DESKTOP.height);
     browser.chromium("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": WATCH_READY }));
@@ -138,16 +138,17 @@ fn frames(query: &str, prepare: impl Fn(&Lab)) {
     let mut times: Vec<f64> = times.as_array().into_iter().flatten().filter_map(Value::as_f64).collect();
     assert!(!times.is_empty(), "the page draws no frames");
     println!("{:>10} frames", times.len());
-    for (name, share, bar) in [("median", 0.5, "the bar is 4"), ("p99", 0.99, "the bar is 8"), ("longest", 1.0, "")] {
-        println!("{:>10.2} ms {name:<8} {bar}", quantile(&mut times, share));
+    for (name, share, goal) in [("median", 0.5, "the goal is 4"), ("p99", 0.99, "the goal is 8"), ("longest", 1.0, "")]
+    {
+        println!("{:>10.2} ms {name:<8} {goal}", quantile(&mut times, share));
     }
 }
 
-/// Messages that the space-time diagram has in sight.
+/// The number of messages visible in the space-time diagram.
 const MESSAGES: u64 = 10_000;
 const DIAGRAM_FOR: Duration = Duration::from_secs(10);
 
-/// Frames of the diagram with all messages of an ensemble of five: while time goes on, and while somebody moves it about.
+/// Times the diagram's frames with all messages of a five-member ensemble, during playback and while panning.
 fn spacetime() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(WATCH_FRAMES);
@@ -158,12 +159,12 @@ fn spacetime() {
         let text = lab.get("spacetime").attribute(name).unwrap_or_default();
         text.parse::<u64>().unwrap_or_default()
     };
-    lab.wait_until("the moment is reached", || number("data-until") >= 59_000_000);
+    lab.wait_until("the start time is reached", || number("data-until") >= 59_000_000);
     for family in ["pulse", "probe"] {
         lab.get(&format!("fold-{family}")).click();
     }
     let mut shown = 0;
-    lab.wait_until("enough messages are in sight", || {
+    lab.wait_until("enough messages are visible", || {
         shown = number("data-shown");
         if shown < MESSAGES {
             lab.get("st-out").click();
@@ -171,7 +172,7 @@ fn spacetime() {
         }
         shown >= MESSAGES
     });
-    println!("\nspace-time diagram: 1280 × 720, {shown} messages in sight");
+    println!("\nspace-time diagram: 1280 × 720, {shown} messages visible");
     let measure = |what: &str, prepare: &dyn Fn()| {
         prepare();
         lab.browser.eval("window.frameTimes.length = 0");
@@ -179,12 +180,12 @@ fn spacetime() {
         let times = lab.browser.eval("return window.frameTimes");
         let mut times: Vec<f64> = times.as_array().into_iter().flatten().filter_map(Value::as_f64).collect();
         println!("{:>10} frames, {what}", times.len());
-        for (name, share, bar) in [("median", 0.5, "the bar is 8"), ("p99", 0.99, ""), ("longest", 1.0, "")] {
-            println!("{:>10.2} ms {name:<8} {bar}", quantile(&mut times, share));
+        for (name, share, goal) in [("median", 0.5, "the goal is 8"), ("p99", 0.99, ""), ("longest", 1.0, "")] {
+            println!("{:>10.2} ms {name:<8} {goal}", quantile(&mut times, share));
         }
     };
-    measure("time goes on", &|| lab.get("play").click());
-    measure("moved about", &|| {
+    measure("during playback", &|| lab.get("play").click());
+    measure("while panning", &|| {
         lab.pause();
         lab.browser.eval(
             "const canvas = document.getElementById('spacetime');
@@ -197,15 +198,15 @@ fn spacetime() {
     });
 }
 
-/// From the click to the last of a hundred worlds: of both sides of a comparison, and before a challenge's judge.
-fn worlds() {
-    println!("\na hundred worlds");
+/// Times 100 runs from the click to the last result, for a comparison and for a challenge.
+fn hundred_runs() {
+    println!("\n100 runs");
     let time = |lab: &Lab, what: &str, button: &str, is_over: &dyn Fn() -> bool| {
         lab.get(button).wait();
         lab.pause();
         let start = Instant::now();
         lab.get(button).click();
-        lab.wait_until("all are played", is_over);
+        lab.wait_until("all runs have finished", is_over);
         println!("{:>10.1} s  {what}", start.elapsed().as_secs_f64());
     };
     for scenario in ["async-loss", "leader-crash"] {
@@ -218,7 +219,7 @@ fn worlds() {
     }
     for step in [2, 4, 8, 12] {
         let lab = Lab::open(&format!("?lesson=8-challenges&step={step}"), DESKTOP);
-        time(&lab, &format!("the challenge of step {step}, judged; the bar is 5"), "judge", &|| {
+        time(&lab, &format!("the challenge of step {step}, judged; the goal is 5"), "judge", &|| {
             !lab.get("judged").text().is_empty()
         });
     }

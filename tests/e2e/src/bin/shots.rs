@@ -1,12 +1,12 @@
-//! Pictures of the page before, during and after a failover, in each theme, language and size: `./dev shots`.
-//! They go to `target/shots/` and are there to be looked at.
+//! `./dev shots`: saves screenshots before, during and after a failover, in each theme, language and size. They go to
+//! `target/shots/`, for manual review.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 fn main() {
     for (theme, language, size) in variants() {
         let lab = Lab::open(&format!("?lang={language}&theme={theme}"), size);
-        let name = |moment: &str| format!("{}-{theme}-{language}-{moment}", size.width);
+        let name = |phase: &str| format!("{}-{theme}-{language}-{phase}", size.width);
         let master = lab.master();
         lab.wait_until("messages are on their way", || lab.clock() > 3.0);
         let before = lab.shot(&name("1-before"));

@@ -1,6 +1,6 @@
 //! For everyone: the keyboard alone, screen readers, people who cannot bear motion.
 
-use ha_lab_e2e::webdriver::{SETTLE, key};
+use ha_lab_browser::{SETTLE, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 /// Walks with Tab until the focus stands on the element. A hook that Tab cannot reach cannot be used without a mouse.
@@ -128,21 +128,21 @@ fn reduced_motion_still_tells_the_story() {
 fn look_for_barriers(theme: &str, language: &str) {
     let lab = Lab::open(&format!("?lang={language}&theme={theme}"), DESKTOP);
     let master = lab.master();
-    lab.assert_no_barriers(&format!("{theme}, {language}, at rest"));
+    lab.assert_accessible(&format!("{theme}, {language}, at rest"));
     lab.get(&format!("kill-{master}")).click();
     lab.get("incident-card").wait();
     lab.wait_until("a standby is promoted", || lab.master_now().is_some_and(|now| now != master));
     lab.pause();
-    lab.assert_no_barriers(&format!("{theme}, {language}, after a failover"));
+    lab.assert_accessible(&format!("{theme}, {language}, after a failover"));
     for dialog in ["scenario-open", "settings-open", "help"] {
         lab.get(dialog).click();
         lab.css("[role='dialog'], dialog[open]").wait();
-        lab.assert_no_barriers(&format!("{theme}, {language}, {dialog}"));
+        lab.assert_accessible(&format!("{theme}, {language}, {dialog}"));
         lab.browser.press(&[key::ESCAPE]);
         lab.css("[role='dialog'], dialog[open]").wait_gone();
     }
     lab.browser.resize(PHONE.width, PHONE.height);
-    lab.assert_no_barriers(&format!("{theme}, {language}, on a phone"));
+    lab.assert_accessible(&format!("{theme}, {language}, on a phone"));
     lab.close();
 }
 

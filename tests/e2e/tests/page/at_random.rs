@@ -6,7 +6,7 @@
 
 use std::time::{Duration, Instant};
 
-use ha_lab_e2e::webdriver::key;
+use ha_lab_browser::key;
 use ha_lab_e2e::{Lab, Size};
 use serde_json::{Value, json};
 
@@ -133,7 +133,7 @@ fn visit(seed: u64) -> Result<(), String> {
         let (what, typed) = step(&lab, &mut dice);
         done.push(what);
         play(&lab, 8, 40);
-        let mut wrong: Vec<String> = lab.browser.complaints();
+        let mut wrong: Vec<String> = lab.browser.errors();
         let seen = lab.browser.eval("return random.wrong()");
         wrong.extend(seen.as_array().into_iter().flatten().map(|one| one.as_str().unwrap_or_default().to_owned()));
         if let Some(typed) = typed {

@@ -83,7 +83,7 @@ fn an_sla_alone_gives_the_downtime_and_leaves_the_rest_open() {
     lab.wait_until("nobody knows how often it is down", || text(&lab, "n-outages") == "–");
     assert!(text(&lab, "n-availability").starts_with("99.9") && text(&lab, "n-downtime").ends_with('h'));
     assert!(lab.browser.find("[data-testid='b-alone']").is_none(), "nor for how long it lasts");
-    lab.assert_no_barriers("a block known by its SLA");
+    lab.assert_accessible("a block known by its SLA");
     lab.close();
 }
 
@@ -104,12 +104,12 @@ fn a_bad_value_is_said_at_its_field_and_the_last_good_result_stays() {
             lab.get("n-stays").wait();
         }
         lab.wait_until("in the language of the page", || text(&lab, "n-mttf-wrong").contains(word));
-        lab.assert_no_barriers(&format!("a wrong value of a block, {language}"));
+        lab.assert_accessible(&format!("a wrong value of a block, {language}"));
         for _ in 0..4 {
             lab.get("b-remove").click();
         }
         lab.wait_until("an empty diagram says so", || text(&lab, "b-told").contains(empty));
-        lab.assert_no_barriers(&format!("an empty diagram, {language}"));
+        lab.assert_accessible(&format!("an empty diagram, {language}"));
         lab.get("b-undo").click();
         lab.get("b-told").wait_gone();
         lab.close();
@@ -149,7 +149,7 @@ fn years_of_a_diagram_are_simulated_beside_theory() {
     lab.get("y-done").wait();
     assert!(text(&lab, "y-verdict").contains("in the interval"), "{}", text(&lab, "y-verdict"));
     assert!(text(&lab, "y-blame").contains("Database"), "{}", text(&lab, "y-blame"));
-    lab.assert_no_barriers("years of a diagram");
+    lab.assert_accessible("years of a diagram");
     set(&lab, "n-mttf", "500");
     lab.get("y-old").wait();
     lab.close();
@@ -186,11 +186,11 @@ fn a_diagram_fits_a_projector_and_a_phone_without_barriers() {
             "b-after",
             "b-undo",
         ]);
-        lab.assert_no_barriers(&format!("a diagram, {theme}, {language}"));
+        lab.assert_accessible(&format!("a diagram, {theme}, {language}"));
         lab.assert_fits_the_width();
         lab.browser.resize(PHONE.width, PHONE.height);
         lab.assert_fits_the_width();
-        lab.assert_no_barriers(&format!("a diagram on a phone, {theme}, {language}"));
+        lab.assert_accessible(&format!("a diagram on a phone, {theme}, {language}"));
         lab.close();
     }
 }

@@ -37,7 +37,7 @@ fn leader(lab: &Lab) -> Option<String> {
 fn a_workers_shards_move_and_the_manager_survives_its_leader() {
     let lab = open("?lang=en", DESKTOP, CLUSTER);
     assert_eq!(owned(&lab, "0"), ["1"]);
-    lab.assert_no_barriers("a cluster");
+    lab.assert_accessible("a cluster");
     lab.get("kill-0").click();
     lab.wait_until("the manager waits for it", || lab.get("node-0").text().contains("manager waits"));
     lab.wait_until("its shard has another owner", || {
@@ -56,7 +56,7 @@ fn a_workers_shards_move_and_the_manager_survives_its_leader() {
     lab.get("node-0").click();
     lab.get("restart-0").click();
     lab.wait_until("it is back", || lab.get("node-0").attribute("data-standing").as_deref() != Some("gone"));
-    lab.assert_no_barriers("a cluster after two crashes");
+    lab.assert_accessible("a cluster after two crashes");
     lab.close();
 }
 
@@ -99,7 +99,7 @@ fn an_operator_accepts_the_loss_of_a_shard_that_nobody_owns() {
     lab.get("tab-node").click();
     lab.get("node-0").click();
     lab.wait_until("the inspector says why", || lab.get("inspector").text().contains("Nobody owns shard 1"));
-    lab.assert_no_barriers("a shard that nobody owns");
+    lab.assert_accessible("a shard that nobody owns");
     lab.shot("cluster-loss");
     lab.get("accept-0").click();
     lab.get("tab-log").click();

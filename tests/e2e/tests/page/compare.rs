@@ -1,7 +1,7 @@
 //! What if: two runs side by side, with one setting changed.
 
+use ha_lab_browser::key;
 use ha_lab_e2e::lab::number;
-use ha_lab_e2e::webdriver::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 use crate::guide::explains;
@@ -55,7 +55,7 @@ fn synchronous_replication_saves_what_asynchronous_loses() {
         assert!(lab.get("tale-1").text() != lab.get("tale-2").text());
         explains(&lab, "w-figures");
         explains(&lab, "tale-1");
-        lab.assert_no_barriers("two runs side by side");
+        lab.assert_accessible("two runs side by side");
         lab.assert_fits_the_width();
         lab.assert_in_view(&["run-1", "run-2", "ribbon", "play"]);
         lab.close();
@@ -124,7 +124,7 @@ fn a_hundred_worlds_are_played_in_the_background() {
             assert!(said.to_lowercase().contains(what), "{measure}: {said}");
         }
     });
-    lab.assert_no_barriers("many worlds");
+    lab.assert_accessible("many worlds");
     lab.close();
 }
 
@@ -138,7 +138,7 @@ fn on_a_phone_the_runs_stand_one_below_the_other() {
         lab.browser.eval(&top).as_f64().expect("a number")
     };
     assert!(top(2) > top(1) + 200.0);
-    lab.assert_no_barriers("two runs on a phone");
+    lab.assert_accessible("two runs on a phone");
     lab.close();
 }
 
@@ -161,7 +161,7 @@ fn outages_of_one_run_stand_under_one_another_with_their_phases_aligned() {
         assert!(!shared.is_empty() && shared.iter().all(|(one, two)| one[1] == two[1]), "{phases}");
         assert!(phases.to_string().to_lowercase().contains(detect), "{phases}");
     });
-    lab.assert_no_barriers("outages compared");
+    lab.assert_accessible("outages compared");
     lab.get("compare-outages").click();
     lab.get("outages").wait_gone();
     lab.close();

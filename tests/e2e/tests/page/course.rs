@@ -33,7 +33,7 @@ fn a_chapter_asks_before_it_shows_and_is_remembered() {
     lab.get("course-open").click();
     // The dialog is drawn before it opens, and what nobody sees yet has no text.
     assert!(lab.get("chapter-1-availability").wait().text().contains("已读 3 / 10 节"));
-    lab.assert_no_barriers("the chapters to choose from");
+    lab.assert_accessible("the chapters to choose from");
     lab.close();
 }
 
@@ -54,7 +54,7 @@ fn etcd_and_zookeeper_stand_side_by_side_until_the_chapter_goes_on() {
     let lab = Lab::open("?lang=en&lesson=3-clusters&step=4", DESKTOP);
     assert!(lab.get("run-2").wait().text().contains("ZooKeeper"));
     lab.assert_in_view(&["lesson-table", "lesson-next"]);
-    lab.assert_no_barriers("a step with two runs");
+    lab.assert_accessible("a step with two runs");
     lab.get("lesson-next").click();
     lab.get("run-2").wait_gone();
     lab.close();
@@ -158,7 +158,7 @@ fn a_challenge_is_judged_looked_at_mended_and_solved() {
     set(&lab, "-router-proxy-proxies", "2");
     lab.get("apply").click();
     judged("Solved: the goal is kept in all of 100 runs.");
-    lab.assert_no_barriers("a challenge that is solved");
+    lab.assert_accessible("a challenge that is solved");
     lab.visit("?lang=zh&lesson=8-challenges&step=4");
     lab.wait_until("the browser remembers it", || {
         lab.get("challenge").is_shown() && lab.get("challenge").text().contains("已解决")

@@ -2,9 +2,9 @@
 
 use std::fs;
 
+use ha_lab_browser::{Browser, key};
 use ha_lab_e2e::lab::{page_folder, repository};
-use ha_lab_e2e::server::{POLICY, under};
-use ha_lab_e2e::webdriver::{Browser, key};
+use ha_lab_e2e::server::{POLICY, with_policy};
 use ha_lab_e2e::{DESKTOP, FRAME, Lab, Size};
 use ha_lab_serve::{Body, Server, folder};
 use serde_json::{Value, json};
@@ -19,7 +19,7 @@ fn host(page: &str) -> Server {
         // The same page, as a host with a strict policy has it.
         "lab/strict.html" => {
             let page = fs::read_to_string(page_folder().join("index.html")).ok()?;
-            Some(Body { bytes: under(POLICY, &page).into_bytes().into(), is_gzip: false })
+            Some(Body { bytes: with_policy(POLICY, &page).into_bytes().into(), is_gzip: false })
         }
         "scorm.html" => {
             let page = fs::read_to_string(repository().join("tests/hosts/scorm/index.html")).ok()?;
@@ -45,11 +45,11 @@ fn until(browser: &Browser, what: &str, code: &str) -> Value {
         if !matches!(value, Value::Null | Value::Bool(false)) {
             return value;
         }
-        ha_lab_e2e::pace::rest(browser, start);
+        ha_lab_browser::pace::poll_delay(browser, start);
     }
     let picture = repository().join("target/failed-embed.png");
     fs::write(&picture, browser.screenshot()).expect("a picture");
-    panic!("waited in vain until {what}: {}\n{}", picture.display(), browser.complaints().join("\n"));
+    panic!("waited in vain until {what}: {}\n{}", picture.display(), browser.errors().join("\n"));
 }
 
 /// Goes into a frame; `frame` is an expression that finds it.
@@ -81,7 +81,7 @@ fn a_small_frame_shows_the_stage_one_figure_play_and_kill() {
         lab.shot(&format!("embed-{width}-2"));
         assert_eq!(lab.browser.eval(&stand_apart), true, "the figure lies under a button at {width} × {height}");
         lab.assert_in_view(&["stage", "play", "availability", &format!("restart-{master}")]);
-        lab.assert_no_barriers("in a small frame");
+        lab.assert_accessible("in a small frame");
         lab.close();
     }
 }
@@ -184,7 +184,7 @@ fn a_strict_policy_changes_nothing() {
         let placed = "new Set([...document.querySelectorAll('.node')].map(e => e.getBoundingClientRect().x)).size > 2";
         until(&browser, "the machines stand where they belong", placed);
         // The one refused line only adds a slash where a host leaves it out.
-        let complaints = browser.complaints();
+        let complaints = browser.errors();
         assert!(complaints.len() <= 1, "{}", complaints.join("\n"));
     }
 }
@@ -282,9 +282,9 @@ fn a_bare_clip_loops_and_paper_leads_to_its_moment() {
     assert_eq!(browser.eval(there), json!([true, false, false]));
     let seen = "['iframe', 'a'].filter(tag => a.shadowRoot.querySelector(tag).checkVisibility()).join()";
     assert_eq!(browser.eval(&format!("return {seen}")), "iframe");
-    browser.put_on_paper(true);
+    browser.emulate_print(true);
     until(&browser, "paper has the link alone", &format!("{seen} === 'a'"));
-    browser.put_on_paper(false);
+    browser.emulate_print(false);
     let link = "a.shadowRoot.querySelector('a').text";
     assert_eq!(browser.eval(&format!("return {link}.includes('?scenario=crash&start=2s')")), true);
     assert_eq!(browser.eval(&format!("a.load('flapping'); return {link}.split('?')[1]")), "scenario=flapping");
@@ -337,7 +337,7 @@ fn a_page_of_another_origin_than_was_named_is_neither_heard_nor_told() {
     until(&browser, "the page that was named is told", "told > 0");
     assert_eq!(obeys(), "true");
     // Browsers report the messages that they did not deliver.
-    browser.complaints();
+    browser.errors();
 }
 
 /// A SCORM 1.2 platform with the package in a frame. Like Moodle, it completes a finished activity that has reported no status.

@@ -21,7 +21,7 @@ fn a_list_of_incidents_leads_to_figures_and_into_the_lab() {
         assert!(lab.get("e-availability").text().starts_with("99.9"), "{}", lab.get("e-availability").text());
         assert_eq!(lab.get("e-outages").text(), "7");
         assert!(lab.get("e-allowed").text().contains(minutes));
-        lab.assert_no_barriers(&format!("evaluation, {language}"));
+        lab.assert_accessible(&format!("evaluation, {language}"));
         lab.assert_fits_the_width();
         lab.browser.resize(PHONE.width, PHONE.height);
         lab.assert_fits_the_width();
@@ -72,7 +72,7 @@ fn the_columns_in_use_are_shown_and_can_be_changed() {
          select.dispatchEvent(new Event('change', {bubbles: true}));",
     );
     lab.wait_until("the other column is used", || lab.get("e-down").text().starts_with("10"));
-    lab.assert_no_barriers("column controls");
+    lab.assert_accessible("column controls");
     let workbook = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../data/incidents.xlsx");
     lab.get("e-file").type_text(&workbook.canonicalize().expect("the workbook exists").to_string_lossy());
     lab.get("e-choice-0").click();
@@ -96,7 +96,7 @@ fn designs_are_played_before_they_are_proposed() {
     }
     lab.get("c-fits").wait();
     lab.get("c-near").wait();
-    lab.assert_no_barriers("a choice");
+    lab.assert_accessible("a choice");
     lab.assert_fits_the_width();
     lab.css("[data-testid='c-fits'] button").click();
     lab.get("stage").wait();

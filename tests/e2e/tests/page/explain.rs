@@ -27,7 +27,7 @@ fn a_moment_is_explained_in_both_languages() {
         lab.wait_until("it shows the code that made it master", || {
             lab.get("code").text().contains("Note::BecameMaster")
         });
-        lab.assert_no_barriers("an explained step");
+        lab.assert_accessible("an explained step");
         lab.shot(&format!("explain-{language}"));
 
         lab.get("explain-fold").click();
@@ -73,7 +73,7 @@ fn a_members_state_machine_and_its_reasons_are_in_sight_once_the_tab_is_raised()
             return Math.max(bottom('.tab .machine'), bottom('[data-testid=why-not]')) > bottom('.tab')";
         assert_eq!(lab.browser.eval(below), false);
         lab.assert_in_view(&["availability"]);
-        lab.assert_no_barriers("a raised tab");
+        lab.assert_accessible("a raised tab");
         lab.browser.press(&["N"]);
         lab.get("responses").wait();
     });
@@ -105,7 +105,7 @@ fn every_site_says_why_it_waits_and_a_step_names_its_condition() {
         }
         lab.get("tab-theory").click();
         explains(&lab, "theory");
-        lab.assert_no_barriers("terms in a prediction");
+        lab.assert_accessible("terms in a prediction");
         lab.get("tab-log").click();
     });
     lab.close();

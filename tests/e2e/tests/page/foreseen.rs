@@ -1,6 +1,6 @@
 //! Questions that the run answers: a machine is clicked, a line is drawn, and then it happens or does not.
 
-use ha_lab_e2e::webdriver::{Browser, key};
+use ha_lab_browser::{Browser, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use serde_json::json;
 
@@ -32,7 +32,7 @@ fn draw(browser: &Browser, places: &[(f64, f64)]) {
 fn who_will_lead_is_clicked_on_the_stage_and_the_run_tells() {
     let lab = Lab::open("?lang=en&lesson=3-clusters", DESKTOP);
     lab.get("pick-2").wait();
-    lab.assert_no_barriers("machines to choose from");
+    lab.assert_accessible("machines to choose from");
     lab.get("pick-2").click();
     lab.wait_until("the answer stands, and the run goes on", || lab.is_playing() && lab.get("chosen").is_shown());
     lab.get("lesson-next").click();
@@ -43,7 +43,7 @@ fn who_will_lead_is_clicked_on_the_stage_and_the_run_tells() {
     assert!(came.contains(&format!("You said C. In this run it was {name}.")), "{came}");
     assert!(came.contains("loses patience"), "{came}");
     assert!((lab.clock() - 20.0).abs() < 0.001);
-    lab.assert_no_barriers("an answer of the run");
+    lab.assert_accessible("an answer of the run");
     lab.browser.eval("window.isOld = true; location.reload()");
     lab.wait_until("a reload", || {
         lab.browser.eval("return !window.isOld && document.readyState === 'complete'") == true
@@ -81,7 +81,7 @@ fn a_line_is_drawn_and_the_run_draws_its_own_over_it() {
     draw(&lab.browser, &[(0.02, 0.0), (0.15, 0.0), (0.17, 1.0), (0.31, 1.0), (0.33, 0.0), (0.6, 0.0)]);
     lab.wait_until("an outage is drawn", || !input(&lab, "outage-for").is_empty());
     assert_eq!((&*input(&lab, "outage-after"), &*input(&lab, "outage-for")), ("5", "5"));
-    lab.assert_no_barriers("a line that is drawn");
+    lab.assert_accessible("a line that is drawn");
     lab.get("see").click();
     lab.wait_until("the run draws", || lab.is_playing() && lab.get("real-curve").is_shown());
     lab.get("lesson-next").click();

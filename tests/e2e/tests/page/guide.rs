@@ -2,8 +2,8 @@
 
 use std::cmp::Ordering;
 
+use ha_lab_browser::key;
 use ha_lab_e2e::lab::number;
-use ha_lab_e2e::webdriver::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 use crate::languages::in_both;
@@ -61,7 +61,7 @@ fn a_term_in_the_settings_is_explained_above_them_and_changes_nothing() {
     lab.css("dialog label .term").click();
     lab.get("word").wait();
     lab.assert_in_view(&["word"]);
-    lab.assert_no_barriers("a term above the settings");
+    lab.assert_accessible("a term above the settings");
     lab.browser.press(&[key::ESCAPE]);
     lab.get("word").wait_gone();
     lab.get("dialog").wait();
@@ -74,7 +74,7 @@ fn the_list_of_terms_is_searched_in_either_language_and_leads_to_a_scenario() {
     lab.get("help").click();
     lab.get("words-open").click();
     lab.get("words").wait();
-    lab.assert_no_barriers("the list of terms");
+    lab.assert_accessible("the list of terms");
     let first = || lab.browser.eval("return document.querySelector('[data-testid=words] h3')?.textContent");
     assert_eq!(first(), "Acknowledged");
     lab.get("word-search").type_text("脑裂");
@@ -98,7 +98,7 @@ fn scenarios_are_found_by_a_symptom_in_the_other_language() {
             let first = lab.browser.eval("return document.querySelector('[data-testid=found] button')?.dataset.testid");
             first == "preset-split-brain"
         });
-        lab.assert_no_barriers("a search among the scenarios");
+        lab.assert_accessible("a search among the scenarios");
         lab.get("preset-split-brain").click();
         lab.wait_until("it plays", || lab.css("h1").text().starts_with(title));
     });
@@ -191,7 +191,7 @@ fn five_runs_show_what_four_words_mean() {
         for run in ["single-node", "crash", "only-balancer", "no-copies"] {
             assert!(downtime(run).ends_with(seconds), "{run}: {}", downtime(run));
         }
-        lab.assert_no_barriers("runs side by side");
+        lab.assert_accessible("runs side by side");
         lab.browser.press(&[key::ESCAPE]);
         lab.get("dialog").wait_gone();
     });

@@ -3,10 +3,10 @@
 use std::env;
 use std::path::PathBuf;
 
+use ha_lab_browser::{Browser, key};
 use ha_lab_e2e::DESKTOP;
 use ha_lab_e2e::lab::page_folder;
-use ha_lab_e2e::server::{POLICY, under};
-use ha_lab_e2e::webdriver::{Browser, key};
+use ha_lab_e2e::server::{POLICY, with_policy};
 use ha_lab_serve::{Server, folder};
 
 const LAB: &str = "document.querySelector('ha-lab')";
@@ -26,9 +26,9 @@ fn open(name: &str) -> (Browser, Server) {
         if request.path.rsplit('.').next() == Some("html") {
             let page = String::from_utf8_lossy(&body.bytes);
             let page = if request.path.contains("ha-lab/") {
-                under(POLICY, &page)
+                with_policy(POLICY, &page)
             } else {
-                under(AROUND, &page.replace("<script>", "<script nonce=host>"))
+                with_policy(AROUND, &page.replace("<script>", "<script nonce=host>"))
             };
             body.bytes = page.into_bytes().into();
         }
@@ -46,9 +46,9 @@ fn until(browser: &Browser, what: &str, code: &str) {
         if browser.eval(&format!("return {code}")) == true {
             return;
         }
-        ha_lab_e2e::pace::rest(browser, start);
+        ha_lab_browser::pace::poll_delay(browser, start);
     }
-    panic!("waited in vain until {what}\n{}", browser.complaints().join("\n"));
+    panic!("waited in vain until {what}\n{}", browser.errors().join("\n"));
 }
 
 /// Both policies are in force, and the element has its styles all the same.

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use ha_lab_e2e::webdriver::key;
+use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
 use serde_json::{Value, json};
 
@@ -26,7 +26,7 @@ fn a_lesson_is_played_with_the_keys_of_a_clicker() {
     lab.wait_until("a second press jumps there", || (lab.clock() - 20.0).abs() < 0.001 && !lab.is_playing());
     assert_eq!(place(&lab), "Step 3 of 5");
     lab.assert_in_view(&["lesson-back", "lesson-next", "lesson-text", "play"]);
-    lab.assert_no_barriers("a lesson beside the stage");
+    lab.assert_accessible("a lesson beside the stage");
 
     lab.visit("?lang=en&lesson=who-may-write");
     lab.wait_until("a reload goes on at the same step", || {
@@ -187,7 +187,7 @@ fn paper_for_students_keeps_the_answers_to_itself() {
     assert!(paper().contains("?lesson=who-may-write&step=2"), "{}", paper());
     lab.get("hand-out-lecturer").click();
     lab.wait_until("the answers", || paper().contains("It decides alone"));
-    lab.assert_no_barriers("a lesson on paper");
+    lab.assert_accessible("a lesson on paper");
     lab.get("hand-out-close").click();
     lab.get("stage").wait();
     lab.close();

@@ -3,8 +3,8 @@
 use std::process::Command;
 use std::{env, fs};
 
+use ha_lab_browser::Browser;
 use ha_lab_e2e::lab::{number, repository};
-use ha_lab_e2e::webdriver::Browser;
 use ha_lab_e2e::{DESKTOP, Lab};
 use serde_json::{Value, json};
 

@@ -92,7 +92,7 @@ fn bad_input_is_said_at_its_field_and_the_last_good_result_stays() {
         }
         set(&lab, "n-mttr", "-5");
         lab.wait_until("in the language of the page", || text(&lab, "n-mttr-wrong").contains(word));
-        lab.assert_no_barriers(&format!("a wrong number, {language}"));
+        lab.assert_accessible(&format!("a wrong number, {language}"));
         set(&lab, "n-mttr", "10");
         lab.get("n-mttr-wrong").wait_gone();
         lab.choose("n-architecture", 7);
@@ -145,14 +145,14 @@ fn the_numbers_fit_a_projector_and_a_phone_without_barriers() {
             "n-architecture",
             "n-causes",
         ]);
-        lab.assert_no_barriers(&format!("numbers, {theme}, {language}"));
+        lab.assert_accessible(&format!("numbers, {theme}, {language}"));
         lab.assert_fits_the_width();
         lab.browser.resize(PHONE.width, PHONE.height);
         for place in [4, 7, 8] {
             lab.choose("n-architecture", place);
             lab.assert_fits_the_width();
         }
-        lab.assert_no_barriers(&format!("numbers on a phone, {theme}, {language}"));
+        lab.assert_accessible(&format!("numbers on a phone, {theme}, {language}"));
         lab.close();
     }
 }

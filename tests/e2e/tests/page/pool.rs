@@ -18,7 +18,7 @@ fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
     lab.get("drain-1").click();
     lab.wait_until("it drains", || lab.get("node-1").attribute("data-standing").as_deref() == Some("draining"));
     lab.shot("pool-draining");
-    lab.assert_no_barriers("a pool");
+    lab.assert_accessible("a pool");
     lab.get("ready-1").click();
     lab.wait_until("it is used again", || lab.get("node-1").attribute("data-standing").as_deref() == Some("in"));
     lab.get("kill-0").click();

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use ha_lab_browser::Browser;
 use ha_lab_e2e::lab::page_folder;
-use ha_lab_e2e::webdriver::Browser;
 use ha_lab_serve::{Body, Request, Server, folder};
 use serde_json::json;
 

@@ -93,7 +93,7 @@ fn what_is_scheduled_by_hand_happens() {
     lab.wait_until("the keyboard is at it", || {
         lab.browser.eval("return document.activeElement.id") == "item-faults-scheduled-0"
     });
-    lab.assert_no_barriers("an entry of a schedule");
+    lab.assert_accessible("an entry of a schedule");
     choose(&lab, "-faults-scheduled-0-do", "Crash the machine");
     choose(&lab, "-faults-scheduled-0-do-machine_crash-on", "Node C");
     set(&lab, "-faults-scheduled-0-at_us", "soon");
@@ -125,7 +125,7 @@ fn a_zone_is_made_and_goes_again() {
         0,
         "fields are wider than a phone"
     );
-    lab.assert_no_barriers("zones and clocks");
+    lab.assert_accessible("zones and clocks");
     lab.get("remove/network/zones/0").click();
     lab.get("remove/network/zones/0").wait_gone();
     lab.close();
@@ -144,7 +144,7 @@ fn a_real_systems_timings_are_laid_over_the_settings() {
     });
     let replaced = lab.get("timing-replaced").text();
     assert!(replaced.contains("被替换的设置") && replaced.contains("replication.mode"), "{replaced}");
-    lab.assert_no_barriers("timings of real systems");
+    lab.assert_accessible("timings of real systems");
     lab.get("apply").click();
     lab.wait_until("the page says that these are real times", || lab.css(".legend .eye").text().contains("真实系统"));
     lab.close();

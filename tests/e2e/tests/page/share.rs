@@ -13,7 +13,7 @@ fn a_moment_is_taken_along_as_code_figure_and_sheet() {
     let lab = Lab::open("?scenario=crash&at=12s&lang=en", DESKTOP);
     lab.get("moment-open").click();
     lab.get("code").wait();
-    lab.assert_no_barriers("a moment to share");
+    lab.assert_accessible("a moment to share");
     let loaded = "return document.querySelector(\"[data-testid='figure']\").naturalWidth";
     for what in ["anatomy", "diagram", "numbers", "spacetime", "stage"] {
         lab.get(&format!("figure-{what}")).click();
@@ -30,13 +30,13 @@ fn a_moment_is_taken_along_as_code_figure_and_sheet() {
     assert_eq!(lab.browser.eval_async(size), json!(["ha-lab-crash-stage-12.000s.png", 1920, 1200]));
 
     // On paper there is the sheet, and nothing that could be pressed.
-    lab.browser.put_on_paper(true);
+    lab.browser.emulate_print(true);
     lab.wait_until("the sheet is there", || lab.get("sheet").is_shown());
     let buttons =
         "return [...document.querySelectorAll('button, a, input')].filter(one => one.checkVisibility()).length";
     assert_eq!(lab.browser.eval(buttons), 0);
     lab.shot("share-sheet");
-    lab.browser.put_on_paper(false);
+    lab.browser.emulate_print(false);
     lab.close();
 }
 
@@ -77,12 +77,12 @@ fn a_long_moment_has_a_code_on_paper_and_travels_as_a_file() {
     lab.get("moment-open").click();
     assert!(lab.get("no-code").text().contains("printed sheet"));
     lab.shot("share-long");
-    lab.browser.put_on_paper(true);
+    lab.browser.emulate_print(true);
     lab.css(".sheet .qr").wait();
     let square = "const code = document.querySelector('.sheet .qr');
                   return code.getBoundingClientRect().width / code.viewBox.baseVal.width * 25.4 / 96";
     assert!(lab.browser.eval(square).as_f64() > Some(0.49), "a square has half a millimetre");
-    lab.browser.put_on_paper(false);
+    lab.browser.emulate_print(false);
     assert_eq!(lab.get("save-moment").attribute("download").as_deref(), Some("ha-lab-crash-moment-14.000s.json"));
     let text = "return await (await fetch(document.querySelector(\"[data-testid='save-moment']\").href)).text()";
     let text = lab.browser.eval_async(text).as_str().expect("a text").to_owned();

@@ -1,6 +1,6 @@
 //! The space-time diagram: a lane for each machine, messages between them, and ways to find one.
 
-use ha_lab_e2e::webdriver::{SETTLE, key};
+use ha_lab_browser::{SETTLE, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use serde_json::json;
 
@@ -125,7 +125,7 @@ fn a_failover_is_found_read_and_taken_along_in_both_languages() {
         lab.get("st-next").click();
         lab.wait_until("the log's sentence is there", || lab.get("st-said").text().contains(sentence));
         let promotion = lab.get("st-said").text();
-        lab.assert_no_barriers(&format!("the diagram, {language}"));
+        lab.assert_accessible(&format!("the diagram, {language}"));
         lab.shot(&format!("spacetime-{language}"));
         lab.browser.eval("document.getElementById('spacetime').focus()");
         lab.browser.press(&[key::UP]);
@@ -196,7 +196,7 @@ fn a_phone_shows_the_diagram() {
     lab.wait_until("messages are in sight", || shown(&lab) > 0);
     lab.pause();
     lab.assert_fits_the_width();
-    lab.assert_no_barriers("the diagram on a phone");
+    lab.assert_accessible("the diagram on a phone");
     lab.shot("spacetime-phone");
     lab.close();
 }

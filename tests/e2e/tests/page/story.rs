@@ -1,6 +1,6 @@
 //! The first visit: one click on the master's kill button, and the page tells the whole story.
 
-use ha_lab_e2e::webdriver::key;
+use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 #[test]

@@ -1,6 +1,6 @@
 //! One event, several pictures: chosen in one, it is marked in all, and leads back to what caused it.
 
-use ha_lab_e2e::webdriver::key;
+use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab};
 
 use crate::guide::explains;
@@ -38,7 +38,7 @@ fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
         explains(&lab, "because");
         // The notice about the past lies on the legend for some seconds, and whether it still does is chance.
         lab.css(".notice").wait_gone();
-        lab.assert_no_barriers("what led to an event");
+        lab.assert_accessible("what led to an event");
         lab.css("[data-testid='because'] li:last-child button").click();
         lab.wait_until("the chain ends at the crash", || (lab.clock() - 10.0).abs() < 0.01);
         assert_ne!(lab.master_now(), Some(new), "nobody has taken over yet");

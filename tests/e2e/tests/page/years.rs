@@ -132,7 +132,7 @@ fn from_the_lab_to_years_and_the_worst_outage_opens_in_the_lab() {
         lab.browser.find("[data-testid='y-worst-open']").is_some()
     });
     assert!(lab.get("y-cost").text().contains("measured 200 times"), "{}", lab.get("y-cost").text());
-    lab.assert_no_barriers("from the lab to years");
+    lab.assert_accessible("from the lab to years");
     click(&lab, "y-worst-open");
     lab.wait_until("the worst outage is open", || lab.css("h1").text().contains("worst outage of 1,000 years"));
     assert!(!lab.is_playing(), "and one looks at the moment before it");
@@ -169,7 +169,7 @@ fn years_fit_a_phone_without_barriers() {
         click(&lab, "y-run");
         lab.get("y-done").wait();
         lab.assert_fits_the_width();
-        lab.assert_no_barriers(&format!("years on a phone, {theme}, {language}"));
+        lab.assert_accessible(&format!("years on a phone, {theme}, {language}"));
         lab.close();
     }
 }

@@ -1,4 +1,4 @@
-//! A browser and how it is talked to: W3C WebDriver, which Chromium hears over HTTP from chromedriver, and Firefox by itself.
+//! A WebDriver session: over HTTP through chromedriver for Chromium, and over Marionette for Firefox.
 
 use std::env;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -7,31 +7,31 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::keeper::Keeper;
 use crate::marionette::Marionette;
+use crate::process::Process;
 use crate::{chromium, firefox};
 
 /// How long a browser may take to start on a busy machine.
-pub(crate) const PATIENCE: Duration = Duration::from_mins(5);
+pub(crate) const TIMEOUT: Duration = Duration::from_mins(5);
 
-const NOT_THERE: &str = "a browser (./dev e2e installs one, or says what to install)";
+const NO_BROWSER: &str = "a browser (./dev e2e installs one, or says what to install)";
 
-/// What a script of a test may take on a busy machine, in W3C's words.
+/// Returns the session's timeouts, which allow for a busy machine.
 pub(crate) fn timeouts() -> Value {
-    json!({ "script": PATIENCE.as_millis() as u64 })
+    json!({ "script": TIMEOUT.as_millis() as u64 })
 }
 
-/// One browser with a profile of its own, and whoever drives it. All end when the value is dropped.
-pub struct Driver {
-    wire: Wire,
-    _keeper: Keeper,
+/// A browser with its own profile, and its driver process. Both end when the value is dropped.
+pub(crate) struct Driver {
+    transport: Transport,
+    _process: Process,
 }
 
-/// How orders reach the browser.
-enum Wire {
+/// How commands reach the browser.
+enum Transport {
     /// Through chromedriver.
     Chromium { port: u16, session: String },
-    /// Firefox listens itself.
+    /// Directly, without a driver process.
     Firefox(Marionette),
 }
 
@@ -40,24 +40,24 @@ impl Driver {
     ///
     /// # Panics
     ///
-    /// If it does not start, or the name is another one.
-    pub fn start() -> Self {
+    /// If the browser does not start, or the name is unknown.
+    pub(crate) fn start() -> Self {
         match env::var("HA_LAB_BROWSER").as_deref() {
             Err(_) | Ok("chromium") => {
                 let program = env::var("CHROMEDRIVER").unwrap_or_else(|_| "chromedriver".into());
-                let (keeper, port) = Keeper::listening(&program, &["--port=0"], chromium::port).expect(NOT_THERE);
-                let wish = json!({ "capabilities": { "alwaysMatch": chromium::capabilities() } });
-                let answer = call(port, "POST", "/session", &wish).expect("the browser starts");
-                let session = answer["sessionId"].as_str().expect("a session").to_owned();
-                Self { wire: Wire::Chromium { port, session }, _keeper: keeper }
+                let (process, port) = Process::listening(&program, &["--port=0"], chromium::port).expect(NO_BROWSER);
+                let request = json!({ "capabilities": { "alwaysMatch": chromium::capabilities() } });
+                let response = call(port, "POST", "/session", &request).expect("the browser starts");
+                let session = response["sessionId"].as_str().expect("a session").to_owned();
+                Self { transport: Transport::Chromium { port, session }, _process: process }
             }
             Ok("firefox") => {
                 let program = env::var("FIREFOX").unwrap_or_else(|_| "firefox".into());
                 let start = ["-c", firefox::START, &program, &firefox::settings()];
-                let (keeper, port) = Keeper::listening("sh", &start, firefox::port).expect(NOT_THERE);
+                let (process, port) = Process::listening("sh", &start, firefox::port).expect(NO_BROWSER);
                 let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).expect("Firefox listens");
-                let marionette = Marionette::new(stream).expect("Firefox answers");
-                let driver = Self { wire: Wire::Firefox(marionette), _keeper: keeper };
+                let marionette = Marionette::new(stream).expect("Firefox responds");
+                let driver = Self { transport: Transport::Firefox(marionette), _process: process };
                 firefox::prepare(&driver).expect("Firefox can be driven");
                 driver
             }
@@ -65,28 +65,28 @@ impl Driver {
         }
     }
 
-    pub const fn is_firefox(&self) -> bool {
-        matches!(self.wire, Wire::Firefox(_))
+    pub(crate) const fn is_firefox(&self) -> bool {
+        matches!(self.transport, Transport::Firefox(_))
     }
 
-    /// One call of the protocol, below `/session/{id}`.
+    /// Sends a WebDriver command. `path` is relative to `/session/{id}`.
     ///
     /// # Errors
     ///
-    /// What the browser or its driver says, when it refuses.
-    pub fn command(&self, method: &str, path: &str, body: &Value) -> Result<Value, String> {
-        match &self.wire {
-            Wire::Chromium { port, session } => call(*port, method, &format!("/session/{session}{path}"), body),
-            Wire::Firefox(marionette) => marionette.command(method, path, body),
+    /// The error message of the browser or its driver.
+    pub(crate) fn command(&self, method: &str, path: &str, body: &Value) -> Result<Value, String> {
+        match &self.transport {
+            Transport::Chromium { port, session } => call(*port, method, &format!("/session/{session}{path}"), body),
+            Transport::Firefox(marionette) => marionette.command(method, path, body),
         }
     }
 
-    /// Another tab in the place of all that were open. What was set for those, such as their size, went with them.
+    /// Replaces all tabs with a new one. Per-tab settings, such as the viewport size, are lost.
     ///
     /// # Errors
     ///
-    /// If the browser is not there any more.
-    pub fn open_fresh_tab(&self) -> Result<(), String> {
+    /// If the browser has exited.
+    pub(crate) fn open_fresh_tab(&self) -> Result<(), String> {
         let used = self.command("GET", "/window/handles", &Value::Null)?;
         let fresh = self.command("POST", "/window/new", &json!({ "type": "tab" }))?;
         for used in used.as_array().into_iter().flatten() {
@@ -96,17 +96,17 @@ impl Driver {
         self.command("POST", "/window", &json!({ "handle": fresh["handle"] })).map(drop)
     }
 
-    /// Before somebody else uses the browser.
-    pub fn tidy(&self) -> Result<(), String> {
+    /// Resets the browser for reuse.
+    pub(crate) fn reset(&self) -> Result<(), String> {
         self.open_fresh_tab()?;
-        if self.is_firefox() { firefox::tidy(self) } else { chromium::complaints(self).map(drop) }
+        if self.is_firefox() { firefox::reset(self) } else { chromium::errors(self).map(drop) }
     }
 }
 
 fn call(port: u16, method: &str, path: &str, body: &Value) -> Result<Value, String> {
-    let answer = http(port, method, path, body).map_err(|error| format!("chromedriver, {method} {path}: {error}"))?;
-    let mut answer: Value = serde_json::from_str(&answer).map_err(|error| format!("{error} in {answer}"))?;
-    let value = answer["value"].take();
+    let response = http(port, method, path, body).map_err(|error| format!("chromedriver, {method} {path}: {error}"))?;
+    let mut response: Value = serde_json::from_str(&response).map_err(|error| format!("{error} in {response}"))?;
+    let value = response["value"].take();
     match value["error"].as_str() {
         None => Ok(value),
         Some(kind) => {
@@ -115,10 +115,10 @@ fn call(port: u16, method: &str, path: &str, body: &Value) -> Result<Value, Stri
     }
 }
 
-/// One request, one connection.
+/// Sends one request on a new connection.
 fn http(port: u16, method: &str, path: &str, body: &Value) -> std::io::Result<String> {
     let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
-    stream.set_read_timeout(Some(PATIENCE))?;
+    stream.set_read_timeout(Some(TIMEOUT))?;
     let body = if body.is_null() { String::new() } else { body.to_string() };
     write!(
         stream,
@@ -141,10 +141,10 @@ fn http(port: u16, method: &str, path: &str, body: &Value) -> std::io::Result<St
             length = value.trim().parse().ok();
         }
     }
-    let mut answer = Vec::new();
+    let mut response = Vec::new();
     match length {
-        Some(length) => reader.take(length).read_to_end(&mut answer)?,
-        None => reader.read_to_end(&mut answer)?,
+        Some(length) => reader.take(length).read_to_end(&mut response)?,
+        None => reader.read_to_end(&mut response)?,
     };
-    Ok(String::from_utf8_lossy(&answer).into_owned())
+    Ok(String::from_utf8_lossy(&response).into_owned())
 }

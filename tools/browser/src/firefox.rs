@@ -1,4 +1,4 @@
-//! Firefox: how it is started, and what W3C WebDriver has no words for, done by scripts in the browser's own window.
+//! Firefox's options, and what W3C WebDriver lacks, implemented as scripts in the privileged browser window.
 
 use std::fmt::Write;
 use std::thread;
@@ -7,53 +7,54 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 
 use crate::driver::Driver;
-use crate::keeper::Keeper;
+use crate::process::Process;
 
-/// A script for the shell. `$0`: Firefox, `$1`: its settings. Its window has room for the largest page.
+/// The shell script that starts Firefox. `$0` is the program and `$1` its preferences. The window fits the largest
+/// viewport.
 pub(crate) const START: &str = r#"printf %s "$1" >"$TMPDIR/user.js"
 export HOME="$TMPDIR" MOZ_HEADLESS_WIDTH=2000 MOZ_HEADLESS_HEIGHT=1300 MOZ_CRASHREPORTER_DISABLE=1
 exec "$0" --headless --marionette --remote-allow-system-access --no-remote --profile "$TMPDIR" about:blank"#;
 
-/// Gathers what pages complain about: errors of scripts and policies, what they write to their console as an error, and requests
-/// that failed. What Firefox's own scripts write there, as about an empty icon, is no page's fault.
+/// Collects script errors, policy violations, `console.error` calls and failed requests. Errors of Firefox's own
+/// scripts, such as one about an empty icon, are ignored.
 const LISTEN: &str = r"
-    const heard = window.complaints = [];
+    const collected = window.errors = [];
     window.listener = { observe(message) {
       if (!(message instanceof Ci.nsIScriptError) || message.flags & Ci.nsIScriptError.warningFlag) return;
-      if (/^(http|file|blob)/.test(message.sourceName)) heard.push(`${message.sourceName}:${message.lineNumber} ${message.errorMessage}`);
+      if (/^(http|file|blob)/.test(message.sourceName)) collected.push(`${message.sourceName}:${message.lineNumber} ${message.errorMessage}`);
     } };
     Services.console.registerListener(window.listener);
     window.examine = (channel) => {
       const { responseStatus, URI } = channel.QueryInterface(Ci.nsIHttpChannel);
-      if (responseStatus >= 400) heard.push(`${URI.spec}: ${responseStatus}`);
+      if (responseStatus >= 400) collected.push(`${URI.spec}: ${responseStatus}`);
     };
     Services.obs.addObserver(window.examine, 'http-on-examine-response');
-    Services.ppmm.addMessageListener('complaint', ({ data }) => heard.push(data));
+    Services.ppmm.addMessageListener('page-error', ({ data }) => collected.push(data));
     Services.ppmm.loadProcessScript('data:,' + encodeURIComponent(`
       Cc['@mozilla.org/consoleAPI-storage;1'].getService(Ci.nsIConsoleAPIStorage).addLogEventListener((event) => {
         const { level, filename, arguments: words } = event.wrappedJSObject;
         if (level !== 'error' || /^(resource|chrome):/.test(filename)) return;
-        Services.cpmm.sendAsyncMessage('complaint', filename + ' ' + words.map(String).join(' '));
+        Services.cpmm.sendAsyncMessage('page-error', filename + ' ' + words.map(String).join(' '));
       }, Services.scriptSecurityManager.getSystemPrincipal());
     `), true);";
 
-/// Where Firefox listens, once it does.
-pub(crate) fn port(keeper: &Keeper) -> Option<u16> {
-    keeper.file("MarionetteActivePort")?.trim().parse().ok()
+/// Returns the port that Firefox has written to its profile, if any.
+pub(crate) fn port(process: &Process) -> Option<u16> {
+    process.file("MarionetteActivePort")?.trim().parse().ok()
 }
 
-/// `user.js` of a profile.
+/// Returns the profile's `user.js`.
 pub(crate) fn settings() -> String {
     let settings = json!({
         "marionette.port": 0,
         "intl.accept_languages": "en",
-        // Bars that take room, as most have them who use a mouse.
+        // Scrollbars that take up space, as most users with a mouse have them.
         "ui.useOverlayScrollbars": 0,
-        // What a key scrolls to is there at once, and a click after it meets what it was aimed at.
+        // Otherwise a click can miss its target while the page is still scrolling.
         "general.smoothScroll": false,
-        // As everybody has it. With Marionette, Firefox would be more generous.
+        // The default for users, which Marionette would relax.
         "security.fileuri.strict_origin_policy": true,
-        // Nothing that is not the test's is fetched.
+        // Turn off background requests.
         "app.normandy.enabled": false,
         "browser.newtabpage.enabled": false,
         "browser.region.network.url": "",
@@ -71,18 +72,18 @@ pub(crate) fn settings() -> String {
     })
 }
 
-/// Once, before the first page.
+/// Starts collecting errors. Call it once, before the first page.
 pub(crate) fn prepare(driver: &Driver) -> Result<(), String> {
     in_window(driver, LISTEN).map(drop)
 }
 
-/// Before somebody else uses the browser.
-pub(crate) fn tidy(driver: &Driver) -> Result<(), String> {
+/// Resets the browser for reuse.
+pub(crate) fn reset(driver: &Driver) -> Result<(), String> {
     in_window(driver, "Services.prefs.clearUserPref('ui.prefersReducedMotion')")?;
-    complaints(driver).map(drop)
+    errors(driver).map(drop)
 }
 
-/// A script of the browser's window, not of the page.
+/// Runs a script in the privileged browser window instead of the page.
 fn in_window(driver: &Driver, code: &str) -> Result<Value, String> {
     driver.command("POST", "/moz/context", &json!({ "value": "chrome" }))?;
     let answer = driver.command("POST", "/execute/sync", &json!({ "script": code, "args": [] }));
@@ -90,7 +91,7 @@ fn in_window(driver: &Driver, code: &str) -> Result<Value, String> {
     answer
 }
 
-/// Gives the page a place of this size in the window, whose own smallest size is larger than a phone.
+/// Resizes the content area, because the window's minimum size is larger than a phone.
 pub(crate) fn resize(driver: &Driver, width: u32, height: u32) -> Result<(), String> {
     in_window(
         driver,
@@ -102,12 +103,12 @@ pub(crate) fn resize(driver: &Driver, width: u32, height: u32) -> Result<(), Str
     let start = Instant::now();
     let size = json!({ "script": "return [innerWidth, innerHeight]", "args": [] });
     loop {
-        let has = driver.command("POST", "/execute/sync", &size)?;
-        if has == json!([width, height]) {
+        let actual = driver.command("POST", "/execute/sync", &size)?;
+        if actual == json!([width, height]) {
             return Ok(());
         }
         if start.elapsed() > Duration::from_secs(20) {
-            return Err(format!("the page has {has}"));
+            return Err(format!("the viewport is {actual}"));
         }
         thread::sleep(Duration::from_millis(5));
     }
@@ -121,27 +122,25 @@ pub(crate) fn set_medium(driver: &Driver, medium: &str) -> Result<(), String> {
     in_window(driver, &format!("gBrowser.selectedBrowser.browsingContext.mediumOverride = '{medium}'")).map(drop)
 }
 
-/// A stylus that goes through these places of the page. Firefox knows one, but its WebDriver does not.
-pub(crate) fn pen(driver: &Driver, places: &Value) -> Result<(), String> {
+/// Moves a stylus through these points. Firefox supports pen input, but its WebDriver does not.
+pub(crate) fn pen(driver: &Driver, points: &Value) -> Result<(), String> {
     let stroke = format!(
-        "const page = gBrowser.selectedBrowser.getBoundingClientRect(), places = {places};
+        "const page = gBrowser.selectedBrowser.getBoundingClientRect(), points = {points};
          const pen = {{ inputSource: MouseEvent.MOZ_SOURCE_PEN, identifier: windowUtils.DEFAULT_PEN_POINTER_ID, clickCount: 1 }};
          const send = (kind, [x, y], buttons) => new Promise((sent) =>
            window.synthesizeMouseEvent(kind, page.x + x, page.y + y, {{ ...pen, buttons }}, {{ isAsyncEnabled: true }}, sent));
          return (async () => {{
-           await send('mousedown', places[0], 1);
-           for (const place of places.slice(1)) await send('mousemove', place, 1);
-           await send('mouseup', places.at(-1), 0);
+           await send('mousedown', points[0], 1);
+           for (const point of points.slice(1)) await send('mousemove', point, 1);
+           await send('mouseup', points.at(-1), 0);
          }})();"
     );
     in_window(driver, &stroke).map(drop)
 }
 
-pub(crate) fn complaints(driver: &Driver) -> Result<Vec<String>, String> {
-    // The first window listens for all.
-    let heard = in_window(
-        driver,
-        "return [...Services.wm.getEnumerator(null)].find((one) => one.complaints).complaints.splice(0)",
-    )?;
-    Ok(heard.as_array().into_iter().flatten().map(|one| one.as_str().unwrap_or_default().to_owned()).collect())
+pub(crate) fn errors(driver: &Driver) -> Result<Vec<String>, String> {
+    // The first window collects the errors of all windows.
+    let collected =
+        in_window(driver, "return [...Services.wm.getEnumerator(null)].find((one) => one.errors).errors.splice(0)")?;
+    Ok(collected.as_array().into_iter().flatten().map(|one| one.as_str().unwrap_or_default().to_owned()).collect())
 }

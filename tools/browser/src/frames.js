@@ -1,4 +1,4 @@
-// Each frame comes after a pause(), as on a slow machine.
+// Delays each frame by pause() milliseconds, as a slow machine would.
 const { setTimeout: after, requestAnimationFrame: inNextFrame } = window;
 const wanted = new Set();
 window.requestAnimationFrame = (draw) => {

@@ -1,105 +1,88 @@
-//! A browser, driven from the outside: the part of the W3C WebDriver protocol that the tests need, over plain HTTP.
-//!
-//! Written here and not taken from a crate because it is one screen of HTTP, needs no async runtime, compiles in a second,
-//! and because the tests lean on what the crates leave out: exact viewports, media features and the browser's log, which each
-//! browser has in a way of its own (`chromium`, `firefox`).
+//! A browser tab, and the WebDriver commands that act on it.
 
 use std::sync::Mutex;
 use std::thread;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Value, json};
 
 use crate::driver::Driver;
-use crate::{chromium, firefox, pace};
+use crate::{chromium, firefox, pace, process};
 
-/// The name under which WebDriver hands out elements.
+/// The JSON key of an element reference in WebDriver.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
-/// Waits until the page has handled what it was told. After 16 ms of work Yew goes on with a timer, and timers keep their order:
-/// one turn for the message, one for `rendered`, and the same again for what that asks for.
+/// JavaScript that waits until the page has handled its input. After 16 ms of work, Yew continues in a timer, and
+/// timers fire in order: one turn for the message, one for `rendered`, and two more for any message that `rendered`
+/// sends.
 pub const SETTLE: &str = "for (const _ of [1, 2, 3, 4]) await new Promise((turn) => setTimeout(turn, 4));";
 
-/// A key as WebDriver writes it.
-pub mod key {
-    pub const TAB: &str = "\u{e004}";
-    pub const SHIFT: &str = "\u{e008}";
-    pub const CONTROL: &str = "\u{e009}";
-    pub const ENTER: &str = "\u{e007}";
-    pub const ESCAPE: &str = "\u{e00c}";
-    pub const SPACE: &str = " ";
-    pub const HOME: &str = "\u{e011}";
-    pub const END: &str = "\u{e010}";
-    pub const LEFT: &str = "\u{e012}";
-    pub const UP: &str = "\u{e013}";
-    pub const RIGHT: &str = "\u{e014}";
-    pub const DOWN: &str = "\u{e015}";
-    pub const PAGE_UP: &str = "\u{e00e}";
-    pub const PAGE_DOWN: &str = "\u{e00f}";
-}
-
-/// A browser that nobody else uses, with a tab that nobody has used. Each server has a port of its own, so nothing that an earlier
-/// page has kept is there for the next.
+/// Exclusive use of a browser with a new tab. Each test server has its own port, and so its own origin, so pages don't
+/// share storage.
 pub struct Browser {
     driver: Option<Driver>,
 }
 
-/// An element of the page, as the browser knows it. It can go stale when the page redraws.
+/// A reference to an element. It can go stale when the page renders.
 #[derive(Clone, Debug)]
 pub struct Handle(String);
 
-/// Browsers whose tests are over: starting one takes longer than many a test.
+/// Browsers kept for reuse, because starting one takes longer than many tests do.
 static IDLE: Mutex<Vec<Driver>> = Mutex::new(Vec::new());
 
 impl Browser {
+    /// Starts a browser, or reuses an idle one.
+    ///
     /// # Panics
     ///
     /// If the driver or the browser does not start.
     pub fn start() -> Self {
         let idle = IDLE.lock().ok().and_then(|mut idle| idle.pop());
-        let driver = idle.filter(|driver| driver.tidy().is_ok()).unwrap_or_else(Driver::start);
+        let driver = idle.filter(|driver| driver.reset().is_ok()).unwrap_or_else(Driver::start);
         let browser = Self { driver: Some(driver) };
         browser.set_pace();
         browser
     }
 
-    /// For every page of this tab, and every frame in it.
+    /// Installs the script of [`pace`] in every page and frame of this tab.
     fn set_pace(&self) {
         if let Some(script) = pace::script().filter(|_| !self.is_firefox()) {
             self.chromium("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": format!("{{ {script} }}") }));
         }
     }
 
-    /// Ends the browser itself; the next one starts with a new profile.
+    /// Ends the browser instead of keeping it for reuse, so that the next one has a new profile.
     pub fn quit(mut self) {
         self.driver = None;
     }
 
     fn driver(&self) -> &Driver {
-        self.driver.as_ref().expect("it is given back only at the end")
+        self.driver.as_ref().expect("the driver is only taken on drop")
     }
 
-    /// For the few tests that measure something of one browser.
+    /// Whether this is Firefox, for the few tests that depend on the browser.
     pub fn is_firefox(&self) -> bool {
         self.driver().is_firefox()
     }
 
-    /// One call of the protocol, below `/session/{id}`. Input is over when the page has handled it.
+    /// Sends a WebDriver command. `path` is relative to `/session/{id}`. After input, waits until the page has handled
+    /// it.
     ///
     /// # Errors
     ///
-    /// What the driver says, when it refuses.
+    /// The driver's error message.
     pub fn command(&self, method: &str, path: &str, body: &Value) -> Result<Value, String> {
-        let answer = self.driver().command(method, path, body)?;
+        let response = self.driver().command(method, path, body)?;
         let script = body["script"].as_str().unwrap_or_default();
         if ["/click", "/value", "/actions"].iter().any(|input| path.ends_with(input))
             || ["dispatchEvent(", ".click()"].iter().any(|input| script.contains(input))
         {
             self.settle();
         }
-        Ok(answer)
+        Ok(response)
     }
 
-    /// See [`SETTLE`].
+    /// Waits until the page has handled its input; see [`SETTLE`].
     pub fn settle(&self) {
         let script = format!("(async () => {{ {SETTLE} }})().then(arguments[0])");
         // A click may have closed the page, or left it.
@@ -110,38 +93,41 @@ impl Browser {
         self.command(method, path, body).unwrap_or_else(|error| panic!("{method} {path}: {error}"))
     }
 
-    /// One command of Chromium's own protocol.
+    /// Sends a command of the Chrome developer tools protocol.
     ///
     /// # Panics
     ///
-    /// If the browser refuses, or is not Chromium.
+    /// If the command fails, or the browser is not Chromium.
     pub fn chromium(&self, command: &str, params: &Value) -> Value {
         chromium::command(self.driver(), command, params).unwrap_or_else(|error| panic!("{command}: {error}"))
     }
 
+    /// Navigates to a URL.
     pub fn goto(&self, url: &str) {
         self.must("POST", "/url", &json!({"url": url}));
     }
 
-    /// Leaves one empty tab. A page that was only left may live on behind the back button.
+    /// Replaces all tabs with an empty one. Navigating away is not enough, because a page can live on in the
+    /// back/forward cache.
     ///
     /// # Panics
     ///
-    /// If the browser refuses.
+    /// If the command fails.
     pub fn close_all_pages(&self) {
         self.driver().open_fresh_tab().unwrap_or_else(|error| panic!("a fresh tab: {error}"));
         self.set_pace();
     }
 
+    /// Returns the current URL.
     pub fn url(&self) -> String {
         self.must("GET", "/url", &Value::Null).as_str().unwrap_or_default().to_owned()
     }
 
-    /// The viewport, to the pixel.
+    /// Sets the exact size of the viewport.
     ///
     /// # Panics
     ///
-    /// If the browser refuses.
+    /// If the command fails.
     pub fn resize(&self, width: u32, height: u32) {
         let done = if self.is_firefox() {
             firefox::resize(self.driver(), width, height)
@@ -149,64 +135,65 @@ impl Browser {
             chromium::resize(self.driver(), width, height)
         };
         done.unwrap_or_else(|error| panic!("{width} × {height}: {error}"));
-        // The page hears of it with the next frame, if it is in sight and has any.
+        // The page is notified with its next frame, but a hidden page has no frames.
         self.eval_async("await new Promise((next) => { requestAnimationFrame(next); setTimeout(next, 500) })");
         self.settle();
     }
 
-    /// From now on the page sees somebody who wants less motion.
+    /// Emulates `prefers-reduced-motion`.
     ///
     /// # Panics
     ///
-    /// If the browser refuses.
+    /// If the command fails.
     pub fn reduce_motion(&self) {
         let done = if self.is_firefox() {
             firefox::reduce_motion(self.driver())
         } else {
             chromium::reduce_motion(self.driver())
         };
-        done.unwrap_or_else(|error| panic!("less motion: {error}"));
+        done.unwrap_or_else(|error| panic!("reduced motion: {error}"));
     }
 
-    /// Whether the page looks as it does when it is printed.
+    /// Turns emulation of the `print` media type on or off.
     ///
     /// # Panics
     ///
-    /// If the browser refuses.
-    pub fn put_on_paper(&self, is_paper: bool) {
-        let medium = if is_paper { "print" } else { "" };
+    /// If the command fails.
+    pub fn emulate_print(&self, is_print: bool) {
+        let medium = if is_print { "print" } else { "" };
         let done = if self.is_firefox() {
             firefox::set_medium(self.driver(), medium)
         } else {
             chromium::set_medium(self.driver(), medium)
         };
-        done.unwrap_or_else(|error| panic!("on paper: {error}"));
+        done.unwrap_or_else(|error| panic!("print media: {error}"));
     }
 
-    /// The body of a function, run in the page; what it returns.
+    /// Runs the body of a function in the page, and returns its result.
     pub fn eval(&self, code: &str) -> Value {
         self.must("POST", "/execute/sync", &json!({"script": code, "args": []}))
     }
 
-    /// The body of an async function, run in the page; what its promise gives.
+    /// Runs the body of an async function in the page, and returns its result.
     pub fn eval_async(&self, code: &str) -> Value {
         let script =
             format!("const done = arguments[0]; (async () => {{ {code} }})().then(done, e => done('error: ' + e));");
         self.must("POST", "/execute/async", &json!({"script": script, "args": []}))
     }
 
-    /// The first element that matches, if there is one.
+    /// Returns the first element that matches a CSS selector.
     pub fn find(&self, css: &str) -> Option<Handle> {
         self.find_all(css).into_iter().next()
     }
 
+    /// Returns all elements that match a CSS selector.
     pub fn find_all(&self, css: &str) -> Vec<Handle> {
         let found = self.must("POST", "/elements", &json!({"using": "css selector", "value": css}));
         let handle = |element: &Value| element[ELEMENT].as_str().map(|id| Handle(id.to_owned()));
         found.as_array().map(|list| list.iter().filter_map(handle).collect()).unwrap_or_default()
     }
 
-    /// A click as a person does it: refused if something lies on top of the element.
+    /// Clicks an element as a user would.
     ///
     /// # Errors
     ///
@@ -215,7 +202,7 @@ impl Browser {
         self.command("POST", &format!("/element/{}/click", element.0), &json!({})).map(drop)
     }
 
-    /// What stands in the element, as a person reads it.
+    /// Returns the visible text of an element.
     ///
     /// # Errors
     ///
@@ -225,6 +212,8 @@ impl Browser {
         Ok(text.as_str().unwrap_or_default().to_owned())
     }
 
+    /// Returns an attribute of an element.
+    ///
     /// # Errors
     ///
     /// If the element is gone.
@@ -233,6 +222,8 @@ impl Browser {
         Ok(value.as_str().map(str::to_owned))
     }
 
+    /// Whether an element is visible.
+    ///
     /// # Errors
     ///
     /// If the element is gone.
@@ -241,7 +232,7 @@ impl Browser {
             .map(|shown| shown == json!(true))
     }
 
-    /// Types into an element; for a file input, the path of the file.
+    /// Types into an element. For a file input, `text` is the path of the file.
     ///
     /// # Errors
     ///
@@ -250,7 +241,7 @@ impl Browser {
         self.command("POST", &format!("/element/{}/value", element.0), &json!({"text": text})).map(drop)
     }
 
-    /// Presses keys one after the other, wherever the focus is; a chord is several keys in one string, see [`key`].
+    /// Presses keys in order, in the focused element. A chord is several keys in one string; see [`key`](crate::key).
     pub fn press(&self, chords: &[&str]) {
         let mut actions = Vec::new();
         for chord in chords {
@@ -261,7 +252,7 @@ impl Browser {
         self.must("POST", "/actions", &json!({"actions": [{"type": "key", "id": "keyboard", "actions": actions}]}));
     }
 
-    /// Clicks where something is seen, whatever it is.
+    /// Clicks at a point of the viewport.
     pub fn click_at(&self, x: f64, y: f64) {
         let actions = [
             json!({"type": "pointerMove", "duration": 0, "origin": "viewport", "x": x as i64, "y": y as i64}),
@@ -271,7 +262,7 @@ impl Browser {
         self.must("POST", "/actions", &json!({"actions": [{"type": "pointer", "id": "mouse", "actions": actions}]}));
     }
 
-    /// Turns the mouse's wheel by so many pixels, with the pointer at a place of the viewport.
+    /// Scrolls the mouse wheel by `down` pixels, with the pointer at a point of the viewport.
     pub fn turn_wheel(&self, x: f64, y: f64, down: i64) {
         let (x, y) = (x as i64, y as i64);
         let scroll =
@@ -279,35 +270,35 @@ impl Browser {
         self.must("POST", "/actions", &json!({"actions": [{"type": "wheel", "id": "wheel", "actions": [scroll]}]}));
     }
 
-    /// Drags with the mouse from one place to another inside an element; places are shares of its width, at half its height.
+    /// Drags the mouse horizontally through the middle of an element. Positions are fractions of its width.
     pub fn drag(&self, element: &Handle, from: f64, to: f64) {
         self.stroke("mouse", element, &[from, f64::midpoint(from, to), to], 0);
     }
 
-    /// A finger that touches an element at one place after the other, see [`Browser::drag`], and stays at the first for a while.
-    pub fn touch(&self, element: &Handle, places: &[f64], rest_ms: u32) {
+    /// Moves a finger through positions in an element (see [`Browser::drag`]), holding it at the first for `hold_ms`.
+    pub fn touch(&self, element: &Handle, positions: &[f64], hold_ms: u32) {
         let script = "arguments[0].scrollIntoView({block: 'center', behavior: 'instant'})";
         self.must("POST", "/execute/sync", &json!({"script": script, "args": [{ELEMENT: element.0}]}));
-        self.stroke("touch", element, places, rest_ms);
+        self.stroke("touch", element, positions, hold_ms);
     }
 
-    /// The same with a stylus, in an element that is in sight.
+    /// Moves a stylus through positions in an element, which must be in view.
     ///
     /// # Panics
     ///
-    /// If the browser refuses.
-    pub fn pen(&self, element: &Handle, places: &[f64]) {
+    /// If the command fails.
+    pub fn pen(&self, element: &Handle, positions: &[f64]) {
         if !self.is_firefox() {
-            return self.stroke("pen", element, places, 0);
+            return self.stroke("pen", element, positions, 0);
         }
         let script = "const { x, y, width, height } = arguments[0].getBoundingClientRect();
             return arguments[1].map((share) => [x + share * width, y + height / 2])";
-        let places =
-            self.must("POST", "/execute/sync", &json!({"script": script, "args": [{ELEMENT: element.0}, places]}));
-        firefox::pen(self.driver(), &places).unwrap_or_else(|error| panic!("the stylus: {error}"));
+        let positions =
+            self.must("POST", "/execute/sync", &json!({"script": script, "args": [{ELEMENT: element.0}, positions]}));
+        firefox::pen(self.driver(), &positions).unwrap_or_else(|error| panic!("the stylus: {error}"));
     }
 
-    fn stroke(&self, with: &str, element: &Handle, places: &[f64], rest_ms: u32) {
+    fn stroke(&self, with: &str, element: &Handle, positions: &[f64], hold_ms: u32) {
         let rect = self.must("GET", &format!("/element/{}/rect", element.0), &Value::Null);
         let width = rect["width"].as_f64().unwrap_or_default();
         let mv = |share: f64, time_ms: u32| {
@@ -316,79 +307,45 @@ impl Browser {
             json!({"type": "pointerMove", "duration": time_ms, "origin": {ELEMENT: element.0}, "x": x, "y": 0})
         };
         let mut actions = vec![
-            mv(places[0], 0),
+            mv(positions[0], 0),
             json!({"type": "pointerDown", "button": 0}),
-            json!({"type": "pause", "duration": rest_ms}),
+            json!({"type": "pause", "duration": hold_ms}),
         ];
-        actions.extend(places[1..].iter().map(|place| mv(*place, 50)));
+        actions.extend(positions[1..].iter().map(|position| mv(*position, 50)));
         actions.push(json!({"type": "pointerUp", "button": 0}));
         let pointer = json!({"type": "pointer", "id": with, "parameters": {"pointerType": with}, "actions": actions});
         self.must("POST", "/actions", &json!({ "actions": [pointer] }));
     }
 
-    /// The viewport as PNG.
+    /// Returns a screenshot of the viewport as PNG.
     ///
     /// # Panics
     ///
-    /// If the browser gives no picture.
+    /// If the browser returns no image.
     pub fn screenshot(&self) -> Vec<u8> {
-        let picture = self.must("GET", "/screenshot", &Value::Null);
-        base64(picture.as_str().unwrap_or_default()).expect("a picture in base64")
+        let image = self.must("GET", "/screenshot", &Value::Null);
+        BASE64_STANDARD.decode(image.as_str().unwrap_or_default()).expect("a screenshot in base64")
     }
 
-    /// What the page and the browser have complained about since the last call: errors on the console, failed requests.
+    /// Returns the console errors and failed requests since the last call.
     ///
     /// # Panics
     ///
-    /// If the browser refuses.
-    pub fn complaints(&self) -> Vec<String> {
-        let complaints =
-            if self.is_firefox() { firefox::complaints(self.driver()) } else { chromium::complaints(self.driver()) };
-        complaints.unwrap_or_else(|error| panic!("the browser's log: {error}"))
+    /// If the command fails.
+    pub fn errors(&self) -> Vec<String> {
+        let errors = if self.is_firefox() { firefox::errors(self.driver()) } else { chromium::errors(self.driver()) };
+        errors.unwrap_or_else(|error| panic!("the browser's log: {error}"))
     }
 }
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        // Who knows what a test that failed has left behind.
-        if let Some(driver) = self.driver.take().filter(|_| !thread::panicking())
+        // Don't reuse the browser of a failed test, whose state is unknown. `IDLE` is never dropped, so its
+        // browsers have to end with this program.
+        if let Some(driver) = self.driver.take().filter(|_| process::ENDS_WITH_PARENT && !thread::panicking())
             && let Ok(mut idle) = IDLE.lock()
         {
             idle.push(driver);
         }
-    }
-}
-
-fn base64(text: &str) -> Option<Vec<u8>> {
-    let mut bytes = Vec::with_capacity(text.len() / 4 * 3);
-    let (mut buffer, mut bits) = (0_u32, 0);
-    for letter in text.bytes().filter(|letter| *letter != b'=') {
-        let value = match letter {
-            b'A'..=b'Z' => letter - b'A',
-            b'a'..=b'z' => letter - b'a' + 26,
-            b'0'..=b'9' => letter - b'0' + 52,
-            b'+' => 62,
-            b'/' => 63,
-            _ => return None,
-        };
-        buffer = buffer << 6 | u32::from(value);
-        bits += 6;
-        if bits >= 8 {
-            bits -= 8;
-            bytes.push((buffer >> bits) as u8);
-        }
-    }
-    Some(bytes)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::base64;
-
-    #[test]
-    fn pictures_come_out_of_base64_as_they_went_in() {
-        assert_eq!(base64("SEEgTGFi").unwrap(), b"HA Lab");
-        assert_eq!(base64("TGFiIQ==").unwrap(), b"Lab!");
-        assert_eq!(base64("no picture"), None);
     }
 }

@@ -1,28 +1,28 @@
-//! What W3C WebDriver has no words for, in Chromium: its own protocol, and the log that chromedriver keeps.
+//! Chromium's options, and what W3C WebDriver lacks: its debugging protocol and chromedriver's log.
 
 use std::env;
 
 use serde_json::{Value, json};
 
 use crate::driver::{Driver, timeouts};
-use crate::keeper::Keeper;
+use crate::process::Process;
 
-/// Where chromedriver listens, once it does.
-pub(crate) fn port(keeper: &Keeper) -> Option<u16> {
-    keeper.output().split_once("started successfully on port ")?.1.split_once('.')?.0.parse().ok()
+/// Returns the port that chromedriver has printed, if any.
+pub(crate) fn port(process: &Process) -> Option<u16> {
+    process.output().split_once("started successfully on port ")?.1.split_once('.')?.0.parse().ok()
 }
 
-/// How the browser is started.
+/// Returns the capabilities of a new session.
 pub(crate) fn capabilities() -> Value {
     let mut options = json!({
         "args": [
             "--headless",
             "--no-sandbox",
             "--disable-gpu",
-            // One process less to start.
+            // Saves starting a process.
             "--in-process-gpu",
             "--disable-extensions",
-            // What a key scrolls to is there at once, and a click after it meets what it was aimed at.
+            // Otherwise a click can miss its target while the page is still scrolling.
             "--disable-smooth-scrolling",
             "--disable-dev-shm-usage",
             "--disable-quic",
@@ -32,7 +32,7 @@ pub(crate) fn capabilities() -> Value {
             "--disable-sync",
             "--force-color-profile=srgb",
             "--lang=en",
-            // Of the program's megabytes a test calls few: the rest need not be checked at each visit.
+            // A test calls few of the program's functions, so don't validate the rest on each visit.
             "--js-flags=--wasm-lazy-validation",
         ],
     });
@@ -57,15 +57,15 @@ pub(crate) fn resize(driver: &Driver, width: u32, height: u32) -> Result<(), Str
 }
 
 pub(crate) fn reduce_motion(driver: &Driver) -> Result<(), String> {
-    let wish = json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] });
-    command(driver, "Emulation.setEmulatedMedia", &wish).map(drop)
+    let media = json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] });
+    command(driver, "Emulation.setEmulatedMedia", &media).map(drop)
 }
 
 pub(crate) fn set_medium(driver: &Driver, medium: &str) -> Result<(), String> {
     command(driver, "Emulation.setEmulatedMedia", &json!({ "media": medium })).map(drop)
 }
 
-pub(crate) fn complaints(driver: &Driver) -> Result<Vec<String>, String> {
+pub(crate) fn errors(driver: &Driver) -> Result<Vec<String>, String> {
     let log = driver.command("POST", "/se/log", &json!({ "type": "browser" }))?;
     let entries = log.as_array().map(Vec::as_slice).unwrap_or_default();
     let severe = entries.iter().filter(|entry| entry["level"] == "SEVERE");

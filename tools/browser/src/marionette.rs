@@ -1,5 +1,5 @@
-//! Firefox hears the commands of W3C WebDriver on a socket, each under a name instead of an address. geckodriver, which translates
-//! for others, would have to be compiled first, and takes longer than all tests.
+//! A client for Marionette, Firefox's socket protocol, which has a named command for each WebDriver endpoint. It
+//! replaces geckodriver, which takes longer to compile than the tests take to run.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::driver::timeouts;
 
-/// The connection. It lasts as long as the session.
+/// The connection, which lasts as long as the session.
 pub(crate) struct Marionette(Mutex<BufReader<TcpStream>>);
 
 impl Marionette {
@@ -17,19 +17,19 @@ impl Marionette {
         let mut reader = BufReader::new(stream);
         read(&mut reader)?;
         let new = Self(Mutex::new(reader));
-        new.order("WebDriver:NewSession", &json!({ "timeouts": timeouts() })).map(|_| new)
+        new.send("WebDriver:NewSession", &json!({ "timeouts": timeouts() })).map(|_| new)
     }
 
-    /// One call of W3C WebDriver, below `/session/{id}`.
+    /// Sends a WebDriver command. `path` is relative to `/session/{id}`.
     pub(crate) fn command(&self, method: &str, path: &str, body: &Value) -> Result<Value, String> {
         let parts: Vec<&str> = path.trim_start_matches('/').split('/').collect();
-        let named = |name: &str| self.order(name, body);
+        let named = |name: &str| self.send(name, body);
         let of = |id: &str, name: &str, more: &Value| {
             let mut all = json!({ "id": id });
             for (key, value) in more.as_object().into_iter().flatten() {
                 all[key] = value.clone();
             }
-            self.order(name, &all)
+            self.send(name, &all)
         };
         match (method, parts.as_slice()) {
             ("POST", ["moz", "context"]) => named("Marionette:SetContext"),
@@ -40,13 +40,13 @@ impl Marionette {
             ("POST", ["execute", "async"]) => named("WebDriver:ExecuteAsyncScript"),
             ("POST", ["elements"]) => named("WebDriver:FindElements"),
             ("POST", ["actions"]) => named("WebDriver:PerformActions"),
-            ("GET", ["screenshot"]) => self.order("WebDriver:TakeScreenshot", &json!({ "full": false })),
+            ("GET", ["screenshot"]) => self.send("WebDriver:TakeScreenshot", &json!({ "full": false })),
             ("GET", ["window"]) => named("WebDriver:GetWindowHandle"),
             ("POST", ["window"]) => named("WebDriver:SwitchToWindow"),
             ("DELETE", ["window"]) => named("WebDriver:CloseWindow"),
             ("GET", ["window", "handles"]) => named("WebDriver:GetWindowHandles"),
             ("POST", ["window", "new"]) => named("WebDriver:NewWindow"),
-            ("POST", ["frame"]) => self.order("WebDriver:SwitchToFrame", &json!({ "element": body["id"] })),
+            ("POST", ["frame"]) => self.send("WebDriver:SwitchToFrame", &json!({ "element": body["id"] })),
             ("POST", ["frame", "parent"]) => named("WebDriver:SwitchToParentFrame"),
             ("POST", ["element", id, "click"]) => of(id, "WebDriver:ElementClick", body),
             ("POST", ["element", id, "value"]) => of(id, "WebDriver:ElementSendKeys", body),
@@ -56,32 +56,35 @@ impl Marionette {
             ("GET", ["element", id, "attribute", name]) => {
                 of(id, "WebDriver:GetElementAttribute", &json!({ "name": name }))
             }
-            _ => Err(format!("{method} {path} has no name here yet")),
+            _ => Err(format!("{method} {path} is not mapped to a Marionette command")),
         }
     }
 
-    fn order(&self, name: &str, what: &Value) -> Result<Value, String> {
-        let what = if what.is_null() { &json!({}) } else { what };
-        let order = json!([0, 1, name, what]).to_string();
+    fn send(&self, name: &str, params: &Value) -> Result<Value, String> {
+        let params = if params.is_null() { &json!({}) } else { params };
+        let request = json!([0, 1, name, params]).to_string();
         let mut reader = self.0.lock().map_err(|error| error.to_string())?;
-        write!(reader.get_mut(), "{}:{order}", order.len()).map_err(|error| format!("{name}: {error}"))?;
-        let mut answer = read(&mut reader)?;
-        if let Some(kind) = answer[2]["error"].as_str() {
-            let message = answer[2]["message"].as_str().unwrap_or_default();
+        write!(reader.get_mut(), "{}:{request}", request.len()).map_err(|error| format!("{name}: {error}"))?;
+        let mut response = read(&mut reader)?;
+        if let Some(kind) = response[2]["error"].as_str() {
+            let message = response[2]["message"].as_str().unwrap_or_default();
             return Err(format!("{kind}: {}", message.lines().next().unwrap_or_default()));
         }
-        let mut answer = answer[3].take();
-        let is_only_a_value = answer.as_object().is_some_and(|all| all.len() == 1 && all.contains_key("value"));
-        Ok(if is_only_a_value { answer["value"].take() } else { answer })
+        let mut response = response[3].take();
+        let is_only_a_value = response.as_object().is_some_and(|all| all.len() == 1 && all.contains_key("value"));
+        Ok(if is_only_a_value { response["value"].take() } else { response })
     }
 }
 
-/// A message is its length in bytes, a colon, and JSON.
+/// Reads a message: its length in bytes, a colon, and JSON.
 fn read(reader: &mut BufReader<TcpStream>) -> Result<Value, String> {
     let mut length = Vec::new();
     reader.read_until(b':', &mut length).map_err(|error| format!("Firefox: {error}"))?;
     let length = String::from_utf8_lossy(&length);
-    let length = length.trim_end_matches(':').parse().map_err(|_| format!("Firefox said '{length}' and ended"))?;
+    let length = length
+        .trim_end_matches(':')
+        .parse()
+        .map_err(|_| format!("Firefox sent '{length}' and closed the connection"))?;
     let mut message = vec![0; length];
     reader.read_exact(&mut message).map_err(|error| format!("Firefox: {error}"))?;
     serde_json::from_slice(&message).map_err(|error| format!("Firefox: {error}"))
