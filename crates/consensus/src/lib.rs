@@ -8,7 +8,3 @@
 pub mod chunks;
 pub mod raft;
 pub mod zab;
-
-#[cfg(test)]
-#[path = "../../../tests/support/often.rs"]
-mod often;

@@ -8,7 +8,4 @@ pub use ha_lab_sim as sim;
 
 pub mod ha;
 pub mod measure;
-#[cfg(test)]
-#[path = "../../../tests/support/often.rs"]
-mod often;
 pub mod sort;

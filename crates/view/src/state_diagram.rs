@@ -6,7 +6,7 @@
 //! rejoining ◀──────────────────────╯   restoring     hand over
 //! ```
 //!
-//! What always holds: no way leads through a box. `tests/states.rs` compares the ways with what nodes do in random runs.
+//! What always holds: no way leads through a box. `crates/view/tests/view/state_diagrams.rs` compares the ways with what nodes do in random runs.
 
 use std::fmt::Write as _;
 

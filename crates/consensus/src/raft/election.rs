@@ -4,7 +4,7 @@
 //! timers of hashicorp/raft it refuses until its own election timeout, so a majority has to time out before anybody wins.
 //!
 //! A newer term alone does not reset the election timer, except with tick-based timing, as in etcd. This is needed to match the
-//! published election times (`tests/elections.rs`).
+//! published election times (`crates/study/tests/study/elections.rs`).
 
 use ha_lab_sim::MachineId;
 

@@ -1,7 +1,7 @@
 //! Looks up the source code of the function that took a node's last step.
 //!
 //! The simulator records where the step's note was emitted ([`Machine::turned_at`](ha_lab_sim::Machine::turned_at)),
-//! and `build.rs` embeds every function that can emit one.
+//! and the build script embeds every function that can emit one.
 
 use ha_lab_sim::Source;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;

@@ -6,7 +6,7 @@
 //! output is byte-identical however the chunks are spread over threads, workers or machines.
 //!
 //! The states are those of `theory`'s Markov chains, but durations can have any distribution. If all are exponential,
-//! the two must agree, which `tests/years.rs` checks.
+//! the two must agree, which `crates/study/tests/study/years.rs` checks.
 //!
 //! A system model ([`Plant`]) is parsed from a document ([`read_plant`]) or built from an analytical model
 //! ([`plant_of`]); [`model_of`] converts back. Each shard of a study yields a [`Part`], [`merge`] combines the parts,

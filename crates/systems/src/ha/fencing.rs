@@ -2,7 +2,7 @@
 //!
 //! Two partitioned nodes can fence each other at the same time: the *fence race*. A delay on one of them prevents it.
 //! It doesn't prevent the *fence loop*, in which a rebooted node still hears nobody and fences its peer. For that, the
-//! loser must stay off, or wait until it has heard from all others (`tests/lessons/shooting.rs`).
+//! loser must stay off, or wait until it has heard from all others (`crates/engine/tests/protocols/master_standby/stonith.rs`).
 
 use std::rc::Rc;
 

@@ -5,9 +5,9 @@
 use std::fmt::Write as _;
 
 use ha_lab_sim::{Dice, Domain};
+use ha_lab_test_support::sampling::seeds;
 
 use super::net::{Config, MS, Net, S, config, id};
-use crate::often::seeds;
 use crate::zab::Zab;
 
 /// A fault or a request to the ensemble.

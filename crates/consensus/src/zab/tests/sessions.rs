@@ -5,14 +5,11 @@
 //!   while it was replaced can return stale data for up to a tick. It is linearizable while no other leader is established.
 //! - A session that stays with one member gets monotonic reads and reads its own writes, as long as that member stays up.
 
-#[path = "../../../../../tests/support/history.rs"]
-mod history;
-
 use ha_lab_sim::{Dice, Domain};
-use history::{Event, Op, What, by_key, is_linearizable, tell};
+use ha_lab_test_support::linearizability::{Event, Op, What, by_key, is_linearizable, tell};
+use ha_lab_test_support::sampling::seeds;
 
 use super::net::{MS, Net, S, config};
-use crate::often::seeds;
 
 const MEMBERS: usize = 3;
 const KEYS: u32 = 4;

@@ -8,10 +8,10 @@ use ha_lab_sim::{
     Dice, Domain, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, Micros, Origin, Outbox, Process,
     SimTime, Sink, System, Words, World, WorldSpec,
 };
+use ha_lab_test_support::sampling::seeds;
 
 use super::judge::Applied;
 use super::net::{Lab, MS, S, config, id};
-use crate::often::seeds;
 use crate::zab::{self, Brief, Config, Durable, Effect, Message, Note, Timer, Why, Write, Zab};
 
 /// A system of nothing but members.

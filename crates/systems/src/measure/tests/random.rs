@@ -5,6 +5,7 @@ use std::rc::Rc;
 use ha_lab_sim::{
     Dice, Domain, Event, Fault, LinkSpec, MachineId, MachineSpec, Origin, SimTime, Sink, Status, Wire, World, WorldSpec,
 };
+use ha_lab_test_support::sampling::seeds;
 
 use super::recount::System;
 use super::tale::{Tale, cluster, config};
@@ -14,7 +15,6 @@ use crate::ha::message::{Brief, InSync, Kind, OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{Note, Outcome, StepDown};
 use crate::ha::{Config, Ha, Layout};
 use crate::measure::{Ledger, MeansByRemedy, Phases, Remedy};
-use crate::often::seeds;
 
 /// Computes the metrics both ways after some of the events, and compares them.
 fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: usize) {

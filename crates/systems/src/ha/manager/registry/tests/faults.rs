@@ -1,10 +1,10 @@
 //! Tests of clients while the manager has faults, and of which clock expires a lease first.
 
 use ha_lab_sim::{Dice, Domain, Fault, MachineId};
+use ha_lab_test_support::sampling::seeds;
 
 use super::stand::{Lab, Like, MS, S, config};
 use crate::ha::manager::registry::Note;
-use crate::often::seeds;
 
 const BOTH: [Like; 2] = [Like::Etcd, Like::Zookeeper];
 

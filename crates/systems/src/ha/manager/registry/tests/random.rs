@@ -1,10 +1,10 @@
 //! Checks the invariants after each of thousands of random commands: most valid, some delayed, some invalid.
 
 use ha_lab_sim::{Dice, Domain};
+use ha_lab_test_support::sampling::seeds;
 
 use crate::ha::entry::InSync;
 use crate::ha::manager::registry::{Order, Outcome, Registry, UNHEARD};
-use crate::often::seeds;
 
 const ORDERS: usize = 400;
 

@@ -1,0 +1,544 @@
+//! Each ready scenario teaches its lesson, not only on paper.
+
+use std::rc::Rc;
+
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{self, Durability, Ejection, Run, Scenario, Setup};
+use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::message::Refusal;
+use ha_lab_systems::ha::note::{FencedBy, Note, Outcome, Stale, StepDown};
+use ha_lab_systems::measure::{Cause, Figures, Incident, Ledger, Live, Phases, State};
+
+/// A ready scenario, run to its end with its own seed.
+struct Lesson {
+    name: &'static str,
+    seed: u64,
+    until: SimTime,
+    ledger: Ledger,
+    story: Vec<(SimTime, Event<Ha>)>,
+}
+
+fn lesson(name: &'static str) -> Lesson {
+    let preset = scenario::preset(name).unwrap_or_else(|| panic!("there is no scenario {name}"));
+    let scenario = scenario::parse(preset.json).unwrap_or_else(|problems| panic!("{name}:\n{problems}"));
+    run(name, &scenario)
+}
+
+fn run(name: &'static str, scenario: &Scenario) -> Lesson {
+    // With another seed, HALAB_SEED=7 cargo test --test protocols built_in_scenarios, most lessons hold as well.
+    let other = std::env::var("HALAB_SEED").ok().and_then(|seed| seed.parse().ok());
+    let (seed, until) = (other.unwrap_or(scenario.seed), SimTime::from_us(scenario.until_us));
+    let mut run = Run::new(scenario, seed);
+    let mut sinks = (Ledger::new(run.world().config()), Vec::new());
+    run.start(&mut sinks);
+    run.run_until(until, &mut sinks);
+    assert_eq!(run.skipped(), [], "{name}: all that is planned can be done");
+    let (ledger, story) = sinks;
+    let lesson = Lesson { name, seed, until, ledger, story };
+    for incident in lesson.ledger.incidents().iter().filter(|incident| !incident.open()) {
+        let sum = incident.phases.sum_us();
+        assert_eq!(sum, incident.outage_us(until), "{}: the phases add up", lesson.replay());
+    }
+    lesson
+}
+
+impl Lesson {
+    /// What replays it.
+    fn replay(&self) -> String {
+        format!("halab run {} --seed {}", self.name, self.seed)
+    }
+
+    fn figures(&self) -> Figures {
+        self.ledger.figures(self.until)
+    }
+
+    fn incidents(&self) -> &[Rc<Incident>] {
+        self.ledger.incidents()
+    }
+
+    /// The one outage that there is.
+    fn outage(&self) -> &Incident {
+        match self.incidents() {
+            [incident] => incident,
+            other => panic!("{}: one outage expected, not {other:#?}", self.replay()),
+        }
+    }
+
+    fn notes(&self) -> impl Iterator<Item = (SimTime, MachineId, Note)> + '_ {
+        self.story.iter().filter_map(|(at, event)| match event {
+            Event::Note { machine, note, .. } => Some((*at, *machine, *note)),
+            _ => None,
+        })
+    }
+
+    fn count(&self, which: impl Fn(&Note) -> bool) -> usize {
+        self.notes().filter(|(_, _, note)| which(note)).count()
+    }
+
+    #[track_caller]
+    fn holds(&self, what: bool, lesson: &str) {
+        assert!(what, "{lesson}\n{}\n{:#?}\n{:#?}", self.replay(), self.figures(), self.incidents());
+    }
+}
+
+const SECOND: Micros = 1_000_000;
+
+/// The phases by name, longest first.
+fn longest(phases: Phases) -> &'static str {
+    let all = [
+        (phases.detect_us, "detect"),
+        (phases.decide_us, "decide"),
+        (phases.fence_us, "fence"),
+        (phases.promote_us, "promote"),
+        (phases.redirect_us, "redirect"),
+        (phases.resume_us, "resume"),
+        (phases.repair_us, "repair"),
+    ];
+    all.into_iter().max().map_or("", |(_, name)| name)
+}
+
+#[test]
+fn a_crash_costs_seconds_and_no_acknowledged_write() {
+    let crash = lesson("crash");
+    let figures = crash.figures();
+    crash.holds(crash.ledger.failovers().len() == 1, "one failover");
+    crash.holds(figures.writes.lost == 0 && figures.split_brains == 0, "nothing lost, nobody twice");
+    let outage = crash.outage();
+    crash.holds(outage.cause == Cause::Fault && !outage.open(), "the crash caused it, and it is over");
+    crash.holds((2 * SECOND..10 * SECOND).contains(&outage.outage_us(crash.until)), "it took seconds");
+    crash.holds(longest(outage.phases) == "detect", "finding out takes longest");
+}
+
+#[test]
+fn the_textbook_example_takes_over_without_a_call_from_the_dead() {
+    let example = lesson("article-example");
+    example.holds(example.outage().fault_at == Some(SimTime::from_us(5 * SECOND)), "the master fails at 5 s");
+    example.holds(example.ledger.failovers().len() == 1, "the standby finds out by itself");
+}
+
+#[test]
+fn a_planned_switchover_detects_nothing_and_loses_nothing() {
+    let planned = lesson("planned-switchover");
+    let crash = lesson("crash");
+    planned.holds(planned.ledger.failovers().iter().all(|failover| failover.planned), "all was planned");
+    planned.holds(planned.ledger.failovers().len() == 2, "there and back");
+    planned.holds(planned.figures().writes.lost == 0, "nothing is lost");
+    for pause in planned.incidents() {
+        planned.holds(pause.cause == Cause::Planned && pause.phases.detect_us == 0, "nothing had to be detected");
+        let shorter = pause.outage_us(planned.until) < crash.outage().outage_us(crash.until);
+        planned.holds(shorter, "shorter than a crash");
+    }
+}
+
+#[test]
+fn asynchronous_replication_loses_acknowledged_writes() {
+    let lost = lesson("async-loss");
+    lost.holds(lost.figures().writes.lost > 0, "acknowledged, and gone");
+    lost.holds(lost.figures().split_brains == 0, "though nobody was master twice");
+    lost.holds(lost.count(|note| matches!(note, Note::Rewound { dropped: 1.., .. })) > 0, "the old master drops them");
+}
+
+#[test]
+fn a_silent_fallback_loses_what_semi_synchronous_replication_promised_to_keep() {
+    let silent = lesson("silent-fallback");
+    silent.holds(silent.count(|note| matches!(note, Note::Degraded { on: true, .. })) > 0, "it went on alone");
+    silent.holds(silent.figures().writes.lost > 0, "and that was lost");
+}
+
+#[test]
+fn a_standby_that_decides_alone_splits_the_brain() {
+    let split = lesson("split-brain");
+    split.holds(split.figures().split_brains == 1, "two acknowledge at one time");
+    split.holds(split.figures().split_brain_us > 5 * SECOND, "for long");
+    split.holds(split.figures().writes.conflicting > 0, "and contradict each other");
+}
+
+#[test]
+fn a_majority_and_a_lease_prevent_the_split_brain() {
+    let prevented = lesson("split-brain-prevented");
+    prevented.holds(prevented.figures().split_brains == 0, "never two");
+    prevented.holds(prevented.figures().writes.conflicting == 0, "no contradiction");
+    prevented.holds(prevented.ledger.failovers().len() == 1, "the majority has a master all the same");
+    let by_lease = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::LeaseLost, .. });
+    prevented.holds(prevented.count(by_lease) == 1, "the old master stepped down by itself");
+    let stepped = prevented.notes().find(|(_, _, note)| by_lease(note)).map(|(at, _, _)| at);
+    prevented.holds(stepped < Some(prevented.ledger.failovers()[0].at), "before the new one opened");
+}
+
+#[test]
+fn without_a_majority_there_is_no_failover() {
+    let stuck = lesson("no-failover-without-majority");
+    let back = SimTime::from_us(35 * SECOND);
+    stuck.holds(stuck.ledger.failovers().iter().all(|failover| failover.at > back), "nobody takes over alone");
+    stuck.holds(stuck.outage().outage_us(stuck.until) > 23 * SECOND, "until the old master is back");
+    stuck.holds(stuck.count(|note| matches!(note, Note::CanvassFailed { .. })) > 1, "it asks again and again");
+    stuck.holds(longest(stuck.outage().phases) == "decide", "two of three are what it waits for");
+}
+
+#[test]
+fn a_frozen_master_wakes_up_and_finds_its_lease_run_out() {
+    let frozen = lesson("frozen-lease");
+    let by_lease = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::LeaseLost, .. });
+    let stepped = frozen.notes().find(|(_, _, note)| by_lease(note)).map(|(at, _, _)| at.us());
+    let thaw = 22 * SECOND;
+    frozen.holds(stepped.is_some_and(|at| (thaw..thaw + SECOND / 10).contains(&at)), "it steps down when it wakes");
+    let fenced = |note: &Note| matches!(note, Note::Fenced { by: FencedBy::Lease, .. });
+    frozen.holds(frozen.count(fenced) == 1, "the new master had waited for the lease");
+    frozen.holds(frozen.outage().phases.fence_us > SECOND, "and that took time");
+    frozen.holds(frozen.figures().writes.conflicting == 0, "no write contradicts another");
+}
+
+#[test]
+fn a_frozen_master_wakes_up_and_is_fenced_by_its_epoch() {
+    let frozen = lesson("frozen-epoch");
+    for what in [Stale::Append, Stale::Response] {
+        let refused = |note: &Note| matches!(note, Note::StaleRefused { what: refused, .. } if *refused == what);
+        frozen.holds(frozen.count(refused) > 0, "what it sends is refused");
+    }
+    let newer = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::NewerEpoch, .. });
+    frozen.holds(frozen.count(newer) == 1, "and so it learns that its time is over");
+    frozen.holds(frozen.figures().split_brains == 0, "nobody could acknowledge beside the new master");
+    frozen.holds(frozen.figures().writes.lost == 0, "nothing is lost");
+}
+
+#[test]
+fn a_late_write_is_refused_by_the_shared_storage_and_without_epochs_costs_what_came_after_it() {
+    let stale = |note: &Note| matches!(note, Note::StaleRefused { what: Stale::Storage, .. });
+    let over = |note: &Note| matches!(note, Note::Overwritten { .. });
+    let by_lease = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::LeaseLost, .. });
+    let fenced = lesson("shared-storage");
+    fenced.holds(fenced.count(by_lease) == 1, "the old master's lease ran out while it was frozen");
+    fenced.holds(fenced.count(stale) == 1, "its write left all the same, and the storage refused it");
+    fenced.holds(fenced.count(over) == 0, "nothing was written over");
+    fenced.holds(fenced.ledger.failovers().len() == 2, "two masters later");
+    fenced.holds(fenced.figures().writes.lost == 0, "everything is there");
+
+    let preset = scenario::preset("shared-storage").expect("it was run above");
+    let mut dumb = scenario::parse(preset.json).expect("it was run above");
+    let Setup::MasterStandby(system) = &mut dumb.system else { panic!("a master with standbys") };
+    system.fencing.epochs = false;
+    let dumb = run("shared-storage without epochs", &dumb);
+    dumb.holds(dumb.count(by_lease) == 1, "the lease ran out here, too");
+    dumb.holds(dumb.count(stale) == 0 && dumb.count(over) == 1, "but the late write went over the new master's log");
+    let lost: Vec<u64> = dumb.ledger.failovers().iter().map(|failover| failover.lost).collect();
+    dumb.holds(lost[0] == 0 && lost[1] > 0, "which the next one found out");
+    dumb.holds(dumb.figures().split_brains == 0, "and there were never two masters");
+}
+
+#[test]
+fn two_that_shoot_each_other_are_worse_off_than_with_a_broken_cable() {
+    let race = lesson("fence-race");
+    let shots = |(_, event): &&(SimTime, Event<Ha>)| {
+        matches!(event, Event::Fault { origin: Origin::Process, fault: Fault::PowerLoss(_) })
+    };
+    let shots = race.story.iter().filter(shots).count();
+    race.holds(shots >= 6, "again and again");
+    race.holds(race.figures().downtime_us > 30 * SECOND, "hardly any service");
+    race.holds(race.incidents().iter().all(|incident| !incident.open()), "until the cable is mended");
+    race.holds(race.figures().split_brains == 0, "but never two masters");
+}
+
+#[test]
+fn a_cold_standby_needs_time_to_start() {
+    let cold = lesson("cold-standby");
+    cold.holds(longest(cold.outage().phases) == "promote", "promotion towers over the rest");
+    cold.holds(cold.outage().phases.promote_us > 15 * SECOND, "the start-up time is in it");
+}
+
+#[test]
+fn at_night_the_decision_is_the_outage() {
+    let night = lesson("operator-at-night");
+    night.holds(longest(night.outage().phases) == "decide", "the human takes longest");
+    night.holds(night.outage().phases.decide_us > 40 * SECOND, "and longer than any machine");
+}
+
+#[test]
+fn clients_ask_the_dead_until_their_cached_name_expires() {
+    let dns = lesson("dns-long-ttl");
+    let Phases { redirect_us, resume_us, .. } = dns.outage().phases;
+    let way = redirect_us + resume_us;
+    dns.holds(way > dns.outage().outage_us(dns.until) / 2, "the way to the new master is what takes long");
+    dns.holds(dns.outage().outage_us(dns.until) > lesson("crash").outage().outage_us(dns.until), "longer than a crash");
+}
+
+#[test]
+fn connections_hang_though_the_address_has_moved() {
+    let hanging = lesson("vip-hanging-connections");
+    let back = hanging.outage().ended.expect("the outage is over");
+    let late = hanging.notes().filter(|(at, _, note)| {
+        let hung = matches!(note, Note::Finished { id, outcome: Outcome::Unknown | Outcome::Failed, .. } if !id.canary);
+        hung && *at > back.after(SECOND)
+    });
+    hanging.holds(late.count() > 0, "requests hang while new ones are served");
+    hanging.holds(hanging.figures().writes.unknown > 0, "nobody knows whether the hanging writes were done");
+}
+
+#[test]
+fn a_gray_failure_is_seen_by_users_and_by_nobody_else() {
+    let gray = lesson("gray-failure");
+    gray.holds(gray.count(|note| matches!(note, Note::Suspected { .. })) == 0, "no one suspects anything");
+    gray.holds(gray.count(|note| matches!(note, Note::Health { up: false, .. })) == 0, "the health checks are green");
+    gray.holds(gray.ledger.failovers().is_empty(), "no failover");
+    gray.holds(gray.figures().downtime_us > 20 * SECOND, "and no service");
+}
+
+#[test]
+fn redundancy_is_no_backup() {
+    let poison = lesson("poison-write");
+    let nodes = poison.notes().filter(|(_, _, note)| matches!(note, Note::Poisoned { .. }));
+    let nodes: std::collections::BTreeSet<_> = nodes.map(|(_, machine, _)| machine).collect();
+    poison.holds(nodes.len() == 3, "every copy has the bad data");
+    poison.holds(poison.count(|note| matches!(note, Note::Restoring { .. })) > 0, "only a backup helps");
+    poison.holds(!poison.outage().open(), "and it does");
+    poison.holds(poison.figures().writes.lost > 0, "at a price: what came after it");
+}
+
+#[test]
+fn a_single_node_is_down_until_somebody_repairs_it() {
+    let single = lesson("single-node");
+    single.holds(
+        single.outage().phases.detect_us == 0 && longest(single.outage().phases) == "repair",
+        "nothing else helps",
+    );
+    single.holds(single.outage().outage_us(single.until) > 15 * SECOND, "for as long as that takes");
+    single.holds(single.figures().writes.lost == 0, "its disk has everything");
+}
+
+#[test]
+fn availability_settles_near_its_formula() {
+    let random = lesson("random-failures");
+    let up = random.figures().availability.time.expect("there is a probe").fraction();
+    // Booting, replaying and the way back of the clients come on top of the 7 s.
+    let formula = 60.0 / (60.0 + 12.7);
+    random.holds(random.incidents().len() >= 30, "enough to tell");
+    random.holds((up - formula).abs() < 0.05, "and what they tell is the formula");
+}
+
+#[test]
+fn with_two_proxies_no_request_is_lost_with_one() {
+    let proxies = lesson("two-proxies");
+    let figures = proxies.figures();
+    proxies
+        .holds(figures.writes.failed + figures.writes.unknown + figures.reads.failed == 0, "the second try succeeds");
+    proxies.holds(proxies.outage().outage_us(proxies.until) < 5 * SECOND, "long before the proxy is repaired");
+}
+
+#[test]
+fn a_deep_check_sees_what_only_a_human_acts_upon() {
+    let deep = lesson("deep-checks");
+    deep.holds(deep.count(|note| matches!(note, Note::Health { up: false, .. })) == 1, "the proxy takes the node out");
+    deep.holds(deep.count(|note| matches!(note, Note::Suspected { .. })) == 0, "the standbys see nothing");
+    deep.holds(deep.ledger.failovers()[0].at > SimTime::from_us(20 * SECOND), "until somebody promotes one");
+}
+
+#[test]
+fn what_was_only_received_goes_with_the_power() {
+    let received = lesson("power-loss");
+    received.holds(received.figures().writes.lost > 0, "acknowledged, and on no disk");
+    let mut synced =
+        scenario::parse(scenario::preset("power-loss").expect("it was run above").json).expect("it was run");
+    let Setup::MasterStandby(system) = &mut synced.system else { panic!("a master with a standby") };
+    system.replication.durability = Durability::Synced;
+    let synced = run("power-loss with synced writes", &synced);
+    synced.holds(synced.figures().writes.lost == 0, "on the disk it is safe");
+}
+
+#[test]
+fn an_empty_disk_does_not_take_over() {
+    let lost = lesson("lost-disk");
+    let amnesia = |note: &Note| matches!(note, Note::Voted { why: Refusal::Amnesia, .. });
+    lost.holds(lost.count(amnesia) > 0, "it does not remember what it had promised");
+    lost.holds(lost.figures().writes.lost == 0, "so nothing is lost");
+    lost.holds(lost.outage().outage_us(lost.until) > 20 * SECOND, "and the service waits for the master");
+}
+
+#[test]
+fn standbys_give_old_answers_and_nobody_notices() {
+    let reads = lesson("standby-reads");
+    reads.holds(reads.figures().reads.stale > 0, "what is behind answers from behind");
+    reads.holds(reads.incidents().is_empty() && reads.figures().reads.failed == 0, "and nothing looks wrong");
+}
+
+#[test]
+fn phi_accrual_learns_that_heartbeats_get_lost_and_waits_longer() {
+    let suspicions = |lesson: &Lesson| {
+        let dies = SimTime::from_us(60 * SECOND);
+        lesson.notes().filter(|(at, _, note)| *at < dies && matches!(note, Note::Suspected { .. })).count()
+    };
+    let (counts, learns) = (lesson("lost-heartbeats"), lesson("phi-accrual"));
+    counts.holds(suspicions(&counts) > 2 * suspicions(&learns), "fewer false alarms");
+    let detect_us = |lesson: &Lesson| lesson.outage().phases.detect_us;
+    learns.holds(detect_us(&learns) > detect_us(&counts), "at the price of a later true one");
+    for lesson in [counts, learns] {
+        lesson.holds(lesson.ledger.failovers().len() == 1, "no false alarm finds a majority");
+    }
+}
+
+#[test]
+fn a_master_that_is_too_slow_is_replaced() {
+    let slow = lesson("slow-machine");
+    slow.holds(slow.ledger.failovers().len() == 1 && slow.figures().writes.lost == 0, "as if it had died");
+    let refused = |note: &Note| matches!(note, Note::StaleRefused { .. });
+    slow.holds(slow.count(refused) > 0, "what it still sends is refused");
+}
+
+#[test]
+fn the_masters_disk_stops_writes_and_nobody_takes_over() {
+    for name in ["slow-disk", "full-disk"] {
+        let disk = lesson(name);
+        let fault = disk.outage().fault_at.expect("the disk is to blame");
+        disk.holds(disk.ledger.failovers().is_empty(), "its heartbeats are fine");
+        disk.holds(disk.figures().reads.failed == 0, "reads go on");
+        disk.holds(disk.outage().outage_us(disk.until) > 15 * SECOND, "writes wait for somebody to mend it");
+        disk.holds(name != "slow-disk" || fault > SimTime::from_us(8 * SECOND), "a standby's disk is not missed");
+    }
+}
+
+#[test]
+fn a_clock_that_runs_slow_makes_a_lease_last_too_long() {
+    let drift = lesson("clock-drift");
+    drift.holds(
+        drift.figures().split_brains == 1 && drift.figures().writes.lost > 0,
+        "two masters, in spite of the lease",
+    );
+}
+
+#[test]
+fn what_is_wrong_everywhere_is_not_cured_by_a_standby() {
+    let release = lesson("bad-release");
+    release.holds(release.ledger.failovers().is_empty(), "nobody has failed");
+    release.holds(release.outage().outage_us(release.until) > 15 * SECOND, "until it is taken back");
+    let overload = lesson("overload");
+    let outages = overload.ledger.incidents();
+    let by_load = outages.iter().all(|outage| outage.cause == Cause::Overload && !outage.open());
+    overload.holds(!outages.is_empty() && by_load, "until the rush is over");
+}
+
+#[test]
+fn a_node_that_comes_and_goes_passes_its_checks_and_is_caught_by_its_requests() {
+    let flapping = lesson("flapping");
+    flapping.holds(flapping.count(|note| matches!(note, Note::Health { .. })) == 0, "never three bad checks in a row");
+    let mut watched =
+        scenario::parse(scenario::preset("flapping").expect("it was run above").json).expect("it was run");
+    let Setup::Pool(pool) = &mut watched.system else { panic!("a pool") };
+    pool.balancer.ejection = Some(Ejection::default());
+    let watched = run("flapping with ejection", &watched);
+    watched.holds(watched.count(|note| matches!(note, Note::Ejected { .. })) > 0, "five bad requests in a row");
+    watched.holds(2 * watched.figures().downtime_us < flapping.figures().downtime_us, "and most of the harm is gone");
+}
+
+#[test]
+fn a_closed_connection_tells_at_once_that_the_leader_is_gone() {
+    let (process, machine) = (lesson("process-crash"), lesson("leader-crash-zookeeper"));
+    process.holds(process.outage().phases.detect_us < SECOND, "nobody has to grow suspicious");
+    let outage_us = |lesson: &Lesson| lesson.outage().outage_us(lesson.until);
+    process.holds(2 * outage_us(&process) < outage_us(&machine), "which is half of the outage");
+}
+
+#[test]
+fn the_same_scenario_and_seed_give_the_same_run() {
+    let (first, second) = (lesson("crash"), lesson("crash"));
+    assert!(first.story == second.story, "two runs of {} differ", first.replay());
+}
+
+/// Election safety, one owner a token, nothing lost, equal states: while a scenario is played, somebody watches. Nothing
+/// that the ready ones do is beyond what the protocols promise, but for those in which somebody accepts a loss: there the page
+/// says what broke the promise.
+#[test]
+fn every_ready_scenario_keeps_its_promises() {
+    for preset in scenario::presets() {
+        let scenario = scenario::parse(preset.json).expect("it is valid");
+        let until = SimTime::from_us(scenario.until_us.min(60_000_000));
+        let mut player = Player::new(scenario);
+        player.seek(until);
+        let accepted = ["accept-loss", "force-new-cluster"].contains(&preset.name);
+        let (breach, name) = (player.breach(), preset.name);
+        assert_eq!(player.now(), until, "{name}");
+        assert_eq!(breach.is_some(), accepted, "{name}: {breach:?}");
+        assert!(breach.is_none_or(|breach| breach.because.is_some()), "{name}: {breach:?}");
+    }
+}
+
+#[test]
+fn nothing_breaks_before_anything_is_done() {
+    for preset in scenario::presets() {
+        let lesson = lesson(preset.name);
+        let done = lesson.story.iter().find(|(_, event)| matches!(event, Event::Fault { .. })).map(|(at, _)| *at);
+        let hurt = lesson.ledger.ribbon().iter().find(|stretch| stretch.state != State::Up).map(|stretch| stretch.from);
+        lesson
+            .holds(hurt.is_none() || done.is_some_and(|done| hurt >= Some(done)), "an outage begins behind its cause");
+    }
+}
+
+#[test]
+fn a_switchover_is_not_counted_as_a_failover() {
+    let figures = lesson("planned-switchover").figures();
+    assert_eq!((figures.failovers, figures.switchovers), (0, 2));
+}
+
+#[test]
+fn an_open_outage_is_taken_apart_like_the_finished_one() {
+    let alone = r#"{ "version": 1, "system": { "single_node": {} }, "faults": { "scheduled": [
+        { "at_us": 4000000, "do": { "machine_crash": { "on": "master" } } },
+        { "at_us": 9500000, "do": { "restart": { "on": { "node": 0 } } } } ] } }"#;
+    let ready = ["crash", "gray-failure", "leader-crash", "worker-crash", "planned-switchover"];
+    let ready = ready.map(|name| scenario::preset(name).expect("it is ready").json);
+    for json in ready.into_iter().chain([alone]) {
+        let mut player = Player::new(scenario::parse(json).expect("it is valid"));
+        player.seek(SimTime::from_us(40 * SECOND));
+        let whole = player.ledger().incidents()[0].clone();
+        let parts = |phases: Phases| {
+            let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us } = phases;
+            [detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us]
+        };
+        let mut seen = 0;
+        for at in (whole.started.us()..whole.ended.expect("it is over").us()).step_by(250_000) {
+            player.seek(SimTime::from_us(at));
+            let Some(open) = player.ledger().incidents().first().filter(|incident| incident.open()).cloned() else {
+                continue;
+            };
+            let so_far = player.ledger().phases(&open, player.now());
+            assert_eq!(so_far.sum_us(), open.outage_us(player.now()), "they add up");
+            let grown = parts(so_far).into_iter().zip(parts(whole.phases)).all(|(now, then)| now <= then);
+            assert!(grown, "{} at {at}: {so_far:?} of {:?}", player.scenario().title.en, whole.phases);
+            seen += 1;
+        }
+        assert!(seen > 0, "somebody looks while it lasts");
+    }
+}
+
+#[test]
+fn what_hangs_on_an_old_connection_does_not_hide_who_serves() {
+    let mut player = Player::new(scenario::parse(scenario::preset("vip-hanging-connections").unwrap().json).unwrap());
+    let whole = {
+        player.seek(SimTime::from_us(40 * SECOND));
+        player.ledger().incidents()[0].clone()
+    };
+    let served = whole.ended.expect("it is over");
+    player.seek(served.after(SECOND));
+    assert!(player.ledger().incidents().is_empty(), "nobody has given up yet");
+    let writes = player.ledger().service(player.now()).writes;
+    assert!(matches!(writes, Live::Unanswered { since } if since < served), "{writes:?}");
+    while player.ledger().incidents().is_empty() {
+        player.seek(player.now().after(SECOND / 10));
+    }
+    assert_eq!(player.ledger().incidents()[0].ended, Some(served), "it is over when it is known");
+}
+
+#[test]
+fn a_site_that_is_cut_off_is_not_shown_as_served() {
+    let mut player = Player::new(scenario::parse(scenario::preset("no-stale-reads").unwrap().json).unwrap());
+    player.seek(SimTime::from_us(31 * SECOND));
+    let service = player.ledger().service(player.now());
+    assert_eq!((service.writes, service.reads), (Live::PartlyDown, Live::PartlyDown));
+}
+
+#[test]
+fn the_preferred_master_gets_its_role_back_and_that_costs_a_second_pause() {
+    let lesson = lesson("failback");
+    let figures = lesson.figures();
+    assert_eq!((figures.failovers, figures.switchovers), (1, 1), "{}", lesson.replay());
+    assert_eq!(figures.writes.lost, 0, "{}", lesson.replay());
+    assert_eq!(lesson.incidents().len(), 2, "{}", lesson.replay());
+}

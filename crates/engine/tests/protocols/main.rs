@@ -1,0 +1,12 @@
+//! Protocol tests: each system runs a scenario with faults, and the test checks the trace and the metrics.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod built_in_scenarios;
+mod cluster;
+mod ensemble;
+mod malformed_input;
+mod master_standby;
+mod pool;
+mod products;
+mod sentinel;
+mod shrink;

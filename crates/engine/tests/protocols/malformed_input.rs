@@ -1,0 +1,159 @@
+//! Whatever comes in from strangers ends in a document that can be played, or in a clear message: never in a panic, never in a
+//! wait, never in a message that is itself a trick.
+//!
+//! Each seed is a thousand inputs: random bytes, words and texts of good links and lessons with a few changes, and what is well
+//! packed but large. `./dev prove` tries ten million.
+
+use std::fmt::Display;
+
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::moment::{LATEST_US, Moment};
+use ha_lab_engine::scenario::{parse, presets};
+use ha_lab_sim::{Dice, Domain};
+use ha_lab_test_support::sampling::{on_all_cores, seeds};
+
+/// Inputs of one seed.
+const INPUTS: u64 = 1_000;
+/// Longest message, in bytes: fifty problems with what was found and all names of ready scenarios.
+const LONGEST: usize = 100_000;
+
+/// What people and programs get wrong, and what others do on purpose.
+const PIECES: [&str; 28] = [
+    "{",
+    "}",
+    "[",
+    "]",
+    "\"",
+    ",",
+    ":",
+    "null",
+    "true",
+    "-1",
+    "1e999",
+    "18446744073709551616",
+    "9007199254740993",
+    "0.5",
+    "\\u0000",
+    "\\ud800",
+    "<script>alert(1)</script>",
+    "\u{1b}[31m",
+    "\u{202e}",
+    "\u{0}",
+    "master",
+    "{\"node\": 255}",
+    "\"at\": 1e15,",
+    "\"lesson\": 2,",
+    "\"moment\": {},",
+    "\"but\": [[[[]]]],",
+    "\"did\": [[0, \"heal\"]],",
+    "\"until\": \"9999999h\",",
+];
+
+fn pick<'a, T: ?Sized>(dice: &mut Dice, all: &[&'a T]) -> &'a T {
+    all[dice.below(all.len() as u64) as usize]
+}
+
+/// Changes a text in one to four places.
+fn spoil(dice: &mut Dice, text: &str) -> String {
+    let mut letters: Vec<char> = text.chars().collect();
+    for _ in 0..=dice.below(4) {
+        let from = dice.below(letters.len() as u64 + 1) as usize;
+        let to = (from + dice.below(12) as usize).min(letters.len());
+        match dice.below(5) {
+            0 => drop(letters.drain(from..to)),
+            1 => drop(letters.splice(from..to, pick(dice, &PIECES).chars())),
+            2 => drop(letters.splice(from..from, pick(dice, &PIECES).chars())),
+            3 => {
+                let again = letters[from..to].to_vec();
+                letters.splice(from..from, again);
+            }
+            _ => {
+                if let Some(letter) = letters.get_mut(from) {
+                    *letter = char::from(dice.below(128) as u8);
+                }
+            }
+        }
+    }
+    letters.into_iter().collect()
+}
+
+fn random_text(dice: &mut Dice) -> String {
+    let bytes: Vec<u8> = (0..dice.below(200)).map(|_| dice.below(256) as u8).collect();
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
+/// A message is short, and says nothing to a terminal.
+fn is_clear(said: &impl Display, input: &str) {
+    let said = said.to_string();
+    assert!(!said.is_empty() && said.len() < LONGEST, "{} bytes for {input:?}", said.len());
+    assert!(!said.contains(|letter: char| letter.is_control() && letter != '\n'), "{said:?} for {input:?}");
+}
+
+fn moment(read: Result<Moment, ha_lab_engine::moment::MomentError>, input: &str) {
+    match read {
+        Ok(moment) => {
+            assert!(moment.session.now.us() <= LATEST_US);
+            assert_eq!(Moment::from_text(&moment.to_text()).as_ref(), Ok(&moment), "{input:?}");
+        }
+        Err(why) => {
+            is_clear(&why, input);
+            is_clear(&why.problems("\"…\"".to_owned()), input);
+        }
+    }
+}
+
+fn lesson(text: &str) {
+    match Lesson::parse(text) {
+        Ok(lesson) => assert_eq!(Lesson::parse(&lesson.to_json()), Ok(lesson), "{text}"),
+        Err(problems) => is_clear(&problems, text),
+    }
+}
+
+#[test]
+fn whatever_comes_in_ends_in_a_moment_or_a_clear_message() {
+    let good = Moment::from_link(include_str!("../../../../tests/data/link.txt")).expect("a link");
+    let (word, text) = (good.to_link(), good.to_text());
+    let a_lesson = r#"{"lesson": 1, "title": {"en": "x"}, "steps": [{"moment": {"scenario": "crash", "at": "12s"},
+        "question": {"ask": {"en": "?"}, "choices": [{"text": {"en": "a"}, "right": true}, {"text": {"en": "b"}}]},
+        "claim": {"until": "30s", "master": "A", "failovers": {"at_least": 1}, "availability": {"at_most": "99%"}}}]}"#;
+    on_all_cores(seeds(250), |seed| {
+        let mut dice = Dice::keyed(seed, Domain::Schedule, 0x1e55, 0);
+        for _ in 0..INPUTS {
+            match dice.below(100) {
+                0..40 => {
+                    let bytes = random_text(&mut dice);
+                    moment(Moment::from_link(&bytes), &bytes);
+                    moment(Moment::from_text(&bytes), &bytes);
+                    lesson(&bytes);
+                }
+                40..75 => {
+                    let changed = spoil(&mut dice, &word);
+                    moment(Moment::from_link(&changed), &changed);
+                }
+                75..90 => {
+                    let changed = spoil(&mut dice, &text);
+                    moment(Moment::from_text(&changed), &changed);
+                }
+                _ => lesson(&spoil(&mut dice, a_lesson)),
+            }
+        }
+    });
+}
+
+/// What could be read can be played: a world is made of it without a panic.
+#[test]
+fn what_is_accepted_can_be_played() {
+    on_all_cores(seeds(40), |seed| {
+        let mut dice = Dice::keyed(seed, Domain::Schedule, 0x1e56, 0);
+        let preset = &presets()[dice.below(presets().len() as u64) as usize];
+        let player = ha_lab_engine::player::Player::new(parse(preset.json).expect("valid"));
+        let text = Moment::of(&player).to_text().replacen('{', r#"{"but": {"clients": {"sites": [2]}},"#, 1);
+        for _ in 0..50 {
+            let changed = spoil(&mut dice, &text);
+            if let Ok(moment) = Moment::from_text(&changed) {
+                let (mut player, _) = moment.session.resume();
+                player.seek(ha_lab_sim::SimTime::from_us(300_000));
+            }
+        }
+    });
+}

@@ -1,0 +1,127 @@
+//! The presets react to faults as the real products do: orderly stops, Patroni's agent, renew deadlines and monitors.
+//!
+//! The expected behaviour comes from each product's source, which `assets/timings.json` cites. Measured failover times
+//! are compared in `tests/docs/real_systems.rs`.
+
+mod monitors;
+mod patroni;
+mod shutdown;
+
+use ha_lab_engine::scenario::timings::{set, timings};
+use ha_lab_engine::scenario::{Run, parse, to_text};
+use ha_lab_sim::{Event, SimTime, Sink};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::measure::{Figures, Ledger};
+use serde_json::{Value, json};
+
+/// A scenario document under construction.
+#[derive(Clone)]
+struct Setup {
+    document: Value,
+    faults: Vec<Value>,
+}
+
+fn preset(name: &str) -> Setup {
+    let timing = timings().iter().find(|timing| timing.name == name).expect("a preset");
+    Setup { document: timing.over(&json!({ "version": 1 })), faults: Vec::new() }
+}
+
+fn system(system: &Value) -> Setup {
+    Setup { document: json!({ "version": 1, "system": system }), faults: Vec::new() }
+}
+
+fn node(index: u8) -> Value {
+    json!({ "node": index })
+}
+
+impl Setup {
+    fn set(mut self, path: &str, value: impl Into<Value>) -> Self {
+        self.document = set(&self.document, path, value.into());
+        self
+    }
+
+    /// Sets an option of `system.master_standby`.
+    fn with(self, option: &str, value: impl Into<Value>) -> Self {
+        self.set(&format!("system.master_standby.{option}"), value)
+    }
+
+    fn act(mut self, seconds: f64, action: &Value) -> Self {
+        self.faults.push(json!({ "at_us": (seconds * 1e6) as u64, "do": action }));
+        self
+    }
+
+    fn at(self, seconds: f64, action: &str, on: impl Into<Value>) -> Self {
+        self.act(seconds, &json!({ action: { "on": on.into() } }))
+    }
+
+    /// Does the same to all three members of the manager.
+    fn etcd(self, seconds: f64, action: &str) -> Self {
+        (0..3).fold(self, |setup, member| setup.at(seconds, action, json!({ "member": member })))
+    }
+
+    fn run(&self, seconds: u64, seed: u64) -> Outcome {
+        let document = set(&self.document, "faults.scheduled", self.faults.clone().into());
+        let scenario = parse(&to_text(&document)).unwrap_or_else(|problems| panic!("{problems}"));
+        let mut run = Run::new(&scenario, seed);
+        let mut outcome = Outcome { ledger: Ledger::new(run.world().config()), notes: Vec::new(), end: SimTime::ZERO };
+        run.start(&mut outcome);
+        run.run_until(SimTime::from_us(seconds * 1_000_000), &mut outcome);
+        outcome.end = run.now();
+        outcome
+    }
+
+    /// One run for each of six seeds.
+    fn runs(&self, seconds: u64) -> impl Iterator<Item = Outcome> {
+        (1..=6).map(move |seed| self.run(seconds, seed))
+    }
+}
+
+/// What happened in a run.
+struct Outcome {
+    ledger: Ledger,
+    /// Time in seconds, machine index and note.
+    notes: Vec<(f64, usize, Note)>,
+    end: SimTime,
+}
+
+impl Sink<Ha> for Outcome {
+    fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
+        self.ledger.event(at, order, event);
+        if let Event::Note { machine, note, .. } = *event {
+            self.notes.push((at.us() as f64 / 1e6, machine.index(), note));
+        }
+    }
+}
+
+impl Outcome {
+    fn figures(&self) -> Figures {
+        self.ledger.figures(self.end)
+    }
+
+    /// The length of each outage, in seconds.
+    fn outages(&self) -> Vec<f64> {
+        self.ledger.incidents().iter().map(|incident| incident.outage_us(self.end) as f64 / 1e6).collect()
+    }
+
+    fn downtime(&self) -> f64 {
+        self.outages().iter().sum()
+    }
+
+    /// When a note was first made.
+    fn first(&self, is_wanted: impl Fn(&Note) -> bool) -> Option<f64> {
+        self.notes.iter().find(|(.., note)| is_wanted(note)).map(|(at, ..)| *at)
+    }
+
+    /// When which data node became master, after the start.
+    fn promotions(&self) -> Vec<(f64, usize)> {
+        let is_promotion = |(at, machine, note): &&(f64, usize, Note)| {
+            *at > 0.0 && *machine < 3 && matches!(note, Note::BecameMaster { logs_read: 1.., .. })
+        };
+        self.notes.iter().filter(is_promotion).map(|(at, machine, _)| (*at, *machine)).collect()
+    }
+
+    fn masters(&self) -> Vec<usize> {
+        self.promotions().into_iter().map(|(_, node)| node).collect()
+    }
+}

@@ -1,0 +1,55 @@
+//! MHA and orchestrator decline or delay a failover.
+
+use ha_lab_systems::ha::note::{Deferral, Note};
+
+use super::{Setup, node, preset};
+
+/// The second master dies after the first one has rejoined.
+fn two_failures(product: &str) -> Setup {
+    let setup = preset(product).at(10.0, "process_crash", node(0)).at(40.0, "restart", node(0));
+    setup.at(70.0, "process_crash", "master")
+}
+
+#[test]
+fn a_second_failover_is_declined() {
+    for product in ["mha", "orchestrator"] {
+        for run in two_failures(product).runs(200) {
+            assert_eq!(run.promotions().len(), 1, "{product}");
+            assert!(run.first(|note| matches!(note, Note::FailoverDeferred { why: Deferral::Cooldown, .. })).is_some());
+        }
+    }
+}
+
+#[test]
+fn the_cooldown_survives_a_restart_of_the_standbys() {
+    let setup = two_failures("mha").at(80.0, "machine_crash", node(0)).at(81.0, "restart", node(0));
+    assert_eq!(setup.run(200, 1).promotions().len(), 1);
+}
+
+#[test]
+fn the_failover_happens_when_the_cooldown_ends() {
+    let run = two_failures("mha").with("monitor.cooldown_us", 100_000_000).run(200, 1);
+    let [(first, _), (second, _)] = run.promotions()[..] else { panic!("{:?}", run.promotions()) };
+    assert!((99.0..105.0).contains(&(second - first)), "{first}, {second}");
+}
+
+#[test]
+fn the_cooldown_blocks_neither_a_promotion_by_hand_nor_the_return_of_the_master() {
+    assert_eq!(two_failures("mha").at(100.0, "promote", node(0)).run(120, 1).masters()[1..], [0]);
+    let masters = two_failures("mha").at(100.0, "restart", "master").run(160, 1).masters();
+    assert!(matches!(masters[..], [first, second] if first == second), "{masters:?}");
+}
+
+#[test]
+fn orchestrator_waits_until_the_replicas_lose_their_connection() {
+    let promoted = |action| preset("orchestrator").at(10.0, action, "master").run(90, 1).promotions()[0].0 - 10.0;
+    let (panic, killed) = (promoted("machine_crash"), promoted("process_crash"));
+    assert!((55.0..65.0).contains(&panic) && (5.0..13.0).contains(&killed), "{panic}, {killed}");
+    assert!((promoted("stop") - killed).abs() < 1.0, "a monitor is not told of a stop");
+}
+
+#[test]
+fn orchestrator_leaves_a_master_alone_that_pauses_for_less_than_the_replica_timeout() {
+    let run = preset("orchestrator").at(10.0, "freeze", node(0)).at(40.0, "thaw", node(0)).run(120, 1);
+    assert_eq!(run.promotions(), []);
+}

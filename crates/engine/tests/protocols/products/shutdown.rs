@@ -1,0 +1,134 @@
+//! An orderly stop hands the role over, instead of leaving it to a timeout.
+
+use ha_lab_study::predict::Observed;
+use ha_lab_systems::ha::note::Note;
+use serde_json::json;
+
+use super::{node, preset, system};
+
+fn is_fencing(note: &Note) -> bool {
+    matches!(note, Note::FenceOrdered { .. })
+}
+
+#[test]
+fn patroni_releases_its_lock() {
+    for run in preset("patroni").at(25.0, "stop", "master").runs(90) {
+        let [(promoted, _)] = run.promotions()[..] else { panic!("{:?}", run.promotions()) };
+        assert!(promoted < 25.6, "{promoted}");
+        // HAProxy needs two checks, 3 s apart.
+        assert!(run.downtime() < 7.0, "{}", run.downtime());
+        assert_eq!(run.figures().writes.lost, 0);
+    }
+}
+
+#[test]
+fn a_stop_in_failsafe_mode_does_not_wait_for_the_standbys_grants() {
+    let run = preset("patroni").with("decision.manager.claim.failsafe", true).at(25.0, "stop", "master").run(60, 1);
+    assert!(run.promotions()[0].0 < 25.6, "{:?}", run.promotions());
+}
+
+#[test]
+fn a_stop_without_the_manager_ends_the_process_and_leaves_the_lease_to_expire() {
+    let run = preset("patroni").etcd(24.0, "freeze").at(25.0, "stop", node(0)).etcd(30.0, "machine_crash");
+    let run = run.etcd(31.0, "restart").run(120, 1);
+    assert!(matches!(run.promotions()[..], [(at, 1 | 2)] if at > 55.0), "{:?}", run.promotions());
+}
+
+#[test]
+fn a_kubernetes_leader_releases_its_lease_for_the_next_poll() {
+    for run in preset("kubernetes").at(25.0, "stop", "master").runs(60) {
+        assert!(run.promotions()[0].0 < 25.0 + 4.4 + 0.6, "{:?}", run.promotions());
+    }
+}
+
+#[test]
+fn keepalived_waits_only_for_the_skew_time() {
+    for run in preset("keepalived").at(10.5, "stop", "master").runs(40) {
+        let waited = run.promotions()[0].0 - 10.5;
+        assert!((0.609..0.63).contains(&waited), "{waited}");
+    }
+}
+
+#[test]
+fn a_stop_is_not_compared_with_the_prediction_for_a_crash() {
+    let observed = |action| {
+        let run = preset("keepalived").at(10.5, action, "master").run(40, 1);
+        Observed::of(&run.ledger, run.end).failovers
+    };
+    assert_eq!((observed("stop"), observed("machine_crash")), (0, 1));
+}
+
+#[test]
+fn pacemaker_leaves_without_being_fenced() {
+    for run in preset("pacemaker-corosync").at(10.0, "stop", "master").runs(60) {
+        assert_eq!(run.first(is_fencing), None);
+        assert!(run.masters() == [1] && run.downtime() < 4.0, "{:?}", run.outages());
+        assert!(run.promotions()[0].0 < 11.0, "{:?}", run.promotions());
+        assert_eq!(run.figures().writes.lost, 0);
+    }
+}
+
+#[test]
+fn a_stopped_standby_is_neither_fenced_nor_waited_for_until_it_returns() {
+    let setup = preset("pacemaker-corosync").at(10.0, "stop", node(1)).at(30.0, "restart", node(1));
+    let run = setup.at(40.0, "machine_crash", node(1)).run(60, 1);
+    assert!(run.first(is_fencing).is_some_and(|at| at > 40.0), "a later crash is fenced");
+    assert!(run.first(|note| matches!(note, Note::Degraded { on: true, .. })).is_some_and(|at| at < 10.1));
+    assert!(run.first(|note| matches!(note, Note::Degraded { on: false, .. })).is_some_and(|at| at > 30.0));
+}
+
+#[test]
+fn a_stop_that_nobody_hears_is_fenced_like_a_crash() {
+    let cut = json!({ "cut": { "from": node(0), "to": node(1), "both_ways": false } });
+    let run = preset("pacemaker-corosync").act(10.0, &cut).at(10.1, "stop", node(0)).run(60, 1);
+    assert!(run.first(is_fencing).is_some());
+}
+
+#[test]
+fn a_new_pacemaker_master_does_not_wait_for_the_peer_it_has_fenced() {
+    let crash = |boot_us: u64| {
+        preset("pacemaker-corosync").set("machines.boot_us", boot_us).at(10.0, "machine_crash", "master")
+    };
+    for boot_us in [2_000_000, 120_000_000] {
+        let downtime = crash(boot_us).run(60, 1).downtime();
+        assert!((11.0..12.8).contains(&downtime), "{downtime}");
+    }
+    let without = crash(120_000_000).with("fencing.stonith.exclude_fenced", false).run(60, 1).downtime();
+    assert!(without > 17.0, "{without}");
+}
+
+#[test]
+fn a_kafka_broker_moves_leadership_first() {
+    let claim = json!({ "ttl_us": 18_000_000, "keep_alive_us": 6_000_000 });
+    for shards in [1, 3] {
+        let workers = json!({ "count": 3, "copies": 3, "shards": shards, "recovery_us": 0, "claim": claim });
+        let setup = preset("zookeeper").set("system.cluster.data", json!({ "workers": workers }));
+        let mut setup = setup.at(20.0, "stop", "master");
+        setup.document.as_object_mut().unwrap().remove("router");
+        for run in setup.runs(60) {
+            assert!(run.promotions()[0].0 < 20.05, "{:?}", run.promotions());
+            assert!(run.downtime() < 0.5 && run.figures().writes.lost == 0, "{:?}", run.outages());
+        }
+    }
+}
+
+#[test]
+fn every_system_recovers_sooner_from_a_stop_than_from_a_crash_and_loses_nothing() {
+    let options = [
+        json!({ "replication": { "mode": "async" } }),
+        json!({ "replication": { "mode": "sync" } }),
+        json!({ "replication": { "mode": "shared_storage" } }),
+        json!({ "standbys": 1, "replication": { "mode": "async" } }),
+        json!({ "fencing": { "lease": { "length_us": 8_000_000 } } }),
+        json!({ "fencing": { "stonith": {} } }),
+        json!({ "decision": { "alone": {} } }),
+        json!({ "decision": { "manager": {} } }),
+    ];
+    for options in options {
+        let end = |action| system(&json!({ "master_standby": options })).at(10.0, action, "master").run(60, 1);
+        let promoted = |run: &super::Outcome| run.ledger.failovers()[0].at;
+        let (stopped, crashed) = (end("stop"), end("process_crash"));
+        assert!(promoted(&stopped).us() + 1_500_000 < promoted(&crashed).us(), "{options}");
+        assert_eq!((stopped.figures().writes.lost, stopped.first(is_fencing)), (0, None), "{options}");
+    }
+}

@@ -1,0 +1,89 @@
+//! The challenges of the course: each fails as it stands, one right solution keeps its goal in a hundred worlds, a tempting one does
+//! not, and nobody solves them all with one system. The solutions stand in `tests/data/challenges.json`.
+
+use std::collections::BTreeMap;
+
+use ha_lab_engine::lesson::{Lesson, Step};
+use ha_lab_engine::scenario::{Scenario, parse};
+use ha_lab_study::judge::{Judged, Trial, Unfit, WORLDS};
+use serde::Deserialize;
+use serde_json::Value;
+
+#[derive(Deserialize)]
+struct Solved {
+    /// The heading of the challenge.
+    challenge: String,
+    /// Fields that are set to these values; the rest stays.
+    right: BTreeMap<String, Value>,
+    tempting: BTreeMap<String, Value>,
+}
+
+fn challenges() -> Vec<(Step, Solved)> {
+    let lesson = Lesson::from_prose(
+        include_str!("../../../../assets/course/8-challenges.en.md"),
+        include_str!("../../../../assets/course/8-challenges.zh.md"),
+    );
+    let steps = lesson.expect("the chapter is valid").steps.into_iter().filter(|step| step.challenge.is_some());
+    let solved: Vec<Solved> =
+        serde_json::from_str(include_str!("../../../../tests/data/challenges.json")).expect("the solutions are JSON");
+    let both: Vec<_> = steps.zip(solved).collect();
+    assert!(both.len() >= 12, "{} challenges", both.len());
+    for (step, solved) in &both {
+        assert!(
+            step.text.en.starts_with(&format!("## {}", solved.challenge)),
+            "in the same order: {}",
+            solved.challenge
+        );
+    }
+    both
+}
+
+/// The system of a challenge with some fields set.
+fn with(step: &Step, fields: &BTreeMap<String, Value>) -> Scenario {
+    let mut document: Value = serde_json::from_str(&step.moment.session.scenario.to_json()).expect("it is JSON");
+    for (path, value) in fields {
+        let (parent, field) = path.rsplit_once('.').unwrap_or(("", path));
+        let pointer = if parent.is_empty() { String::new() } else { format!("/{}", parent.replace('.', "/")) };
+        let parent = document.pointer_mut(&pointer).unwrap_or_else(|| panic!("{path} is there"));
+        parent[field] = value.clone();
+    }
+    parse(&document.to_string()).unwrap_or_else(|problems| panic!("{fields:?}: {problems}"))
+}
+
+/// In how many worlds a solution is tried: a hundred take minutes here, and `./dev prove` has those.
+fn worlds() -> u64 {
+    if std::env::var_os("HALAB_TIMES").is_some() { WORLDS } else { 20 }
+}
+
+/// The first of so many worlds in which a solution fails.
+fn failure(trial: &Trial, worlds: u64) -> Option<Judged> {
+    (0..worlds).map(|world| trial.world(world)).find(|world| !world.holds())
+}
+
+#[test]
+fn each_has_a_right_solution_and_a_tempting_one_that_fails() {
+    for (step, Solved { challenge, right, tempting }) in challenges() {
+        match Trial::new(&step, &step.moment.session.scenario) {
+            Ok(trial) => assert!(failure(&trial, WORLDS).is_some(), "{challenge}: there is something to mend"),
+            Err(why) => assert!(matches!(why, Unfit::Machines { .. }), "{challenge}: {why:?}"),
+        }
+        let trial = Trial::new(&step, &with(&step, &right)).expect("the right solution is allowed");
+        assert_eq!(failure(&trial, worlds()), None, "{challenge}: {right:?} keeps the goal everywhere");
+        let trial = Trial::new(&step, &with(&step, &tempting)).expect("the tempting one is allowed, too");
+        assert!(failure(&trial, WORLDS).is_some(), "{challenge}: {tempting:?} does not keep the goal");
+    }
+}
+
+#[test]
+fn no_solution_solves_more_than_three() {
+    let all = challenges();
+    for (step, Solved { challenge, right, .. }) in &all {
+        let solution = with(step, right);
+        let solves: Vec<&str> = all
+            .iter()
+            .filter(|(other, _)| Trial::new(other, &solution).is_ok_and(|trial| failure(&trial, worlds()).is_none()))
+            .map(|(_, other)| &*other.challenge)
+            .collect();
+        assert!(solves.contains(&&**challenge) && solves.len() <= 3, "the solution of {challenge} solves {solves:?}");
+    }
+}

@@ -1,0 +1,252 @@
+//! Compares the predicted failover time with simulated crashes, for every built-in scenario and every preset.
+//!
+//! A scenario's own faults are left out, and its master crashes at a random time instead. The mean outage must match the
+//! prediction. A broken premise excuses a miss only if it is listed in [`excuse`], the miss has the direction and the size that
+//! the premise can cause, and the miss goes away when the premise is restored. Scenarios that can't be measured are listed in
+//! [`SKIPPED`].
+//!
+//! `cargo test --profile checked --test study predictions:: -- --nocapture` prints one line for each scenario. Set `PREDICTIONS` to
+//! comma-separated parts of names to check only those.
+
+use std::fmt;
+
+use ha_lab_engine::scenario::timings::timings;
+use ha_lab_engine::scenario::{
+    Clients, Detection, Manager, Router, Run, Scenario, Setup, Theory, parse, preset, presets, to_text, to_value,
+};
+use ha_lab_sim::SimTime;
+use ha_lab_study::choose::{Blow, Design, Needs};
+use ha_lab_study::failover::{measure_all, victim};
+use ha_lab_study::predict::{Assumption, Model, Prediction, Rates};
+use ha_lab_systems::measure::Ledger;
+
+/// Crashes are simulated in batches of this size until the mean is known to [`PRECISION`].
+const BATCH: u64 = 60;
+const MOST_CRASHES: u64 = 900;
+/// The widest confidence interval that counts as a check, as a share of the mean.
+const PRECISION: f64 = 0.2;
+/// The half-width of a 99.9% confidence interval, in standard errors.
+const ERRORS: f64 = 3.29;
+/// The share of the mean that the derivation may leave out.
+const SLACK: f64 = 0.03;
+
+/// Why a scenario has no failover to measure.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Skip {
+    /// The data is on one node, so no other node can take over.
+    OneCopy,
+    /// A pool has no master.
+    Pool,
+    /// The leader withholds its entries to study elections, so no write succeeds even before the crash.
+    NeverCommits,
+}
+
+const SKIPPED: &[(&str, Skip)] = &[
+    ("single-node", Skip::OneCopy),
+    ("random-failures", Skip::OneCopy),
+    ("no-copies", Skip::OneCopy),
+    ("pool-crash", Skip::Pool),
+    ("gray-node", Skip::Pool),
+    ("flapping", Skip::Pool),
+    ("no-interruption", Skip::Pool),
+    ("only-balancer", Skip::Pool),
+    ("rolling-restart", Skip::Pool),
+    ("passive-ejection", Skip::Pool),
+    ("panic-mode", Skip::Pool),
+    ("slow-start", Skip::Pool),
+    ("overload", Skip::Pool),
+    ("overload-cascade", Skip::Pool),
+    ("retry-budget", Skip::Pool),
+    ("elections-lan-150-155", Skip::NeverCommits),
+    ("elections-lan-150-200", Skip::NeverCommits),
+    ("elections-lan-150-300", Skip::NeverCommits),
+    ("elections-lan-12-24", Skip::NeverCommits),
+];
+
+fn skip(scenario: &Scenario) -> Option<Skip> {
+    match scenario.system.theory() {
+        Theory::KOfN(_) => Some(Skip::Pool),
+        Theory::Quorum(cluster) if matches!(&cluster.manager, Manager::Etcd(etcd) if etcd.withhold_entries) => {
+            Some(Skip::NeverCommits)
+        }
+        _ => victim(scenario).is_none().then_some(Skip::OneCopy),
+    }
+}
+
+/// The system of a scenario without its faults and texts, and with the probe that the measurement needs.
+fn bare(scenario: Scenario) -> Scenario {
+    let Scenario { system, router, mut clients, network, machines, .. } = scenario;
+    clients.canary_us = clients.canary_us.or(Clients::default().canary_us);
+    Scenario { system, router, clients, network, machines, ..Scenario::default() }
+}
+
+fn built_in(name: &str) -> Scenario {
+    bare(parse(preset(name).expect("it is built in").json).expect("it is valid"))
+}
+
+/// Every built-in scenario, and the default scenario with each preset.
+fn subjects() -> impl Iterator<Item = (String, Scenario)> {
+    let built_in = presets().iter().map(|preset| (preset.name.to_owned(), built_in(preset.name)));
+    let timed = timings().iter().map(|timing| {
+        let document = timing.over(&to_value(&Scenario::default()));
+        (format!("--timings {}", timing.name), bare(parse(&to_text(&document)).expect("it is valid")))
+    });
+    built_in.chain(timed)
+}
+
+/// A predicted failover time and the simulated one.
+#[derive(Clone, Copy)]
+struct Comparison {
+    /// `None` if the service is predicted to stay down until a repair.
+    predicted_us: Option<f64>,
+    mean_us: f64,
+    half_width_us: f64,
+    recovered: u64,
+    crashes: u64,
+}
+
+impl Comparison {
+    fn of(scenario: &Scenario) -> Self {
+        let prediction = Prediction::of(scenario, Rates::NEVER);
+        let predicted_us = prediction.failover_us().map(|us| us - prediction.unseen_us);
+        let (mut outages, mut crashes) = (Vec::new(), 0);
+        loop {
+            // A run that never recovers simulates a whole hour, so try two before a full batch.
+            let end = if crashes == 0 { 2 } else { (crashes / BATCH + 1) * BATCH };
+            let runs = measure_all(scenario, crashes + 1..end + 1, 2);
+            outages.extend(runs.iter().filter_map(|run| run.outage_us).map(|us| us as f64));
+            crashes = end;
+            let n = outages.len() as f64;
+            let mean_us = outages.iter().sum::<f64>() / n;
+            let variance = outages.iter().map(|us| (us - mean_us).powi(2)).sum::<f64>() / (n - 1.0);
+            let half_width_us = ERRORS * (variance / n).sqrt();
+            let so_far = Self { predicted_us, mean_us, half_width_us, recovered: outages.len() as u64, crashes };
+            if so_far.recovered < crashes || crashes >= BATCH && so_far.is_precise() || crashes >= MOST_CRASHES {
+                return so_far;
+            }
+        }
+    }
+
+    fn is_precise(self) -> bool {
+        self.half_width_us <= PRECISION * self.mean_us
+    }
+
+    /// Whether the simulated mean matches the prediction, or exceeds it by at most `extra_us`.
+    fn agrees(self, extra_us: f64) -> bool {
+        let Some(predicted_us) = self.predicted_us else { return self.recovered == 0 };
+        let tolerance_us = self.half_width_us + SLACK * self.mean_us;
+        let is_within = (-tolerance_us..=tolerance_us + extra_us).contains(&(self.mean_us - predicted_us));
+        self.recovered == self.crashes && self.is_precise() && is_within
+    }
+}
+
+impl fmt::Display for Comparison {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let predicted = self.predicted_us.map_or("no recovery".to_owned(), |us| format!("{:.3} s", us / 1e6));
+        write!(f, "predicted {predicted}; {} of {} runs recovered", self.recovered, self.crashes)?;
+        if self.recovered > 1 {
+            write!(f, " in {:.3} ± {:.3} s", self.mean_us / 1e6, self.half_width_us / 1e6)?;
+        }
+        Ok(())
+    }
+}
+
+/// By how much a broken premise can lengthen a failover, and the same scenario with that premise restored.
+/// `None` for premises that concern the yearly results only, or whose cost is already part of the prediction.
+fn excuse(assumption: Assumption, scenario: &Scenario) -> Option<(u64, Scenario)> {
+    let mut restored = scenario.clone();
+    let extra_us = match (assumption, &scenario.router, &mut restored.system) {
+        // A client that has turned back to the dead node waits for one more timeout.
+        (Assumption::ClientsMove, Router::Discovery, _) => {
+            restored.router = Router::Vip;
+            scenario.clients.timeout_us
+        }
+        // The proxy sends half of the requests to the dead node until it takes that node out.
+        (Assumption::ClientsMove, Router::Proxy(proxy), Setup::MasterStandby(pair)) => {
+            pair.fencing.epochs = true;
+            proxy.node_grace_us.unwrap_or(u64::from(proxy.fall) * (proxy.check_us + proxy.check_timeout_us)) / 2
+        }
+        // A candidate that was refused campaigns again within three heartbeats.
+        (Assumption::SamePatience, _, Setup::MasterStandby(pair)) => {
+            pair.detection.limit = Detection::default().limit;
+            3 * pair.detection.heartbeat_us
+        }
+        _ => return None,
+    };
+    Some((extra_us, restored))
+}
+
+/// The broken premise that explains a miss, if there is one.
+fn explanation(scenario: &Scenario, comparison: Comparison) -> Option<Assumption> {
+    let premises = Prediction::of(scenario, Rates::NEVER).premises;
+    let mut broken = premises.into_iter().filter(|premise| premise.broken.is_some()).map(|premise| premise.assumption);
+    broken.find(|assumption| {
+        excuse(*assumption, scenario).is_some_and(|(extra_us, restored)| {
+            comparison.agrees(extra_us as f64) && Comparison::of(&restored).agrees(0.0)
+        })
+    })
+}
+
+#[test]
+fn every_failover_is_as_predicted_or_a_broken_premise_explains_the_miss() {
+    let (mut checked, mut wrong) = (Vec::<(String, Scenario)>::new(), Vec::new());
+    let only = std::env::var("PREDICTIONS").unwrap_or_default();
+    for (name, scenario) in subjects().filter(|(name, _)| only.split(',').any(|part| name.contains(part))) {
+        if let Some(reason) = skip(&scenario) {
+            println!("{name:34} skipped: {reason:?}");
+        } else if let Some((same, _)) = checked.iter().find(|(_, other)| *other == scenario) {
+            println!("{name:34} the same system as {same}");
+        } else {
+            let comparison = Comparison::of(&scenario);
+            let line = format!("{name:34} {comparison}");
+            if comparison.agrees(0.0) {
+                println!("{line}");
+            } else if let Some(assumption) = explanation(&scenario, comparison) {
+                println!("{line}; explained by {assumption:?}");
+            } else {
+                println!("{line}; WRONG");
+                wrong.push(line);
+            }
+            checked.push((name, scenario));
+        }
+    }
+    assert!(!checked.is_empty(), "PREDICTIONS={only} matches no scenario with a failover");
+    assert!(wrong.is_empty(), "no broken premise explains these misses:\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn only_the_listed_scenarios_are_skipped() {
+    let skipped: Vec<_> = subjects().filter_map(|(name, scenario)| Some((name, skip(&scenario)?))).collect();
+    let skipped: Vec<_> = skipped.iter().map(|(name, reason)| (name.as_str(), *reason)).collect();
+    let unlisted: Vec<_> = skipped.iter().filter(|one| !SKIPPED.contains(one)).collect();
+    let measurable: Vec<_> = SKIPPED.iter().filter(|one| !skipped.contains(one)).collect();
+    assert!(unlisted.is_empty() && measurable.is_empty(), "add to SKIPPED: {unlisted:?}; remove: {measurable:?}");
+}
+
+#[test]
+fn a_broken_premise_does_not_excuse_every_miss() {
+    let scenario = built_in("frozen-lease");
+    let real = Comparison::of(&scenario);
+    assert_eq!(explanation(&scenario, real), Some(Assumption::ClientsMove));
+    let timeout_us = scenario.clients.timeout_us as f64;
+    for predicted_us in [Some(real.mean_us + timeout_us / 2.0), Some(real.mean_us - 2.0 * timeout_us), None] {
+        assert_eq!(explanation(&scenario, Comparison { predicted_us, ..real }), None, "{predicted_us:?}");
+    }
+    // That an operator decides is a broken premise too, but the reaction time is part of the prediction.
+    let too_short = Comparison { predicted_us: Some(real.mean_us - timeout_us / 2.0), ..real };
+    assert_eq!(explanation(&built_in("operator-at-night"), too_short), None);
+}
+
+#[test]
+fn a_synchronous_master_with_a_lease_stalls_as_predicted_when_a_standby_crashes() {
+    let scenario = Design::named("patroni-sync").unwrap().scenario(&Needs::default(), Blow::StandbyThenMaster);
+    let Model::Failover(chain) = Prediction::of(&scenario, Rates::NEVER).model else { panic!("it has a master") };
+    let (_, predicted_s) = chain.stall.expect("writes wait for the standby");
+    let mut run = Run::new(&scenario, 1);
+    let mut ledger = Ledger::new(run.world().config());
+    run.start(&mut ledger);
+    run.run_until(SimTime::from_us(55_000_000), &mut ledger);
+    let [stall] = ledger.incidents().iter().collect::<Vec<_>>()[..] else { panic!("only the standby has crashed") };
+    let observed_s = stall.outage_us(run.now()) as f64 / 1e6;
+    assert!((observed_s / predicted_s - 1.0).abs() < 0.1, "predicted {predicted_s} s, observed {observed_s} s");
+}

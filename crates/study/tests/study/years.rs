@@ -1,0 +1,450 @@
+//! Years simulated at component level, held against theory: for every reference model that both can express, the intervals
+//! cover the exact value as often as they claim.
+
+use ha_lab_study::years::{
+    Cause, Estimate, Failback, Impossible, NodeTimes, Outage, Plant, Serving, Study, Support, SupportKind, Takeover,
+    Tally, Times, What, YEAR_US, poisson_bounds,
+};
+use ha_lab_test_support::sampling;
+use ha_lab_theory::{Request, Value};
+use serde_json::{Value as Json, json};
+
+const HOUR_US: f64 = 3.6e9;
+
+/// Seeds of each model.
+const SEEDS: u64 = 1_000;
+
+fn exponential(mean_us: f64) -> Times {
+    Times::Exponential { mean_us: mean_us.round() as u64 }
+}
+
+/// The plant that a reference model describes, if it is one.
+fn plant(params: &Json) -> Option<Plant> {
+    let number = |name: &str| params[name].as_f64();
+    let hours = |name: &str| number(name).map(|hours| exponential(hours * HOUR_US));
+    let seconds_us = |name: &str| number(name).map(|seconds| (seconds * 1e6).round() as u64);
+    let seconds = |name: &str| seconds_us(name).map(|mean_us| Times::Exponential { mean_us });
+    let count = |name: &str, otherwise: u8| params[name].as_u64().map_or(otherwise, |count| count as u8);
+    let takeover = match params["model"].as_str()? {
+        "single" | "pair-hot" | "pair-hot-unequal" | "series" | "k-of-n" | "load-shared" => None,
+        // A takeover that takes no time.
+        "pair-cold" | "pair-warm" => Some(Takeover {
+            cold: params["model"] == "pair-cold",
+            dormancy_factor: number("dormancy_factor").filter(|factor| *factor > 0.0).unwrap_or(1.0),
+            ..Takeover::lasting(Times::Constant { us: 0 })
+        }),
+        "pair-failover" => Some(Takeover {
+            repair_waits: params["repair_during_failover"] == "norepair",
+            restart: seconds("restart_mean_seconds"),
+            cold: number("dormancy_factor") == Some(0.0),
+            dormancy_factor: number("dormancy_factor").filter(|factor| *factor > 0.0).unwrap_or(1.0),
+            ..Takeover::lasting(seconds("failover_mean_seconds")?)
+        }),
+        "pair-coverage" => Some(Takeover {
+            covered_ppm: (number("coverage")? * 1e6).round() as u32,
+            by_hand: seconds("manual_failover_mean_seconds")?,
+            ..Takeover::lasting(seconds("failover_mean_seconds")?)
+        }),
+        "pair-failover-constant" => {
+            Some(Takeover::lasting(Times::Constant { us: seconds_us("failover_seconds_constant")? }))
+        }
+        "pair-failover-heartbeat" => {
+            let hi_us = seconds_us("timeout_seconds")? + seconds_us("promote_seconds")?;
+            let lo_us = hi_us - seconds_us("heartbeat_seconds")?;
+            Some(Takeover::lasting(Times::Uniform { lo_us, hi_us }))
+        }
+        "pair-latent-standby" => Some(Takeover {
+            unseen_until: hours("standby_test_mean_hours"),
+            ..Takeover::lasting(seconds("failover_mean_seconds")?)
+        }),
+        "pair-failback" => Some(Takeover {
+            failback: Some(Failback {
+                wait: hours("failback_wait_mean_hours")?,
+                takes: seconds("failback_mean_seconds")?,
+            }),
+            ..Takeover::lasting(seconds("failover_mean_seconds")?)
+        }),
+        "quorum-leader" => Some(Takeover {
+            restart: seconds("election_mean_seconds"),
+            repaired_serves: false,
+            ..Takeover::lasting(seconds("election_mean_seconds")?)
+        }),
+        "managed-cluster" => Some(Takeover {
+            restart: seconds("promotion_mean_seconds"),
+            repaired_serves: false,
+            ..Takeover::lasting(exponential(1e6 * (number("lease_mean_seconds")? + number("promotion_mean_seconds")?)))
+        }),
+        _ => return None,
+    };
+    let node = |part: &Json| NodeTimes {
+        up: part["mttf_hours"].as_f64().map(|hours| exponential(hours * HOUR_US)),
+        repair: part["mttr_hours"].as_f64().map(|hours| exponential(hours * HOUR_US)),
+    };
+    let each: Vec<NodeTimes> = match (&params["components"], &params["node_availability"]) {
+        (Json::Array(parts), _) => parts.iter().map(node).collect(),
+        // Down for ten hours, and up for as long as that share asks for.
+        (_, Json::Array(shares)) => {
+            let up = |up: &Json| up.as_f64().map(|up| exponential(10.0 * HOUR_US * up / (1.0 - up)));
+            let ten_hours = Some(exponential(10.0 * HOUR_US));
+            shares.iter().map(|share| NodeTimes { up: up(share), repair: ten_hours.clone() }).collect()
+        }
+        _ if params["model"] == "pair-hot-unequal" => [&params["master"], &params["slave"]].map(node).to_vec(),
+        _ => Vec::new(),
+    };
+    let alone = params["model"] == "single";
+    let nodes = count("n", count("copies", if alone { 1 } else { 2.max(each.len() as u8) }));
+    let manager = || {
+        let members = params["members"].as_u64()? as u8;
+        Some(Support {
+            what: SupportKind::Manager,
+            nodes: members,
+            needed: members / 2 + 1,
+            up: hours("mttf_hours")?,
+            repair: hours("mttr_hours")?,
+            takeover: seconds("election_mean_seconds")?,
+            common_cause: None,
+            goes_on: seconds("lease_mean_seconds"),
+        })
+    };
+    let common =
+        |times: Option<Times>, of_first: fn(&NodeTimes) -> Option<Times>| times.or_else(|| of_first(each.first()?));
+    let needed = if params["model"] == "series" { nodes } else { count("k", 1) };
+    Some(Plant {
+        crews: count("crews", nodes),
+        stress: number("gamma").unwrap_or(0.0),
+        rest_while_down: params["failures_while_down"] == false || params["others_while_down"] == "frozen",
+        ..Plant::of(
+            nodes,
+            needed,
+            common(hours("mttf_hours").or(hours("mttf_hours_at_full_strength")), |node| node.up.clone())?,
+            common(hours("mttr_hours"), |node| node.repair.clone())?,
+            takeover.map_or(Serving::Everybody, Serving::Leader),
+        )
+    })
+    .map(|plant| Plant { each, supports: manager().into_iter().collect(), ..plant })
+}
+
+/// Models that are rare in the reference, with nodes that fail every four days. What theory says of them is exact as well.
+fn more_cases() -> Vec<Json> {
+    let case = |family: &str, model: &str, params: Json| {
+        let mut case = json!({"id": format!("{model}, often"), "family": family, "params": params});
+        for (name, value) in [("model", json!(model)), ("mttf_hours", json!(100)), ("mttr_hours", json!(10))] {
+            case["params"][name] = value;
+        }
+        case
+    };
+    vec![
+        case(
+            "failback",
+            "pair-failback",
+            json!({"failover_mean_seconds": 600, "failback_wait_mean_hours": 1, "failback_mean_seconds": 300, "crews": 2}),
+        ),
+        case(
+            "latent_standby",
+            "pair-latent-standby",
+            json!({"failover_mean_seconds": 600, "standby_test_mean_hours": 24, "crews": 1}),
+        ),
+        case(
+            "coverage",
+            "pair-coverage",
+            json!({"failover_mean_seconds": 30, "coverage": 0.9, "manual_failover_mean_seconds": 3600, "crews": 1}),
+        ),
+        case(
+            "failover",
+            "pair-failover",
+            json!({"failover_mean_seconds": 600, "restart_mean_seconds": 1800, "crews": 2}),
+        ),
+        case("failover", "pair-failover", json!({"failover_mean_seconds": 600, "crews": 2})),
+        case("failover", "pair-failover", json!({"failover_mean_seconds": 600, "crews": 1, "dormancy_factor": 0})),
+        case(
+            "failover",
+            "pair-failover",
+            json!({"failover_mean_seconds": 3600, "repair_during_failover": "norepair", "crews": 1}),
+        ),
+        case(
+            "failover_nonexp",
+            "pair-failover-heartbeat",
+            json!({"heartbeat_seconds": 600, "timeout_seconds": 900, "promote_seconds": 60, "crews": 2}),
+        ),
+        case("failover", "pair-failover", json!({"failover_mean_seconds": 600, "crews": 1, "dormancy_factor": 0.3})),
+        case("warm_standby", "pair-warm", json!({"crews": 2, "dormancy_factor": 0.5})),
+        case("quorum_leader", "quorum-leader", json!({"n": 3, "k": 2, "election_mean_seconds": 600, "crews": 1})),
+        case(
+            "managed_cluster",
+            "managed-cluster",
+            json!({"copies": 2, "members": 3, "lease_mean_seconds": 3600, "promotion_mean_seconds": 600,
+                "election_mean_seconds": 1200}),
+        ),
+    ]
+}
+
+/// How often something that happens with this chance may happen in [`SEEDS`] tries: five standard deviations.
+fn plausible(chance: f64) -> std::ops::RangeInclusive<u64> {
+    let (mean, deviation) = (SEEDS as f64 * chance, (SEEDS as f64 * chance * (1.0 - chance)).sqrt());
+    (mean - 5.0 * deviation).max(0.0) as u64..=(mean + 5.0 * deviation).ceil() as u64
+}
+
+/// A seven-node ensemble loses its majority once in 350,000 years, and is then down for hours: four hundredths of all its time
+/// down that no thousand years show. What is that rare is for the solver.
+const TOO_RARE: &str = "quorum-leader-5";
+
+/// Its failbacks last a microsecond on average: four of ten are rounded to none, and are no outages.
+const TOO_SHORT: &str = "failback-3";
+
+#[test]
+fn intervals_cover_the_exact_value_as_often_as_they_claim() {
+    let mut cases: Vec<Json> =
+        serde_json::from_str(include_str!("../../../../tests/oracles/availability.json")).expect("JSON");
+    cases.extend(more_cases());
+    let models = std::thread::scope(|scope| {
+        let cases: Vec<_> = cases.iter().map(|case| scope.spawn(|| agrees(case))).collect();
+        // A failed thread has said why.
+        cases.into_iter().map(|case| usize::from(case.join().expect("agreement"))).sum::<usize>()
+    });
+    assert!(models >= 28, "only {models} models were compared");
+}
+
+/// Most failures of nodes that a seed may take. `HALAB_TIMES`, as `./dev prove` sets it, takes in rarer models, and minutes.
+fn most_failures() -> u64 {
+    sampling::times(60_000).min(500_000)
+}
+
+/// Holds the years of a reference model against its exact value. Not if it cannot be expressed, or is too rare.
+fn agrees(case: &Json) -> bool {
+    let id = case["id"].as_str().unwrap();
+    let comparable = id != TOO_RARE && case["family"] != "transient";
+    let Some(plant) = plant(&case["params"]).filter(|_| comparable) else { return false };
+    let outputs = Request::read(case).and_then(|request| request.answer());
+    let outputs = outputs.unwrap_or_else(|problems| panic!("{id}: {problems:?}"));
+    let exact_of = |name: &str| match outputs.get(name) {
+        Some(Value::Number(number)) => Some(*number),
+        Some(Value::Share(share)) => Some(share.down),
+        _ => None,
+    };
+    let exact = exact_of("availability").unwrap();
+    let run = |seed, years| Study { plant: &plant, seed, years }.run(1).unwrap_or_else(|wrong| panic!("{id}: {wrong}"));
+    // As many years as outages that matter ask for. A mixture of many short ones and a few long ones is skewed, and needs more.
+    let pilot = run(SEEDS, 2_000);
+    let in_a_year = Estimate::of(&plant, &pilot).unwrap().effective_outages / 2_000.0;
+    let wanted = if plant.serving == Serving::Everybody { 400.0 } else { 1_200.0 };
+    let years = (wanted / in_a_year).ceil() as u64;
+    if years.saturating_mul(pilot.failures / 2_000) > most_failures() {
+        return false;
+    }
+    let exact_outages = exact_of("outages_per_year_365d").filter(|_| id != TOO_SHORT);
+    let (mut within_95, mut within_999, mut all) = (0, 0, Tally::default());
+    let (mut outages_95, mut outages_999) = (0, 0);
+    for seed in 0..SEEDS {
+        let tally = run(seed, years);
+        let estimate = Estimate::of(&plant, &tally).unwrap();
+        let covers = |errors| estimate.interval(errors).is_some_and(|(low, high)| low <= exact && exact <= high);
+        within_95 += u64::from(covers(1.96));
+        within_999 += u64::from(covers(3.2905));
+        let covers = |errors| {
+            let (low, high) = estimate.outages_interval(errors)?;
+            exact_outages.map(|exact| low <= exact && exact <= high)
+        };
+        outages_95 += u64::from(covers(1.96) == Some(true));
+        outages_999 += u64::from(covers(3.2905) == Some(true));
+        all.add(&tally);
+    }
+    let all = Estimate::of(&plant, &all).unwrap();
+    println!("{id}: {years} years, {within_95} and {within_999}, together {:.5} of it", all.unavailability / exact);
+    assert!(plausible(0.95).contains(&within_95), "{id}: {within_95} of {SEEDS} intervals of 95 % cover {exact}");
+    assert!(plausible(0.999).contains(&within_999), "{id}: {within_999} of {SEEDS} of 99.9 % cover {exact}");
+    if let Some(outages) = exact_outages {
+        println!("{id}: outages per year, {outages_95} and {outages_999}");
+        assert!(plausible(0.95).contains(&outages_95), "{id}: {outages_95} of {SEEDS} intervals of 95 % for outages");
+        assert!(plausible(0.999).contains(&outages_999), "{id}: {outages_999} of {SEEDS} of 99.9 % for outages");
+        let ratio = all.outages_per_year / outages;
+        assert!((ratio - 1.0).abs() < 0.01, "{id}: {} outages a year", all.outages_per_year);
+    }
+    true
+}
+
+fn pair(failover_mean_us: u64) -> Plant {
+    let failover = Takeover::lasting(Times::Exponential { mean_us: failover_mean_us });
+    Plant::of(2, 1, exponential(1_000.0 * HOUR_US), exponential(10.0 * HOUR_US), Serving::Leader(failover))
+}
+
+/// However the chunks are cut up and in which order they come back.
+#[test]
+fn any_sharding_gives_the_same_bytes() {
+    let plant = pair(30_000_000);
+    let study = Study { plant: &plant, seed: 5, years: 65_432 };
+    let whole = study.run(1).unwrap();
+    assert_eq!((study.chunks(), whole.years), (7, 65_432));
+    for threads in [2, 3, 16] {
+        assert_eq!(study.run(threads).unwrap(), whole, "on {threads} threads");
+    }
+    let mut sum = Tally::default();
+    for number in [6, 2, 0, 5, 1, 4, 3] {
+        sum.add(&study.chunk(number).unwrap());
+    }
+    assert_eq!(sum, whole);
+    assert_ne!(Study { seed: 6, ..study }.run(2).unwrap(), whole);
+}
+
+/// The longest outage wins, wherever it was found, and of equally long ones the first. How it came about is told again.
+#[test]
+fn the_longest_outage_is_found_again_with_what_led_to_it() {
+    let plant = pair(30_000_000);
+    let study = Study { plant: &plant, seed: 9, years: 25_000 };
+    let tallies: Vec<Tally> = (0..study.chunks()).map(|number| study.chunk(number).unwrap()).collect();
+    let longest = study.report(&tallies).unwrap().tally.longest.unwrap();
+    assert_eq!(longest, study.report(tallies.iter().rev()).unwrap().tally.longest.unwrap(), "in any order");
+    assert_eq!(longest.length_us, tallies.iter().map(Tally::longest_us).max().unwrap());
+    assert_eq!(tallies[longest.chunk as usize].longest, Some(longest));
+
+    let history = study.history(longest).unwrap();
+    let end_us = longest.from_us + longest.length_us;
+    println!("seed 9: {history:?}");
+    assert_eq!(history.outage, longest);
+    assert!(history.events.is_sorted_by_key(|event| event.at_us) && history.events.len() <= 16, "{history:?}");
+    // Two failures began it, and a repair ended it: who came back leads.
+    let mut down = history.down_before.clone();
+    for event in &history.events {
+        match event.what {
+            What::Failed => down.push(event.node),
+            What::Repaired => down.retain(|node| *node != event.node),
+            _ => {}
+        }
+        assert!(down.len() == 2 || event.at_us < longest.from_us || event.at_us == end_us, "{history:?}");
+    }
+    let last = history.events.last().unwrap();
+    assert_eq!((last.at_us, last.what, history.left_out), (end_us, What::Leads, 0));
+    assert!(history.events.iter().any(|event| event.at_us == longest.from_us && event.what == What::Failed));
+
+    // A node that is always up for a hundred hours and down for as many: all outages are the same, and the first is told.
+    let hundred_hours_us = 360_000_000_000;
+    let times = Times::Constant { us: hundred_hours_us };
+    let clockwork =
+        Plant { nodes: 1, crews: 1, up: times.clone(), repair: times, serving: Serving::Everybody, ..pair(1) };
+    let study = Study { plant: &clockwork, seed: 1, years: 10_001 };
+    let first = Outage { length_us: hundred_hours_us, chunk: 0, from_us: hundred_hours_us };
+    for threads in [1, 2] {
+        assert_eq!(study.run(threads).unwrap().longest, Some(first));
+    }
+}
+
+/// What a worker sends is a text of whole numbers; a study may be shorter than a chunk.
+#[test]
+fn a_tally_goes_to_and_fro_as_text() {
+    let plant = pair(30_000_000);
+    let study = Study { plant: &plant, seed: 2, years: 1_000 };
+    assert_eq!((study.chunks(), study.years_of(0), study.years_of(1)), (1, 1_000, 0));
+    let tally = study.chunk(0).unwrap();
+    assert_eq!(tally.years, 1_000);
+    let text = tally.to_json();
+    assert!(text.len() < 4_000 && !text.contains('.'), "{text}");
+    assert_eq!(Tally::read(&text).unwrap(), tally);
+    let refused = |from: &str, to: &str| Tally::read(&text.replacen(from, to, 1)).unwrap_err().to_string();
+    assert!(refused("\"years\":1000", "\"years\":999").contains("years: found 999; expected sums that so many"));
+    assert!(refused("\"outages\"", "\"outrages\"").contains("outrages: found"));
+    assert_eq!(study.report([]), None, "nothing is known yet");
+    assert!(study.report([&tally]).unwrap().interval().is_some());
+}
+
+/// Every microsecond of downtime has one cause, one year and one outage.
+#[test]
+fn nothing_is_counted_twice() {
+    let mut plant = pair(3_600_000_000);
+    if let Serving::Leader(takeover) = &mut plant.serving {
+        takeover.covered_ppm = 700_000;
+        takeover.restart = Some(exponential(HOUR_US));
+        takeover.failback = Some(Failback { wait: exponential(HOUR_US), takes: exponential(HOUR_US) });
+        takeover.unseen_until = Some(exponential(100.0 * HOUR_US));
+    }
+    plant.common_cause = Some(exponential(5_000.0 * HOUR_US));
+    for seed in 0..20 {
+        let tally = Study { plant: &plant, seed, years: 50 }.run(1).unwrap();
+        let down_us = |cause: Cause| tally.down_us[cause as usize];
+        let of_nodes = [Cause::Automatic, Cause::ByHand, Cause::InVain, Cause::Restart, Cause::TooFew, Cause::Failback]
+            .map(down_us);
+        assert!(of_nodes.iter().all(|down_us| *down_us > 0), "seed {seed}: every cause: {:?}", tally.down_us);
+        assert_eq!(of_nodes.iter().sum::<u128>(), tally.down_in_all_us(), "seed {seed}: and there is no other");
+        // Cycles leave out what is after the last of them, and no more.
+        let (in_all, in_cycles) = (tally.down_in_all_us(), tally.cycles.down_us);
+        assert!(
+            in_cycles <= in_all && in_all - in_cycles < u128::from(YEAR_US),
+            "seed {seed}: {in_cycles} of {in_all}"
+        );
+        let longest_year = tally.year_quantile_us(1_000).unwrap();
+        assert!(u128::from(longest_year) * 50 >= in_all, "seed {seed}: the worst year is no better than the mean");
+        assert!(u128::from(tally.longest_us()) <= in_all && tally.takeovers <= tally.failures, "seed {seed}");
+    }
+}
+
+/// An hour-long outage every hour, in a plant that is almost never up: the years still add up.
+#[test]
+fn outages_that_last_for_years_are_spread_over_them() {
+    let plant =
+        Plant::of(1, 1, exponential(HOUR_US), Times::Constant { us: 2 * YEAR_US + YEAR_US / 2 }, Serving::Everybody);
+    let tally = Study { plant: &plant, seed: 1, years: 10 }.run(1).unwrap();
+    let up_us = u128::from(10 * YEAR_US) - tally.down_in_all_us();
+    assert_eq!(tally.years, 10);
+    assert_eq!(tally.outages, 4, "the fourth is cut off");
+    assert!(up_us < (20.0 * HOUR_US) as u128, "up for a few hours only: {up_us} us");
+    assert!(tally.year_quantile_us(100).unwrap() > YEAR_US / 100 * 99, "the best year is almost all down");
+}
+
+#[test]
+fn a_cause_that_all_share_makes_redundancy_useless() {
+    let without = pair(30_000_000);
+    let with = Plant { common_cause: Some(exponential(10_000.0 * HOUR_US)), ..without.clone() };
+    let down = |plant: &Plant| {
+        let tally = Study { plant, seed: 1, years: 20_000 }.run(2).unwrap();
+        Estimate::of(plant, &tally).unwrap().unavailability
+    };
+    // Both are gone every 10,000 hours, and the first of them is back after 5.
+    let more = down(&with) - down(&without);
+    assert!((more / (5.0 / 10_000.0) - 1.0).abs() < 0.05, "{more}");
+}
+
+/// Old nodes fail together: a pair whose nodes age does not forget its past, and says so by the interval of its years.
+#[test]
+fn nodes_that_age_are_as_available_as_their_means_say() {
+    let plant = Plant::of(
+        1,
+        1,
+        Times::Weibull { shape: 2.0, scale_us: 3_600_000_000_000 },
+        Times::Lognormal { median_us: 14_400_000_000, sigma: 0.8 },
+        Serving::Everybody,
+    );
+    assert!(!plant.has_no_memory());
+    let tally = Study { plant: &plant, seed: 3, years: 20_000 }.run(2).unwrap();
+    let estimate = Estimate::of(&plant, &tally).unwrap();
+    let (low, high) = estimate.interval(3.2905).unwrap();
+    let exact = plant.repair.mean_us() / (plant.repair.mean_us() + plant.up.mean_us());
+    assert!(low < exact && exact < high, "seed 3: {exact} is not in {low}..{high}");
+    assert!((high - low) / exact < 0.03);
+}
+
+#[test]
+fn a_few_outages_are_too_few_to_tell() {
+    let plant = pair(30_000_000);
+    let tally = Study { plant: &plant, seed: 1, years: 2 }.run(1).unwrap();
+    assert!(tally.outages > 5 && tally.outages < 30);
+    assert_eq!(Estimate::of(&plant, &tally).unwrap().interval(1.96), None);
+    let (low, high) = poisson_bounds(tally.outages, 0.025);
+    assert!(low < 2.0 * 8.76 && 2.0 * 8.76 < high, "seed 1: {} outages in two years", tally.outages);
+}
+
+#[test]
+fn what_cannot_be_simulated_is_refused() {
+    let good = pair(30_000_000);
+    let refused = |plant: Plant| Study { plant: &plant, seed: 1, years: 1 }.run(1).unwrap_err();
+    assert_eq!(refused(Plant { nodes: 17, ..good.clone() }), Impossible::Nodes);
+    assert_eq!(refused(Plant { needed: 3, ..good.clone() }), Impossible::Needed);
+    assert_eq!(refused(Plant { crews: 0, ..good.clone() }), Impossible::Crews);
+    for up in [Times::Exponential { mean_us: 0 }, Times::Constant { us: 1 }, Times::Empirical(Vec::new())] {
+        assert_eq!(refused(Plant { up, ..good.clone() }), Impossible::Times);
+    }
+    let repair = Times::Weibull { shape: f64::NAN, scale_us: 1 };
+    assert_eq!(refused(Plant { repair, ..good.clone() }), Impossible::Times);
+    let with = |takeover| Plant { serving: Serving::Leader(takeover), ..good.clone() };
+    let takeover = Takeover::lasting(Times::Constant { us: 1 });
+    assert_eq!(refused(with(Takeover { covered_ppm: 1_000_001, ..takeover.clone() })), Impossible::Coverage);
+    let cold = with(Takeover { cold: true, ..takeover });
+    assert_eq!(refused(Plant { nodes: 3, needed: 2, ..cold }), Impossible::OneServes);
+}

@@ -1,0 +1,429 @@
+//! Master-standby with fencing: who is able to acknowledge, in every order of messages, clock ticks and crashes?
+//!
+//! The processes are those of the lab. Time is made of ticks of a thousand microseconds. One machine's clock, the first
+//! master's, may lag behind the others', which tick together: the direction in which a lease is dangerous. Over any
+//! stretch of time the two kinds of clocks differ by no more than the bound says. What is due at a tick is done before
+//! the next one. Messages are taken before timers, in the order in which they were sent; each arrives, is lost, or is
+//! put off to the next tick, where the bounds allow that. Disks sync at once, and the connections hang from the start: nobody is told of
+//! writes, and able to acknowledge is who would get the answers that a write needs.
+#![cfg(not(target_arch = "wasm32"))]
+
+use std::collections::{BTreeMap, VecDeque};
+use std::hash::{Hash, Hasher};
+use std::rc::Rc;
+
+use ha_lab_sim::{Dice, Domain, Input, LocalTime, MachineId, Outbox, Output, Process, System, Ticket, Wire};
+use ha_lab_systems::ha::config::{
+    ClientConfig, Decision, Detection, Durability, Fallback, Fencing, Lease, NodeConfig, Replication, ReplicationMode,
+    Router, SilenceLimit, Standby, SystemKind,
+};
+use ha_lab_systems::ha::message::{Message, Timer};
+use ha_lab_systems::ha::{Config, Durable, Ha, Layout, Node};
+use ha_lab_test_support::model::{Local, digest, holds, prove, refute};
+use stateright::{Model, Property};
+
+const TICK_US: u64 = 1_000;
+
+/// What is explored, and how far.
+#[derive(Clone, Copy, Debug)]
+struct Bounds {
+    data: usize,
+    witness: bool,
+    replication: ReplicationMode,
+    lease: Option<Lease>,
+    epochs: bool,
+    /// No clock shows more than this many ticks.
+    ticks: u64,
+    /// How many ticks the first master's clock may be behind.
+    lag: u64,
+    /// Messages may arrive a tick later.
+    late: bool,
+    crashes: u8,
+}
+
+/// The granter counts three ticks and a little where the holder counts two: clocks may differ by one.
+const LEASE: Lease = Lease { length_us: 2 * TICK_US, drift_ppm: 500_000 };
+
+const LEASED: Bounds = Bounds {
+    data: 2,
+    witness: true,
+    replication: ReplicationMode::Async,
+    lease: Some(LEASE),
+    epochs: true,
+    ticks: 4,
+    lag: 1,
+    late: false,
+    crashes: 0,
+};
+
+impl Bounds {
+    fn config(&self) -> Config {
+        Config {
+            system: SystemKind::MasterStandby,
+            seed: 0,
+            layout: Layout::new(self.data, self.witness, 0, false, false, false, 0),
+            nodes: NodeConfig {
+                replication: Replication {
+                    mode: self.replication,
+                    durability: Durability::Synced,
+                    fallback: Fallback::Strict,
+                },
+                standby: Standby { start_up_us: 0, serves_reads: false },
+                detection: Detection { heartbeat_us: TICK_US, limit: SilenceLimit::Missed { heartbeats: 2 } },
+                decision: Decision::Majority,
+                fencing: Fencing { stonith: None, lease: self.lease, epochs: self.epochs },
+                recovery_us: 0,
+                write_us: 0,
+                read_us: 0,
+                ..NodeConfig::default()
+            },
+            router: Router::Discovery,
+            clients: ClientConfig {
+                sites: 1,
+                mean_gap_us: None,
+                read_permille: 0,
+                reads_anywhere: false,
+                timeout_us: TICK_US,
+                attempts: 1,
+                backoff_us: TICK_US,
+                canary_us: None,
+                ..ClientConfig::default()
+            },
+            cold_start: false,
+        }
+    }
+}
+
+/// One machine: its process, its disk, its timers and its clock.
+#[derive(Clone, Debug)]
+struct Machine {
+    node: Node,
+    disk: Durable,
+    /// When each timer may run out, and when it has to.
+    timers: BTreeMap<Timer, (u64, u64)>,
+    clock_us: u64,
+    /// Of all the above.
+    digest: u64,
+}
+
+/// A message under way.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Packet {
+    from: usize,
+    to: usize,
+    body: Message,
+    /// It waits for the next tick.
+    off: bool,
+    /// It has waited for one.
+    was_off: bool,
+}
+
+#[derive(Clone, Debug)]
+struct World {
+    config: Rc<Config>,
+    machines: Vec<Rc<Machine>>,
+    /// Under way, in the order in which they were sent.
+    packets: VecDeque<Packet>,
+    crashes: u8,
+}
+
+impl Hash for World {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.machines.iter().for_each(|machine| machine.digest.hash(hasher));
+        self.packets.hash(hasher);
+        self.crashes.hash(hasher);
+    }
+}
+
+impl PartialEq for World {
+    fn eq(&self, other: &Self) -> bool {
+        digest(self) == digest(other)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+enum Act {
+    Begin,
+    /// The next message arrives.
+    Deliver(Box<Packet>),
+    /// It does not.
+    Lose(Box<Packet>),
+    /// It comes after the next tick.
+    PutOff(Box<Packet>),
+    Timer(usize, Timer),
+    /// The clocks of these machines go on: bit *i* is machine *i*.
+    Tick(u8),
+    CrashAndRestart(usize),
+}
+
+type Place = ha_lab_test_support::model::Place<World>;
+
+/// The next whole tick.
+fn whole(us: u64) -> u64 {
+    us.div_ceil(TICK_US) * TICK_US
+}
+
+impl World {
+    fn new(bounds: &Bounds) -> Self {
+        let config = Rc::new(bounds.config());
+        let machines = config.layout.machines();
+        let mut world = Self {
+            config: Rc::clone(&config),
+            machines: Vec::new(),
+            packets: VecDeque::new(),
+            crashes: bounds.crashes,
+        };
+        for index in 0..machines {
+            let id = MachineId::from_index(index);
+            let disk = Ha::provision(&config, id);
+            let node = Ha::boot(&config, id, &disk, true);
+            // Clocks start away from 0, where "never" stands.
+            let clock_us = 100 * TICK_US;
+            world.machines.push(Rc::new(Machine { node, disk, timers: BTreeMap::new(), clock_us, digest: 0 }));
+        }
+        (0..machines).for_each(|index| world.step(index, Input::Start));
+        world
+    }
+
+    fn step(&mut self, index: usize, input: Input<Ha>) {
+        let mut machine = Machine::clone(&self.machines[index]);
+        let mut inputs = VecDeque::from([input]);
+        while let Some(input) = inputs.pop_front() {
+            let mut dice = Dice::keyed(0, Domain::Step, 0, 0);
+            let mut out = Outbox::detached();
+            machine.node.step(LocalTime::from_us(machine.clock_us), input, &mut dice, &mut out);
+            let mut written: Option<Ticket> = None;
+            for effect in out.items().to_vec() {
+                match effect {
+                    Output::Datagram(to, body) => {
+                        let to = to.index();
+                        self.packets.push_back(Packet { from: index, to, body, off: false, was_off: false });
+                    }
+                    Output::SetTimer(timer, lo, hi) => {
+                        let (lo, hi) = (whole(machine.clock_us + lo), whole(machine.clock_us + hi));
+                        machine.timers.insert(timer, (lo, hi));
+                    }
+                    Output::CancelTimer(timer) => _ = machine.timers.remove(&timer),
+                    Output::Persist(ticket, write) => {
+                        Ha::write(&mut machine.disk, write);
+                        written = Some(ticket);
+                    }
+                    _ => {}
+                }
+            }
+            inputs.extend(written.map(Input::Synced));
+        }
+        self.seal(index, machine);
+    }
+
+    fn seal(&mut self, index: usize, mut machine: Machine) {
+        machine.digest = digest(&(&machine.node, &machine.disk, &machine.timers, machine.clock_us));
+        self.machines[index] = Rc::new(machine);
+    }
+
+    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Act>) {
+        let quiet = self.packets.iter().all(|packet| packet.off);
+        if let Some(packet) = self.packets.iter().find(|packet| !packet.off) {
+            let packet = || Box::new(packet.clone());
+            acts.extend([Act::Deliver(packet()), Act::Lose(packet())]);
+            acts.extend((bounds.late && !packet().was_off).then(|| Act::PutOff(packet())));
+        }
+        for (index, machine) in self.machines.iter().enumerate() {
+            let due = machine.timers.iter().filter(|(_, (lo, _))| quiet && *lo <= machine.clock_us);
+            acts.extend(due.map(|(timer, _)| Act::Timer(index, *timer)));
+            acts.extend((self.crashes > 0).then_some(Act::CrashAndRestart(index)));
+        }
+        let all = (1 << self.machines.len()) - 1;
+        let behind = (self.machines[1].clock_us - self.machines[0].clock_us) / TICK_US;
+        let ticks = [(all, true), (all - 1, behind < bounds.lag), (1, behind > 0)];
+        acts.extend(
+            ticks
+                .iter()
+                .filter(|(who, may)| quiet && *may && self.may_tick(bounds, *who))
+                .map(|(who, _)| Act::Tick(*who)),
+        );
+    }
+
+    /// Not before everything is done that is due.
+    fn may_tick(&self, bounds: &Bounds, who: u8) -> bool {
+        let end_us = (100 + bounds.ticks) * TICK_US;
+        self.machines.iter().enumerate().filter(|(index, _)| who >> index & 1 == 1).all(|(_, machine)| {
+            machine.clock_us < end_us && machine.timers.values().all(|(_, hi)| *hi > machine.clock_us)
+        })
+    }
+
+    fn happen(&mut self, act: Act) {
+        let id = MachineId::from_index;
+        match act {
+            Act::Begin => {}
+            Act::Deliver(packet) => {
+                self.take_out(&packet);
+                let Packet { from, to, body, .. } = *packet;
+                self.step(to, Input::Message { from: id(from), wire: Wire::Datagram, body });
+            }
+            Act::Lose(packet) => self.take_out(&packet),
+            Act::PutOff(packet) => {
+                let at = self.packets.iter().position(|other| *other == *packet).expect("it is under way");
+                self.packets[at].off = true;
+            }
+            Act::Timer(index, timer) => {
+                let mut machine = Machine::clone(&self.machines[index]);
+                machine.timers.remove(&timer);
+                self.machines[index] = Rc::new(machine);
+                self.step(index, Input::Timer(timer));
+            }
+            Act::Tick(who) => {
+                for index in (0..self.machines.len()).filter(|index| who >> index & 1 == 1) {
+                    let mut machine = Machine::clone(&self.machines[index]);
+                    machine.clock_us += TICK_US;
+                    self.seal(index, machine);
+                }
+                for packet in self.packets.iter_mut().filter(|packet| packet.off) {
+                    (packet.off, packet.was_off) = (false, true);
+                }
+            }
+            Act::CrashAndRestart(index) => {
+                self.crashes -= 1;
+                let mut machine = Machine::clone(&self.machines[index]);
+                machine.timers.clear();
+                machine.node = Ha::boot(&self.config, id(index), &machine.disk, false);
+                self.machines[index] = Rc::new(machine);
+                self.step(index, Input::Start);
+            }
+        }
+    }
+
+    fn take_out(&mut self, packet: &Packet) {
+        let at = self.packets.iter().position(|other| other == packet).expect("it is under way");
+        self.packets.remove(at);
+    }
+
+    // ---- what is asked ---------------------------------------------------------------------------------------
+
+    /// Whether a write that comes now would be acknowledged, as soon as the messages for that have arrived: it is
+    /// master, its lease runs by its own clock, and enough standbys would still take its log.
+    fn is_able(&self, bounds: &Bounds, index: usize) -> bool {
+        let machine = &self.machines[index];
+        let Some(master) = machine.node.data().and_then(|data| data.as_master()) else { return false };
+        let holds = bounds.lease.is_none() || master.lease_until.is_some_and(|until| machine.clock_us < until.us());
+        let needed = if let ReplicationMode::SemiSync { standbys } = bounds.replication { standbys } else { 0 };
+        let follows = |other: &usize| {
+            let data = self.machines[*other].node.data();
+            *other != index
+                && data.is_some_and(|data| {
+                    data.as_master().is_none() && (!bounds.epochs || data.voter().epoch <= master.epoch)
+                })
+        };
+        holds && (0..bounds.data).filter(follows).count() >= usize::from(needed)
+    }
+
+    fn able(&self, bounds: &Bounds) -> usize {
+        (0..bounds.data).filter(|index| self.is_able(bounds, *index)).count()
+    }
+
+    fn has_been_replaced(&self) -> bool {
+        let masters = self.machines.iter().filter_map(|machine| machine.node.data()?.as_master());
+        masters.into_iter().any(|master| master.epoch > 1)
+    }
+}
+
+impl Model for Bounds {
+    type State = Place;
+    type Action = Act;
+
+    fn init_states(&self) -> Vec<Place> {
+        vec![Place::Nowhere]
+    }
+
+    fn actions(&self, place: &Place, acts: &mut Vec<Act>) {
+        match place {
+            Place::Nowhere => acts.push(Act::Begin),
+            Place::At(world) => world.get().acts(self, acts),
+        }
+    }
+
+    fn next_state(&self, place: &Place, act: Act) -> Option<Place> {
+        let Place::At(world) = place else { return Some(Place::At(Local::new(World::new(self)))) };
+        let mut world = World::clone(&world.get());
+        world.happen(act);
+        Some(Place::At(Local::new(world)))
+    }
+
+    fn format_action(&self, act: &Act) -> String {
+        let said = |packet: &Packet| {
+            let text = format!("{:?}", packet.body);
+            let kind = text.split(' ').next().unwrap_or_default();
+            format!("{kind} from {} to {}", packet.from, packet.to)
+        };
+        match act {
+            Act::Begin => "machine 0 is master".to_owned(),
+            Act::Deliver(packet) => format!("{} arrives", said(packet)),
+            Act::Lose(packet) => format!("{} is lost", said(packet)),
+            Act::PutOff(packet) => format!("{} is late", said(packet)),
+            Act::Timer(index, timer) => format!("machine {index}: {timer:?} runs out"),
+            Act::Tick(who) => {
+                let who: Vec<_> = (0..8).filter(|index| who >> index & 1 == 1).collect();
+                format!("a tick on the clocks of {who:?}")
+            }
+            Act::CrashAndRestart(index) => format!("machine {index} crashes and is started again"),
+        }
+    }
+
+    fn properties(&self) -> Vec<Property<Self>> {
+        vec![
+            Property::always("one node at most is able to acknowledge", |bounds: &Self, place| {
+                holds(place, |world: &World| world.able(bounds) <= 1, true)
+            }),
+            Property::sometimes("a standby becomes master and is able to acknowledge", |bounds: &Self, place| {
+                holds(place, |world: &World| world.has_been_replaced() && world.able(bounds) == 1, false)
+            }),
+        ]
+    }
+}
+
+// ---- the searches ------------------------------------------------------------------------------------------------
+
+/// Three data nodes, and an answer of a standby for each write; no lease.
+const CONFIRMED: Bounds = Bounds {
+    data: 3,
+    witness: false,
+    replication: ReplicationMode::SemiSync { standbys: 1 },
+    lease: None,
+    ticks: 4,
+    lag: 0,
+    ..LEASED
+};
+
+const SPLIT_BRAIN: &[&str] = &["one node at most is able to acknowledge"];
+
+#[test]
+fn with_a_lease_and_clocks_within_their_bound_one_node_acknowledges() {
+    prove("Lease, the master's clock 1 tick behind at most", LEASED);
+}
+
+#[test]
+#[ignore = "half a minute: ./dev prove"]
+fn with_a_lease_one_node_acknowledges_for_longer() {
+    prove("Lease, clocks within their bound, 5 ticks", Bounds { ticks: 5, ..LEASED });
+}
+
+/// The lease trusts clocks; here the master's falls three ticks behind, and its lease outlives the grant.
+#[test]
+fn clocks_beyond_their_bound_split_the_brain() {
+    refute("Lease, a clock 3 ticks behind", Bounds { lag: 3, ..LEASED }, SPLIT_BRAIN);
+}
+
+#[test]
+fn epochs_alone_do_not_stop_a_master_that_asks_nobody() {
+    refute("No lease, writes from memory", Bounds { lease: None, ..LEASED }, SPLIT_BRAIN);
+}
+
+#[test]
+fn with_epochs_and_confirmed_writes_one_node_acknowledges() {
+    prove("Majority, epochs, 1 standby confirms", CONFIRMED);
+}
+
+#[test]
+fn confirmed_writes_without_epochs_split_the_brain() {
+    refute("Majority without epochs, 1 standby confirms", Bounds { epochs: false, ..CONFIRMED }, SPLIT_BRAIN);
+}

@@ -1,0 +1,5 @@
+//! Property tests of the view, over random actions in the built-in scenarios.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod random_actions;
+mod state_diagrams;

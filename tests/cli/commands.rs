@@ -1,0 +1,640 @@
+//! The command line, as a user meets it: the built program with real arguments and files.
+
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use ha_lab_test_support::cli::{halab, prints, refuses};
+use serde_json::Value;
+
+/// A file of this test; `name` has to be unique.
+fn file(name: &str, content: &str) -> PathBuf {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    std::fs::write(&path, content).expect("a file for the test");
+    path
+}
+
+fn json(arguments: &[&str]) -> Value {
+    serde_json::from_str(&prints(arguments)).expect("JSON")
+}
+
+#[test]
+fn list_has_one_scenario_a_line_name_first() {
+    let list = prints(&["list"]);
+    let names: Vec<_> = list.lines().filter_map(|line| line.split_whitespace().next()).collect();
+    assert!(names.contains(&"crash") && names.contains(&"split-brain-prevented"), "{list}");
+    assert_eq!(names.len(), ha_lab_engine::scenario::presets().len());
+}
+
+#[test]
+fn list_has_names_and_titles_as_json() {
+    let list = json(&["list", "--json"]);
+    let list = list.as_array().unwrap();
+    assert_eq!(list.len(), ha_lab_engine::scenario::presets().len());
+    let crash = list.iter().find(|one| one["name"] == "crash").expect("it is built in");
+    assert_eq!(crash["title"], json(&["run", "crash", "--until", "1s", "--json"])["title"]);
+}
+
+#[test]
+fn a_dash_sends_the_trace_to_standard_output() {
+    let path = file("not-a-dash.jsonl", "");
+    let results = prints(&["run", "crash", "--until", "2s", "--trace", path.to_str().unwrap()]);
+    let output = halab(&["run", "crash", "--until", "2s", "--trace", "-"]);
+    assert!(output.status.success() && !Path::new("-").exists());
+    assert_eq!(output.stdout, std::fs::read(path).unwrap());
+    assert_eq!(String::from_utf8(output.stderr).unwrap(), results);
+    assert!(refuses(&["run", "crash", "--trace", "-", "--json"]).contains("both write to standard output"));
+}
+
+#[test]
+fn the_help_lists_every_command() {
+    let (help, refusal) = (prints(&["--help"]), refuses(&["fly"]));
+    let commands = refusal.split_once("take ").and_then(|(_, rest)| rest.split_once('.')).expect("a list").0;
+    assert!(commands.contains("judge"), "{refusal}");
+    for command in commands.replace(" or ", ", ").split(", ") {
+        assert!(help.contains(&format!("\n  halab {command} ")), "{command} is missing");
+    }
+}
+
+#[test]
+fn a_run_gives_its_figures_as_json() {
+    let run = json(&["run", "crash", "--json"]);
+    assert_eq!(run["engine_version"], env!("CARGO_PKG_VERSION"));
+    assert_eq!((&run["seed"], &run["until_us"]), (&Value::from(1), &Value::from(60_000_000)));
+    let hash = run["trace_hash"].as_str().unwrap();
+    assert!(hash.len() == 16 && hash.bytes().all(|digit| digit.is_ascii_hexdigit()), "{hash}");
+    for share in ["time", "time_reads", "requests", "reads", "writes"] {
+        let share = run["availability"][share].as_f64().unwrap();
+        assert!((0.5..1.0).contains(&share), "{share}");
+    }
+    let [outage] = run["incidents"].as_array().unwrap().as_slice() else { panic!("one outage: {run:#}") };
+    assert_eq!(outage["cause"], "fault");
+    assert_eq!(outage["faults"][0]["fault"], serde_json::json!({"machine_crash": {"on": "A"}}));
+    assert_eq!(outage["fault_at_us"], 10_000_000);
+    assert_eq!(outage["open"], false);
+    let phases = outage["phases_us"].as_object().unwrap();
+    let names: std::collections::BTreeSet<_> = phases.keys().map(String::as_str).collect();
+    assert_eq!(names, ["decide", "detect", "fence", "promote", "redirect", "repair", "resume"].into());
+    assert_eq!(phases.values().filter_map(Value::as_u64).sum::<u64>(), outage["outage_us"].as_u64().unwrap());
+    assert_eq!(run["failovers"][0]["from"], "A");
+    assert_eq!(run["split_brains"], serde_json::json!([]));
+    for count in ["acked", "unknown", "lost", "conflicting"] {
+        assert!(run["writes"][count].is_u64(), "{count}");
+    }
+    assert!(run["reads"]["served"].is_u64() && run["reads"]["stale"].is_u64());
+    assert!(run["mttf_us"].is_u64() && run["mttr_us"].is_u64());
+}
+
+#[test]
+fn an_outage_that_is_not_over_is_open_and_its_phases_add_up_so_far() {
+    let run = json(&["run", "crash", "--until", "13s", "--json"]);
+    let outage = &run["incidents"][0];
+    assert_eq!(outage["open"], true);
+    let phases = outage["phases_us"].as_object().unwrap();
+    assert_eq!(phases.values().filter_map(Value::as_u64).sum::<u64>(), outage["outage_us"].as_u64().unwrap());
+    assert_eq!(run["mttr_us"], Value::Null, "a mean without a sample");
+}
+
+#[test]
+fn the_same_seed_gives_the_same_trace_and_another_another() {
+    let hash = |seed| json(&["run", "crash", "--seed", seed, "--until", "20s", "--json"])["trace_hash"].clone();
+    assert_eq!(hash("7"), hash("7"));
+    assert_ne!(hash("7"), hash("8"));
+}
+
+#[test]
+fn times_are_read_as_people_write_them() {
+    let until = |text| json(&["run", "crash", "--until", text, "--json"])["until_us"].as_u64().unwrap();
+    assert_eq!([until("500ms"), until("1.5s"), until("1m")], [500_000, 1_500_000, 60_000_000]);
+    assert_eq!([until("1,5 s"), until("2 秒"), until("1 min 1 s")], [1_500_000, 2_000_000, 61_000_000]);
+    for wrong in ["", "5", "s", "-5s", "5 kg", "1.2.3s", "0s", "99999999999999h"] {
+        assert!(refuses(&["run", "crash", "--until", wrong]).contains("expected a time from 1ms to 1000h"), "{wrong}");
+    }
+    let asked = refuses(&["run", "crash", "--until", "1,500s"]);
+    assert!(asked.contains("--until: “1,500s” can mean 1500 or 1.5: type the one that you mean."), "{asked}");
+    assert_eq!(json(&["study", "crash", "--runs", "1 ", "--seed", "1,000", "--until", "1s", "--json"])["seed"], 1_000);
+}
+
+#[test]
+fn a_trace_is_one_json_object_a_line() {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("whole.jsonl");
+    let path = path.to_str().unwrap();
+    let run = json(&["run", "crash", "--until", "15s", "--trace", path, "--json"]);
+    let trace = std::fs::read_to_string(path).unwrap();
+    let mut last = 0;
+    for (number, line) in (0..).zip(trace.lines()) {
+        let event: Value = serde_json::from_str(line).unwrap();
+        assert_eq!(event["seq"].as_u64(), Some(number), "{line}");
+        let at = event["t_us"].as_u64().unwrap();
+        assert!(at >= last && event["kind"].is_string(), "{line}");
+        last = at;
+    }
+    assert_eq!(run["events"].as_u64(), Some(trace.lines().count() as u64));
+    assert!(trace.contains(r#""fault":{"machine_crash":{"on":"A"}}"#));
+    assert!(trace.contains(r#""note":{"suspected":{"master":"A","#));
+}
+
+#[test]
+fn a_trace_names_machines_and_writes_zxids_as_people_do() {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("named.jsonl");
+    let path = path.to_str().unwrap();
+    json(&["run", "change-members-zookeeper", "--until", "11s", "--trace", path, "--json"]);
+    let trace = std::fs::read_to_string(path).unwrap();
+    assert!(trace.contains(r#""synchronising":{"follower":"D","from":"0.0","mode":"diff"}"#));
+    assert!(trace.contains(r#""command":{"on":"A","what":{"add_member":"D"}}"#));
+}
+
+#[test]
+fn diff_shows_where_two_traces_part() {
+    let trace = |name: &str, seed| {
+        let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+        let path = path.to_str().unwrap().to_owned();
+        prints(&["run", "crash", "--seed", seed, "--until", "2s", "--trace", &path]);
+        path
+    };
+    let (a, same, other) = (trace("a.jsonl", "1"), trace("same.jsonl", "1"), trace("other.jsonl", "2"));
+    assert!(prints(&["diff", &a, &same]).starts_with("The traces are equal: "));
+    let output = halab(&["diff", &a, &other]);
+    assert_eq!(output.status.code(), Some(1));
+    let said = String::from_utf8(output.stdout).unwrap();
+    assert!(said.starts_with("The traces differ from event "), "{said}");
+    assert!(said.contains(&format!("\n- {a}\n- {{")) && said.contains(&format!("\n+ {other}\n+ {{")), "{said}");
+    let scenario = file("no-trace.json", "{\"version\": 1}\n");
+    assert!(
+        refuses(&["diff", &a, scenario.to_str().unwrap()])
+            .contains("line 1: found {\"version\": 1}; expected an event")
+    );
+}
+
+#[test]
+fn a_shorter_trace_ends_where_the_longer_goes_on() {
+    let event = |seq| format!("{{\"t_us\":{seq},\"seq\":{seq},\"kind\":\"note\"}}\n");
+    let short = file("short.jsonl", &(0..3).map(event).collect::<String>());
+    let long = file("long.jsonl", &(0..9).map(event).collect::<String>());
+    let output = halab(&["diff", short.to_str().unwrap(), long.to_str().unwrap()]);
+    assert_eq!(output.status.code(), Some(1));
+    let said = String::from_utf8(output.stdout).unwrap();
+    assert!(said.contains("from event 3 on") && said.contains("- (the trace ends here)"), "{said}");
+}
+
+#[test]
+fn check_names_every_field_that_is_wrong() {
+    let good = file("good.json", r#"{"version": 1}"#);
+    assert!(prints(&["check", good.to_str().unwrap()]).ends_with("is a valid scenario.\n"));
+    let bad = file("bad.json", r#"{"version": 1, "seed": -1, "clients": {"sites": 9, "atempts": 2}}"#);
+    let said = refuses(&["check", bad.to_str().unwrap()]);
+    assert!(said.contains("seed: found -1; expected a whole number from 0 to 9007199254740991\n"), "{said}");
+    assert!(said.contains("clients.sites: found 9; expected a whole number from 1 to 4\n"), "{said}");
+    assert!(said.contains("clients.atempts: found 2; expected no such field; known here: "), "{said}");
+    assert_eq!(refuses(&["run", bad.to_str().unwrap(), "--json"]), said, "run refuses it as check does");
+}
+
+#[test]
+fn every_ready_scenario_can_be_checked_by_name() {
+    for preset in ha_lab_engine::scenario::presets() {
+        prints(&["check", preset.name]);
+    }
+}
+
+#[test]
+fn bad_arguments_are_refused_with_a_clear_line() {
+    for (arguments, clear) in [
+        (&[][..], "What shall it be?"),
+        (&["fly"], "There is no command 'fly'; take run, study, "),
+        (&["run"], "This command takes one SCENARIO"),
+        (&["run", "crash", "--sead", "1"], "Invalid option '--sead'."),
+        (&["run", "crash", "--seed", "9007199254740992"], "--seed: found '9007199254740992'; expected a whole number"),
+        (&["run", "no-such"], "no-such: there is no such file, and 'halab list' knows no scenario of that name."),
+        (&["diff", "a"], "This command takes two traces, A and B; 1 given."),
+        (&["list", "--set", "seed=1"], "Invalid option '--set'."),
+    ] {
+        let said = refuses(arguments);
+        assert!(said.contains(clear), "halab {arguments:?} said: {said}");
+    }
+    let trace = file("no-folder", "").join("t.jsonl");
+    assert!(refuses(&["run", "crash", "--trace", trace.to_str().unwrap()]).contains("t.jsonl: "));
+}
+
+#[test]
+fn every_command_has_its_help() {
+    assert!(prints(&["--help"]).contains("halab run SCENARIO"));
+    let commands =
+        ["run", "study", "failover", "theory", "predict", "years", "merge", "serve", "list", "check", "link", "figure"];
+    for command in commands.into_iter().chain(["diff"]) {
+        assert!(prints(&[command, "--help"]).contains(command));
+    }
+    assert_eq!(prints(&["--version"]), format!("halab {}\n", env!("CARGO_PKG_VERSION")));
+}
+
+#[test]
+fn a_study_runs_many_seeds_and_sums_them_up() {
+    let study = json(&["study", "crash", "--runs", "3", "--seed", "7", "--json"]);
+    let runs = study["runs"].as_array().unwrap();
+    assert_eq!(runs.iter().map(|run| run["seed"].as_u64().unwrap()).collect::<Vec<_>>(), [7, 8, 9]);
+    for run in runs {
+        let seed = run["seed"].to_string();
+        let alone = json(&["run", "crash", "--seed", &seed, "--json"]);
+        assert_eq!(run["trace_hash"], alone["trace_hash"], "the same run as 'halab run' with that seed");
+        assert_eq!(run["writes"], alone["writes"]);
+        assert_eq!(run["outages_us"][0], alone["incidents"][0]["outage_us"]);
+        assert_eq!(run["phases_us"][0], alone["incidents"][0]["phases_us"]);
+        let election = &run["elections"][0];
+        assert_eq!(election["started_at_us"], alone["incidents"][0]["fault_at_us"], "since the master crashed");
+        assert!(election["elected_at_us"].as_u64() > election["started_at_us"].as_u64());
+        assert!(election["terms"].as_u64() >= Some(1));
+    }
+    let outages = &study["summary"]["outages"];
+    assert_eq!(outages["count"], 3);
+    let order = ["min_us", "p01_us", "p10_us", "p50_us", "p90_us", "p99_us", "p999_us", "max_us"];
+    let values: Vec<f64> = order.iter().map(|name| outages[name].as_f64().unwrap()).collect();
+    assert!(values.is_sorted(), "{values:?}");
+    assert!((values[0]..=values[7]).contains(&outages["mean_us"].as_f64().unwrap()));
+    assert_eq!(study["summary"]["elections"]["count"], 3);
+}
+
+#[test]
+fn a_failover_is_timed_from_the_kill_to_the_next_write() {
+    let slow = ["--set", "system.cluster.manager.etcd.timing.continuous.election_hi_us=12000000"];
+    let arguments =
+        [&["failover", "leader-crash", "--runs", "2", "--seed", "7", "--every", "100ms"][..], &slow].concat();
+    let timed = json(&[&arguments[..], &["--json"]].concat());
+    let outages: Vec<_> =
+        timed["runs"].as_array().unwrap().iter().map(|run| run["outage_us"].as_u64().unwrap()).collect();
+    assert!(outages.len() == 2 && outages.iter().all(|us| (2_000_000..60_000_000).contains(us)), "{outages:?}");
+    assert_eq!(timed["summary"]["count"], 2);
+    let csv = prints(&[&arguments[..], &["--csv"]].concat());
+    assert_eq!(csv.lines().next(), Some("run,outage_ms"));
+    assert_eq!(csv.lines().nth(1), Some(&*format!("0,{}.{:03}", outages[0] / 1_000, outages[0] % 1_000)));
+}
+
+/// The median outage of a few failovers, in milliseconds.
+fn failover_ms(arguments: &[&str]) -> u64 {
+    let timed = json(&[&["failover", "--runs", "5", "--json"], arguments].concat());
+    assert_eq!(timed["summary"]["count"], 5, "{timed}");
+    timed["summary"]["p50_us"].as_u64().unwrap() / 1_000
+}
+
+#[test]
+fn a_failover_is_not_ended_by_a_write_to_another_shard() {
+    for preset in ["etcd", "zookeeper"] {
+        let ms = failover_ms(&["worker-crash", "--timings", preset]);
+        assert!((9_000..15_000).contains(&ms), "the worker's lease has to expire first; {preset}: {ms} ms");
+    }
+}
+
+#[test]
+fn a_failover_can_be_timed_with_another_fault() {
+    let etcd = |fault| failover_ms(&["leader-crash", "--timings", "etcd", "--fault", fault]);
+    assert!(etcd("stop") < 100, "the leader hands over");
+    assert!(etcd("freeze") >= 900 && etcd("process-crash") >= 900, "an election timeout has to pass");
+    assert_eq!(json(&["failover", "crash", "--runs", "1", "--fault", "Power_Loss", "--json"])["fault"], "power_loss");
+    for not_a_fault in ["restart", "slow", "melt"] {
+        let said = refuses(&["failover", "crash", "--fault", not_a_fault]);
+        assert!(said.contains("expected one of stop, process_crash, "), "{said}");
+    }
+    let said = refuses(&["failover", "crash", "--runs", "2", "--fault", "drain"]);
+    assert!(said.contains("drain could not be injected in 2 of 2 runs. ") && said.contains("balancer"), "{said}");
+}
+
+#[test]
+fn a_failover_needs_somebody_to_take_over_and_fields_that_there_are() {
+    assert!(refuses(&["failover", "single-node"]).contains("nobody who could take over"));
+    assert!(refuses(&["failover", "crash", "--set", "clients.colour=3"]).contains("colour"));
+    assert!(refuses(&["failover", "crash", "--set", "clients"]).contains("FIELD=VALUE"));
+}
+
+#[test]
+fn a_study_says_what_it_cannot_do() {
+    assert!(
+        refuses(&["study", "crash", "--runs", "0"])
+            .contains("--runs: found '0'; expected a whole number from 1 to 1000000")
+    );
+    assert!(refuses(&["study", "crash", "--trace", "x"]).contains("--trace"));
+    assert!(refuses(&["study"]).contains("one SCENARIO"));
+    assert!(prints(&["study", "--help"]).contains("nearest rank"));
+    assert!(prints(&["study", "crash", "--runs", "2"]).contains("elections     2:"));
+}
+
+#[test]
+fn timings_of_a_real_system_are_laid_over_a_scenario() {
+    let usual = json(&["run", "crash", "--until", "3m", "--json"]);
+    let sentinel = json(&["run", "crash", "--until", "3m", "--timings", "redis-sentinel", "--json"]);
+    let outage = |run: &Value| run["incidents"][0]["outage_us"].as_u64().unwrap();
+    assert!(
+        outage(&usual) < 10_000_000 && outage(&sentinel) > 25_000_000,
+        "it waits 30 s before it believes in a failure"
+    );
+    assert!(refuses(&["run", "crash", "--timings", "nothing"]).contains("expected one of etcd, zookeeper, patroni"));
+}
+
+#[test]
+fn theory_answers_in_json_what_it_is_asked_in_json() {
+    let question = r#"{"family": "k_of_n",
+        "params": {"model": "k-of-n", "n": 7, "k": 4, "mttf_hours": 8760, "mttr_hours": 24, "crews": 7}}"#;
+    let path = file("theory.json", question);
+    let said = prints(&["theory", path.to_str().unwrap()]);
+    assert!(said.contains(r#""availability": 0.999999998062271112575657"#), "more digits than a float has: {said}");
+    let answer: Value = serde_json::from_str(&said).unwrap();
+    assert_eq!(answer["outputs"]["state_probabilities"].as_object().unwrap().len(), 8);
+
+    let mut asked = Command::new(env!("CARGO_BIN_EXE_halab"));
+    let asked = asked.arg("theory").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+    let mut asked = asked.expect("halab runs");
+    std::io::Write::write_all(&mut asked.stdin.take().unwrap(), format!("[{question}]").as_bytes()).unwrap();
+    let output = asked.wait_with_output().unwrap();
+    let list: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(list[0], answer, "from standard input, in a list");
+}
+
+/// What stands beside params is for whoever asks, such as an id; a parameter there is a slip.
+#[test]
+fn a_parameter_beside_params_is_warned_of_and_changes_nothing() {
+    let question = r#"{"id": 7, "family": "single", "params": {"model": "single", "mttf_hours": 99, "mttr_hours": 1}}"#;
+    let good = file("beside-nothing.json", question);
+    let slip = file("beside-params.json", &question.replace("\"id\": 7", "\"mttr_hours\": 24"));
+    let [good, slip] = [good, slip].map(|path| halab(&["theory", path.to_str().unwrap()]));
+    assert!(slip.status.success() && good.stderr.is_empty());
+    assert_eq!(slip.stdout, good.stdout, "it answers as before");
+    let said = String::from_utf8(slip.stderr).unwrap();
+    assert!(said.contains("mttr_hours stands beside params, where it is ignored"), "{said}");
+}
+
+#[test]
+fn theory_names_what_it_cannot_answer() {
+    let path = file(
+        "absurd.json",
+        r#"[{"family": "single", "params": {"model": "single", "mttf_hours": 0, "mttr_hours": 1e300}},
+            {"family": "single", "params": {"model": "double", "mttf_hours": 1}}]"#,
+    );
+    let said = refuses(&["theory", path.to_str().unwrap()]);
+    for line in [
+        "  [0].params.mttf_hours: found 0; expected from 1e-9 to 1e9 hours",
+        "  [0].params.mttr_hours: found 1e300; expected from 1e-9 to 1e9 hours",
+        r#"  [1].params.model: found "double"; expected one of single, mtbf-naming, renewal"#,
+    ] {
+        assert!(said.lines().any(|found| found == line), "{line}\n{said}");
+    }
+    assert!(refuses(&["theory", "no-such-file.json"]).contains("no-such-file.json: "));
+    assert!(refuses(&["theory", "a", "b"]).contains("one FILE, or none for standard input"));
+    let help = prints(&["theory", "--help"]);
+    for (model, family) in ha_lab_theory::Model::ALL {
+        let line = help.lines().find(|line| line.contains(model));
+        assert!(line.is_some() && help.contains(family), "the help does not name {model}");
+    }
+}
+
+/// Editors and spreadsheets save texts in many encodings; the same scenario gives the same run.
+#[test]
+fn a_file_is_read_in_the_encoding_in_which_it_was_saved() {
+    let text = "{\"version\": 1, \"title\": {\"en\": \"Test\", \"zh\": \"测试：主节点\"}, \"until_us\": 1000000}";
+    let utf_16 = |text: &str, order: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(order).collect::<Vec<u8>>();
+    let marked = format!("\u{feff}{text}");
+    let (chinese, _, _) = encoding_rs::GB18030.encode(text);
+    let saved: [(&str, Vec<u8>); 7] = [
+        ("utf-8", text.into()),
+        ("utf-8-marked", marked.clone().into()),
+        ("utf-16le", utf_16(text, u16::to_le_bytes)),
+        ("utf-16be", utf_16(text, u16::to_be_bytes)),
+        ("utf-16le-marked", utf_16(&marked, u16::to_le_bytes)),
+        ("utf-16be-marked", utf_16(&marked, u16::to_be_bytes)),
+        ("gb18030", chinese.into_owned()),
+    ];
+    let runs = saved.map(|(name, bytes)| {
+        let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("saved-{name}.json"));
+        std::fs::write(&path, bytes).expect("a file for the test");
+        let mut run = json(&["run", path.to_str().unwrap(), "--json"]);
+        run["scenario"].take();
+        assert!(prints(&["check", path.to_str().unwrap()]).ends_with("is a valid scenario.\n"), "{name}");
+        (name, run)
+    });
+    for (name, run) in &runs[1..] {
+        assert_eq!(*run, runs[0].1, "{name}");
+    }
+}
+
+/// What cannot be read is named, and is not read as something else.
+#[test]
+fn a_file_without_a_text_is_refused_in_plain_words() {
+    let bytes: [(&str, &[u8], &str); 4] = [
+        ("latin-1", b"{\"version\": 1, \"title\": {\"en\": \"caf\xe9\"}}", "Byte 35 is not UTF-8"),
+        ("picture", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "This file is a picture."),
+        ("empty", b"", "This file is empty"),
+        ("sheet", b"PK\x03\x04\x14\0\x06\0", "This file is an office document, a PDF or an archive."),
+    ];
+    for (name, bytes, clear) in bytes {
+        let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.json"));
+        std::fs::write(&path, bytes).expect("a file for the test");
+        for command in ["run", "check", "study", "predict", "theory", "years", "merge"] {
+            let said = refuses(&[command, path.to_str().unwrap()]);
+            assert!(said.contains(&format!("{name}.json: {clear}")), "{command}: {said}");
+        }
+    }
+}
+
+/// The real cause and its place, not the one where the reader gave up.
+#[test]
+fn a_slip_in_a_file_is_named_with_its_line() {
+    let path = file("trailing-comma.json", "{\n  \"version\": 1,\n}\n");
+    let said = refuses(&["check", path.to_str().unwrap()]);
+    assert!(said.contains("line 2, column 15: found \"version\": 1,; expected JSON (a comma too many"), "{said}");
+    let said = refuses(&["theory", path.to_str().unwrap()]);
+    assert!(said.contains("a comma too many: nothing follows it at line 2 column 15"), "{said}");
+}
+
+/// A file can come from anywhere: what it says of itself does not reach the terminal as a command.
+#[test]
+fn a_title_cannot_speak_to_the_terminal() {
+    let path = file("escape.json", r#"{"version": 1, "title": {"en": "\u001b[31mred\u0007", "zh": ""}}"#);
+    let said = prints(&["run", path.to_str().unwrap(), "--until", "1s"]);
+    assert!(said.starts_with(" [31mred \n") && !said.contains('\u{1b}'), "{said:?}");
+    let path = file("escape-in-the-raw.json", "{\"version\": \u{1b}[31m");
+    assert!(!refuses(&["check", path.to_str().unwrap()]).contains('\u{1b}'));
+}
+
+/// A wrong file must not fill the memory: a line that never ends is given up.
+#[test]
+fn a_trace_without_line_ends_is_given_up() {
+    let event = "{\"t_us\":0,\"seq\":0,\"kind\":\"note\",\"long\":\"";
+    let path = file("endless.jsonl", &format!("{event}{}\"}}\n", "x".repeat(2 << 20)));
+    let path = path.to_str().unwrap();
+    assert!(refuses(&["diff", path, path]).contains("line 1: found {\"t_us\":0,"));
+}
+
+/// What a connection that is being opened will carry has no time of arrival yet; no number stands for that.
+#[test]
+fn a_trace_has_no_number_that_a_reader_would_round() {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("small-numbers.jsonl");
+    prints(&["run", "crash", "--until", "1s", "--trace", path.to_str().unwrap()]);
+    let trace = std::fs::read_to_string(&path).unwrap();
+    let arrivals: Vec<Value> = trace
+        .lines()
+        .map(|line| serde_json::from_str::<Value>(line).expect("an event")["arrives_us"].clone())
+        .collect();
+    assert!(trace.contains("\"arrives_us\":null"), "it begins with connections being opened");
+    assert!(arrivals.iter().filter_map(Value::as_u64).all(|us| us < 1 << 53));
+}
+
+/// What could not be done is said in a sentence.
+#[test]
+fn an_action_that_could_not_be_done_is_told_in_words() {
+    let path = file(
+        "skipped.json",
+        r#"{"version": 1, "faults": {"scheduled": [{"at_us": 1000000, "do": {"process_crash": {"on": "old_master"}}}]}}"#,
+    );
+    let said = prints(&["run", path.to_str().unwrap(), "--until", "2s"]);
+    let line = said.lines().find(|line| line.starts_with("not done ")).expect("nobody is the old master yet");
+    assert!(line.ends_with(": the old master. Nobody is the old master now."), "{line}");
+}
+
+/// The page's diagram of blocks, as it saves it.
+#[test]
+fn years_take_a_diagram_of_blocks() {
+    let diagram = file(
+        "diagram.json",
+        r#"{"family": "composite", "params": {"model": "blocks", "block": {"series": [
+            {"name": "web", "needed": 1, "parallel": [
+                {"mttf_hours": 100, "mttr_hours": 5}, {"mttf_hours": 100, "mttr_hours": 5}]},
+            {"name": "database", "mttf_hours": 900, "mttr_hours": 9}]}}}"#,
+    );
+    let diagram = diagram.to_str().unwrap();
+    let years = json(&["years", diagram, "--years", "20000", "--json"]);
+    let exact = serde_json::from_str::<Value>(&prints(&["theory", diagram])).unwrap();
+    let exact = exact["outputs"]["unavailability"].as_f64().unwrap();
+    assert_eq!(years["theory"]["unavailability"].as_f64(), Some(exact));
+    let [low, high] = [0, 1].map(|end| years["unavailability_95"][end].as_f64().unwrap());
+    // Twice as wide: a fixed seed, but no lucky one.
+    let middle = f64::midpoint(low, high);
+    assert!((middle - exact).abs() < high - low, "seed 1: {low} to {high} is far from {exact}");
+    let blame: Vec<f64> = years["of_downtime"].as_array().unwrap().iter().filter_map(Value::as_f64).collect();
+    assert_eq!(blame.len(), 5, "the whole, the web with its two nodes, the database");
+    assert!(blame[4] > 0.75, "it is the database: {blame:?}");
+    let said = prints(&["years", diagram, "--years", "20000"]);
+    assert!(said.starts_with("diagram of 5 blocks: 20000 years, seed 1\n") && said.contains("(blocks, by the solver)"));
+    assert!(refuses(&["years", diagram, "--shard", "1/2"]).contains("--shard: "));
+}
+
+/// Starts a job that would take hours, presses Ctrl-C, and gives what it has printed.
+#[cfg(unix)]
+fn stopped(arguments: &[&str]) -> (String, String) {
+    // On a busy machine it takes a while until there is something to stop.
+    for patience_s in [1, 4, 16, 60] {
+        let mut job = Command::new(env!("CARGO_BIN_EXE_halab"));
+        let job = job.args(arguments).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("halab runs");
+        std::thread::sleep(std::time::Duration::from_secs(patience_s));
+        let pressed = Command::new("kill").args(["-INT", &job.id().to_string()]).status();
+        assert!(pressed.is_ok_and(|status| status.success()), "it still runs");
+        let output = job.wait_with_output().expect("it ends");
+        if output.status.code() == Some(130) && !output.stdout.is_empty() {
+            let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
+            return (text(output.stdout), text(output.stderr));
+        }
+    }
+    panic!("halab {arguments:?} never had anything to show");
+}
+
+/// What it prints then is what a shorter job prints, byte for byte.
+#[cfg(unix)]
+#[test]
+fn a_long_job_that_is_stopped_keeps_what_it_has() {
+    let (run, said) = stopped(&["run", "crash", "--until", "1000h", "--json"]);
+    assert!(said.starts_with("halab: stopped after ") && said.ends_with(" of 1000 h\n"), "{said}");
+    let until = serde_json::from_str::<Value>(&run).expect("JSON")["until_us"].to_string() + "us";
+    assert_eq!(run, prints(&["run", "crash", "--until", &until, "--json"]));
+
+    let pair = r#"{"family": "failover", "params": {"model": "pair-failover",
+        "mttf_hours": 1000, "mttr_hours": 10, "failover_mean_seconds": 30, "crews": 2}}"#;
+    let pair = file("stopped-pair.json", pair);
+    let pair = pair.to_str().unwrap();
+    let (report, said) = stopped(&["years", pair, "--years", "1e9"]);
+    assert!(said.contains(" of 1,000,000,000 years"), "{said}");
+    let years = report.split_once(": ").and_then(|(_, rest)| rest.split_once(" years")).expect("how many").0;
+    assert_eq!(report, prints(&["years", pair, "--years", years]));
+}
+
+/// `halab serve` at work, with its address, such as `127.0.0.1:8080`.
+fn serving(arguments: &[&str]) -> (std::process::Child, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_halab"));
+    let mut child = command.arg("serve").args(arguments).arg("--no-open").stdout(Stdio::piped()).spawn().unwrap();
+    let mut line = String::new();
+    BufReader::new(child.stdout.take().unwrap()).read_line(&mut line).unwrap();
+    let address = line.split("http://").nth(1).and_then(|rest| rest.split('/').next());
+    (child, address.unwrap_or_else(|| panic!("no address: {line}")).to_owned())
+}
+
+#[test]
+fn serve_hands_out_the_page_until_ctrl_c_and_says_if_the_port_is_taken() {
+    let index = file("index.html", "<h1>The lab</h1>");
+    let page = index.parent().unwrap().to_str().unwrap();
+    let (mut child, address) = serving(&[page, "--port", "0"]);
+    let mut stream = TcpStream::connect(&address).unwrap();
+    stream.write_all(b"GET / HTTP/1.1\r\n\r\n").unwrap();
+    stream.shutdown(std::net::Shutdown::Write).unwrap();
+    let mut answer = String::new();
+    stream.read_to_string(&mut answer).unwrap();
+    assert!(answer.starts_with("HTTP/1.1 200 OK") && answer.ends_with("<h1>The lab</h1>"), "{answer}");
+
+    let port = address.rsplit(':').next().unwrap();
+    let taken = refuses(&["serve", page, "--port", port, "--no-open"]);
+    assert_eq!(
+        taken,
+        format!("halab: Port {port} is taken: name another one with --port, or leave it out for a free one.\n")
+    );
+
+    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
+    assert!(child.wait().unwrap().success(), "Ctrl-C is how it ends");
+}
+
+#[test]
+fn serve_says_what_is_missing() {
+    // Tests run in a checkout, where there is no page inside.
+    let reason = refuses(&["serve", "--no-open"]);
+    assert!(reason.lines().count() == 1 && reason.contains("./dev serve"), "{reason}");
+    assert!(refuses(&["serve", "src", "--no-open"]).contains("src is no built page: it has no index.html."));
+    assert!(refuses(&["serve", "--port", "70000"]).contains("found '70000'; expected a whole number from 0 to 65535."));
+}
+
+#[test]
+fn two_scenarios_are_compared_in_the_same_worlds() {
+    let sync = "system.master_standby.replication.mode=sync";
+    let compared = json(&["compare", "async-loss", "--set", sync, "--runs", "8", "--json"]);
+    assert_eq!(compared["b"], format!("async-loss {sync}"));
+    assert_eq!(
+        (&compared["first_difference"]["a"], &compared["first_difference"]["b"]),
+        (&Value::Null, &"outage_begins".into())
+    );
+    let worlds = compared["worlds"].as_array().unwrap();
+    assert_eq!(worlds.len(), 8);
+    assert!(worlds.iter().all(|world| world["b"]["lost_writes"] == 0 && world["a"]["response_us"]["p99"].is_u64()));
+    let took = |name: &str| compared["summary"][name]["b"]["p50"].as_u64().expect(name);
+    assert!(took("read_median_us") < took("write_median_us"), "only a write waits for the standbys");
+    assert!(took("read_median_us") < took("read_p99_us") && took("write_p99_us") == took("response_p99_us"));
+    let lost = &compared["summary"]["lost_writes"];
+    assert!(
+        lost["a"]["p50"].as_u64() > Some(0) && lost["b"]["max"] == 0 && lost["b_less"].as_u64() > Some(4),
+        "{lost}"
+    );
+    assert!(prints(&["compare", "crash", "async-loss", "--runs", "3"]).contains("first difference at "));
+    assert!(refuses(&["compare", "crash"]).contains("--set"));
+}
+
+#[test]
+fn a_class_hands_in_solutions_and_each_is_judged() {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("class");
+    std::fs::create_dir_all(&folder).unwrap();
+    let door = |proxies: u64| format!(r#"{{ "version": 1, "router": {{ "proxy": {{ "proxies": {proxies} }} }} }}"#);
+    for (name, text) in [("ada", &*door(2)), ("bob", &door(1)), ("eve", "I forgot")] {
+        std::fs::write(folder.join(name).with_extension("json"), text).unwrap();
+    }
+    assert!(prints(&["judge"]).contains(" 3  One door"), "it lists the challenges");
+    let output = halab(&["judge", "3", folder.to_str().unwrap(), "--runs", "4", "--json"]);
+    assert_eq!(output.status.code(), Some(1), "somebody has not solved it");
+    let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+    let of = |at: usize| &report["solutions"][at];
+    assert_eq!([0, 1, 2].map(|at| of(at)["solved"] == true), [true, false, false], "{report}");
+    assert_eq!(of(1)["failed"], 4);
+    let link = of(1)["worst"].as_str().unwrap();
+    assert!(prints(&["check", link]).contains("One door"), "the worst world can be looked at");
+    assert!(of(2)["why"].as_str().unwrap().contains("eve.json"));
+    assert!(refuses(&["judge", "99", "crash"]).contains("no challenge 99"));
+}

@@ -1,0 +1,21 @@
+//! Tests of the `halab` command line: the built program, run with real arguments and files.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod advise;
+mod commands;
+mod evaluate;
+mod figures;
+mod lessons;
+mod links;
+mod load_balancers;
+mod overrides;
+mod years;
+
+use std::path::Path;
+
+/// A file of this test, by its path; `name` has to be unique.
+fn file(name: &str, content: &str) -> String {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    std::fs::write(&path, content).expect("a file for the test");
+    path.to_str().expect("a readable name").to_owned()
+}

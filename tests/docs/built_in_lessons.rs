@@ -1,0 +1,71 @@
+//! The lessons that come with the lab: whatever they say in one language they say in the other, and what they claim is so.
+
+use std::path::Path;
+
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::scenario::time_text;
+use ha_lab_text::Lang;
+use ha_lab_text::lesson::{claimed, found};
+use serde_json::Value;
+
+const FOLDER: &str = "assets/lessons";
+
+/// Every lesson of the folder, by its path.
+fn lessons() -> Vec<(String, String)> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(FOLDER);
+    let mut lessons: Vec<_> = std::fs::read_dir(folder)
+        .expect("the folder of the lessons")
+        .map(|entry| {
+            let file = entry.expect("a file").path();
+            let name = file.file_name().and_then(|name| name.to_str()).expect("a readable name");
+            (format!("{FOLDER}/{name}"), std::fs::read_to_string(&file).expect("a text"))
+        })
+        .collect();
+    lessons.sort();
+    assert!(!lessons.is_empty(), "{FOLDER} is empty");
+    lessons
+}
+
+#[test]
+fn every_claim_of_a_ready_lesson_holds() {
+    let mut wrong = Vec::new();
+    for (path, text) in lessons() {
+        let lesson = Lesson::parse(&text).unwrap_or_else(|problems| panic!("{path}:\n{problems}"));
+        for (number, step) in (1..).zip(&lesson.steps) {
+            let played = step.play(|| false).expect("nobody stops it");
+            let fails: Vec<_> = played.verdicts.iter().filter(|verdict| !verdict.holds).collect();
+            for verdict in &fails {
+                let (claimed, found) = (claimed(Lang::En, &verdict.fact), found(Lang::En, verdict));
+                wrong.push(format!("{path}, step {number}: {claimed}; found: {found}"));
+            }
+            if !fails.is_empty() {
+                let (link, until) = (step.moment.to_link(), time_text(played.at.us()));
+                wrong.push(format!("  replay it: halab run {link} --until {until}"));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn ready_lessons_speak_both_languages() {
+    for (path, text) in lessons() {
+        let lesson: Value = serde_json::from_str(&text).expect("JSON");
+        let mut rest = vec![(path, &lesson)];
+        while let Some((place, value)) = rest.pop() {
+            if value.get("en").or(value.get("zh")).is_some() {
+                let says = |lang: &str| value[lang].as_str().is_some_and(|text| !text.trim().is_empty());
+                assert!(says("en") && says("zh"), "{place}: one of the languages is missing: {value}");
+            }
+            match value {
+                Value::Object(fields) => {
+                    rest.extend(fields.iter().map(|(name, value)| (format!("{place}: {name}"), value)));
+                }
+                Value::Array(items) => {
+                    rest.extend((1..).zip(items).map(|(number, value)| (format!("{place} {number}"), value)));
+                }
+                _ => {}
+            }
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! The programs of the chapter on code: `node` and `python3` run them in the operator's place. Both decide alike at
+//! every look, and the run ends as the text says.
+
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Child, ChildStdout, Command, Stdio};
+
+use ha_lab_engine::lesson::Step;
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{parse, preset};
+use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::inspect::{current_master, short_name};
+use ha_lab_systems::measure::Figures;
+use ha_lab_view::lesson::program::{Answer, EVERY_US, in_python, of, report, script};
+use ha_lab_view::lesson::{Line, lines};
+use serde_json::json;
+
+const END_US: u64 = 24_000_000;
+
+/// What a Web Worker gives the page's script.
+const AS_A_WORKER: &str = "
+globalThis.postMessage = console.log;
+require('readline').createInterface({ input: process.stdin }).on('line', (data) => onmessage({ data }));
+";
+const AROUND_PYTHON: &str = "
+import json, sys
+for line in sys.stdin:
+    wishes = {'promote': [], 'kill': [], 'stop': []}
+    promote, kill, stop = (nodes.append for nodes in wishes.values())
+    look(**json.loads(line))
+    print(json.dumps(wishes), flush=True)
+";
+
+/// A program that answers each line with a line.
+struct Running(Child, BufReader<ChildStdout>);
+
+impl Running {
+    fn start(command: &str, flag: &str, code: &str) -> Self {
+        let child = Command::new(command).args([flag, code]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+        let mut child = child.unwrap_or_else(|error| panic!("this test needs {command}: {error}"));
+        let answers = BufReader::new(child.stdout.take().unwrap());
+        Self(child, answers)
+    }
+
+    fn look(&mut self, report: &str) -> Answer {
+        writeln!(self.0.stdin.as_mut().unwrap(), "{report}").unwrap();
+        let mut line = String::new();
+        self.1.read_line(&mut line).unwrap();
+        serde_json::from_str(&line).unwrap_or_else(|_| panic!("no answer to {report}"))
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        // Waiting closes its input, which ends it.
+        let _ = self.0.wait();
+    }
+}
+
+/// Who is master in the end, and the figures.
+fn run(step: &Step) -> (String, Figures) {
+    let code = |text| lines(text).into_iter().filter(|line| matches!(line, Line::Code(_))).collect::<Vec<_>>();
+    assert_eq!(code(&step.text.en), code(&step.text.zh));
+    let mut javascript = Running::start("node", "-e", &(script(&of(step).unwrap()) + AS_A_WORKER));
+    let mut python = Running::start("python3", "-c", &(in_python(step).expect("Python beside it") + AROUND_PYTHON));
+    let mut decide = |report: &str| {
+        let answer = javascript.look(report);
+        assert_eq!(answer, python.look(report), "{report}\n{}", step.text.en);
+        answer
+    };
+    let (mut player, from) = step.moment.session.clone().resume();
+    for us in (from.us()..=END_US).step_by(EVERY_US as usize) {
+        player.play(SimTime::from_us(us), || false);
+        for action in decide(&report(&player)).actions(&player) {
+            player.act(action).unwrap();
+        }
+    }
+    // Silences that this run does not come to.
+    for seconds in (0..=12).map(|halves| f64::from(halves) / 2.0) {
+        for silence in [json!({ "B": seconds, "C": 9 }), json!({ "B": 9, "C": seconds }), json!({ "B": seconds })] {
+            decide(&json!({ "silence": silence, "now": 30 }).to_string());
+        }
+    }
+    let master = current_master(player.world()).expect("somebody is master");
+    (short_name(player.world().config().layout.part(master)), player.ledger().figures(player.now()))
+}
+
+#[test]
+fn each_program_does_what_the_text_says_in_javascript_and_in_python() {
+    let mut steps = super::chapter("5-code").steps;
+    steps.retain(|step| of(step).is_some());
+    let runs: Vec<_> = steps.iter().map(run).collect();
+    let [hasty, patient, misled, asking, killed, stopped] = &runs[..] else { panic!("{} programs", runs.len()) };
+    assert_eq!([hasty, patient, misled, asking, killed].map(|run| run.0.as_str()), ["B", "B", "B", "A", "B"]);
+    assert!(misled.1.writes.lost > 0 && misled.1.split_brains == 1, "a broken cable: {misled:?}");
+    assert_eq!((asking.1.writes.lost, asking.1.outages), (0, 0));
+
+    let mut article = Player::new(parse(preset("cluster-article").unwrap().json).unwrap());
+    article.seek(SimTime::from_us(END_US));
+    assert_eq!(killed.1.downtime_us, article.ledger().figures(article.now()).downtime_us);
+    assert!(stopped.0 != "A" && stopped.1.downtime_us < killed.1.downtime_us / 2, "{stopped:?}");
+}

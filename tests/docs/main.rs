@@ -1,0 +1,6 @@
+//! Checks the claims of the README, the course and the built-in lessons by running them.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod built_in_lessons;
+mod course;
+mod real_systems;

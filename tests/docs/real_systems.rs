@@ -1,0 +1,285 @@
+//! Compares failover times in the lab with those of real systems, and checks what the README says about them.
+//!
+//! Each file in `tests/measured` holds the write outages of a real system, and the `halab` arguments that simulate the same
+//! experiment. A comparison is *fitted* if a parameter of the simulation was taken from those very runs, and *predicted* if none
+//! was. `docs/fidelity.md` describes the measurements.
+
+use std::fs;
+use std::path::Path;
+
+use ha_lab_test_support::{cli, sampling};
+use serde::Deserialize;
+use serde_json::Value;
+
+/// Simulated failovers for each file.
+const RUNS: u64 = 400;
+
+/// The README's bound on the error of a predicted median, in per cent.
+const PREDICTED_WITHIN: f64 = 7.0;
+/// The README's bound on the error of a fitted median, in per cent.
+const FITTED_WITHIN: f64 = 3.0;
+/// The README's error of the ZooKeeper preset on a machine that it was not fitted to, in per cent.
+const ZOOKEEPER_SHORT_BY: f64 = 14.0;
+
+/// The measurements of one real system with one set of flags.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Measured {
+    system: String,
+    version: String,
+    /// What differed from the system's defaults, or from a plain `kill -9`.
+    flags: String,
+    #[expect(dead_code, reason = "documents the measurement")]
+    hardware: String,
+    /// Arguments of `halab` that take nothing from these runs.
+    predicted: Option<Vec<String>>,
+    /// Arguments of `halab` with parameters that come from these runs.
+    fitted: Option<Vec<String>>,
+    /// From the fault to the first write that succeeded.
+    outages_ms: Vec<f64>,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Kind {
+    Predicted,
+    Fitted,
+}
+
+#[derive(Debug)]
+struct Sample(Vec<f64>);
+
+impl Sample {
+    fn of(mut times: Vec<f64>) -> Self {
+        times.sort_unstable_by(f64::total_cmp);
+        Self(times)
+    }
+
+    fn quantile(&self, percent: usize) -> f64 {
+        self.0[(self.0.len() * percent).div_ceil(100).max(1) - 1]
+    }
+
+    /// How many were over after this long.
+    fn over_by(&self, time: f64) -> usize {
+        self.0.partition_point(|one| *one <= time)
+    }
+
+    /// In whole numbers, so that no rounding decides at the limit.
+    fn distance(&self, other: &Self) -> f64 {
+        let (ours, theirs) = (self.0.len(), other.0.len());
+        let apart = |time: &f64| (self.over_by(*time) * theirs).abs_diff(other.over_by(*time) * ours);
+        self.0.iter().chain(&other.0).map(apart).max().expect("a failover") as f64 / (ours * theirs) as f64
+    }
+}
+
+/// Runs `halab failover` or `halab study`, and returns each run's outage in milliseconds.
+fn simulate(arguments: &[&str]) -> Sample {
+    let printed: Value = serde_json::from_str(&cli::prints(&[arguments, &["--json"]].concat())).expect("JSON");
+    let us = |time: &Value| time.as_f64().expect("the service comes back");
+    let outage_ms = |run: &Value| match run["outages_us"].as_array() {
+        // A study splits an outage in two if a write that was in flight still succeeds.
+        Some(outages) => outages.iter().map(us).sum::<f64>() / 1_000.0,
+        None => us(&run["outage_us"]) / 1_000.0,
+    };
+    Sample::of(printed["runs"].as_array().expect("a list of runs").iter().map(outage_ms).collect())
+}
+
+/// One file beside its simulation.
+struct Row {
+    real: Sample,
+    lab: Sample,
+    command: String,
+}
+
+fn error_percent(lab: f64, real: f64) -> f64 {
+    100.0 * (lab / real - 1.0)
+}
+
+impl Row {
+    fn median_error_percent(&self) -> f64 {
+        error_percent(self.lab.quantile(50), self.real.quantile(50))
+    }
+
+    #[track_caller]
+    fn assert_median_within(&self, percent: f64) {
+        let error = self.median_error_percent();
+        assert!(error.abs() <= percent, "the median is off by {error:+.1} %; to repeat: {}", self.command);
+    }
+
+    /// The limit is 0.15 for 200 measurements, where chance alone gives up to 0.1. Chance grows as samples shrink.
+    #[track_caller]
+    fn assert_same_distribution(&self) {
+        let limit = 0.15 * (200.0 / self.real.0.len().min(200) as f64).sqrt();
+        let distance = self.real.distance(&self.lab);
+        assert!(distance <= limit, "the Kolmogorov-Smirnov distance is {distance:.3}; to repeat: {}", self.command);
+    }
+}
+
+/// Simulates every file whose name has this prefix, and prints the rows of `docs/fidelity.md`.
+fn compare(prefix: &str, kind: Kind) -> Vec<Row> {
+    compare_with_seeds(prefix, kind, |_| 1)
+}
+
+/// The same, with a first seed for each file.
+fn compare_with_seeds(prefix: &str, kind: Kind, first_seed: fn(u64) -> u64) -> Vec<Row> {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/measured");
+    let mut files: Vec<_> = fs::read_dir(folder).expect("a folder").map(|file| file.expect("a file").path()).collect();
+    files.retain(|file| file.file_name().is_some_and(|name| name.to_string_lossy().starts_with(prefix)));
+    files.sort();
+    assert!(!files.is_empty(), "no measurements begin with {prefix}");
+    let mut rows = Vec::new();
+    for (index, file) in (0..).zip(files) {
+        let text = fs::read_to_string(&file).expect("a readable file");
+        let Measured { system, version, flags, predicted, fitted, outages_ms, .. } =
+            serde_json::from_str(&text).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
+        let arguments = match kind {
+            Kind::Predicted => predicted,
+            Kind::Fitted => fitted,
+        };
+        let arguments = arguments.unwrap_or_else(|| panic!("{} has no {kind:?} arguments", file.display()));
+        let (runs, seed) = (sampling::times(RUNS).to_string(), first_seed(index).to_string());
+        let arguments: Vec<_> =
+            arguments.iter().map(String::as_str).chain(["--runs", &runs, "--seed", &seed]).collect();
+        let row = Row {
+            real: Sample::of(outages_ms),
+            lab: simulate(&arguments),
+            command: format!("halab {}", arguments.join(" ")),
+        };
+        let cell = |sample: &Sample| [10, 50, 90].map(|percent| format!("{:.0}", sample.quantile(percent))).join(" / ");
+        println!(
+            "{kind:?}: | {system} {version} | {flags} | {} | {} | {} | {:+.1} % | {:.2} |",
+            row.real.0.len(),
+            cell(&row.real),
+            cell(&row.lab),
+            row.median_error_percent(),
+            row.real.distance(&row.lab),
+        );
+        rows.push(row);
+    }
+    rows
+}
+
+fn assert_predicted(prefix: &str) {
+    for row in compare(prefix, Kind::Predicted) {
+        row.assert_median_within(PREDICTED_WITHIN);
+        row.assert_same_distribution();
+    }
+}
+
+/// Merges the rows into one.
+fn pooled(rows: Vec<Row>) -> Row {
+    let command = rows.iter().map(|row| row.command.as_str()).collect::<Vec<_>>().join("; ");
+    let (real, lab): (Vec<_>, Vec<_>) = rows.into_iter().map(|row| (row.real.0, row.lab.0)).unzip();
+    let row = Row { real: Sample::of(real.concat()), lab: Sample::of(lab.concat()), command };
+    println!("pooled: {:+.1} %, {:.2}", row.median_error_percent(), row.real.distance(&row.lab));
+    row
+}
+
+#[test]
+fn etcd_3_4_is_predicted() {
+    assert_predicted("etcd-");
+}
+
+#[test]
+fn etcd_3_5_is_predicted() {
+    assert_predicted("etcd35-");
+}
+
+#[test]
+fn a_killed_redis_master_is_predicted() {
+    assert_predicted("redis-");
+}
+
+#[test]
+fn a_frozen_redis_master_is_predicted() {
+    assert_predicted("frozen-redis-");
+}
+
+#[test]
+fn patroni_is_predicted() {
+    assert_predicted("patroni-kill-both");
+}
+
+/// The preset's restart time of PostgreSQL comes from these runs.
+#[test]
+fn patronis_restart_in_place_is_fitted() {
+    for row in compare("patroni-kill-postgres", Kind::Fitted) {
+        row.assert_median_within(PREDICTED_WITHIN);
+        row.assert_same_distribution();
+    }
+}
+
+#[test]
+fn keepalived_is_predicted() {
+    assert_predicted("keepalived-silent");
+    // The real runs are all within 30 ms, so the lab's disk and network alone move the whole distribution.
+    for row in compare("keepalived-stop", Kind::Predicted) {
+        row.assert_median_within(PREDICTED_WITHIN);
+    }
+}
+
+/// Consul 1.7.3 has no pre-vote. Three servers with `raft_multiplier` 1 were killed 50 times; only quantiles were kept.
+#[test]
+fn consul_is_predicted() {
+    let runs = sampling::times(RUNS).to_string();
+    let no_pre_vote = "system.cluster.manager.etcd.pre_vote=false";
+    let lab = simulate(&[
+        "failover",
+        "leader-crash",
+        "--timings",
+        "hashicorp-raft",
+        "--set",
+        no_pre_vote,
+        "--runs",
+        &runs,
+        "--seed",
+        "1",
+    ]);
+    // The tails of 50 measurements are less certain than their median.
+    for (percent, real_ms, within) in [(10, 2_260.0, 10.0), (50, 2_910.0, PREDICTED_WITHIN), (90, 3_460.0, 10.0)] {
+        let error = error_percent(lab.quantile(percent), real_ms);
+        println!("Consul p{percent}: {real_ms} measured, {:.0} simulated, {error:+.1} %", lab.quantile(percent));
+        assert!(error.abs() <= within, "p{percent} is off by {error:+.1} %");
+    }
+}
+
+/// The preset has the JVM times of another machine.
+#[test]
+fn zookeeper_is_predicted_too_short() {
+    let error = pooled(compare("zookeeper-", Kind::Predicted)).median_error_percent();
+    assert!((error + ZOOKEEPER_SHORT_BY).abs() < 1.0, "the median is off by {error:+.1} %: correct the README");
+}
+
+/// The simulation is given the mean time of six steps, from the logs of the same runs.
+#[test]
+fn zookeeper_can_be_fitted() {
+    for row in compare("zookeeper-", Kind::Fitted) {
+        row.assert_median_within(FITTED_WITHIN);
+        row.assert_same_distribution();
+    }
+}
+
+/// The preset's JVM times come from these runs. The machine's speed drifted between the settings, so only their pooled
+/// distribution is compared.
+#[test]
+fn the_zookeeper_preset_is_fitted() {
+    let rows = compare_with_seeds("preset-zookeeper-", Kind::Fitted, |index| 1 + index * sampling::times(RUNS));
+    for row in &rows {
+        row.assert_median_within(FITTED_WITHIN);
+    }
+    pooled(rows).assert_same_distribution();
+}
+
+#[test]
+fn the_readmes_claim_what_these_tests_check() {
+    let (en, zh) = (include_str!("../../README.md"), include_str!("../../README.zh-CN.md"));
+    for (readme, claim) in [
+        (en, format!("within {PREDICTED_WITHIN} % of real etcd, Consul, Redis Sentinel, Patroni and keepalived")),
+        (en, format!("ZooKeeper preset is {ZOOKEEPER_SHORT_BY} % too short")),
+        (en, format!("ZooKeeper is within {FITTED_WITHIN} %")),
+        (zh, format!("etcd、Consul、Redis Sentinel、Patroni 和 keepalived 相差不超过 {PREDICTED_WITHIN}%")),
+        (zh, format!("ZooKeeper 预设偏短 {ZOOKEEPER_SHORT_BY}%")),
+        (zh, format!("ZooKeeper 相差不超过 {FITTED_WITHIN}%")),
+    ] {
+        assert!(readme.contains(&claim), "the README doesn't say: {claim}");
+    }
+}
