@@ -5,7 +5,6 @@ use std::borrow::Cow;
 use ha_lab_engine::scenario::{Scenario, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::cluster::Protocol;
-use ha_lab_systems::ha::config::{Durability, ReplicationMode};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Layout, Part};
 
@@ -102,11 +101,8 @@ impl Names {
         let dialect = ensemble.filter(|_| !shape.is_managed()).unwrap_or(Dialect::Pair);
         let manager = ensemble.filter(|_| shape.is_managed()).map(|dialect| (dialect, config.layout.members.len()));
         let sessions = manager.is_some_and(|(dialect, _)| dialect == Dialect::Zab);
-        let nodes = &config.nodes;
         let decides_alone = shape.decider == Decider::Standby;
-        let alone_is_recorded = nodes.replication.mode == ReplicationMode::Sync
-            && nodes.replication.durability == Durability::Synced
-            && !decides_alone;
+        let alone_is_recorded = config.keeps_degraded_writes();
         let shards = config.shards();
         Self { alone_is_recorded, decides_alone, dialect, sessions, shards, manager, ..Self::new(&config.layout) }
     }

@@ -1,7 +1,7 @@
 //! Finds where the oldest pending write is blocked.
 
 use ha_lab_sim::{MachineId, Micros, Status, World};
-use ha_lab_systems::ha::config::{Durability, Fallback, ReplicationMode};
+use ha_lab_systems::ha::config::Durability;
 use ha_lab_systems::ha::master_standby::{DataNode, Master, Trouble};
 use ha_lab_systems::ha::message::{OpKind, RequestId, Timer};
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
@@ -181,25 +181,16 @@ fn in_master(world: &World<Ha>, machine: MachineId, node: &DataNode, master: &Ma
         let missing = vec![(storage, lack(world, machine, storage))];
         return Hold::Copies { master: machine, have: 0, needed: 1, missing };
     }
-    let others = || (0..data.len()).filter(|other| data[*other] != machine);
-    let waited_for: Vec<usize> = match replication.mode {
-        ReplicationMode::SemiSync { .. } if !master.degraded => {
-            others().filter(|other| world.config().is_candidate(*other)).collect()
-        }
-        ReplicationMode::Sync => {
-            let members = master.in_sync.members | master.proposed.map_or(0, |(set, _)| set.members) | master.joining;
-            let members: Vec<usize> = others().filter(|other| members >> other & 1 == 1).collect();
-            // In strict mode, an owner with no in-sync replicas waits for any replica to return.
-            if members.is_empty() && replication.fallback == Fallback::Strict { others().collect() } else { members }
-        }
-        _ => Vec::new(),
-    };
+    let confirmations = node.confirmations(master);
+    let mut waited_for: Vec<usize> = confirmations.standbys().collect();
+    let mut needed = usize::from(confirmations.needed);
+    if confirmations.is_blocked && waited_for.is_empty() {
+        // The master is alone in the in-sync set, and waits for any standby to return.
+        waited_for = (0..data.len()).filter(|other| data[*other] != machine).collect();
+        needed = waited_for.len();
+    }
     let has = |other: &usize| master.peers[*other].has >= index;
     let have = waited_for.iter().filter(|other| has(other)).count();
-    let needed = match replication.mode {
-        ReplicationMode::SemiSync { standbys } => usize::from(standbys),
-        _ => waited_for.len(),
-    };
     if have >= needed || waited_for.is_empty() {
         let is_slow = replication.durability == Durability::Synced && node.synced_index() < index;
         return if is_slow { Hold::Disk { master: machine } } else { Hold::OnItsWay { to: machine } };

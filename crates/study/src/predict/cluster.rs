@@ -5,14 +5,14 @@
 //! manager that is away for longer than that takes everything down. So it stands in series with the outages that last so long.
 
 use ha_lab_engine::scenario::{
-    Claim, Class, Cluster, Fallback, Manager, ManagerLease, MasterStandby, Replication, ReplicationMode, Scenario,
-    Workers,
+    Claim, Class, Cluster, Manager, ManagerLease, MasterStandby, Replication, Scenario, Workers,
 };
+use ha_lab_systems::ha::WriteQuorum;
 use ha_lab_systems::ha::cluster::registry;
 use ha_lab_theory::models::Succession;
 
 use super::election::{Election, election, quorum};
-use super::failover::{Times, arrive, silence, way_us, write};
+use super::failover::{Times, arrive, silence, stall, way_us, write};
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
 use super::words::Words;
 use super::{HOUR_US, InSeries, Model, Rates, Series, System, agrees_in_sync, long_run};
@@ -110,23 +110,12 @@ impl Managed<'_> {
         let again = steps([registers, decide, promote, redirect, resume]);
         let unseen_us = times.unseen_us(way_us(scenario, &times, 2.0 * node));
         let measured = |us: f64| System::measured(us, unseen_us);
-        let waits =
-            |after_us: u64| (after_us as f64 + 2.0 * client > times.timeout_us).then_some(after_us as f64 / 1e6);
-        let (write, stall) = match (self.replication.mode, self.replication.fallback) {
-            (ReplicationMode::Async | ReplicationMode::SharedStorage, _) => (1, None),
-            (ReplicationMode::SemiSync { standbys }, Fallback::Strict) => (1 + u32::from(standbys), None),
-            (ReplicationMode::SemiSync { standbys }, Fallback::Degrade { after_us }) => {
-                (1, waits(after_us).map(|s| (self.nodes.min(1 + u32::from(standbys)), s)))
-            }
-            (ReplicationMode::Sync, Fallback::Degrade { after_us }) => (1, waits(after_us).map(|s| (self.nodes, s))),
-            (ReplicationMode::Sync, Fallback::Strict) => {
-                // The master drops a silent standby from the in-sync set itself, usually long before its lease expires.
-                let (limit_us, _) = silence(scenario, &scenario.config(scenario.seed).nodes.detection, &times);
-                (2.min(self.nodes), waits(ttl_us.min(limit_us as u64)).map(|s| (self.nodes, s)))
-            }
-        };
+        let write_quorum = WriteQuorum::new(*self.replication, self.nodes.saturating_sub(1) as u8);
+        // The master drops a silent standby from the in-sync set itself, usually long before its lease expires.
+        let (limit_us, _) = silence(scenario, &scenario.config(scenario.seed).nodes.detection, &times);
+        let stall = stall(write_quorum, ttl_us.min(limit_us as u64) as f64, &times);
         let one = Succession {
-            write: write.min(self.nodes),
+            write: write_quorum.min_nodes().into(),
             in_sync: agrees_in_sync(scenario),
             takeover_seconds: measured(sum_us(&failover)),
             again_seconds: measured(sum_us(&again)),

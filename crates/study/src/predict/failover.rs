@@ -5,12 +5,12 @@
 //! master's connections are gone, so a new master has none with anybody.
 
 use ha_lab_engine::scenario::{
-    Class, Decision, Detection, Dns, Durability, Fallback, Jvm, MasterStandby, Proxy, ReplicationMode, Router,
-    Scenario, SilenceLimit, SingleNode,
+    Class, Decision, Detection, Dns, Durability, Jvm, MasterStandby, Proxy, ReplicationMode, Router, Scenario,
+    SilenceLimit, SingleNode,
 };
 use ha_lab_sim::{LocalTime, Micros};
-use ha_lab_systems::ha::Detector;
 use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{Detector, ReplicationTimeout, WriteQuorum};
 use ha_lab_theory::models::Succession;
 
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
@@ -267,37 +267,31 @@ fn promote(pair: &MasterStandby, times: &Times) -> Vec<Part> {
     parts
 }
 
-/// How many standbys a write waits for while all are well.
-fn needed(pair: &MasterStandby) -> u32 {
-    match pair.replication.mode {
-        ReplicationMode::Async | ReplicationMode::SharedStorage => 0,
-        ReplicationMode::SemiSync { standbys } => u32::from(standbys.min(pair.standbys)),
-        ReplicationMode::Sync => u32::from(pair.standbys),
+fn write_quorum(pair: &MasterStandby) -> WriteQuorum {
+    WriteQuorum::new(pair.replication, pair.standbys)
+}
+
+/// Returns the replication timeout, given the failure detector's timeout.
+fn timeout_us(timeout: ReplicationTimeout, detector_us: f64) -> f64 {
+    match timeout {
+        ReplicationTimeout::After(after_us) => after_us as f64,
+        ReplicationTimeout::Detector => detector_us,
     }
 }
 
-/// How long replication takes: to the standbys and back, with a sync where it counts.
+/// Returns the time that replication adds to a write: a round trip to the standbys or to the shared storage.
 fn replication_us(pair: &MasterStandby, times: &Times) -> f64 {
-    match pair.replication.mode {
-        ReplicationMode::Async => 0.0,
-        ReplicationMode::SharedStorage => 2.0 * times.node_us,
-        _ if needed(pair) == 0 => 0.0,
-        _ => 2.0 * times.node_us,
-    }
+    let waits = pair.replication.mode == ReplicationMode::SharedStorage || write_quorum(pair).standbys_awaited() > 0;
+    if waits { 2.0 * times.node_us } else { 0.0 }
 }
 
-/// How long the new master's writes wait for the one that has failed, counted from the first write: it is in the agreed set
-/// still, or one of the standbys that have to confirm.
+/// Returns how long the new master's first write waits for the failed master, which still counts toward the write quorum.
 fn given_up_us(pair: &MasterStandby, limit_us: f64) -> Option<Micros> {
-    let left = u32::from(pair.standbys).saturating_sub(1);
-    match (pair.replication.mode, pair.replication.fallback) {
-        _ if pair.fencing.stonith.is_some_and(|stonith| stonith.exclude_fenced) => None,
-        (ReplicationMode::SemiSync { .. }, Fallback::Degrade { after_us }) if needed(pair) > left => Some(after_us),
-        (ReplicationMode::Sync, Fallback::Degrade { after_us }) => Some(after_us),
-        // A set of one is not gone on with.
-        (ReplicationMode::Sync, Fallback::Strict) if left > 0 => Some(limit_us as Micros),
-        _ => None,
+    if pair.fencing.stonith.is_some_and(|stonith| stonith.exclude_fenced) {
+        return None;
     }
+    let timeout = write_quorum(pair).stall_with(pair.standbys.saturating_sub(1))?;
+    Some(timeout_us(timeout, limit_us) as Micros)
 }
 
 /// From the opening until clients have answers. `stood_us` are gone since the old master failed; `given_up_us` is how long it
@@ -326,11 +320,11 @@ pub(super) fn arrive(
         let returns = Part { term: Term::Returns, us: soon_us };
         let given_up = Part { term: Term::GivenUp { after_us }, us: after_us as f64 };
         resume.push(if soon_us < given_up.us { returns } else { given_up });
-        if pair.replication.mode == ReplicationMode::Sync && pair.decision == Decision::Majority {
+        if write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority {
             // The smaller set is on a majority's disks before anything is acknowledged by it.
             resume.extend([trips(2, node), syncs(1, times.sync_us)]);
         }
-    } else if needed(pair) > 0 {
+    } else if write_quorum(pair).standbys_awaited() > 0 {
         // A standby hears the new master, calls it, and follows; a write that comes earlier waits for that.
         let arrived = redirect.us() + Step::new(Phase::Resume, resume.iter().copied()).us();
         resume.push(Part { term: Term::Followers, us: (4.0 * node - arrived).max(0.0) });
@@ -372,9 +366,10 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
     // A standby that has come back hears the master, calls it, and has what waited: then that is acknowledged.
     let proxied = if matches!(scenario.router, Router::Proxy(_)) { times.node_us } else { 0.0 };
     let rejoin_us = follows + times.client_us + proxied;
-    let (write, stall) = replicas(pair, nodes, limit_us, &times);
+    let min_replicas = pair.min_replicas.map_or(0, |min| u32::from(min.to_write));
+    let write = u32::from(write_quorum(pair).min_nodes()).max(1 + min_replicas);
     // A majority has to record that somebody is done without.
-    let records = pair.replication.mode == ReplicationMode::Sync && pair.decision == Decision::Majority;
+    let records = write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority;
     let write = if records { write.max(choose) } else { write };
     let one = Succession {
         choose: choose.max(1),
@@ -385,7 +380,7 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
         takeover_seconds: measured(sum_us(&failover)),
         again_seconds: measured(sum_us(&again)),
         rejoin_seconds: measured(rejoin_us),
-        stall,
+        stall: stall(write_quorum(pair), limit_us, &times),
         ..rates.nodes(nodes)
     };
     let (share, outages_per_hour) = with_witness(scenario, &one);
@@ -421,24 +416,12 @@ fn with_witness(scenario: &Scenario, one: &Succession) -> (ha_lab_theory::Share,
     (mixed, mix(with.1, without.1))
 }
 
-/// How many must be up for writes, and what the loss of a standby costs.
-fn replicas(pair: &MasterStandby, nodes: u32, limit_us: f64, times: &Times) -> (u32, Option<(u32, f64)>) {
-    // Writes that wait less than the clients do are only slow.
-    let seen = |after_us: f64, below: u32| {
-        (after_us + 2.0 * times.client_us > times.timeout_us).then_some((below, after_us / 1e6))
-    };
-    let least = pair.min_replicas.map_or(1, |min| 1 + u32::from(min.to_write));
-    let (up, stall) = match (pair.replication.mode, pair.replication.fallback) {
-        (ReplicationMode::Async | ReplicationMode::SharedStorage, _) => (1, None),
-        (ReplicationMode::SemiSync { .. }, Fallback::Strict) => (1 + needed(pair), None),
-        (ReplicationMode::SemiSync { .. }, Fallback::Degrade { after_us }) => {
-            (1, seen(after_us as f64, 1 + needed(pair)))
-        }
-        // A set of one is not gone on with.
-        (ReplicationMode::Sync, Fallback::Strict) => (2.min(nodes), seen(limit_us, nodes)),
-        (ReplicationMode::Sync, Fallback::Degrade { after_us }) => (1, seen(after_us as f64, nodes)),
-    };
-    (up.max(least), stall)
+/// Returns how long writes stall when a standby fails, in seconds, and the number of nodes below which they do. `None` if the
+/// stall is shorter than the clients' timeout, so that writes are only slow.
+pub(super) fn stall(quorum: WriteQuorum, detector_us: f64, times: &Times) -> Option<(u32, f64)> {
+    let after_us = timeout_us(quorum.timeout()?, detector_us);
+    let below = 1 + u32::from(quorum.standbys_awaited());
+    (after_us + 2.0 * times.client_us > times.timeout_us).then_some((below, after_us / 1e6))
 }
 
 /// The way back when enough are up again to choose a master, after there were too few.

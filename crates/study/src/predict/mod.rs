@@ -247,7 +247,7 @@ impl Prediction {
 /// Whether only members of an agreed in-sync set may lead: who was down while others wrote waits for one of them. A standby
 /// that decides alone asks nobody.
 pub fn agrees_in_sync(scenario: &Scenario) -> bool {
-    scenario.shape().decider != Decider::Standby && scenario.config(scenario.seed).agrees_in_sync()
+    scenario.config(scenario.seed).promotes_only_in_sync()
 }
 
 /// All of them must be up, and none cares for the others.

@@ -38,6 +38,7 @@ mod system;
 mod target;
 mod voter;
 mod witness;
+mod write_quorum;
 
 pub use config::{Config, Layout, Part};
 pub use detector::Detector;
@@ -49,3 +50,4 @@ pub use shape::Shape;
 pub use system::{Ha, Node, NodeKind};
 pub use voter::{Ask, Voter};
 pub use witness::Witness;
+pub use write_quorum::{Confirmations, ReplicationTimeout, WriteQuorum};

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use ha_lab_sim::{LocalTime, MachineId, Outbox, Ticket};
 use serde::Serialize;
 
-use super::config::{Config, Decision, ReplicationMode};
+use super::config::{Config, Decision};
 use super::detector::Detector;
 use super::durable::{Durable, Write};
 use super::message::{InSync, Message, Pos, Timer};
@@ -142,11 +142,6 @@ pub struct Respondent {
 }
 
 impl Config {
-    /// Whether an agreed in-sync set is maintained, and only its members may be promoted.
-    pub fn agrees_in_sync(&self) -> bool {
-        self.nodes.replication.mode == ReplicationMode::Sync
-    }
-
     /// Whether the voters' majority decides.
     pub fn votes(&self) -> bool {
         self.nodes.decision == Decision::Majority

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::config::{
     Decision, Detection, Fencing, Lease, NodeConfig, Replication, ReplicationMode, Standby, SystemKind,
 };
 use ha_lab_systems::ha::shape::Shape;
-use ha_lab_systems::ha::{self, Layout, limits};
+use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 
 use super::super::options::Router;
 use super::super::problem::Rule;
@@ -80,7 +80,7 @@ impl System for Cluster {
             DataPath::ThroughTheLog => Redundancy { nodes: self.members, needed: self.members / 2 + 1 },
             DataPath::Workers(workers) => {
                 let nodes = workers.copies.clamp(1, workers.count.max(1));
-                Redundancy { nodes, needed: master_standby::copies(&workers.replication).min(nodes) }
+                Redundancy { nodes, needed: WriteQuorum::new(workers.replication, nodes - 1).min_nodes() }
             }
         }
     }

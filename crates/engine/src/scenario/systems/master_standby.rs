@@ -2,10 +2,10 @@
 
 use ha_lab_systems::ha::cluster::ManagerLease;
 use ha_lab_systems::ha::config::{
-    Decision, Fallback, Fencing, MasterStandby, NodeConfig, Replication, ReplicationMode, Sentinels, SystemKind,
+    Decision, Fencing, MasterStandby, NodeConfig, ReplicationMode, Sentinels, SystemKind,
 };
 use ha_lab_systems::ha::shape::{Decider, Shape};
-use ha_lab_systems::ha::{self, Layout, limits};
+use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 
 use super::super::problem::Rule;
 use super::super::rules::Checker;
@@ -89,7 +89,8 @@ impl System for MasterStandby {
     fn redundancy(&self, _: &Clients) -> Redundancy {
         let nodes = self.standbys + 1;
         let touch = self.min_replicas.map_or(1, |min| min.to_write + 1);
-        Redundancy { nodes, needed: votes(self, nodes).max(copies(&self.replication)).max(touch).min(nodes) }
+        let copies = WriteQuorum::new(self.replication, self.standbys).min_nodes();
+        Redundancy { nodes, needed: votes(self, nodes).max(copies).max(touch).min(nodes) }
     }
 
     fn theory(&self) -> Theory<'_> {
@@ -174,18 +175,6 @@ fn votes(options: &MasterStandby, nodes: u8) -> u8 {
     }
     // With an even number of data nodes, the witness supplies one vote of the majority.
     if nodes.is_multiple_of(2) { nodes / 2 } else { nodes / 2 + 1 }
-}
-
-/// Returns the number of nodes that must always have a write before it is acknowledged.
-pub(super) fn copies(replication: &Replication) -> u8 {
-    if replication.fallback != Fallback::Strict {
-        return 1;
-    }
-    match replication.mode {
-        ReplicationMode::Async | ReplicationMode::SharedStorage => 1,
-        ReplicationMode::SemiSync { standbys } => standbys + 1,
-        ReplicationMode::Sync => 2,
-    }
 }
 
 /// Returns the data nodes' configuration for these options.

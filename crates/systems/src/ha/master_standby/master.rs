@@ -13,8 +13,8 @@ use super::super::voter::Safe;
 use super::replication::{Waiting, WaitingRead};
 use super::shared::Stored;
 use super::{DataNode, State};
-use crate::ha::Detector;
 use crate::ha::config::{Decision, Fallback, ReplicationMode};
+use crate::ha::{Detector, ReplicationTimeout};
 
 /// Heartbeats between two attempts to have an in-sync set recorded.
 const PROPOSE_AGAIN_BEATS: u32 = 3;
@@ -451,8 +451,7 @@ impl DataNode {
                 let kept = kept.fold(0_u8, |set, index| set | 1 << index);
                 // In strict mode a master that is alone blocks writes anyway. Keep the others in the set: they have
                 // every acknowledged write and should stay eligible.
-                let strict = self.config.nodes.replication.fallback == Fallback::Strict;
-                let enough = !strict || kept.count_ones() > 1;
+                let enough = self.config.write_quorum().accepts_in_sync_set(kept);
                 if kept != members && enough && master.proposed.is_none_or(|(set, _)| set.members != kept) {
                     self.propose(now, kept, out);
                 } else {
@@ -465,17 +464,16 @@ impl DataNode {
 
     /// Sets the replication timeout, after which the master stops waiting for unresponsive standbys.
     pub(super) fn arm_degrade(&mut self, again: bool, out: &mut Outbox<Ha>) {
-        let patience: Micros = match (self.config.nodes.replication.mode, self.config.nodes.replication.fallback) {
-            (ReplicationMode::Async | ReplicationMode::SharedStorage, _)
-            | (ReplicationMode::SemiSync { .. }, Fallback::Strict) => return,
-            (_, Fallback::Degrade { after_us }) => after_us,
-            (ReplicationMode::Sync, Fallback::Strict) => self.silence_limit_us(),
+        let timeout_us = match self.config.write_quorum().timeout() {
+            None => return,
+            Some(ReplicationTimeout::After(after_us)) => after_us,
+            Some(ReplicationTimeout::Detector) => self.silence_limit_us(),
         };
         let State::Master(master) = &self.state else { return };
         if again && master.waiting.is_empty() {
             out.cancel_timer(Timer::Degrade);
         } else {
-            out.set_timer(Timer::Degrade, patience, patience);
+            out.set_timer(Timer::Degrade, timeout_us, timeout_us);
         }
     }
 

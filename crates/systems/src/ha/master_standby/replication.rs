@@ -7,9 +7,10 @@ use ha_lab_sim::{LocalTime, MachineId, Outbox};
 use super::super::message::{Answer, Entry, Message, Op, Pos, RequestId};
 use super::super::note::{Note, StepDown};
 use super::super::system::Ha;
-use super::{DataNode, Peer, State};
-use crate::ha::config::{Durability, Fallback, MinReplicas, ReplicationMode};
+use super::{DataNode, Master, Peer, State};
+use crate::ha::config::{Config, Decision, Durability, Fallback, MinReplicas, ReplicationMode};
 use crate::ha::limits::BATCH;
+use crate::ha::write_quorum::{Confirmations, QuorumState};
 
 /// A read that waits until the value it would return is committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -35,6 +36,23 @@ pub struct Waiting {
     pub attempt: u8,
     /// The machine to reply to.
     pub from: MachineId,
+}
+
+impl Master {
+    /// Returns the state that determines the write quorum. `me` is the master's index.
+    fn quorum_state(&self, config: &Config, me: usize) -> QuorumState {
+        let nodes = 0..self.peers.len();
+        let add = |set: u8, index: usize| set | 1 << index;
+        QuorumState {
+            standbys: nodes.clone().filter(|index| *index != me).fold(0, add),
+            candidates: nodes.filter(|index| config.is_candidate(*index)).fold(0, add),
+            in_sync: self.in_sync.members,
+            proposed: self.proposed.map_or(0, |(set, _)| set.members),
+            joining: self.joining,
+            is_degraded: self.degraded,
+            is_managed: matches!(config.nodes.decision, Decision::Manager(_)),
+        }
+    }
 }
 
 impl DataNode {
@@ -226,9 +244,9 @@ impl DataNode {
         match (replication.mode, replication.fallback) {
             (ReplicationMode::SemiSync { standbys: needed }, Fallback::Degrade { after_us }) if master.degraded => {
                 // Count the standbys that would have confirmed a write within the replication timeout.
-                let candidates = master.peers.iter().enumerate().filter(|(index, _)| self.config.is_candidate(*index));
-                let enough = candidates.filter(|(_, peer)| peer.keeps_up(after_us)).count();
-                if enough >= usize::from(needed) {
+                let state = QuorumState { is_degraded: false, ..master.quorum_state(&self.config, self.index) };
+                let normal = self.config.write_quorum().confirmations(state);
+                if normal.is_met_by(|standby| master.peers[standby].keeps_up(after_us)) {
                     master.degraded = false;
                     out.note(Note::Degraded { on: false, needed });
                 }
@@ -247,44 +265,20 @@ impl DataNode {
         }
     }
 
-    /// Advances the commit index as far as the replication mode allows, and answers the waiting clients.
+    /// Returns the confirmations that a write needs, given this node's state as master.
+    pub fn confirmations(&self, master: &Master) -> Confirmations {
+        self.config.write_quorum().confirmations(master.quorum_state(&self.config, self.index))
+    }
+
+    /// Advances the commit index as far as the write quorum allows, and answers the waiting clients.
     pub(super) fn commit(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let replication = self.config.nodes.replication;
         let State::Master(master) = &self.state else { return };
-        let own = match replication.durability {
+        let own = match self.config.nodes.replication.durability {
             _ if self.storage().is_some() => master.stored.has,
             Durability::Received => self.log.last_index(),
             Durability::Synced => self.synced,
         };
-        let upto = match replication.mode {
-            ReplicationMode::Async | ReplicationMode::SharedStorage => own,
-            ReplicationMode::SemiSync { .. } if master.degraded => own,
-            ReplicationMode::SemiSync { standbys: needed } => {
-                let mut has: Vec<u32> = (0..master.peers.len())
-                    .filter(|index| *index != self.index && self.config.is_candidate(*index))
-                    .map(|index| master.peers[index].has)
-                    .collect();
-                has.sort_unstable_by(|a, b| b.cmp(a));
-                let enough = usize::from(needed).checked_sub(1).map_or(own, |i| has.get(i).copied().unwrap_or(0));
-                own.min(enough)
-            }
-            ReplicationMode::Sync => {
-                // While a new set is being recorded, the members of both sets must have the write.
-                let members = master.in_sync.members | master.proposed.map_or(0, |(set, _)| set.members);
-                let waits_for = members | master.joining;
-                // Under a manager only the recorded set unblocks writes, since other nodes may be eligible until then
-                // (KIP-966).
-                let counted = if self.is_managed() { master.in_sync.members } else { members };
-                let alone = counted.count_ones() < 2 && replication.fallback == Fallback::Strict;
-                if alone {
-                    self.committed
-                } else {
-                    (0..master.peers.len())
-                        .filter(|index| *index != self.index && waits_for >> index & 1 == 1)
-                        .fold(own, |least, index| least.min(master.peers[index].has))
-                }
-            }
-        };
+        let upto = self.confirmations(master).commit_index(own, |standby| master.peers[standby].has);
         // Inherited entries commit only together with an entry of this epoch: a node that has that entry has all
         // earlier ones, and no log without it is newer (Ongaro §5.4.2).
         if upto <= self.committed.max(master.base) {

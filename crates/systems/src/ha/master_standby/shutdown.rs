@@ -81,23 +81,21 @@ impl DataNode {
         let (absent, is_managed) = (self.absent, self.is_managed());
         let replication = self.config.nodes.replication;
         let may_be_alone = replication.fallback != Fallback::Strict;
+        let Some(master) = self.as_master() else { return };
+        let has_quorum = self.confirmations(master).is_met_by(|standby| absent >> standby & 1 == 0);
         let State::Master(master) = &mut self.state else { return };
         match replication.mode {
             _ if absent == 0 => {}
-            ReplicationMode::SemiSync { standbys: needed } if may_be_alone && !master.degraded => {
-                let confirms = |index: &usize| *index != self.index && self.config.is_candidate(*index);
-                let left = (0..master.peers.len()).filter(confirms).filter(|index| absent >> index & 1 == 0);
-                if left.count() < usize::from(needed) {
-                    master.degraded = true;
-                    out.note(Note::Degraded { on: true, needed });
-                    self.commit(now, out);
-                }
+            ReplicationMode::SemiSync { standbys: needed } if may_be_alone && !master.degraded && !has_quorum => {
+                master.degraded = true;
+                out.note(Note::Degraded { on: true, needed });
+                self.commit(now, out);
             }
             // A manager shrinks the in-sync set itself when the lease is revoked.
             ReplicationMode::Sync if !is_managed => {
                 let members = master.proposed.map_or(master.in_sync, |(set, _)| set).members;
                 let kept = members & !absent;
-                if kept != members && (may_be_alone || kept.count_ones() > 1) {
+                if kept != members && self.config.write_quorum().accepts_in_sync_set(kept) {
                     self.propose(now, kept, out);
                 }
             }

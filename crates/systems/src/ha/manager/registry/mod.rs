@@ -57,7 +57,7 @@ pub use registrar::{News, Registrar};
 pub use ttl::ttl_us;
 
 use super::{Protocol, tree};
-use crate::ha::config::{Config, Durability, Fallback, Replication, ReplicationMode};
+use crate::ha::config::{Config, Durability, Fallback, Replication};
 use crate::ha::entry::{InSync, Pos};
 use crate::ha::limits::SHARDS;
 
@@ -262,7 +262,7 @@ impl Registry {
     /// booted.
     pub fn cold(config: &Config) -> Self {
         let Some(cluster) = config.cluster() else { return Self::default() };
-        let sync = config.nodes.replication.mode == ReplicationMode::Sync;
+        let sync = config.agrees_in_sync();
         let Replication { durability, fallback, .. } = config.nodes.replication;
         let (durable, strict) = (durability == Durability::Synced, fallback == Fallback::Strict);
         let registry = Self::of(
