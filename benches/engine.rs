@@ -1,10 +1,11 @@
-//! How fast the engine runs, native and in Chromium: `./dev bench engine`; `./dev bench years` runs the years alone, and the
-//! same pair in `SimPy` (`benches/simpy`). No test asserts these figures; they go into
-//! `docs/performance.md`.
+//! Measures the engine's speed for `docs/performance.md`. No test asserts the results.
 //!
-//! Five servers under Raft, and one master with four standbys: one-way 0.5 to 5 ms, 1 ms disk sync, heartbeat 50 ms,
-//! 5 writes a second, trace hash and ledger on; without a probe, and with one canary write and read every 50 ms. Then:
-//! years of a pair at component level; going anywhere in a session of an hour, and of a hundred.
+//! `./dev bench engine` runs this natively and in Chromium. `./dev bench years` runs only the component-level
+//! simulation, and compares it with `SimPy` (`benches/simpy`).
+//!
+//! The workloads are five Raft servers, and one master with four standbys. Both have a one-way latency of 0.5 to 5 ms,
+//! 1 ms disk syncs, 50 ms heartbeats and 5 writes a second, with the trace hash and metrics on. Each runs without a
+//! probe, and with a probe every 50 ms. The benchmark also times seeking in sessions of 1 and 100 hours.
 
 use ha_lab::measure::Ledger;
 use ha_lab::player::Player;
@@ -38,26 +39,27 @@ fn scenario(system: &str) -> String {
     )
 }
 
-/// How long it takes to go anywhere in a long session of the first visit's scenario, with a failover in it.
+/// Times seeking in a long session of the default scenario, which has a failover.
 fn seek(hours: u64) {
-    let crash = preset("crash").and_then(|preset| parse(preset.json).ok()).expect("a ready scenario");
+    let crash = preset("crash").and_then(|preset| parse(preset.json).ok()).expect("a built-in scenario");
     let mut player = Player::new(crash);
     let end_s = hours * 3_600;
     player.seek(SimTime::from_us(end_s * 1_000_000));
     let mut took_ms: Vec<f64> = (1..=40)
         .map(|number| {
-            // All over the session, never twice the same place, and far from the place before.
+            // Targets are spread over the session, all different, and each far from the previous one.
             let to_s = end_s * (number * 17 % 41) / 41;
-            let begun = now_s();
+            let start = now_s();
             player.seek(SimTime::from_us(to_s * 1_000_000 + 999_999));
-            (now_s() - begun) * 1_000.0
+            (now_s() - start) * 1_000.0
         })
         .collect();
     took_ms.sort_by(f64::total_cmp);
     say!("seek in {hours} h: {:.1} ms (median of 40, longest {:.1})", took_ms[20], took_ms[39]);
 }
 
-/// How many years a pair lives through in a second: exponential times, MTTF 1000 h, MTTR 10 h, failover 30 s, two crews.
+/// Measures simulated years per second for a pair: exponential times, MTTF 1000 h, MTTR 10 h, failover 30 s, two repair
+/// crews.
 fn years() {
     const YEARS: u64 = 200_000;
     let exponential = |seconds: u64| Times::Exponential { mean_us: seconds * 1_000_000 };
@@ -66,9 +68,9 @@ fn years() {
     let mut all = Tally::default();
     let mut speeds: Vec<f64> = (0..5)
         .map(|seed| {
-            let begun = now_s();
-            let tally = Study { plant: &pair, seed, years: YEARS }.run(1).expect("a plant that can be simulated");
-            let took = now_s() - begun;
+            let start = now_s();
+            let tally = Study { plant: &pair, seed, years: YEARS }.run(1).expect("a valid model");
+            let took = now_s() - start;
             say!("  years, seed {seed}: {} failures and {} outages in {took:.3} s", tally.failures, tally.outages);
             all.add(&tally);
             YEARS as f64 / took
@@ -77,12 +79,12 @@ fn years() {
     speeds.sort_by(f64::total_cmp);
     say!("years of a pair: {:.0} a second (median of 5, {:.0} to {:.0})", speeds[2], speeds[0], speeds[4]);
     let report = Study { plant: &pair, seed: 0, years: 5 * YEARS }.report([&all]).expect("years");
-    let (low, high) = report.interval().expect("outages enough");
+    let (low, high) = report.interval().expect("enough outages");
     let (seen, outages) = (report.estimate.unavailability, report.estimate.outages_per_year);
     say!("  unavailability {seen:.4e}, 95 %: {low:.4e} to {high:.4e}; {outages:.3} outages a year");
 }
 
-/// Seconds on the host's clock, from wherever.
+/// Returns the host's time in seconds, from an arbitrary origin.
 #[cfg(not(target_arch = "wasm32"))]
 #[allow(clippy::disallowed_types, reason = "a bench measures the host's time")]
 fn now_s() -> f64 {
@@ -119,10 +121,10 @@ fn measure() {
             .map(|seed| {
                 let mut run = Run::new(&scenario, seed);
                 let mut sinks = (TraceHash::new(seed), Ledger::new(run.world().config()));
-                let begun = now_s();
+                let start = now_s();
                 run.start(&mut sinks);
                 run.run_until(SimTime::from_us(SIMULATED_S * 1_000_000), &mut sinks);
-                let took = now_s() - begun;
+                let took = now_s() - start;
                 let (events, hash) = (run.world().events(), sinks.0.value());
                 say!("  {name}, seed {seed}: {events} events in {took:.3} s, hash {hash:016x}");
                 SIMULATED_S as f64 / took
@@ -144,7 +146,7 @@ fn main() {
     seek(100);
 }
 
-/// The browser's test runner calls what carries its attribute, not this.
+/// Unused: the browser's test runner calls `browser::engine`.
 #[cfg(target_arch = "wasm32")]
 fn main() {}
 

@@ -1,10 +1,10 @@
-"""The pair of `./dev bench years`, written for SimPy: how many years a second, and how available it is.
+"""The model of `./dev bench years` in SimPy. Prints simulated years per second and the unavailability.
 
-The same rules as in `src/study/years`: two nodes, up 1000 h and repaired within 10 h on average, a crew for each; when the
-leader fails, the other node leads after 30 s on average, unless it fails before, or the old leader is back first. All times
-are exponential. As there is a crew for each node nobody waits for one, so crews are left out here, which is in SimPy's favour.
+The rules are those of `crates/study/src/years`: two nodes with an MTTF of 1000 h and an MTTR of 10 h. When the leader
+fails, the other node takes over after 30 s on average, unless it fails or the old leader returns first. All times are
+exponential. Each node has its own repair crew, so repairs never queue and crews are not modelled, which favours SimPy.
 
-    python3 pair.py [--years N] [--runs N] [--beside YEARS_A_SECOND]
+    python3 pair.py [--years N] [--runs N] [--compare YEARS_PER_SECOND]
 """
 
 import argparse
@@ -23,7 +23,7 @@ FAILOVER = 30 / 3600 * HOUR
 
 
 class Pair:
-    """Who is up, who leads, and for how long nobody has."""
+    """The state of both nodes, the leader, and the accumulated downtime."""
 
     def __init__(self, env, random):
         self.env = env
@@ -38,7 +38,7 @@ class Pair:
             env.process(self.live(node))
 
     def live(self, node):
-        """A node fails and is repaired, for ever."""
+        """Fails and repairs a node in an endless loop."""
         timeout, exponential = self.env.timeout, self.exponential
         while True:
             yield timeout(exponential(1 / MTTF))
@@ -82,7 +82,7 @@ class Pair:
         self.down_since = None
 
     def year_down(self):
-        """Time down since it was asked the last time."""
+        """Returns the downtime since the previous call."""
         if self.down_since is not None:
             self.down += self.env.now - self.down_since
             self.down_since = self.env.now
@@ -91,7 +91,7 @@ class Pair:
 
 
 def run(seed, years):
-    """Downtime of each year, and the outages of all."""
+    """Returns the downtime of each year, and the total number of outages."""
     env = simpy.Environment()
     pair = Pair(env, Random(seed))
     downs = []
@@ -105,24 +105,24 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--years", type=int, default=10_000, help="years of each run")
     parser.add_argument("--runs", type=int, default=5)
-    parser.add_argument("--beside", type=float, help="years a second of the other simulator")
+    parser.add_argument("--compare", type=float, help="the lab's speed in years per second")
     options = parser.parse_args()
     speeds, downs, outages = [], [], 0
     for seed in range(options.runs):
-        begun = time.perf_counter()
-        of_years, begun_outages = run(seed, options.years)
-        took = time.perf_counter() - begun
-        print(f"  SimPy, seed {seed}: {begun_outages} outages in {took:.3f} s")
+        start = time.perf_counter()
+        of_years, run_outages = run(seed, options.years)
+        took = time.perf_counter() - start
+        print(f"  SimPy, seed {seed}: {run_outages} outages in {took:.3f} s")
         speeds.append(options.years / took)
         downs += of_years
-        outages += begun_outages
+        outages += run_outages
     speed = statistics.median(speeds)
     share = statistics.fmean(downs) / YEAR
     half = 1.96 * statistics.stdev(downs) / math.sqrt(len(downs)) / YEAR
     print(f"years of a pair, SimPy {simpy.__version__}: {speed:.0f} a second (median of {options.runs}, {min(speeds):.0f} to {max(speeds):.0f})")
     print(f"  unavailability {share:.4e}, 95 %: {share - half:.4e} to {share + half:.4e}; {outages / len(downs):.3f} outages a year")
-    if options.beside:
-        print(f"ours is {options.beside / speed:.0f} times as fast (bar 40, aim 80)")
+    if options.compare:
+        print(f"the lab is {options.compare / speed:.0f} times as fast")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-//! The empty page that HA Lab's loading time is compared with: Yew, Trunk and one heading, ready when the heading stands.
+//! The baseline for HA Lab's load time: a Yew page with one heading, which is ready once the heading is rendered.
 
 #[cfg(target_arch = "wasm32")]
 mod page {

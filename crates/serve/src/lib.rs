@@ -11,7 +11,7 @@
 //! ```
 //!
 //! The server handles `GET` and `HEAD` with one thread per connection. It depends only on std, so `./dev serve` is listening
-//! within a second. It is read-only, and everything it serves is public.
+//! within seconds. It is read-only, and everything it serves is public.
 
 mod site;
 
@@ -77,7 +77,7 @@ impl Server {
                 }
                 let (find, closing) = (Arc::clone(&find), Arc::clone(&closing));
                 // A client that disconnects midway is not an error.
-                thread::spawn(move || drop(answer(&stream, &*find, &closing)));
+                thread::spawn(move || drop(respond(&stream, &*find, &closing)));
             }
         });
         Ok(Self { address, is_closing })
@@ -146,7 +146,7 @@ fn never_changes(name: &str) -> bool {
     checksum.chars().take_while(char::is_ascii_hexdigit).count() >= 15
 }
 
-fn answer(mut stream: &TcpStream, find: &impl Fn(Request) -> Option<Body>, is_closing: &AtomicBool) -> io::Result<()> {
+fn respond(mut stream: &TcpStream, find: &impl Fn(Request) -> Option<Body>, is_closing: &AtomicBool) -> io::Result<()> {
     stream.set_nodelay(true)?;
     stream.set_read_timeout(Some(Duration::from_mins(1)))?;
     let mut reader = BufReader::new(stream);
@@ -200,48 +200,48 @@ fn answer(mut stream: &TcpStream, find: &impl Fn(Request) -> Option<Body>, is_cl
 mod tests {
     use super::*;
 
-    fn ask(server: &Server, request: &str) -> String {
+    fn send(server: &Server, request: &str) -> String {
         let mut stream = TcpStream::connect(server.address).expect("it listens");
         write!(stream, "{request}\r\nConnection: close\r\n\r\n").expect("it reads");
         stream.shutdown(std::net::Shutdown::Write).expect("the request is over");
-        let mut answer = String::new();
-        stream.read_to_string(&mut answer).expect("it answers");
-        answer
+        let mut response = String::new();
+        stream.read_to_string(&mut response).expect("it answers");
+        response
     }
 
     #[test]
-    fn a_folder_is_handed_out_and_nothing_beside_it() {
+    fn only_files_inside_the_folder_are_served() {
         let server = Server::start(0, folder(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src"))).expect("a port");
-        let file = ask(&server, "GET /lib.rs?lang=zh HTTP/1.1");
+        let file = send(&server, "GET /lib.rs?lang=zh HTTP/1.1");
         assert!(file.starts_with("HTTP/1.1 200 OK\r\n") && file.contains("\r\nCache-Control: no-cache\r\n"), "{file}");
         assert!(file.ends_with(include_str!("lib.rs")));
-        for beside in ["/../Cargo.toml", "//etc/hostname", "/./lib.rs", "/", "/none.js"] {
-            assert!(ask(&server, &format!("GET {beside} HTTP/1.1")).starts_with("HTTP/1.1 404 "), "{beside}");
+        for outside in ["/../Cargo.toml", "//etc/hostname", "/./lib.rs", "/", "/none.js"] {
+            assert!(send(&server, &format!("GET {outside} HTTP/1.1")).starts_with("HTTP/1.1 404 "), "{outside}");
         }
-        assert!(ask(&server, "POST /lib.rs HTTP/1.1").starts_with("HTTP/1.1 404 "));
+        assert!(send(&server, "POST /lib.rs HTTP/1.1").starts_with("HTTP/1.1 404 "));
     }
 
     #[test]
-    fn packed_files_go_to_those_who_can_unpack_them() {
+    fn compressed_files_go_to_clients_that_accept_gzip() {
         let find = |request: Request| Some(Body { bytes: b"?".into(), is_gzip: request.accepts_gzip });
         let server = Server::start(0, find).expect("a port");
-        let packed = ask(&server, "HEAD /app-0123456789abcdef_bg.wasm HTTP/1.1\r\nAccept-Encoding: gzip, br");
+        let compressed = send(&server, "HEAD /app-0123456789abcdef_bg.wasm HTTP/1.1\r\nAccept-Encoding: gzip, br");
         for header in ["Content-Encoding: gzip", "Content-Type: application/wasm", "immutable", "Content-Length: 1"] {
-            assert!(packed.contains(header), "no {header}: {packed}");
+            assert!(compressed.contains(header), "no {header}: {compressed}");
         }
-        assert!(packed.ends_with("\r\n\r\n"), "a HEAD has no body: {packed}");
-        assert!(!ask(&server, "GET /app.js HTTP/1.1").contains("Content-Encoding"));
+        assert!(compressed.ends_with("\r\n\r\n"), "a HEAD has no body: {compressed}");
+        assert!(!send(&server, "GET /app.js HTTP/1.1").contains("Content-Encoding"));
     }
 
     #[test]
-    fn an_address_without_an_end_is_a_page_and_no_download() {
+    fn a_path_without_an_extension_is_served_as_html() {
         let find = |_: Request| Some(Body { bytes: b"?".into(), is_gzip: false });
         let server = Server::start(0, find).expect("a port");
         for (path, mime) in
             [("v1.2/lab?embed", "text/html"), ("lab.js", "text/javascript"), ("lab.bin", "application/octet-stream")]
         {
-            let answer = ask(&server, &format!("HEAD /{path} HTTP/1.1"));
-            assert!(answer.contains(&format!("\r\nContent-Type: {mime}")), "{path}: {answer}");
+            let response = send(&server, &format!("HEAD /{path} HTTP/1.1"));
+            assert!(response.contains(&format!("\r\nContent-Type: {mime}")), "{path}: {response}");
         }
     }
 

@@ -1,8 +1,8 @@
-//! What a function was never seen to do goes into a function of its own, so that it can be left out of the first part.
+//! Outlines cold code: moves what never ran into separate functions, which the first part can leave out.
 //!
-//! In WebAssembly control can reach a place in a sequence of instructions only past the place before it. So what was never
-//! reached of a sequence is its end. That end becomes a function: its arguments are the locals that it reads, its results those
-//! that it writes and that are read later, and, if it can go on in several ways, which of them it takes.
+//! In WebAssembly, control reaches an instruction only through the previous one in its sequence, so the unreached part
+//! of a sequence is always its tail. Each tail becomes a function. Its parameters are the locals that it reads. Its
+//! results are the live locals that it writes and, if it has several exits, the one that it took.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,14 +12,14 @@ use walrus::ir::{
 };
 use walrus::{FunctionBuilder, FunctionId, LocalFunction, Module, ModuleLocals, ModuleTypes, ValType};
 
-use crate::watch::places;
+use crate::coverage::points;
 
 type Instrs = Vec<(Instr, InstrLocId)>;
 type Locals = BTreeSet<LocalId>;
-/// From this instruction of a sequence to its end.
-type End = (InstrSeqId, usize);
+/// A sequence from this instruction to its end.
+type Tail = (InstrSeqId, usize);
 
-/// A way out of a sequence's end. The last one is where it gets without a jump.
+/// How control leaves a tail. Falling through sorts last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Exit {
     /// To this label.
@@ -30,48 +30,48 @@ enum Exit {
     Fall,
 }
 
-/// Moves what was not reached of a function out of it. `reached` says it of each of its [`places`].
-pub fn move_out(module: &mut Module, id: FunctionId, reached: &[bool]) {
+/// Outlines the unreached code of a function. `reached` has an entry for each of its coverage [`points`].
+pub fn outline(module: &mut Module, id: FunctionId, reached: &[bool]) {
     let Module { funcs, types, locals, .. } = module;
     let function = funcs.get(id).kind.unwrap_local();
-    let reached = places(function).into_iter().zip(reached.iter().copied()).collect();
-    let mut ends = Vec::new();
-    find(function, function.entry_block(), &reached, &mut ends);
-    let mut flow = Flow::default();
-    flow.after.insert(function.entry_block(), Locals::new());
-    flow.before(function, &function.block(function.entry_block()).instrs, Locals::new());
-    let moved: Vec<(End, Moved)> =
-        ends.into_iter().filter_map(|end| Some((end, Moved::new(function, end, &flow, types, locals)?))).collect();
+    let reached = points(function).into_iter().zip(reached.iter().copied()).collect();
+    let mut tails = Vec::new();
+    find(function, function.entry_block(), &reached, &mut tails);
+    let mut liveness = Liveness::default();
+    liveness.after.insert(function.entry_block(), Locals::new());
+    liveness.before(function, &function.block(function.entry_block()).instrs, Locals::new());
+    let outlined: Vec<(Tail, Outlined)> =
+        tails.into_iter().filter_map(|tail| Some((tail, Outlined::new(function, tail, &liveness, types, locals)?))).collect();
     let name = funcs.get(id).name.clone().unwrap_or_default();
-    for ((seq, from), mut moved) in moved {
-        moved.builder.name(name.clone());
-        let call = Instr::Call(Call { func: moved.builder.finish(moved.takes.clone(), &mut module.funcs) });
+    for ((seq, from), mut outlined) in outlined {
+        outlined.builder.name(name.clone());
+        let call = Instr::Call(Call { func: outlined.builder.finish(outlined.inputs.clone(), &mut module.funcs) });
         let function = module.funcs.get_mut(id).kind.unwrap_local_mut();
-        let instead = moved.connection.instead(function, &moved.takes, call);
+        let replacement = outlined.call_site.replacement(function, &outlined.inputs, call);
         let body = &mut function.block_mut(seq).instrs;
         body.truncate(from);
-        body.extend(instead);
+        body.extend(replacement);
     }
 }
 
-/// The ends of sequences that were not reached, though what stands before them was.
-fn find(function: &LocalFunction, seq: InstrSeqId, reached: &BTreeMap<End, bool>, ends: &mut Vec<End>) {
+/// Collects the tails that were not reached although the code before them was.
+fn find(function: &LocalFunction, seq: InstrSeqId, reached: &BTreeMap<Tail, bool>, tails: &mut Vec<Tail>) {
     if !reached[&(seq, 0)] {
-        ends.push((seq, 0));
+        tails.push((seq, 0));
         return;
     }
     for (index, (instr, _)) in function.block(seq).instrs.iter().enumerate() {
         for seq in inner(instr) {
-            find(function, seq, reached, ends);
+            find(function, seq, reached, tails);
         }
         if reached.get(&(seq, index + 1)) == Some(&false) {
-            ends.push((seq, index + 1));
+            tails.push((seq, index + 1));
             return;
         }
     }
 }
 
-/// The sequences in this instruction.
+/// Returns the sequences nested in an instruction.
 fn inner(instr: &Instr) -> Vec<InstrSeqId> {
     match instr {
         Instr::Block(Block { seq }) | Instr::Loop(Loop { seq }) => vec![*seq],
@@ -80,7 +80,7 @@ fn inner(instr: &Instr) -> Vec<InstrSeqId> {
     }
 }
 
-/// The labels to which this instruction goes.
+/// Returns the labels that an instruction branches to.
 fn targets(instr: &Instr) -> Vec<InstrSeqId> {
     match instr {
         Instr::Br(Br { block }) | Instr::BrIf(BrIf { block }) => vec![*block],
@@ -89,7 +89,7 @@ fn targets(instr: &Instr) -> Vec<InstrSeqId> {
     }
 }
 
-/// Every instruction, those in inner sequences included.
+/// Visits every instruction, including nested ones.
 pub fn each(function: &LocalFunction, instrs: &[(Instr, InstrLocId)], visit: &mut impl FnMut(&Instr)) {
     for (instr, _) in instrs {
         visit(instr);
@@ -99,21 +99,21 @@ pub fn each(function: &LocalFunction, instrs: &[(Instr, InstrLocId)], visit: &mu
     }
 }
 
-/// Which locals are read later.
+/// The result of liveness analysis.
 #[derive(Default)]
-struct Flow {
-    /// Past the end of a sequence, which is where its label leads unless it is a loop.
+struct Liveness {
+    /// The locals that are live after each sequence, which is where its label leads unless it is a loop.
     after: BTreeMap<InstrSeqId, Locals>,
-    /// At the beginning of a loop, where its label leads.
+    /// The locals that are live at the start of each loop, which is where its label leads.
     loops: BTreeMap<InstrSeqId, Locals>,
 }
 
-impl Flow {
+impl Liveness {
     fn at_label(&self, label: InstrSeqId) -> &Locals {
         self.loops.get(&label).unwrap_or_else(|| &self.after[&label])
     }
 
-    /// Those that are read later before these instructions, if `live` are after them.
+    /// Returns the locals that are live before `instrs`, given those that are live after them.
     fn before(&mut self, function: &LocalFunction, instrs: &[(Instr, InstrLocId)], mut live: Locals) -> Locals {
         for (instr, _) in instrs.iter().rev() {
             match instr {
@@ -153,27 +153,27 @@ impl Flow {
     }
 }
 
-/// How the function goes on after the call that stands for its end.
-struct Connection {
+/// How the original function continues after calling an outlined tail.
+struct CallSite {
     exits: Vec<Exit>,
-    gives: Vec<LocalId>,
-    /// Where the function's own results are, if there are others ways than to return them.
+    outputs: Vec<LocalId>,
+    /// Temporaries for the original function's results, if returning is one of several exits.
     results: Vec<LocalId>,
 }
 
-/// An end as a function of its own.
-struct Moved {
+/// A tail as a separate function.
+struct Outlined {
     builder: FunctionBuilder,
-    takes: Vec<LocalId>,
-    connection: Connection,
+    inputs: Vec<LocalId>,
+    call_site: CallSite,
 }
 
-impl Moved {
-    /// None if the call would be as long, or if it leaves values for which there is no room in a call.
+impl Outlined {
+    /// Returns `None` if the call would be no shorter than the tail, or if an exit carries values on the stack.
     fn new(
         function: &LocalFunction,
-        (seq, from): End,
-        flow: &Flow,
+        (seq, from): Tail,
+        liveness: &Liveness,
         types: &mut ModuleTypes,
         locals: &mut ModuleLocals,
     ) -> Option<Self> {
@@ -205,12 +205,12 @@ impl Moved {
         if falls {
             exits.insert(if seq == entry { Exit::Return } else { Exit::Fall });
         }
-        let has_room = |exit: &Exit| match exit {
-            Exit::Branch(label) => flow.loops.contains_key(label) || is_plain(function, *label),
+        let is_supported = |exit: &Exit| match exit {
+            Exit::Branch(label) => liveness.loops.contains_key(label) || is_plain(function, *label),
             Exit::Return => returned.is_empty() || exits.len() == 1 || !(jumps_out || falls && seq == entry),
             Exit::Fall => is_plain(function, seq),
         };
-        if !exits.iter().all(has_room) {
+        if !exits.iter().all(is_supported) {
             return None;
         }
         let exits: Vec<Exit> = exits.into_iter().collect();
@@ -218,40 +218,40 @@ impl Moved {
         let later: Locals = exits
             .iter()
             .flat_map(|exit| match exit {
-                Exit::Branch(label) => flow.at_label(*label).clone(),
+                Exit::Branch(label) => liveness.at_label(*label).clone(),
                 Exit::Return => Locals::new(),
-                Exit::Fall => flow.after[&seq].clone(),
+                Exit::Fall => liveness.after[&seq].clone(),
             })
             .filter(|local| written.contains(local))
             .collect();
-        let mut inside = Flow::default();
+        let mut inside = Liveness::default();
         for exit in &exits {
             if let Exit::Branch(label) = exit {
-                inside.after.insert(*label, flow.at_label(*label).intersection(&later).copied().collect());
+                inside.after.insert(*label, liveness.at_label(*label).intersection(&later).copied().collect());
             }
         }
         inside.after.insert(entry, Locals::new());
         let fallen = if exits.contains(&Exit::Fall) { later.clone() } else { Locals::new() };
-        let takes: Vec<LocalId> = inside.before(function, instrs, fallen).into_iter().collect();
+        let inputs: Vec<LocalId> = inside.before(function, instrs, fallen).into_iter().collect();
 
-        // A function that can only return does so with the results of the one it comes from.
+        // A tail that can only return passes on the original function's results directly.
         let results: Vec<LocalId> = if exits.contains(&Exit::Return) && exits.len() > 1 {
             returned.iter().map(|ty| locals.add(*ty)).collect()
         } else {
             Vec::new()
         };
-        let connection =
-            Connection { exits, gives: later.into_iter().chain(results.iter().copied()).collect(), results };
-        // What stands instead: its arguments, the call through the table, its results, and the way on.
-        if size < takes.len() + 3 + connection.gives.len() + 2 * connection.exits.len() {
+        let call_site =
+            CallSite { exits, outputs: later.into_iter().chain(results.iter().copied()).collect(), results };
+        // The size of the replacement: arguments, the indirect call, results, and the branch to each exit.
+        if size < inputs.len() + 3 + call_site.outputs.len() + 2 * call_site.exits.len() {
             return None;
         }
-        let builder = connection.build(function, instrs, &takes, &returned, types, locals);
-        Some(Self { builder, takes, connection })
+        let builder = call_site.build(function, instrs, &inputs, &returned, types, locals);
+        Some(Self { builder, inputs, call_site })
     }
 }
 
-/// Whether the end of this sequence takes no values along.
+/// Whether a sequence leaves no values on the stack.
 fn is_plain(function: &LocalFunction, seq: InstrSeqId) -> bool {
     matches!(function.block(seq).ty, InstrSeqType::Simple(None))
 }
@@ -260,19 +260,19 @@ pub fn plain(instr: impl Into<Instr>) -> (Instr, InstrLocId) {
     (instr.into(), InstrLocId::default())
 }
 
-impl Connection {
-    /// The function: each way out has a block around the instructions, whose end sets down which way it was.
+impl CallSite {
+    /// Builds the outlined function. Each exit has a block around the body, after which the exit's number is returned.
     fn build(
         &self,
         function: &LocalFunction,
         instrs: &[(Instr, InstrLocId)],
-        takes: &[LocalId],
+        inputs: &[LocalId],
         returned: &[ValType],
         types: &mut ModuleTypes,
         locals: &ModuleLocals,
     ) -> FunctionBuilder {
         let type_of = |local: &LocalId| locals.get(*local).ty();
-        let parameters: Vec<ValType> = takes.iter().map(type_of).collect();
+        let parameters: Vec<ValType> = inputs.iter().map(type_of).collect();
         if let [] | [Exit::Return] = self.exits.as_slice() {
             let results = if self.exits.is_empty() { &[] } else { returned };
             let mut builder = FunctionBuilder::new(types, &parameters, results);
@@ -283,7 +283,7 @@ impl Connection {
         }
         let several = self.exits.len() > 1;
         let results: Vec<ValType> =
-            several.then_some(ValType::I32).into_iter().chain(self.gives.iter().map(type_of)).collect();
+            several.then_some(ValType::I32).into_iter().chain(self.outputs.iter().map(type_of)).collect();
         let mut builder = FunctionBuilder::new(types, &parameters, &results);
         let ways: Vec<InstrSeqId> = self.exits.iter().map(|_| builder.dangling_instr_seq(None).id()).collect();
         let (mut labels, mut returns) = (BTreeMap::new(), None);
@@ -304,7 +304,7 @@ impl Connection {
             if several {
                 body.push(plain(Const { value: Value::I32(code) }));
             }
-            body.extend(self.gives.iter().map(|local| plain(LocalGet { local: *local })));
+            body.extend(self.outputs.iter().map(|local| plain(LocalGet { local: *local })));
             if code > 0 {
                 body.push(plain(Return {}));
             }
@@ -313,7 +313,7 @@ impl Connection {
         builder
     }
 
-    /// The same instructions with their labels in the new function. `returns`: where results are taken instead.
+    /// Copies instructions into the new function, mapping their labels. `returns` is the label that replaces `return`.
     fn copy(
         &self,
         function: &LocalFunction,
@@ -326,15 +326,15 @@ impl Connection {
         copy.instrs(instrs, builder)
     }
 
-    /// What stands in the function instead of its end.
-    fn instead(&self, function: &mut LocalFunction, takes: &[LocalId], call: Instr) -> Instrs {
-        let mut body: Instrs = takes.iter().map(|local| plain(LocalGet { local: *local })).collect();
+    /// Returns the instructions that replace the tail.
+    fn replacement(&self, function: &mut LocalFunction, inputs: &[LocalId], call: Instr) -> Instrs {
+        let mut body: Instrs = inputs.iter().map(|local| plain(LocalGet { local: *local })).collect();
         body.push(plain(call));
         if let [Exit::Return] = self.exits.as_slice() {
             body.push(plain(Return {}));
             return body;
         }
-        body.extend(self.gives.iter().rev().map(|local| plain(LocalSet { local: *local })));
+        body.extend(self.outputs.iter().rev().map(|local| plain(LocalSet { local: *local })));
         match self.exits.as_slice() {
             [] => body.push(plain(Unreachable {})),
             [Exit::Branch(label)] => body.push(plain(Br { block: *label })),
@@ -420,12 +420,12 @@ mod tests {
 
     use super::*;
 
-    /// Adds up numbers in a loop that can be left in four ways: past its end, to a label, round again, with a result.
+    /// A function that adds numbers in a loop with four exits: fall through, branch out, continue, and return.
     fn example() -> (Module, FunctionId) {
         let mut module = Module::with_config(ModuleConfig::new());
         let mut builder = FunctionBuilder::new(&mut module.types, &[ValType::I32, ValType::I32], &[ValType::I32]);
         let [left, sum] = [(); 2].map(|()| module.locals.add(ValType::I32));
-        // Enough of it that a call is shorter.
+        // Enough instructions to make a call shorter.
         let add = |to: &mut InstrSeqBuilder, local: LocalId| {
             for number in [1, -2, 4, -3] {
                 to.local_get(local).i32_const(number).binop(BinaryOp::I32Add).local_set(local);
@@ -457,20 +457,20 @@ mod tests {
     }
 
     #[test]
-    fn wherever_a_function_is_cut_the_module_stays_valid() {
+    fn for_any_coverage_the_module_stays_valid() {
         let count = {
             let (module, id) = example();
-            places(module.funcs.get(id).kind.unwrap_local()).len()
+            points(module.funcs.get(id).kind.unwrap_local()).len()
         };
         let mut most = 0;
         for pattern in 0_u32..1 << count {
             let (mut module, id) = example();
-            let reached: Vec<bool> = (0..count).map(|place| place == 0 || pattern & 1 << place != 0).collect();
-            move_out(&mut module, id, &reached);
+            let reached: Vec<bool> = (0..count).map(|point| point == 0 || pattern & 1 << point != 0).collect();
+            outline(&mut module, id, &reached);
             most = most.max(module.funcs.iter_local().count());
             let bytes = module.emit_wasm();
             wasmparser::validate(&bytes).unwrap_or_else(|error| panic!("{reached:?}: {error}"));
         }
-        assert!(most > 2, "several ends can be moved out of one function");
+        assert!(most > 2, "several tails can be outlined out of one function");
     }
 }

@@ -1,8 +1,8 @@
-//! Which constants only the second part needs.
+//! Finds the static data that only the full program needs.
 //!
-//! The module as it left the linker, built with `--emit-relocs`, says of each place in its code and data which symbol's address
-//! stands there. From the functions that stay, that leads to the data that stays; data that only moved functions lead to may
-//! move with them. Function names connect that module with the one that wasm-bindgen made of it; addresses are the same.
+//! With `--emit-relocs`, the linker records every use of a symbol's address in code and data. Following these
+//! relocations from the first part's code gives the data that it needs, and the rest can be loaded later. wasm-bindgen
+//! doesn't change addresses, so they also apply to its output.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -13,10 +13,10 @@ use wasmparser::{
     SymbolInfo,
 };
 
-/// A shorter piece costs more to place anew than it saves.
+/// The shortest range that is worth the overhead of a new data segment.
 const SHORTEST: u32 = 24;
 
-/// A module as the linker wrote it.
+/// The symbols and relocations of the linker's output.
 #[derive(Default)]
 pub struct Linked {
     /// Address of each data segment, and where its bytes begin in the data section.
@@ -26,7 +26,7 @@ pub struct Linked {
     in_data: Vec<RelocationEntry>,
 }
 
-/// Adds whatever the symbols point to.
+/// Adds all symbols that are reachable from `symbols`.
 fn follow(symbols: &mut BTreeSet<u32>, pointers: &BTreeMap<u32, Vec<u32>>) {
     let mut open: Vec<u32> = symbols.iter().copied().collect();
     while let Some(symbol) = open.pop() {
@@ -38,7 +38,7 @@ fn follow(symbols: &mut BTreeSet<u32>, pointers: &BTreeMap<u32, Vec<u32>>) {
     }
 }
 
-/// In order, and touching ones as one.
+/// Sorts ranges, and merges those that overlap or touch.
 fn ranges(unordered: impl Iterator<Item = Range<u32>>) -> Vec<Range<u32>> {
     let mut all: Vec<Range<u32>> = unordered.filter(|range| !range.is_empty()).collect();
     all.sort_by_key(|range| (range.start, range.end));
@@ -52,7 +52,7 @@ fn ranges(unordered: impl Iterator<Item = Range<u32>>) -> Vec<Range<u32>> {
     merged
 }
 
-/// What of `these` is not in `those`; both in order.
+/// Returns the parts of `these` that are not in `those`. Both must be sorted.
 fn without(these: &[Range<u32>], those: &[Range<u32>]) -> Vec<Range<u32>> {
     let mut left = Vec::new();
     for range in these {
@@ -68,8 +68,8 @@ fn without(these: &[Range<u32>], those: &[Range<u32>]) -> Vec<Range<u32>> {
 }
 
 impl Linked {
-    /// The addresses of data to which no code leads that has only these `constants`.
-    pub fn only_others(&self, constants: &BTreeSet<u32>) -> Vec<Range<u32>> {
+    /// Returns the address ranges that are unreachable from code that contains only these `constants`.
+    pub fn unreachable_from(&self, constants: &BTreeSet<u32>) -> Vec<Range<u32>> {
         let (mut stay, mut go) = (BTreeSet::new(), BTreeSet::new());
         for entry in &self.in_code {
             let Some(place) = self.place(entry.index) else { continue };
@@ -114,7 +114,7 @@ impl Linked {
                         KnownCustom::Linking(linking) => linked.read_symbols(linking.subsections())?,
                         KnownCustom::Reloc(reloc) => {
                             let entries = reloc.entries().into_iter().collect::<Result<Vec<_>, _>>()?;
-                            // Functions and types have numbers instead of addresses.
+                            // Relocations of functions and types are indices, not addresses.
                             let addresses =
                                 entries.into_iter().filter(|entry| entry.ty.addend_kind() != RelocAddendKind::None);
                             if Some(reloc.section_index()) == code_section {
@@ -150,14 +150,14 @@ impl Linked {
         Ok(())
     }
 
-    /// The addresses that a symbol stands for.
+    /// Returns the address range of a symbol.
     fn place(&self, symbol: u32) -> Option<Range<u32>> {
         let symbol = self.symbols.get(symbol as usize).copied().flatten()?;
         let (address, _) = self.segments.get(symbol.index as usize)?;
         Some(address + symbol.offset..address + symbol.offset + symbol.size)
     }
 
-    /// For each symbol, the symbols whose addresses stand in its data.
+    /// Returns, for each symbol, the symbols that its data points to.
     fn pointers(&self) -> BTreeMap<u32, Vec<u32>> {
         let mut owners: Vec<(Range<u32>, u32)> =
             (0..self.symbols.len() as u32).filter_map(|symbol| Some((self.place(symbol)?, symbol))).collect();
@@ -168,7 +168,7 @@ impl Linked {
             let segment = self.segments.partition_point(|(_, at)| *at <= entry.offset).saturating_sub(1);
             let Some((address, at)) = self.segments.get(segment) else { continue };
             let place = address + (entry.offset - at);
-            // Symbols may overlap (strings that end alike are kept once): whoever the place is in points there.
+            // Symbols can overlap, because strings share common suffixes. The pointer belongs to all that contain it.
             let upto = owners.partition_point(|(range, _)| range.start <= place);
             for (range, owner) in owners[..upto].iter().rev().take_while(|(range, _)| range.start + longest > place) {
                 if range.contains(&place) {
@@ -185,7 +185,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_touches_becomes_one_and_what_is_kept_is_left_out() {
+    fn ranges_are_merged_and_subtracted() {
         let these = ranges([10..20, 0..5, 5..8, 18..30].into_iter());
         assert_eq!(these, [0..8, 10..30]);
         assert_eq!(without(&these, &[6..12, 15..16]), [0..6, 12..15, 16..30]);

@@ -1,17 +1,18 @@
-//! The lines of JavaScript that bring the program: the first part as early as can be, the second as soon as the first is at work.
+//! The JavaScript that loads the program: the first part as early as possible, and the full program once the page is
+//! ready.
 
 use anyhow::{Result, ensure};
 
-/// Where the script that wasm-bindgen writes hands over its imports. The version of wasm-bindgen is pinned.
+/// The line of wasm-bindgen's script that defines the imports. It is stable because the version is pinned.
 const IMPORTS: &str = "\"./app_bg.js\": import0,";
 
 const MORE: &str = "
-// The second part of the program. The first part calls needWhole() when it needs it before it is there.
+// Loads the full program. The first part calls needWhole() if it needs it before it has arrived.
 const moreUrl = new URL('./NAME', import.meta.url);
 document.documentElement.dataset.part = 'first';
-// A moment is found by the whole program. It is fetched before the first part begins, so that nobody waits with a page that stands.
-const isMoment = /[?&]scenario=/.test(location.search) || location.hash.startsWith('#m=');
-let early = isMoment && await fetch(moreUrl).then((answer) => answer.ok && answer.arrayBuffer()).catch(() => false);
+// Opening a link needs the full program. Fetch it before starting, so that the page doesn't freeze later.
+const isLink = /[?&]scenario=/.test(location.search) || location.hash.startsWith('#m=');
+let early = isLink && await fetch(moreUrl).then((response) => response.ok && response.arrayBuffer()).catch(() => false);
 function becomeWhole() {
     wasm.isWhole.value = 1;
     delete document.documentElement.dataset.part;
@@ -25,14 +26,14 @@ function fetchNow() {
     if (request.status !== 200) throw new Error(`${moreUrl}: ${request.status}`);
     return Uint8Array.from(request.responseText, (letter) => letter.charCodeAt(0));
 }
-let isHere = false;
+let isLoaded = false;
 function needWhole() {
     try {
         const module = new WebAssembly.Module(early || fetchNow());
-        isHere = true;
+        isLoaded = true;
         early = null;
         new WebAssembly.Instance(module, { ...__wbg_get_imports(), first: wasm });
-        setTimeout(becomeWhole); // The program is in the middle of something.
+        setTimeout(becomeWhole); // The program is still running.
     } catch (error) {
         dispatchEvent(new CustomEvent('ha-lab-missing', { detail: error }));
         throw error;
@@ -41,10 +42,10 @@ function needWhole() {
 new MutationObserver(async (_, watch) => {
     if (!document.documentElement.dataset.ready) return;
     watch.disconnect();
-    if (isHere) return;
-    const answer = await fetch(moreUrl).catch(() => ({}));
-    if (!answer.ok || isHere) return; // It is asked for again when it is needed.
-    await WebAssembly.instantiate(await answer.arrayBuffer(), { ...__wbg_get_imports(), first: wasm });
+    if (isLoaded) return;
+    const response = await fetch(moreUrl).catch(() => ({}));
+    if (!response.ok || isLoaded) return; // needWhole() tries again.
+    await WebAssembly.instantiate(await response.arrayBuffer(), { ...__wbg_get_imports(), first: wasm });
     becomeWhole();
 }).observe(document.documentElement, { attributeFilter: ['data-ready'] });
 ";
@@ -54,8 +55,8 @@ pub fn with_more(script: &str, name: &str) -> Result<String> {
     Ok(script.replace(IMPORTS, &format!("{IMPORTS}\n        more: {{ needWhole }},")) + &MORE.replace("NAME", name))
 }
 
-/// The program is fetched before anything else: the browser sees the link before it runs a line, and `assets/start.js` compiles
-/// it while it arrives.
+/// Moves the module's preload to the top of the page, so that the download starts before any script runs.
+/// `assets/start.js` compiles the module while it downloads.
 pub fn with_early_program(html: &str, name: &str) -> Result<String> {
     let preload = format!(
         "<link rel=\"preload\" href=\"./{name}\" crossorigin=\"anonymous\" as=\"fetch\" type=\"application/wasm\">"

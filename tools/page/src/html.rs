@@ -1,5 +1,5 @@
-//! `index.html` with its links for Trunk carried out: the same files and the same text that `trunk build` writes, but for the
-//! checksums in the names. `./dev test` compares the two.
+//! Processes the `data-trunk` elements of `index.html`. The output equals that of `trunk build` except for the hashes
+//! in file names, which `./dev test` checks.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;
@@ -8,10 +8,10 @@ use std::{fs, thread};
 use anyhow::{Context as _, Result, anyhow, bail};
 use wasm_bindgen_cli_support::Bindgen;
 
-/// How the elements begin that are for Trunk, and how they end.
+/// The opening and closing text of Trunk's elements.
 const LINKS: [(&str, &str); 2] = [("<link data-trunk ", ">"), ("<script data-trunk ", "</script>")];
 
-/// The lab's program.
+/// The name of the lab's main binary.
 const APP: &str = "app";
 
 const PRELOADS: &str = concat!(
@@ -21,12 +21,12 @@ const PRELOADS: &str = concat!(
 
 pub fn build(index: &Path, programs: &Path, dist: &Path) -> Result<()> {
     let text = fs::read_to_string(index)?;
-    let folder = index.parent().context("it is in no folder")?;
-    // Each program takes wasm-bindgen some seconds, and none waits for another.
+    let folder = index.parent().context("the file has no parent directory")?;
+    // wasm-bindgen takes seconds for each module, so the elements are processed in parallel.
     let pieces: Vec<String> = thread::scope(|scope| {
         let links: Vec<_> = links(&text)
             .map(|link| {
-                scope.spawn(move || carry_out(&Link(link), folder, programs, dist).with_context(|| link.to_owned()))
+                scope.spawn(move || process(&Link(link), folder, programs, dist).with_context(|| link.to_owned()))
             })
             .collect();
         links.into_iter().map(|link| link.join().map_err(|_| anyhow!("a link failed"))?).collect::<Result<_>>()
@@ -41,7 +41,7 @@ pub fn build(index: &Path, programs: &Path, dist: &Path) -> Result<()> {
     Ok(fs::write(dist.join("index.html"), page)?)
 }
 
-/// The elements for Trunk, from `<` to the last `>`.
+/// Returns the source text of each of Trunk's elements.
 fn links(text: &str) -> impl Iterator<Item = &str> {
     LINKS.into_iter().flat_map(move |(begin, end)| {
         text.match_indices(begin).filter_map(move |(start, _)| {
@@ -51,11 +51,11 @@ fn links(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// What the page's program is called, without the ends of its files.
+/// Returns the common prefix of the main program's file names, such as `app-HASH`.
 pub fn program(dist: &Path) -> Result<Option<String>> {
     for entry in fs::read_dir(dist)? {
         let name = entry?.file_name().to_string_lossy().into_owned();
-        // The workers' program is none of the page.
+        // Skip the Web Worker's module.
         if let Some(stem) = name.strip_suffix("_bg.wasm").filter(|stem| stem.starts_with(APP)) {
             return Ok(Some(stem.to_owned()));
         }
@@ -71,9 +71,9 @@ impl Link<'_> {
     }
 }
 
-/// Writes the files that a link asks for, and gives what stands in its place.
-fn carry_out(link: &Link, folder: &Path, programs: &Path, dist: &Path) -> Result<String> {
-    // Copies a file under a name that belongs to its contents, and gives that.
+/// Writes the files for one element, and returns the HTML that replaces it.
+fn process(link: &Link, folder: &Path, programs: &Path, dist: &Path) -> Result<String> {
+    // Copies a file to a name with a content hash, and returns that name.
     let copy = |source: &str| -> Result<String> {
         let source = folder.join(source);
         let contents = fs::read(&source)?;
@@ -104,11 +104,12 @@ fn carry_out(link: &Link, folder: &Path, programs: &Path, dist: &Path) -> Result
             for end in [".js", "_bg.wasm"] {
                 fs::rename(dist.join(format!("{bin}{end}")), dist.join(format!("{name}{end}")))?;
             }
-            // assets/start.js starts the lab: Trunk.toml says so to Trunk.
+            // assets/start.js starts the lab; Trunk.toml configures the same for Trunk.
             if bin == APP {
                 return Ok(String::new());
             }
-            // Another page, such as the empty one of the benches, has only this to start it. Strict policies want a file for it.
+            // Other pages, such as the benchmark's empty one, need a start script. Strict policies forbid an inline
+            // one.
             fs::write(
                 dist.join("start.js"),
                 format!("import init from './{name}.js';init({{module_or_path:'./{name}_bg.wasm'}})"),
@@ -122,11 +123,11 @@ fn carry_out(link: &Link, folder: &Path, programs: &Path, dist: &Path) -> Result
             fs::write(dist.join(format!("{bin}_loader.js")), format!("import init from './{bin}.js';await init();"))?;
             Ok(String::new())
         }
-        _ => bail!("tools/page does not know this kind of link, which Trunk may know"),
+        _ => bail!("tools/page does not support this kind of element"),
     }
 }
 
-/// What the command `wasm-bindgen` does, called as Trunk calls it. Gives the script and the module, which are in `dist` as well.
+/// Runs wasm-bindgen with Trunk's options. Returns the script and the module, which it also writes to `dist`.
 fn bind(bin: &str, programs: &Path, dist: &Path) -> Result<(Vec<u8>, Vec<u8>)> {
     let module = programs.join(format!("{bin}.wasm"));
     let mut bindgen = Bindgen::new();
@@ -135,7 +136,7 @@ fn bind(bin: &str, programs: &Path, dist: &Path) -> Result<(Vec<u8>, Vec<u8>)> {
     Ok((fs::read(dist.join(format!("{bin}.js")))?, fs::read(dist.join(format!("{bin}_bg.wasm")))?))
 }
 
-/// For the name of a file, so that parts of two builds never meet in a browser's cache.
+/// Returns a content hash for file names, so that a browser's cache never mixes files of different builds.
 pub fn checksum(contents: &[&[u8]]) -> String {
     let mut hasher = DefaultHasher::new();
     contents.hash(&mut hasher);

@@ -1,20 +1,21 @@
-//! Makes the page out of what cargo has built, as a first visit in a browser wants it.
+//! The page builder: assembles the site from the modules that Cargo has compiled.
 //!
-//! Usage: `page [--whole] INDEX PROGRAMS DIST`, where `INDEX` is an HTML file with links for Trunk, `PROGRAMS` the folder of
-//! the modules that it names, and `DIST` the folder to fill.
+//! Usage: `ha-lab-page-maker [--whole] INDEX PROGRAMS DIST`. `INDEX` is an HTML file with Trunk's `data-trunk`
+//! elements, `PROGRAMS` is the directory of the modules that it names, and `DIST` is the output directory.
 //!
-//! 1. [`html`] does what Trunk does with these links, to the same bytes, but nobody has to compile Trunk first.
-//! 2. [`parts`] cuts the program in two. With `--whole` it stays in one piece: that is how a machine without Chromium has it.
-//! 3. [`plain`] adds the program once more, for pages that may load nothing but plain scripts; not with `--whole` either.
-//! 4. [`worker`] gives the workers' program a name that belongs to its contents.
-//! 5. [`texts`] does the same for the texts that the page fetches when somebody wants to read them, and renames `.md` to `.txt`.
-//! 6. [`offline`] lists what a browser keeps for use without a network; not with `--whole`, and so not under `./dev serve --watch`,
-//!    where nobody wants to see an earlier page.
+//! 1. [`html`] processes those elements with the same result as Trunk, so you don't have to install Trunk.
+//! 2. [`parts`] splits the program into a small first part and the full program. This needs Chromium.
+//! 3. [`plain`] adds the program as a non-module script, for pages that can load nothing else.
+//! 4. [`worker`] adds a content hash to the names of the Web Worker's files.
+//! 5. [`texts`] does the same for the texts that are fetched on demand, and renames `.md` to `.txt`.
+//! 6. [`offline`] lists the files that the service worker caches.
 //!
-//! `page --single DIST FILE` puts a page that was made so into one file ([`single`]).
+//! `--whole` skips steps 2, 3 and 6.
+//!
+//! `ha-lab-page-maker --single DIST FILE` combines a built site into one file ([`single`]).
 
 mod cold;
-mod cut;
+mod coverage;
 mod data;
 mod glue;
 mod html;
@@ -23,9 +24,9 @@ mod order;
 mod parts;
 mod plain;
 mod single;
+mod split;
 mod texts;
 mod visit;
-mod watch;
 mod worker;
 
 use std::path::Path;
@@ -42,20 +43,20 @@ fn main() -> Result<()> {
     }
     let is_whole = args.first().is_some_and(|first| first == "--whole");
     args.drain(..usize::from(is_whole));
-    let [index, programs, dist] = args.as_slice() else { bail!("usage: page [--whole] INDEX PROGRAMS DIST") };
+    let [index, programs, dist] = args.as_slice() else { bail!("usage: ha-lab-page-maker [--whole] INDEX PROGRAMS DIST") };
     let (programs, dist) = (Path::new(programs), Path::new(dist));
     if dist.exists() {
         fs::remove_dir_all(dist)?;
     }
     fs::create_dir_all(dist)?;
     html::build(Path::new(index), programs, dist).with_context(|| format!("in {index}"))?;
-    let texts = texts::of(Path::new(index))?;
+    let texts = texts::read(Path::new(index))?;
     if !is_whole {
         let linked = programs.join("app.wasm");
-        parts::in_two(dist, &linked)?;
+        parts::split_page(dist, &linked)?;
         plain::write(dist, &linked, &texts)?;
     }
-    worker::name(dist)?;
-    texts::name(&texts, dist)?;
+    worker::add_hash(dist)?;
+    texts::add_hash(&texts, dist)?;
     if is_whole { Ok(()) } else { offline::list(dist) }
 }

@@ -1,4 +1,4 @@
-//! Names the build in the page, and tells `assets/offline.js` which files belong to it.
+//! Writes the build's ID into the page, and its list of files into the service worker, `assets/offline.js`.
 
 use std::fs;
 use std::path::Path;
@@ -7,9 +7,9 @@ use anyhow::{Result, ensure};
 
 use crate::html::checksum;
 
-/// Where the page and the script say what is kept, as long as nothing is.
-const IN_THE_PAGE: &str = r#"<meta name="ha-lab-build" content="">"#;
-const IN_THE_SCRIPT: &str = "const BUILD = '', FILES = [];";
+/// The placeholders in the page and in the service worker.
+const PAGE_PLACEHOLDER: &str = r#"<meta name="ha-lab-build" content="">"#;
+const SCRIPT_PLACEHOLDER: &str = "const BUILD = '', FILES = [];";
 
 pub fn list(dist: &Path) -> Result<()> {
     let mut files = Vec::new();
@@ -19,13 +19,14 @@ pub fn list(dist: &Path) -> Result<()> {
     files.sort();
     let contents = files.iter().map(|file| fs::read(dist.join(file))).collect::<Result<Vec<_>, _>>()?;
     let build = checksum(&contents.iter().map(Vec::as_slice).collect::<Vec<_>>());
-    // The page is kept under its folder. Plain scripts are for pages that cannot keep anything, and ha-lab.* for other people's.
+    // The page is cached under its directory's URL. Pages that use the non-module script can't cache, and ha-lab.* is
+    // for embedding.
     files.retain(|file| !["index.html", "offline.js", "plain-", "ha-lab."].iter().any(|other| file.starts_with(other)));
-    replace(&dist.join("index.html"), IN_THE_PAGE, &IN_THE_PAGE.replace("\"\"", &format!("\"{build}\"")))?;
+    replace(&dist.join("index.html"), PAGE_PLACEHOLDER, &PAGE_PLACEHOLDER.replace("\"\"", &format!("\"{build}\"")))?;
     let names: Vec<_> = files.iter().map(|file| format!("'{file}'")).collect();
     replace(
         &dist.join("offline.js"),
-        IN_THE_SCRIPT,
+        SCRIPT_PLACEHOLDER,
         &format!("const BUILD = '{build}', FILES = [{}];", names.join(", ")),
     )
 }

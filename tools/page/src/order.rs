@@ -1,7 +1,7 @@
-//! Writes a module for browsers: without the names of its functions, and with the functions in the order of those names.
+//! Sorts a module's functions by name and strips its custom sections, so that it compresses better.
 //!
-//! gzip looks 32 KB back. By name, the copies of a generic function and the functions of a file stand together, and are
-//! found there; `walrus` alone orders by size. Nothing else about the module changes.
+//! gzip has a window of 32 KB. Sorting by name puts similar code together, such as the instances of a generic function,
+//! whereas `walrus` sorts by size.
 
 use std::convert::Infallible;
 
@@ -12,7 +12,7 @@ use wasmparser::{
     CodeSectionReader, CustomSectionReader, FunctionSectionReader, KnownCustom, Name, Parser, Payload, TypeRef,
 };
 
-/// Of a module that has its names, whatever else it has in custom sections.
+/// Returns the sorted module. The input must have a name section.
 pub fn by_name(bytes: &[u8]) -> Result<Vec<u8>> {
     let mut module = wasm_encoder::Module::new();
     Order::of(bytes)?.parse_core_module(&mut module, Parser::new(0), bytes)?;
@@ -20,9 +20,9 @@ pub fn by_name(bytes: &[u8]) -> Result<Vec<u8>> {
 }
 
 struct Order {
-    /// The functions with bodies in their new order, each by its old place among those.
+    /// The old indices of the function bodies, in their new order.
     bodies: Vec<usize>,
-    /// The new number of each function; imported ones come first and keep theirs.
+    /// The new index of each function. Imported functions come first, and keep theirs.
     numbers: Vec<u32>,
 }
 
@@ -93,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn functions_stand_by_name_and_every_call_still_finds_its_own() {
+    fn functions_are_sorted_by_name_and_calls_keep_their_targets() {
         let mut module = Module::default();
         let nothing = module.types.add(&[], &[]);
         let (imported, _) = module.add_import_func("host", "z", nothing);

@@ -1,56 +1,55 @@
-//! Cuts the built page in two, so that the first visit waits only for what it needs.
+//! Splits the built page's program, so that a first visit waits only for the code that it needs.
 //!
-//! It needs the module as the linker wrote it, with `--emit-relocs`. The page is changed in place:
+//! This needs the linker's output with `--emit-relocs`, and changes the page in place:
 //!
-//! 1. [`watch`]: every place in the module where control may come or not come is given a mark; [`visit`] opens that page in a
-//!    browser, as first visitors do, kills the first machine, and reads the marks.
-//! 2. [`cold`](crate::cold): what a function was never seen to do becomes a function of its own.
-//! 3. [`cut`]: the functions that were called stay in `app…_bg.wasm`, with the constants that they name
-//!    ([`data`](crate::data)). The whole program goes to `app…_more.wasm`, which takes the first part's place in its memory and
-//!    tables.
-//! 4. [`glue`]: the page's JavaScript fetches the whole program as soon as the page is ready, or at once if the first part needs
-//!    what it has not got.
+//! 1. [`coverage`] instruments the module. [`visit`] opens that page in a browser as a new visitor would, kills the
+//!    first machine, and reads which code ran.
+//! 2. [`cold`](crate::cold) outlines the code that never ran into separate functions.
+//! 3. [`split`] keeps the functions that ran in `app…_bg.wasm`, with the data that they refer to
+//!    ([`data`](crate::data)). The full program goes into `app…_more.wasm`, which takes over the first part's memory
+//!    and tables.
+//! 4. [`glue`] fetches the full program once the page is ready, or immediately if the first part calls a missing
+//!    function.
 //!
-//! What was seen decides about speed only: whatever the marks say, every call finds its function. A page that was not cut is the
-//! same page, only later ready.
+//! Coverage affects only speed: every call reaches its function, whatever was recorded.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use anyhow::{Context as _, Result};
 
-use crate::cut::{self, Program};
+use crate::split::{self, Program};
 use crate::html::{checksum, program};
-use crate::{glue, order, visit, watch};
+use crate::{coverage, glue, order, visit};
 
-/// The files that belong to the program. Their names begin alike and end in what they are.
+/// The program's files, whose names share a stem.
 struct Page {
     folder: PathBuf,
     stem: String,
 }
 
-pub fn in_two(folder: &Path, linked: &Path) -> Result<()> {
+pub fn split_page(folder: &Path, linked: &Path) -> Result<()> {
     let page = Page::find(folder)?;
     let module = fs::read(page.file("_bg.wasm"))?;
     let script = fs::read_to_string(page.file(".js"))?;
 
-    let watched = page.folder.with_extension("watched");
-    copy(&page.folder, &watched)?;
-    fs::write(watched.join(format!("{}_bg.wasm", page.stem)), watch::with_marks(&module)?)?;
-    fs::write(watched.join("index.html"), watch::with_hook(&fs::read_to_string(page.folder.join("index.html"))?)?)?;
-    let reached = visit::reached(&watched);
-    fs::remove_dir_all(&watched)?;
+    let instrumented = page.folder.with_extension("instrumented");
+    copy(&page.folder, &instrumented)?;
+    fs::write(instrumented.join(format!("{}_bg.wasm", page.stem)), coverage::instrument(&module)?)?;
+    fs::write(instrumented.join("index.html"), coverage::with_hook(&fs::read_to_string(page.folder.join("index.html"))?)?)?;
+    let reached = visit::reached(&instrumented);
+    fs::remove_dir_all(&instrumented)?;
 
     let program = Program { bytes: &module, reached: &reached? };
     if let Some(file) = env::var_os("HA_LAB_SPLIT_LIST") {
-        fs::write(file, cut::largest(program)?)?;
+        fs::write(file, split::largest(program)?)?;
     }
-    let (first, more) = cut::in_two(program, &fs::read(linked)?)?;
+    let (first, more) = split::in_two(program, &fs::read(linked)?)?;
     let page = page.renamed(&[&first, &more, script.as_bytes()])?;
     fs::write(page.file("_bg.wasm"), first)?;
     fs::write(page.file("_more.wasm"), more)?;
     fs::write(page.file(".js"), glue::with_more(&script, &format!("{}_more.wasm", page.stem))?)?;
-    // The workers' program stays in one piece.
+    // The Web Worker's module is not split.
     let worker = page.folder.join("worker_bg.wasm");
     Ok(fs::write(&worker, order::by_name(&fs::read(&worker)?)?)?)
 }
@@ -65,7 +64,7 @@ impl Page {
         self.folder.join(format!("{}{end}", self.stem))
     }
 
-    /// The same page under a name that belongs to these contents, fetched early: parts of two builds never meet in a browser's cache.
+    /// Renames the files with a hash of `contents`, and moves the module's preload to the top of the page.
     fn renamed(self, contents: &[&[u8]]) -> Result<Self> {
         let renamed = Self { stem: format!("app-{}", checksum(contents)), folder: self.folder.clone() };
         let html = self.folder.join("index.html");

@@ -1,9 +1,9 @@
-//! The whole program as one plain script.
+//! Embeds the full program in one non-module script.
 //!
-//! A page that was opened from a disk, and one in a frame that is locked out of its own origin (`sandbox="allow-scripts"`), may
-//! load neither modules nor WebAssembly, from any host. Plain scripts they may. So the program is packed into one, as text. Such
-//! a page may not load the program of its workers either: they are given the page's own. And the texts that other pages fetch when
-//! somebody wants to read them are in there, too.
+//! A page that is opened from disk, or in a frame with an opaque origin (`sandbox="allow-scripts"`), can load
+//! non-module scripts, but not modules or WebAssembly. The script therefore contains the program and the on-demand
+//! texts, compressed and in base64. Such a page can't load the Web Worker's module either, so its workers run the main
+//! program.
 
 use std::fs;
 use std::io::Write as _;
@@ -20,10 +20,10 @@ use crate::html::checksum;
 use crate::order::by_name;
 use crate::texts::Texts;
 
-/// What `index.html` calls it.
+/// The placeholder for the script's name in `index.html`.
 const NAME: &str = "plain.js";
 
-/// Around the script that wasm-bindgen writes, which defines `wasm_bindgen`: as a function, its text is at hand for workers.
+/// Wraps wasm-bindgen's script, which defines `wasm_bindgen`, in a function whose source can be passed to workers.
 const START: &str = "const program = () => {
 %SCRIPT%
 return wasm_bindgen;
@@ -45,8 +45,8 @@ pub fn write(dist: &Path, linked: &Path, texts: &Texts) -> Result<()> {
     bindgen.generate(&folder)?;
     let [script, module] = ["app.js", "app_bg.wasm"].map(|file| fs::read(folder.join(file)));
     fs::remove_dir_all(&folder)?;
-    let program = packed(&by_name(&module?)?)?;
-    let texts = packed(&serde_json::to_vec(texts)?)?;
+    let program = compress(&by_name(&module?)?)?;
+    let texts = compress(&serde_json::to_vec(texts)?)?;
     let script = START
         .replace("%TEXTS%", &texts)
         .replace("%PACKED%", &program)
@@ -59,8 +59,8 @@ pub fn write(dist: &Path, linked: &Path, texts: &Texts) -> Result<()> {
     Ok(fs::write(index, text)?)
 }
 
-fn packed(contents: &[u8]) -> Result<String> {
-    let mut packer = GzEncoder::new(Vec::new(), Compression::best());
-    packer.write_all(contents)?;
-    Ok(STANDARD.encode(packer.finish()?))
+fn compress(contents: &[u8]) -> Result<String> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
+    encoder.write_all(contents)?;
+    Ok(STANDARD.encode(encoder.finish()?))
 }

@@ -1,4 +1,4 @@
-//! The whole page as one file, to be opened from a disk: the built page with its style sheet and its plain scripts inside.
+//! Combines the built page into one file that can be opened from disk, by inlining its style sheet and scripts.
 
 use std::fs;
 use std::path::Path;
@@ -29,7 +29,7 @@ pub fn write(dist: &Path, file: &Path) -> Result<()> {
     Ok(fs::write(file, page)?)
 }
 
-/// Takes the element that begins like this out of the page.
+/// Removes the first element that starts with `begin` from the page, and returns it.
 fn take(page: &mut String, begin: &str, end: &str) -> Result<String> {
     let start = page.find(begin).with_context(|| format!("the page has no {begin}"))?;
     let length = page[start..].find(end).with_context(|| format!("{begin} has no end"))? + end.len();

@@ -1,4 +1,4 @@
-//! First visits, to see which of the program they need.
+//! Simulates first visits in Chromium, to record which code they need.
 
 use std::path::Path;
 use std::thread;
@@ -9,10 +9,10 @@ use ha_lab_browser::{Browser, DESKTOP, FRAME, PHONE, Size};
 use ha_lab_serve::Server;
 use serde_json::json;
 
-use crate::watch::MARKS;
+use crate::coverage::MARKS;
 
-/// What is needed depends a little on where one looks from, and how fast: on a slow machine, frames and renderings meet that
-/// are apart on a fast one. With each visit, how many times slower the processor is made.
+/// The viewport, query and CPU slowdown of each visit. The code that runs depends on the viewport, and on speed: on a
+/// slow machine, frames and renders coincide that are separate on a fast one.
 const VISITS: [(Size, &str, u32); 4] = [
     (DESKTOP, "?lang=en&theme=light", 1),
     (PHONE, "?lang=zh&theme=dark", 1),
@@ -20,25 +20,24 @@ const VISITS: [(Size, &str, u32); 4] = [
     (FRAME, "?embed&lang=en&theme=light", 1),
 ];
 
-/// After the page is ready, the second part is on its way for as long where the line is slow. Until then the first part has
-/// to do alone.
+/// How long the full program takes to arrive on a slow connection. Until then, the first part runs alone.
 const FETCHING: Duration = Duration::from_secs(4);
 
-/// Which places of the program ([`places`](crate::watch::places)) were reached until the page was ready, its first machine
-/// was killed, and a little longer, in any of the visits.
+/// Returns for each coverage point ([`points`](crate::coverage::points)) whether any visit reached it. A visit waits
+/// until the page is ready, kills the first machine, and continues briefly.
 pub fn reached(folder: &Path) -> Result<Vec<bool>> {
     let server = Server::start(0, ha_lab_serve::folder(folder.to_owned()))?;
     let mut reached = Vec::new();
-    for (size, query, slower) in VISITS {
+    for (size, query, slowdown) in VISITS {
         let browser = Browser::start();
         browser.resize(size.width, size.height);
-        browser.chromium("Emulation.setCPUThrottlingRate", &json!({ "rate": slower }));
+        browser.chromium("Emulation.setCPUThrottlingRate", &json!({ "rate": slowdown }));
         let kill = format!(
             "const watch = new MutationObserver(() => {{
                if (document.documentElement?.dataset.ready !== '1' || !window.program) return;
                watch.disconnect();
                setTimeout(() => {{
-                 // A mouse button that is pressed moves the focus, and the page moves it back.
+                 // A real click moves the focus, and the page moves it back.
                  const kill = document.querySelector('[data-testid^=kill-]');
                  kill.focus();
                  kill.dispatchEvent(new MouseEvent('mouseup', {{bubbles: true}}));

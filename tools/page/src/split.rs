@@ -1,9 +1,8 @@
-//! One module becomes two: a first part that can do what first visitors do, and the whole program that takes its place.
+//! Splits a module into a first part with the code that first visits need, and the full program that replaces it.
 //!
-//! Both share memory, tables and globals. Whatever the first part calls goes through the table, or can be made to: a function
-//! that it lacks has a slot there. In the slot stands, for each type of function, `absent`, which asks for the whole program
-//! and calls what stands in the slot then. Once it is here, the whole program has written its own functions into all slots,
-//! and every call that comes from outside leads into it.
+//! Both share memory, tables and globals. The first part calls each missing function through a table slot, which
+//! initially holds a stub for that function's type. The stub loads the full program, which writes its own functions
+//! into all slots, and then calls the slot again. From then on, every call through the table goes to the full program.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -19,37 +18,37 @@ use walrus::{
 use crate::cold::{self, each, plain};
 use crate::data::Linked;
 use crate::order::by_name;
-use crate::watch::{places, with_bodies};
+use crate::coverage::{points, with_bodies};
 
-/// The name under which the whole program imports the first part.
+/// The module name under which the full program imports from the first part.
 const FIRST: &str = "first";
 
-/// Functions with these in their names do the same in every first visit.
+/// Functions whose names contain one of these take the same paths in every first visit.
 const OURS: [&str; 2] = ["ha_lab", "yew"];
 
-/// The program in one piece, and which of its [`places`] first visitors reach.
+/// The unsplit program, and which of its coverage [`points`] first visits reach.
 #[derive(Clone, Copy)]
 pub struct Program<'a> {
     pub bytes: &'a [u8],
     pub reached: &'a [bool],
 }
 
-/// Cuts. `linked` is the module as the linker wrote it.
+/// Returns the first part and the full program. `linked` is the linker's output.
 pub fn in_two(program: Program, linked: &[u8]) -> Result<(Vec<u8>, Vec<u8>)> {
     let mut first = Parts::of(program)?;
-    let slots = first.leave_out();
-    let later = Linked::read(linked)?.only_others(&first.constants());
+    let slots = first.make_first_part();
+    let later = Linked::read(linked)?.unreachable_from(&first.constants());
     let pieces = first.take_data(&later)?;
     let mut whole = Parts::of(program)?;
-    whole.take_over(&slots, pieces)?;
+    whole.make_full_program(&slots, pieces)?;
     Ok((by_name(&first.module.emit_wasm())?, by_name(&whole.module.emit_wasm())?))
 }
 
-/// The functions of the first part with their sizes in instructions, the largest first: to see what the budget goes for.
+/// Lists the first part's functions with their sizes in instructions, largest first.
 pub fn largest(program: Program) -> Result<String> {
     let parts = Parts::of(program)?;
     let mut list: Vec<(u64, String)> = Vec::new();
-    for id in parts.functions.iter().filter(|id| parts.stays.contains(id)) {
+    for id in parts.functions.iter().filter(|id| parts.kept.contains(id)) {
         let function = parts.module.funcs.get(*id);
         let name = function.name.clone().unwrap_or_default();
         list.push((function.kind.unwrap_local().size(), format!("{:#}", rustc_demangle::demangle(&name))));
@@ -59,13 +58,13 @@ pub fn largest(program: Program) -> Result<String> {
     Ok(lines.join("\n"))
 }
 
-/// A module that was parsed, with its items in their order: so those of two parsings can be matched.
+/// A parsed module with its items in order, so that the items of two parses can be matched.
 struct Parts {
     module: Module,
-    /// What was not reached of a function that was called is a function of its own, at the end.
+    /// All functions. The outlined ones come last.
     functions: Vec<FunctionId>,
-    /// Those that were called.
-    stays: BTreeSet<FunctionId>,
+    /// The functions of the first part.
+    kept: BTreeSet<FunctionId>,
     functions_table: TableId,
     tables: Vec<TableId>,
     memory: MemoryId,
@@ -75,31 +74,31 @@ struct Parts {
 impl Parts {
     fn of(program: Program) -> Result<Self> {
         let mut module = Module::from_buffer(program.bytes)?;
-        let (mut stays, mut reached) = (BTreeSet::new(), program.reached);
+        let (mut kept, mut reached) = (BTreeSet::new(), program.reached);
         for id in with_bodies(&module) {
-            let places = places(module.funcs.get(id).kind.unwrap_local()).len();
-            let (own, others) = reached.split_at_checked(places).context("the marks are of another module")?;
+            let points = points(module.funcs.get(id).kind.unwrap_local()).len();
+            let (own, others) = reached.split_at_checked(points).context("the marks belong to another module")?;
             reached = others;
             if own[0] {
-                stays.insert(id);
-                // What a container or the allocator did once is no sign of what it will do the next time.
+                kept.insert(id);
+                // Don't outline library code: a collection or the allocator may take another path the next time.
                 let name = module.funcs.get(id).name.as_deref().unwrap_or_default();
                 if OURS.iter().any(|crate_name| name.contains(crate_name)) {
-                    cold::move_out(&mut module, id, own);
+                    cold::outline(&mut module, id, own);
                 }
             }
         }
         // The page's script may call these at any time.
-        stays.extend(module.exports.iter().filter_map(|export| match export.item {
+        kept.extend(module.exports.iter().filter_map(|export| match export.item {
             ExportItem::Function(id) => Some(id),
             _ => None,
         }));
-        // What is left are the bytes that fill the last page of marks.
-        ensure!(!reached.contains(&true), "the marks are of another module");
+        // The rest is padding in the last page of marks.
+        ensure!(!reached.contains(&true), "the marks belong to another module");
         let memory = module.memories.iter().next().context("a memory")?.id();
         Ok(Self {
             functions: module.funcs.iter().map(walrus::Function::id).collect(),
-            stays,
+            kept,
             functions_table: module.tables.main_function_table()?.context("a table of functions")?,
             tables: module.tables.iter().map(walrus::Table::id).collect(),
             memory,
@@ -108,11 +107,11 @@ impl Parts {
         })
     }
 
-    /// For the first part: only functions that were called stay. Returns which others it calls, by place, in the order of
-    /// their new slots in the table.
-    fn leave_out(&mut self) -> Vec<usize> {
-        let absent = Absent::new(self);
-        let new = self.call_through_table(&absent);
+    /// Turns the module into the first part. Returns the indices of the missing functions that got new table slots, in
+    /// slot order.
+    fn make_first_part(&mut self) -> Vec<usize> {
+        let stubs = Stubs::new(self);
+        let new = self.call_through_table(&stubs);
         let module = &mut self.module;
         for (position, table) in self.tables.iter().enumerate() {
             module.exports.add(&format!("t{position}"), *table);
@@ -126,11 +125,11 @@ impl Parts {
     }
 
     fn lacks(&self, id: FunctionId) -> bool {
-        !self.stays.contains(&id) && matches!(self.module.funcs.get(id).kind, FunctionKind::Local(_))
+        !self.kept.contains(&id) && matches!(self.module.funcs.get(id).kind, FunctionKind::Local(_))
     }
 
-    /// Empties the slots of functions that do not stay, and returns which these are.
-    fn empty_slots(&mut self, absent: &Absent) -> BTreeMap<FunctionId, u32> {
+    /// Replaces missing functions in the table with stubs, and returns their slots.
+    fn empty_slots(&mut self, stubs: &Stubs) -> BTreeMap<FunctionId, u32> {
         let mut slots = BTreeMap::new();
         let elements: Vec<ElementId> = self.module.elements.iter().map(walrus::Element::id).collect();
         for id in elements {
@@ -140,7 +139,7 @@ impl Parts {
             for (slot, function) in (from.cast_unsigned()..).zip(&mut functions) {
                 if self.lacks(*function) {
                     slots.insert(*function, slot);
-                    *function = absent.of(&self.module, *function);
+                    *function = stubs.of(&self.module, *function);
                 }
             }
             self.module.elements.get_mut(id).items = ElementItems::Functions(functions);
@@ -148,15 +147,15 @@ impl Parts {
         slots
     }
 
-    /// What does not stay is called through the table. Returns what got a new slot there.
-    fn call_through_table(&mut self, absent: &Absent) -> Vec<usize> {
-        let mut slots = self.empty_slots(absent);
+    /// Redirects calls of missing functions through the table. Returns the indices of those that got new slots.
+    fn call_through_table(&mut self, stubs: &Stubs) -> Vec<usize> {
+        let mut slots = self.empty_slots(stubs);
         let positions: BTreeMap<FunctionId, usize> = self.functions.iter().copied().zip(0..).collect();
         let first_new = self.module.tables.get(self.functions_table).initial as u32;
         let mut new = Vec::new();
-        for id in &self.stays {
+        for id in &self.kept {
             let sequences: BTreeSet<_> =
-                places(self.module.funcs.get(*id).kind.unwrap_local()).into_iter().map(|(seq, _)| seq).collect();
+                points(self.module.funcs.get(*id).kind.unwrap_local()).into_iter().map(|(seq, _)| seq).collect();
             for seq in sequences {
                 let mut instrs = Vec::new();
                 for (instr, at) in self.module.funcs.get(*id).kind.unwrap_local().block(seq).instrs.clone() {
@@ -167,12 +166,12 @@ impl Parts {
                                 first_new + new.len() as u32 - 1
                             });
                             instrs.push(plain(Const { value: Value::I32(slot.cast_signed()) }));
-                            instrs.push(plain(GlobalSet { global: absent.slot }));
-                            instrs.push(plain(Call { func: absent.of(&self.module, func) }));
+                            instrs.push(plain(GlobalSet { global: stubs.slot }));
+                            instrs.push(plain(Call { func: stubs.of(&self.module, func) }));
                         }
                         Instr::CallIndirect(_) => {
-                            instrs.push(plain(GlobalSet { global: absent.slot }));
-                            instrs.push(plain(GlobalGet { global: absent.slot }));
+                            instrs.push(plain(GlobalSet { global: stubs.slot }));
+                            instrs.push(plain(GlobalGet { global: stubs.slot }));
                             instrs.push((instr, at));
                         }
                         _ => instrs.push((instr, at)),
@@ -185,7 +184,7 @@ impl Parts {
         new
     }
 
-    /// Every number in the code that may be an address.
+    /// Returns every constant in the code that may be an address.
     fn constants(&self) -> BTreeSet<u32> {
         let mut constants = BTreeSet::new();
         for (_, function) in self.module.funcs.iter_local() {
@@ -200,7 +199,7 @@ impl Parts {
         constants
     }
 
-    /// Takes these addresses out of the data segments, and returns what stood there.
+    /// Removes these address ranges from the data segments, and returns their contents.
     fn take_data(&mut self, data: &[Range<u32>]) -> Result<Vec<(u32, Vec<u8>)>> {
         let mut taken = Vec::new();
         for (start, bytes) in self.take_segments()? {
@@ -217,7 +216,7 @@ impl Parts {
         Ok(taken)
     }
 
-    /// Takes all data away.
+    /// Removes all data segments, and returns their addresses and contents.
     fn take_segments(&mut self) -> Result<Vec<(u32, Vec<u8>)>> {
         let segments: Vec<DataId> = self.module.data.iter().map(walrus::Data::id).collect();
         let taken = segments.iter().map(|id| {
@@ -244,9 +243,9 @@ impl Parts {
         }
     }
 
-    /// For the whole program: it works in the first part's memory, fills its table, and brings the data that is missing there.
-    /// `slots`: which functions belong into the new slots.
-    fn take_over(&mut self, slots: &[usize], data: Vec<(u32, Vec<u8>)>) -> Result<()> {
+    /// Turns the module into the full program, which uses the first part's memory, fills its table, and adds the
+    /// missing data. `slots` are the indices of the functions for the new slots.
+    fn make_full_program(&mut self, slots: &[usize], data: Vec<(u32, Vec<u8>)>) -> Result<()> {
         self.take_segments()?;
         self.put_data(data);
         let module = &mut self.module;
@@ -275,14 +274,14 @@ impl Parts {
     }
 }
 
-/// What is called instead of a function that the first part lacks: one for each type of function.
-struct Absent {
-    /// The slot in the table that was called last.
+/// The stubs that are called in place of missing functions, one for each function type.
+struct Stubs {
+    /// The global that holds the table slot being called.
     slot: GlobalId,
     by_type: BTreeMap<TypeId, FunctionId>,
 }
 
-impl Absent {
+impl Stubs {
     fn new(parts: &mut Parts) -> Self {
         let types: BTreeSet<TypeId> = parts.functions.iter().map(|id| parts.module.funcs.get(*id).ty()).collect();
         let module = &mut parts.module;
