@@ -40,8 +40,10 @@ pub fn outline(module: &mut Module, id: FunctionId, reached: &[bool]) {
     let mut liveness = Liveness::default();
     liveness.after.insert(function.entry_block(), Locals::new());
     liveness.before(function, &function.block(function.entry_block()).instrs, Locals::new());
-    let outlined: Vec<(Tail, Outlined)> =
-        tails.into_iter().filter_map(|tail| Some((tail, Outlined::new(function, tail, &liveness, types, locals)?))).collect();
+    let outlined: Vec<(Tail, Outlined)> = tails
+        .into_iter()
+        .filter_map(|tail| Some((tail, Outlined::new(function, tail, &liveness, types, locals)?)))
+        .collect();
     let name = funcs.get(id).name.clone().unwrap_or_default();
     for ((seq, from), mut outlined) in outlined {
         outlined.builder.name(name.clone());

@@ -43,7 +43,9 @@ fn main() -> Result<()> {
     }
     let is_whole = args.first().is_some_and(|first| first == "--whole");
     args.drain(..usize::from(is_whole));
-    let [index, programs, dist] = args.as_slice() else { bail!("usage: ha-lab-page-maker [--whole] INDEX PROGRAMS DIST") };
+    let [index, programs, dist] = args.as_slice() else {
+        bail!("usage: ha-lab-page-maker [--whole] INDEX PROGRAMS DIST")
+    };
     let (programs, dist) = (Path::new(programs), Path::new(dist));
     if dist.exists() {
         fs::remove_dir_all(dist)?;

@@ -18,8 +18,8 @@ use std::{env, fs};
 
 use anyhow::{Context as _, Result};
 
-use crate::split::{self, Program};
 use crate::html::{checksum, program};
+use crate::split::{self, Program};
 use crate::{coverage, glue, order, visit};
 
 /// The program's files, whose names share a stem.
@@ -36,7 +36,10 @@ pub fn split_page(folder: &Path, linked: &Path) -> Result<()> {
     let instrumented = page.folder.with_extension("instrumented");
     copy(&page.folder, &instrumented)?;
     fs::write(instrumented.join(format!("{}_bg.wasm", page.stem)), coverage::instrument(&module)?)?;
-    fs::write(instrumented.join("index.html"), coverage::with_hook(&fs::read_to_string(page.folder.join("index.html"))?)?)?;
+    fs::write(
+        instrumented.join("index.html"),
+        coverage::with_hook(&fs::read_to_string(page.folder.join("index.html"))?)?,
+    )?;
     let reached = visit::reached(&instrumented);
     fs::remove_dir_all(&instrumented)?;
 

@@ -16,9 +16,9 @@ use walrus::{
 };
 
 use crate::cold::{self, each, plain};
+use crate::coverage::{points, with_bodies};
 use crate::data::Linked;
 use crate::order::by_name;
-use crate::coverage::{points, with_bodies};
 
 /// The module name under which the full program imports from the first part.
 const FIRST: &str = "first";

@@ -1,0 +1,56 @@
+//! `bench`: measures what `docs/performance.md` reports.
+
+use anyhow::{Context as _, Result, bail};
+
+use crate::cmd::{Run as _, cmd};
+use crate::wasm_runner::WasmRunner;
+use crate::{UsageError, page, paths, size, system, tools};
+
+const ENGINE: &str = "cargo run --locked --quiet --release --example engine";
+
+pub fn run(args: &[&str]) -> Result<()> {
+    match args.split_first().unwrap_or((&"all", &[])) {
+        (&"all", query) => engine().and_then(|()| years()).and_then(|()| page(query)),
+        (&"engine", _) => engine(),
+        (&"years", _) => years(),
+        (&"size", _) => size::check(),
+        (&"page", query) => page(query),
+        _ => bail!(UsageError("usage: ./dev bench [engine|years|size|page [QUERY]]".into())),
+    }
+}
+
+/// Times the engine natively and in Chromium.
+fn engine() -> Result<()> {
+    system::require_rust()?;
+    let runner = WasmRunner::install()?;
+    eprintln!("native:");
+    cmd(ENGINE).run()?;
+    eprintln!("in Chromium:");
+    runner.run_cargo(&mut cmd(
+        "cargo test --locked --quiet --profile page --target wasm32-unknown-unknown --example engine -- --nocapture",
+    ))
+}
+
+/// Simulates years of the same pair of machines with the lab and then with SimPy, each on one core.
+fn years() -> Result<()> {
+    system::require_rust()?;
+    let simpy = tools::python_package("simpy")?;
+    let output = cmd(ENGINE).args(["--", "years"]).read()?;
+    println!("{output}");
+    let speed = output.lines().find_map(|line| line.strip_prefix("years of a pair:")?.split_whitespace().next());
+    let speed = speed.context("the benchmark printed no speed")?;
+    cmd("python3 benches/simpy/pair.py --compare").arg(speed).env("PYTHONPATH", simpy).run()
+}
+
+/// Measures the page's size, its load time compared with an empty page, and its frame times.
+fn page(query: &[&str]) -> Result<()> {
+    size::check()?;
+    let empty = paths::output("empty");
+    cmd("cargo build --locked --quiet --profile page --target wasm32-unknown-unknown -p empty").run()?;
+    page::assemble_unsplit("benches/empty/index.html", &empty)?;
+    cmd("cargo run --locked --quiet --profile checked -p ha-lab-e2e --bin bench --")
+        .arg(empty)
+        .arg(paths::DIST)
+        .args(query)
+        .run()
+}

@@ -1,0 +1,107 @@
+//! HA Lab's build tasks, following the [xtask pattern](https://github.com/matklad/cargo-xtask).
+//!
+//! Run them with `cargo xtask COMMAND` or `./dev COMMAND`. Each task installs the tools that it needs ([`system`],
+//! [`tools`]) and runs in the root of the repository.
+//!
+//! `serve`, `build`, `single-file`, `check` and `fmt` must work on Linux, macOS and Windows, so they can't rely on Unix
+//! programs. The other tasks may.
+
+mod bench;
+mod checks;
+mod cmd;
+mod e2e;
+mod files;
+mod package;
+mod page;
+mod paths;
+mod prove;
+mod serve;
+mod site;
+mod size;
+mod steps;
+mod system;
+mod tools;
+mod trunk;
+mod wasm_runner;
+
+use std::process::ExitCode;
+use std::{env, fmt};
+
+use anyhow::{Result, bail};
+
+use crate::cmd::{Failed, Run as _, cmd};
+
+const USAGE: &str = "\
+./dev serve [--port N]   print a local address, then build the page and serve it there
+./dev serve --watch      the same, and rebuild and reload the page on every change
+./dev check              the quick checks: formatting, clippy, unit tests, code style, golden traces
+./dev test [STEP...]     all checks, as in CI, or only the named steps ('./dev test --list' lists them)
+./dev build              build the page into dist/
+./dev single-file        build the page as one HTML file that runs from disk, into target/single/
+./dev package            build a release: an archive, the branch 'release' and an npm package
+./dev lint               formatting, clippy, type checks for Windows and macOS, oxlint, licences, code style
+./dev fmt                format the code
+./dev bench [engine|years|size|page [QUERY]]
+                         measure what docs/performance.md reports
+./dev prove [FILTER]     the long searches and the ignored tests, and all end-to-end tests in both browsers
+./dev e2e [--firefox] [FILTER]
+                         run the end-to-end tests on the page in dist/
+./dev shots              save screenshots of the page in dist/ to target/shots/
+
+'cargo xtask' is the same as './dev', and also works on Windows.";
+
+/// An error in the command line, for which the exit code is 2.
+#[derive(Debug)]
+struct UsageError(String);
+
+impl fmt::Display for UsageError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for UsageError {}
+
+fn main() -> ExitCode {
+    let args: Vec<String> = env::args().skip(1).collect();
+    let args: Vec<&str> = args.iter().map(String::as_str).collect();
+    let Err(error) = run(&args) else { return ExitCode::SUCCESS };
+    eprintln!("\ndev: {error:#}");
+    ExitCode::from(if error.is::<UsageError>() { 2 } else { error.downcast_ref().map_or(1, Failed::exit_code) })
+}
+
+fn run(args: &[&str]) -> Result<()> {
+    env::set_current_dir(paths::root())?;
+    match args {
+        ["serve", args @ ..] => serve::run(args),
+        ["check", ..] => checks::check(),
+        ["test", names @ ..] => checks::test(names),
+        ["build", ..] => {
+            page::build()?;
+            size::report()
+        }
+        ["single-file", ..] => {
+            page::build()?;
+            let file = page::single_file()?;
+            eprintln!("dev: {} bytes: open the file in a browser, or copy it anywhere", file.metadata()?.len());
+            println!("{}", file.display());
+            Ok(())
+        }
+        ["package", ..] => package::release(),
+        ["lint", ..] => checks::lint(),
+        ["fmt", ..] => {
+            system::require_rust()?;
+            cmd("cargo fmt --all").run()
+        }
+        ["bench", args @ ..] => bench::run(args),
+        ["prove", args @ ..] => prove::run(args),
+        ["e2e", args @ ..] => e2e::run(args),
+        ["shots", args @ ..] => e2e::screenshots(args),
+        [steps::SUBCOMMAND, name] => checks::run_step(name),
+        [] | ["help" | "--help" | "-h", ..] => {
+            println!("{USAGE}");
+            Ok(())
+        }
+        [other, ..] => bail!(UsageError(format!("unknown command '{other}'. The commands are:\n{USAGE}"))),
+    }
+}

@@ -1,0 +1,162 @@
+//! `package`: builds a release for users without a checkout, in `target/package`.
+//!
+//! A release is the sources with the built page inside, as an archive and as the git branch `release`, and the page
+//! alone, as one file and as an npm package. The archive, the branch and the npm package are test-installed.
+
+use std::io::{BufRead as _, BufReader};
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use anyhow::{Context as _, Result, ensure};
+
+use crate::cmd::{Run as _, cmd, program};
+use crate::files::{self, TempDir, Tree};
+use crate::paths::{self, DIST};
+use crate::{page, system};
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+const NAME: &str = concat!("ha-lab-", env!("CARGO_PKG_VERSION"));
+
+/// Builds the page and the release. Moves this repository's branch `release` only if all test installations work.
+pub fn release() -> Result<()> {
+    page::build()?;
+    build_and_test()?;
+    let out = paths::output("package");
+    cmd("git fetch --quiet").arg(out.join("git")).arg("+release:release").run()?;
+    let mut names = files::names(out)?;
+    names.retain(|name| name.starts_with(NAME));
+    eprintln!("\ndev: in target/package: {}, and the branch 'release' of this repository", names.join(" "));
+    Ok(())
+}
+
+/// Packages the page in `dist/`, and test-installs the result.
+pub fn build_and_test() -> Result<()> {
+    system::require_node()?;
+    system::require("curl", "curl")?;
+    let out = paths::output("package");
+    files::recreate(&out)?;
+    package_sources(&out)?;
+    files::copy(page::single_file()?, out.join(format!("{NAME}.html")))?;
+    package_for_npm(&out)?;
+    test_installations(&out)
+}
+
+fn package_sources(out: &Path) -> Result<()> {
+    let repository = out.join("git");
+    for file in cmd("git ls-files -z").read()?.split_terminator('\0') {
+        files::copy(file, repository.join(file))?;
+    }
+    for name in files::names(DIST)? {
+        let compressed = cmd("gzip -9 -n -c").arg(Path::new(DIST).join(&name)).read_bytes()?;
+        files::write(repository.join(format!("crates/serve/site/{name}.gz")), compressed)?;
+    }
+    commit(&repository)?;
+    git(&repository, &format!("archive --prefix {NAME}/ --output"))
+        .arg(out.join(format!("{NAME}.tar.gz")))
+        .arg("release")
+        .run()
+}
+
+/// Makes `repository` a git repository, with its files as one more commit on the branch `release`.
+///
+/// The author and date are those of the commit that is being packaged, so the result is reproducible.
+fn commit(repository: &Path) -> Result<()> {
+    git(repository, "init --quiet --initial-branch release").run()?;
+    if cmd("git rev-parse --quiet --verify release").probe().is_some() {
+        git(repository, "fetch --quiet").arg(paths::root()).arg("release").run()?;
+        git(repository, "reset --quiet --soft FETCH_HEAD").run()?;
+    }
+    git(repository, "add --all --force").run()?;
+    let is_unchanged = git(repository, "diff --cached --quiet").probe().is_some();
+    if is_unchanged {
+        return Ok(());
+    }
+    let mut commit = git(repository, "-c commit.gpgsign=false commit --quiet --no-verify --message");
+    for (field, placeholder) in [("DATE", "%aI"), ("EMAIL", "%ae"), ("NAME", "%an")] {
+        let value = cmd(&format!("git log -1 --format={placeholder}")).read()?;
+        commit.env(format!("GIT_AUTHOR_{field}"), &value).env(format!("GIT_COMMITTER_{field}"), &value);
+    }
+    commit.arg(format!("HA Lab {VERSION} with its page built")).run()
+}
+
+fn git(repository: &Path, args: &str) -> Command {
+    let mut command = cmd(&format!("git {args}"));
+    command.current_dir(repository);
+    command
+}
+
+fn package_for_npm(out: &Path) -> Result<()> {
+    let package = out.join("npm");
+    files::copy("tools/npm", &package)?;
+    for name in [DIST, "LICENSE-APACHE", "LICENSE-MIT"] {
+        files::copy(name, package.join(name))?;
+    }
+    let manifest = package.join("package.json");
+    files::write(&manifest, files::read_text(&manifest)?.replace("\"0.0.0\"", &format!("\"{VERSION}\"")))?;
+    cmd("npm pack --silent ./npm").current_dir(out).stdin(Stdio::null()).run()
+}
+
+/// Installs each package in an empty directory, and checks that it provides the files of `dist/`.
+fn test_installations(out: &Path) -> Result<()> {
+    let page = files::read_tree(DIST)?;
+    let temp = TempDir::new("package")?;
+    let directory = temp.0.as_path();
+
+    cmd("tar -xzf").arg(out.join(format!("{NAME}.tar.gz"))).current_dir(directory).run()?;
+    let url = format!("file://{}", out.join("git").display());
+    let sources: [(&str, &[&str]); 2] =
+        [("from-archive", &["--path", NAME]), ("from-git", &["--git", &url, "--branch", "release", "ha-lab"])];
+    for (root, source) in sources {
+        cargo_install(directory, root, source)?;
+        check_server(&paths::program(&directory.join(root).join("bin"), "halab"), &page)?;
+    }
+
+    cmd("npm install --silent --no-audit --no-fund")
+        .arg(out.join(format!("{NAME}.tgz")))
+        .current_dir(directory)
+        .run_to_stderr()?;
+    let installed = files::read_tree(directory.join("node_modules/ha-lab/dist"))?;
+    ensure!(installed == page, "the npm package does not contain the files of {DIST}/");
+    Ok(())
+}
+
+/// Installs an unoptimized `halab` into `root`. The dependencies are compiled once, for all test installations.
+fn cargo_install(directory: &Path, root: &str, source: &[&str]) -> Result<()> {
+    let target = paths::target().join("try");
+    // Cargo would mistake the sources of an earlier installation for these.
+    let fingerprints = target.join("debug/.fingerprint");
+    for name in files::names(&fingerprints).unwrap_or_default().iter().filter(|name| name.starts_with("ha-lab")) {
+        files::remove(fingerprints.join(name))?;
+    }
+    cmd("cargo install --locked --debug --root")
+        .arg(root)
+        .args(source)
+        .current_dir(directory)
+        .env("CARGO_TARGET_DIR", target)
+        .envs([("CARGO_INCREMENTAL", "0"), ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"), ("CARGO_PROFILE_DEV_DEBUG", "false")])
+        .env_remove("HA_LAB_SPLIT")
+        .run()
+}
+
+/// Checks that `halab serve` serves every file of `page`.
+fn check_server(halab: &Path, page: &Tree) -> Result<()> {
+    let mut server = program(halab).args(["serve", "--port", "0", "--no-open"]).stdout(Stdio::piped()).spawn()?;
+    let mut output = BufReader::new(server.stdout.take().expect("stdout is piped")).lines();
+    let result = check_downloads(&output.next().and_then(Result::ok).unwrap_or_default(), page);
+    server.kill()?;
+    server.wait()?;
+    result
+}
+
+/// Downloads every file, with and without compression, from the address in the server's first line of output.
+fn check_downloads(first_line: &str, page: &Tree) -> Result<()> {
+    let address = first_line.split_whitespace().find(|word| word.starts_with("http://"));
+    let address = address.with_context(|| format!("'halab serve' printed no address: '{first_line}'"))?;
+    for (name, expected) in page {
+        for curl in ["curl --silent --fail --compressed", "curl --silent --fail"] {
+            let actual = cmd(curl).arg(format!("{address}{name}")).read_bytes()?;
+            ensure!(actual == *expected, "the installed halab serves a different {name} to '{curl}'");
+        }
+    }
+    Ok(())
+}
