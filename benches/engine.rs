@@ -11,7 +11,7 @@ use ha_lab::measure::Ledger;
 use ha_lab::player::Player;
 use ha_lab::scenario::{Run, parse, preset};
 use ha_lab::sim::{SimTime, TraceHash};
-use ha_lab::study::years::{Plant, Serving, Study, Takeover, Tally, Times};
+use ha_lab::study::years::{Distribution, FailoverConfig, Serving, Study, SystemModel, Tally};
 
 const SIMULATED_S: u64 = 3_600;
 
@@ -62,9 +62,9 @@ fn seek(hours: u64) {
 /// crews.
 fn years() {
     const YEARS: u64 = 200_000;
-    let exponential = |seconds: u64| Times::Exponential { mean_us: seconds * 1_000_000 };
-    let failover = Serving::Leader(Takeover::lasting(exponential(30)));
-    let pair = Plant::of(2, 1, exponential(3_600_000), exponential(36_000), failover);
+    let exponential = |seconds: u64| Distribution::Exponential { mean_us: seconds * 1_000_000 };
+    let failover = Serving::Leader(FailoverConfig::lasting(exponential(30)));
+    let pair = SystemModel::of(2, 1, exponential(3_600_000), exponential(36_000), failover);
     let mut all = Tally::default();
     let mut speeds: Vec<f64> = (0..5)
         .map(|seed| {

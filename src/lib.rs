@@ -3,7 +3,10 @@
 //! Real failover state machines run on simulated machines. This is the whole library under one name, and the home of the
 //! command line; its layers are the crates in `crates`, and `ARCHITECTURE.md` says which may know which.
 
-pub use ha_lab_engine::{compare, explain, lesson, moment, player, scenario, why};
+#[doc(hidden)]
+#[expect(deprecated, reason = "a released path")]
+pub use ha_lab_engine::moment;
+pub use ha_lab_engine::{compare, explain, lesson, player, scenario, snapshot, why};
 pub use ha_lab_sim as sim;
 pub use ha_lab_study as study;
 pub use ha_lab_systems::{ha, measure};

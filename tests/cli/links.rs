@@ -1,8 +1,8 @@
 //! Links on the command line: the page and `halab` mean the same moment.
 
-use ha_lab_engine::moment::Moment;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Target, parse, preset};
+use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
 use ha_lab_test_support::cli::{halab, prints, refuses};
 use serde_json::Value;
@@ -18,7 +18,7 @@ fn a_link_leads_to_the_same_run() {
     let address = prints(&["link", "crash", "--at", "12.5s", "--seed", "7", "--page", "http://127.0.0.1:8080/"]);
     let address = address.trim_end();
     let word = address.strip_prefix("http://127.0.0.1:8080/#m=").expect("an address");
-    let moment = Moment::from_link(word).expect("a link");
+    let moment = Snapshot::from_link(word).expect("a link");
     assert_eq!((moment.session.seed, moment.session.now.us()), (7, 12_500_000));
     // As an address, as a word, and in a file.
     let path = file("link-of-a-moment.txt", &format!("{address}\n"));
@@ -38,7 +38,7 @@ fn what_was_done_by_hand_is_done_again() {
     player.seek(SimTime::from_us(4_000_000));
     player.act(Action::Freeze { on: Target::Standby }).expect("possible");
     player.seek(SimTime::from_us(12_500_000));
-    let moment = Moment::of(&player);
+    let moment = Snapshot::of(&player);
     let link = moment.to_link();
     let run = json(&["run", &link, "--json"]);
     assert_eq!(run["trace_hash"], format!("{:016x}", player.hash()));
@@ -49,8 +49,8 @@ fn what_was_done_by_hand_is_done_again() {
 
 #[test]
 fn a_link_from_another_release_is_told_apart() {
-    let moment = Moment::from_link(include_str!("../data/link.txt")).expect("a link");
-    let path = file("other-release.json", &Moment { hash: Some(1), ..moment }.to_text());
+    let moment = Snapshot::from_link(include_str!("../data/link.txt")).expect("a link");
+    let path = file("other-release.json", &Snapshot { hash: Some(1), ..moment }.to_text());
     let output = halab(&["check", &path]);
     assert_eq!(output.status.code(), Some(1));
     assert!(String::from_utf8(output.stdout).unwrap().contains("  differs  Another release made the link"));

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ha_lab_engine::lesson::{Bounds, Claim, Fact, Figure};
+use ha_lab_engine::lesson::{Assertion, Bounds, Condition, Metric};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Run, Scenario, parse};
 use ha_lab_sim::{Event, SimTime, Sink, Status};
@@ -196,7 +196,7 @@ fn an_objective_is_kept_only_if_it_was_measured() {
 
 #[test]
 fn a_goal_about_downtime_is_not_met_by_turning_off_the_probe() {
-    let goal = Claim { until: None, facts: vec![Fact::Within(Figure::Downtime, Bounds::exactly(0))] };
+    let goal = Assertion { until: None, facts: vec![Condition::Within(Metric::Downtime, Bounds::exactly(0))] };
     for (probe_us, holds) in [(json!(50 * MS), true), (Value::Null, false)] {
         let mut player = Player::new(scenario(&json!({ "version": 1, "clients": { "canary_us": probe_us } })));
         player.play(SimTime::from_us(5 * S), || false);

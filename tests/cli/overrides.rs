@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use ha_lab_engine::moment::Moment;
 use ha_lab_engine::scenario::to_value;
+use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_test_support::cli::{halab, prints, refuses};
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ fn json(arguments: &[&str]) -> Value {
 /// Returns the scenario that these arguments result in.
 fn scenario(arguments: &[&str]) -> Value {
     let link = prints(&[&["link"], arguments].concat());
-    to_value(&Moment::from_link(link.trim()).expect("a link").session.scenario)
+    to_value(&Snapshot::from_link(link.trim()).expect("a link").session.scenario)
 }
 
 fn replaced<'a>(output: &'a Value, path: &str) -> Option<&'a Value> {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ha_lab_study::years::{Report, Study, model_of, plant_of, read_plant};
+use ha_lab_study::years::{Report, Study, model_of, read_system_model, system_model_of};
 use ha_lab_test_support::cli;
 use ha_lab_test_support::cli::{prints, refuses};
 use ha_lab_theory::{Request, Value as Figure};
@@ -95,7 +95,7 @@ fn theory_recognises_every_plant_of_its_models() {
     let mut known = std::collections::BTreeSet::new();
     for case in cases.iter().filter(|case| case["family"] != "transient") {
         let request = Request::read(case).expect("a good question");
-        let Ok(plant) = plant_of(&request.model) else { continue };
+        let Ok(plant) = system_model_of(&request.model) else { continue };
         let down = |model: &ha_lab_theory::Model| match model.clone().solve().expect("an answer").get("availability") {
             Some(Figure::Share(share)) => Some(share.down),
             _ => None,
@@ -141,7 +141,7 @@ fn what_theory_says_of_a_plant_is_what_its_years_show() {
             r#"{"automatic": {"exponential": {"mean_us": 30000000}}}"#,
             &format!(r#"{{"automatic": {TAKES}, {variant}}}"#).replace("HOUR", HOUR).replace("TAKES", TAKES),
         );
-        let plant = read_plant(&text).unwrap_or_else(|problems| panic!("{variant}: {problems}"));
+        let plant = read_system_model(&text).unwrap_or_else(|problems| panic!("{variant}: {problems}"));
         let model = model_of(&plant);
         assert_eq!(model.as_ref().map_or("", ha_lab_theory::Model::name), name, "{variant}");
         let study = Study { plant: &plant, seed, years: 10_000 };

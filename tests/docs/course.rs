@@ -7,8 +7,8 @@ use std::fs;
 use std::path::Path;
 
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_study::judge::Trial;
-use ha_lab_study::{Course, Sum, Task, Word};
+use ha_lab_study::judge::Submission;
+use ha_lab_study::{MergedResults, Scheduler, Task, WorkerMessage};
 use ha_lab_test_support::cli::halab;
 use ha_lab_view::lesson::{Line, Span, chapters, lines};
 use serde_json::Value;
@@ -156,15 +156,19 @@ fn a_chapter_that_is_saved_keeps_its_comparison() {
 #[test]
 fn workers_judge_as_the_command_line_does() {
     let steps = chapter("8-challenges").steps;
-    let trials: Vec<_> = steps.iter().filter_map(|step| Trial::new(step, &step.moment.session.scenario).ok()).collect();
+    let trials: Vec<_> =
+        steps.iter().filter_map(|step| Submission::new(step, &step.moment.session.scenario).ok()).collect();
     assert!(trials.len() >= 12);
     for trial in trials {
-        let mut course = Course::new(Task::Judge(trial.case()));
+        let mut course = Scheduler::new(Task::Judge(trial.case()));
         let [first, second] = [(); 2].map(|()| course.hand_out().unwrap());
         for (number, job) in [second, first] {
-            let Word::Answer(answer) = Word::read(&Word::to(&job.to_json()).to_json()) else { panic!("no answer") };
+            let WorkerMessage::Answer(answer) = WorkerMessage::read(&WorkerMessage::to(&job.to_json()).to_json())
+            else {
+                panic!("no answer")
+            };
             course.take(number, answer).unwrap();
         }
-        assert_eq!(*course.sum(), Sum::Judged(vec![trial.world(0), trial.world(1)]));
+        assert_eq!(*course.sum(), MergedResults::Judged(vec![trial.world(0), trial.world(1)]));
     }
 }

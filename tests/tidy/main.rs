@@ -17,9 +17,9 @@ const ARROWS: [(&str, Arrows); 3] = [
         // With the rooms of the crate below, which are at hand here.
         "crates/engine/src",
         &[
-            ("lesson", &["moment"]),
+            ("lesson", &["snapshot"]),
             ("compare", &["player"]),
-            ("moment", &["player"]),
+            ("snapshot", &["player"]),
             ("why", &["player"]),
             ("explain", &["player"]),
             ("player", &["scenario", "measure"]),
@@ -202,7 +202,7 @@ fn reachable(arrows: Arrows, room: &str) -> Option<BTreeSet<&'static str>> {
 fn room(file: &Path) -> Option<String> {
     let path = show(file);
     let first = path.split("/src/").nth(1)?.split('/').next()?;
-    (!matches!(first, "lib.rs" | "bin")).then(|| first.trim_end_matches(".rs").to_owned())
+    (!matches!(first, "lib.rs" | "compat.rs" | "bin")).then(|| first.trim_end_matches(".rs").to_owned())
 }
 
 /// What is written by hand, tests as well.

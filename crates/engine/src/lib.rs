@@ -3,10 +3,10 @@
 //! `a → b` says that `a` may use `b`, and whatever `b` may use:
 //!
 //! ```text
-//! lesson → moment → player → scenario
-//!              why → player
-//!          explain → player
-//!          compare → player
+//! lesson → snapshot → player → scenario
+//!               why → player
+//!           explain → player
+//!           compare → player
 //! ```
 
 // Released paths. New code names the crate.
@@ -17,9 +17,16 @@ pub use {
 };
 
 pub mod compare;
+mod compat;
 pub mod explain;
 pub mod lesson;
-pub mod moment;
 pub mod player;
 pub mod scenario;
+pub mod snapshot;
 pub mod why;
+
+#[doc(hidden)]
+#[deprecated = "use `snapshot`"]
+pub mod moment {
+    pub use crate::snapshot::*;
+}

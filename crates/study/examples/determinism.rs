@@ -43,26 +43,26 @@ fn theory_answers_with_the_same_digits() {
 /// Simulates three thousand years of a system model that uses every kind of distribution.
 #[test]
 fn years_come_to_the_same_sums() {
-    use ha_lab_study::years::{Plant, Serving, Study, Takeover, Times};
+    use ha_lab_study::years::{Distribution, FailoverConfig, Serving, Study, SystemModel};
     let hour_us = 3_600_000_000;
-    let plant = Plant {
+    let plant = SystemModel {
         nodes: 3,
         needed: 1,
         crews: 1,
-        up: Times::Weibull { shape: 1.5, scale_us: 2_000 * hour_us },
-        repair: Times::Lognormal { median_us: 4 * hour_us, sigma: 1.2 },
+        up: Distribution::Weibull { shape: 1.5, scale_us: 2_000 * hour_us },
+        repair: Distribution::Lognormal { median_us: 4 * hour_us, sigma: 1.2 },
         stress: 0.5,
         rest_while_down: false,
-        common_cause: Some(Times::Exponential { mean_us: 20_000 * hour_us }),
+        common_cause: Some(Distribution::Exponential { mean_us: 20_000 * hour_us }),
         each: Vec::new(),
         other_causes: Vec::new(),
         zones: Vec::new(),
         maintenance: None,
         supports: Vec::new(),
-        serving: Serving::Leader(Takeover {
+        serving: Serving::Leader(FailoverConfig {
             covered_ppm: 950_000,
-            by_hand: Times::Uniform { lo_us: hour_us / 4, hi_us: hour_us },
-            ..Takeover::lasting(Times::Empirical(vec![9_000_000, 11_000_000, 30_000_000]))
+            by_hand: Distribution::Uniform { lo_us: hour_us / 4, hi_us: hour_us },
+            ..FailoverConfig::lasting(Distribution::Empirical(vec![9_000_000, 11_000_000, 30_000_000]))
         }),
     };
     let tally = Study { plant: &plant, seed: 11, years: 3_000 }.run(1).expect("a plant that can be simulated");

@@ -1,19 +1,20 @@
 //! Measures failover time with the message-level simulator: removes a scenario's faults and crashes its master at a
 //! random time.
 //!
-//! Each run yields a [`Measured`]: the seed, the crash time, and the outage duration if the service recovered by
-//! itself. The seed determines the run, so you can open it in the lab with the scenario that [`rehearsal`] returns.
+//! Each run yields a [`Measurement`]: the seed, the crash time, and the outage duration if the service recovered by
+//! itself. The seed determines the run, so you can open it in the lab with the scenario that [`crash_scenario`] returns.
 //!
 //! ```
 //! use ha_lab_engine::scenario::Scenario;
-//! use ha_lab_study::failover::{measure, rehearsal};
+//! use ha_lab_study::failover::{measure, crash_scenario};
 //!
 //! let scenario = Scenario::default();
 //! let measured = measure(&scenario, 7).expect("it has a master");
 //! assert!(measured.outage_us.expect("a standby takes over") > 1_000_000);
-//! assert_eq!(rehearsal(&scenario, 7).expect("the same run").faults.scheduled.len(), 1);
+//! assert_eq!(crash_scenario(&scenario, 7).expect("the same run").faults.scheduled.len(), 1);
 //! ```
 
+pub use crate::compat::failover::*;
 use std::ops::Range;
 
 use ha_lab_engine::scenario::{Action, Clients, Faults, Run, Scenario, Scheduled, Target};
@@ -23,14 +24,14 @@ use ha_lab_systems::measure::Ledger;
 use serde::{Deserialize, Serialize};
 
 use super::progress::Progress;
+use super::projection::shape as nodes_of;
 use super::runs::spread;
-use super::upscale::shape as nodes_of;
 
 /// The interval in which the crash happens. It starts in steady state and covers every heartbeat phase.
 pub const CRASH_BETWEEN_US: (Micros, Micros) = (10_000_000, 20_000_000);
 
 /// How long to wait for recovery. An hour allows for a slow operator.
-pub const PATIENCE_US: Micros = 3_600_000_000;
+pub const RECOVERY_TIMEOUT_US: Micros = 3_600_000_000;
 
 /// The simulated time between checks for recovery.
 const LOOK_US: Micros = 1_000_000;
@@ -38,12 +39,12 @@ const LOOK_US: Micros = 1_000_000;
 /// The result of one master crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Measured {
+pub struct Measurement {
     /// Seed of the run.
     pub seed: u64,
     /// When the master crashed.
     pub crash_at_us: Micros,
-    /// The outage duration, or `None` if the service was still down after [`PATIENCE_US`].
+    /// The outage duration, or `None` if the service was still down after [`RECOVERY_TIMEOUT_US`].
     pub outage_us: Option<Micros>,
 }
 
@@ -68,7 +69,7 @@ pub(super) fn crash_at_us(seed: u64) -> Micros {
 }
 
 /// Returns the scenario that is run for this seed, or `None` if the system has no failover.
-pub fn rehearsal(scenario: &Scenario, seed: u64) -> Option<Scenario> {
+pub fn crash_scenario(scenario: &Scenario, seed: u64) -> Option<Scenario> {
     let action = Action::MachineCrash { on: victim(scenario)? };
     let mut rehearsal = steady(scenario);
     rehearsal.seed = seed;
@@ -88,7 +89,7 @@ pub(super) fn steady(scenario: &Scenario) -> Scenario {
 }
 
 /// Measures one master crash. Returns `None` if the system has no failover.
-pub fn measure(scenario: &Scenario, seed: u64) -> Option<Measured> {
+pub fn measure(scenario: &Scenario, seed: u64) -> Option<Measurement> {
     let mut trial = Trial::new(scenario, seed)?;
     loop {
         if let Some(measured) = trial.go_on() {
@@ -111,7 +112,7 @@ pub struct Trial {
 impl Trial {
     /// Starts a measurement. Returns `None` if the system has no failover.
     pub fn new(scenario: &Scenario, seed: u64) -> Option<Self> {
-        let rehearsal = rehearsal(scenario, seed)?;
+        let rehearsal = crash_scenario(scenario, seed)?;
         let crash_at_us = crash_at_us(seed);
         let mut run = Run::new(&rehearsal, seed);
         let mut ledger = Ledger::new(run.world().config());
@@ -123,7 +124,7 @@ impl Trial {
     }
 
     /// Simulates one more second, and returns the result once it is known.
-    pub fn go_on(&mut self) -> Option<Measured> {
+    pub fn go_on(&mut self) -> Option<Measurement> {
         let Self { run, ledger, seed, crash_at_us, noticed_at_us } = self;
         let (seed, crash_at_us, noticed_at_us) = (*seed, *crash_at_us, *noticed_at_us);
         let now = run.now().us();
@@ -137,9 +138,9 @@ impl Trial {
         let since_crash = || of_shard().filter(|incident| incident.started.us() >= crash_at_us);
         if !since_crash().any(|incident| incident.open()) {
             let all = since_crash().map(|incident| incident.outage_us(run.now())).sum();
-            return Some(Measured { seed, crash_at_us, outage_us: Some(all) });
+            return Some(Measurement { seed, crash_at_us, outage_us: Some(all) });
         }
-        (until >= crash_at_us + PATIENCE_US).then_some(Measured { seed, crash_at_us, outage_us: None })
+        (until >= crash_at_us + RECOVERY_TIMEOUT_US).then_some(Measurement { seed, crash_at_us, outage_us: None })
     }
 }
 
@@ -149,12 +150,17 @@ pub const RUNS: u64 = 200;
 pub const FIRST_SEED: u64 = 1;
 
 /// Measures one crash per seed on `threads` threads. The result is empty if the system has no failover.
-pub fn measure_all(scenario: &Scenario, seeds: Range<u64>, threads: usize) -> Vec<Measured> {
-    measure_watched(scenario, seeds, threads, &Progress::default())
+pub fn measure_all(scenario: &Scenario, seeds: Range<u64>, threads: usize) -> Vec<Measurement> {
+    measure_with_progress(scenario, seeds, threads, &Progress::default())
 }
 
 /// Like [`measure_all`], with progress reporting and cancellation.
-pub fn measure_watched(scenario: &Scenario, seeds: Range<u64>, threads: usize, progress: &Progress) -> Vec<Measured> {
+pub fn measure_with_progress(
+    scenario: &Scenario,
+    seeds: Range<u64>,
+    threads: usize,
+    progress: &Progress,
+) -> Vec<Measurement> {
     if victim(scenario).is_none() {
         return Vec::new();
     }
@@ -193,7 +199,7 @@ mod tests {
     #[test]
     fn what_the_scenario_does_to_itself_is_left_out() {
         let scheduled = parse(preset("split-brain").expect("it is ready").json).expect("and good");
-        let rehearsal = rehearsal(&scheduled, 1).expect("it has a master");
+        let rehearsal = crash_scenario(&scheduled, 1).expect("it has a master");
         assert_eq!(rehearsal.faults.scheduled.len(), 1, "only the crash: {:?}", rehearsal.faults);
     }
 

@@ -2,23 +2,23 @@
 //!
 //! 1. A [`Task`] is a whole study: a long-term simulation, failover measurements, a comparison over many seeds, or the
 //!    grading of a challenge. It is split into [`Job`]s whose size doesn't depend on the workers.
-//! 2. A [`Course`] hands out the jobs one at a time and accepts the [`Answer`]s in any order.
+//! 2. A [`Scheduler`] hands out the jobs one at a time and accepts the [`JobResult`]s in any order.
 //! 3. Results are merged in job order and never past a gap. A partial result therefore equals that of a shorter study,
 //!    and the final result is byte-identical to an unsplit run.
 //!
-//! Jobs and answers are sent as JSON ([`Word`]).
+//! Jobs and answers are sent as JSON ([`WorkerMessage`]).
 //!
 //! ```
 //! use ha_lab_engine::scenario::Scenario;
-//! use ha_lab_study::{Course, Sum, Task, Word};
+//! use ha_lab_study::{Scheduler, MergedResults, Task, WorkerMessage};
 //!
 //! let task = Task::Failovers { scenario: Scenario::default().to_json(), seed: 1, runs: 6 };
-//! let mut course = Course::new(task);
+//! let mut course = Scheduler::new(task);
 //! while let Some((number, job)) = course.hand_out() {
-//!     let Word::Answer(answer) = Word::to(&job.to_json()) else { panic!("it was answered") };
+//!     let WorkerMessage::Answer(answer) = WorkerMessage::to(&job.to_json()) else { panic!("it was answered") };
 //!     course.take(number, answer).unwrap();
 //! }
-//! let Sum::Failovers(runs) = course.sum() else { panic!("those were asked for") };
+//! let MergedResults::Failovers(runs) = course.sum() else { panic!("those were asked for") };
 //! assert_eq!((runs.len(), runs[5].seed, course.is_over()), (6, 6, true));
 //! ```
 
@@ -26,14 +26,14 @@ use ha_lab_engine::scenario::{parse, read_back};
 use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
-use super::failover::{self, Measured};
-use super::judge::{Case, Judged, WORLDS};
-use super::worlds::{Comparison, World};
-use super::years::{Diagram, DiagramStudy, DiagramTally, Plant, RareTally, Study, Tally};
+use super::comparison::{Comparison, SeedResult};
+use super::failover::{self, Measurement};
+use super::judge::{GradedRun, RUNS, SerializedSubmission};
+use super::years::{Diagram, DiagramStudy, DiagramTally, RareTally, Study, SystemModel, Tally};
 use super::{GREATEST_SEED, limits};
 
 /// The number of crashes per job, about a second's work on a slow machine.
-pub const RUNS_OF_A_JOB: u64 = 5;
+pub const RUNS_PER_JOB: u64 = 5;
 
 /// A complete study.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,7 +41,7 @@ pub enum Task {
     /// A long-term simulation of a system model.
     Years {
         /// The system model.
-        plant: Box<Plant>,
+        plant: Box<SystemModel>,
         /// Seed of the study.
         seed: u64,
         /// The number of years to simulate.
@@ -77,7 +77,7 @@ pub enum Task {
         until_us: u64,
     },
     /// Grading of a challenge's solution, over all required seeds.
-    Judge(Case),
+    Judge(SerializedSubmission),
 }
 
 /// A self-contained part of a task.
@@ -87,7 +87,7 @@ pub enum Job {
     /// One chunk of a long-term study.
     Years {
         /// The system model.
-        plant: Box<Plant>,
+        plant: Box<SystemModel>,
         /// Seed of the study.
         seed: u64,
         /// Years of the whole study.
@@ -98,7 +98,7 @@ pub enum Job {
     /// One chunk of importance sampling, used when the plain simulation sees almost no outages.
     Rare {
         /// The system model.
-        plant: Box<Plant>,
+        plant: Box<SystemModel>,
         /// Seed of the study.
         seed: u64,
         /// Years of the whole study.
@@ -138,13 +138,13 @@ pub enum Job {
         until_us: u64,
     },
     /// Grading of a challenge's solution, for the run with this index.
-    Judge(Case, u64),
+    Judge(SerializedSubmission, u64),
 }
 
 /// The result of a job.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Answer {
+pub enum JobResult {
     /// The totals of a long-term simulation.
     Years(Box<Tally>),
     /// The totals of importance sampling.
@@ -152,11 +152,11 @@ pub enum Answer {
     /// The totals of a block diagram's simulation.
     Diagram(Box<DiagramTally>),
     /// Failover measurements, in seed order.
-    Failovers(Vec<Measured>),
+    Failovers(Vec<Measurement>),
     /// Comparison results, in seed order.
-    Worlds(Vec<World>),
+    Worlds(Vec<SeedResult>),
     /// The grade for one run.
-    Judged(Judged),
+    Judged(GradedRun),
     /// The job failed. Holds the reason in English, for a report.
     Refused(String),
 }
@@ -164,19 +164,19 @@ pub enum Answer {
 /// A message from a worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Word {
+pub enum WorkerMessage {
     /// The worker has started and accepts jobs.
     Ready,
     /// The result of the worker's last job.
-    Answer(Answer),
+    Answer(JobResult),
     /// The worker has stopped because of a bug.
     Broken(String),
 }
 
-impl Word {
+impl WorkerMessage {
     /// Runs a JSON-encoded job and returns the reply.
     pub fn to(job: &str) -> Self {
-        let answer = read_back::<Job>(job).map_or_else(Answer::Refused, Job::run);
+        let answer = read_back::<Job>(job).map_or_else(JobResult::Refused, Job::run);
         Self::Answer(answer)
     }
 
@@ -198,35 +198,44 @@ impl Job {
     }
 
     /// Runs the job.
-    pub fn run(self) -> Answer {
+    pub fn run(self) -> JobResult {
         match self {
             Self::Years { plant, seed, years, chunk } => {
                 let tally = Study { plant: &plant, seed, years }.chunk(chunk);
-                tally.map_or_else(|wrong| Answer::Refused(wrong.to_string()), |tally| Answer::Years(Box::new(tally)))
+                tally.map_or_else(
+                    |wrong| JobResult::Refused(wrong.to_string()),
+                    |tally| JobResult::Years(Box::new(tally)),
+                )
             }
             Self::Rare { plant, seed, years, chunk } => {
                 let tally = Study { plant: &plant, seed, years }.rare_chunk(chunk);
-                tally.map_or_else(|wrong| Answer::Refused(wrong.to_string()), |tally| Answer::Rare(Box::new(tally)))
+                tally.map_or_else(
+                    |wrong| JobResult::Refused(wrong.to_string()),
+                    |tally| JobResult::Rare(Box::new(tally)),
+                )
             }
             Self::Diagram { diagram, seed, years, chunk } => {
                 let tally = DiagramStudy { diagram: &diagram, seed, years }.chunk(chunk);
-                tally.map_or_else(|wrong| Answer::Refused(wrong.to_string()), |tally| Answer::Diagram(Box::new(tally)))
+                tally.map_or_else(
+                    |wrong| JobResult::Refused(wrong.to_string()),
+                    |tally| JobResult::Diagram(Box::new(tally)),
+                )
             }
             Self::Failovers { scenario, seed, runs } => {
                 let scenario = match parse(&scenario) {
                     Ok(scenario) => scenario,
-                    Err(problems) => return Answer::Refused(problems.to_string()),
+                    Err(problems) => return JobResult::Refused(problems.to_string()),
                 };
                 let measured: Option<Vec<_>> =
                     seeds(seed, runs).map(|seed| failover::measure(&scenario, seed)).collect();
-                measured.map_or_else(Answer::nobody, Answer::Failovers)
+                measured.map_or_else(JobResult::nobody, JobResult::Failovers)
             }
             Self::Judge(case, world) => match case.trial() {
-                Ok(trial) => Answer::Judged(trial.world(world)),
-                Err(problems) => Answer::Refused(problems.to_string()),
+                Ok(trial) => JobResult::Judged(trial.world(world)),
+                Err(problems) => JobResult::Refused(problems.to_string()),
             },
             Self::Worlds { sides, seed, runs, until_us } => match compared(&sides, seed, runs, until_us) {
-                Ok(comparison) => Answer::Worlds(comparison.run(1)),
+                Ok(comparison) => JobResult::Worlds(comparison.run(1)),
                 Err(refused) => refused,
             },
         }
@@ -234,8 +243,8 @@ impl Job {
 }
 
 /// Builds the comparison, if both scenarios are valid.
-pub(super) fn compared(sides: &[String; 2], seed: u64, runs: u64, until_us: u64) -> Result<Comparison, Answer> {
-    let read = |side: &String| parse(side).map_err(|problems| Answer::Refused(problems.to_string()));
+pub(super) fn compared(sides: &[String; 2], seed: u64, runs: u64, until_us: u64) -> Result<Comparison, JobResult> {
+    let read = |side: &String| parse(side).map_err(|problems| JobResult::Refused(problems.to_string()));
     Ok(Comparison { sides: [read(&sides[0])?, read(&sides[1])?], seed, runs, until_us })
 }
 
@@ -244,7 +253,7 @@ pub(super) fn seeds(first: u64, runs: u64) -> impl DoubleEndedIterator<Item = u6
     (0..runs.min(limits::RUNS)).map(move |run| (first + run) & GREATEST_SEED)
 }
 
-impl Answer {
+impl JobResult {
     /// Returns the error for a system without failover.
     pub(super) fn nobody() -> Self {
         Self::Refused("nobody takes over in it".to_owned())
@@ -253,22 +262,22 @@ impl Answer {
 
 /// The merged results of all jobs up to the first gap.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Sum {
+pub enum MergedResults {
     /// Long-term totals, plus importance sampling totals if the first chunk saw almost no outages.
     Years(Box<Tally>, Option<Box<RareTally>>),
     /// The totals of a block diagram's simulation.
     Diagram(Box<DiagramTally>),
     /// Failover measurements, in seed order.
-    Failovers(Vec<Measured>),
+    Failovers(Vec<Measurement>),
     /// Comparison results, in seed order.
-    Worlds(Vec<World>),
+    Worlds(Vec<SeedResult>),
     /// A solution's grades, in run order.
-    Judged(Vec<Judged>),
+    Judged(Vec<GradedRun>),
 }
 
-/// The reason a [`Course`] rejected an answer.
+/// The reason a [`Scheduler`] rejected an answer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Untaken {
+pub enum RejectedResult {
     /// The job failed.
     #[error("{0}")]
     Refused(String),
@@ -279,32 +288,32 @@ pub enum Untaken {
 
 /// The scheduler for a running task.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Course {
+pub struct Scheduler {
     task: Task,
     jobs: u64,
     next: u64,
     /// Answers that arrived out of order.
-    early: LiteMap<u64, Answer>,
+    early: LiteMap<u64, JobResult>,
     merged: u64,
-    sum: Sum,
+    sum: MergedResults,
 }
 
-impl Course {
+impl Scheduler {
     /// Starts a task, capped by [`limits`].
     pub fn new(task: Task) -> Self {
         let (jobs, sum) = match &task {
             Task::Years { plant, seed, years } => {
-                (Study { plant, seed: *seed, years: *years }.chunks(), Sum::Years(Box::default(), None))
+                (Study { plant, seed: *seed, years: *years }.chunks(), MergedResults::Years(Box::default(), None))
             }
             Task::Diagram { diagram, seed, years } => {
-                (DiagramStudy { diagram, seed: *seed, years: *years }.chunks(), Sum::Diagram(Box::default()))
+                (DiagramStudy { diagram, seed: *seed, years: *years }.chunks(), MergedResults::Diagram(Box::default()))
             }
             Task::Failovers { runs, .. } => {
-                (runs.min(&limits::RUNS).div_ceil(RUNS_OF_A_JOB), Sum::Failovers(Vec::new()))
+                (runs.min(&limits::RUNS).div_ceil(RUNS_PER_JOB), MergedResults::Failovers(Vec::new()))
             }
             // Use one seed per job, so the first result appears quickly and the workers finish together.
-            Task::Worlds { runs, .. } => (*runs.min(&limits::RUNS), Sum::Worlds(Vec::new())),
-            Task::Judge(_) => (WORLDS, Sum::Judged(Vec::new())),
+            Task::Worlds { runs, .. } => (*runs.min(&limits::RUNS), MergedResults::Worlds(Vec::new())),
+            Task::Judge(_) => (RUNS, MergedResults::Judged(Vec::new())),
         };
         Self { task, jobs, next: 0, early: LiteMap::new(), merged: 0, sum }
     }
@@ -334,8 +343,8 @@ impl Course {
                 Job::Diagram { diagram: diagram.clone(), seed: *seed, years: *years, chunk: number }
             }
             Task::Failovers { scenario, seed, runs } => {
-                let from = number * RUNS_OF_A_JOB;
-                let runs = (runs - from).min(RUNS_OF_A_JOB);
+                let from = number * RUNS_PER_JOB;
+                let runs = (runs - from).min(RUNS_PER_JOB);
                 Job::Failovers { scenario: scenario.clone(), seed: seed + from, runs }
             }
             Task::Worlds { sides, seed, until_us, .. } => {
@@ -351,27 +360,27 @@ impl Course {
     /// # Errors
     ///
     /// Fails if the job failed or the answer belongs to a different kind of task.
-    pub fn take(&mut self, number: u64, answer: Answer) -> Result<(), Untaken> {
+    pub fn take(&mut self, number: u64, answer: JobResult) -> Result<(), RejectedResult> {
         match (&answer, &self.sum) {
-            (Answer::Refused(why), _) => return Err(Untaken::Refused(why.clone())),
-            (Answer::Years(_) | Answer::Rare(_), Sum::Years(..))
-            | (Answer::Diagram(_), Sum::Diagram(_))
-            | (Answer::Failovers(_), Sum::Failovers(_))
-            | (Answer::Judged(_), Sum::Judged(_))
-            | (Answer::Worlds(_), Sum::Worlds(_)) => {}
-            _ => return Err(Untaken::Other),
+            (JobResult::Refused(why), _) => return Err(RejectedResult::Refused(why.clone())),
+            (JobResult::Years(_) | JobResult::Rare(_), MergedResults::Years(..))
+            | (JobResult::Diagram(_), MergedResults::Diagram(_))
+            | (JobResult::Failovers(_), MergedResults::Failovers(_))
+            | (JobResult::Judged(_), MergedResults::Judged(_))
+            | (JobResult::Worlds(_), MergedResults::Worlds(_)) => {}
+            _ => return Err(RejectedResult::Other),
         }
         self.look_at_first(number, &answer);
         self.early.insert(number, answer);
         while let Some(answer) = self.early.remove(&self.merged) {
             match (answer, &mut self.sum) {
-                (Answer::Years(tally), Sum::Years(sum, _)) => sum.add(&tally),
-                (Answer::Rare(tally), Sum::Years(_, sum)) => sum.get_or_insert_default().add(&tally),
-                (Answer::Diagram(tally), Sum::Diagram(sum)) => sum.add(&tally),
-                (Answer::Failovers(runs), Sum::Failovers(all)) => all.extend(runs),
-                (Answer::Worlds(worlds), Sum::Worlds(all)) => all.extend(worlds),
-                (Answer::Judged(world), Sum::Judged(all)) => all.push(world),
-                _ => return Err(Untaken::Other),
+                (JobResult::Years(tally), MergedResults::Years(sum, _)) => sum.add(&tally),
+                (JobResult::Rare(tally), MergedResults::Years(_, sum)) => sum.get_or_insert_default().add(&tally),
+                (JobResult::Diagram(tally), MergedResults::Diagram(sum)) => sum.add(&tally),
+                (JobResult::Failovers(runs), MergedResults::Failovers(all)) => all.extend(runs),
+                (JobResult::Worlds(worlds), MergedResults::Worlds(all)) => all.extend(worlds),
+                (JobResult::Judged(world), MergedResults::Judged(all)) => all.push(world),
+                _ => return Err(RejectedResult::Other),
             }
             self.merged += 1;
         }
@@ -379,8 +388,8 @@ impl Course {
     }
 
     /// Uses the first chunk to decide on importance sampling, which doubles the number of jobs.
-    fn look_at_first(&mut self, number: u64, answer: &Answer) {
-        if let (0, Answer::Years(first), Task::Years { plant, seed, years }) = (number, answer, &self.task) {
+    fn look_at_first(&mut self, number: u64, answer: &JobResult) {
+        if let (0, JobResult::Years(first), Task::Years { plant, seed, years }) = (number, answer, &self.task) {
             let study = Study { plant, seed: *seed, years: *years };
             if study.is_rare_after(first) {
                 self.jobs = 2 * study.chunks();
@@ -389,7 +398,7 @@ impl Course {
     }
 
     /// Returns the results merged so far.
-    pub fn sum(&self) -> &Sum {
+    pub fn sum(&self) -> &MergedResults {
         &self.sum
     }
 
@@ -418,20 +427,20 @@ impl Course {
 mod tests {
     use ha_lab_engine::scenario::Scenario;
 
-    use super::super::years::{Part, Report, Serving, Shard, Takeover, Times};
+    use super::super::years::{Distribution, FailoverConfig, Report, Serving, Shard, ShardResult};
     use super::*;
 
-    fn pair() -> Plant {
+    fn pair() -> SystemModel {
         let hour_us = 3_600_000_000;
-        let exponential = |hours: u64| Times::Exponential { mean_us: hours * hour_us };
-        let failovers = Times::Empirical(vec![20_000_000, 30_000_000, 40_000_000]);
-        let serving = Serving::Leader(Takeover::lasting(failovers));
-        Plant { crews: 2, ..Plant::of(2, 1, exponential(1_000), exponential(10), serving) }
+        let exponential = |hours: u64| Distribution::Exponential { mean_us: hours * hour_us };
+        let failovers = Distribution::Empirical(vec![20_000_000, 30_000_000, 40_000_000]);
+        let serving = Serving::Leader(FailoverConfig::lasting(failovers));
+        SystemModel { crews: 2, ..SystemModel::of(2, 1, exponential(1_000), exponential(10), serving) }
     }
 
-    fn answer(job: &Job) -> Answer {
-        match Word::read(&Word::to(&job.to_json()).to_json()) {
-            Word::Answer(answer) => answer,
+    fn answer(job: &Job) -> JobResult {
+        match WorkerMessage::read(&WorkerMessage::to(&job.to_json()).to_json()) {
+            WorkerMessage::Answer(answer) => answer,
             other => panic!("{other:?}"),
         }
     }
@@ -443,7 +452,7 @@ mod tests {
         let study = Study { plant: &plant, seed: 5, years: 45_000 };
         let whole = Report::of(study, study.run(1).unwrap()).unwrap().to_json().to_string();
         for order in [[0, 1, 2, 3, 4], [4, 3, 2, 1, 0], [2, 0, 4, 1, 3]] {
-            let mut course = Course::new(Task::Years { plant: Box::new(plant.clone()), seed: 5, years: 45_000 });
+            let mut course = Scheduler::new(Task::Years { plant: Box::new(plant.clone()), seed: 5, years: 45_000 });
             let jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
             assert_eq!(jobs.len(), 5);
             for (done, place) in (1..).zip(order) {
@@ -451,7 +460,7 @@ mod tests {
                 course.take(*number, answer(job)).unwrap();
                 assert_eq!(course.answered(), done);
             }
-            let Sum::Years(tally, None) = course.sum() else { panic!("years were asked for") };
+            let MergedResults::Years(tally, None) = course.sum() else { panic!("years were asked for") };
             let report = Report::of(study, (**tally).clone()).unwrap();
             assert_eq!(report.to_json().to_string(), whole, "order {order:?}");
         }
@@ -461,31 +470,32 @@ mod tests {
     #[test]
     fn what_is_put_together_stops_before_a_gap() {
         let plant = pair();
-        let mut course = Course::new(Task::Years { plant: Box::new(plant.clone()), seed: 5, years: 45_000 });
+        let mut course = Scheduler::new(Task::Years { plant: Box::new(plant.clone()), seed: 5, years: 45_000 });
         let jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
         for (place, merged) in [(1, 0), (0, 2), (3, 2)] {
             course.take(jobs[place].0, answer(&jobs[place].1)).unwrap();
             assert_eq!(course.merged(), merged, "after job {place}");
         }
         let shorter = Study { plant: &plant, seed: 5, years: 20_000 }.run(1).unwrap();
-        assert_eq!(*course.sum(), Sum::Years(Box::new(shorter), None));
+        assert_eq!(*course.sum(), MergedResults::Years(Box::new(shorter), None));
         assert!(!course.is_over());
     }
 
     /// When outages are rare, importance sampling gives the same result as on the command line.
     #[test]
     fn rare_outages_are_sampled_as_in_one_piece() {
-        let exponential = |hours: u64| Times::Exponential { mean_us: hours * 3_600_000_000 };
-        let plant = Plant { crews: 3, ..Plant::of(3, 1, exponential(10_000), exponential(1), Serving::Everybody) };
+        let exponential = |hours: u64| Distribution::Exponential { mean_us: hours * 3_600_000_000 };
+        let plant =
+            SystemModel { crews: 3, ..SystemModel::of(3, 1, exponential(10_000), exponential(1), Serving::Everybody) };
         let study = Study { plant: &plant, seed: 2, years: 15_000 };
-        let whole = Part::run(&study, Shard::WHOLE, 1, false).unwrap();
+        let whole = ShardResult::run(&study, Shard::WHOLE, 1, false).unwrap();
         assert!(whole.rare.is_some(), "three at once in 15,000 years");
-        let mut course = Course::new(Task::Years { plant: Box::new(plant.clone()), seed: 2, years: 15_000 });
+        let mut course = Scheduler::new(Task::Years { plant: Box::new(plant.clone()), seed: 2, years: 15_000 });
         while let Some((number, job)) = course.hand_out() {
             course.take(number, answer(&job)).unwrap();
         }
         assert!(course.is_over() && course.jobs() == 4);
-        assert_eq!(*course.sum(), Sum::Years(Box::new(whole.tally), whole.rare.map(Box::new)));
+        assert_eq!(*course.sum(), MergedResults::Years(Box::new(whole.tally), whole.rare.map(Box::new)));
     }
 
     /// A block diagram's chunks are merged like a system model's.
@@ -494,40 +504,40 @@ mod tests {
         let part = Diagram::Plant(Box::new(pair()));
         let diagram = Diagram::Of { needed: 1, blocks: vec![part.clone(), part] };
         let whole = DiagramStudy { diagram: &diagram, seed: 4, years: 25_000 }.run(1).unwrap();
-        let mut course = Course::new(Task::Diagram { diagram: Box::new(diagram), seed: 4, years: 25_000 });
+        let mut course = Scheduler::new(Task::Diagram { diagram: Box::new(diagram), seed: 4, years: 25_000 });
         let jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
         for place in [2, 0, 1] {
             course.take(jobs[place].0, answer(&jobs[place].1)).unwrap();
         }
         assert!(course.is_over());
-        assert_eq!(*course.sum(), Sum::Diagram(Box::new(whole)));
+        assert_eq!(*course.sum(), MergedResults::Diagram(Box::new(whole)));
     }
 
     #[test]
     fn what_cannot_be_done_is_said() {
-        let impossible = Plant { nodes: 0, ..pair() };
-        let mut course = Course::new(Task::Years { plant: Box::new(impossible), seed: 1, years: 1_000 });
+        let impossible = SystemModel { nodes: 0, ..pair() };
+        let mut course = Scheduler::new(Task::Years { plant: Box::new(impossible), seed: 1, years: 1_000 });
         let (number, job) = course.hand_out().unwrap();
         let refused = course.take(number, answer(&job)).unwrap_err();
         assert_eq!(refused.to_string(), "nodes: expected from 1 to 16");
-        assert!(matches!(Word::to("{}"), Word::Answer(Answer::Refused(_))));
-        assert!(matches!(Word::read("what?"), Word::Broken(_)));
-        let mut course = Course::new(Task::Failovers { scenario: "{}".to_owned(), seed: 1, runs: 1 });
+        assert!(matches!(WorkerMessage::to("{}"), WorkerMessage::Answer(JobResult::Refused(_))));
+        assert!(matches!(WorkerMessage::read("what?"), WorkerMessage::Broken(_)));
+        let mut course = Scheduler::new(Task::Failovers { scenario: "{}".to_owned(), seed: 1, runs: 1 });
         let (number, job) = course.hand_out().unwrap();
-        assert!(matches!(course.take(number, answer(&job)), Err(Untaken::Refused(_))));
-        assert_eq!(course.take(0, Answer::Years(Box::default())), Err(Untaken::Other));
+        assert!(matches!(course.take(number, answer(&job)), Err(RejectedResult::Refused(_))));
+        assert_eq!(course.take(0, JobResult::Years(Box::default())), Err(RejectedResult::Other));
     }
 
     #[test]
     fn crashes_come_in_the_order_of_their_seeds() {
         let scenario = Scenario::default().to_json();
-        let mut course = Course::new(Task::Failovers { scenario, seed: 3, runs: 7 });
+        let mut course = Scheduler::new(Task::Failovers { scenario, seed: 3, runs: 7 });
         let mut jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
         jobs.reverse();
         for (number, job) in jobs {
             course.take(number, answer(&job)).unwrap();
         }
-        let Sum::Failovers(runs) = course.sum() else { panic!("crashes were asked for") };
+        let MergedResults::Failovers(runs) = course.sum() else { panic!("crashes were asked for") };
         let seeds: Vec<_> = runs.iter().map(|run| run.seed).collect();
         assert_eq!(seeds, [3, 4, 5, 6, 7, 8, 9]);
     }
@@ -538,16 +548,16 @@ mod tests {
         let scenario = Scenario::default();
         let whole = Comparison { sides: [scenario.clone(), scenario.clone()], seed: 3, runs: 3, until_us: 5_000_000 };
         let sides = [scenario.to_json(), scenario.to_json()];
-        let mut course = Course::new(Task::Worlds { sides, seed: 3, runs: 3, until_us: 5_000_000 });
+        let mut course = Scheduler::new(Task::Worlds { sides, seed: 3, runs: 3, until_us: 5_000_000 });
         let jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
         for place in [2, 0, 1] {
             course.take(jobs[place].0, answer(&jobs[place].1)).unwrap();
         }
         assert!(course.is_over());
-        assert_eq!(*course.sum(), Sum::Worlds(whole.run(2)));
+        assert_eq!(*course.sum(), MergedResults::Worlds(whole.run(2)));
         let mut refused =
-            Course::new(Task::Worlds { sides: ["{}".into(), "{}".into()], seed: 1, runs: 1, until_us: 1 });
+            Scheduler::new(Task::Worlds { sides: ["{}".into(), "{}".into()], seed: 1, runs: 1, until_us: 1 });
         let (number, job) = refused.hand_out().unwrap();
-        assert!(matches!(refused.take(number, answer(&job)), Err(Untaken::Refused(_))));
+        assert!(matches!(refused.take(number, answer(&job)), Err(RejectedResult::Refused(_))));
     }
 }

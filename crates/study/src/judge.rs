@@ -7,7 +7,7 @@
 //! ```
 //! use ha_lab_engine::lesson::Lesson;
 //! use ha_lab_engine::scenario::parse;
-//! use ha_lab_study::judge::Trial;
+//! use ha_lab_study::judge::Submission;
 //!
 //! let lesson = Lesson::parse(r#"{ "lesson": 1, "steps": [{
 //!     "moment": { "scenario": "async-loss", "at": "0s" },
@@ -16,56 +16,57 @@
 //! let asynchronous = &lesson.steps[0].moment.session.scenario;
 //! let synchronous = parse(&asynchronous.to_json().replace(r#""mode": "async""#, r#""mode": "sync""#))?;
 //! for (solution, solves) in [(asynchronous, false), (&synchronous, true)] {
-//!     let trial = Trial::new(&lesson.steps[0], solution).expect("it fits the challenge");
+//!     let trial = Submission::new(&lesson.steps[0], solution).expect("it fits the challenge");
 //!     assert_eq!((0..20).all(|world| trial.world(world).holds()), solves);
 //! }
 //! # Ok::<(), ha_lab_engine::scenario::Problems>(())
 //! ```
 
-use ha_lab_engine::lesson::{Challenge, Claim, Fact, Step, Verdict};
-use ha_lab_engine::moment::{Moment, Shown};
+pub use crate::compat::judge::*;
+use ha_lab_engine::lesson::{Assertion, Challenge, Condition, Step, Verdict};
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::timings::set;
 use ha_lab_engine::scenario::{Problems, Scenario, parse, to_text, to_value};
+use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::{Config, Part};
 use serde::{Deserialize, Serialize};
 
+use super::comparison::{in_world, instants, played};
 use super::progress::Progress;
 use super::runs::spread;
-use super::worlds::{in_world, instants, played};
 
 /// The number of runs that a solution must pass.
-pub const WORLDS: u64 = 100;
+pub const RUNS: u64 = 100;
 
 /// A solution that is ready to be graded.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Trial {
+pub struct Submission {
     scenario: Scenario,
-    goal: Claim,
+    goal: Assertion,
     until: SimTime,
     instants: Vec<Micros>,
 }
 
-/// The serialized form of a [`Trial`], for workers.
+/// The serialized form of a [`Submission`], for workers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Case {
+pub struct SerializedSubmission {
     scenario: String,
-    facts: Vec<Fact>,
+    facts: Vec<Condition>,
     until_us: Micros,
 }
 
-impl Case {
-    pub(super) fn trial(self) -> Result<Trial, Problems> {
+impl SerializedSubmission {
+    pub(super) fn trial(self) -> Result<Submission, Problems> {
         let (scenario, until) = (parse(&self.scenario)?, SimTime::from_us(self.until_us));
-        let goal = Claim { until: Some(until), facts: self.facts };
-        Ok(Trial { instants: instants([&scenario]), scenario, goal, until })
+        let goal = Assertion { until: Some(until), facts: self.facts };
+        Ok(Submission { instants: instants([&scenario]), scenario, goal, until })
     }
 }
 
 /// The result of a solution in one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Judged {
+pub struct GradedRun {
     /// The run's index, starting at 0.
     pub world: u64,
     /// The result for each condition of the goal.
@@ -74,7 +75,7 @@ pub struct Judged {
 
 /// The reason a solution is rejected without being run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Unfit {
+pub enum InvalidSolution {
     /// The step has no challenge.
     NoChallenge,
     /// More machines than allowed.
@@ -93,7 +94,7 @@ pub enum Unfit {
     Invalid(Problems),
 }
 
-impl Judged {
+impl GradedRun {
     /// Whether the goal was met.
     pub fn holds(&self) -> bool {
         self.verdicts.iter().all(|verdict| verdict.holds)
@@ -106,34 +107,40 @@ impl Judged {
     }
 }
 
-impl Trial {
+impl Submission {
     /// Copies a solution's editable fields into the challenge's scenario.
     ///
     /// # Errors
     ///
     /// Fails if the two are incompatible, or the solution has too many machines.
-    pub fn new(step: &Step, solution: &Scenario) -> Result<Self, Unfit> {
-        let Some(Challenge { goal, machines: most, free }) = &step.challenge else { return Err(Unfit::NoChallenge) };
+    pub fn new(step: &Step, solution: &Scenario) -> Result<Self, InvalidSolution> {
+        let Some(Challenge { goal, machines: most, free }) = &step.challenge else {
+            return Err(InvalidSolution::NoChallenge);
+        };
         let (mut document, theirs) = (to_value(&step.moment.session.scenario), to_value(solution));
         for path in free {
             let value = theirs.pointer(&format!("/{}", path.replace('.', "/")));
-            let value = value.ok_or_else(|| Unfit::Other { field: path.clone() })?;
+            let value = value.ok_or_else(|| InvalidSolution::Other { field: path.clone() })?;
             document = set(&document, path, value.clone());
         }
-        let scenario = parse(&to_text(&document)).map_err(Unfit::Invalid)?;
+        let scenario = parse(&to_text(&document)).map_err(InvalidSolution::Invalid)?;
         let has = machines(&scenario.config(scenario.seed));
         if let Some(most) = *most
             && has > most
         {
-            return Err(Unfit::Machines { has, most });
+            return Err(InvalidSolution::Machines { has, most });
         }
         let until = goal.until.unwrap_or(step.moment.session.now);
         Ok(Self { instants: instants([&scenario]), scenario, goal: goal.clone(), until })
     }
 
     /// Returns the trial in the form that is sent to workers.
-    pub fn case(&self) -> Case {
-        Case { scenario: self.scenario.to_json(), facts: self.goal.facts.clone(), until_us: self.until.us() }
+    pub fn case(&self) -> SerializedSubmission {
+        SerializedSubmission {
+            scenario: self.scenario.to_json(),
+            facts: self.goal.facts.clone(),
+            until_us: self.until.us(),
+        }
     }
 
     fn scenario(&self, world: u64) -> Scenario {
@@ -141,23 +148,23 @@ impl Trial {
     }
 
     /// Simulates and grades the run with this index.
-    pub fn world(&self, world: u64) -> Judged {
+    pub fn world(&self, world: u64) -> GradedRun {
         let (run, ledger) = played(&self.scenario(world), self.until);
-        Judged { world, verdicts: self.goal.judge_run(run.world(), &ledger, self.until) }
+        GradedRun { world, verdicts: self.goal.judge_run(run.world(), &ledger, self.until) }
     }
 
     /// Grades the first `worlds` runs on `threads` threads, or fewer if cancelled.
-    pub fn worlds_watched(&self, worlds: u64, threads: usize, progress: &Progress) -> Vec<Judged> {
+    pub fn worlds_watched(&self, worlds: u64, threads: usize, progress: &Progress) -> Vec<GradedRun> {
         progress.expect(worlds);
         spread(worlds, threads, progress, |world| self.world(world))
     }
 
     /// Returns a snapshot of the end of a run, from which you can rewind to see what happened.
-    pub fn moment(&self, world: u64) -> Moment {
+    pub fn moment(&self, world: u64) -> Snapshot {
         let scenario = self.scenario(world);
         let session =
             Session { seed: scenario.seed, scenario, actions: Vec::new(), undone: Vec::new(), now: self.until };
-        Moment { session, hash: None, shown: Shown::default() }
+        Snapshot { session, hash: None, shown: ViewState::default() }
     }
 }
 

@@ -16,9 +16,10 @@
 //! assert!(killed.outage_us.expect("another is elected") > 1_000_000);
 //! ```
 
+pub use crate::compat::kill::*;
 use std::ops::Range;
 
-use ha_lab_engine::scenario::{Action, Run, Scenario, Target, Unable, read_back, to_value};
+use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, read_back, to_value};
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink};
 use ha_lab_systems::ha::action::Menu;
 use ha_lab_systems::ha::message::OpKind;
@@ -46,19 +47,19 @@ impl Default for Probe {
 }
 
 /// How long to wait for recovery: ten minutes.
-pub const PATIENCE_US: Micros = 600_000_000;
+pub const RECOVERY_TIMEOUT_US: Micros = 600_000_000;
 
 /// The simulated time between checks for a successful write.
 const LOOK_US: Micros = 100_000;
 
 /// The result of one injected fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Killed {
+pub struct FaultResult {
     /// Seed of the run.
     pub seed: u64,
     /// When the fault was injected.
     pub at_us: Micros,
-    /// The longest time without a successful write; `None` if writes still failed after [`PATIENCE_US`].
+    /// The longest time without a successful write; `None` if writes still failed after [`RECOVERY_TIMEOUT_US`].
     pub outage_us: Option<Micros>,
 }
 
@@ -142,12 +143,12 @@ pub fn faults(on: Target) -> Vec<(String, Action)> {
 }
 
 /// Kills the master's process once. Returns `None` if the system has no master or no failover.
-pub fn measure(scenario: &Scenario, probe: Probe, seed: u64) -> Option<Killed> {
+pub fn measure(scenario: &Scenario, probe: Probe, seed: u64) -> Option<FaultResult> {
     inject(scenario, &Action::ProcessCrash { on: victim(scenario)? }, probe, seed).ok()
 }
 
 /// Injects one of the [`faults`] for the scenario's [`victim`], and times the outage.
-fn inject(scenario: &Scenario, fault: &Action, probe: Probe, seed: u64) -> Result<Killed, Unable> {
+fn inject(scenario: &Scenario, fault: &Action, probe: Probe, seed: u64) -> Result<FaultResult, ActionError> {
     let mut watched = steady(scenario);
     watched.clients.canary_us = Some(probe.every_us);
     watched.clients.timeout_us = probe.timeout_us;
@@ -159,25 +160,25 @@ fn inject(scenario: &Scenario, fault: &Action, probe: Probe, seed: u64) -> Resul
     run.run_until(SimTime::from_us(at_us), &mut nobody);
     let mut stopwatch = Stopwatch::new(&run, run.resolve(victim(scenario).unwrap_or(Target::Master))?);
     run.act(fault, &mut nobody)?;
-    while !stopwatch.is_over && run.now().us() < at_us + PATIENCE_US {
+    while !stopwatch.is_over && run.now().us() < at_us + RECOVERY_TIMEOUT_US {
         run.run_until(run.now().after(LOOK_US), &mut (&mut stopwatch as &mut dyn Sink<Ha>));
     }
-    Ok(Killed { seed, at_us, outage_us: stopwatch.outage_us(run.now()) })
+    Ok(FaultResult { seed, at_us, outage_us: stopwatch.outage_us(run.now()) })
 }
 
 /// Kills the master's process once for each seed. The result is empty if there is no master, or nobody to take over.
-pub fn measure_all(scenario: &Scenario, probe: Probe, seeds: Range<u64>, threads: usize) -> Vec<Killed> {
-    measure_watched(scenario, probe, seeds, threads, &Progress::default())
+pub fn measure_all(scenario: &Scenario, probe: Probe, seeds: Range<u64>, threads: usize) -> Vec<FaultResult> {
+    measure_with_progress(scenario, probe, seeds, threads, &Progress::default())
 }
 
 /// Like [`measure_all`], with progress reporting and cancellation.
-pub fn measure_watched(
+pub fn measure_with_progress(
     scenario: &Scenario,
     probe: Probe,
     seeds: Range<u64>,
     threads: usize,
     progress: &Progress,
-) -> Vec<Killed> {
+) -> Vec<FaultResult> {
     let Some(on) = victim(scenario) else { return Vec::new() };
     inject_all(scenario, &Action::ProcessCrash { on }, probe, seeds, threads, progress).into_iter().flatten().collect()
 }
@@ -191,7 +192,7 @@ pub fn inject_all(
     seeds: Range<u64>,
     threads: usize,
     progress: &Progress,
-) -> Vec<Result<Killed, Unable>> {
+) -> Vec<Result<FaultResult, ActionError>> {
     let count = seeds.end.saturating_sub(seeds.start);
     progress.expect(count);
     spread(count, threads, progress, |number| inject(scenario, fault, probe, (seeds.start + number) & GREATEST_SEED))

@@ -17,24 +17,38 @@
 //! ```
 
 pub mod choose;
+pub mod comparison;
+mod compat;
 pub mod evaluate;
 pub mod failover;
+mod incremental;
 mod job;
 pub mod judge;
 pub mod kill;
 pub mod limits;
 pub mod predict;
 mod progress;
+pub mod projection;
 mod runs;
-mod slices;
 mod summary;
-pub mod upscale;
-pub mod worlds;
 pub mod years;
 
-pub use job::{Answer, Course, Job, RUNS_OF_A_JOB, Sum, Task, Untaken, Word};
+pub use crate::compat::root::*;
+pub use incremental::IncrementalJob;
+pub use job::{Job, JobResult, MergedResults, RUNS_PER_JOB, RejectedResult, Scheduler, Task, WorkerMessage};
 pub use progress::{Progress, time_left};
 use runs::GREATEST_SEED;
 pub use runs::{Outage, RunResult, Study};
-pub use slices::Slices;
 pub use summary::{QUANTILES, Summary};
+
+#[doc(hidden)]
+#[deprecated = "use `comparison`"]
+pub mod worlds {
+    pub use crate::comparison::*;
+}
+
+#[doc(hidden)]
+#[deprecated = "use `projection`"]
+pub mod upscale {
+    pub use crate::projection::*;
+}

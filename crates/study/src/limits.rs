@@ -1,5 +1,7 @@
 //! Limits of a study.
 
+pub use crate::compat::limits::*;
+
 /// The maximum number of runs.
 pub const RUNS: u64 = 1_000_000;
 /// The maximum number of threads.
@@ -7,7 +9,7 @@ pub const THREADS: usize = 1_024;
 /// The maximum number of years in a component-level study.
 pub const YEARS: u64 = 1_000_000_000;
 /// The maximum size of a system model document, in bytes.
-pub const PLANT_BYTES: usize = 1 << 20;
+pub const MODEL_BYTES: usize = 1 << 20;
 /// The maximum size of a shard's result file, in bytes, including its system model.
 pub const SHARD_BYTES: usize = 2 << 20;
 /// The maximum number of shards in a study.
@@ -21,7 +23,7 @@ pub const HISTORY_DURING: usize = 8;
 /// The maximum number of additional failure modes of a node.
 pub const OTHER_CAUSES: usize = 8;
 /// The maximum number of dependencies in a system model.
-pub const SUPPORTS: usize = 4;
+pub const DEPENDENCIES: usize = 4;
 /// The maximum number of zones in a system model.
 pub const ZONES: usize = 16;
 /// The maximum number of blocks in a diagram, including those added for common-cause failures.

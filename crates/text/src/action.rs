@@ -1,6 +1,6 @@
 //! Actions and their targets in words: for buttons, for undo and redo, and for why one cannot be done.
 
-use ha_lab_engine::scenario::{Action, Target, Unable};
+use ha_lab_engine::scenario::{Action, ActionError, Target};
 use ha_lab_sim::Detail;
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::action::{ANY, Whom};
@@ -89,66 +89,66 @@ pub(super) fn amount(lang: Lang, detail: Detail<Ha>) -> String {
 }
 
 /// Why an action cannot be done, as a sentence.
-pub fn unable(lang: Lang, why: &Unable) -> String {
+pub fn unable(lang: Lang, why: &ActionError) -> String {
     unable_among(lang, why, &Names::PLAIN)
 }
 
 /// The same with the names of a system's machines.
-pub fn unable_among(lang: Lang, why: &Unable, names: &Names) -> String {
+pub fn unable_among(lang: Lang, why: &ActionError, names: &Names) -> String {
     let of = |whom: Target| names.target(lang, whom);
     let text = match why {
-        Unable::NoSuchMachine(whom) => {
+        ActionError::NoSuchMachine(whom) => {
             let whom = of(*whom);
             say!(lang, "This system has no such machine: {whom}.", "该系统中没有这台机器：{whom}。")
         }
-        Unable::NobodyIs(whom) => {
+        ActionError::NobodyIs(whom) => {
             let whom = of(*whom);
             say!(lang, "Nobody is {whom} now.", "目前没有{whom}。")
         }
-        Unable::NotADataNode(whom) => {
+        ActionError::NotADataNode(whom) => {
             let whom = of(*whom);
             say!(lang, "Only a data node can do this, not {whom}.", "此操作只适用于数据节点：{whom} 不是。")
         }
-        Unable::NotRunning(whom) => {
+        ActionError::NotRunning(whom) => {
             let whom = of(*whom);
             say!(lang, "Nothing runs on {whom}: start it first.", "{whom} 上没有进程在运行：请先启动它。")
         }
-        Unable::TooMany(most) => {
+        ActionError::TooMany(most) => {
             say!(
                 lang,
                 "One run keeps at most {most} actions by hand: undo some, or start again.",
                 "一次运行最多保留 {most} 个手动操作：请撤销一些，或重新开始。"
             )
         }
-        Unable::Stateless => {
+        ActionError::Stateless => {
             words!(lang, "In a pool nobody is master, and nothing is stored.", "节点池中没有主节点，也不存储数据。")
                 .into()
         }
-        Unable::NoBalancer => words!(lang, "This system has no balancer.", "该系统中没有负载均衡器。").into(),
-        Unable::IsMaster(whom) => {
+        ActionError::NoBalancer => words!(lang, "This system has no balancer.", "该系统中没有负载均衡器。").into(),
+        ActionError::IsMaster(whom) => {
             let whom = of(*whom);
             say!(lang, "{whom} is master already.", "{whom} 已经是主节点。")
         }
-        Unable::NoBackup(whom) => {
+        ActionError::NoBackup(whom) => {
             let whom = of(*whom);
             say!(lang, "{whom} has no backup that could be restored.", "{whom} 没有可供恢复的备份。")
         }
-        Unable::SoAlready => {
+        ActionError::SoAlready => {
             words!(lang, "This would change nothing: it is already so.", "无需操作：现在已经是这样。").into()
         }
-        Unable::MembersElect => words!(
+        ActionError::MembersElect => words!(
             lang,
             "The members elect their leader: crash the present one, or let it hand over.",
             "领导者由成员选举产生：可以让现任领导者宕机，或让它交出角色。"
         )
         .into(),
-        Unable::ManagerDecides => words!(
+        ActionError::ManagerDecides => words!(
             lang,
             "The manager decides who is master: take the master down, or let it hand over.",
             "主节点由集群管理器决定：可以让主节点宕机，或让它交出角色。"
         )
         .into(),
-        Unable::IsAMember(whom) => {
+        ActionError::IsAMember(whom) => {
             let whom = of(*whom);
             say!(
                 lang,
@@ -156,11 +156,11 @@ pub fn unable_among(lang: Lang, why: &Unable, names: &Names) -> String {
                 "{whom} 已是集群管理器的成员：请先将其移除。"
             )
         }
-        Unable::NotAServer(whom) => {
+        ActionError::NotAServer(whom) => {
             let whom = of(*whom);
             say!(lang, "{whom} is not a server of the manager.", "{whom} 不是集群管理器的服务器。")
         }
-        Unable::CannotStandAlone(whom) => {
+        ActionError::CannotStandAlone(whom) => {
             let whom = of(*whom);
             say!(
                 lang,
@@ -168,17 +168,17 @@ pub fn unable_among(lang: Lang, why: &Unable, names: &Names) -> String {
                 "{whom} 无法单独继续运行：只有类似 etcd、数据还在的成员才可以。"
             )
         }
-        Unable::NoManager => words!(
+        ActionError::NoManager => words!(
             lang,
             "This system has no manager that workers could join.",
             "该系统没有集群管理器，工作节点无处加入。"
         )
         .into(),
-        Unable::NoSuchShard(shard) => {
+        ActionError::NoSuchShard(shard) => {
             let number = u32::from(*shard) + 1;
             say!(lang, "This system has no shard {number}.", "该系统中没有分片 {number}。")
         }
-        Unable::ShardHasOwner(shard) => {
+        ActionError::ShardHasOwner(shard) => {
             let number = u32::from(*shard) + 1;
             say!(
                 lang,
@@ -186,7 +186,7 @@ pub fn unable_among(lang: Lang, why: &Unable, names: &Names) -> String {
                 "分片 {number} 有归属节点：无需放弃数据。"
             )
         }
-        Unable::NobodyToOwn(shard) => {
+        ActionError::NobodyToOwn(shard) => {
             let number = u32::from(*shard) + 1;
             say!(
                 lang,
@@ -194,16 +194,16 @@ pub fn unable_among(lang: Lang, why: &Unable, names: &Names) -> String {
                 "没有已登记的工作节点可以接管分片 {number}：请先启动一个。"
             )
         }
-        Unable::NoSuchZone(zone) => {
+        ActionError::NoSuchZone(zone) => {
             let zone = u32::from(*zone) + 1;
             say!(lang, "This system has no zone {zone}.", "该系统中没有可用区 {zone}。")
         }
-        Unable::SameMachine => words!(lang, "Both ends are the same machine.", "两端是同一台机器。").into(),
-        Unable::OutOfRange(what) => {
+        ActionError::SameMachine => words!(lang, "Both ends are the same machine.", "两端是同一台机器。").into(),
+        ActionError::OutOfRange(what) => {
             let (path, expected) = (&what.path, problem::expected(lang, &what.expected));
             say!(lang, "{path}: expected {expected}.", "{path}：应为 {expected}。")
         }
-        Unable::Groups => words!(lang, "A partition has two to four groups.", "网络分区应有二到四个分组。").into(),
+        ActionError::Groups => words!(lang, "A partition has two to four groups.", "网络分区应有二到四个分组。").into(),
     };
     names.finish(lang, text)
 }

@@ -1,6 +1,6 @@
 //! The words around challenges and their judge.
 
-use ha_lab_study::judge::Unfit;
+use ha_lab_study::judge::InvalidSolution;
 
 use super::texts::texts;
 use super::{Lang, count};
@@ -52,20 +52,20 @@ pub fn machines(lang: Lang, most: usize, has: usize) -> String {
 }
 
 /// Why a solution is not even tried.
-pub fn unfit(lang: Lang, why: &Unfit) -> String {
+pub fn unfit(lang: Lang, why: &InvalidSolution) -> String {
     match why {
-        Unfit::NoChallenge => words!(lang, "This step is no challenge.", "这一步不是挑战。").into(),
-        Unfit::Machines { has, most } => say!(
+        InvalidSolution::NoChallenge => words!(lang, "This step is no challenge.", "这一步不是挑战。").into(),
+        InvalidSolution::Machines { has, most } => say!(
             lang,
             "This system has {has} machines; at most {most} are allowed.",
             "这个系统有 {has} 台机器，最多允许 {most} 台。"
         ),
-        Unfit::Other { field } => say!(
+        InvalidSolution::Other { field } => say!(
             lang,
             "This is another kind of system: it has no “{field}”, which is what may be changed here.",
             "这是另一类系统：它没有本挑战允许修改的“{field}”。"
         ),
-        Unfit::Invalid(_) => words!(
+        InvalidSolution::Invalid(_) => words!(
             lang,
             "These settings do not go together with the faults and users of this challenge.",
             "这些设置与本挑战中的故障和用户请求不兼容。"

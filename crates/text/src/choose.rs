@@ -2,7 +2,10 @@
 
 use ha_lab_engine::scenario::{Fallback, Text};
 use ha_lab_sim::Micros;
-use ha_lab_study::choose::{Blow, Design, Lack, Loss, Mode, Needs, Product, Replication, Seen, Verdict, Way, Weak};
+use ha_lab_study::choose::{
+    Design, FaultImpact, InjectedFault, LossTolerance, Mode, Product, Replication, Requirements, Shortfall, Sizing,
+    Verdict, Weakness,
+};
 use ha_lab_theory::Share;
 
 use super::texts::texts;
@@ -71,11 +74,11 @@ impl Lang {
 }
 
 /// What may be lost.
-pub fn loss(lang: Lang, loss: Loss) -> &'static str {
+pub fn loss(lang: Lang, loss: LossTolerance) -> &'static str {
     match loss {
-        Loss::Nothing => words!(lang, "Nothing", "一点也不能丢"),
-        Loss::Moment => words!(lang, "The last few seconds", "最后几秒"),
-        Loss::Anything => words!(lang, "It does not matter", "无所谓"),
+        LossTolerance::Nothing => words!(lang, "Nothing", "一点也不能丢"),
+        LossTolerance::Moment => words!(lang, "The last few seconds", "最后几秒"),
+        LossTolerance::Anything => words!(lang, "It does not matter", "无所谓"),
     }
 }
 
@@ -119,26 +122,26 @@ pub fn title(of: &Design) -> Text {
 
 /// The description of the scenario in which the master crashes.
 pub fn story() -> Text {
-    fault_story(Blow::Crash)
+    fault_story(InjectedFault::Crash)
 }
 
 /// The description of the scenario with this fault.
-pub fn fault_story(fault: Blow) -> Text {
+pub fn fault_story(fault: InjectedFault) -> Text {
     let (en, zh) = match fault {
-        Blow::Crash => (
+        InjectedFault::Crash => (
             "At 14 s the master is cut off from the other nodes, and a second later it crashes. Any write that it acknowledged in between exists nowhere else.",
             "第 14 秒，主节点与其他节点的连接中断；一秒后它宕机。这期间它确认的写入，其他节点都没有。",
         ),
-        Blow::Zone => ("At 15 s the master's zone loses power.", "第 15 秒，主节点所在的可用区断电。"),
-        Blow::Split => (
+        InjectedFault::Zone => ("At 15 s the master's zone loses power.", "第 15 秒，主节点所在的可用区断电。"),
+        InjectedFault::Split => (
             "From 15 s to 75 s the master and a third of the clients are cut off from the rest of the network.",
             "第 15 秒到第 75 秒，主节点和三分之一的客户端与网络的其余部分隔离。",
         ),
-        Blow::StandbyThenMaster => (
+        InjectedFault::StandbyThenMaster => (
             "A standby crashes at 15 s, and the master at 60 s. At 65 s the standby returns, without the writes that it missed.",
             "备节点在第 15 秒宕机，主节点在第 60 秒宕机。第 65 秒备节点恢复，但缺少宕机期间的写入。",
         ),
-        Blow::MasterAndStandby => (
+        InjectedFault::MasterAndStandby => (
             "From 14 s one standby lags behind. At 15 s the master and another standby crash together. That standby returns at 65 s.",
             "从第 14 秒起，一个备节点开始落后。第 15 秒，主节点和另一个备节点同时宕机，该备节点在第 65 秒恢复。",
         ),
@@ -150,7 +153,7 @@ pub fn fault_story(fault: Blow) -> Text {
 pub fn results(lang: Lang, verdict: &Verdict) -> Vec<(&'static str, String)> {
     let t = lang.choose();
     // The double faults are simulated without replication lag, so they can lose less than a single crash.
-    let double = |seen: Seen| match (seen.lost, verdict.crash.lost) {
+    let double = |seen: FaultImpact| match (seen.lost, verdict.crash.lost) {
         (0, 1..) => words!(lang, "loses no more than a single crash", "丢失的写入不多于单点宕机").into(),
         _ => double_fault(lang, seen),
     };
@@ -197,7 +200,7 @@ pub fn replication(lang: Lang, replication: Replication) -> String {
 }
 
 /// What a double fault cost. The length of the outage is left out, because it mostly depends on when the standby returns.
-pub fn double_fault(lang: Lang, seen: Seen) -> String {
+pub fn double_fault(lang: Lang, seen: FaultImpact) -> String {
     if seen.lost > 0 {
         let writes = duration(lang, seen.lost_us());
         say!(lang, "{writes} of writes lost", "丢失 {writes}的写入")
@@ -209,7 +212,7 @@ pub fn double_fault(lang: Lang, seen: Seen) -> String {
 }
 
 /// The settings or limits of the real product that the results of a design depend on.
-pub fn note(lang: Lang, design: &Design, needs: &Needs) -> Option<&'static str> {
+pub fn note(lang: Lang, design: &Design, needs: &Requirements) -> Option<&'static str> {
     let existing = needs.has.filter(|has| *has == Product::Redis);
     Some(match design.product().or(existing)? {
         Product::Redis => words!(
@@ -237,7 +240,7 @@ pub fn note(lang: Lang, design: &Design, needs: &Needs) -> Option<&'static str> 
 }
 
 /// What a blow cost.
-pub fn seen(lang: Lang, seen: Seen) -> String {
+pub fn seen(lang: Lang, seen: FaultImpact) -> String {
     let down = match seen.outage_us {
         None => lang.choose().repaired.into(),
         Some(0) => words!(lang, "no outage", "没有中断").into(),
@@ -257,27 +260,27 @@ pub fn year(lang: Lang, availability: Share) -> String {
 }
 
 /// What a design lacks.
-pub fn lack(lang: Lang, lack: Lack, of: &Verdict) -> String {
-    let cost = |blow: Option<Seen>| blow.map_or_else(String::new, |blow| seen(lang, blow));
+pub fn lack(lang: Lang, lack: Shortfall, of: &Verdict) -> String {
+    let cost = |blow: Option<FaultImpact>| blow.map_or_else(String::new, |blow| seen(lang, blow));
     match lack {
-        Lack::OnCall => words!(lang, "Somebody has to be on call.", "需要有人昼夜值班。").into(),
-        Lack::Machines => {
+        Shortfall::OnCall => words!(lang, "Somebody has to be on call.", "需要有人昼夜值班。").into(),
+        Shortfall::Machines => {
             let machines = of.machines;
             say!(lang, "It takes {machines} machines.", "需要 {machines} 台机器。")
         }
-        Lack::Outage => {
+        Shortfall::Outage => {
             let cost = cost(Some(of.crash));
             say!(lang, "Down too long when the master dies: {cost}.", "主节点宕机时停得太久：{cost}。")
         }
-        Lack::Loss => {
+        Shortfall::Loss => {
             let cost = duration(lang, of.crash.lost_us().max(of.zone.unwrap_or_default().lost_us()));
             say!(lang, "It loses confirmed writes: {cost} of them.", "会丢失已确认的写入：{cost}的量。")
         }
-        Lack::Zone => {
+        Shortfall::Zone => {
             let cost = cost(of.zone);
             say!(lang, "Down too long when a zone fails: {cost}.", "可用区故障时停得太久：{cost}。")
         }
-        Lack::Split => {
+        Shortfall::Split => {
             let cost = duration(lang, of.split.unwrap_or_default().lost_us());
             say!(
                 lang,
@@ -285,10 +288,10 @@ pub fn lack(lang: Lang, lack: Lack, of: &Verdict) -> String {
                 "网络分区时会有两个主节点：丢失 {cost}的写入。"
             )
         }
-        Lack::DoubleFault => {
-            let (fault, seen) = of.double_fault.unwrap_or((Blow::StandbyThenMaster, Seen::default()));
+        Shortfall::DoubleFault => {
+            let (fault, seen) = of.double_fault.unwrap_or((InjectedFault::StandbyThenMaster, FaultImpact::default()));
             let cost = duration(lang, seen.lost_us());
-            if fault == Blow::StandbyThenMaster {
+            if fault == InjectedFault::StandbyThenMaster {
                 say!(
                     lang,
                     "If the standby crashes, then the master, and the standby returns first, {cost} of acknowledged writes are lost.",
@@ -302,13 +305,13 @@ pub fn lack(lang: Lang, lack: Lack, of: &Verdict) -> String {
                 )
             }
         }
-        Lack::Replication => words!(
+        Shortfall::Replication => words!(
             lang,
             "It can acknowledge writes that only one machine has. They are lost if its disk fails.",
             "已确认的写入可能只存在于一台机器上，这台机器的磁盘损坏就会丢失。"
         )
         .into(),
-        Lack::Year => {
+        Shortfall::Year => {
             let year = year(lang, of.availability);
             say!(lang, "Its year is not good enough: {year}.", "全年可用性不够：{year}。")
         }
@@ -316,26 +319,26 @@ pub fn lack(lang: Lang, lack: Lack, of: &Verdict) -> String {
 }
 
 /// Where a design is weakest.
-pub fn weak(lang: Lang, weak: Weak) -> String {
+pub fn weak(lang: Lang, weak: Weakness) -> String {
     match weak {
-        Weak::Loses => words!(lang, "What was confirmed last can be lost.", "最后确认的写入可能丢失。").into(),
-        Weak::DoubleFault => {
+        Weakness::Loses => words!(lang, "What was confirmed last can be lost.", "最后确认的写入可能丢失。").into(),
+        Weakness::DoubleFault => {
             words!(lang, "A double fault loses acknowledged writes.", "双重故障会丢失已确认的写入。").into()
         }
-        Weak::Fallback => words!(
+        Weakness::Fallback => words!(
             lang,
             "While the standby is down, new writes exist on one machine only.",
             "备节点宕机期间，新的写入只存在于一台机器上。"
         )
         .into(),
-        Weak::Repair => {
+        Weakness::Repair => {
             words!(lang, "Nobody takes over: it waits for the repair.", "没有谁能接管，只能等修好。").into()
         }
-        Weak::Human => words!(lang, "It is as fast as the human who is called.", "快慢取决于被叫醒的人。").into(),
-        Weak::Zone => {
+        Weakness::Human => words!(lang, "It is as fast as the human who is called.", "快慢取决于被叫醒的人。").into(),
+        Weakness::Zone => {
             words!(lang, "It does not survive the loss of every zone.", "并非失去任何一个可用区都能撑住。").into()
         }
-        Weak::Phase(phase, us) => {
+        Weakness::Phase(phase, us) => {
             let (phase, time) = (predict::phase(lang, phase).name, duration(lang, us));
             say!(lang, "Most of a failover is “{phase}”: {time}.", "切换的大部分时间花在“{phase}”上：{time}。")
         }
@@ -343,7 +346,7 @@ pub fn weak(lang: Lang, weak: Weak) -> String {
 }
 
 /// How fast a failover has to be.
-pub fn way(lang: Lang, way: &Way) -> String {
+pub fn way(lang: Lang, way: &Sizing) -> String {
     let t = lang.choose();
     match way.failover_s {
         None => t.impossible.into(),

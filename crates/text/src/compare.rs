@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use ha_lab_engine::compare::{Amount, Difference, Measure, Turn};
+use ha_lab_engine::compare::{Divergence, KeyEvent, Metric, MetricValue};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::note::Outcome;
 use ha_lab_systems::measure::Share;
@@ -74,16 +74,16 @@ pub fn differ(lang: Lang, settings: usize) -> String {
 
 /// What a difference is at its beginning, and on which side.
 #[inline(never)]
-pub fn difference(lang: Lang, difference: &Difference, names: [&Names; 2]) -> String {
+pub fn difference(lang: Lang, difference: &Divergence, names: [&Names; 2]) -> String {
     let [one, other] = [0, 1].map(|place| run(lang, place));
     let here = usize::from(difference.of[0].is_none());
     let (here, there, who) = if here == 0 { (&one, &other, names[0]) } else { (&other, &one, names[1]) };
     match difference.of {
-        [Some(Turn::Master(a)), Some(Turn::Master(b))] => {
+        [Some(KeyEvent::Master(a)), Some(KeyEvent::Master(b))] => {
             let (a, b) = (machine(lang, a, names[0]), machine(lang, b, names[1]));
             say!(lang, "{one}: {a} takes over. {other}: {b} does.", "{one}：{a} 接管。{other}：{b} 接管。")
         }
-        [Some(Turn::Lost(a)), Some(Turn::Lost(b))] => {
+        [Some(KeyEvent::Lost(a)), Some(KeyEvent::Lost(b))] => {
             let (a, b) = (count(a), count(b));
             say!(
                 lang,
@@ -91,7 +91,7 @@ pub fn difference(lang: Lang, difference: &Difference, names: [&Names; 2]) -> St
                 "{one} 丢失 {a} 条已确认的写入，{other} 丢失 {b} 条。"
             )
         }
-        [Some(Turn::Request(a)), Some(Turn::Request(b))] => {
+        [Some(KeyEvent::Request(a)), Some(KeyEvent::Request(b))] => {
             let (a, b) = (outcome(lang, a), outcome(lang, b));
             say!(
                 lang,
@@ -99,7 +99,7 @@ pub fn difference(lang: Lang, difference: &Difference, names: [&Names; 2]) -> St
                 "同一个请求，在{one} 中{a}，在{other} 中{b}。"
             )
         }
-        [Some(Turn::Master(node)), _] | [_, Some(Turn::Master(node))] => {
+        [Some(KeyEvent::Master(node)), _] | [_, Some(KeyEvent::Master(node))] => {
             let node = machine(lang, node, who);
             say!(
                 lang,
@@ -107,7 +107,7 @@ pub fn difference(lang: Lang, difference: &Difference, names: [&Names; 2]) -> St
                 "{here}：{node} 接管。{there}：此时没有接管。"
             )
         }
-        [Some(Turn::Down), _] | [_, Some(Turn::Down)] => {
+        [Some(KeyEvent::Down), _] | [_, Some(KeyEvent::Down)] => {
             say!(
                 lang,
                 "{here}: an outage begins. {there}: the service goes on.",
@@ -133,32 +133,32 @@ fn outcome(lang: Lang, outcome: Outcome) -> &'static str {
 }
 
 /// What is measured, in a word or two.
-pub fn measure(lang: Lang, measure: Measure) -> &'static str {
+pub fn measure(lang: Lang, measure: Metric) -> &'static str {
     let t = lang.compare();
     match measure {
-        Measure::Availability => t.availability,
-        Measure::Downtime => t.downtime,
-        Measure::LongestOutage => t.outage,
-        Measure::Failovers => t.failovers,
-        Measure::SplitBrain => t.split_brain,
-        Measure::LostWrites => t.lost,
-        Measure::StaleReads => t.stale_reads,
-        Measure::Unserved => t.unserved,
-        Measure::WriteMedian => t.write_median,
-        Measure::WriteSlowest => t.write_slowest,
-        Measure::ReadMedian => t.read_median,
-        Measure::ReadSlowest => t.read_slowest,
+        Metric::Availability => t.availability,
+        Metric::Downtime => t.downtime,
+        Metric::LongestOutage => t.outage,
+        Metric::Failovers => t.failovers,
+        Metric::SplitBrain => t.split_brain,
+        Metric::LostWrites => t.lost,
+        Metric::StaleReads => t.stale_reads,
+        Metric::Unserved => t.unserved,
+        Metric::WriteMedian => t.write_median,
+        Metric::WriteSlowest => t.write_slowest,
+        Metric::ReadMedian => t.read_median,
+        Metric::ReadSlowest => t.read_slowest,
     }
 }
 
 /// So much of it.
-pub fn amount(lang: Lang, amount: Amount) -> String {
+pub fn amount(lang: Lang, amount: MetricValue) -> String {
     match amount {
-        Amount::Count(number) => count(number),
-        Amount::Time(0) => length(lang, 0),
-        Amount::Time(us) => duration(lang, us),
-        Amount::Share(Share { good, all }) => percent(lang, good, all),
-        Amount::Ppm(parts) => {
+        MetricValue::Count(number) => count(number),
+        MetricValue::Time(0) => length(lang, 0),
+        MetricValue::Time(us) => duration(lang, us),
+        MetricValue::Share(Share { good, all }) => percent(lang, good, all),
+        MetricValue::Ppm(parts) => {
             let points = percent_number(parts, 1_000_000);
             say!(lang, "{points} points", "{points} 个百分点")
         }
@@ -166,7 +166,7 @@ pub fn amount(lang: Lang, amount: Amount) -> String {
 }
 
 /// How much more or less the second run has: "+3.2 s", "−4".
-pub fn by(lang: Lang, (way, by): (Ordering, Amount)) -> String {
+pub fn by(lang: Lang, (way, by): (Ordering, MetricValue)) -> String {
     let by = amount(lang, by);
     match way {
         Ordering::Less => format!("−{by}"),

@@ -1,7 +1,8 @@
 //! A real system evaluated, in both languages: on the page, and on the command line in English.
 
 use ha_lab_study::evaluate::{
-    Alert, Column, DAY_S, Evaluation, Felt, Help, Layout, Order, Refusal, Remark, Unit, Why, civil,
+    Alert, Column, DAY_S, DateOrder, Evaluation, EvaluationError, Improvement, Layout, Remark, RemarkKind, Unit,
+    UserReports, civil,
 };
 use ha_lab_theory::Share;
 use ha_lab_typed::{NoText, Unread};
@@ -166,11 +167,11 @@ pub fn between(lang: Lang, from: &str, to: &str) -> String {
 }
 
 /// How an order of dates looks.
-pub fn order(lang: Lang, order: Order) -> &'static str {
+pub fn order(lang: Lang, order: DateOrder) -> &'static str {
     match order {
-        Order::DayFirst => words!(lang, "day/month/year", "日/月/年"),
-        Order::MonthFirst => words!(lang, "month/day/year", "月/日/年"),
-        Order::YearFirst => words!(lang, "year/month/day", "年/月/日"),
+        DateOrder::DayFirst => words!(lang, "day/month/year", "日/月/年"),
+        DateOrder::MonthFirst => words!(lang, "month/day/year", "月/日/年"),
+        DateOrder::YearFirst => words!(lang, "year/month/day", "年/月/日"),
     }
 }
 
@@ -265,18 +266,18 @@ fn quoted(lang: Lang, names: &[String]) -> String {
 }
 
 /// Why a list cannot be evaluated, and what would help.
-pub fn refusal(lang: Lang, why: &Refusal) -> String {
+pub fn refusal(lang: Lang, why: &EvaluationError) -> String {
     match why {
-        Refusal::Empty => words!(lang, "There is nothing in this list.", "清单是空的。").into(),
-        Refusal::TooLong => words!(lang, "The list is longer than 2 MB.", "清单超过 2 MB。").into(),
-        Refusal::TooMany => words!(lang, "The list has more than 10,000 rows.", "清单超过 10000 行。").into(),
-        Refusal::NoColumns { known } if known.is_empty() => words!(
+        EvaluationError::Empty => words!(lang, "There is nothing in this list.", "清单是空的。").into(),
+        EvaluationError::TooLong => words!(lang, "The list is longer than 2 MB.", "清单超过 2 MB。").into(),
+        EvaluationError::TooMany => words!(lang, "The list has more than 10,000 rows.", "清单超过 10000 行。").into(),
+        EvaluationError::NoColumns { known } if known.is_empty() => words!(
             lang,
             "No row names the columns. The list needs a header with names such as start, end and cause.",
             "没有找到列名。故障清单上方应有一行列名，例如：开始时间、恢复时间、原因。"
         )
         .into(),
-        Refusal::NoColumns { known } => {
+        EvaluationError::NoColumns { known } => {
             let known = list(lang, known.iter().map(|one| role(lang, *one).to_lowercase()));
             say!(
                 lang,
@@ -284,7 +285,7 @@ pub fn refusal(lang: Lang, why: &Refusal) -> String {
                 "只认出了这些列：{known}。需要“开始时间”，以及“恢复时间”或“时长”。"
             )
         }
-        Refusal::AmbiguousColumn { role: wanted, candidates } => {
+        EvaluationError::AmbiguousColumn { role: wanted, candidates } => {
             let wanted = role(lang, *wanted).to_lowercase();
             let candidates = list(lang, candidates.iter().map(|(index, header)| column(lang, *index, header)));
             say!(
@@ -293,16 +294,16 @@ pub fn refusal(lang: Lang, why: &Refusal) -> String {
                 "无法确定哪一列是{wanted}。可能是：{candidates}。"
             )
         }
-        Refusal::UnknownColumn { name, headers } => {
+        EvaluationError::UnknownColumn { name, headers } => {
             let known = list(lang, headers.iter().enumerate().map(|(index, header)| column(lang, index, header)));
             say!(lang, "There is no column “{name}”. The list has {known}.", "没有“{name}”这一列。清单中有：{known}。")
         }
-        Refusal::UnknownService { name, services } if services.is_empty() => say!(
+        EvaluationError::UnknownService { name, services } if services.is_empty() => say!(
             lang,
             "The list has no service column, so it can't be filtered by “{name}”.",
             "清单中没有服务列，无法按“{name}”筛选。"
         ),
-        Refusal::UnknownService { name, services } => {
+        EvaluationError::UnknownService { name, services } => {
             let known = quoted(lang, services);
             say!(
                 lang,
@@ -310,18 +311,18 @@ pub fn refusal(lang: Lang, why: &Refusal) -> String {
                 "没有“{name}”这个服务。清单中有：{known}。"
             )
         }
-        Refusal::AmbiguousSheet { sheets } => {
+        EvaluationError::AmbiguousSheet { sheets } => {
             let sheets = quoted(lang, sheets);
             say!(lang, "The file has several incident lists: {sheets}.", "文件中有多份故障清单：{sheets}。")
         }
-        Refusal::UnknownSheet { name, sheets } if sheets.is_empty() => {
+        EvaluationError::UnknownSheet { name, sheets } if sheets.is_empty() => {
             say!(
                 lang,
                 "There is no sheet “{name}”: the file is a single table.",
                 "没有“{name}”这个工作表：文件中只有一张表。"
             )
         }
-        Refusal::UnknownSheet { name, sheets } => {
+        EvaluationError::UnknownSheet { name, sheets } => {
             let known = quoted(lang, sheets);
             say!(
                 lang,
@@ -329,29 +330,29 @@ pub fn refusal(lang: Lang, why: &Refusal) -> String {
                 "没有“{name}”这个工作表。文件中有：{known}。"
             )
         }
-        Refusal::NoYear { line, found } => say!(
+        EvaluationError::NoYear { line, found } => say!(
             lang,
             "Line {line}: “{found}” has no year, and neither the title nor the period gives one.",
             "第 {line} 行：“{found}”没有年份，从标题和统计时间也无法确定。"
         ),
-        Refusal::InvalidJson { line, column } => say!(
+        EvaluationError::InvalidJson { line, column } => say!(
             lang,
             "The JSON has a syntax error at line {line}, column {column}.",
             "JSON 在第 {line} 行第 {column} 列有语法错误。"
         ),
-        Refusal::InvalidWorkbook => words!(
+        EvaluationError::InvalidWorkbook => words!(
             lang,
             "This file is damaged or not an xlsx workbook. Save it as CSV or xlsx.",
             "文件已损坏，或不是 xlsx 工作簿。请另存为 CSV 或 xlsx。"
         )
         .into(),
-        Refusal::WorkbookTooLarge => words!(
+        EvaluationError::WorkbookTooLarge => words!(
             lang,
             "The workbook is larger than 4 MB, or than 32 MB when unpacked. Save the sheet with the incidents as CSV.",
             "工作簿超过 4 MB，或解压后超过 32 MB。请把故障清单所在的工作表另存为 CSV。"
         )
         .into(),
-        Refusal::Dates { line, found, readings } => {
+        EvaluationError::Dates { line, found, readings } => {
             let days: Vec<_> = readings.iter().map(|(_, known)| day(*known)).collect();
             let days = days.join(words!(lang, " or ", " 或 "));
             say!(
@@ -360,17 +361,19 @@ pub fn refusal(lang: Lang, why: &Refusal) -> String {
                 "第 {line} 行：“{found}”可能是 {days}，清单里的其他日期也无法判断。"
             )
         }
-        Refusal::MixedDates => words!(
+        EvaluationError::MixedDates => words!(
             lang,
             "Some dates begin with the day and others with the month. Write them as 2024-01-31.",
             "有的日期先写日，有的先写月。请统一写成 2024-01-31 的形式。"
         )
         .into(),
-        Refusal::Nothing { remarks } => {
+        EvaluationError::Nothing { remarks } => {
             let first = remarks.first().map_or_else(String::new, |one| remark(lang, one));
             say!(lang, "No row can be counted. {first}", "没有一行可以计入。{first}")
         }
-        Refusal::Period => words!(lang, "What was watched ends before it begins.", "统计截止日早于起始日。").into(),
+        EvaluationError::Period => {
+            words!(lang, "What was watched ends before it begins.", "统计截止日早于起始日。").into()
+        }
     }
 }
 
@@ -378,35 +381,39 @@ pub fn refusal(lang: Lang, why: &Refusal) -> String {
 pub fn remark(lang: Lang, remark: &Remark) -> String {
     let line = remark.line;
     let why = match &remark.why {
-        Why::NoStart => words!(lang, "it does not say when it began.", "没有开始时间。").into(),
-        Why::Unread { found } => say!(lang, "“{found}” is neither a date nor a time.", "“{found}”不是日期或时间。"),
-        Why::InvalidDuration { found } => {
+        RemarkKind::NoStart => words!(lang, "it does not say when it began.", "没有开始时间。").into(),
+        RemarkKind::Unread { found } => {
+            say!(lang, "“{found}” is neither a date nor a time.", "“{found}”不是日期或时间。")
+        }
+        RemarkKind::InvalidDuration { found } => {
             say!(
                 lang,
                 "“{found}” is not a duration such as 1h 20m.",
                 "“{found}”不是时长，应写成 1 小时 20 分钟这样的形式。"
             )
         }
-        Why::NoYear => words!(lang, "the date has no year.", "日期没有年份。").into(),
-        Why::UnknownZone { found } => say!(
+        RemarkKind::NoYear => words!(lang, "the date has no year.", "日期没有年份。").into(),
+        RemarkKind::UnknownZone { found } => say!(
             lang,
             "start and end are in different time zones, and “{found}” is unknown or ambiguous.",
             "开始和恢复时间的时区不同，且无法确定“{found}”是哪个时区。"
         ),
-        Why::NotDown => words!(lang, "the state column says that the service was up.", "状态列显示服务正常。").into(),
-        Why::TwoMeanings { found, readings } => {
+        RemarkKind::NotDown => {
+            words!(lang, "the state column says that the service was up.", "状态列显示服务正常。").into()
+        }
+        RemarkKind::TwoMeanings { found, readings } => {
             numbers::not_read(lang, &Unread::Ambiguous { found: found.clone(), readings: readings.clone() })
         }
-        Why::Open => words!(lang, "nobody says when it was over.", "没有恢复时间。").into(),
-        Why::OpenUntilNow => words!(
+        RemarkKind::Open => words!(lang, "nobody says when it was over.", "没有恢复时间。").into(),
+        RemarkKind::OpenUntilNow => words!(
             lang,
             "nobody says when it was over; it counts until the last day.",
             "没有恢复时间，按持续到统计截止日计入。"
         )
         .into(),
-        Why::EndsFirst => words!(lang, "it was over before it began.", "恢复时间早于开始时间。").into(),
-        Why::Outside => words!(lang, "it lies outside of the time that was watched.", "不在统计时间内。").into(),
-        Why::Overlaps { with } => {
+        RemarkKind::EndsFirst => words!(lang, "it was over before it began.", "恢复时间早于开始时间。").into(),
+        RemarkKind::Outside => words!(lang, "it lies outside of the time that was watched.", "不在统计时间内。").into(),
+        RemarkKind::Overlaps { with } => {
             say!(
                 lang,
                 "it was down already, see line {with}; down is down once.",
@@ -418,15 +425,15 @@ pub fn remark(lang: Lang, remark: &Remark) -> String {
 }
 
 /// What would have helped.
-pub fn help(lang: Lang, help: &Help) -> String {
+pub fn help(lang: Lang, help: &Improvement) -> String {
     match help {
-        Help::Half => lang.evaluate().half.into(),
-        Help::AtOnce => lang.evaluate().at_once.into(),
-        Help::NoneLonger(most) => {
+        Improvement::Half => lang.evaluate().half.into(),
+        Improvement::AtOnce => lang.evaluate().at_once.into(),
+        Improvement::NoneLonger(most) => {
             let most = length(lang, *most);
             say!(lang, "No outage longer than {most}", "每次中断都不超过 {most}")
         }
-        Help::Without(cause) => {
+        Improvement::Without(cause) => {
             let cause = shorten(cause, 160);
             say!(lang, "No more “{cause}”", "不再发生“{cause}”")
         }
@@ -456,8 +463,8 @@ pub fn outages(lang: Lang, some: usize, all: usize) -> String {
 }
 
 /// What users said, in sentences.
-pub fn felt(lang: Lang, felt: &Felt) -> Vec<String> {
-    let Felt { known, first, earlier_s, reports, .. } = felt;
+pub fn felt(lang: Lang, felt: &UserReports) -> Vec<String> {
+    let UserReports { known, first, earlier_s, reports, .. } = felt;
     let mut said = Vec::new();
     if let Some(reports) = reports {
         said.push(say!(lang, "{reports} reports in {known} outages.", "{known} 次中断共收到 {reports} 条反馈。"));

@@ -7,7 +7,7 @@ mod forecast;
 mod next;
 mod reason;
 
-use ha_lab_engine::explain::{Belief, Explanation, Fare, Reality, Standstill, Trouble};
+use ha_lab_engine::explain::{ActualState, Belief, Explanation, ServiceStatus, StopReason, Trouble};
 use ha_lab_sim::{MachineId, SimTime};
 pub use reason::{guard, obstacle, waiting};
 
@@ -213,7 +213,7 @@ impl Teller<'_> {
     fn fare(&self, now: &Explanation) -> Option<String> {
         let lang = self.lang;
         Some(match now.fare {
-            Fare::Served if now.split.is_none() => match now.leader {
+            ServiceStatus::Served if now.split.is_none() => match now.leader {
                 Some(leader) => {
                     let (leader, chief) = (self.name(leader), self.chief(leader));
                     say!(
@@ -227,26 +227,26 @@ impl Teller<'_> {
                 }
                 None => words!(lang, "Clients are served.", "客户端的请求正常得到响应。").into(),
             },
-            Fare::Unknown if now.split.is_none() => {
+            ServiceStatus::Unknown if now.split.is_none() => {
                 let (leader, chief) = now.leader.map(|leader| (self.name(leader), self.chief(leader)))?;
                 say!(lang, "{leader} is the {chief}.", "{leader} 是{chief}。")
             }
-            Fare::Unknown | Fare::Served => return None,
+            ServiceStatus::Unknown | ServiceStatus::Served => return None,
             // Each goes its own way there, and one that waits says nothing of the others.
-            Fare::Unanswered { since } if self.names.stateless || self.names.shards > 1 => {
+            ServiceStatus::Unanswered { since } if self.names.stateless || self.names.shards > 1 => {
                 let since = self.since(since);
                 say!(lang, "Some writes have had no answer for {since}.", "一部分写请求已有 {since}没有得到响应。")
             }
-            Fare::Unanswered { since } => {
+            ServiceStatus::Unanswered { since } => {
                 let since = self.since(since);
                 say!(lang, "Writes have had no answer for {since}.", "写请求已有 {since}没有得到响应。")
             }
-            Fare::Partly => {
+            ServiceStatus::Partly => {
                 words!(lang, "Some writes fail, others are answered.", "一部分写请求失败，另一部分仍有响应。").into()
             }
-            Fare::Failing => words!(lang, "Some writes have just failed.", "刚刚有写请求失败。").into(),
-            Fare::Down { since: None, .. } => words!(lang, "Writes are failing.", "目前写请求失败。").into(),
-            Fare::Down { since: Some(since), reads: true } => {
+            ServiceStatus::Failing => words!(lang, "Some writes have just failed.", "刚刚有写请求失败。").into(),
+            ServiceStatus::Down { since: None, .. } => words!(lang, "Writes are failing.", "目前写请求失败。").into(),
+            ServiceStatus::Down { since: Some(since), reads: true } => {
                 let since = self.since(since);
                 say!(
                     lang,
@@ -254,7 +254,7 @@ impl Teller<'_> {
                     "客户端还能读，但已有 {since}无法写入。"
                 )
             }
-            Fare::Down { since: Some(since), reads: false } => {
+            ServiceStatus::Down { since: Some(since), reads: false } => {
                 let since = self.since(since);
                 say!(
                     lang,
@@ -266,14 +266,16 @@ impl Teller<'_> {
     }
 
     /// What somebody is in truth: the second half of a sentence.
-    fn reality(&self, who: MachineId, reality: Reality) -> String {
+    fn reality(&self, who: MachineId, reality: ActualState) -> String {
         let (lang, whom, chief) = (self.lang, self.name(who), self.chief(who));
         match reality {
-            Reality::Gone(Standstill::Down) => say!(lang, "{whom} is down", "{whom} 已宕机"),
-            Reality::Gone(Standstill::Frozen) => say!(lang, "{whom} is frozen", "{whom} 已冻结"),
-            Reality::Gone(Standstill::Starting) => say!(lang, "{whom} has not finished starting up", "{whom} 还在启动"),
-            Reality::CutOff => say!(lang, "{whom} is cut off by the network", "{whom} 的网络不通"),
-            Reality::NotMaster => say!(lang, "{whom} is not {chief} any more", "{whom} 已不是{chief}"),
+            ActualState::Gone(StopReason::Down) => say!(lang, "{whom} is down", "{whom} 已宕机"),
+            ActualState::Gone(StopReason::Frozen) => say!(lang, "{whom} is frozen", "{whom} 已冻结"),
+            ActualState::Gone(StopReason::Starting) => {
+                say!(lang, "{whom} has not finished starting up", "{whom} 还在启动")
+            }
+            ActualState::CutOff => say!(lang, "{whom} is cut off by the network", "{whom} 的网络不通"),
+            ActualState::NotMaster => say!(lang, "{whom} is not {chief} any more", "{whom} 已不是{chief}"),
         }
     }
 
@@ -329,7 +331,7 @@ impl Teller<'_> {
                 let is_one = who.len() == 1;
                 let reality = match reality {
                     // It may well be the sender who is cut off from everybody else.
-                    Reality::CutOff => words!(lang, "the network between them is cut", "它们之间的网络不通").into(),
+                    ActualState::CutOff => words!(lang, "the network between them is cut", "它们之间的网络不通").into(),
                     _ => format!("{}{}", words!(lang, "", " "), self.reality(*whom, *reality)),
                 };
                 let (whom, who) = (self.name(*whom), self.list(who));
@@ -366,8 +368,8 @@ impl Teller<'_> {
                     "{reality}，但谁也不能接替它：集群管理器没有领导者。"
                 )
             }
-            Belief::Claim { worker, reality: Reality::CutOff, .. } => {
-                let reality = self.reality(*worker, Reality::CutOff);
+            Belief::Claim { worker, reality: ActualState::CutOff, .. } => {
+                let reality = self.reality(*worker, ActualState::CutOff);
                 say!(lang, "{reality}, but the manager is still waiting for it.", "{reality}，但集群管理器还在等它。")
             }
             Belief::Claim { worker, reality, .. } => {

@@ -1,6 +1,6 @@
 //! What a reader foresaw, and what came of it.
 
-use ha_lab_engine::lesson::{Came, Difference, Dip, Foreseen, Master};
+use ha_lab_engine::lesson::{Difference, ForecastKind, ForecastOutcome, Master, OutageSummary};
 use ha_lab_sim::Micros;
 
 use super::texts::texts;
@@ -88,14 +88,14 @@ pub fn pick(lang: Lang, name: &str) -> String {
 }
 
 /// What the run did, for who has drawn nothing.
-pub fn real(lang: Lang, dip: Option<Dip>) -> String {
+pub fn real(lang: Lang, dip: Option<OutageSummary>) -> String {
     match dip {
         None => words!(lang, "There was no outage.", "没有中断。").into(),
-        Some(Dip { us, is_open: true, .. }) => {
+        Some(OutageSummary { us, is_open: true, .. }) => {
             let us = duration(lang, us);
             say!(lang, "After {us} the outage was not over.", "中断了 {us}，还没有恢复。")
         }
-        Some(Dip { us, .. }) => {
+        Some(OutageSummary { us, .. }) => {
             let us = duration(lang, us);
             say!(lang, "The outage lasted {us}.", "中断持续了 {us}。")
         }
@@ -103,20 +103,20 @@ pub fn real(lang: Lang, dip: Option<Dip>) -> String {
 }
 
 /// What the run answers to a question, for its author.
-pub fn answer(lang: Lang, of: Foreseen, came: &Came) -> String {
+pub fn answer(lang: Lang, of: ForecastKind, came: &ForecastOutcome) -> String {
     match came {
-        Came::Availability(curve) => real(lang, curve.dip()),
-        Came::Master(Master::Node(place)) => {
+        ForecastOutcome::Availability(curve) => real(lang, curve.dip()),
+        ForecastOutcome::Master(Master::Node(place)) => {
             let name = Names::data(*place);
             say!(lang, "Master: {name}", "主节点：{name}")
         }
-        Came::Master(Master::Nobody) if of == Foreseen::Master => words!(
+        ForecastOutcome::Master(Master::Nobody) if of == ForecastKind::Master => words!(
             lang,
             "No node is master then: ask at another time, or for \"master_or_nobody\"",
             "那时没有主节点：请换一个时刻，或改用 \"master_or_nobody\""
         )
         .into(),
-        Came::Master(Master::Nobody) => words!(lang, "Master: nobody", "主节点：无").into(),
+        ForecastOutcome::Master(Master::Nobody) => words!(lang, "Master: nobody", "主节点：无").into(),
     }
 }
 
@@ -138,7 +138,7 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
         Difference::AllWell => {
             words!(lang, "You expected no outage, and there was none.", "你认为不会中断，果然没有中断。").into()
         }
-        Difference::Unexpected(Dip { us, is_open: true, .. }) => {
+        Difference::Unexpected(OutageSummary { us, is_open: true, .. }) => {
             let us = duration(lang, us);
             say!(
                 lang,
@@ -146,7 +146,7 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
                 "你认为不会中断，结果中断了，过了 {us}还没有恢复。"
             )
         }
-        Difference::Unexpected(Dip { us, .. }) => {
+        Difference::Unexpected(OutageSummary { us, .. }) => {
             let us = duration(lang, us);
             say!(lang, "You expected no outage; there was one of {us}.", "你认为不会中断，结果中断了 {us}。")
         }
@@ -154,11 +154,11 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
             let us = length(lang, us);
             say!(lang, "You expected {us} of outage; there was none.", "你以为会中断 {us}，结果没有中断。")
         }
-        Difference::AsLong(Dip { us, .. }) => {
+        Difference::AsLong(OutageSummary { us, .. }) => {
             let us = duration(lang, us);
             say!(lang, "Its length is well drawn: the outage lasted {us}.", "时长画得很准：中断持续了 {us}。")
         }
-        Difference::Length(drawn_us, Dip { us, is_open: true, .. }) => {
+        Difference::Length(drawn_us, OutageSummary { us, is_open: true, .. }) => {
             let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
             say!(
                 lang,
@@ -167,7 +167,7 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
             )
         }
         // It had begun before.
-        Difference::Length(drawn_us, Dip { us, after_us: 0, .. }) => {
+        Difference::Length(drawn_us, OutageSummary { us, after_us: 0, .. }) => {
             let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
             say!(
                 lang,
@@ -175,7 +175,7 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
                 "你以为再过 {drawn}就会恢复，实际用了 {us}。"
             )
         }
-        Difference::Length(drawn_us, Dip { us, .. }) => {
+        Difference::Length(drawn_us, OutageSummary { us, .. }) => {
             let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
             say!(lang, "You expected {drawn} of outage; it lasted {us}.", "你以为会中断 {drawn}，实际中断了 {us}。")
         }

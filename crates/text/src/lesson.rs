@@ -1,30 +1,30 @@
 //! What a lesson claims of a run, and what came of it.
 
-use ha_lab_engine::lesson::{Bounds, Fact, Figure, Found, Master, Measure, Verdict};
+use ha_lab_engine::lesson::{Bounds, Condition, Master, Metric, MetricUnit, ObservedValue, Verdict};
 
 use super::{Lang, Names, count, duration, length, percent, ppm};
 
 /// What is claimed of, in a word or two.
-pub fn figure(lang: Lang, figure: Figure) -> &'static str {
+pub fn figure(lang: Lang, figure: Metric) -> &'static str {
     let f = lang.figures();
     match figure {
-        Figure::Outages => lang.cluster_texts().outages_word,
-        Figure::LongestOutage => words!(lang, "Longest outage", "最长的一次中断"),
-        Figure::Downtime => f.downtime.name,
-        Figure::Availability => f.availability.name,
-        Figure::Failovers => f.failovers.name,
-        Figure::SplitBrains => f.split_brains.name,
-        Figure::LostWrites => f.lost_writes.name,
-        Figure::StaleReads => f.stale_reads.name,
-        Figure::AcknowledgedWrites => words!(lang, "Acknowledged writes", "已确认的写入"),
+        Metric::Outages => lang.cluster_texts().outages_word,
+        Metric::LongestOutage => words!(lang, "Longest outage", "最长的一次中断"),
+        Metric::Downtime => f.downtime.name,
+        Metric::Availability => f.availability.name,
+        Metric::Failovers => f.failovers.name,
+        Metric::SplitBrains => f.split_brains.name,
+        Metric::LostWrites => f.lost_writes.name,
+        Metric::StaleReads => f.stale_reads.name,
+        Metric::AcknowledgedWrites => words!(lang, "Acknowledged writes", "已确认的写入"),
     }
 }
 
 /// What is claimed: "Failovers: at least 1".
-pub fn claimed(lang: Lang, fact: &Fact) -> String {
+pub fn claimed(lang: Lang, fact: &Condition) -> String {
     let (what, how) = match *fact {
-        Fact::Master(who) => (lang.texts().master, master(lang, who)),
-        Fact::Within(what, bounds) => (figure(lang, what), within(lang, what.measure(), bounds)),
+        Condition::Master(who) => (lang.texts().master, master(lang, who)),
+        Condition::Within(what, bounds) => (figure(lang, what), within(lang, what.measure(), bounds)),
     };
     say!(lang, "{what}: {how}", "{what}：{how}")
 }
@@ -32,14 +32,14 @@ pub fn claimed(lang: Lang, fact: &Fact) -> String {
 /// What was found when the run was played: "2".
 pub fn found(lang: Lang, verdict: &Verdict) -> String {
     match (verdict.found, verdict.fact) {
-        (Found::Master(who), _) => master(lang, who),
-        (Found::Share(share), _) => percent(lang, share.good, share.all),
-        (Found::Amount(us), Fact::Within(what, _)) if what.measure() == Measure::Time => match us {
+        (ObservedValue::Master(who), _) => master(lang, who),
+        (ObservedValue::Share(share), _) => percent(lang, share.good, share.all),
+        (ObservedValue::Amount(us), Condition::Within(what, _)) if what.measure() == MetricUnit::Time => match us {
             0 => length(lang, 0),
             us => duration(lang, us),
         },
-        (Found::Amount(number), _) => count(number),
-        (Found::Nothing, _) => lang.texts().not_measured.to_owned(),
+        (ObservedValue::Amount(number), _) => count(number),
+        (ObservedValue::Nothing, _) => lang.texts().not_measured.to_owned(),
     }
 }
 
@@ -50,11 +50,11 @@ fn master(lang: Lang, who: Master) -> String {
     }
 }
 
-fn within(lang: Lang, measure: Measure, Bounds { least, most }: Bounds) -> String {
+fn within(lang: Lang, measure: MetricUnit, Bounds { least, most }: Bounds) -> String {
     let amount = |amount: u64| match measure {
-        Measure::Count => count(amount),
-        Measure::Time => length(lang, amount),
-        Measure::Share => ppm(lang, amount as u32),
+        MetricUnit::Count => count(amount),
+        MetricUnit::Time => length(lang, amount),
+        MetricUnit::Share => ppm(lang, amount as u32),
     };
     match (least.map(amount), most.map(amount)) {
         (Some(least), Some(most)) if least == most => least,

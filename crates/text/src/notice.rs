@@ -1,7 +1,7 @@
 //! What the page says about itself.
 
-use ha_lab_engine::moment::MomentError;
 use ha_lab_engine::scenario::Action;
+use ha_lab_engine::snapshot::SnapshotError;
 use ha_lab_typed::Wanted;
 
 use super::{Lang, action, count, length};
@@ -67,17 +67,17 @@ pub fn redone(lang: Lang, action: &str) -> String {
 }
 
 /// Why a link leads nowhere.
-pub fn no_moment(lang: Lang, why: &MomentError) -> String {
+pub fn no_moment(lang: Lang, why: &SnapshotError) -> String {
     let reason = match why {
-        MomentError::Newer(_) => {
+        SnapshotError::Newer(_) => {
             words!(lang, "it was made by a newer version of the lab", "它由更新版本的实验室生成")
         }
-        MomentError::Unknown(name) => {
+        SnapshotError::Unknown(name) => {
             return say!(lang, "There is no scenario called “{name}”.", "没有名为“{name}”的场景。");
         }
-        MomentError::TooLong => words!(lang, "it is far too long", "它太长了"),
-        MomentError::Damaged => words!(lang, "a part of it is missing", "它缺了一部分"),
-        MomentError::Session(_) => {
+        SnapshotError::TooLong => words!(lang, "it is far too long", "它太长了"),
+        SnapshotError::Damaged => words!(lang, "a part of it is missing", "它缺了一部分"),
+        SnapshotError::Session(_) => {
             words!(lang, "it asks for something that the lab does not have", "其中有实验室不支持的内容")
         }
     };

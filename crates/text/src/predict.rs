@@ -2,7 +2,7 @@
 //! prediction rests on.
 
 use ha_lab_sim::Micros;
-use ha_lab_study::predict::{Assumption, Breach, Model, Part, Phase, Term, Verdict};
+use ha_lab_study::predict::{Assumption, Model, Part, Phase, Term, Verdict, Violation};
 
 use super::texts::texts;
 use super::{Label, Lang, count, duration, length, ppm};
@@ -390,12 +390,12 @@ pub fn assumption(lang: Lang, what: Assumption) -> Label {
 }
 
 /// Whether an assumption holds.
-pub fn breach(lang: Lang, broken: Option<Breach>) -> &'static str {
+pub fn breach(lang: Lang, broken: Option<Violation>) -> &'static str {
     let t = lang.predict();
     match broken {
         None => t.holds,
-        Some(Breach::Configured) => t.broken_by_scenario,
-        Some(Breach::Happened) => t.broken_in_run,
+        Some(Violation::Configured) => t.broken_by_scenario,
+        Some(Violation::Happened) => t.broken_in_run,
     }
 }
 

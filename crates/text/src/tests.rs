@@ -14,7 +14,7 @@ mod registry;
 mod sentinels;
 mod told;
 
-use ha_lab_engine::scenario::{Action, Run, Scenario, Target, Unable, presets};
+use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, presets};
 use ha_lab_sim::{CloseReason, Event, Fault, Loss, MachineId, Origin, SimTime, Status, Ticket, Tier, Wire};
 use ha_lab_systems::ha::message::{Brief, Command, InSync, Kind, OpKind, Pos, Refusal, RequestId, Timer};
 use ha_lab_systems::ha::note::{AgentNote, Deferral, FencedBy, Note, Outcome, Stale, StepDown};
@@ -567,25 +567,25 @@ fn every_action_can_be_named_and_refused() {
     assert_eq!(action(Lang::En, &actions[1]), "Slow down: A, 10×");
     assert_eq!(action(Lang::Zh, &actions[3]), "断开链路：A → 站点 1");
     for why in [
-        Unable::NoSuchMachine(Target::Dns),
-        Unable::NobodyIs(Target::OldMaster),
-        Unable::NotADataNode(Target::Site(0)),
-        Unable::NotRunning(Target::Master),
-        Unable::NotRunning(Target::Node(1)),
-        Unable::TooMany(4_096),
-        Unable::NoSuchZone(3),
-        Unable::NoSuchShard(3),
-        Unable::ShardHasOwner(0),
-        Unable::CannotStandAlone(Target::Node(0)),
-        Unable::NobodyToOwn(1),
-        Unable::IsMaster(Target::Node(0)),
-        Unable::NoBackup(Target::Node(0)),
-        Unable::SoAlready,
-        Unable::MembersElect,
-        Unable::Stateless,
-        Unable::NoBalancer,
-        Unable::SameMachine,
-        Unable::Groups,
+        ActionError::NoSuchMachine(Target::Dns),
+        ActionError::NobodyIs(Target::OldMaster),
+        ActionError::NotADataNode(Target::Site(0)),
+        ActionError::NotRunning(Target::Master),
+        ActionError::NotRunning(Target::Node(1)),
+        ActionError::TooMany(4_096),
+        ActionError::NoSuchZone(3),
+        ActionError::NoSuchShard(3),
+        ActionError::ShardHasOwner(0),
+        ActionError::CannotStandAlone(Target::Node(0)),
+        ActionError::NobodyToOwn(1),
+        ActionError::IsMaster(Target::Node(0)),
+        ActionError::NoBackup(Target::Node(0)),
+        ActionError::SoAlready,
+        ActionError::MembersElect,
+        ActionError::Stateless,
+        ActionError::NoBalancer,
+        ActionError::SameMachine,
+        ActionError::Groups,
     ] {
         check_sentence(&format!("{why:?}"), |lang| unable(lang, &why));
     }

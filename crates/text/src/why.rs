@@ -1,6 +1,6 @@
 //! The links of a chain of causes as sentences.
 
-use ha_lab_engine::why::{Cause, How};
+use ha_lab_engine::why::{Cause, CauseKind};
 use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
 
@@ -21,7 +21,7 @@ pub fn let_go(lang: Lang) -> &'static str {
 
 /// What a link of a chain comes to. Where something did not come, it says so; the trace has no event for that.
 pub fn link(lang: Lang, cause: &Cause, names: &Names) -> String {
-    let How::Missing { from, since, last } = cause.how else { return event(lang, &cause.event, names) };
+    let CauseKind::Missing { from, since, last } = cause.how else { return event(lang, &cause.event, names) };
     let from = names.name(lang, from);
     let missing = if last.is_none() && since == SimTime::ZERO {
         say!(lang, "Nothing has come from {from}.", "一直没有收到 {from} 的消息。")

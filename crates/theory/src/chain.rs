@@ -3,13 +3,13 @@
 //! The first state is where everything is up, and where the chain starts. Times are hours, rates are per hour.
 //!
 //! ```
-//! use ha_lab_theory::{Chain, Steady};
+//! use ha_lab_theory::{Chain, SteadyState};
 //!
 //! let mut node = Chain::new();
 //! let (up, down) = (node.up("up"), node.down("down"));
 //! node.arc(up, down, 1.0 / 1000.0);
 //! node.arc(down, up, 1.0);
-//! assert!(Steady::of(&node).availability().text().starts_with("0.999000999000999"));
+//! assert!(SteadyState::of(&node).availability().text().starts_with("0.999000999000999"));
 //! ```
 
 use std::borrow::Cow;

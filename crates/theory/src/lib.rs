@@ -1,7 +1,7 @@
 //! Analytical models of availability, reliability, failure detection and data loss, as closed forms and Markov chains.
 //!
 //! Each [`Model`] declares its parameters with their units, validates them and computes its results. All chains share the solvers
-//! for the steady state ([`Steady`]), for a point in time ([`Moment`]) and for the time to first failure ([`reliability`]).
+//! for the steady state ([`SteadyState`]), for a point in time ([`TransientState`]) and for the time to first failure ([`reliability`]).
 //! Unavailability is computed without subtraction, so it keeps full precision however many nines the availability has.
 //!
 //! MTTF is the mean up time and MTTR the mean down time. MTBF, from failure to failure, is their sum, and is an input only where
@@ -25,6 +25,7 @@
 pub mod article;
 pub mod blocks;
 pub mod chain;
+mod compat;
 mod decimal;
 pub mod explore;
 mod fields;
@@ -39,6 +40,7 @@ mod steady;
 mod strict;
 mod transient;
 
+pub use crate::compat::root::*;
 pub use chain::Chain;
 pub use decimal::complement;
 pub use fields::{Fields, HasFields};
@@ -48,5 +50,5 @@ pub use outputs::{Outputs, Value, YEAR_HOURS};
 pub use problem::{Kind, Problem, Range, Wrong};
 pub use request::{Request, answer, beside_params};
 pub use share::Share;
-pub use steady::{Steady, mean_hours_to_failure};
-pub use transient::{Moment, reliability};
+pub use steady::{SteadyState, mean_hours_to_failure};
+pub use transient::{TransientState, reliability};

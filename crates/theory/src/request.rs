@@ -12,7 +12,7 @@ use super::models::{Model, held};
 use super::outputs::Outputs;
 use super::problem::{Kind, Problem, Range, Wrong};
 use super::strict::{self, Unread};
-use super::transient::Moment;
+use super::transient::TransientState;
 
 /// The family that evaluates chains at given times.
 const TRANSIENT: &str = "transient";
@@ -87,7 +87,7 @@ impl Request {
         let chain = self.model.chain().filter(|_| !self.t_hours.is_empty());
         let Some(chain) = chain else { return self.model.answer() };
         let rows = self.t_hours.iter().map(|&hours| {
-            let moment = Moment::of(&chain, hours);
+            let moment = TransientState::of(&chain, hours);
             Outputs::new()
                 .number("t_hours", hours)
                 .share("point_availability", moment.now)

@@ -6,12 +6,12 @@ use super::share::Share;
 
 /// The steady-state distribution of a chain.
 #[derive(Clone, Debug)]
-pub struct Steady<'a> {
+pub struct SteadyState<'a> {
     chain: &'a Chain,
     probabilities: Vec<f64>,
 }
 
-impl<'a> Steady<'a> {
+impl<'a> SteadyState<'a> {
     /// Solves a chain. Every state must lead back to the first.
     pub fn of(chain: &'a Chain) -> Self {
         Self { chain, probabilities: stationary(chain) }

@@ -13,14 +13,14 @@ const TERMS: usize = 20;
 
 /// A chain after some time, if everything was up at the start.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Moment {
+pub struct TransientState {
     /// The point availability: how likely the service is up at that moment.
     pub now: Share,
     /// The interval availability: how much of the time until then it is up, on average.
     pub so_far: Share,
 }
 
-impl Moment {
+impl TransientState {
     /// Evaluates a chain after `hours`.
     pub fn of(chain: &Chain, hours: f64) -> Self {
         let mut is_up = vec![0.0; chain.len()];

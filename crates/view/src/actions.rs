@@ -149,7 +149,7 @@ fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::player::Player;
-    use ha_lab_engine::scenario::{Backup, MasterStandby, Router, Scenario, Setup, Stonith, Unable};
+    use ha_lab_engine::scenario::{ActionError, Backup, MasterStandby, Router, Scenario, Setup, Stonith};
     use ha_lab_systems::ha::action::Kind;
 
     use super::*;
@@ -219,12 +219,12 @@ mod tests {
                     // the button is pressed, not when it is drawn. So is which shard has no owner.
                     let too_early = matches!(
                         done,
-                        Err(Unable::IsAMember(_)
-                            | Unable::ShardHasOwner(_)
-                            | Unable::CannotStandAlone(_)
-                            | Unable::IsMaster(_)
-                            | Unable::NoBackup(_)
-                            | Unable::SoAlready)
+                        Err(ActionError::IsAMember(_)
+                            | ActionError::ShardHasOwner(_)
+                            | ActionError::CannotStandAlone(_)
+                            | ActionError::IsMaster(_)
+                            | ActionError::NoBackup(_)
+                            | ActionError::SoAlready)
                     );
                     assert!(done.is_ok() || too_early, "{} {name}: {done:?}", act.label.name);
                 }

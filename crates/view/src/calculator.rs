@@ -5,7 +5,7 @@ use ha_lab_text::Lang;
 use ha_lab_theory::Wrong;
 use ha_lab_theory::article::Row;
 use ha_lab_theory::explore::{
-    Amount, Answer, Architecture, Basis, Budget, Complaint, Input, Inputs, TIMES, Time, read_as,
+    Amount, Answer, Architecture, Basis, Budget, Input, InputError, Inputs, TIMES, Time, read_as,
 };
 use ha_lab_typed::{Wanted, is_clearly};
 
@@ -409,7 +409,7 @@ impl Calculator {
         }
     }
 
-    fn complain(&mut self, complaint: Complaint) {
+    fn complain(&mut self, complaint: InputError) {
         match complaint.input {
             Some(input) => self.entry_mut(Field::Input(input)).wrong = Some(complaint.wrong),
             None => self.wrong = Some(complaint.wrong),

@@ -4,7 +4,9 @@
 //! believes of it: until its claim has run out, its shards are its own.
 
 pub(super) use ha_lab_engine::explain::member;
-pub use ha_lab_engine::explain::{manager, manager_waits, registry};
+#[doc(hidden)]
+pub use ha_lab_engine::explain::session_time_left as manager_waits;
+pub use ha_lab_engine::explain::{manager, registry, session_time_left};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Machine, MachineId, Micros, World};
 use ha_lab_systems::ha::cluster::registry::{Registry, Shard, ttl_us};
@@ -148,7 +150,7 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
         drained: registry.is_drained(index),
         shards,
         claim_left_us: claim(world, machine).map(|(left, _)| left),
-        manager_left_us: manager_waits(world, index),
+        manager_left_us: session_time_left(world, index),
         claimed: registry.worker(index).is_some(),
         member: holder.map(|holder| holder.registrar().member()),
         sequence: registry.worker(index).and_then(|known| known.sequence),

@@ -1,7 +1,8 @@
 //! The form that evaluates an incident list: its fields, the user's corrections, and the result.
 
 use ha_lab_study::evaluate::{
-    Column, Evaluation, IncidentFile, Layout, Order, Question, Refusal, Unit, moment, parse_offset, parse_year,
+    Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Layout, Query, Unit, parse_offset, parse_timestamp,
+    parse_year,
 };
 use ha_lab_theory::explore::Budget;
 use ha_lab_typed::NoText;
@@ -24,7 +25,7 @@ pub struct Overrides {
     /// The worksheet or JSON array.
     pub sheet: Option<String>,
     /// The order of day and month.
-    pub order: Option<Order>,
+    pub order: Option<DateOrder>,
     /// The unit of bare durations.
     pub unit: Option<Unit>,
     /// The text of the year field.
@@ -44,16 +45,16 @@ impl Overrides {
         !self.zone.trim().is_empty() && parse_offset(&self.zone).is_none()
     }
 
-    fn question(&self) -> Question {
+    fn question(&self) -> Query {
         let by_number = |(role, index): &(Column, Option<usize>)| (*role, index.map(|index| (index + 1).to_string()));
-        Question {
+        Query {
             columns: self.columns.iter().map(by_number).collect(),
             sheet: self.sheet.clone(),
             order: self.order,
             unit: self.unit,
             year: parse_year(&self.year),
             utc_offset_s: parse_offset(&self.zone),
-            ..Question::default()
+            ..Query::default()
         }
     }
 }
@@ -70,7 +71,7 @@ pub struct Form {
     /// Only this service is asked for.
     pub service: Option<String>,
     /// The answer, or why there is none; nothing as long as there is no list.
-    pub answer: Option<Result<Evaluation, Refusal>>,
+    pub answer: Option<Result<Evaluation, EvaluationError>>,
     /// The user's corrections.
     pub overrides: Overrides,
     /// The columns of the list. Known even if there is no result.
@@ -78,7 +79,7 @@ pub struct Form {
     /// The names of the file's sheets.
     pub sheets: Vec<String>,
     /// The opened workbook. `list` shows one of its sheets until the user edits the text.
-    workbook: Option<Result<IncidentFile, Refusal>>,
+    workbook: Option<Result<IncidentFile, EvaluationError>>,
 }
 
 impl Form {
@@ -133,7 +134,7 @@ impl Form {
     }
 
     fn day(&self, end: DateField) -> Option<i64> {
-        moment(&self.days[end as usize], end == DateField::Until)
+        parse_timestamp(&self.days[end as usize], end == DateField::Until)
     }
 
     /// Whether something stands in the field of a day that is none.
@@ -142,14 +143,14 @@ impl Form {
     }
 
     /// Dates are meant like this.
-    pub fn mean(&mut self, order: Order) {
+    pub fn mean(&mut self, order: DateOrder) {
         self.overrides.order = Some(order);
     }
 
     /// Answers again.
     pub fn settle(&mut self, budget: Budget) {
         let (from, until) = (self.day(DateField::From), self.day(DateField::Until));
-        let question = Question { budget, from, until, service: self.service.clone(), ..self.overrides.question() };
+        let question = Query { budget, from, until, service: self.service.clone(), ..self.overrides.question() };
         if let Some(Ok(workbook)) = &self.workbook {
             self.list = workbook.to_csv(&question).unwrap_or_default();
         }
@@ -159,7 +160,7 @@ impl Form {
         let parsed = file.and_then(|file| file.as_ref().ok());
         self.layout = parsed.and_then(|file| file.layout(&question));
         self.sheets = parsed.map(IncidentFile::sheet_names).unwrap_or_default();
-        self.answer = file.map(|file| file.as_ref().map_err(Refusal::clone)?.evaluate(&question));
+        self.answer = file.map(|file| file.as_ref().map_err(EvaluationError::clone)?.evaluate(&question));
     }
 
     /// What came out, if anything did.
@@ -204,7 +205,7 @@ mod tests {
         let mut form = Form::default();
         form.edit(list.into());
         form.settle(MONTH);
-        assert!(matches!(form.answer, Some(Err(Refusal::AmbiguousColumn { role: Column::End, .. }))));
+        assert!(matches!(form.answer, Some(Err(EvaluationError::AmbiguousColumn { role: Column::End, .. }))));
         assert_eq!(form.layout.as_ref().unwrap().headers, ["start", "end", "resolved"]);
         form.assign(Column::End, Some(2));
         form.settle(MONTH);
@@ -222,7 +223,7 @@ mod tests {
         let mut form = Form::default();
         form.open_workbook(include_bytes!("../../../tests/data/incidents.xlsx"));
         form.settle(MONTH);
-        assert!(matches!(form.answer, Some(Err(Refusal::AmbiguousSheet { .. }))));
+        assert!(matches!(form.answer, Some(Err(EvaluationError::AmbiguousSheet { .. }))));
         form.select_sheet(Some("Shop".into()));
         form.settle(MONTH);
         let outages = form.found().unwrap().outages.clone();
@@ -237,7 +238,7 @@ mod tests {
         let mut form = Form::default();
         form.write("start,minutes\n05/03/2024,10\n".into());
         form.settle(MONTH);
-        let Some(Err(Refusal::Dates { readings, .. })) = &form.answer else { panic!("{:?}", form.answer) };
+        let Some(Err(EvaluationError::Dates { readings, .. })) = &form.answer else { panic!("{:?}", form.answer) };
         form.mean(readings[0].0);
         form.settle(MONTH);
         assert!(form.found().is_some());

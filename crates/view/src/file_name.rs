@@ -1,8 +1,8 @@
 //! What saved files are called: after what they hold, and of what. A name ends in its kind, so that no two kinds share one, and
 //! has nothing in it that a file system refuses.
 
-use ha_lab_engine::moment::{file_words, ready};
 use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::snapshot::{base_preset, sanitize_file_name};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 
@@ -10,7 +10,8 @@ use ha_lab_text::Lang;
 pub fn of_scenario(scenario: &Scenario, lang: Lang, kind: &str, at: Option<SimTime>, ending: &str) -> String {
     let title = &scenario.title;
     let (mine, other) = if lang == Lang::En { (&title.en, &title.zh) } else { (&title.zh, &title.en) };
-    let name = ready(scenario).map_or_else(|| file_words(if mine.is_empty() { other } else { mine }), str::to_owned);
+    let name = base_preset(scenario)
+        .map_or_else(|| sanitize_file_name(if mine.is_empty() { other } else { mine }), str::to_owned);
     let at = at.map_or_else(String::new, |at| {
         let ms = at.us() / 1_000;
         format!("-{}.{:03}s", ms / 1_000, ms % 1_000)

@@ -1,7 +1,7 @@
 //! A single number that is typed into a lesson or an address: what it may be, and what is said if it is not that.
 
 use ha_lab_engine::lesson::limits;
-use ha_lab_engine::moment::LATEST_US;
+use ha_lab_engine::snapshot::MAX_TIME_US;
 use ha_lab_text::numbers::not_read;
 use ha_lab_text::{self as i18n, Lang};
 use ha_lab_typed::{self as typed, Wanted};
@@ -18,7 +18,7 @@ pub struct NumberInput {
 
 impl NumberInput {
     /// A time in a run; seconds, if no unit is named.
-    pub const TIME: Self = Self { wanted: SECONDS, least: 0, most: LATEST_US };
+    pub const TIME: Self = Self { wanted: SECONDS, least: 0, most: MAX_TIME_US };
     /// How long a run plays before it answers a question.
     pub const WAIT: Self = Self { wanted: SECONDS, least: 1_000_000, most: limits::HOURS * 3_600_000_000 };
     /// A share, down to whole percent.

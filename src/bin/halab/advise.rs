@@ -4,7 +4,10 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 use std::thread;
 
-use ha_lab_study::choose::{Blow, Choice, Design, Lack, Loss, Needs, Product, Replication, Seen, Verdict, ways};
+use ha_lab_study::choose::{
+    Design, FaultImpact, InjectedFault, LossTolerance, Product, Recommendation, Replication, Requirements, Shortfall,
+    Verdict, sizings,
+};
 use ha_lab_text::evaluate::percent;
 use ha_lab_text::{Lang, choose as say, numbers};
 use ha_lab_theory::{Share, complement};
@@ -23,11 +26,11 @@ const LONGEST_OUTAGE_HOURS: u64 = 720;
 /// Options of `halab advise`.
 #[derive(Debug, PartialEq)]
 pub struct AdviseOptions {
-    pub needs: Needs,
+    pub needs: Requirements,
     /// Only this design, as a scenario.
     pub scenario: Option<&'static Design>,
     /// The fault in that scenario.
-    pub fault: Blow,
+    pub fault: InjectedFault,
     pub json: bool,
 }
 
@@ -55,12 +58,16 @@ Prints up to three designs that meet your requirements, the nearest miss, and ho
 
 /// Reads the arguments of `halab advise`.
 pub fn advise_options(parser: &mut lexopt::Parser) -> Result<Command, Failure> {
-    let (mut needs, mut scenario, mut fault, mut json) = (Needs::default(), None, None, false);
+    let (mut needs, mut scenario, mut fault, mut json) = (Requirements::default(), None, None, false);
     while let Some(argument) = parser.next().map_err(usage)? {
         match argument {
             Short('h') | Long("help") => return Ok(Command::Help(Topic::Advise)),
             Long("loss") => {
-                let words = [("nothing", Loss::Nothing), ("seconds", Loss::Moment), ("any", Loss::Anything)];
+                let words = [
+                    ("nothing", LossTolerance::Nothing),
+                    ("seconds", LossTolerance::Moment),
+                    ("any", LossTolerance::Anything),
+                ];
                 needs.loss = word("--loss", parser, &words)?;
             }
             Long("outage") => {
@@ -74,7 +81,7 @@ pub fn advise_options(parser: &mut lexopt::Parser) -> Result<Command, Failure> {
             Long("mttf") => needs.rates.mttf_us = mean_us("--mttf", parser, SHORTEST)? as f64,
             Long("mttr") => needs.rates.mttr_us = mean_us("--mttr", parser, SHORTEST)? as f64,
             Long("scenario") => scenario = Some(named(&text(parser, "--scenario")?)?),
-            Long("fault") => fault = Some(word("--fault", parser, &Blow::ALL)?),
+            Long("fault") => fault = Some(word("--fault", parser, &InjectedFault::ALL)?),
             Long("json") => json = true,
             other => return Err(usage(other.unexpected())),
         }
@@ -82,14 +89,14 @@ pub fn advise_options(parser: &mut lexopt::Parser) -> Result<Command, Failure> {
     if let Some(fault) = fault {
         check_fault(fault, scenario, &needs)?;
     }
-    Ok(Command::Advise(Box::new(AdviseOptions { needs, scenario, fault: fault.unwrap_or(Blow::Crash), json })))
+    Ok(Command::Advise(Box::new(AdviseOptions { needs, scenario, fault: fault.unwrap_or(InjectedFault::Crash), json })))
 }
 
-fn check_fault(fault: Blow, design: Option<&Design>, needs: &Needs) -> Result<(), Failure> {
+fn check_fault(fault: InjectedFault, design: Option<&Design>, needs: &Requirements) -> Result<(), Failure> {
     let problem = match design {
         Some(design) if fault.applies_to(design, needs) => return Ok(()),
         None => "needs --scenario DESIGN".to_owned(),
-        Some(_) if fault == Blow::Zone => "needs --zones 2 or 3".to_owned(),
+        Some(_) if fault == InjectedFault::Zone => "needs --zones 2 or 3".to_owned(),
         Some(design) => format!("needs more nodes than the design '{}' has", design.name),
     };
     Err(Failure::Usage(format!("--fault: '{}' {problem}.", fault.name())))
@@ -112,8 +119,9 @@ pub fn advise(options: &AdviseOptions, out: &mut impl Write) -> Result<ExitCode,
         return Ok(ExitCode::SUCCESS);
     }
     let threads = thread::available_parallelism().map_or(1, usize::from);
-    let (choice, done, all) =
-        watched("the runs", |progress| (Choice::watched(needs, threads, progress), progress.done(), progress.all()));
+    let (choice, done, all) = watched("the runs", |progress| {
+        (Recommendation::watched(needs, threads, progress), progress.done(), progress.all())
+    });
     let Some(choice) = choice else { return Ok(ended(done, all, |runs| format!("{runs} runs"))) };
     if options.json {
         serde_json::to_writer_pretty(&mut *out, &to_json(&choice, needs)).map_err(io::Error::from)?;
@@ -125,10 +133,11 @@ pub fn advise(options: &AdviseOptions, out: &mut impl Write) -> Result<ExitCode,
     Ok(ExitCode::SUCCESS)
 }
 
-fn to_json(choice: &Choice, needs: &Needs) -> Json {
-    let seen = |seen: Seen| json!({ "outage_us": seen.outage_us, "lost_writes": seen.lost, "lost_us": seen.lost_us() });
+fn to_json(choice: &Recommendation, needs: &Requirements) -> Json {
+    let seen =
+        |seen: FaultImpact| json!({ "outage_us": seen.outage_us, "lost_writes": seen.lost, "lost_us": seen.lost_us() });
     let names = |all: &[Verdict]| all.iter().map(|verdict| verdict.design.name).collect::<Vec<_>>();
-    let double_fault = |(fault, worst): (Blow, Seen)| {
+    let double_fault = |(fault, worst): (InjectedFault, FaultImpact)| {
         let mut all = seen(worst);
         all["fault"] = json!(fault.name());
         all
@@ -151,7 +160,7 @@ fn to_json(choice: &Choice, needs: &Needs) -> Json {
             "note": say::note(EN, verdict.design, needs),
         })).collect::<Vec<_>>(),
         "assumptions": [EN.choose().premises, EN.choose().year_explain],
-        "backwards": ways(needs.objective, needs.rates).iter().map(|way| json!({
+        "backwards": sizings(needs.objective, needs.rates).iter().map(|way| json!({
             "copies": way.copies, "by_majority": way.by_majority, "longest_failover_s": way.failover_s,
         })).collect::<Vec<_>>(),
     })
@@ -163,7 +172,7 @@ fn replication_json(replication: Replication) -> Json {
     json!({ "mode": replication.mode.name(), "fallback": fallback, "fallback_after_us": after_us })
 }
 
-fn print(choice: &Choice, needs: &Needs, out: &mut impl Write) -> io::Result<()> {
+fn print(choice: &Recommendation, needs: &Requirements, out: &mut impl Write) -> io::Result<()> {
     let t = EN.choose();
     if choice.fits.is_empty() {
         writeln!(out, "{}", t.none)?;
@@ -180,7 +189,7 @@ fn print(choice: &Choice, needs: &Needs, out: &mut impl Write) -> io::Result<()>
     let objective = percent(EN, Share::but(complement(needs.objective)));
     let [mttf, mttr] = [needs.rates.mttf_us, needs.rates.mttr_us].map(|us| numbers::time(EN, us / 1e6));
     writeln!(out, "\nFor {objective}, with machines that are up for {mttf} and down for {mttr}, a failover may take:")?;
-    for way in ways(needs.objective, needs.rates) {
+    for way in sizings(needs.objective, needs.rates) {
         let needed = if way.by_majority { t.majority } else { t.one_enough };
         writeln!(
             out,
@@ -194,7 +203,7 @@ fn print(choice: &Choice, needs: &Needs, out: &mut impl Write) -> io::Result<()>
     writeln!(out, "\n{}\n\n{}", t.premises, t.year_explain)
 }
 
-fn one(verdict: &Verdict, needs: &Needs, out: &mut impl Write) -> io::Result<()> {
+fn one(verdict: &Verdict, needs: &Requirements, out: &mut impl Write) -> io::Result<()> {
     let t = EN.choose();
     writeln!(out, "\n  {}", say::design(EN, verdict.design))?;
     let mut rows = say::results(EN, verdict);
@@ -206,10 +215,10 @@ fn one(verdict: &Verdict, needs: &Needs, out: &mut impl Write) -> io::Result<()>
 }
 
 /// The command that runs a design: with the double fault if that rules it out, otherwise with a crash of the master.
-fn command(verdict: &Verdict, needs: &Needs) -> String {
+fn command(verdict: &Verdict, needs: &Requirements) -> String {
     let has = Product::ALL.iter().find(|(_, product)| Some(*product) == needs.has);
     let has = has.map_or_else(String::new, |(name, _)| format!(" --has {name}"));
-    let fault = verdict.double_fault.filter(|_| verdict.lacks.contains(&Lack::DoubleFault));
+    let fault = verdict.double_fault.filter(|_| verdict.lacks.contains(&Shortfall::DoubleFault));
     let fault = fault.map_or_else(String::new, |(fault, _)| format!(" --fault {}", fault.name()));
     format!("halab advise{has} --scenario {}{fault} | halab run -", verdict.design.name)
 }

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use ha_lab_engine::lesson::{Fact, Found, Lesson, Master, Played, Step, Verdict};
+use ha_lab_engine::lesson::{Condition, Lesson, Master, ObservedValue, Step, StepResult, Verdict};
 use ha_lab_engine::scenario::{Problems, Text};
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::{self as i18n, Lang};
@@ -165,7 +165,7 @@ fn one(opened: &Opened, name: &str, prose: &[String], json: bool, out: &mut impl
             writeln!(out, "It has one language only: NAME.en.md and NAME.zh.md belong side by side.")?;
         }
     }
-    let is_well = |(step, played): (&Step, &Played)| {
+    let is_well = |(step, played): (&Step, &StepResult)| {
         played.is_same != Some(false)
             && played.verdicts.iter().all(|verdict| verdict.holds)
             && is_answered(step, played)
@@ -213,7 +213,7 @@ fn title(title: &Text) -> String {
     }
 }
 
-fn print(number: usize, played: &Played, kind: Kind, out: &mut impl Write) -> io::Result<()> {
+fn print(number: usize, played: &StepResult, kind: Kind, out: &mut impl Write) -> io::Result<()> {
     if kind == Kind::Lesson && (played.is_same == Some(false) || !played.verdicts.is_empty()) {
         writeln!(out, "step {number}, {}", i18n::clock(played.at.us()))?;
     }
@@ -228,24 +228,24 @@ fn print(number: usize, played: &Played, kind: Kind, out: &mut impl Write) -> io
 }
 
 /// Whether what the run answered can be an answer; where it was not asked, nothing is missing.
-fn is_answered(step: &Step, played: &Played) -> bool {
+fn is_answered(step: &Step, played: &StepResult) -> bool {
     let came = played.came.as_ref();
     step.forecast().zip(came).is_none_or(|(forecast, came)| forecast.of.is_answered_by(came))
 }
 
 /// What the run answers to the question of a step.
-fn answer(number: usize, step: &Step, played: &Played, out: &mut impl Write) -> io::Result<()> {
+fn answer(number: usize, step: &Step, played: &StepResult, out: &mut impl Write) -> io::Result<()> {
     let (Some(forecast), Some(came)) = (step.forecast(), &played.came) else { return Ok(()) };
     let word = if is_answered(step, played) { "answer" } else { "FAILS " };
     writeln!(out, "step {number}, {}", i18n::clock(forecast.until.us()))?;
     writeln!(out, "  {word} {}", i18n::forecast::answer(EN, forecast.of, came))
 }
 
-fn step_json(step: &Step, played: &Played) -> Json {
+fn step_json(step: &Step, played: &StepResult) -> Json {
     let claims = played.verdicts.iter().map(|verdict| {
         let of = match verdict.fact {
-            Fact::Master(_) => "master",
-            Fact::Within(figure, _) => figure.name(),
+            Condition::Master(_) => "master",
+            Condition::Within(figure, _) => figure.name(),
         };
         json!({ "of": of, "claimed": claimed(EN, &verdict.fact), "found": raw(verdict), "holds": verdict.holds })
     });
@@ -265,9 +265,9 @@ fn step_json(step: &Step, played: &Played) -> Json {
 /// Times in microseconds, shares from 0 to 1.
 fn raw(verdict: &Verdict) -> Json {
     match verdict.found {
-        Found::Amount(amount) => amount.into(),
-        Found::Share(share) => share.fraction().into(),
-        Found::Master(Master::Nobody) | Found::Nothing => Json::Null,
-        Found::Master(Master::Node(_)) => found(EN, verdict).into(),
+        ObservedValue::Amount(amount) => amount.into(),
+        ObservedValue::Share(share) => share.fraction().into(),
+        ObservedValue::Master(Master::Nobody) | ObservedValue::Nothing => Json::Null,
+        ObservedValue::Master(Master::Node(_)) => found(EN, verdict).into(),
     }
 }

@@ -4,11 +4,11 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 use std::thread;
 
-use ha_lab_engine::compare::{Amount, Difference, Measure, Parting, Turn};
+use ha_lab_engine::compare::{Divergence, DivergenceSearch, KeyEvent, Metric, MetricValue};
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
-use ha_lab_study::worlds::{AROUND_US, Comparison, RUNS, Range, Side, World};
+use ha_lab_study::comparison::{Comparison, FAULT_JITTER_US, RUNS, Range, SeedResult, SideResult};
 use ha_lab_text::{self as i18n, Lang, Names, compare as say};
 use lexopt::prelude::*;
 use serde_json::{Value as Json, json};
@@ -111,7 +111,7 @@ pub fn compare(options: &CompareOptions, out: &mut impl Write) -> Result<ExitCod
     let until_us = options.until_us.unwrap_or(until_us);
     let until = SimTime::from_us(until_us);
     let sides = [a, b];
-    let mut parting = Parting::new(sides.clone().map(|scenario| Session { seed, ..Session::of(scenario) }));
+    let mut parting = DivergenceSearch::new(sides.clone().map(|scenario| Session { seed, ..Session::of(scenario) }));
     parting.look(until, || false);
     let first = parting.first();
     let study = Comparison { sides, seed, runs: options.runs, until_us };
@@ -139,18 +139,18 @@ pub fn compare(options: &CompareOptions, out: &mut impl Write) -> Result<ExitCod
 }
 
 /// A figure of one side in one world; none if there was nothing to measure.
-type Of = fn(&Side) -> Option<u64>;
+type Of = fn(&SideResult) -> Option<u64>;
 
 /// What is summed up, with its name for programs.
-const SUMMED: [(&str, Measure, Of); 8] = [
-    ("downtime_us", Measure::Downtime, |side| Some(side.downtime_us)),
-    ("longest_outage_us", Measure::LongestOutage, |side| Some(side.longest_outage_us)),
-    ("lost_writes", Measure::LostWrites, |side| Some(side.lost)),
-    ("unserved_requests", Measure::Unserved, |side| Some(side.unserved)),
-    ("write_median_us", Measure::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
-    ("write_p99_us", Measure::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
-    ("read_median_us", Measure::ReadMedian, |side| side.read_response_us.map(|[median, _]| median)),
-    ("read_p99_us", Measure::ReadSlowest, |side| side.read_response_us.map(|[_, slowest]| slowest)),
+const SUMMED: [(&str, Metric, Of); 8] = [
+    ("downtime_us", Metric::Downtime, |side| Some(side.downtime_us)),
+    ("longest_outage_us", Metric::LongestOutage, |side| Some(side.longest_outage_us)),
+    ("lost_writes", Metric::LostWrites, |side| Some(side.lost)),
+    ("unserved_requests", Metric::Unserved, |side| Some(side.unserved)),
+    ("write_median_us", Metric::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
+    ("write_p99_us", Metric::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
+    ("read_median_us", Metric::ReadMedian, |side| side.read_response_us.map(|[median, _]| median)),
+    ("read_p99_us", Metric::ReadSlowest, |side| side.read_response_us.map(|[_, slowest]| slowest)),
 ];
 
 /// For programs that want one response time: that of writes, or of reads where nothing is written.
@@ -160,34 +160,34 @@ const EITHER: [(&str, Of); 2] = [
 ];
 
 /// In how many worlds the second side had less of it, and in how many more.
-fn less_and_more(worlds: &[World], of: Of) -> (usize, usize) {
+fn less_and_more(worlds: &[SeedResult], of: Of) -> (usize, usize) {
     let pairs = || worlds.iter().filter_map(|world| Some((of(&world.sides[0])?, of(&world.sides[1])?)));
     (pairs().filter(|(a, b)| b < a).count(), pairs().filter(|(a, b)| b > a).count())
 }
 
-fn ranges(worlds: &[World], of: Of) -> [Option<Range>; 2] {
+fn ranges(worlds: &[SeedResult], of: Of) -> [Option<Range>; 2] {
     [0, 1].map(|side: usize| Range::of(worlds.iter().filter_map(|world| of(&world.sides[side]))))
 }
 
 // ---- for programs ----------------------------------------------------------------------------------------
 
 /// One side of a difference; programs find machines by the names that they always have.
-fn turn(turn: Option<Turn>, scenario: &Scenario) -> Json {
+fn turn(turn: Option<KeyEvent>, scenario: &Scenario) -> Json {
     match turn {
         None => Json::Null,
-        Some(Turn::Master(part)) => {
+        Some(KeyEvent::Master(part)) => {
             let config = scenario.config(scenario.seed);
             let machine = config.layout.parts().into_iter().find(|(_, other)| *other == part);
             json!({ "new_master": machine.map(|(machine, _)| Names::of(&config).name(EN, machine)) })
         }
-        Some(Turn::Lost(writes)) => json!({ "lost_writes": writes }),
-        Some(Turn::Down) => json!("outage_begins"),
-        Some(Turn::Back) => json!("outage_ends"),
-        Some(Turn::Request(outcome)) => json!({ "request": outcome }),
+        Some(KeyEvent::Lost(writes)) => json!({ "lost_writes": writes }),
+        Some(KeyEvent::Down) => json!("outage_begins"),
+        Some(KeyEvent::Back) => json!("outage_ends"),
+        Some(KeyEvent::Request(outcome)) => json!({ "request": outcome }),
     }
 }
 
-fn side(side: &Side) -> Json {
+fn side(side: &SideResult) -> Json {
     let response = |us: Option<[u64; 2]>| us.map(|[median, p99]| json!({ "median": median, "p99": p99 }));
     json!({
         "downtime_us": side.downtime_us,
@@ -201,7 +201,7 @@ fn side(side: &Side) -> Json {
     })
 }
 
-fn json_of(study: &Comparison, names: &[String; 2], first: Option<Difference>, worlds: &[World]) -> Json {
+fn json_of(study: &Comparison, names: &[String; 2], first: Option<Divergence>, worlds: &[SeedResult]) -> Json {
     let range = |range: Option<Range>| {
         range.map(|Range { least, tenth, median, ninth, most }| {
             json!({ "min": least, "p10": tenth, "p50": median, "p90": ninth, "max": most })
@@ -217,12 +217,12 @@ fn json_of(study: &Comparison, names: &[String; 2], first: Option<Difference>, w
         "b": names[1],
         "seed": study.seed,
         "until_us": study.until_us,
-        "faults_around_us": AROUND_US,
+        "faults_around_us": FAULT_JITTER_US,
         "first_difference": first.map(|first| json!({
             "at_us": first.at.us(), "shard": first.shard,
             "a": turn(first.of[0], &study.sides[0]), "b": turn(first.of[1], &study.sides[1]),
         })),
-        "worlds": worlds.iter().map(|World { seed, sides: [a, b] }| {
+        "worlds": worlds.iter().map(|SeedResult { seed, sides: [a, b] }| {
             json!({ "seed": seed, "a": side(a), "b": side(b) })
         }).collect::<Vec<_>>(),
         "summary": summary.collect::<serde_json::Map<_, _>>(),
@@ -234,8 +234,8 @@ fn json_of(study: &Comparison, names: &[String; 2], first: Option<Difference>, w
 fn print(
     study: &Comparison,
     names: &[String; 2],
-    first: Option<Difference>,
-    worlds: &[World],
+    first: Option<Divergence>,
+    worlds: &[SeedResult],
     out: &mut impl Write,
 ) -> io::Result<()> {
     for (place, name) in names.iter().enumerate() {
@@ -258,8 +258,9 @@ fn print(
     }
     writeln!(out, "\n{:24} {:>10} {:>20}   {:>10} {:>20}", "", "run 1", "8 of 10 worlds", "run 2", "8 of 10 worlds")?;
     for (_, measure, of) in SUMMED {
-        let is_count = matches!(measure, Measure::LostWrites | Measure::Unserved);
-        let said = |value: u64| say::amount(EN, if is_count { Amount::Count(value) } else { Amount::Time(value) });
+        let is_count = matches!(measure, Metric::LostWrites | Metric::Unserved);
+        let said =
+            |value: u64| say::amount(EN, if is_count { MetricValue::Count(value) } else { MetricValue::Time(value) });
         let cells = ranges(worlds, of).map(|range| match range {
             Some(range) => (said(range.median), format!("{} – {}", said(range.tenth), said(range.ninth))),
             None => ("–".to_owned(), String::new()),

@@ -3,8 +3,8 @@
 use std::io::{self, Write};
 
 use ha_lab_study::evaluate::{
-    Alert, Column, Evaluation, IncidentFile, Layout, Mean, Order, Question, Refusal, Unit, moment, parse_offset,
-    parse_year,
+    Alert, Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Layout, Mean, Query, Unit, parse_offset,
+    parse_timestamp, parse_year,
 };
 use ha_lab_study::limits;
 use ha_lab_text::{Lang, evaluate as say, numbers};
@@ -28,7 +28,7 @@ const SHOWN: usize = 20;
 pub struct EvaluateOptions {
     /// A file, or `-`; none if only the budget is asked for.
     pub file: Option<String>,
-    pub question: Question,
+    pub question: Query,
     pub json: bool,
 }
 
@@ -65,7 +65,7 @@ The output lists the columns and assumptions that were used. To override them:
 /// Reads the arguments of `halab evaluate`.
 pub fn evaluate_options(parser: &mut lexopt::Parser) -> Result<Command, Failure> {
     let mut files = Vec::new();
-    let mut question = Question::default();
+    let mut question = Query::default();
     let (mut json, mut has_budget) = (false, false);
     while let Some(argument) = parser.next().map_err(usage)? {
         match argument {
@@ -85,7 +85,8 @@ pub fn evaluate_options(parser: &mut lexopt::Parser) -> Result<Command, Failure>
             Long("until") => question.until = Some(day("--until", &text(parser, "--until")?, true)?),
             Long("service") => question.service = Some(text(parser, "--service")?),
             Long("dates") => {
-                let orders = [("dmy", Order::DayFirst), ("mdy", Order::MonthFirst), ("ymd", Order::YearFirst)];
+                let orders =
+                    [("dmy", DateOrder::DayFirst), ("mdy", DateOrder::MonthFirst), ("ymd", DateOrder::YearFirst)];
                 question.order = Some(word("--dates", parser, &orders)?);
             }
             Long("column") => question.columns.push(column(&text(parser, "--column")?)?),
@@ -118,7 +119,7 @@ pub fn objective(text: &str) -> Result<f64, Failure> {
 }
 
 fn day(option: &str, text: &str, is_end: bool) -> Result<i64, Failure> {
-    moment(text, is_end)
+    parse_timestamp(text, is_end)
         .ok_or_else(|| Failure::Usage(format!("{option}: found '{text}'; expected a day such as 2024-01-31.")))
 }
 
@@ -148,18 +149,18 @@ fn column(text: &str) -> Result<(Column, Option<String>), Failure> {
 }
 
 /// The option that resolves a refusal.
-fn hint(why: &Refusal) -> Option<String> {
+fn hint(why: &EvaluationError) -> Option<String> {
     Some(match why {
-        Refusal::Dates { .. } => "Say which is meant: --dates dmy, mdy or ymd.".into(),
-        Refusal::NoYear { .. } => "Give the year with --year.".into(),
-        Refusal::AmbiguousSheet { .. } => "Choose one with --sheet NAME.".into(),
-        Refusal::AmbiguousColumn { role, .. } => {
+        EvaluationError::Dates { .. } => "Say which is meant: --dates dmy, mdy or ymd.".into(),
+        EvaluationError::NoYear { .. } => "Give the year with --year.".into(),
+        EvaluationError::AmbiguousSheet { .. } => "Choose one with --sheet NAME.".into(),
+        EvaluationError::AmbiguousColumn { role, .. } => {
             format!("Choose one with --column {}=NAME, or by its number.", role.key())
         }
-        Refusal::UnknownService { services, .. } if services.is_empty() => {
+        EvaluationError::UnknownService { services, .. } if services.is_empty() => {
             "Choose one with --column service=NAME.".into()
         }
-        Refusal::NoColumns { .. } | Refusal::Nothing { .. } => {
+        EvaluationError::NoColumns { .. } | EvaluationError::Nothing { .. } => {
             "You can choose columns by name or number: --column start=NAME --column end=NAME.".into()
         }
         _ => return None,

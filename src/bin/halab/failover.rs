@@ -4,10 +4,10 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 use std::thread;
 
-use ha_lab_engine::scenario::{Action, Target, Unable};
+use ha_lab_engine::scenario::{Action, ActionError, Target};
 use ha_lab_study::Summary;
 use ha_lab_study::failover::victim;
-use ha_lab_study::kill::{Killed, Probe, faults, inject_all};
+use ha_lab_study::kill::{FaultResult, Probe, faults, inject_all};
 use ha_lab_text::{self as i18n, Lang};
 use lexopt::prelude::*;
 use serde_json::json;
@@ -114,8 +114,8 @@ fn fault(typed: &str, on: Target) -> Result<(String, Action), Failure> {
 }
 
 /// Returns the runs in which the fault could be injected, and reports the others.
-fn injected(runs: &[Result<Killed, Unable>], name: &str, fault: &str) -> Result<Vec<Killed>, Failure> {
-    let killed: Vec<Killed> = runs.iter().flatten().copied().collect();
+fn injected(runs: &[Result<FaultResult, ActionError>], name: &str, fault: &str) -> Result<Vec<FaultResult>, Failure> {
+    let killed: Vec<FaultResult> = runs.iter().flatten().copied().collect();
     if let Some(why) = runs.iter().find_map(|run| run.as_ref().err()) {
         let (skipped, why) = (runs.len() - killed.len(), i18n::unable(Lang::En, why));
         let said = format!("{name}: {fault} could not be injected in {skipped} of {} runs. {why}", runs.len());

@@ -7,7 +7,7 @@ use std::thread;
 
 use ha_lab_engine::lesson::{Lesson, Step};
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_study::judge::{Judged, Trial, WORLDS};
+use ha_lab_study::judge::{GradedRun, RUNS, Submission};
 use ha_lab_text::Lang;
 use ha_lab_text::challenge::unfit;
 use ha_lab_text::lesson::{claimed, found};
@@ -67,7 +67,7 @@ pub fn judge_options(parser: &mut lexopt::Parser) -> Result<Command, Failure> {
         solutions: Vec::new(),
         lesson: None,
         overrides: Overrides::default(),
-        runs: WORLDS,
+        runs: RUNS,
         json: false,
     };
     while let Some(argument) = parser.next().map_err(usage)? {
@@ -168,7 +168,7 @@ fn one(
 ) -> Result<Option<Json>, Failure> {
     let trial = solution
         .map_err(|failure| failure.to_string())
-        .and_then(|solution| Trial::new(step, &solution).map_err(|why| unfit(EN, &why)));
+        .and_then(|solution| Submission::new(step, &solution).map_err(|why| unfit(EN, &why)));
     let trial = match trial {
         Ok(trial) => trial,
         Err(why) => {
@@ -184,7 +184,7 @@ fn one(
     if (worlds.len() as u64) < options.runs {
         return Ok(None);
     }
-    let failed: Vec<Judged> = worlds.into_iter().filter(|world| !world.holds()).collect();
+    let failed: Vec<GradedRun> = worlds.into_iter().filter(|world| !world.holds()).collect();
     let Some(worst) = failed.iter().max_by_key(|world| (world.miss(), std::cmp::Reverse(world.world))) else {
         if !options.json {
             writeln!(out, "{name}: solved, in all of {} worlds", options.runs)?;

@@ -3,8 +3,8 @@
 use std::io::Write;
 use std::process::ExitCode;
 
-use ha_lab_engine::moment::Moment;
 use ha_lab_engine::player::Player;
+use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{self as i18n, Lang};
 use lexopt::prelude::*;
@@ -72,7 +72,7 @@ pub fn link(options: &LinkOptions, out: &mut impl Write) -> Result<ExitCode, Fai
         Err(code) => return Ok(code),
     };
     let page = options.page.split('#').next().unwrap_or_default();
-    writeln!(out, "{page}#m={}", Moment::of(&player).to_link())?;
+    writeln!(out, "{page}#m={}", Snapshot::of(&player).to_link())?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -32,7 +32,7 @@ use std::process::ExitCode;
 
 use args::{Command, Topic};
 use ha_lab_engine::scenario;
-use ha_lab_study::years::Unmergeable;
+use ha_lab_study::years::MergeError;
 use serde_json::json;
 
 /// What went wrong, in words for the user. Ends the program with status 2.
@@ -51,7 +51,7 @@ enum Failure {
     #[error("{name} is no plant that can be simulated.\n{problems}")]
     Plant { name: String, problems: String },
     #[error("{name} cannot be merged.\n{wrong}")]
-    Shard { name: String, wrong: Unmergeable },
+    Shard { name: String, wrong: MergeError },
     #[error("{name} cannot be evaluated. {said}")]
     Incidents { name: String, said: String },
     #[error("{0}")]

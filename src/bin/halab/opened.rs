@@ -4,9 +4,9 @@ use std::fmt;
 use std::path::Path;
 
 use ha_lab_engine::lesson::{self, Lesson};
-use ha_lab_engine::moment::{self, Moment};
 use ha_lab_engine::player::{CarriedOver, Player, Session};
 use ha_lab_engine::scenario::{self, Scenario, Target};
+use ha_lab_engine::snapshot::{self, Snapshot};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{self as i18n, Lang};
 use serde_json::Value;
@@ -36,7 +36,7 @@ impl fmt::Display for Kind {
 /// A document that is valid.
 pub enum Opened {
     Scenario(Box<Scenario>),
-    Moment(Box<Moment>),
+    Moment(Box<Snapshot>),
     Lesson(Lesson),
 }
 
@@ -90,10 +90,13 @@ fn prose(from: &str) -> Result<Document, Failure> {
         Some(stem) => (stem, true),
         None => (from.strip_suffix(".en.md").unwrap_or(from), false),
     };
-    let (this, name) = input::read(from, lesson::limits::LARGEST)?;
+    let (this, name) = input::read(from, lesson::limits::DOCUMENT_BYTES)?;
     let beside = format!("{stem}.{}.md", if is_chinese { "en" } else { "zh" });
-    let other =
-        if Path::new(&beside).exists() { input::read(&beside, lesson::limits::LARGEST)?.0 } else { String::new() };
+    let other = if Path::new(&beside).exists() {
+        input::read(&beside, lesson::limits::DOCUMENT_BYTES)?.0
+    } else {
+        String::new()
+    };
     let (en, zh) = if is_chinese { (&other, &this) } else { (&this, &other) };
     match Lesson::from_prose(en, zh) {
         Ok(lesson) => Ok(Document {
@@ -129,7 +132,7 @@ impl Source {
         let (text, name) = if is_link(from) && !Path::new(from).exists() {
             (from.to_owned(), "the link".to_owned())
         } else {
-            input::read_or_preset(from, lesson::limits::LARGEST)?
+            input::read_or_preset(from, lesson::limits::DOCUMENT_BYTES)?
         };
         Ok(Self::Text { text, name })
     }
@@ -226,15 +229,15 @@ fn overridden(session: Session, name: &str, overrides: &Overrides) -> Result<(Se
 }
 
 /// A link, or a moment written as JSON.
-fn moment(text: &str) -> Result<Moment, scenario::Problems> {
+fn moment(text: &str) -> Result<Snapshot, scenario::Problems> {
     let quoted = |text: &str| {
         let short: String = text.trim().chars().take(40).filter(|letter| !letter.is_control()).collect();
         if short.len() < text.trim().len() { format!("\"{short}…\"") } else { format!("\"{short}\"") }
     };
     let read = if text.trim_start_matches('\u{feff}').trim_start().starts_with('{') {
-        Moment::from_value(&scenario::read_as(text, moment::LONGEST)?)
+        Snapshot::from_value(&scenario::read_as(text, snapshot::MAX_BYTES)?)
     } else {
-        Moment::from_link(text)
+        Snapshot::from_link(text)
     };
     read.map_err(|why| why.problems(quoted(text)))
 }

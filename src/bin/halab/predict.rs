@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use ha_lab_sim::Micros;
-use ha_lab_study::predict::{Breach, ERRORS_95, Model, Observed, Prediction, Premise, Rates, Step, Verdict};
+use ha_lab_study::predict::{CheckedAssumption, Model, Observed, Prediction, Rates, Step, Verdict, Violation, Z_95};
 use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
@@ -103,12 +103,12 @@ pub fn to_json(prediction: &Prediction) -> Value {
 }
 
 /// The premises, each with who breaks it.
-pub fn premises_json(premises: &[Premise]) -> Value {
+pub fn premises_json(premises: &[CheckedAssumption]) -> Value {
     let all = premises.iter().map(|premise| {
         let broken = match premise.broken {
             None => Value::Null,
-            Some(Breach::Configured) => json!("by_the_scenario"),
-            Some(Breach::Happened) => json!("in_the_run"),
+            Some(Violation::Configured) => json!("by_the_scenario"),
+            Some(Violation::Happened) => json!("in_the_run"),
         };
         json!({ "assumption": format!("{:?}", premise.assumption), "broken": broken })
     });
@@ -181,12 +181,12 @@ pub struct Beside {
     prediction: Prediction,
     observed: Observed,
     verdict: Verdict,
-    premises: Vec<Premise>,
+    premises: Vec<CheckedAssumption>,
 }
 
 impl Beside {
-    pub fn of(prediction: Prediction, observed: Observed, premises: Vec<Premise>) -> Self {
-        let verdict = observed.verdict(&prediction, ERRORS_95);
+    pub fn of(prediction: Prediction, observed: Observed, premises: Vec<CheckedAssumption>) -> Self {
+        let verdict = observed.verdict(&prediction, Z_95);
         Self { prediction, observed, verdict, premises }
     }
 
@@ -195,7 +195,7 @@ impl Beside {
         all["premises"] = premises_json(&self.premises);
         all["observed"] = json!({
             "unavailability": self.observed.unavailability,
-            "unavailability_95": self.observed.interval(ERRORS_95),
+            "unavailability_95": self.observed.interval(Z_95),
             "outages": self.observed.outages,
             "failover_us": self.observed.failover_us,
             "failovers": self.observed.failovers,
@@ -212,8 +212,7 @@ impl Beside {
     pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
         let Self { prediction, observed, verdict, premises } = self;
         if *verdict != Verdict::ByHand {
-            let interval =
-                observed.interval(ERRORS_95).map(|(low, high)| format!(", {} to {}", share(high), share(low)));
+            let interval = observed.interval(Z_95).map(|(low, high)| format!(", {} to {}", share(high), share(low)));
             writeln!(
                 out,
                 "predicted     {} available; observed {}{}",

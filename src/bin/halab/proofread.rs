@@ -6,9 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ha_lab_engine::lesson::{Lesson, Step, VERSION, ready};
-use ha_lab_engine::moment::Moment;
+use ha_lab_engine::lesson::{Lesson, Step, VERSION, built_in_lessons};
 use ha_lab_engine::scenario::{Text, preset};
+use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_study::Progress;
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::{self as i18n, Lang, Names};
@@ -91,7 +91,7 @@ fn leads_somewhere(to: &str) -> bool {
         return true;
     }
     if to.starts_with(['?', '#']) && to.contains("#m=") {
-        return Moment::from_link(to).is_ok();
+        return Snapshot::from_link(to).is_ok();
     }
     let Some(query) = to.strip_prefix('?') else { return false };
     let (query, view) = query.split_at(query.find('#').unwrap_or(query.len()));
@@ -110,7 +110,9 @@ fn leads_somewhere(to: &str) -> bool {
 /// How many steps a chapter or a ready lesson has.
 fn steps_of(name: &str) -> Option<usize> {
     let chapter = chapters().iter().find(|chapter| chapter.name == name).map(|chapter| chapter.steps);
-    chapter.or_else(|| Some(Lesson::parse(ready().iter().find(|ready| ready.name == name)?.json).ok()?.steps.len()))
+    chapter.or_else(|| {
+        Some(Lesson::parse(built_in_lessons().iter().find(|ready| ready.name == name)?.json).ok()?.steps.len())
+    })
 }
 
 /// Computes and plays the blocks that the files of a lesson have in the step with this number.

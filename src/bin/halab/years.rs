@@ -9,10 +9,10 @@ use std::thread;
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::Micros;
-use ha_lab_study::failover::{FIRST_SEED, RUNS, measure_watched};
-use ha_lab_study::upscale::{Assumed, plant_of, shape};
+use ha_lab_study::failover::{FIRST_SEED, RUNS, measure_with_progress};
+use ha_lab_study::projection::{ReliabilityAssumptions, shape, system_model_of};
 use ha_lab_study::years::{
-    Impossible, Part, Plant, Report, Shard, Study, Unmergeable, merge, read_diagram, read_plant,
+    MergeError, ModelError, Report, Shard, ShardResult, Study, SystemModel, merge, read_diagram, read_system_model,
 };
 use ha_lab_study::{Summary, limits};
 use ha_lab_text::{self as i18n, Lang};
@@ -154,7 +154,7 @@ pub fn merge_options(parser: &mut lexopt::Parser) -> Result<Command, Failure> {
 
 /// Runs a study, or one shard of it.
 pub fn years(options: &YearsOptions, out: &mut impl Write) -> Result<ExitCode, Failure> {
-    let (text, name) = input::read_or_preset(&options.file, limits::PLANT_BYTES)?;
+    let (text, name) = input::read_or_preset(&options.file, limits::MODEL_BYTES)?;
     let refused = |problems: String| Failure::Plant { name: name.clone(), problems };
     let threads = options.threads.unwrap_or_else(|| thread::available_parallelism().map_or(1, usize::from));
     let (plant, replaced) = if is_scenario(&text) {
@@ -177,21 +177,21 @@ pub fn years(options: &YearsOptions, out: &mut impl Write) -> Result<ExitCode, F
         if let Some((diagram, exact)) = read_diagram(&text).map_err(|problems| refused(problems.to_string()))? {
             return diagram::years(options, (&diagram, &exact), &name, threads, out);
         }
-        (read_plant(&text).map_err(|problems| refused(problems.to_string()))?, Replaced::default())
+        (read_system_model(&text).map_err(|problems| refused(problems.to_string()))?, Replaced::default())
     };
     let study = Study { plant: &plant, seed: options.seed, years: options.years };
     if options.rare && !plant.is_markovian() {
-        return Err(Failure::Usage(format!("--rare: {name}: {}.", Impossible::Memory)));
+        return Err(Failure::Usage(format!("--rare: {name}: {}.", ModelError::Memory)));
     }
     let shard = options.shard.unwrap_or(Shard::WHOLE);
     let (part, is_cut) = watched(&years_of(study.years), |progress| {
-        let part = Part::run_watched(&study, shard, threads, options.rare, progress);
+        let part = ShardResult::run_watched(&study, shard, threads, options.rare, progress);
         (part, progress.done() < progress.all())
     });
     let Some(part) = part.map_err(|wrong| refused(wrong.to_string()))? else {
         return Err(Failure::Interrupted("stopped before there was anything to tell".to_owned()));
     };
-    let part = Part { timings: replaced.json(), ..part };
+    let part = ShardResult { timings: replaced.json(), ..part };
     let code = if is_cut && part.years == study.years {
         eprintln!("halab: stopped while rare states were sampled, which are left out");
         ExitCode::from(INTERRUPTED)
@@ -223,10 +223,10 @@ fn plant_of_scenario(
     scenario: &Scenario,
     name: &str,
     threads: usize,
-) -> Result<Plant, Failure> {
+) -> Result<SystemModel, Failure> {
     let shape = shape(scenario);
-    let usual = Assumed::usual(scenario);
-    let assumed = Assumed {
+    let usual = ReliabilityAssumptions::usual(scenario);
+    let assumed = ReliabilityAssumptions {
         mttf_us: options.mttf_us.unwrap_or(usual.mttf_us),
         mttr_us: options.mttr_us.unwrap_or(usual.mttr_us),
         all_fail: usual.all_fail && !options.nodes_only,
@@ -235,7 +235,7 @@ fn plant_of_scenario(
     };
     let crashes = |count: u64| format!("{count} crashes of the master");
     let (measured, is_stopped) = watched(&crashes(RUNS), |progress| {
-        let measured = measure_watched(scenario, FIRST_SEED..FIRST_SEED + RUNS, threads, progress);
+        let measured = measure_with_progress(scenario, FIRST_SEED..FIRST_SEED + RUNS, threads, progress);
         (measured, progress.is_stopped())
     });
     if is_stopped {
@@ -262,7 +262,7 @@ fn plant_of_scenario(
     if alone > 0 {
         eprintln!("halab: after {alone} of {} crashes the service was not back within an hour", measured.len());
     }
-    let plant = plant_of(scenario, &measured, assumed);
+    let plant = system_model_of(scenario, &measured, assumed);
     plant.check().map_err(|wrong| Failure::Plant { name: name.to_owned(), problems: wrong.to_string() })?;
     let also = if plant.supports.is_empty() {
         ""
@@ -280,11 +280,11 @@ pub fn merge_files(files: &[String], json: bool, out: &mut impl Write) -> Result
     let mut parts = Vec::new();
     for file in files {
         let (text, name) = input::read(file, limits::SHARD_BYTES)?;
-        parts.push(Part::read(&text).map_err(|wrong| Failure::Shard { name, wrong })?);
+        parts.push(ShardResult::read(&text).map_err(|wrong| Failure::Shard { name, wrong })?);
     }
     let (tally, rare) = merge(&parts).map_err(|wrong| {
         let name = match wrong {
-            Unmergeable::Other { which, .. } | Unmergeable::Doubled { which, .. } => files[which].clone(),
+            MergeError::Other { which, .. } | MergeError::Doubled { which, .. } => files[which].clone(),
             _ if files.len() == 1 => files[0].clone(),
             _ => format!("{} files", files.len()),
         };

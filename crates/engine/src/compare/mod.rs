@@ -2,30 +2,31 @@
 //!
 //! Both runs have the same seed and user actions, so they see the same requests and faults at the same times. Their
 //! messages still diverge immediately: waiting for one more replica shifts everything slightly, which teaches nothing.
-//! [`Parting`] looks for the first meaningful divergence: in a role, an outage or the outcome of a write.
+//! [`DivergenceSearch`] looks for the first meaningful divergence: in a role, an outage or the outcome of a write.
 //!
 //! ```
-//! use ha_lab_engine::compare::{Parting, Turn};
+//! use ha_lab_engine::compare::{DivergenceSearch, KeyEvent};
 //! use ha_lab_engine::player::Session;
 //! use ha_lab_engine::scenario::{parse, preset};
 //! use ha_lab_sim::SimTime;
 //!
 //! let json = preset("async-loss").unwrap().json;
 //! let sync = json.replace(r#""mode": "async""#, r#""mode": "sync""#);
-//! let mut parting = Parting::new([json, &sync].map(|json| Session::of(parse(json).unwrap())));
+//! let mut parting = DivergenceSearch::new([json, &sync].map(|json| Session::of(parse(json).unwrap())));
 //! parting.look(SimTime::from_us(30_000_000), || false);
 //!
 //! // A master that waits for its standbys cannot serve from the moment on at which their links are cut.
 //! let first = parting.first().unwrap();
-//! assert_eq!(first.of, [None, Some(Turn::Down)]);
+//! assert_eq!(first.of, [None, Some(KeyEvent::Down)]);
 //! assert_eq!(first.at.us() / 1_000_000, 11);
 //! ```
 
-mod parting;
+mod divergence;
 mod rows;
 
-pub use parting::{Difference, Parting, Turn};
-pub use rows::{Amount, Measure, Row, side_by_side};
+pub use crate::compat::compare::*;
+pub use divergence::{Divergence, DivergenceSearch, KeyEvent};
+pub use rows::{Metric, MetricValue, Row, side_by_side};
 
 #[cfg(test)]
 mod tests;

@@ -7,7 +7,7 @@ use ha_lab_systems::measure::{Figures, Response, Share};
 
 /// A metric to compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Measure {
+pub enum Metric {
     /// The fraction of time without an outage.
     Availability,
     /// The total outage time.
@@ -36,7 +36,7 @@ pub enum Measure {
 
 /// The value of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Amount {
+pub enum MetricValue {
     /// A count.
     Count(u64),
     /// A duration.
@@ -51,12 +51,12 @@ pub enum Amount {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Row {
     /// The metric.
-    pub measure: Measure,
+    pub measure: Metric,
     /// The value for each run, or `None` if it couldn't be measured.
-    pub of: [Option<Amount>; 2],
+    pub of: [Option<MetricValue>; 2],
 }
 
-impl Measure {
+impl Metric {
     /// Whether higher is worse, or `None` if neither direction is better.
     fn is_harm(self) -> Option<bool> {
         match self {
@@ -67,7 +67,7 @@ impl Measure {
     }
 }
 
-impl Amount {
+impl MetricValue {
     /// Returns the value as an integer, with fractions in parts per billion.
     fn number(self) -> i128 {
         match self {
@@ -80,15 +80,15 @@ impl Amount {
 
 impl Row {
     /// Returns how the second run compares with the first, and by how much. Returns `None` if either value is missing.
-    pub fn difference(&self) -> Option<(Ordering, Amount)> {
+    pub fn difference(&self) -> Option<(Ordering, MetricValue)> {
         let [one, other] = self.of;
         let (one, other) = (one?, other?);
         let by = (other.number() - one.number()).unsigned_abs();
         let by = u64::try_from(by).unwrap_or(u64::MAX);
         let amount = match other {
-            Amount::Count(_) => Amount::Count(by),
-            Amount::Time(_) => Amount::Time(by),
-            Amount::Share(_) | Amount::Ppm(_) => Amount::Ppm((by + 500) / 1_000),
+            MetricValue::Count(_) => MetricValue::Count(by),
+            MetricValue::Time(_) => MetricValue::Time(by),
+            MetricValue::Share(_) | MetricValue::Ppm(_) => MetricValue::Ppm((by + 500) / 1_000),
         };
         Some((other.number().cmp(&one.number()), amount))
     }
@@ -105,30 +105,32 @@ impl Row {
 }
 
 /// A metric, whether to show it when it is 0 in both runs, and how to compute it.
-type Counted = (Measure, bool, fn(&Figures) -> Option<Amount>);
+type Counted = (Metric, bool, fn(&Figures) -> Option<MetricValue>);
 
 /// Pairs up the metrics of two runs, omitting secondary failure metrics that are 0 in both.
 pub fn side_by_side(figures: [&Figures; 2]) -> Vec<Row> {
-    let time = |response: Option<Response>, of: fn(Response) -> Micros| response.map(|one| Amount::Time(of(one)));
+    let time = |response: Option<Response>, of: fn(Response) -> Micros| response.map(|one| MetricValue::Time(of(one)));
     let all: [Counted; 8] = [
-        (Measure::Availability, true, |one| one.availability.time.map(Amount::Share)),
-        (Measure::Downtime, true, |one| one.availability.time.map(|_| Amount::Time(one.downtime_us))),
-        (Measure::LongestOutage, false, |one| Some(Amount::Time(one.achieved_recovery_us.unwrap_or(0)))),
-        (Measure::Failovers, false, |one| Some(Amount::Count(one.failovers.into()))),
-        (Measure::SplitBrain, false, |one| Some(Amount::Time(one.split_brain_us))),
-        (Measure::LostWrites, true, |one| Some(Amount::Count(one.writes.lost))),
-        (Measure::StaleReads, false, |one| Some(Amount::Count(one.reads.stale))),
-        (Measure::Unserved, true, |one| Some(Amount::Count(one.writes.failed + one.writes.unknown + one.reads.failed))),
+        (Metric::Availability, true, |one| one.availability.time.map(MetricValue::Share)),
+        (Metric::Downtime, true, |one| one.availability.time.map(|_| MetricValue::Time(one.downtime_us))),
+        (Metric::LongestOutage, false, |one| Some(MetricValue::Time(one.achieved_recovery_us.unwrap_or(0)))),
+        (Metric::Failovers, false, |one| Some(MetricValue::Count(one.failovers.into()))),
+        (Metric::SplitBrain, false, |one| Some(MetricValue::Time(one.split_brain_us))),
+        (Metric::LostWrites, true, |one| Some(MetricValue::Count(one.writes.lost))),
+        (Metric::StaleReads, false, |one| Some(MetricValue::Count(one.reads.stale))),
+        (Metric::Unserved, true, |one| {
+            Some(MetricValue::Count(one.writes.failed + one.writes.unknown + one.reads.failed))
+        }),
     ];
-    let has_any = |of: [Option<Amount>; 2]| of.into_iter().flatten().any(|amount| amount.number() != 0);
+    let has_any = |of: [Option<MetricValue>; 2]| of.into_iter().flatten().any(|amount| amount.number() != 0);
     let counted = all.into_iter().map(|(measure, always, of)| (always, Row { measure, of: figures.map(of) }));
     let counted = counted.filter(|(always, row)| *always || has_any(row.of)).map(|(_, row)| row);
     let [median, slowest]: [fn(Response) -> Micros; 2] = [|one| one.median_us, |one| one.p99_us];
     let waited = [
-        (Measure::WriteMedian, figures.map(|one| time(one.write_response, median))),
-        (Measure::WriteSlowest, figures.map(|one| time(one.write_response, slowest))),
-        (Measure::ReadMedian, figures.map(|one| time(one.read_response, median))),
-        (Measure::ReadSlowest, figures.map(|one| time(one.read_response, slowest))),
+        (Metric::WriteMedian, figures.map(|one| time(one.write_response, median))),
+        (Metric::WriteSlowest, figures.map(|one| time(one.write_response, slowest))),
+        (Metric::ReadMedian, figures.map(|one| time(one.read_response, median))),
+        (Metric::ReadSlowest, figures.map(|one| time(one.read_response, slowest))),
     ];
     let waited = waited.into_iter().map(|(measure, of)| Row { measure, of });
     counted.chain(waited.filter(|row| row.of != [None; 2])).collect()

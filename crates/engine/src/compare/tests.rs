@@ -27,8 +27,8 @@ fn at(seconds: u64) -> SimTime {
     SimTime::from_us(seconds * 1_000_000)
 }
 
-fn first(sides: [Scenario; 2], until: u64) -> Option<Difference> {
-    let mut parting = Parting::new(sides.map(Session::of));
+fn first(sides: [Scenario; 2], until: u64) -> Option<Divergence> {
+    let mut parting = DivergenceSearch::new(sides.map(Session::of));
     parting.look(at(until), || false);
     parting.first()
 }
@@ -75,7 +75,7 @@ fn what_synchronous_replication_saves_costs_time() {
     let one = ready("async-loss");
     let other = but(&one, MODE, json!("sync"));
     let first = first([one.clone(), other.clone()], 60).expect("they differ");
-    assert_eq!((first.at.us() / 1_000_000, first.of), (11, [None, Some(Turn::Down)]), "{first:?}");
+    assert_eq!((first.at.us() / 1_000_000, first.of), (11, [None, Some(KeyEvent::Down)]), "{first:?}");
     let figures = [one, other].map(|scenario| {
         let mut player = Player::new(scenario);
         player.seek(at(60));
@@ -83,9 +83,9 @@ fn what_synchronous_replication_saves_costs_time() {
     });
     let rows = side_by_side(figures.each_ref());
     let row = |measure| rows.iter().find(|row| row.measure == measure).expect("it is there");
-    let lost = row(Measure::LostWrites);
+    let lost = row(Metric::LostWrites);
     assert_eq!((lost.better(), lost.difference().map(|(way, _)| way)), (Some(1), Some(Ordering::Less)));
-    assert_eq!((row(Measure::Downtime).better(), row(Measure::WriteMedian).better()), (Some(0), Some(0)), "{rows:?}");
+    assert_eq!((row(Metric::Downtime).better(), row(Metric::WriteMedian).better()), (Some(0), Some(0)), "{rows:?}");
 }
 
 /// The same standby takes over in both runs, but in one it decides alone.
@@ -94,9 +94,9 @@ fn a_longer_outage_differs_where_the_shorter_one_ends() {
     let one = ready("crash");
     let slow = but(&one, "/system/master_standby/detection/heartbeat_us", json!(3_000_000));
     let first = first([one, slow], 60).expect("they differ");
-    let Difference { at, of, .. } = first;
+    let Divergence { at, of, .. } = first;
     assert!((10..20).contains(&(at.us() / 1_000_000)), "{first:?}");
-    assert!(matches!(of, [Some(Turn::Master(_)), None]), "{first:?}");
+    assert!(matches!(of, [Some(KeyEvent::Master(_)), None]), "{first:?}");
 }
 
 /// Losing two of three nodes prevents a failover. Losing two of five doesn't.
@@ -106,7 +106,7 @@ fn five_members_go_on_where_three_stop() {
     let five = but(&three, "/system/master_standby/standbys", json!(4));
     let first = first([three, five], 60).expect("they differ");
     assert!((13..20).contains(&(first.at.us() / 1_000_000)), "{first:?}");
-    assert!(matches!(first.of, [None, Some(Turn::Master(_))]), "{first:?}");
+    assert!(matches!(first.of, [None, Some(KeyEvent::Master(_))]), "{first:?}");
 }
 
 /// A standby that decides alone becomes master while the old one still writes. One that needs a majority and a lease
@@ -115,7 +115,7 @@ fn five_members_go_on_where_three_stop() {
 fn fencing_makes_the_new_master_wait() {
     let first = first(["split-brain", "split-brain-prevented"].map(ready), 60).expect("they differ");
     assert!((11..16).contains(&(first.at.us() / 1_000_000)), "{first:?}");
-    assert!(matches!(first.of, [Some(Turn::Master(_)), None]), "{first:?}");
+    assert!(matches!(first.of, [Some(KeyEvent::Master(_)), None]), "{first:?}");
 }
 
 #[test]
@@ -123,16 +123,16 @@ fn a_request_that_only_one_side_answers_is_a_difference() {
     let one = ready("pool-crash");
     let other = but(&one, "/clients/attempts", json!(3));
     let first = first([one, other], 60).expect("they differ");
-    assert!(matches!(first.of, [Some(Turn::Request(_)), Some(Turn::Request(Outcome::Done))]), "{first:?}");
+    assert!(matches!(first.of, [Some(KeyEvent::Request(_)), Some(KeyEvent::Request(Outcome::Done))]), "{first:?}");
 }
 
 /// Comparing incrementally gives the same result as comparing in one call.
 #[test]
 fn how_often_one_looks_does_not_matter() {
     let sides = || [ready("crash"), but(&ready("crash"), MODE, json!("async"))].map(Session::of);
-    let mut whole = Parting::new(sides());
+    let mut whole = DivergenceSearch::new(sides());
     whole.look(at(60), || false);
-    let mut slow = Parting::new(sides());
+    let mut slow = DivergenceSearch::new(sides());
     while slow.now() < at(60) && !slow.is_settled() {
         slow.look(at(60), || true);
     }

@@ -10,14 +10,14 @@ use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
 use ha_lab_systems::sort;
 
-use super::manager::{manager, manager_waits, registry};
-use super::quorum::{hear_each_other, runs, voters};
+use super::manager::{manager, registry, session_time_left};
+use super::quorum::{can_communicate, runs, voters};
 
 /// The actual state of a machine that another believes to be healthy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Reality {
+pub enum ActualState {
     /// The machine is not running.
-    Gone(Standstill),
+    Gone(StopReason),
     /// The machine is running, but the link is cut in one or both directions.
     CutOff,
     /// The machine is running, but is not the master.
@@ -26,7 +26,7 @@ pub enum Reality {
 
 /// The reason a machine is not running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Standstill {
+pub enum StopReason {
     /// The machine or its process is down.
     Down,
     /// The machine is frozen.
@@ -45,7 +45,7 @@ pub enum Belief {
         /// The supposed master or leader.
         whom: MachineId,
         /// The actual state of `whom`.
-        reality: Reality,
+        reality: ActualState,
         /// The time until the first follower times out, or `None` if followers don't detect failures.
         patience_us: Option<Micros>,
     },
@@ -72,7 +72,7 @@ pub enum Belief {
         /// The target.
         whom: MachineId,
         /// The actual state of `whom`.
-        reality: Reality,
+        reality: ActualState,
     },
     /// Machines suspect a master that is alive.
     Miss {
@@ -90,7 +90,7 @@ pub enum Belief {
         /// The worker that holds the lease.
         worker: MachineId,
         /// The worker's actual state.
-        reality: Reality,
+        reality: ActualState,
         /// The time until the lease expires.
         left_us: Option<Micros>,
     },
@@ -140,14 +140,14 @@ pub fn beliefs(world: &World<Ha>) -> Vec<Belief> {
 
 /// Returns the actual state of `whom` if it differs from what `who` assumes. `leads` means that `who` takes it for the
 /// master.
-fn reality(world: &World<Ha>, who: MachineId, whom: MachineId, leads: bool) -> Option<Reality> {
+fn reality(world: &World<Ha>, who: MachineId, whom: MachineId, leads: bool) -> Option<ActualState> {
     let machine = world.machine(whom);
     match machine.status() {
-        Status::Down | Status::Crashed => Some(Reality::Gone(Standstill::Down)),
-        Status::Frozen => Some(Reality::Gone(Standstill::Frozen)),
-        Status::Starting | Status::Booting => Some(Reality::Gone(Standstill::Starting)),
-        Status::Up if !hear_each_other(world, who, whom) => Some(Reality::CutOff),
-        Status::Up if leads && !machine.process().is_some_and(takes_itself_for_master) => Some(Reality::NotMaster),
+        Status::Down | Status::Crashed => Some(ActualState::Gone(StopReason::Down)),
+        Status::Frozen => Some(ActualState::Gone(StopReason::Frozen)),
+        Status::Starting | Status::Booting => Some(ActualState::Gone(StopReason::Starting)),
+        Status::Up if !can_communicate(world, who, whom) => Some(ActualState::CutOff),
+        Status::Up if leads && !machine.process().is_some_and(takes_itself_for_master) => Some(ActualState::NotMaster),
         Status::Up => None,
     }
 }
@@ -252,7 +252,7 @@ fn rule(world: &World<Ha>) -> Vec<Belief> {
                 Some(config.layout.voters().collect())
             };
             let hears = asked.filter(|_| needs_majority && !frozen).map(|voters| {
-                (voters.iter().filter(|id| hear_each_other(world, who, **id)).count(), voters.len() / 2 + 1)
+                (voters.iter().filter(|id| can_communicate(world, who, **id)).count(), voters.len() / 2 + 1)
             });
             if over.is_some() || hears.is_some_and(|(heard, needed)| heard < needed) {
                 found.push(Belief::Rule { who, epoch, over, hears, lease_us, frozen });
@@ -275,12 +275,12 @@ fn claims(world: &World<Ha>) -> Vec<Belief> {
     let wrong = |(index, _): (u8, _)| {
         let worker = config.layout.data[usize::from(index)];
         // A worker can talk to any member.
-        let is_cut = !members.is_empty() && !members.iter().any(|member| hear_each_other(world, *member, worker));
+        let is_cut = !members.is_empty() && !members.iter().any(|member| can_communicate(world, *member, worker));
         let reality = match reality(world, worker, worker, false) {
-            None if is_cut => Reality::CutOff,
+            None if is_cut => ActualState::CutOff,
             other => other?,
         };
-        let left_us = manager_waits(world, index);
+        let left_us = session_time_left(world, index);
         Some(Belief::Claim { manager, worker, reality, left_us })
     };
     registry.workers().filter_map(wrong).collect()
@@ -311,7 +311,7 @@ fn miss(world: &World<Ha>) -> Vec<Belief> {
         let whom = whom(*id).filter(|whom| whom != id && world.machine(*id).status() == Status::Up)?;
         let master = world.machine(whom);
         let lives = master.status() == Status::Up && master.process().is_some_and(takes_itself_for_master);
-        lives.then(|| (*id, (whom, !hear_each_other(world, *id, whom)), ()))
+        lives.then(|| (*id, (whom, !can_communicate(world, *id, whom)), ()))
     });
     let belief = |(who, (whom, is_cut)): (Vec<(MachineId, ())>, _)| Belief::Miss {
         who: who.into_iter().map(|(id, ())| id).collect(),

@@ -36,7 +36,7 @@ pub fn member(machine: &Machine<Ha>) -> Option<&Member> {
 }
 
 /// Returns how much longer the manager's leader will wait for a keep-alive before revoking a worker's lease.
-pub fn manager_waits(world: &World<Ha>, worker: u8) -> Option<Micros> {
+pub fn session_time_left(world: &World<Ha>, worker: u8) -> Option<Micros> {
     let machine = world.machine(manager(world)?);
     let leader = member(machine)?;
     leader.claims().find(|(claimed, _)| *claimed == worker)?;

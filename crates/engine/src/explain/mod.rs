@@ -38,7 +38,7 @@ mod tests;
 mod trouble;
 mod waiting;
 
-pub use belief::{Belief, Reality, Standstill, beliefs};
+pub use belief::{ActualState, Belief, StopReason, beliefs};
 pub use code::{Code, code_at};
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::Ha;
@@ -48,18 +48,19 @@ use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::measure::{Live, SplitBrain};
-pub use manager::{manager, manager_waits, member, registry};
+pub use manager::{manager, member, registry, session_time_left};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
-pub use quorum::{Quorum, configuration, has_a_say, hear_each_other, voters};
+pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
 pub use trouble::Trouble;
-pub use waiting::{Hold, Lack, Waiting, oldest_write, oldest_write_of};
+pub use waiting::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 
+pub use crate::compat::explain::*;
 use crate::player::{Player, Told};
 
 /// Whether clients are being served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fare {
+pub enum ServiceStatus {
     /// Unknown, because probes are disabled.
     Unknown,
     /// Writes succeed.
@@ -109,7 +110,7 @@ pub struct Explanation {
     /// The time being explained.
     pub at: SimTime,
     /// Whether clients are being served.
-    pub fare: Fare,
+    pub fare: ServiceStatus,
     /// The current split brain, in which two nodes can acknowledge conflicting writes.
     pub split: Option<SplitBrain>,
     /// The master or leader, if one is running.
@@ -123,7 +124,7 @@ pub struct Explanation {
     /// If there is no master, the best candidate and what blocks its promotion.
     pub obstacle: Option<(MachineId, Obstacle)>,
     /// If writes aren't served, what the oldest one is waiting for.
-    pub write: Option<Waiting>,
+    pub write: Option<PendingWrite>,
     /// The number of acknowledged writes that were lost.
     pub lost: u64,
     /// What will happen next.
@@ -154,7 +155,7 @@ impl Explanation {
             beliefs: beliefs(world),
             troubles: trouble::troubles(world),
             obstacle: if has_roles && leader.is_none() { nearest() } else { None },
-            write: oldest_write(world).filter(|_| !matches!(fare, Fare::Served | Fare::Unknown)),
+            write: oldest_write(world).filter(|_| !matches!(fare, ServiceStatus::Served | ServiceStatus::Unknown)),
             lost: player.ledger().lost(),
             forecast: forecast(world, now, outlook),
             leader,
@@ -164,7 +165,7 @@ impl Explanation {
 
     /// Whether clients are served, with no false beliefs, problems or upcoming key events.
     pub fn is_calm(&self) -> bool {
-        matches!(self.fare, Fare::Served | Fare::Unknown)
+        matches!(self.fare, ServiceStatus::Served | ServiceStatus::Unknown)
             && self.split.is_none()
             && self.beliefs.is_empty()
             && self.troubles.is_empty()
@@ -172,20 +173,20 @@ impl Explanation {
     }
 }
 
-fn fare(player: &Player) -> Fare {
+fn fare(player: &Player) -> ServiceStatus {
     let (now, ledger) = (player.now(), player.ledger());
     if player.world().config().clients.canary_us.is_none() {
-        return Fare::Unknown;
+        return ServiceStatus::Unknown;
     }
     let service = ledger.service(now);
     match service.writes {
-        Live::Up => Fare::Served,
-        Live::Unanswered { since } => Fare::Unanswered { since },
-        Live::Failing => Fare::Failing,
-        Live::PartlyDown => Fare::Partly,
+        Live::Up => ServiceStatus::Served,
+        Live::Unanswered { since } => ServiceStatus::Unanswered { since },
+        Live::Failing => ServiceStatus::Failing,
+        Live::PartlyDown => ServiceStatus::Partly,
         Live::Down => {
             let open = ledger.incidents().iter().rev().find(|incident| incident.open());
-            Fare::Down { since: open.map(|open| open.started), reads: service.reads == Live::Up }
+            ServiceStatus::Down { since: open.map(|open| open.started), reads: service.reads == Live::Up }
         }
     }
 }

@@ -12,15 +12,15 @@ use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::shards::{Database, Worker};
 use ha_lab_systems::ha::{Ask, Ha, Node, NodeKind};
 
-use super::belief::{Standstill, left_us, only, timer_of};
-use super::manager::{manager, manager_waits, registry};
-use super::quorum::{hear_each_other, voters};
+use super::belief::{StopReason, left_us, only, timer_of};
+use super::manager::{manager, registry, session_time_left};
+use super::quorum::{can_communicate, voters};
 
 /// What keeps a node from being master.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
     /// The node is not running.
-    Still(Standstill),
+    Still(StopReason),
     /// The node still follows a master.
     Follows {
         /// The master it follows.
@@ -142,9 +142,9 @@ pub fn why_not_master(world: &World<Ha>, id: MachineId) -> Option<Obstacle> {
     let machine = world.machine(id);
     let still = match machine.status() {
         Status::Up => None,
-        Status::Frozen => Some(Standstill::Frozen),
-        Status::Starting | Status::Booting => Some(Standstill::Starting),
-        Status::Down | Status::Crashed => Some(Standstill::Down),
+        Status::Frozen => Some(StopReason::Frozen),
+        Status::Starting | Status::Booting => Some(StopReason::Starting),
+        Status::Down | Status::Crashed => Some(StopReason::Down),
     };
     let process = machine.process();
     if process.is_some_and(|process| process.masters().is_some() || process.leads().is_some()) {
@@ -246,7 +246,7 @@ fn votes_for(world: &World<Ha>, id: MachineId, node: &DataNode) -> Votes {
     let mut votes = Votes { needed: layout.majority(), agree: vec![id], ..Votes::default() };
     for voter in layout.voters().filter(|voter| *voter != id) {
         let answer = match world.machine(voter).process().map(|process| &process.kind) {
-            _ if !hear_each_other(world, id, voter) => None,
+            _ if !can_communicate(world, id, voter) => None,
             Some(NodeKind::Data(other)) => Some(other.would_say(id, ask)),
             Some(NodeKind::Witness(witness)) => Some(witness.would_say(id, ask)),
             _ => None,
@@ -265,7 +265,7 @@ fn by_manager(world: &World<Ha>) -> Obstacle {
     let owner = registry.shard(0).and_then(|shard| shard.owner);
     let machine = owner.map(|index| world.config().layout.data[usize::from(index)]);
     let gone = machine.is_some_and(|id| world.machine(id).status() != Status::Up);
-    let left_us = owner.filter(|_| gone).and_then(|index| manager_waits(world, index));
+    let left_us = owner.filter(|_| gone).and_then(|index| session_time_left(world, index));
     Obstacle::Manager { owner: machine, left_us, leaderless: manager(world).is_none() }
 }
 
@@ -288,8 +288,8 @@ fn of_member(world: &World<Ha>, id: MachineId, member: &Member) -> Obstacle {
     let mut votes = Votes { needed: members.len() / 2 + 1, agree: vec![id], ..Votes::default() };
     for other in members.into_iter().filter(|other| *other != id) {
         match world.machine(other).process().and_then(Node::member) {
-            Some(voter) if hear_each_other(world, id, other) && !voter.is_outside() => {
-                let has_leader = voter.leader().is_some_and(|leader| hear_each_other(world, other, leader));
+            Some(voter) if can_communicate(world, id, other) && !voter.is_outside() => {
+                let has_leader = voter.leader().is_some_and(|leader| can_communicate(world, other, leader));
                 if has_leader {
                     votes.refuse.push((other, Refusal::HearsMaster));
                 } else if voter.log().last() > member.log().last() {

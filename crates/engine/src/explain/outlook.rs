@@ -1,6 +1,6 @@
 //! Forecasts what will happen if there are no further faults or actions.
 //!
-//! The forecast simulates a copy of the world ([`Ahead`]) until it settles, so it matches what the engine will do. It
+//! The forecast simulates a copy of the world ([`Lookahead`]) until it settles, so it matches what the engine will do. It
 //! stays valid until a user action, scheduled fault or random fault occurs.
 
 use std::rc::Rc;
@@ -18,7 +18,7 @@ use ha_lab_systems::measure::Live;
 use super::belief::beliefs;
 use super::limits;
 use super::trouble::lossy_link;
-use crate::player::{Ahead, Player, Told};
+use crate::player::{Lookahead, Player, Told};
 
 /// The near future of a run.
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ pub struct Outlook {
     from: SimTime,
     order: u64,
     /// The running copy, or `None` once the lookahead is complete.
-    ahead: Option<Box<Ahead>>,
+    ahead: Option<Box<Lookahead>>,
     horizon: SimTime,
     until: SimTime,
     pub(super) turns: Vec<Told>,
@@ -61,7 +61,7 @@ impl Outlook {
         let deferred =
             world.machines().filter_map(|(_, machine)| machine.process()?.data()?.deferral(machine.local(now)));
         let far = far.chain(deferred.map(|(_, left_us)| left_us));
-        let far = far.max().unwrap_or(0).min(limits::FAR_US) + limits::BEYOND_US;
+        let far = far.max().unwrap_or(0).min(limits::LONGEST_TIMER_US) + limits::AFTER_TIMER_US;
         let serves = player.ledger().service(now).writes == Live::Up;
         Self {
             run: Rc::clone(world.config()),
@@ -95,7 +95,7 @@ impl Outlook {
             ahead.play(ahead.now().after(limits::STEP_US));
             self.until = ahead.now();
             for told in &ahead.story()[self.read..] {
-                if self.turns.len() < limits::TURNS && is_turn(&told.event) {
+                if self.turns.len() < limits::KEY_EVENTS && is_turn(&told.event) {
                     self.turns.push(*told);
                 }
                 self.horizon = self.horizon.max(horizon_after(told, self.from));
@@ -186,10 +186,10 @@ impl Outlook {
 fn horizon_after(told: &Told, from: SimTime) -> SimTime {
     let (wait_us, most_us) = match told.event {
         Event::Note { note: Note::BecameMaster { .. }, .. } => (0, limits::HORIZON_US),
-        Event::Note { note: Note::FailoverDeferred { left_us, .. }, .. } => (left_us, limits::FAR_US),
+        Event::Note { note: Note::FailoverDeferred { left_us, .. }, .. } => (left_us, limits::LONGEST_TIMER_US),
         _ => return from,
     };
-    told.at.after(wait_us).min(from.after(most_us)).after(limits::BEYOND_US)
+    told.at.after(wait_us).min(from.after(most_us)).after(limits::AFTER_TIMER_US)
 }
 
 /// Whether the timer can run long enough to extend the horizon.

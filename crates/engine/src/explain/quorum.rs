@@ -21,7 +21,7 @@ impl Quorum {
     /// Returns the current quorum state, or `None` if the system doesn't use majorities.
     pub fn of(world: &World<Ha>) -> Option<Self> {
         let voters = voters(world)?;
-        Some(Self { voters: voters.len(), up: voters.iter().filter(|id| has_a_say(world, **id)).count() })
+        Some(Self { voters: voters.len(), up: voters.iter().filter(|id| can_vote(world, **id)).count() })
     }
 
     /// Returns the size of the smallest majority.
@@ -47,7 +47,7 @@ pub fn voters(world: &World<Ha>) -> Option<Vec<MachineId>> {
 }
 
 /// Whether the machine can vote: it is running and hasn't lost its persistent state.
-pub fn has_a_say(world: &World<Ha>, id: MachineId) -> bool {
+pub fn can_vote(world: &World<Ha>, id: MachineId) -> bool {
     let machine = world.machine(id);
     machine.status() == Status::Up && !member(machine).is_some_and(Member::is_outside)
 }
@@ -57,7 +57,7 @@ pub(super) fn runs(world: &World<Ha>, id: MachineId) -> bool {
 }
 
 /// Whether both machines are running and can reach each other.
-pub fn hear_each_other(world: &World<Ha>, one: MachineId, other: MachineId) -> bool {
+pub fn can_communicate(world: &World<Ha>, one: MachineId, other: MachineId) -> bool {
     let passes = |from: MachineId, to: MachineId| from == to || world.network().passes(from, to);
     runs(world, one) && runs(world, other) && passes(one, other) && passes(other, one)
 }

@@ -2,9 +2,9 @@
 //!
 //! Sample times are seeded. `LAB_SEED=7 cargo test explain` picks different ones.
 
-mod by_hand;
-mod lessons;
-mod truth;
+mod manual_faults;
+mod oracle;
+mod situations;
 
 use std::collections::BTreeSet;
 
@@ -51,7 +51,7 @@ fn judge_forecast(moment: &str, player: &Player, outlook: &Outlook, forecast: Fo
     let disturbed = disturbed_at(&later, order);
     let what = |told: &Told| (told.at, told.event);
     let happened = later.story().iter().filter(|told| told.order >= order && is_turn(&told.event)).map(what);
-    let happened: Vec<_> = happened.take(limits::TURNS).take_while(|(at, _)| *at < disturbed).collect();
+    let happened: Vec<_> = happened.take(limits::KEY_EVENTS).take_while(|(at, _)| *at < disturbed).collect();
     let foreseen: Vec<_> = outlook.turns.iter().map(what).take_while(|(at, _)| *at < disturbed).collect();
     assert_eq!(foreseen, happened, "{moment}");
     let there = |then: SimTime| {
@@ -78,7 +78,7 @@ fn judge_forecast(moment: &str, player: &Player, outlook: &Outlook, forecast: Fo
     }
     if let Some((then, who)) = forecast.master.filter(|(then, _)| *then < disturbed) {
         let there = there(then);
-        let leads = there.world().machine(who).process().is_some_and(truth::leads);
+        let leads = there.world().machine(who).process().is_some_and(oracle::leads);
         assert!(leads, "{moment}: {who:?} is no master at {} µs", then.us());
         judged += 1;
     }
@@ -92,7 +92,7 @@ fn who_is_called_wrong_is_wrong_and_every_forecast_comes_true() {
         let outlook = Outlook::of(player);
         let now = Explanation::with(player, &outlook);
         for belief in &now.beliefs {
-            truth::judge(player.world(), belief).unwrap_or_else(|why| panic!("{moment}: {belief:?}: {why}"));
+            oracle::judge(player.world(), belief).unwrap_or_else(|why| panic!("{moment}: {belief:?}: {why}"));
             wrong += 1;
         }
         for trouble in &now.troubles {

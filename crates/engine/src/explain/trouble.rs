@@ -6,7 +6,7 @@ use ha_lab_systems::ha::pool::inspect::{Load, Pressure, load};
 use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
 
-use super::quorum::hear_each_other;
+use super::quorum::can_communicate;
 
 /// A problem that doesn't involve a false belief.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,7 +62,7 @@ pub(super) fn troubles(world: &World<Ha>) -> Vec<Trouble> {
     // Workers in a pool don't talk to each other.
     let running = which(&|id| layout.data.contains(&id) && status(id) == Status::Up && !layout.is_pool());
     let mut pairs = running.iter().flat_map(|one| running.iter().map(|other| [*one, *other]));
-    all.extend(pairs.find(|[one, other]| !hear_each_other(world, *one, *other)).map(Trouble::Apart));
+    all.extend(pairs.find(|[one, other]| !can_communicate(world, *one, *other)).map(Trouble::Apart));
     all.extend(load(world).filter(|load| load.pressure() == Pressure::Over).map(Trouble::Load));
     all.extend(lossy_link(world).map(Trouble::Lossy));
     all.extend(first_link(world, |link| link.extra_us > 0).map(Trouble::Delayed));

@@ -6,13 +6,13 @@ use ha_lab_systems::ha::master_standby::{DataNode, Master, Trouble};
 use ha_lab_systems::ha::message::{OpKind, RequestId, Timer};
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
 
-use super::belief::{Reality, Standstill};
+use super::belief::{ActualState, StopReason};
 use super::manager::manager;
-use super::quorum::{hear_each_other, voters};
+use super::quorum::{can_communicate, voters};
 
 /// A write that is waiting for a response.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Waiting {
+pub struct PendingWrite {
     /// The request's ID.
     pub id: RequestId,
     /// The client group that sent the write.
@@ -24,12 +24,12 @@ pub struct Waiting {
     /// The time until the client times out or retries.
     pub patience_us: Micros,
     /// What blocks the write.
-    pub why: Hold,
+    pub why: WriteBlocker,
 }
 
 /// What blocks a write.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Hold {
+pub enum WriteBlocker {
     /// The write failed, and the client is backing off before a retry.
     Pause,
     /// The write was sent to a machine that can't answer.
@@ -37,7 +37,7 @@ pub enum Hold {
         /// The destination, possibly reached through a proxy or load balancer.
         to: MachineId,
         /// The destination's actual state.
-        reality: Reality,
+        reality: ActualState,
     },
     /// The write is in flight.
     OnItsWay {
@@ -58,7 +58,7 @@ pub enum Hold {
         /// The number of replicas required.
         needed: usize,
         /// The replicas that lack the write, each with the reason.
-        missing: Vec<(MachineId, Lack)>,
+        missing: Vec<(MachineId, LagReason)>,
     },
     /// The write isn't synced to the master's disk yet.
     Disk {
@@ -69,9 +69,9 @@ pub enum Hold {
 
 /// The reason a replica lacks a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lack {
+pub enum LagReason {
     /// The replica is not running.
-    Gone(Standstill),
+    Gone(StopReason),
     /// The replica is cut off from the master.
     CutOff,
     /// The replica is still catching up.
@@ -79,13 +79,13 @@ pub enum Lack {
 }
 
 /// Returns the oldest pending write. Probes count only if there is no other write.
-pub fn oldest_write(world: &World<Ha>) -> Option<Waiting> {
+pub fn oldest_write(world: &World<Ha>) -> Option<PendingWrite> {
     oldest_write_of(world, &world.config().layout.clients)
 }
 
 /// Like [`oldest_write`], for these client groups only. Other machines are ignored.
-pub fn oldest_write_of(world: &World<Ha>, sites: &[MachineId]) -> Option<Waiting> {
-    let mut oldest: Option<((bool, u8, Micros), Waiting)> = None;
+pub fn oldest_write_of(world: &World<Ha>, sites: &[MachineId]) -> Option<PendingWrite> {
+    let mut oldest: Option<((bool, u8, Micros), PendingWrite)> = None;
     for site in sites {
         let machine = world.machine(*site);
         let Some(NodeKind::Client(client)) = machine.process().map(|process| &process.kind) else { continue };
@@ -99,10 +99,10 @@ pub fn oldest_write_of(world: &World<Ha>, sites: &[MachineId]) -> Option<Waiting
                 continue;
             }
             let why = match pending.target {
-                None => Hold::Pause,
+                None => WriteBlocker::Pause,
                 Some(target) => held(world, *site, target, pending.id, pending.op.key),
             };
-            let waiting = Waiting {
+            let waiting = PendingWrite {
                 id: pending.id,
                 site: *site,
                 attempt: pending.attempt + 1,
@@ -117,7 +117,7 @@ pub fn oldest_write_of(world: &World<Ha>, sites: &[MachineId]) -> Option<Waiting
 }
 
 /// Returns what blocks a write that was sent to `target`.
-fn held(world: &World<Ha>, site: MachineId, target: MachineId, id: RequestId, key: u8) -> Hold {
+fn held(world: &World<Ha>, site: MachineId, target: MachineId, id: RequestId, key: u8) -> WriteBlocker {
     if let Some(hold) = in_a_log(world, id) {
         return hold;
     }
@@ -129,13 +129,13 @@ fn held(world: &World<Ha>, site: MachineId, target: MachineId, id: RequestId, ke
     };
     for (from, to) in [(site, target)].into_iter().chain(next.map(|next| (target, next))) {
         let reality = match world.machine(to).status() {
-            Status::Down | Status::Crashed => Reality::Gone(Standstill::Down),
-            Status::Frozen => Reality::Gone(Standstill::Frozen),
-            Status::Starting | Status::Booting => Reality::Gone(Standstill::Starting),
-            Status::Up if !hear_each_other(world, from, to) => Reality::CutOff,
+            Status::Down | Status::Crashed => ActualState::Gone(StopReason::Down),
+            Status::Frozen => ActualState::Gone(StopReason::Frozen),
+            Status::Starting | Status::Booting => ActualState::Gone(StopReason::Starting),
+            Status::Up if !can_communicate(world, from, to) => ActualState::CutOff,
             Status::Up => continue,
         };
-        return Hold::Unanswerable { to, reality };
+        return WriteBlocker::Unanswerable { to, reality };
     }
     let to = next.unwrap_or(target);
     let hangs = |process: &Node| match &process.kind {
@@ -143,11 +143,15 @@ fn held(world: &World<Ha>, site: MachineId, target: MachineId, id: RequestId, ke
         NodeKind::Worker(worker) => worker.trouble() == Trouble::Hangs,
         _ => process.data_nodes().any(|node| node.trouble() == Trouble::Hangs),
     };
-    if world.machine(to).process().is_some_and(hangs) { Hold::Hangs { node: to } } else { Hold::OnItsWay { to } }
+    if world.machine(to).process().is_some_and(hangs) {
+        WriteBlocker::Hangs { node: to }
+    } else {
+        WriteBlocker::OnItsWay { to }
+    }
 }
 
 /// Returns what blocks a write that is in a master's log but not yet acknowledged.
-fn in_a_log(world: &World<Ha>, id: RequestId) -> Option<Hold> {
+fn in_a_log(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
     let layout = &world.config().layout;
     for machine in &layout.data {
         let Some(process) = world.machine(*machine).process() else { continue };
@@ -163,23 +167,23 @@ fn in_a_log(world: &World<Ha>, id: RequestId) -> Option<Hold> {
     in_ensemble(world, id)
 }
 
-fn lack(world: &World<Ha>, master: MachineId, other: MachineId) -> Lack {
+fn lack(world: &World<Ha>, master: MachineId, other: MachineId) -> LagReason {
     match world.machine(other).status() {
-        Status::Down | Status::Crashed => Lack::Gone(Standstill::Down),
-        Status::Frozen => Lack::Gone(Standstill::Frozen),
-        Status::Starting | Status::Booting => Lack::Gone(Standstill::Starting),
-        Status::Up if !hear_each_other(world, master, other) => Lack::CutOff,
-        Status::Up => Lack::Behind,
+        Status::Down | Status::Crashed => LagReason::Gone(StopReason::Down),
+        Status::Frozen => LagReason::Gone(StopReason::Frozen),
+        Status::Starting | Status::Booting => LagReason::Gone(StopReason::Starting),
+        Status::Up if !can_communicate(world, master, other) => LagReason::CutOff,
+        Status::Up => LagReason::Behind,
     }
 }
 
 /// Returns what blocks the write, according to the master's replication state.
-fn in_master(world: &World<Ha>, machine: MachineId, node: &DataNode, master: &Master, index: u32) -> Hold {
+fn in_master(world: &World<Ha>, machine: MachineId, node: &DataNode, master: &Master, index: u32) -> WriteBlocker {
     let replication = node.config().nodes.replication;
     let data = &world.config().layout.data;
     if let (Some(storage), true) = (world.config().layout.storage, master.stored.has < index) {
         let missing = vec![(storage, lack(world, machine, storage))];
-        return Hold::Copies { master: machine, have: 0, needed: 1, missing };
+        return WriteBlocker::Copies { master: machine, have: 0, needed: 1, missing };
     }
     let confirmations = node.confirmations(master);
     let mut waited_for: Vec<usize> = confirmations.standbys().collect();
@@ -193,15 +197,15 @@ fn in_master(world: &World<Ha>, machine: MachineId, node: &DataNode, master: &Ma
     let have = waited_for.iter().filter(|other| has(other)).count();
     if have >= needed || waited_for.is_empty() {
         let is_slow = replication.durability == Durability::Synced && node.synced_index() < index;
-        return if is_slow { Hold::Disk { master: machine } } else { Hold::OnItsWay { to: machine } };
+        return if is_slow { WriteBlocker::Disk { master: machine } } else { WriteBlocker::OnItsWay { to: machine } };
     }
     let missing = waited_for.into_iter().filter(|other| !has(other));
     let missing = missing.map(|other| (data[other], lack(world, machine, data[other]))).collect();
-    Hold::Copies { master: machine, have, needed, missing }
+    WriteBlocker::Copies { master: machine, have, needed, missing }
 }
 
 /// Returns what blocks the write, according to the members' synced logs.
-fn in_ensemble(world: &World<Ha>, id: RequestId) -> Option<Hold> {
+fn in_ensemble(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
     if world.config().cluster().is_some() {
         return None;
     }
@@ -210,7 +214,7 @@ fn in_ensemble(world: &World<Ha>, id: RequestId) -> Option<Hold> {
     let found = leader.log().newest_first().take(64).find(|(_, entry)| entry.request == Some(id))?;
     let at = found.0;
     if at.index <= leader.committed() {
-        return Some(Hold::OnItsWay { to: master });
+        return Some(WriteBlocker::OnItsWay { to: master });
     }
     let members = voters(world)?;
     let has = |other: &MachineId| {
@@ -219,5 +223,10 @@ fn in_ensemble(world: &World<Ha>, id: RequestId) -> Option<Hold> {
     };
     let others = || members.iter().filter(|other| **other != master);
     let missing = others().filter(|other| !has(other)).map(|other| (*other, lack(world, master, *other))).collect();
-    Some(Hold::Copies { master, have: others().filter(|other| has(other)).count(), needed: members.len() / 2, missing })
+    Some(WriteBlocker::Copies {
+        master,
+        have: others().filter(|other| has(other)).count(),
+        needed: members.len() / 2,
+        missing,
+    })
 }

@@ -1,12 +1,12 @@
 //! Challenges, in which the reader changes a system until it meets a goal for every tested seed.
 
-use super::Claim;
+use super::Assertion;
 
 /// A challenge: the step's system misses a goal, and the reader has to fix it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Challenge {
     /// The goal that the system must meet, and until when.
-    pub goal: Claim,
+    pub goal: Assertion,
     /// The maximum number of machines, excluding clients.
     pub machines: Option<usize>,
     /// The scenario fields that the reader may change, such as `system` or `clients.retry_budget`.

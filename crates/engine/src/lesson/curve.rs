@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::limits;
 
 /// Full availability, in thousandths.
-pub const ALL: u16 = 1_000;
+pub const FULL_PERMILLE: u16 = 1_000;
 /// Values below this count as an outage rather than imprecise drawing.
 const WELL: u16 = 950;
 /// The tolerance for comparing two heights.
@@ -29,7 +29,7 @@ pub struct Curve {
 
 /// A summary of a curve's outages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Dip {
+pub struct OutageSummary {
     /// The start of the first outage, relative to the start of the curve.
     pub after_us: Micros,
     /// The total duration of the outages.
@@ -46,13 +46,13 @@ pub enum Difference {
     /// No outage was drawn, and there was none.
     AllWell,
     /// No outage was drawn, but there was one.
-    Unexpected(Dip),
+    Unexpected(OutageSummary),
     /// An outage of this length was drawn, but there was none.
     Spared(Micros),
     /// The outage was about as long as drawn.
-    AsLong(Dip),
+    AsLong(OutageSummary),
     /// The outage's length differed from this drawn length.
-    Length(Micros, Dip),
+    Length(Micros, OutageSummary),
     /// The outage began this much later than drawn.
     Later(Micros),
     /// The outage began this much earlier than drawn.
@@ -66,7 +66,7 @@ impl Curve {
     pub fn new(from_us: Micros, until_us: Micros, heights: impl IntoIterator<Item = (Micros, u16)>) -> Self {
         let mut steps: Vec<(Micros, u16)> = Vec::new();
         for (at, height) in heights {
-            if steps.last().is_none_or(|(_, last)| *last != height) && steps.len() < limits::TURNS {
+            if steps.last().is_none_or(|(_, last)| *last != height) && steps.len() < limits::CURVE_POINTS {
                 steps.push((at, height));
             }
         }
@@ -89,7 +89,7 @@ impl Curve {
         let mut heights: Vec<(Micros, u16)> = Vec::new();
         for (at, turn) in turns {
             down += turn;
-            let height = ((i64::from(ALL) * (shards - down).max(0) + shards / 2) / shards) as u16;
+            let height = ((i64::from(FULL_PERMILLE) * (shards - down).max(0) + shards / 2) / shards) as u16;
             // Of several changes at the same instant, only the last counts.
             match heights.last_mut().filter(|(last, _)| *last == at.us()) {
                 Some((_, last)) => *last = height,
@@ -106,12 +106,12 @@ impl Curve {
     }
 
     /// Returns a summary of the outages, or `None` if there are none.
-    pub fn dip(&self) -> Option<Dip> {
+    pub fn dip(&self) -> Option<OutageSummary> {
         let mut low = self.stretches().filter(|(from, until, height)| from < until && *height < WELL);
         let (from, until, least) = low.next()?;
         let after_us = from.saturating_sub(self.from_us);
-        let first = Dip { after_us, us: until - from, least, is_open: until == self.until_us };
-        Some(low.fold(first, |dip, (from, until, height)| Dip {
+        let first = OutageSummary { after_us, us: until - from, least, is_open: until == self.until_us };
+        Some(low.fold(first, |dip, (from, until, height)| OutageSummary {
             us: dip.us + (until - from),
             least: dip.least.min(height),
             is_open: until == self.until_us,
@@ -192,7 +192,7 @@ mod tests {
     #[test]
     fn an_outage_that_goes_on_is_open_at_both_ends() {
         let dip = played("dns-long-ttl", 14, 20).dip().expect("clients still ask the dead one");
-        assert_eq!(dip, Dip { after_us: 0, us: 6 * SECOND, least: 0, is_open: true });
+        assert_eq!(dip, OutageSummary { after_us: 0, us: 6 * SECOND, least: 0, is_open: true });
     }
 
     #[test]

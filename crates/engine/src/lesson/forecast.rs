@@ -5,7 +5,7 @@
 use ha_lab_sim::SimTime;
 use serde::{Deserialize, Serialize};
 
-use super::claim::{Master, master};
+use super::assertion::{Master, master};
 use super::{Curve, Step};
 use crate::player::Player;
 use crate::scenario::Text;
@@ -14,7 +14,7 @@ use crate::scenario::Text;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Forecast {
     /// What to predict.
-    pub of: Foreseen,
+    pub of: ForecastKind,
     /// The time at which the answer is read from the run.
     pub until: SimTime,
     /// The explanation shown after the outcome.
@@ -23,7 +23,7 @@ pub struct Forecast {
 
 /// The kind of prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Foreseen {
+pub enum ForecastKind {
     /// Which node will be master.
     Master,
     /// Which node will be master, if any.
@@ -34,14 +34,14 @@ pub enum Foreseen {
 
 /// The actual outcome of a prediction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Came {
+pub enum ForecastOutcome {
     /// The resulting master.
     Master(Master),
     /// The resulting availability curve.
     Availability(Curve),
 }
 
-impl Foreseen {
+impl ForecastKind {
     /// All kinds of prediction.
     pub const ALL: [Self; 3] = [Self::Master, Self::MasterOrNobody, Self::Availability];
 
@@ -55,17 +55,17 @@ impl Foreseen {
     }
 
     /// Whether the outcome is a valid answer. "Nobody" isn't if the question asks for a node.
-    pub fn is_answered_by(self, came: &Came) -> bool {
-        !matches!((self, came), (Self::Master, Came::Master(Master::Nobody)))
+    pub fn is_answered_by(self, came: &ForecastOutcome) -> bool {
+        !matches!((self, came), (Self::Master, ForecastOutcome::Master(Master::Nobody)))
     }
 }
 
 impl Forecast {
     /// Returns the outcome from a player that has reached `until`.
-    pub fn came(&self, from: SimTime, player: &Player) -> Came {
+    pub fn came(&self, from: SimTime, player: &Player) -> ForecastOutcome {
         match self.of {
-            Foreseen::Master | Foreseen::MasterOrNobody => Came::Master(master(player.world())),
-            Foreseen::Availability => Came::Availability(Curve::of(player.ledger(), from, self.until)),
+            ForecastKind::Master | ForecastKind::MasterOrNobody => ForecastOutcome::Master(master(player.world())),
+            ForecastKind::Availability => ForecastOutcome::Availability(Curve::of(player.ledger(), from, self.until)),
         }
     }
 }
@@ -81,9 +81,9 @@ impl Step {
     pub fn answers(&self) -> usize {
         let nodes = || self.moment.session.scenario.config(self.moment.session.seed).layout.data.len();
         match (&self.question, self.forecast().map(|forecast| forecast.of)) {
-            (_, Some(Foreseen::Master)) => nodes(),
-            (_, Some(Foreseen::MasterOrNobody)) => nodes() + 1,
-            (_, Some(Foreseen::Availability)) | (None, _) => 0,
+            (_, Some(ForecastKind::Master)) => nodes(),
+            (_, Some(ForecastKind::MasterOrNobody)) => nodes() + 1,
+            (_, Some(ForecastKind::Availability)) | (None, _) => 0,
             (Some(question), None) => question.choices.len(),
         }
     }

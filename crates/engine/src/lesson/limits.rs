@@ -1,7 +1,9 @@
 //! Limits of a lesson. Text lengths are in characters.
 
+pub use crate::compat::lesson_limits::*;
+
 /// The maximum document size in bytes.
-pub const LARGEST: usize = 4 << 20;
+pub const DOCUMENT_BYTES: usize = 4 << 20;
 /// The maximum number of steps.
 pub const STEPS: usize = 100;
 /// The minimum and maximum number of choices in a question.
@@ -17,6 +19,6 @@ pub const HOURS: u64 = 1_000;
 /// The maximum count in an assertion.
 pub const COUNT: u64 = 1_000_000_000;
 /// The maximum number of points in a curve.
-pub const TURNS: usize = 1_000;
+pub const CURVE_POINTS: usize = 1_000;
 /// The highest machine limit that a challenge can set.
 pub const MACHINES: u64 = 64;

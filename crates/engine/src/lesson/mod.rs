@@ -28,24 +28,25 @@
 //! # Ok::<(), ha_lab_engine::scenario::Problems>(())
 //! ```
 
+mod assertion;
+mod built_in;
 mod challenge;
-mod claim;
 mod curve;
 mod forecast;
 pub mod limits;
-mod prose;
+mod markdown;
 mod read;
-mod ready;
 mod write;
 
+pub use assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit, ObservedValue, StepResult, Verdict};
+pub use built_in::{BuiltInLesson, built_in_lessons};
 pub use challenge::Challenge;
-pub use claim::{Bounds, Claim, Fact, Figure, Found, Master, Measure, Played, Verdict};
-pub use curve::{ALL, Curve, Difference, Dip};
-pub use forecast::{Came, Forecast, Foreseen};
-pub use ready::{Ready, ready};
+pub use curve::{Curve, Difference, FULL_PERMILLE, OutageSummary};
+pub use forecast::{Forecast, ForecastKind, ForecastOutcome};
 
-use crate::moment::Moment;
+pub use crate::compat::lesson::*;
 use crate::scenario::{Problems, Scenario, Text};
+use crate::snapshot::Snapshot;
 
 /// The format version that is written, and the highest that can be read.
 pub const VERSION: u64 = 1;
@@ -65,7 +66,7 @@ pub struct Lesson {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
     /// The snapshot to show.
-    pub moment: Moment,
+    pub moment: Snapshot,
     /// A scenario to run alongside, with the same seed and actions.
     pub beside: Option<Box<Scenario>>,
     /// The text for the audience.
@@ -75,7 +76,7 @@ pub struct Step {
     /// The question for the audience.
     pub question: Option<Question>,
     /// The assertion that the run must satisfy.
-    pub claim: Option<Claim>,
+    pub claim: Option<Assertion>,
     /// The challenge for the reader.
     pub challenge: Option<Challenge>,
 }
@@ -118,7 +119,7 @@ impl Lesson {
     ///
     /// Returns the same errors and JSON paths as [`Lesson::parse`], and also reports mismatches between the languages.
     pub fn from_prose(en: &str, zh: &str) -> Result<Self, Problems> {
-        read::document(&prose::document(en, zh)?)
+        read::document(&markdown::document(en, zh)?)
     }
 
     /// Returns the lesson as readable JSON that round-trips through [`Lesson::parse`].
@@ -129,7 +130,7 @@ impl Lesson {
 
 impl Step {
     /// Creates a step with only a snapshot.
-    pub fn of(moment: Moment) -> Self {
+    pub fn of(moment: Snapshot) -> Self {
         let (text, notes) = (Text::default(), Text::default());
         Self { moment, beside: None, text, notes, question: None, claim: None, challenge: None }
     }

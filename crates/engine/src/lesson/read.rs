@@ -5,17 +5,17 @@ use ha_lab_systems::ha::shape::Masters;
 use ha_lab_typed::{Wanted, read};
 use serde_json::Value;
 
-use super::claim::{Bounds, Claim, Fact, Figure, Master, Measure};
-use super::{Challenge, Choice, Forecast, Foreseen, Lesson, Question, Step, VERSION, limits};
-use crate::moment::{Moment, Shown};
+use super::assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit};
+use super::{Challenge, Choice, Forecast, ForecastKind, Lesson, Question, Step, VERSION, limits};
 use crate::player::Session;
 use crate::scenario::{
     Advice, EXACT, Expected, MOST, Problem, Problems, Rule, Scenario, Text, document_of, parse, preset, presets, quote,
     single,
 };
+use crate::snapshot::{Snapshot, ViewState};
 
 pub(super) fn lesson(text: &str) -> Result<Lesson, Problems> {
-    document(&document_of(text, limits::LARGEST)?)
+    document(&document_of(text, limits::DOCUMENT_BYTES)?)
 }
 
 /// Reads a lesson from parsed JSON.
@@ -71,7 +71,7 @@ enum Before {
     Nothing,
     /// The snapshot was invalid, which has already been reported.
     Unread,
-    Moment(Box<Moment>),
+    Moment(Box<Snapshot>),
 }
 
 #[derive(Default)]
@@ -177,7 +177,7 @@ impl Reader {
     // ---- steps ---------------------------------------------------------------------------------------
 
     /// Returns the step if it could be read, and its snapshot for the next step.
-    fn step(&mut self, at: &Place, before: &Before) -> (Option<Step>, Option<Moment>) {
+    fn step(&mut self, at: &Place, before: &Before) -> (Option<Step>, Option<Snapshot>) {
         if !self.object(at, &["moment", "text", "notes", "question", "claim", "challenge", "beside"]) {
             return (None, None);
         }
@@ -192,7 +192,7 @@ impl Reader {
         (step, moment)
     }
 
-    fn moment(&mut self, step: &Place, before: &Before) -> Option<Moment> {
+    fn moment(&mut self, step: &Place, before: &Before) -> Option<Snapshot> {
         let Some(at) = step.field("moment") else {
             return match before {
                 Before::Moment(moment) => Some((**moment).clone()),
@@ -204,8 +204,8 @@ impl Reader {
             };
         };
         let read = match at.value {
-            Value::String(link) => Moment::from_link(link),
-            Value::Object(fields) if fields.contains_key("moment") => Moment::from_value(at.value),
+            Value::String(link) => Snapshot::from_link(link),
+            Value::Object(fields) if fields.contains_key("moment") => Snapshot::from_value(at.value),
             Value::Object(_) => return self.by_hand(&at, before),
             _ => {
                 self.advise(&at, Advice::Moment);
@@ -216,7 +216,7 @@ impl Reader {
     }
 
     /// Reads a snapshot given as a scenario and a time. Without a scenario, it continues the previous step's run.
-    fn by_hand(&mut self, at: &Place, before: &Before) -> Option<Moment> {
+    fn by_hand(&mut self, at: &Place, before: &Before) -> Option<Snapshot> {
         self.object(at, &["scenario", "seed", "at"]);
         let now = at.field("at").map_or(Some(0), |at| self.time(&at));
         let seed = at.field("seed").map(|seed| {
@@ -227,7 +227,7 @@ impl Reader {
             number
         });
         let (mut session, shown) = match (at.field("scenario"), before) {
-            (Some(scenario), _) => (start(self.scenario(&scenario)?), Shown::default()),
+            (Some(scenario), _) => (start(self.scenario(&scenario)?), ViewState::default()),
             (None, Before::Moment(moment)) => (moment.session.clone(), moment.shown.clone()),
             (None, Before::Unread) => return None,
             (None, Before::Nothing) => {
@@ -239,7 +239,7 @@ impl Reader {
         if let Some(seed) = seed {
             session.seed = seed?;
         }
-        Some(Moment { session, hash: None, shown })
+        Some(Snapshot { session, hash: None, shown })
     }
 
     /// Reads a built-in scenario's name or an inline scenario.
@@ -258,7 +258,7 @@ impl Reader {
         parse(&text).map_err(|problems| self.inside(at, problems)).ok()
     }
 
-    fn question(&mut self, at: &Place, moment: Option<&Moment>) -> Option<Question> {
+    fn question(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Question> {
         let is_forecast = ["forecast", "until", "why"].iter().any(|name| at.value.get(name).is_some());
         if !self.object(at, if is_forecast { &["ask", "forecast", "until", "why"] } else { &["ask", "choices"] }) {
             return None;
@@ -297,7 +297,7 @@ impl Reader {
     }
 
     /// Reads a prediction. If `until` is omitted, it is filled in after all steps are read.
-    fn forecast(&mut self, at: &Place, moment: Option<&Moment>) -> Option<Forecast> {
+    fn forecast(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Forecast> {
         let why = self.text(at, "why", limits::QUESTION);
         let now = moment.map(|moment| moment.session.now);
         let until = at.field("until").and_then(|place| {
@@ -311,12 +311,12 @@ impl Reader {
             self.missing(at, "forecast");
             return None;
         };
-        let Some(of) = Foreseen::ALL.into_iter().find(|of| place.value.as_str() == Some(of.name())) else {
-            self.complain(&place, Expected::OneOf(Foreseen::ALL.map(|of| of.name().to_owned()).into()));
+        let Some(of) = ForecastKind::ALL.into_iter().find(|of| place.value.as_str() == Some(of.name())) else {
+            self.complain(&place, Expected::OneOf(ForecastKind::ALL.map(|of| of.name().to_owned()).into()));
             return None;
         };
         let moment = moment?;
-        if of != Foreseen::Availability
+        if of != ForecastKind::Availability
             && moment.session.scenario.config(moment.session.seed).shape().masters != Masters::One
         {
             self.advise(&place, Advice::OneMaster);
@@ -343,7 +343,7 @@ impl Reader {
         }
     }
 
-    fn challenge(&mut self, at: &Place, moment: Option<&Moment>) -> Option<Challenge> {
+    fn challenge(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Challenge> {
         if !self.object(at, &["goal", "machines", "free"]) {
             return None;
         }
@@ -370,13 +370,13 @@ impl Reader {
 
     // ---- claims --------------------------------------------------------------------------------------
 
-    fn claim(&mut self, at: &Place, moment: Option<&Moment>) -> Option<Claim> {
-        let names = Figure::ALL.map(Figure::name);
+    fn claim(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Assertion> {
+        let names = Metric::ALL.map(Metric::name);
         let known: Vec<&str> = ["until", "master"].into_iter().chain(names).collect();
         if !self.object(at, &known) {
             return None;
         }
-        let mut claim = Claim::default();
+        let mut claim = Assertion::default();
         if let Some(place) = at.field("until")
             && let Some(until_us) = self.time(&place)
         {
@@ -387,17 +387,19 @@ impl Reader {
             claim.until = Some(SimTime::from_us(until_us));
         }
         if let Some(place) = at.field("master") {
-            claim.facts.extend(self.master(&place, moment).map(Fact::Master));
+            claim.facts.extend(self.master(&place, moment).map(Condition::Master));
         }
-        for figure in Figure::ALL {
+        for figure in Metric::ALL {
             if let Some(place) = at.field(figure.name()) {
-                claim.facts.extend(self.bounds(&place, figure.measure()).map(|bounds| Fact::Within(figure, bounds)));
+                claim
+                    .facts
+                    .extend(self.bounds(&place, figure.measure()).map(|bounds| Condition::Within(figure, bounds)));
             }
         }
         Some(claim)
     }
 
-    fn master(&mut self, at: &Place, moment: Option<&Moment>) -> Option<Master> {
+    fn master(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Master> {
         let config = moment.map(|moment| moment.session.scenario.config(moment.session.seed))?;
         if config.shape().masters != Masters::One {
             self.advise(at, Advice::OneMaster);
@@ -416,14 +418,14 @@ impl Reader {
     }
 
     /// An amount, or `{"at_least": …, "at_most": …}`.
-    fn bounds(&mut self, at: &Place, measure: Measure) -> Option<Bounds> {
+    fn bounds(&mut self, at: &Place, measure: MetricUnit) -> Option<Bounds> {
         let such = match measure {
-            Measure::Count => r#"{"at_least": 1, "at_most": 3}"#,
-            Measure::Time => r#"{"at_least": "2s", "at_most": "8s"}"#,
-            Measure::Share => r#"{"at_least": "99%", "at_most": "99.9%"}"#,
+            MetricUnit::Count => r#"{"at_least": 1, "at_most": 3}"#,
+            MetricUnit::Time => r#"{"at_least": "2s", "at_most": "8s"}"#,
+            MetricUnit::Share => r#"{"at_least": "99%", "at_most": "99.9%"}"#,
         };
-        let bounds = Advice::Bounds { such, or_number: measure == Measure::Count };
-        if measure == Measure::Count && at.value.is_u64() {
+        let bounds = Advice::Bounds { such, or_number: measure == MetricUnit::Count };
+        if measure == MetricUnit::Count && at.value.is_u64() {
             return self.amount(at, measure).map(Bounds::exactly);
         }
         if !at.value.is_object() {
@@ -445,17 +447,17 @@ impl Reader {
         Some(read)
     }
 
-    fn amount(&mut self, at: &Place, measure: Measure) -> Option<u64> {
+    fn amount(&mut self, at: &Place, measure: MetricUnit) -> Option<u64> {
         match measure {
-            Measure::Time => self.time(at),
-            Measure::Count => {
+            MetricUnit::Time => self.time(at),
+            MetricUnit::Count => {
                 let count = at.value.as_u64().filter(|count| *count <= limits::COUNT);
                 if count.is_none() {
                     self.complain(at, Expected::Number { min: 0, max: limits::COUNT.cast_signed() });
                 }
                 count
             }
-            Measure::Share => {
+            MetricUnit::Share => {
                 let share = at.value.as_str().and_then(|text| read(text, Wanted::Availability).ok());
                 let ppm = share.and_then(|share| share.shifted(6).whole()).filter(|ppm| (0..=1_000_000).contains(ppm));
                 if ppm.is_none() {

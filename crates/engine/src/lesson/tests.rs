@@ -31,12 +31,12 @@ fn says(steps: &str, wanted: &str) {
 }
 
 /// What was done by hand, at its time.
-fn session() -> Moment {
+fn session() -> Snapshot {
     let mut player = Player::with_seed(crate::scenario::parse(preset("crash").unwrap().json).unwrap(), 9);
     player.seek(at(4_000));
     player.act(Action::Freeze { on: Target::Master }).unwrap();
     player.seek(at(9_000));
-    Moment::of(&player)
+    Snapshot::of(&player)
 }
 
 #[test]
@@ -89,8 +89,8 @@ fn a_claim_is_played() {
     assert!(played[0].verdicts.iter().all(|verdict| verdict.holds), "{:?}", played[0]);
     let failed: Vec<_> = played[1].verdicts.iter().filter(|verdict| !verdict.holds).collect();
     let [master, longest] = failed[..] else { panic!("{failed:?}") };
-    assert!(matches!(master.found, Found::Master(Master::Node(1 | 2))), "the old one is dead: {master:?}");
-    assert!(matches!(longest.found, Found::Amount(3_000_000..=9_000_000)), "{longest:?}");
+    assert!(matches!(master.found, ObservedValue::Master(Master::Node(1 | 2))), "the old one is dead: {master:?}");
+    assert!(matches!(longest.found, ObservedValue::Amount(3_000_000..=9_000_000)), "{longest:?}");
     assert_eq!((played[1].at, played[1].is_same), (at(30_000), None));
     assert_eq!(lesson.steps[1].play(|| true), None, "somebody has stopped it");
 }
@@ -109,12 +109,19 @@ fn the_run_answers_so_nobody_can_write_a_wrong_answer() {
     let came: Vec<_> =
         lesson.steps.iter().map(|step| (step.forecast().unwrap(), step.play(|| false).unwrap())).collect();
     assert_eq!(came[0].0.until, at(30_000), "the moment of the next step");
-    assert!(matches!(came[0].1.came, Some(Came::Master(Master::Node(1 | 2)))), "A has died: {:?}", came[0].1);
-    let Some(Came::Availability(curve)) = &came[1].1.came else { panic!("{:?}", came[1].1) };
+    assert!(
+        matches!(came[0].1.came, Some(ForecastOutcome::Master(Master::Node(1 | 2)))),
+        "A has died: {:?}",
+        came[0].1
+    );
+    let Some(ForecastOutcome::Availability(curve)) = &came[1].1.came else { panic!("{:?}", came[1].1) };
     assert_eq!((curve.from_us, curve.until_us, curve.dip()), (30_000_000, 40_000_000, None));
     let nobody = came[2].1.came.clone().unwrap();
-    assert_eq!((&nobody, came[2].1.at, came[2].1.verdicts.len()), (&Came::Master(Master::Nobody), at(25_000), 1));
-    assert!(!Foreseen::Master.is_answered_by(&nobody) && Foreseen::MasterOrNobody.is_answered_by(&nobody));
+    assert_eq!(
+        (&nobody, came[2].1.at, came[2].1.verdicts.len()),
+        (&ForecastOutcome::Master(Master::Nobody), at(25_000), 1)
+    );
+    assert!(!ForecastKind::Master.is_answered_by(&nobody) && ForecastKind::MasterOrNobody.is_answered_by(&nobody));
     assert_eq!(lesson.steps.iter().map(Step::answers).collect::<Vec<usize>>(), [3, 0, 3]);
 }
 
@@ -150,7 +157,7 @@ fn a_link_says_whether_it_is_still_the_same_run() {
     assert_eq!(step.play(|| false).unwrap().is_same, Some(true));
     step.moment.hash = Some(7);
     assert_eq!(step.play(|| false).unwrap().is_same, Some(false));
-    let start = Moment::of(&Player::new(crate::scenario::Scenario::default()));
+    let start = Snapshot::of(&Player::new(crate::scenario::Scenario::default()));
     assert_eq!(Step { moment: start, ..step }.play(|| false).unwrap().is_same, Some(true), "at the very start, too");
 }
 
@@ -251,7 +258,7 @@ fn everything_has_a_limit() {
     );
     let wrong = vec![r#"{"x": 1}"#; limits::STEPS].join(",");
     assert_eq!(said(&wrong).len(), 50);
-    let large = " ".repeat(limits::LARGEST + 1);
+    let large = " ".repeat(limits::DOCUMENT_BYTES + 1);
     assert!(Lesson::parse(&large).unwrap_err().to_string().contains("at most 4194304 bytes"));
 }
 
@@ -267,7 +274,7 @@ fn links_that_swell_are_given_up() {
 
 #[test]
 fn every_ready_lesson_can_be_read() {
-    for Ready { name, json } in ready() {
+    for BuiltInLesson { name, json } in built_in_lessons() {
         let lesson = Lesson::parse(json).unwrap_or_else(|problems| panic!("{name}: {problems}"));
         assert!(!lesson.title.en.is_empty() && !lesson.title.zh.is_empty(), "{name} has a title in both languages");
     }

@@ -5,10 +5,10 @@ use ha_lab_systems::ha::inspect::short_name;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use super::claim::{Claim, Fact, Figure, Master, Measure};
+use super::assertion::{Assertion, Condition, Master, Metric, MetricUnit};
 use super::{Challenge, Lesson, Question, Step, VERSION, limits};
-use crate::moment::{Moment, Shown};
 use crate::scenario::{Text, parse, presets, time_text, to_text, to_value};
+use crate::snapshot::{Snapshot, ViewState};
 
 /// A lesson with its fields in reading order.
 #[derive(Serialize)]
@@ -73,7 +73,7 @@ pub(super) fn lesson(lesson: &Lesson) -> String {
     text
 }
 
-fn entry<'a>(step: &'a Step, before: Option<&Moment>) -> Entry<'a> {
+fn entry<'a>(step: &'a Step, before: Option<&Snapshot>) -> Entry<'a> {
     Entry {
         moment: moment(&step.moment, before),
         beside: step.beside.as_deref().map_or(Value::Null, to_value),
@@ -109,11 +109,11 @@ fn asked(question: &Question) -> Asked<'_> {
 }
 
 /// Omits a snapshot that equals the previous one, and writes a later snapshot of the same run as just a time.
-fn moment(moment: &Moment, before: Option<&Moment>) -> Value {
+fn moment(moment: &Snapshot, before: Option<&Snapshot>) -> Value {
     if before == Some(moment) {
         return Value::Null;
     }
-    let Moment { session, hash, shown } = moment;
+    let Snapshot { session, hash, shown } = moment;
     // The short form can't be read back if the time exceeds the limit.
     let is_late = session.now.us() > limits::HOURS * 3_600_000_000;
     let mut fields = Map::new();
@@ -129,7 +129,7 @@ fn moment(moment: &Moment, before: Option<&Moment>) -> Value {
         }
     }
     let is_plain =
-        hash.is_none() && *shown == Shown::default() && session.actions.is_empty() && session.undone.is_empty();
+        hash.is_none() && *shown == ViewState::default() && session.actions.is_empty() && session.undone.is_empty();
     // Filter by title first, since parsing every built-in scenario for each step would dominate the run time.
     let title = &session.scenario.title.en;
     let mut ready = presets().iter().filter(|preset| is_plain && preset.json.contains(title.as_str()));
@@ -143,21 +143,23 @@ fn moment(moment: &Moment, before: Option<&Moment>) -> Value {
     serde_json::from_str(&moment.to_text()).expect("a moment is written as JSON")
 }
 
-fn claim(claim: &Claim) -> Value {
+fn claim(claim: &Assertion) -> Value {
     let mut fields = Map::new();
     if let Some(until) = claim.until {
         fields.insert("until".to_owned(), time_text(until.us()).into());
     }
     for fact in &claim.facts {
         match *fact {
-            Fact::Master(Master::Nobody) => fields.insert("master".to_owned(), "nobody".into()),
-            Fact::Master(Master::Node(place)) => {
+            Condition::Master(Master::Nobody) => fields.insert("master".to_owned(), "nobody".into()),
+            Condition::Master(Master::Node(place)) => {
                 fields.insert("master".to_owned(), short_name(Part::Data(place)).into())
             }
-            Fact::Within(figure, bounds) if figure.measure() == Measure::Count && bounds.least == bounds.most => {
+            Condition::Within(figure, bounds)
+                if figure.measure() == MetricUnit::Count && bounds.least == bounds.most =>
+            {
                 fields.insert(figure.name().to_owned(), bounds.least.into())
             }
-            Fact::Within(figure, bounds) => {
+            Condition::Within(figure, bounds) => {
                 let ends = [("at_least", bounds.least), ("at_most", bounds.most)];
                 let ends = ends.into_iter().filter_map(|(name, end)| Some((name.to_owned(), amount(figure, end?))));
                 fields.insert(figure.name().to_owned(), Value::Object(ends.collect()))
@@ -167,11 +169,11 @@ fn claim(claim: &Claim) -> Value {
     Value::Object(fields)
 }
 
-fn amount(figure: Figure, amount: u64) -> Value {
+fn amount(figure: Metric, amount: u64) -> Value {
     match figure.measure() {
-        Measure::Count => amount.into(),
-        Measure::Time => time_text(amount).into(),
-        Measure::Share => {
+        MetricUnit::Count => amount.into(),
+        MetricUnit::Time => time_text(amount).into(),
+        MetricUnit::Share => {
             let percent = format!("{}.{:04}", amount / 10_000, amount % 10_000);
             format!("{}%", percent.trim_end_matches('0').trim_end_matches('.')).into()
         }

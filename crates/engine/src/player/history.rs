@@ -3,11 +3,11 @@
 use ha_lab_sim::SimTime;
 
 use super::{Player, limits};
-use crate::scenario::{Action, Unable};
+use crate::scenario::{Action, ActionError};
 
 /// The effect of an action on the history.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Acted {
+pub struct ActionOutcome {
     /// The number of later user actions that moved to the redo stack.
     pub moved_to_redo: usize,
 }
@@ -21,10 +21,10 @@ impl Player {
     /// # Errors
     ///
     /// Returns why the action can't be applied. Nothing changes in that case.
-    pub fn act(&mut self, action: Action) -> Result<Acted, Unable> {
+    pub fn act(&mut self, action: Action) -> Result<ActionOutcome, ActionError> {
         self.seek(self.now());
         if self.done >= limits::ACTIONS {
-            return Err(Unable::TooMany(limits::ACTIONS));
+            return Err(ActionError::TooMany(limits::ACTIONS));
         }
         self.run.can(&action)?;
         let later = self.actions.split_off(self.done);
@@ -36,7 +36,7 @@ impl Player {
         self.undone.reverse();
         self.actions.push((self.now(), action));
         self.do_next();
-        Ok(Acted { moved_to_redo })
+        Ok(ActionOutcome { moved_to_redo })
     }
 
     /// Checks whether an action can be applied now.
@@ -44,7 +44,7 @@ impl Player {
     /// # Errors
     ///
     /// Returns why the action can't be applied.
-    pub fn can(&self, action: &Action) -> Result<(), Unable> {
+    pub fn can(&self, action: &Action) -> Result<(), ActionError> {
         self.run.can(action)
     }
 

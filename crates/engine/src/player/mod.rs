@@ -30,20 +30,19 @@
 //! assert_eq!(player.hash(), failed_over);
 //! ```
 
-mod again;
-mod ahead;
 mod checkpoint;
 mod follow;
 mod history;
 pub mod limits;
+mod lookahead;
 mod pace;
+mod replay;
+mod seek;
 mod session;
-mod travel;
 
 #[cfg(test)]
 mod tests;
 
-pub use ahead::Ahead;
 use checkpoint::{Checkpoint, Checkpoints};
 use ha_lab_sim::{SimTime, World};
 use ha_lab_systems::ha::Ha;
@@ -51,11 +50,13 @@ use ha_lab_systems::measure::recorder::Recorder;
 pub use ha_lab_systems::measure::recorder::Told;
 use ha_lab_systems::measure::{Breach, Ledger};
 pub use ha_lab_systems::measure::{Flight, Lost};
-pub use history::Acted;
+pub use history::ActionOutcome;
+pub use lookahead::Lookahead;
 pub use pace::{Pace, SPEEDS};
+pub use seek::StepBy;
 pub use session::{CarriedOver, Session, SessionError};
-pub use travel::StepBy;
 
+pub use crate::compat::player::*;
 use crate::scenario::{Action, Run, Scenario};
 
 /// The exclusive upper bound for randomly chosen seeds.

@@ -8,7 +8,7 @@ use ha_lab_sim::{Dice, Domain, Event, Fault, Origin, Sink, Tier, TraceHash};
 use ha_lab_systems::measure::Figures;
 
 use super::*;
-use crate::scenario::{Class, RandomFaults, Scheduled, Target, Unable, presets};
+use crate::scenario::{ActionError, Class, RandomFaults, Scheduled, Target, presets};
 
 fn at(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1_000)
@@ -123,7 +123,7 @@ fn acting_in_the_past_moves_later_actions_into_the_redo_branch() {
 
     player.seek(at(15_000));
     let acted = player.act(Action::Freeze { on: Target::Node(1) }).unwrap();
-    assert_eq!(acted, Acted { moved_to_redo: 2 });
+    assert_eq!(acted, ActionOutcome { moved_to_redo: 2 });
     assert_eq!(player.actions().len(), 2);
     assert_ne!(player.branch(), branch);
     assert_eq!(player.explored(), at(15_000), "the future is open again");
@@ -522,7 +522,7 @@ fn the_number_of_actions_by_hand_is_limited_and_undo_makes_room() {
     for _ in 0..limits::ACTIONS {
         player.act(nudge.clone()).expect("there is room");
     }
-    assert_eq!(player.act(nudge.clone()), Err(Unable::TooMany(limits::ACTIONS)));
+    assert_eq!(player.act(nudge.clone()), Err(ActionError::TooMany(limits::ACTIONS)));
     assert!(player.undo());
     assert!(player.act(nudge).is_ok());
 }

@@ -7,6 +7,7 @@
 //! Invariants: a scenario accepted by [`parse`] or [`Scenario::validate`] builds a world without panicking, and the
 //! scenario and seed fully determine the run.
 
+mod action_error;
 mod advice;
 mod changes;
 mod document;
@@ -24,10 +25,11 @@ mod run;
 mod schema;
 mod systems;
 pub mod timings;
-mod unable;
 mod wiring;
 mod write;
 
+pub use crate::compat::scenario::*;
+pub use action_error::ActionError;
 pub use advice::{Advice, time_text};
 pub use changes::{Change, changes};
 pub use document::{
@@ -59,5 +61,4 @@ pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
 pub use read::read_back;
 pub use run::{Run, Skipped, trace_hash};
 pub use systems::{Redundancy, Setup, SingleNode, Theory};
-pub use unable::Unable;
 pub use write::{to_text, to_value};

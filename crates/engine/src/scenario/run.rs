@@ -12,9 +12,9 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Layout, Node, Shape};
 
 use super::action::{ANY, Action, Kind, Target, Whom};
+use super::action_error::ActionError;
 use super::document::Scenario;
 use super::plan::{Plan, Planned};
-use super::unable::Unable;
 use super::write::to_value;
 use super::{ranges, wiring};
 
@@ -53,7 +53,7 @@ pub struct Skipped {
     /// The action.
     pub action: Action,
     /// The reason it was skipped.
-    pub why: Unable,
+    pub why: ActionError,
 }
 
 impl Run {
@@ -129,7 +129,7 @@ impl Run {
     /// # Errors
     ///
     /// Returns why the action can't be applied. The remaining events of the microsecond run either way.
-    pub fn act(&mut self, action: &Action, sink: &mut impl Sink<Ha>) -> Result<(), Unable> {
+    pub fn act(&mut self, action: &Action, sink: &mut impl Sink<Ha>) -> Result<(), ActionError> {
         self.run_until(self.now(), sink);
         check_ranges(action)?;
         self.carry_out(Origin::Hand, action, sink)
@@ -140,7 +140,7 @@ impl Run {
     /// # Errors
     ///
     /// Returns why the action can't be applied.
-    pub fn can(&self, action: &Action) -> Result<(), Unable> {
+    pub fn can(&self, action: &Action) -> Result<(), ActionError> {
         check_ranges(action)?;
         self.faults_that_change(Origin::Hand, action).map(drop)
     }
@@ -150,16 +150,16 @@ impl Run {
     /// # Errors
     ///
     /// Fails if the machine doesn't exist or no machine has the role.
-    pub fn resolve(&self, target: Target) -> Result<MachineId, Unable> {
+    pub fn resolve(&self, target: Target) -> Result<MachineId, ActionError> {
         let found = match target {
             Target::Master => self.roles.master,
             Target::OldMaster => self.roles.old,
             Target::Leader => self.roles.leader.filter(|_| self.shape().has_ensemble()),
             Target::Standby if !self.shape().has_roles() => None,
             Target::Standby => best_standby(&self.world),
-            _ => return wiring::place(self.layout(), target).ok_or(Unable::NoSuchMachine(target)),
+            _ => return wiring::place(self.layout(), target).ok_or(ActionError::NoSuchMachine(target)),
         };
-        found.ok_or(Unable::NobodyIs(target))
+        found.ok_or(ActionError::NobodyIs(target))
     }
 
     fn next_planned(&mut self, sink: &mut impl Sink<Ha>) {
@@ -190,7 +190,7 @@ impl Run {
     }
 
     /// Replaces each role in the action with the machine that currently has it.
-    fn fix_roles(&self, action: &mut Action) -> Result<(), Unable> {
+    fn fix_roles(&self, action: &mut Action) -> Result<(), ActionError> {
         for target in action.row(ANY, ANY).whom.targets() {
             if !target.is_place() {
                 *target = Target::of(self.layout(), self.resolve(*target)?);
@@ -204,7 +204,7 @@ impl Run {
     }
 
     /// Resolves the action's targets and applies it.
-    fn carry_out(&mut self, origin: Origin, action: &Action, sink: &mut impl Sink<Ha>) -> Result<(), Unable> {
+    fn carry_out(&mut self, origin: Origin, action: &Action, sink: &mut impl Sink<Ha>) -> Result<(), ActionError> {
         for fault in self.faults_that_change(origin, action)? {
             self.apply(origin, fault, sink);
         }
@@ -212,7 +212,7 @@ impl Run {
     }
 
     /// Returns the faults that implement an action, or an error if none of them would change anything.
-    fn faults_that_change(&self, origin: Origin, action: &Action) -> Result<Vec<Fault<Ha>>, Unable> {
+    fn faults_that_change(&self, origin: Origin, action: &Action) -> Result<Vec<Fault<Ha>>, ActionError> {
         let faults = self.faults(action)?;
         let changes = |fault: &Fault<Ha>| match *fault {
             Fault::Command(on, Command::Recover) => {
@@ -225,17 +225,17 @@ impl Run {
             Fault::Restart(on) if origin == Origin::Random && self.world.machine(on).status().has_process() => false,
             _ => self.world.would_change(fault),
         };
-        if faults.iter().any(changes) { Ok(faults) } else { Err(Unable::SoAlready) }
+        if faults.iter().any(changes) { Ok(faults) } else { Err(ActionError::SoAlready) }
     }
 
     /// Returns the faults that implement an action.
-    fn faults(&self, action: &Action) -> Result<Vec<Fault<Ha>>, Unable> {
+    fn faults(&self, action: &Action) -> Result<Vec<Fault<Ha>>, ActionError> {
         let needs_data = matches!(
             action,
             Action::PoisonWrite | Action::RestoreBackup { .. } | Action::Promote { .. } | Action::Switchover { .. }
         );
         if needs_data && !self.shape().stores_data {
-            return Err(Unable::Stateless);
+            return Err(ActionError::Stateless);
         }
         let mut action = match *action {
             Action::DatabaseCrash { on } if self.world.config().agent().is_none() => Action::ProcessCrash { on },
@@ -262,21 +262,21 @@ impl Run {
     }
 
     /// Checks that a command can be delivered. Commands need a running process, except for installing a good release.
-    fn can_hear(&self, target: Target, fault: &Fault<Ha>) -> Result<(), Unable> {
+    fn can_hear(&self, target: Target, fault: &Fault<Ha>) -> Result<(), ActionError> {
         let Fault::Command(machine, command) = *fault else { return Ok(()) };
         if command != Command::Recover {
             self.running(target, machine)?;
         }
         let process = self.world.machine(machine).process();
         let has_backup = || process.is_some_and(|process| process.data_nodes().any(|node| node.backup().is_some()));
-        if command == Command::Restore && !has_backup() { Err(Unable::NoBackup(target)) } else { Ok(()) }
+        if command == Command::Restore && !has_backup() { Err(ActionError::NoBackup(target)) } else { Ok(()) }
     }
 
     /// Returns the machine pairs an action applies to: the ends of a link, or the same machine twice.
-    fn places(&self, whom: Whom<'_>) -> Result<Vec<(MachineId, MachineId)>, Unable> {
+    fn places(&self, whom: Whom<'_>) -> Result<Vec<(MachineId, MachineId)>, ActionError> {
         let pair = |a: Target, b: Target| {
             let (a, b) = (self.resolve(a)?, self.resolve(b)?);
-            if a == b { Err(Unable::SameMachine) } else { Ok((a, b)) }
+            if a == b { Err(ActionError::SameMachine) } else { Ok((a, b)) }
         };
         let layout = self.layout();
         let each = |machines: &[MachineId]| machines.iter().map(|machine| (*machine, *machine)).collect();
@@ -288,7 +288,7 @@ impl Run {
                 if both_ways { vec![(from, to), (to, from)] } else { vec![(from, to)] }
             }
             Whom::Link((one, other)) => vec![pair(*one, *other)?],
-            Whom::Zone(zone) => each(self.zones.get(usize::from(zone)).ok_or(Unable::NoSuchZone(zone))?),
+            Whom::Zone(zone) => each(self.zones.get(usize::from(zone)).ok_or(ActionError::NoSuchZone(zone))?),
             Whom::Nodes => each(&layout.data),
             // ZooKeeper has no quota.
             Whom::Manager => {
@@ -303,46 +303,47 @@ impl Run {
     }
 
     /// Resolves a target that must be a data node.
-    fn node(&self, target: Target) -> Result<MachineId, Unable> {
+    fn node(&self, target: Target) -> Result<MachineId, ActionError> {
         let machine = self.resolve(target)?;
-        self.layout().data_index(machine).map(|_| machine).ok_or(Unable::NotADataNode(target))
+        self.layout().data_index(machine).map(|_| machine).ok_or(ActionError::NotADataNode(target))
     }
 
     /// Returns `machine` if a process is running on it.
-    fn running(&self, target: Target, machine: MachineId) -> Result<MachineId, Unable> {
+    fn running(&self, target: Target, machine: MachineId) -> Result<MachineId, ActionError> {
         let runs = self.world.machine(machine).status().has_process();
-        if runs { Ok(machine) } else { Err(Unable::NotRunning(target)) }
+        if runs { Ok(machine) } else { Err(ActionError::NotRunning(target)) }
     }
 
     /// Translates an operator command into the commands that this system needs.
-    fn orders(&self, action: &Action) -> Result<Vec<Fault<Ha>>, Unable> {
+    fn orders(&self, action: &Action) -> Result<Vec<Fault<Ha>>, ActionError> {
         let worker = |on: Target| self.running(on, self.node(on)?);
         let tell = |id: MachineId, command: Command| Fault::Command(id, command);
         let layout = self.layout();
         Ok(match *action {
             Action::Promote { on } => {
                 match self.shape().decider {
-                    Decider::Manager => return Err(Unable::ManagerDecides),
-                    Decider::Members => return Err(Unable::MembersElect),
+                    Decider::Manager => return Err(ActionError::ManagerDecides),
+                    Decider::Members => return Err(ActionError::MembersElect),
                     _ => {}
                 }
                 let machine = worker(on)?;
                 if self.world.machine(machine).process().and_then(Node::masters).is_some() {
-                    return Err(Unable::IsMaster(on));
+                    return Err(ActionError::IsMaster(on));
                 }
                 vec![tell(machine, Command::Promote)]
             }
             // Sentinels choose the new master themselves.
             Action::Switchover { .. } if self.shape().decider == Decider::Sentinels => {
                 let runs = |id: &&MachineId| self.world.machine(**id).status().has_process();
-                let sentinel = layout.sentinels.iter().find(runs).ok_or(Unable::NotRunning(Target::Sentinel(0)))?;
+                let sentinel =
+                    layout.sentinels.iter().find(runs).ok_or(ActionError::NotRunning(Target::Sentinel(0)))?;
                 vec![tell(*sentinel, Command::Switchover(None))]
             }
             Action::Switchover { to: target } => {
                 let to = target.map(|target| self.node(target)).transpose()?;
                 let master = self.running(Target::Master, self.resolve(Target::Master)?)?;
                 if let Some(target) = target.filter(|_| to == Some(master)) {
-                    return Err(Unable::IsMaster(target));
+                    return Err(ActionError::IsMaster(target));
                 }
                 vec![tell(master, Command::Switchover(to))]
             }
@@ -351,7 +352,9 @@ impl Run {
             Action::Ready { on } if self.shape().is_managed() => vec![tell(worker(on)?, Command::Ready(worker(on)?))],
             Action::Drain { on } => self.tell_balancers(Command::Drain(self.node(on)?))?,
             Action::Ready { on } => self.tell_balancers(Command::Ready(self.node(on)?))?,
-            Action::Join { .. } | Action::Leave { .. } if !self.shape().is_managed() => return Err(Unable::NoManager),
+            Action::Join { .. } | Action::Leave { .. } if !self.shape().is_managed() => {
+                return Err(ActionError::NoManager);
+            }
             Action::Join { on } => vec![tell(worker(on)?, Command::Join)],
             Action::Leave { on } => vec![tell(worker(on)?, Command::Leave)],
             Action::AcceptLoss { shard } => vec![tell(self.who_accepts(shard)?, Command::AcceptLoss(shard))],
@@ -361,7 +364,7 @@ impl Run {
                     Some(member) if !member.may_be_member(who) => {
                         vec![tell(who, Command::BeAdded(member.standing())), tell(leader, Command::AddMember(who))]
                     }
-                    _ => return Err(Unable::IsAMember(on)),
+                    _ => return Err(ActionError::IsAMember(on)),
                 }
             }
             Action::RemoveMember { on } => {
@@ -376,8 +379,8 @@ impl Run {
                         .map(Fault::WipeDisk)
                         .chain([tell(who, Command::ForceNewCluster)])
                         .collect(),
-                    Some(_) => return Err(Unable::CannotStandAlone(on)),
-                    None => return Err(Unable::NotAServer(on)),
+                    Some(_) => return Err(ActionError::CannotStandAlone(on)),
+                    None => return Err(ActionError::NotAServer(on)),
                 }
             }
             _ => unreachable!("the table has it as no order"),
@@ -391,36 +394,36 @@ impl Run {
     }
 
     /// Returns the manager's leader if it can accept the shard's data loss and reassign it.
-    fn who_accepts(&self, shard: u8) -> Result<MachineId, Unable> {
+    fn who_accepts(&self, shard: u8) -> Result<MachineId, ActionError> {
         if !self.shape().is_managed() {
-            return Err(Unable::NoManager);
+            return Err(ActionError::NoManager);
         }
         let leader = self.resolve(Target::Leader)?;
         let process = self.world.machine(leader).process().filter(|process| process.leads().is_some());
-        let Some(member) = process.and_then(Node::member) else { return Err(Unable::NobodyIs(Target::Leader)) };
+        let Some(member) = process.and_then(Node::member) else { return Err(ActionError::NobodyIs(Target::Leader)) };
         let registry = member.registry();
         match registry.shard(shard) {
-            None => Err(Unable::NoSuchShard(shard)),
-            Some(known) if known.owner.is_some() => Err(Unable::ShardHasOwner(shard)),
-            Some(_) if registry.heir(shard, UNHEARD).is_none() => Err(Unable::NobodyToOwn(shard)),
+            None => Err(ActionError::NoSuchShard(shard)),
+            Some(known) if known.owner.is_some() => Err(ActionError::ShardHasOwner(shard)),
+            Some(_) if registry.heir(shard, UNHEARD).is_none() => Err(ActionError::NobodyToOwn(shard)),
             Some(_) => Ok(leader),
         }
     }
 
     /// Returns an ensemble server and the leader that can change its membership.
-    fn of_ensemble(&self, who: MachineId, target: Target) -> Result<(MachineId, MachineId), Unable> {
+    fn of_ensemble(&self, who: MachineId, target: Target) -> Result<(MachineId, MachineId), ActionError> {
         let config = self.world.config();
         if !config.shape().has_ensemble() {
-            return Err(Unable::NoManager);
+            return Err(ActionError::NoManager);
         }
         if !config.members().contains(&who) {
-            return Err(Unable::NotAServer(target));
+            return Err(ActionError::NotAServer(target));
         }
         let leader = self.resolve(Target::Leader)?;
         // A leader that hasn't committed anything yet doesn't know the ensemble's commit index.
         let member = self.world.machine(leader).process().and_then(Node::member);
         let leads = member.is_some_and(|member| member.serves_as_leader().is_some());
-        if leads { Ok((who, leader)) } else { Err(Unable::NobodyIs(Target::Leader)) }
+        if leads { Ok((who, leader)) } else { Err(ActionError::NobodyIs(Target::Leader)) }
     }
 
     /// Returns the other servers that still hold the old ensemble's state. Unless their disks are wiped, they could
@@ -432,20 +435,20 @@ impl Run {
     }
 
     /// Sends a command to every running load balancer.
-    fn tell_balancers(&self, command: Command) -> Result<Vec<Fault<Ha>>, Unable> {
+    fn tell_balancers(&self, command: Command) -> Result<Vec<Fault<Ha>>, ActionError> {
         let balancers = &self.layout().balancers;
         if balancers.is_empty() {
-            return Err(Unable::NoBalancer);
+            return Err(ActionError::NoBalancer);
         }
         let runs = |id: &&MachineId| self.world.machine(**id).status().has_process();
         let told: Vec<_> = balancers.iter().filter(runs).map(|id| Fault::Command(*id, command)).collect();
-        if told.is_empty() { Err(Unable::NotRunning(Target::Balancer(0))) } else { Ok(told) }
+        if told.is_empty() { Err(ActionError::NotRunning(Target::Balancer(0))) } else { Ok(told) }
     }
 
     /// Builds a partition. A machine listed twice, by role and directly, goes in the first group that lists it.
-    fn partition(&self, groups: &[Vec<Target>]) -> Result<Fault<Ha>, Unable> {
+    fn partition(&self, groups: &[Vec<Target>]) -> Result<Fault<Ha>, ActionError> {
         if !(2..=4).contains(&groups.len()) {
-            return Err(Unable::Groups);
+            return Err(ActionError::Groups);
         }
         let mut of = vec![None; self.layout().machines()];
         for (group, targets) in (0_u8..).zip(groups) {
@@ -467,7 +470,7 @@ pub fn trace_hash(scenario: &Scenario, seed: u64, until: SimTime) -> u64 {
     hash.value()
 }
 
-fn check_ranges(action: &Action) -> Result<(), Unable> {
+fn check_ranges(action: &Action) -> Result<(), ActionError> {
     // The most common actions have no numeric fields. Skip the check so that the first click doesn't wait for its
     // setup.
     if matches!(
@@ -476,5 +479,5 @@ fn check_ranges(action: &Action) -> Result<(), Unable> {
     ) {
         return Ok(());
     }
-    ranges::check_action(&to_value(action)).pop().map_or(Ok(()), |problem| Err(Unable::OutOfRange(problem)))
+    ranges::check_action(&to_value(action)).pop().map_or(Ok(()), |problem| Err(ActionError::OutOfRange(problem)))
 }

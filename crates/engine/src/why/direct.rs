@@ -6,9 +6,9 @@ use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Impact};
 
-use super::How;
-use super::account::Heard;
+use super::CauseKind;
 use super::walk::{Came, Walk};
+use super::window::Heard;
 
 /// The purpose of a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,35 +62,37 @@ impl Walk<'_> {
     pub(super) fn came(&self, heard: &Heard) -> Came {
         let told = &heard.told;
         match told.event {
-            Event::Fault { origin: Origin::Hand, .. } => Came::end(How::ByHand),
-            Event::Fault { origin: Origin::Schedule | Origin::Random, .. } => Came::end(How::Fault),
+            Event::Fault { origin: Origin::Hand, .. } => Came::end(CauseKind::ByHand),
+            Event::Fault { origin: Origin::Schedule | Origin::Random, .. } => Came::end(CauseKind::Fault),
             Event::Machine { machine, status, .. } => self.machine(heard, machine, status),
             Event::Note { machine, lane, note } => self.known(heard, (machine, lane), &note),
-            Event::Sent { .. } | Event::Fault { origin: Origin::Process, .. } => Came::by(How::Did, self.step(heard)),
+            Event::Sent { .. } | Event::Fault { origin: Origin::Process, .. } => {
+                Came::by(CauseKind::Did, self.step(heard))
+            }
             Event::Arrived { id, from, brief, .. } => {
                 let Some(sent) = self.sent(id, told.order) else {
-                    return Came::earlier(How::Arrived { sent: told.at });
+                    return Came::earlier(CauseKind::Arrived { sent: told.at });
                 };
                 let refused = self.refused(from, &sent, brief.kind);
-                Came::by(How::Arrived { sent: sent.told.at }, refused.or_else(|| self.step(&sent)))
+                Came::by(CauseKind::Arrived { sent: sent.told.at }, refused.or_else(|| self.step(&sent)))
             }
-            Event::Lost { from, to, why, .. } => Came::by(How::Lost, self.lost((from, to), why, told.order)),
+            Event::Lost { from, to, why, .. } => Came::by(CauseKind::Lost, self.lost((from, to), why, told.order)),
             Event::Held { from, to, .. } | Event::Resent { from, to, .. } => {
-                Came::by(How::Lost, self.lost((from, to), Loss::Cut, told.order))
+                Came::by(CauseKind::Lost, self.lost((from, to), Loss::Cut, told.order))
             }
             Event::Opened { machine, peer } => {
                 // The connection was enabled by whichever machine came up last.
-                Came::by(How::Connection, self.up(machine, told.order).max(self.up(peer, told.order)))
+                Came::by(CauseKind::Connection, self.up(machine, told.order).max(self.up(peer, told.order)))
             }
             Event::Closed { machine, peer, .. } => {
                 let began = SimTime::from_us(told.at.us().saturating_sub(super::limits::CONNECTION_US));
                 let stopped = self.stopped(peer, began, told.order);
                 let closed = || heard.cause.map(|cause| self.said_in(peer, cause, told.order));
                 let silent = || self.silent(machine, peer, began, told.order);
-                Came::by(How::Connection, stopped.or_else(closed).or_else(silent))
+                Came::by(CauseKind::Connection, stopped.or_else(closed).or_else(silent))
             }
             Event::Synced { machine, .. } => {
-                Came::by(How::Synced, heard.cause.map(|cause| self.said_in(machine, cause, told.order)))
+                Came::by(CauseKind::Synced, heard.cause.map(|cause| self.said_in(machine, cause, told.order)))
             }
             Event::Fired { machine, timer } => self.fired(heard, machine, timer),
         }
@@ -129,13 +131,13 @@ impl Walk<'_> {
         let led = earlier.find(|told| is_his(&told.event));
         match led {
             // The machine was up from the start.
-            None => Came::end(How::Start),
+            None => Came::end(CauseKind::Start),
             // A process that exits by itself does so during a step.
             Some(led) if status == Status::Crashed && matches!(led.event, Event::Machine { .. }) => {
                 let last = self.account.before(told.order).find(|heard| heard.told.event.machine() == Some(machine));
-                Came::by(How::Machine, last.map(|last| last.told.order))
+                Came::by(CauseKind::Machine, last.map(|last| last.told.order))
             }
-            Some(led) => Came::by(How::Machine, Some(led.order)),
+            Some(led) => Came::by(CauseKind::Machine, Some(led.order)),
         }
     }
 
@@ -147,11 +149,11 @@ impl Walk<'_> {
 
     fn fired(&self, heard: &Heard, machine: MachineId, timer: Timer) -> Came {
         let before = heard.told.order;
-        let Some(armed) = heard.cause else { return Came::earlier(How::Did) };
+        let Some(armed) = heard.cause else { return Came::earlier(CauseKind::Did) };
         let since = self.find(armed).map_or(heard.told.at, |armed| armed.told.at);
         match Wait::of(timer) {
-            Wait::Beat => Came::by(How::Did, self.office(machine, before).or_else(|| self.up(machine, before))),
-            Wait::Pause => Came::by(How::Waited { since }, Some(self.said_in(machine, armed, before))),
+            Wait::Beat => Came::by(CauseKind::Did, self.office(machine, before).or_else(|| self.up(machine, before))),
+            Wait::Pause => Came::by(CauseKind::Waited { since }, Some(self.said_in(machine, armed, before))),
             Wait::Patience => self.gave_up(heard, armed, machine, timer),
         }
     }

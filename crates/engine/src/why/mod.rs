@@ -10,7 +10,7 @@
 //! use ha_lab_engine::player::Player;
 //! use ha_lab_engine::scenario::{Action, Scenario, Target};
 //! use ha_lab_sim::{Event, SimTime};
-//! use ha_lab_engine::why::{self, How};
+//! use ha_lab_engine::why::{self, CauseKind};
 //!
 //! let mut player = Player::new(Scenario::default());
 //! player.seek(SimTime::from_us(8_000_000));
@@ -19,27 +19,28 @@
 //! let promotion = player.ledger().failovers()[0].at;
 //! let promoted = player.story().iter().rfind(|told| told.at == promotion).unwrap();
 //! let chain = why::chain(&player, promoted.order);
-//! assert!(chain.iter().any(|cause| matches!(cause.how, How::Missing { .. })), "the heartbeat that did not come");
-//! assert_eq!(chain.last().unwrap().how, How::ByHand);
+//! assert!(chain.iter().any(|cause| matches!(cause.how, CauseKind::Missing { .. })), "the heartbeat that did not come");
+//! assert_eq!(chain.last().unwrap().how, CauseKind::ByHand);
 //! ```
 
-mod account;
+mod boundaries;
 mod direct;
-mod known;
 mod limits;
-mod short;
-mod silence;
-mod turns;
+mod protocol;
+mod shorten;
+mod timeout;
 mod walk;
+mod window;
 
 #[cfg(test)]
 mod tests;
 
+pub use boundaries::{outage_began, outage_ended, split_brain_began};
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::sort;
-pub use turns::{outage_began, outage_ended, split_brain_began};
 
+pub use crate::compat::why::*;
 use crate::player::Player;
 
 /// One link of a causal chain.
@@ -52,12 +53,12 @@ pub struct Cause {
     /// The event.
     pub event: Event<Ha>,
     /// How the event led to the previous link in the list, which is later in time.
-    pub how: How,
+    pub how: CauseKind,
 }
 
 /// How an event led to the next one in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum How {
+pub enum CauseKind {
     /// The machine acted and continued from there.
     Did,
     /// A message arrived and was handled.

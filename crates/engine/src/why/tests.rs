@@ -5,7 +5,7 @@ use std::mem::discriminant;
 use ha_lab_sim::{Event, SimTime};
 use ha_lab_systems::ha::note::Note;
 
-use super::{Cause, How, chain, chains, outage_began, outage_ended, split_brain_began};
+use super::{Cause, CauseKind, chain, chains, outage_began, outage_ended, split_brain_began};
 use crate::player::Player;
 use crate::scenario::{Action, Scenario, Target, parse, presets};
 
@@ -27,8 +27,8 @@ fn a_killed_master_falls_silent_and_is_suspected_voted_out_and_replaced() {
     let note =
         |wanted: fn(&Note) -> bool| move |link: &Cause| matches!(&link.event, Event::Note { note, .. } if wanted(note));
     let steps = [
-        place(&chain, "the kill", |link| link.how == How::ByHand && matches!(link.event, Event::Fault { .. })),
-        place(&chain, "the silence", |link| matches!(link.how, How::Missing { .. })),
+        place(&chain, "the kill", |link| link.how == CauseKind::ByHand && matches!(link.event, Event::Fault { .. })),
+        place(&chain, "the silence", |link| matches!(link.how, CauseKind::Missing { .. })),
         place(&chain, "the canvass", note(|note| matches!(note, Note::Canvassing { .. }))),
         place(&chain, "a vote", |link| matches!(link.event, Event::Arrived { .. })),
         place(&chain, "the decision", note(|note| matches!(note, Note::Decided { .. }))),
@@ -68,7 +68,9 @@ fn every_turn_of_every_ready_scenario_leads_back_to_a_fault_an_action_or_the_sta
         }
         let turns: Vec<u64> = turns.into_iter().flatten().collect();
         for (order, chain) in turns.iter().zip(chains(&player, &turns)) {
-            let is_end = |link: &Cause| matches!(link.how, How::Fault | How::ByHand | How::Request | How::Start);
+            let is_end = |link: &Cause| {
+                matches!(link.how, CauseKind::Fault | CauseKind::ByHand | CauseKind::Request | CauseKind::Start)
+            };
             let goes_back = chain.is_sorted_by(|one, next| one.order > next.order && one.at >= next.at);
             if chain.first().map(|link| link.order) != Some(*order) || !chain.last().is_some_and(is_end) || !goes_back {
                 broken.push(format!("{}, event {order}: {chain:#?}", preset.name));
@@ -102,7 +104,7 @@ fn an_outage_ends_because_somebody_took_over() {
     let chain = chain(&player, order);
     let took_over = |link: &Cause| matches!(link.event, Event::Note { note: Note::BecameMaster { epoch: 2, .. }, .. });
     assert!(chain.iter().any(took_over), "{chain:#?}");
-    assert_eq!(chain.last().map(|link| link.how), Some(How::Fault), "it all began with the crash");
+    assert_eq!(chain.last().map(|link| link.how), Some(CauseKind::Fault), "it all began with the crash");
 }
 
 fn preset(name: &str) -> &'static str {

@@ -5,9 +5,9 @@ use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Config, Ha, Impact};
 
-use super::account::{Account, Heard};
-use super::silence::concerns;
-use super::{Cause, How, limits, short};
+use super::timeout::concerns;
+use super::window::{Account, Heard};
+use super::{Cause, CauseKind, limits, shorten};
 use crate::player::{Player, Told};
 
 /// A replay window, plus the player for looking up earlier events.
@@ -20,7 +20,7 @@ pub(super) struct Walk<'a> {
 /// The cause of an event.
 pub(super) struct Came {
     /// How the event led to the next one.
-    pub(super) how: How,
+    pub(super) how: CauseKind,
     /// Other contributing events.
     pub(super) aside: Vec<u64>,
     /// The event's direct cause, or `None` at the end of the chain.
@@ -30,15 +30,15 @@ pub(super) struct Came {
 }
 
 impl Came {
-    pub(super) fn end(how: How) -> Self {
+    pub(super) fn end(how: CauseKind) -> Self {
         Self { how, aside: Vec::new(), from: None, earlier: false }
     }
 
-    pub(super) fn by(how: How, from: Option<u64>) -> Self {
+    pub(super) fn by(how: CauseKind, from: Option<u64>) -> Self {
         Self { from, ..Self::end(how) }
     }
 
-    pub(super) fn earlier(how: How) -> Self {
+    pub(super) fn earlier(how: CauseKind) -> Self {
         Self { earlier: true, ..Self::end(how) }
     }
 }
@@ -72,7 +72,7 @@ impl<'a> Search<'a> {
             width = if open.order == order { width + 1 } else { 0 };
             (at, order) = (open.at, open.order);
         }
-        short::short(links)
+        shorten::short(links)
     }
 }
 
@@ -99,7 +99,7 @@ impl Walk<'_> {
             for aside in came.aside {
                 self.beside(aside, links);
             }
-            if matches!(came.how, How::Fault | How::ByHand | How::Request | How::Start) {
+            if matches!(came.how, CauseKind::Fault | CauseKind::ByHand | CauseKind::Request | CauseKind::Start) {
                 return None;
             }
             let is_before = |from: &u64| *from < here.told.order;
@@ -123,7 +123,7 @@ impl Walk<'_> {
         while let Some(here) = next {
             let came = self.came(&here);
             links.push(cause(&here, came.how));
-            let from = came.from.filter(|from| came.how == How::Machine && *from < here.told.order);
+            let from = came.from.filter(|from| came.how == CauseKind::Machine && *from < here.told.order);
             next = from.and_then(|from| self.find(from));
         }
     }
@@ -188,7 +188,7 @@ fn is_request_due(event: &Event<Ha>) -> bool {
     matches!(event, Event::Fired { timer: Timer::Canary | Timer::Arrival, .. })
 }
 
-fn cause(heard: &Heard, how: How) -> Cause {
+fn cause(heard: &Heard, how: CauseKind) -> Cause {
     let Told { at, order, event } = heard.told;
     Cause { at, order, event, how }
 }

@@ -7,8 +7,8 @@
 use std::fmt::Display;
 
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_engine::moment::{LATEST_US, Moment};
 use ha_lab_engine::scenario::{parse, presets};
+use ha_lab_engine::snapshot::{MAX_TIME_US, Snapshot};
 use ha_lab_sim::{Dice, Domain};
 use ha_lab_test_support::sampling::{on_all_cores, seeds};
 
@@ -89,11 +89,11 @@ fn is_clear(said: &impl Display, input: &str) {
     assert!(!said.contains(|letter: char| letter.is_control() && letter != '\n'), "{said:?} for {input:?}");
 }
 
-fn moment(read: Result<Moment, ha_lab_engine::moment::MomentError>, input: &str) {
+fn moment(read: Result<Snapshot, ha_lab_engine::snapshot::SnapshotError>, input: &str) {
     match read {
         Ok(moment) => {
-            assert!(moment.session.now.us() <= LATEST_US);
-            assert_eq!(Moment::from_text(&moment.to_text()).as_ref(), Ok(&moment), "{input:?}");
+            assert!(moment.session.now.us() <= MAX_TIME_US);
+            assert_eq!(Snapshot::from_text(&moment.to_text()).as_ref(), Ok(&moment), "{input:?}");
         }
         Err(why) => {
             is_clear(&why, input);
@@ -111,7 +111,7 @@ fn lesson(text: &str) {
 
 #[test]
 fn whatever_comes_in_ends_in_a_moment_or_a_clear_message() {
-    let good = Moment::from_link(include_str!("../../../../tests/data/link.txt")).expect("a link");
+    let good = Snapshot::from_link(include_str!("../../../../tests/data/link.txt")).expect("a link");
     let (word, text) = (good.to_link(), good.to_text());
     let a_lesson = r#"{"lesson": 1, "title": {"en": "x"}, "steps": [{"moment": {"scenario": "crash", "at": "12s"},
         "question": {"ask": {"en": "?"}, "choices": [{"text": {"en": "a"}, "right": true}, {"text": {"en": "b"}}]},
@@ -122,17 +122,17 @@ fn whatever_comes_in_ends_in_a_moment_or_a_clear_message() {
             match dice.below(100) {
                 0..40 => {
                     let bytes = random_text(&mut dice);
-                    moment(Moment::from_link(&bytes), &bytes);
-                    moment(Moment::from_text(&bytes), &bytes);
+                    moment(Snapshot::from_link(&bytes), &bytes);
+                    moment(Snapshot::from_text(&bytes), &bytes);
                     lesson(&bytes);
                 }
                 40..75 => {
                     let changed = spoil(&mut dice, &word);
-                    moment(Moment::from_link(&changed), &changed);
+                    moment(Snapshot::from_link(&changed), &changed);
                 }
                 75..90 => {
                     let changed = spoil(&mut dice, &text);
-                    moment(Moment::from_text(&changed), &changed);
+                    moment(Snapshot::from_text(&changed), &changed);
                 }
                 _ => lesson(&spoil(&mut dice, a_lesson)),
             }
@@ -147,10 +147,10 @@ fn what_is_accepted_can_be_played() {
         let mut dice = Dice::keyed(seed, Domain::Schedule, 0x1e56, 0);
         let preset = &presets()[dice.below(presets().len() as u64) as usize];
         let player = ha_lab_engine::player::Player::new(parse(preset.json).expect("valid"));
-        let text = Moment::of(&player).to_text().replacen('{', r#"{"but": {"clients": {"sites": [2]}},"#, 1);
+        let text = Snapshot::of(&player).to_text().replacen('{', r#"{"but": {"clients": {"sites": [2]}},"#, 1);
         for _ in 0..50 {
             let changed = spoil(&mut dice, &text);
-            if let Ok(moment) = Moment::from_text(&changed) {
+            if let Ok(moment) = Snapshot::from_text(&changed) {
                 let (mut player, _) = moment.session.resume();
                 player.seek(ha_lab_sim::SimTime::from_us(300_000));
             }

@@ -5,7 +5,7 @@ use ha_lab_engine::scenario::{Scenario, Setup, Target, parse, to_text};
 use ha_lab_sim::Micros;
 use serde_json::{Value, json};
 
-use super::{Blow, Needs};
+use super::{InjectedFault, Requirements};
 
 /// What runs already, or what everybody knows how to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -185,7 +185,7 @@ impl Design {
     /// # Panics
     ///
     /// If a design is no scenario; a test plays them all.
-    pub fn scenario(&self, needs: &Needs, blow: Blow) -> Scenario {
+    pub fn scenario(&self, needs: &Requirements, blow: InjectedFault) -> Scenario {
         let read = |text: &str| -> Value { serde_json::from_str(text).expect("designs are written in JSON") };
         let start = json!({ "version": 1, "seed": 1, "system": read(self.system) });
         let mut document = preset(self.timing).over(&start);

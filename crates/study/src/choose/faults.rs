@@ -3,11 +3,11 @@
 use ha_lab_engine::scenario::{Action, Scheduled, Target};
 use ha_lab_sim::Micros;
 
-use super::{Design, Needs};
+use super::{Design, Requirements};
 
 /// A fault that is injected into a design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Blow {
+pub enum InjectedFault {
     /// The master is cut off from its standbys and crashes a second later, so the standbys lag behind.
     Crash,
     /// The zone of the master loses power.
@@ -33,7 +33,7 @@ const RETURN_US: Micros = 65_000_000;
 /// How long after the last fault a run is judged at the earliest, because clients that hang notice an outage late.
 const SETTLE_US: Micros = 25_000_000;
 
-impl Blow {
+impl InjectedFault {
     /// All faults, with their names on the command line.
     pub const ALL: [(&'static str, Self); 5] = [
         ("crash", Self::Crash),
@@ -54,7 +54,7 @@ impl Blow {
     }
 
     /// Whether the design has the zones or the nodes for this fault.
-    pub fn applies_to(self, design: &Design, needs: &Needs) -> bool {
+    pub fn applies_to(self, design: &Design, needs: &Requirements) -> bool {
         match self {
             Self::Crash => true,
             Self::Zone => needs.zones > 1,

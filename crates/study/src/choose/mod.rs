@@ -1,42 +1,43 @@
-//! The adviser: simulates every [`Design`] and compares the results with the user's [`Needs`].
+//! The adviser: simulates every [`Design`] and compares the results with the user's [`Requirements`].
 //!
 //! Every design is an ordinary scenario. Each fault is injected with several seeds, and the worst outage and data loss are kept
-//! ([`Seen`]). Yearly availability is predicted, not simulated. A design meets "lose nothing" only if no run loses a write,
+//! ([`FaultImpact`]). Yearly availability is predicted, not simulated. A design meets "lose nothing" only if no run loses a write,
 //! double faults included, and its [`Replication`] never acknowledges a write that only one machine has.
 //!
 //! ```
-//! use ha_lab_study::choose::{Lack, Needs, Choice};
+//! use ha_lab_study::choose::{Shortfall, Requirements, Recommendation};
 //!
-//! let choice = Choice::of(&Needs::default(), 2);
+//! let choice = Recommendation::of(&Requirements::default(), 2);
 //! assert!(!choice.fits.is_empty());
 //! let near = choice.near.expect("something just fails");
-//! assert!(!near.lacks.is_empty() && !near.lacks.contains(&Lack::Machines));
+//! assert!(!near.lacks.is_empty() && !near.lacks.contains(&Shortfall::Machines));
 //! ```
 
-mod backwards;
 mod design;
 mod faults;
 mod replication;
+mod sizing;
 
 use std::thread;
 
-pub use backwards::{Way, ways};
 pub use design::{DESIGNS, Design, Product};
-pub use faults::Blow;
+pub use faults::InjectedFault;
 use ha_lab_engine::scenario::{Run, Scenario};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Ledger;
 use ha_lab_systems::sort;
 use ha_lab_theory::Share;
 pub use replication::{Mode, Replication};
+pub use sizing::{Sizing, sizings};
 
+pub use crate::compat::choose::*;
 use crate::predict::{Phase, Prediction, Rates};
 use crate::progress::Progress;
 use crate::runs::spread;
 
 /// How much of what was confirmed may be lost when a machine dies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Loss {
+pub enum LossTolerance {
     /// Nothing.
     Nothing,
     /// What was written in the last few seconds.
@@ -45,7 +46,7 @@ pub enum Loss {
     Anything,
 }
 
-impl Loss {
+impl LossTolerance {
     /// How many microseconds of writes.
     fn allowed_us(self) -> Micros {
         match self {
@@ -58,9 +59,9 @@ impl Loss {
 
 /// What an engineer answers.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Needs {
+pub struct Requirements {
     /// What may be lost.
-    pub loss: Loss,
+    pub loss: LossTolerance,
     /// How long one failure may keep it down.
     pub outage_us: Micros,
     /// The availability that a year should have.
@@ -77,10 +78,10 @@ pub struct Needs {
     pub rates: Rates,
 }
 
-impl Default for Needs {
+impl Default for Requirements {
     fn default() -> Self {
         Self {
-            loss: Loss::Nothing,
+            loss: LossTolerance::Nothing,
             outage_us: 60_000_000,
             objective: 0.999,
             on_call: false,
@@ -95,14 +96,14 @@ impl Default for Needs {
 
 /// What a blow cost.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Seen {
+pub struct FaultImpact {
     /// The longest outage; none if it did not come back by itself.
     pub outage_us: Option<Micros>,
     /// Confirmed writes that were lost.
     pub lost: u64,
 }
 
-impl Seen {
+impl FaultImpact {
     /// How long all clients take for so many writes.
     pub fn lost_us(self) -> Micros {
         self.lost * design::GAP_US / design::SITES
@@ -120,7 +121,7 @@ pub struct Job {
     /// Of which design.
     pub design: &'static Design,
     /// What is done to it.
-    pub blow: Blow,
+    pub blow: InjectedFault,
     seed: u64,
 }
 
@@ -133,10 +134,10 @@ const LOOK_US: Micros = 5_000_000;
 
 impl Job {
     /// All runs for these needs.
-    pub fn all(needs: &Needs) -> Vec<Self> {
+    pub fn all(needs: &Requirements) -> Vec<Self> {
         let mut jobs = Vec::new();
         for design in DESIGNS.iter().filter(|design| design.suits(needs.has)) {
-            for (_, blow) in Blow::ALL.into_iter().filter(|(_, fault)| fault.applies_to(design, needs)) {
+            for (_, blow) in InjectedFault::ALL.into_iter().filter(|(_, fault)| fault.applies_to(design, needs)) {
                 jobs.extend((1..=SEEDS).map(|seed| Self { design, blow, seed }));
             }
         }
@@ -144,7 +145,7 @@ impl Job {
     }
 
     /// Plays it.
-    pub fn play(&self, needs: &Needs) -> Seen {
+    pub fn play(&self, needs: &Requirements) -> FaultImpact {
         let mut trial = self.begin(needs);
         loop {
             if let Some(seen) = trial.go_on() {
@@ -154,7 +155,7 @@ impl Job {
     }
 
     /// Begins to play it, for who has something else to do meanwhile.
-    pub fn begin(&self, needs: &Needs) -> Trial {
+    pub fn begin(&self, needs: &Requirements) -> Trial {
         let scenario = self.design.scenario(needs, self.blow);
         let run = Run::new(&scenario, self.seed);
         let mut trial = Trial {
@@ -182,9 +183,9 @@ pub struct Trial {
 
 impl Trial {
     /// Simulates the next second; what the blow cost, once that is known.
-    pub fn go_on(&mut self) -> Option<Seen> {
+    pub fn go_on(&mut self) -> Option<FaultImpact> {
         if self.is_alone {
-            return Some(Seen::default());
+            return Some(FaultImpact::default());
         }
         let now_us = self.run.now().us() + STEP_US;
         self.run.run_until(SimTime::from_us(now_us), &mut self.ledger);
@@ -197,13 +198,13 @@ impl Trial {
         }
         let lengths = self.ledger.incidents().iter().map(|incident| incident.outage_us(self.run.now()));
         let outage_us = (!is_open).then(|| lengths.max().unwrap_or(0));
-        Some(Seen { outage_us, lost: self.ledger.figures(self.run.now()).writes.lost })
+        Some(FaultImpact { outage_us, lost: self.ledger.figures(self.run.now()).writes.lost })
     }
 }
 
 /// What a design lacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lack {
+pub enum Shortfall {
     /// Somebody who acts, day and night.
     OnCall,
     /// It takes too many machines.
@@ -226,7 +227,7 @@ pub enum Lack {
 
 /// Where a design is weakest, of what it can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Weak {
+pub enum Weakness {
     /// What was confirmed can be lost.
     Loses,
     /// Nobody takes over: it waits for a repair.
@@ -249,13 +250,13 @@ pub struct Verdict {
     /// Which.
     pub design: &'static Design,
     /// When its master dies.
-    pub crash: Seen,
+    pub crash: FaultImpact,
     /// When a zone fails, if there are several.
-    pub zone: Option<Seen>,
+    pub zone: Option<FaultImpact>,
     /// When the network splits, if there is somebody to be separated from.
-    pub split: Option<Seen>,
+    pub split: Option<FaultImpact>,
     /// The double fault that lost the most writes, if the design has more than one node.
-    pub double_fault: Option<(Blow, Seen)>,
+    pub double_fault: Option<(InjectedFault, FaultImpact)>,
     /// Its replication mode and fallback.
     pub replication: Replication,
     /// Its predicted year.
@@ -263,14 +264,14 @@ pub struct Verdict {
     /// How many machines it takes that are not there yet.
     pub machines: u8,
     /// What is missing for it to fit; nothing if it does.
-    pub lacks: Vec<Lack>,
+    pub lacks: Vec<Shortfall>,
     /// Its weak point.
-    pub weak: Weak,
+    pub weak: Weakness,
 }
 
 /// What was computed to fit, and what just does not.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Choice {
+pub struct Recommendation {
     /// The best two or three.
     pub fits: Vec<Verdict>,
     /// The nearest miss.
@@ -282,14 +283,14 @@ pub struct Choice {
 /// Designs that are proposed.
 const PROPOSED: usize = 3;
 
-impl Choice {
+impl Recommendation {
     /// Plays everything on so many threads.
-    pub fn of(needs: &Needs, threads: usize) -> Self {
+    pub fn of(needs: &Requirements, threads: usize) -> Self {
         Self::watched(needs, threads, &Progress::default()).expect("nobody stops it")
     }
 
     /// The same with an eye on it. None if it was stopped: a design that was spared a blow would look too good.
-    pub fn watched(needs: &Needs, threads: usize, progress: &Progress) -> Option<Self> {
+    pub fn watched(needs: &Requirements, threads: usize, progress: &Progress) -> Option<Self> {
         let jobs = Job::all(needs);
         progress.expect(jobs.len() as u64);
         let seen = spread(jobs.len() as u64, threads, progress, |place| jobs[place as usize].play(needs));
@@ -297,18 +298,18 @@ impl Choice {
     }
 
     /// The same on all cores.
-    pub fn on_all_cores(needs: &Needs) -> Self {
+    pub fn on_all_cores(needs: &Requirements) -> Self {
         Self::of(needs, thread::available_parallelism().map_or(1, usize::from))
     }
 
     /// Of runs that have been played, in the order of [`Job::all`].
-    pub fn from(needs: &Needs, jobs: &[Job], seen: &[Seen]) -> Self {
+    pub fn from(needs: &Requirements, jobs: &[Job], seen: &[FaultImpact]) -> Self {
         let designs = DESIGNS.iter().filter(|design| jobs.iter().any(|job| job.design == *design));
         let mut all: Vec<_> = designs
             .map(|design| {
                 Verdict::of(needs, design, |fault| {
                     let own = jobs.iter().zip(seen).filter(|(job, _)| job.design == design && job.blow == fault);
-                    own.map(|(_, seen)| *seen).reduce(Seen::worse)
+                    own.map(|(_, seen)| *seen).reduce(FaultImpact::worse)
                 })
             })
             .collect();
@@ -320,7 +321,7 @@ impl Choice {
             let is_less_useful = if fits.is_empty() {
                 !verdict.design.is_at_hand(needs.has)
             } else {
-                verdict.lacks.contains(&Lack::Machines)
+                verdict.lacks.contains(&Shortfall::Machines)
             };
             (is_less_useful, verdict.lacks.len(), verdict.machines)
         });
@@ -330,22 +331,22 @@ impl Choice {
 
 impl Verdict {
     /// Judges a design. `worst` returns the worst run with a fault, if that fault was injected.
-    fn of(needs: &Needs, design: &'static Design, worst: impl Fn(Blow) -> Option<Seen>) -> Self {
-        let scenario = design.scenario(needs, Blow::Crash);
+    fn of(needs: &Requirements, design: &'static Design, worst: impl Fn(InjectedFault) -> Option<FaultImpact>) -> Self {
+        let scenario = design.scenario(needs, InjectedFault::Crash);
         let prediction = Prediction::of(&scenario, needs.rates);
-        let double_faults = Blow::ALL.into_iter().map(|(_, fault)| fault).filter(|fault| fault.is_double());
+        let double_faults = InjectedFault::ALL.into_iter().map(|(_, fault)| fault).filter(|fault| fault.is_double());
         let double_faults = double_faults.filter_map(|fault| Some((fault, worst(fault)?)));
         let mut verdict = Self {
             design,
-            crash: worst(Blow::Crash).unwrap_or_default(),
-            zone: worst(Blow::Zone),
-            split: worst(Blow::Split),
+            crash: worst(InjectedFault::Crash).unwrap_or_default(),
+            zone: worst(InjectedFault::Zone),
+            split: worst(InjectedFault::Split),
             double_fault: double_faults.max_by_key(|(_, seen)| (seen.lost, seen.outage_us.is_none())),
             replication: Replication::of(&scenario),
             availability: prediction.availability,
             machines: design.machines(needs.has),
             lacks: Vec::new(),
-            weak: Weak::Repair,
+            weak: Weakness::Repair,
         };
         verdict.lacks = verdict.unmet(needs);
         verdict.weak = verdict.weak_point(&prediction);
@@ -360,54 +361,54 @@ impl Verdict {
         self.double_fault.is_some_and(|(_, seen)| seen.lost > 0)
     }
 
-    fn unmet(&self, needs: &Needs) -> Vec<Lack> {
+    fn unmet(&self, needs: &Requirements) -> Vec<Shortfall> {
         let repair_us = needs.rates.mttr_us as Micros;
-        let is_down_too_long = |seen: Seen| seen.outage_us.unwrap_or(repair_us) > needs.outage_us;
-        let loses = |seen: Seen| seen.lost_us() > needs.loss.allowed_us();
+        let is_down_too_long = |seen: FaultImpact| seen.outage_us.unwrap_or(repair_us) > needs.outage_us;
+        let loses = |seen: FaultImpact| seen.lost_us() > needs.loss.allowed_us();
         // Only the most direct evidence of data loss is reported: a single fault, a double fault, or the replication mode.
-        let needs_proof = needs.loss == Loss::Nothing && !self.loses_in_single_fault();
+        let needs_proof = needs.loss == LossTolerance::Nothing && !self.loses_in_single_fault();
         let loses_later = self.loses_in_double_fault();
         let lacks = [
-            (Lack::OnCall, self.design.by_hand && !needs.on_call),
-            (Lack::Machines, self.machines > needs.machines),
-            (Lack::Outage, is_down_too_long(self.crash)),
-            (Lack::Loss, loses(self.crash) || self.zone.is_some_and(loses)),
-            (Lack::Zone, self.zone.is_some_and(is_down_too_long)),
-            (Lack::Split, self.split.is_some_and(loses)),
-            (Lack::DoubleFault, needs_proof && loses_later),
-            (Lack::Replication, needs_proof && !loses_later && !self.replication.always_replicates()),
-            (Lack::Year, self.availability.down > 1.0 - needs.objective),
+            (Shortfall::OnCall, self.design.by_hand && !needs.on_call),
+            (Shortfall::Machines, self.machines > needs.machines),
+            (Shortfall::Outage, is_down_too_long(self.crash)),
+            (Shortfall::Loss, loses(self.crash) || self.zone.is_some_and(loses)),
+            (Shortfall::Zone, self.zone.is_some_and(is_down_too_long)),
+            (Shortfall::Split, self.split.is_some_and(loses)),
+            (Shortfall::DoubleFault, needs_proof && loses_later),
+            (Shortfall::Replication, needs_proof && !loses_later && !self.replication.always_replicates()),
+            (Shortfall::Year, self.availability.down > 1.0 - needs.objective),
         ];
         lacks.into_iter().filter(|(_, is_missing)| *is_missing).map(|(lack, _)| lack).collect()
     }
 
-    fn weak_point(&self, prediction: &Prediction) -> Weak {
+    fn weak_point(&self, prediction: &Prediction) -> Weakness {
         if self.design.nodes == 1 {
-            return Weak::Repair;
+            return Weakness::Repair;
         }
         if self.design.by_hand {
-            return Weak::Human;
+            return Weakness::Human;
         }
         if self.loses_in_single_fault() {
-            return Weak::Loses;
+            return Weakness::Loses;
         }
         if self.loses_in_double_fault() {
-            return Weak::DoubleFault;
+            return Weakness::DoubleFault;
         }
         if self.replication.async_after_us().is_some() {
-            return Weak::Fallback;
+            return Weakness::Fallback;
         }
         if self.zone.is_some_and(|seen| seen.outage_us.is_none()) {
-            return Weak::Zone;
+            return Weakness::Zone;
         }
         let longest = prediction.failover.iter().max_by(|one, other| one.us().total_cmp(&other.us()));
-        longest.map_or(Weak::Repair, |step| Weak::Phase(step.phase, step.us().max(0.0) as Micros))
+        longest.map_or(Weakness::Repair, |step| Weakness::Phase(step.phase, step.us().max(0.0) as Micros))
     }
 }
 
 /// The scenario in which the master of a design dies, to be opened in the lab.
-pub fn to_play(design: &Design, needs: &Needs) -> Scenario {
-    design.scenario(needs, Blow::Crash)
+pub fn demo_scenario(design: &Design, needs: &Requirements) -> Scenario {
+    design.scenario(needs, InjectedFault::Crash)
 }
 
 #[cfg(test)]

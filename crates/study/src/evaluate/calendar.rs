@@ -4,12 +4,12 @@
 use ha_lab_systems::sort;
 
 use super::column::Column;
-use super::list::{Assumptions, Why, short};
+use super::datetime::{self, DAY_S, DateOrder, Day, Undecided, When};
+use super::list::{Assumptions, RemarkKind, short};
 use super::sheet::Row;
 use super::table::Table;
-use super::when::{self, DAY_S, Day, Order, Undecided, When};
 use super::zone::Zone;
-use super::{Question, Refusal};
+use super::{EvaluationError, Query};
 
 /// The roles whose cells are timestamps.
 const TIMES: [Column; 6] = [Column::Date, Column::Start, Column::EndDate, Column::End, Column::Noticed, Column::Users];
@@ -39,30 +39,30 @@ pub enum Near {
 pub struct Record<'a> {
     /// The row.
     pub row: &'a Row,
-    stamps: Vec<(Column, Result<When, Why>)>,
+    stamps: Vec<(Column, Result<When, RemarkKind>)>,
 }
 
 impl<'a> Record<'a> {
     fn new(table: &Table, row: &'a Row) -> Self {
         let start = table.cell(row, Column::Start);
         // Next to an end column, 2025-03-05 14:00-05:00 is a time with an offset.
-        let is_single = table.has(Column::End) && when::read(start).is_some_and(|when| when.day.is_some());
-        let range = if is_single { None } else { when::range(start) };
+        let is_single = table.has(Column::End) && datetime::read(start).is_some_and(|when| when.day.is_some());
+        let range = if is_single { None } else { datetime::range(start) };
         let parse = |role| match (role, table.cell(row, role), &range) {
             (Column::Start, _, Some((when, _))) | (Column::End, "", Some((_, when))) => Some((role, Ok(when.clone()))),
             (_, "", _) => None,
-            (_, cell, _) => Some((role, when::read(cell).ok_or_else(|| Why::Unread { found: short(cell) }))),
+            (_, cell, _) => Some((role, datetime::read(cell).ok_or_else(|| RemarkKind::Unread { found: short(cell) }))),
         };
         Self { row, stamps: TIMES.into_iter().filter_map(parse).collect() }
     }
 
     /// The timestamp with this role. A range provides both the start and the end.
-    fn get(&self, role: Column) -> Result<Option<When>, Why> {
+    fn get(&self, role: Column) -> Result<Option<When>, RemarkKind> {
         self.stamps.iter().find(|(known, _)| *known == role).map(|(_, when)| when.clone()).transpose()
     }
 
     /// A time of day combined with the date from its separate column.
-    fn combined(&self, time: Column, date: Column) -> Result<Option<(Column, When)>, Why> {
+    fn combined(&self, time: Column, date: Column) -> Result<Option<(Column, When)>, RemarkKind> {
         Ok(match self.get(time)? {
             Some(when) if when.day.is_some() => Some((time, when)),
             Some(when) => Some((time, When { day: self.get(date)?.and_then(|date| date.day), ..when })),
@@ -84,7 +84,7 @@ pub struct Calendar<'a> {
     /// The rows of the table.
     pub records: Vec<Record<'a>>,
     /// The order of day and month, if any date leaves it open.
-    pub order: Option<Order>,
+    pub order: Option<DateOrder>,
     /// The first day of the twelve months that hold the dates without a year, if there are such dates.
     year_start: Option<i64>,
     /// The user's time zone.
@@ -96,7 +96,7 @@ pub struct Calendar<'a> {
 
 impl<'a> Calendar<'a> {
     /// Determines the conventions, or fails if the user has to state one.
-    pub fn new(table: &'a Table<'a>, asked: &Question) -> Result<Self, Refusal> {
+    pub fn new(table: &'a Table<'a>, asked: &Query) -> Result<Self, EvaluationError> {
         let column_zones =
             TIMES.iter().filter_map(|role| Some((*role, Zone::of_column(table.header(*role))?))).collect();
         let records: Vec<_> = table.rows.iter().map(|row| Record::new(table, row)).collect();
@@ -109,11 +109,11 @@ impl<'a> Calendar<'a> {
         if let Some((row, role, _)) = starts().find(|(_, _, day)| lacks_year(*day)) {
             first_day = year_start(table, asked);
             if first_day.is_none() && starts().all(|(_, _, day)| lacks_year(day)) {
-                return Err(Refusal::NoYear { line: row.line, found: short(table.cell(row, role)) });
+                return Err(EvaluationError::NoYear { line: row.line, found: short(table.cell(row, role)) });
             }
         }
         // Without a known year, a leap year allows every date.
-        let year = first_day.map_or(2_000, |day| when::civil(day).0 as u32);
+        let year = first_day.map_or(2_000, |day| datetime::civil(day).0 as u32);
         let open = days().filter_map(|(row, role, day)| match day {
             Day::Open(date) => Some((row, role, date)),
             Day::OpenNoYear([a, b]) => Some((row, role, [a, b, year])),
@@ -122,12 +122,12 @@ impl<'a> Calendar<'a> {
         let open: Vec<_> = open.collect();
         if !open.is_empty() {
             let dates: Vec<_> = open.iter().map(|(_, _, date)| *date).collect();
-            let found = asked.order.map_or_else(|| when::order_of(&dates), Ok).map_err(|why| match why {
+            let found = asked.order.map_or_else(|| datetime::order_of(&dates), Ok).map_err(|why| match why {
                 Undecided::Open(index, readings) => {
                     let (row, role, _) = open[index];
-                    Refusal::Dates { line: row.line, found: short(table.cell(row, role)), readings }
+                    EvaluationError::Dates { line: row.line, found: short(table.cell(row, role)), readings }
                 }
-                Undecided::None => Refusal::MixedDates,
+                Undecided::None => EvaluationError::MixedDates,
             })?;
             order = Some(found);
         }
@@ -155,53 +155,53 @@ impl<'a> Calendar<'a> {
     }
 
     /// When the incident in a row began.
-    pub fn start(&self, record: &Record) -> Result<Time, Why> {
-        let (role, when) = record.combined(Column::Start, Column::Date)?.ok_or(Why::NoStart)?;
+    pub fn start(&self, record: &Record) -> Result<Time, RemarkKind> {
+        let (role, when) = record.combined(Column::Start, Column::Date)?.ok_or(RemarkKind::NoStart)?;
         self.resolve(record, role, &when, Near::Nothing)
     }
 
     /// When it ended, if the row says so.
-    pub fn end(&self, record: &Record, from: i64) -> Result<Option<Time>, Why> {
+    pub fn end(&self, record: &Record, from: i64) -> Result<Option<Time>, RemarkKind> {
         let Some((role, end)) = record.combined(Column::End, Column::EndDate)? else { return Ok(None) };
         let start = record.get(Column::Start)?.and_then(|start| start.zone);
         if let Some((a, b)) =
             start.as_ref().zip(end.zone.as_ref()).filter(|(a, b)| a != b && self.utc_offset_s.is_none())
             && let Some(Zone::Name(name)) = [a, b].into_iter().find(|zone| zone.offset_s(self.has_us_zones).is_none())
         {
-            return Err(Why::UnknownZone { found: name.to_uppercase() });
+            return Err(RemarkKind::UnknownZone { found: name.to_uppercase() });
         }
         self.resolve(record, role, &end, Near::After(from)).map(Some)
     }
 
     /// The timestamp in a single cell.
-    pub fn time(&self, record: &Record, role: Column, near: Near) -> Result<Option<Time>, Why> {
+    pub fn time(&self, record: &Record, role: Column, near: Near) -> Result<Option<Time>, RemarkKind> {
         record.get(role)?.map(|when| self.resolve(record, role, &when, near)).transpose()
     }
 
-    fn resolve(&self, record: &Record, role: Column, when: &When, near: Near) -> Result<Time, Why> {
-        let invalid = || Why::Unread { found: short(self.table.cell(record.row, role)) };
+    fn resolve(&self, record: &Record, role: Column, when: &When, near: Near) -> Result<Time, RemarkKind> {
+        let invalid = || RemarkKind::Unread { found: short(self.table.cell(record.row, role)) };
         let offset_s = self.stated_offset_s(role, when).or(self.utc_offset_s).or_else(|| self.row_offset_s(record));
         let since_midnight = when.second.unwrap_or(0) - offset_s.unwrap_or(0);
         // The first day on which this time of day is not earlier than `at`.
         let first_day = |at: i64| (at - since_midnight + DAY_S - 1).div_euclid(DAY_S);
-        let order = self.order.unwrap_or(Order::DayFirst);
+        let order = self.order.unwrap_or(DateOrder::DayFirst);
         let with_year = |month, day| {
             let earliest = match near {
-                Near::Nothing => self.year_start.ok_or(Why::NoYear)?,
+                Near::Nothing => self.year_start.ok_or(RemarkKind::NoYear)?,
                 Near::After(at) | Near::Around(at) => at.div_euclid(DAY_S) - HALF_YEAR_DAYS,
             };
-            let year = when::civil(earliest).0 as u32;
+            let year = datetime::civil(earliest).0 as u32;
             (year..=year + 1)
-                .filter_map(|year| when::day_of(year, month, day))
+                .filter_map(|year| datetime::day_of(year, month, day))
                 .find(|day| *day >= earliest)
                 .ok_or_else(invalid)
         };
         let day = match (when.day, near) {
             (Some(Day::Known(day)), _) => day,
             (Some(Day::Open(date)), _) => order.day(date).ok_or_else(invalid)?,
-            (Some(Day::OpenNoYear([day, month])), _) if order == Order::DayFirst => with_year(month, day)?,
+            (Some(Day::OpenNoYear([day, month])), _) if order == DateOrder::DayFirst => with_year(month, day)?,
             (Some(Day::NoYear([month, day]) | Day::OpenNoYear([month, day])), _) => with_year(month, day)?,
-            (None, Near::Nothing) => return Err(Why::NoStart),
+            (None, Near::Nothing) => return Err(RemarkKind::NoStart),
             (None, Near::After(at)) => first_day(at),
             (None, Near::Around(at)) => first_day(at - DAY_S / 2),
         };
@@ -233,8 +233,8 @@ impl<'a> Calendar<'a> {
 }
 
 /// The first day of the twelve months that hold the dates without a year: from the user, the title, or a period of up to a year.
-fn year_start(table: &Table, asked: &Question) -> Option<i64> {
-    let year_of = |day: i64| when::civil(day).0 as u32;
+fn year_start(table: &Table, asked: &Query) -> Option<i64> {
+    let year_of = |day: i64| datetime::civil(day).0 as u32;
     let days = (asked.from.map(|at| at.div_euclid(DAY_S)), asked.until.map(|at| (at - 1).div_euclid(DAY_S)));
     let year = match (asked.year.or(table.year), days) {
         (Some(year), _) => year,
@@ -243,5 +243,5 @@ fn year_start(table: &Table, asked: &Question) -> Option<i64> {
         }
         (None, (from, until)) => year_of(from.or(until)?),
     };
-    when::day_of(year, 1, 1)
+    datetime::day_of(year, 1, 1)
 }

@@ -3,8 +3,8 @@
 use csv::{ReaderBuilder, WriterBuilder};
 
 use super::column::Name;
+use super::datetime;
 use super::sheet::{HEADER_ROWS, Row, Sheet};
-use super::when;
 
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 
@@ -12,7 +12,7 @@ const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 pub fn read(text: &str) -> Sheet {
     let score = |separator: &u8| {
         let rows: Vec<_> = rows(text, *separator).filter(|row| row.width() > 1).take(2 * HEADER_ROWS).collect();
-        let meaningful = |row: &Row| match row.cells().filter(|cell| when::read(cell).is_some()).count() {
+        let meaningful = |row: &Row| match row.cells().filter(|cell| datetime::read(cell).is_some()).count() {
             0 => row.cells().filter(|cell| Name::new(cell).is_about_time()).count(),
             times => times,
         };

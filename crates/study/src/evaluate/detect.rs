@@ -9,7 +9,7 @@ use ha_lab_typed::Unread;
 use super::column::{Column, Name, Rank};
 use super::sheet::Row;
 use super::values::{self, State};
-use super::{Question, Refusal, duration, when};
+use super::{EvaluationError, Query, datetime, duration};
 
 /// The number of non-empty cells per column that decide what it holds.
 const SAMPLE: usize = 100;
@@ -30,7 +30,7 @@ pub struct Roles {
 }
 
 /// Assigns the roles. Fails only if the user named a column that doesn't exist.
-pub fn roles(headers: &[String], rows: &[&Row], asked: &Question) -> Result<Roles, Refusal> {
+pub fn roles(headers: &[String], rows: &[&Row], asked: &Query) -> Result<Roles, EvaluationError> {
     let profiles: Vec<_> = headers.iter().enumerate().map(|(index, name)| Profile::new(index, name, rows)).collect();
     let mut detector = Detector { profiles: &profiles, rows, roles: Roles::default(), disabled: Vec::new() };
     for (role, choice) in asked.columns.iter().rev() {
@@ -57,12 +57,12 @@ pub fn roles(headers: &[String], rows: &[&Row], asked: &Question) -> Result<Role
 }
 
 /// The index of the column with this number (from 1) or name.
-fn find(headers: &[String], name: &str) -> Result<usize, Refusal> {
+fn find(headers: &[String], name: &str) -> Result<usize, EvaluationError> {
     let name = name.trim();
     let by_number = name.parse::<usize>().ok().filter(|number| (1..=headers.len()).contains(number));
     (by_number.map(|number| number - 1))
         .or_else(|| headers.iter().position(|header| header.to_lowercase() == name.to_lowercase()))
-        .ok_or_else(|| Refusal::UnknownColumn { name: name.to_owned(), headers: headers.to_vec() })
+        .ok_or_else(|| EvaluationError::UnknownColumn { name: name.to_owned(), headers: headers.to_vec() })
 }
 
 /// The kind of timestamps in a column.
@@ -93,7 +93,7 @@ impl<'a> Profile<'a> {
         let is_most = |count: usize| count > 0 && 2 * count >= sample.len();
         let mostly = |fits: &dyn Fn(&str) -> bool| is_most(sample.iter().filter(|cell| fits(cell)).count());
         let is_number = mostly(&|cell| duration::is_bare(cell) && duration::read(cell, None).is_ok());
-        let stamps: Vec<_> = sample.iter().filter_map(|cell| when::start_of(cell)).collect();
+        let stamps: Vec<_> = sample.iter().filter_map(|cell| datetime::start_of(cell)).collect();
         let times = if !is_most(stamps.len()) {
             None
         } else if !is_most(stamps.iter().filter(|stamp| stamp.day.is_some()).count()) {
@@ -109,7 +109,7 @@ impl<'a> Profile<'a> {
             times.filter(|times| !is_amount && !(name.is_duration() && (is_number || *times == Times::TimeOfDay)));
         let is_duration = matches!(times, None | Some(Times::TimeOfDay))
             && mostly(&|cell| matches!(duration::read(cell, name.unit()), Ok(_) | Err(Unread::Ambiguous { .. })));
-        let is_range = mostly(&|cell| when::range(cell).is_some());
+        let is_range = mostly(&|cell| datetime::range(cell).is_some());
         Self { index, name, has_name: !header.is_empty(), sample, times, is_range, is_duration, is_number }
     }
 
@@ -217,7 +217,7 @@ impl<'a> Detector<'a> {
         self.rows.iter().all(|row| {
             let (x, y) = (row.get(a.index), row.get(b.index));
             if a.times.is_some() && b.times.is_some() {
-                return when::read(x).zip(when::read(y)).is_none_or(|(x, y)| x.agrees_with(&y));
+                return datetime::read(x).zip(datetime::read(y)).is_none_or(|(x, y)| x.agrees_with(&y));
             }
             let both = duration::read(x, a.name.unit()).ok().zip(duration::read(y, b.name.unit()).ok());
             both.is_none_or(|(x, y)| duration::agree(x, y))

@@ -2,7 +2,7 @@
 
 use super::sheet::Sheet;
 use super::table::{Layout, Table};
-use super::{Evaluation, Question, Refusal, delimited, json, list, xlsx};
+use super::{Evaluation, EvaluationError, Query, delimited, json, list, xlsx};
 use crate::limits;
 
 /// A parsed CSV, JSON or xlsx file.
@@ -18,13 +18,13 @@ impl IncidentFile {
     /// # Errors
     ///
     /// The text is empty, too long or invalid JSON.
-    pub fn from_text(text: &str) -> Result<Self, Refusal> {
+    pub fn from_text(text: &str) -> Result<Self, EvaluationError> {
         let text = text.trim_start_matches('\u{feff}');
         if text.trim().is_empty() {
-            return Err(Refusal::Empty);
+            return Err(EvaluationError::Empty);
         }
         if text.len() > limits::INCIDENT_BYTES {
-            return Err(Refusal::TooLong);
+            return Err(EvaluationError::TooLong);
         }
         let text = without_code_fence(text);
         Ok(Self { sheets: if json::is_json(text) { json::read(text)? } else { vec![delimited::read(text)] } })
@@ -40,7 +40,7 @@ impl IncidentFile {
     /// # Errors
     ///
     /// The workbook is too large, packed or unpacked, or the file is not a workbook.
-    pub fn from_xlsx(bytes: &[u8]) -> Result<Self, Refusal> {
+    pub fn from_xlsx(bytes: &[u8]) -> Result<Self, EvaluationError> {
         Ok(Self { sheets: xlsx::read(bytes)? })
     }
 
@@ -50,12 +50,12 @@ impl IncidentFile {
     }
 
     /// The selected sheet as CSV, for showing a workbook as text.
-    pub fn to_csv(&self, asked: &Question) -> Option<String> {
+    pub fn to_csv(&self, asked: &Query) -> Option<String> {
         self.sheet(asked).ok().map(delimited::write)
     }
 
     /// The columns of the selected sheet and their roles. Available even if the roles are incomplete or ambiguous.
-    pub fn layout(&self, asked: &Question) -> Option<Layout> {
+    pub fn layout(&self, asked: &Query) -> Option<Layout> {
         Some(Table::new(self.sheet(asked).ok()?, asked).ok()?.layout)
     }
 
@@ -64,24 +64,25 @@ impl IncidentFile {
     /// # Errors
     ///
     /// Why the list cannot be evaluated, or what the user has to decide first.
-    pub fn evaluate(&self, asked: &Question) -> Result<Evaluation, Refusal> {
+    pub fn evaluate(&self, asked: &Query) -> Result<Evaluation, EvaluationError> {
         let table = Table::new(self.sheet(asked)?, asked)?;
         table.check()?;
         Evaluation::of(list::read(&table, asked)?, asked)
     }
 
     /// The sheet that the user named, or the only one with incidents.
-    fn sheet(&self, asked: &Question) -> Result<&Sheet, Refusal> {
+    fn sheet(&self, asked: &Query) -> Result<&Sheet, EvaluationError> {
         if let Some(name) = &asked.sheet {
             let sheet = self.sheets.iter().find(|sheet| sheet.name.to_lowercase() == name.to_lowercase());
-            return sheet.ok_or_else(|| Refusal::UnknownSheet { name: name.clone(), sheets: self.sheet_names() });
+            return sheet
+                .ok_or_else(|| EvaluationError::UnknownSheet { name: name.clone(), sheets: self.sheet_names() });
         }
         if let [only] = &self.sheets[..] {
             return Ok(only);
         }
         let has_incidents = |sheet: &&Sheet| match Table::new(sheet, asked) {
             Ok(table) => table.is_complete(),
-            Err(why) => why == Refusal::TooMany,
+            Err(why) => why == EvaluationError::TooMany,
         };
         let mut lists: Vec<_> = self.sheets.iter().filter(has_incidents).collect();
         // A JSON object with a period and an array of incidents is a report, not itself an incident.
@@ -90,9 +91,9 @@ impl IncidentFile {
         }
         match &lists[..] {
             // The largest sheet gives the most useful error.
-            [] => self.sheets.iter().rev().max_by_key(|sheet| sheet.rows.len()).ok_or(Refusal::Empty),
+            [] => self.sheets.iter().rev().max_by_key(|sheet| sheet.rows.len()).ok_or(EvaluationError::Empty),
             [only] => Ok(only),
-            several => Err(Refusal::AmbiguousSheet { sheets: names(several.iter().copied()) }),
+            several => Err(EvaluationError::AmbiguousSheet { sheets: names(several.iter().copied()) }),
         }
     }
 }

@@ -24,22 +24,22 @@ fn json_records_are_found_at_any_depth_and_keep_their_lines() {
         ),
         (format!("[{{\"fields\": {FIRST}}}, {{\"fields\": {SECOND}}}]"), [1, 1]),
     ] {
-        let found = evaluate(&text, &Question::default()).unwrap_or_else(|why| panic!("{why:?}\n{text}"));
+        let found = evaluate(&text, &Query::default()).unwrap_or_else(|why| panic!("{why:?}\n{text}"));
         assert_eq!((found.down_s, &found.services[..]), (3_000, &["API".to_owned()][..]), "{text}");
         assert_eq!([found.outages[0].line, found.outages[1].line], lines, "{text}");
     }
-    assert_eq!(evaluate(FIRST, &Question::default()).unwrap().down_s, 2_400);
+    assert_eq!(evaluate(FIRST, &Query::default()).unwrap().down_s, 2_400);
 }
 
 #[test]
 fn broken_or_ambiguous_json_is_refused() {
-    let refused = |text: &str| evaluate(text, &Question::default()).unwrap_err();
-    assert!(matches!(refused(&format!("[{FIRST},\n{SECOND},]")), Refusal::InvalidJson { line: 2, .. }));
-    assert!(matches!(refused(&"[".repeat(10_000)), Refusal::InvalidJson { .. }));
-    assert_eq!(refused("[]"), Refusal::NoColumns { known: Vec::new() });
+    let refused = |text: &str| evaluate(text, &Query::default()).unwrap_err();
+    assert!(matches!(refused(&format!("[{FIRST},\n{SECOND},]")), EvaluationError::InvalidJson { line: 2, .. }));
+    assert!(matches!(refused(&"[".repeat(10_000)), EvaluationError::InvalidJson { .. }));
+    assert_eq!(refused("[]"), EvaluationError::NoColumns { known: Vec::new() });
     let two = format!("{{\"web\": [{FIRST}], \"mail\": [{SECOND}]}}");
-    assert_eq!(refused(&two), Refusal::AmbiguousSheet { sheets: vec!["web".into(), "mail".into()] });
-    assert_eq!(evaluate(&two, &Question { sheet: Some("mail".into()), ..Question::default() }).unwrap().down_s, 600);
+    assert_eq!(refused(&two), EvaluationError::AmbiguousSheet { sheets: vec!["web".into(), "mail".into()] });
+    assert_eq!(evaluate(&two, &Query { sheet: Some("mail".into()), ..Query::default() }).unwrap().down_s, 600);
 }
 
 /// A minimal workbook with one sheet. Style 1 is a date format.
@@ -74,23 +74,23 @@ fn a_workbook_is_read_in_either_epoch_and_despite_a_stray_cell() {
     let stray = r#"<row r="1048576"><c r="XFD1048576"><v>1</v></c></row>"#;
     for (properties, start) in [("", "2025-01-06 09:00"), (r#"<workbookPr date1904="1"/>"#, "2029-01-07 09:00")] {
         let file = IncidentFile::from_xlsx(&workbook(properties, STRINGS, &format!("{ROWS}{stray}"))).unwrap();
-        let found = file.evaluate(&Question::default()).unwrap();
-        assert_eq!((Some(found.outages[0].from), found.down_s), (moment(start, false), 1_800));
+        let found = file.evaluate(&Query::default()).unwrap();
+        assert_eq!((Some(found.outages[0].from), found.down_s), (parse_timestamp(start, false), 1_800));
     }
 }
 
 #[test]
 fn oversized_and_damaged_workbooks_are_refused() {
     let refused = |bytes: &[u8]| IncidentFile::from_xlsx(bytes).unwrap_err();
-    assert_eq!(refused(&vec![0; limits::WORKBOOK_BYTES + 1]), Refusal::WorkbookTooLarge);
+    assert_eq!(refused(&vec![0; limits::WORKBOOK_BYTES + 1]), EvaluationError::WorkbookTooLarge);
     let padded = workbook("", STRINGS, &" ".repeat(limits::UNPACKED_BYTES));
     assert!(padded.len() < limits::WORKBOOK_BYTES);
-    assert_eq!(refused(&padded), Refusal::WorkbookTooLarge);
+    assert_eq!(refused(&padded), EvaluationError::WorkbookTooLarge);
     let long = format!("<sst><si><t>{}</t></si></sst>", "x".repeat(1 << 20));
     let repeated = format!("<row>{}</row>", r#"<c t="s"><v>0</v></c>"#.repeat(33));
-    assert_eq!(refused(&workbook("", &long, &repeated)), Refusal::WorkbookTooLarge);
+    assert_eq!(refused(&workbook("", &long, &repeated)), EvaluationError::WorkbookTooLarge);
     let miscounted = STRINGS.replace("<sst>", r#"<sst uniqueCount="99999999999999">"#);
-    assert_eq!(refused(&workbook("", &miscounted, ROWS)), Refusal::InvalidWorkbook);
+    assert_eq!(refused(&workbook("", &miscounted, ROWS)), EvaluationError::InvalidWorkbook);
     let whole = workbook("", STRINGS, ROWS);
-    assert_eq!(refused(&whole[..whole.len() / 2]), Refusal::InvalidWorkbook);
+    assert_eq!(refused(&whole[..whole.len() / 2]), EvaluationError::InvalidWorkbook);
 }

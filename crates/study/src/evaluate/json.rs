@@ -7,7 +7,7 @@ use std::{fmt, io};
 
 use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 
-use super::Refusal;
+use super::EvaluationError;
 use super::sheet::{Row, Sheet};
 use crate::limits;
 
@@ -29,13 +29,13 @@ pub fn is_json(text: &str) -> bool {
 }
 
 /// The top-level records as a sheet without a name. If the document is a single object, also the arrays in it.
-pub fn read(text: &str) -> Result<Vec<Sheet>, Refusal> {
+pub fn read(text: &str) -> Result<Vec<Sheet>, EvaluationError> {
     let (line, rest) = (Cell::new(1), Cell::new(text.trim_end().as_bytes()));
     let mut parser = serde_json::Deserializer::from_reader(LineCounter { line: &line, rest: &rest });
     let mut values = Vec::new();
     while !rest.get().is_empty() {
         let value = NodeReader(&line).deserialize(&mut parser);
-        match value.map_err(|error| Refusal::InvalidJson { line: error.line(), column: error.column() })? {
+        match value.map_err(|error| EvaluationError::InvalidJson { line: error.line(), column: error.column() })? {
             Node::Array(items) => values.extend(items),
             value => values.push(value),
         }

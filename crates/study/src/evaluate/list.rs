@@ -5,12 +5,12 @@ use ha_lab_typed::{self as typed, Unread, Wanted};
 
 use super::calendar::{Calendar, Near, Record, Time};
 use super::column::{Column, Name};
+use super::datetime::{DAY_S, DateOrder};
 use super::duration::{self, Unit};
 use super::sheet::Row;
 use super::table::{Layout, Table};
 use super::values::{self, State};
-use super::when::{DAY_S, Order};
-use super::{Question, Refusal};
+use super::{EvaluationError, Query};
 
 /// An incident as the list has it. Moments are seconds since 1970, on the clock of the list.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +48,7 @@ pub enum Users {
 
 /// Why something in a row does not count.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Why {
+pub enum RemarkKind {
     /// It does not say when it began.
     NoStart,
     /// A cell cannot be read.
@@ -92,7 +92,7 @@ pub enum Why {
     NotDown,
 }
 
-impl Why {
+impl RemarkKind {
     /// Whether the incident is left out of all figures because something is wrong with it.
     pub fn is_lost(&self) -> bool {
         !matches!(self, Self::OpenUntilNow | Self::Outside | Self::Overlaps { .. })
@@ -105,7 +105,7 @@ pub struct Remark {
     /// Its line.
     pub line: u64,
     /// What.
-    pub why: Why,
+    pub why: RemarkKind,
 }
 
 /// How the cells of a list were interpreted, beyond what they say themselves.
@@ -148,7 +148,7 @@ pub struct List {
     /// By their lines.
     pub remarks: Vec<Remark>,
     /// The order of its dates, where that mattered.
-    pub order: Option<Order>,
+    pub order: Option<DateOrder>,
     /// Bare lengths were taken for minutes.
     pub in_minutes: bool,
     /// Some times name their zone and others do not; those count as UTC.
@@ -165,7 +165,7 @@ pub fn short(text: &str) -> String {
 }
 
 /// Reads all rows. The result has at least one incident.
-pub fn read(table: &Table, asked: &Question) -> Result<List, Refusal> {
+pub fn read(table: &Table, asked: &Query) -> Result<List, EvaluationError> {
     let calendar = Calendar::new(table, asked)?;
     let starts: Vec<_> = calendar.records.iter().map(|record| calendar.start(record)).collect();
     let is_event_log =
@@ -198,9 +198,10 @@ pub fn read(table: &Table, asked: &Question) -> Result<List, Refusal> {
     let Reader { assumptions, unit, .. } = reader;
     // 100 % is a result only if the list says so, not if its outages are unreadable.
     if assumptions.up_rows == incidents.len() || !remarks.is_empty() && incidents.iter().all(|one| one.from == one.to) {
-        remarks
-            .extend(incidents.iter().take(assumptions.up_rows).map(|one| Remark { line: one.line, why: Why::NotDown }));
-        return Err(Refusal::Nothing { remarks });
+        remarks.extend(
+            incidents.iter().take(assumptions.up_rows).map(|one| Remark { line: one.line, why: RemarkKind::NotDown }),
+        );
+        return Err(EvaluationError::Nothing { remarks });
     }
     sort::by_key(&mut incidents, |incident| (incident.from, incident.line));
     put_in_a_row(&mut incidents);
@@ -261,7 +262,7 @@ enum Event {
 }
 
 /// Pairs each Down row of an event log with the next Up row of the same service.
-fn pair_events(table: &Table, starts: &[Result<Time, Why>]) -> Vec<Event> {
+fn pair_events(table: &Table, starts: &[Result<Time, RemarkKind>]) -> Vec<Event> {
     let log =
         table.rows.iter().zip(starts).enumerate().filter_map(|(index, (row, start))| {
             Some((table.cell(row, Column::Service), start.as_ref().ok()?.at, index))
@@ -316,7 +317,12 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     /// The incident in a row. A row without downtime yields one of length zero.
-    fn incident(&mut self, record: &Record, start: Time, event: Event) -> Result<(Incident, Option<Why>), Why> {
+    fn incident(
+        &mut self,
+        record: &Record,
+        start: Time,
+        event: Event,
+    ) -> Result<(Incident, Option<RemarkKind>), RemarkKind> {
         let (table, row, from) = (self.table, record.row, start.at);
         let (to, remark) = match event {
             _ if is_up(table, row) => {
@@ -343,7 +349,7 @@ impl Reader<'_> {
         Ok((incident, remark))
     }
 
-    fn end(&mut self, record: &Record, start: Time) -> Result<(i64, Option<Why>), Why> {
+    fn end(&mut self, record: &Record, start: Time) -> Result<(i64, Option<RemarkKind>), RemarkKind> {
         let from = start.at;
         let length = self.table.cell(record.row, Column::Length);
         let end = self.calendar.end(record, from)?;
@@ -358,13 +364,13 @@ impl Reader<'_> {
             }
             None if length.is_empty() => {
                 let is_last = from >= self.last || self.assumptions.is_event_log;
-                let until = self.until.filter(|until| *until > from && is_last).ok_or(Why::Open)?;
-                return Ok((until, Some(Why::OpenUntilNow)));
+                let until = self.until.filter(|until| *until > from && is_last).ok_or(RemarkKind::Open)?;
+                return Ok((until, Some(RemarkKind::OpenUntilNow)));
             }
             _ => from + self.duration(length)?,
         };
         if to < from {
-            return Err(Why::EndsFirst);
+            return Err(RemarkKind::EndsFirst);
         }
         let is_date_only = start.is_date_only || length.is_empty() && end.is_some_and(|end| end.is_date_only);
         self.assumptions.zero_rows += usize::from(to == from);
@@ -376,10 +382,10 @@ impl Reader<'_> {
         duration::read(&cell.replace(|letter| Some(letter) == self.thousands, ""), self.unit)
     }
 
-    fn duration(&mut self, cell: &str) -> Result<i64, Why> {
+    fn duration(&mut self, cell: &str) -> Result<i64, RemarkKind> {
         let seconds = self.parse_duration(cell).map_err(|why| match why {
-            Unread::Ambiguous { found, readings } => Why::TwoMeanings { found, readings },
-            _ => Why::InvalidDuration { found: short(cell) },
+            Unread::Ambiguous { found, readings } => RemarkKind::TwoMeanings { found, readings },
+            _ => RemarkKind::InvalidDuration { found: short(cell) },
         })?;
         if duration::is_bare(cell) {
             self.assumptions.unit = Some(self.unit.unwrap_or(Unit::Minutes));

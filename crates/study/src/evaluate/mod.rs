@@ -2,13 +2,13 @@
 //!
 //! An [`IncidentFile`] is CSV, JSON or xlsx. Its columns get their roles by name and content, and its rows become incidents.
 //! Overlapping incidents are one outage, and planned maintenance is not an outage. Every result comes with its [`Layout`] and
-//! [`Assumptions`], which a [`Question`] can override. Ambiguous input is a [`Refusal`], and a row that is left out is a [`Remark`].
+//! [`Assumptions`], which a [`Query`] can override. Ambiguous input is a [`EvaluationError`], and a row that is left out is a [`Remark`].
 //!
 //! ```
-//! use ha_lab_study::evaluate::{Question, evaluate};
+//! use ha_lab_study::evaluate::{Query, evaluate};
 //!
 //! let list = "Incidents of the shop;;\nStart;Duration (min);Cause\n05.03.2024 14:02;10;deploy\n17.03.2024 02:10;35;disk full";
-//! let found = evaluate(list, &Question::default()).unwrap();
+//! let found = evaluate(list, &Query::default()).unwrap();
 //! assert_eq!((found.outages.len(), found.down_s), (2, 45 * 60));
 //! assert_eq!(found.tests[0].scenario, "full-disk");
 //! ```
@@ -16,35 +16,38 @@
 mod alerts;
 mod calendar;
 mod column;
+mod datetime;
 mod delimited;
 mod detect;
 mod duration;
-mod figures;
 mod file;
 mod json;
 mod list;
-mod plan;
+mod metrics;
 mod sheet;
 mod table;
+mod test_plan;
 mod values;
-mod when;
 mod xlsx;
 mod zone;
 
+pub use crate::compat::evaluate::*;
 pub use alerts::Alert;
 pub use column::Column;
+pub use datetime::{DAY_S, DateOrder, civil};
 pub use duration::Unit;
-pub use figures::{Evaluation, Felt, Help, Lever, Mean, Outage, Period, Spent, Test};
 pub use file::IncidentFile;
 use ha_lab_theory::explore::Budget;
-pub use list::{Assumptions, Remark, Why};
+pub use list::{Assumptions, Remark, RemarkKind};
+pub use metrics::{
+    BudgetUsage, Evaluation, Improvement, ImprovementEffect, Mean, Outage, Period, SuggestedTest, UserReports,
+};
 pub use table::Layout;
-pub use when::{DAY_S, Order, civil};
 pub use zone::parse_offset;
 
 /// What is asked of a list.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Question {
+pub struct Query {
     /// What is promised, and for which time.
     pub budget: Budget,
     /// From when on the system was watched, in seconds since 1970; if nobody says, from the first day of the month of the first
@@ -53,7 +56,7 @@ pub struct Question {
     /// Until when; if nobody says, until the end of the month of the last one.
     pub until: Option<i64>,
     /// In which order its dates are, if somebody has said so.
-    pub order: Option<Order>,
+    pub order: Option<DateOrder>,
     /// Only incidents of this service. Case is ignored.
     pub service: Option<String>,
     /// Roles assigned by the user: the name or number (from 1) of a column, or `None` to use no column. The last entry for a role wins.
@@ -68,7 +71,7 @@ pub struct Question {
     pub utc_offset_s: Option<i64>,
 }
 
-impl Default for Question {
+impl Default for Query {
     fn default() -> Self {
         let budget = Budget { objective: 0.999, window_s: 30.0 * DAY_S as f64 };
         Self {
@@ -88,7 +91,7 @@ impl Default for Question {
 
 /// Why a list cannot be evaluated.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Refusal {
+pub enum EvaluationError {
     /// There is nothing in it.
     Empty,
     /// It has too many bytes.
@@ -107,7 +110,7 @@ pub enum Refusal {
         /// The date.
         found: String,
         /// The orders that are possible, and which day it would be, counted from 1970.
-        readings: Vec<(Order, i64)>,
+        readings: Vec<(DateOrder, i64)>,
     },
     /// Some dates have the day first, others the month.
     MixedDates,
@@ -176,20 +179,20 @@ pub enum Refusal {
 /// # Errors
 ///
 /// Why the list cannot be evaluated.
-pub fn evaluate(text: &str, asked: &Question) -> Result<Evaluation, Refusal> {
+pub fn evaluate(text: &str, asked: &Query) -> Result<Evaluation, EvaluationError> {
     IncidentFile::from_text(text)?.evaluate(asked)
 }
 
-/// Parses a year such as `2025`, for [`Question::year`].
+/// Parses a year such as `2025`, for [`Query::year`].
 pub fn parse_year(text: &str) -> Option<u32> {
-    text.trim().trim_end_matches('年').parse().ok().filter(|year| when::YEARS.contains(year))
+    text.trim().trim_end_matches('年').parse().ok().filter(|year| datetime::YEARS.contains(year))
 }
 
 /// A moment as somebody types it, in seconds since 1970; the end of its day if only that is named, and the end is meant. None if it
 /// is no date, or one that can mean two.
-pub fn moment(text: &str, is_end: bool) -> Option<i64> {
-    let found = when::read(text)?;
-    let when::Day::Known(day) = found.day? else { return None };
+pub fn parse_timestamp(text: &str, is_end: bool) -> Option<i64> {
+    let found = datetime::read(text)?;
+    let datetime::Day::Known(day) = found.day? else { return None };
     let second = found.second.unwrap_or(if is_end { DAY_S } else { 0 });
     Some(day * DAY_S + second - found.zone.and_then(|zone| zone.offset_s(false)).unwrap_or(0))
 }

@@ -2,24 +2,24 @@
 
 use super::*;
 
-fn read(text: &str, asked: &Question) -> Evaluation {
+fn read(text: &str, asked: &Query) -> Evaluation {
     evaluate(text, asked).unwrap_or_else(|why| panic!("{why:?}\n{text}"))
 }
 
 fn found(text: &str) -> Evaluation {
-    read(text, &Question::default())
+    read(text, &Query::default())
 }
 
-fn refused(text: &str) -> Refusal {
-    evaluate(text, &Question::default()).map(|found| found.layout).expect_err(text)
+fn refused(text: &str) -> EvaluationError {
+    evaluate(text, &Query::default()).map(|found| found.layout).expect_err(text)
 }
 
 fn at(text: &str) -> i64 {
-    moment(text, false).unwrap()
+    parse_timestamp(text, false).unwrap()
 }
 
-fn with_column(role: Column, name: Option<&str>) -> Question {
-    Question { columns: vec![(role, name.map(str::to_owned))], ..Question::default() }
+fn with_column(role: Column, name: Option<&str>) -> Query {
+    Query { columns: vec![(role, name.map(str::to_owned))], ..Query::default() }
 }
 
 fn header(found: &Evaluation, role: Column) -> Option<&str> {
@@ -81,7 +81,7 @@ fn the_layout_names_the_columns_that_were_passed_over_or_guessed() {
     for name in ["Closed_At", "2"] {
         assert_eq!(read(list, &with_column(Column::End, Some(name))).down_s, 7_200);
     }
-    assert!(matches!(evaluate(list, &with_column(Column::End, Some("4"))), Err(Refusal::UnknownColumn { .. })));
+    assert!(matches!(evaluate(list, &with_column(Column::End, Some("4"))), Err(EvaluationError::UnknownColumn { .. })));
     assert!(found("2025-06-13 10:00,30").layout.is_guessed);
 }
 
@@ -89,13 +89,19 @@ fn the_layout_names_the_columns_that_were_passed_over_or_guessed() {
 fn equally_good_columns_are_a_question_only_if_they_disagree() {
     let list = "start,mitigated,resolved\n2025-06-13 10:00,2025-06-13 10:30,2025-06-13 12:00";
     let candidates = vec![(1, "mitigated".into()), (2, "resolved".into())];
-    assert_eq!(refused(list), Refusal::AmbiguousColumn { role: Column::End, candidates });
+    assert_eq!(refused(list), EvaluationError::AmbiguousColumn { role: Column::End, candidates });
     assert_eq!(found(&list.replace("12:00", "10:30")).down_s, 1_800);
     // An unknown name next to a known one is not guessed.
     let review = refused("start,Reviewed\n2025-06-13 10:00,2025-06-20 10:00");
-    assert_eq!(review, Refusal::AmbiguousColumn { role: Column::End, candidates: vec![(1, "Reviewed".into())] });
-    assert!(matches!(refused("2025-06-13,20:01,20:12,23:15"), Refusal::AmbiguousColumn { role: Column::End, .. }));
-    assert!(matches!(refused("2025-06-13,21:13\n2025-06-14,0:05"), Refusal::NoColumns { .. }));
+    assert_eq!(
+        review,
+        EvaluationError::AmbiguousColumn { role: Column::End, candidates: vec![(1, "Reviewed".into())] }
+    );
+    assert!(matches!(
+        refused("2025-06-13,20:01,20:12,23:15"),
+        EvaluationError::AmbiguousColumn { role: Column::End, .. }
+    ));
+    assert!(matches!(refused("2025-06-13,21:13\n2025-06-14,0:05"), EvaluationError::NoColumns { .. }));
 }
 
 #[test]
@@ -105,7 +111,7 @@ fn only_down_rows_are_outages() {
     let log = found(list);
     assert_eq!((log.down_s, log.assumptions.up_rows, log.period.from), (300, 2, at("2025-05-01")));
     assert_eq!(read(list, &with_column(Column::State, None)).down_s, 965 * 60);
-    assert!(matches!(refused("Event,Time,Minutes\nUp,2025-06-20 08:05,900"), Refusal::Nothing { .. }));
+    assert!(matches!(refused("Event,Time,Minutes\nUp,2025-06-20 08:05,900"), EvaluationError::Nothing { .. }));
     // Here the status is the current one, and "OK" means resolved.
     assert_eq!(found("Status,Start,End\nOK,2025-06-13 10:00,2025-06-13 10:30\nDown,2025-06-20 10:00,").down_s, 1_800);
 }
@@ -117,7 +123,7 @@ fn in_an_event_log_an_outage_lasts_until_the_next_up_row() {
          2025-06-14 10:00,b,down",
     );
     assert_eq!(outages(&log), [(at("2025-06-13 10:00"), 10)]);
-    assert_eq!(log.remarks, [Remark { line: 6, why: Why::Open }]);
+    assert_eq!(log.remarks, [Remark { line: 6, why: RemarkKind::Open }]);
 }
 
 #[test]
@@ -155,7 +161,7 @@ fn the_unit_comes_from_the_user_the_name_or_the_other_rows() {
     let bare = "start,duration\n2025-06-13 10:00,90";
     let assumed = found(bare);
     assert_eq!((assumed.down_s, assumed.in_minutes, assumed.assumptions.unit), (5_400, true, Some(Unit::Minutes)));
-    let given = read(bare, &Question { unit: Some(Unit::Seconds), ..Question::default() });
+    let given = read(bare, &Query { unit: Some(Unit::Seconds), ..Query::default() });
     assert_eq!((given.down_s, given.in_minutes), (90, false));
     assert_eq!(found("start,duration_ms\n2025-06-13 10:00,45000").down_s, 45, "not a spreadsheet date");
     assert_eq!(found("start,Duration (days)\n2025-06-13 10:00,0.5").down_s, 43_200);
@@ -164,7 +170,7 @@ fn the_unit_comes_from_the_user_the_name_or_the_other_rows() {
     assert_eq!((found(conflict).down_s, found(conflict).assumptions.conflicting_rows), (7_200, 1));
     assert_eq!(read(conflict, &with_column(Column::Length, Some("minutes"))).down_s, 1_200);
     let remarks = found(&format!("{bare}\n2025-06-14 10:00,a while")).remarks;
-    assert_eq!(remarks[0].why, Why::InvalidDuration { found: "a while".into() });
+    assert_eq!(remarks[0].why, RemarkKind::InvalidDuration { found: "a while".into() });
 }
 
 #[test]
@@ -180,10 +186,10 @@ fn the_decimal_mark_of_a_column_tells_what_separates_thousands() {
 fn a_service_matches_regardless_of_case_or_is_refused() {
     let list =
         "Monitor,start,minutes\n\"Web, API\",2025-06-13 10:00,20\napi,2025-06-14 10:00,5\nMail,2025-06-15 10:00,1";
-    let of = |name: &str| evaluate(list, &Question { service: Some(name.into()), ..Question::default() });
+    let of = |name: &str| evaluate(list, &Query { service: Some(name.into()), ..Query::default() });
     assert_eq!(["api", "WEB", "Web, API"].map(|name| of(name).unwrap().down_s), [1_500, 1_200, 1_200]);
     let services = ["API", "Mail", "Web"].map(String::from).to_vec();
-    assert_eq!(of("shop"), Err(Refusal::UnknownService { name: "shop".into(), services }));
+    assert_eq!(of("shop"), Err(EvaluationError::UnknownService { name: "shop".into(), services }));
     assert_eq!(found(list).assumptions.merged_services, 3);
 }
 
@@ -201,21 +207,21 @@ fn time_zones_are_applied() {
         assert_eq!(outages(&found(list)), [(at(start), 30)], "{list}");
     }
     let list = "start,end\n2025-06-13 10:00 IST,2025-06-13 05:00 UTC";
-    let remarks = vec![Remark { line: 2, why: Why::UnknownZone { found: "IST".into() } }];
-    assert_eq!(refused(list), Refusal::Nothing { remarks });
-    assert_eq!(read(list, &Question { utc_offset_s: parse_offset("+05:30"), ..Question::default() }).down_s, 1_800);
+    let remarks = vec![Remark { line: 2, why: RemarkKind::UnknownZone { found: "IST".into() } }];
+    assert_eq!(refused(list), EvaluationError::Nothing { remarks });
+    assert_eq!(read(list, &Query { utc_offset_s: parse_offset("+05:30"), ..Query::default() }).down_s, 1_800);
     assert!(found("start,minutes\n2025-06-13T10:00Z,5\n2025-06-14 10:00,5").mixes_zones);
 }
 
 #[test]
 fn a_missing_year_comes_from_the_user_the_title_or_the_period() {
     let list = "start,end\nDec 31 23:50,Jan 1 00:20\n3月5日 14:00,3月5日 14:10\n";
-    assert_eq!(refused(list), Refusal::NoYear { line: 2, found: "Dec 31 23:50".into() });
+    assert_eq!(refused(list), EvaluationError::NoYear { line: 2, found: "Dec 31 23:50".into() });
     let in_2023 = [(at("2023-03-05 14:00"), 10), (at("2023-12-31 23:50"), 30)];
-    assert_eq!(outages(&read(list, &Question { year: Some(2023), ..Question::default() })), in_2023);
+    assert_eq!(outages(&read(list, &Query { year: Some(2023), ..Query::default() })), in_2023);
     assert_eq!(outages(&found(&format!("2023年故障记录\n{list}"))), in_2023);
-    assert!(matches!(refused(&format!("Exported on 2024-02-01\n{list}")), Refusal::NoYear { .. }));
-    let period = Question { from: Some(at("2023-07-01")), until: Some(at("2024-07-01")), ..Question::default() };
+    assert!(matches!(refused(&format!("Exported on 2024-02-01\n{list}")), EvaluationError::NoYear { .. }));
+    let period = Query { from: Some(at("2023-07-01")), until: Some(at("2024-07-01")), ..Query::default() };
     assert_eq!(outages(&read(list, &period)), [(at("2023-12-31 23:50"), 30), (at("2024-03-05 14:00"), 10)]);
     assert_eq!(outages(&read("start,minutes\n3/17 14:00,10", &period)), [(at("2024-03-17 14:00"), 10)]);
 }

@@ -6,7 +6,7 @@ use super::column::{Column, Name};
 use super::detect::{self, Roles};
 use super::duration::Unit;
 use super::sheet::{HEADER_ROWS, Row, Sheet};
-use super::{Question, Refusal, values, when};
+use super::{EvaluationError, Query, datetime, values};
 use crate::limits;
 
 /// The columns of a list, and which of them are used for what.
@@ -50,11 +50,11 @@ pub struct Table<'a> {
 
 impl<'a> Table<'a> {
     /// Finds the header and assigns roles.
-    pub fn new(sheet: &'a Sheet, asked: &Question) -> Result<Self, Refusal> {
+    pub fn new(sheet: &'a Sheet, asked: &Query) -> Result<Self, EvaluationError> {
         let header = if sheet.keys.is_some() { None } else { find_header(&sheet.rows) };
         let (above, below) = sheet.rows.split_at(header.map_or(0, |at| at + 1));
         if below.len() > limits::INCIDENTS {
-            return Err(Refusal::TooMany);
+            return Err(EvaluationError::TooMany);
         }
         let width = above.last().into_iter().chain(below).map(Row::width).max().unwrap_or(0);
         let mut headers = sheet.keys.clone().unwrap_or_else(|| header_names(above, width));
@@ -86,15 +86,17 @@ impl<'a> Table<'a> {
     }
 
     /// Fails if a required role is missing or ambiguous.
-    pub fn check(&self) -> Result<(), Refusal> {
+    pub fn check(&self) -> Result<(), EvaluationError> {
         if let Some((role, candidates)) = &self.ambiguous {
             let candidates = candidates.iter().map(|index| (*index, self.layout.headers[*index].clone())).collect();
-            return Err(Refusal::AmbiguousColumn { role: *role, candidates });
+            return Err(EvaluationError::AmbiguousColumn { role: *role, candidates });
         }
         if !self.is_complete {
-            return Err(Refusal::NoColumns { known: self.layout.columns.iter().map(|(role, _)| *role).collect() });
+            return Err(EvaluationError::NoColumns {
+                known: self.layout.columns.iter().map(|(role, _)| *role).collect(),
+            });
         }
-        if self.rows.is_empty() { Err(Refusal::Empty) } else { Ok(()) }
+        if self.rows.is_empty() { Err(EvaluationError::Empty) } else { Ok(()) }
     }
 
     /// Whether a column has this role.
@@ -115,7 +117,7 @@ impl<'a> Table<'a> {
 
 /// Whether a row has a date. Five digits could be a spreadsheet date, but also a sum.
 fn has_date(row: &Row) -> bool {
-    row.cells().any(|cell| cell.len() != 5 && when::start_of(cell).is_some_and(|when| when.day.is_some()))
+    row.cells().any(|cell| cell.len() != 5 && datetime::start_of(cell).is_some_and(|when| when.day.is_some()))
 }
 
 /// The index of the header row, which never has a date.
@@ -169,7 +171,7 @@ fn only_year<'a>(titles: impl Iterator<Item = &'a str>) -> Option<u32> {
     let numbers =
         titles.flat_map(|title| title.split(|letter: char| !letter.is_ascii_digit() && !"-/.".contains(letter)));
     let years = numbers.filter_map(|number| number.trim_matches(['-', '.']).parse().ok());
-    match sort::distinct(years.filter(|year| when::YEARS.contains(year)))[..] {
+    match sort::distinct(years.filter(|year| datetime::YEARS.contains(year)))[..] {
         [year] => Some(year),
         _ => None,
     }

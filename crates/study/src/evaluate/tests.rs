@@ -7,11 +7,11 @@ use super::list::Incident;
 use super::*;
 
 fn found(text: &str) -> Evaluation {
-    evaluate(text, &Question::default()).unwrap_or_else(|why| panic!("{why:?}\n{text}"))
+    evaluate(text, &Query::default()).unwrap_or_else(|why| panic!("{why:?}\n{text}"))
 }
 
-fn year() -> Question {
-    Question { from: moment("2024-01-01", false), until: moment("2024-12-31", true), ..Question::default() }
+fn year() -> Query {
+    Query { from: parse_timestamp("2024-01-01", false), until: parse_timestamp("2024-12-31", true), ..Query::default() }
 }
 
 /// The example of the course: four outages, of 10, 35, 5 and 70 minutes, in a year.
@@ -63,7 +63,7 @@ fn down_is_down_once() {
     assert_eq!((found.outages.len(), found.down_s), (1, 5_400));
     assert_eq!(found.causes, [("network".to_owned(), 3_600), ("database".into(), 1_800), ("website".into(), 0)]);
     let lines: Vec<_> = found.remarks.iter().map(|remark| (remark.line, remark.why.clone())).collect();
-    assert_eq!(lines, [(3, Why::Overlaps { with: 2 }), (4, Why::Overlaps { with: 2 })]);
+    assert_eq!(lines, [(3, RemarkKind::Overlaps { with: 2 }), (4, RemarkKind::Overlaps { with: 2 })]);
 }
 
 #[test]
@@ -72,11 +72,14 @@ fn what_cannot_be_counted_is_named_with_its_line() {
         soon,2024-03-08 09:00\n,2024-03-08 09:00\nTotal,\n";
     let one = found(list);
     let lines: Vec<_> = one.remarks.iter().map(|remark| (remark.line, remark.why.clone())).collect();
-    let unread = |found: &str| Why::Unread { found: found.into() };
-    assert_eq!(lines, [(3, Why::Open), (4, Why::EndsFirst), (5, unread("soon")), (6, Why::NoStart)]);
+    let unread = |found: &str| RemarkKind::Unread { found: found.into() };
+    assert_eq!(
+        lines,
+        [(3, RemarkKind::Open), (4, RemarkKind::EndsFirst), (5, unread("soon")), (6, RemarkKind::NoStart)]
+    );
     assert_eq!((one.lost(), one.outages.len()), (4, 1));
     // Whoever says until when was watched says that the last one was down until then. The others were over before the next.
-    let until = Question { until: moment("2024-03-09 12:00", true), ..Question::default() };
+    let until = Query { until: parse_timestamp("2024-03-09 12:00", true), ..Query::default() };
     assert_eq!(evaluate(list, &until).unwrap().down_s, 3_600);
     let open = format!("{list}2024-03-09 10:00,\n");
     assert_eq!(evaluate(&open, &until).unwrap().down_s, 3_600 + 7_200);
@@ -85,35 +88,41 @@ fn what_cannot_be_counted_is_named_with_its_line() {
 #[test]
 fn day_and_month_are_asked_for_where_nobody_can_tell() {
     let list = "start,end\n05/03/2024 10:00,05/03/2024 11:00\n06/03/2024 10:00,06/03/2024 11:00\n";
-    let Err(Refusal::Dates { line: 2, found, readings }) = evaluate(list, &Question::default()) else {
+    let Err(EvaluationError::Dates { line: 2, found, readings }) = evaluate(list, &Query::default()) else {
         panic!("it asks")
     };
     assert_eq!(found, "05/03/2024 10:00");
     assert_eq!(readings.iter().map(|(_, day)| civil(*day)).collect::<Vec<_>>(), [(2024, 3, 5), (2024, 5, 3)]);
-    for (order, month) in [(Order::DayFirst, 3), (Order::MonthFirst, 5)] {
-        let found = evaluate(list, &Question { order: Some(order), ..Question::default() }).unwrap();
+    for (order, month) in [(DateOrder::DayFirst, 3), (DateOrder::MonthFirst, 5)] {
+        let found = evaluate(list, &Query { order: Some(order), ..Query::default() }).unwrap();
         assert_eq!(civil(found.outages[0].from / DAY_S).1, month);
     }
     let mixed = "start,end\n17/03/2024 10:00,17/03/2024 11:00\n03/18/2024 10:00,03/18/2024 11:00\n";
-    assert_eq!(evaluate(mixed, &Question::default()), Err(Refusal::MixedDates));
+    assert_eq!(evaluate(mixed, &Query::default()), Err(EvaluationError::MixedDates));
 }
 
 #[test]
 fn a_text_that_is_no_such_list_is_refused_at_once() {
-    let refused = |text: &str| evaluate(text, &Question::default()).unwrap_err();
-    assert_eq!(refused(" \n"), Refusal::Empty);
-    assert_eq!(refused("name,colour\nA,red\n"), Refusal::NoColumns { known: vec![] });
+    let refused = |text: &str| evaluate(text, &Query::default()).unwrap_err();
+    assert_eq!(refused(" \n"), EvaluationError::Empty);
+    assert_eq!(refused("name,colour\nA,red\n"), EvaluationError::NoColumns { known: vec![] });
     assert_eq!(
         refused("start,cause\n2024-03-05,disk\n"),
-        Refusal::NoColumns { known: vec![Column::Start, Column::Cause] }
+        EvaluationError::NoColumns { known: vec![Column::Start, Column::Cause] }
     );
-    assert!(matches!(refused("start,end\nsoon,later\n"), Refusal::Nothing { .. }));
-    assert_eq!(refused(&"x".repeat(crate::limits::INCIDENT_BYTES + 1)), Refusal::TooLong);
+    assert!(matches!(refused("start,end\nsoon,later\n"), EvaluationError::Nothing { .. }));
+    assert_eq!(refused(&"x".repeat(crate::limits::INCIDENT_BYTES + 1)), EvaluationError::TooLong);
     let row = "2024-03-05 10:00,1\n";
-    assert_eq!(refused(&format!("start,minutes\n{}", row.repeat(crate::limits::INCIDENTS + 1))), Refusal::TooMany);
-    let asked =
-        Question { from: moment("2025-01-01", false), until: moment("2024-01-01", true), ..Question::default() };
-    assert_eq!(evaluate("start,minutes\n2024-03-05 10:00,1\n", &asked), Err(Refusal::Period));
+    assert_eq!(
+        refused(&format!("start,minutes\n{}", row.repeat(crate::limits::INCIDENTS + 1))),
+        EvaluationError::TooMany
+    );
+    let asked = Query {
+        from: parse_timestamp("2025-01-01", false),
+        until: parse_timestamp("2024-01-01", true),
+        ..Query::default()
+    };
+    assert_eq!(evaluate("start,minutes\n2024-03-05 10:00,1\n", &asked), Err(EvaluationError::Period));
 }
 
 #[test]
@@ -123,7 +132,7 @@ fn planned_work_is_no_outage_and_services_can_be_looked_at_alone() {
     let all = found(list);
     assert_eq!((all.down_s, all.planned), (3 * 3_600, (1, 3 * 3_600)));
     assert_eq!(all.services, ["mail", "shop"]);
-    let shop = Question { service: Some("shop".into()), ..Question::default() };
+    let shop = Query { service: Some("shop".into()), ..Query::default() };
     assert_eq!(evaluate(list, &shop).unwrap().down_s, 3_600);
 }
 
@@ -152,7 +161,7 @@ fn the_budget_has_a_last_window_and_a_worst_one() {
     assert!((found.spent.allowed_s - 43.2 * 60.0).abs() < 1e-6);
     assert_eq!((found.spent.last_s, found.spent.worst.0), (1_200, 3_600));
     assert_eq!(found.outages[0].alert, Some((0, 52)), "14.4 times too fast, after 52 s");
-    assert_eq!(found.levers[0].help, Help::Without("deploy".into()));
+    assert_eq!(found.levers[0].help, Improvement::Without("deploy".into()));
     assert_eq!(found.levers[0].saved_s, 3_600);
 }
 
@@ -195,7 +204,7 @@ fn nine_intervals_of_ten_hold_the_truth_even_where_lengths_scatter() {
             if list.incidents.is_empty() {
                 continue;
             }
-            let asked = Question { from: Some(0), until: Some(year_s), ..Question::default() };
+            let asked = Query { from: Some(0), until: Some(year_s), ..Query::default() };
             let (low, high) = Evaluation::of(list, &asked).unwrap().interval;
             held += u32::from((low..=high).contains(&truth));
             all += 1;
@@ -208,8 +217,11 @@ fn nine_intervals_of_ten_hold_the_truth_even_where_lengths_scatter() {
 
 #[test]
 fn a_period_without_an_outage_has_no_interval() {
-    let asked =
-        Question { from: moment("2025-04-01", false), until: moment("2025-04-07", true), ..Question::default() };
+    let asked = Query {
+        from: parse_timestamp("2025-04-01", false),
+        until: parse_timestamp("2025-04-07", true),
+        ..Query::default()
+    };
     let found = evaluate("start,end\n2025-03-04 10:00,2025-03-04 10:20\n", &asked).unwrap();
     assert_eq!((found.down_s, found.interval), (0, (0.0, 1.0)));
 }
@@ -218,7 +230,9 @@ fn a_period_without_an_outage_has_no_interval() {
 fn lines_are_counted_as_an_editor_counts_them() {
     for end in ["\n", "\r\n", "\r"] {
         let list = ["A title", "", "", "start,end,cause", "", "soon,,\"of two", "lines\"", "", "later,,"].join(end);
-        let Err(Refusal::Nothing { remarks }) = evaluate(&list, &Question::default()) else { panic!("no row counts") };
+        let Err(EvaluationError::Nothing { remarks }) = evaluate(&list, &Query::default()) else {
+            panic!("no row counts")
+        };
         assert_eq!(remarks.iter().map(|remark| remark.line).collect::<Vec<_>>(), [6, 9], "{end:?}");
     }
 }

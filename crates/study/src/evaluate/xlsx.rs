@@ -6,9 +6,9 @@ use calamine::{DataRef, Reader as _, SheetType, SheetVisible, Xlsx};
 use litemap::LiteMap;
 use zip::ZipArchive;
 
-use super::Refusal;
+use super::EvaluationError;
+use super::datetime::{DAY_S, SPREADSHEET_1970, civil};
 use super::sheet::{HEADER_ROWS, Row, Sheet};
-use super::when::{DAY_S, SPREADSHEET_1970, civil};
 use crate::limits;
 
 /// Days from Excel's default epoch to the 1904 epoch of old Mac workbooks.
@@ -17,33 +17,33 @@ const DAYS_TO_1904: i64 = 1_462;
 const EXCEL_ROWS: u32 = 1 << 20;
 
 /// The visible worksheets.
-pub fn read(bytes: &[u8]) -> Result<Vec<Sheet>, Refusal> {
+pub fn read(bytes: &[u8]) -> Result<Vec<Sheet>, EvaluationError> {
     if bytes.len() > limits::WORKBOOK_BYTES {
-        return Err(Refusal::WorkbookTooLarge);
+        return Err(EvaluationError::WorkbookTooLarge);
     }
     check_unpacked_size(bytes)?;
-    let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(|_| Refusal::InvalidWorkbook)?;
+    let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(|_| EvaluationError::InvalidWorkbook)?;
     let sheets = workbook.sheets_metadata().iter();
     let visible = sheets.filter(|sheet| sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible);
     let names: Vec<_> = visible.map(|sheet| sheet.name.clone()).take(limits::INCIDENT_SHEETS).collect();
     if names.is_empty() {
-        return Err(Refusal::InvalidWorkbook);
+        return Err(EvaluationError::InvalidWorkbook);
     }
     let mut budget = limits::UNPACKED_BYTES;
     names.into_iter().map(|name| sheet(&mut workbook, name, &mut budget)).collect()
 }
 
 /// Enforces the limit by unpacking the archive, because the sizes that it declares could be wrong.
-fn check_unpacked_size(bytes: &[u8]) -> Result<(), Refusal> {
-    let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(|_| Refusal::InvalidWorkbook)?;
+fn check_unpacked_size(bytes: &[u8]) -> Result<(), EvaluationError> {
+    let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(|_| EvaluationError::InvalidWorkbook)?;
     let mut budget = limits::UNPACKED_BYTES;
     for index in 0..archive.len() {
         let mut content = Vec::new();
-        let entry = archive.by_index(index).map_err(|_| Refusal::InvalidWorkbook)?;
-        entry.take(budget as u64 + 1).read_to_end(&mut content).map_err(|_| Refusal::InvalidWorkbook)?;
-        budget = budget.checked_sub(content.len()).ok_or(Refusal::WorkbookTooLarge)?;
+        let entry = archive.by_index(index).map_err(|_| EvaluationError::InvalidWorkbook)?;
+        entry.take(budget as u64 + 1).read_to_end(&mut content).map_err(|_| EvaluationError::InvalidWorkbook)?;
+        budget = budget.checked_sub(content.len()).ok_or(EvaluationError::WorkbookTooLarge)?;
         if declares_too_many_strings(&String::from_utf8_lossy(&content)) {
-            return Err(Refusal::InvalidWorkbook);
+            return Err(EvaluationError::InvalidWorkbook);
         }
     }
     Ok(())
@@ -62,12 +62,12 @@ fn declares_too_many_strings(xml: &str) -> bool {
 /// Reads cell by cell: a dense range would allocate the whole rectangle up to a stray cell in a far corner.
 ///
 /// `budget` is the number of bytes left for cells. Many cells can refer to one long shared string.
-fn sheet(workbook: &mut Xlsx<Cursor<&[u8]>>, name: String, budget: &mut usize) -> Result<Sheet, Refusal> {
+fn sheet(workbook: &mut Xlsx<Cursor<&[u8]>>, name: String, budget: &mut usize) -> Result<Sheet, EvaluationError> {
     let epoch = SPREADSHEET_1970 - if workbook.has_1904_epoch() { DAYS_TO_1904 } else { 0 };
-    let mut cells = workbook.worksheet_cells_reader(&name).map_err(|_| Refusal::InvalidWorkbook)?;
+    let mut cells = workbook.worksheet_cells_reader(&name).map_err(|_| EvaluationError::InvalidWorkbook)?;
     let mut rows: LiteMap<u32, Row> = LiteMap::new();
     let mut timestamps = Vec::new();
-    while let Some(cell) = cells.next_cell().map_err(|_| Refusal::InvalidWorkbook)? {
+    while let Some(cell) = cells.next_cell().map_err(|_| EvaluationError::InvalidWorkbook)? {
         let (row, column) = cell.get_position();
         let text = match cell.get_value() {
             DataRef::DateTime(value) => {
@@ -88,9 +88,9 @@ fn sheet(workbook: &mut Xlsx<Cursor<&[u8]>>, name: String, budget: &mut usize) -
             DataRef::String(text) | DataRef::DateTimeIso(text) | DataRef::DurationIso(text) => text.clone(),
             DataRef::Empty => continue,
         };
-        *budget = budget.checked_sub(text.len()).ok_or(Refusal::WorkbookTooLarge)?;
+        *budget = budget.checked_sub(text.len()).ok_or(EvaluationError::WorkbookTooLarge)?;
         if row >= EXCEL_ROWS {
-            return Err(Refusal::InvalidWorkbook);
+            return Err(EvaluationError::InvalidWorkbook);
         }
         if !text.trim().is_empty() && rows.len() <= limits::INCIDENTS + HEADER_ROWS {
             rows.entry(row).or_insert_with(|| Row::new(u64::from(row) + 1)).set(column as usize, &text);

@@ -3,7 +3,7 @@
 //! An abbreviation is a fixed offset, so no time zone database is needed. Those with several common meanings (CST, IST, AST) or with
 //! daylight saving time left open (ET, PT) are not in the table.
 
-use super::when;
+use super::datetime;
 
 /// Abbreviations by their offset from UTC in minutes.
 const ABBREVIATIONS: [(i64, &str); 22] = [
@@ -73,7 +73,7 @@ pub fn offset_s(name: &str) -> Option<i64> {
 
 /// Parses a time zone such as `+08:00`, `UTC-5` or `CEST` into seconds ahead of UTC.
 pub fn parse_offset(text: &str) -> Option<i64> {
-    let time = when::read(&format!("00:00:00 {}", text.trim()))?;
+    let time = datetime::read(&format!("00:00:00 {}", text.trim()))?;
     time.zone.filter(|_| time.day.is_none())?.offset_s(false)
 }
 

@@ -13,8 +13,8 @@ use ha_lab_theory::models::Succession;
 
 use super::election::{Election, election, quorum};
 use super::failover::{Times, arrive, silence, stall, way_us, write};
+use super::heartbeat_age::Words;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
-use super::words::Words;
 use super::{HOUR_US, InSeries, Model, Rates, Series, System, agrees_in_sync, long_run};
 
 /// How long a manager of so many members takes to elect its leader, in which claims like this are held.

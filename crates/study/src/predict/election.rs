@@ -8,9 +8,9 @@ use ha_lab_sim::{Micros, limits};
 use ha_lab_theory::models::Succession;
 
 use super::failover::{Times, Way, way_us, write};
+use super::heartbeat_age::Words;
 use super::race::{Checks, Race};
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips, work};
-use super::words::Words;
 use super::{Model, Rates, System, long_run, ways};
 
 /// What an election takes: noticing, deciding, and opening; and the same when a member has just come back to an ensemble without

@@ -6,7 +6,7 @@
 //! scenario to its model") derives each part.
 //!
 //! Nothing is simulated here. So what a run shows can be held against it: [`Observed`] has the interval, and where the two
-//! part, a [`Premise`] should be broken. Some are broken by the scenario itself, others by what happened in the run.
+//! part, a [`CheckedAssumption`] should be broken. Some are broken by the scenario itself, others by what happened in the run.
 //!
 //! ```
 //! use ha_lab_engine::scenario::{parse, preset};
@@ -20,28 +20,29 @@
 //! assert!(prediction.availability.nines() > 5.0);
 //! ```
 
+mod assumption;
 mod cluster;
 mod election;
 mod failover;
+mod heartbeat_age;
 mod observed;
 mod pool;
-mod premise;
 mod race;
 mod rates;
 mod sentinel;
 mod step;
 #[cfg(test)]
 mod tests;
-mod words;
 
+pub use crate::compat::predict::*;
+pub use assumption::{Assumption, CheckedAssumption, Violation};
 pub use cluster::election_us;
 use ha_lab_engine::scenario::{Action, Class, Decision, Scenario, Target, Theory};
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_theory::models::Succession;
-use ha_lab_theory::{Chain, Share, Steady, YEAR_HOURS};
-pub use observed::{ERRORS_95, Observed, Verdict};
-pub use premise::{Assumption, Breach, Premise};
+use ha_lab_theory::{Chain, Share, SteadyState, YEAR_HOURS};
+pub use observed::{Observed, Verdict, Z_95};
 pub use rates::Rates;
 pub use step::{Part, Phase, Step, Term};
 
@@ -136,7 +137,7 @@ pub struct Prediction {
     /// Outages in a year of 365 days; those of all shards, as the ledger counts them.
     pub outages_per_year: f64,
     /// What it rests on, and what of that is broken by the scenario.
-    pub premises: Vec<Premise>,
+    pub premises: Vec<CheckedAssumption>,
 }
 
 /// A system without its surroundings: what the different architectures come to.
@@ -219,7 +220,7 @@ impl Prediction {
             outages_per_year,
             premises: Vec::new(),
         };
-        prediction.premises = premise::of(scenario, &prediction);
+        prediction.premises = assumption::of(scenario, &prediction);
         prediction
     }
 
@@ -260,7 +261,7 @@ fn in_series(parts: &[InSeries]) -> (Share, f64) {
 
 /// The long run of a chain: its availability, and how often it fails.
 pub(super) fn long_run(chain: &Chain) -> (Share, f64) {
-    let steady = Steady::of(chain);
+    let steady = SteadyState::of(chain);
     (steady.availability(), steady.outages_per_hour())
 }
 

@@ -9,7 +9,7 @@ use super::Prediction;
 use crate::years::{Cycles, poisson_bounds};
 
 /// Standard errors to both sides that leave 5 % outside.
-pub const ERRORS_95: f64 = 1.96;
+pub const Z_95: f64 = 1.96;
 /// How often a Poisson bound is missed, to each side.
 const TAIL_95: f64 = 0.025;
 

@@ -53,7 +53,7 @@ fn of_two_sites_both_must_have_asked_again() {
     };
     let difference = seconds(&named(2), Phase::Redirect) - seconds(&named(1), Phase::Redirect);
     assert!((difference - 10.0).abs() < 1e-6, "two thirds of a minute, not half of it: {difference}");
-    let broken = |premise: &&Premise| premise.broken == Some(Breach::Configured);
+    let broken = |premise: &&CheckedAssumption| premise.broken == Some(Violation::Configured);
     let broken: Vec<_> = named(2).premises.iter().filter(broken).map(|premise| premise.assumption).collect();
     assert_eq!(broken, [Assumption::ShortCaches]);
 }

@@ -21,20 +21,20 @@
 //! assert!(report.of_downtime(2) > 0.85, "it is the database");
 //! ```
 
-mod life;
+mod chunk;
 mod report;
 
 use ha_lab_theory::Share;
-use ha_lab_theory::blocks::{Block, Kind, Known, Spot};
+use ha_lab_theory::blocks::{Block, BlockPath, Kind, KnownPart};
 use ha_lab_theory::explore::Inputs;
 use ha_lab_theory::models::{Model, Single};
 use serde::{Deserialize, Serialize};
 
-use self::life::Life;
-pub use self::report::{DiagramReport, Exact};
+use self::chunk::Life;
+pub use self::report::{DiagramReport, ExactResults};
 use super::estimate::Estimate;
-use super::plant::{Impossible, Plant};
-use super::question::plant_of;
+use super::from_theory::system_model_of;
+use super::model::{ModelError, SystemModel};
 use super::tally::{Tally, YEAR_US, digits_of_list};
 use super::{CHUNK_YEARS, limits};
 use crate::progress::{Progress, add_up};
@@ -44,7 +44,7 @@ use crate::progress::{Progress, add_up};
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Diagram {
     /// A single system model.
-    Plant(Box<Plant>),
+    Plant(Box<SystemModel>),
     /// A group in which `needed` blocks must be up.
     Of {
         /// The number of blocks that must be up.
@@ -56,7 +56,7 @@ pub enum Diagram {
 
 /// The reason a block can't be simulated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Why {
+pub enum UnsupportedReason {
     /// The block has more nodes than a system model supports.
     Nodes,
     /// The coverage isn't a whole number of parts per million.
@@ -71,19 +71,19 @@ pub enum Why {
 
 /// A block that cannot be simulated.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Unsimulated {
+pub struct UnsupportedBlock {
     /// The block's location in the diagram.
-    pub spot: Spot,
+    pub spot: BlockPath,
     /// The reason.
-    pub why: Why,
+    pub why: UnsupportedReason,
 }
 
 /// The reason a diagram is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Undrawn {
+pub enum DiagramError {
     /// One of its system models is invalid.
     #[error("{0}")]
-    Plant(#[from] Impossible),
+    Plant(#[from] ModelError),
     /// Groups that need more blocks than they have, or none.
     #[error("needed: expected from 1 to the number of blocks")]
     Needed,
@@ -116,16 +116,16 @@ pub struct DiagramTally {
 }
 
 /// Builds the system model for an analytical model.
-fn plant(model: &Model) -> Result<Plant, Why> {
-    let plant = plant_of(model).map_err(|problem| match problem.path.as_str() {
-        "params.n" => Why::Nodes,
-        "params.coverage" => Why::Coverage,
-        _ => Why::Other,
+fn plant(model: &Model) -> Result<SystemModel, UnsupportedReason> {
+    let plant = system_model_of(model).map_err(|problem| match problem.path.as_str() {
+        "params.n" => UnsupportedReason::Nodes,
+        "params.coverage" => UnsupportedReason::Coverage,
+        _ => UnsupportedReason::Other,
     })?;
     match plant.check() {
         Ok(()) => Ok(plant),
-        Err(Impossible::Times) => Err(Why::Times),
-        Err(_) => Err(Why::Other),
+        Err(ModelError::Times) => Err(UnsupportedReason::Times),
+        Err(_) => Err(UnsupportedReason::Other),
     }
 }
 
@@ -135,21 +135,21 @@ impl Diagram {
     /// # Errors
     ///
     /// Returns the block that can't be simulated, and why.
-    pub fn of(block: &Block) -> Result<Self, Unsimulated> {
-        let refused = |why| Unsimulated { spot: Spot::new(), why };
+    pub fn of(block: &Block) -> Result<Self, UnsupportedBlock> {
+        let refused = |why| UnsupportedBlock { spot: BlockPath::new(), why };
         let single = |part: Single| plant(&Model::Single(part)).map(|plant| Self::Plant(Box::new(plant)));
         match &block.kind {
             Kind::Part(part) => single(part.clone()).map_err(refused),
-            Kind::Known(Known { mttr_hours, .. }) if *mttr_hours <= 0.0 => Err(refused(Why::Length)),
-            Kind::Known(Known { availability: Share { up, down }, mttr_hours }) => {
+            Kind::Known(KnownPart { mttr_hours, .. }) if *mttr_hours <= 0.0 => Err(refused(UnsupportedReason::Length)),
+            Kind::Known(KnownPart { availability: Share { up, down }, mttr_hours }) => {
                 single(Single { mttf_hours: mttr_hours * up / down, mttr_hours: *mttr_hours }).map_err(refused)
             }
             Kind::Built(inputs) => Self::of_inputs(inputs).map_err(refused),
             Kind::Series(_) | Kind::Parallel { .. } => {
                 let blocks = block.blocks().iter().enumerate().map(|(place, inside)| {
-                    Self::of(inside).map_err(|Unsimulated { mut spot, why }| {
+                    Self::of(inside).map_err(|UnsupportedBlock { mut spot, why }| {
                         spot.insert(0, place);
-                        Unsimulated { spot, why }
+                        UnsupportedBlock { spot, why }
                     })
                 });
                 Ok(Self::Of { needed: block.needed() as u32, blocks: blocks.collect::<Result<_, _>>()? })
@@ -162,7 +162,7 @@ impl Diagram {
     /// # Errors
     ///
     /// Returns why the architecture can't be simulated.
-    pub fn of_inputs(inputs: &Inputs) -> Result<Self, Why> {
+    pub fn of_inputs(inputs: &Inputs) -> Result<Self, UnsupportedReason> {
         let (model, common) = inputs.in_series();
         let nodes = Self::Plant(Box::new(plant(&model)?));
         let Some(common) = common else { return Ok(nodes) };
@@ -175,15 +175,15 @@ impl Diagram {
     /// # Errors
     ///
     /// Returns the first problem found.
-    pub fn check(&self) -> Result<(), Undrawn> {
+    pub fn check(&self) -> Result<(), DiagramError> {
         if self.count() > limits::BLOCKS {
-            return Err(Undrawn::Blocks);
+            return Err(DiagramError::Blocks);
         }
         match self {
             Self::Plant(plant) => Ok(plant.check()?),
             Self::Of { needed, blocks } => {
                 if !(1..=blocks.len()).contains(&(*needed as usize)) {
-                    return Err(Undrawn::Needed);
+                    return Err(DiagramError::Needed);
                 }
                 blocks.iter().try_for_each(Self::check)
             }
@@ -226,7 +226,7 @@ impl<'a> DiagramStudy<'a> {
     /// # Errors
     ///
     /// The diagram cannot be simulated.
-    pub fn chunk(&self, number: u64) -> Result<DiagramTally, Undrawn> {
+    pub fn chunk(&self, number: u64) -> Result<DiagramTally, DiagramError> {
         self.diagram.check()?;
         let years = self.years.min(limits::YEARS).saturating_sub(number.saturating_mul(CHUNK_YEARS)).min(CHUNK_YEARS);
         Ok(Life::new(self.diagram, self.seed, number).run(years * YEAR_US))
@@ -237,7 +237,7 @@ impl<'a> DiagramStudy<'a> {
     /// # Errors
     ///
     /// The diagram cannot be simulated.
-    pub fn run(&self, threads: usize) -> Result<DiagramTally, Undrawn> {
+    pub fn run(&self, threads: usize) -> Result<DiagramTally, DiagramError> {
         Ok(self.run_watched(threads, &Progress::default())?.0)
     }
 
@@ -246,14 +246,14 @@ impl<'a> DiagramStudy<'a> {
     /// # Errors
     ///
     /// The diagram cannot be simulated.
-    pub fn run_watched(&self, threads: usize, progress: &Progress) -> Result<(DiagramTally, u64), Undrawn> {
+    pub fn run_watched(&self, threads: usize, progress: &Progress) -> Result<(DiagramTally, u64), DiagramError> {
         self.diagram.check()?;
         progress.expect(self.chunks());
         add_up(self.chunks(), threads, progress, |number| self.chunk(number), |sum, more| sum.add(&more))
     }
 
     /// Builds the report. Returns `None` if no years were simulated.
-    pub fn report(self, tally: DiagramTally, exact: &Exact) -> Option<DiagramReport<'a>> {
+    pub fn report(self, tally: DiagramTally, exact: &ExactResults) -> Option<DiagramReport<'a>> {
         let estimate = Estimate::of_years(&tally.whole)?;
         Some(DiagramReport { study: self, tally, estimate, exact: *exact })
     }

@@ -1,4 +1,4 @@
-//! Parses a system model from JSON, either with the fields of [`Plant`] or as a `theory` request.
+//! Parses a system model from JSON, either with the fields of [`SystemModel`] or as a `theory` request.
 //!
 //! Any model that parses can be simulated. Otherwise the error gives the field's path, the value found and the value
 //! expected.
@@ -10,15 +10,15 @@ use ha_lab_theory::{self as theory, Request};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
-use super::diagram::{Diagram, Exact, Unsimulated, Why};
+use super::diagram::{Diagram, ExactResults, UnsupportedBlock, UnsupportedReason};
+use super::distribution::Distribution;
+use super::from_theory::system_model_of;
 use super::limits;
-use super::plant::{Impossible, NODES, Plant, SHORTEST_US, Serving, Takeover};
-use super::question::plant_of;
-use super::times::Times;
+use super::model::{FailoverConfig, ModelError, NODES, SHORTEST_US, Serving, SystemModel};
 
 /// The reason a document doesn't yield a system model.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
-pub enum Unreadable {
+pub enum ReadError {
     /// The document isn't a system model, or the model can't be simulated.
     #[error("{0}")]
     Plant(#[from] Problems),
@@ -30,31 +30,31 @@ pub enum Unreadable {
 /// Parses a system model, or a request `{"family": …, "params": …}` whose model can be simulated.
 ///
 /// ```
-/// use ha_lab_study::years::read_plant;
+/// use ha_lab_study::years::read_system_model;
 ///
 /// let node = r#"{"nodes": 1, "needed": 1, "crews": 1, "serving": "everybody",
 ///     "up": {"exponential": {"mean_us": 3600000000}}, "repair": {"constant": {"us": 60000000}}}"#;
-/// assert_eq!(read_plant(node).unwrap().nodes, 1);
+/// assert_eq!(read_system_model(node).unwrap().nodes, 1);
 ///
-/// let said = read_plant(&node.replace("3600000000", "1")).unwrap_err().to_string();
+/// let said = read_system_model(&node.replace("3600000000", "1")).unwrap_err().to_string();
 /// assert!(said.starts_with(r#"up: found {"exponential":{"mean_us":1}}; expected a mean of at least a minute"#), "{said}");
 /// ```
-pub fn read_plant(text: &str) -> Result<Plant, Unreadable> {
+pub fn read_system_model(text: &str) -> Result<SystemModel, ReadError> {
     let is_question = || serde_json::from_str::<Json>(text).is_ok_and(|json| json.get("family").is_some());
-    if text.len() <= limits::PLANT_BYTES && is_question() {
-        let request = Request::parse(text).map_err(Unreadable::Question)?;
+    if text.len() <= limits::MODEL_BYTES && is_question() {
+        let request = Request::parse(text).map_err(ReadError::Question)?;
         if !request.t_hours.is_empty() {
             let expected =
                 Expected::Other("the family of the model: years tell of the long run, not of an hour".to_owned());
             return Err(Problems(vec![problem("family", &"transient", expected)]).into());
         }
-        let plant = plant_of(&request.model).map_err(|problem| Problems(vec![problem]))?;
+        let plant = system_model_of(&request.model).map_err(|problem| Problems(vec![problem]))?;
         check(&plant)?;
         return Ok(plant);
     }
-    let mut plant: Plant = read_as(text, limits::PLANT_BYTES)?;
-    if let Serving::Leader(Takeover { by_hand, automatic, covered_ppm: 1_000_000.., .. }) = &mut plant.serving
-        && *by_hand == Times::missing()
+    let mut plant: SystemModel = read_as(text, limits::MODEL_BYTES)?;
+    if let Serving::Leader(FailoverConfig { by_hand, automatic, covered_ppm: 1_000_000.., .. }) = &mut plant.serving
+        && *by_hand == Distribution::missing()
     {
         // With full coverage, the manual failover time is never used.
         *by_hand = automatic.clone();
@@ -75,21 +75,23 @@ pub fn read_plant(text: &str) -> Result<Plant, Unreadable> {
 /// assert_eq!((diagram.count(), (exact.down * 1e4).round()), (3, 110.0));
 /// assert_eq!(read_diagram("{}"), Ok(None));
 /// ```
-pub fn read_diagram(text: &str) -> Result<Option<(Diagram, Exact)>, Unreadable> {
+pub fn read_diagram(text: &str) -> Result<Option<(Diagram, ExactResults)>, ReadError> {
     let is_about_blocks = |json: Json| json.pointer("/params/model").is_some_and(|model| model == "blocks");
-    if text.len() > limits::PLANT_BYTES || !serde_json::from_str(text).is_ok_and(is_about_blocks) {
+    if text.len() > limits::MODEL_BYTES || !serde_json::from_str(text).is_ok_and(is_about_blocks) {
         return Ok(None);
     }
-    let Model::Composite(Composite { block }) = Request::parse(text).map_err(Unreadable::Question)?.model else {
+    let Model::Composite(Composite { block }) = Request::parse(text).map_err(ReadError::Question)?.model else {
         return Ok(None);
     };
-    let diagram = Diagram::of(&block).map_err(|Unsimulated { spot, why }| {
+    let diagram = Diagram::of(&block).map_err(|UnsupportedBlock { spot, why }| {
         let right = match why {
-            Why::Nodes => "at most 16 nodes, which is what is simulated",
-            Why::Coverage => "a coverage of at most six digits: what is simulated counts in parts of a million",
-            Why::Length => "an mttr_hours: its availability alone does not say how long an outage lasts",
-            Why::Times => "mean up times of a minute or more, and no time beyond ten thousand years",
-            Why::Other => "a block that can be simulated",
+            UnsupportedReason::Nodes => "at most 16 nodes, which is what is simulated",
+            UnsupportedReason::Coverage => {
+                "a coverage of at most six digits: what is simulated counts in parts of a million"
+            }
+            UnsupportedReason::Length => "an mttr_hours: its availability alone does not say how long an outage lasts",
+            UnsupportedReason::Times => "mean up times of a minute or more, and no time beyond ten thousand years",
+            UnsupportedReason::Other => "a block that can be simulated",
         };
         Problems(vec![Problem {
             path: path_of(&block, &spot),
@@ -112,7 +114,7 @@ fn path_of(root: &Block, spot: &[usize]) -> String {
 }
 
 /// Reports everything that keeps a model from being simulated, with field paths.
-pub(super) fn check(plant: &Plant) -> Result<(), Problems> {
+pub(super) fn check(plant: &SystemModel) -> Result<(), Problems> {
     let mut problems = Vec::new();
     let mut count = |field: &str, found: u8, max: u8| {
         if !(1..=max).contains(&found) {
@@ -123,9 +125,9 @@ pub(super) fn check(plant: &Plant) -> Result<(), Problems> {
     let nodes = plant.nodes.clamp(1, NODES);
     count("needed", plant.needed, nodes);
     count("crews", plant.crews, nodes);
-    let mut lasting = |field: &str, times: Option<&Times>| {
+    let mut lasting = |field: &str, times: Option<&Distribution>| {
         let Some(times) = times else { return };
-        if *times == Times::missing() {
+        if *times == Distribution::missing() {
             let expected =
                 Expected::Other("how long a takeover by hand takes, where covered_ppm is below 1000000".to_owned());
             problems.push(Problem { path: field.to_owned(), found: String::new(), expected });
@@ -199,11 +201,11 @@ pub(super) fn check(plant: &Plant) -> Result<(), Problems> {
         let said = wrong.to_string();
         let (field, right) = said.split_once(": expected ").unwrap_or(("", &said));
         let found = match (&wrong, &plant.serving) {
-            (Impossible::OneServes, _) => plant.needed.into(),
-            (Impossible::Dormancy, Serving::Leader(takeover)) => takeover.dormancy_factor.into(),
-            (Impossible::Supports, _) => json!(plant.supports),
-            (Impossible::InSync, _) => true.into(),
-            (Impossible::Unseen, Serving::Leader(takeover)) => json!(takeover.unseen_until),
+            (ModelError::OneServes, _) => plant.needed.into(),
+            (ModelError::Dormancy, Serving::Leader(takeover)) => takeover.dormancy_factor.into(),
+            (ModelError::Supports, _) => json!(plant.supports),
+            (ModelError::InSync, _) => true.into(),
+            (ModelError::Unseen, Serving::Leader(takeover)) => json!(takeover.unseen_until),
             _ => Json::from(plant.rest_while_down),
         };
         Problems(vec![problem(field, &found, Expected::Other(right.to_owned()))])
@@ -217,8 +219,8 @@ fn is_long(field: &str) -> bool {
 }
 
 /// Returns what is expected if the distribution is invalid.
-fn wrong_with(times: &Times) -> Option<&'static str> {
-    if let Times::Empirical(list) = times
+fn wrong_with(times: &Distribution) -> Option<&'static str> {
+    if let Distribution::Empirical(list) = times
         && !(1..=limits::TIMES).contains(&list.len())
     {
         return Some("from 1 to 10000 times");
@@ -227,13 +229,15 @@ fn wrong_with(times: &Times) -> Option<&'static str> {
         return None;
     }
     Some(match times {
-        Times::Exponential { .. } => "a mean of 1 us or more, and of less than ten thousand years",
-        Times::Uniform { .. } => "lo_us not above hi_us, and less than ten thousand years",
-        Times::Weibull { .. } => {
+        Distribution::Exponential { .. } => "a mean of 1 us or more, and of less than ten thousand years",
+        Distribution::Uniform { .. } => "lo_us not above hi_us, and less than ten thousand years",
+        Distribution::Weibull { .. } => {
             "a shape from 0.1 to 100, and a scale of 1 us or more and less than ten thousand years"
         }
-        Times::Lognormal { .. } => "a sigma from 0 to 5, and a median of 1 us or more and less than ten thousand years",
-        Times::Constant { .. } | Times::Empirical(_) => "less than ten thousand years",
+        Distribution::Lognormal { .. } => {
+            "a sigma from 0 to 5, and a median of 1 us or more and less than ten thousand years"
+        }
+        Distribution::Constant { .. } | Distribution::Empirical(_) => "less than ten thousand years",
     })
 }
 

@@ -11,21 +11,21 @@
 //! An event takes tens of nanoseconds, so call overhead matters. Rarely used features are `#[cold]`, and the path for a
 //! plain failure and repair is inlined.
 
-mod account;
-mod lives;
-mod moves;
-mod outside;
+mod accounting;
+mod dependencies;
+mod external;
+mod nodes;
 mod service;
-mod supports;
+mod transitions;
 
+use dependencies::Supporting;
+use external::Outside;
 use ha_lab_sim::Micros;
-pub(super) use moves::Coin;
-use outside::Outside;
-use supports::Supporting;
+pub(super) use transitions::Coin;
 
-use super::plant::{NODES, Plant, Serving, Takeover};
+use super::distribution::{ChunkRng, Distribution};
+use super::model::{FailoverConfig, NODES, Serving, SystemModel};
 use super::tally::{Cause, Outage, Tally, YEAR_US};
-use super::times::{Dice, Times};
 
 /// The node that failback returns the service to.
 const PREFERRED: u8 = 0;
@@ -82,7 +82,7 @@ pub(super) enum Next {
 }
 
 /// Simulates exactly `years` years, starting with everything up.
-pub(super) fn simulate(plant: &Plant, years: u64, number: u64, dice: Dice) -> Tally {
+pub(super) fn simulate(plant: &SystemModel, years: u64, number: u64, dice: ChunkRng) -> Tally {
     let mut chunk = Chunk::new(plant, number, dice);
     let end = years * YEAR_US;
     while chunk.step(end) {}
@@ -92,10 +92,10 @@ pub(super) fn simulate(plant: &Plant, years: u64, number: u64, dice: Dice) -> Ta
 
 /// The state of a system model during a chunk.
 pub(super) struct Chunk<'a> {
-    plant: &'a Plant,
+    plant: &'a SystemModel,
     number: u64,
-    takeover: Option<&'a Takeover>,
-    dice: Dice,
+    takeover: Option<&'a FailoverConfig>,
+    dice: ChunkRng,
     now: Micros,
     nodes: [Node; NODES as usize],
     /// When each node's timer fires.
@@ -156,7 +156,7 @@ pub(super) struct Chunk<'a> {
 }
 
 impl<'a> Chunk<'a> {
-    pub(super) fn new(plant: &'a Plant, number: u64, dice: Dice) -> Self {
+    pub(super) fn new(plant: &'a SystemModel, number: u64, dice: ChunkRng) -> Self {
         let takeover = match &plant.serving {
             Serving::Everybody => None,
             Serving::Leader(takeover) => Some(takeover),
@@ -184,7 +184,7 @@ impl<'a> Chunk<'a> {
             handing_over: 0,
             held: None,
             running: Running::Nothing,
-            stress: lives::stress(plant),
+            stress: nodes::stress(plant),
             resting: false,
             dormancy: (dormancy < 1.0).then_some(dormancy),
             awake: 0,

@@ -2,11 +2,11 @@
 
 use ha_lab_theory::gamma_quantile;
 
-use super::plant::Plant;
+use super::model::SystemModel;
 use super::tally::{Cycles, Tally, YEAR_US};
 
 /// The minimum effective number of outages for a confidence interval on downtime.
-pub const ENOUGH: f64 = 30.0;
+pub const MIN_OUTAGES: f64 = 30.0;
 
 /// Long-run estimates from simulated years.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -31,7 +31,7 @@ impl Estimate {
     /// ratio of their sums (Crane and Iglehart, *Journal of the ACM* 21, 1974). Otherwise years are treated as
     /// independent, which is nearly true if repairs take days rather than months. Returns `None` if no years were
     /// simulated.
-    pub fn of(plant: &Plant, tally: &Tally) -> Option<Self> {
+    pub fn of(plant: &SystemModel, tally: &Tally) -> Option<Self> {
         Self::by(plant.has_no_memory(), tally)
     }
 
@@ -52,13 +52,13 @@ impl Estimate {
         let (effective_outages, standard_error) = cycles.map_or_else(
             || {
                 let effective = matter(down_us, tally.year_squared as f64);
-                let enough = effective >= ENOUGH && tally.years > 1;
+                let enough = effective >= MIN_OUTAGES && tally.years > 1;
                 (effective, enough.then(|| error_of_mean(down_us, tally.year_squared as f64, years) / YEAR_US as f64))
             },
             |cycles| cycles.spread(share),
         );
         let outages = tally.outages as f64;
-        let outages_error = (outages >= ENOUGH && (cycles.is_some() || tally.years > 1)).then(|| {
+        let outages_error = (outages >= MIN_OUTAGES && (cycles.is_some() || tally.years > 1)).then(|| {
             if let Some(cycles) = cycles {
                 let squares = residues(
                     outages / (all_us / 1_000.0),
@@ -95,7 +95,7 @@ impl Cycles {
     /// Returns the effective number of outages and, if that is large enough, the standard error of the unavailability.
     pub fn spread(&self, share: f64) -> (f64, Option<f64>) {
         let effective = matter(self.down_us as f64, self.down_squared as f64);
-        let error = (self.count > 1 && effective >= ENOUGH).then(|| {
+        let error = (self.count > 1 && effective >= MIN_OUTAGES).then(|| {
             // Downtimes are in microseconds, lengths in milliseconds.
             let sums = [self.down_squared as f64, self.length_down as f64, self.length_squared as f64];
             residues(share * 1_000.0, sums).sqrt() / (self.length_ms as f64 * 1_000.0)

@@ -40,13 +40,13 @@ pub struct Event {
     /// The index of the affected node, zone or dependency.
     pub node: u8,
     /// What happened.
-    pub what: What,
+    pub what: EventKind,
 }
 
 /// The kind of a history event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum What {
+pub enum EventKind {
     /// The node failed.
     Failed,
     /// The node failed without being detected.
@@ -106,7 +106,7 @@ impl Moment {
         let zones = zones.map(move |(node, (_, down))| Event {
             at_us,
             node,
-            what: if *down { What::ZoneFailed } else { What::ZoneBack },
+            what: if *down { EventKind::ZoneFailed } else { EventKind::ZoneBack },
         });
         let leads = later.leader.filter(|_| later.leader != self.leader);
         let supports =
@@ -114,20 +114,20 @@ impl Moment {
         let supports = supports.map(move |(node, (_, there))| Event {
             at_us,
             node,
-            what: if *there { What::SupportBack } else { What::SupportAway },
+            what: if *there { EventKind::SupportBack } else { EventKind::SupportAway },
         });
-        zones.chain(supports).chain(nodes).chain(leads.map(|node| Event { at_us, node, what: What::Leads }))
+        zones.chain(supports).chain(nodes).chain(leads.map(|node| Event { at_us, node, what: EventKind::Leads }))
     }
 }
 
-fn change(before: Node, after: Node) -> Option<What> {
+fn change(before: Node, after: Node) -> Option<EventKind> {
     match (before, after) {
-        (Node::Up, Node::Unseen) => Some(What::FailedUnseen),
-        (Node::Up, Node::Waiting | Node::Repairing) => Some(What::Failed),
-        (Node::Unseen, Node::Waiting | Node::Repairing) => Some(What::Found),
-        (Node::Repairing, Node::Up) => Some(What::Repaired),
-        (Node::Up, Node::Maintained) => Some(What::TakenDown),
-        (Node::Maintained, Node::Up) => Some(What::Maintained),
+        (Node::Up, Node::Unseen) => Some(EventKind::FailedUnseen),
+        (Node::Up, Node::Waiting | Node::Repairing) => Some(EventKind::Failed),
+        (Node::Unseen, Node::Waiting | Node::Repairing) => Some(EventKind::Found),
+        (Node::Repairing, Node::Up) => Some(EventKind::Repaired),
+        (Node::Up, Node::Maintained) => Some(EventKind::TakenDown),
+        (Node::Maintained, Node::Up) => Some(EventKind::Maintained),
         _ => None,
     }
 }

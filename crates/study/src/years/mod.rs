@@ -8,53 +8,58 @@
 //! The states are those of `theory`'s Markov chains, but durations can have any distribution. If all are exponential,
 //! the two must agree, which `crates/study/tests/study/years.rs` checks.
 //!
-//! A system model ([`Plant`]) is parsed from a document ([`read_plant`]) or built from an analytical model
-//! ([`plant_of`]); [`model_of`] converts back. Each shard of a study yields a [`Part`], [`merge`] combines the parts,
+//! A system model ([`SystemModel`]) is parsed from a document ([`read_system_model`]) or built from an analytical model
+//! ([`system_model_of`]); [`model_of`] converts back. Each shard of a study yields a [`ShardResult`], [`merge`] combines the parts,
 //! and a [`Report`] holds the results. `docs/years.md` describes the formats.
 //!
 //! ```
-//! use ha_lab_study::years::{Plant, Serving, Study, Takeover, Times};
+//! use ha_lab_study::years::{SystemModel, Serving, Study, FailoverConfig, Distribution};
 //!
 //! let hour_us = 3_600_000_000;
-//! let exponential = |mean_us| Times::Exponential { mean_us };
-//! let failover = Serving::Leader(Takeover::lasting(exponential(30_000_000)));
-//! let pair = Plant::of(2, 1, exponential(1_000 * hour_us), exponential(10 * hour_us), failover);
+//! let exponential = |mean_us| Distribution::Exponential { mean_us };
+//! let failover = Serving::Leader(FailoverConfig::lasting(exponential(30_000_000)));
+//! let pair = SystemModel::of(2, 1, exponential(1_000 * hour_us), exponential(10 * hour_us), failover);
 //! let study = Study { plant: &pair, seed: 1, years: 20_000 };
 //! let tally = study.run(2).unwrap();
 //! assert_eq!(tally, study.run(1).unwrap(), "the same on one core and on two");
 //! assert!((8.5..9.0).contains(&(tally.outages as f64 / 20_000.0)), "outages per year");
 //! ```
 
+mod dependency;
 mod diagram;
+mod distribution;
 mod document;
 mod engine;
 mod estimate;
-mod exact;
+mod exact_sum;
+mod from_theory;
 mod history;
-mod known;
-mod plant;
-mod question;
+mod model;
 mod rare;
 mod report;
 mod shard;
-mod support;
 mod tally;
-mod times;
+mod to_theory;
 
-pub use diagram::{Diagram, DiagramReport, DiagramStudy, DiagramTally, Exact, Undrawn, Unsimulated, Why};
-pub use document::{Unreadable, read_diagram, read_plant};
-pub use estimate::{ENOUGH, Estimate, poisson_bounds};
-pub use exact::ExactSum;
-pub use history::{Event, History, What};
-pub use known::model_of;
-pub use plant::{Failback, Failure, Impossible, Maintenance, NODES, NodeTimes, Plant, Serving, Takeover, Zone};
-pub use question::plant_of;
+pub use crate::compat::years::*;
+pub use dependency::{Dependency, DependencyKind};
+pub use diagram::{
+    Diagram, DiagramError, DiagramReport, DiagramStudy, DiagramTally, ExactResults, UnsupportedBlock, UnsupportedReason,
+};
+pub use distribution::{ChunkRng, Distribution};
+pub use document::{ReadError, read_diagram, read_system_model};
+pub use estimate::{Estimate, MIN_OUTAGES, poisson_bounds};
+pub use exact_sum::ExactSum;
+pub use from_theory::system_model_of;
+pub use history::{Event, EventKind, History};
+pub use model::{
+    Failback, FailoverConfig, Failure, Maintenance, ModelError, NODES, NodeDistributions, Serving, SystemModel, Zone,
+};
 pub use rare::{RareEstimate, RareTally};
-pub use report::{Report, Theory};
-pub use shard::{Part, Shard, Unmergeable, merge};
-pub use support::{Support, SupportKind};
+pub use report::{AnalyticalResults, Report};
+pub use shard::{MergeError, Shard, ShardResult, merge};
 pub use tally::{ALL_CAUSES, CAUSES, Cause, Cycles, Outage, Tally, YEAR_US};
-pub use times::{Dice, Times};
+pub use to_theory::model_of;
 
 use super::limits;
 use super::progress::{Progress, add_up};
@@ -66,7 +71,7 @@ pub const CHUNK_YEARS: u64 = 10_000;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Study<'a> {
     /// The system model to simulate.
-    pub plant: &'a Plant,
+    pub plant: &'a SystemModel,
     /// Seed of all chunks.
     pub seed: u64,
     /// The number of years, at most [`limits::YEARS`].
@@ -80,9 +85,9 @@ impl<'a> Study<'a> {
     }
 
     /// Simulates one chunk.
-    pub fn chunk(&self, number: u64) -> Result<Tally, Impossible> {
+    pub fn chunk(&self, number: u64) -> Result<Tally, ModelError> {
         self.plant.check()?;
-        Ok(engine::simulate(self.plant, self.years_of(number), number, Dice::new(self.seed, number)))
+        Ok(engine::simulate(self.plant, self.years_of(number), number, ChunkRng::new(self.seed, number)))
     }
 
     /// Returns the number of years in a chunk, or 0 if it doesn't exist.
@@ -98,9 +103,9 @@ impl<'a> Study<'a> {
     }
 
     /// Returns the history of an outage, such as [`Tally::longest`], by rerunning its chunk.
-    pub fn history(&self, outage: Outage) -> Result<History, Impossible> {
+    pub fn history(&self, outage: Outage) -> Result<History, ModelError> {
         self.plant.check()?;
-        let chunk = engine::Chunk::new(self.plant, outage.chunk, Dice::new(self.seed, outage.chunk));
+        let chunk = engine::Chunk::new(self.plant, outage.chunk, ChunkRng::new(self.seed, outage.chunk));
         Ok(history::history(chunk, outage))
     }
 
@@ -108,18 +113,18 @@ impl<'a> Study<'a> {
     ///
     /// # Errors
     ///
-    /// [`Impossible::Memory`] if not all times are exponential.
-    pub fn rare_chunk(&self, number: u64) -> Result<RareTally, Impossible> {
+    /// [`ModelError::Memory`] if not all times are exponential.
+    pub fn rare_chunk(&self, number: u64) -> Result<RareTally, ModelError> {
         self.plant.check()?;
         if !self.plant.is_markovian() {
-            return Err(Impossible::Memory);
+            return Err(ModelError::Memory);
         }
-        Ok(rare::simulate(self.plant, self.years_of(number), Dice::new(!self.seed, number)))
+        Ok(rare::simulate(self.plant, self.years_of(number), ChunkRng::new(!self.seed, number)))
     }
 
     /// Whether importance sampling is both needed and possible. It is needed if the first chunk has fewer than 3
     /// effective outages, or too few to reach 30 in the whole study. The answer is the same for every shard.
-    pub fn is_rare(&self) -> Result<bool, Impossible> {
+    pub fn is_rare(&self) -> Result<bool, ModelError> {
         if !self.plant.is_markovian() || self.years == 0 {
             return Ok(false);
         }
@@ -128,29 +133,29 @@ impl<'a> Study<'a> {
 
     /// Like [`Self::is_rare`], given the first chunk's tally.
     pub fn is_rare_after(&self, first: &Tally) -> bool {
-        let wanted = estimate::ENOUGH * self.years_of(0) as f64 / self.years.max(1) as f64;
+        let wanted = estimate::MIN_OUTAGES * self.years_of(0) as f64 / self.years.max(1) as f64;
         let matter = Estimate::of(self.plant, first).map_or(0.0, |estimate| estimate.effective_outages);
         self.plant.is_markovian() && matter < wanted.max(3.0)
     }
 
     /// Simulates all chunks on `threads` threads.
-    pub fn run(&self, threads: usize) -> Result<Tally, Impossible> {
+    pub fn run(&self, threads: usize) -> Result<Tally, ModelError> {
         self.run_shard(Shard::WHOLE, threads)
     }
 
     /// Simulates one shard's chunks on `threads` threads.
-    pub fn run_shard(&self, shard: Shard, threads: usize) -> Result<Tally, Impossible> {
+    pub fn run_shard(&self, shard: Shard, threads: usize) -> Result<Tally, ModelError> {
         Ok(self.run_watched(shard, threads, &Progress::default())?.0)
     }
 
     /// Like [`Self::run_shard`], with cancellation. Also returns the number of chunks completed, which form a prefix.
-    pub fn run_watched(&self, shard: Shard, threads: usize, progress: &Progress) -> Result<(Tally, u64), Impossible> {
+    pub fn run_watched(&self, shard: Shard, threads: usize, progress: &Progress) -> Result<(Tally, u64), ModelError> {
         self.plant.check()?;
         self.spread(shard, threads, progress, |number| self.chunk(number), |sum, more| sum.add(&more))
     }
 
     /// Runs importance sampling for one shard on `threads` threads.
-    pub fn run_rare_shard(&self, shard: Shard, threads: usize) -> Result<RareTally, Impossible> {
+    pub fn run_rare_shard(&self, shard: Shard, threads: usize) -> Result<RareTally, ModelError> {
         Ok(self.run_rare_watched(shard, threads, &Progress::default())?.0)
     }
 
@@ -161,7 +166,7 @@ impl<'a> Study<'a> {
         shard: Shard,
         threads: usize,
         progress: &Progress,
-    ) -> Result<(RareTally, u64), Impossible> {
+    ) -> Result<(RareTally, u64), ModelError> {
         self.plant.check()?;
         self.spread(shard, threads, progress, |number| self.rare_chunk(number), |sum, more| sum.add(&more))
     }
@@ -171,9 +176,9 @@ impl<'a> Study<'a> {
         shard: Shard,
         threads: usize,
         progress: &Progress,
-        chunk: impl Fn(u64) -> Result<T, Impossible> + Sync,
+        chunk: impl Fn(u64) -> Result<T, ModelError> + Sync,
         add: impl Fn(&mut T, T) + Sync,
-    ) -> Result<(T, u64), Impossible> {
+    ) -> Result<(T, u64), ModelError> {
         let count = shard.chunks(self.chunks()).count() as u64;
         add_up(count, threads, progress, |piece| chunk(shard.number - 1 + piece * shard.of), add)
     }

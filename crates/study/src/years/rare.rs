@@ -11,12 +11,12 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::distribution::ChunkRng;
 use super::engine::{Chunk, Coin, Next};
-use super::exact::ExactSum;
+use super::exact_sum::ExactSum;
 use super::limits;
-use super::plant::Plant;
+use super::model::SystemModel;
 use super::tally::{ALL_CAUSES, CAUSES, Cause, YEAR_US};
-use super::times::Dice;
 
 /// The biased probability that the next transition is a failure, when a repair is also possible.
 const FAILURES: f64 = 0.5;
@@ -93,7 +93,7 @@ impl RareTally {
         let effective_outages = if squared > 0.0 { down * down / squared } else { 0.0 };
         let per_year = YEAR_US as f64;
         let outages = self.outages.value();
-        (effective_outages >= super::estimate::ENOUGH).then(|| RareEstimate {
+        (effective_outages >= super::estimate::MIN_OUTAGES).then(|| RareEstimate {
             unavailability: down / length,
             standard_error: error(down, squared),
             outages_per_year: outages / length * per_year,
@@ -111,7 +111,7 @@ impl RareTally {
 }
 
 /// Simulates `cycles` biased and `cycles` unbiased cycles.
-pub(super) fn simulate(plant: &Plant, cycles: u64, dice: Dice) -> RareTally {
+pub(super) fn simulate(plant: &SystemModel, cycles: u64, dice: ChunkRng) -> RareTally {
     let mut walk = Walk { chunk: Chunk::new(plant, 0, dice), moves: Vec::new(), events: 0 };
     let mut tally = RareTally::default();
     for _ in 0..cycles {

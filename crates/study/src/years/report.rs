@@ -9,9 +9,9 @@ use serde_json::{Map, Value as Json, json};
 use super::Study;
 use super::estimate::{Estimate, poisson_bounds};
 use super::history::History;
-use super::known::model_of;
 use super::rare::RareTally;
 use super::tally::{ALL_CAUSES, Cause, Tally, YEAR_US};
+use super::to_theory::model_of;
 
 /// The number of standard errors in a two-sided 95% interval.
 const ERRORS_95: f64 = 1.96;
@@ -28,7 +28,7 @@ pub struct Report<'a> {
     /// The long-run estimate.
     pub estimate: Estimate,
     /// The analytical results, if a model matches.
-    pub theory: Option<Theory>,
+    pub theory: Option<AnalyticalResults>,
     /// The importance sampling totals, if added with [`Self::with_rare`].
     pub rare: Option<RareTally>,
     /// The history of the longest outage, if added with [`Self::with_history`].
@@ -37,7 +37,7 @@ pub struct Report<'a> {
 
 /// The analytical results for a system model.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Theory {
+pub struct AnalyticalResults {
     /// The name of the analytical model.
     pub model: &'static str,
     /// The fractions of time up and down.
@@ -46,7 +46,7 @@ pub struct Theory {
     pub outages_per_year: Option<f64>,
 }
 
-impl Theory {
+impl AnalyticalResults {
     /// Solves the matching analytical model, if there is one.
     fn of(study: &Study) -> Option<Self> {
         let mut model = model_of(study.plant)?;
@@ -67,7 +67,7 @@ impl<'a> Report<'a> {
     /// Builds the report for a study's tally. Returns `None` if no years were simulated.
     pub fn of(study: Study<'a>, tally: Tally) -> Option<Self> {
         let estimate = Estimate::of(study.plant, &tally)?;
-        let theory = Theory::of(&study);
+        let theory = AnalyticalResults::of(&study);
         Some(Self { study, tally, estimate, theory, rare: None, history: None })
     }
 

@@ -7,10 +7,10 @@ use ha_lab_engine::scenario::{Problems, read_as};
 use serde::{Deserialize, Serialize};
 
 use super::document::check;
-use super::plant::Plant;
+use super::model::SystemModel;
 use super::rare::RareTally;
 use super::tally::Tally;
-use super::{CHUNK_YEARS, Impossible, Study, limits};
+use super::{CHUNK_YEARS, ModelError, Study, limits};
 use crate::Progress;
 
 /// Version of the format of shards.
@@ -45,13 +45,13 @@ impl Shard {
 /// A shard's result, with the study it belongs to.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Part {
+pub struct ShardResult {
     /// Version of this format.
     pub format: u32,
     /// Version of the engine that ran it.
     pub engine_version: String,
     /// The system model.
-    pub plant: Plant,
+    pub plant: SystemModel,
     /// The system model's fingerprint.
     pub plant_digest: String,
     /// Seed of the study.
@@ -71,9 +71,9 @@ pub struct Part {
     pub timings: Option<serde_json::Value>,
 }
 
-impl Part {
+impl ShardResult {
     /// Runs a shard on `threads` threads, with importance sampling if `rare` is set or outages turn out to be rare.
-    pub fn run(study: &Study, shard: Shard, threads: usize, rare: bool) -> Result<Self, Impossible> {
+    pub fn run(study: &Study, shard: Shard, threads: usize, rare: bool) -> Result<Self, ModelError> {
         let part = Self::run_watched(study, shard, threads, rare, &Progress::default())?;
         Ok(part.expect("nobody stops it"))
     }
@@ -86,7 +86,7 @@ impl Part {
         threads: usize,
         rare: bool,
         progress: &Progress,
-    ) -> Result<Option<Self>, Impossible> {
+    ) -> Result<Option<Self>, ModelError> {
         let chunks = shard.chunks(study.chunks()).count() as u64;
         progress.expect(if rare { 2 * chunks } else { chunks });
         let rare = rare || study.is_rare()?;
@@ -129,10 +129,10 @@ impl Part {
     /// # Errors
     ///
     /// Fails if the file is malformed, inconsistent, or from another engine version.
-    pub fn read(text: &str) -> Result<Self, Unmergeable> {
+    pub fn read(text: &str) -> Result<Self, MergeError> {
         let part: Self = read_as(text, limits::SHARD_BYTES)?;
         let differs = |field, found: &dyn ToString, expected: &dyn ToString| {
-            Err(Unmergeable::Itself { field, found: found.to_string(), expected: expected.to_string() })
+            Err(MergeError::Itself { field, found: found.to_string(), expected: expected.to_string() })
         };
         if part.format != FORMAT {
             return differs("format", &part.format, &FORMAT);
@@ -189,7 +189,7 @@ impl std::fmt::Display for Shard {
 
 /// The reason shards can't be merged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unmergeable {
+pub enum MergeError {
     /// The file is not a valid shard result.
     #[error("{0}")]
     NoShard(#[from] Problems),
@@ -249,15 +249,15 @@ pub enum Unmergeable {
 /// # Errors
 ///
 /// Fails if a part differs from the first in its study or sampling, or if chunks are duplicated or missing.
-pub fn merge(parts: &[Part]) -> Result<(Tally, Option<RareTally>), Unmergeable> {
-    let first = parts.first().ok_or(Unmergeable::Nothing)?;
+pub fn merge(parts: &[ShardResult]) -> Result<(Tally, Option<RareTally>), MergeError> {
+    let first = parts.first().ok_or(MergeError::Nothing)?;
     let all = first.study().chunks();
     let mut owners: Vec<Option<Shard>> = vec![None; all as usize];
     let mut sum = Tally::default();
     let mut rare = first.rare.as_ref().map(|_| RareTally::default());
     for (which, part) in parts.iter().enumerate() {
         let other = |field, found: &dyn ToString, first: &dyn ToString| {
-            Err(Unmergeable::Other { which, field, found: found.to_string(), first: first.to_string() })
+            Err(MergeError::Other { which, field, found: found.to_string(), first: first.to_string() })
         };
         if part.plant != first.plant {
             return other("plant_digest", &part.plant_digest, &first.plant_digest);
@@ -274,7 +274,7 @@ pub fn merge(parts: &[Part]) -> Result<(Tally, Option<RareTally>), Unmergeable> 
         }
         for chunk in part.shard.chunks(all) {
             if let Some(before) = owners[chunk as usize].replace(part.shard) {
-                return Err(Unmergeable::Doubled { which, shard: part.shard, before, chunk });
+                return Err(MergeError::Doubled { which, shard: part.shard, before, chunk });
             }
         }
         sum.add(&part.tally);
@@ -285,5 +285,5 @@ pub fn merge(parts: &[Part]) -> Result<(Tally, Option<RareTally>), Unmergeable> 
     let Some(gap) = owners.iter().position(Option::is_none) else { return Ok((sum, rare)) };
     let missing = owners.iter().filter(|owner| owner.is_none()).count();
     let of = first.shard.of;
-    Err(Unmergeable::Missing { missing, all, first: gap as u64, shard: Shard { number: gap as u64 % of + 1, of } })
+    Err(MergeError::Missing { missing, all, first: gap as u64, shard: Shard { number: gap as u64 % of + 1, of } })
 }

@@ -21,9 +21,9 @@ use ha_lab_engine::scenario::{
 };
 use ha_lab_sim::SimTime;
 use ha_lab_study::failover::measure_all;
-use ha_lab_study::predict::{Assumption, Breach, Model, Observed, Prediction, Rates, Verdict};
+use ha_lab_study::predict::{Assumption, Model, Observed, Prediction, Rates, Verdict, Violation};
 use ha_lab_systems::measure::{Incident, Ledger};
-use ha_lab_theory::Steady;
+use ha_lab_theory::SteadyState;
 use ha_lab_theory::models::Succession;
 
 /// Standard errors of an interval of 99.9 %.
@@ -275,7 +275,7 @@ fn shards_that_wait_for_the_copy_that_served_last() {
     let mut either = Prediction::of(&shards, Rates::NEVER);
     let observed = agrees_once(&shards, &either, 1);
     let Model::Shards { holders, .. } = &either.model else { panic!("{:?}", either.model) };
-    either.availability = Steady::of(&Succession { in_sync: false, ..holders.clone() }.chain()).availability();
+    either.availability = SteadyState::of(&Succession { in_sync: false, ..holders.clone() }.chain()).availability();
     assert_eq!(observed.verdict(&either, ERRORS), Verdict::Parts, "{observed:?} {:?}", either.availability);
 }
 
@@ -345,7 +345,7 @@ fn machines_that_fail_in_step_are_no_pair() {
     let mut together = scenario(pair(alone), Router::Vip);
     together.faults.random[0].distribution = Distribution::Fixed;
     let prediction = Prediction::of(&together, Rates::NEVER);
-    let broken = |premise: &&ha_lab_study::predict::Premise| premise.broken == Some(Breach::Configured);
+    let broken = |premise: &&ha_lab_study::predict::CheckedAssumption| premise.broken == Some(Violation::Configured);
     assert!(prediction.premises.iter().filter(broken).any(|premise| premise.assumption == Assumption::Independent));
     parts_by(&together, 1, Assumption::Independent);
 }

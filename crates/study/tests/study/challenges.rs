@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use ha_lab_engine::lesson::{Lesson, Step};
 use ha_lab_engine::scenario::{Scenario, parse};
-use ha_lab_study::judge::{Judged, Trial, Unfit, WORLDS};
+use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -52,25 +52,25 @@ fn with(step: &Step, fields: &BTreeMap<String, Value>) -> Scenario {
 
 /// In how many worlds a solution is tried: a hundred take minutes here, and `./dev prove` has those.
 fn worlds() -> u64 {
-    if std::env::var_os("HALAB_TIMES").is_some() { WORLDS } else { 20 }
+    if std::env::var_os("HALAB_TIMES").is_some() { RUNS } else { 20 }
 }
 
 /// The first of so many worlds in which a solution fails.
-fn failure(trial: &Trial, worlds: u64) -> Option<Judged> {
+fn failure(trial: &Submission, worlds: u64) -> Option<GradedRun> {
     (0..worlds).map(|world| trial.world(world)).find(|world| !world.holds())
 }
 
 #[test]
 fn each_has_a_right_solution_and_a_tempting_one_that_fails() {
     for (step, Solved { challenge, right, tempting }) in challenges() {
-        match Trial::new(&step, &step.moment.session.scenario) {
-            Ok(trial) => assert!(failure(&trial, WORLDS).is_some(), "{challenge}: there is something to mend"),
-            Err(why) => assert!(matches!(why, Unfit::Machines { .. }), "{challenge}: {why:?}"),
+        match Submission::new(&step, &step.moment.session.scenario) {
+            Ok(trial) => assert!(failure(&trial, RUNS).is_some(), "{challenge}: there is something to mend"),
+            Err(why) => assert!(matches!(why, InvalidSolution::Machines { .. }), "{challenge}: {why:?}"),
         }
-        let trial = Trial::new(&step, &with(&step, &right)).expect("the right solution is allowed");
+        let trial = Submission::new(&step, &with(&step, &right)).expect("the right solution is allowed");
         assert_eq!(failure(&trial, worlds()), None, "{challenge}: {right:?} keeps the goal everywhere");
-        let trial = Trial::new(&step, &with(&step, &tempting)).expect("the tempting one is allowed, too");
-        assert!(failure(&trial, WORLDS).is_some(), "{challenge}: {tempting:?} does not keep the goal");
+        let trial = Submission::new(&step, &with(&step, &tempting)).expect("the tempting one is allowed, too");
+        assert!(failure(&trial, RUNS).is_some(), "{challenge}: {tempting:?} does not keep the goal");
     }
 }
 
@@ -81,7 +81,9 @@ fn no_solution_solves_more_than_three() {
         let solution = with(step, right);
         let solves: Vec<&str> = all
             .iter()
-            .filter(|(other, _)| Trial::new(other, &solution).is_ok_and(|trial| failure(&trial, worlds()).is_none()))
+            .filter(|(other, _)| {
+                Submission::new(other, &solution).is_ok_and(|trial| failure(&trial, worlds()).is_none())
+            })
             .map(|(_, other)| &*other.challenge)
             .collect();
         assert!(solves.contains(&&**challenge) && solves.len() <= 3, "the solution of {challenge} solves {solves:?}");

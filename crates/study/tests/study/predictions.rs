@@ -15,7 +15,7 @@ use ha_lab_engine::scenario::{
     Clients, Detection, Manager, Router, Run, Scenario, Setup, Theory, parse, preset, presets, to_text, to_value,
 };
 use ha_lab_sim::SimTime;
-use ha_lab_study::choose::{Blow, Design, Needs};
+use ha_lab_study::choose::{Design, InjectedFault, Requirements};
 use ha_lab_study::failover::{measure_all, victim};
 use ha_lab_study::predict::{Assumption, Model, Prediction, Rates};
 use ha_lab_systems::measure::Ledger;
@@ -239,7 +239,8 @@ fn a_broken_premise_does_not_excuse_every_miss() {
 
 #[test]
 fn a_synchronous_master_with_a_lease_stalls_as_predicted_when_a_standby_crashes() {
-    let scenario = Design::named("patroni-sync").unwrap().scenario(&Needs::default(), Blow::StandbyThenMaster);
+    let scenario =
+        Design::named("patroni-sync").unwrap().scenario(&Requirements::default(), InjectedFault::StandbyThenMaster);
     let Model::Failover(chain) = Prediction::of(&scenario, Rates::NEVER).model else { panic!("it has a master") };
     let (_, predicted_s) = chain.stall.expect("writes wait for the standby");
     let mut run = Run::new(&scenario, 1);

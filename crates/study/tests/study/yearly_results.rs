@@ -1,10 +1,10 @@
 //! The calculator, the adviser, `predict` and `years` differ only for the reasons that `docs/models.md` gives.
 
 use ha_lab_engine::scenario::{parse, preset};
-use ha_lab_study::choose::{Design, Needs, to_play};
+use ha_lab_study::choose::{Design, Requirements, demo_scenario};
 use ha_lab_study::failover::measure_all;
 use ha_lab_study::predict::{Prediction, Rates};
-use ha_lab_study::upscale::{Assumed, plant_of};
+use ha_lab_study::projection::{ReliabilityAssumptions, system_model_of};
 use ha_lab_study::years::Study;
 use ha_lab_theory::explore::{Architecture, Inputs};
 
@@ -18,7 +18,7 @@ fn assert_near(minutes: f64, expected: f64, tolerance: f64) {
 }
 
 fn adviser(design: &str) -> f64 {
-    let scenario = to_play(Design::named(design).unwrap(), &Needs::default());
+    let scenario = demo_scenario(Design::named(design).unwrap(), &Requirements::default());
     Prediction::of(&scenario, RATES).availability.down * YEAR_MINUTES
 }
 
@@ -41,7 +41,11 @@ fn predict_agrees_with_years_at_the_same_rates_when_only_the_nodes_fail() {
     let scenario = parse(preset("crash").unwrap().json).unwrap();
     let failovers = measure_all(&scenario, 1..21, 2);
     let simulated = |all_fail| {
-        let model = plant_of(&scenario, &failovers, Assumed { all_fail, ..Assumed::usual(&scenario) });
+        let model = system_model_of(
+            &scenario,
+            &failovers,
+            ReliabilityAssumptions { all_fail, ..ReliabilityAssumptions::usual(&scenario) },
+        );
         let study = Study { plant: &model, seed: 1, years: 20_000 };
         study.report([&study.run(2).unwrap()]).unwrap().mean_us() / 60e6
     };

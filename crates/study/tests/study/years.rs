@@ -2,8 +2,8 @@
 //! cover the exact value as often as they claim.
 
 use ha_lab_study::years::{
-    Cause, Estimate, Failback, Impossible, NodeTimes, Outage, Plant, Serving, Study, Support, SupportKind, Takeover,
-    Tally, Times, What, YEAR_US, poisson_bounds,
+    Cause, Dependency, DependencyKind, Distribution, Estimate, EventKind, Failback, FailoverConfig, ModelError,
+    NodeDistributions, Outage, Serving, Study, SystemModel, Tally, YEAR_US, poisson_bounds,
 };
 use ha_lab_test_support::sampling;
 use ha_lab_theory::{Request, Value};
@@ -14,79 +14,81 @@ const HOUR_US: f64 = 3.6e9;
 /// Seeds of each model.
 const SEEDS: u64 = 1_000;
 
-fn exponential(mean_us: f64) -> Times {
-    Times::Exponential { mean_us: mean_us.round() as u64 }
+fn exponential(mean_us: f64) -> Distribution {
+    Distribution::Exponential { mean_us: mean_us.round() as u64 }
 }
 
 /// The plant that a reference model describes, if it is one.
-fn plant(params: &Json) -> Option<Plant> {
+fn plant(params: &Json) -> Option<SystemModel> {
     let number = |name: &str| params[name].as_f64();
     let hours = |name: &str| number(name).map(|hours| exponential(hours * HOUR_US));
     let seconds_us = |name: &str| number(name).map(|seconds| (seconds * 1e6).round() as u64);
-    let seconds = |name: &str| seconds_us(name).map(|mean_us| Times::Exponential { mean_us });
+    let seconds = |name: &str| seconds_us(name).map(|mean_us| Distribution::Exponential { mean_us });
     let count = |name: &str, otherwise: u8| params[name].as_u64().map_or(otherwise, |count| count as u8);
     let takeover = match params["model"].as_str()? {
         "single" | "pair-hot" | "pair-hot-unequal" | "series" | "k-of-n" | "load-shared" => None,
         // A takeover that takes no time.
-        "pair-cold" | "pair-warm" => Some(Takeover {
+        "pair-cold" | "pair-warm" => Some(FailoverConfig {
             cold: params["model"] == "pair-cold",
             dormancy_factor: number("dormancy_factor").filter(|factor| *factor > 0.0).unwrap_or(1.0),
-            ..Takeover::lasting(Times::Constant { us: 0 })
+            ..FailoverConfig::lasting(Distribution::Constant { us: 0 })
         }),
-        "pair-failover" => Some(Takeover {
+        "pair-failover" => Some(FailoverConfig {
             repair_waits: params["repair_during_failover"] == "norepair",
             restart: seconds("restart_mean_seconds"),
             cold: number("dormancy_factor") == Some(0.0),
             dormancy_factor: number("dormancy_factor").filter(|factor| *factor > 0.0).unwrap_or(1.0),
-            ..Takeover::lasting(seconds("failover_mean_seconds")?)
+            ..FailoverConfig::lasting(seconds("failover_mean_seconds")?)
         }),
-        "pair-coverage" => Some(Takeover {
+        "pair-coverage" => Some(FailoverConfig {
             covered_ppm: (number("coverage")? * 1e6).round() as u32,
             by_hand: seconds("manual_failover_mean_seconds")?,
-            ..Takeover::lasting(seconds("failover_mean_seconds")?)
+            ..FailoverConfig::lasting(seconds("failover_mean_seconds")?)
         }),
         "pair-failover-constant" => {
-            Some(Takeover::lasting(Times::Constant { us: seconds_us("failover_seconds_constant")? }))
+            Some(FailoverConfig::lasting(Distribution::Constant { us: seconds_us("failover_seconds_constant")? }))
         }
         "pair-failover-heartbeat" => {
             let hi_us = seconds_us("timeout_seconds")? + seconds_us("promote_seconds")?;
             let lo_us = hi_us - seconds_us("heartbeat_seconds")?;
-            Some(Takeover::lasting(Times::Uniform { lo_us, hi_us }))
+            Some(FailoverConfig::lasting(Distribution::Uniform { lo_us, hi_us }))
         }
-        "pair-latent-standby" => Some(Takeover {
+        "pair-latent-standby" => Some(FailoverConfig {
             unseen_until: hours("standby_test_mean_hours"),
-            ..Takeover::lasting(seconds("failover_mean_seconds")?)
+            ..FailoverConfig::lasting(seconds("failover_mean_seconds")?)
         }),
-        "pair-failback" => Some(Takeover {
+        "pair-failback" => Some(FailoverConfig {
             failback: Some(Failback {
                 wait: hours("failback_wait_mean_hours")?,
                 takes: seconds("failback_mean_seconds")?,
             }),
-            ..Takeover::lasting(seconds("failover_mean_seconds")?)
+            ..FailoverConfig::lasting(seconds("failover_mean_seconds")?)
         }),
-        "quorum-leader" => Some(Takeover {
+        "quorum-leader" => Some(FailoverConfig {
             restart: seconds("election_mean_seconds"),
             repaired_serves: false,
-            ..Takeover::lasting(seconds("election_mean_seconds")?)
+            ..FailoverConfig::lasting(seconds("election_mean_seconds")?)
         }),
-        "managed-cluster" => Some(Takeover {
+        "managed-cluster" => Some(FailoverConfig {
             restart: seconds("promotion_mean_seconds"),
             repaired_serves: false,
-            ..Takeover::lasting(exponential(1e6 * (number("lease_mean_seconds")? + number("promotion_mean_seconds")?)))
+            ..FailoverConfig::lasting(exponential(
+                1e6 * (number("lease_mean_seconds")? + number("promotion_mean_seconds")?),
+            ))
         }),
         _ => return None,
     };
-    let node = |part: &Json| NodeTimes {
+    let node = |part: &Json| NodeDistributions {
         up: part["mttf_hours"].as_f64().map(|hours| exponential(hours * HOUR_US)),
         repair: part["mttr_hours"].as_f64().map(|hours| exponential(hours * HOUR_US)),
     };
-    let each: Vec<NodeTimes> = match (&params["components"], &params["node_availability"]) {
+    let each: Vec<NodeDistributions> = match (&params["components"], &params["node_availability"]) {
         (Json::Array(parts), _) => parts.iter().map(node).collect(),
         // Down for ten hours, and up for as long as that share asks for.
         (_, Json::Array(shares)) => {
             let up = |up: &Json| up.as_f64().map(|up| exponential(10.0 * HOUR_US * up / (1.0 - up)));
             let ten_hours = Some(exponential(10.0 * HOUR_US));
-            shares.iter().map(|share| NodeTimes { up: up(share), repair: ten_hours.clone() }).collect()
+            shares.iter().map(|share| NodeDistributions { up: up(share), repair: ten_hours.clone() }).collect()
         }
         _ if params["model"] == "pair-hot-unequal" => [&params["master"], &params["slave"]].map(node).to_vec(),
         _ => Vec::new(),
@@ -95,8 +97,8 @@ fn plant(params: &Json) -> Option<Plant> {
     let nodes = count("n", count("copies", if alone { 1 } else { 2.max(each.len() as u8) }));
     let manager = || {
         let members = params["members"].as_u64()? as u8;
-        Some(Support {
-            what: SupportKind::Manager,
+        Some(Dependency {
+            what: DependencyKind::Manager,
             nodes: members,
             needed: members / 2 + 1,
             up: hours("mttf_hours")?,
@@ -106,14 +108,15 @@ fn plant(params: &Json) -> Option<Plant> {
             goes_on: seconds("lease_mean_seconds"),
         })
     };
-    let common =
-        |times: Option<Times>, of_first: fn(&NodeTimes) -> Option<Times>| times.or_else(|| of_first(each.first()?));
+    let common = |times: Option<Distribution>, of_first: fn(&NodeDistributions) -> Option<Distribution>| {
+        times.or_else(|| of_first(each.first()?))
+    };
     let needed = if params["model"] == "series" { nodes } else { count("k", 1) };
-    Some(Plant {
+    Some(SystemModel {
         crews: count("crews", nodes),
         stress: number("gamma").unwrap_or(0.0),
         rest_while_down: params["failures_while_down"] == false || params["others_while_down"] == "frozen",
-        ..Plant::of(
+        ..SystemModel::of(
             nodes,
             needed,
             common(hours("mttf_hours").or(hours("mttf_hours_at_full_strength")), |node| node.up.clone())?,
@@ -121,7 +124,7 @@ fn plant(params: &Json) -> Option<Plant> {
             takeover.map_or(Serving::Everybody, Serving::Leader),
         )
     })
-    .map(|plant| Plant { each, supports: manager().into_iter().collect(), ..plant })
+    .map(|plant| SystemModel { each, supports: manager().into_iter().collect(), ..plant })
 }
 
 /// Models that are rare in the reference, with nodes that fail every four days. What theory says of them is exact as well.
@@ -262,9 +265,9 @@ fn agrees(case: &Json) -> bool {
     true
 }
 
-fn pair(failover_mean_us: u64) -> Plant {
-    let failover = Takeover::lasting(Times::Exponential { mean_us: failover_mean_us });
-    Plant::of(2, 1, exponential(1_000.0 * HOUR_US), exponential(10.0 * HOUR_US), Serving::Leader(failover))
+fn pair(failover_mean_us: u64) -> SystemModel {
+    let failover = FailoverConfig::lasting(Distribution::Exponential { mean_us: failover_mean_us });
+    SystemModel::of(2, 1, exponential(1_000.0 * HOUR_US), exponential(10.0 * HOUR_US), Serving::Leader(failover))
 }
 
 /// However the chunks are cut up and in which order they come back.
@@ -305,21 +308,21 @@ fn the_longest_outage_is_found_again_with_what_led_to_it() {
     let mut down = history.down_before.clone();
     for event in &history.events {
         match event.what {
-            What::Failed => down.push(event.node),
-            What::Repaired => down.retain(|node| *node != event.node),
+            EventKind::Failed => down.push(event.node),
+            EventKind::Repaired => down.retain(|node| *node != event.node),
             _ => {}
         }
         assert!(down.len() == 2 || event.at_us < longest.from_us || event.at_us == end_us, "{history:?}");
     }
     let last = history.events.last().unwrap();
-    assert_eq!((last.at_us, last.what, history.left_out), (end_us, What::Leads, 0));
-    assert!(history.events.iter().any(|event| event.at_us == longest.from_us && event.what == What::Failed));
+    assert_eq!((last.at_us, last.what, history.left_out), (end_us, EventKind::Leads, 0));
+    assert!(history.events.iter().any(|event| event.at_us == longest.from_us && event.what == EventKind::Failed));
 
     // A node that is always up for a hundred hours and down for as many: all outages are the same, and the first is told.
     let hundred_hours_us = 360_000_000_000;
-    let times = Times::Constant { us: hundred_hours_us };
+    let times = Distribution::Constant { us: hundred_hours_us };
     let clockwork =
-        Plant { nodes: 1, crews: 1, up: times.clone(), repair: times, serving: Serving::Everybody, ..pair(1) };
+        SystemModel { nodes: 1, crews: 1, up: times.clone(), repair: times, serving: Serving::Everybody, ..pair(1) };
     let study = Study { plant: &clockwork, seed: 1, years: 10_001 };
     let first = Outage { length_us: hundred_hours_us, chunk: 0, from_us: hundred_hours_us };
     for threads in [1, 2] {
@@ -378,8 +381,13 @@ fn nothing_is_counted_twice() {
 /// An hour-long outage every hour, in a plant that is almost never up: the years still add up.
 #[test]
 fn outages_that_last_for_years_are_spread_over_them() {
-    let plant =
-        Plant::of(1, 1, exponential(HOUR_US), Times::Constant { us: 2 * YEAR_US + YEAR_US / 2 }, Serving::Everybody);
+    let plant = SystemModel::of(
+        1,
+        1,
+        exponential(HOUR_US),
+        Distribution::Constant { us: 2 * YEAR_US + YEAR_US / 2 },
+        Serving::Everybody,
+    );
     let tally = Study { plant: &plant, seed: 1, years: 10 }.run(1).unwrap();
     let up_us = u128::from(10 * YEAR_US) - tally.down_in_all_us();
     assert_eq!(tally.years, 10);
@@ -391,8 +399,8 @@ fn outages_that_last_for_years_are_spread_over_them() {
 #[test]
 fn a_cause_that_all_share_makes_redundancy_useless() {
     let without = pair(30_000_000);
-    let with = Plant { common_cause: Some(exponential(10_000.0 * HOUR_US)), ..without.clone() };
-    let down = |plant: &Plant| {
+    let with = SystemModel { common_cause: Some(exponential(10_000.0 * HOUR_US)), ..without.clone() };
+    let down = |plant: &SystemModel| {
         let tally = Study { plant, seed: 1, years: 20_000 }.run(2).unwrap();
         Estimate::of(plant, &tally).unwrap().unavailability
     };
@@ -404,11 +412,11 @@ fn a_cause_that_all_share_makes_redundancy_useless() {
 /// Old nodes fail together: a pair whose nodes age does not forget its past, and says so by the interval of its years.
 #[test]
 fn nodes_that_age_are_as_available_as_their_means_say() {
-    let plant = Plant::of(
+    let plant = SystemModel::of(
         1,
         1,
-        Times::Weibull { shape: 2.0, scale_us: 3_600_000_000_000 },
-        Times::Lognormal { median_us: 14_400_000_000, sigma: 0.8 },
+        Distribution::Weibull { shape: 2.0, scale_us: 3_600_000_000_000 },
+        Distribution::Lognormal { median_us: 14_400_000_000, sigma: 0.8 },
         Serving::Everybody,
     );
     assert!(!plant.has_no_memory());
@@ -433,18 +441,22 @@ fn a_few_outages_are_too_few_to_tell() {
 #[test]
 fn what_cannot_be_simulated_is_refused() {
     let good = pair(30_000_000);
-    let refused = |plant: Plant| Study { plant: &plant, seed: 1, years: 1 }.run(1).unwrap_err();
-    assert_eq!(refused(Plant { nodes: 17, ..good.clone() }), Impossible::Nodes);
-    assert_eq!(refused(Plant { needed: 3, ..good.clone() }), Impossible::Needed);
-    assert_eq!(refused(Plant { crews: 0, ..good.clone() }), Impossible::Crews);
-    for up in [Times::Exponential { mean_us: 0 }, Times::Constant { us: 1 }, Times::Empirical(Vec::new())] {
-        assert_eq!(refused(Plant { up, ..good.clone() }), Impossible::Times);
+    let refused = |plant: SystemModel| Study { plant: &plant, seed: 1, years: 1 }.run(1).unwrap_err();
+    assert_eq!(refused(SystemModel { nodes: 17, ..good.clone() }), ModelError::Nodes);
+    assert_eq!(refused(SystemModel { needed: 3, ..good.clone() }), ModelError::Needed);
+    assert_eq!(refused(SystemModel { crews: 0, ..good.clone() }), ModelError::Crews);
+    for up in [
+        Distribution::Exponential { mean_us: 0 },
+        Distribution::Constant { us: 1 },
+        Distribution::Empirical(Vec::new()),
+    ] {
+        assert_eq!(refused(SystemModel { up, ..good.clone() }), ModelError::Times);
     }
-    let repair = Times::Weibull { shape: f64::NAN, scale_us: 1 };
-    assert_eq!(refused(Plant { repair, ..good.clone() }), Impossible::Times);
-    let with = |takeover| Plant { serving: Serving::Leader(takeover), ..good.clone() };
-    let takeover = Takeover::lasting(Times::Constant { us: 1 });
-    assert_eq!(refused(with(Takeover { covered_ppm: 1_000_001, ..takeover.clone() })), Impossible::Coverage);
-    let cold = with(Takeover { cold: true, ..takeover });
-    assert_eq!(refused(Plant { nodes: 3, needed: 2, ..cold }), Impossible::OneServes);
+    let repair = Distribution::Weibull { shape: f64::NAN, scale_us: 1 };
+    assert_eq!(refused(SystemModel { repair, ..good.clone() }), ModelError::Times);
+    let with = |takeover| SystemModel { serving: Serving::Leader(takeover), ..good.clone() };
+    let takeover = FailoverConfig::lasting(Distribution::Constant { us: 1 });
+    assert_eq!(refused(with(FailoverConfig { covered_ppm: 1_000_001, ..takeover.clone() })), ModelError::Coverage);
+    let cold = with(FailoverConfig { cold: true, ..takeover });
+    assert_eq!(refused(SystemModel { nodes: 3, needed: 2, ..cold }), ModelError::OneServes);
 }

@@ -4,31 +4,31 @@
 use std::collections::BTreeMap;
 
 use ha_lab_study::years::{
-    Estimate, Failure, Impossible, Maintenance, NodeTimes, Plant, RareTally, Report, Serving, Study, Takeover, Times,
-    Zone, model_of, plant_of,
+    Distribution, Estimate, FailoverConfig, Failure, Maintenance, ModelError, NodeDistributions, RareTally, Report,
+    Serving, Study, SystemModel, Zone, model_of, system_model_of,
 };
 use ha_lab_theory::models::Succession;
-use ha_lab_theory::{Chain, Request, Steady, Value};
+use ha_lab_theory::{Chain, Request, SteadyState, Value};
 use serde_json::json;
 
 const HOUR_US: f64 = 3.6e9;
 
-fn hours(mean: f64) -> Times {
-    Times::Exponential { mean_us: (mean * HOUR_US).round() as u64 }
+fn hours(mean: f64) -> Distribution {
+    Distribution::Exponential { mean_us: (mean * HOUR_US).round() as u64 }
 }
 
-fn nodes(count: u8, needed: u8, serving: Serving) -> Plant {
-    Plant::of(count, needed, hours(100.0), hours(10.0), serving)
+fn nodes(count: u8, needed: u8, serving: Serving) -> SystemModel {
+    SystemModel::of(count, needed, hours(100.0), hours(10.0), serving)
 }
 
 /// Takes half an hour.
-fn failover() -> Takeover {
-    Takeover::lasting(hours(0.5))
+fn failover() -> FailoverConfig {
+    FailoverConfig::lasting(hours(0.5))
 }
 
 /// Years of a plant against its exact unavailability and, if given, outages per year: within four and a half standard errors.
 #[track_caller]
-fn agrees(plant: &Plant, unavailability: f64, outages_per_year: Option<f64>) {
+fn agrees(plant: &SystemModel, unavailability: f64, outages_per_year: Option<f64>) {
     const SEED: u64 = 4;
     let study = Study { plant, seed: SEED, years: 20_000 };
     let report = Report::of(study, study.run(2).unwrap()).unwrap();
@@ -48,7 +48,8 @@ fn agrees(plant: &Plant, unavailability: f64, outages_per_year: Option<f64>) {
 #[test]
 fn stale_copies_wait_for_one_that_has_everything() {
     for count in [2, 3, 4] {
-        let takeover = Takeover { restart: Some(hours(0.5)), repaired_serves: false, in_sync: true, ..failover() };
+        let takeover =
+            FailoverConfig { restart: Some(hours(0.5)), repaired_serves: false, in_sync: true, ..failover() };
         let plant = nodes(count, 1, Serving::Leader(takeover.clone()));
         let chain = Succession {
             nodes: count.into(),
@@ -64,15 +65,15 @@ fn stale_copies_wait_for_one_that_has_everything() {
             rejoin_seconds: 0.0,
             stall: None,
         };
-        let exactly = |chain: &Succession| Steady::of(&chain.chain()).availability().down;
+        let exactly = |chain: &Succession| SteadyState::of(&chain.chain()).availability().down;
         agrees(&plant, exactly(&chain), None);
         assert!(
             exactly(&chain) > 1.02 * exactly(&Succession { in_sync: false, ..chain }),
             "{count}: it makes a difference"
         );
         assert_eq!(model_of(&plant), None);
-        let unseen = Takeover { unseen_until: Some(hours(1.0)), ..takeover };
-        assert_eq!(nodes(count, 1, Serving::Leader(unseen)).check(), Err(Impossible::InSync));
+        let unseen = FailoverConfig { unseen_until: Some(hours(1.0)), ..takeover };
+        assert_eq!(nodes(count, 1, Serving::Leader(unseen)).check(), Err(ModelError::InSync));
     }
 }
 
@@ -230,7 +231,7 @@ impl Rules {
         for (from, to, rate) in arcs.into_iter().filter(|(from, to, _)| from != to) {
             chain.arc(from, to, rate);
         }
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         (steady.availability().down, steady.outages_per_hour() * 8_760.0)
     }
 }
@@ -240,12 +241,12 @@ impl Rules {
 fn a_zone_takes_its_nodes_with_it() {
     let zone = |nodes: &[u8]| Zone { nodes: nodes.to_vec(), up: hours(1_000.0), repair: hours(5.0) };
     let (node, zone_up) = (100.0 / 110.0, 1_000.0 / 1_005.0);
-    let both = Plant { zones: vec![zone(&[0, 1])], ..nodes(2, 1, Serving::Everybody) };
+    let both = SystemModel { zones: vec![zone(&[0, 1])], ..nodes(2, 1, Serving::Everybody) };
     agrees(&both, 1.0 - zone_up * (1.0 - (1.0 - node) * (1.0 - node)), None);
-    let apart = Plant { zones: vec![zone(&[0]), zone(&[1])], ..both.clone() };
+    let apart = SystemModel { zones: vec![zone(&[0]), zone(&[1])], ..both.clone() };
     agrees(&apart, (1.0 - node * zone_up) * (1.0 - node * zone_up), None);
     // A rack in a zone: two of three are needed, and one zone has two.
-    let uneven = Plant { zones: vec![zone(&[0, 1]), zone(&[2]), zone(&[0])], ..nodes(3, 2, Serving::Everybody) };
+    let uneven = SystemModel { zones: vec![zone(&[0, 1]), zone(&[2]), zone(&[0])], ..nodes(3, 2, Serving::Everybody) };
     let (with, without) = (node, node * zone_up);
     let two_of = |a: f64, b: f64, c: f64| a * b + a * c + b * c - 2.0 * a * b * c;
     // By whether the zone of nodes 0 and 1 is up; without it there are never two.
@@ -259,7 +260,7 @@ fn a_zone_takes_its_nodes_with_it() {
 fn a_leader_is_lost_with_its_zone() {
     let zone = |nodes: &[u8]| Zone { nodes: nodes.to_vec(), up: hours(500.0), repair: hours(4.0) };
     let plant = nodes(3, 1, Serving::Leader(failover()));
-    let plant = Plant { zones: vec![zone(&[0, 1]), zone(&[2])], ..plant };
+    let plant = SystemModel { zones: vec![zone(&[0, 1]), zone(&[2])], ..plant };
     let zones = vec![(vec![0, 1], 0.002, 0.25), (vec![2], 0.002, 0.25)];
     let (down, outages) = Rules { zones, ..Rules::new(3) }.exact();
     agrees(&plant, down, Some(outages));
@@ -269,8 +270,8 @@ fn a_leader_is_lost_with_its_zone() {
 #[test]
 fn a_warm_standby_fails_less_often_until_it_leads() {
     let zone = |node: u8| Zone { nodes: vec![node], up: hours(300.0), repair: hours(6.0) };
-    let warm = Takeover { dormancy_factor: 0.25, ..failover() };
-    let plant = Plant { zones: vec![zone(0), zone(1)], ..nodes(2, 1, Serving::Leader(warm)) };
+    let warm = FailoverConfig { dormancy_factor: 0.25, ..failover() };
+    let plant = SystemModel { zones: vec![zone(0), zone(1)], ..nodes(2, 1, Serving::Leader(warm)) };
     let zones = vec![(vec![0], 1.0 / 300.0, 1.0 / 6.0), (vec![1], 1.0 / 300.0, 1.0 / 6.0)];
     let (down, outages) = Rules { zones, dormancy: 0.25, ..Rules::new(2) }.exact();
     agrees(&plant, down, Some(outages));
@@ -279,8 +280,9 @@ fn a_warm_standby_fails_less_often_until_it_leads() {
 /// A good master and a poor one: who leads depends on who failed last.
 #[test]
 fn nodes_may_differ() {
-    let poor = NodeTimes { up: Some(hours(20.0)), repair: Some(hours(2.0)) };
-    let plant = Plant { each: vec![NodeTimes::default(), poor], ..nodes(2, 1, Serving::Leader(failover())) };
+    let poor = NodeDistributions { up: Some(hours(20.0)), repair: Some(hours(2.0)) };
+    let plant =
+        SystemModel { each: vec![NodeDistributions::default(), poor], ..nodes(2, 1, Serving::Leader(failover())) };
     let rules = Rules { fails: vec![0.01, 0.05], repaired: vec![0.1, 0.5], ..Rules::new(2) };
     let (down, outages) = rules.exact();
     agrees(&plant, down, Some(outages));
@@ -292,9 +294,9 @@ fn rolling_maintenance_costs_switchovers() {
     let maintenance = Maintenance { every: hours(50.0), takes: hours(2.0), at_once: false, switchover: hours(0.25) };
     for count in [2, 3] {
         for dormancy_factor in [1.0, 0.5] {
-            let warm = Takeover { dormancy_factor, ..failover() };
+            let warm = FailoverConfig { dormancy_factor, ..failover() };
             let plant = nodes(count, 1, Serving::Leader(warm));
-            let plant = Plant { maintenance: Some(maintenance.clone()), ..plant };
+            let plant = SystemModel { maintenance: Some(maintenance.clone()), ..plant };
             let rules = Rules::new(count.into());
             let rules = Rules { maintenance: Some((0.02, 0.5, 4.0)), dormancy: dormancy_factor, ..rules };
             let (down, outages) = rules.exact();
@@ -302,19 +304,19 @@ fn rolling_maintenance_costs_switchovers() {
         }
     }
     // Everybody is needed: each turn is an outage, and all of it is planned.
-    let calm = Plant { up: hours(1e6), maintenance: Some(maintenance), ..nodes(2, 2, Serving::Everybody) };
+    let calm = SystemModel { up: hours(1e6), maintenance: Some(maintenance), ..nodes(2, 2, Serving::Everybody) };
     let study = Study { plant: &calm, seed: 1, years: 1_000 };
     let causes = Report::of(study, study.run(1).unwrap()).unwrap().causes();
     assert!(causes.iter().any(|(cause, share)| cause.name() == "maintenance" && *share > 0.99), "{causes:?}");
     // 50 hours, then two turns of two hours.
-    agrees(&Plant { up: hours(8e7), ..calm }, 4.0 / 54.0, None);
+    agrees(&SystemModel { up: hours(8e7), ..calm }, 4.0 / 54.0, None);
 }
 
 /// All at once, whatever else goes on: a repair goes on meanwhile, and who is repaired waits for the others.
 #[test]
 fn maintenance_of_all_at_once_is_an_outage() {
     let maintenance = Maintenance { every: hours(40.0), takes: hours(3.0), at_once: true, switchover: hours(1.0) };
-    let plant = Plant { maintenance: Some(maintenance), ..nodes(1, 1, Serving::Everybody) };
+    let plant = SystemModel { maintenance: Some(maintenance), ..nodes(1, 1, Serving::Everybody) };
     let mut chain = Chain::new();
     let [up, repair] = [chain.up("up"), chain.down("repair")];
     let [window, both] = [chain.down("window"), chain.down("repair in a window")];
@@ -325,10 +327,10 @@ fn maintenance_of_all_at_once_is_an_outage() {
         chain.arc(before, during, 1.0 / 40.0);
         chain.arc(during, before, 1.0 / 3.0);
     }
-    let steady = Steady::of(&chain);
+    let steady = SteadyState::of(&chain);
     agrees(&plant, steady.availability().down, Some(steady.outages_per_hour() * 8_760.0));
     // With a leader it is the same: the service is back with its node.
-    let led = Plant { serving: Serving::Leader(failover()), ..plant };
+    let led = SystemModel { serving: Serving::Leader(failover()), ..plant };
     agrees(&led, steady.availability().down, Some(steady.outages_per_hour() * 8_760.0));
 }
 
@@ -336,20 +338,20 @@ fn maintenance_of_all_at_once_is_an_outage() {
 #[test]
 fn a_node_fails_of_what_comes_first() {
     let board = Failure { up: hours(400.0), repair: hours(50.0) };
-    let plant = Plant { other_causes: vec![board], ..nodes(1, 1, Serving::Everybody) };
+    let plant = SystemModel { other_causes: vec![board], ..nodes(1, 1, Serving::Everybody) };
     let (fails, down) = (0.01 + 0.0025, 0.01 * 10.0 + 0.0025 * 50.0);
     agrees(&plant, down / (1.0 + down), Some(8_760.0 * fails / (1.0 + down)));
 }
 
 /// What theory says of a question.
-fn exactly(params: &serde_json::Value, family: &str) -> (Plant, f64, f64) {
+fn exactly(params: &serde_json::Value, family: &str) -> (SystemModel, f64, f64) {
     let request = Request::read(&json!({"family": family, "params": params})).expect("a good question");
     let outputs = request.answer().expect("an answer");
     let number = |name| match outputs.get(name) {
         Some(Value::Number(number)) => *number,
         _ => panic!("{params}: no {name}"),
     };
-    let plant = plant_of(&request.model).expect("a plant");
+    let plant = system_model_of(&request.model).expect("a plant");
     (plant, number("unavailability"), number("outages_per_year_365d"))
 }
 
@@ -403,8 +405,8 @@ fn rare_states_are_told_by_importance_sampling() {
 fn rare_states_of_zones_and_maintenance_are_weighed_rightly() {
     let zone = |node: u8| Zone { nodes: vec![node], up: hours(5_000.0), repair: hours(4.0) };
     let maintenance = Maintenance { every: hours(700.0), takes: hours(2.0), at_once: false, switchover: hours(0.001) };
-    let warm = Takeover { dormancy_factor: 0.5, ..Takeover::lasting(hours(0.01)) };
-    let plant = Plant {
+    let warm = FailoverConfig { dormancy_factor: 0.5, ..FailoverConfig::lasting(hours(0.01)) };
+    let plant = SystemModel {
         up: hours(10_000.0),
         zones: vec![zone(0), zone(1), zone(2)],
         maintenance: Some(maintenance),
@@ -452,15 +454,15 @@ fn rare_chunks_come_to_the_same_in_any_order() {
 /// Importance sampling needs exponential times, and a plant that is well now and then.
 #[test]
 fn importance_sampling_says_where_it_does_not_apply() {
-    let constant = Plant { repair: Times::Constant { us: 1 }, ..nodes(2, 1, Serving::Everybody) };
+    let constant = SystemModel { repair: Distribution::Constant { us: 1 }, ..nodes(2, 1, Serving::Everybody) };
     let study = Study { plant: &constant, seed: 1, years: 10_000 };
-    assert_eq!((study.rare_chunk(0), study.is_rare()), (Err(Impossible::Memory), Ok(false)));
+    assert_eq!((study.rare_chunk(0), study.is_rare()), (Err(ModelError::Memory), Ok(false)));
     let often = nodes(2, 1, Serving::Everybody);
     assert_eq!(Study { plant: &often, ..study }.is_rare(), Ok(false), "plain sampling sees enough");
-    let seldom = Plant { up: hours(1e6), ..often };
+    let seldom = SystemModel { up: hours(1e6), ..often };
     assert_eq!(Study { plant: &seldom, ..study }.is_rare(), Ok(true));
     // Sixteen nodes that are up half of the time are all up once in 65,536.
-    let never = Plant { up: hours(10.0), repair: hours(1e4), ..nodes(16, 1, Serving::Everybody) };
+    let never = SystemModel { up: hours(10.0), repair: hours(1e4), ..nodes(16, 1, Serving::Everybody) };
     let tally = Study { plant: &never, seed: 1, years: 1 }.rare_chunk(0).unwrap();
     assert_eq!((tally.unfinished, tally.estimate()), (1, None));
 }

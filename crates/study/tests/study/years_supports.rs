@@ -4,16 +4,16 @@
 use std::collections::BTreeMap;
 
 use ha_lab_study::years::{
-    Cause, Estimate, Impossible, Plant, Report, Serving, Shard, Study, Support, SupportKind, Takeover, Times, merge,
-    read_plant,
+    Cause, Dependency, DependencyKind, Distribution, Estimate, FailoverConfig, ModelError, Report, Serving, Shard,
+    Study, SystemModel, merge, read_system_model,
 };
-use ha_lab_theory::{Chain, Steady};
+use ha_lab_theory::{Chain, SteadyState};
 
 const HOUR_US: f64 = 3.6e9;
 const SEED: u64 = 11;
 
-fn hours(mean: f64) -> Times {
-    Times::Exponential { mean_us: (mean * HOUR_US).round() as u64 }
+fn hours(mean: f64) -> Distribution {
+    Distribution::Exponential { mean_us: (mean * HOUR_US).round() as u64 }
 }
 
 /// Rates per hour.
@@ -24,36 +24,36 @@ const RESTART: f64 = 1.0;
 const ELECTION: f64 = 4.0;
 const RUNS_OUT: f64 = 0.5;
 
-fn support(what: SupportKind, nodes: u8, needed: u8) -> Support {
-    Support {
+fn support(what: DependencyKind, nodes: u8, needed: u8) -> Dependency {
+    Dependency {
         what,
         nodes,
         needed,
         up: hours(1.0 / FAILS),
         repair: hours(1.0 / REPAIRED),
-        takeover: Times::Constant { us: 0 },
+        takeover: Distribution::Constant { us: 0 },
         common_cause: None,
         goes_on: None,
     }
 }
 
-fn manager() -> Support {
-    Support {
+fn manager() -> Dependency {
+    Dependency {
         takeover: hours(1.0 / ELECTION),
         goes_on: Some(hours(1.0 / RUNS_OUT)),
-        ..support(SupportKind::Manager, 3, 2)
+        ..support(DependencyKind::Manager, 3, 2)
     }
 }
 
 /// A pair whose takeovers and restarts need whatever it leans on.
-fn pair(supports: Vec<Support>) -> Plant {
-    let takeover = Takeover {
+fn pair(supports: Vec<Dependency>) -> SystemModel {
+    let takeover = FailoverConfig {
         restart: Some(hours(1.0 / RESTART)),
         repaired_serves: false,
-        ..Takeover::lasting(hours(1.0 / TAKEOVER))
+        ..FailoverConfig::lasting(hours(1.0 / TAKEOVER))
     };
-    let plant = Plant::of(2, 1, hours(1.0 / FAILS), hours(1.0 / REPAIRED), Serving::Leader(takeover));
-    Plant { supports, ..plant }
+    let plant = SystemModel::of(2, 1, hours(1.0 / FAILS), hours(1.0 / REPAIRED), Serving::Leader(takeover));
+    SystemModel { supports, ..plant }
 }
 
 /// What the service does.
@@ -154,18 +154,18 @@ fn exactly() -> (f64, f64) {
     for (from, to, rate) in arcs {
         chain.arc(from, to, rate);
     }
-    let steady = Steady::of(&chain);
+    let steady = SteadyState::of(&chain);
     (steady.availability().down, steady.outages_per_hour() * 8_760.0)
 }
 
-fn report(plant: &Plant) -> Report<'_> {
+fn report(plant: &SystemModel) -> Report<'_> {
     let study = Study { plant, seed: SEED, years: 20_000 };
     Report::of(study, study.run(2).unwrap()).unwrap()
 }
 
 /// Within four and a half standard errors, and these are small.
 #[track_caller]
-fn agrees(plant: &Plant, unavailability: f64, outages_per_year: f64) {
+fn agrees(plant: &SystemModel, unavailability: f64, outages_per_year: f64) {
     let Estimate { unavailability: seen, standard_error, outages_per_year: outages, outages_error, .. } =
         report(plant).estimate;
     let off = (seen - unavailability) / standard_error.unwrap();
@@ -188,12 +188,12 @@ fn a_router_stands_in_series() {
     let router = REPAIRED / (FAILS + REPAIRED);
     let all_up = (1.0 - down) * router;
     let both = outages * router + (1.0 - down) * router * FAILS * 8_760.0;
-    agrees(&pair(vec![manager(), support(SupportKind::Router, 1, 1)]), 1.0 - all_up, both);
+    agrees(&pair(vec![manager(), support(DependencyKind::Router, 1, 1)]), 1.0 - all_up, both);
 }
 
 #[test]
 fn each_cause_is_told() {
-    let plant = pair(vec![manager(), support(SupportKind::Router, 1, 1), support(SupportKind::Storage, 1, 1)]);
+    let plant = pair(vec![manager(), support(DependencyKind::Router, 1, 1), support(DependencyKind::Storage, 1, 1)]);
     let report = report(&plant);
     let causes: Vec<_> = report.causes().into_iter().map(|(cause, _)| cause).collect();
     for cause in [Cause::Automatic, Cause::TooFew, Cause::Router, Cause::Storage, Cause::Manager] {
@@ -205,8 +205,8 @@ fn each_cause_is_told() {
 /// Who goes on for ever without the manager is hurt by its absence only when somebody should take over.
 #[test]
 fn a_claim_that_outlasts_the_manager_costs_less() {
-    let patient = Support { goes_on: Some(Times::Constant { us: 1_000_000_000_000_000 }), ..manager() };
-    let hasty = Support { goes_on: Some(Times::Constant { us: 0 }), ..manager() };
+    let patient = Dependency { goes_on: Some(Distribution::Constant { us: 1_000_000_000_000_000 }), ..manager() };
+    let hasty = Dependency { goes_on: Some(Distribution::Constant { us: 0 }), ..manager() };
     let [none, patient, some, hasty] = [vec![], vec![patient], vec![manager()], vec![hasty]]
         .map(|supports| report(&pair(supports)).estimate.unavailability);
     assert!(none < patient && patient < some && some < hasty, "{none} {patient} {some} {hasty}");
@@ -214,28 +214,28 @@ fn a_claim_that_outlasts_the_manager_costs_less() {
 
 #[test]
 fn a_cause_that_all_members_share_takes_the_manager_away() {
-    let shared = Support { common_cause: Some(hours(1_000.0)), ..manager() };
+    let shared = Dependency { common_cause: Some(hours(1_000.0)), ..manager() };
     let [alone, shared] = [vec![manager()], vec![shared]].map(|it| report(&pair(it)).estimate.unavailability);
     assert!(shared > 1.02 * alone, "{shared} {alone}");
 }
 
 #[test]
 fn any_sharding_gives_the_same_bytes() {
-    use ha_lab_study::years::Part;
-    let plant = pair(vec![manager(), support(SupportKind::Router, 2, 1)]);
+    use ha_lab_study::years::ShardResult;
+    let plant = pair(vec![manager(), support(DependencyKind::Router, 2, 1)]);
     let study = Study { plant: &plant, seed: SEED, years: 21_000 };
     let whole = study.run(1).unwrap();
     assert_eq!(whole, study.run(2).unwrap());
     let parts: Vec<_> =
-        (1..=3).map(|number| Part::run(&study, Shard::new(number, 3).unwrap(), 1, false).unwrap()).collect();
-    let read: Vec<_> = parts.iter().rev().map(|part| Part::read(&part.to_json()).unwrap()).collect();
+        (1..=3).map(|number| ShardResult::run(&study, Shard::new(number, 3).unwrap(), 1, false).unwrap()).collect();
+    let read: Vec<_> = parts.iter().rev().map(|part| ShardResult::read(&part.to_json()).unwrap()).collect();
     assert_eq!(merge(&read).unwrap().0, whole);
     assert_eq!(read[0].study().plant, &plant);
 }
 
 #[test]
 fn the_longest_outage_tells_what_was_away() {
-    let rare = Support { repair: hours(500.0), ..support(SupportKind::Router, 1, 1) };
+    let rare = Dependency { repair: hours(500.0), ..support(DependencyKind::Router, 1, 1) };
     let plant = pair(vec![rare]);
     let study = Study { plant: &plant, seed: SEED, years: 100 };
     let longest = study.run(1).unwrap().longest.unwrap();
@@ -245,17 +245,17 @@ fn the_longest_outage_tells_what_was_away() {
 
 #[test]
 fn what_nobody_can_lean_on_is_refused() {
-    let plant = pair(vec![support(SupportKind::Manager, 3, 4)]);
-    assert_eq!(plant.check(), Err(Impossible::Supports));
-    let nobody_leads = Plant { serving: Serving::Everybody, ..pair(vec![manager()]) };
-    assert_eq!(nobody_leads.check(), Err(Impossible::Supports));
-    let five = pair(vec![support(SupportKind::Router, 1, 1); 5]);
-    assert_eq!(five.check(), Err(Impossible::Supports));
+    let plant = pair(vec![support(DependencyKind::Manager, 3, 4)]);
+    assert_eq!(plant.check(), Err(ModelError::Supports));
+    let nobody_leads = SystemModel { serving: Serving::Everybody, ..pair(vec![manager()]) };
+    assert_eq!(nobody_leads.check(), Err(ModelError::Supports));
+    let five = pair(vec![support(DependencyKind::Router, 1, 1); 5]);
+    assert_eq!(five.check(), Err(ModelError::Supports));
     assert!(!pair(vec![manager()]).is_markovian());
     // As a document, too.
     let text = serde_json::to_string(&pair(vec![manager()])).unwrap();
-    assert_eq!(read_plant(&text).unwrap(), pair(vec![manager()]));
+    assert_eq!(read_system_model(&text).unwrap(), pair(vec![manager()]));
     let wrong = text.replace(r#""needed":2"#, r#""needed":4"#);
-    let said = read_plant(&wrong).unwrap_err().to_string();
+    let said = read_system_model(&wrong).unwrap_err().to_string();
     assert!(said.contains("supports"), "{said}");
 }

@@ -1,6 +1,6 @@
 //! What comes next if nobody does anything more, and how it ends.
 
-use ha_lab_engine::explain::{Explanation, Fare, Forecast, Hold};
+use ha_lab_engine::explain::{Explanation, Forecast, ServiceStatus, WriteBlocker};
 use ha_lab_engine::player::Told;
 use ha_lab_sim::{MachineId, Micros, SimTime};
 
@@ -11,7 +11,7 @@ const RESTLESS_US: Micros = 20_000_000;
 
 /// Whether some writes may still be answered.
 fn is_partly(now: &Explanation) -> bool {
-    matches!(now.fare, Fare::Partly | Fare::Failing)
+    matches!(now.fare, ServiceStatus::Partly | ServiceStatus::Failing)
 }
 
 impl Teller<'_> {
@@ -40,7 +40,7 @@ impl Teller<'_> {
                 ));
             }
             (Some((at, who)), served) => all.push(self.outcome(at, who, served, now.fare)),
-            (None, served) if now.fare == Fare::Served => {
+            (None, served) if now.fare == ServiceStatus::Served => {
                 all.extend(self.relapse(now, served));
                 if all.is_empty() {
                     all.push(
@@ -53,7 +53,7 @@ impl Teller<'_> {
                     );
                 }
             }
-            (None, Some(served)) if !now.forecast.fails && matches!(now.fare, Fare::Unanswered { .. }) => {
+            (None, Some(served)) if !now.forecast.fails && matches!(now.fare, ServiceStatus::Unanswered { .. }) => {
                 let when = self.until(served);
                 all.push(say!(
                     self.lang,
@@ -77,7 +77,7 @@ impl Teller<'_> {
                     "如果不再发生别的事，{when}后一部分写请求恢复响应，其余的仍会失败。"
                 ));
             }
-            (None, None) if now.fare != Fare::Unknown => all.push(self.stuck(now)),
+            (None, None) if now.fare != ServiceStatus::Unknown => all.push(self.stuck(now)),
             (None, None) => {}
         }
         all
@@ -105,7 +105,7 @@ impl Teller<'_> {
         })
     }
 
-    fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>, fare: Fare) -> String {
+    fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>, fare: ServiceStatus) -> String {
         let (who, chief, when) = (self.name(who), self.chief(who), self.until(at));
         let rises = if self.names.shards > 1 {
             words!(self.lang, "takes over a shard", "接管分片").into()
@@ -121,7 +121,7 @@ impl Teller<'_> {
                     "如果不再发生别的事，{when}后 {who} {rises}，{later}后写请求恢复响应。"
                 )
             }
-            None if !matches!(fare, Fare::Served | Fare::Unknown) => say!(
+            None if !matches!(fare, ServiceStatus::Served | ServiceStatus::Unknown) => say!(
                 self.lang,
                 "If nothing else happens, {who} {rises} in {when}, but that does not end the outage.",
                 "如果不再发生别的事，{when}后 {who} {rises}，但中断不会因此结束。"
@@ -141,7 +141,9 @@ impl Teller<'_> {
             // Where somebody is about to take over, a missing master is not what keeps it down.
             (Some((who, why)), _) if now.forecast.master.is_none() => obstacle(lang, *who, why, self.names),
             // Where some are served, the oldest write may be one of those.
-            (None, Some(write)) if !is_partly(now) && matches!(write.why, Hold::Copies { .. } | Hold::Disk { .. }) => {
+            (None, Some(write))
+                if !is_partly(now) && matches!(write.why, WriteBlocker::Copies { .. } | WriteBlocker::Disk { .. }) =>
+            {
                 waiting(lang, write, self.names)
             }
             _ => return words!(lang, "This will not get better by itself.", "情况不会自行好转。").into(),

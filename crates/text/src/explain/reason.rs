@@ -1,6 +1,6 @@
 //! Reasons: what keeps a node from being master, what a write waits for, and the numbers behind a node's last step.
 
-use ha_lab_engine::explain::{Hold, Lack, Obstacle, Reality, Standstill, Votes, Waiting};
+use ha_lab_engine::explain::{ActualState, LagReason, Obstacle, PendingWrite, StopReason, Votes, WriteBlocker};
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::config::{Decision, SilenceLimit};
 use ha_lab_systems::ha::message::Refusal;
@@ -17,9 +17,9 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
     let (me, chief) = (name(who), chief(lang, names, who));
     let left = |left_us: Option<Micros>| left_us.map(|us| rough(lang, us));
     let said = match why {
-        Obstacle::Still(Standstill::Down) => say!(lang, "{me} is down.", "{me} 已宕机。"),
-        Obstacle::Still(Standstill::Frozen) => say!(lang, "{me} is frozen.", "{me} 已冻结。"),
-        Obstacle::Still(Standstill::Starting) => say!(lang, "{me} is starting up.", "{me} 正在启动。"),
+        Obstacle::Still(StopReason::Down) => say!(lang, "{me} is down.", "{me} 已宕机。"),
+        Obstacle::Still(StopReason::Frozen) => say!(lang, "{me} is frozen.", "{me} 已冻结。"),
+        Obstacle::Still(StopReason::Starting) => say!(lang, "{me} is starting up.", "{me} 正在启动。"),
         Obstacle::Follows { master, silence: Some((silent_us, limit_us)), .. } => {
             let (master, silent, limit) = (name(*master), rough(lang, *silent_us), length(lang, *limit_us));
             say!(
@@ -198,24 +198,24 @@ fn why_not(lang: Lang, why: Refusal, chief: &str) -> String {
 
 /// What the oldest write waits for, as a sentence.
 #[inline(never)]
-pub fn waiting(lang: Lang, write: &Waiting, names: &Names) -> String {
+pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
     let name = |id| names.name(lang, id);
     let (site, since) = (name(write.site), rough(lang, write.since_us));
     let why = match &write.why {
-        Hold::Pause => words!(lang, "it failed, and is tried again soon", "刚刚失败，稍后重试").to_owned(),
-        Hold::Unanswerable { to, reality } => {
+        WriteBlocker::Pause => words!(lang, "it failed, and is tried again soon", "刚刚失败，稍后重试").to_owned(),
+        WriteBlocker::Unanswerable { to, reality } => {
             let to = name(*to);
             match reality {
-                Reality::Gone(Standstill::Frozen) => {
+                ActualState::Gone(StopReason::Frozen) => {
                     say!(lang, "it was sent to {to}, which is frozen", "它发给了 {to}，而 {to} 已冻结")
                 }
-                Reality::Gone(Standstill::Starting) => {
+                ActualState::Gone(StopReason::Starting) => {
                     say!(lang, "it was sent to {to}, which is still starting up", "它发给了 {to}，而 {to} 还在启动")
                 }
-                Reality::Gone(Standstill::Down) => {
+                ActualState::Gone(StopReason::Down) => {
                     say!(lang, "it was sent to {to}, which is down", "它发给了 {to}，而 {to} 已宕机")
                 }
-                Reality::CutOff | Reality::NotMaster => {
+                ActualState::CutOff | ActualState::NotMaster => {
                     say!(
                         lang,
                         "it was sent to {to}, and the network in between is cut",
@@ -224,19 +224,19 @@ pub fn waiting(lang: Lang, write: &Waiting, names: &Names) -> String {
                 }
             }
         }
-        Hold::OnItsWay { to } => {
+        WriteBlocker::OnItsWay { to } => {
             let to = name(*to);
             say!(lang, "it is on its way to {to} or back", "它正在去往 {to} 或返回的途中")
         }
-        Hold::Hangs { node } => {
+        WriteBlocker::Hangs { node } => {
             let node = name(*node);
             say!(lang, "{node} has it and does not answer", "{node} 收到了却不响应")
         }
-        Hold::Disk { master } => {
+        WriteBlocker::Disk { master } => {
             let master = name(*master);
             say!(lang, "it is not on the disk of {master} yet", "它还没有写到 {master} 的磁盘")
         }
-        Hold::Copies { master, have, needed, missing } => {
+        WriteBlocker::Copies { master, have, needed, missing } => {
             let master = name(*master);
             let missing: Vec<String> = missing.iter().map(|(who, why)| lack(lang, &name(*who), *why)).collect();
             let missing = missing.join(words!(lang, ", ", "，"));
@@ -253,13 +253,13 @@ pub fn waiting(lang: Lang, write: &Waiting, names: &Names) -> String {
     names.finish(lang, said)
 }
 
-fn lack(lang: Lang, who: &str, why: Lack) -> String {
+fn lack(lang: Lang, who: &str, why: LagReason) -> String {
     match why {
-        Lack::Gone(Standstill::Down) => say!(lang, "{who} is down", "{who} 已宕机"),
-        Lack::Gone(Standstill::Frozen) => say!(lang, "{who} is frozen", "{who} 已冻结"),
-        Lack::Gone(Standstill::Starting) => say!(lang, "{who} is starting up", "{who} 正在启动"),
-        Lack::CutOff => say!(lang, "{who} is cut off", "{who} 的网络不通"),
-        Lack::Behind => say!(lang, "it is on its way to {who}", "正在发给 {who}"),
+        LagReason::Gone(StopReason::Down) => say!(lang, "{who} is down", "{who} 已宕机"),
+        LagReason::Gone(StopReason::Frozen) => say!(lang, "{who} is frozen", "{who} 已冻结"),
+        LagReason::Gone(StopReason::Starting) => say!(lang, "{who} is starting up", "{who} 正在启动"),
+        LagReason::CutOff => say!(lang, "{who} is cut off", "{who} 的网络不通"),
+        LagReason::Behind => say!(lang, "it is on its way to {who}", "正在发给 {who}"),
     }
 }
 

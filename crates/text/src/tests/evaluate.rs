@@ -1,7 +1,7 @@
 //! What is said of a real system, and of a design that is chosen.
 
-use ha_lab_study::choose::{Choice, DESIGNS, Job, Lack, Needs, Seen, Weak};
-use ha_lab_study::evaluate::{Column, Order, Question, Refusal, Remark, Unit, Why};
+use ha_lab_study::choose::{DESIGNS, FaultImpact, Job, Recommendation, Requirements, Shortfall, Weakness};
+use ha_lab_study::evaluate::{Column, DateOrder, EvaluationError, Query, Remark, RemarkKind, Unit};
 use ha_lab_study::predict::Phase;
 
 use super::check_sentence;
@@ -9,49 +9,49 @@ use crate::{Lang, choose, evaluate};
 
 #[test]
 fn whatever_is_wrong_with_a_list_is_a_sentence_in_both_languages() {
-    let unread = || Why::Unread { found: "soon".into() };
+    let unread = || RemarkKind::Unread { found: "soon".into() };
     let names = || vec!["a".to_owned(), "b".to_owned()];
     let refusals = [
-        Refusal::Empty,
-        Refusal::TooLong,
-        Refusal::TooMany,
-        Refusal::NoColumns { known: Vec::new() },
-        Refusal::NoColumns { known: vec![Column::Start, Column::Cause] },
-        Refusal::Dates {
+        EvaluationError::Empty,
+        EvaluationError::TooLong,
+        EvaluationError::TooMany,
+        EvaluationError::NoColumns { known: Vec::new() },
+        EvaluationError::NoColumns { known: vec![Column::Start, Column::Cause] },
+        EvaluationError::Dates {
             line: 2,
             found: "05/03/2024".into(),
-            readings: vec![(Order::DayFirst, 19_787), (Order::MonthFirst, 19_846)],
+            readings: vec![(DateOrder::DayFirst, 19_787), (DateOrder::MonthFirst, 19_846)],
         },
-        Refusal::MixedDates,
-        Refusal::Nothing { remarks: vec![Remark { line: 2, why: unread() }] },
-        Refusal::Period,
-        Refusal::InvalidJson { line: 3, column: 7 },
-        Refusal::InvalidWorkbook,
-        Refusal::WorkbookTooLarge,
-        Refusal::AmbiguousSheet { sheets: names() },
-        Refusal::UnknownSheet { name: "x".into(), sheets: names() },
-        Refusal::UnknownSheet { name: "x".into(), sheets: Vec::new() },
-        Refusal::AmbiguousColumn { role: Column::End, candidates: vec![(1, "End".into()), (2, String::new())] },
-        Refusal::UnknownColumn { name: "x".into(), headers: names() },
-        Refusal::UnknownService { name: "x".into(), services: names() },
-        Refusal::UnknownService { name: "x".into(), services: Vec::new() },
-        Refusal::NoYear { line: 2, found: "Mar 5".into() },
+        EvaluationError::MixedDates,
+        EvaluationError::Nothing { remarks: vec![Remark { line: 2, why: unread() }] },
+        EvaluationError::Period,
+        EvaluationError::InvalidJson { line: 3, column: 7 },
+        EvaluationError::InvalidWorkbook,
+        EvaluationError::WorkbookTooLarge,
+        EvaluationError::AmbiguousSheet { sheets: names() },
+        EvaluationError::UnknownSheet { name: "x".into(), sheets: names() },
+        EvaluationError::UnknownSheet { name: "x".into(), sheets: Vec::new() },
+        EvaluationError::AmbiguousColumn { role: Column::End, candidates: vec![(1, "End".into()), (2, String::new())] },
+        EvaluationError::UnknownColumn { name: "x".into(), headers: names() },
+        EvaluationError::UnknownService { name: "x".into(), services: names() },
+        EvaluationError::UnknownService { name: "x".into(), services: Vec::new() },
+        EvaluationError::NoYear { line: 2, found: "Mar 5".into() },
     ];
     for refusal in refusals {
         check_sentence(&format!("{refusal:?}"), |lang| evaluate::refusal(lang, &refusal));
     }
     let whys = [
-        Why::NoStart,
+        RemarkKind::NoStart,
         unread(),
-        Why::Open,
-        Why::OpenUntilNow,
-        Why::EndsFirst,
-        Why::Outside,
-        Why::Overlaps { with: 3 },
-        Why::InvalidDuration { found: "long".into() },
-        Why::NoYear,
-        Why::UnknownZone { found: "IST".into() },
-        Why::NotDown,
+        RemarkKind::Open,
+        RemarkKind::OpenUntilNow,
+        RemarkKind::EndsFirst,
+        RemarkKind::Outside,
+        RemarkKind::Overlaps { with: 3 },
+        RemarkKind::InvalidDuration { found: "long".into() },
+        RemarkKind::NoYear,
+        RemarkKind::UnknownZone { found: "IST".into() },
+        RemarkKind::NotDown,
     ];
     for why in whys {
         let remark = Remark { line: 7, why };
@@ -61,8 +61,8 @@ fn whatever_is_wrong_with_a_list_is_a_sentence_in_both_languages() {
 
 #[test]
 fn every_assumption_about_a_list_is_a_sentence_in_both_languages() {
-    let mut found = ha_lab_study::evaluate::evaluate("2025-03-04 10:00,30", &Question::default()).unwrap();
-    (found.order, found.mixes_zones) = (Some(Order::DayFirst), true);
+    let mut found = ha_lab_study::evaluate::evaluate("2025-03-04 10:00,30", &Query::default()).unwrap();
+    (found.order, found.mixes_zones) = (Some(DateOrder::DayFirst), true);
     let all = &mut found.assumptions;
     (all.clock_unit, all.year_start, all.utc_offset_s) = (Some(Unit::Hours), Some(20_089), Some(-19_800));
     (all.is_converted_to_utc, all.is_event_log, all.unknown_zones) = (true, true, vec!["IST".into()]);
@@ -77,39 +77,39 @@ fn every_assumption_about_a_list_is_a_sentence_in_both_languages() {
 
 #[test]
 fn whatever_a_design_lacks_is_a_sentence_in_both_languages() {
-    let needs = Needs { zones: 2, ..Needs::default() };
+    let needs = Requirements { zones: 2, ..Requirements::default() };
     let jobs = Job::all(&needs);
-    let seen = vec![Seen { outage_us: Some(3_600_000_000), lost: 12 }; jobs.len()];
-    let choice = Choice::from(&needs, &jobs, &seen);
+    let seen = vec![FaultImpact { outage_us: Some(3_600_000_000), lost: 12 }; jobs.len()];
+    let choice = Recommendation::from(&needs, &jobs, &seen);
     assert_eq!(choice.all.len(), DESIGNS.len());
     let lacks = [
-        Lack::OnCall,
-        Lack::Machines,
-        Lack::Outage,
-        Lack::Loss,
-        Lack::Zone,
-        Lack::Split,
-        Lack::Year,
-        Lack::DoubleFault,
-        Lack::Replication,
+        Shortfall::OnCall,
+        Shortfall::Machines,
+        Shortfall::Outage,
+        Shortfall::Loss,
+        Shortfall::Zone,
+        Shortfall::Split,
+        Shortfall::Year,
+        Shortfall::DoubleFault,
+        Shortfall::Replication,
     ];
     for lack in lacks {
         check_sentence(&format!("{lack:?}"), |lang| choose::lack(lang, lack, &choice.all[1]));
     }
     for weak in [
-        Weak::Loses,
-        Weak::Repair,
-        Weak::Human,
-        Weak::Zone,
-        Weak::Phase(Phase::Detect, 3_000_000),
-        Weak::DoubleFault,
-        Weak::Fallback,
+        Weakness::Loses,
+        Weakness::Repair,
+        Weakness::Human,
+        Weakness::Zone,
+        Weakness::Phase(Phase::Detect, 3_000_000),
+        Weakness::DoubleFault,
+        Weakness::Fallback,
     ] {
         check_sentence(&format!("{weak:?}"), |lang| choose::weak(lang, weak));
     }
     for verdict in &choice.all {
         let name = verdict.design.name;
-        check_sentence(name, |lang| choose::lack(lang, Lack::DoubleFault, verdict));
+        check_sentence(name, |lang| choose::lack(lang, Shortfall::DoubleFault, verdict));
         for lang in crate::Lang::ALL {
             let note = choose::note(lang, verdict.design, &needs).map(str::to_owned);
             for text in note.into_iter().chain([choose::replication(lang, verdict.replication)]) {

@@ -1,15 +1,15 @@
 //! What is said about questions that the run answers.
 
-use ha_lab_engine::lesson::{Difference, Dip};
+use ha_lab_engine::lesson::{Difference, OutageSummary};
 
 use super::super::forecast::{answer, difference, real, who};
 use super::check_sentence;
 
 #[test]
 fn what_came_is_said_beside_what_was_expected() {
-    let dip = Dip { after_us: 2_000_000, us: 11_200_000, least: 0, is_open: false };
-    let open = Dip { is_open: true, ..dip };
-    let begun = Dip { after_us: 0, ..dip };
+    let dip = OutageSummary { after_us: 2_000_000, us: 11_200_000, least: 0, is_open: false };
+    let open = OutageSummary { is_open: true, ..dip };
+    let begun = OutageSummary { after_us: 0, ..dip };
     let differences = [
         Difference::AllWell,
         Difference::Unexpected(dip),
@@ -36,6 +36,6 @@ fn what_came_is_said_beside_what_was_expected() {
         check_sentence(&format!("{said:?}, {was:?}"), |lang| who(lang, said, was));
     }
     assert_eq!(difference(super::Lang::En, differences[5]), "You expected 5 s of outage; it lasted 11.2 s.");
-    let nobody = ha_lab_engine::lesson::Came::Master(ha_lab_engine::lesson::Master::Nobody);
-    assert_eq!(answer(super::Lang::En, ha_lab_engine::lesson::Foreseen::MasterOrNobody, &nobody), "Master: nobody");
+    let nobody = ha_lab_engine::lesson::ForecastOutcome::Master(ha_lab_engine::lesson::Master::Nobody);
+    assert_eq!(answer(super::Lang::En, ha_lab_engine::lesson::ForecastKind::MasterOrNobody, &nobody), "Master: nobody");
 }

@@ -1,7 +1,7 @@
 //! What is said of predictions.
 
 use ha_lab_engine::scenario::{parse, presets};
-use ha_lab_study::predict::{Assumption, Breach, Prediction, Rates, Verdict};
+use ha_lab_study::predict::{Assumption, Prediction, Rates, Verdict, Violation};
 
 use super::flaw;
 use crate::Lang;
@@ -58,7 +58,7 @@ fn every_assumption_is_explained_and_every_verdict_said() {
         check("assumption", |lang| assumption(lang, one).name.into());
         check("assumption", |lang| assumption(lang, one).explain.into());
     }
-    for broken in [None, Some(Breach::Configured), Some(Breach::Happened)] {
+    for broken in [None, Some(Violation::Configured), Some(Violation::Happened)] {
         check("breach", |lang| breach(lang, broken).into());
     }
     for what in [Verdict::ByHand, Verdict::TooFew, Verdict::Agrees, Verdict::Parts] {

@@ -1,6 +1,6 @@
 //! The availability of a block diagram and each block's contribution.
 
-use super::{Block, Kind, Spot};
+use super::{Block, BlockPath, Kind};
 use crate::limits;
 use crate::models::{exactly, how_many_up};
 use crate::problem::Wrong;
@@ -16,7 +16,7 @@ pub struct Answer {
     /// Outages per hour; NaN if any part is given by its availability alone.
     pub per_hour: f64,
     /// All blocks in pre-order, the outermost first.
-    pub blocks: Vec<Ranked>,
+    pub blocks: Vec<RankedBlock>,
     /// The index of the weakest block: the required block whose failures cause the most downtime. Redundant blocks count as one
     /// group.
     pub weakest: usize,
@@ -24,9 +24,9 @@ pub struct Answer {
 
 /// A block and its contribution to downtime.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Ranked {
+pub struct RankedBlock {
     /// The block's path.
-    pub spot: Spot,
+    pub spot: BlockPath,
     /// Its name.
     pub name: String,
     /// The block's availability.
@@ -46,9 +46,9 @@ pub struct Ranked {
 
 /// An error and the block that caused it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Refusal {
+pub struct BlockError {
     /// The block.
-    pub spot: Spot,
+    pub spot: BlockPath,
     /// What is wrong.
     pub wrong: Wrong,
 }
@@ -87,11 +87,11 @@ impl Answer {
 
 impl Block {
     /// Solves the diagram. Its values must already be validated.
-    pub fn answer(&self) -> Result<Answer, Refusal> {
+    pub fn answer(&self) -> Result<Answer, BlockError> {
         let solved = solve(self, &mut Vec::new())?;
         let whole = solved.share;
         if whole.down < limits::SMALLEST || solved.per_hour.is_infinite() {
-            return Err(Refusal { spot: Vec::new(), wrong: Wrong::Digits });
+            return Err(BlockError { spot: Vec::new(), wrong: Wrong::Digits });
         }
         let mut blocks = Vec::new();
         solved.rank(&solved, &mut Vec::new(), 1.0, &mut blocks);
@@ -107,9 +107,9 @@ impl Block {
     }
 }
 
-fn solve<'a>(block: &'a Block, spot: &mut Spot) -> Result<Solved<'a>, Refusal> {
+fn solve<'a>(block: &'a Block, spot: &mut BlockPath) -> Result<Solved<'a>, BlockError> {
     let leaf = |share, per_hour| Ok(Solved { block, share, per_hour, inside: Vec::new(), hangs_on: Vec::new() });
-    let refuse = |wrong| Err(Refusal { spot: spot.clone(), wrong });
+    let refuse = |wrong| Err(BlockError { spot: spot.clone(), wrong });
     match &block.kind {
         Kind::Part(part) => leaf(part.availability(), 1.0 / (part.mttf_hours + part.mttr_hours)),
         Kind::Known(known) => {
@@ -160,8 +160,8 @@ impl Solved<'_> {
         enough(shares, self.block.needed())
     }
 
-    fn rank(&self, whole: &Self, spot: &mut Spot, importance: f64, ranked: &mut Vec<Ranked>) {
-        ranked.push(Ranked {
+    fn rank(&self, whole: &Self, spot: &mut BlockPath, importance: f64, ranked: &mut Vec<RankedBlock>) {
+        ranked.push(RankedBlock {
             spot: spot.clone(),
             name: self.block.name.clone(),
             availability: self.share,
@@ -181,10 +181,10 @@ impl Solved<'_> {
 
 /// Descends into the child that causes the most downtime, as long as all children are required.
 fn weakest(whole: &Block, answer: &Answer) -> usize {
-    let (mut block, mut spot) = (whole, Spot::new());
+    let (mut block, mut spot) = (whole, BlockPath::new());
     while block.is_group() && block.needed() == block.blocks().len() {
         let blame = |place: usize| {
-            let at: Spot = spot.iter().copied().chain([place]).collect();
+            let at: BlockPath = spot.iter().copied().chain([place]).collect();
             answer.place(&at).map_or(0.0, |place| answer.blocks[place].of_downtime)
         };
         // On a tie, take the first.

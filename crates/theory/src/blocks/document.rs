@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value as Json};
 
-use super::{ARCHITECTURES, Block, Kind, Known};
+use super::{ARCHITECTURES, Block, Kind, KnownPart};
 use crate::explore::{Amount, Architecture, Inputs};
 use crate::fields::{Fields, HasFields};
 use crate::limits;
@@ -43,7 +43,7 @@ fn meant(at: &Fields) -> Kind {
     } else if at.has("architecture") {
         Kind::Built(Box::new(Inputs::of(Architecture::Pair)))
     } else if at.has("availability") {
-        Kind::Known(Known::default())
+        Kind::Known(KnownPart::default())
     } else {
         Kind::Part(Single::default())
     }
@@ -93,7 +93,7 @@ pub(crate) fn check_size(block: &Block, at: &mut Fields) {
 }
 
 /// Serialises a diagram as a request for `halab theory`.
-pub fn written(block: &Block) -> String {
+pub fn to_request(block: &Block) -> String {
     let params = [("model".to_owned(), "blocks".into()), ("block".to_owned(), json(block))];
     let question =
         [("family".to_owned(), "composite".into()), ("params".to_owned(), Json::Object(params.into_iter().collect()))];

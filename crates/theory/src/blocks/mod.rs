@@ -25,16 +25,17 @@ mod answer;
 mod document;
 mod unrepaired;
 
-pub use answer::{Answer, Ranked, Refusal};
+pub use crate::compat::blocks::*;
+pub use answer::{Answer, BlockError, RankedBlock};
 pub(super) use document::check_size;
-pub use document::written;
+pub use document::to_request;
 
 use super::explore::{Architecture, Inputs};
 use super::models::Single;
 use super::share::Share;
 
 /// The path to a block: child indices from the outermost block, whose own path is empty.
-pub type Spot = Vec<usize>;
+pub type BlockPath = Vec<usize>;
 
 /// A block with its name, which may be empty.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,7 +48,7 @@ pub struct Block {
 
 /// A part whose availability is known.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Known {
+pub struct KnownPart {
     /// The part's availability.
     pub availability: Share,
     /// The mean down time in hours, or 0 if unknown. Availability alone does not determine the failure frequency.
@@ -60,7 +61,7 @@ pub enum Kind {
     /// A part with its mean up and down time.
     Part(Single),
     /// A part whose availability is known.
-    Known(Known),
+    Known(KnownPart),
     /// An architecture with nodes of its own.
     Built(Box<Inputs>),
     /// Blocks in series: all are required.

@@ -2,12 +2,12 @@
 
 use super::{Block, Kind};
 use crate::explore::{Architecture, Input, Inputs};
-use crate::models::{Distribution, Lives, Mean, Piece};
+use crate::models::{Distribution, LifetimeBlock, LifetimeKind, Mean};
 
 impl Block {
     /// Returns the same diagram without repair. `None` if a part's lifetime is unknown, or depends on more than the number of
     /// working nodes.
-    pub fn unrepaired(&self) -> Option<Piece> {
+    pub fn unrepaired(&self) -> Option<LifetimeBlock> {
         let kind = match &self.kind {
             Kind::Part(part) => life(part.mttf_hours),
             Kind::Known(known) if known.mttr_hours > 0.0 => {
@@ -15,20 +15,21 @@ impl Block {
             }
             Kind::Known(_) => return None,
             Kind::Built(inputs) => nodes(inputs)?,
-            Kind::Series(blocks) => Lives::Series(blocks.iter().map(Self::unrepaired).collect::<Option<_>>()?),
-            Kind::Parallel { needed, blocks } => {
-                Lives::Parallel { needed: *needed, pieces: blocks.iter().map(Self::unrepaired).collect::<Option<_>>()? }
-            }
+            Kind::Series(blocks) => LifetimeKind::Series(blocks.iter().map(Self::unrepaired).collect::<Option<_>>()?),
+            Kind::Parallel { needed, blocks } => LifetimeKind::Parallel {
+                needed: *needed,
+                pieces: blocks.iter().map(Self::unrepaired).collect::<Option<_>>()?,
+            },
         };
-        Some(Piece { name: self.name.clone(), kind })
+        Some(LifetimeBlock { name: self.name.clone(), kind })
     }
 }
 
-fn life(mean_hours: f64) -> Lives {
-    Lives::Part(Distribution::Exponential(Mean { mean_hours }))
+fn life(mean_hours: f64) -> LifetimeKind {
+    LifetimeKind::Part(Distribution::Exponential(Mean { mean_hours }))
 }
 
-fn nodes(inputs: &Inputs) -> Option<Lives> {
+fn nodes(inputs: &Inputs) -> Option<LifetimeKind> {
     let n = inputs.nodes();
     let needed = match inputs.architecture {
         Architecture::Pair | Architecture::Failover if inputs.get(Input::Dormancy) >= 1.0 => 1,
@@ -37,14 +38,14 @@ fn nodes(inputs: &Inputs) -> Option<Lives> {
         Architecture::Quorum => n / 2 + 1,
         _ => return None,
     };
-    let piece = |kind| Piece { name: String::new(), kind };
+    let piece = |kind| LifetimeBlock { name: String::new(), kind };
     // Common-cause failures are subtracted from each node's own failure rate.
     let common = inputs.in_series().1;
     let rest = common.as_ref().map_or(0.0, |common| 1.0 / common.mttf_hours);
     let mean_hours = 1.0 / (1.0 / inputs.up_hours(Input::Mttf) - rest);
-    let nodes = Lives::Parallel { needed, pieces: vec![piece(life(mean_hours)); n as usize] };
+    let nodes = LifetimeKind::Parallel { needed, pieces: vec![piece(life(mean_hours)); n as usize] };
     let common = common.map(|common| piece(life(common.mttf_hours)));
-    Some(Lives::Series([piece(nodes)].into_iter().chain(common).collect()))
+    Some(LifetimeKind::Series([piece(nodes)].into_iter().chain(common).collect()))
 }
 
 #[cfg(test)]

@@ -3,16 +3,16 @@
 use super::architecture::{Architecture, Inputs};
 use super::input::Input;
 use crate::chain::Chain;
-use crate::models::{Different, Model, Single};
+use crate::models::{DistinctNodes, Model, Single};
 use crate::outputs::{Value, YEAR_HOURS};
 use crate::problem::Wrong;
 use crate::share::Share;
-use crate::steady::Steady;
+use crate::steady::SteadyState;
 use crate::{decimal, limits};
 
 /// A validation error, for one input or for their combination.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Complaint {
+pub struct InputError {
     /// The input, or `None` if the combination is invalid.
     pub input: Option<Input>,
     /// What is wrong with it.
@@ -93,12 +93,12 @@ pub struct Answer {
     /// For a pool: the share of the time in which the whole load is served.
     pub in_full: Option<Share>,
     /// The values of the formula's terms.
-    pub parts: Parts,
+    pub parts: FormulaParts,
 }
 
 /// The pieces of an architecture's formula.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Parts {
+pub struct FormulaParts {
     /// Mean up time of a node excluding common-cause failures, in hours.
     pub own_up_hours: f64,
     /// The ratio r of MTTR to `own_up_hours`.
@@ -117,7 +117,7 @@ pub struct Parts {
     pub common: f64,
 }
 
-impl Parts {
+impl FormulaParts {
     /// Returns the unavailability by the textbook approximation, including common-cause failures.
     pub fn approximation(&self) -> Option<f64> {
         self.classroom.map(|own| Share::but(own).and(Share::but(self.common)).down)
@@ -143,15 +143,16 @@ impl Answer {
 
 impl Inputs {
     /// Validates the inputs and computes the results.
-    pub fn answer(&self) -> Result<Answer, Vec<Complaint>> {
+    pub fn answer(&self) -> Result<Answer, Vec<InputError>> {
         let complaints = self.complaints();
         if !complaints.is_empty() {
             return Err(complaints);
         }
         let beta = self.common_cause();
         if let Err(problems) = self.model(1.0).solve() {
-            let told =
-                problems.into_iter().map(|problem| Complaint { input: of_field(&problem.field), wrong: problem.wrong });
+            let told = problems
+                .into_iter()
+                .map(|problem| InputError { input: of_field(&problem.field), wrong: problem.wrong });
             return Err(told.collect());
         }
         let model = self.model(1.0 / decimal::complement(beta));
@@ -170,7 +171,7 @@ impl Inputs {
             self.with_common_cause(&mut answer, beta);
         }
         if answer.availability.down < limits::SMALLEST || !answer.outages_per_year.is_finite() {
-            return Err(vec![Complaint { input: None, wrong: Wrong::Digits }]);
+            return Err(vec![InputError { input: None, wrong: Wrong::Digits }]);
         }
         answer.causes.retain(|(_, down)| *down > 0.0);
         Ok(answer)
@@ -194,7 +195,7 @@ impl Inputs {
     }
 
     /// Computes the textbook approximation: failover downtime plus the time that both nodes are down.
-    fn parts(&self, own: f64) -> Parts {
+    fn parts(&self, own: f64) -> FormulaParts {
         let own_up_hours = self.up_hours(Input::Mttf) / decimal::complement(self.common_cause());
         let ratio = self.hours(Input::Mttr) / own_up_hours;
         let crews = f64::from(self.crews());
@@ -206,7 +207,7 @@ impl Inputs {
         };
         let one = (1.0 + alpha) * ratio;
         let two = one * ratio / crews;
-        let mut parts = Parts { own_up_hours, ratio, own, ..Parts::default() };
+        let mut parts = FormulaParts { own_up_hours, ratio, own, ..FormulaParts::default() };
         let [failover, manual, test, back, election] =
             [Input::Failover, Input::Manual, Input::Test, Input::Failback, Input::Election]
                 .map(|input| self.hours(input));
@@ -224,7 +225,7 @@ impl Inputs {
                 majority.architecture = Architecture::KOfN;
                 majority.set(Input::Needed, f64::from(self.nodes() / 2 + 1));
                 let chain = majority.model(1.0 / decimal::complement(self.common_cause())).chain().unwrap_or_default();
-                let majority = Steady::of(&chain).availability().down;
+                let majority = SteadyState::of(&chain).availability().down;
                 (parts.majority, parts.classroom) = (Some(majority), Some(election / own_up_hours + majority));
                 return parts;
             }
@@ -232,7 +233,7 @@ impl Inputs {
                 let members = self.get(Input::Members) as u32;
                 let member = Share::of_times(own_up_hours, self.hours(Input::Mttr));
                 let nodes = vec![member; members as usize];
-                let majority = Different { nodes, k: members / 2 + 1 }.availability().down;
+                let majority = DistinctNodes { nodes, k: members / 2 + 1 }.availability().down;
                 // This many members are repaired in parallel until the majority is restored.
                 let away = self.hours(Input::Mttr) / f64::from(members.div_ceil(2));
                 let [lease, promotion] = [Input::Lease, Input::Promotion].map(|input| self.hours(input));
@@ -270,7 +271,7 @@ fn in_a_row(parts: &[Single]) -> Answer {
     };
     let alone = shares.iter().enumerate().map(|(part, share)| (Cause::Part(part as u8), share.down * others_up(part)));
     let mut causes: Vec<_> = alone.collect();
-    let most = Different { nodes: shares.clone(), k: (shares.len() - 1) as u32 };
+    let most = DistinctNodes { nodes: shares.clone(), k: (shares.len() - 1) as u32 };
     causes.push((Cause::Parts, most.availability().down));
     let breaks = parts.iter().enumerate().map(|(index, part)| others_up(index) / (part.mttf_hours + part.mttr_hours));
     Answer {
@@ -281,12 +282,12 @@ fn in_a_row(parts: &[Single]) -> Answer {
         outages_per_year: breaks.sum::<f64>() * YEAR_HOURS,
         causes,
         in_full: None,
-        parts: Parts::default(),
+        parts: FormulaParts::default(),
     }
 }
 
 fn of_chain(architecture: Architecture, spare: u32, chain: &Chain) -> Answer {
-    let steady = Steady::of(chain);
+    let steady = SteadyState::of(chain);
     let mut causes: Vec<(Cause, f64)> = Vec::new();
     for state in (0..chain.len()).filter(|state| !chain.is_up(*state)) {
         let cause = cause(architecture, spare, chain.name(state));
@@ -300,7 +301,7 @@ fn of_chain(architecture: Architecture, spare: u32, chain: &Chain) -> Answer {
         outages_per_year: steady.outages_per_hour() * YEAR_HOURS,
         causes,
         in_full: None,
-        parts: Parts::default(),
+        parts: FormulaParts::default(),
     }
 }
 
@@ -428,7 +429,7 @@ mod tests {
         assert!((inputs.answer().expect("good").availability.down - 0.05).abs() < 1e-15);
         inputs.set(Input::Mttr, 1_000.0 * 3_600.0);
         let complaints = inputs.answer().expect_err("no time is left to be up");
-        assert!(matches!(complaints[0], Complaint { input: Some(Input::Mttr), wrong: Wrong::Order { .. } }));
+        assert!(matches!(complaints[0], InputError { input: Some(Input::Mttr), wrong: Wrong::Order { .. } }));
     }
 
     #[test]

@@ -1,11 +1,11 @@
 //! The architectures, their inputs, and the models that they become.
 
-use super::answer::Complaint;
+use super::answer::InputError;
 use super::input::Input;
 use crate::decimal;
 use crate::models::{
-    Alike, Coverage, Failback, Failover, KOfN, Latent, LoadShared, ManagedCluster, Model, Pair, QuorumLeader, Series,
-    Single, Standby, WhileDown,
+    Coverage, Failback, Failover, IdenticalNodes, KOfN, LatentFailure, LoadShared, ManagedCluster, Model, Pair,
+    QuorumLeader, Series, Single, Standby, WhileDown,
 };
 use crate::problem::Wrong;
 
@@ -174,16 +174,16 @@ impl Inputs {
     }
 
     /// Validates each input separately.
-    pub(super) fn complaints(&self) -> Vec<Complaint> {
+    pub(super) fn complaints(&self) -> Vec<InputError> {
         let mut complaints = Vec::new();
         for &input in self.architecture.inputs() {
             let found = self.get(input);
             if let Err(wrong) = input.check(found) {
-                complaints.push(Complaint { input: Some(input), wrong });
+                complaints.push(InputError { input: Some(input), wrong });
             } else if self.basis == Basis::Mtbf && input.is_up_time() && found <= self.get(input.repair()) {
                 let limit = self.get(input.repair());
                 let wrong = Wrong::Order { found: limit, other: input.name(), limit: found, or_equal: false };
-                complaints.push(Complaint { input: Some(input.repair()), wrong });
+                complaints.push(InputError { input: Some(input.repair()), wrong });
             }
         }
         complaints
@@ -228,7 +228,7 @@ impl Inputs {
                 manual_failover_mean_seconds: self.get(Input::Manual),
                 crews,
             }),
-            Architecture::Latent => Model::PairLatent(Latent {
+            Architecture::Latent => Model::PairLatent(LatentFailure {
                 mttf_hours,
                 mttr_hours,
                 failover_mean_seconds,
@@ -242,7 +242,7 @@ impl Inputs {
                 failback_wait_mean_hours: self.hours(Input::Wait),
                 failback_mean_seconds: self.get(Input::Failback),
             }),
-            Architecture::KOfN => Model::KOfN(KOfN::Alike(Alike {
+            Architecture::KOfN => Model::KOfN(KOfN::Alike(IdenticalNodes {
                 n,
                 k: self.get(Input::Needed) as u32,
                 mttf_hours,

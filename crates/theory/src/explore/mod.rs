@@ -27,7 +27,8 @@ pub mod curves;
 mod input;
 mod symbol;
 
-pub use answer::{Answer, Cause, Complaint, Parts, Period};
+pub use crate::compat::explore::*;
+pub use answer::{Answer, Cause, FormulaParts, InputError, Period};
 pub use architecture::{Architecture, Basis, Inputs};
 pub use budget::Budget;
 pub use input::{Amount, Input, Scale, Span, TIMES, Time, read, read_as};

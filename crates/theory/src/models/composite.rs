@@ -1,7 +1,7 @@
 //! A block diagram as a model: its availability and a table of each block's contribution to downtime.
 
 use super::Theory;
-use crate::blocks::{Block, Ranked, check_size};
+use crate::blocks::{Block, RankedBlock, check_size};
 use crate::fields::{Fields, HasFields};
 use crate::outputs::{Outputs, Value, YEAR_HOURS};
 use crate::problem::Wrong;
@@ -45,7 +45,7 @@ impl Theory for Composite {
 }
 
 impl Composite {
-    fn row(&self, one: &Ranked) -> Outputs {
+    fn row(&self, one: &RankedBlock) -> Outputs {
         let mut row = Outputs::new()
             .text("block", self.path(&one.spot))
             .share("availability", one.availability)

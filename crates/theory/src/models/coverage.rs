@@ -6,7 +6,7 @@ use crate::chain::Chain;
 use crate::decimal;
 use crate::fields::{Fields, HasFields};
 use crate::outputs::{Outputs, YEAR_HOURS};
-use crate::steady::Steady;
+use crate::steady::SteadyState;
 
 /// A failover that succeeds automatically with probability `coverage`, and otherwise waits for an operator (`UC`). All delays are
 /// exponential. The failed node's repair runs meanwhile and ends the outage if it finishes first.
@@ -60,7 +60,7 @@ impl Theory for Coverage {
 
     fn outputs(&self) -> Outputs {
         let chain = self.chain().unwrap_or_default();
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         let started = self.coverage * steady.probability(UU) / self.mttf_hours;
         let completed = steady.probability(1) * HOUR_S / self.failover_mean_seconds;
         let outputs = summary(&chain, &steady)
@@ -119,7 +119,7 @@ impl Theory for TwoProcessors {
 
 /// A standby that fails undetected (`UL`) until a test, or a failover that needs it (`DL`), reveals the failure.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Latent {
+pub struct LatentFailure {
     /// Mean up time of a node, in hours.
     pub mttf_hours: f64,
     /// Mean repair time of a node, in hours.
@@ -132,7 +132,7 @@ pub struct Latent {
     pub crews: u32,
 }
 
-impl HasFields for Latent {
+impl HasFields for LatentFailure {
     fn fields(&mut self, at: &mut Fields) {
         at.hours("mttf_hours", &mut self.mttf_hours);
         at.hours("mttr_hours", &mut self.mttr_hours);
@@ -142,7 +142,7 @@ impl HasFields for Latent {
     }
 }
 
-impl Theory for Latent {
+impl Theory for LatentFailure {
     fn chain(&self) -> Option<Chain> {
         let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let failover = HOUR_S / self.failover_mean_seconds;
@@ -166,7 +166,7 @@ impl Theory for Latent {
 
     fn outputs(&self) -> Outputs {
         let chain = self.chain().unwrap_or_default();
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         let ended = |state| YEAR_HOURS * steady.probability(state) * HOUR_S / self.failover_mean_seconds;
         summary(&chain, &steady)
             .number("failed_failovers_per_year_365d", ended(4))
@@ -237,7 +237,7 @@ impl Theory for Failback {
 
     fn outputs(&self) -> Outputs {
         let chain = self.chain().unwrap_or_default();
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         let started = steady.probability(Self::WAITING) / self.failback_wait_mean_hours;
         summary(&chain, &steady).number("failbacks_per_year_365d", YEAR_HOURS * started)
     }

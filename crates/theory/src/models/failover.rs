@@ -9,7 +9,7 @@ use crate::chain::{Chain, State};
 use crate::fields::{Fields, HasFields};
 use crate::outputs::{Outputs, YEAR_HOURS};
 use crate::problem::Range;
-use crate::steady::Steady;
+use crate::steady::SteadyState;
 use crate::{decimal, limits};
 
 /// Seconds of an hour.
@@ -108,7 +108,7 @@ impl Theory for Failover {
 
     fn outputs(&self) -> Outputs {
         let chain = self.chain().unwrap_or_default();
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         let failover_hours = self.failover_mean_seconds / HOUR_S;
         let outputs = summary(&chain, &steady)
             .number("failovers_started_per_year_365d", YEAR_HOURS * steady.probability(UU) / self.mttf_hours)
@@ -169,7 +169,7 @@ impl Theory for TwoStage {
 
     fn outputs(&self) -> Outputs {
         let chain = self.chain().unwrap_or_default();
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         summary(&chain, &steady)
             .number("failovers_started_per_year_365d", YEAR_HOURS * steady.probability(UU) / self.mttf_hours)
     }
@@ -216,7 +216,7 @@ impl Delay {
 /// A pair with a non-exponential failover delay: a semi-Markov process. The steady state depends only on the mean time in `FO`
 /// and its exit probabilities, so a Markov chain that matches these gives the same result.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Timed {
+pub struct TimedFailover {
     /// Mean up time of a node, in hours.
     pub mttf_hours: f64,
     /// Mean repair time of a node, in hours.
@@ -227,7 +227,7 @@ pub struct Timed {
     pub crews: u32,
 }
 
-impl Timed {
+impl TimedFailover {
     /// Creates a model with a constant delay and all times zero.
     pub fn constant() -> Self {
         Self { mttf_hours: 0.0, mttr_hours: 0.0, delay: Delay::Constant { failover_seconds: 0.0 }, crews: 0 }
@@ -240,13 +240,13 @@ impl Timed {
     }
 }
 
-impl Default for Timed {
+impl Default for TimedFailover {
     fn default() -> Self {
         Self::constant()
     }
 }
 
-impl HasFields for Timed {
+impl HasFields for TimedFailover {
     fn fields(&mut self, at: &mut Fields) {
         at.hours("mttf_hours", &mut self.mttf_hours);
         at.hours("mttr_hours", &mut self.mttr_hours);
@@ -263,7 +263,7 @@ impl HasFields for Timed {
     }
 }
 
-impl Theory for Timed {
+impl Theory for TimedFailover {
     fn outputs(&self) -> Outputs {
         let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let (survives, interrupted) = self.delay.survives((fails + repair) / HOUR_S);
@@ -278,7 +278,7 @@ impl Theory for Timed {
         chain.arc(u1, uu, repair);
         chain.arc(u1, dd, fails);
         chain.arc(dd, u1, f64::from(self.crews) * repair);
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         let mut all = steady_outputs(&chain);
         all.0.retain(|(name, _)| {
             matches!(

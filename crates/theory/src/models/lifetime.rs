@@ -14,26 +14,26 @@ use crate::share::Share;
 
 /// A part, or a group of them.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Piece {
+pub struct LifetimeBlock {
     /// The name of the part or group.
     pub name: String,
     /// Its lifetime distribution or children.
-    pub kind: Lives,
+    pub kind: LifetimeKind,
 }
 
 /// What determines the lifetime of a part or group.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Lives {
+pub enum LifetimeKind {
     /// A part with this lifetime distribution.
     Part(Distribution),
     /// A series group, which needs all children.
-    Series(Vec<Piece>),
+    Series(Vec<LifetimeBlock>),
     /// A parallel group, which needs some of its children.
     Parallel {
         /// The number of children required.
         needed: u32,
         /// The children.
-        pieces: Vec<Piece>,
+        pieces: Vec<LifetimeBlock>,
     },
 }
 
@@ -41,14 +41,14 @@ pub enum Lives {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Lifetime {
     /// Its outermost piece.
-    pub block: Piece,
+    pub block: LifetimeBlock,
     /// Hours since everything was new.
     pub t_hours: Vec<f64>,
 }
 
-impl Default for Piece {
+impl Default for LifetimeBlock {
     fn default() -> Self {
-        Self { name: String::new(), kind: Lives::Part(Distribution::default()) }
+        Self { name: String::new(), kind: LifetimeKind::Part(Distribution::default()) }
     }
 }
 
@@ -69,13 +69,13 @@ impl Distribution {
     }
 }
 
-impl Piece {
+impl LifetimeBlock {
     /// Returns the probability of still working after `hours`.
     pub fn survives(&self, hours: f64) -> Share {
         let (pieces, needed) = match &self.kind {
-            Lives::Part(life) => return life.survives(hours),
-            Lives::Series(pieces) => (pieces, pieces.len()),
-            Lives::Parallel { needed, pieces } => (pieces, *needed as usize),
+            LifetimeKind::Part(life) => return life.survives(hours),
+            LifetimeKind::Series(pieces) => (pieces, pieces.len()),
+            LifetimeKind::Parallel { needed, pieces } => (pieces, *needed as usize),
         };
         let alive = how_many_up(pieces.iter().map(|piece| piece.survives(hours)));
         let (too_few, enough) = alive.split_at(needed.min(alive.len()));
@@ -96,7 +96,7 @@ impl Piece {
 
     /// Collects the logarithms of constant lifetimes, where the survival function is discontinuous.
     fn fixed_ends(&self, ends: &mut Vec<f64>) {
-        if let Lives::Part(Distribution::Constant(Constant { hours })) = self.kind {
+        if let LifetimeKind::Part(Distribution::Constant(Constant { hours })) = self.kind {
             ends.push(libm::log(hours));
         }
         self.pieces().iter().for_each(|piece| piece.fixed_ends(ends));
@@ -104,8 +104,8 @@ impl Piece {
 
     fn pieces(&self) -> &[Self] {
         match &self.kind {
-            Lives::Part(_) => &[],
-            Lives::Series(pieces) | Lives::Parallel { pieces, .. } => pieces,
+            LifetimeKind::Part(_) => &[],
+            LifetimeKind::Series(pieces) | LifetimeKind::Parallel { pieces, .. } => pieces,
         }
     }
 
@@ -143,21 +143,21 @@ fn five(curve: &impl Fn(f64) -> f64, from: f64, to: f64) -> f64 {
     half * POINTS.map(pair).iter().sum::<f64>()
 }
 
-impl HasFields for Piece {
+impl HasFields for LifetimeBlock {
     fn fields(&mut self, at: &mut Fields) {
         at.optional_text("name", &mut self.name, limits::NAME_CHARS);
         if at.has("series") {
-            self.kind = Lives::Series(Vec::new());
+            self.kind = LifetimeKind::Series(Vec::new());
         } else if at.has("parallel") {
-            self.kind = Lives::Parallel { needed: 1, pieces: Vec::new() };
+            self.kind = LifetimeKind::Parallel { needed: 1, pieces: Vec::new() };
         }
         match &mut self.kind {
-            Lives::Part(Distribution::Exponential(mean)) if at.has("mttf_hours") => {
+            LifetimeKind::Part(Distribution::Exponential(mean)) if at.has("mttf_hours") => {
                 at.hours("mttf_hours", &mut mean.mean_hours);
             }
-            Lives::Part(life) => at.part("life", life),
-            Lives::Series(pieces) => at.parts("series", pieces, limits::BLOCKS),
-            Lives::Parallel { needed, pieces } => {
+            LifetimeKind::Part(life) => at.part("life", life),
+            LifetimeKind::Series(pieces) => at.parts("series", pieces, limits::BLOCKS),
+            LifetimeKind::Parallel { needed, pieces } => {
                 at.parts("parallel", pieces, limits::BLOCKS);
                 let most = if pieces.is_empty() { limits::BLOCKS } else { pieces.len() };
                 at.count("needed", needed, (1, most as u32));

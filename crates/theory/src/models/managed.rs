@@ -156,8 +156,8 @@ impl Theory for ManagedCluster {
 
 #[cfg(test)]
 mod tests {
-    use super::super::super::steady::Steady;
-    use super::super::{Alike, KOfN, QuorumLeader};
+    use super::super::super::steady::SteadyState;
+    use super::super::{IdenticalNodes, KOfN, QuorumLeader};
     use super::*;
 
     fn cluster() -> ManagedCluster {
@@ -173,7 +173,7 @@ mod tests {
     }
 
     fn down(theory: &impl Theory) -> f64 {
-        Steady::of(&theory.chain().expect("a chain")).availability().down
+        SteadyState::of(&theory.chain().expect("a chain")).availability().down
     }
 
     #[test]
@@ -186,7 +186,7 @@ mod tests {
         // Without a lease to wait for, and with a manager that is always there, it is a quorum in which one is enough.
         let steady = ManagedCluster { copies: 3, members: 1, lease_mean_seconds: 30.0, ..cluster() };
         let quick = ManagedCluster { promotion_mean_seconds: at_once, lease_mean_seconds: at_once, ..steady };
-        let manager_alone = KOfN::Alike(Alike {
+        let manager_alone = KOfN::Alike(IdenticalNodes {
             n: 1,
             k: 1,
             mttf_hours: 1_000.0,

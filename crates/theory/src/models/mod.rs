@@ -17,15 +17,16 @@ mod single;
 mod spares;
 mod succession;
 
+pub use crate::compat::models::*;
 pub use composite::Composite;
-pub use coverage::{Coverage, Failback, Latent, TwoProcessors};
+pub use coverage::{Coverage, Failback, LatentFailure, TwoProcessors};
 pub use detection::{FalseAlarm, HeartbeatPush, Poll, RaftSplitVote, Vrrp};
-pub use failover::{Delay, DuringFailover, Failover, Timed, TwoStage};
-pub use lifetime::{Lifetime, Lives, Piece};
+pub use failover::{Delay, DuringFailover, Failover, TimedFailover, TwoStage};
+pub use lifetime::{Lifetime, LifetimeBlock, LifetimeKind};
 pub use managed::ManagedCluster;
 pub use nines::Nines;
-pub use pair::{Pair, Standby, Unequal};
-pub use quorum::{Alike, Different, KOfN, LoadShared, QuorumLeader};
+pub use pair::{Pair, Standby, UnequalPair};
+pub use quorum::{DistinctNodes, IdenticalNodes, KOfN, LoadShared, QuorumLeader};
 pub(super) use quorum::{exactly, how_many_up};
 pub use reliability::{Reliability, System};
 pub use rpo::{Backlog, Batch, ConstantLag};
@@ -41,7 +42,7 @@ use super::fields::{Fields, HasFields};
 use super::outputs::{Outputs, Value, YEAR_HOURS};
 use super::problem::{Problem, Wrong};
 use super::share::Share;
-use super::steady::Steady;
+use super::steady::SteadyState;
 
 /// A model, with its parameters.
 pub trait Theory: HasFields {
@@ -124,7 +125,7 @@ models! {
     /// A pair with a running standby and a perfect failover.
     PairHot(Pair) = "pair-hot" in "hot_standby_perfect" from Pair::with(Standby::Hot);
     /// Two different nodes and a perfect failover.
-    PairUnequal(Unequal) = "pair-hot-unequal" in "hot_standby_perfect" from Unequal::default();
+    PairUnequal(UnequalPair) = "pair-hot-unequal" in "hot_standby_perfect" from UnequalPair::default();
     /// A pair whose standby is switched off.
     PairCold(Pair) = "pair-cold" in "cold_standby" from Pair::with(Standby::Cold);
     /// Several nodes, and several spares that are switched off.
@@ -136,15 +137,15 @@ models! {
     /// Detection, then promotion.
     PairTwoStage(TwoStage) = "pair-failover-two-stage" in "failover" from TwoStage::default();
     /// A failover of constant duration.
-    PairConstant(Timed) = "pair-failover-constant" in "failover_nonexp" from Timed::constant();
+    PairConstant(TimedFailover) = "pair-failover-constant" in "failover_nonexp" from TimedFailover::constant();
     /// A failover that begins when a heartbeat is missed.
-    PairHeartbeat(Timed) = "pair-failover-heartbeat" in "failover_nonexp" from Timed::heartbeat();
+    PairHeartbeat(TimedFailover) = "pair-failover-heartbeat" in "failover_nonexp" from TimedFailover::heartbeat();
     /// A failover that is not always automatic.
     PairCoverage(Coverage) = "pair-coverage" in "coverage" from Coverage::default();
     /// The textbooks' two processors.
     TwoProcessors(TwoProcessors) = "two-processors-coverage" in "coverage" from TwoProcessors::default();
     /// A standby that fails undetected.
-    PairLatent(Latent) = "pair-latent-standby" in "latent_standby" from Latent::default();
+    PairLatent(LatentFailure) = "pair-latent-standby" in "latent_standby" from LatentFailure::default();
     /// A pair with a preferred master.
     PairFailback(Failback) = "pair-failback" in "failback" from Failback::default();
     /// At least k of n nodes are required.
@@ -222,7 +223,7 @@ pub(super) fn held(outputs: Outputs) -> Result<Outputs, Vec<Problem>> {
 
 /// Returns the steady-state results common to all chains.
 fn steady_outputs(chain: &Chain) -> Outputs {
-    summary(chain, &Steady::of(chain))
+    summary(chain, &SteadyState::of(chain))
 }
 
 /// Returns the results that follow from an availability and an outage rate per hour.
@@ -240,7 +241,7 @@ fn long_run(availability: Share, per_hour: f64, [up_hours, down_hours]: [f64; 2]
         .number("mean_down_time_hours", down_hours)
 }
 
-fn summary(chain: &Chain, steady: &Steady) -> Outputs {
+fn summary(chain: &Chain, steady: &SteadyState) -> Outputs {
     let states = (0..chain.len()).map(|state| (chain.name(state).clone(), Value::Number(steady.probability(state))));
     let means = [steady.mean_up_hours(), steady.mean_down_hours()];
     let mut outputs = long_run(steady.availability(), steady.outages_per_hour(), means);

@@ -78,7 +78,7 @@ impl Theory for Pair {
 /// Two different nodes, both running. Each has its own repair crew unless `crews` is 1, in which case repairs are first come,
 /// first served.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Unequal {
+pub struct UnequalPair {
     /// The master.
     pub master: Single,
     /// The standby.
@@ -87,7 +87,7 @@ pub struct Unequal {
     pub crews: Option<u32>,
 }
 
-impl HasFields for Unequal {
+impl HasFields for UnequalPair {
     fn fields(&mut self, at: &mut Fields) {
         at.part("master", &mut self.master);
         at.part("slave", &mut self.slave);
@@ -96,7 +96,7 @@ impl HasFields for Unequal {
     }
 }
 
-impl Theory for Unequal {
+impl Theory for UnequalPair {
     fn chain(&self) -> Option<Chain> {
         let [fails_m, fails_s] = [1.0 / self.master.mttf_hours, 1.0 / self.slave.mttf_hours];
         let [repair_m, repair_s] = [1.0 / self.master.mttr_hours, 1.0 / self.slave.mttr_hours];

@@ -10,7 +10,7 @@ use crate::limits;
 use crate::outputs::{Outputs, YEAR_HOURS};
 use crate::problem::Range;
 use crate::share::Share;
-use crate::steady::Steady;
+use crate::steady::SteadyState;
 
 /// Returns the range 1 to `n`, or to the limit if `n` is itself invalid.
 pub(super) fn up_to(n: u32) -> (u32, u32) {
@@ -19,7 +19,7 @@ pub(super) fn up_to(n: u32) -> (u32, u32) {
 
 /// `k` of `n` equal nodes must be up. With a crew for each: A = Σ C(n,i) pⁱ(1−p)ⁿ⁻ⁱ for i ≥ k.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Alike {
+pub struct IdenticalNodes {
     /// How many nodes there are.
     pub n: u32,
     /// How many must be up.
@@ -36,7 +36,7 @@ pub struct Alike {
 
 /// `k` of these independent nodes, each with its own availability, must be up.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Different {
+pub struct DistinctNodes {
     /// The nodes' availabilities.
     pub nodes: Vec<Share>,
     /// How many must be up.
@@ -47,14 +47,14 @@ pub struct Different {
 #[derive(Clone, Debug, PartialEq)]
 pub enum KOfN {
     /// Nodes with the same times.
-    Alike(Alike),
+    Alike(IdenticalNodes),
     /// Nodes with availabilities of their own.
-    Different(Different),
+    Different(DistinctNodes),
 }
 
 impl Default for KOfN {
     fn default() -> Self {
-        let none = Alike { n: 0, k: 0, mttf_hours: 0.0, mttr_hours: 0.0, crews: 0, failures_while_down: true };
+        let none = IdenticalNodes { n: 0, k: 0, mttf_hours: 0.0, mttr_hours: 0.0, crews: 0, failures_while_down: true };
         Self::Alike(none)
     }
 }
@@ -75,7 +75,7 @@ pub fn exactly(chances: &[f64], up: usize) -> f64 {
     chances.get(up).copied().unwrap_or(0.0)
 }
 
-impl Different {
+impl DistinctNodes {
     /// The chance that at least `k` are up, by adding one node after the other: exact, without a subtraction.
     pub fn availability(&self) -> Share {
         let up = how_many_up(self.nodes.iter().copied());
@@ -87,7 +87,7 @@ impl Different {
 impl HasFields for KOfN {
     fn fields(&mut self, at: &mut Fields) {
         if at.has("node_availability") {
-            *self = Self::Different(Different::default());
+            *self = Self::Different(DistinctNodes::default());
         }
         match self {
             Self::Alike(alike) => {
@@ -109,7 +109,9 @@ impl HasFields for KOfN {
 impl Theory for KOfN {
     /// States count the nodes that are down.
     fn chain(&self) -> Option<Chain> {
-        let Self::Alike(Alike { n, k, mttf_hours, mttr_hours, crews, failures_while_down }) = self else { return None };
+        let Self::Alike(IdenticalNodes { n, k, mttf_hours, mttr_hours, crews, failures_while_down }) = self else {
+            return None;
+        };
         let most_down = if *failures_while_down { *n } else { n - k + 1 };
         let mut chain = Chain::new();
         for down in 0..=most_down {
@@ -203,7 +205,7 @@ impl Theory for QuorumLeader {
 
     fn outputs(&self) -> Outputs {
         let chain = self.chain().unwrap_or_default();
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         // Every outage begins with the loss of a leader, be it alone or with the majority.
         summary(&chain, &steady).number("leader_losses_per_year_365d", YEAR_HOURS * steady.outages_per_hour())
     }
@@ -244,7 +246,7 @@ impl LoadShared {
     }
 
     /// What share of the demand is served on average, and how much of the time all of it is.
-    fn service(&self, steady: &Steady) -> (Share, Share) {
+    fn service(&self, steady: &SteadyState) -> (Share, Share) {
         let (mut on_average, mut in_full) = (Share { up: 0.0, down: 0.0 }, Share { up: 0.0, down: 0.0 });
         for down in 0..=self.n {
             let (served, probability) = (self.served(self.n - down), steady.probability(down as usize));
@@ -286,7 +288,7 @@ impl Theory for LoadShared {
 
     fn outputs(&self) -> Outputs {
         let chain = self.chain().unwrap_or_default();
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         let (on_average, in_full) = self.service(&steady);
         summary(&chain, &steady)
             .share("expected_served_fraction_of_demand", on_average)

@@ -185,7 +185,7 @@ impl Succession {
 
 #[cfg(test)]
 mod tests {
-    use super::super::super::steady::Steady;
+    use super::super::super::steady::SteadyState;
     use super::super::{QuorumLeader, Theory};
     use super::*;
 
@@ -208,7 +208,7 @@ mod tests {
     }
 
     fn down(chain: &Chain) -> f64 {
-        Steady::of(chain).availability().down
+        SteadyState::of(chain).availability().down
     }
 
     /// Both nodes are down 1/36 of the time. Either the first one back serves, or only the one that served last.

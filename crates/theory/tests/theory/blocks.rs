@@ -2,7 +2,7 @@
 //! against each other turned inside out.
 
 use ha_lab_test_support::sampling::seeds;
-use ha_lab_theory::blocks::{Answer, Block, Kind, Known, written};
+use ha_lab_theory::blocks::{Answer, Block, Kind, KnownPart, to_request};
 use ha_lab_theory::explore::{Architecture, Input, Inputs};
 use ha_lab_theory::{Model, Problem, Request, Share, answer, limits};
 use rand::{RngExt as _, SeedableRng as _};
@@ -23,7 +23,7 @@ fn grow(dice: &mut SplitMix64, parts: usize, named: &mut u32) -> Block {
         let name = format!("part {named}");
         if dice.random_range(0..4) == 0 {
             let availability = Share::of_times(hours(dice), hours(dice));
-            return Block { name, kind: Kind::Known(Known { availability, mttr_hours: hours(dice) }) };
+            return Block { name, kind: Kind::Known(KnownPart { availability, mttr_hours: hours(dice) }) };
         }
         return Block::part(&name, hours(dice), hours(dice));
     }
@@ -159,7 +159,10 @@ fn dual(block: &Block) -> Block {
         Kind::Known(known) => {
             let Share { up, down } = known.availability;
             // As often down as up: what was the mean down time is the mean up time.
-            Kind::Known(Known { availability: Share { up: down, down: up }, mttr_hours: known.mttr_hours * up / down })
+            Kind::Known(KnownPart {
+                availability: Share { up: down, down: up },
+                mttr_hours: known.mttr_hours * up / down,
+            })
         }
         _ => {
             let blocks: Vec<_> = block.blocks().iter().map(dual).collect();
@@ -251,7 +254,7 @@ fn the_weakest_is_a_group_where_its_blocks_stand_in_for_each_other() {
 fn a_diagram_is_read_as_it_was_written() {
     let mut quorum = Inputs::of(Architecture::Quorum);
     quorum.set(Input::CommonCause, 0.01);
-    let known = Known { availability: Share::but(0.0005), mttr_hours: 2.0 };
+    let known = KnownPart { availability: Share::but(0.0005), mttr_hours: 2.0 };
     let block = Block::series(
         "a \"shop\"",
         vec![
@@ -260,7 +263,7 @@ fn a_diagram_is_read_as_it_was_written() {
             Block { name: "power".into(), kind: Kind::Known(known) },
         ],
     );
-    let text = written(&block);
+    let text = to_request(&block);
     let request = Request::read(&serde_json::from_str(&text).expect("JSON")).expect("a question");
     let Model::Composite(found) = request.model else { panic!("a diagram") };
     assert_eq!(found.block, block);

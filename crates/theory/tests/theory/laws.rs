@@ -5,10 +5,13 @@ use std::iter::zip;
 use ha_lab_test_support::sampling;
 use ha_lab_theory::article::Row;
 use ha_lab_theory::models::{
-    Alike, ColdSpares, Constant, Coverage, Delay, Different, Distribution, Failover, KOfN, Latent, Lives, Lognormal,
-    Mean, Pair, Piece, QuorumLeader, Reliability, Run, Single, Standby, System, Theory, Timed, Weibull,
+    ColdSpares, Constant, Coverage, Delay, DistinctNodes, Distribution, Failover, IdenticalNodes, KOfN, LatentFailure,
+    LifetimeBlock, LifetimeKind, Lognormal, Mean, Pair, QuorumLeader, Reliability, Run, Single, Standby, System,
+    Theory, TimedFailover, Weibull,
 };
-use ha_lab_theory::{Chain, Model, Moment, Outputs, Share, Steady, Value, mean_hours_to_failure, reliability};
+use ha_lab_theory::{
+    Chain, Model, Outputs, Share, SteadyState, TransientState, Value, mean_hours_to_failure, reliability,
+};
 
 /// Numbers that look random and are the same each time (`SplitMix64`).
 struct Draw {
@@ -113,7 +116,7 @@ fn any_small_chain_is_solved_as_by_exact_arithmetic() {
         };
         let weights: Vec<_> = (0..states).map(weight).collect();
         let all: i128 = weights.iter().sum();
-        let steady = Steady::of(&chain);
+        let steady = SteadyState::of(&chain);
         for (state, weight) in weights.iter().enumerate() {
             same(draw, &format!("state {state}"), steady.probability(state), *weight as f64 / all as f64, 1e-14);
         }
@@ -170,9 +173,9 @@ fn k_of_n_is_the_binomial_and_needing_fewer_helps() {
         let node = Single { mttf_hours, mttr_hours }.availability();
         let mut before = 0.0;
         for k in 1..=n {
-            let alike = Alike { n, k, mttf_hours, mttr_hours, crews: n, failures_while_down: true };
+            let alike = IdenticalNodes { n, k, mttf_hours, mttr_hours, crews: n, failures_while_down: true };
             let found = unavailability(Model::KOfN(KOfN::Alike(alike)));
-            let different = Different { nodes: vec![node; n as usize], k };
+            let different = DistinctNodes { nodes: vec![node; n as usize], k };
             same(draw, &format!("{k} of {n}"), found, different.availability().down, 1e-13);
             assert!(found > before, "{k} of {n} must be less available than {} of {n}", k - 1);
             before = found;
@@ -182,7 +185,7 @@ fn k_of_n_is_the_binomial_and_needing_fewer_helps() {
 
 fn majority(n: u32) -> Model {
     let k = n / 2 + 1;
-    let nodes = Alike { n, k, mttf_hours: 1000.0, mttr_hours: 10.0, crews: n, failures_while_down: true };
+    let nodes = IdenticalNodes { n, k, mttf_hours: 1000.0, mttr_hours: 10.0, crews: n, failures_while_down: true };
     Model::KOfN(KOfN::Alike(nodes))
 }
 
@@ -221,11 +224,11 @@ fn at_any_moment_a_chain_of_independent_nodes_is_their_product() {
         let down = -libm::expm1(-rate * hours) / mttf_hours / rate;
         let n = 1 + draw.below(7) as u32;
         let k = 1 + draw.below(u64::from(n)) as u32;
-        let alike = Alike { n, k, mttf_hours, mttr_hours, crews: n, failures_while_down: true };
+        let alike = IdenticalNodes { n, k, mttf_hours, mttr_hours, crews: n, failures_while_down: true };
         let chain = KOfN::Alike(alike).chain().unwrap();
-        let moment = Moment::of(&chain, hours);
+        let moment = TransientState::of(&chain, hours);
         let nodes = vec![Share { up: 1.0 - down, down }; n as usize];
-        let right = Different { nodes, k }.availability();
+        let right = DistinctNodes { nodes, k }.availability();
         same(draw, &format!("{k} of {n} after {hours} h"), moment.now.down, right.down, 1e-12);
         same(draw, "both together", moment.now.up + moment.now.down, 1.0, 1e-14);
         assert!(moment.so_far.down <= moment.now.down * (1.0 + 1e-12), "it only gets worse, so it was better before");
@@ -240,7 +243,7 @@ fn the_interval_of_a_single_node_is_what_the_integral_says() {
         let x = draw.decades(-0.2, 7.0);
         let hours = x / (1.0 / node.mttf_hours + 1.0 / node.mttr_hours);
         let right = node.availability().down * (1.0 + libm::expm1(-x) / x);
-        let moment = Moment::of(&node.chain().unwrap(), hours);
+        let moment = TransientState::of(&node.chain().unwrap(), hours);
         same(draw, "down so far", moment.so_far.down, right, 1e-13);
     });
 }
@@ -257,9 +260,9 @@ fn after_a_long_time_even_a_stiff_chain_is_where_it_stays() {
             ..Failover::default()
         };
         let chain = pair.chain().unwrap();
-        let steady = Steady::of(&chain).availability().down;
-        same(draw, "in the end", Moment::of(&chain, 1e7).now.down, steady, 1e-13);
-        same(draw, "on average", Moment::of(&chain, 1e9).so_far.down, steady, 1e-6);
+        let steady = SteadyState::of(&chain).availability().down;
+        same(draw, "in the end", TransientState::of(&chain, 1e7).now.down, steady, 1e-13);
+        same(draw, "on average", TransientState::of(&chain, 1e9).so_far.down, steady, 1e-6);
     });
 }
 
@@ -310,8 +313,8 @@ fn a_short_run_is_all_chance_and_a_long_one_forgets_how_it_began() {
     assert!((before / after - 1.0).abs() < 1e-13, "{before} {after}");
 }
 
-fn constant(failover_seconds: f64) -> Timed {
-    Timed { mttf_hours: 1000.0, mttr_hours: 10.0, delay: Delay::Constant { failover_seconds }, crews: 2 }
+fn constant(failover_seconds: f64) -> TimedFailover {
+    TimedFailover { mttf_hours: 1000.0, mttr_hours: 10.0, delay: Delay::Constant { failover_seconds }, crews: 2 }
 }
 
 #[test]
@@ -339,7 +342,7 @@ fn only_the_mean_of_a_short_failover_matters() {
 #[test]
 fn a_heartbeat_of_no_period_is_noticed_after_its_timeout() {
     let delay = Delay::Heartbeat { heartbeat_seconds: 1e-9, timeout_seconds: 25.0, promote_seconds: 5.0 };
-    let fine = unavailability(Model::PairHeartbeat(Timed { delay, ..constant(1.0) }));
+    let fine = unavailability(Model::PairHeartbeat(TimedFailover { delay, ..constant(1.0) }));
     let fixed = unavailability(Model::PairConstant(constant(30.0)));
     assert!((fine / fixed - 1.0).abs() < 1e-11, "{fine} and {fixed}");
 }
@@ -347,7 +350,7 @@ fn a_heartbeat_of_no_period_is_noticed_after_its_timeout() {
 #[test]
 fn a_standby_that_nobody_tests_costs_more_than_every_failover() {
     let minutes = |standby_test_mean_hours| {
-        let pair = Latent {
+        let pair = LatentFailure {
             mttf_hours: 1000.0,
             mttr_hours: 10.0,
             failover_mean_seconds: 30.0,
@@ -417,25 +420,25 @@ fn spares_that_nobody_repairs_are_used_up_one_by_one() {
 
 #[test]
 fn a_diagram_that_nobody_repairs_lasts_as_its_parts_do() {
-    let part = |life| Piece { kind: Lives::Part(life), ..Piece::default() };
+    let part = |life| LifetimeBlock { kind: LifetimeKind::Part(life), ..LifetimeBlock::default() };
     for_each_seed(60, |draw| {
         let scale_hours = draw.decades(-3.0, 6.0);
         let exponential = part(Distribution::Exponential(Mean { mean_hours: scale_hours }));
         // So many of so many equal nodes are a chain as well.
         let n = 1 + draw.below(6) as u32;
         let k = 1 + draw.below(u64::from(n)) as u32;
-        let kind = Lives::Parallel { needed: k, pieces: vec![exponential; n as usize] };
-        let some = Piece { kind, ..Piece::default() };
+        let kind = LifetimeKind::Parallel { needed: k, pieces: vec![exponential; n as usize] };
+        let some = LifetimeBlock { kind, ..LifetimeBlock::default() };
         let chain = Reliability { mttf_hours: scale_hours, ..Reliability::of(System::KOfN { n, k }) }.to_chain();
         same(draw, "k of n", some.mean_hours(), mean_hours_to_failure(&chain), 1e-9);
         let hours = scale_hours * draw.decades(-3.0, 0.5);
         same(draw, "k of n, later", some.survives(hours).down, reliability(&chain, hours).down, 1e-9);
         // The first of many Weibull lives ends as one with a shorter scale.
         let shape = draw.decades(-0.5, 1.5);
-        let kind = Lives::Series(vec![part(Distribution::Weibull(Weibull { shape, scale_hours })); 5]);
+        let kind = LifetimeKind::Series(vec![part(Distribution::Weibull(Weibull { shape, scale_hours })); 5]);
         let first = Weibull { shape, scale_hours: scale_hours * libm::pow(5.0, -1.0 / shape) };
         let right = Distribution::Weibull(first).mean_hours();
-        same(draw, "Weibull", Piece { kind, ..Piece::default() }.mean_hours(), right, 1e-9);
+        same(draw, "Weibull", LifetimeBlock { kind, ..LifetimeBlock::default() }.mean_hours(), right, 1e-9);
         for life in [
             Distribution::Constant(Constant { hours: scale_hours }),
             Distribution::Lognormal(Lognormal { mu_ln_hours: libm::log(scale_hours), sigma: draw.decades(-1.0, 0.5) }),

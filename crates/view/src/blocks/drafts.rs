@@ -1,13 +1,13 @@
 //! Fields in which something is wrong, of blocks that are not looked at: kept until somebody looks again.
 
-use ha_lab_theory::blocks::{Block, Spot};
+use ha_lab_theory::blocks::{Block, BlockPath};
 
 use super::edit::{self, Edit};
 use crate::calculator::FieldState;
 
 /// The fields, with their blocks; no block is there twice.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Drafts(Vec<(Spot, Vec<FieldState>)>);
+pub struct Drafts(Vec<(BlockPath, Vec<FieldState>)>);
 
 /// Whether something is wrong in one of these fields.
 pub fn has_wrong(entries: &[FieldState]) -> bool {
@@ -16,7 +16,7 @@ pub fn has_wrong(entries: &[FieldState]) -> bool {
 
 impl Drafts {
     /// A block that has one.
-    pub fn first(&self) -> Option<&Spot> {
+    pub fn first(&self) -> Option<&BlockPath> {
         self.0.first().map(|(spot, _)| spot)
     }
 
@@ -26,21 +26,21 @@ impl Drafts {
     }
 
     /// Keeps the fields of a block, if something is wrong in them.
-    pub fn put(&mut self, spot: &Spot, entries: &[FieldState]) {
+    pub fn put(&mut self, spot: &BlockPath, entries: &[FieldState]) {
         if has_wrong(entries) {
             self.0.push((spot.clone(), entries.to_vec()));
         }
     }
 
     /// The fields of a block, which are not kept any longer.
-    pub fn take(&mut self, spot: &Spot) -> Option<Vec<FieldState>> {
+    pub fn take(&mut self, spot: &BlockPath) -> Option<Vec<FieldState>> {
         let place = self.0.iter().position(|(at, _)| at == spot)?;
         Some(self.0.remove(place).1)
     }
 
     /// Each where its block is after an act on the block at `here`; those whose fields are gone are left out.
     #[must_use]
-    pub fn after(mut self, root: &Block, here: &Spot, act: &Edit) -> Self {
+    pub fn after(mut self, root: &Block, here: &BlockPath, act: &Edit) -> Self {
         if matches!(act, Edit::Become(_) | Edit::AllNeeded(_)) {
             // Its fields are others now.
             self.take(here);
@@ -55,7 +55,7 @@ impl Drafts {
         }
         let Some((after, _)) = edit::apply(&marked, here, act) else { return self };
         let moved = self.0.into_iter().enumerate().filter_map(|(number, (_, entries))| {
-            let mut spot = Spot::new();
+            let mut spot = BlockPath::new();
             find(&after, &name(number), &mut spot).then_some((spot, entries))
         });
         Self(moved.collect())
@@ -63,7 +63,7 @@ impl Drafts {
 }
 
 /// The first block of this name, from the spot on; of a copy, that is the original.
-fn find(block: &Block, name: &str, spot: &mut Spot) -> bool {
+fn find(block: &Block, name: &str, spot: &mut BlockPath) -> bool {
     block.name == name
         || block.blocks().iter().enumerate().any(|(place, inside)| {
             spot.push(place);

@@ -1,7 +1,7 @@
 //! What can be done to a diagram: each act gives the new diagram and the block that is looked at then, or nothing where it
 //! makes no sense.
 
-use ha_lab_theory::blocks::{Block, Kind, Known, Spot};
+use ha_lab_theory::blocks::{Block, BlockPath, Kind, KnownPart};
 use ha_lab_theory::explore::{Architecture, Input, Inputs};
 use ha_lab_theory::limits;
 use ha_lab_theory::models::Single;
@@ -48,7 +48,7 @@ pub enum Edit {
 const NEW: (f64, f64) = (1_000.0, 4.0);
 
 /// The diagram after an act, and where to look then.
-pub fn apply(root: &Block, spot: &[usize], act: &Edit) -> Option<(Block, Spot)> {
+pub fn apply(root: &Block, spot: &[usize], act: &Edit) -> Option<(Block, BlockPath)> {
     let mut root = root.clone();
     let Some((&place, around)) = spot.split_last() else {
         let Edit::After(name) = act else { return None };
@@ -57,7 +57,7 @@ pub fn apply(root: &Block, spot: &[usize], act: &Edit) -> Option<(Block, Spot)> 
         let last = blocks.len() - 1;
         return Some((root, vec![last]));
     };
-    let at = |place: usize| -> Spot { around.iter().copied().chain([place]).collect() };
+    let at = |place: usize| -> BlockPath { around.iter().copied().chain([place]).collect() };
     let here = root.at(spot)?.clone();
     let parent = root.at_mut(around)?;
     let is_row = matches!(parent.kind, Kind::Series(_));
@@ -142,7 +142,7 @@ pub fn apply(root: &Block, spot: &[usize], act: &Edit) -> Option<(Block, Spot)> 
 }
 
 /// A group that is left with one block becomes that block, and no group needs more blocks than it has. The outermost stays.
-fn tidy(root: &mut Block, around: &[usize], look: &mut Spot) {
+fn tidy(root: &mut Block, around: &[usize], look: &mut BlockPath) {
     let Some(group) = root.at_mut(around) else { return };
     let left = group.blocks().len();
     if let Kind::Parallel { needed, .. } = &mut group.kind {
@@ -172,7 +172,7 @@ fn tidy(root: &mut Block, around: &[usize], look: &mut Spot) {
 fn told_as(kind: &Kind, is: PartKind) -> Kind {
     let times = match kind {
         Kind::Part(part) => part.clone(),
-        Kind::Known(Known { availability, mttr_hours }) => {
+        Kind::Known(KnownPart { availability, mttr_hours }) => {
             let mttr_hours = if *mttr_hours > 0.0 { *mttr_hours } else { NEW.1 };
             let mttf_hours = mttr_hours * availability.up / availability.down;
             Single { mttf_hours: mttf_hours.clamp(limits::HOURS.0, limits::HOURS.1), mttr_hours }
@@ -184,8 +184,8 @@ fn told_as(kind: &Kind, is: PartKind) -> Kind {
     let availability = if let Kind::Known(known) = kind { known.availability } else { times.availability() };
     match is {
         PartKind::Part => Kind::Part(times),
-        PartKind::Known => Kind::Known(Known { availability, mttr_hours: times.mttr_hours }),
-        PartKind::Promised => Kind::Known(Known { availability, mttr_hours: 0.0 }),
+        PartKind::Known => Kind::Known(KnownPart { availability, mttr_hours: times.mttr_hours }),
+        PartKind::Promised => Kind::Known(KnownPart { availability, mttr_hours: 0.0 }),
         PartKind::Built(architecture) => {
             let mut inputs = match kind {
                 Kind::Built(inputs) => (**inputs).clone(),
@@ -226,7 +226,7 @@ mod tests {
     }
 
     /// Does one act after the other, each where the last one left off, or at a spot.
-    fn after(start: &[&str], acts: &[(Option<&[usize]>, Edit)]) -> (String, Spot) {
+    fn after(start: &[&str], acts: &[(Option<&[usize]>, Edit)]) -> (String, BlockPath) {
         let parts = start.iter().map(|name| Block::part(name, 100.0, 1.0)).collect();
         let (mut root, mut look) = (Block::series("", parts), vec![0]);
         for (spot, act) in acts {
@@ -289,7 +289,7 @@ mod tests {
     fn another_kind_keeps_the_times() {
         let part = Kind::Part(Single { mttf_hours: 900.0, mttr_hours: 9.0 });
         let known = told_as(&part, PartKind::Known);
-        let Kind::Known(Known { availability, .. }) = known else { panic!("{known:?}") };
+        let Kind::Known(KnownPart { availability, .. }) = known else { panic!("{known:?}") };
         assert!((availability.down - 1.0 / 101.0).abs() < 1e-15);
         let promised = told_as(&known, PartKind::Promised);
         assert!(

@@ -4,8 +4,8 @@
 //! It is still there when its block is looked at again, wherever that has moved meanwhile, until it is put right or undone.
 
 use ha_lab_text::{Lang, numbers};
-use ha_lab_theory::blocks::{ARCHITECTURES, Answer, Block, Kind, Known, Refusal, Spot, written};
-use ha_lab_theory::explore::{self, Amount, Input, Parts, Time};
+use ha_lab_theory::blocks::{ARCHITECTURES, Answer, Block, BlockError, BlockPath, Kind, KnownPart, to_request};
+use ha_lab_theory::explore::{self, Amount, FormulaParts, Input, Time};
 use ha_lab_theory::models::Model;
 use ha_lab_theory::{Problem, Range, Request, Share, Wrong, limits};
 use ha_lab_typed::NoText;
@@ -31,7 +31,7 @@ pub enum EditorError {
     /// As many blocks within each other as there may be.
     TooDeep,
     /// The figures of this block, or of the whole, leave the range of numbers.
-    Refused(Refusal),
+    Refused(BlockError),
 }
 
 /// A diagram on the board.
@@ -40,7 +40,7 @@ pub struct Editor {
     /// The diagram; the outermost block is a series.
     pub root: Block,
     /// The block that is looked at; the outermost: none.
-    pub spot: Spot,
+    pub spot: BlockPath,
     /// Its fields.
     pub entries: Vec<FieldState>,
     /// The diagram of the last good answer.
@@ -69,7 +69,7 @@ pub struct Editor {
 #[derive(Clone, Debug, PartialEq)]
 struct UndoState {
     root: Block,
-    spot: Spot,
+    spot: BlockPath,
     drafts: Drafts,
 }
 
@@ -79,7 +79,7 @@ fn whole(answer: &Answer) -> explore::Answer {
         outages_per_year: answer.per_year(),
         causes: Vec::new(),
         in_full: None,
-        parts: Parts::default(),
+        parts: FormulaParts::default(),
     }
 }
 
@@ -140,7 +140,7 @@ impl Editor {
             EditorError::Empty => w.b_empty.into(),
             EditorError::TooMany => w.b_too_many.into(),
             EditorError::TooDeep => w.b_too_deep.into(),
-            EditorError::Refused(Refusal { spot, wrong }) => {
+            EditorError::Refused(BlockError { spot, wrong }) => {
                 let wrong = numbers::wrong(lang, wrong, Amount::Factor);
                 match self.root.at(spot).filter(|_| !spot.is_empty()) {
                     Some(block) => numbers::refused(lang, &numbers::block(lang, block), &wrong),
@@ -161,7 +161,7 @@ impl Editor {
     }
 
     /// Looks at another block.
-    pub fn look(&mut self, spot: Spot) {
+    pub fn look(&mut self, spot: BlockPath) {
         self.drafts = self.all_drafts();
         self.spot = if self.root.at(&spot).is_some() { spot } else { Vec::new() };
         self.typing = None;
@@ -292,7 +292,7 @@ impl Editor {
 
     /// As a file, which `halab theory` answers too.
     pub fn written(&self) -> String {
-        written(&self.root)
+        to_request(&self.root)
     }
 
     /// Something was typed.
@@ -484,7 +484,7 @@ fn put(kind: &mut Kind, entry: &mut FieldState) {
         (Kind::Part(part), Field::Input(Input::Mttr)) => part.mttr_hours = hours,
         (Kind::Known(known), Field::Input(Input::Mttr)) => known.mttr_hours = hours,
         // What was not typed anew keeps digits that a number next to 1 has no room for.
-        (Kind::Known(Known { availability, .. }), Field::Availability) if (availability.up - value).abs() > 0.0 => {
+        (Kind::Known(KnownPart { availability, .. }), Field::Availability) if (availability.up - value).abs() > 0.0 => {
             let down = ha_lab_theory::complement(value);
             *availability = Share { up: value, down };
         }

@@ -3,7 +3,7 @@
 //!
 //! What always holds: no two parts overlap, a frame lies around what is in it, and everything lies within the picture.
 
-use ha_lab_theory::blocks::{Block, Kind, Spot};
+use ha_lab_theory::blocks::{Block, BlockPath, Kind};
 
 use super::super::Rect;
 
@@ -47,7 +47,7 @@ pub struct DiagramLayout {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shape {
     /// Which block.
-    pub spot: Spot,
+    pub spot: BlockPath,
     /// Where it is.
     pub rect: Rect,
     /// Whether it is a frame around others.
@@ -125,7 +125,7 @@ impl DiagramLayout {
     }
 
     /// Draws a block whose way enters here; where it leaves.
-    fn place(&mut self, block: &Block, spot: &mut Spot, (x, axis): (f64, f64)) -> f64 {
+    fn place(&mut self, block: &Block, spot: &mut BlockPath, (x, axis): (f64, f64)) -> f64 {
         let outermost = spot.is_empty();
         let all = room(block, outermost);
         let framed = block.is_group() && !outermost;
@@ -187,7 +187,7 @@ impl DiagramLayout {
     }
 
     /// Which block an arrow key leads to.
-    pub fn towards(&self, from: &[usize], way: Direction) -> Option<Spot> {
+    pub fn towards(&self, from: &[usize], way: Direction) -> Option<BlockPath> {
         let Some(here) = self.shape(from) else { return self.shapes.first().map(|shape| shape.spot.clone()) };
         let inside = |outer: &[usize], inner: &[usize]| inner.len() > outer.len() && inner.starts_with(outer);
         if way == Direction::Down && here.is_frame {

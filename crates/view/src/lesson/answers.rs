@@ -2,7 +2,7 @@
 //!
 //! What always holds: nothing says which answer is right before somebody has asked for that.
 
-use ha_lab_engine::lesson::{Came, Question};
+use ha_lab_engine::lesson::{ForecastOutcome, Question};
 use serde::{Deserialize, Serialize};
 
 use super::Drawing;
@@ -33,7 +33,7 @@ pub struct Answers {
     pub stands: bool,
     /// What the run answered.
     #[serde(default)]
-    pub came: Option<Came>,
+    pub came: Option<ForecastOutcome>,
 }
 
 /// What to do after a vote.

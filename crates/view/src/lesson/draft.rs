@@ -3,9 +3,9 @@
 //! What always holds: nothing is longer than the format allows; a lesson that is not finished, such as a question without a
 //! right answer, is kept like any other, and only saving it as a file has to wait.
 
-use ha_lab_engine::lesson::{Choice, Forecast, Foreseen, Lesson, Question, Step, limits};
-use ha_lab_engine::moment::{Moment, Shown, file_name_of};
+use ha_lab_engine::lesson::{Choice, Forecast, ForecastKind, Lesson, Question, Step, limits};
 use ha_lab_engine::scenario::{Problem, Text};
+use ha_lab_engine::snapshot::{Snapshot, ViewState, file_name_of};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 use serde::{Deserialize, Serialize};
@@ -64,7 +64,7 @@ pub enum Edit {
     /// An answer is right, or is not.
     Right(usize, usize),
     /// This is for the run to answer; none: there are answers to choose.
-    Foresee(usize, Option<Foreseen>),
+    Foresee(usize, Option<ForecastKind>),
     /// The run answers after so many seconds, as typed.
     After(usize, String),
 }
@@ -76,7 +76,7 @@ struct StoredQuestion {
     choices: Vec<(Text, bool, Text)>,
     /// What the run answers, until when, and why.
     #[serde(default)]
-    forecast: Option<(Foreseen, u64, Text)>,
+    forecast: Option<(ForecastKind, u64, Text)>,
 }
 
 /// A draft as it is kept: the lesson without its questions, which its reader might refuse, and they beside it.
@@ -114,14 +114,14 @@ impl Draft {
     /// Collects a moment behind the open step, or at the end; false if the lesson is full.
     ///
     /// What the page showed beside it stays behind: a lesson switches nobody's language.
-    pub fn add(&mut self, moment: Moment) -> bool {
+    pub fn add(&mut self, moment: Snapshot) -> bool {
         if self.lesson.steps.len() >= limits::STEPS {
             return false;
         }
         let place = self.open.map_or(self.lesson.steps.len(), |open| (open + 1).min(self.lesson.steps.len()));
         let mut session = moment.session;
         session.undone.clear();
-        let moment = Moment { session, hash: None, shown: Shown::default() };
+        let moment = Snapshot { session, hash: None, shown: ViewState::default() };
         self.lesson.steps.insert(place, Step::of(moment));
         self.open = Some(place);
         true
@@ -314,10 +314,10 @@ mod tests {
         let mut player = Player::new(Scenario::default());
         let mut draft = Draft::default();
         player.seek(SimTime::from_us(3_000_000));
-        assert!(draft.add(Moment::of(&player)));
+        assert!(draft.add(Snapshot::of(&player)));
         player.act(Action::MachineCrash { on: Target::Master }).unwrap();
         player.seek(SimTime::from_us(9_000_000));
-        assert!(draft.add(Moment::of(&player)));
+        assert!(draft.add(Snapshot::of(&player)));
         draft
     }
 
@@ -359,11 +359,11 @@ mod tests {
     fn a_question_for_the_run_is_kept_and_saved() {
         let mut draft = draft();
         draft.edit(Edit::Asks(0));
-        draft.edit(Edit::Foresee(0, Some(Foreseen::Master)));
+        draft.edit(Edit::Foresee(0, Some(ForecastKind::Master)));
         draft.edit(Edit::Type(Field::Ask(0), Lang::En, text("Who?")));
         draft.edit(Edit::Type(Field::Why(0, 0), Lang::En, text("It asked first.")));
         draft.edit(Edit::Asks(1));
-        draft.edit(Edit::Foresee(1, Some(Foreseen::Availability)));
+        draft.edit(Edit::Foresee(1, Some(ForecastKind::Availability)));
         draft.edit(Edit::Type(Field::Ask(1), Lang::En, text("How long?")));
         draft.edit(Edit::After(1, text("12")));
         assert_eq!((draft.problems(), MissingPart::all(&draft.lesson)), (vec![], vec![]));

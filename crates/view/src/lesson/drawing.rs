@@ -3,7 +3,7 @@
 //! What always holds: the line goes from the first column to the last. What has not been drawn yet goes on as high as the pen was
 //! left.
 
-use ha_lab_engine::lesson::{Came, Curve, Dip, Forecast, Step};
+use ha_lab_engine::lesson::{Curve, Forecast, ForecastOutcome, OutageSummary, Step};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Ledger;
 use serde::{Deserialize, Serialize};
@@ -170,7 +170,7 @@ impl Drawing {
             }
             PenInput::Left(typed) => {
                 let percent = NumberInput::PERCENT.read(&typed).map(|percent| percent as u8);
-                if let (Some(percent), Some(Dip { least, .. })) = (percent, self.curve(grid).dip()) {
+                if let (Some(percent), Some(OutageSummary { least, .. })) = (percent, self.curve(grid).dip()) {
                     let is_low = |height: &&mut u8| u16::from(**height) * 10 == least;
                     self.heights.iter_mut().filter(is_low).for_each(|height| *height = percent);
                 }
@@ -242,9 +242,9 @@ fn height(share: f64) -> u8 {
 }
 
 /// What came, if it is a curve.
-pub fn curve_of(came: Option<&Came>) -> Option<&Curve> {
+pub fn curve_of(came: Option<&ForecastOutcome>) -> Option<&Curve> {
     match came {
-        Some(Came::Availability(curve)) => Some(curve),
+        Some(ForecastOutcome::Availability(curve)) => Some(curve),
         _ => None,
     }
 }

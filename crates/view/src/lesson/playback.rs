@@ -204,7 +204,7 @@ mod tests {
         assert_eq!(playing.awaited(), Some(SimTime::from_us(20_000_000)));
         assert_eq!(playing.back(), Some(Move::Show(0)));
         playing.answers().unwrap().came =
-            Some(ha_lab_engine::lesson::Came::Master(ha_lab_engine::lesson::Master::Node(2)));
+            Some(ha_lab_engine::lesson::ForecastOutcome::Master(ha_lab_engine::lesson::Master::Node(2)));
         assert_eq!((playing.awaited(), playing.next()), (None, Some(Move::Show(1))), "the run is already there");
         let kept: Progress = serde_json::from_str(&serde_json::to_string(&playing.progress).unwrap()).unwrap();
         assert_eq!(playing.clone().at(kept).progress, playing.progress, "a reload keeps the answer");

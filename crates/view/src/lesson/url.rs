@@ -1,7 +1,7 @@
 //! How a step is found again: an address that can be typed, if there is one.
 
-use ha_lab_engine::moment::Moment;
 use ha_lab_engine::scenario::time_text;
+use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
 use serde_json::Value;
 
@@ -18,7 +18,7 @@ pub fn address(playing: &Playback, step: usize) -> String {
 }
 
 /// A ready scenario in which nothing was done.
-fn by_hand(moment: &Moment) -> Option<String> {
+fn by_hand(moment: &Snapshot) -> Option<String> {
     let text: Value = serde_json::from_str(&moment.to_text()).ok()?;
     let is_plain = ["but", "did", "undone"].iter().all(|field| text.get(field).is_none());
     let at = SimTime::from_us(moment.session.now.us().min(moment.session.scenario.until_us));
@@ -44,9 +44,9 @@ mod tests {
         let (mut player, to) = playing.lesson.steps[1].moment.session.clone().resume();
         player.seek(to);
         player.act(Action::MachineCrash { on: Target::Master }).unwrap();
-        playing.lesson.steps[1].moment = Moment::of(&player);
+        playing.lesson.steps[1].moment = Snapshot::of(&player);
         let link = address(&playing, 1);
-        assert_eq!(Moment::from_link(&link).as_ref(), Ok(&playing.lesson.steps[1].moment));
+        assert_eq!(Snapshot::from_link(&link).as_ref(), Ok(&playing.lesson.steps[1].moment));
         playing.name = Some("first-lecture".to_owned());
         assert_eq!(address(&playing, 1), "?lesson=first-lecture&step=2");
     }

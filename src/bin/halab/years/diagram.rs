@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use ha_lab_study::years::{Diagram, DiagramStudy, Exact as Theory, YEAR_US, poisson_bounds};
+use ha_lab_study::years::{Diagram, DiagramStudy, ExactResults as Theory, YEAR_US, poisson_bounds};
 use ha_lab_theory::Share;
 
 use super::print::{Exact, Figures, print};

@@ -1,7 +1,7 @@
 //! What becomes of workers, and of the shards that they own.
 
 use ha_lab_engine::player::Player;
-use ha_lab_engine::scenario::{Action, Replication, ReplicationMode, Scenario, Scheduled, Target, Unable};
+use ha_lab_engine::scenario::{Action, ActionError, Replication, ReplicationMode, Scenario, Scheduled, Target};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::cluster::registry::Note as Said;
 use ha_lab_systems::ha::note::{Note, StepDown};
@@ -210,8 +210,8 @@ fn who_accepted_the_loss_has_broken_the_promise_that_nothing_is_lost() {
 fn only_what_nobody_owns_can_be_given_up() {
     let mut player = Player::new(given_up("worker-crash", 1));
     player.seek(SimTime::from_us(5 * S));
-    assert_eq!(player.act(Action::AcceptLoss { shard: 0 }), Err(Unable::ShardHasOwner(0)));
-    assert_eq!(player.act(Action::AcceptLoss { shard: 3 }), Err(Unable::NoSuchShard(3)));
+    assert_eq!(player.act(Action::AcceptLoss { shard: 0 }), Err(ActionError::ShardHasOwner(0)));
+    assert_eq!(player.act(Action::AcceptLoss { shard: 3 }), Err(ActionError::NoSuchShard(3)));
     player.seek(SimTime::from_us(29 * S));
     player.act(Action::AcceptLoss { shard: 0 }).expect("nobody owns it");
 }

@@ -1,6 +1,8 @@
 //! What redundancy does not help against.
 
-use ha_lab_engine::scenario::{Action, Backup, Fallback, MinReplicas, Proxy, ReplicationMode, Router, Target, Unable};
+use ha_lab_engine::scenario::{
+    Action, ActionError, Backup, Fallback, MinReplicas, Proxy, ReplicationMode, Router, Target,
+};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::note::Note;
 
@@ -109,7 +111,7 @@ fn nobody_can_be_told_anything_while_nothing_runs_there() {
     let dead = dead.at(2_050, Action::Promote { on: Target::Node(0) });
     let seen = dead.at(2_050, Action::Gray { on: Target::Node(0), hang: false }).run(3_000);
     let skipped: Vec<_> = seen.run.skipped().iter().map(|skipped| skipped.why.clone()).collect();
-    let on = Unable::NotRunning;
+    let on = ActionError::NotRunning;
     assert_eq!(skipped, [on(Target::Master), on(Target::Node(0)), on(Target::Node(0))]);
 }
 
@@ -129,13 +131,13 @@ fn what_would_change_nothing_is_not_done() {
     ];
     let seen = lab().run(1_000);
     for action in &idle {
-        assert_eq!(seen.run.can(action), Err(Unable::SoAlready), "{action:?}");
+        assert_eq!(seen.run.can(action), Err(ActionError::SoAlready), "{action:?}");
     }
     let broken = lab().at(500, Action::Freeze { on }).at(500, Action::BadRelease).at(500, isolate(&[on])).run(1_000);
     for action in [Action::Thaw { on }, Action::Heal, Action::RollBack] {
         assert_eq!(broken.run.can(&action), Ok(()), "{action:?}");
     }
-    assert_eq!(seen.run.can(&Action::RestoreBackup { on }), Err(Unable::NoBackup(on)), "none was taken");
+    assert_eq!(seen.run.can(&Action::RestoreBackup { on }), Err(ActionError::NoBackup(on)), "none was taken");
 }
 
 #[test]

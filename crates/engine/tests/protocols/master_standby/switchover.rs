@@ -1,6 +1,6 @@
 //! Switchover and failback.
 
-use ha_lab_engine::scenario::{Action, Fencing, Lease, Target, Unable};
+use ha_lab_engine::scenario::{Action, ActionError, Fencing, Lease, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::note::{FencedBy, Note};
@@ -61,6 +61,6 @@ fn a_master_is_not_asked_to_hand_over_to_itself() {
     let asked = lab().at(2_000, Action::Switchover { to: Some(Target::Node(0)) });
     let seen = asked.at(2_100, Action::Promote { on: Target::Node(0) }).run(4_000);
     let skipped: Vec<_> = seen.run.skipped().iter().map(|skipped| skipped.why.clone()).collect();
-    assert_eq!(skipped, [Unable::IsMaster(Target::Node(0)), Unable::IsMaster(Target::Node(0))]);
+    assert_eq!(skipped, [ActionError::IsMaster(Target::Node(0)), ActionError::IsMaster(Target::Node(0))]);
     assert_eq!(seen.masters().len(), 1);
 }

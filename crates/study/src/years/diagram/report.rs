@@ -11,7 +11,7 @@ const ERRORS_95: f64 = 1.96;
 
 /// The analytical results for the whole diagram.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Exact {
+pub struct ExactResults {
     /// The unavailability.
     pub down: f64,
     /// The number of outages per 365-day year.
@@ -28,10 +28,10 @@ pub struct DiagramReport<'a> {
     /// The long-run estimate.
     pub estimate: Estimate,
     /// The analytical results.
-    pub exact: Exact,
+    pub exact: ExactResults,
 }
 
-impl From<&blocks::Answer> for Exact {
+impl From<&blocks::Answer> for ExactResults {
     fn from(answer: &blocks::Answer) -> Self {
         Self { down: answer.availability.down, outages_per_year: answer.per_year() }
     }

@@ -48,7 +48,7 @@ fn a_diagram_of_one_plant_is_that_plant() {
 fn years_of_a_diagram_agree_with_theory() {
     let block = two_zones();
     let answer = block.answer().unwrap();
-    let (exact, diagram) = (Exact::from(&answer), Diagram::of(&block).unwrap());
+    let (exact, diagram) = (ExactResults::from(&answer), Diagram::of(&block).unwrap());
     let (seeds, mut covered, mut all) = (300, 0, DiagramTally::default());
     for seed in 0..seeds {
         let study = study(&diagram, seed, 500);
@@ -91,25 +91,25 @@ fn what_cannot_be_simulated_is_named() {
     let fine = built("", Architecture::Coverage, &[(Input::Coverage, 0.999_999_9)]);
     let brief = Block::part("", 0.001, 0.001);
     let known = |down| {
-        let known = Known { availability: Share::but(down), mttr_hours: 1.0 };
+        let known = KnownPart { availability: Share::but(down), mttr_hours: 1.0 };
         Block { name: String::new(), kind: Kind::Known(known) }
     };
-    let promised = Known { availability: Share::but(0.01), mttr_hours: 0.0 };
+    let promised = KnownPart { availability: Share::but(0.01), mttr_hours: 0.0 };
     let promised = Block { name: String::new(), kind: Kind::Known(promised) };
     let all = [
-        (many, Why::Nodes),
-        (fine, Why::Coverage),
-        (brief, Why::Times),
-        (known(1e-12), Why::Times),
-        (promised, Why::Length),
+        (many, UnsupportedReason::Nodes),
+        (fine, UnsupportedReason::Coverage),
+        (brief, UnsupportedReason::Times),
+        (known(1e-12), UnsupportedReason::Times),
+        (promised, UnsupportedReason::Length),
     ];
     for (block, why) in all {
         let part = Block::part("", 100.0, 1.0);
         let around = Block::series("", vec![part.clone(), Block::parallel("", 1, vec![part, block])]);
-        assert_eq!(Diagram::of(&around), Err(Unsimulated { spot: vec![1, 1], why }));
+        assert_eq!(Diagram::of(&around), Err(UnsupportedBlock { spot: vec![1, 1], why }));
     }
     assert!(Diagram::of(&known(0.01)).is_ok());
-    assert_eq!(Diagram::Of { needed: 2, blocks: vec![] }.check(), Err(Undrawn::Needed));
+    assert_eq!(Diagram::Of { needed: 2, blocks: vec![] }.check(), Err(DiagramError::Needed));
     let part = Diagram::of(&Block::part("", 100.0, 1.0)).unwrap();
-    assert_eq!(Diagram::Of { needed: 1, blocks: vec![part; 300] }.check(), Err(Undrawn::Blocks));
+    assert_eq!(Diagram::Of { needed: 1, blocks: vec![part; 300] }.check(), Err(DiagramError::Blocks));
 }

@@ -1,6 +1,6 @@
 //! Leadership: failover, failback and planned switchover.
 
-use super::{Chunk, NEVER, Node, PREFERRED, Running, Times};
+use super::{Chunk, Distribution, NEVER, Node, PREFERRED, Running};
 
 impl Chunk<'_> {
     /// Handles the loss of the nodes in the bitmask `gone`.
@@ -137,7 +137,7 @@ impl Chunk<'_> {
     }
 
     /// Starts the leader's handover before its maintenance.
-    pub(super) fn switch_over(&mut self, times: &Times) {
+    pub(super) fn switch_over(&mut self, times: &Distribution) {
         self.handing_over = self.leader.take().unwrap_or(PREFERRED);
         self.start(Running::Switchover, times);
     }
@@ -155,7 +155,7 @@ impl Chunk<'_> {
     }
 
     #[inline(always)]
-    pub(super) fn start(&mut self, running: Running, times: &Times) {
+    pub(super) fn start(&mut self, running: Running, times: &Distribution) {
         self.running = running;
         let takes = self.dice.draw(times);
         if takes == 0 {

@@ -1,0 +1,238 @@
+//! Finds the first role change, outage or write outcome on which two runs diverge.
+//!
+//! Events that happen in both runs at nearly the same time count as equal. The tolerance is based on the probe's
+//! resolution.
+
+use ha_lab_sim::{Event, Micros, SimTime, Sink};
+use ha_lab_systems::ha::message::{OpKind, RequestId};
+use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_systems::ha::{Ha, Part};
+use ha_lab_systems::measure::Ledger;
+use litemap::LiteMap;
+
+use crate::player::Session;
+use crate::scenario::{Action, Run, Scenario};
+
+/// Simulated time between two comparisons.
+const STEP_US: Micros = 1_000_000;
+/// The maximum number of requests that have finished on only one side and are waiting for a match.
+const WAITING: usize = 16_384;
+
+/// A significant event in a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum KeyEvent {
+    /// This machine became master.
+    Master(Part),
+    /// Another node became master, and this many acknowledged writes were lost.
+    Lost(u64),
+    /// An outage began.
+    Down,
+    /// An outage ended.
+    Back,
+    /// A request finished with this outcome.
+    Request(Outcome),
+}
+
+/// The first divergence between two runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Divergence {
+    /// The time of the earlier event.
+    pub at: SimTime,
+    /// The affected shard, or 0 if there is only one.
+    pub shard: u8,
+    /// The event on each side, or `None` if that side had no corresponding event.
+    pub of: [Option<KeyEvent>; 2],
+}
+
+/// A search for the first divergence between two runs. See the [module](super).
+#[derive(Clone, Debug)]
+pub struct DivergenceSearch {
+    sides: [Side; 2],
+    now: SimTime,
+    /// The tolerance within which two events count as simultaneous.
+    moment_us: Micros,
+    /// The time within which every request finishes.
+    patience_us: Micros,
+    /// The first divergence in request outcomes.
+    request: Option<Divergence>,
+    first: Option<Divergence>,
+}
+
+#[derive(Clone, Debug)]
+struct Side {
+    run: Run,
+    heard: (Ledger, Fates),
+    actions: Vec<(SimTime, Action)>,
+    done: usize,
+}
+
+/// The outcomes of requests that haven't finished on the other side yet.
+#[derive(Clone, Debug)]
+struct Fates {
+    /// Whether reads count. They do only in stateless systems, where all requests are alike.
+    reads: bool,
+    ended: LiteMap<RequestId, (SimTime, Outcome)>,
+}
+
+impl Sink<Ha> for Fates {
+    fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
+        let Event::Note { note: Note::Finished { id, kind, outcome, .. }, .. } = event else { return };
+        if !id.canary && (*kind == OpKind::Write || self.reads && *kind == OpKind::Read) {
+            if self.ended.len() == WAITING {
+                ha_lab_systems::ha::limits::drop_first(&mut self.ended);
+            }
+            self.ended.insert(*id, (at, *outcome));
+        }
+    }
+}
+
+impl Side {
+    fn new(Session { scenario, seed, actions, .. }: Session) -> Self {
+        let mut run = Run::new(&scenario, seed);
+        let fates = Fates { reads: !run.shape().stores_data, ended: LiteMap::new() };
+        let mut heard = (Ledger::new(run.world().config()), fates);
+        run.start(&mut (&mut heard as &mut dyn Sink<Ha>));
+        Self { run, heard, actions, done: 0 }
+    }
+
+    fn run_until(&mut self, until: SimTime) {
+        let heard = &mut (&mut self.heard as &mut dyn Sink<Ha>);
+        while let Some((at, action)) = self.actions.get(self.done).filter(|(at, _)| *at <= until) {
+            self.run.run_until(*at, heard);
+            // Skip actions that don't apply to this run, as the player does.
+            let _ = self.run.act(action, heard);
+            self.done += 1;
+        }
+        self.run.run_until(until, heard);
+    }
+
+    fn ledger(&self) -> &Ledger {
+        &self.heard.0
+    }
+
+    /// Returns each failover of a shard: its time, the new master and the number of lost writes.
+    fn masters(&self, shard: u8) -> Vec<(SimTime, (Part, u64))> {
+        let of = self.ledger().failovers().iter().filter(|failover| failover.shard == shard);
+        of.map(|failover| (failover.at, (self.run.layout().part(failover.to), failover.lost))).collect()
+    }
+
+    /// Returns the starts and ends of a shard's outages.
+    fn outages(&self, shard: u8) -> Vec<(SimTime, KeyEvent)> {
+        let of = self.ledger().incidents().iter().filter(|incident| incident.shard == shard);
+        let turns = of.flat_map(|one| [(Some(one.started), KeyEvent::Down), (one.ended, KeyEvent::Back)]);
+        turns.filter_map(|(at, turn)| Some((at?, turn))).collect()
+    }
+}
+
+impl DivergenceSearch {
+    /// Starts comparing two sessions from time zero, using their scenarios, seeds and actions.
+    pub fn new(sessions: [Session; 2]) -> Self {
+        let scenario = &sessions[0].scenario;
+        let (moment_us, patience_us) = (moment_us(scenario), patience_us(scenario));
+        let sides = sessions.map(Side::new);
+        Self { sides, now: SimTime::ZERO, moment_us, patience_us, request: None, first: None }
+    }
+
+    /// Returns the time up to which the runs have been compared.
+    pub fn now(&self) -> SimTime {
+        self.now
+    }
+
+    /// Returns the first divergence found so far.
+    pub fn first(&self) -> Option<Divergence> {
+        self.first
+    }
+
+    /// Whether the first divergence is final.
+    pub fn is_settled(&self) -> bool {
+        self.first.is_some_and(|first| self.now > first.at.after(self.patience_us))
+    }
+
+    /// Continues up to `until`, or until `enough` returns true. `enough` is called after each simulated second.
+    pub fn look(&mut self, until: SimTime, mut enough: impl FnMut() -> bool) {
+        while self.now < until && !self.is_settled() {
+            self.now = until.min(self.now.after(STEP_US));
+            for side in &mut self.sides {
+                side.run_until(self.now);
+            }
+            self.compare();
+            if enough() {
+                return;
+            }
+        }
+    }
+
+    fn compare(&mut self) {
+        self.match_requests();
+        let shards = self.sides.each_ref().map(|side| side.ledger().shards());
+        let all = (0..shards[0].min(shards[1])).flat_map(|shard| [self.masters_part(shard), self.outages_part(shard)]);
+        self.first = all.flatten().chain(self.request).min_by_key(|difference| difference.at);
+    }
+
+    /// Removes requests that have finished on both sides, and records the earliest whose outcomes differ.
+    fn match_requests(&mut self) {
+        let [a, b] = &mut self.sides;
+        let (a, b) = (&mut a.heard.1.ended, &mut b.heard.1.ended);
+        a.retain(|id, (at, outcome)| {
+            let Some((then, other)) = b.remove(id) else { return true };
+            let at = then.min(*at);
+            if other != *outcome && self.request.is_none_or(|first| at < first.at) {
+                let of = [*outcome, other].map(|outcome| Some(KeyEvent::Request(outcome)));
+                self.request = Some(Divergence { at, shard: 0, of });
+            }
+            false
+        });
+    }
+
+    fn masters_part(&self, shard: u8) -> Option<Divergence> {
+        let [a, b] = self.sides.each_ref().map(|side| side.masters(shard));
+        let (at, of) = self.first_of(&a, &b)?;
+        let of = match of {
+            [Some((one, lost)), Some((other, gone))] if one == other => {
+                [lost, gone].map(|lost| Some(KeyEvent::Lost(lost)))
+            }
+            of => of.map(|one| one.map(|(part, _)| KeyEvent::Master(part))),
+        };
+        Some(Divergence { at, shard, of })
+    }
+
+    fn outages_part(&self, shard: u8) -> Option<Divergence> {
+        let [a, b] = self.sides.each_ref().map(|side| side.outages(shard));
+        self.first_of(&a, &b).map(|(at, of)| Divergence { at, shard, of })
+    }
+
+    /// Returns the first event on which the two sides differ.
+    fn first_of<T: Copy + PartialEq>(
+        &self,
+        a: &[(SimTime, T)],
+        b: &[(SimTime, T)],
+    ) -> Option<(SimTime, [Option<T>; 2])> {
+        let after = |at: SimTime| at.after(self.moment_us);
+        for place in 0..a.len().max(b.len()) {
+            let (one, other) = (a.get(place).copied(), b.get(place).copied());
+            let at = one.into_iter().chain(other).map(|(at, _)| at).min()?;
+            // The other side may be about to do the same.
+            if self.now <= after(at) {
+                return None;
+            }
+            let then = [one, other].map(|turn| turn.filter(|(when, _)| *when <= after(at)).map(|(_, what)| what));
+            if then[0] != then[1] {
+                return Some((at, then));
+            }
+        }
+        None
+    }
+}
+
+/// Returns the tolerance: the probe's resolution plus the latency of two slow messages.
+fn moment_us(scenario: &Scenario) -> Micros {
+    2 * (scenario.clients.canary_us.unwrap_or_default() + scenario.network.between_nodes.hi_us) + 10_000
+}
+
+/// Returns twice the longest a client waits across all attempts, which leaves time for an outage to be confirmed.
+fn patience_us(scenario: &Scenario) -> Micros {
+    let clients = &scenario.clients;
+    let attempts = u32::from(clients.attempts);
+    let pauses = clients.backoff_us.saturating_mul((1 << attempts.min(16)) - 1);
+    clients.timeout_us.saturating_mul(attempts.into()).saturating_add(pauses).saturating_mul(2)
+}

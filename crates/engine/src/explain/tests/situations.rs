@@ -1,0 +1,121 @@
+//! Checks the explanations of specific situations.
+
+use ha_lab_sim::{Event, MachineId, SimTime};
+use ha_lab_systems::ha::message::Refusal;
+use ha_lab_systems::ha::note::Note;
+
+use crate::explain::{
+    ActualState, Belief, Explanation, LagReason, Obstacle, ServiceStatus, StopReason, WriteBlocker, why_not_master,
+};
+use crate::player::Player;
+use crate::scenario::{Action, Scenario, Target, parse, preset};
+
+fn at(ms: u64) -> SimTime {
+    SimTime::from_us(ms * 1_000)
+}
+
+fn playing(name: &str, ms: u64) -> Player {
+    let mut player = Player::new(parse(preset(name).expect("it is ready").json).expect("it is valid"));
+    player.seek(at(ms));
+    player
+}
+
+fn m(index: usize) -> MachineId {
+    MachineId::from_index(index)
+}
+
+#[test]
+fn a_dead_master_is_trusted_until_its_silence_has_lasted_long_enough() {
+    let player = playing("crash", 11_000);
+    let now = Explanation::of(&player);
+    let Some(Belief::Follow { who, whom, reality, patience_us: Some(left_us) }) = now.beliefs.first() else {
+        panic!("{:?}", now.beliefs)
+    };
+    assert_eq!((&who[..], *whom, *reality), (&[m(1), m(2)][..], m(0), ActualState::Gone(StopReason::Down)));
+    let next = now.forecast.next.expect("their patience ends");
+    assert!(matches!(next.event, Event::Note { note: Note::Suspected { master, .. }, .. } if master == m(0)));
+    assert_eq!(next.at, now.at.after(*left_us), "the first whose patience ends is the first to suspect it");
+    let (then, new) = now.forecast.master.expect("one of them takes over");
+    assert!(then > next.at && who.contains(&new) && now.forecast.served.is_some_and(|served| served >= then));
+}
+
+#[test]
+fn a_standby_that_hears_its_master_has_no_reason_to_take_over() {
+    let player = playing("crash", 5_000);
+    assert!(Explanation::of(&player).is_calm(), "{:?}", Explanation::of(&player));
+    let Some(Obstacle::Follows { master, silence: Some((silent_us, limit_us)), .. }) =
+        why_not_master(player.world(), m(1))
+    else {
+        panic!("{:?}", why_not_master(player.world(), m(1)))
+    };
+    assert!(master == m(0) && silent_us < limit_us && limit_us == 3_000_000);
+    assert_eq!(why_not_master(player.world(), m(0)), None, "it is master");
+}
+
+#[test]
+fn in_a_split_brain_both_are_right_about_themselves_in_their_own_eyes() {
+    let player = playing("split-brain", 20_000);
+    let now = Explanation::of(&player);
+    let split = now.split.expect("both confirm writes");
+    assert_eq!(split.nodes, [m(0), m(1)]);
+    assert!(now.beliefs.iter().any(|belief| matches!(belief, Belief::Rule { who, over: Some(_), .. } if *who == m(0))));
+}
+
+#[test]
+fn a_leader_in_the_minority_believes_in_itself_until_it_looks_for_its_majority() {
+    let player = playing("leader-in-minority", 11_000);
+    let now = Explanation::of(&player);
+    let rules = |belief: &&Belief| matches!(belief, Belief::Rule { .. });
+    let Some(Belief::Rule { who, hears, .. }) = now.beliefs.iter().find(rules) else { panic!("{:?}", now.beliefs) };
+    assert_eq!((*who, *hears), (m(0), Some((2, 3))), "two of five servers are no majority");
+    let write = now.write.expect("the site on its side waits");
+    if let WriteBlocker::Copies { master, have, needed, missing } = write.why {
+        assert!(master == m(0) && have < needed);
+        assert!(missing.iter().any(|(_, why)| *why == LagReason::CutOff));
+    }
+}
+
+#[test]
+fn without_a_majority_nobody_can_be_promoted_and_nothing_changes_by_itself() {
+    let mut player = Player::new(Scenario::default());
+    player.seek(at(5_000));
+    for node in [0, 1] {
+        player.act(Action::MachineCrash { on: Target::Node(node) }).unwrap();
+    }
+    player.seek(at(15_000));
+    let now = Explanation::of(&player);
+    assert!(matches!(now.fare, ServiceStatus::Down { .. }), "{:?}", now.fare);
+    let Some((who, Obstacle::Votes(votes))) = &now.obstacle else { panic!("{:?}", now.obstacle) };
+    assert_eq!((*who, votes.needed, &votes.agree[..], &votes.silent[..]), (m(2), 2, &[m(2)][..], &[m(0), m(1)][..]));
+    assert_eq!((now.forecast.master, now.forecast.served), (None, None), "somebody has to start a machine");
+}
+
+#[test]
+fn a_voter_says_why_it_refuses() {
+    // The link between master and second standby is cut: that one suspects the master, and the first standby hears it.
+    let mut player = Player::new(Scenario::default());
+    player.seek(at(5_000));
+    player.act(Action::Cut { from: Target::Node(0), to: Target::Node(2), both_ways: true }).unwrap();
+    player.seek(at(12_000));
+    let Some(Obstacle::Votes(votes)) = why_not_master(player.world(), m(2)) else {
+        panic!("{:?}", why_not_master(player.world(), m(2)))
+    };
+    assert_eq!(votes.refuse, [(m(1), Refusal::HearsMaster)]);
+    assert_eq!(votes.silent, [m(0)]);
+    let now = Explanation::of(&player);
+    assert!(
+        now.beliefs.contains(&Belief::Miss { who: vec![m(2)], whom: m(0), is_cut: true }),
+        "it holds a living master for dead: {:?}",
+        now.beliefs
+    );
+}
+
+#[test]
+fn looking_ahead_changes_nothing() {
+    let mut player = playing("crash", 11_000);
+    let before = player.hash();
+    let _ = Explanation::of(&player);
+    assert_eq!((player.hash(), player.now()), (before, at(11_000)));
+    player.seek(at(20_000));
+    assert_eq!(player.hash(), playing("crash", 20_000).hash());
+}

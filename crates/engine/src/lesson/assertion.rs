@@ -1,0 +1,295 @@
+//! A lesson's assertions about a run, checked by simulating it.
+//!
+//! An assertion (`Assertion`) covers the metrics that the page shows, from the start of the run to the snapshot or a later
+//! time.
+
+use ha_lab_sim::{SimTime, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::inspect::current_master;
+use ha_lab_systems::measure::{Figures, Ledger, Share};
+use serde::{Deserialize, Serialize};
+
+use super::{ForecastOutcome, Step};
+use crate::player::Player;
+
+/// An assertion: a set of conditions that must all hold.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Assertion {
+    /// The time at which to check. Defaults to the snapshot's time.
+    pub until: Option<SimTime>,
+    /// The conditions.
+    pub facts: Vec<Condition>,
+}
+
+/// One condition of an assertion.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Condition {
+    /// A metric is within bounds.
+    Within(Metric, Bounds),
+    /// This node is master then.
+    Master(Master),
+}
+
+/// A metric that a lesson can make assertions about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Metric {
+    /// The number of outages, including an ongoing one.
+    Outages,
+    /// The duration of the longest outage, including an ongoing one.
+    LongestOutage,
+    /// The total outage time.
+    Downtime,
+    /// The fraction of time without an outage.
+    Availability,
+    /// The number of unplanned changes of master.
+    Failovers,
+    /// The number of times two nodes could acknowledge conflicting writes.
+    SplitBrains,
+    /// The number of acknowledged writes that were lost.
+    LostWrites,
+    /// Reads that missed an acknowledged write.
+    StaleReads,
+    /// The number of writes acknowledged to clients.
+    AcknowledgedWrites,
+}
+
+/// The unit of a metric.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MetricUnit {
+    /// A count.
+    Count,
+    /// Microseconds.
+    Time,
+    /// Parts per million.
+    Share,
+}
+
+/// Inclusive bounds, in the metric's [`MetricUnit`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Bounds {
+    /// The minimum.
+    pub least: Option<u64>,
+    /// The maximum.
+    pub most: Option<u64>,
+}
+
+/// The identity of the master.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Master {
+    /// There is no master.
+    Nobody,
+    /// The data node with this index; 0 is A.
+    Node(u8),
+}
+
+/// An observed value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ObservedValue {
+    /// An amount in the metric's [`MetricUnit`].
+    Amount(u64),
+    /// A fraction of the time.
+    Share(#[serde(with = "WrittenShare")] Share),
+    /// The observed master.
+    Master(Master),
+    /// Nothing was measured.
+    Nothing,
+}
+
+/// The serialized form of a `Share`, as sent by a Web Worker.
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Share")]
+struct WrittenShare {
+    good: u64,
+    all: u64,
+}
+
+/// The result of checking one condition.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Verdict {
+    /// The condition.
+    pub fact: Condition,
+    /// The observed value.
+    pub found: ObservedValue,
+    /// Whether the condition holds.
+    pub holds: bool,
+}
+
+/// The result of simulating a step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StepResult {
+    /// Whether the trace hash matched the snapshot's, or `None` if the snapshot has no hash.
+    pub is_same: Option<bool>,
+    /// The time at which the assertion was checked.
+    pub at: SimTime,
+    /// The result for each condition.
+    pub verdicts: Vec<Verdict>,
+    /// The simulated answer, if the step has a prediction question.
+    pub came: Option<ForecastOutcome>,
+}
+
+impl Metric {
+    /// All metrics, in serialization order.
+    pub const ALL: [Self; 9] = [
+        Self::Outages,
+        Self::LongestOutage,
+        Self::Downtime,
+        Self::Availability,
+        Self::Failovers,
+        Self::SplitBrains,
+        Self::LostWrites,
+        Self::StaleReads,
+        Self::AcknowledgedWrites,
+    ];
+
+    /// Returns the metric's field name in a lesson.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Outages => "outages",
+            Self::LongestOutage => "longest_outage",
+            Self::Downtime => "downtime",
+            Self::Availability => "availability",
+            Self::Failovers => "failovers",
+            Self::SplitBrains => "split_brains",
+            Self::LostWrites => "lost_writes",
+            Self::StaleReads => "stale_reads",
+            Self::AcknowledgedWrites => "acknowledged_writes",
+        }
+    }
+
+    /// Returns the metric's unit.
+    pub fn measure(self) -> MetricUnit {
+        match self {
+            Self::LongestOutage | Self::Downtime => MetricUnit::Time,
+            Self::Availability => MetricUnit::Share,
+            _ => MetricUnit::Count,
+        }
+    }
+
+    fn of(self, figures: &Figures) -> ObservedValue {
+        ObservedValue::Amount(match self {
+            Self::Outages => figures.outages,
+            Self::LongestOutage => figures.achieved_recovery_us.unwrap_or(0),
+            Self::Downtime => figures.downtime_us,
+            Self::Availability => {
+                return figures.availability.time.map_or(ObservedValue::Nothing, ObservedValue::Share);
+            }
+            Self::Failovers => figures.failovers.into(),
+            Self::SplitBrains => figures.split_brains.into(),
+            Self::LostWrites => figures.writes.lost,
+            Self::StaleReads => figures.reads.stale,
+            Self::AcknowledgedWrites => figures.writes.acked,
+        })
+    }
+}
+
+impl Bounds {
+    /// Returns bounds that match only `amount`.
+    pub fn exactly(amount: u64) -> Self {
+        Self { least: Some(amount), most: Some(amount) }
+    }
+
+    fn hold(self, found: ObservedValue) -> bool {
+        // Compare fractions exactly, without rounding.
+        let (part, whole, unit) = match found {
+            ObservedValue::Amount(amount) => (amount, 1, 1),
+            ObservedValue::Share(Share { good, all }) => (good, all, 1_000_000),
+            ObservedValue::Master(_) | ObservedValue::Nothing => return false,
+        };
+        let found = u128::from(part) * unit;
+        let bound = |amount: u64| u128::from(amount) * u128::from(whole);
+        self.least.is_none_or(|least| bound(least) <= found) && self.most.is_none_or(|most| found <= bound(most))
+    }
+}
+
+impl Verdict {
+    /// Returns how far the condition was missed, from 0 (it holds) to 1000 (completely wrong).
+    pub fn miss(&self) -> u64 {
+        let Condition::Within(_, Bounds { least, most }) = self.fact else { return if self.holds { 0 } else { 1_000 } };
+        let found = match self.found {
+            _ if self.holds => return 0,
+            ObservedValue::Amount(amount) => amount,
+            ObservedValue::Share(Share { good, all }) => good.saturating_mul(1_000_000) / all.max(1),
+            ObservedValue::Master(_) | ObservedValue::Nothing => return 1_000,
+        };
+        let below = least.map_or(0, |least| least.saturating_sub(found) * 1_000 / least.max(1));
+        let above = most.map_or(0, |most| found.saturating_sub(most) * 1_000 / found.max(1));
+        below.max(above).max(1)
+    }
+}
+
+/// Returns the current master.
+pub(super) fn master(world: &World<Ha>) -> Master {
+    let place = current_master(world).and_then(|machine| world.config().layout.data_index(machine));
+    place.map_or(Master::Nobody, |place| Master::Node(place as u8))
+}
+
+impl Assertion {
+    /// Checks the assertion at the playhead.
+    pub fn judge(&self, player: &Player) -> Vec<Verdict> {
+        self.judge_run(player.world(), player.ledger(), player.now())
+    }
+
+    /// Like [`Self::judge`], for a run without a player.
+    pub fn judge_run(&self, world: &World<Ha>, ledger: &Ledger, now: SimTime) -> Vec<Verdict> {
+        let figures = ledger.figures(now);
+        let has_probe = world.config().clients.canary_us.is_some();
+        let judge = |fact: &Condition| {
+            let (found, holds) = match *fact {
+                // Only the probe detects outages, so turning it off must not satisfy a goal.
+                Condition::Within(Metric::Outages | Metric::LongestOutage | Metric::Downtime, _) if !has_probe => {
+                    (ObservedValue::Nothing, false)
+                }
+                Condition::Within(figure, bounds) => {
+                    let found = figure.of(&figures);
+                    (found, bounds.hold(found))
+                }
+                Condition::Master(claimed) => {
+                    let master = master(world);
+                    (ObservedValue::Master(master), master == claimed)
+                }
+            };
+            Verdict { fact: *fact, found, holds }
+        };
+        self.facts.iter().map(judge).collect()
+    }
+}
+
+impl Step {
+    /// Returns the time at which the step's assertion is checked, which defaults to the snapshot's time.
+    pub fn until(&self) -> SimTime {
+        self.claim.as_ref().and_then(|claim| claim.until).unwrap_or(self.moment.session.now)
+    }
+
+    /// Simulates to the snapshot, then on until the assertion and the prediction can be checked. Returns `None` if
+    /// `enough`, which is called every few hundred events, stops it early.
+    pub fn play(&self, mut enough: impl FnMut() -> bool) -> Option<StepResult> {
+        let (mut player, now) = self.moment.session.clone().resume();
+        let mut go = |player: &mut Player, to: SimTime| {
+            loop {
+                player.play(to, &mut enough);
+                // Only an invariant violation ends a run early.
+                if player.now() >= to || player.breach().is_some_and(|breach| breach.because.is_none()) {
+                    return Some(());
+                }
+                if enough() {
+                    return None;
+                }
+            }
+        };
+        go(&mut player, now)?;
+        let is_same = self.moment.hash.map(|hash| hash == player.hash());
+        let mut came = None;
+        let (forecast, judged) = (self.forecast(), self.until());
+        if let Some(forecast) = forecast.filter(|forecast| forecast.until <= judged) {
+            go(&mut player, forecast.until)?;
+            came = Some(forecast.came(now, &player));
+        }
+        go(&mut player, judged)?;
+        let (at, verdicts) = (player.now(), self.claim.as_ref().map(|claim| claim.judge(&player)).unwrap_or_default());
+        if let Some(forecast) = forecast.filter(|forecast| forecast.until > judged) {
+            go(&mut player, forecast.until)?;
+            came = Some(forecast.came(now, &player));
+        }
+        Some(StepResult { is_same, at, verdicts, came })
+    }
+}

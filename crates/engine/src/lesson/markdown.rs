@@ -1,0 +1,311 @@
+//! Lessons in Markdown, with one file per language, so that teachers can edit them without knowing JSON.
+//!
+//! They are converted to the JSON that [`read`](super::read) parses, so there is one format and one validator.
+//!
+//! Data that the two files share goes in one of them, in a ```` ```lab ```` block with the fields `moment` and `claim`.
+//! The parser is custom because lessons need only a dozen Markdown constructs, and a full parser would be larger
+//! than all the lessons together.
+
+use std::fmt::Display;
+
+use serde_json::{Map, Value, json};
+
+use super::VERSION;
+use crate::scenario::{Advice, Expected, Problem, Problems, document_of};
+
+/// The prefixes that mark a choice, and whether each marks a correct one.
+const CHOICES: [(&str, bool); 3] = [("- [ ] ", false), ("- [x] ", true), ("- [X] ", true)];
+/// The prefix that replaces the choices in a prediction question. The explanation follows it.
+const FORECAST: &str = "- [?]";
+
+/// A lesson in one language.
+#[derive(Default)]
+struct Prose {
+    title: String,
+    notes: String,
+    steps: Vec<Section>,
+}
+
+/// A step in one language.
+#[derive(Default)]
+struct Section {
+    text: Vec<String>,
+    notes: Vec<String>,
+    /// The paragraph before the answers.
+    ask: String,
+    choices: Vec<Answer>,
+    /// The explanation of the outcome, for a prediction question.
+    why: Option<Vec<String>>,
+    /// The contents of the `lab` block.
+    lab: Option<String>,
+}
+
+struct Answer {
+    text: String,
+    right: bool,
+    why: Vec<String>,
+}
+
+/// Converts a Markdown lesson to its JSON document. A missing language yields empty strings.
+pub(super) fn document(en: &str, zh: &str) -> Result<Value, Problems> {
+    let (en, zh) = (Prose::read(en), Prose::read(zh));
+    if !en.steps.is_empty() && !zh.steps.is_empty() && en.steps.len() != zh.steps.len() {
+        return Err(unlike("steps", &en.steps.len(), &zh.steps.len()));
+    }
+    let (blank_en, blank_zh) = (Section::default(), Section::default());
+    let steps = (0..en.steps.len().max(zh.steps.len())).map(|at| {
+        let (en, zh) = (en.steps.get(at).unwrap_or(&blank_en), zh.steps.get(at).unwrap_or(&blank_zh));
+        step(&format!("steps[{at}]"), en, zh)
+    });
+    let steps = steps.collect::<Result<Vec<Value>, Problems>>()?;
+    Ok(json!({
+        "lesson": VERSION,
+        "title": both(&en.title, &zh.title),
+        "notes": both(&en.notes, &zh.notes),
+        "steps": steps,
+    }))
+}
+
+fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
+    let mut step = match (&en.lab, &zh.lab) {
+        (Some(en), Some(zh)) if lab(path, en)? != lab(path, zh)? => return Err(unlike(path, en, zh)),
+        (Some(block), _) | (None, Some(block)) => lab(path, block)?,
+        (None, None) => Map::new(),
+    };
+    if !en.choices.is_empty() || !zh.choices.is_empty() {
+        let marks = |section: &Section| section.choices.iter().map(|choice| choice.right).collect::<Vec<bool>>();
+        let is_alike = en.choices.is_empty() || zh.choices.is_empty() || marks(en) == marks(zh);
+        if !is_alike {
+            return Err(unlike(&format!("{path}.question.choices"), &en.choices.len(), &zh.choices.len()));
+        }
+        let choices = (0..en.choices.len().max(zh.choices.len())).map(|at| {
+            let (en, zh) = (en.choices.get(at), zh.choices.get(at));
+            let text = |choice: Option<&Answer>| choice.map(|choice| choice.text.clone()).unwrap_or_default();
+            let why = |choice: Option<&Answer>| choice.map(|choice| choice.why.join("\n")).unwrap_or_default();
+            json!({
+                "text": both(&text(en), &text(zh)),
+                "right": en.or(zh).is_some_and(|choice| choice.right),
+                "why": both(&why(en), &why(zh)),
+            })
+        });
+        step.insert(
+            "question".into(),
+            json!({ "ask": both(&en.ask, &zh.ask), "choices": choices.collect::<Vec<Value>>() }),
+        );
+    }
+    if en.why.is_some() || zh.why.is_some() {
+        if en.why.is_some() != zh.why.is_some() && !en.text.is_empty() && !zh.text.is_empty() {
+            return Err(unlike(&format!("{path}.question"), &en.ask, &zh.ask));
+        }
+        let why = |section: &Section| section.why.as_ref().map(|why| why.join("\n")).unwrap_or_default();
+        let question = step.entry("question").or_insert_with(|| json!({}));
+        if let Some(question) = question.as_object_mut() {
+            question.insert("ask".into(), both(&en.ask, &zh.ask));
+            question.insert("why".into(), both(&why(en), &why(zh)));
+        }
+    }
+    step.insert("text".into(), both(&en.text.join("\n"), &zh.text.join("\n")));
+    step.insert("notes".into(), both(&en.notes.join("\n"), &zh.notes.join("\n")));
+    Ok(Value::Object(step))
+}
+
+/// Parses the fields of a `lab` block.
+fn lab(path: &str, block: &str) -> Result<Map<String, Value>, Problems> {
+    match document_of(block, super::limits::DOCUMENT_BYTES) {
+        Ok(Value::Object(fields)) => Ok(fields),
+        Ok(_) => Ok(Map::new()),
+        Err(Problems(problems)) => {
+            Err(Problems(problems.into_iter().map(|problem| Problem { path: path.to_owned(), ..problem }).collect()))
+        }
+    }
+}
+
+fn both(en: &str, zh: &str) -> Value {
+    json!({ "en": en, "zh": zh })
+}
+
+fn unlike(path: &str, en: &dyn Display, zh: &dyn Display) -> Problems {
+    let found = format!("{en} / {zh}");
+    Problems(vec![Problem { path: path.to_owned(), found, expected: Expected::Advice(Advice::SameInBoth) }])
+}
+
+impl Prose {
+    fn read(text: &str) -> Self {
+        let mut prose = Self::default();
+        let mut lines = text.trim_start_matches('\u{feff}').lines();
+        // A paragraph continues until a blank line.
+        let mut is_new = true;
+        while let Some(line) = lines.next() {
+            let (bare, is_inset) = (line.trim(), line.starts_with([' ', '\t']));
+            if let Some(title) = line.strip_prefix("# ") {
+                title.trim().clone_into(&mut prose.title);
+            } else if line.starts_with("## ") {
+                prose.steps.push(Section { text: vec![line.trim().to_owned()], ..Section::default() });
+                is_new = true;
+                continue;
+            } else if let Some(kind) = line.strip_prefix("```") {
+                let block: Vec<&str> = lines.by_ref().take_while(|line| !line.starts_with("```")).collect();
+                let Some(section) = prose.steps.last_mut() else { continue };
+                match kind.trim() {
+                    "lab" => section.lab = Some(block.join("\n")),
+                    // These blocks are for `halab check`, which verifies the numbers in the text. See
+                    // docs/lesson-format.md.
+                    "theory" | "claims" | "log" => {}
+                    _ => section.text.extend(block.iter().map(|line| format!("    {line}"))),
+                }
+                is_new = true;
+                continue;
+            } else if !bare.is_empty() {
+                let Some(section) = prose.steps.last_mut() else {
+                    add(&mut prose.notes, bare.trim_start_matches('>').trim());
+                    continue;
+                };
+                section.line(line, bare, is_inset, is_new);
+            }
+            is_new = bare.is_empty() || bare == ">";
+        }
+        prose
+    }
+}
+
+impl Section {
+    fn line(&mut self, line: &str, bare: &str, is_inset: bool, is_new: bool) {
+        let choice = CHOICES.iter().find_map(|(mark, right)| Some((line.strip_prefix(mark)?, *right)));
+        if let Some((text, right)) = choice {
+            if self.choices.is_empty() {
+                self.ask = self.text.pop().unwrap_or_default();
+            }
+            self.choices.push(Answer { text: text.trim().to_owned(), right, why: Vec::new() });
+        } else if let Some(why) = line.strip_prefix(FORECAST) {
+            self.ask = self.text.pop().unwrap_or_default();
+            self.why = Some(Some(why.trim().to_owned()).filter(|why| !why.is_empty()).into_iter().collect());
+        } else if let Some(note) = bare.strip_prefix('>') {
+            self.notes.push(note.trim().to_owned());
+        } else if let Some(why) =
+            self.choices.last_mut().map(|choice| &mut choice.why).or(self.why.as_mut()).filter(|_| is_inset)
+        {
+            why.push(bare.to_owned());
+        } else {
+            // Each table row stays on its own line.
+            match self.text.last_mut().filter(|before| !is_new && !bare.starts_with('|') && !before.starts_with('|')) {
+                Some(before) => add(before, bare),
+                None => self.text.push(bare.to_owned()),
+            }
+        }
+    }
+}
+
+/// Appends a line to a paragraph, without adding a space next to Chinese characters.
+fn add(before: &mut String, line: &str) {
+    let is_chinese = |letter: char| !letter.is_ascii();
+    let is_close = before.chars().last().is_none_or(is_chinese) || line.chars().next().is_none_or(is_chinese);
+    if !is_close {
+        before.push(' ');
+    }
+    before.push_str(line);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::Lesson;
+
+    const EN: &str = r#"# Who may write?
+
+Ten minutes.
+Ask before you play on.
+
+## The cable breaks
+
+```lab
+{ "moment": { "scenario": "split-brain", "at": "9s" }, "claim": { "master": "A" } }
+```
+
+Node A takes the writes. In a second
+the network splits.
+
+What will node B do?
+
+- [x] Take over
+  It decides alone, and hears nothing from A.
+- [ ] Wait for A
+  It cannot tell a dead node from a cut link.
+
+> Let them vote.
+
+## Two masters
+
+```lab
+{ "moment": { "at": "20s" } }
+```
+
+Each has clients of its own:
+
+```js
+promote("B")
+```
+"#;
+    const ZH: &str = "# 谁可以写入？\n\n十分钟。\n先提问，再继续播放。\n\n## 链路断了\n\n节点 A 接受写入。\n一秒后网络分区。\n\n节点 B 会怎么做？\n\n\
+        - [x] 接管\n  它独自决定。\n- [ ] 等待 A\n  它分不清。\n\n> 让大家投票。\n\n## 两个主节点\n\n各有自己的客户端：\n\n```js\npromote(\"B\")\n```\n";
+
+    #[test]
+    fn two_files_of_prose_are_one_lesson_in_two_languages() {
+        let lesson = Lesson::from_prose(EN, ZH).unwrap();
+        assert_eq!((&*lesson.title.en, &*lesson.title.zh), ("Who may write?", "谁可以写入？"));
+        assert_eq!(
+            (&*lesson.notes.en, &*lesson.notes.zh),
+            ("Ten minutes. Ask before you play on.", "十分钟。先提问，再继续播放。")
+        );
+        let first = &lesson.steps[0];
+        assert_eq!(first.text.en, "## The cable breaks\nNode A takes the writes. In a second the network splits.");
+        assert_eq!(first.text.zh, "## 链路断了\n节点 A 接受写入。一秒后网络分区。");
+        assert_eq!(first.notes.en, "Let them vote.");
+        let question = first.question.as_ref().unwrap();
+        assert_eq!(question.ask.en, "What will node B do?");
+        assert_eq!(question.choices.iter().map(|choice| choice.right).collect::<Vec<bool>>(), [true, false]);
+        assert_eq!(question.choices[1].why.zh, "它分不清。");
+        assert!(first.claim.is_some());
+        assert_eq!(lesson.steps[1].text.en, "## Two masters\nEach has clients of its own:\n    promote(\"B\")");
+        assert_eq!(lesson.steps[1].moment.session.now.us(), 20_000_000);
+    }
+
+    #[test]
+    fn a_question_that_the_run_answers_has_no_answers_to_choose() {
+        let choices = "- [x] Take over\n  It decides alone, and hears nothing from A.\n\
+            - [ ] Wait for A\n  It cannot tell a dead node from a cut link.";
+        let en = EN.replace(choices, "- [?] B decides alone.\n  It hears nothing from A.");
+        let en = en.replace("\"claim\": { \"master\": \"A\" }", "\"question\": { \"forecast\": \"master\" }");
+        let question = Lesson::from_prose(&en, "").unwrap().steps.remove(0).question.unwrap();
+        assert_eq!((&*question.ask.en, question.choices.len()), ("What will node B do?", 0));
+        let forecast = question.forecast.unwrap();
+        assert_eq!(
+            (&*forecast.why.en, forecast.until.us()),
+            ("B decides alone.\nIt hears nothing from A.", 20_000_000)
+        );
+        let place = |en: &str, zh: &str| Lesson::from_prose(en, zh).unwrap_err().0[0].path.clone();
+        assert_eq!(place(&en, ZH), "steps[0].question", "the other language offers answers");
+        assert_eq!(place(&en.replace("forecast", "forecasts"), ""), "steps[0].question.forecasts");
+    }
+
+    #[test]
+    fn one_language_is_enough_to_begin_with() {
+        let lesson = Lesson::from_prose(EN, "").unwrap();
+        assert_eq!((lesson.steps.len(), &*lesson.title.zh), (2, ""));
+    }
+
+    #[test]
+    fn languages_that_do_not_say_the_same_are_named_with_their_place() {
+        let place = |zh: &str| Lesson::from_prose(EN, zh).unwrap_err().0[0].path.clone();
+        assert_eq!(place(&ZH.replace("## 两个主节点", "")), "steps");
+        assert_eq!(place(&ZH.replace("- [x] 接管", "- [ ] 接管")), "steps[0].question.choices");
+        let block = "## 链路断了\n```lab\n{ \"moment\": { \"scenario\": \"crash\" } }\n```";
+        assert_eq!(place(&ZH.replace("## 链路断了", block)), "steps[0]");
+    }
+
+    #[test]
+    fn what_is_wrong_in_a_block_is_named_as_in_a_lesson_of_json() {
+        let problems = Lesson::from_prose(&EN.replace("split-brain", "no-such"), ZH).unwrap_err();
+        assert_eq!(problems.0[0].path, "steps[0].moment.scenario");
+        let problems = Lesson::from_prose(&EN.replace("\"at\": \"20s\" }", "\"at\": \"20s\""), ZH).unwrap_err();
+        assert_eq!(problems.0[0].path, "steps[1]");
+    }
+}

@@ -1,0 +1,57 @@
+//! Lookahead: runs a copy of the world with no further scheduled faults, random faults or user actions.
+
+use ha_lab_sim::{SimTime, World};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::roles::{Roles, Watch};
+use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::recorder::{Recorder, Told};
+
+use super::Player;
+
+/// A copy of the player's world that runs on from the playhead without new faults.
+///
+/// The copy has the same random number generators, so it matches the player's world until that receives a fault or
+/// action.
+#[derive(Clone, Debug)]
+pub struct Lookahead {
+    world: World<Ha>,
+    roles: Roles,
+    recorder: Recorder,
+}
+
+impl Player {
+    /// Returns an independent copy of the world at the playhead.
+    pub fn ahead(&self) -> Lookahead {
+        let world = self.world().clone();
+        let (config, seed) = (self.world().config(), self.seed);
+        let recorder = Recorder { instant: self.recorder.instant.clone(), ..Recorder::new(config, seed) };
+        Lookahead { roles: Roles::of(config), recorder, world }
+    }
+}
+
+impl Lookahead {
+    /// Runs up to and including `until`.
+    pub fn play(&mut self, until: SimTime) {
+        self.world.run_until(until, &mut Watch { roles: &mut self.roles, sink: &mut self.recorder });
+    }
+
+    /// Returns the copy's simulated time.
+    pub fn now(&self) -> SimTime {
+        self.world.now()
+    }
+
+    /// Returns the copy's world.
+    pub fn world(&self) -> &World<Ha> {
+        &self.world
+    }
+
+    /// Returns the copy's metrics recorder.
+    pub fn ledger(&self) -> &Ledger {
+        &self.recorder.instant.ledger
+    }
+
+    /// Returns the key events since the copy was made.
+    pub fn story(&self) -> &[Told] {
+        self.recorder.memory.story(u64::MAX).0
+    }
+}

@@ -1,0 +1,78 @@
+//! The reasons an action can't be applied to a running system.
+
+use super::action::Target;
+use super::problem::Problem;
+
+/// The reason an action can't be applied.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ActionError {
+    /// There is no such machine.
+    #[error("this system has no {0:?}")]
+    NoSuchMachine(Target),
+    /// No machine currently has the role.
+    #[error("nobody is {0:?} now")]
+    NobodyIs(Target),
+    /// The action requires a data node.
+    #[error("{0:?} is not a data node")]
+    NotADataNode(Target),
+    /// No process is running on the target.
+    #[error("nothing runs on {0:?}: start it first")]
+    NotRunning(Target),
+    /// The run has reached its limit of user actions.
+    #[error("{0} actions by hand are the most that one run keeps: undo some, or start again")]
+    TooMany(usize),
+    /// A pool has neither master nor data.
+    #[error("in a pool nobody is master, and nothing is stored")]
+    Stateless,
+    /// The action requires a load balancer.
+    #[error("this system has no balancer")]
+    NoBalancer,
+    /// The target is already the master.
+    #[error("{0:?} is master already")]
+    IsMaster(Target),
+    /// There is nothing to restore.
+    #[error("{0:?} has no backup")]
+    NoBackup(Target),
+    /// The action would change nothing.
+    #[error("nothing would change")]
+    SoAlready,
+    /// An ensemble elects its leader, so a member can't be promoted manually.
+    #[error("the members elect their leader: crash it, or let it hand over")]
+    MembersElect,
+    /// The manager chooses the master, so a node can't be promoted manually.
+    #[error("the manager decides who is master: take the master's claim from it, or hand over")]
+    ManagerDecides,
+    /// The target is already a member of the ensemble.
+    #[error("{0:?} belongs to the ensemble: remove it first")]
+    IsAMember(Target),
+    /// The target is not a server of the ensemble.
+    #[error("{0:?} is no server of the manager")]
+    NotAServer(Target),
+    /// The target can't form a new cluster: it has no data, or its protocol doesn't support that.
+    #[error("{0:?} cannot go on alone: it has to be a server like etcd's that has not lost its disk")]
+    CannotStandAlone(Target),
+    /// The system has no manager.
+    #[error("this system has no manager that workers could join")]
+    NoManager,
+    /// There is no such shard.
+    #[error("this system has no shard {0}")]
+    NoSuchShard(u8),
+    /// The shard has an owner, so there is no data loss to accept.
+    #[error("shard {0} has an owner: nothing of it is to be given up")]
+    ShardHasOwner(u8),
+    /// No registered worker can own the shard.
+    #[error("no worker is registered that could own shard {0}")]
+    NobodyToOwn(u8),
+    /// There is no such zone.
+    #[error("this system has no zone {0}")]
+    NoSuchZone(u8),
+    /// Both ends of the link are the same machine.
+    #[error("both ends are the same machine")]
+    SameMachine,
+    /// A number is out of its range.
+    #[error("{0}")]
+    OutOfRange(Problem),
+    /// A partition has two to four groups.
+    #[error("a partition has two to four groups")]
+    Groups,
+}

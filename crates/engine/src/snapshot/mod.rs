@@ -1,0 +1,265 @@
+//! Snapshots: compact descriptions of a point in a run, used by links and lessons.
+//!
+//! A [`Snapshot`] is a [`Session`] plus the view state. Its JSON names a built-in scenario and lists only the
+//! differences, so a typical session fits in a URL ([`Snapshot::to_link`]).
+//!
+//! Invariants: snapshots carry a format version, so those from older releases stay readable. Invalid input yields a
+//! descriptive [`SnapshotError`], and nothing is built until the whole input has been validated.
+//!
+//! ```
+//! use ha_lab_engine::snapshot::Snapshot;
+//! use ha_lab_engine::player::Player;
+//! use ha_lab_engine::scenario::{Action, Target, parse, preset};
+//! use ha_lab_sim::SimTime;
+//!
+//! let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
+//! player.seek(SimTime::from_us(5_000_000));
+//! player.act(Action::MachineCrash { on: Target::Master }).unwrap();
+//! player.seek(SimTime::from_us(9_000_000));
+//! let text = Snapshot::of(&player).to_text();
+//! assert!(text.len() < 200, "{text}");
+//!
+//! // Whoever reads it plays to the same moment, and can tell that it is the same.
+//! let moment = Snapshot::from_text(&text).unwrap();
+//! let (mut again, at) = moment.session.resume();
+//! again.seek(at);
+//! assert_eq!(Some(again.hash()), moment.hash);
+//! ```
+
+mod comparison;
+mod diff;
+mod link;
+mod validation;
+
+pub use comparison::ComparedRun;
+pub use link::unpack;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+
+pub use crate::compat::snapshot::*;
+use crate::player::{Player, Session, SessionError};
+use crate::scenario::{Scenario, Target, Text, parse, preset, presets, shorten, to_value};
+
+/// The format version that is written.
+pub const VERSION: u64 = 1;
+/// The maximum size of a snapshot in bytes. The largest scenario with a thousand actions takes half of it.
+pub const MAX_BYTES: usize = 1 << 20;
+/// The maximum playhead time in microseconds: 100,000 hours, or four days of playback at top speed.
+pub const MAX_TIME_US: u64 = 100_000 * 3_600_000_000;
+
+/// A snapshot: everything needed to reproduce what a user saw.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Snapshot {
+    /// The scenario, user actions and playhead.
+    pub session: Session,
+    /// The trace hash at the playhead, for verifying a replay.
+    pub hash: Option<u64>,
+    /// The view state.
+    pub shown: ViewState,
+}
+
+/// The page's view state. Omitted fields take the defaults of a first visit.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ViewState {
+    /// The language: `en` or `zh`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lang: Option<String>,
+    /// The selected machine.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub select: Option<Target>,
+    /// The name of the open inspector tab.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tab: Option<String>,
+    /// The playback speed in thousandths of real time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub speed_permille: Option<u32>,
+    /// The view: `stage` or `spacetime`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub view: Option<String>,
+    /// The trace number of the selected event.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub event: Option<u64>,
+    /// Whether the selected event's causal chain is shown.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub why: bool,
+    /// The index, in the metrics recorder, of the outage whose breakdown is shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outage: Option<usize>,
+}
+
+/// The reason a snapshot can't be read.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum SnapshotError {
+    /// The input is longer than anything this program writes.
+    #[error("it is longer than {MAX_BYTES} bytes")]
+    TooLong,
+    /// The input is not a JSON object with a format version.
+    #[error("it is damaged: a part of it may be missing")]
+    Damaged,
+    /// The snapshot was written by a newer release.
+    #[error("it was made by a newer release (format {0}; this one reads up to {VERSION})")]
+    Newer(u64),
+    /// The snapshot names an unknown built-in scenario.
+    #[error("there is no ready scenario '{0}'")]
+    Unknown(String),
+    /// The session in the snapshot is invalid.
+    #[error("{0}")]
+    Session(#[from] SessionError),
+}
+
+/// A scenario expressed as a built-in scenario plus a diff.
+///
+/// Computing this is the slowest part of writing a snapshot, so cache it if you write many snapshots of one run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PresetDiff(Map<String, Value>);
+
+impl PresetDiff {
+    /// Computes the origin of a scenario.
+    pub fn of(scenario: &Scenario) -> Self {
+        let mut text = Map::new();
+        let (name, base) = nearest(scenario);
+        if let Some(name) = name {
+            text.insert("of".into(), name.into());
+        }
+        if let Some(but) = diff::between(&to_value(&base), &to_value(scenario)) {
+            text.insert("but".into(), but);
+        }
+        Self(text)
+    }
+}
+
+impl Snapshot {
+    /// Takes a snapshot at the playhead, with the default view state.
+    pub fn of(player: &Player) -> Self {
+        Self { session: player.session(), hash: Some(player.hash()), shown: ViewState::default() }
+    }
+
+    /// Serializes the snapshot as compact JSON.
+    pub fn to_text(&self) -> String {
+        self.to_text_from(&PresetDiff::of(&self.session.scenario))
+    }
+
+    fn to_text_from(&self, origin: &PresetDiff) -> String {
+        Value::Object(self.to_map(origin)).to_string()
+    }
+
+    fn to_map(&self, origin: &PresetDiff) -> Map<String, Value> {
+        let Session { scenario, seed, actions, undone, now } = &self.session;
+        let mut text = origin.0.clone();
+        text.insert("moment".into(), VERSION.into());
+        if *seed != scenario.seed {
+            text.insert("seed".into(), (*seed).into());
+        }
+        for (field, actions) in [("did", actions), ("undone", undone)] {
+            if !actions.is_empty() {
+                let actions = actions.iter().map(|(at, action)| json!([at.us(), to_value(action)])).collect();
+                text.insert(field.into(), actions);
+            }
+        }
+        text.insert("at".into(), now.us().into());
+        if let Some(hash) = self.hash {
+            text.insert("hash".into(), format!("{hash:016x}").into());
+        }
+        if self.shown != ViewState::default() {
+            text.insert("shown".into(), to_value(&self.shown));
+        }
+        text
+    }
+
+    /// Parses a snapshot from JSON.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text is too long or is not a valid snapshot.
+    pub fn from_text(text: &str) -> Result<Self, SnapshotError> {
+        if text.len() > MAX_BYTES {
+            return Err(SnapshotError::TooLong);
+        }
+        let document: Value = serde_json::from_str(text).map_err(|_| SnapshotError::Damaged)?;
+        Self::from_value(&document)
+    }
+
+    /// Like [`Self::from_text`], for an already parsed document.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the document is not a valid snapshot.
+    pub fn from_value(document: &Value) -> Result<Self, SnapshotError> {
+        match document["moment"].as_u64() {
+            None | Some(0) => return Err(SnapshotError::Damaged),
+            Some(VERSION) => {}
+            Some(newer) => return Err(SnapshotError::Newer(newer)),
+        }
+        let base = match document["of"].as_str() {
+            Some(name) => ready_made(name)?,
+            None => parse(EMPTY).expect("it is valid"),
+        };
+        validation::check(document)?;
+        let mut scenario = to_value(&base);
+        diff::lay(&document["but"], &mut scenario);
+        let seed = if document["seed"].is_null() { &scenario["seed"] } else { &document["seed"] };
+        let session = json!({
+            "seed": seed, "now_us": document["at"], "scenario": scenario,
+            "actions": validation::actions(&document["did"]), "undone": validation::actions(&document["undone"]),
+        });
+        let hash = document["hash"].as_str().and_then(|hash| u64::from_str_radix(hash, 16).ok());
+        // An invalid view state isn't worth rejecting the snapshot for.
+        let shown = ViewState::deserialize(&document["shown"]).unwrap_or_default();
+        let session = Session::from_json(&session.to_string()).map_err(validation::in_moment)?;
+        Ok(Self { session, hash, shown })
+    }
+}
+
+/// Returns the built-in scenario with this name.
+fn ready_made(name: &str) -> Result<Scenario, SnapshotError> {
+    let ready = preset(name).ok_or_else(|| SnapshotError::Unknown(shorten(name)))?;
+    Ok(parse(ready.json).expect("ready scenarios are valid"))
+}
+
+/// Returns a file name for the scenario: the name of the built-in scenario it is based on, or its sanitized title.
+pub fn file_name(scenario: &Scenario) -> String {
+    let title = if scenario.title.en.is_empty() { &scenario.title.zh } else { &scenario.title.en };
+    base_preset(scenario).map_or_else(|| sanitize_file_name(title), str::to_owned)
+}
+
+/// Returns the name of the built-in scenario that this one is based on, if any.
+pub fn base_preset(scenario: &Scenario) -> Option<&'static str> {
+    nearest(scenario).0
+}
+
+/// Sanitizes a title for use in a file name, with a fallback if nothing is left.
+pub fn sanitize_file_name(title: &str) -> String {
+    let name = words(title);
+    if name.is_empty() { "own-system".to_owned() } else { name }
+}
+
+/// Sanitizes a title for use in a file name. The result may be empty.
+pub fn file_name_of(title: &Text) -> String {
+    words(if title.en.is_empty() { &title.zh } else { &title.en })
+}
+
+fn words(title: &str) -> String {
+    let title = title.to_lowercase();
+    let words: Vec<&str> =
+        title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    words.join("-").chars().take(NAME).collect()
+}
+
+/// The maximum number of characters that a file name takes from a title.
+const NAME: usize = 40;
+
+/// A scenario with only default values.
+const EMPTY: &str = r#"{"version": 1}"#;
+
+/// Returns the built-in scenario with the same title and its name, or else the all-defaults scenario.
+fn nearest(scenario: &Scenario) -> (Option<&'static str>, Scenario) {
+    let title = &scenario.title;
+    let same = presets().iter().filter(|preset| !title.en.is_empty() && preset.json.contains(title.en.as_str()));
+    let read = |json| parse(json).expect("ready scenarios are valid");
+    let mut found = same.map(|preset| (Some(preset.name), read(preset.json)));
+    found.find(|(_, ready)| ready.title == *title).unwrap_or_else(|| (None, read(EMPTY)))
+}
+
+#[cfg(test)]
+mod tests;

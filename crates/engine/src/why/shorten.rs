@@ -1,0 +1,83 @@
+//! Shortens a chain to its decisions, timeouts, the messages behind them and the root cause. Routine message delivery
+//! and disk writes are omitted.
+
+use ha_lab_sim::{Event, SimTime};
+use ha_lab_systems::ha::cluster::{registry, zab};
+use ha_lab_systems::ha::message::Kind;
+use ha_lab_systems::ha::note::{FencedBy, Note};
+use ha_lab_systems::ha::sentinel;
+use ha_lab_systems::sort;
+
+use super::{Cause, CauseKind, limits};
+
+/// Returns how uninformative a link is. Links with the highest score are dropped first.
+fn dullness(cause: &Cause) -> u8 {
+    if matches!(
+        cause.how,
+        CauseKind::Missing { .. } | CauseKind::Fault | CauseKind::ByHand | CauseKind::Request | CauseKind::Start
+    ) {
+        return 0;
+    }
+    match &cause.event {
+        Event::Note { note, .. } => of_note(note),
+        Event::Arrived { brief, .. } => match brief.kind {
+            Kind::VoteGranted if brief.count == 0 => 2,
+            Kind::Handover
+            | Kind::Promote
+            | Kind::ReplicaOf
+            | Kind::MasterDown
+            | Kind::Designate
+            | Kind::FenceReply => 2,
+            Kind::Notification | Kind::Failed | Kind::NotMaster | Kind::ClaimGone => 3,
+            _ => DULL,
+        },
+        Event::Lost { .. } | Event::Closed { .. } => 2,
+        Event::Machine { .. } => 3,
+        Event::Fault { .. } => 1,
+        _ => DULL,
+    }
+}
+
+/// The score at which a link is dropped even if there is room for it.
+const DULL: u8 = 5;
+
+fn of_note(note: &Note) -> u8 {
+    match note {
+        Note::BecameMaster { .. }
+        | Note::Decided { .. }
+        | Note::OperatorActs { .. }
+        | Note::SteppedDown { .. }
+        | Note::SwitchoverBegan { .. }
+        | Note::Registry(registry::Note::Assigned { .. } | registry::Note::HandedOver { .. })
+        | Note::Sentinel(sentinel::Note::Elected { .. } | sentinel::Note::ObjectivelyDown { .. }) => 1,
+        Note::Fenced { by: FencedBy::Nothing | FencedBy::Epoch | FencedBy::Handover | FencedBy::SameNode, .. }
+        | Note::Voted { .. }
+        | Note::Promoting { .. }
+        | Note::InSyncSet { .. }
+        | Note::CaughtUp { .. } => DULL,
+        Note::Canvassing { .. } | Note::Fenced { .. } | Note::Health { .. } | Note::Zab(zab::Note::Elected { .. }) => 2,
+        Note::Raft(_) | Note::Zab(_) | Note::Registry(_) | Note::Sentinel(_) => 4,
+        _ => 3,
+    }
+}
+
+/// Returns the most informative links, latest first.
+pub(super) fn short(mut links: Vec<Cause>) -> Vec<Cause> {
+    let (Some(asked), Some(end)) = (links.first().copied(), links.last().copied()) else { return links };
+    sort::by_key(&mut links, |link| std::cmp::Reverse(link.order));
+    links.dedup_by_key(|link| link.order);
+    let is_end = |link: &Cause| link.order == asked.order || link.order == end.order;
+    // A machine's status change adds nothing to a fault at the same time.
+    let actions: Vec<SimTime> =
+        links.iter().filter(|link| matches!(link.event, Event::Fault { .. })).map(|link| link.at).collect();
+    links.retain(|link| {
+        let is_told = matches!(link.event, Event::Machine { .. }) && actions.contains(&link.at);
+        is_end(link) || !is_told && dullness(link) < DULL
+    });
+    while links.len() > limits::LINKS {
+        let dullest = links.iter().enumerate().filter(|(_, link)| !is_end(link)).max_by_key(|(_, link)| dullness(link));
+        let Some((place, _)) = dullest else { break };
+        links.remove(place);
+    }
+    links
+}

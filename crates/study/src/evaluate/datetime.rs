@@ -1,0 +1,577 @@
+//! Dates and times as people and spreadsheets write them.
+//!
+//! `2024-03-05 14:02`, `05/03/2024 2:02 PM`, `2024年3月5日 14:02`, `5 Mar 2024` and `2024-03-05T14:02:00+08:00` are dates. In
+//! `05/03/2024` nobody can tell day and month apart, so it stays [`Day::Open`] until the whole file says which [`DateOrder`] it has.
+
+use jiff_core::civil::{Date, UnixEpochDay};
+
+use super::zone::Zone;
+
+/// Seconds of a day.
+pub const DAY_S: i64 = 86_400;
+/// Years that an incident can be of.
+pub const YEARS: std::ops::RangeInclusive<u32> = 1970..=2199;
+/// The number that spreadsheets store for 1970-01-01.
+pub const SPREADSHEET_1970: i64 = 25_569;
+/// Longest text that is looked at, in characters.
+const LONGEST: usize = 64;
+
+/// In which order a date of three numbers has them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DateOrder {
+    /// Day, month, year.
+    DayFirst,
+    /// Month, day, year.
+    MonthFirst,
+    /// Year, month, day; of a year with two digits only. One with four names itself.
+    YearFirst,
+}
+
+impl DateOrder {
+    /// All.
+    pub const ALL: [Self; 3] = [Self::DayFirst, Self::MonthFirst, Self::YearFirst];
+
+    /// The day that three numbers are in this order, counted from 1970; none if there is no such day.
+    pub fn day(self, [a, b, c]: [u32; 3]) -> Option<i64> {
+        let (year, month, day) = match self {
+            Self::DayFirst => (c, b, a),
+            Self::MonthFirst => (c, a, b),
+            Self::YearFirst => (a, b, c),
+        };
+        // With two digits it is of this century.
+        let year = if year < 100 { 2_000 + year } else { year };
+        day_of(year, month, day)
+    }
+}
+
+/// Which day.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Day {
+    /// This one, counted from 1970.
+    Known(i64),
+    /// Three numbers whose order is open.
+    Open([u32; 3]),
+    /// A month and a day, as in `Mar 5`.
+    NoYear([u32; 2]),
+    /// Two numbers whose order is open, as in `3/5`.
+    OpenNoYear([u32; 2]),
+}
+
+/// A date, a time of day, or both.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct When {
+    /// The day, if there is one.
+    pub day: Option<Day>,
+    /// Seconds since midnight, if there is a time.
+    pub second: Option<i64>,
+    /// The time zone, if there is one.
+    pub zone: Option<Zone>,
+}
+
+impl When {
+    /// Whether both can be the same time, given that one may be more precise.
+    pub fn agrees_with(&self, other: &Self) -> bool {
+        let utc = |when: &Self| match (when.day?, when.zone.as_ref()?.offset_s(false)?) {
+            (Day::Known(day), offset_s) => Some(day * DAY_S + when.second? - offset_s),
+            _ => None,
+        };
+        if let Some((a, b)) = utc(self).zip(utc(other)) {
+            return a == b;
+        }
+        self.day.zip(other.day).is_none_or(|(a, b)| a == b) && self.second.zip(other.second).is_none_or(|(a, b)| a == b)
+    }
+}
+
+/// The number of a date, counted from 1970, if the date exists.
+pub fn day_of(year: u32, month: u32, day: u32) -> Option<i64> {
+    if !YEARS.contains(&year) {
+        return None;
+    }
+    let date = Date::new(i16::try_from(year).ok()?, i8::try_from(month).ok()?, i8::try_from(day).ok()?).ok()?;
+    Some(date.to_unix_epoch_day().day().into())
+}
+
+/// Year, month and day of a day that is counted from 1970.
+pub fn civil(day: i64) -> (i64, i64, i64) {
+    let date = i32::try_from(day).ok().and_then(|day| UnixEpochDay::new(day).ok()).map(UnixEpochDay::to_date);
+    date.map_or((0, 0, 0), |date| (date.year().into(), date.month().into(), date.day().into()))
+}
+
+/// The first day of the month in which a day lies, or of the next one.
+pub fn month_of(day: i64, next: bool) -> i64 {
+    let date = i32::try_from(day).ok().and_then(|day| UnixEpochDay::new(day).ok()).map(UnixEpochDay::to_date);
+    date.map_or(day, |date| {
+        let (date, more) = if next { (date.last_of_month(), 1) } else { (date.first_of_month(), 0) };
+        i64::from(date.to_unix_epoch_day().day()) + more
+    })
+}
+
+/// A part of what was typed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Token {
+    /// A number, and how many digits it has.
+    Number(u32, usize),
+    Word(String),
+    Sign(char),
+}
+
+const MONTHS: [&str; 12] = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
+/// What only makes a date read well.
+const FILLING: [&str; 10] = ["st", "nd", "rd", "th", "of", "at", "t", "h", "hrs", "uhr"];
+
+/// Reads a date or a time of day; none if it is neither.
+pub fn read(text: &str) -> Option<When> {
+    let text = text.trim();
+    if text.is_empty() || text.chars().count() > LONGEST {
+        return None;
+    }
+    if let Some(when) = serial(text) {
+        return Some(when);
+    }
+    let mut reader = Reader { tokens: tokens(text)?, at: 0, numbers: Vec::new(), ..Reader::default() };
+    reader.all()?;
+    reader.when(text)
+}
+
+/// Splits a cell such as `14:00-14:30` or `2024-03-05 23:50 ~ 2024-03-06 00:10` into start and end.
+pub fn range(text: &str) -> Option<(When, When)> {
+    if text.len() > 3 * LONGEST {
+        return None;
+    }
+    let text = text.replace("次日", "");
+    let split = |separator: &str, at: usize| {
+        let (left, right) = (&text[..at], &text[at + separator.len()..]);
+        let is_hyphen = separator == "-";
+        // Hyphens also separate the parts of a date, so this one has to follow a time.
+        if is_hyphen && !left.contains([':', '：', '点', '时']) {
+            return None;
+        }
+        let (mut from, mut to) = (read(left)?, read(right)?);
+        // In 2024-03-05T14:00:00-05:00 the hyphen begins an offset.
+        let is_offset = from.day.is_some()
+            && to.day.is_none()
+            && (left.contains('T') || left.matches(':').count() != right.matches(':').count());
+        if from.second.is_some() != to.second.is_some() || is_hyphen && is_offset {
+            return None;
+        }
+        // "2:00-2:30 PM" says PM once.
+        if !left.contains(char::is_alphabetic) && right.to_lowercase().contains("pm") {
+            from.second = from
+                .second
+                .map(|second| second + DAY_S / 2)
+                .filter(|second| Some(*second) <= to.second)
+                .or(from.second);
+        }
+        // So does "下午2:00-2:30".
+        if left.contains(['下', '晚']) && !right.contains(char::is_alphabetic) {
+            to.second = to
+                .second
+                .map(|second| second + DAY_S / 2)
+                .filter(|second| Some(*second) >= from.second && *second < DAY_S)
+                .or(to.second);
+        }
+        Some((from, to))
+    };
+    let separators = ["~", "～", "至", "到", "→", "—", "–", " to ", " - ", "--", "-"];
+    separators.iter().find_map(|separator| text.match_indices(separator).find_map(|(at, _)| split(separator, at)))
+}
+
+/// The timestamp in a cell, or the start of the range in it.
+pub fn start_of(text: &str) -> Option<When> {
+    range(text).map(|(from, _)| from).or_else(|| read(text))
+}
+
+/// Seconds or milliseconds since 1970, as monitoring has them; or days since 1900, as spreadsheets count them.
+fn serial(text: &str) -> Option<When> {
+    let (whole, part) = text.split_once('.').unwrap_or((text, ""));
+    if !whole.bytes().chain(part.bytes()).all(|digit| digit.is_ascii_digit()) {
+        return None;
+    }
+    let number: i64 = whole.parse().ok()?;
+    let known = |at: i64| {
+        Some(When {
+            day: Some(Day::Known(at.div_euclid(DAY_S))),
+            second: Some(at.rem_euclid(DAY_S)),
+            zone: Some(Zone::Offset(0)),
+        })
+    };
+    match whole.len() {
+        10 => known(number),
+        13 if part.is_empty() => known(number / 1_000),
+        5 if (SPREADSHEET_1970..=109_574).contains(&number) => {
+            let share: f64 = format!("0.{part}0").parse().ok()?;
+            let second = libm::round(share * DAY_S as f64) as i64;
+            Some(When { day: Some(Day::Known(number - SPREADSHEET_1970)), second: Some(second), zone: None })
+        }
+        _ => None,
+    }
+}
+
+fn tokens(text: &str) -> Option<Vec<Token>> {
+    let mut tokens: Vec<Token> = Vec::new();
+    // From one moment to another: those are two.
+    if text.contains(" - ") {
+        return None;
+    }
+    let text = text.chars().map(usual).collect::<String>().replace("a.m", "am").replace("p.m", "pm");
+    let mut letters = text.chars().peekable();
+    while let Some(letter) = letters.next() {
+        match letter {
+            '0'..='9' => {
+                let mut digits = String::from(letter);
+                while let Some(digit) = letters.next_if(char::is_ascii_digit) {
+                    digits.push(digit);
+                }
+                match digits.len() {
+                    // 20240305 and 20240305140211.
+                    8 | 14 => {
+                        let parts = [0..4, 4..6, 6..8, 8..10, 10..12, 12..14];
+                        for (place, part) in parts.into_iter().enumerate().filter(|(_, part)| part.end <= digits.len())
+                        {
+                            if place > 3 {
+                                tokens.push(Token::Sign(':'));
+                            }
+                            tokens.push(Token::Number(digits[part.clone()].parse().ok()?, part.len()));
+                        }
+                    }
+                    // 140211, behind the T of a time without signs.
+                    6 | 4 if tokens.last() == Some(&Token::Word("t".into())) => {
+                        for from in (0..digits.len()).step_by(2) {
+                            if from > 0 {
+                                tokens.push(Token::Sign(':'));
+                            }
+                            tokens.push(Token::Number(digits[from..from + 2].parse().ok()?, 2));
+                        }
+                    }
+                    length => tokens.push(Token::Number(digits.parse().ok()?, length)),
+                }
+            }
+            // The Chinese words for parts of a day stand before the time.
+            '上' | '早' | '凌' => tokens.push(Token::Word("morning".into())),
+            '下' | '晚' | '傍' => {
+                letters.next_if_eq(&'上');
+                tokens.push(Token::Word("evening".into()));
+            }
+            '中' => tokens.push(Token::Word("noon".into())),
+            '午' | '晨' | '日' | '号' | '秒' | '整' => {}
+            '年' | '月' => tokens.push(Token::Sign('-')),
+            '时' | '点' | '分' => tokens.push(Token::Sign(':')),
+            '星' | '周' => {
+                // 星期二, 周二.
+                letters.next_if_eq(&'期');
+                letters.next_if(|day| "一二三四五六日天".contains(*day));
+            }
+            letter if letter.is_ascii_alphabetic() => {
+                let mut word = String::from(letter);
+                while let Some(letter) = letters.next_if(char::is_ascii_alphabetic) {
+                    word.push(letter);
+                }
+                tokens.push(Token::Word(word));
+            }
+            letter if letter.is_whitespace() => {}
+            ':' | '+' | '-' | '/' | '.' | ',' | '(' | ')' => tokens.push(Token::Sign(letter)),
+            _ => return None,
+        }
+    }
+    Some(tokens)
+}
+
+/// Small letters, and one sign for all that look alike.
+fn usual(letter: char) -> char {
+    match letter {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter).to_ascii_lowercase(),
+        '−' | '–' => '-',
+        '時' => '时',
+        '點' => '点',
+        other => other.to_ascii_lowercase(),
+    }
+}
+
+#[derive(Default)]
+struct Reader {
+    tokens: Vec<Token>,
+    at: usize,
+    /// The numbers of the date, with how many digits each has.
+    numbers: Vec<(u32, usize)>,
+    month: Option<u32>,
+    second: Option<i64>,
+    half: Option<&'static str>,
+    zone: Option<Zone>,
+    has_points: bool,
+}
+
+impl Reader {
+    fn sign(&mut self, signs: &str) -> Option<char> {
+        let Some(Token::Sign(sign)) = self.tokens.get(self.at) else { return None };
+        let sign = Some(*sign).filter(|sign| signs.contains(*sign))?;
+        self.at += 1;
+        Some(sign)
+    }
+
+    fn number(&mut self) -> Option<(u32, usize)> {
+        let Some(Token::Number(number, length)) = self.tokens.get(self.at) else { return None };
+        self.at += 1;
+        Some((*number, *length))
+    }
+
+    fn all(&mut self) -> Option<()> {
+        while let Some(token) = self.tokens.get(self.at).cloned() {
+            self.at += 1;
+            match token {
+                Token::Number(number, length) => {
+                    let is_time = self.tokens.get(self.at) == Some(&Token::Sign(':'));
+                    let has_half =
+                        matches!(self.tokens.get(self.at), Some(Token::Word(word)) if word == "am" || word == "pm");
+                    if self.second.is_none() && (is_time || has_half) {
+                        self.time(number)?;
+                    } else {
+                        self.numbers.push((number, length));
+                    }
+                }
+                Token::Word(word) => self.word(&word)?,
+                Token::Sign('.') => self.has_points = true,
+                Token::Sign(_) => {}
+            }
+        }
+        Some(())
+    }
+
+    /// The time of day whose hour has been read.
+    fn time(&mut self, hour: u32) -> Option<()> {
+        let (mut minute, mut second) = (0, 0);
+        if self.sign(":").is_some() {
+            minute = self.number().map_or(0, |(minute, _)| minute);
+            if self.sign(":").is_some() {
+                second = self.number().map_or(0, |(second, _)| second);
+                let from = self.at;
+                // What is less than a second: .123 or ,123.
+                if self.sign(".,").is_some() && self.number().is_none_or(|(_, length)| length < 3) {
+                    self.at = from;
+                }
+            }
+        }
+        if hour > 24 || minute > 59 || second > 60 {
+            return None;
+        }
+        self.second = Some(i64::from(hour) * 3_600 + i64::from(minute) * 60 + i64::from(second));
+        self.zone()
+    }
+
+    /// How far the clock is ahead: +08:00, +0800 or +8.
+    fn zone(&mut self) -> Option<()> {
+        let from = self.at;
+        let Some(sign) = self.sign("+-") else { return Some(()) };
+        let Some((number, length)) = self.number() else {
+            self.at = from;
+            return Some(());
+        };
+        let (hours, minutes) = if length > 2 { (number / 100, number % 100) } else { (number, 0) };
+        let minutes = if self.sign(":").is_some() { self.number()?.0 } else { minutes };
+        let ahead_s = i64::from(hours) * 3_600 + i64::from(minutes) * 60;
+        self.zone = Some(Zone::Offset(if sign == '-' { -ahead_s } else { ahead_s }));
+        (hours <= 14 && minutes < 60).then_some(())
+    }
+
+    fn word(&mut self, word: &str) -> Option<()> {
+        let begins = |names: &[&str]| names.iter().position(|name| word.starts_with(name));
+        match word {
+            "am" | "morning" => self.half = Some("am"),
+            "pm" | "evening" => self.half = Some("pm"),
+            "noon" => self.half = Some("noon"),
+            "z" | "utc" | "gmt" => {
+                self.zone = Some(Zone::Offset(0));
+                self.zone()?;
+            }
+            _ if FILLING.contains(&word) => {}
+            _ if begins(&WEEKDAYS).is_some() => {}
+            _ => match begins(&MONTHS) {
+                Some(month) if self.month.is_none() => self.month = u32::try_from(month + 1).ok(),
+                // An offset is more precise than the abbreviation after it.
+                _ if self.second.is_some() && (2..=5).contains(&word.len()) => {
+                    self.zone.get_or_insert_with(|| Zone::Name(word.to_owned()));
+                }
+                _ => return None,
+            },
+        }
+        Some(())
+    }
+
+    fn when(self, text: &str) -> Option<When> {
+        // Checked against a leap year.
+        let no_year = |month, day| day_of(2_000, month, day).map(|_| Day::NoYear([month, day]));
+        let second = match (self.second, self.half) {
+            (Some(second), Some("pm")) if second < 12 * 3_600 => Some(second + 12 * 3_600),
+            // 12:05 AM is five past midnight, and 中午 1:05 past noon.
+            (Some(second), Some("am")) if (12 * 3_600..13 * 3_600).contains(&second) => Some(second - 12 * 3_600),
+            (Some(second), Some("noon")) if second < 3 * 3_600 => Some(second + 12 * 3_600),
+            (second, _) => second,
+        };
+        let day = match (self.month, &self.numbers[..]) {
+            (None, []) => None,
+            (None, [(year, 4), (month, _), (day, _)]) => Some(Day::Known(day_of(*year, *month, *day)?)),
+            (None, [(year, 2), (month, _), (day, _)]) if text.contains('年') => {
+                Some(Day::Known(day_of(2_000 + *year, *month, *day)?))
+            }
+            // With points between them, the day stands first wherever people write so.
+            (None, [(day, 1..=2), (month, 1..=2), (year, 4)]) if self.has_points => {
+                Some(Day::Known(day_of(*year, *month, *day)?))
+            }
+            (None, [(a, 1..=2), (b, 1..=2), (c, 2 | 4)]) => Some(Day::Open([*a, *b, *c])),
+            (Some(month), [(year, 4), (day, 1..=2)] | [(day, 1..=2), (year, 4)]) => {
+                Some(Day::Known(day_of(*year, month, *day)?))
+            }
+            (Some(month), [(day, 1..=2), (year, 2)]) => Some(Day::Known(day_of(2_000 + *year, month, *day)?)),
+            (Some(month), [(day, 1..=2)]) => Some(no_year(month, *day)?),
+            (None, [(month, 1..=2), (day, 1..=2)]) if text.contains('月') => Some(no_year(*month, *day)?),
+            // Without a slash or a time, two numbers are more likely a decimal or a range.
+            (None, [(a, 1..=2), (b, 1..=2)]) if text.contains('/') || second.is_some() => {
+                no_year(*a, *b).or(no_year(*b, *a))?;
+                Some(Day::OpenNoYear([*a, *b]))
+            }
+            _ => return None,
+        };
+        (day.is_some() || second.is_some()).then_some(When { day, second, zone: self.zone })
+    }
+}
+
+/// Why the order of a file's dates is not known.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Undecided {
+    /// Several orders are possible: the first date that shows it, by place, and each order with its day.
+    Open(usize, Vec<(DateOrder, i64)>),
+    /// None is.
+    None,
+}
+
+/// Most days over which incidents lie, if years of two digits are read rightly.
+const FEW_YEARS: i64 = 3 * 365;
+
+/// In which order the dates of a file are written. One of them with a day above 12 decides for all; and years of two digits stand
+/// where they change least.
+pub fn order_of(dates: &[[u32; 3]]) -> Result<DateOrder, Undecided> {
+    let days = |order: DateOrder| dates.iter().map(|date| order.day(*date)).collect::<Option<Vec<_>>>();
+    let span = |days: &[i64]| days.iter().max().unwrap_or(&0) - days.iter().min().unwrap_or(&0);
+    let has_long_years = dates.iter().any(|date| date[2] > 99);
+    let orders = DateOrder::ALL.into_iter().filter(|order| !has_long_years || *order != DateOrder::YearFirst);
+    let mut left: Vec<_> = orders.filter_map(|order| Some((order, days(order)?))).collect();
+    if left.iter().any(|(_, days)| span(days) <= FEW_YEARS) && dates.len() > 2 {
+        left.retain(|(_, days)| span(days) <= FEW_YEARS);
+    }
+    let Some((first, known)) = left.first() else { return Err(Undecided::None) };
+    let differs = |place: &usize| left.iter().any(|(_, days)| days[*place] != known[*place]);
+    match (0..dates.len()).find(differs) {
+        Some(place) => Err(Undecided::Open(place, left.iter().map(|(order, days)| (*order, days[place])).collect())),
+        None => Ok(*first),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(text: &str) -> Option<(i64, i64, i64, i64)> {
+        let when = read(text)?;
+        let Some(Day::Known(day)) = when.day else { return None };
+        let second = when.second.unwrap_or(0);
+        Some((civil(day).0 * 10_000 + civil(day).1 * 100 + civil(day).2, second / 3_600, second / 60 % 60, second % 60))
+    }
+
+    #[test]
+    fn a_date_is_read_however_it_is_written() {
+        for text in [
+            "2024-03-05 14:02",
+            "2024/3/5 14:02",
+            "2024.03.05 14:02",
+            "2024年3月5日 14:02",
+            "2024年3月5日下午2点02分",
+            "２０２４－３－５　１４：０２",
+            "24年3月5日 14时02分",
+            "2024-03-05T14:02:00Z",
+            "2024-03-05T14:02:00.123+08:00",
+            "2024-03-05 14:02:00,123",
+            "20240305T140200Z",
+            "20240305140200",
+            "5 Mar 2024 14:02",
+            "5 March 2024, 2:02 PM",
+            "Mar 5, 2024 2:02 p.m.",
+            "Tue, 05 Mar 2024 14:02:00 GMT",
+            "Tuesday 5th of March 2024 at 14:02",
+            "05.03.2024 14:02",
+            "2024-03-05 14:02 (周二)",
+            "2024-03-05 14:02 CET",
+            "1709647320",
+            "1709647320000",
+            "45356.584722",
+        ] {
+            assert_eq!(at(text), Some((20_240_305, 14, 2, 0)), "{text}");
+        }
+        assert_eq!(at("2024-02-29"), Some((20_240_229, 0, 0, 0)));
+        assert_eq!(at("5 Mar 2024 12:05 AM"), Some((20_240_305, 0, 5, 0)));
+        for text in
+            ["", "disk", "80", "2023-02-29", "2024-13-01", "2024-03-05 25:00", "Total 2024", "3月5日", "1:20:99"]
+        {
+            assert_eq!(at(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn an_offset_is_kept() {
+        assert_eq!(read("2024-03-05T14:02:00+08:00").unwrap().zone, Some(Zone::Offset(8 * 3_600)));
+        assert_eq!(read("2024-03-05 14:02 -0330").unwrap().zone, Some(Zone::Offset(-12_600)));
+        assert_eq!(read("2024-03-05 14:02 UTC+8").unwrap().zone, Some(Zone::Offset(8 * 3_600)));
+        assert_eq!(read("2024-03-05 14:02").unwrap().zone, None);
+    }
+
+    #[test]
+    fn day_and_month_are_told_apart_by_the_whole_file_or_not_at_all() {
+        let order = |dates: &[&str]| {
+            let dates = dates.iter().map(|text| match read(text).unwrap().day {
+                Some(Day::Open(date)) => date,
+                other => panic!("{text}: {other:?}"),
+            });
+            order_of(&dates.collect::<Vec<_>>())
+        };
+        assert_eq!(order(&["05/03/2024 14:02", "17/03/2024"]), Ok(DateOrder::DayFirst));
+        assert_eq!(order(&["3/5/2024", "3/17/2024"]), Ok(DateOrder::MonthFirst));
+        assert_eq!(order(&["17/03/2024", "3/17/2024"]), Err(Undecided::None));
+        assert_eq!(order(&["5/5/2024"]), Ok(DateOrder::DayFirst), "either way it is the same day");
+        let Err(Undecided::Open(1, readings)) = order(&["5/5/2024", "05/03/2024"]) else { panic!("it is open") };
+        let days: Vec<_> = readings.iter().map(|(order, day)| (*order, civil(*day))).collect();
+        assert_eq!(days, [(DateOrder::DayFirst, (2024, 3, 5)), (DateOrder::MonthFirst, (2024, 5, 3))]);
+        // A year of two digits is the one that hardly changes.
+        assert_eq!(order(&["25/03/24", "02/04/24", "14/11/24"]), Ok(DateOrder::DayFirst));
+        assert_eq!(order(&["24-03-25", "24-04-02", "24-11-14"]), Ok(DateOrder::YearFirst));
+    }
+
+    #[test]
+    fn a_range_is_told_apart_from_an_offset() {
+        let minutes = |text| range(text).map(|(from, to)| (from.second.unwrap() / 60, to.second.unwrap() / 60));
+        for text in [
+            "14:00-14:30",
+            "14:00 ~ 14:30",
+            "14:00至14:30",
+            "2:00–2:30 PM",
+            "下午2:00-2:30",
+            "2024-03-05 14:00-14:30",
+            "2024-03-05 14:00 - 2024-03-05 14:30",
+            "2024-03-05 14:00-2024-03-05 14:30",
+        ] {
+            assert_eq!(minutes(text), Some((840, 870)), "{text}");
+        }
+        for text in
+            ["2024-03-05T14:00-05:00", "2024-03-05 14:00:00-05:00", "2024-03-05 14:00", "2024-03-05", "5-Mar-24"]
+        {
+            assert_eq!(range(text), None, "{text}");
+        }
+    }
+
+    #[test]
+    fn months_end_where_the_calendar_says() {
+        let day = |year, month, day| day_of(year, month, day).unwrap();
+        assert_eq!(month_of(day(2024, 2, 10), true), day(2024, 3, 1));
+        assert_eq!(month_of(day(2023, 2, 10), true), day(2023, 3, 1));
+        assert_eq!(month_of(day(2024, 12, 31), true), day(2025, 1, 1));
+        assert_eq!(month_of(day(2024, 12, 31), false), day(2024, 12, 1));
+    }
+}

@@ -1,0 +1,379 @@
+//! What the incidents come to: means and shares with their intervals, the error budget, alerts, and what would help.
+
+use ha_lab_systems::sort;
+use ha_lab_theory::{Share, gamma_quantile};
+
+use super::alerts::{Alert, Outages};
+use super::datetime::{DAY_S, DateOrder, month_of};
+use super::list::{Assumptions, Incident, List, Remark, RemarkKind, Users};
+use super::table::Layout;
+use super::{EvaluationError, Query, test_plan, values};
+use crate::limits;
+
+/// How likely the truth lies beyond each end of an interval.
+const TAIL: f64 = 0.025;
+
+/// A time that was watched.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Period {
+    /// Its beginning, in seconds since 1970.
+    pub from: i64,
+    /// Its end.
+    pub until: i64,
+    /// Nobody has said so: these are whole months around the incidents.
+    pub is_assumed: bool,
+}
+
+/// A mean time in seconds, with its 95 % interval.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Mean {
+    /// The mean.
+    pub mean_s: f64,
+    /// Both ends.
+    pub interval_s: (f64, f64),
+}
+
+/// A time in which the service was down, of one incident or of several at once.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Outage {
+    /// The line of the first incident.
+    pub line: u64,
+    /// When it began.
+    pub from: i64,
+    /// When it was over.
+    pub to: i64,
+    /// Why the first incident happened; empty if nobody says.
+    pub cause: String,
+    /// The first alert that it would have set off, by place, and after how many seconds.
+    pub alert: Option<(usize, i64)>,
+}
+
+/// What an error budget allows, and what was spent.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct BudgetUsage {
+    /// What it allows in a window, in seconds.
+    pub allowed_s: f64,
+    /// What was spent of it in the last window.
+    pub last_s: i64,
+    /// The most that was spent in any window, and when that ended.
+    pub worst: (i64, i64),
+}
+
+/// What could have been otherwise.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Improvement {
+    /// Half as many outages, or half as long ones: it comes to the same.
+    Half,
+    /// Nothing of this cause.
+    Without(String),
+    /// Nothing over the length of the median one.
+    NoneLonger(i64),
+    /// Monitoring notices each at once.
+    AtOnce,
+}
+
+/// Something that would have helped, and how much.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ImprovementEffect {
+    /// What.
+    pub help: Improvement,
+    /// Downtime that would not have been, in seconds.
+    pub saved_s: i64,
+    /// The availability then.
+    pub availability: Share,
+}
+
+/// A fault to be injected.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SuggestedTest {
+    /// The cause that it is like; none for those that are always worth a test.
+    pub cause: Option<String>,
+    /// The ready scenario that plays it.
+    pub scenario: &'static str,
+}
+
+/// What users said, beside what was measured.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct UserReports {
+    /// Outages of which something is known.
+    pub known: usize,
+    /// Those of which users knew before monitoring.
+    pub first: usize,
+    /// By how many seconds users were earlier, in the median outage that says so; less than 0: later.
+    pub earlier_s: Option<i64>,
+    /// Reports of users, where they were counted.
+    pub reports: Option<u64>,
+    /// The availability if each outage begins with its first report, where one came before the outage as it was measured.
+    pub availability: Option<Share>,
+}
+
+/// How available a system was.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Evaluation {
+    /// The time that was watched.
+    pub period: Period,
+    /// What counts, in its order.
+    pub outages: Vec<Outage>,
+    /// The time that it was down.
+    pub down_s: i64,
+    /// The availability.
+    pub availability: Share,
+    /// The 95 % interval of the unavailability. Without an outage it is 0 to 1, because nothing is known about their length.
+    pub interval: (f64, f64),
+    /// Mean up time.
+    pub mttf: Option<Mean>,
+    /// Mean down time.
+    pub mttr: Option<Mean>,
+    /// The error budget.
+    pub spent: BudgetUsage,
+    /// The usual alerts for it.
+    pub alerts: Vec<Alert>,
+    /// The time down by cause, the longest first. Unless all have none.
+    pub causes: Vec<(String, i64)>,
+    /// What would have helped, the best first.
+    pub levers: Vec<ImprovementEffect>,
+    /// What to test.
+    pub tests: Vec<SuggestedTest>,
+    /// What users said, if the list has it.
+    pub felt: Option<UserReports>,
+    /// Planned work, which counts as no outage: how often, and how long.
+    pub planned: (usize, i64),
+    /// The services that the list names.
+    pub services: Vec<String>,
+    /// What does not count, or not as it stands there.
+    pub remarks: Vec<Remark>,
+    /// The order of dates, where that mattered.
+    pub order: Option<DateOrder>,
+    /// Bare lengths were taken for minutes.
+    pub in_minutes: bool,
+    /// Times without a zone stand beside others with one, and count as UTC.
+    pub mixes_zones: bool,
+    /// The columns that were used.
+    pub layout: Layout,
+    /// How the cells were interpreted.
+    pub assumptions: Assumptions,
+}
+
+impl Evaluation {
+    pub(super) fn of(list: List, asked: &Query) -> Result<Self, EvaluationError> {
+        let List { incidents, mut remarks, order, in_minutes, mixes_zones, layout, mut assumptions } = list;
+        let services = services(&incidents);
+        let wanted = asked.service.as_ref().map(|name| name.trim().to_lowercase());
+        let is_asked = |one: &Incident| {
+            let mut names = values::services(&one.service).chain([one.service.as_str()]);
+            wanted.as_ref().is_none_or(|wanted| names.any(|name| name.to_lowercase() == *wanted))
+        };
+        match &asked.service {
+            Some(name) if !incidents.iter().any(is_asked) => {
+                return Err(EvaluationError::UnknownService { name: name.clone(), services });
+            }
+            None if services.len() > 1 => assumptions.merged_services = services.len(),
+            _ => {}
+        }
+        // The last second that a row covers. An outage that ends at midnight doesn't reach into the next month.
+        let last = incidents.iter().map(|one| (one.to - 1).max(one.from)).max().unwrap_or_default();
+        let first = incidents[0].from;
+        let period = Period {
+            from: asked.from.unwrap_or_else(|| month_of(first.div_euclid(DAY_S), false) * DAY_S),
+            until: asked.until.unwrap_or_else(|| month_of(last.div_euclid(DAY_S), true) * DAY_S),
+            is_assumed: asked.from.is_none() || asked.until.is_none(),
+        };
+        if period.until <= period.from {
+            return Err(EvaluationError::Period);
+        }
+        let mut inside = Vec::new();
+        // Rows without downtime only show that the system was being monitored.
+        for mut incident in incidents.into_iter().filter(|one| one.from < one.to && is_asked(one)) {
+            (incident.from, incident.to) = (incident.from.max(period.from), incident.to.min(period.until));
+            if incident.from < incident.to {
+                inside.push(incident);
+            } else {
+                remarks.push(Remark { line: incident.line, why: RemarkKind::Outside });
+            }
+        }
+        let (planned, counted): (Vec<_>, Vec<_>) = inside.into_iter().partition(|one| one.is_planned);
+        let mut causes: Vec<(String, i64)> = Vec::new();
+        let mut outages: Vec<Outage> = Vec::new();
+        for one in &counted {
+            // Whose time it is: of the incident that was there first.
+            let mut own_s = one.to - one.from;
+            match outages.last_mut().filter(|last| one.from < last.to) {
+                Some(last) => {
+                    own_s = (one.to - last.to).max(0);
+                    last.to = last.to.max(one.to);
+                    remarks.push(Remark { line: one.line, why: RemarkKind::Overlaps { with: last.line } });
+                }
+                None => outages.push(Outage {
+                    line: one.line,
+                    from: one.from,
+                    to: one.to,
+                    cause: one.cause.clone(),
+                    alert: None,
+                }),
+            }
+            match causes.iter().position(|(cause, _)| cause.eq_ignore_ascii_case(&one.cause)) {
+                Some(place) => causes[place].1 += own_s,
+                None if causes.len() < limits::CAUSES => causes.push((one.cause.clone(), own_s)),
+                None => {}
+            }
+        }
+        sort::by_key(&mut causes, |(_, down_s)| -down_s);
+        if causes.iter().all(|(cause, _)| cause.is_empty()) {
+            causes.clear();
+        }
+        sort::by_key(&mut remarks, |remark| remark.line);
+
+        let times = Outages(outages.iter().map(|outage| (outage.from, outage.to)).collect());
+        let alerts = Alert::usual(&asked.budget);
+        for (place, outage) in outages.iter_mut().enumerate() {
+            let fired = alerts.iter().enumerate().filter_map(|(alert, one)| Some((alert, one.fires(&times, place)?)));
+            outage.alert = fired.min_by_key(|(alert, after_s)| (*after_s, *alert));
+        }
+        let lengths: Vec<_> = outages.iter().map(|outage| outage.to - outage.from).collect();
+        let (down_s, all_s) = (lengths.iter().sum::<i64>(), period.until - period.from);
+        let share = |down_s: f64| Share::but(down_s / all_s as f64);
+        let (low, high) = interval(&lengths);
+        let levers = levers(&counted, &lengths, &causes, all_s);
+        Ok(Self {
+            period,
+            down_s,
+            availability: share(down_s as f64),
+            interval: (low / all_s as f64, (high / all_s as f64).min(1.0)),
+            mttf: up(lengths.len(), all_s - down_s),
+            mttr: down(&lengths),
+            spent: spent(&times, asked.budget.allowed_s(), asked.budget.window_s as i64, period.until),
+            tests: tests(&causes),
+            felt: felt(&counted, &outages, all_s),
+            planned: (planned.len(), planned.iter().map(|one| one.to - one.from).sum()),
+            outages,
+            alerts,
+            causes,
+            levers,
+            services,
+            remarks,
+            order,
+            in_minutes,
+            mixes_zones,
+            layout,
+            assumptions,
+        })
+    }
+
+    /// How many rows are left out because something is wrong with them.
+    pub fn lost(&self) -> usize {
+        self.remarks.iter().filter(|remark| remark.why.is_lost()).count()
+    }
+}
+
+/// The services of all incidents in alphabetical order. Names that differ only in case are one service.
+fn services(incidents: &[Incident]) -> Vec<String> {
+    let names = incidents.iter().flat_map(|one| values::services(&one.service));
+    let mut names = sort::distinct(names.map(|name| (name.to_lowercase(), name)));
+    names.dedup_by(|a, b| a.0 == b.0);
+    names.into_iter().map(|(_, name)| name.to_owned()).collect()
+}
+
+/// The 95 % interval of the downtime that such a time has on average, in seconds.
+///
+/// Outages come at random, so each length that was seen is a Poisson count of its own, and the downtime is their weighted sum. Its
+/// interval is that of Fay and Feuer (*Statistics in Medicine* 16, 1997): gamma distributions with the mean and the variance of the
+/// sum, the upper one with another outage of the greatest length. Where all are equally long it is the exact one of Garwood.
+fn interval(lengths: &[i64]) -> (f64, f64) {
+    let sum: f64 = lengths.iter().map(|s| *s as f64).sum();
+    let squares: f64 = lengths.iter().map(|s| (*s as f64) * (*s as f64)).sum();
+    let most = lengths.iter().max().map_or(0.0, |s| *s as f64);
+    if sum <= 0.0 {
+        return (0.0, f64::INFINITY);
+    }
+    let bound = |sum: f64, squares: f64, below: f64| gamma_quantile(sum * sum / squares, below) * squares / sum;
+    (bound(sum, squares, TAIL), bound(sum + most, squares + most * most, 1.0 - TAIL))
+}
+
+/// The mean up time, with the exact interval of a Poisson count (Garwood, *Biometrika* 28, 1936).
+fn up(count: usize, up_s: i64) -> Option<Mean> {
+    let (count, up_s) = (count as f64, up_s as f64);
+    let interval_s = (up_s / gamma_quantile(count + 1.0, 1.0 - TAIL), up_s / gamma_quantile(count, TAIL));
+    (count > 0.0).then(|| Mean { mean_s: up_s / count, interval_s })
+}
+
+/// The mean down time. Its interval is exact if lengths are exponential; where they scatter more, it is wider by that.
+fn down(lengths: &[i64]) -> Option<Mean> {
+    let count = lengths.len() as f64;
+    let mean_s = lengths.iter().sum::<i64>() as f64 / count;
+    if mean_s.is_nan() || mean_s <= 0.0 {
+        return None;
+    }
+    let squares: f64 = lengths.iter().map(|s| (*s as f64 - mean_s) * (*s as f64 - mean_s)).sum();
+    let scatter = if count > 1.0 { squares / (count - 1.0) / (mean_s * mean_s) } else { 1.0 };
+    let shape = count / scatter.max(1.0);
+    let end = |below: f64| mean_s * shape / gamma_quantile(shape, below);
+    Some(Mean { mean_s, interval_s: (end(1.0 - TAIL), end(TAIL)) })
+}
+
+fn spent(times: &Outages, allowed_s: f64, window_s: i64, until: i64) -> BudgetUsage {
+    // The worst window ends with an outage.
+    let ends = times.0.iter().map(|outage| (times.down_s(outage.1 - window_s, outage.1), outage.1));
+    let worst = ends.max_by_key(|(down_s, at)| (*down_s, -at)).unwrap_or((0, until));
+    BudgetUsage { allowed_s, last_s: times.down_s(until - window_s, until), worst }
+}
+
+fn levers(counted: &[Incident], lengths: &[i64], causes: &[(String, i64)], all_s: i64) -> Vec<ImprovementEffect> {
+    let down_s: i64 = lengths.iter().sum();
+    let mut sorted = lengths.to_vec();
+    sort::by_key(&mut sorted, |one| *one);
+    let median = sorted.get(sorted.len() / 2).copied().unwrap_or(0);
+    let over = lengths.iter().map(|length| (length - median).max(0)).sum();
+    let unnoticed = counted.iter().filter_map(|one| Some((one.noticed?.min(one.to) - one.from).max(0))).sum();
+    let by_cause = causes.iter().filter(|(cause, _)| !cause.is_empty()).take(3);
+    let all =
+        [(Improvement::Half, down_s / 2), (Improvement::NoneLonger(median), over), (Improvement::AtOnce, unnoticed)]
+            .into_iter()
+            .chain(by_cause.map(|(cause, down_s)| (Improvement::Without(cause.clone()), *down_s)));
+    let availability = |saved_s: i64| Share::but((down_s - saved_s).max(0) as f64 / all_s as f64);
+    let levers = all.filter(|(_, saved_s)| *saved_s > 0);
+    let mut levers: Vec<_> = levers
+        .map(|(help, saved_s)| ImprovementEffect { help, saved_s, availability: availability(saved_s) })
+        .collect();
+    sort::by_key(&mut levers, |lever| -lever.saved_s);
+    levers
+}
+
+fn tests(causes: &[(String, i64)]) -> Vec<SuggestedTest> {
+    let mut tests: Vec<SuggestedTest> = Vec::new();
+    let known = causes.iter().filter_map(|(cause, _)| Some((Some(cause.clone()), test_plan::like(cause)?)));
+    for (cause, scenario) in known.take(5).chain(test_plan::ALWAYS.map(|scenario| (None, scenario))) {
+        if tests.iter().all(|test| test.scenario != scenario) {
+            tests.push(SuggestedTest { cause, scenario });
+        }
+    }
+    tests
+}
+
+fn felt(counted: &[Incident], outages: &[Outage], all_s: i64) -> Option<UserReports> {
+    let mut felt = UserReports::default();
+    let mut earlier = Vec::new();
+    let mut more_s = 0;
+    for one in counted {
+        match one.users {
+            Some(Users::At(at)) => {
+                earlier.push(one.noticed.unwrap_or(one.from) - at);
+                // What users felt before anybody measured it belongs to the outage, unless that lies in another one.
+                let free =
+                    outages.iter().rev().find(|outage| outage.to <= one.from).map_or(i64::MIN, |before| before.to);
+                more_s += (one.from - at.max(free)).max(0);
+                felt.first += usize::from(at < one.noticed.unwrap_or(one.from));
+            }
+            Some(Users::Count(count)) => *felt.reports.get_or_insert(0) += count,
+            Some(Users::First(first)) => felt.first += usize::from(first),
+            None => continue,
+        }
+        felt.known += 1;
+    }
+    sort::by_key(&mut earlier, |one| *one);
+    felt.earlier_s = earlier.get(earlier.len() / 2).copied();
+    if more_s > 0 {
+        let down_s: i64 = outages.iter().map(|outage| outage.to - outage.from).sum();
+        felt.availability = Some(Share::but((down_s + more_s) as f64 / all_s as f64));
+    }
+    (felt.known > 0).then_some(felt)
+}

@@ -1,0 +1,91 @@
+//! Runs a job incrementally, so that the page stays responsive in browsers without Web Workers.
+//!
+//! ```
+//! use ha_lab_engine::scenario::Scenario;
+//! use ha_lab_study::{Job, IncrementalJob};
+//!
+//! let job = Job::Failovers { scenario: Scenario::default().to_json(), seed: 1, runs: 2 };
+//! let mut slices = IncrementalJob::new(job.clone());
+//! let answer = loop {
+//!     if let Some(answer) = slices.go_on() {
+//!         break answer;
+//!     }
+//! };
+//! assert_eq!(answer, job.run());
+//! ```
+
+use ha_lab_engine::scenario::{Scenario, parse};
+
+use super::comparison::{Comparison, SeedResult};
+use super::failover::{Measurement, Trial};
+use super::job::{Job, JobResult, compared, seeds};
+
+/// The state of a job that runs incrementally.
+#[derive(Debug)]
+pub enum IncrementalJob {
+    /// A fast job, such as one chunk or one grading run, which completes in a single step.
+    Whole(Job),
+    /// Failover measurements, which are slow and advance one simulated second per step.
+    Crashes {
+        /// The scenario whose master crashes.
+        scenario: Box<Scenario>,
+        /// The remaining seeds, with the next one last.
+        seeds: Vec<u64>,
+        /// The crash that is being measured.
+        trial: Option<Box<Trial>>,
+        /// The completed measurements.
+        measured: Vec<Measurement>,
+    },
+    /// A comparison, which advances one seed per step.
+    Worlds {
+        /// The comparison to run.
+        comparison: Box<Comparison>,
+        /// The results so far.
+        worlds: Vec<SeedResult>,
+    },
+}
+
+impl IncrementalJob {
+    /// Prepares a job without running any of it.
+    pub fn new(job: Job) -> Self {
+        if let Job::Worlds { sides, seed, runs, until_us } = &job
+            && let Ok(comparison) = compared(sides, *seed, *runs, *until_us)
+        {
+            return Self::Worlds { comparison: Box::new(comparison), worlds: Vec::new() };
+        }
+        let Job::Failovers { scenario, seed, runs } = &job else { return Self::Whole(job) };
+        // Let `Job::run` report an invalid scenario.
+        let Ok(scenario) = parse(scenario) else { return Self::Whole(job) };
+        let seeds = seeds(*seed, *runs).rev().collect();
+        Self::Crashes { scenario: Box::new(scenario), seeds, trial: None, measured: Vec::new() }
+    }
+
+    /// Runs one step, and returns the answer once the job is complete.
+    pub fn go_on(&mut self) -> Option<JobResult> {
+        match self {
+            Self::Whole(job) => Some(job.clone().run()),
+            Self::Worlds { comparison, worlds } => {
+                if worlds.len() as u64 == comparison.runs {
+                    return Some(JobResult::Worlds(std::mem::take(worlds)));
+                }
+                worlds.push(comparison.world(worlds.len() as u64));
+                None
+            }
+            Self::Crashes { scenario, seeds, trial, measured } => {
+                if let Some(running) = trial {
+                    if let Some(found) = running.go_on() {
+                        measured.push(found);
+                        *trial = None;
+                    }
+                    return None;
+                }
+                let Some(seed) = seeds.pop() else { return Some(JobResult::Failovers(std::mem::take(measured))) };
+                match Trial::new(scenario, seed) {
+                    Some(next) => *trial = Some(Box::new(next)),
+                    None => return Some(JobResult::nobody()),
+                }
+                None
+            }
+        }
+    }
+}

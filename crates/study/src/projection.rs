@@ -1,0 +1,470 @@
+//! Converts a scenario to a long-term system model, and that model's worst outage back to a scenario.
+//!
+//! 1. [`shape`] returns how many nodes the scenario has and needs. A cluster with workers is modeled by the replicas of
+//!    one shard. All shards are alike, so they have the same average downtime.
+//! 2. [`system_model_of`] builds the model. Nodes fail and are repaired as [`ReliabilityAssumptions`], and failovers take as long as
+//!    [measured](super::failover). Routers, storage and the manager can optionally fail too ([`dependencies`]).
+//! 3. [`replay`] turns the longest outage into a scenario. A plain failover is the measured run with that seed.
+//!    Otherwise nodes fail and recover in the same order, with shorter waits in between.
+
+mod dependencies;
+
+pub use crate::compat::projection::*;
+pub use dependencies::{dependencies, manager};
+pub use ha_lab_engine::scenario::Redundancy as Shape;
+use ha_lab_engine::scenario::{Action, Class, Run, Scenario, Scheduled, Target};
+use ha_lab_sim::{Micros, SimTime, Sink};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::inspect::current_master;
+use ha_lab_systems::ha::shape::{Decider, Masters};
+use ha_lab_systems::measure::Ledger;
+
+use super::failover::{Measurement, SHARD, crash_scenario, steady};
+use super::predict::agrees_in_sync;
+use super::years::{Distribution, EventKind, FailoverConfig, History, Serving, SystemModel};
+
+/// The duration of a failover that never happens: a thousand years. The first repaired node serves instead.
+pub const NEVER: Distribution = Distribution::Constant { us: 1_000 * super::years::YEAR_US };
+
+/// The time of the first failure in a replay, when the system is in steady state.
+const FIRST_US: Micros = 10_000_000;
+/// Shortest and longest wait between two events of a replay.
+const WAIT_US: (Micros, Micros) = (5_000_000, 120_000_000);
+/// How long before the outage the playhead is placed.
+const BEFORE_US: Micros = 1_000_000;
+
+/// The reliability assumptions for the machines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReliabilityAssumptions {
+    /// Mean time to failure.
+    pub mttf_us: Micros,
+    /// Mean time to repair.
+    pub mttr_us: Micros,
+    /// How many nodes must be up.
+    pub needed: u8,
+    /// Whether routers, storage and the manager also fail, at the same rate as nodes.
+    pub all_fail: bool,
+    /// The fraction of failures, in parts per million, that take down all machines of a kind (the β factor of IEC
+    /// 61508-6).
+    pub common_cause_ppm: u32,
+}
+
+/// The default MTTF and MTTR, 1000 h and 10 h, for scenarios that give none or give unrealistic ones.
+const USUAL_US: (Micros, Micros) = (1_000 * 3_600_000_000, 10 * 3_600_000_000);
+/// An MTTF below one hour is taken to be for demonstration only.
+const FOR_THE_EYE_US: Micros = 3_600_000_000;
+
+impl ReliabilityAssumptions {
+    /// Returns the default assumptions, used by both the page and the command line. All dependencies can fail.
+    pub fn usual(scenario: &Scenario) -> Self {
+        let random = scenario.faults.random.iter().find(|random| matches!(random.on, Class::Data | Class::All));
+        let given = random.map(|random| (random.mttf_us, random.mttr_us));
+        let (mttf_us, mttr_us) = given.filter(|(mttf_us, _)| *mttf_us >= FOR_THE_EYE_US).unwrap_or(USUAL_US);
+        Self { mttf_us, mttr_us, needed: shape(scenario).needed, all_fail: true, common_cause_ppm: 0 }
+    }
+}
+
+/// Returns the mean time to an independent failure of one machine in a group of `nodes`.
+fn apart(assumed: &ReliabilityAssumptions, nodes: u8) -> Micros {
+    let alone_ppm = 1_000_000 - u64::from(if nodes > 1 { assumed.common_cause_ppm.min(999_999) } else { 0 });
+    (u128::from(assumed.mttf_us) * 1_000_000 / u128::from(alone_ppm)) as Micros
+}
+
+/// Returns the time between common-cause failures of a group of `nodes`, if there are any.
+fn together(assumed: &ReliabilityAssumptions, nodes: u8) -> Option<Distribution> {
+    let common_ppm = u128::from(assumed.common_cause_ppm.min(999_999));
+    let mean_us = (u128::from(assumed.mttf_us) * 1_000_000).checked_div(common_ppm)?;
+    // Ignore failures that are rarer than once in a thousand years.
+    let seen = nodes > 1 && mean_us < u128::from(1_000 * super::years::YEAR_US);
+    seen.then_some(Distribution::Exponential { mean_us: mean_us as Micros })
+}
+
+/// Returns the scenario's node counts. A cluster with workers is counted by the replicas of one shard.
+pub fn shape(scenario: &Scenario) -> Shape {
+    scenario.system.redundancy(&scenario.clients)
+}
+
+/// Builds a scenario's system model with the measured failover times. `measured` is empty if there is no failover.
+pub fn system_model_of(scenario: &Scenario, measured: &[Measurement], assumed: ReliabilityAssumptions) -> SystemModel {
+    let shape = shape(scenario);
+    // With a manager, a repaired node serves only when the manager assigns it.
+    let managed = assumed.all_fail && manager(scenario).is_some();
+    let over: Vec<Micros> = measured.iter().filter_map(|run| run.outage_us).map(|us| us.max(1)).collect();
+    let serving = if measured.is_empty() {
+        Serving::Everybody
+    } else {
+        let covered = over.len() == measured.len();
+        let automatic = if over.is_empty() { NEVER } else { Distribution::Empirical(over) };
+        let share = measured.iter().filter(|run| run.outage_us.is_some()).count() as u64 * 1_000_000;
+        Serving::Leader(FailoverConfig {
+            covered_ppm: (share / measured.len() as u64) as u32,
+            by_hand: if covered { automatic.clone() } else { NEVER },
+            restart: Some(automatic.clone()).filter(|times| *times != NEVER),
+            // If failover doesn't happen, service resumes with the first repaired node.
+            repaired_serves: !covered && !managed,
+            in_sync: agrees_in_sync(scenario),
+            ..FailoverConfig::lasting(automatic)
+        })
+    };
+    let exponential = |mean_us| Distribution::Exponential { mean_us };
+    let needed = assumed.needed.clamp(1, shape.nodes);
+    let (up, repair) = (exponential(apart(&assumed, shape.nodes)), exponential(assumed.mttr_us));
+    // A dependency that only blocks failover is irrelevant without a leader.
+    let leads = matches!(serving, Serving::Leader(_));
+    let mut supports = if assumed.all_fail { dependencies(scenario, &assumed) } else { Vec::new() };
+    supports.retain(|support| leads || support.goes_on.is_none());
+    let common_cause = together(&assumed, shape.nodes);
+    let nodes = SystemModel::of(shape.nodes, needed, up, repair, serving);
+    SystemModel { crews: shape.nodes, common_cause, supports, ..nodes }
+}
+
+/// An outage from a long-term study, as a scenario you can watch.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Replay {
+    /// The scenario, which keeps the title and description of the original.
+    pub scenario: Scenario,
+    /// The time just before the outage.
+    pub at: SimTime,
+    /// Whether this is exactly the measured run. Otherwise the waits were shortened.
+    pub is_measured: bool,
+}
+
+impl Replay {
+    /// Returns the machines that are down when the outage begins, in order of failure, or `None` for a measured run.
+    pub fn down(&self) -> Option<Vec<Target>> {
+        let begins_us = self.at.us() + BEFORE_US;
+        let mut down = Vec::new();
+        for scheduled in self.scenario.faults.scheduled.iter().filter(|it| it.at_us.is_some_and(|at| at <= begins_us)) {
+            match scheduled.action {
+                Action::MachineCrash { on } => down.push(on),
+                Action::Restart { on } => down.retain(|other| *other != on),
+                _ => {}
+            }
+        }
+        (!self.is_measured).then_some(down)
+    }
+
+    /// Returns the outage's index among those of all shards: the first one of [`SHARD`] from the playhead on.
+    pub fn place_among_outages(&self) -> Option<usize> {
+        let mut run = Run::new(&self.scenario, self.scenario.seed);
+        let mut ledger = Ledger::new(run.world().config());
+        run.start(&mut ledger);
+        run.run_until(SimTime::from_us(self.scenario.until_us), &mut ledger);
+        ledger.incidents().iter().position(|incident| incident.shard == SHARD && incident.started >= self.at)
+    }
+}
+
+/// Builds a scenario that replays an outage.
+pub fn replay(scenario: &Scenario, measured: &[Measurement], history: &History) -> Replay {
+    plain_failover(scenario, measured, history).unwrap_or_else(|| in_order(scenario, measured, history))
+}
+
+/// If the outage was a plain failover, returns the measured run with the same duration.
+fn plain_failover(scenario: &Scenario, measured: &[Measurement], history: &History) -> Option<Replay> {
+    let outage = history.outage;
+    let down = nodes_down_at(history, outage.from_us);
+    let changes = |what| matches!(what, EventKind::Failed | EventKind::FailedUnseen);
+    let during = history.events.iter().filter(|event| event.at_us > outage.from_us && changes(event.what)).count();
+    let leans = |what| matches!(what, EventKind::SupportAway | EventKind::SupportBack);
+    let lacks = !history.supports_away_before.is_empty() || history.events.iter().any(|event| leans(event.what));
+    if down.len() != 1 || during > 0 || lacks {
+        return None;
+    }
+    let run = measured.iter().find(|run| run.outage_us == Some(outage.length_us))?;
+    let scenario = crash_scenario(scenario, run.seed)?;
+    let at = SimTime::from_us(run.crash_at_us.saturating_sub(BEFORE_US));
+    Some(Replay { scenario, at, is_measured: true })
+}
+
+/// Returns the nodes that are down right after `at_us`.
+fn nodes_down_at(history: &History, at_us: Micros) -> Vec<u8> {
+    let mut down = history.down_before.clone();
+    for event in history.events.iter().filter(|event| event.at_us <= at_us) {
+        match event.what {
+            EventKind::Failed | EventKind::FailedUnseen => down.push(event.node),
+            EventKind::Repaired => down.retain(|node| *node != event.node),
+            // Models built from scenarios have no maintenance or zones, and dependencies aren't nodes.
+            _ => {}
+        }
+    }
+    down
+}
+
+/// Replays failures and repairs in their original order, starting from the last time that all nodes were up.
+fn in_order(scenario: &Scenario, measured: &[Measurement], history: &History) -> Replay {
+    let outage = history.outage;
+    let mut replay = steady(scenario);
+    let supports = dependencies(scenario, &ReliabilityAssumptions::usual(scenario));
+    let longest = measured.iter().filter_map(|run| run.outage_us).max().unwrap_or(WAIT_US.0);
+    let wait_us = (2 * longest).clamp(WAIT_US.0, WAIT_US.1);
+    // Maps model nodes to scenario nodes, initially one to one.
+    let nodes = shape(scenario).nodes;
+    let mut who: Vec<u8> = (0..nodes).collect();
+    let mut leader = history.leader_before;
+    let (mut now_us, mut last_us, mut at) = (FIRST_US, None, None);
+    let (mut down, mut away): (Vec<u8>, bool) = (Vec::new(), false);
+    let steps = history.supports_away_before.iter().map(|support| (None, *support, EventKind::SupportAway));
+    let steps = steps.chain(history.down_before.iter().map(|node| (None, *node, EventKind::Failed)));
+    let steps = steps.chain(history.events.iter().map(|event| (Some(event.at_us), event.node, event.what)));
+    for (when, node, what) in steps {
+        if let (Some(when), Some(last)) = (when, last_us) {
+            // While a leader serves, allow time for returning nodes to catch up and for the system to adapt to missing
+            // ones.
+            let gap_us = if leader.is_some() && when > last { wait_us } else { when - last };
+            now_us += gap_us.min(wait_us).max(if when == last { 0 } else { WAIT_US.0 / 5 });
+        }
+        last_us = when.or(last_us);
+        let begins = when == Some(outage.from_us);
+        let schedule = |scenario: &mut Scenario, action| {
+            scenario.faults.scheduled.push(Scheduled::at(now_us, action));
+        };
+        match what {
+            EventKind::Failed | EventKind::FailedUnseen => {
+                if let Some(leads) = leader {
+                    lead(&replay, now_us, leads, &mut who);
+                }
+                leader = leader.filter(|leads| *leads != node);
+                schedule(&mut replay, Action::MachineCrash { on: Target::Node(who[usize::from(node)]) });
+                down.push(node);
+            }
+            EventKind::Repaired => {
+                schedule(&mut replay, Action::Restart { on: Target::Node(who[usize::from(node)]) });
+                down.retain(|other| *other != node);
+            }
+            EventKind::Leads => leader = Some(node),
+            EventKind::SupportAway | EventKind::SupportBack => {
+                let Some(support) = supports.get(usize::from(node)) else { continue };
+                // Crash just enough machines to take the dependency down.
+                for place in 0..=support.nodes - support.needed {
+                    let on = dependencies::machine(scenario, support.what, place);
+                    let away = what == EventKind::SupportAway;
+                    schedule(&mut replay, if away { Action::MachineCrash { on } } else { Action::Restart { on } });
+                }
+                away = what == EventKind::SupportAway;
+            }
+            EventKind::Found
+            | EventKind::TakenDown
+            | EventKind::Maintained
+            | EventKind::ZoneFailed
+            | EventKind::ZoneBack => {}
+        }
+        if begins && at.is_none() {
+            at = Some(now_us.saturating_sub(BEFORE_US));
+        }
+        // Failures that were fully repaired before the outage didn't contribute to it.
+        if down.is_empty() && !away && when.is_some_and(|when| when < outage.from_us) {
+            replay.faults.scheduled.clear();
+            (now_us, last_us) = (FIRST_US, None);
+        }
+    }
+    replay.until_us = replay.until_us.max(now_us + wait_us);
+    Replay { scenario: replay, at: SimTime::from_us(at.unwrap_or(FIRST_US - BEFORE_US)), is_measured: false }
+}
+
+/// Swaps entries in `who` so that the model's leader maps to the scenario's leader at `at_us`.
+fn lead(scenario: &Scenario, at_us: Micros, node: u8, who: &mut [u8]) {
+    let here = leader_at(scenario, at_us);
+    let Some(other) = here.and_then(|place| who.iter().position(|lab| usize::from(*lab) == place)) else { return };
+    who.swap(usize::from(node), other);
+}
+
+/// Returns the scenario's leading data node at `at_us`. With shards, that is the first shard's owner.
+fn leader_at(scenario: &Scenario, at_us: Micros) -> Option<usize> {
+    let mut run = Run::new(scenario, scenario.seed);
+    let mut nobody: &mut dyn Sink<Ha> = &mut ();
+    run.start(&mut nobody);
+    run.run_until(SimTime::from_us(at_us), &mut nobody);
+    let shape = scenario.shape();
+    match (shape.masters, shape.decider) {
+        (Masters::EachShard, _) => run.owner_of(0).map(usize::from),
+        (_, Decider::Members) => run.resolve(Target::Leader).ok().and_then(|leader| run.layout().data_index(leader)),
+        _ => current_master(run.world()).and_then(|master| run.layout().data_index(master)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::{Decision, Fallback, MasterStandby, ReplicationMode, Setup, parse, preset, presets};
+
+    use super::super::failover::measure;
+    use super::super::years::{DependencyKind, Event, Outage, Study};
+    use super::*;
+
+    const HOUR_US: Micros = 3_600_000_000;
+
+    fn measured(scenario: &Scenario) -> Vec<Measurement> {
+        (1..=12).map(|seed| measure(scenario, seed).expect("it has a master")).collect()
+    }
+
+    fn assumed(needed: u8) -> ReliabilityAssumptions {
+        ReliabilityAssumptions {
+            mttf_us: 1_000 * HOUR_US,
+            mttr_us: 10 * HOUR_US,
+            needed,
+            all_fail: false,
+            common_cause_ppm: 0,
+        }
+    }
+
+    /// What a replay shows, as the ledger sees it: how many machines crash, and how long the longest outage is.
+    fn watch(replay: &Replay) -> (usize, Vec<Micros>) {
+        let scenario = &replay.scenario;
+        assert!(scenario.validate().is_ok(), "{:?}", scenario.validate());
+        let mut run = Run::new(scenario, scenario.seed);
+        let mut ledger = Ledger::new(run.world().config());
+        run.start(&mut ledger);
+        run.run_until(replay.at, &mut ledger);
+        assert!(ledger.incidents().iter().all(|incident| !incident.open()), "it stands before the outage");
+        run.run_until(SimTime::from_us(scenario.until_us), &mut ledger);
+        assert_eq!(run.skipped(), [], "everything could be done");
+        let until = run.now();
+        (scenario.faults.scheduled.len(), ledger.incidents().iter().map(|it| it.outage_us(until)).collect())
+    }
+
+    #[test]
+    fn every_ready_scenario_has_a_plant() {
+        let measured = [Measurement { seed: 1, crash_at_us: 1, outage_us: Some(5_000_000) }];
+        for preset in presets() {
+            let scenario = parse(preset.json).expect("it is good");
+            let shape = shape(&scenario);
+            for (all_fail, common_cause_ppm) in [(false, 0), (true, 0), (true, 50_000)] {
+                let assumed = ReliabilityAssumptions { all_fail, common_cause_ppm, ..assumed(shape.needed) };
+                for measured in [&[][..], &measured] {
+                    let plant = system_model_of(&scenario, measured, assumed);
+                    assert_eq!(plant.check(), Ok(()), "{}: {plant:?}", preset.name);
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_shard_leans_on_its_manager_and_its_balancer() {
+        let scenario = parse(preset("worker-crash").expect("ready").json).expect("good");
+        assert_eq!(shape(&scenario), Shape { nodes: 2, needed: 1 }, "one shard is held twice");
+        let all = ReliabilityAssumptions { all_fail: true, common_cause_ppm: 100_000, ..assumed(1) };
+        let found = dependencies(&scenario, &all);
+        let kinds: Vec<_> = found.iter().map(|support| (support.what, support.nodes, support.needed)).collect();
+        assert_eq!(kinds, [(DependencyKind::Manager, 3, 2), (DependencyKind::Router, 1, 1)]);
+        assert_eq!(found[0].goes_on, Some(Distribution::Uniform { lo_us: 9_000_000, hi_us: 10_000_000 }));
+        // One failure in ten is shared; who is alone shares with nobody.
+        assert_eq!(found[0].common_cause, Some(Distribution::Exponential { mean_us: 10_000 * HOUR_US }));
+        assert_eq!((found[1].common_cause.clone(), found[1].up.mean_us()), (None, 1_000.0 * HOUR_US as f64));
+    }
+
+    #[test]
+    fn needed_are_votes_and_copies() {
+        let needed = |change: fn(&mut MasterStandby)| {
+            let mut options = MasterStandby::default();
+            options.replication.mode = ReplicationMode::Async;
+            change(&mut options);
+            shape(&Scenario { system: Setup::MasterStandby(options), ..Scenario::default() }).needed
+        };
+        assert_eq!(needed(|it| it.decision = Decision::Alone { canvass_us: 0 }), 1);
+        assert_eq!(needed(|it| (it.decision, it.standbys) = (Decision::Majority, 2)), 2);
+        assert_eq!(needed(|it| (it.decision, it.standbys) = (Decision::Majority, 1)), 1, "the witness votes");
+        assert_eq!(needed(|it| (it.decision, it.standbys) = (Decision::Majority, 4)), 3);
+        assert_eq!(
+            needed(|it| {
+                it.decision = Decision::Alone { canvass_us: 0 };
+                it.replication.mode = ReplicationMode::SemiSync { standbys: 2 };
+                it.replication.fallback = Fallback::Strict;
+            }),
+            3
+        );
+    }
+
+    /// A plain failover replays as the measured run, to the microsecond.
+    #[test]
+    fn a_plain_failover_opens_as_the_run_that_was_measured() {
+        let scenario = Scenario::default();
+        let measured = measured(&scenario);
+        let worst = measured.iter().max_by_key(|run| run.outage_us).expect("some");
+        let length_us = worst.outage_us.expect("somebody took over");
+        let event = |at_us, node, what| Event { at_us, node, what };
+        let history = History {
+            outage: Outage { length_us, chunk: 0, from_us: 900 },
+            down_before: Vec::new(),
+            zones_down_before: Vec::new(),
+            supports_away_before: Vec::new(),
+            leader_before: Some(0),
+            events: vec![event(900, 0, EventKind::Failed), event(900 + length_us, 1, EventKind::Leads)],
+            left_out: 0,
+        };
+        let replay = replay(&scenario, &measured, &history);
+        assert!(replay.is_measured);
+        assert_eq!(watch(&replay), (1, vec![length_us]), "seed {}", worst.seed);
+    }
+
+    /// Each crash in a replay hits a node with the same role as in the long-term study.
+    #[test]
+    fn every_crash_hits_in_the_lab_whom_it_hit_in_the_years() {
+        for name in ["leader-crash-zookeeper", "worker-crash"] {
+            let scenario = parse(preset(name).expect("ready").json).expect("good");
+            let measured = measured(&scenario);
+            let plant = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
+            for seed in 1..=2 {
+                let study = Study { plant: &plant, seed, years: 1_000 };
+                let longest = study.run(1).expect("possible").longest.expect("a thousand years are enough");
+                let history = study.history(longest).expect("possible");
+                let replay = in_order(&scenario, &measured, &history);
+                let mut leader = history.leader_before;
+                let mut led = vec![false; history.down_before.len()];
+                for event in &history.events {
+                    match event.what {
+                        EventKind::Failed => {
+                            led.push(leader == Some(event.node));
+                            leader = leader.filter(|leads| *leads != event.node);
+                        }
+                        EventKind::Leads => leader = Some(event.node),
+                        _ => {}
+                    }
+                }
+                let crashes = replay.scenario.faults.scheduled.iter().filter_map(|scheduled| match scheduled.action {
+                    Action::MachineCrash { on: Target::Node(node) } => Some((scheduled.at_us?, usize::from(node))),
+                    _ => None,
+                });
+                let crashes: Vec<_> = crashes.collect();
+                let led = &led[led.len() - crashes.len()..];
+                for ((at_us, node), led) in crashes.iter().zip(led) {
+                    let leads = leader_at(&replay.scenario, at_us - 1);
+                    let both = format!("{name}, seed {seed}, {at_us} us: {leads:?} leads\n{history:#?}\n{crashes:?}");
+                    assert!(leads.is_none_or(|leads| (leads == *node) == *led), "{both}");
+                }
+                let down = replay.down().expect("not the measured run");
+                assert!(!down.is_empty(), "{name}, seed {seed}");
+                // Its outage is as long as that of the years, up to the waits that were shortened.
+                let (_, outages) = watch(&replay);
+                let place = replay.place_among_outages().expect("the shard is down");
+                assert!(outages[place] > 3_000_000, "{name}, seed {seed}: {outages:?}, the {place}th");
+            }
+        }
+    }
+
+    /// Replaying the longest outage of a thousand years fails the same nodes and causes an outage.
+    #[test]
+    fn too_few_nodes_fail_in_the_lab_as_they_did_over_the_years() {
+        for (name, system) in [("crash", None), ("leader-crash", None), ("pair", Some(1_u8))] {
+            let mut scenario = parse(preset("crash").expect("ready").json).expect("good");
+            if name == "leader-crash" {
+                scenario = parse(preset(name).expect("ready").json).expect("good");
+            }
+            if let (Some(standbys), Setup::MasterStandby(options)) = (system, &mut scenario.system) {
+                options.standbys = standbys;
+                options.replication.mode = ReplicationMode::Async;
+                options.decision = Decision::Alone { canvass_us: 1_000_000 };
+            }
+            let measured = measured(&scenario);
+            let plant = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
+            for seed in 1..=5 {
+                let study = Study { plant: &plant, seed, years: 1_000 };
+                let tally = study.run(1).expect("possible");
+                let longest = tally.longest.expect("a thousand years are enough");
+                let history = study.history(longest).expect("possible");
+                let replay = replay(&scenario, &measured, &history);
+                let (crashes, outages) = watch(&replay);
+                assert!(!replay.is_measured && crashes >= 2, "{name}, seed {seed}: {history:?}");
+                assert!(outages.iter().any(|us| *us > 3_000_000), "{name}, seed {seed}: {outages:?}\n{history:#?}");
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! A system model's dependencies other than its nodes: the manager, load balancers and shared storage.
+//!
+//! A dependency ([`Dependency`]) is a separate group of machines with their own failures and repairs. It is up while
+//! enough of them are up and one leads. Without it the service is down, unless `goes_on` is set (static stability). In
+//! that case failover is suspended, and the leader serves for a limited time and then stops until the dependency
+//! recovers.
+
+use serde::{Deserialize, Serialize};
+
+use super::distribution::Distribution;
+use super::model::{NODES, SHORTEST_US};
+
+/// A dependency: a group of machines other than the nodes.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Dependency {
+    /// The kind of dependency.
+    pub what: DependencyKind,
+    /// The number of machines.
+    pub nodes: u8,
+    /// The number of machines that must be up.
+    pub needed: u8,
+    /// A machine's time to failure.
+    pub up: Distribution,
+    /// A machine's repair time. Each machine has its own crew.
+    pub repair: Distribution,
+    /// The recovery time after the group's leader fails, or after enough machines return.
+    #[serde(default = "Distribution::none")]
+    pub takeover: Distribution,
+    /// The time between common-cause failures, which take down all running machines.
+    #[serde(default)]
+    pub common_cause: Option<Distribution>,
+    /// How long the service keeps running without this dependency, with failover suspended. If absent, it stops
+    /// immediately.
+    #[serde(default)]
+    pub goes_on: Option<Distribution>,
+}
+
+/// The kind of a dependency.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum DependencyKind {
+    /// The proxies or load balancers that route requests.
+    Router,
+    /// The storage that all nodes share.
+    Storage,
+    /// The manager that chooses the leader.
+    Manager,
+}
+
+impl Dependency {
+    /// Whether the machine counts and distributions are valid.
+    pub(super) fn is_possible(&self) -> bool {
+        let some = (1..=NODES).contains(&self.nodes) && (1..=self.nodes).contains(&self.needed);
+        let long = self.long_times().all(|times| times.is_possible() && times.mean_us() >= SHORTEST_US);
+        let short = [Some(&self.repair), Some(&self.takeover), self.goes_on.as_ref()];
+        some && long && short.into_iter().flatten().all(Distribution::is_possible)
+    }
+
+    /// Returns the time-to-failure distributions.
+    pub(super) fn long_times(&self) -> impl Iterator<Item = &Distribution> {
+        [&self.up].into_iter().chain(&self.common_cause)
+    }
+}
