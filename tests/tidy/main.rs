@@ -207,7 +207,7 @@ fn room(file: &Path) -> Option<String> {
 
 /// What is written by hand, tests as well.
 fn sources() -> impl Iterator<Item = PathBuf> {
-    ["src", "crates", "tests"].into_iter().flat_map(|folder| files(folder, &["rs"]))
+    ["src", "crates", "tests", "tools", "xtask"].into_iter().flat_map(|folder| files(folder, &["rs"]))
 }
 
 /// What stands right after `crate::`, with the line, also inside of braces: `use crate::{ha, sim::World}`.

@@ -87,6 +87,15 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_host_tests_exist() -> Result<()> {
+        let source = files::read_text(paths::root().join("tests/e2e/tests/page/hosts.rs"))?;
+        for name in HOST_TESTS {
+            assert!(source.contains(&name.replace("hosts::", "fn ")), "{name}");
+        }
+        Ok(())
+    }
+
+    #[test]
     fn the_hosts_are_built_unless_a_filter_excludes_their_tests() {
         for args in [&[][..], &["--include-ignored"], &["hosts"], &["touch::", "sphinx"]] {
             assert!(may_run_host_tests(args), "{args:?}");

@@ -3,7 +3,7 @@
 //! Run them with `cargo xtask COMMAND` or `./dev COMMAND`. Each task installs the tools that it needs ([`system`],
 //! [`tools`]) and runs in the root of the repository.
 //!
-//! `serve`, `build`, `single-file`, `check` and `fmt` must work on Linux, macOS and Windows, so they can't rely on Unix
+//! `serve`, `build`, `single-file` and `fmt` must work on Linux, macOS and Windows, so they can't rely on Unix
 //! programs. The other tasks may.
 
 mod bench;

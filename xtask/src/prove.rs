@@ -36,7 +36,7 @@ pub fn run(args: &[&str]) -> Result<()> {
     };
 
     let mut binaries = test_binaries()?;
-    ensure!(binaries.remove(MODEL_CHECKER), "there is no test binary '{MODEL_CHECKER}'");
+    ensure!(binaries.remove(MODEL_CHECKER), "the test binary '{MODEL_CHECKER}' is missing");
     let targets = binaries.iter().fold("--lib".to_owned(), |targets, name| targets + " --test " + name);
     record("native tests", native_tests(&targets, args).run());
 

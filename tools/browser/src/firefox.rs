@@ -21,7 +21,8 @@ const LISTEN: &str = r"
     const collected = window.errors = [];
     window.listener = { observe(message) {
       if (!(message instanceof Ci.nsIScriptError) || message.flags & Ci.nsIScriptError.warningFlag) return;
-      if (/^(http|file|blob)/.test(message.sourceName)) collected.push(`${message.sourceName}:${message.lineNumber} ${message.errorMessage}`);
+      if (/^(http|file|blob)/.test(message.sourceName))
+        collected.push(`${message.sourceName}:${message.lineNumber} ${message.errorMessage}`);
     } };
     Services.console.registerListener(window.listener);
     window.examine = (channel) => {
