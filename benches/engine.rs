@@ -7,7 +7,7 @@
 //! 1 ms disk syncs, 50 ms heartbeats and 5 writes a second, with the trace hash and metrics on. Each runs without a
 //! probe, and with a probe every 50 ms. The benchmark also times seeking in sessions of 1 and 100 hours.
 
-use ha_lab::measure::Ledger;
+use ha_lab::measure::MetricsRecorder;
 use ha_lab::player::Player;
 use ha_lab::scenario::{Run, parse, preset};
 use ha_lab::sim::{SimTime, TraceHash};
@@ -120,7 +120,7 @@ fn measure() {
         let mut speeds: Vec<f64> = (0..5)
             .map(|seed| {
                 let mut run = Run::new(&scenario, seed);
-                let mut sinks = (TraceHash::new(seed), Ledger::new(run.world().config()));
+                let mut sinks = (TraceHash::new(seed), MetricsRecorder::new(run.world().config()));
                 let start = now_s();
                 run.start(&mut sinks);
                 run.run_until(SimTime::from_us(SIMULATED_S * 1_000_000), &mut sinks);

@@ -5,7 +5,7 @@
 
 use std::fmt::Write;
 
-use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime, Sink, Status, Tier, TraceHash};
+use ha_lab_sim::{Event, Fault, MachineId, Origin, Retention, SimTime, Sink, Status, TraceHash};
 use ha_lab_systems::ha::message::{Command, Pos, Refusal};
 use ha_lab_systems::ha::note::{FencedBy, Note, Stale, StepDown};
 use ha_lab_systems::ha::{Ha, Layout, inspect};
@@ -61,7 +61,7 @@ impl Sink<Ha> for Teller {
         {
             self.requests[*outcome as usize - 1] += 1;
         }
-        if event.tier() != Tier::Story {
+        if event.tier() != Retention::Story {
             return;
         }
         match *event {

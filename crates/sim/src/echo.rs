@@ -1,10 +1,10 @@
 //! The smallest system: machines that greet each other. It documents and tests the simulator.
 
 use super::disk::Ticket;
-use super::system::{Input, MessageBrief, Outbox, Process, System, Words};
+use super::system::{Input, MessageBrief, Outbox, Process, StableHash, System};
 use super::time::{LocalTime, Micros};
 use super::world::{MachineId, WorldSpec};
-use super::{Dice, LinkSpec, MachineSpec};
+use super::{LinkSpec, MachineSpec, Rng};
 
 /// The system of greeters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -34,7 +34,7 @@ pub struct EchoConfig {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Greeting(pub u64);
 
-impl Words for Greeting {
+impl StableHash for Greeting {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(self.0);
     }
@@ -83,7 +83,7 @@ impl System for Echo {
 }
 
 impl Process<Echo> for Greeter {
-    fn step(&mut self, now: LocalTime, input: Input<Echo>, _: &mut Dice, out: &mut Outbox<Echo>) {
+    fn step(&mut self, now: LocalTime, input: Input<Echo>, _: &mut Rng, out: &mut Outbox<Echo>) {
         match input {
             Input::Start => out.set_timer(Greeting(0), self.config.period_us, self.config.period_us * 2),
             Input::Timer(timer) => {

@@ -2,7 +2,7 @@
 //!
 //! A [`World`] holds machines. Each machine runs one process, a pure state machine that takes an [`Input`] and puts its effects
 //! in an [`Outbox`]. The world does the scheduling: it owns the time ([`SimTime`]), the event queue and the random number
-//! generators ([`Dice`]). It reports everything that happens to a [`Sink`] as an [`Event`], which is the only way to follow a
+//! generators ([`Rng`]). It reports everything that happens to a [`Sink`] as an [`Event`], which is the only way to follow a
 //! run.
 //!
 //! Invariants:
@@ -31,13 +31,13 @@
 //! ```
 
 mod connection;
-mod dice;
 mod disk;
 pub mod echo;
 pub mod limits;
 mod machine;
 mod network;
 mod queue;
+mod rng;
 mod system;
 mod time;
 mod trace;
@@ -45,11 +45,21 @@ mod wide;
 mod world;
 
 pub use connection::CloseReason;
-pub use dice::{Dice, Domain};
 pub use disk::{Disk, Ticket};
 pub use machine::{ArmedTimer, Machine, MachineSpec, Status};
 pub use network::{Link, LinkSpec, Network};
-pub use system::{Input, Lane, MessageBrief, Outbox, Output, Process, Source, System, Wire, Words};
+pub use rng::{Domain, Rng};
+pub use system::{Input, Lane, MessageBrief, Outbox, Output, Process, SourceLocation, StableHash, System, Wire};
 pub use time::{LocalTime, Micros, SimTime};
-pub use trace::{Event, Loss, Sink, Tier, TraceHash};
+pub use trace::{Event, Loss, Retention, Sink, TraceHash};
 pub use world::{Detail, Fault, InFlight, MachineId, Origin, Scope, World, WorldSpec};
+
+// Released names.
+#[doc(hidden)]
+pub use self::{Retention as Tier, StableHash as Words};
+#[doc(hidden)]
+#[deprecated = "use `Rng`"]
+pub type Dice = Rng;
+#[doc(hidden)]
+#[deprecated = "use `SourceLocation`"]
+pub type Source = SourceLocation;

@@ -4,11 +4,11 @@ use std::collections::VecDeque;
 
 use serde::Serialize;
 
-use super::dice::{Domain, Series};
 use super::disk::{Disk, Ticket};
 use super::limits;
 use super::queue::Place;
-use super::system::{Input, Output, Source, System};
+use super::rng::{Domain, Series};
+use super::system::{Input, Output, SourceLocation, System};
 use super::time::{Clock, LocalTime, Micros, SimTime};
 use super::world::MachineId;
 
@@ -119,11 +119,11 @@ pub struct Machine<S: System> {
     pub(super) slow_permille: u32,
     pub(super) next_ticket: Ticket,
     pub(super) timers_set: u64,
-    pub(super) timer_dice: Series,
+    pub(super) timer_rng: Series,
     pub(super) steps: u64,
-    pub(super) step_dice: Series,
+    pub(super) step_rng: Series,
     /// The source location of the process's last state transition.
-    pub(super) turned_at: Option<Source>,
+    pub(super) turned_at: Option<SourceLocation>,
 }
 
 impl<S: System> Machine<S> {
@@ -142,9 +142,9 @@ impl<S: System> Machine<S> {
             slow_permille: 1000,
             next_ticket: Ticket::FIRST,
             timers_set: 0,
-            timer_dice: Series::new(seed, Domain::Timer, id.number().into()),
+            timer_rng: Series::new(seed, Domain::Timer, id.number().into()),
             steps: 0,
-            step_dice: Series::new(seed, Domain::Step, id.number().into()),
+            step_rng: Series::new(seed, Domain::Step, id.number().into()),
             turned_at: None,
         }
     }
@@ -185,7 +185,7 @@ impl<S: System> Machine<S> {
     }
 
     /// Returns the source location of the process's last state transition, if any.
-    pub fn turned_at(&self) -> Option<Source> {
+    pub fn turned_at(&self) -> Option<SourceLocation> {
         self.turned_at
     }
 

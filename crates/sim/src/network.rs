@@ -1,6 +1,6 @@
 //! The network between machines: latency, jitter, loss, cut links and partitions.
 
-use super::dice::{Dice, Domain, Series};
+use super::rng::{Domain, Rng, Series};
 use super::time::Micros;
 use super::world::MachineId;
 
@@ -29,7 +29,7 @@ pub struct Link {
     /// Injected loss, in parts per million.
     pub extra_loss_ppm: u32,
     sent: u64,
-    dice: Series,
+    rng: Series,
 }
 
 /// All links, and the partition if there is one.
@@ -58,7 +58,7 @@ impl Network {
                 jitter_us: 0,
                 extra_loss_ppm: 0,
                 sent: 0,
-                dice: Series::new(seed, Domain::Message, u64::from(from.number()) << 8 | u64::from(to.number())),
+                rng: Series::new(seed, Domain::Message, u64::from(from.number()) << 8 | u64::from(to.number())),
             }
         };
         let links = (0..machines * machines).map(link).collect();
@@ -134,19 +134,19 @@ impl Network {
 impl Link {
     #[inline]
     fn draw(&mut self) -> Fate {
-        let mut dice = self.dice.dice(self.sent);
+        let mut rng = self.rng.rng(self.sent);
         self.sent += 1;
-        if dice.chance_ppm(self.spec.loss_ppm.saturating_add(self.extra_loss_ppm)) {
+        if rng.chance_ppm(self.spec.loss_ppm.saturating_add(self.extra_loss_ppm)) {
             return Fate::Lost;
         }
-        Fate::Arrives(self.latency(&mut dice))
+        Fate::Arrives(self.latency(&mut rng))
     }
 
     #[inline]
-    fn latency(&self, dice: &mut Dice) -> Micros {
+    fn latency(&self, rng: &mut Rng) -> Micros {
         let spec = self.spec;
-        let jitter = if self.jitter_us == 0 { 0 } else { dice.between(0, self.jitter_us) };
-        dice.between(spec.latency_lo_us, spec.latency_hi_us) + self.extra_us + jitter
+        let jitter = if self.jitter_us == 0 { 0 } else { rng.between(0, self.jitter_us) };
+        rng.between(spec.latency_lo_us, spec.latency_hi_us) + self.extra_us + jitter
     }
 
     /// Whether the link has an injected fault.

@@ -255,30 +255,30 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::{Dice, Domain};
+    use crate::{Domain, Rng};
 
     #[test]
     fn whatever_enters_and_is_taken_back_all_comes_up_as_from_a_sorted_set() {
         let turn_us = BUCKET_US * BUCKETS as u64;
         for seed in 0..100 {
-            let mut dice = Dice::keyed(seed, Domain::Timer, 0, 0);
+            let mut rng = Rng::keyed(seed, Domain::Timer, 0, 0);
             let (mut queue, mut sorted, mut ever) = (Queue::new(), BTreeSet::new(), Vec::new());
             let mut now = SimTime::ZERO;
             for _ in 0..2_000 {
-                match dice.below(100) {
+                match rng.below(100) {
                     0..50 => {
                         // At once, in one bucket, on the wheel, around its end, and turns ahead.
                         let end = (turn_us - 2 * BUCKET_US, turn_us + BUCKET_US);
                         let ranges = [(0, 0), (0, BUCKET_US), (0, turn_us), end, (0, 5 * turn_us)];
-                        let (lo, hi) = ranges[dice.below(5) as usize];
-                        let place = queue.reserve(now.after(dice.between(lo, hi)));
+                        let (lo, hi) = ranges[rng.below(5) as usize];
+                        let place = queue.reserve(now.after(rng.between(lo, hi)));
                         queue.push_at(place, place);
                         sorted.insert(place);
                         ever.push(place);
                     }
                     50..65 => {
                         // Some have come up already, or were taken back before.
-                        let Some(place) = ever.iter().nth_back(dice.below(20) as usize) else { continue };
+                        let Some(place) = ever.iter().nth_back(rng.below(20) as usize) else { continue };
                         queue.remove(*place);
                         sorted.remove(place);
                     }

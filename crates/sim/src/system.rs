@@ -7,15 +7,15 @@ use std::panic::Location;
 use serde::Serialize;
 
 use super::connection::CloseReason;
-use super::dice::Dice;
 use super::disk::Ticket;
+use super::rng::Rng;
 use super::time::{LocalTime, Micros};
 use super::world::MachineId;
 
 /// A value with a portable encoding as 64-bit words, the input to the trace hash.
 ///
 /// `derive(Hash)` will not do: it writes `usize` lengths and `isize` discriminants, which differ on wasm32.
-pub trait Words {
+pub trait StableHash {
     /// Passes every word of the value to `sink`, always in the same order.
     fn words(&self, sink: &mut impl FnMut(u64));
 }
@@ -29,17 +29,17 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
     /// A message between processes.
     type Message: Clone + Eq + Hash + Debug + MessageBrief<Self::Brief>;
     /// A message in at most 24 bytes, for the trace.
-    type Brief: Copy + Eq + Hash + Debug + Words;
+    type Brief: Copy + Eq + Hash + Debug + StableHash;
     /// The identifier of a timer.
-    type Timer: Copy + Eq + Hash + Debug + Words;
+    type Timer: Copy + Eq + Hash + Debug + StableHash;
     /// An operator command, or a fault injected into a process.
-    type Command: Copy + Eq + Hash + Debug + Words;
+    type Command: Copy + Eq + Hash + Debug + StableHash;
     /// The state that survives a crash.
     type Durable: Clone + Eq + Hash + Debug + Default;
     /// One change to the durable state.
     type Write: Clone + Eq + Hash + Debug;
     /// A trace record emitted by a process, at most 40 bytes.
-    type Note: Copy + Eq + Hash + Debug + Words;
+    type Note: Copy + Eq + Hash + Debug + StableHash;
 
     /// Creates the process for `machine` from its durable state. `first` is true at the start of the run, when the process acts
     /// as if it had been running all along.
@@ -80,7 +80,7 @@ pub trait MessageBrief<B> {
 /// A deterministic state machine: the same state, input and random number generator give the same effects.
 pub trait Process<S: System> {
     /// Takes one input at local time `now` and puts its effects into `out`.
-    fn step(&mut self, now: LocalTime, input: Input<S>, dice: &mut Dice, out: &mut Outbox<S>);
+    fn step(&mut self, now: LocalTime, input: Input<S>, rng: &mut Rng, out: &mut Outbox<S>);
 }
 
 /// How a message travels.
@@ -172,7 +172,7 @@ pub trait Lane<S: System> {
 }
 
 /// A source location in the running program.
-pub type Source = &'static Location<'static>;
+pub type SourceLocation = &'static Location<'static>;
 
 /// The effects of one step, in order. They are applied together when the step ends.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -180,9 +180,9 @@ pub struct Outbox<S: System> {
     items: Vec<Output<S>>,
     next_ticket: Ticket,
     /// The source location of this step's last state transition.
-    turned_at: Option<Source>,
+    turned_at: Option<SourceLocation>,
     /// The source location to record instead of the caller's.
-    speaks_for: Option<Source>,
+    speaks_for: Option<SourceLocation>,
 }
 
 impl<S: System> Outbox<S> {
@@ -196,12 +196,12 @@ impl<S: System> Outbox<S> {
     }
 
     /// Returns the source location of this step's last state transition, if any.
-    pub fn turned_at(&self) -> Option<Source> {
+    pub fn turned_at(&self) -> Option<SourceLocation> {
         self.turned_at
     }
 
     /// Attributes later notes to `place` instead of the caller. Used to forward the notes of an embedded protocol core.
-    pub fn speak_for(&mut self, place: Option<Source>) {
+    pub fn speak_for(&mut self, place: Option<SourceLocation>) {
         self.speaks_for = place;
     }
 

@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::connection::CloseReason;
 use super::disk::Ticket;
 use super::machine::Status;
-use super::system::{Output, System, Wire, Words};
+use super::system::{Output, StableHash, System, Wire};
 use super::time::SimTime;
 use super::wide;
 use super::world::{Fault, MachineId, Origin};
@@ -149,7 +149,7 @@ pub enum Event<S: System> {
 
 /// How long an event is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tier {
+pub enum Retention {
     /// For the session: faults, roles, incidents.
     Story,
     /// In a ring buffer, and rebuilt by replay: messages and timers.
@@ -158,11 +158,11 @@ pub enum Tier {
 
 impl<S: System> Event<S> {
     /// Returns the event's retention tier.
-    pub fn tier(&self) -> Tier {
+    pub fn tier(&self) -> Retention {
         match self {
-            Self::Machine { .. } | Self::Fault { .. } => Tier::Story,
-            Self::Note { note, .. } if S::is_story(note) => Tier::Story,
-            _ => Tier::Wire,
+            Self::Machine { .. } | Self::Fault { .. } => Retention::Story,
+            Self::Note { note, .. } if S::is_story(note) => Retention::Story,
+            _ => Retention::Wire,
         }
     }
 
@@ -185,7 +185,7 @@ impl<S: System> Event<S> {
     }
 }
 
-impl<S: System> Words for Event<S> {
+impl<S: System> StableHash for Event<S> {
     #[inline(always)]
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let head = |tag: u64, a: MachineId, b: MachineId, detail: u64| {

@@ -31,13 +31,13 @@ fn by_halves(a: u64, b: u64) -> (u64, u64) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Dice, Domain};
+    use crate::{Domain, Rng};
 
     #[test]
     fn by_halves_the_product_is_the_same() {
-        let mut dice = Dice::keyed(1, Domain::Step, 0, 0);
+        let mut rng = Rng::keyed(1, Domain::Step, 0, 0);
         let mut words = vec![0, 1, u32::MAX.into(), 1 << 32, u64::MAX];
-        words.extend((0..100).map(|_| dice.word()));
+        words.extend((0..100).map(|_| rng.word()));
         for a in &words {
             for b in &words {
                 assert_eq!(by_halves(*a, *b), at_once(*a, *b), "{a} × {b}");

@@ -387,10 +387,10 @@ impl<S: System> World<S> {
         let weighs = !matches!(&input, Input::Message { wire: Wire::Connection, body, .. } if !S::weighs(body));
         let cost = if weighs { machine.cost_us(&input) } else { 0 };
         let process = machine.process.as_mut().expect("a machine that is up has a process");
-        let mut dice = machine.step_dice.dice(machine.steps);
+        let mut rng = machine.step_rng.rng(machine.steps);
         machine.steps += 1;
         let mut out = Outbox::new(items, machine.next_ticket);
-        process.step(machine.clock.local(self.now), input, &mut dice, &mut out);
+        process.step(machine.clock.local(self.now), input, &mut rng, &mut out);
         machine.turned_at = out.turned_at().or(machine.turned_at);
         let (items, next_ticket) = out.into_parts();
         machine.next_ticket = next_ticket;
@@ -466,7 +466,7 @@ impl<S: System> World<S> {
         let machine = &mut self.machines[id.index()];
         let generation = machine.timers_set;
         machine.timers_set += 1;
-        let wait = if lo >= hi { lo } else { machine.timer_dice.dice(generation).between(lo, hi) };
+        let wait = if lo >= hi { lo } else { machine.timer_rng.rng(generation).between(lo, hi) };
         let set_at = machine.clock.local(self.now);
         let deadline = set_at.after(wait);
         let due = self.queue.reserve(machine.clock.sim(deadline).max(self.now));

@@ -20,8 +20,8 @@
 
 pub use crate::compat::comparison::*;
 use ha_lab_engine::scenario::{Run, Scenario, Scheduled};
-use ha_lab_sim::{Dice, Domain, Micros, SimTime};
-use ha_lab_systems::measure::{Ledger, Response};
+use ha_lab_sim::{Domain, Micros, Rng, SimTime};
+use ha_lab_systems::measure::{MetricsRecorder, Response};
 use serde::{Deserialize, Serialize};
 
 use super::progress::Progress;
@@ -124,14 +124,14 @@ pub(super) fn in_world(scenario: &Scenario, instants: &[Micros], seed: u64) -> S
     let most_us = FAULT_JITTER_US / 2;
     // Nothing may move to before time zero.
     let room_us = most_us.min(instants.first().copied().unwrap_or(0) / 2);
-    let together_us = Dice::keyed(seed, Domain::Schedule, u64::MAX, 1).between(0, 2 * room_us);
+    let together_us = Rng::keyed(seed, Domain::Schedule, u64::MAX, 1).between(0, 2 * room_us);
     let moved = |at_us: Micros| {
         let place = instants.partition_point(|instant| *instant < at_us);
         let before = place.checked_sub(1).map_or(at_us, |before| at_us - instants[before]);
         let after = instants.get(place + 1).map_or(most_us * 2, |after| after - at_us);
         // Move by less than half the gap, so that neighbors can't meet.
         let [back, on] = [before, after].map(|gap| most_us.min(gap.saturating_sub(1) / 2));
-        let alone_us = Dice::keyed(seed, Domain::Schedule, at_us, 1).between(0, back + on);
+        let alone_us = Rng::keyed(seed, Domain::Schedule, at_us, 1).between(0, back + on);
         (at_us + together_us + alone_us).saturating_sub(room_us + back)
     };
     for Scheduled { at_us, .. } in &mut world.faults.scheduled {
@@ -163,9 +163,9 @@ impl Comparison {
 }
 
 /// Runs a scenario with its own seed, and returns the run and its metrics recorder.
-pub(super) fn played(scenario: &Scenario, until: SimTime) -> (Run, Ledger) {
+pub(super) fn played(scenario: &Scenario, until: SimTime) -> (Run, MetricsRecorder) {
     let mut run = Run::new(scenario, scenario.seed);
-    let mut ledger = Ledger::new(run.world().config());
+    let mut ledger = MetricsRecorder::new(run.world().config());
     run.start(&mut ledger);
     run.run_until(until, &mut ledger);
     (run, ledger)
@@ -174,7 +174,7 @@ pub(super) fn played(scenario: &Scenario, until: SimTime) -> (Run, Ledger) {
 fn play(scenario: &Scenario, until_us: Micros) -> SideResult {
     let until = SimTime::from_us(until_us);
     let (_, ledger) = played(scenario, until);
-    let figures = ledger.figures(until);
+    let figures = ledger.metrics(until);
     let [write_response_us, read_response_us] = [figures.write_response, figures.read_response]
         .map(|response| response.map(|Response { median_us, p99_us }| [median_us, p99_us]));
     SideResult {

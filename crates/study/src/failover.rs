@@ -18,9 +18,9 @@ pub use crate::compat::failover::*;
 use std::ops::Range;
 
 use ha_lab_engine::scenario::{Action, Clients, Faults, Run, Scenario, Scheduled, Target};
-use ha_lab_sim::{Dice, Domain, Micros, SimTime};
+use ha_lab_sim::{Domain, Micros, Rng, SimTime};
 use ha_lab_systems::ha::shape::{Decider, Masters};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 use serde::{Deserialize, Serialize};
 
 use super::progress::Progress;
@@ -65,7 +65,7 @@ pub const SHARD: u8 = 0;
 
 /// Returns the crash time for this seed.
 pub(super) fn crash_at_us(seed: u64) -> Micros {
-    Dice::keyed(seed, Domain::Schedule, 0, 0).between(CRASH_BETWEEN_US.0, CRASH_BETWEEN_US.1)
+    Rng::keyed(seed, Domain::Schedule, 0, 0).between(CRASH_BETWEEN_US.0, CRASH_BETWEEN_US.1)
 }
 
 /// Returns the scenario that is run for this seed, or `None` if the system has no failover.
@@ -102,7 +102,7 @@ pub fn measure(scenario: &Scenario, seed: u64) -> Option<Measurement> {
 #[derive(Debug)]
 pub struct Trial {
     run: Run,
-    ledger: Ledger,
+    ledger: MetricsRecorder,
     seed: u64,
     crash_at_us: Micros,
     /// The time by which an outage will have been recorded.
@@ -115,7 +115,7 @@ impl Trial {
         let rehearsal = crash_scenario(scenario, seed)?;
         let crash_at_us = crash_at_us(seed);
         let mut run = Run::new(&rehearsal, seed);
-        let mut ledger = Ledger::new(run.world().config());
+        let mut ledger = MetricsRecorder::new(run.world().config());
         run.start(&mut ledger);
         // An outage is recorded once two probes in a row have been sent and have timed out.
         let Clients { timeout_us, canary_us, .. } = rehearsal.clients;

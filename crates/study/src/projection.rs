@@ -17,7 +17,7 @@ use ha_lab_sim::{Micros, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::shape::{Decider, Masters};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 
 use super::failover::{Measurement, SHARD, crash_scenario, steady};
 use super::predict::agrees_in_sync;
@@ -147,7 +147,7 @@ impl Replay {
     /// Returns the outage's index among those of all shards: the first one of [`SHARD`] from the playhead on.
     pub fn place_among_outages(&self) -> Option<usize> {
         let mut run = Run::new(&self.scenario, self.scenario.seed);
-        let mut ledger = Ledger::new(run.world().config());
+        let mut ledger = MetricsRecorder::new(run.world().config());
         run.start(&mut ledger);
         run.run_until(SimTime::from_us(self.scenario.until_us), &mut ledger);
         ledger.incidents().iter().position(|incident| incident.shard == SHARD && incident.started >= self.at)
@@ -311,7 +311,7 @@ mod tests {
         let scenario = &replay.scenario;
         assert!(scenario.validate().is_ok(), "{:?}", scenario.validate());
         let mut run = Run::new(scenario, scenario.seed);
-        let mut ledger = Ledger::new(run.world().config());
+        let mut ledger = MetricsRecorder::new(run.world().config());
         run.start(&mut ledger);
         run.run_until(replay.at, &mut ledger);
         assert!(ledger.incidents().iter().all(|incident| !incident.open()), "it stands before the outage");

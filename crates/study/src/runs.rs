@@ -5,7 +5,7 @@ use std::convert::Infallible;
 use ha_lab_engine::scenario::{Objective, Run, Scenario};
 use ha_lab_sim::{Micros, SimTime, TraceHash};
 use ha_lab_systems::measure::{
-    Attainments, Elections, Figures, Incident, Ledger, Phases, Reads, Remedy, Responses, Writes,
+    Attainments, Elections, Incident, Metrics, MetricsRecorder, Phases, Reads, Remedy, Responses, Writes,
 };
 use ha_lab_systems::sort;
 
@@ -76,7 +76,7 @@ impl Study {
         let seed = (self.seed + number) & GREATEST_SEED;
         let mut run = Run::new(scenario, seed);
         let config = run.world().config();
-        let mut sinks = (TraceHash::new(seed), (Ledger::new(config), Elections::new(config)));
+        let mut sinks = (TraceHash::new(seed), (MetricsRecorder::new(config), Elections::new(config)));
         run.start(&mut sinks);
         run.run_until(self.until, &mut sinks);
         let (hash, (ledger, elections)) = sinks;
@@ -84,7 +84,7 @@ impl Study {
             let length_us = incident.outage_us(self.until);
             Some(Outage { length_us, remedy: incident.remedy?, phases: incident.phases })
         };
-        let Figures { writes, reads, .. } = ledger.figures(self.until);
+        let Metrics { writes, reads, .. } = ledger.metrics(self.until);
         let Objective { availability_ppm, rto_us, rpo_writes } = scenario.objective;
         RunResult {
             seed,

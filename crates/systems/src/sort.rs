@@ -44,15 +44,15 @@ fn places(order: &mut [usize], compare: &dyn Fn(usize, usize) -> Ordering) {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_sim::{Dice, Domain};
+    use ha_lab_sim::{Domain, Rng};
 
     use super::*;
 
     #[test]
     fn lists_are_sorted_as_the_standard_library_does() {
-        let mut dice = Dice::keyed(1, Domain::Step, 0, 0);
+        let mut rng = Rng::keyed(1, Domain::Step, 0, 0);
         for length in 0..200 {
-            let list: Vec<(u64, usize)> = (0..length).map(|place| (dice.below(20), place)).collect();
+            let list: Vec<(u64, usize)> = (0..length).map(|place| (rng.below(20), place)).collect();
             let (mut here, mut there) = (list.clone(), list.clone());
             by_key(&mut here, |(key, _)| *key);
             there.sort_by_key(|(key, _)| *key);

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
-use ha_lab_sim::{Dice, Domain, Input, LocalTime, MachineId, Outbox, Output, Process, System, Ticket, Wire};
+use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Outbox, Output, Process, Rng, System, Ticket, Wire};
 use ha_lab_systems::ha::config::{
     ClientConfig, Decision, Detection, Durability, Fallback, Fencing, Lease, NodeConfig, Replication, ReplicationMode,
     Router, SilenceLimit, Standby, SystemKind,
@@ -189,9 +189,9 @@ impl World {
         let mut machine = Machine::clone(&self.machines[index]);
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
-            let mut dice = Dice::keyed(0, Domain::Step, 0, 0);
+            let mut rng = Rng::keyed(0, Domain::Step, 0, 0);
             let mut out = Outbox::detached();
-            machine.node.step(LocalTime::from_us(machine.clock_us), input, &mut dice, &mut out);
+            machine.node.step(LocalTime::from_us(machine.clock_us), input, &mut rng, &mut out);
             let mut written: Option<Ticket> = None;
             for effect in out.items().to_vec() {
                 match effect {

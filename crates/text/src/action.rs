@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{Action, ActionError, Target};
 use ha_lab_sim::Detail;
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::action::{ANY, Whom};
+use ha_lab_systems::ha::action::{ANY, TargetsMut};
 use ha_lab_systems::ha::message::Command;
 
 use super::{Lang, Names, about, action_label, length, ppm, problem, times};
@@ -52,13 +52,15 @@ pub fn action_among(lang: Lang, action: &Action, names: &Names) -> String {
 }
 
 /// Whom an action is for: "A → B"; nothing if that goes without saying.
-pub(super) fn whom(lang: Lang, whom: Whom<'_>, names: &Names) -> String {
+pub(super) fn whom(lang: Lang, whom: TargetsMut<'_>, names: &Names) -> String {
     let of = |whom: &Target| names.target(lang, *whom);
     match whom {
-        Whom::Machine(on) | Whom::Node(on) | Whom::Server(on) | Whom::Heir(Some(on)) => of(on),
-        Whom::Way(from, to, both_ways) => format!("{} {} {}", of(from), if both_ways { "↔" } else { "→" }, of(to)),
-        Whom::Link((one, other)) => format!("{} ↔ {}", of(one), of(other)),
-        Whom::Groups(groups) => {
+        TargetsMut::Machine(on) | TargetsMut::Node(on) | TargetsMut::Server(on) | TargetsMut::Heir(Some(on)) => of(on),
+        TargetsMut::Way(from, to, both_ways) => {
+            format!("{} {} {}", of(from), if both_ways { "↔" } else { "→" }, of(to))
+        }
+        TargetsMut::Link((one, other)) => format!("{} ↔ {}", of(one), of(other)),
+        TargetsMut::Groups(groups) => {
             let side = |group: &Vec<Target>| {
                 let names: Vec<String> = group.iter().map(of).collect();
                 names.join(words!(lang, ", ", "、"))
@@ -66,9 +68,14 @@ pub(super) fn whom(lang: Lang, whom: Whom<'_>, names: &Names) -> String {
             let sides: Vec<String> = groups.iter().map(side).collect();
             sides.join(words!(lang, " | ", " ｜ "))
         }
-        Whom::Zone(zone) => (u32::from(zone) + 1).to_string(),
-        Whom::Shard(shard) => super::cluster::shard(lang, shard),
-        Whom::Heir(None) | Whom::Nodes | Whom::Manager | Whom::Clients | Whom::Client | Whom::Network => String::new(),
+        TargetsMut::Zone(zone) => (u32::from(zone) + 1).to_string(),
+        TargetsMut::Shard(shard) => super::cluster::shard(lang, shard),
+        TargetsMut::Heir(None)
+        | TargetsMut::Nodes
+        | TargetsMut::Manager
+        | TargetsMut::Clients
+        | TargetsMut::Client
+        | TargetsMut::Network => String::new(),
     }
 }
 

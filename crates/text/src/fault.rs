@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::Action;
 use ha_lab_sim::{Fault, MachineId, Origin};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::action::{ANY, Whom};
+use ha_lab_systems::ha::action::{ANY, TargetsMut};
 use ha_lab_systems::ha::message::Command;
 
 use super::action::{amount, whom};
@@ -126,8 +126,8 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
         (Action::Gray { hang: false, .. }, ..) => words!(lang, "requests fail", "请求失败").into(),
         (Action::Gray { hang: true, .. }, ..) => words!(lang, "requests hang", "请求挂起").into(),
         _ if row.undo.as_ref() == Some(action) => words!(lang, "normal again", "恢复正常").into(),
-        (_, _, Whom::Way(_, _, true)) => lang.texts().both_ways.into(),
-        (_, _, to @ (Whom::Way(..) | Whom::Zone(_) | Whom::Shard(_))) => whom(lang, to, names),
+        (_, _, TargetsMut::Way(_, _, true)) => lang.texts().both_ways.into(),
+        (_, _, to @ (TargetsMut::Way(..) | TargetsMut::Zone(_) | TargetsMut::Shard(_))) => whom(lang, to, names),
         (_, fault, _) => fault.map_or_else(String::new, |fault| amount(lang, fault.detail())),
     }
 }

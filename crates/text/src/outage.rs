@@ -1,6 +1,6 @@
 //! The service and its outages in a few words.
 
-use ha_lab_systems::measure::{Cause, Live, Service, State};
+use ha_lab_systems::measure::{Cause, Health, Service, State};
 
 use super::{Label, Lang, clock};
 
@@ -17,30 +17,30 @@ pub fn cause(lang: Lang, cause: Cause) -> &'static Label {
 }
 
 /// How the service looks at this moment, in a word or two.
-pub fn live(lang: Lang, live: Live) -> String {
+pub fn live(lang: Lang, live: Health) -> String {
     let texts = lang.texts();
     match live {
-        Live::Up => texts.served.into(),
-        Live::Unanswered { since } => {
+        Health::Up => texts.served.into(),
+        Health::Unanswered { since } => {
             let since = clock(since.us());
             say!(lang, "unanswered since {since}", "{since} 起暂无响应")
         }
-        Live::Failing => texts.failing.into(),
-        Live::PartlyDown => texts.ribbon_partly.into(),
-        Live::Down => texts.down.into(),
+        Health::Failing => texts.failing.into(),
+        Health::PartlyDown => texts.ribbon_partly.into(),
+        Health::Down => texts.down.into(),
     }
 }
 
 /// What a live region says when the service begins to look like this; nothing that the story tells anyway.
 pub fn service_turns(lang: Lang, service: Service) -> Option<String> {
     match service.writes {
-        Live::Unanswered { since } => {
+        Health::Unanswered { since } => {
             let since = clock(since.us());
             Some(say!(lang, "Writes have not been answered since {since}.", "写请求自 {since} 起暂无响应。"))
         }
-        Live::PartlyDown => Some(words!(lang, "Some writes are not served any more.", "部分写服务已中断。").into()),
-        Live::Down => Some(words!(lang, "Writes are not served any more.", "写服务已中断。").into()),
-        Live::Up | Live::Failing => None,
+        Health::PartlyDown => Some(words!(lang, "Some writes are not served any more.", "部分写服务已中断。").into()),
+        Health::Down => Some(words!(lang, "Writes are not served any more.", "写服务已中断。").into()),
+        Health::Up | Health::Failing => None,
     }
 }
 

@@ -1,7 +1,7 @@
 //! What balancers and workers of a pool say, as sentences that give the reason, and the lines on their cards.
 
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::ha::pool::inspect::{Load, Pressure, Standing};
+use ha_lab_systems::ha::pool::inspect::{BackendStatus, Load, Pressure};
 
 use super::card::rough;
 use super::{Lang, Names, length, ppm};
@@ -95,49 +95,49 @@ pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
 }
 
 /// What a balancer holds of a worker, in a line.
-pub fn standing(lang: Lang, standing: Standing) -> String {
+pub fn standing(lang: Lang, standing: BackendStatus) -> String {
     match standing {
-        Standing::In => words!(lang, "gets its share of requests", "正常接收请求").into(),
-        Standing::Warming(permille) => {
+        BackendStatus::In => words!(lang, "gets its share of requests", "正常接收请求").into(),
+        BackendStatus::Warming(permille) => {
             let share = ppm(lang, permille / 10 * 10_000);
             say!(lang, "slow start: {share} of its share", "慢启动：得到份额的 {share}")
         }
-        Standing::Out => words!(lang, "out: its checks fail", "已摘除：健康检查失败").into(),
-        Standing::Regardless => words!(
+        BackendStatus::Out => words!(lang, "out: its checks fail", "已摘除：健康检查失败").into(),
+        BackendStatus::Regardless => words!(
             lang,
             "its checks fail, but the balancer panics and sends to all",
             "检查失败，但均衡器处于恐慌模式，仍向它分发请求"
         )
         .into(),
-        Standing::Ejected(left_us) => {
+        BackendStatus::Ejected(left_us) => {
             let left = rough(lang, left_us);
             say!(lang, "ejected for {left} more: it failed requests", "已被动摘除，还剩 {left}：它让请求失败")
         }
-        Standing::Draining(0) => words!(lang, "drained: can be stopped", "已排空：可以停止").into(),
-        Standing::Draining(active) => {
+        BackendStatus::Draining(0) => words!(lang, "drained: can be stopped", "已排空：可以停止").into(),
+        BackendStatus::Draining(active) => {
             say!(lang, "draining: {active} still under way", "排空中：还有 {active} 个请求")
         }
-        Standing::Unknown => words!(lang, "no balancer sends requests", "没有负载均衡器发来请求").into(),
+        BackendStatus::Unknown => words!(lang, "no balancer sends requests", "没有负载均衡器发来请求").into(),
     }
 }
 
 /// The same where there is no room for it.
-pub fn standing_briefly(lang: Lang, what: Standing) -> String {
+pub fn standing_briefly(lang: Lang, what: BackendStatus) -> String {
     match what {
-        Standing::In => words!(lang, "in rotation", "未摘除").into(),
-        Standing::Warming(permille) => {
+        BackendStatus::In => words!(lang, "in rotation", "未摘除").into(),
+        BackendStatus::Warming(permille) => {
             let share = ppm(lang, permille / 10 * 10_000);
             say!(lang, "slow start {share}", "慢启动 {share}")
         }
-        Standing::Out => words!(lang, "checks fail", "检查失败").into(),
-        Standing::Regardless => words!(lang, "gets requests (panic)", "照发请求（恐慌）").into(),
-        Standing::Ejected(left_us) => {
+        BackendStatus::Out => words!(lang, "checks fail", "检查失败").into(),
+        BackendStatus::Regardless => words!(lang, "gets requests (panic)", "照发请求（恐慌）").into(),
+        BackendStatus::Ejected(left_us) => {
             let left = rough(lang, left_us);
             say!(lang, "out for {left}", "还要摘除 {left}")
         }
-        Standing::Draining(0) => words!(lang, "drained", "已排空").into(),
-        Standing::Draining(active) => say!(lang, "{active} under way", "还有 {active} 个"),
-        Standing::Unknown => words!(lang, "no balancer", "没有均衡器").into(),
+        BackendStatus::Draining(0) => words!(lang, "drained", "已排空").into(),
+        BackendStatus::Draining(active) => say!(lang, "{active} under way", "还有 {active} 个"),
+        BackendStatus::Unknown => words!(lang, "no balancer", "没有均衡器").into(),
     }
 }
 

@@ -1,15 +1,15 @@
 //! A promise of a protocol that did not hold, in words.
 
-use ha_lab_systems::measure::{Assumption, Breach, Promise};
+use ha_lab_systems::measure::{Assumption, Invariant, Violation};
 
 use super::{Lang, Names, clock};
 
 /// What was promised and did not hold, and because of what; two or three sentences.
 #[inline(never)]
-pub fn breach(lang: Lang, breach: &Breach, seed: u64, names: &Names) -> String {
+pub fn breach(lang: Lang, breach: &Violation, seed: u64, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     let what = match breach.promise {
-        Promise::OneLeader { epoch, first, second } => {
+        Invariant::OneLeader { epoch, first, second } => {
             let (first, second) = (name(first), name(second));
             say!(
                 lang,
@@ -17,7 +17,7 @@ pub fn breach(lang: Lang, breach: &Breach, seed: u64, names: &Names) -> String {
                 "{first} 和 {second} 在同一任期 {epoch} 都成了领导者。"
             )
         }
-        Promise::OneOwner { shard, token, first, second } => {
+        Invariant::OneOwner { shard, token, first, second } => {
             let (first, second, number) = (name(first), name(second), shard + 1);
             say!(
                 lang,
@@ -25,12 +25,12 @@ pub fn breach(lang: Lang, breach: &Breach, seed: u64, names: &Names) -> String {
                 "{first} 和 {second} 凭同一个隔离令牌 {token} 都成了分片 {number} 的主节点。"
             )
         }
-        Promise::NothingLost { writes } => say!(
+        Invariant::NothingLost { writes } => say!(
             lang,
             "{writes} acknowledged writes are missing from the log that counts.",
             "有效日志中缺少 {writes} 次已确认的写入。"
         ),
-        Promise::SameState { first, second, index } => {
+        Invariant::SameState { first, second, index } => {
             let (first, second) = (name(first), name(second));
             say!(
                 lang,
@@ -94,9 +94,9 @@ mod tests {
     fn it_says_what_broke_and_what_it_rests_on() {
         let names = Names::new(&Layout::new(3, false, 0, false, false, false, 1));
         let [a, b] = [0, 1].map(MachineId::from_index);
-        let promise = Promise::OneLeader { epoch: 4, first: a, second: b };
+        let promise = Invariant::OneLeader { epoch: 4, first: a, second: b };
         let because = Some(Assumption::DiskKeeps(a));
-        let told = |because| Breach { at: SimTime::from_us(12_000_000), promise, because };
+        let told = |because| Violation { at: SimTime::from_us(12_000_000), promise, because };
         let explained = breach(Lang::En, &told(because), 7, &names);
         assert!(explained.starts_with("A and B both led in term 4. The protocol relies"), "{explained}");
         let ours = breach(Lang::En, &told(None), 7, &names);

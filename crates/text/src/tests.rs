@@ -15,11 +15,11 @@ mod sentinels;
 mod told;
 
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, presets};
-use ha_lab_sim::{CloseReason, Event, Fault, Loss, MachineId, Origin, SimTime, Status, Ticket, Tier, Wire};
+use ha_lab_sim::{CloseReason, Event, Fault, Loss, MachineId, Origin, Retention, SimTime, Status, Ticket, Wire};
 use ha_lab_systems::ha::message::{Brief, Command, InSync, Kind, OpKind, Pos, Refusal, RequestId, Timer};
 use ha_lab_systems::ha::note::{AgentNote, Deferral, FencedBy, Note, Outcome, Stale, StepDown};
 use ha_lab_systems::ha::{Ha, Layout};
-use ha_lab_systems::measure::{Live, Service};
+use ha_lab_systems::measure::{Health, Service};
 
 use super::*;
 
@@ -469,7 +469,7 @@ fn the_story_of_a_failover_can_be_read() {
     }
     // The turns come in this order, each with its reason.
     let story = |lang| -> Vec<String> {
-        let turns = told.iter().filter(|(_, what)| what.tier() == Tier::Story);
+        let turns = told.iter().filter(|(_, what)| what.tier() == Retention::Story);
         turns.map(|(_, what)| event(lang, what, &names)).collect()
     };
     let turns = [
@@ -504,7 +504,7 @@ fn the_stories_of_all_ready_scenarios_can_be_told() {
         run.start(&mut told);
         run.run_until(SimTime::from_us(40_000_000), &mut told);
         for (index, (_, what)) in told.iter().enumerate() {
-            if what.tier() == Tier::Story || index % 50 == 0 {
+            if what.tier() == Retention::Story || index % 50 == 0 {
                 check_sentence(&format!("{}: {what:?}", preset.name), |lang| event(lang, what, &names));
             }
         }
@@ -522,12 +522,12 @@ fn what_is_told_of_the_whole_is_in_both_languages() {
         check_sentence("carried over", |lang| carried_over(lang, kept, &all[..dropped]));
     }
     let since = SimTime::from_us(10_050_000);
-    for writes in [Live::Unanswered { since }, Live::PartlyDown, Live::Down] {
-        let service = Service { writes, reads: Live::Up };
+    for writes in [Health::Unanswered { since }, Health::PartlyDown, Health::Down] {
+        let service = Service { writes, reads: Health::Up };
         check_sentence("the service", |lang| service_turns(lang, service).expect("worth saying"));
     }
-    assert_eq!(live(Lang::En, Live::Unanswered { since }), "unanswered since 00:10.050");
-    assert_eq!(live(Lang::Zh, Live::Unanswered { since }), "00:10.050 起暂无响应");
+    assert_eq!(live(Lang::En, Health::Unanswered { since }), "unanswered since 00:10.050");
+    assert_eq!(live(Lang::Zh, Health::Unanswered { since }), "00:10.050 起暂无响应");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::action::{ANY, Menu, Whom};
+use ha_lab_systems::ha::action::{ANY, Menu, TargetsMut};
 use ha_lab_systems::ha::cluster::EnsembleConfig;
 use ha_lab_systems::ha::{Config, Layout};
 use ha_lab_text::{Dialect, Label, Lang, Names, action_label, choice_among};
@@ -43,7 +43,7 @@ fn acts(
     menu: Menu,
     layout: &Layout,
     (lang, names): (Lang, &Names),
-    is_here: impl Fn(&Action, Whom<'_>) -> bool,
+    is_here: impl Fn(&Action, TargetsMut<'_>) -> bool,
 ) -> Vec<ActionButton> {
     let is_it = |action: &Action| is_offered(action, layout) && is_here(action, action.clone().row(ANY, ANY).whom);
     let entries = Action::listed(menu).into_iter().map(|(_, amounts)| amounts);
@@ -63,9 +63,11 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
         // In an ensemble nobody leads by order.
         (Action::Promote { .. }, _) if config.shape().has_ensemble() => false,
         (Action::ForceNewCluster { .. }, _) if !config.ensemble().is_some_and(EnsembleConfig::is_like_etcd) => false,
-        (_, Whom::Machine(_)) => true,
-        (_, Whom::Node(_) | Whom::Shard(_) | Whom::Heir(Some(_))) => config.layout.data_index(machine).is_some(),
-        (_, Whom::Server(_)) => config.ensemble().is_some() && config.members().contains(&machine),
+        (_, TargetsMut::Machine(_)) => true,
+        (_, TargetsMut::Node(_) | TargetsMut::Shard(_) | TargetsMut::Heir(Some(_))) => {
+            config.layout.data_index(machine).is_some()
+        }
+        (_, TargetsMut::Server(_)) => config.ensemble().is_some() && config.members().contains(&machine),
         _ => false,
     })
 }
@@ -73,7 +75,7 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
 /// What can be done to the wires between two machines.
 pub fn between(layout: &Layout, from: MachineId, to: MachineId, names: &Names, lang: Lang) -> Vec<ActionButton> {
     let menu = Menu { other: Target::of(layout, to), ..Menu::of(Target::of(layout, from)) };
-    acts(menu, layout, (lang, names), |_, whom| matches!(whom, Whom::Way(..) | Whom::Link(_)))
+    acts(menu, layout, (lang, names), |_, whom| matches!(whom, TargetsMut::Way(..) | TargetsMut::Link(_)))
 }
 
 /// What can be done to the system as a whole.
@@ -81,10 +83,15 @@ pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Ve
     let menu = Menu { zones: zones as u8, ..Menu::of(Target::Master) };
     let is_like_etcd = [Some(names.dialect), names.manager.map(|(dialect, _)| dialect)].contains(&Some(Dialect::Raft));
     let mut acts = acts(menu, layout, (lang, names), |_, whom| {
-        is_like_etcd && matches!(whom, Whom::Manager)
+        is_like_etcd && matches!(whom, TargetsMut::Manager)
             || matches!(
                 whom,
-                Whom::Zone(_) | Whom::Network | Whom::Nodes | Whom::Clients | Whom::Client | Whom::Heir(None)
+                TargetsMut::Zone(_)
+                    | TargetsMut::Network
+                    | TargetsMut::Nodes
+                    | TargetsMut::Clients
+                    | TargetsMut::Client
+                    | TargetsMut::Heir(None)
             )
     });
     let a = lang.actions();

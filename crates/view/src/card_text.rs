@@ -8,7 +8,7 @@ use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_systems::ha::pool::inspect::Standing as InPool;
+use ha_lab_systems::ha::pool::inspect::BackendStatus as InPool;
 use ha_lab_text::{
     Dialect, Doing, Lang, Membership, Names, cluster as say, doing, doing_briefly, pool, role, role_briefly, status,
     text,

@@ -13,7 +13,7 @@ use ha_lab_systems::ha::cluster::registry::{Registry, Shard, ttl_us};
 use ha_lab_systems::ha::cluster::tree::Contender;
 use ha_lab_systems::ha::cluster::{LogRef, Member, Worker};
 use ha_lab_systems::ha::inspect::{Role, log_of};
-use ha_lab_systems::ha::master_standby::{DataNode, Stage, State, Trouble};
+use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure, Stage, State};
 use ha_lab_systems::ha::message::{NodeTimer, Timer};
 use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Ha, Node};
@@ -124,7 +124,7 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
     let holder = machine.process().and_then(Node::holder);
     let shards = holder.map_or_else(|| believed(registry, index), |holder| held(registry, index, holder));
     let is = |hold: ShardRole| shards.iter().any(|shard| shard.hold == hold);
-    let nodes = |holder: &Worker| -> Vec<(Trouble, bool)> {
+    let nodes = |holder: &Worker| -> Vec<(GrayFailure, bool)> {
         let nodes = (0..world.config().shards()).filter_map(|shard| holder.node(shard));
         nodes.map(|node| (node.trouble(), node.is_poisoned())).collect()
     };
@@ -155,7 +155,7 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
         member: holder.map(|holder| holder.registrar().member()),
         sequence: registry.worker(index).and_then(|known| known.sequence),
         coordinates: holder.and_then(Worker::contender).is_some_and(Contender::leads),
-        gray: troubles.iter().any(|(trouble, _)| *trouble != Trouble::None),
+        gray: troubles.iter().any(|(trouble, _)| *trouble != GrayFailure::None),
         poisoned: troubles.iter().any(|(_, poisoned)| *poisoned),
     }
 }

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Micros;
-use ha_lab_systems::ha::cluster::member::Inside;
+use ha_lab_systems::ha::cluster::member::CoreRef;
 use ha_lab_systems::ha::cluster::{Member, raft, zab};
 use ha_lab_text::Membership;
 
@@ -14,9 +14,9 @@ pub(super) fn member_state(player: &Player, member: &Member, left_us: Micros) ->
         return Membership::Outside;
     }
     match member.inside() {
-        Inside::Raft(server) => outside(player, server).unwrap_or_else(|| of_raft(player, member, server, left_us)),
-        Inside::Zab(server) if !server.voters().newest().contains(server.me()) => voteless(server),
-        Inside::Zab(server) => of_zab(member, server, left_us),
+        CoreRef::Raft(server) => outside(player, server).unwrap_or_else(|| of_raft(player, member, server, left_us)),
+        CoreRef::Zab(server) if !server.voters().newest().contains(server.me()) => voteless(server),
+        CoreRef::Zab(server) => of_zab(member, server, left_us),
     }
 }
 
@@ -29,7 +29,7 @@ fn outside(player: &Player, server: &Raft) -> Option<Membership> {
     let leader = members.iter().copied().find(|id| {
         let joins = |leader: &raft::Leader| leader.catch_up.is_some_and(|new| new.server == server.me());
         let member = super::cluster::member(world.machine(*id)).map(Member::inside);
-        matches!(member, Some(Inside::Raft(server)) if server.as_leader().is_some_and(joins))
+        matches!(member, Some(CoreRef::Raft(server)) if server.as_leader().is_some_and(joins))
     });
     Some(match leader {
         Some(leader) => Membership::Joins { leader },

@@ -1,7 +1,7 @@
 //! The boxes of the nines, and the bar that takes an outage apart.
 
 use ha_lab_sim::Micros;
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 
 /// How full a box with a 9 in it is.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -73,7 +73,7 @@ pub fn aligned<const PHASES: usize>(outages: &[[Micros; PHASES]]) -> Vec<Vec<Ali
 }
 
 /// The outage to look at first: the one that has gone on for longest, or else the last one.
-pub fn focused_outage(ledger: &Ledger) -> usize {
+pub fn focused_outage(ledger: &MetricsRecorder) -> usize {
     let incidents = ledger.incidents();
     let open = incidents.iter().position(|incident| incident.open());
     open.unwrap_or(incidents.len().saturating_sub(1))
@@ -86,7 +86,7 @@ pub fn nines_of(outage_us: Micros, every_us: Micros) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_engine::player::{Player, StepBy, Told};
+    use ha_lab_engine::player::{Player, RecordedEvent, StepBy};
     use ha_lab_engine::scenario::{parse, preset};
     use ha_lab_sim::{Event, SimTime};
     use ha_lab_systems::ha::note::Note;
@@ -118,13 +118,13 @@ mod tests {
     fn nobody_is_fenced_while_an_elected_leader_takes_over() {
         let mut player = Player::new(parse(preset("leader-crash").unwrap().json).unwrap());
         // B is elected at 15.8 s, and serves a little later.
-        let is_elected = |told: &Told| matches!(told.event, Event::Note { note: Note::Decided { .. }, .. });
+        let is_elected = |told: &RecordedEvent| matches!(told.event, Event::Note { note: Note::Decided { .. }, .. });
         while !player.story().iter().any(is_elected) {
             assert!(player.step_forward(StepBy::Story), "somebody is elected");
         }
         player.seek(player.now().after(100_000));
-        let incident = player.ledger().incidents().last().unwrap().clone();
-        let phases = player.ledger().phases(&incident, player.now());
+        let incident = player.metrics_recorder().incidents().last().unwrap().clone();
+        let phases = player.metrics_recorder().phases(&incident, player.now());
         assert!(incident.open() && phases.fence_us == 0 && phases.promote_us >= 100_000, "{phases:?}");
         assert_eq!(phases.sum_us(), incident.outage_us(player.now()));
     }
@@ -133,8 +133,8 @@ mod tests {
     fn an_outage_that_goes_on_comes_before_one_that_is_over() {
         let mut player = Player::new(parse(preset("lease-too-long").unwrap().json).unwrap());
         player.seek(SimTime::from_us(25_000_000));
-        let incidents = player.ledger().incidents();
-        let shown = &incidents[focused_outage(player.ledger())];
+        let incidents = player.metrics_recorder().incidents();
+        let shown = &incidents[focused_outage(player.metrics_recorder())];
         assert!(shown.open() && !incidents.last().unwrap().open(), "{incidents:?}");
     }
 

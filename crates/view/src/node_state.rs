@@ -1,11 +1,11 @@
 //! A data node as its card shows it, read from the world.
 
-use ha_lab_engine::player::{Player, Told};
+use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{ArmedTimer, Event, LocalTime, Machine, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::cluster::{LogRef, Member};
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::inspect::{Role, log_of};
-use ha_lab_systems::ha::master_standby::{DataNode, Promotion, Stage, State, Trouble};
+use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure, Promotion, Stage, State};
 use ha_lab_systems::ha::message::{Brief, Kind, Timer};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Node};
@@ -195,7 +195,7 @@ fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView 
         unacknowledged: machine.process().map_or(0, |_| client_writes(log, committed + 1)),
         lag: if dataless { 0 } else { leading_log(world).last_index().saturating_sub(last) },
         dataless,
-        gray: data.map(DataNode::trouble).or(member.map(Member::trouble)).is_some_and(|is| is != Trouble::None),
+        gray: data.map(DataNode::trouble).or(member.map(Member::trouble)).is_some_and(|is| is != GrayFailure::None),
         poisoned: data.is_some_and(DataNode::is_poisoned) || member.is_some_and(Member::is_poisoned),
         degraded: data.and_then(DataNode::as_master).is_some_and(|master| master.degraded),
     }
@@ -291,7 +291,7 @@ pub(super) fn seen_as(role: Role, doing: Doing) -> Role {
 }
 
 /// How long a machine has been as it is, and in which epoch it was master until then.
-pub(super) fn since(now: SimTime, id: MachineId, story: &[Told]) -> (Micros, Option<u32>) {
+pub(super) fn since(now: SimTime, id: MachineId, story: &[RecordedEvent]) -> (Micros, Option<u32>) {
     let mut since = None;
     for told in story.iter().rev() {
         match told.event {

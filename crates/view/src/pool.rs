@@ -2,8 +2,8 @@
 
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::master_standby::Trouble;
-use ha_lab_systems::ha::pool::inspect::{Standing, balancers, options, standing};
+use ha_lab_systems::ha::master_standby::GrayFailure;
+use ha_lab_systems::ha::pool::inspect::{BackendStatus, balancers, options, standing};
 use ha_lab_systems::ha::pool::{Balancer, Worker};
 
 use super::card::CELLS;
@@ -31,7 +31,7 @@ pub struct WorkerView {
     /// Thousandths of the usual service time: above 1000 it has only just been started.
     pub cold_permille: u32,
     /// What the balancer holds of it.
-    pub standing: Standing,
+    pub standing: BackendStatus,
     /// An order to drain it stands.
     pub draining: bool,
 }
@@ -66,7 +66,7 @@ pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
             queued: worker.map_or(0, Worker::queued),
             queue: options.worker.queue,
             overflows: worker.is_some_and(Worker::overflows),
-            gray: worker.is_some_and(|worker| worker.trouble() != Trouble::None),
+            gray: worker.is_some_and(|worker| worker.trouble() != GrayFailure::None),
             cold_permille: worker.map_or(1_000, |worker| worker.cold_permille(machine.local(world.now()))),
             standing,
             draining: balancers(world).any(|(_, balancer)| balancer.backends()[index].draining),
@@ -140,7 +140,7 @@ mod tests {
         let before = load(player.world()).unwrap();
         assert!((550..800).contains(&before.permille), "{before:?}");
         assert_eq!(before.pressure(), Pressure::Tight, "{before:?}");
-        assert!(player.ledger().incidents().is_empty());
+        assert!(player.metrics_recorder().incidents().is_empty());
         player.seek(SimTime::from_us(60_000_000));
         assert_eq!(self::load(player.world()).unwrap().pressure(), Pressure::Over);
         let workers = workers(player.world());
@@ -152,12 +152,12 @@ mod tests {
         let mut player = player("overload-cascade");
         player.seek(SimTime::from_us(40_000_000));
         // Until the balancer has taken the dead node out; then, when the storm has begun, there is nothing left to detect.
-        let incidents = player.ledger().incidents().to_vec();
+        let incidents = player.metrics_recorder().incidents().to_vec();
         let [crash, storm] = &incidents[..] else { panic!("{incidents:#?}") };
-        let phases = player.ledger().phases(crash, player.now());
+        let phases = player.metrics_recorder().phases(crash, player.now());
         assert_eq!(phases.detect_us, crash.noticed.unwrap().since(crash.started));
         assert_eq!(phases.sum_us(), crash.outage_us(player.now()));
-        let phases = player.ledger().phases(storm, player.now());
+        let phases = player.metrics_recorder().phases(storm, player.now());
         assert!(storm.open() && storm.noticed.is_none() && phases.repair_us > 20_000_000, "{phases:?}");
     }
 
@@ -166,15 +166,15 @@ mod tests {
         let mut player = player("passive-ejection");
         player.seek(SimTime::from_us(15_000_000));
         let standing = |player: &Player, index: usize| workers(player.world())[index].standing;
-        assert!(matches!(standing(&player, 0), Standing::Ejected(1..=10_000_000)), "{:?}", standing(&player, 0));
-        assert_eq!(standing(&player, 1), Standing::In);
+        assert!(matches!(standing(&player, 0), BackendStatus::Ejected(1..=10_000_000)), "{:?}", standing(&player, 0));
+        assert_eq!(standing(&player, 1), BackendStatus::In);
         assert_eq!(active_routes(player.world()).len(), 2);
         player.act(Action::Drain { on: Target::Node(1) }).unwrap();
         player.seek(SimTime::from_us(17_500_000));
-        assert_eq!(standing(&player, 1), Standing::Draining(0));
+        assert_eq!(standing(&player, 1), BackendStatus::Draining(0));
         player.act(Action::MachineCrash { on: Target::Balancer(0) }).unwrap();
         player.seek(SimTime::from_us(18_000_000));
-        assert_eq!(standing(&player, 1), Standing::Unknown);
+        assert_eq!(standing(&player, 1), BackendStatus::Unknown);
         assert!(load(player.world()).is_none());
     }
 
@@ -183,7 +183,7 @@ mod tests {
         let mut player = player("panic-mode");
         player.seek(SimTime::from_us(20_000_000));
         let workers = workers(player.world());
-        assert!(workers.iter().all(|worker| worker.standing == Standing::Regardless), "{workers:?}");
+        assert!(workers.iter().all(|worker| worker.standing == BackendStatus::Regardless), "{workers:?}");
         assert_eq!(active_routes(player.world()).len(), workers.len());
         assert_eq!(load(player.world()).unwrap().workers, workers.len());
     }

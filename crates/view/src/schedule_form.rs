@@ -4,7 +4,7 @@
 //! machine that the one before was for, if that makes sense.
 
 use ha_lab_engine::scenario::{Action, RandomFaults, Target, to_value};
-use ha_lab_systems::ha::action::{ANY, Group, Menu, Whom};
+use ha_lab_systems::ha::action::{ANY, Group, Menu, TargetsMut};
 use ha_lab_text::{Label, Lang, about, action_label, length, within, zone_choice};
 use serde_json::{Value, json};
 
@@ -103,27 +103,30 @@ fn action(form: &mut Form, at: &str, targets: &Targets, may: impl Fn(&Action) ->
         form.add(&at, label, Control::Choice(choices), true);
     };
     match like.as_mut().map(|action| action.row(ANY, ANY).whom) {
-        Some(Whom::Machine(_)) => target(form, "on", s.on, &targets.anybody()),
-        Some(Whom::Node(_)) => target(form, "on", s.on, &targets.data()),
-        Some(Whom::Server(_)) => target(form, "on", s.on, &targets.servers()),
-        Some(Whom::Way(..)) => {
+        Some(TargetsMut::Machine(_)) => target(form, "on", s.on, &targets.anybody()),
+        Some(TargetsMut::Node(_)) => target(form, "on", s.on, &targets.data()),
+        Some(TargetsMut::Server(_)) => target(form, "on", s.on, &targets.servers()),
+        Some(TargetsMut::Way(..)) => {
             target(form, "from", s.from, &targets.anybody());
             target(form, "to", s.to, &targets.anybody());
         }
-        Some(Whom::Link(_)) => {
+        Some(TargetsMut::Link(_)) => {
             target(form, "between/0", s.one_end, &targets.anybody());
             target(form, "between/1", s.other_end, &targets.anybody());
         }
-        Some(Whom::Heir(_)) => {
+        Some(TargetsMut::Heir(_)) => {
             heir(form, &format!("{base}/to"), targets, lang);
             says.extend(
                 form.document().pointer(&format!("{base}/to")).filter(|to| !to.is_null()).map(|to| targets.name(to)),
             );
         }
-        Some(Whom::Groups(_)) => says.push(partition(form, &format!("{base}/groups"), targets, lang)),
-        Some(Whom::Zone(_)) => says.push(zone(form, &format!("{base}/zone"), targets, lang)),
-        Some(Whom::Shard(_)) => says.push(shard(form, &format!("{base}/shard"), lang)),
-        Some(Whom::Nodes | Whom::Manager | Whom::Clients | Whom::Client | Whom::Network) | None => {}
+        Some(TargetsMut::Groups(_)) => says.push(partition(form, &format!("{base}/groups"), targets, lang)),
+        Some(TargetsMut::Zone(_)) => says.push(zone(form, &format!("{base}/zone"), targets, lang)),
+        Some(TargetsMut::Shard(_)) => says.push(shard(form, &format!("{base}/shard"), lang)),
+        Some(
+            TargetsMut::Nodes | TargetsMut::Manager | TargetsMut::Clients | TargetsMut::Client | TargetsMut::Network,
+        )
+        | None => {}
     }
     amounts(form, &base, &tag, lang);
     let is_one_way = form.value(&format!("{base}/both_ways")) == &json!(false);

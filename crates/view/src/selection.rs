@@ -2,7 +2,7 @@
 //!
 //! What always holds: they show it on the machines on which the space-time diagram marks it.
 
-use ha_lab_engine::player::{Player, Told};
+use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::Ha;
 
@@ -22,8 +22,8 @@ pub fn place(event: &Event<Ha>) -> Location {
 }
 
 /// The last thing that changed a machine's role or state. Of several in this very instant, the chosen one.
-pub fn last_change(player: &Player, machine: MachineId, chosen: Option<u64>) -> Option<&Told> {
-    let is_change = |told: &&Told| match told.event {
+pub fn last_change(player: &Player, machine: MachineId, chosen: Option<u64>) -> Option<&RecordedEvent> {
+    let is_change = |told: &&RecordedEvent| match told.event {
         Event::Machine { machine: whose, .. } => whose == machine,
         Event::Note { machine: whose, note, .. } => whose == machine && note.is_turn(),
         _ => false,
@@ -32,6 +32,6 @@ pub fn last_change(player: &Player, machine: MachineId, chosen: Option<u64>) -> 
 }
 
 /// The chosen event, if it belongs to the story and the playhead stands at it.
-pub fn just_now(player: &Player, chosen: Option<u64>) -> Option<&Told> {
+pub fn just_now(player: &Player, chosen: Option<u64>) -> Option<&RecordedEvent> {
     player.story().iter().rev().take_while(|told| told.at == player.now()).find(|told| Some(told.order) == chosen)
 }

@@ -1,6 +1,6 @@
 //! The state machine of one node as it is now: where in its picture the node is, and how it came there.
 
-use ha_lab_engine::player::{Player, Told};
+use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::inspect::Role;
@@ -46,7 +46,7 @@ impl StateMachine {
     }
 
     /// The transition that an event of this node is, if it is one. More may have followed in the same instant.
-    pub fn step_of(&self, player: &Player, event: &Told) -> Option<(State, State)> {
+    pub fn step_of(&self, player: &Player, event: &RecordedEvent) -> Option<(State, State)> {
         let until = player.story().partition_point(|told| told.order <= event.order);
         let said = player.story()[..until].iter().rev().map(|told| &told.event);
         self.diagram.step_by(said.filter(|said| said.machine() == event.event.machine()))

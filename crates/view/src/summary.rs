@@ -7,7 +7,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, Fault, SimTime};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::ha::{Ha, Impact};
-use ha_lab_systems::measure::{Cause, Incident, Live, Remedy};
+use ha_lab_systems::measure::{Cause, Health, Incident, Remedy};
 use ha_lab_systems::sort;
 use ha_lab_text::{Data, Service, Tale, Whom};
 
@@ -16,8 +16,8 @@ use super::focused_outage;
 /// What is to be told at the playhead; none while nothing has gone wrong.
 #[inline(never)]
 pub fn summarize(player: &Player) -> Option<Tale> {
-    let (ledger, now) = (player.ledger(), player.now());
-    let figures = ledger.figures(now);
+    let (ledger, now) = (player.metrics_recorder(), player.now());
+    let figures = ledger.metrics(now);
     let shape = player.world().config().shape();
     let all = || ledger.incidents().iter().map(|one| &**one);
     let last = all().nth(focused_outage(ledger));
@@ -39,7 +39,7 @@ pub fn summarize(player: &Player) -> Option<Tale> {
             (None, Service::Often(figures.outages, figures.any_down_us))
         }
         (_, Some(last)) => {
-            let is_served = ledger.service(now).writes == Live::Up;
+            let is_served = ledger.service(now).writes == Health::Up;
             (cause_of(last), service_in(last, ledger.counted_until(last, now), is_served))
         }
         // Nothing broke and nobody waited, as in a switchover of Redis, and yet the data have suffered.
@@ -74,7 +74,7 @@ fn is_known(player: &Player, at: SimTime) -> bool {
     let clients = &player.scenario().clients;
     let Some(canary_us) = clients.canary_us else { return false };
     let patience_us = clients.timeout_us + 2 * canary_us;
-    !player.ledger().is_unsure() && player.now() > at.after(patience_us)
+    !player.metrics_recorder().is_unsure() && player.now() > at.after(patience_us)
 }
 
 fn cause_of(incident: &Incident) -> Option<Fault<Ha>> {
@@ -161,8 +161,8 @@ mod tests {
             let mut player = Player::new(scenario);
             for at in (0..=until_us).step_by(3_000_000).map(SimTime::from_us) {
                 player.seek(at);
-                let (ledger, told) = (player.ledger(), summarize(&player));
-                let figures = ledger.figures(at);
+                let (ledger, told) = (player.metrics_recorder(), summarize(&player));
+                let figures = ledger.metrics(at);
                 let place = format!("{} at {} s: {told:?}", preset.name, at.us() / 1_000_000);
                 let Some(Tale { service, data, .. }) = told else {
                     assert_eq!((figures.outages, figures.failovers), (0, 0), "{place}");
@@ -171,7 +171,7 @@ mod tests {
                 let is_of_one = |us| ledger.incidents().iter().any(|one| !one.open() && one.outage_us(at) == us);
                 let is_down = ledger.incidents().iter().any(|one| one.open());
                 assert_eq!(is_down, matches!(service, Service::Down(_) | Service::Back(_)), "{place}");
-                let is_served = ledger.service(at).writes == Live::Up;
+                let is_served = ledger.service(at).writes == Health::Up;
                 let is_true = match service {
                     Service::Unsure => true,
                     Service::Unhurt => figures.availability.time.is_some(),

@@ -1,7 +1,7 @@
 //! The ribbon: from simulated time to pixels and back, ticks, and marks that do not cover each other.
 
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::{State, Stretch};
+use ha_lab_systems::measure::{State, StateChange};
 
 /// The stretch of time that the ribbon shows; it begins at zero.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,7 +102,7 @@ const GRAIN: f64 = 4.0;
 impl Scale {
     /// A ribbon of `width` pixels with everything up to `explored` in it. However often the service turned, the pieces are
     /// no more than there is room for.
-    pub fn pieces(self, stretches: &[Stretch], explored: SimTime, width: f64) -> Vec<Segment> {
+    pub fn pieces(self, stretches: &[StateChange], explored: SimTime, width: f64) -> Vec<Segment> {
         let grain_us = (GRAIN / width.max(GRAIN) * self.end_us as f64) as Micros;
         let ends = stretches.iter().skip(1).map(|next| next.from).chain([explored]);
         let mut pieces: Vec<Segment> = Vec::new();
@@ -168,8 +168,8 @@ mod tests {
         assert!(scale.instant(scale.share(at)).us().abs_diff(at.us()) <= 1);
     }
 
-    fn turning(every_us: u64, down_us: u64, until: SimTime) -> Vec<Stretch> {
-        let turn = |from_us, state| Stretch { from: SimTime::from_us(from_us), state };
+    fn turning(every_us: u64, down_us: u64, until: SimTime) -> Vec<StateChange> {
+        let turn = |from_us, state| StateChange { from: SimTime::from_us(from_us), state };
         let turns = (0..until.us() / every_us).flat_map(|number| {
             let from_us = number * every_us;
             [turn(from_us, State::Up), turn(from_us + every_us - down_us, State::Down)]
@@ -188,7 +188,7 @@ mod tests {
         // One short outage in a quiet hour is not mixed with the quiet.
         let hour = SimTime::from_us(3_600 * SECOND);
         let lone = turning(3_600 * SECOND, 1_800 * SECOND, hour);
-        let lone = [lone[0], lone[1], Stretch { from: SimTime::from_us(1_801 * SECOND), state: State::Up }];
+        let lone = [lone[0], lone[1], StateChange { from: SimTime::from_us(1_801 * SECOND), state: State::Up }];
         let pieces = Scale::new(hour).pieces(&lone, hour, 1_248.0);
         assert_eq!(
             pieces.iter().map(|piece| (piece.state, piece.share)).collect::<Vec<_>>(),

@@ -108,7 +108,7 @@ pub fn go(playing: Playing, to: SimTime) -> Result<Player, ExitCode> {
             player.seek(to);
         }
     });
-    if player.now() < to && player.breach().is_none() {
+    if player.now() < to && player.violation().is_none() {
         return Err(ended(player.now().us(), to.us(), length));
     }
     Ok(player)

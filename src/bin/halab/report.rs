@@ -5,7 +5,8 @@ use std::io::{self, Write};
 use ha_lab_engine::scenario::{Objective, Run, Scenario};
 use ha_lab_sim::{MachineId, Micros, SimTime};
 use ha_lab_systems::measure::{
-    Attainments, Cause, Failover, Figures, Incident, Ledger, Phases, Reads, Remedy, Response, Share, SplitBrain, Writes,
+    Attainments, Cause, Failover, Incident, Metrics, MetricsRecorder, Phases, Reads, Remedy, Response, Share,
+    SplitBrain, Writes,
 };
 use ha_lab_text::{self as i18n, Lang, Names};
 use serde_json::{Value, json};
@@ -26,7 +27,7 @@ pub struct Report<'a> {
     pub until: SimTime,
     pub hash: u64,
     pub events: u64,
-    pub ledger: &'a Ledger,
+    pub ledger: &'a MetricsRecorder,
     pub beside: &'a Beside,
 }
 
@@ -103,7 +104,7 @@ impl Report<'_> {
     // ---- for programs --------------------------------------------------------------------------------
 
     pub fn json(&self) -> Value {
-        let figures = self.ledger.figures(self.until);
+        let figures = self.ledger.metrics(self.until);
         let share = |share: Option<Share>| share.map(Share::fraction);
         let availability = figures.availability;
         let mut report = json!({
@@ -231,7 +232,7 @@ impl Report<'_> {
         self.of_shard(split.shard, entry)
     }
 
-    fn nodes(&self, figures: &Figures) -> Value {
+    fn nodes(&self, figures: &Metrics) -> Value {
         let nodes = self.names.machines().zip(&figures.per_node).map(|(machine, node)| {
             json!({
                 "name": self.machine(machine),
@@ -248,7 +249,7 @@ impl Report<'_> {
     // ---- for people ----------------------------------------------------------------------------------
 
     pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
-        let figures = self.ledger.figures(self.until);
+        let figures = self.ledger.metrics(self.until);
         let title = if self.scenario.title.en.is_empty() { self.name } else { &self.scenario.title.en };
         let time = |us| i18n::duration(EN, us);
         let share = |share: Option<Share>| share.map_or("–".to_owned(), |s| i18n::percent(EN, s.good, s.all));

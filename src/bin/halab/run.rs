@@ -10,7 +10,7 @@ use ha_lab_sim::{Event, Micros, SimTime, Sink, TraceHash};
 use ha_lab_study::Progress;
 use ha_lab_study::predict::{Observed, Prediction};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_text::{self as i18n, Lang, Names};
 
 use super::args::RunOptions;
@@ -23,7 +23,7 @@ use super::{Failure, trace};
 /// Everything that listens to the run.
 struct Listeners<'a> {
     hash: TraceHash,
-    ledger: Ledger,
+    ledger: MetricsRecorder,
     trace: Option<trace::Writer<'a>>,
     events: u64,
 }
@@ -64,7 +64,7 @@ pub fn run(options: &RunOptions, out: &mut impl Write) -> Result<ExitCode, Failu
             Some(trace::Writer::new(Box::new(file), &names))
         }
     };
-    let ledger = Ledger::new(run.world().config());
+    let ledger = MetricsRecorder::new(run.world().config());
     let mut listeners = Listeners { hash: TraceHash::new(seed), ledger, trace, events: 0 };
     run.start(&mut listeners);
     let what = i18n::length(Lang::En, until.us());

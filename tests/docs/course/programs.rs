@@ -9,7 +9,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{parse, preset};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::inspect::{current_master, short_name};
-use ha_lab_systems::measure::Figures;
+use ha_lab_systems::measure::Metrics;
 use ha_lab_view::lesson::program::{Answer, EVERY_US, in_python, of, report, script};
 use ha_lab_view::lesson::{Line, lines};
 use serde_json::json;
@@ -57,7 +57,7 @@ impl Drop for Running {
 }
 
 /// Who is master in the end, and the figures.
-fn run(step: &Step) -> (String, Figures) {
+fn run(step: &Step) -> (String, Metrics) {
     let code = |text| lines(text).into_iter().filter(|line| matches!(line, Line::Code(_))).collect::<Vec<_>>();
     assert_eq!(code(&step.text.en), code(&step.text.zh));
     let mut javascript = Running::start("node", "-e", &(script(&of(step).unwrap()) + AS_A_WORKER));
@@ -81,7 +81,7 @@ fn run(step: &Step) -> (String, Figures) {
         }
     }
     let master = current_master(player.world()).expect("somebody is master");
-    (short_name(player.world().config().layout.part(master)), player.ledger().figures(player.now()))
+    (short_name(player.world().config().layout.part(master)), player.metrics_recorder().metrics(player.now()))
 }
 
 #[test]
@@ -96,6 +96,6 @@ fn each_program_does_what_the_text_says_in_javascript_and_in_python() {
 
     let mut article = Player::new(parse(preset("cluster-article").unwrap().json).unwrap());
     article.seek(SimTime::from_us(END_US));
-    assert_eq!(killed.1.downtime_us, article.ledger().figures(article.now()).downtime_us);
+    assert_eq!(killed.1.downtime_us, article.metrics_recorder().metrics(article.now()).downtime_us);
     assert!(stopped.0 != "A" && stopped.1.downtime_us < killed.1.downtime_us / 2, "{stopped:?}");
 }

@@ -12,7 +12,7 @@ use super::io::{Effect, Outbox};
 use super::log::{Command, Payload, Pos};
 use super::members::bit;
 use super::message::{Message, Timer};
-use super::note::{Note, Refusal, Why};
+use super::note::{Note, Refusal, RoleChangeReason};
 use super::role::{Ballots, Leader, Progress, Role};
 use super::transfer::end_transfer;
 use super::{Raft, Timing, members};
@@ -29,7 +29,7 @@ pub(super) struct Ask {
 impl<C: Command> Raft<C> {
     /// A server begins as a follower (§3.4).
     pub(super) fn start(&mut self, out: &mut Outbox<C>) {
-        self.become_follower(self.term, None, Why::Started, out);
+        self.become_follower(self.term, None, RoleChangeReason::Started, out);
         if self.config.advances_ticks && matches!(self.config.timing, Timing::Ticks { .. }) {
             for other in self.members().everyone().filter(|other| *other != self.me) {
                 out.send(other, Message::Hello { term: self.term, answer: false });
@@ -61,10 +61,10 @@ impl<C: Command> Raft<C> {
             // A server that may not campaign must become free to vote, too.
             self.forget_leader(out);
         }
-        self.campaign(Why::Timeout, out);
+        self.campaign(RoleChangeReason::Timeout, out);
     }
 
-    pub(super) fn campaign(&mut self, why: Why, out: &mut Outbox<C>) {
+    pub(super) fn campaign(&mut self, why: RoleChangeReason, out: &mut Outbox<C>) {
         if self.is_leader() || !self.may_campaign() {
             return;
         }
@@ -85,7 +85,7 @@ impl<C: Command> Raft<C> {
     }
 
     /// §9.6: starts a pre-vote, without incrementing the term.
-    fn become_pre_candidate(&mut self, why: Why, out: &mut Outbox<C>) {
+    fn become_pre_candidate(&mut self, why: RoleChangeReason, out: &mut Outbox<C>) {
         self.forget_leader(out);
         self.role = Role::PreCandidate(Ballots { granted: bit(self.me), ..Ballots::default() });
         out.note(Note::BecamePreCandidate { term: self.term, why });
@@ -96,7 +96,7 @@ impl<C: Command> Raft<C> {
 
     /// §3.4: increments the term and votes for itself. Vote requests are sent only after this is on disk; otherwise the server
     /// could crash and campaign again in the same term with a shorter log.
-    pub(super) fn become_candidate(&mut self, why: Why, transfer: bool, out: &mut Outbox<C>) {
+    pub(super) fn become_candidate(&mut self, why: RoleChangeReason, transfer: bool, out: &mut Outbox<C>) {
         self.forget_leader(out);
         self.term += 1;
         self.vote = Some(self.me);
@@ -128,7 +128,7 @@ impl<C: Command> Raft<C> {
         let Ask { term, last, pre, transfer } = ask;
         let protects = self.protects_leader_from(from) && !transfer && term > self.term;
         if term > self.term && !pre && !protects {
-            self.become_follower(term, None, Why::NewerTerm, out);
+            self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
         }
         let future = pre && term > self.term;
         let refusal = if protects {
@@ -175,7 +175,7 @@ impl<C: Command> Raft<C> {
     pub(super) fn count_vote(&mut self, from: MachineId, term: u32, pre: bool, granted: bool, out: &mut Outbox<C>) {
         // A granted pre-vote carries the requested term, not the voter's.
         if term > self.term && !(pre && granted) {
-            return self.become_follower(term, None, Why::NewerTerm, out);
+            return self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
         }
         let ballots = match &mut self.role {
             Role::PreCandidate(ballots) if pre && (!granted || term == self.term + 1) => ballots,
@@ -195,11 +195,11 @@ impl<C: Command> Raft<C> {
         let members = self.members();
         match &self.role {
             Role::PreCandidate(ballots) if members.is_quorum(ballots.granted) => {
-                self.become_candidate(Why::PreVoteWon, false, out);
+                self.become_candidate(RoleChangeReason::PreVoteWon, false, out);
             }
             Role::Candidate(ballots) if members.is_quorum(ballots.granted) => self.become_leader(out),
             Role::PreCandidate(ballots) | Role::Candidate(ballots) if members.is_quorum(ballots.refused) => {
-                self.become_follower(self.term, None, Why::Refused, out);
+                self.become_follower(self.term, None, RoleChangeReason::Refused, out);
             }
             _ => {}
         }
@@ -228,7 +228,13 @@ impl<C: Command> Raft<C> {
     }
 
     /// Becomes a follower in this term or a newer one (§3.3), and ends any work of the previous role.
-    pub(super) fn become_follower(&mut self, term: u32, leader: Option<MachineId>, why: Why, out: &mut Outbox<C>) {
+    pub(super) fn become_follower(
+        &mut self,
+        term: u32,
+        leader: Option<MachineId>,
+        why: RoleChangeReason,
+        out: &mut Outbox<C>,
+    ) {
         self.forget_leader(out);
         let led = self.is_leader();
         let followed = self.role == Role::Follower;
@@ -253,9 +259,9 @@ impl<C: Command> Raft<C> {
         let counts_anew = match self.config.timing {
             Timing::Continuous { .. } => false,
             Timing::Ticks { .. } => true,
-            Timing::Hashicorp { .. } => !followed && why == Why::NewerTerm,
+            Timing::Hashicorp { .. } => !followed && why == RoleChangeReason::NewerTerm,
         };
-        if led || leader.is_some() || counts_anew || why == Why::Started {
+        if led || leader.is_some() || counts_anew || why == RoleChangeReason::Started {
             self.arm_election(out);
         }
     }
@@ -283,9 +289,9 @@ impl<C: Command> Raft<C> {
         }
         assert!(term > self.term || !self.is_leader(), "two leaders in term {term}");
         if term > self.term {
-            self.become_follower(term, Some(from), Why::NewerTerm, out);
+            self.become_follower(term, Some(from), RoleChangeReason::NewerTerm, out);
         } else if self.leader != Some(from) || self.role != Role::Follower {
-            self.become_follower(term, Some(from), Why::HeardLeader, out);
+            self.become_follower(term, Some(from), RoleChangeReason::HeardLeader, out);
         } else {
             self.arm_election(out);
         }
@@ -304,7 +310,7 @@ impl<C: Command> Raft<C> {
             if members.is_quorum(heard) {
                 self.arm_quorum(out);
             } else {
-                self.become_follower(self.term, None, Why::NoQuorum, out);
+                self.become_follower(self.term, None, RoleChangeReason::NoQuorum, out);
             }
         }
     }

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use std::panic::Location;
 use std::rc::Rc;
 
-use ha_lab_sim::{MachineId, Micros, Source, Ticket};
+use ha_lab_sim::{MachineId, Micros, SourceLocation, Ticket};
 
 use super::durable::Write;
 use super::log::{Command, Entry, Payload, Pos, Snapshot};
@@ -111,7 +111,7 @@ pub enum Effect<C: Command> {
 pub struct Outbox<C: Command> {
     effects: Vec<Effect<C>>,
     /// The source locations of the key-event notes (`Note::is_story`), in order.
-    places: Vec<Source>,
+    places: Vec<SourceLocation>,
 }
 
 impl<C: Command> Default for Outbox<C> {
@@ -142,7 +142,7 @@ impl<C: Command> Outbox<C> {
     }
 
     /// Takes the source locations of the key-event notes, in order.
-    pub fn take_places(&mut self) -> Vec<Source> {
+    pub fn take_places(&mut self) -> Vec<SourceLocation> {
         std::mem::take(&mut self.places)
     }
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::Words;
+use ha_lab_sim::StableHash;
 use serde::Serialize;
 
 use super::log::{Command, Entry, Pos, Snapshot};
@@ -138,7 +138,7 @@ pub enum Timer {
     Disk = 7,
 }
 
-impl Words for Timer {
+impl StableHash for Timer {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(*self as u64);
     }
@@ -183,7 +183,7 @@ pub struct Brief {
     pub kind: Kind,
 }
 
-impl Words for Brief {
+impl StableHash for Brief {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(self.kind as u64 | u64::from(self.entries) << 8 | u64::from(self.term) << 32);
         sink(u64::from(self.at.term) << 32 | u64::from(self.at.index));

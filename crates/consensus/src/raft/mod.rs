@@ -83,7 +83,7 @@ pub use io::{Effect, InFlight, Input, Outbox, WriteId};
 pub use log::{Command, Entry, Log, Payload, Pos, Snapshot};
 pub use members::{Change, Members};
 pub use message::{Brief, Kind, Message, Timer};
-pub use note::{Busy, Note, Refusal, Why};
+pub use note::{Busy, Note, Refusal, RoleChangeReason};
 pub use role::{Ballots, CatchUp, Flow, Followers, Leader, Progress, Read, Role, Transfer};
 
 /// One server.
@@ -152,7 +152,7 @@ impl<C: Command> Raft<C> {
             Input::Transfer(to) => self.transfer(to, out),
             Input::Change(change) => self.change(change, out),
             Input::TakeOffice => self.take_office(out),
-            Input::Campaign => self.campaign(Why::Told, out),
+            Input::Campaign => self.campaign(RoleChangeReason::Told, out),
             Input::Compact { index, state } => self.compact(index, state, out),
         }
         self.persist_term(out);
@@ -217,7 +217,7 @@ impl<C: Command> Raft<C> {
     /// Whether this server is the leader of the response's term. A newer term makes it step down (§3.3).
     fn is_answer(&mut self, from: MachineId, term: u32, out: &mut Outbox<C>) -> bool {
         if term > self.term {
-            self.become_follower(term, None, Why::NewerTerm, out);
+            self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
         }
         match &mut self.role {
             Role::Leader(leader) if term == self.term => {
@@ -237,3 +237,7 @@ impl<C: Command> Raft<C> {
         }
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::RoleChangeReason as Why;

@@ -1,6 +1,6 @@
 //! Trace notes emitted by a server: every transition and its reason.
 
-use ha_lab_sim::{MachineId, Words};
+use ha_lab_sim::{MachineId, StableHash};
 use serde::Serialize;
 
 use super::log::Pos;
@@ -10,7 +10,7 @@ use super::members::Members;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(u8)]
-pub enum Why {
+pub enum RoleChangeReason {
     /// The server has just started.
     Started = 1,
     /// The election timeout expired (§3.4).
@@ -89,21 +89,21 @@ pub enum Note {
         /// The leader, if known.
         leader: Option<MachineId>,
         /// The reason.
-        why: Why,
+        why: RoleChangeReason,
     },
     /// The server started a pre-vote.
     BecamePreCandidate {
         /// The current term; the pre-vote is for the next one.
         term: u32,
         /// The reason.
-        why: Why,
+        why: RoleChangeReason,
     },
     /// The server became a candidate.
     BecameCandidate {
         /// The new term.
         term: u32,
         /// The reason.
-        why: Why,
+        why: RoleChangeReason,
     },
     /// The server became the leader.
     BecameLeader {
@@ -117,7 +117,7 @@ pub enum Note {
         /// The term in which it led.
         term: u32,
         /// The reason.
-        why: Why,
+        why: RoleChangeReason,
     },
     /// The server granted a vote.
     VoteGranted {
@@ -245,12 +245,12 @@ impl Note {
                 | Self::ReadRefused { .. }
                 | Self::Refused { .. }
                 | Self::SnapshotTaken { .. }
-                | Self::BecameFollower { why: Why::Started, .. }
+                | Self::BecameFollower { why: RoleChangeReason::Started, .. }
         )
     }
 }
 
-impl Words for Note {
+impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let id = |machine: MachineId| u64::from(machine.number());
         let some = |machine: Option<MachineId>| machine.map_or(0xff, id);

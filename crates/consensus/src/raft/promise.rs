@@ -15,7 +15,7 @@ use super::durable::{Durable, Write};
 use super::io::{Effect, Outbox, WriteId};
 use super::log::{Command, Entry};
 use super::message::{Message, Timer};
-use super::note::{Note, Why};
+use super::note::{Note, RoleChangeReason};
 use super::{Raft, limits};
 
 /// Pending writes and the messages that wait for them.
@@ -191,7 +191,7 @@ impl<C: Command> Raft<C> {
             Disk::Rewriting(everything) if write < everything => return,
             Disk::Rewriting(_) => {}
             Disk::Well => {
-                self.become_follower(self.term, None, Why::DiskFailed, out);
+                self.become_follower(self.term, None, RoleChangeReason::DiskFailed, out);
                 out.cancel_timer(Timer::Election);
                 out.note(Note::DiskFailed);
             }

@@ -10,7 +10,7 @@ use super::io::{Effect, Outbox};
 use super::log::Command;
 use super::members::bit;
 use super::message::Message;
-use super::note::{Note, Why};
+use super::note::{Note, RoleChangeReason};
 use super::role::{Leader, Read, Role};
 use super::{Raft, limits};
 
@@ -30,7 +30,7 @@ impl<C: Command> Raft<C> {
     /// Handles a follower's request for a read index.
     pub(super) fn follower_asks(&mut self, from: MachineId, term: u32, ctx: u64, out: &mut Outbox<C>) {
         if term > self.term {
-            self.become_follower(term, None, Why::NewerTerm, out);
+            self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
         }
         if self.is_leader() {
             self.take_read(Some(from), ctx, out);

@@ -8,7 +8,7 @@ use ha_lab_sim::limits::MACHINES;
 use super::io::{Effect, Outbox};
 use super::log::{Command, Entry, Payload, Pos};
 use super::message::{Message, Timer};
-use super::note::{Busy, Note, Why};
+use super::note::{Busy, Note, RoleChangeReason};
 use super::role::{Flow, Role};
 use super::{Raft, limits};
 
@@ -175,7 +175,7 @@ impl<C: Command> Raft<C> {
         self.begin_reads(out);
         // §4.2.2: a removed leader keeps leading only until its removal is committed.
         if !members.is_voter(self.me) && self.log.members().0 <= self.commit {
-            self.become_follower(self.term, None, Why::Removed, out);
+            self.become_follower(self.term, None, RoleChangeReason::Removed, out);
         }
     }
 

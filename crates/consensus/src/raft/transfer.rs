@@ -7,7 +7,7 @@ use super::Raft;
 use super::io::{Effect, Outbox};
 use super::log::Command;
 use super::message::{Message, Timer};
-use super::note::{Busy, Note, Why};
+use super::note::{Busy, Note, RoleChangeReason};
 use super::role::{Role, Transfer};
 
 impl<C: Command> Raft<C> {
@@ -47,10 +47,10 @@ impl<C: Command> Raft<C> {
     /// Campaigns at the leader's request. Skips the pre-vote, because the leader has not been lost.
     pub(super) fn timeout_now(&mut self, term: u32, out: &mut Outbox<C>) {
         if term > self.term {
-            self.become_follower(term, None, Why::NewerTerm, out);
+            self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
         }
         if term == self.term && self.role == Role::Follower && self.may_campaign() {
-            self.become_candidate(Why::TimeoutNow, true, out);
+            self.become_candidate(RoleChangeReason::TimeoutNow, true, out);
         }
     }
 
@@ -65,9 +65,9 @@ impl<C: Command> Raft<C> {
 }
 
 /// Records the outcome of a transfer when the leader steps down.
-pub(super) fn end_transfer<C: Command>(transfer: Option<Transfer>, why: Why, out: &mut Outbox<C>) {
+pub(super) fn end_transfer<C: Command>(transfer: Option<Transfer>, why: RoleChangeReason, out: &mut Outbox<C>) {
     if let Some(Transfer { to, told }) = transfer {
-        let made_way = told && why == Why::NewerTerm;
+        let made_way = told && why == RoleChangeReason::NewerTerm;
         out.note(if made_way { Note::TransferDone { to } } else { Note::TransferFailed { to } });
         out.cancel_timer(Timer::Transfer);
     }

@@ -11,13 +11,13 @@
 use ha_lab_sim::MachineId;
 
 use super::durable::Write;
-use super::election::Why;
+use super::election::LookingReason;
 use super::io::{Effect, Outbox, Refusal, Timer};
 use super::leader::{Leading, LearnerPhase};
 use super::log::Record;
 use super::members::Members;
 use super::message::Message;
-use super::note::{Dropped, Note};
+use super::note::{DropReason, Note};
 use super::zxid::Zxid;
 use super::{Core, Next, Service, limits};
 
@@ -56,7 +56,7 @@ impl Leading {
             Refusal::Rollover
         };
         out.push(Effect::ProposalRefused { txn, why });
-        if why == Refusal::Rollover { Next::Look(Why::Rollover) } else { Next::Stay }
+        if why == Refusal::Rollover { Next::Look(LookingReason::Rollover) } else { Next::Stay }
     }
 
     pub(super) fn on_request<A: Service>(
@@ -70,7 +70,7 @@ impl Leading {
             return self.propose(core, txn, out);
         }
         out.note(Note::RequestDropped { follower: from });
-        if self.serves() && self.next_zxid(core).is_none() { Next::Look(Why::Rollover) } else { Next::Stay }
+        if self.serves() && self.next_zxid(core).is_none() { Next::Look(LookingReason::Rollover) } else { Next::Stay }
     }
 
     pub(super) fn on_ack<A: Service>(
@@ -153,9 +153,9 @@ impl Leading {
             }
             let limit = if learner.counts() { sync_limit } else { init_limit };
             if learner.silent_half_ticks >= limit {
-                lost.push((*id, Dropped::Silent));
+                lost.push((*id, DropReason::Silent));
             } else if learner.owed_half_ticks >= sync_limit {
-                lost.push((*id, Dropped::Slow));
+                lost.push((*id, DropReason::Slow));
             }
         }
         for (id, why) in lost {
@@ -164,7 +164,7 @@ impl Leading {
         let full = self.second_half;
         self.second_half = !full;
         if full && !core.voters().have_quorum(Members::of(self.learners.keys().copied().chain([core.me]))) {
-            return Next::Look(Why::QuorumLost);
+            return Next::Look(LookingReason::QuorumLost);
         }
         for (id, learner) in &self.learners {
             if learner.phase == LearnerPhase::Serving {

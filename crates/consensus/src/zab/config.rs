@@ -7,7 +7,7 @@ use super::members::Members;
 /// Mean processing delays during a leader change, apart from network and disk time. Actual delays vary by up to half. In
 /// ZooKeeper they come from JVM warm-up. All zero means that processing takes no time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Work {
+pub struct ProcessingDelays {
     /// Shutdown time: a killed leader's process takes time to exit, and a member that has lost its leader or quorum stops its
     /// server before it starts an election. It ignores votes until then.
     pub stop_us: Micros,
@@ -51,7 +51,7 @@ pub struct Config {
     /// The last counter of an epoch. After it, the leader steps down to force a new epoch (ZOOKEEPER-1277).
     pub last_counter: u32,
     /// Processing delays during a leader change.
-    pub work: Work,
+    pub work: ProcessingDelays,
 }
 
 impl Config {
@@ -71,7 +71,7 @@ impl Config {
             snapshot_every: 100_000,
             log_tail: 500,
             last_counter: u32::MAX,
-            work: Work::default(),
+            work: ProcessingDelays::default(),
         }
     }
 

@@ -20,7 +20,7 @@ use serde::Serialize;
 use super::io::{Outbox, Timer};
 use super::members::{Configuration, Members};
 use super::message::Message;
-use super::note::{How, Note};
+use super::note::{LeaderDiscovery, Note};
 use super::zxid::Zxid;
 use super::{Core, Next, Service};
 
@@ -28,7 +28,7 @@ use super::{Core, Next, Service};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(u8)]
-pub enum Why {
+pub enum LookingReason {
     /// The member has just started.
     Started = 1,
     /// Following: the connection to the leader was closed.
@@ -157,7 +157,7 @@ impl Looking {
         out: &mut Outbox<A>,
     ) -> Next {
         if core.hear(heard.configuration) {
-            return Next::Look(Why::NewMembers);
+            return Next::Look(LookingReason::NewMembers);
         }
         let looking = heard.state == PeerState::Looking;
         if looking && heard.vote.round < core.vote.round {
@@ -213,7 +213,7 @@ impl Looking {
         self.settled.insert(from, heard);
         if joins || names_leader(core, &self.settled, &heard) {
             core.vote = heard.vote;
-            return core.elected(How::Joined);
+            return core.elected(LeaderDiscovery::Joined);
         }
         Next::Stay
     }
@@ -232,7 +232,7 @@ impl Looking {
                 self.await_finalize(core, out);
                 Next::Stay
             }
-            Timer::Finalize if self.finalizing => core.elected(How::Voted),
+            Timer::Finalize if self.finalizing => core.elected(LeaderDiscovery::Voted),
             Timer::Notify if !self.finalizing => {
                 self.notify(core, out);
                 self.notify_us = self.notify_us.saturating_mul(2).min(core.config.notify_max_us);
@@ -319,7 +319,11 @@ impl<A: Service> Core<A> {
     }
 
     /// Returns the transition after an election: lead or follow.
-    pub(super) fn elected(&self, how: How) -> Next {
+    pub(super) fn elected(&self, how: LeaderDiscovery) -> Next {
         if self.vote.leader == self.me { Next::Lead(how) } else { Next::Follow(how) }
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::LookingReason as Why;

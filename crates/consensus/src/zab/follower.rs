@@ -19,7 +19,7 @@ use FollowerPhase as P;
 use ha_lab_sim::{MachineId, Ticket};
 
 use super::durable::Write;
-use super::election::Why;
+use super::election::LookingReason;
 use super::io::{Effect, Outbox, Refusal, Timer};
 use super::log::Record;
 use super::message::Message;
@@ -129,7 +129,7 @@ impl Following {
     pub(super) fn on_message<A: Service>(&mut self, core: &mut Core<A>, body: Message<A>, out: &mut Outbox<A>) -> Next {
         self.await_leader(core, out);
         match (self.phase, body) {
-            (P::Connecting { .. }, Message::Refused) => self.try_again(core, Why::LeaderRefused, out),
+            (P::Connecting { .. }, Message::Refused) => self.try_again(core, LookingReason::LeaderRefused, out),
             (P::Connecting { .. }, Message::LeaderInfo { epoch }) => self.on_leader_info(core, epoch, out),
             (P::AwaitingHistory, Message::Diff { upto }) => {
                 self.begin(upto);
@@ -191,13 +191,13 @@ impl Following {
     /// Handles a closed connection to the leader. While connecting, this counts as a failed attempt.
     pub(super) fn on_closed<A: Service>(&mut self, core: &Core<A>, out: &mut Outbox<A>) -> Next {
         match self.phase {
-            P::Connecting { .. } => self.try_again(core, Why::LeaderRefused, out),
-            _ => Next::Look(Why::LeaderClosed),
+            P::Connecting { .. } => self.try_again(core, LookingReason::LeaderRefused, out),
+            _ => Next::Look(LookingReason::LeaderClosed),
         }
     }
 
     /// Retries a limited number of times when the leader is not leading yet or leads an older epoch.
-    fn try_again<A: Service>(&mut self, core: &Core<A>, why: Why, out: &mut Outbox<A>) -> Next {
+    fn try_again<A: Service>(&mut self, core: &Core<A>, why: LookingReason, out: &mut Outbox<A>) -> Next {
         let P::Connecting { tries } = &mut self.phase else { return Next::Look(why) };
         *tries = tries.saturating_sub(1);
         if *tries == 0 {
@@ -213,7 +213,7 @@ impl Following {
         if epoch < accepted_epoch {
             // This member accepted an epoch that was never established, so it cannot join until the next one. ZooKeeper restarts
             // the election at once, finds the same leader, and loops as fast as the network allows.
-            return self.try_again(core, Why::OldEpoch, out);
+            return self.try_again(core, LookingReason::OldEpoch, out);
         }
         self.epoch = epoch;
         if epoch > accepted_epoch {
@@ -259,7 +259,7 @@ impl Following {
         let mut before = core.storage.history().last();
         for record in records.iter() {
             if !record.zxid.follows(before) {
-                return Next::Look(Why::OutOfOrder);
+                return Next::Look(LookingReason::OutOfOrder);
             }
             before = record.zxid;
         }
@@ -304,7 +304,7 @@ impl Following {
 
     pub(super) fn on_timer<A: Service>(&self, core: &Core<A>, timer: Timer, out: &mut Outbox<A>) -> Next {
         match timer {
-            Timer::Silence => return Next::Look(Why::LeaderSilent),
+            Timer::Silence => return Next::Look(LookingReason::LeaderSilent),
             Timer::Connect if matches!(self.phase, FollowerPhase::Connecting { .. }) => self.register(core, out),
             _ => {}
         }
@@ -329,12 +329,12 @@ impl Following {
     }
 
     /// Leaves the follower role.
-    pub(super) fn leave<A: Service>(&mut self, why: Why, out: &mut Outbox<A>) {
+    pub(super) fn leave<A: Service>(&mut self, why: LookingReason, out: &mut Outbox<A>) {
         out.note(Note::LostLeader { leader: self.leader, why });
         out.cancel_timer(Timer::Silence);
         out.cancel_timer(Timer::Connect);
         // Keep the connection after a refusal, as notifications may be in flight, and to a removed leader, which now follows.
-        if !matches!(why, Why::LeaderRefused | Why::Removed) {
+        if !matches!(why, LookingReason::LeaderRefused | LookingReason::Removed) {
             out.close(self.leader);
         }
         for ctx in self.syncs.drain(..) {

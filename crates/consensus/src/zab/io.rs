@@ -3,7 +3,7 @@
 use std::panic::Location;
 use std::rc::Rc;
 
-use ha_lab_sim::{CloseReason, MachineId, Micros, Source, Ticket, Words};
+use ha_lab_sim::{CloseReason, MachineId, Micros, SourceLocation, StableHash, Ticket};
 use serde::Serialize;
 
 use super::Service;
@@ -168,7 +168,7 @@ pub enum Timer {
     Stage = 5,
     /// Leading: half a tick.
     HalfTick = 6,
-    /// Halted: the supervisor's restart delay. Other roles: a processing delay ([`Work`](super::Work)).
+    /// Halted: the supervisor's restart delay. Other roles: a processing delay ([`Work`](super::ProcessingDelays)).
     Restart = 7,
 }
 
@@ -178,7 +178,7 @@ impl Timer {
         [Self::Finalize, Self::Notify, Self::Connect, Self::Silence, Self::Stage, Self::HalfTick, Self::Restart];
 }
 
-impl Words for Timer {
+impl StableHash for Timer {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(*self as u64);
     }
@@ -190,7 +190,7 @@ pub struct Outbox<A: Service> {
     items: Vec<Effect<A>>,
     next_ticket: Ticket,
     /// The source locations of the key-event notes (`Note::is_story`), in order.
-    places: Vec<Source>,
+    places: Vec<SourceLocation>,
 }
 
 impl<A: Service> Outbox<A> {
@@ -206,7 +206,7 @@ impl<A: Service> Outbox<A> {
     }
 
     /// Takes the source locations of the key-event notes, in order.
-    pub fn take_places(&mut self) -> Vec<Source> {
+    pub fn take_places(&mut self) -> Vec<SourceLocation> {
         std::mem::take(&mut self.places)
     }
 

@@ -17,10 +17,10 @@ use ha_lab_sim::{MachineId, Ticket};
 use litemap::LiteMap;
 
 use super::durable::Write;
-use super::election::Why;
+use super::election::LookingReason;
 use super::io::{Effect, Outbox, Timer};
 use super::message::Message;
-use super::note::{Dropped, Note};
+use super::note::{DropReason, Note};
 use super::zxid::Zxid;
 use super::{Core, Members, Next, Service};
 
@@ -244,7 +244,7 @@ impl Leading {
                 let Some(current_epoch) = current_epoch else { return };
                 let ahead = core.storage.ahead();
                 if (current_epoch, last) > (ahead.current_epoch, ahead.log.last()) {
-                    return self.drop_follower(from, Dropped::Ahead, out);
+                    return self.drop_follower(from, DropReason::Ahead, out);
                 }
                 self.promised.insert(from);
                 self.begin_synchronisation(core, out);
@@ -356,11 +356,11 @@ impl Leading {
 
     pub(super) fn on_closed<A: Service>(&mut self, peer: MachineId, out: &mut Outbox<A>) {
         if self.learners.remove(&peer).is_some() {
-            out.note(Note::FollowerDropped { follower: peer, why: Dropped::Closed });
+            out.note(Note::FollowerDropped { follower: peer, why: DropReason::Closed });
         }
     }
 
-    pub(super) fn drop_follower<A: Service>(&mut self, id: MachineId, why: Dropped, out: &mut Outbox<A>) {
+    pub(super) fn drop_follower<A: Service>(&mut self, id: MachineId, why: DropReason, out: &mut Outbox<A>) {
         if self.learners.remove(&id).is_some() {
             out.note(Note::FollowerDropped { follower: id, why });
             out.close(id);
@@ -375,20 +375,20 @@ impl Leading {
                 Next::Stay
             }
             Timer::Restart if self.phase == LeaderPhase::Starting => self.serve(core, out),
-            Timer::Stage if !self.serves() => Next::Look(Why::NoQuorum),
+            Timer::Stage if !self.serves() => Next::Look(LookingReason::NoQuorum),
             Timer::HalfTick if self.serves() => self.half_tick(core, out),
             _ => Next::Stay,
         }
     }
 
     /// Leaves the leader role.
-    pub(super) fn leave<A: Service>(&mut self, why: Why, out: &mut Outbox<A>) {
+    pub(super) fn leave<A: Service>(&mut self, why: LookingReason, out: &mut Outbox<A>) {
         out.note(Note::SteppedDown { epoch: if self.has_epoch() { self.epoch } else { 0 }, why });
         out.cancel_timer(Timer::Stage);
         out.cancel_timer(Timer::HalfTick);
         // Followers that were sent the successor's name switch on their own. Closing their connections could lose that message.
         for (id, learner) in &self.learners {
-            if why != Why::Removed || !learner.is_forwarded_to() {
+            if why != LookingReason::Removed || !learner.is_forwarded_to() {
                 out.close(*id);
             }
         }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{MachineId, MessageBrief, Words};
+use ha_lab_sim::{MachineId, MessageBrief, StableHash};
 
 use super::Service;
 use super::election::Notification;
@@ -128,7 +128,7 @@ pub struct Brief {
     pub vote: u64,
 }
 
-impl Words for Brief {
+impl StableHash for Brief {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(self.kind as u64 | u64::from(self.detail) << 8 | u64::from(self.epoch) << 32);
         sink(self.zxid.word());

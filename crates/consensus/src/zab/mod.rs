@@ -88,20 +88,20 @@ mod tests;
 use std::fmt::Debug;
 use std::hash::Hash;
 
-pub use config::{Config, Work};
+pub use config::{Config, ProcessingDelays};
 pub use durable::{Durable, Storage, Write};
 use election::Looking;
-pub use election::{Ballots, Notification, PeerState, Vote, Why};
+pub use election::{Ballots, LookingReason, Notification, PeerState, Vote};
 pub use follower::FollowerPhase;
 use follower::Following;
-use ha_lab_sim::{CloseReason, Dice, Domain, MachineId, Ticket};
+use ha_lab_sim::{CloseReason, Domain, MachineId, Rng, Ticket};
 pub use io::{Effect, Input, Outbox, Refusal, Timer};
 use leader::Leading;
 pub use leader::{LeaderPhase, Learner, LearnerPhase};
 pub use log::{Record, Snapshot, TxnLog};
 pub use members::{Configuration, Members, Voters};
 pub use message::{Brief, Kind, Message};
-pub use note::{Dropped, How, Note, SyncMode};
+pub use note::{DropReason, LeaderDiscovery, Note, SyncMode};
 pub use view::State;
 pub use zxid::Zxid;
 
@@ -131,7 +131,7 @@ pub struct Zab<A: Service> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Role {
     /// Shutting down the server after losing the leader or the quorum.
-    Stopping(Why),
+    Stopping(LookingReason),
     /// Looking for a leader.
     Looking(Looking),
     /// Following a leader.
@@ -166,9 +166,9 @@ pub(crate) struct Core<A: Service> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Next {
     Stay,
-    Look(Why),
-    Lead(How),
-    Follow(How),
+    Look(LookingReason),
+    Lead(LeaderDiscovery),
+    Follow(LeaderDiscovery),
     Halt,
 }
 
@@ -176,8 +176,8 @@ pub(crate) enum Next {
 /// (`SyncRequestProcessor.shouldSnapshot`).
 fn snapshot_after(config: &Config, me: MachineId, zxid: Zxid) -> u32 {
     let half = config.snapshot_every / 2;
-    let mut dice = Dice::keyed(zxid.word(), Domain::Step, me.number().into(), 0);
-    config.snapshot_every - half + dice.below(u64::from(half) + 1) as u32
+    let mut rng = Rng::keyed(zxid.word(), Domain::Step, me.number().into(), 0);
+    config.snapshot_every - half + rng.below(u64::from(half) + 1) as u32
 }
 
 impl<A: Service> Core<A> {
@@ -265,7 +265,7 @@ impl<A: Service> Zab<A> {
         self.core.storage.recover();
         self.core.touched = A::Touched::default();
         self.core.install_snapshot(out);
-        self.become_looking(Why::Started, out);
+        self.become_looking(LookingReason::Started, out);
     }
 
     /// Starts the member in an established ensemble, as if UPTODATE had reached every follower.
@@ -386,7 +386,7 @@ impl<A: Service> Zab<A> {
         }
     }
 
-    fn leave(&mut self, why: Why, out: &mut Outbox<A>) {
+    fn leave(&mut self, why: LookingReason, out: &mut Outbox<A>) {
         self.core.storage.abandon();
         match &mut self.role {
             Role::Following(following) => following.leave(why, out),
@@ -400,7 +400,7 @@ impl<A: Service> Zab<A> {
     }
 
     /// Starts an election. A member that was serving shuts down its server first.
-    fn become_looking(&mut self, why: Why, out: &mut Outbox<A>) {
+    fn become_looking(&mut self, why: LookingReason, out: &mut Outbox<A>) {
         // Most of the delay is the leader's process exiting, which is the same for all members.
         let (served, stop_us) = (self.serves(), self.core.config.work.stop_us);
         let heir = self.core.voters().all().iter().filter(|member| *member != self.core.vote.leader).max();
@@ -413,21 +413,21 @@ impl<A: Service> Zab<A> {
         }
     }
 
-    fn look(&mut self, why: Why, out: &mut Outbox<A>) {
+    fn look(&mut self, why: LookingReason, out: &mut Outbox<A>) {
         out.note(Note::Looking { round: self.core.vote.round.saturating_add(1), why });
         self.role = Role::Looking(Looking::start(&mut self.core, out));
     }
 
-    fn become_leader(&mut self, how: How, out: &mut Outbox<A>) {
+    fn become_leader(&mut self, how: LeaderDiscovery, out: &mut Outbox<A>) {
         // Only a removed leader's designation gets here from a role other than looking.
-        self.leave(Why::Removed, out);
+        self.leave(LookingReason::Removed, out);
         out.note(Note::Elected { leader: self.core.me, round: self.core.vote.round, how });
         self.role = Role::Leading(Leading::start(&mut self.core, out));
     }
 
-    fn become_follower(&mut self, how: How, out: &mut Outbox<A>) {
+    fn become_follower(&mut self, how: LeaderDiscovery, out: &mut Outbox<A>) {
         // Only a removed leader's designation gets here from a role other than looking.
-        self.leave(Why::Removed, out);
+        self.leave(LookingReason::Removed, out);
         let leader = self.core.vote.leader;
         out.note(Note::Elected { leader, round: self.core.vote.round, how });
         self.role = Role::Following(Following::start(&self.core, leader, out));
@@ -435,7 +435,7 @@ impl<A: Service> Zab<A> {
 
     /// Handles a disk failure. As in ZooKeeper, the server exits and a supervisor restarts it.
     fn halt(&mut self, out: &mut Outbox<A>) {
-        self.leave(Why::DiskFailed, out);
+        self.leave(LookingReason::DiskFailed, out);
         out.note(Note::Halted);
         for peer in self.core.voters().all().iter().filter(|peer| *peer != self.core.me) {
             out.close(peer);
@@ -444,3 +444,10 @@ impl<A: Service> Zab<A> {
         self.role = Role::Halted;
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::{DropReason as Dropped, LeaderDiscovery as How, LookingReason as Why};
+#[doc(hidden)]
+#[deprecated = "use `ProcessingDelays`"]
+pub type Work = ProcessingDelays;

@@ -1,9 +1,9 @@
 //! Trace notes emitted by a member. The page builds its log and state diagrams from them.
 
-use ha_lab_sim::{MachineId, Words};
+use ha_lab_sim::{MachineId, StableHash};
 use serde::Serialize;
 
-use super::election::Why;
+use super::election::LookingReason;
 use super::io::Refusal;
 use super::members::Members;
 use super::zxid::Zxid;
@@ -25,7 +25,7 @@ pub enum SyncMode {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(u8)]
-pub enum Dropped {
+pub enum DropReason {
     /// The connection closed: the follower crashed or stopped following.
     Closed = 1,
     /// The follower was silent for `syncLimit` ticks (`initLimit` before it was synchronised).
@@ -40,7 +40,7 @@ pub enum Dropped {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(u8)]
-pub enum How {
+pub enum LeaderDiscovery {
     /// A quorum shared its vote.
     Voted = 0,
     /// The member joined an ensemble that already had a leader.
@@ -58,7 +58,7 @@ pub enum Note {
         /// The election round.
         round: u32,
         /// The reason.
-        why: Why,
+        why: LookingReason,
     },
     /// The member changed its vote, or voted for itself in a new round.
     Voted {
@@ -76,7 +76,7 @@ pub enum Note {
         /// The election round.
         round: u32,
         /// How the leader was found.
-        how: How,
+        how: LeaderDiscovery,
     },
     /// The leader proposed a new epoch.
     EpochProposed {
@@ -128,21 +128,21 @@ pub enum Note {
         /// The leader's epoch, or 0 if it had none yet.
         epoch: u32,
         /// The reason.
-        why: Why,
+        why: LookingReason,
     },
     /// The member stopped following.
     LostLeader {
         /// The former leader.
         leader: MachineId,
         /// The reason.
-        why: Why,
+        why: LookingReason,
     },
     /// The leader dropped a follower.
     FollowerDropped {
         /// The follower.
         follower: MachineId,
         /// The reason.
-        why: Dropped,
+        why: DropReason,
     },
     /// The leader dropped a forwarded request: it was busy, not serving or out of zxids.
     RequestDropped {
@@ -173,7 +173,7 @@ impl Note {
     }
 }
 
-impl Words for Note {
+impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let id = |machine: MachineId| u64::from(machine.number());
         let (tag, a, b): (u64, u64, u64) = match *self {

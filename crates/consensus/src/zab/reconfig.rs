@@ -15,7 +15,7 @@ use super::io::{Outbox, Refusal};
 use super::leader::Leading;
 use super::members::{Configuration, Members, Voters};
 use super::message::Message;
-use super::note::{How, Note};
+use super::note::{LeaderDiscovery, Note};
 use super::zxid::Zxid;
 use super::{Core, Next, Service};
 
@@ -64,7 +64,7 @@ impl<A: Service> Core<A> {
     /// Switches to the successor that the old leader designated.
     pub(super) fn follow_designated(&mut self, leader: MachineId) -> Next {
         self.vote = Vote { leader, zxid: self.storage.history().last(), stands: true, ..self.vote };
-        self.elected(How::Designated)
+        self.elected(LeaderDiscovery::Designated)
     }
 }
 

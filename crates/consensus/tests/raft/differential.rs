@@ -20,7 +20,7 @@ use std::fmt::Debug;
 use ha_lab_consensus::raft::{
     Command, Config, Durable, Effect, Input, Members, Message, Outbox, Payload, Raft, Timer, Timing,
 };
-use ha_lab_sim::{Dice, Domain, MachineId};
+use ha_lab_sim::{Domain, MachineId, Rng};
 use ha_lab_test_support::sampling;
 use raft::eraftpb::{Entry, Message as Letter, MessageType};
 use raft::storage::MemStorage;
@@ -398,20 +398,20 @@ fn part(servers: usize, pre_vote: bool, script: &[Act]) -> Option<String> {
 }
 
 fn script(seed: u64) -> (usize, bool, Vec<Act>) {
-    let mut dice = Dice::keyed(seed, Domain::Schedule, 0, 0);
-    let servers = [3, 5, 4, 2, 1][[0, 0, 0, 0, 1, 1, 1, 2, 3, 4][dice.below(10) as usize]];
-    let pre_vote = dice.below(2) == 0;
-    let acts = 10 + dice.below(50);
+    let mut rng = Rng::keyed(seed, Domain::Schedule, 0, 0);
+    let servers = [3, 5, 4, 2, 1][[0, 0, 0, 0, 1, 1, 1, 2, 3, 4][rng.below(10) as usize]];
+    let pre_vote = rng.below(2) == 0;
+    let acts = 10 + rng.below(50);
     let script = (0..acts)
         .map(|_| {
-            let (a, b) = (dice.below(servers as u64) as usize, dice.below(servers as u64) as usize);
-            match dice.below(20) {
+            let (a, b) = (rng.below(servers as u64) as usize, rng.below(servers as u64) as usize);
+            match rng.below(20) {
                 0..=4 => Act::Campaign(a),
                 5..=10 => Act::Propose(a),
                 11 => Act::Beat,
                 12 if a != b => Act::Cut(a, b),
                 13 if a != b => Act::CutOneWay(a, b),
-                14 => Act::Partition(dice.below(1 << servers) as u32),
+                14 => Act::Partition(rng.below(1 << servers) as u32),
                 15 | 16 => Act::Heal,
                 17 => Act::Crash(a),
                 18 | 19 => Act::Restart(a),

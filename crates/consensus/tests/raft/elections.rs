@@ -1,6 +1,6 @@
 //! Elections: one leader in a term, and no more of them than needed.
 
-use ha_lab_consensus::raft::{Input, Message, Note, Pos, Refusal, Role, Timer, Why};
+use ha_lab_consensus::raft::{Input, Message, Note, Pos, Refusal, Role, RoleChangeReason, Timer};
 
 use super::net::{Lost, Net, m};
 use super::{an_election_us, fine, guarded, led, plain};
@@ -52,7 +52,10 @@ fn a_server_with_an_older_log_gets_no_vote() {
     assert!(!net.server(2).is_leader());
     let refused = |note: &Note| matches!(note, Note::VoteRefused { why: Refusal::BehindMe, .. });
     assert!(net.noted(1, refused) && net.noted(0, refused));
-    assert!(net.noted(0, |note| matches!(note, Note::SteppedDown { why: Why::NewerTerm, .. })), "its term counts");
+    assert!(
+        net.noted(0, |note| matches!(note, Note::SteppedDown { why: RoleChangeReason::NewerTerm, .. })),
+        "its term counts"
+    );
     net.campaign(1);
     net.settle();
     assert_eq!(net.leader(), Some(1));
@@ -125,7 +128,7 @@ fn a_leader_without_a_majority_steps_down() {
         net.partition(0b00011);
         net.run(2 * an_election_us(&config));
         assert_eq!(net.server(0).is_leader(), !config.check_quorum);
-        let noticed = |note: &Note| matches!(note, Note::SteppedDown { why: Why::NoQuorum, .. });
+        let noticed = |note: &Note| matches!(note, Note::SteppedDown { why: RoleChangeReason::NoQuorum, .. });
         assert_eq!(net.noted(0, noticed), config.check_quorum);
         assert!(net.leader().is_some_and(|leader| leader >= 2), "the majority has a leader of its own");
         fine(&net);

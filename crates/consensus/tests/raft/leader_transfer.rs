@@ -1,6 +1,6 @@
 //! Handing the leadership over (§3.10).
 
-use ha_lab_consensus::raft::{Busy, Input, Message, Note, Why};
+use ha_lab_consensus::raft::{Busy, Input, Message, Note, RoleChangeReason};
 
 use super::net::{Lost, m};
 use super::{fine, guarded, led};
@@ -16,7 +16,7 @@ fn the_successor_leads_at_once_with_all_that_the_leader_had() {
     assert_eq!(net.leader(), Some(2));
     assert!(net.now_us - before < 20_000, "within round trips, not timeouts");
     assert!(net.noted(0, |note| *note == Note::TransferDone { to: m(2) }));
-    assert!(net.noted(2, |note| matches!(note, Note::BecameCandidate { why: Why::TimeoutNow, .. })));
+    assert!(net.noted(2, |note| matches!(note, Note::BecameCandidate { why: RoleChangeReason::TimeoutNow, .. })));
     assert_eq!(net.words(2), [word]);
     fine(&net);
 }

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use ha_lab_consensus::raft::{Config, Raft};
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 use ha_lab_test_support::linearizability::{Event, Op, What, by_key, is_linearizable, tell};
 use ha_lab_test_support::sampling::seeds;
 
@@ -53,10 +53,10 @@ fn value(net: &Net, server: usize, key: u32) -> u32 {
 
 /// A random schedule of faults, with clients at work; gives what they saw.
 fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
-    let mut dice = Dice::keyed(seed, Domain::Schedule, 1, 0);
+    let mut rng = Rng::keyed(seed, Domain::Schedule, 1, 0);
     let mut net = Net::new(seed, config, SERVERS, SERVERS);
-    net.latency_us = (500, [2, 20, 60][dice.below(3) as usize] * MS);
-    net.loss_ppm = [0, 50_000][dice.below(2) as usize];
+    net.latency_us = (500, [2, 20, 60][rng.below(3) as usize] * MS);
+    net.loss_ppm = [0, 50_000][rng.below(2) as usize];
     net.run(700 * MS);
     let mut events = Vec::new();
     let mut calls = 0;
@@ -65,15 +65,15 @@ fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
     let mut next_name = CLIENTS;
     let end_us = net.now_us + 6_000 * MS;
     while net.now_us < end_us {
-        net.run(dice.between(MS, 10 * MS));
+        net.run(rng.between(MS, 10 * MS));
         for client in &mut clients {
             answers(&net, client, &mut next_name, &mut events);
-            if matches!(client.waits, Waits::Nothing) && calls < OPERATIONS && dice.below(6) == 0 {
-                calls += usize::from(call(&mut net, client, &mut dice, &mut events));
+            if matches!(client.waits, Waits::Nothing) && calls < OPERATIONS && rng.below(6) == 0 {
+                calls += usize::from(call(&mut net, client, &mut rng, &mut events));
             }
         }
-        if dice.below(12) == 0 {
-            fault(&mut net, &mut dice);
+        if rng.below(12) == 0 {
+            fault(&mut net, &mut rng);
         }
     }
     for client in clients.iter().filter(|client| !matches!(client.waits, Waits::Nothing)) {
@@ -85,14 +85,14 @@ fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
 }
 
 /// Asks a server, if it is up; for a write, one that holds itself to be the leader.
-fn call(net: &mut Net, client: &mut Client, dice: &mut Dice, events: &mut Vec<Event>) -> bool {
+fn call(net: &mut Net, client: &mut Client, rng: &mut Rng, events: &mut Vec<Event>) -> bool {
     let up = |net: &Net, server: usize| net.nodes[server].server.is_some();
     let leads = |net: &Net, server: usize| net.nodes[server].server.as_ref().is_some_and(Raft::is_leader);
-    let server = dice.below(SERVERS as u64) as usize;
+    let server = rng.below(SERVERS as u64) as usize;
     if !up(net, server) {
         return false;
     }
-    let writes = leads(net, server) && dice.below(2) == 0;
+    let writes = leads(net, server) && rng.below(2) == 0;
     let (op, key, waits);
     if writes {
         let at_us = net.now_us;
@@ -100,7 +100,7 @@ fn call(net: &mut Net, client: &mut Client, dice: &mut Dice, events: &mut Vec<Ev
         (op, key, waits) = (Op::Write(word), key_of(word), Waits::Word(word));
         debug_assert_eq!(at_us, net.now_us);
     } else {
-        key = dice.below(KEYS.into()) as u32;
+        key = rng.below(KEYS.into()) as u32;
         let already = net.reads.len();
         let ticket = net.read(server);
         if net.reads.len() > already && net.reads[already].2.is_none() {
@@ -144,16 +144,16 @@ fn answers(net: &Net, client: &mut Client, next_name: &mut usize, events: &mut V
     }
 }
 
-fn fault(net: &mut Net, dice: &mut Dice) {
-    let server = dice.below(SERVERS as u64) as usize;
-    match dice.below(8) {
-        0 => net.crash(server, Lost::AllBut(dice.below(3) as usize)),
+fn fault(net: &mut Net, rng: &mut Rng) {
+    let server = rng.below(SERVERS as u64) as usize;
+    match rng.below(8) {
+        0 => net.crash(server, Lost::AllBut(rng.below(3) as usize)),
         1 => {
             if let Some(leader) = net.leader() {
                 net.isolate(leader);
             }
         }
-        2 => net.partition(dice.below(1 << SERVERS) as u32),
+        2 => net.partition(rng.below(1 << SERVERS) as u32),
         3 => net.campaign(server),
         4 | 5 => net.heal(),
         _ => (0..SERVERS).for_each(|server| net.start(server)),
@@ -257,7 +257,7 @@ impl Session {
 fn local_reads_of_a_session_never_go_back_unless_it_changes_servers() {
     let (mut reads, mut own, mut back) = (0, 0, 0);
     for seed in seeds(400) {
-        let mut dice = Dice::keyed(seed, Domain::Schedule, 2, 0);
+        let mut rng = Rng::keyed(seed, Domain::Schedule, 2, 0);
         let mut net = Net::new(seed, config(seed), SERVERS, SERVERS);
         net.latency_us = (500, 60 * MS);
         net.run(700 * MS);
@@ -265,7 +265,7 @@ fn local_reads_of_a_session_never_go_back_unless_it_changes_servers() {
         let mut roaming = Session::default();
         let mut written: Vec<Option<u32>> = vec![None; SERVERS];
         for _ in 0..400 {
-            net.run(dice.between(MS, 15 * MS));
+            net.run(rng.between(MS, 15 * MS));
             for server in 0..SERVERS {
                 if net.nodes[server].server.is_none() {
                     (staying[server], written[server]) = (Session::default(), None);
@@ -279,17 +279,17 @@ fn local_reads_of_a_session_never_go_back_unless_it_changes_servers() {
                     written[server] = None;
                     own += 1;
                 }
-                if written[server].is_none() && dice.below(8) == 0 && net.server(server).is_leader() {
+                if written[server].is_none() && rng.below(8) == 0 && net.server(server).is_leader() {
                     written[server] = Some(net.propose(server));
                 }
-                let key = dice.below(KEYS.into()) as u32;
+                let key = rng.below(KEYS.into()) as u32;
                 let at = place(&net, value(&net, server, key));
                 assert!(staying[server].sees(key, at), "seed {seed}: a session at server {server} goes back in {key}");
                 back += usize::from(!roaming.sees(key, at));
                 reads += 1;
             }
-            if dice.below(12) == 0 {
-                fault(&mut net, &mut dice);
+            if rng.below(12) == 0 {
+                fault(&mut net, &mut rng);
             }
         }
     }

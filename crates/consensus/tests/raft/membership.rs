@@ -1,7 +1,7 @@
 //! Members come and go (§4).
 
 use ha_lab_consensus::raft::{
-    Busy, Change, Durable, Effect, Input, Members, Message, Note, Outbox, Pos, Raft, Role, Timer, Why,
+    Busy, Change, Durable, Effect, Input, Members, Message, Note, Outbox, Pos, Raft, Role, RoleChangeReason, Timer,
 };
 
 use super::net::{Lost, Word, m};
@@ -120,7 +120,7 @@ fn a_leader_that_removes_itself_steps_down_when_that_is_committed() {
     net.heal();
     net.beat();
     net.beat();
-    assert!(net.noted(0, |note| matches!(note, Note::SteppedDown { why: Why::Removed, .. })));
+    assert!(net.noted(0, |note| matches!(note, Note::SteppedDown { why: RoleChangeReason::Removed, .. })));
     net.campaign(1);
     net.settle();
     assert_eq!(net.leader(), Some(1));

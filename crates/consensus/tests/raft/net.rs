@@ -12,7 +12,7 @@ use ha_lab_consensus::raft::{
     Change, Command, Config, Durable, Effect, Input, Kind, Members, Message, Note, Outbox, Payload, Raft, Timer, Write,
     WriteId,
 };
-use ha_lab_sim::{Dice, Domain, MachineId};
+use ha_lab_sim::{Domain, MachineId, Rng};
 
 use crate::invariants::Checks;
 
@@ -342,11 +342,11 @@ impl Net {
     fn send(&mut self, from: usize, to: usize, message: &Message<Word>) {
         *self.kinds.entry(message.brief().kind).or_default() += 1;
         let swallowed = self.swallow.is_some_and(|swallow| swallow(from, to, message));
-        let mut dice = self.draw(Domain::Message, (from * 32 + to) as u64);
-        let copies = 1 + u32::from(dice.chance_ppm(self.doubled_ppm));
+        let mut rng = self.draw(Domain::Message, (from * 32 + to) as u64);
+        let copies = 1 + u32::from(rng.chance_ppm(self.doubled_ppm));
         for _ in 0..copies {
-            let arrives = self.now_us + dice.between(self.latency_us.0, self.latency_us.1);
-            if !swallowed && self.connected(from, to) && !dice.chance_ppm(self.loss_ppm) {
+            let arrives = self.now_us + rng.between(self.latency_us.0, self.latency_us.1);
+            if !swallowed && self.connected(from, to) && !rng.chance_ppm(self.loss_ppm) {
                 self.later(arrives, Event::Deliver { from, to, message: message.clone() });
             }
         }
@@ -359,10 +359,10 @@ impl Net {
         self.later(done, Event::Synced { node, life: self.nodes[node].life, write });
     }
 
-    fn draw(&mut self, domain: Domain, who: u64) -> Dice {
+    fn draw(&mut self, domain: Domain, who: u64) -> Rng {
         let ordinal = self.drawn.entry((domain as u8, who)).or_default();
         *ordinal += 1;
-        Dice::keyed(self.seed, domain, who, *ordinal)
+        Rng::keyed(self.seed, domain, who, *ordinal)
     }
 
     fn later(&mut self, at: u64, event: Event) {

@@ -8,7 +8,7 @@ use std::fmt::Write;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use ha_lab_consensus::raft::{Change, Config, Input, Note, Raft, Timing};
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 use ha_lab_test_support::sampling::seeds;
 
 use super::net::{Lost, Net, m};
@@ -53,62 +53,62 @@ struct Schedule {
 }
 
 fn schedule(seed: u64) -> Schedule {
-    let mut dice = Dice::keyed(seed, Domain::Schedule, 0, 0);
-    let timing = if dice.below(4) == 0 {
+    let mut rng = Rng::keyed(seed, Domain::Schedule, 0, 0);
+    let timing = if rng.below(4) == 0 {
         Timing::Ticks { tick_us: 20 * MS, election_ticks: 8, heartbeat_ticks: 1 }
     } else {
         Config::paper().timing
     };
     let config = Config {
         timing,
-        pre_vote: dice.below(2) == 0,
-        check_quorum: dice.below(2) == 0,
-        append_entries: [1, 3, 64][dice.below(3) as usize],
-        inflight: [1, 4, 256][dice.below(3) as usize],
+        pre_vote: rng.below(2) == 0,
+        check_quorum: rng.below(2) == 0,
+        append_entries: [1, 3, 64][rng.below(3) as usize],
+        inflight: [1, 4, 256][rng.below(3) as usize],
         ..Config::paper()
     };
-    let voters = [3, 3, 3, 5, 4, 2, 1][dice.below(7) as usize];
-    let machines = voters + dice.below(3) as usize;
+    let voters = [3, 3, 3, 5, 4, 2, 1][rng.below(7) as usize];
+    let machines = voters + rng.below(3) as usize;
     // Some schedules leave the ensemble in peace but for one kind of trouble.
-    let kinds: Vec<u64> = (0..5).map(|_| dice.below(20)).collect();
-    let varied = dice.below(3) > 0;
-    let acts = 20 + dice.below(120);
+    let kinds: Vec<u64> = (0..5).map(|_| rng.below(20)).collect();
+    let varied = rng.below(3) > 0;
+    let acts = 20 + rng.below(120);
     let mut acts: Vec<_> = (0..acts)
         .map(|_| {
-            let at = dice.below(HEALED_US);
-            let kind = if varied { dice.below(20) } else { kinds[dice.below(5) as usize] };
-            (at, act(kind, machines, &mut dice))
+            let at = rng.below(HEALED_US);
+            let kind = if varied { rng.below(20) } else { kinds[rng.below(5) as usize] };
+            (at, act(kind, machines, &mut rng))
         })
         .collect();
     acts.sort_by_key(|(at, _)| *at);
     Schedule { seed, config, machines, voters, acts }
 }
 
-fn act(kind: u64, machines: usize, dice: &mut Dice) -> Act {
-    let server = dice.below(machines as u64) as usize;
-    let other = dice.below(machines as u64) as usize;
-    let lost = if dice.below(3) == 0 { Lost::Nothing } else { Lost::AllBut(dice.below(3) as usize) };
+fn act(kind: u64, machines: usize, rng: &mut Rng) -> Act {
+    let server = rng.below(machines as u64) as usize;
+    let other = rng.below(machines as u64) as usize;
+    let lost = if rng.below(3) == 0 { Lost::Nothing } else { Lost::AllBut(rng.below(3) as usize) };
     match kind {
         0..=5 => Act::Propose,
-        6 if dice.below(2) == 0 => Act::Read(server),
+        6 if rng.below(2) == 0 => Act::Read(server),
         6 => Act::Crash(server, lost),
         7 => Act::CrashLeader(lost),
         8 | 9 => Act::Start(server),
         10 if server != other => Act::CutOneWay(server, other),
-        11 => Act::Partition(dice.below(1 << machines) as u32),
-        12 => Act::CutOffLeader((dice.below(2) == 0).then_some(server)),
+        11 => Act::Partition(rng.below(1 << machines) as u32),
+        12 => Act::CutOffLeader((rng.below(2) == 0).then_some(server)),
         10 | 13 => Act::Heal,
         14 => Act::Weather(
-            [0, 0, 50_000, 300_000][dice.below(4) as usize],
-            [0, 100_000][dice.below(2) as usize],
-            [2, 20, 120, 500][dice.below(4) as usize] * MS,
+            [0, 0, 50_000, 300_000][rng.below(4) as usize],
+            [0, 100_000][rng.below(2) as usize],
+            [2, 20, 120, 500][rng.below(4) as usize] * MS,
         ),
-        15 => match dice.below(3) {
-            0 => Act::Disks([2, 30, 150][dice.below(3) as usize] * MS),
+        15 => match rng.below(3) {
+            0 => Act::Disks([2, 30, 150][rng.below(3) as usize] * MS),
             state => Act::Full(server, state == 1),
         },
         16 => Act::Transfer(server),
-        17 => Act::Change(match dice.below(4) {
+        17 => Act::Change(match rng.below(4) {
             0 => Change::AddLearner(m(server)),
             1 => Change::Remove(m(server)),
             _ => Change::AddVoter(m(server)),

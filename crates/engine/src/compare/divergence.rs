@@ -7,7 +7,7 @@ use ha_lab_sim::{Event, Micros, SimTime, Sink};
 use ha_lab_systems::ha::message::{OpKind, RequestId};
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Ha, Part};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 use litemap::LiteMap;
 
 use crate::player::Session;
@@ -61,7 +61,7 @@ pub struct DivergenceSearch {
 #[derive(Clone, Debug)]
 struct Side {
     run: Run,
-    heard: (Ledger, Fates),
+    heard: (MetricsRecorder, Fates),
     actions: Vec<(SimTime, Action)>,
     done: usize,
 }
@@ -90,7 +90,7 @@ impl Side {
     fn new(Session { scenario, seed, actions, .. }: Session) -> Self {
         let mut run = Run::new(&scenario, seed);
         let fates = Fates { reads: !run.shape().stores_data, ended: LiteMap::new() };
-        let mut heard = (Ledger::new(run.world().config()), fates);
+        let mut heard = (MetricsRecorder::new(run.world().config()), fates);
         run.start(&mut (&mut heard as &mut dyn Sink<Ha>));
         Self { run, heard, actions, done: 0 }
     }
@@ -106,19 +106,19 @@ impl Side {
         self.run.run_until(until, heard);
     }
 
-    fn ledger(&self) -> &Ledger {
+    fn metrics_recorder(&self) -> &MetricsRecorder {
         &self.heard.0
     }
 
     /// Returns each failover of a shard: its time, the new master and the number of lost writes.
     fn masters(&self, shard: u8) -> Vec<(SimTime, (Part, u64))> {
-        let of = self.ledger().failovers().iter().filter(|failover| failover.shard == shard);
+        let of = self.metrics_recorder().failovers().iter().filter(|failover| failover.shard == shard);
         of.map(|failover| (failover.at, (self.run.layout().part(failover.to), failover.lost))).collect()
     }
 
     /// Returns the starts and ends of a shard's outages.
     fn outages(&self, shard: u8) -> Vec<(SimTime, KeyEvent)> {
-        let of = self.ledger().incidents().iter().filter(|incident| incident.shard == shard);
+        let of = self.metrics_recorder().incidents().iter().filter(|incident| incident.shard == shard);
         let turns = of.flat_map(|one| [(Some(one.started), KeyEvent::Down), (one.ended, KeyEvent::Back)]);
         turns.filter_map(|(at, turn)| Some((at?, turn))).collect()
     }
@@ -164,7 +164,7 @@ impl DivergenceSearch {
 
     fn compare(&mut self) {
         self.match_requests();
-        let shards = self.sides.each_ref().map(|side| side.ledger().shards());
+        let shards = self.sides.each_ref().map(|side| side.metrics_recorder().shards());
         let all = (0..shards[0].min(shards[1])).flat_map(|shard| [self.masters_part(shard), self.outages_part(shard)]);
         self.first = all.flatten().chain(self.request).min_by_key(|difference| difference.at);
     }

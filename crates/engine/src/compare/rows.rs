@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use ha_lab_sim::Micros;
-use ha_lab_systems::measure::{Figures, Response, Share};
+use ha_lab_systems::measure::{Metrics, Response, Share};
 
 /// A metric to compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,10 +105,10 @@ impl Row {
 }
 
 /// A metric, whether to show it when it is 0 in both runs, and how to compute it.
-type Counted = (Metric, bool, fn(&Figures) -> Option<MetricValue>);
+type Counted = (Metric, bool, fn(&Metrics) -> Option<MetricValue>);
 
 /// Pairs up the metrics of two runs, omitting secondary failure metrics that are 0 in both.
-pub fn side_by_side(figures: [&Figures; 2]) -> Vec<Row> {
+pub fn side_by_side(figures: [&Metrics; 2]) -> Vec<Row> {
     let time = |response: Option<Response>, of: fn(Response) -> Micros| response.map(|one| MetricValue::Time(of(one)));
     let all: [Counted; 8] = [
         (Metric::Availability, true, |one| one.availability.time.map(MetricValue::Share)),

@@ -79,7 +79,7 @@ fn what_synchronous_replication_saves_costs_time() {
     let figures = [one, other].map(|scenario| {
         let mut player = Player::new(scenario);
         player.seek(at(60));
-        player.ledger().figures(at(60))
+        player.metrics_recorder().metrics(at(60))
     });
     let rows = side_by_side(figures.each_ref());
     let row = |measure| rows.iter().find(|row| row.measure == measure).expect("it is there");

@@ -4,7 +4,7 @@
 
 use ha_lab_sim::{MachineId, Micros, Status, World};
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_systems::ha::master_standby::{DataNode, Trouble};
+use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure};
 use ha_lab_systems::ha::message::{NodeTimer, Timer};
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
@@ -368,9 +368,9 @@ fn healthy(world: &World<Ha>) -> Vec<Belief> {
         let machine = world.machine(*id);
         let process = machine.process().filter(|process| machine.status() == Status::Up && process.is_gray())?;
         let hangs = match &process.kind {
-            NodeKind::Member(member) => member.trouble() == Trouble::Hangs,
-            NodeKind::Worker(worker) => worker.trouble() == Trouble::Hangs,
-            _ => process.data_nodes().any(|node| node.trouble() == Trouble::Hangs),
+            NodeKind::Member(member) => member.trouble() == GrayFailure::Hangs,
+            NodeKind::Worker(worker) => worker.trouble() == GrayFailure::Hangs,
+            _ => process.data_nodes().any(|node| node.trouble() == GrayFailure::Hangs),
         };
         Some(Belief::Healthy { who: *id, hangs })
     };

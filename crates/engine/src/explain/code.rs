@@ -3,7 +3,7 @@
 //! The simulator records where the step's note was emitted ([`Machine::turned_at`](ha_lab_sim::Machine::turned_at)),
 //! and the build script embeds every function that can emit one.
 
-use ha_lab_sim::Source;
+use ha_lab_sim::SourceLocation;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 
 /// The compressed functions, each preceded by a header with its file and line number.
@@ -27,7 +27,7 @@ pub struct Code {
 }
 
 /// Returns the function that contains `place`, or `None` if the crate was built without those sources.
-pub fn code_at(place: Source) -> Option<Code> {
+pub fn code_at(place: SourceLocation) -> Option<Code> {
     let all = String::from_utf8(decompress_to_vec_with_limit(PACKED, LONGEST).ok()?).ok()?;
     let path = place.file().replace('\\', "/");
     all.split(HEAD).find_map(|text| function(text, &path, place.line()))

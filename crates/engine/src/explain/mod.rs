@@ -47,7 +47,7 @@ use ha_lab_systems::ha::config::Decision;
 use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_systems::measure::{Live, SplitBrain};
+use ha_lab_systems::measure::{Health, SplitBrain};
 pub use manager::{manager, member, registry, session_time_left};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
@@ -56,7 +56,7 @@ pub use trouble::Trouble;
 pub use waiting::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 
 pub use crate::compat::explain::*;
-use crate::player::{Player, Told};
+use crate::player::{Player, RecordedEvent};
 
 /// Whether clients are being served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,7 +87,7 @@ pub enum ServiceStatus {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Forecast {
     /// The next key event.
-    pub next: Option<Told>,
+    pub next: Option<RecordedEvent>,
     /// The time of the next promotion, and the new master.
     pub master: Option<(SimTime, MachineId)>,
     /// When writes are served again.
@@ -150,13 +150,13 @@ impl Explanation {
         };
         Self {
             at: now,
-            split: player.ledger().split_brain_now(),
+            split: player.metrics_recorder().split_brain_now(),
             notice_us: leader.and_then(|leader| notice_us(world, leader)),
             beliefs: beliefs(world),
             troubles: trouble::troubles(world),
             obstacle: if has_roles && leader.is_none() { nearest() } else { None },
             write: oldest_write(world).filter(|_| !matches!(fare, ServiceStatus::Served | ServiceStatus::Unknown)),
-            lost: player.ledger().lost(),
+            lost: player.metrics_recorder().lost(),
             forecast: forecast(world, now, outlook),
             leader,
             fare,
@@ -174,19 +174,19 @@ impl Explanation {
 }
 
 fn fare(player: &Player) -> ServiceStatus {
-    let (now, ledger) = (player.now(), player.ledger());
+    let (now, ledger) = (player.now(), player.metrics_recorder());
     if player.world().config().clients.canary_us.is_none() {
         return ServiceStatus::Unknown;
     }
     let service = ledger.service(now);
     match service.writes {
-        Live::Up => ServiceStatus::Served,
-        Live::Unanswered { since } => ServiceStatus::Unanswered { since },
-        Live::Failing => ServiceStatus::Failing,
-        Live::PartlyDown => ServiceStatus::Partly,
-        Live::Down => {
+        Health::Up => ServiceStatus::Served,
+        Health::Unanswered { since } => ServiceStatus::Unanswered { since },
+        Health::Failing => ServiceStatus::Failing,
+        Health::PartlyDown => ServiceStatus::Partly,
+        Health::Down => {
             let open = ledger.incidents().iter().rev().find(|incident| incident.open());
-            ServiceStatus::Down { since: open.map(|open| open.started), reads: service.reads == Live::Up }
+            ServiceStatus::Down { since: open.map(|open| open.started), reads: service.reads == Health::Up }
         }
     }
 }
@@ -212,7 +212,7 @@ fn forecast(world: &World<Ha>, now: SimTime, outlook: &Outlook) -> Forecast {
     let turns = outlook.turns(now);
     // Ignore the manager's own elections, which don't choose a master for the data.
     let members = &world.config().layout.members;
-    let becomes = |told: &&Told| match told.event {
+    let becomes = |told: &&RecordedEvent| match told.event {
         Event::Note { machine, note: Note::BecameMaster { .. }, .. } => !members.contains(&machine),
         _ => false,
     };

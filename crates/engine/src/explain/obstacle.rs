@@ -10,7 +10,7 @@ use ha_lab_systems::ha::message::{NodeTimer, Refusal, Timer};
 use ha_lab_systems::ha::note::Deferral;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::shards::{Database, Worker};
-use ha_lab_systems::ha::{Ask, Ha, Node, NodeKind};
+use ha_lab_systems::ha::{Ha, Node, NodeKind, VoteRequest};
 
 use super::belief::{StopReason, left_us, only, timer_of};
 use super::manager::{manager, registry, session_time_left};
@@ -242,7 +242,7 @@ fn votes_for(world: &World<Ha>, id: MachineId, node: &DataNode) -> Votes {
     // A candidate that learns of a newer epoch retries with an even newer one.
     let newest = known.max().unwrap_or(0).max(node.voter().epoch);
     let epoch = layout.epoch_after(newest, layout.data_index(id).unwrap_or(0));
-    let ask = Ask { epoch, last: node.log_end(), handover: 0, pre: true };
+    let ask = VoteRequest { epoch, last: node.log_end(), handover: 0, pre: true };
     let mut votes = Votes { needed: layout.majority(), agree: vec![id], ..Votes::default() };
     for voter in layout.voters().filter(|voter| *voter != id) {
         let answer = match world.machine(voter).process().map(|process| &process.kind) {

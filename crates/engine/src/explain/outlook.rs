@@ -13,12 +13,12 @@ use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::note::{FencedBy, Note};
 use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Config, Ha, sentinel};
-use ha_lab_systems::measure::Live;
+use ha_lab_systems::measure::Health;
 
 use super::belief::beliefs;
 use super::limits;
 use super::trouble::lossy_link;
-use crate::player::{Lookahead, Player, Told};
+use crate::player::{Lookahead, Player, RecordedEvent};
 
 /// The near future of a run.
 #[derive(Clone, Debug)]
@@ -32,7 +32,7 @@ pub struct Outlook {
     ahead: Option<Box<Lookahead>>,
     horizon: SimTime,
     until: SimTime,
-    pub(super) turns: Vec<Told>,
+    pub(super) turns: Vec<RecordedEvent>,
     /// The number of the copy's key events processed so far.
     read: usize,
     /// The times at which writes start or stop being served.
@@ -62,7 +62,7 @@ impl Outlook {
             world.machines().filter_map(|(_, machine)| machine.process()?.data()?.deferral(machine.local(now)));
         let far = far.chain(deferred.map(|(_, left_us)| left_us));
         let far = far.max().unwrap_or(0).min(limits::LONGEST_TIMER_US) + limits::AFTER_TIMER_US;
-        let serves = player.ledger().service(now).writes == Live::Up;
+        let serves = player.metrics_recorder().service(now).writes == Health::Up;
         Self {
             run: Rc::clone(world.config()),
             branch: player.branch(),
@@ -101,10 +101,10 @@ impl Outlook {
                 self.horizon = self.horizon.max(horizon_after(told, self.from));
             }
             self.read = ahead.story().len();
-            let writes = ahead.ledger().service(self.until).writes;
-            let serves = writes == Live::Up;
-            self.failed_at = (writes >= Live::Failing).then_some(self.until).or(self.failed_at);
-            self.partly_since = self.partly_since.or(Some(self.until)).filter(|_| writes == Live::PartlyDown);
+            let writes = ahead.metrics_recorder().service(self.until).writes;
+            let serves = writes == Health::Up;
+            self.failed_at = (writes >= Health::Failing).then_some(self.until).or(self.failed_at);
+            self.partly_since = self.partly_since.or(Some(self.until)).filter(|_| writes == Health::PartlyDown);
             if self.service.last().is_none_or(|(_, before)| *before != serves) {
                 self.service.push((self.until, serves));
             }
@@ -149,7 +149,7 @@ impl Outlook {
     }
 
     /// Returns the key events after `now`, in order.
-    pub fn turns(&self, now: SimTime) -> &[Told] {
+    pub fn turns(&self, now: SimTime) -> &[RecordedEvent] {
         &self.turns[self.turns.partition_point(|told| told.at <= now)..]
     }
 
@@ -183,7 +183,7 @@ impl Outlook {
 }
 
 /// Returns how far a lookahead that began at `from` must run to see what an event leads to.
-fn horizon_after(told: &Told, from: SimTime) -> SimTime {
+fn horizon_after(told: &RecordedEvent, from: SimTime) -> SimTime {
     let (wait_us, most_us) = match told.event {
         Event::Note { note: Note::BecameMaster { .. }, .. } => (0, limits::HORIZON_US),
         Event::Note { note: Note::FailoverDeferred { left_us, .. }, .. } => (left_us, limits::LONGEST_TIMER_US),

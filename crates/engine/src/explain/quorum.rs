@@ -3,7 +3,7 @@
 use ha_lab_sim::{MachineId, Status, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::Member;
-use ha_lab_systems::ha::cluster::member::Inside;
+use ha_lab_systems::ha::cluster::member::CoreRef;
 use ha_lab_systems::ha::shape::Decider;
 
 use super::manager::{manager, member};
@@ -69,8 +69,8 @@ pub fn configuration(world: &World<Ha>) -> Option<Vec<MachineId>> {
     }
     let members = world.config().members().iter().filter_map(|id| member(world.machine(*id)));
     let committed = members.map(|member| match member.inside() {
-        Inside::Raft(server) => (server.commit().into(), server.committed_members().voters().collect()),
-        Inside::Zab(server) => {
+        CoreRef::Raft(server) => (server.commit().into(), server.committed_members().voters().collect()),
+        CoreRef::Zab(server) => {
             let now = server.voters().now;
             (now.version.word(), now.members.iter().collect())
         }

@@ -8,7 +8,7 @@ mod situations;
 
 use std::collections::BTreeSet;
 
-use ha_lab_sim::{Dice, Domain, Origin};
+use ha_lab_sim::{Domain, Origin, Rng};
 
 use super::outlook::is_turn;
 use super::*;
@@ -24,7 +24,7 @@ fn each_moment(mut visit: impl FnMut(&str, &Player)) {
     let seed = std::env::var("LAB_SEED").ok().and_then(|seed| seed.parse().ok()).unwrap_or(1);
     for (number, preset) in presets().iter().enumerate() {
         let scenario: Scenario = parse(preset.json).expect("ready scenarios are valid");
-        let mut dice = Dice::keyed(seed, Domain::Step, number as u64, 0);
+        let mut dice = Rng::keyed(seed, Domain::Step, number as u64, 0);
         let mut moments: Vec<Micros> = (0..MOMENTS).map(|_| dice.below(STRETCH_US)).collect();
         moments.sort_unstable();
         let mut player = Player::new(scenario);
@@ -49,7 +49,7 @@ fn judge_forecast(moment: &str, player: &Player, outlook: &Outlook, forecast: Fo
     let mut later = player.clone();
     later.seek(outlook.until());
     let disturbed = disturbed_at(&later, order);
-    let what = |told: &Told| (told.at, told.event);
+    let what = |told: &RecordedEvent| (told.at, told.event);
     let happened = later.story().iter().filter(|told| told.order >= order && is_turn(&told.event)).map(what);
     let happened: Vec<_> = happened.take(limits::KEY_EVENTS).take_while(|(at, _)| *at < disturbed).collect();
     let foreseen: Vec<_> = outlook.turns.iter().map(what).take_while(|(at, _)| *at < disturbed).collect();
@@ -62,18 +62,23 @@ fn judge_forecast(moment: &str, player: &Player, outlook: &Outlook, forecast: Fo
     let mut judged = 0;
     for (wanted, served) in [(forecast.served, true), (forecast.unserved, false)] {
         let Some(then) = wanted.filter(|then| *then < disturbed) else { continue };
-        let serves = there(then).ledger().service(then).writes == Live::Up;
+        let serves = there(then).metrics_recorder().service(then).writes == Health::Up;
         assert_eq!(serves, served, "{moment}: writes at {} µs", then.us());
         judged += 1;
     }
     if let Some(then) = forecast.partly.filter(|then| *then < disturbed) {
-        assert_eq!(there(then).ledger().service(then).writes, Live::PartlyDown, "{moment}: at {} µs", then.us());
+        assert_eq!(
+            there(then).metrics_recorder().service(then).writes,
+            Health::PartlyDown,
+            "{moment}: at {} µs",
+            then.us()
+        );
         judged += 1;
     }
     // Who is told that writes only wait sees none fail.
     if let Some(then) = forecast.served.filter(|then| *then < disturbed && !forecast.fails) {
-        let outages = |player: &Player| player.ledger().incidents().iter().filter(|one| !one.open()).count();
-        let begun = player.ledger().incidents().len();
+        let outages = |player: &Player| player.metrics_recorder().incidents().iter().filter(|one| !one.open()).count();
+        let begun = player.metrics_recorder().incidents().len();
         assert!(outages(&there(then)) <= begun, "{moment}: an outage before {} µs", then.us());
     }
     if let Some((then, who)) = forecast.master.filter(|(then, _)| *then < disturbed) {

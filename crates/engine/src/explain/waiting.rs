@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{MachineId, Micros, Status, World};
 use ha_lab_systems::ha::config::Durability;
-use ha_lab_systems::ha::master_standby::{DataNode, Master, Trouble};
+use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure, Master};
 use ha_lab_systems::ha::message::{OpKind, RequestId, Timer};
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
 
@@ -139,9 +139,9 @@ fn held(world: &World<Ha>, site: MachineId, target: MachineId, id: RequestId, ke
     }
     let to = next.unwrap_or(target);
     let hangs = |process: &Node| match &process.kind {
-        NodeKind::Member(member) => member.trouble() == Trouble::Hangs,
-        NodeKind::Worker(worker) => worker.trouble() == Trouble::Hangs,
-        _ => process.data_nodes().any(|node| node.trouble() == Trouble::Hangs),
+        NodeKind::Member(member) => member.trouble() == GrayFailure::Hangs,
+        NodeKind::Worker(worker) => worker.trouble() == GrayFailure::Hangs,
+        _ => process.data_nodes().any(|node| node.trouble() == GrayFailure::Hangs),
     };
     if world.machine(to).process().is_some_and(hangs) {
         WriteBlocker::Hangs { node: to }

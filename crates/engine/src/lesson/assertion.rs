@@ -6,7 +6,7 @@
 use ha_lab_sim::{SimTime, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::current_master;
-use ha_lab_systems::measure::{Figures, Ledger, Share};
+use ha_lab_systems::measure::{Metrics, MetricsRecorder, Share};
 use serde::{Deserialize, Serialize};
 
 use super::{ForecastOutcome, Step};
@@ -165,7 +165,7 @@ impl Metric {
         }
     }
 
-    fn of(self, figures: &Figures) -> ObservedValue {
+    fn of(self, figures: &Metrics) -> ObservedValue {
         ObservedValue::Amount(match self {
             Self::Outages => figures.outages,
             Self::LongestOutage => figures.achieved_recovery_us.unwrap_or(0),
@@ -226,12 +226,12 @@ pub(super) fn master(world: &World<Ha>) -> Master {
 impl Assertion {
     /// Checks the assertion at the playhead.
     pub fn judge(&self, player: &Player) -> Vec<Verdict> {
-        self.judge_run(player.world(), player.ledger(), player.now())
+        self.judge_run(player.world(), player.metrics_recorder(), player.now())
     }
 
     /// Like [`Self::judge`], for a run without a player.
-    pub fn judge_run(&self, world: &World<Ha>, ledger: &Ledger, now: SimTime) -> Vec<Verdict> {
-        let figures = ledger.figures(now);
+    pub fn judge_run(&self, world: &World<Ha>, ledger: &MetricsRecorder, now: SimTime) -> Vec<Verdict> {
+        let figures = ledger.metrics(now);
         let has_probe = world.config().clients.canary_us.is_some();
         let judge = |fact: &Condition| {
             let (found, holds) = match *fact {
@@ -268,7 +268,7 @@ impl Step {
             loop {
                 player.play(to, &mut enough);
                 // Only an invariant violation ends a run early.
-                if player.now() >= to || player.breach().is_some_and(|breach| breach.because.is_none()) {
+                if player.now() >= to || player.violation().is_some_and(|breach| breach.because.is_none()) {
                     return Some(());
                 }
                 if enough() {

@@ -4,7 +4,7 @@
 //! shard accounts for an equal fraction.
 
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 use serde::{Deserialize, Serialize};
 
 use super::limits;
@@ -74,7 +74,7 @@ impl Curve {
     }
 
     /// Builds the curve from a run's recorded outages.
-    pub fn of(ledger: &Ledger, from: SimTime, until: SimTime) -> Self {
+    pub fn of(ledger: &MetricsRecorder, from: SimTime, until: SimTime) -> Self {
         let shards = i64::from(ledger.shards().max(1));
         let mut turns = vec![(from, 0)];
         for incident in ledger.incidents().iter().filter(|incident| incident.started < until) {
@@ -164,15 +164,15 @@ mod tests {
     fn played(scenario: &str, from: u64, until: u64) -> Curve {
         let mut player = Player::new(parse(preset(scenario).expect("it is ready").json).expect("it can be read"));
         player.seek(at(until));
-        Curve::of(player.ledger(), at(from), at(until))
+        Curve::of(player.metrics_recorder(), at(from), at(until))
     }
 
     #[test]
     fn the_area_above_the_curve_is_the_downtime() {
         let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
         player.seek(at(40));
-        let dip = Curve::of(player.ledger(), SimTime::ZERO, at(40)).dip().expect("the master has died");
-        assert_eq!((dip.us, dip.least), (player.ledger().figures(at(40)).downtime_us, 0));
+        let dip = Curve::of(player.metrics_recorder(), SimTime::ZERO, at(40)).dip().expect("the master has died");
+        assert_eq!((dip.us, dip.least), (player.metrics_recorder().metrics(at(40)).downtime_us, 0));
         assert!(!dip.is_open && dip.after_us >= 10 * SECOND, "{dip:?}");
     }
 

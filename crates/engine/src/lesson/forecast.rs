@@ -65,7 +65,9 @@ impl Forecast {
     pub fn came(&self, from: SimTime, player: &Player) -> ForecastOutcome {
         match self.of {
             ForecastKind::Master | ForecastKind::MasterOrNobody => ForecastOutcome::Master(master(player.world())),
-            ForecastKind::Availability => ForecastOutcome::Availability(Curve::of(player.ledger(), from, self.until)),
+            ForecastKind::Availability => {
+                ForecastOutcome::Availability(Curve::of(player.metrics_recorder(), from, self.until))
+            }
         }
     }
 }

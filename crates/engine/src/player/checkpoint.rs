@@ -1,8 +1,8 @@
 //! Checkpoints: complete states from which a run can resume.
 
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::Lists;
-use ha_lab_systems::measure::recorder::Instant;
+use ha_lab_systems::measure::ArchivedLists;
+use ha_lab_systems::measure::recorder::RecorderState;
 
 use super::limits;
 use crate::scenario::Run;
@@ -11,9 +11,9 @@ use crate::scenario::Run;
 #[derive(Clone, Debug)]
 pub(super) struct Checkpoint {
     pub(super) run: Run,
-    pub(super) instant: Instant,
+    pub(super) instant: RecorderState,
     /// The metrics recorder's lists, stored separately while the checkpoint is in [`Checkpoints`].
-    pub(super) lists: Option<Lists>,
+    pub(super) lists: Option<ArchivedLists>,
     /// The approximate size in bytes.
     pub(super) bytes: usize,
     /// The number of user actions applied so far.

@@ -3,8 +3,8 @@
 use ha_lab_sim::{SimTime, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::roles::{Roles, Watch};
-use ha_lab_systems::measure::Ledger;
-use ha_lab_systems::measure::recorder::{Recorder, Told};
+use ha_lab_systems::measure::MetricsRecorder;
+use ha_lab_systems::measure::recorder::{RecordedEvent, TraceRecorder};
 
 use super::Player;
 
@@ -16,7 +16,7 @@ use super::Player;
 pub struct Lookahead {
     world: World<Ha>,
     roles: Roles,
-    recorder: Recorder,
+    recorder: TraceRecorder,
 }
 
 impl Player {
@@ -24,7 +24,7 @@ impl Player {
     pub fn ahead(&self) -> Lookahead {
         let world = self.world().clone();
         let (config, seed) = (self.world().config(), self.seed);
-        let recorder = Recorder { instant: self.recorder.instant.clone(), ..Recorder::new(config, seed) };
+        let recorder = TraceRecorder { instant: self.recorder.instant.clone(), ..TraceRecorder::new(config, seed) };
         Lookahead { roles: Roles::of(config), recorder, world }
     }
 }
@@ -46,12 +46,18 @@ impl Lookahead {
     }
 
     /// Returns the copy's metrics recorder.
-    pub fn ledger(&self) -> &Ledger {
+    pub fn metrics_recorder(&self) -> &MetricsRecorder {
         &self.recorder.instant.ledger
     }
 
+    #[doc(hidden)]
+    #[deprecated = "use `metrics_recorder`"]
+    pub fn ledger(&self) -> &MetricsRecorder {
+        self.metrics_recorder()
+    }
+
     /// Returns the key events since the copy was made.
-    pub fn story(&self) -> &[Told] {
+    pub fn story(&self) -> &[RecordedEvent] {
         self.recorder.memory.story(u64::MAX).0
     }
 }

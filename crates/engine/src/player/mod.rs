@@ -46,10 +46,10 @@ mod tests;
 use checkpoint::{Checkpoint, Checkpoints};
 use ha_lab_sim::{SimTime, World};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::measure::recorder::Recorder;
-pub use ha_lab_systems::measure::recorder::Told;
-use ha_lab_systems::measure::{Breach, Ledger};
+pub use ha_lab_systems::measure::recorder::RecordedEvent;
+use ha_lab_systems::measure::recorder::TraceRecorder;
 pub use ha_lab_systems::measure::{Flight, Lost};
+use ha_lab_systems::measure::{MetricsRecorder, Violation};
 pub use history::ActionOutcome;
 pub use lookahead::Lookahead;
 pub use pace::{Pace, SPEEDS};
@@ -68,7 +68,7 @@ pub struct Player {
     scenario: Scenario,
     seed: u64,
     run: Run,
-    recorder: Recorder,
+    recorder: TraceRecorder,
     /// The user's actions on this branch, sorted by time. Those from `done` on are after the playhead.
     actions: Vec<(SimTime, Action)>,
     done: usize,
@@ -93,13 +93,13 @@ impl Player {
     pub fn with_seed(scenario: Scenario, seed: u64) -> Self {
         let begin = || {
             let mut run = Run::new(&scenario, seed);
-            let mut recorder = Recorder::new(run.world().config(), seed);
+            let mut recorder = TraceRecorder::new(run.world().config(), seed);
             run.start(&mut recorder);
             (run, recorder)
         };
         // Start twice instead of cloning, so that the first page load doesn't wait for the browser to compile the clone
         // code.
-        let (run, Recorder { instant, .. }) = begin();
+        let (run, TraceRecorder { instant, .. }) = begin();
         let start = Checkpoint { run, instant, lists: None, bytes: 0, done: 0 };
         let (run, recorder) = begin();
         Self {
@@ -168,18 +168,36 @@ impl Player {
     }
 
     /// Returns the metrics recorder at the playhead.
-    pub fn ledger(&self) -> &Ledger {
+    pub fn metrics_recorder(&self) -> &MetricsRecorder {
         &self.recorder.instant.ledger
     }
 
+    #[doc(hidden)]
+    #[deprecated = "use `metrics_recorder`"]
+    pub fn ledger(&self) -> &MetricsRecorder {
+        self.metrics_recorder()
+    }
+
     /// Returns the first invariant violation up to the playhead. The run stops there unless an action explains it.
-    pub fn breach(&self) -> Option<Breach> {
-        self.recorder.instant.promises.breach()
+    pub fn violation(&self) -> Option<Violation> {
+        self.recorder.instant.promises.violation()
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "use `violation`"]
+    pub fn breach(&self) -> Option<Violation> {
+        self.violation()
     }
 
     /// Returns the metrics recorder at the furthest time on this branch, for drawing the timeline beyond the playhead.
-    pub fn explored_ledger(&self) -> &Ledger {
-        self.furthest.as_ref().map_or(self.ledger(), |furthest| &furthest.instant.ledger)
+    pub fn explored_metrics_recorder(&self) -> &MetricsRecorder {
+        self.furthest.as_ref().map_or(self.metrics_recorder(), |furthest| &furthest.instant.ledger)
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "use `explored_metrics_recorder`"]
+    pub fn explored_ledger(&self) -> &MetricsRecorder {
+        self.explored_metrics_recorder()
     }
 
     /// Returns the trace hash up to the playhead.
@@ -193,13 +211,13 @@ impl Player {
     }
 
     /// Returns the key events up to the playhead, oldest first; see [`limits::STORY`].
-    pub fn story(&self) -> &[Told] {
+    pub fn story(&self) -> &[RecordedEvent] {
         let (story, now) = self.recorder.memory.story(self.world().events());
         &story[..now]
     }
 
     /// Returns the key events from the playhead to the furthest time on this branch.
-    pub fn story_ahead(&self) -> &[Told] {
+    pub fn story_ahead(&self) -> &[RecordedEvent] {
         let (story, now) = self.recorder.memory.story(self.world().events());
         &story[now..]
     }
@@ -210,12 +228,12 @@ impl Player {
     }
 
     /// Returns the most recent events of all kinds up to the playhead, oldest first; see [`limits::RING`].
-    pub fn wire(&self) -> impl DoubleEndedIterator<Item = &Told> + ExactSizeIterator {
+    pub fn wire(&self) -> impl DoubleEndedIterator<Item = &RecordedEvent> + ExactSizeIterator {
         self.recorder.memory.ring(self.world().events())
     }
 
     /// Like [`Self::wire`], but includes known events after the playhead. Event numbers are consecutive.
-    pub fn whole_wire(&self) -> impl DoubleEndedIterator<Item = &Told> + ExactSizeIterator {
+    pub fn whole_wire(&self) -> impl DoubleEndedIterator<Item = &RecordedEvent> + ExactSizeIterator {
         self.recorder.memory.whole_ring()
     }
 
@@ -239,3 +257,8 @@ impl Player {
         self.done
     }
 }
+
+// Released names.
+#[doc(hidden)]
+#[deprecated = "use `RecordedEvent`"]
+pub type Told = RecordedEvent;

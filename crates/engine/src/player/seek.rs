@@ -1,8 +1,8 @@
 //! Playing, seeking and stepping.
 
 use ha_lab_sim::SimTime;
-use ha_lab_systems::measure::Breach;
-use ha_lab_systems::measure::recorder::Heard;
+use ha_lab_systems::measure::Violation;
+use ha_lab_systems::measure::recorder::SeenEvents;
 
 use super::checkpoint::Checkpoint;
 use super::{Player, limits};
@@ -17,7 +17,7 @@ pub enum StepBy {
 }
 
 impl StepBy {
-    fn is_in(self, heard: Heard) -> bool {
+    fn is_in(self, heard: SeenEvents) -> bool {
         match self {
             Self::Event => heard.event,
             Self::Story => heard.story,
@@ -50,7 +50,7 @@ impl Player {
     /// Like [`Self::play`], but stops and returns true soon after a planned fault, a suspected failure or a change of
     /// master.
     pub fn play_to_trouble(&mut self, until: SimTime, enough: impl FnMut() -> bool) -> bool {
-        self.recorder.heard = Heard::default();
+        self.recorder.heard = SeenEvents::default();
         self.run_to(until, enough, Stops { trouble: true, ..Stops::NOWHERE });
         self.recorder.heard.trouble
     }
@@ -64,7 +64,7 @@ impl Player {
     pub fn step_forward(&mut self, by: StepBy) -> bool {
         let last = self.now().after(limits::STEP_US);
         while self.next_at().is_some_and(|at| at <= last) {
-            self.recorder.heard = Heard::default();
+            self.recorder.heard = SeenEvents::default();
             self.tick();
             self.pass();
             if by.is_in(self.recorder.heard) {
@@ -110,7 +110,7 @@ impl Player {
         let mut stop = None;
         self.restore(start);
         while self.next_at().is_some_and(|at| at <= here.0) {
-            self.recorder.heard = Heard::default();
+            self.recorder.heard = SeenEvents::default();
             self.tick();
             let reached = (self.now(), self.world().events());
             if reached >= here {
@@ -190,8 +190,8 @@ impl Player {
     }
 
     /// Returns an invariant violation that no action explains. That is a bug in the simulator, so the run stops.
-    fn at_fault(&self) -> Option<Breach> {
-        self.breach().filter(|breach| breach.because.is_none())
+    fn at_fault(&self) -> Option<Violation> {
+        self.violation().filter(|breach| breach.because.is_none())
     }
 
     /// Applies the next user action after all events in its microsecond, or skips it if it doesn't apply on this

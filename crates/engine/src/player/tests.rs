@@ -4,8 +4,8 @@
 
 mod session;
 
-use ha_lab_sim::{Dice, Domain, Event, Fault, Origin, Sink, Tier, TraceHash};
-use ha_lab_systems::measure::Figures;
+use ha_lab_sim::{Domain, Event, Fault, Origin, Retention, Rng, Sink, TraceHash};
+use ha_lab_systems::measure::Metrics;
 
 use super::*;
 use crate::scenario::{ActionError, Class, RandomFaults, Scheduled, Target, presets};
@@ -44,12 +44,12 @@ fn eventful() -> Scenario {
 }
 
 /// All that is to be equal when two ways lead to one moment.
-fn state(player: &Player) -> (SimTime, u64, u64, Figures, Vec<Flight>, Vec<Told>) {
+fn state(player: &Player) -> (SimTime, u64, u64, Metrics, Vec<Flight>, Vec<RecordedEvent>) {
     (
         player.now(),
         player.hash(),
         player.world().events(),
-        player.ledger().figures(player.now()),
+        player.metrics_recorder().metrics(player.now()),
         player.flights().copied().collect(),
         player.story().to_vec(),
     )
@@ -87,11 +87,11 @@ fn a_checkpointed_run_equals_a_straight_one() {
     player.play(at(200_000), || false);
 
     let mut run = Run::new(&scenario, 9);
-    let mut recorder = (TraceHash::new(9), Ledger::new(run.world().config()));
+    let mut recorder = (TraceHash::new(9), MetricsRecorder::new(run.world().config()));
     run.start(&mut recorder);
     run.run_until(at(200_000), &mut recorder);
     assert_eq!(player.hash(), recorder.0.value());
-    assert_eq!(player.ledger().figures(player.now()), recorder.1.figures(run.now()));
+    assert_eq!(player.metrics_recorder().metrics(player.now()), recorder.1.metrics(run.now()));
 }
 
 #[test]
@@ -313,10 +313,12 @@ fn checkpoints_are_bounded_by_what_they_take_and_share_what_they_can() {
     }
     assert!(most <= limits::CHECKPOINT_BYTES, "{most} bytes");
     assert!(player.checkpoints.bytes() > limits::CHECKPOINT_BYTES / 4, "and not for want of checkpoints");
-    let list = player.ledger().incidents().to_vec();
+    let list = player.metrics_recorder().incidents().to_vec();
     player.seek(at(3_600_000));
-    let then = player.ledger().incidents().len();
-    assert!(then > 0 && list[..then].iter().zip(player.ledger().incidents()).all(|(a, b)| a.started == b.started));
+    let then = player.metrics_recorder().incidents().len();
+    assert!(
+        then > 0 && list[..then].iter().zip(player.metrics_recorder().incidents()).all(|(a, b)| a.started == b.started)
+    );
 }
 
 /// An overloaded pool has no logs and few machines, yet a thousand of its checkpoints take 200 MiB.
@@ -337,12 +339,12 @@ fn the_outage_counter_never_counts_back() {
         let mut before = Vec::new();
         for ms in (0..60_000).step_by(70) {
             player.seek(at(ms));
-            let (ledger, now) = (player.ledger(), player.now());
+            let (ledger, now) = (player.metrics_recorder(), player.now());
             let mut counted = vec![ledger.counted_downtime_us(now)];
             counted.extend(ledger.incidents().iter().map(|one| one.outage_us(ledger.counted_until(one, now))));
             let place = format!("halab link {} --at {ms}ms", preset.name);
             assert!(before.iter().zip(&counted).all(|(was, is)| was <= is), "{before:?}, then {counted:?}: {place}");
-            let behind_us = ledger.figures(now).downtime_us - counted[0];
+            let behind_us = ledger.metrics(now).downtime_us - counted[0];
             assert!(behind_us <= 2 * player.scenario().clients.timeout_us, "it has stopped counting: {place}");
             overshoots += u32::from(behind_us > 0);
             before = counted;
@@ -422,7 +424,7 @@ fn a_saved_scenario_holds_what_was_done() {
     player.seek(at(20_000));
     let mut again = Player::new(saved);
     again.seek(at(20_000));
-    assert_eq!(again.ledger().figures(at(20_000)), player.ledger().figures(at(20_000)));
+    assert_eq!(again.metrics_recorder().metrics(at(20_000)), player.metrics_recorder().metrics(at(20_000)));
 }
 
 #[test]
@@ -452,7 +454,7 @@ fn seeds() -> Vec<u64> {
 #[test]
 fn whatever_way_one_takes_one_arrives_at_the_same_world() {
     for seed in seeds() {
-        let mut dice = Dice::keyed(seed, Domain::Schedule, 0, 0);
+        let mut dice = Rng::keyed(seed, Domain::Schedule, 0, 0);
         let mut player = Player::with_seed(eventful(), seed);
         let mut way = Vec::new();
         for _ in 0..25 {
@@ -506,8 +508,8 @@ fn whatever_way_one_takes_one_arrives_at_the_same_world() {
 fn the_ring_holds_events_of_all_kinds_and_the_story_only_turns() {
     let mut player = Player::new(eventful());
     player.seek(at(30_000));
-    assert!(player.story().iter().all(|told| told.event.tier() == Tier::Story));
-    assert!(player.wire().any(|told| told.event.tier() == Tier::Wire));
+    assert!(player.story().iter().all(|told| told.event.tier() == Retention::Story));
+    assert!(player.wire().any(|told| told.event.tier() == Retention::Wire));
     let mut hash = TraceHash::new(player.seed());
     for told in player.wire() {
         hash.event(told.at, told.order, &told.event);

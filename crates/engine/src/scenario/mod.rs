@@ -39,7 +39,7 @@ pub use document::{
 use ha_lab_systems::ha::action;
 pub use ha_lab_systems::ha::action::{Action, Target};
 pub use ha_lab_systems::ha::cluster::{
-    Claim, Cluster, Continuous, DataPath, Election, Etcd, Hashicorp, Jvm, Manager, ManagerLease, Members,
+    Cluster, Continuous, DataPath, Election, Etcd, Hashicorp, Jvm, LeaseConfig, Manager, ManagerLease, Members,
     Reads as ReadLevel, Ticks, Timing, Wire, Workers, Zookeeper,
 };
 pub use ha_lab_systems::ha::config::{
@@ -62,3 +62,8 @@ pub use read::read_back;
 pub use run::{Run, Skipped, trace_hash};
 pub use systems::{Redundancy, Setup, SingleNode, Theory};
 pub use write::{to_text, to_value};
+
+// Released names.
+#[doc(hidden)]
+#[deprecated = "use `LeaseConfig`"]
+pub type Claim = LeaseConfig;

@@ -348,7 +348,7 @@ fn expected(path: &Path, wrong: Wrong, in_a_scenario: bool) -> Expected {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_sim::{Dice, Domain};
+    use ha_lab_sim::{Domain, Rng};
 
     use super::super::Text;
     use super::*;
@@ -547,7 +547,7 @@ mod tests {
             "{\"alone\":{},\"majority\":{}}",
         ];
         for seed in 0..4_000_u64 {
-            let mut dice = Dice::keyed(seed, Domain::Step, 0, 0);
+            let mut dice = Rng::keyed(seed, Domain::Step, 0, 0);
             let text = &seeds[dice.below(4) as usize];
             let mut document: Value = serde_json::from_str(text).unwrap();
             for _ in 0..=dice.below(4) {
@@ -565,7 +565,7 @@ mod tests {
         }
     }
 
-    fn mutate(value: &mut Value, dice: &mut Dice, strange: &[&str]) {
+    fn mutate(value: &mut Value, dice: &mut Rng, strange: &[&str]) {
         let deeper = dice.below(8) > 0;
         match value {
             Value::Object(fields) if deeper && !fields.is_empty() => {

@@ -1,6 +1,6 @@
 //! The fault plan: when scheduled actions, random failures and repairs, and recurring actions happen.
 
-use ha_lab_sim::{Dice, Domain, Fault, MachineId, Micros, SimTime};
+use ha_lab_sim::{Domain, Fault, MachineId, Micros, Rng, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::sort;
 
@@ -64,7 +64,7 @@ impl Plan {
             .zip(&scenario.faults.scheduled)
             .map(|(index, scheduled)| {
                 let (lo, hi) = scheduled.span_us();
-                let at = Dice::keyed(seed, Domain::Schedule, index, 0).between(lo, hi);
+                let at = Rng::keyed(seed, Domain::Schedule, index, 0).between(lo, hi);
                 (SimTime::from_us(at), scheduled.action.clone())
             })
             .collect();
@@ -135,9 +135,7 @@ impl Stream {
     fn pause_us(&self, seed: u64) -> Micros {
         let mean_us = if self.ordinal.is_multiple_of(2) { self.mttf_us } else { self.mttr_us };
         let drawn = match self.distribution {
-            Distribution::Exponential => {
-                Dice::keyed(seed, Domain::Failure, self.who, self.ordinal).exponential(mean_us)
-            }
+            Distribution::Exponential => Rng::keyed(seed, Domain::Failure, self.who, self.ordinal).exponential(mean_us),
             Distribution::Fixed => mean_us,
         };
         drawn.max(1)

@@ -7,7 +7,7 @@ use std::ops::Deref;
 use std::slice::Iter;
 use std::sync::LazyLock;
 
-use ha_lab_systems::ha::options::{Field, HOUR, HasOptions, Holds};
+use ha_lab_systems::ha::options::{Field, FieldType, HOUR, HasOptions};
 use serde_json::Value;
 
 use super::document::Scenario;
@@ -78,10 +78,10 @@ fn collect(fields: &[Field], parent: &str, all: &mut (Vec<Range>, Vec<Length>)) 
     for Field { name, holds, .. } in fields {
         let path = format!("{parent}{name}");
         match *holds {
-            Holds::Number { min, max, .. } => all.0.push(Range { path: path.leak(), min, max }),
-            Holds::Length(max) => all.1.push(Length { path: path.leak(), max }),
-            Holds::Part(inner) => collect(inner, &format!("{path}."), all),
-            Holds::Flag => {}
+            FieldType::Number { min, max, .. } => all.0.push(Range { path: path.leak(), min, max }),
+            FieldType::Length(max) => all.1.push(Length { path: path.leak(), max }),
+            FieldType::Part(inner) => collect(inner, &format!("{path}."), all),
+            FieldType::Flag => {}
         }
     }
 }

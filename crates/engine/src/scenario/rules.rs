@@ -4,7 +4,7 @@ use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::shape::Decider;
 
-use super::action::{ANY, Action, Target, Whom};
+use super::action::{ANY, Action, Target, TargetsMut};
 use super::document::{Class, Scenario, Scheduled};
 use super::options::Latency;
 use super::path::Path;
@@ -206,17 +206,22 @@ impl Checker<'_> {
         }
         let field = |field: &str| format!("{at}.{name}.{field}");
         match action.clone().row(ANY, ANY).whom {
-            Whom::Machine(on) => _ = self.exists(*on, &field("on")),
-            Whom::Node(on) => self.data_node(*on, &field("on")),
-            Whom::Server(on) => self.server(*on, name, at),
-            Whom::Way(from, to, _) => self.pair(*from, *to, &field("from"), &field("to")),
-            Whom::Link((one, other)) => self.pair(*one, *other, &field("between[0]"), &field("between[1]")),
-            Whom::Groups(groups) => self.groups(groups, &field("groups")),
-            Whom::Zone(zone) => self.zone(zone, &field("zone")),
-            Whom::Shard(shard) => self.shard(shard, at),
-            Whom::Heir(Some(to)) => self.data_node(*to, &field("to")),
-            Whom::Manager if !shape.has_ensemble() => self.refuse(Rule::NeedsManager, name, &[at, "system"]),
-            Whom::Manager | Whom::Heir(None) | Whom::Nodes | Whom::Clients | Whom::Client | Whom::Network => {}
+            TargetsMut::Machine(on) => _ = self.exists(*on, &field("on")),
+            TargetsMut::Node(on) => self.data_node(*on, &field("on")),
+            TargetsMut::Server(on) => self.server(*on, name, at),
+            TargetsMut::Way(from, to, _) => self.pair(*from, *to, &field("from"), &field("to")),
+            TargetsMut::Link((one, other)) => self.pair(*one, *other, &field("between[0]"), &field("between[1]")),
+            TargetsMut::Groups(groups) => self.groups(groups, &field("groups")),
+            TargetsMut::Zone(zone) => self.zone(zone, &field("zone")),
+            TargetsMut::Shard(shard) => self.shard(shard, at),
+            TargetsMut::Heir(Some(to)) => self.data_node(*to, &field("to")),
+            TargetsMut::Manager if !shape.has_ensemble() => self.refuse(Rule::NeedsManager, name, &[at, "system"]),
+            TargetsMut::Manager
+            | TargetsMut::Heir(None)
+            | TargetsMut::Nodes
+            | TargetsMut::Clients
+            | TargetsMut::Client
+            | TargetsMut::Network => {}
         }
         if matches!(action, Action::RestoreBackup { .. }) && !self.scenario.has_backups() {
             self.refuse(Rule::NeedsBackup, name, &[at, "system"]);

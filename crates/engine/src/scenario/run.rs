@@ -11,7 +11,7 @@ use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Layout, Node, Shape};
 
-use super::action::{ANY, Action, Kind, Target, Whom};
+use super::action::{ANY, Action, Kind, Target, TargetsMut};
 use super::action_error::ActionError;
 use super::document::Scenario;
 use super::plan::{Plan, Planned};
@@ -245,14 +245,16 @@ impl Run {
             return self.orders(&action);
         }
         let places = match action.row(ANY, ANY).whom {
-            Whom::Groups(groups) => return Ok(vec![self.partition(groups)?]),
+            TargetsMut::Groups(groups) => return Ok(vec![self.partition(groups)?]),
             whom => self.places(whom)?,
         };
         let mut faults: Vec<_> = places.into_iter().filter_map(|(m, n)| action.row(m, n).fault).collect();
         match action.row(ANY, ANY).whom {
-            Whom::Machine(on) | Whom::Node(on) => faults.iter().try_for_each(|fault| self.can_hear(*on, fault))?,
+            TargetsMut::Machine(on) | TargetsMut::Node(on) => {
+                faults.iter().try_for_each(|fault| self.can_hear(*on, fault))?;
+            }
             // Restoring power doesn't reboot a frozen machine.
-            Whom::Zone(_) => faults.retain(|fault| {
+            TargetsMut::Zone(_) => faults.retain(|fault| {
                 let hangs = |on: MachineId| self.world.machine(on).status() == Status::Frozen;
                 !matches!(fault, Fault::Restart(on) if hangs(*on))
             }),
@@ -273,7 +275,7 @@ impl Run {
     }
 
     /// Returns the machine pairs an action applies to: the ends of a link, or the same machine twice.
-    fn places(&self, whom: Whom<'_>) -> Result<Vec<(MachineId, MachineId)>, ActionError> {
+    fn places(&self, whom: TargetsMut<'_>) -> Result<Vec<(MachineId, MachineId)>, ActionError> {
         let pair = |a: Target, b: Target| {
             let (a, b) = (self.resolve(a)?, self.resolve(b)?);
             if a == b { Err(ActionError::SameMachine) } else { Ok((a, b)) }
@@ -281,24 +283,26 @@ impl Run {
         let layout = self.layout();
         let each = |machines: &[MachineId]| machines.iter().map(|machine| (*machine, *machine)).collect();
         Ok(match whom {
-            Whom::Machine(on) | Whom::Server(on) => each(&[self.resolve(*on)?]),
-            Whom::Node(on) => each(&[self.node(*on)?]),
-            Whom::Way(from, to, both_ways) => {
+            TargetsMut::Machine(on) | TargetsMut::Server(on) => each(&[self.resolve(*on)?]),
+            TargetsMut::Node(on) => each(&[self.node(*on)?]),
+            TargetsMut::Way(from, to, both_ways) => {
                 let (from, to) = pair(*from, *to)?;
                 if both_ways { vec![(from, to), (to, from)] } else { vec![(from, to)] }
             }
-            Whom::Link((one, other)) => vec![pair(*one, *other)?],
-            Whom::Zone(zone) => each(self.zones.get(usize::from(zone)).ok_or(ActionError::NoSuchZone(zone))?),
-            Whom::Nodes => each(&layout.data),
+            TargetsMut::Link((one, other)) => vec![pair(*one, *other)?],
+            TargetsMut::Zone(zone) => each(self.zones.get(usize::from(zone)).ok_or(ActionError::NoSuchZone(zone))?),
+            TargetsMut::Nodes => each(&layout.data),
             // ZooKeeper has no quota.
-            Whom::Manager => {
+            TargetsMut::Manager => {
                 let config = self.world.config();
                 let is_like_etcd = config.ensemble().is_some_and(EnsembleConfig::is_like_etcd);
                 each(if is_like_etcd { config.members() } else { &[] })
             }
-            Whom::Clients => each(&layout.clients),
-            Whom::Client => each(&layout.clients[..1]),
-            Whom::Network | Whom::Groups(_) | Whom::Heir(_) | Whom::Shard(_) => vec![(ANY, ANY)],
+            TargetsMut::Clients => each(&layout.clients),
+            TargetsMut::Client => each(&layout.clients[..1]),
+            TargetsMut::Network | TargetsMut::Groups(_) | TargetsMut::Heir(_) | TargetsMut::Shard(_) => {
+                vec![(ANY, ANY)]
+            }
         })
     }
 

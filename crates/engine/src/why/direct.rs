@@ -1,6 +1,6 @@
 //! Finds an event's direct cause from the simulator's rule that each step handles exactly one input.
 
-use ha_lab_sim::{Event, Fault, Loss, MachineId, Origin, SimTime, Status, Tier};
+use ha_lab_sim::{Event, Fault, Loss, MachineId, Origin, Retention, SimTime, Status};
 use ha_lab_systems::ha::cluster::{raft, registry, zab};
 use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::note::Note;
@@ -110,7 +110,7 @@ impl Walk<'_> {
         let answers = self.account.since(cause).take_while(|heard| heard.told.order < before);
         let of_step = answers.filter(|heard| heard.cause == Some(cause) && heard.told.event.machine() == Some(machine));
         let said = of_step.filter(|heard| matches!(heard.told.event, Event::Note { .. }));
-        let said = said.filter(|heard| heard.told.event.tier() == Tier::Story).last();
+        let said = said.filter(|heard| heard.told.event.tier() == Retention::Story).last();
         said.map_or(cause, |said| said.told.order)
     }
 

@@ -16,7 +16,7 @@
 //! player.seek(SimTime::from_us(8_000_000));
 //! player.act(Action::MachineCrash { on: Target::Master }).unwrap();
 //! player.seek(SimTime::from_us(20_000_000));
-//! let promotion = player.ledger().failovers()[0].at;
+//! let promotion = player.metrics_recorder().failovers()[0].at;
 //! let promoted = player.story().iter().rfind(|told| told.at == promotion).unwrap();
 //! let chain = why::chain(&player, promoted.order);
 //! assert!(chain.iter().any(|cause| matches!(cause.how, CauseKind::Missing { .. })), "the heartbeat that did not come");

@@ -47,7 +47,7 @@ fn every_turn_of_every_ready_scenario_leads_back_to_a_fault_an_action_or_the_sta
     for preset in presets() {
         let mut player = Player::new(parse(preset.json).expect("a ready scenario"));
         player.seek(SimTime::from_us(60_000_000));
-        let ledger = player.ledger();
+        let ledger = player.metrics_recorder();
         let outages = ledger.incidents().iter().take(if is_thorough { 10 } else { 1 });
         let ends = outages.clone().filter(|outage| !outage.open()).map(|outage| outage_ended(&player, outage));
         let mut turns: Vec<Option<u64>> = outages.map(|outage| outage_began(&player, outage)).chain(ends).collect();
@@ -100,7 +100,7 @@ fn many_chains_at_once_are_the_same_chains() {
 fn an_outage_ends_because_somebody_took_over() {
     let mut player = Player::new(parse(preset("crash")).expect("a ready scenario"));
     player.seek(SimTime::from_us(30_000_000));
-    let order = outage_ended(&player, &player.ledger().incidents()[0]).expect("it is over");
+    let order = outage_ended(&player, &player.metrics_recorder().incidents()[0]).expect("it is over");
     let chain = chain(&player, order);
     let took_over = |link: &Cause| matches!(link.event, Event::Note { note: Note::BecameMaster { epoch: 2, .. }, .. });
     assert!(chain.iter().any(took_over), "{chain:#?}");

@@ -8,7 +8,7 @@ use ha_lab_systems::ha::{Config, Ha, Impact};
 use super::timeout::concerns;
 use super::window::{Account, Heard};
 use super::{Cause, CauseKind, limits, shorten};
-use crate::player::{Player, Told};
+use crate::player::{Player, RecordedEvent};
 
 /// A replay window, plus the player for looking up earlier events.
 pub(super) struct Walk<'a> {
@@ -87,7 +87,7 @@ fn when(player: &Player, order: u64) -> Option<SimTime> {
 impl Walk<'_> {
     /// Appends links going back from event number `order`. Unless `is_last`, returns the event whose cause lies before
     /// the window.
-    fn back(&self, order: u64, is_last: bool, links: &mut Vec<Cause>) -> Option<Told> {
+    fn back(&self, order: u64, is_last: bool, links: &mut Vec<Cause>) -> Option<RecordedEvent> {
         let mut here = self.find(order)?;
         while links.len() < limits::STEPS {
             let came = self.came(&here);
@@ -161,7 +161,7 @@ impl Walk<'_> {
     }
 
     /// Returns the key events before number `order`, newest first.
-    pub(super) fn story(&self, order: u64) -> impl Iterator<Item = &Told> {
+    pub(super) fn story(&self, order: u64) -> impl Iterator<Item = &RecordedEvent> {
         let story = self.player.story().iter().chain(self.player.story_ahead());
         story.rev().skip_while(move |told| told.order >= order)
     }
@@ -189,6 +189,6 @@ fn is_request_due(event: &Event<Ha>) -> bool {
 }
 
 fn cause(heard: &Heard, how: CauseKind) -> Cause {
-    let Told { at, order, event } = heard.told;
+    let RecordedEvent { at, order, event } = heard.told;
     Cause { at, order, event, how }
 }

@@ -8,12 +8,12 @@ use ha_lab_systems::ha::message::Timer;
 use litemap::LiteMap;
 
 use super::limits;
-use crate::player::{Player, Told};
+use crate::player::{Player, RecordedEvent};
 
 /// An event and its trigger.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Heard {
-    pub(super) told: Told,
+    pub(super) told: RecordedEvent,
     /// The number of the triggering event. For a timer or disk write, this is the event whose handler started it.
     pub(super) cause: Option<u64>,
 }
@@ -104,7 +104,7 @@ impl Sink<Ha> for Account {
         if self.heard.len() == limits::KEPT {
             self.heard.pop_front();
         }
-        self.heard.push_back(Heard { told: Told { at, order, event: *event }, cause });
+        self.heard.push_back(Heard { told: RecordedEvent { at, order, event: *event }, cause });
     }
 
     fn answer(&mut self, machine: MachineId, cause: u64, effects: &[Output<Ha>]) {

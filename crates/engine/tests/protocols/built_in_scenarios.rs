@@ -8,14 +8,14 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::{FencedBy, Note, Outcome, Stale, StepDown};
-use ha_lab_systems::measure::{Cause, Figures, Incident, Ledger, Live, Phases, State};
+use ha_lab_systems::measure::{Cause, Health, Incident, Metrics, MetricsRecorder, Phases, State};
 
 /// A ready scenario, run to its end with its own seed.
 struct Lesson {
     name: &'static str,
     seed: u64,
     until: SimTime,
-    ledger: Ledger,
+    ledger: MetricsRecorder,
     story: Vec<(SimTime, Event<Ha>)>,
 }
 
@@ -30,7 +30,7 @@ fn run(name: &'static str, scenario: &Scenario) -> Lesson {
     let other = std::env::var("HALAB_SEED").ok().and_then(|seed| seed.parse().ok());
     let (seed, until) = (other.unwrap_or(scenario.seed), SimTime::from_us(scenario.until_us));
     let mut run = Run::new(scenario, seed);
-    let mut sinks = (Ledger::new(run.world().config()), Vec::new());
+    let mut sinks = (MetricsRecorder::new(run.world().config()), Vec::new());
     run.start(&mut sinks);
     run.run_until(until, &mut sinks);
     assert_eq!(run.skipped(), [], "{name}: all that is planned can be done");
@@ -49,8 +49,8 @@ impl Lesson {
         format!("halab run {} --seed {}", self.name, self.seed)
     }
 
-    fn figures(&self) -> Figures {
-        self.ledger.figures(self.until)
+    fn figures(&self) -> Metrics {
+        self.ledger.metrics(self.until)
     }
 
     fn incidents(&self) -> &[Rc<Incident>] {
@@ -453,7 +453,7 @@ fn every_ready_scenario_keeps_its_promises() {
         let mut player = Player::new(scenario);
         player.seek(until);
         let accepted = ["accept-loss", "force-new-cluster"].contains(&preset.name);
-        let (breach, name) = (player.breach(), preset.name);
+        let (breach, name) = (player.violation(), preset.name);
         assert_eq!(player.now(), until, "{name}");
         assert_eq!(breach.is_some(), accepted, "{name}: {breach:?}");
         assert!(breach.is_none_or(|breach| breach.because.is_some()), "{name}: {breach:?}");
@@ -487,7 +487,7 @@ fn an_open_outage_is_taken_apart_like_the_finished_one() {
     for json in ready.into_iter().chain([alone]) {
         let mut player = Player::new(scenario::parse(json).expect("it is valid"));
         player.seek(SimTime::from_us(40 * SECOND));
-        let whole = player.ledger().incidents()[0].clone();
+        let whole = player.metrics_recorder().incidents()[0].clone();
         let parts = |phases: Phases| {
             let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us } = phases;
             [detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us]
@@ -495,10 +495,11 @@ fn an_open_outage_is_taken_apart_like_the_finished_one() {
         let mut seen = 0;
         for at in (whole.started.us()..whole.ended.expect("it is over").us()).step_by(250_000) {
             player.seek(SimTime::from_us(at));
-            let Some(open) = player.ledger().incidents().first().filter(|incident| incident.open()).cloned() else {
+            let Some(open) = player.metrics_recorder().incidents().first().filter(|incident| incident.open()).cloned()
+            else {
                 continue;
             };
-            let so_far = player.ledger().phases(&open, player.now());
+            let so_far = player.metrics_recorder().phases(&open, player.now());
             assert_eq!(so_far.sum_us(), open.outage_us(player.now()), "they add up");
             let grown = parts(so_far).into_iter().zip(parts(whole.phases)).all(|(now, then)| now <= then);
             assert!(grown, "{} at {at}: {so_far:?} of {:?}", player.scenario().title.en, whole.phases);
@@ -513,25 +514,25 @@ fn what_hangs_on_an_old_connection_does_not_hide_who_serves() {
     let mut player = Player::new(scenario::parse(scenario::preset("vip-hanging-connections").unwrap().json).unwrap());
     let whole = {
         player.seek(SimTime::from_us(40 * SECOND));
-        player.ledger().incidents()[0].clone()
+        player.metrics_recorder().incidents()[0].clone()
     };
     let served = whole.ended.expect("it is over");
     player.seek(served.after(SECOND));
-    assert!(player.ledger().incidents().is_empty(), "nobody has given up yet");
-    let writes = player.ledger().service(player.now()).writes;
-    assert!(matches!(writes, Live::Unanswered { since } if since < served), "{writes:?}");
-    while player.ledger().incidents().is_empty() {
+    assert!(player.metrics_recorder().incidents().is_empty(), "nobody has given up yet");
+    let writes = player.metrics_recorder().service(player.now()).writes;
+    assert!(matches!(writes, Health::Unanswered { since } if since < served), "{writes:?}");
+    while player.metrics_recorder().incidents().is_empty() {
         player.seek(player.now().after(SECOND / 10));
     }
-    assert_eq!(player.ledger().incidents()[0].ended, Some(served), "it is over when it is known");
+    assert_eq!(player.metrics_recorder().incidents()[0].ended, Some(served), "it is over when it is known");
 }
 
 #[test]
 fn a_site_that_is_cut_off_is_not_shown_as_served() {
     let mut player = Player::new(scenario::parse(scenario::preset("no-stale-reads").unwrap().json).unwrap());
     player.seek(SimTime::from_us(31 * SECOND));
-    let service = player.ledger().service(player.now());
-    assert_eq!((service.writes, service.reads), (Live::PartlyDown, Live::PartlyDown));
+    let service = player.metrics_recorder().service(player.now());
+    assert_eq!((service.writes, service.reads), (Health::PartlyDown, Health::PartlyDown));
 }
 
 #[test]

@@ -9,7 +9,7 @@ use std::fmt::Display;
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::scenario::{parse, presets};
 use ha_lab_engine::snapshot::{MAX_TIME_US, Snapshot};
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 use ha_lab_test_support::sampling::{on_all_cores, seeds};
 
 /// Inputs of one seed.
@@ -49,12 +49,12 @@ const PIECES: [&str; 28] = [
     "\"until\": \"9999999h\",",
 ];
 
-fn pick<'a, T: ?Sized>(dice: &mut Dice, all: &[&'a T]) -> &'a T {
+fn pick<'a, T: ?Sized>(dice: &mut Rng, all: &[&'a T]) -> &'a T {
     all[dice.below(all.len() as u64) as usize]
 }
 
 /// Changes a text in one to four places.
-fn spoil(dice: &mut Dice, text: &str) -> String {
+fn spoil(dice: &mut Rng, text: &str) -> String {
     let mut letters: Vec<char> = text.chars().collect();
     for _ in 0..=dice.below(4) {
         let from = dice.below(letters.len() as u64 + 1) as usize;
@@ -77,7 +77,7 @@ fn spoil(dice: &mut Dice, text: &str) -> String {
     letters.into_iter().collect()
 }
 
-fn random_text(dice: &mut Dice) -> String {
+fn random_text(dice: &mut Rng) -> String {
     let bytes: Vec<u8> = (0..dice.below(200)).map(|_| dice.below(256) as u8).collect();
     String::from_utf8_lossy(&bytes).into_owned()
 }
@@ -117,7 +117,7 @@ fn whatever_comes_in_ends_in_a_moment_or_a_clear_message() {
         "question": {"ask": {"en": "?"}, "choices": [{"text": {"en": "a"}, "right": true}, {"text": {"en": "b"}}]},
         "claim": {"until": "30s", "master": "A", "failovers": {"at_least": 1}, "availability": {"at_most": "99%"}}}]}"#;
     on_all_cores(seeds(250), |seed| {
-        let mut dice = Dice::keyed(seed, Domain::Schedule, 0x1e55, 0);
+        let mut dice = Rng::keyed(seed, Domain::Schedule, 0x1e55, 0);
         for _ in 0..INPUTS {
             match dice.below(100) {
                 0..40 => {
@@ -144,7 +144,7 @@ fn whatever_comes_in_ends_in_a_moment_or_a_clear_message() {
 #[test]
 fn what_is_accepted_can_be_played() {
     on_all_cores(seeds(40), |seed| {
-        let mut dice = Dice::keyed(seed, Domain::Schedule, 0x1e56, 0);
+        let mut dice = Rng::keyed(seed, Domain::Schedule, 0x1e56, 0);
         let preset = &presets()[dice.below(presets().len() as u64) as usize];
         let player = ha_lab_engine::player::Player::new(parse(preset.json).expect("valid"));
         let text = Snapshot::of(&player).to_text().replacen('{', r#"{"but": {"clients": {"sites": [2]}},"#, 1);

@@ -6,7 +6,7 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::sentinel::{Abort, Note as Said};
-use ha_lab_systems::measure::{Ledger, Remedy};
+use ha_lab_systems::measure::{MetricsRecorder, Remedy};
 
 const S: u64 = 1_000_000;
 
@@ -35,7 +35,7 @@ fn redis(more: &str) -> Scenario {
 /// What was seen of a run.
 struct Seen {
     run: Run,
-    ledger: Ledger,
+    ledger: MetricsRecorder,
     notes: Vec<(u64, MachineId, Note)>,
 }
 
@@ -53,7 +53,7 @@ fn run(mut scenario: Scenario, until_s: u64, actions: &[(u64, Action)]) -> Seen 
     let scheduled = actions.iter().map(|(at_s, action)| Scheduled::at(at_s * S, action.clone()));
     scenario.faults.scheduled.extend(scheduled);
     let mut run = Run::new(&scenario, scenario.seed);
-    let mut seen = Seen { ledger: Ledger::new(run.world().config()), run: run.clone(), notes: Vec::new() };
+    let mut seen = Seen { ledger: MetricsRecorder::new(run.world().config()), run: run.clone(), notes: Vec::new() };
     run.start(&mut seen);
     run.run_until(SimTime::from_us(until_s * S), &mut seen);
     seen.run = run;
@@ -153,7 +153,7 @@ fn the_old_master_becomes_a_replica_and_what_it_has_taken_is_lost() {
     let replaced = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::Replaced, .. });
     let at = seen.notes.iter().find(|(.., note)| replaced(note)).expect("a Sentinel told it").0;
     assert!((48 * S..65 * S).contains(&at), "not before it has been seen as a master for eight seconds: {at}");
-    let data = seen.ledger.figures(SimTime::from_us(90 * S)).writes;
+    let data = seen.ledger.metrics(SimTime::from_us(90 * S)).writes;
     assert!(data.lost > 500, "it took twenty writes a second all that time: {data:?}");
 }
 
@@ -163,7 +163,7 @@ fn a_master_that_needs_company_loses_no_more_than_it_takes_before_it_notices() {
         r#"{ "/system/master_standby/decision/sentinels/min_replicas": { "to_write": 1, "max_lag_us": 5000000 } }"#,
     );
     let seen = cut_off(bounded);
-    let data = seen.ledger.figures(SimTime::from_us(90 * S)).writes;
+    let data = seen.ledger.metrics(SimTime::from_us(90 * S)).writes;
     let lost = data.lost;
     assert!((60..160).contains(&lost), "five to seven seconds of twenty writes each: {lost}");
     assert!(seen.notes.iter().any(|(.., note)| matches!(note, Note::ShortOfStandbys { on: true })));
@@ -219,7 +219,7 @@ fn an_old_master_that_restarts_is_a_second_master_but_no_failover() {
     let twice = [once.clone(), vec![(24, crash(Target::Node(0))), (25, restart(0))]].concat();
     for actions in [once, twice] {
         let seen = run(redis("{}"), 60, &actions);
-        let metrics = seen.ledger.figures(SimTime::from_us(60 * S));
+        let metrics = seen.ledger.metrics(SimTime::from_us(60 * S));
         assert_eq!(metrics.failovers, 1, "{:?}", seen.ledger.failovers());
         assert_eq!(metrics.writes.lost, seen.ledger.failovers()[0].lost);
         assert!(metrics.split_brains > 0);
@@ -235,7 +235,7 @@ fn promoting_a_stale_old_master_is_a_failover_that_loses_the_writes_of_its_succe
     assert_eq!((second.from, second.to), (Some(first.to), seen.run.layout().data[0]));
     // The attempt at 31 s finds no replica, and the next one comes twice the failover timeout later.
     assert!((70 * S..74 * S).contains(&second.at.us()) && second.epoch > first.epoch, "{second:?}");
-    let metrics = seen.ledger.figures(SimTime::from_us(100 * S));
+    let metrics = seen.ledger.metrics(SimTime::from_us(100 * S));
     assert!(second.lost > 100);
     assert_eq!([second.lost, metrics.writes.lost - first.lost], [acknowledged_by(&seen, 1); 2]);
     let outage = &seen.ledger.incidents()[second.outage.expect("clients noticed")];

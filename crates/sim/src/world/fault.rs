@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::{MachineId, World};
 use crate::machine::{Machine, Status};
-use crate::system::{Input, System, Words};
+use crate::system::{Input, StableHash, System};
 use crate::time::Micros;
 use crate::trace::{Event, Sink};
 
@@ -167,7 +167,7 @@ impl<S: System> Fault<S> {
     }
 }
 
-impl<S: System> Words for Fault<S> {
+impl<S: System> StableHash for Fault<S> {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let (tag, _, scope, detail) = self.told();
         let who = match scope {

@@ -1,6 +1,6 @@
 //! Connections: in order, loss becomes delay, and who learns of the end.
 
-use ha_lab_sim::{CloseReason, Dice, Domain, Event, Fault, SimTime, limits};
+use ha_lab_sim::{CloseReason, Domain, Event, Fault, Rng, SimTime, limits};
 
 use crate::heard;
 use crate::scripted::{A, Aviary, B, C, Do, MS, Said};
@@ -107,10 +107,10 @@ fn a_link_that_no_longer_loses_anything_carries_at_the_next_retransmission() {
 fn whatever_a_link_does_a_connection_keeps_the_order_and_leaves_nothing_out() {
     for seed in 0..200 {
         let mut aviary = Aviary::new(seed, 2, 1, 1);
-        let mut dice = Dice::keyed(seed, Domain::Step, 9, 0);
+        let mut rng = Rng::keyed(seed, Domain::Step, 9, 0);
         for number in 0..400 {
             aviary.order(A, Do::Stream { to: B, number });
-            match dice.between(0, 19) {
+            match rng.between(0, 19) {
                 0 => aviary.fault(Fault::Cut(A, B)),
                 1 => aviary.fault(Fault::Cut(B, A)),
                 2..=5 => aviary.fault(Fault::Mend(A, B)).fault(Fault::Mend(B, A)),
@@ -120,7 +120,7 @@ fn whatever_a_link_does_a_connection_keeps_the_order_and_leaves_nothing_out() {
                 10 => aviary.fault(Fault::Delay(A, B, 5_000, 900_000)),
                 _ => &mut aviary,
             };
-            let pause = dice.between(0, 40);
+            let pause = rng.between(0, 40);
             aviary.until(aviary.world.now().us() / MS + pause);
         }
         aviary.fault(Fault::Heal).until(100_000);

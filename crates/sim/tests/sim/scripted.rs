@@ -3,8 +3,8 @@
 #![allow(dead_code, missing_docs)]
 
 use ha_lab_sim::{
-    CloseReason, Dice, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, MessageBrief, Micros, Origin,
-    Outbox, Process, SimTime, Sink, System, TraceHash, Words, World, WorldSpec,
+    CloseReason, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, MessageBrief, Micros, Origin,
+    Outbox, Process, Rng, SimTime, Sink, StableHash, System, TraceHash, World, WorldSpec,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -67,7 +67,7 @@ pub enum Said {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Number(pub u32);
 
-impl Words for Number {
+impl StableHash for Number {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(self.0.into());
     }
@@ -79,14 +79,14 @@ impl MessageBrief<Self> for Number {
     }
 }
 
-impl Words for Order {
+impl StableHash for Order {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         self.0.words(sink);
         sink(self.1);
     }
 }
 
-impl Words for Do {
+impl StableHash for Do {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let to = |m: MachineId| u64::from(m.number());
         let (tag, a, b) = match *self {
@@ -104,7 +104,7 @@ impl Words for Do {
     }
 }
 
-impl Words for Said {
+impl StableHash for Said {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let to = |m: MachineId| u64::from(m.number());
         let (tag, a, b) = match *self {
@@ -160,7 +160,7 @@ impl System for Parrots {
 }
 
 impl Process<Parrots> for Parrot {
-    fn step(&mut self, now: LocalTime, input: Input<Parrots>, _: &mut Dice, out: &mut Outbox<Parrots>) {
+    fn step(&mut self, now: LocalTime, input: Input<Parrots>, _: &mut Rng, out: &mut Outbox<Parrots>) {
         match input {
             Input::Start => {}
             Input::Message { from, body, .. } => out.note(Said::Heard { from, number: body.0 }),

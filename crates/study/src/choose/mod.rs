@@ -24,7 +24,7 @@ pub use design::{DESIGNS, Design, Product};
 pub use faults::InjectedFault;
 use ha_lab_engine::scenario::{Run, Scenario};
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_systems::sort;
 use ha_lab_theory::Share;
 pub use replication::{Mode, Replication};
@@ -159,7 +159,7 @@ impl Job {
         let scenario = self.design.scenario(needs, self.blow);
         let run = Run::new(&scenario, self.seed);
         let mut trial = Trial {
-            ledger: Ledger::new(run.world().config()),
+            ledger: MetricsRecorder::new(run.world().config()),
             run,
             // Nobody takes over: it is down until it is repaired.
             is_alone: self.design.nodes == 1,
@@ -175,7 +175,7 @@ impl Job {
 #[derive(Debug)]
 pub struct Trial {
     run: Run,
-    ledger: Ledger,
+    ledger: MetricsRecorder,
     is_alone: bool,
     settled_us: Micros,
     last_us: Micros,
@@ -198,7 +198,7 @@ impl Trial {
         }
         let lengths = self.ledger.incidents().iter().map(|incident| incident.outage_us(self.run.now()));
         let outage_us = (!is_open).then(|| lengths.max().unwrap_or(0));
-        Some(FaultImpact { outage_us, lost: self.ledger.figures(self.run.now()).writes.lost })
+        Some(FaultImpact { outage_us, lost: self.ledger.metrics(self.run.now()).writes.lost })
     }
 }
 

@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{
     Action, Decision, Distribution, MasterStandby, Proxy, RandomKind, Router, Scenario, SilenceLimit, Strategy, Theory,
 };
 use ha_lab_sim::{Fault, Origin};
-use ha_lab_systems::ha::action::{ANY, Kind, Row, Whom};
+use ha_lab_systems::ha::action::{ANY, Kind, Row, TargetsMut};
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Impact, remedy};
@@ -234,9 +234,9 @@ fn broken_by_plan(action: &Action) -> Option<Assumption> {
     let mut action = action.clone();
     let Row { kind, fault, whom, .. } = action.row(ANY, ANY);
     match (kind, whom) {
-        (Kind::Stroke, Whom::Zone(_)) => Some(Assumption::Independent),
+        (Kind::Stroke, TargetsMut::Zone(_)) => Some(Assumption::Independent),
         // A slow machine may still be fast enough: only an outage tells.
-        (Kind::Dial, Whom::Machine(_)) => None,
+        (Kind::Dial, TargetsMut::Machine(_)) => None,
         _ => broken_by(&fault?),
     }
 }

@@ -5,7 +5,7 @@
 //! manager that is away for longer than that takes everything down. So it stands in series with the outages that last so long.
 
 use ha_lab_engine::scenario::{
-    Claim, Class, Cluster, Manager, ManagerLease, MasterStandby, Replication, Scenario, Workers,
+    Class, Cluster, LeaseConfig, Manager, ManagerLease, MasterStandby, Replication, Scenario, Workers,
 };
 use ha_lab_systems::ha::WriteQuorum;
 use ha_lab_systems::ha::cluster::registry;
@@ -18,7 +18,7 @@ use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
 use super::{HOUR_US, InSeries, Model, Rates, Series, System, agrees_in_sync, long_run};
 
 /// How long a manager of so many members takes to elect its leader, in which claims like this are held.
-pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, claim: &Claim) -> f64 {
+pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, claim: &LeaseConfig) -> f64 {
     let words = Words::paced(claim.keep_alive_us.max(1) as f64);
     let members = u32::from(members.max(1));
     let all = (members, members.saturating_sub(1));
@@ -29,7 +29,7 @@ pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, claim: &
 struct Managed<'a> {
     manager: &'a Manager,
     members: u32,
-    claim: &'a Claim,
+    claim: &'a LeaseConfig,
     nodes: u32,
     replication: &'a Replication,
     recovery_us: u64,

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{Fault, Micros, SimTime};
 use ha_lab_systems::ha::message::Command;
-use ha_lab_systems::measure::{Cause, FaultRef, Incident, Ledger};
+use ha_lab_systems::measure::{Cause, FaultRef, Incident, MetricsRecorder};
 use ha_lab_systems::sort;
 
 use super::Prediction;
@@ -46,8 +46,8 @@ pub enum Verdict {
 impl Observed {
     /// Until now. Cycles from the end of one outage to the end of the next are taken for independent, as in simulated years. Of
     /// several shards the first has the cycles, and what all are down in one counts: they share their machines.
-    pub fn of(ledger: &Ledger, now: SimTime) -> Self {
-        let figures = ledger.figures(now);
+    pub fn of(ledger: &MetricsRecorder, now: SimTime) -> Self {
+        let figures = ledger.metrics(now);
         let time = figures.availability.time;
         let unavailability = time.map_or(0.0, |share| (share.all - share.good) as f64 / share.all as f64);
         let over = || ledger.incidents().iter().filter(|incident| !incident.open());

@@ -144,7 +144,7 @@ fn a_planned_switchover_is_no_failover_to_hold_a_prediction_against() {
     let observed = |name| {
         let scenario = ha_lab_engine::scenario::parse(ha_lab_engine::scenario::preset(name).unwrap().json).unwrap();
         let mut run = ha_lab_engine::scenario::Run::new(&scenario, scenario.seed);
-        let mut ledger = ha_lab_systems::measure::Ledger::new(run.world().config());
+        let mut ledger = ha_lab_systems::measure::MetricsRecorder::new(run.world().config());
         run.start(&mut ledger);
         run.run_until(ha_lab_sim::SimTime::from_us(scenario.until_us), &mut ledger);
         Observed::of(&ledger, run.now())

@@ -4,7 +4,7 @@
 //! but the current master keeps serving until its lease expires (static stability). In failsafe mode, or if the master
 //! doesn't check its own clock, it serves indefinitely.
 
-use ha_lab_engine::scenario::{Claim, Manager, Scenario, Target};
+use ha_lab_engine::scenario::{LeaseConfig, Manager, Scenario, Target};
 use ha_lab_sim::Micros;
 
 use super::{NEVER, ReliabilityAssumptions, apart, together};
@@ -12,7 +12,7 @@ use crate::predict::election_us;
 use crate::years::{Dependency, DependencyKind, Distribution};
 
 /// Returns the scenario's manager, if any, with its member count and lease settings.
-pub fn manager(scenario: &Scenario) -> Option<(&Manager, u8, &Claim)> {
+pub fn manager(scenario: &Scenario) -> Option<(&Manager, u8, &LeaseConfig)> {
     scenario.system.manager()
 }
 

@@ -22,7 +22,7 @@ use ha_lab_engine::scenario::{
 use ha_lab_sim::SimTime;
 use ha_lab_study::failover::measure_all;
 use ha_lab_study::predict::{Assumption, Model, Observed, Prediction, Rates, Verdict, Violation};
-use ha_lab_systems::measure::{Incident, Ledger};
+use ha_lab_systems::measure::{Incident, MetricsRecorder};
 use ha_lab_theory::SteadyState;
 use ha_lab_theory::models::Succession;
 
@@ -55,14 +55,14 @@ fn scenario(system: Setup, router: Router) -> Scenario {
 }
 
 /// Runs until there are enough outages.
-fn watch(scenario: &Scenario, seed: u64) -> (Observed, Ledger) {
+fn watch(scenario: &Scenario, seed: u64) -> (Observed, MetricsRecorder) {
     let mut run = Run::new(scenario, seed);
-    let mut ledger = Ledger::new(run.world().config());
+    let mut ledger = MetricsRecorder::new(run.world().config());
     run.start(&mut ledger);
     loop {
         let until = SimTime::from_us(run.now().us() + STRIDE_US);
         run.run_until(until, &mut ledger);
-        if ledger.figures(until).outages >= OUTAGES {
+        if ledger.metrics(until).outages >= OUTAGES {
             return (Observed::of(&ledger, until), ledger);
         }
     }
@@ -72,7 +72,7 @@ fn watch(scenario: &Scenario, seed: u64) -> (Observed, Ledger) {
 type Length = fn(&Incident) -> u64;
 
 /// Both, side by side, with the phases of failovers.
-fn side_by_side(seed: u64, prediction: &Prediction, observed: &Observed, ledger: &Ledger) -> String {
+fn side_by_side(seed: u64, prediction: &Prediction, observed: &Observed, ledger: &MetricsRecorder) -> String {
     let (low, high) = observed.interval(ERRORS).unwrap_or_default();
     let down = prediction.availability.down;
     let year_us = 365.0 * 86_400e6;

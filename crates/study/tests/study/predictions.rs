@@ -18,7 +18,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_study::choose::{Design, InjectedFault, Requirements};
 use ha_lab_study::failover::{measure_all, victim};
 use ha_lab_study::predict::{Assumption, Model, Prediction, Rates};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 
 /// Crashes are simulated in batches of this size until the mean is known to [`PRECISION`].
 const BATCH: u64 = 60;
@@ -244,7 +244,7 @@ fn a_synchronous_master_with_a_lease_stalls_as_predicted_when_a_standby_crashes(
     let Model::Failover(chain) = Prediction::of(&scenario, Rates::NEVER).model else { panic!("it has a master") };
     let (_, predicted_s) = chain.stall.expect("writes wait for the standby");
     let mut run = Run::new(&scenario, 1);
-    let mut ledger = Ledger::new(run.world().config());
+    let mut ledger = MetricsRecorder::new(run.world().config());
     run.start(&mut ledger);
     run.run_until(SimTime::from_us(55_000_000), &mut ledger);
     let [stall] = ledger.incidents().iter().collect::<Vec<_>>()[..] else { panic!("only the standby has crashed") };

@@ -277,7 +277,7 @@ pub struct Row<'a> {
     /// The action that undoes this one on the same machines. `None` if it is irreversible or itself a repair.
     pub undo: Option<Action>,
     /// The action's targets.
-    pub whom: Whom<'a>,
+    pub whom: TargetsMut<'a>,
 }
 
 /// The kind of an action.
@@ -295,7 +295,7 @@ pub enum Kind {
 
 /// The targets of an action, which can be changed in place.
 #[derive(Debug)]
-pub enum Whom<'a> {
+pub enum TargetsMut<'a> {
     /// Any machine.
     Machine(&'a mut Target),
     /// A data node.
@@ -326,7 +326,7 @@ pub enum Whom<'a> {
     Network,
 }
 
-impl<'a> Whom<'a> {
+impl<'a> TargetsMut<'a> {
     /// Returns all explicitly named targets.
     pub fn targets(self) -> Vec<&'a mut Target> {
         match self {
@@ -346,26 +346,26 @@ impl<'a> Whom<'a> {
     }
 }
 
-fn dial(fault: Fault<Ha>, normal: Action, whom: Whom<'_>) -> Row<'_> {
+fn dial(fault: Fault<Ha>, normal: Action, whom: TargetsMut<'_>) -> Row<'_> {
     Row { kind: Kind::Dial, fault: Some(fault), undo: Some(normal), whom }
 }
 
-fn stroke(fault: Fault<Ha>, undo: impl Into<Option<Action>>, whom: Whom<'_>) -> Row<'_> {
+fn stroke(fault: Fault<Ha>, undo: impl Into<Option<Action>>, whom: TargetsMut<'_>) -> Row<'_> {
     Row { kind: Kind::Stroke, fault: Some(fault), undo: undo.into(), whom }
 }
 
-fn repair(fault: Fault<Ha>, whom: Whom<'_>) -> Row<'_> {
+fn repair(fault: Fault<Ha>, whom: TargetsMut<'_>) -> Row<'_> {
     Row { kind: Kind::Repair, fault: Some(fault), undo: None, whom }
 }
 
-fn order(undo: impl Into<Option<Action>>, whom: Whom<'_>) -> Row<'_> {
+fn order(undo: impl Into<Option<Action>>, whom: TargetsMut<'_>) -> Row<'_> {
     Row { kind: Kind::Order, fault: None, undo: undo.into(), whom }
 }
 
 impl Action {
     /// Returns the action's table entry, with its fault applied to machine `m`, or to the link from `m` to `n`.
     pub fn row(&mut self, m: MachineId, n: MachineId) -> Row<'_> {
-        use Whom::{
+        use TargetsMut::{
             Client, Clients, Groups, Heir, Link, Machine, Manager, Network, Node, Nodes, Server, Shard, Way, Zone,
         };
         let tell = |command| Fault::Command(m, command);
@@ -549,6 +549,10 @@ impl Action {
 const fn yes() -> bool {
     true
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::TargetsMut as Whom;
 
 #[cfg(test)]
 mod tests {

@@ -1,6 +1,6 @@
 //! Message summaries for the trace and the visualization: the kind of message and its key numbers.
 
-use ha_lab_sim::{MessageBrief, Words};
+use ha_lab_sim::{MessageBrief, StableHash};
 use serde::Serialize;
 
 use super::manager::briefs;
@@ -112,7 +112,7 @@ pub enum Kind {
     Cooldown,
 }
 
-impl Words for Brief {
+impl StableHash for Brief {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(self.kind as u64 | u64::from(self.canary) << 8 | u64::from(self.lane) << 16 | u64::from(self.epoch) << 32);
         sink(u64::from(self.number) << 32 | u64::from(self.count));

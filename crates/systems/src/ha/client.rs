@@ -8,7 +8,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{CloseReason, Dice, Domain, Input, LocalTime, MachineId, Micros, Outbox};
+use ha_lab_sim::{CloseReason, Domain, Input, LocalTime, MachineId, Micros, Outbox, Rng};
 use litemap::LiteMap;
 
 use super::config::{Config, Dns, Router, SystemKind};
@@ -312,24 +312,24 @@ impl Client {
 
     // ---- requests ------------------------------------------------------------------------------------
 
-    fn dice(&self, ordinal: u32) -> Dice {
-        Dice::keyed(self.config.seed, Domain::Request, self.site.into(), ordinal.into())
+    fn rng(&self, ordinal: u32) -> Rng {
+        Rng::keyed(self.config.seed, Domain::Request, self.site.into(), ordinal.into())
     }
 
     fn schedule_arrival(&mut self, out: &mut Outbox<Ha>) {
         let Some(mean) = self.config.clients.mean_gap_us.filter(|_| self.load_permille > 0) else {
             return out.cancel_timer(Timer::Arrival);
         };
-        let gap = self.dice(self.next_request).exponential(mean * 1000 / u64::from(self.load_permille)).max(1);
+        let gap = self.rng(self.next_request).exponential(mean * 1000 / u64::from(self.load_permille)).max(1);
         out.set_timer(Timer::Arrival, gap, gap);
     }
 
     fn arrive(&mut self, out: &mut Outbox<Ha>) {
         let ordinal = self.next_request;
-        let mut dice = self.dice(ordinal);
-        dice.word(); // the first draw was the arrival gap
-        let read = dice.chance_ppm(self.config.clients.read_permille * 1000);
-        let key = dice.below(u64::from(self.first_canary_key())) as u8;
+        let mut rng = self.rng(ordinal);
+        rng.word(); // the first draw was the arrival gap
+        let read = rng.chance_ppm(self.config.clients.read_permille * 1000);
+        let key = rng.below(u64::from(self.first_canary_key())) as u8;
         let kind = if std::mem::take(&mut self.poison_next) {
             OpKind::Poison
         } else if read {
@@ -497,8 +497,8 @@ impl Client {
         let pause: Micros = backoff << (pending.attempt - 1).min(10);
         // Jitter of up to half the backoff keeps retries from synchronizing.
         let who = u64::from(self.site) << 32 | u64::from(pending.id.ordinal);
-        let mut dice = Dice::keyed(self.config.seed, Domain::Attempt, who, pending.attempt.into());
-        let pause = dice.between(pause, pause + pause / 2);
+        let mut rng = Rng::keyed(self.config.seed, Domain::Attempt, who, pending.attempt.into());
+        let pause = rng.between(pause, pause + pause / 2);
         out.cancel_timer(Timer::Request(slot as u16));
         out.set_timer(Timer::Retry(slot as u16), pause, pause);
     }

@@ -37,7 +37,7 @@ pub struct Durable {
     /// For a cluster's worker: the durable state of each shard.
     pub shards: Vec<Durable>,
     /// For a Sentinel: its configuration file, once written.
-    pub sentinel: Option<sentinel::Memory>,
+    pub sentinel: Option<sentinel::SavedConfig>,
     /// For a data node: until when automatic failover is blocked, by its own clock.
     pub cooldown_until: LocalTime,
 }
@@ -89,7 +89,7 @@ pub enum Write {
     /// A write of this shard's replica.
     Shard(u8, Box<Write>),
     /// A Sentinel's configuration file.
-    Sentinel(sentinel::Memory),
+    Sentinel(sentinel::SavedConfig),
     /// Until when automatic failover is blocked.
     Cooldown(LocalTime),
 }

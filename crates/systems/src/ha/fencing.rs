@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Dice, Domain, Input, MachineId, Micros, Outbox};
+use ha_lab_sim::{Domain, Input, MachineId, Micros, Outbox, Rng};
 
 use super::config::{Config, Decision};
 use super::durable::{Durable, Write};
@@ -51,9 +51,9 @@ impl Fencer {
             }
             Input::Timer(Timer::FenceDone(index)) => {
                 let target = self.config.layout.data[usize::from(index)];
-                let mut dice = Dice::keyed(self.config.seed, Domain::Fence, self.me.number().into(), self.done.into());
+                let mut rng = Rng::keyed(self.config.seed, Domain::Fence, self.me.number().into(), self.done.into());
                 self.done += 1;
-                let confirmed = dice.chance_ppm(stonith.success_ppm);
+                let confirmed = rng.chance_ppm(stonith.success_ppm);
                 if confirmed {
                     out.power_off(target);
                     if stonith.reboot {

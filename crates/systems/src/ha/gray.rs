@@ -9,7 +9,7 @@ use super::system::Ha;
 
 /// The gray failure of a node that still answers heartbeats.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Trouble {
+pub enum GrayFailure {
     /// The node is healthy.
     #[default]
     None,
@@ -22,7 +22,7 @@ pub enum Trouble {
 /// A node's gray failure, and whether its release causes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Gray {
-    pub trouble: Trouble,
+    pub trouble: GrayFailure,
     /// Whether the installed release is the cause, so that a restart doesn't help.
     bad_release: bool,
 }
@@ -30,7 +30,7 @@ pub(super) struct Gray {
 impl Gray {
     pub fn new(durable: &Durable) -> Self {
         let bad_release = durable.bad_release;
-        Self { trouble: if bad_release { Trouble::Fails } else { Trouble::None }, bad_release }
+        Self { trouble: if bad_release { GrayFailure::Fails } else { GrayFailure::None }, bad_release }
     }
 
     /// Logs the gray failure if the node starts with a bad release.
@@ -43,18 +43,18 @@ impl Gray {
     /// Starts or ends a gray failure or a bad release. `persist` stores the release on the node's disk.
     pub fn command(&mut self, command: Command, out: &mut Outbox<Ha>, persist: impl FnOnce(Write, &mut Outbox<Ha>)) {
         let (trouble, bad_release) = match command {
-            Command::Gray { hang: true } => (Trouble::Hangs, self.bad_release),
-            Command::Gray { hang: false } => (Trouble::Fails, self.bad_release),
-            Command::BadRelease => (Trouble::Fails, true),
-            Command::Recover => (Trouble::None, false),
+            Command::Gray { hang: true } => (GrayFailure::Hangs, self.bad_release),
+            Command::Gray { hang: false } => (GrayFailure::Fails, self.bad_release),
+            Command::BadRelease => (GrayFailure::Fails, true),
+            Command::Recover => (GrayFailure::None, false),
             _ => return,
         };
         if bad_release != self.bad_release {
             persist(Write::Release { bad: bad_release }, out);
         }
-        if trouble != Trouble::None {
-            out.note(Note::TurnedGray { hang: trouble == Trouble::Hangs });
-        } else if self.trouble != Trouble::None {
+        if trouble != GrayFailure::None {
+            out.note(Note::TurnedGray { hang: trouble == GrayFailure::Hangs });
+        } else if self.trouble != GrayFailure::None {
             out.note(Note::Recovered);
         }
         *self = Self { trouble, bad_release };

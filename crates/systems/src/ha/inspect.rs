@@ -3,7 +3,7 @@
 use ha_lab_sim::{Machine, MachineId, World};
 
 use super::config::Part;
-use super::gray::Trouble;
+use super::gray::GrayFailure;
 use super::log::Log;
 use super::manager::{LogRef, Member, MemberDisk};
 use super::master_standby::{DataNode, State};
@@ -151,9 +151,9 @@ impl Node {
         let trouble = match &self.kind {
             NodeKind::Member(member) => member.trouble(),
             NodeKind::Worker(worker) => worker.trouble(),
-            _ => return self.data_nodes().any(|node| node.trouble() != Trouble::None),
+            _ => return self.data_nodes().any(|node| node.trouble() != GrayFailure::None),
         };
-        trouble != Trouble::None
+        trouble != GrayFailure::None
     }
 
     /// Returns the data nodes in this process: itself, or one for each shard that it holds.

@@ -25,6 +25,7 @@ pub const LEASE_ROUNDS: usize = 16;
 /// Client requests that wait at a master for their acknowledgement.
 pub const UNACKNOWLEDGED: usize = 4_096;
 /// Heartbeats between two announcements of where the master is (keepalived calls it `vrrp_garp_master_refresh`).
+#[deprecated = "nothing uses this limit"]
 pub const ANNOUNCE_EVERY: u32 = 5;
 /// Recent requests of each client group that a member remembers having applied.
 pub const REMEMBERED: usize = 128;

@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{MachineId, Words};
+use ha_lab_sim::{MachineId, StableHash};
 use serde::Serialize;
 
 pub use super::brief::{Brief, Kind};
 pub use super::entry::{Answer, Entry, InSync, Op, OpKind, Pos, RequestId, Snapshot};
 use super::log::Log;
-pub use super::manager::Standing;
+pub use super::manager::EnsembleStatus;
 use super::manager::{Cmd, Ensemble, raft, registry, zab};
 pub use super::node_timer::NodeTimer;
 use super::sentinel;
@@ -391,7 +391,7 @@ pub enum Command {
     /// To the leader of an ensemble: add this server.
     AddMember(MachineId),
     /// To the server being added, which may start with an empty disk: prepare to join an ensemble in this state.
-    BeAdded(Standing),
+    BeAdded(EnsembleStatus),
     /// To the leader of an ensemble: remove this server.
     RemoveMember(MachineId),
     /// To every member of an etcd-like ensemble: raise or clear the `NOSPACE` alarm for a full database.
@@ -406,7 +406,7 @@ pub enum Command {
     DatabaseCrash,
 }
 
-impl Words for Timer {
+impl StableHash for Timer {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let (tag, which) = match *self {
             Self::Heartbeat => (1, 0),
@@ -452,7 +452,7 @@ impl Words for Timer {
     }
 }
 
-impl Words for Command {
+impl StableHash for Command {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let (tag, what) = match *self {
             Self::Promote => (1, 0),
@@ -471,7 +471,7 @@ impl Words for Command {
             Self::AcceptLoss(shard) => (26, shard.into()),
             Self::Stop => (27, 0),
             Self::DatabaseCrash => (30, 0),
-            Self::BeAdded(Standing { epoch, committed, members }) => {
+            Self::BeAdded(EnsembleStatus { epoch, committed, members }) => {
                 sink(27 << 32 | u64::from(epoch));
                 sink(members.into());
                 (committed.epoch.into(), committed.index.into())
@@ -483,3 +483,8 @@ impl Words for Command {
         sink(tag << 32 | what);
     }
 }
+
+// Released names.
+#[doc(hidden)]
+#[deprecated = "use `EnsembleStatus`"]
+pub type Standing = EnsembleStatus;

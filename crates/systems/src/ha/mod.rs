@@ -43,11 +43,18 @@ mod write_quorum;
 pub use config::{Config, Layout, Part};
 pub use detector::Detector;
 pub use durable::{Durable, Write};
-pub use gray::Trouble;
+pub use gray::GrayFailure;
 pub use impact::{Impact, about, remedy};
 pub use log::Log;
 pub use shape::Shape;
 pub use system::{Ha, Node, NodeKind};
-pub use voter::{Ask, Voter};
+pub use voter::{VoteRequest, Voter};
 pub use witness::Witness;
 pub use write_quorum::{Confirmations, ReplicationTimeout, WriteQuorum};
+
+// Released names.
+#[doc(hidden)]
+pub use self::GrayFailure as Trouble;
+#[doc(hidden)]
+#[deprecated = "use `VoteRequest`"]
+pub type Ask = VoteRequest;

@@ -4,7 +4,7 @@
 //! The milestones of a failover, in order: [`Note::Suspected`] → [`Note::Decided`] → [`Note::Fenced`] →
 //! [`Note::BecameMaster`] → [`Note::Routed`]. A planned switchover begins with [`Note::SwitchoverBegan`].
 
-use ha_lab_sim::{MachineId, Micros, Words};
+use ha_lab_sim::{MachineId, Micros, StableHash};
 use serde::Serialize;
 
 use super::manager::{raft, registry, zab};
@@ -543,7 +543,7 @@ impl Note {
     }
 }
 
-impl Words for Note {
+impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let id = |m: MachineId| u64::from(m.number());
         let at = |p: Pos| u64::from(p.epoch) << 32 | u64::from(p.index);

@@ -17,14 +17,14 @@ pub struct Field {
     /// The name in scenario files. `[]` after a list's name means every item.
     pub name: &'static str,
     /// The field's type and range.
-    pub holds: Holds,
+    pub holds: FieldType,
     /// For an optional duration: its value when it is switched on.
     pub when_on: Option<Micros>,
 }
 
 /// The type and range of a field.
 #[derive(Clone, Copy, Debug)]
-pub enum Holds {
+pub enum FieldType {
     /// An integer in an inclusive range.
     Number {
         /// The minimum.
@@ -87,13 +87,13 @@ impl Field {
     }
 }
 
-const fn field(name: &'static str, holds: Holds) -> Field {
+const fn field(name: &'static str, holds: FieldType) -> Field {
     Field { name, holds, when_on: None }
 }
 
 /// A number in a unit.
 pub const fn number(name: &'static str, min: i64, max: i64, unit: Unit) -> Field {
-    field(name, Holds::Number { min, max, unit })
+    field(name, FieldType::Number { min, max, unit })
 }
 
 /// A count.
@@ -119,12 +119,12 @@ pub const fn seconds(name: &'static str, min: i64, max: i64) -> Field {
 
 /// A boolean.
 pub const fn flag(name: &'static str) -> Field {
-    field(name, Holds::Flag)
+    field(name, FieldType::Flag)
 }
 
 /// A list or string with a maximum length.
 pub const fn length(name: &'static str, most: usize) -> Field {
-    field(name, Holds::Length(most))
+    field(name, FieldType::Length(most))
 }
 
 /// A field whose type has options of its own.
@@ -134,5 +134,9 @@ pub const fn part<T: HasOptions>(name: &'static str) -> Field {
 
 /// An enum variant or list item with these options.
 pub const fn fields(name: &'static str, inner: &'static [Field]) -> Field {
-    field(name, Holds::Part(inner))
+    field(name, FieldType::Part(inner))
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::FieldType as Holds;

@@ -13,7 +13,7 @@ use super::durable::{Durable, Write};
 use super::link::confirm_refusal;
 use super::message::{Answer, Message, Op, OpKind, RequestId, Timer};
 use super::note::{Note, Stale};
-use super::pool::{try_dice, turns};
+use super::pool::{attempt_rng, turns};
 use super::system::Ha;
 
 /// A proxy: checks the nodes' health and forwards requests to the master.
@@ -268,7 +268,7 @@ impl Proxy {
         if self.config.nodes.fencing.epochs || count < 2 {
             return self.target;
         }
-        masters().nth(try_dice(self.config.seed, id, attempt, 0).below(count as u64) as usize)
+        masters().nth(attempt_rng(self.config.seed, id, attempt, 0).below(count as u64) as usize)
     }
 
     fn next_reader(&mut self) -> Option<usize> {

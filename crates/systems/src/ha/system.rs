@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Dice, Input, LocalTime, MachineId, Micros, Outbox, Process, System};
+use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Process, Rng, System};
 
 use super::client::Client;
 use super::config::{Config, Part, Router};
@@ -261,7 +261,7 @@ impl Node {
 }
 
 impl Process<Ha> for Node {
-    fn step(&mut self, now: LocalTime, input: Input<Ha>, dice: &mut Dice, out: &mut Outbox<Ha>) {
+    fn step(&mut self, now: LocalTime, input: Input<Ha>, rng: &mut Rng, out: &mut Outbox<Ha>) {
         if self.shutdown.intercepts(&self.kind, &input, out) {
             return;
         }
@@ -284,7 +284,7 @@ impl Process<Ha> for Node {
             NodeKind::Balancer(balancer) => balancer.step(now, &input, out),
             NodeKind::Holder(worker) => worker.step(now, input, first, out),
             NodeKind::Gateway(gateway) => gateway.step(now, &input, first, out),
-            NodeKind::Sentinel(sentinel) => sentinel.step(now, &input, first, dice, out),
+            NodeKind::Sentinel(sentinel) => sentinel.step(now, &input, first, rng, out),
         }
         self.shutdown.exit_if_idle(&self.kind, out);
     }

@@ -67,7 +67,7 @@ impl Voter {
     }
 
     /// Decides whether to grant a candidate's vote request.
-    pub fn consider(&self, config: &Config, candidate: MachineId, ask: Ask, me: Respondent) -> Refusal {
+    pub fn consider(&self, config: &Config, candidate: MachineId, ask: VoteRequest, me: Respondent) -> Refusal {
         let member = config.layout.data_index(candidate).is_some_and(|index| self.in_sync.has(index));
         // The current master has returned as a candidate, or has handed over to this candidate.
         let gave_up = self.master == Some(candidate) || (ask.handover != 0 && ask.handover == self.master_epoch);
@@ -95,7 +95,7 @@ impl Voter {
 
 /// A vote request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Ask {
+pub struct VoteRequest {
     /// The epoch.
     pub epoch: u32,
     /// The end of the candidate's log.
@@ -315,7 +315,7 @@ impl Voter {
         config: &Config,
         now: LocalTime,
         candidate: MachineId,
-        ask: Ask,
+        ask: VoteRequest,
         me: Respondent,
         pending: &mut Unsafe,
         out: &mut Outbox<Ha>,

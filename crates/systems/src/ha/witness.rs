@@ -9,7 +9,7 @@ use super::durable::Durable;
 use super::message::{Message, Pos, Timer};
 use super::note::{Note, Stale};
 use super::system::Ha;
-use super::voter::{Ask, Refusal, Respondent, Safe, Unsafe, Voter};
+use super::voter::{Refusal, Respondent, Safe, Unsafe, VoteRequest, Voter};
 
 /// A voter without data.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -32,7 +32,7 @@ impl Witness {
     }
 
     /// Returns how the witness would answer a vote request now, for inspection.
-    pub fn would_say(&self, candidate: MachineId, ask: Ask) -> Refusal {
+    pub fn would_say(&self, candidate: MachineId, ask: VoteRequest) -> Refusal {
         self.voter.consider(&self.config, candidate, ask, Respondent { last: None, busy: false, yields: false })
     }
 
@@ -92,7 +92,7 @@ impl Witness {
                 }
             }
             Message::Canvass { epoch, last, handover, pre } => {
-                let ask = Ask { epoch, last, handover, pre };
+                let ask = VoteRequest { epoch, last, handover, pre };
                 let me = Respondent { last: None, busy: false, yields: false };
                 self.voter.answer(&self.config, now, from, ask, me, &mut self.pending, out);
             }

@@ -13,12 +13,12 @@ use ha_lab_sim::{Micros, SimTime, Status};
 
 use super::books::Books;
 use super::faults::Faults;
-use super::figures::{Reads, Writes};
 use super::history::History;
 use super::incident::Incident;
 #[cfg(doc)]
 use super::incident::Remedy;
-use super::probe::Live;
+use super::metrics::{Reads, Writes};
+use super::probe::Health;
 use super::promotions::Promotions;
 use super::responses::Responses;
 use super::service::{Opening, Sites};
@@ -122,7 +122,7 @@ impl Account {
     pub(super) fn is_unsure(&self) -> bool {
         let is_unknown = self.faults.newest().is_some_and(|fault| !self.sites.know_since(fault.at));
         // The shard is down, but an outage is recorded only when all client groups agree on its start.
-        is_unknown || self.open.is_none() && self.sites.looks(self.now) == Live::Down
+        is_unknown || self.open.is_none() && self.sites.looks(self.now) == Health::Down
     }
 
     /// Returns the length of the longest outage up to `now`.

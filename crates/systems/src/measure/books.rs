@@ -1,6 +1,6 @@
 //! The chronological lists of outages, failovers and split brains of all shards.
 //!
-//! Every entry names its shard. A shard's results wait for those of the others (see [`Ledger`](super::Ledger)), so
+//! Every entry names its shard. A shard's results wait for those of the others (see [`Ledger`](super::MetricsRecorder)), so
 //! entries are appended in order and keep their indexes.
 
 use std::rc::Rc;

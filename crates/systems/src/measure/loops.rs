@@ -6,18 +6,18 @@
 
 use ha_lab_sim::{Sink, World};
 
-use super::Ledger;
-use super::recorder::Recorder;
+use super::MetricsRecorder;
+use super::recorder::TraceRecorder;
 use crate::ha::Ha;
 use crate::ha::roles::Watch;
 
 /// Advances the world for the player.
-pub fn recorded(world: &mut World<Ha>, recorder: &mut Watch<'_, Recorder>) -> bool {
+pub fn recorded(world: &mut World<Ha>, recorder: &mut Watch<'_, TraceRecorder>) -> bool {
     world.advance(recorder)
 }
 
 /// Advances the world for studies.
-pub fn counted(world: &mut World<Ha>, ledger: &mut Watch<'_, Ledger>) -> bool {
+pub fn counted(world: &mut World<Ha>, ledger: &mut Watch<'_, MetricsRecorder>) -> bool {
     world.advance(ledger)
 }
 

@@ -1,6 +1,6 @@
 //! Metrics: availability, outages and their phases, lost and stale data, split brain, and error budgets.
 //!
-//! The metrics recorder, [`Ledger`], is a [`Sink`](ha_lab_sim::Sink) and knows only what the trace contains. Its
+//! The metrics recorder, [`MetricsRecorder`], is a [`Sink`](ha_lab_sim::Sink) and knows only what the trace contains. Its
 //! invariants are:
 //!
 //! - **The phases of an outage add up to its duration**, and a shard's outages add up to its downtime.
@@ -15,7 +15,7 @@
 //! use ha_lab_systems::ha::config::*;
 //! use ha_lab_systems::ha::message::{OpKind, Pos, RequestId};
 //! use ha_lab_systems::ha::note::{Note, Outcome};
-//! use ha_lab_systems::measure::Ledger;
+//! use ha_lab_systems::measure::MetricsRecorder;
 //! use ha_lab_sim::{Event, SimTime, Sink};
 //!
 //! # let config = Config {
@@ -53,7 +53,7 @@
 //! # };
 //! // One machine with data and one client, whose canary writes go every 50 ms. The 3rd to the 6th fail.
 //! let client = config.layout.clients[0];
-//! let mut ledger = Ledger::new(&config);
+//! let mut ledger = MetricsRecorder::new(&config);
 //! for n in 0..20 {
 //!     let id = RequestId { site: 0, ordinal: 2 * n, canary: true };
 //!     let outcome = if (2..6).contains(&n) { Outcome::Failed } else { Outcome::Done };
@@ -67,7 +67,7 @@
 //! let outage = &ledger.incidents()[0];
 //! assert_eq!(outage.started.us(), 100_000); // the first failed canary leaves
 //! assert_eq!(outage.ended.unwrap().us(), 302_000); // the first good one is back
-//! let figures = ledger.figures(SimTime::from_us(1_000_000));
+//! let figures = ledger.metrics(SimTime::from_us(1_000_000));
 //! assert_eq!(figures.downtime_us, 202_000);
 //! assert_eq!(figures.availability.time.unwrap().fraction(), 0.798);
 //! ```
@@ -78,18 +78,18 @@ mod budget;
 mod capped;
 mod elections;
 mod faults;
-mod figures;
 mod flights;
 mod history;
 mod incident;
-mod ledger;
+mod invariants;
 pub mod limits;
 pub mod loops;
+mod metrics;
+mod metrics_recorder;
 mod nodes;
 mod objective;
 mod phases;
 mod probe;
-mod promises;
 mod promotions;
 pub mod recorder;
 mod responses;
@@ -104,15 +104,40 @@ pub use books::Failover;
 pub use budget::Budget;
 pub use elections::{Election, Elections};
 pub use faults::FaultRef;
-pub use figures::{Availability, Figures, MeansByRemedy, Reads, Share, Writes};
 pub use flights::{Flight, Flights, Lost};
 pub use incident::{Cause, Incident, Remedy};
-pub use ledger::{Ledger, Lists};
-pub use nodes::NodeFigures;
+pub use invariants::{Assumption, Invariant, InvariantChecker, Violation, audit};
+pub use metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes};
+pub use metrics_recorder::{ArchivedLists, MetricsRecorder};
+pub use nodes::NodeMetrics;
 pub use objective::{Attainment, Attainments};
 pub use phases::Phases;
-pub use probe::Live;
-pub use promises::{Assumption, Breach, Promise, Promises, audit};
+pub use probe::Health;
 pub use responses::{Response, Responses};
-pub use service::{Service, State, Stretch};
+pub use service::{Service, State, StateChange};
 pub use split_brain::SplitBrain;
+
+// Released names.
+#[doc(hidden)]
+pub use self::{Health as Live, Invariant as Promise};
+#[doc(hidden)]
+#[deprecated = "use `Violation`"]
+pub type Breach = Violation;
+#[doc(hidden)]
+#[deprecated = "use `Metrics`"]
+pub type Figures = Metrics;
+#[doc(hidden)]
+#[deprecated = "use `MetricsRecorder`"]
+pub type Ledger = MetricsRecorder;
+#[doc(hidden)]
+#[deprecated = "use `ArchivedLists`"]
+pub type Lists = ArchivedLists;
+#[doc(hidden)]
+#[deprecated = "use `NodeMetrics`"]
+pub type NodeFigures = NodeMetrics;
+#[doc(hidden)]
+#[deprecated = "use `InvariantChecker`"]
+pub type Promises = InvariantChecker;
+#[doc(hidden)]
+#[deprecated = "use `StateChange`"]
+pub type Stretch = StateChange;

@@ -19,7 +19,7 @@ pub(super) struct NodeTally {
 
 /// How often and how long a machine was down.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct NodeFigures {
+pub struct NodeMetrics {
     /// Time up.
     pub up_us: Micros,
     /// Time down or frozen, since it was first up.
@@ -53,16 +53,16 @@ impl NodeTally {
         self.since = at;
     }
 
-    pub(super) fn figures(&self, now: SimTime) -> NodeFigures {
+    pub(super) fn metrics(&self, now: SimTime) -> NodeMetrics {
         let running = now.since(self.since);
         let up_us = self.up_us + if self.up { running } else { 0 };
         let down_us = self.repaired_us + if self.known && !self.up { running } else { 0 };
-        NodeFigures {
+        NodeMetrics {
             up_us,
             down_us,
             failures: self.failures,
-            mttf_us: super::figures::mean(up_us, self.failures.into()),
-            mttr_us: super::figures::mean(self.repaired_us, self.repairs.into()),
+            mttf_us: super::metrics::mean(up_us, self.failures.into()),
+            mttr_us: super::metrics::mean(self.repaired_us, self.repairs.into()),
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use ha_lab_sim::{Micros, SimTime};
 
-use super::figures::{Figures, Share};
-use super::ledger::Ledger;
+use super::metrics::{Metrics, Share};
+use super::metrics_recorder::MetricsRecorder;
 
 /// The result of a run for one objective.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -39,10 +39,10 @@ impl Attainment {
     }
 }
 
-impl Ledger {
+impl MetricsRecorder {
     /// Compares the run up to `now` with an availability in parts per million, an RTO and an RPO.
     pub fn attainments(&self, now: SimTime, availability_ppm: u32, rto_us: Micros, rpo_writes: u32) -> Attainments {
-        let Figures { availability, outages, writes, achieved_recovery_us, achieved_loss, .. } = self.figures(now);
+        let Metrics { availability, outages, writes, achieved_recovery_us, achieved_loss, .. } = self.metrics(now);
         let misses = |share: Option<Share>| {
             share.is_some_and(|Share { good, all }| {
                 u128::from(good) * 1_000_000 < u128::from(all) * u128::from(availability_ppm)

@@ -61,7 +61,7 @@ enum State {
 
 /// The current state of a client group, or of the service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Live {
+pub enum Health {
     /// Up.
     Up,
     /// A probe is taking longer than usual. Nothing has failed, but no responses are arriving.
@@ -77,7 +77,7 @@ pub enum Live {
     Down,
 }
 
-impl Live {
+impl Health {
     /// Combines several shards: down if all are, and otherwise the worst state among them.
     pub(super) fn of_all(shards: impl Iterator<Item = Self> + Clone) -> Self {
         let best = shards.clone().min().unwrap_or(Self::Up);
@@ -229,13 +229,13 @@ impl Detector {
         self.state != State::Up || self.last_good >= from || self.waiting.iter().any(tells)
     }
 
-    pub(super) fn live(&self, now: SimTime) -> Live {
+    pub(super) fn live(&self, now: SimTime) -> Health {
         let failed = |canary: &Canary| canary.verdict.is_some_and(|verdict| !verdict.good);
         match self.state {
-            State::Down => Live::Down,
-            State::Failing(_) => Live::Failing,
-            State::Up if self.waiting.iter().any(failed) => Live::Failing,
-            State::Up => self.overdue(now).map_or(Live::Up, |since| Live::Unanswered { since }),
+            State::Down => Health::Down,
+            State::Failing(_) => Health::Failing,
+            State::Up if self.waiting.iter().any(failed) => Health::Failing,
+            State::Up => self.overdue(now).map_or(Health::Up, |since| Health::Unanswered { since }),
         }
     }
 }

@@ -4,17 +4,17 @@
 
 use std::collections::VecDeque;
 
-use ha_lab_sim::{Event, Origin, SimTime, Sink, Tier, TraceHash};
+use ha_lab_sim::{Event, Origin, Retention, SimTime, Sink, TraceHash};
 
 use super::flights::Flights;
-use super::{Ledger, Promises, limits};
+use super::{InvariantChecker, MetricsRecorder, limits};
 use crate::ha::message::Timer;
 use crate::ha::note::Note;
 use crate::ha::{Config, Ha};
 
 /// An event, when it happened, and its number in the trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Told {
+pub struct RecordedEvent {
     /// When the event happened.
     pub at: SimTime,
     /// The number of earlier events in the run.
@@ -25,11 +25,11 @@ pub struct Told {
 
 /// The state at one instant, which is cloned into checkpoints.
 #[derive(Clone, Debug)]
-pub struct Instant {
+pub struct RecorderState {
     /// The metrics recorder.
-    pub ledger: Ledger,
+    pub ledger: MetricsRecorder,
     /// The invariant checker.
-    pub promises: Promises,
+    pub promises: InvariantChecker,
     /// The hash of the trace.
     pub hash: TraceHash,
     /// The messages in flight.
@@ -40,11 +40,11 @@ pub struct Instant {
 ///
 /// `ring` and `story` have no gaps, so an event that recurs in a replay is already there.
 #[derive(Clone, Debug)]
-pub struct Memory {
-    ring: VecDeque<Told>,
+pub struct EventLog {
+    ring: VecDeque<RecordedEvent>,
     /// The number of the next event to add to the ring.
     ring_next: u64,
-    story: Vec<Told>,
+    story: Vec<RecordedEvent>,
     story_next: u64,
     /// Whether old summary events have been dropped.
     pub story_cut: bool,
@@ -52,18 +52,18 @@ pub struct Memory {
 
 /// The sink.
 #[derive(Clone, Debug)]
-pub struct Recorder {
+pub struct TraceRecorder {
     /// The state at the current instant.
-    pub instant: Instant,
+    pub instant: RecorderState,
     /// The events recorded so far.
-    pub memory: Memory,
+    pub memory: EventLog,
     /// The kinds of events seen since this was last read.
-    pub heard: Heard,
+    pub heard: SeenEvents,
 }
 
 /// The kinds of events seen in one step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Heard {
+pub struct SeenEvents {
     /// Whether there was an event at which single-stepping stops.
     pub event: bool,
     /// Whether there was a summary event.
@@ -72,31 +72,32 @@ pub struct Heard {
     pub trouble: bool,
 }
 
-impl Recorder {
+impl TraceRecorder {
     /// Creates the recorder before a run.
     pub fn new(config: &Config, seed: u64) -> Self {
-        let instant = Instant {
-            ledger: Ledger::new(config),
-            promises: Promises::new(config),
+        let instant = RecorderState {
+            ledger: MetricsRecorder::new(config),
+            promises: InvariantChecker::new(config),
             hash: TraceHash::new(seed),
             flights: Flights::default(),
         };
-        let memory = Memory { ring: VecDeque::new(), ring_next: 0, story: Vec::new(), story_next: 0, story_cut: false };
-        Self { instant, memory, heard: Heard::default() }
+        let memory =
+            EventLog { ring: VecDeque::new(), ring_next: 0, story: Vec::new(), story_next: 0, story_cut: false };
+        Self { instant, memory, heard: SeenEvents::default() }
     }
 }
 
-impl Sink<Ha> for Recorder {
+impl Sink<Ha> for TraceRecorder {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         self.instant.ledger.event(at, order, event);
         self.instant.promises.event(at, event, &self.instant.ledger);
         self.instant.hash.event(at, order, event);
         let is_probe = self.instant.flights.event(at, event);
-        let is_story = event.tier() == Tier::Story;
+        let is_story = event.tier() == Retention::Story;
         self.heard.story |= is_story;
         self.heard.event |= is_story || !is_probe && is_worth_a_stop(event);
         self.heard.trouble |= is_trouble(event);
-        self.memory.hear(Told { at, order, event: *event }, is_story);
+        self.memory.hear(RecordedEvent { at, order, event: *event }, is_story);
     }
 }
 
@@ -124,8 +125,8 @@ fn is_trouble(event: &Event<Ha>) -> bool {
     }
 }
 
-impl Memory {
-    fn hear(&mut self, told: Told, is_story: bool) {
+impl EventLog {
+    fn hear(&mut self, told: RecordedEvent, is_story: bool) {
         if told.order == self.ring_next {
             if self.ring.len() == limits::RING {
                 self.ring.pop_front();
@@ -172,17 +173,34 @@ impl Memory {
     }
 
     /// Returns the events in the ring before number `order`, oldest first.
-    pub fn ring(&self, order: u64) -> impl DoubleEndedIterator<Item = &Told> + ExactSizeIterator {
+    pub fn ring(&self, order: u64) -> impl DoubleEndedIterator<Item = &RecordedEvent> + ExactSizeIterator {
         self.ring.range(..self.ring.partition_point(|told| told.order < order))
     }
 
     /// Returns all events in the ring, including those after the playhead, oldest first.
-    pub fn whole_ring(&self) -> impl DoubleEndedIterator<Item = &Told> + ExactSizeIterator {
+    pub fn whole_ring(&self) -> impl DoubleEndedIterator<Item = &RecordedEvent> + ExactSizeIterator {
         self.ring.iter()
     }
 
     /// Returns the summary events, and how many of them are before event number `order`.
-    pub fn story(&self, order: u64) -> (&[Told], usize) {
+    pub fn story(&self, order: u64) -> (&[RecordedEvent], usize) {
         (&self.story, self.story.partition_point(|told| told.order < order))
     }
 }
+
+// Released names.
+#[doc(hidden)]
+#[deprecated = "use `SeenEvents`"]
+pub type Heard = SeenEvents;
+#[doc(hidden)]
+#[deprecated = "use `RecorderState`"]
+pub type Instant = RecorderState;
+#[doc(hidden)]
+#[deprecated = "use `EventLog`"]
+pub type Memory = EventLog;
+#[doc(hidden)]
+#[deprecated = "use `TraceRecorder`"]
+pub type Recorder = TraceRecorder;
+#[doc(hidden)]
+#[deprecated = "use `RecordedEvent`"]
+pub type Told = RecordedEvent;

@@ -8,7 +8,7 @@ use ha_lab_sim::{MachineId, Micros, SimTime};
 
 use super::faults::FaultRef;
 use super::limits;
-use super::probe::{Detector, Failure, Live, Success, Turn};
+use super::probe::{Detector, Failure, Health, Success, Turn};
 use crate::ha::limits::SITES;
 
 /// The kind of probe, as an index into pairs.
@@ -19,9 +19,9 @@ pub(super) const READS: usize = 1;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Service {
     /// Writes.
-    pub writes: Live,
+    pub writes: Health,
     /// Reads.
-    pub reads: Live,
+    pub reads: Health,
 }
 
 /// The state of the service during a period.
@@ -43,7 +43,7 @@ pub enum State {
 
 /// A change point of the service's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Stretch {
+pub struct StateChange {
     /// The start of the period, which lasts until the next change point.
     pub from: SimTime,
     /// The state during the period.
@@ -247,7 +247,7 @@ impl Sites {
             let detector = &self.detectors[site][self.lead];
             match self.edges.iter().find(|edge| (edge.site, edge.kind) == (site, self.lead)) {
                 Some(Edge { at, what: What::Up(_), .. }) => *at,
-                None if detector.live(now) == Live::Down => detector.horizon(now),
+                None if detector.live(now) == Health::Down => detector.horizon(now),
                 _ => SimTime::ZERO,
             }
         };
@@ -262,7 +262,7 @@ impl Sites {
     }
 
     /// Returns the current state according to the deciding kind of probe.
-    pub(super) fn looks(&self, now: SimTime) -> Live {
+    pub(super) fn looks(&self, now: SimTime) -> Health {
         let Service { writes, reads } = self.live(now);
         if self.lead == WRITES { writes } else { reads }
     }
@@ -270,11 +270,11 @@ impl Sites {
     pub(super) fn live(&self, now: SimTime) -> Service {
         // Take the state of the median client group, with the worst sorted first.
         let live = |kind: usize| {
-            let mut sites: Vec<Live> = self.detectors.iter().map(|pair| pair[kind].live(now)).collect();
+            let mut sites: Vec<Health> = self.detectors.iter().map(|pair| pair[kind].live(now)).collect();
             sites.sort_unstable_by(|a, b| b.cmp(a));
-            let half = sites.get(self.count.div_ceil(2).saturating_sub(1)).copied().unwrap_or(Live::Up);
+            let half = sites.get(self.count.div_ceil(2).saturating_sub(1)).copied().unwrap_or(Health::Up);
             // If fewer than half are down, the service is only partly down.
-            if sites.first() == Some(&Live::Down) && half != Live::Down { Live::PartlyDown } else { half }
+            if sites.first() == Some(&Health::Down) && half != Health::Down { Health::PartlyDown } else { half }
         };
         Service { writes: live(WRITES), reads: live(READS) }
     }

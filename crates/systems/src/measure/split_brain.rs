@@ -8,7 +8,7 @@ use ha_lab_sim::{MachineId, Micros, SimTime, Status};
 
 use super::capped::Capped;
 use super::limits;
-use super::service::{State, Stretch};
+use super::service::{State, StateChange};
 use crate::ha::Config;
 use crate::ha::config::{Fallback, ReplicationMode};
 use crate::ha::limits::{SEATS, SHARDS};
@@ -31,7 +31,7 @@ pub struct SplitBrain {
 }
 
 /// Overlays split brains on a timeline. A split brain outranks every other state except a complete outage.
-pub(super) fn over(ribbon: &[Stretch], splits: &[SplitBrain]) -> Vec<Stretch> {
+pub(super) fn over(ribbon: &[StateChange], splits: &[SplitBrain]) -> Vec<StateChange> {
     let lasts = SimTime::from_us(u64::MAX);
     let ends = splits.iter().map(|split| split.until.unwrap_or(lasts));
     let mut turns: Vec<SimTime> = ribbon.iter().map(|stretch| stretch.from).collect();
@@ -40,7 +40,7 @@ pub(super) fn over(ribbon: &[Stretch], splits: &[SplitBrain]) -> Vec<Stretch> {
     let mut stretches = ribbon.iter().copied().peekable();
     let mut splits = splits.iter().zip(ends).peekable();
     let (mut service, mut split_until) = (State::Up, SimTime::ZERO);
-    let mut all: Vec<Stretch> = Vec::with_capacity(ribbon.len());
+    let mut all: Vec<StateChange> = Vec::with_capacity(ribbon.len());
     for at in turns {
         while let Some(stretch) = stretches.next_if(|stretch| stretch.from <= at) {
             service = stretch.state;
@@ -50,7 +50,7 @@ pub(super) fn over(ribbon: &[Stretch], splits: &[SplitBrain]) -> Vec<Stretch> {
         }
         let state = if at < split_until && service != State::Down { State::SplitBrain } else { service };
         if all.last().is_none_or(|last| last.state != state) {
-            all.push(Stretch { from: at, state });
+            all.push(StateChange { from: at, state });
         }
     }
     all

@@ -7,7 +7,7 @@ use ha_lab_sim::{Micros, SimTime};
 
 use super::capped::Capped;
 use super::limits;
-use super::service::{READS, State, Stretch, WRITES};
+use super::service::{READS, State, StateChange, WRITES};
 
 /// How many shards are affected, for one kind of probe.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -28,13 +28,13 @@ pub(super) struct Whole {
     since: SimTime,
     any_down_us: Micros,
     partial_us: Micros,
-    pub(super) ribbon: Capped<Stretch>,
+    pub(super) ribbon: Capped<StateChange>,
 }
 
 impl Whole {
     pub(super) fn new(shards: usize, lead: usize) -> Self {
         let mut ribbon = Capped::new(limits::RIBBON);
-        ribbon.push(Stretch { from: SimTime::ZERO, state: State::Up });
+        ribbon.push(StateChange { from: SimTime::ZERO, state: State::Up });
         Self {
             shards,
             lead,
@@ -65,7 +65,7 @@ impl Whole {
             self.ribbon.pop();
         }
         if self.ribbon.last().is_none_or(|last| last.state != state) {
-            self.ribbon.push(Stretch { from: at, state });
+            self.ribbon.push(StateChange { from: at, state });
         }
     }
 
@@ -80,7 +80,7 @@ impl Whole {
         }
     }
 
-    pub(super) fn ribbon(&self) -> &[Stretch] {
+    pub(super) fn ribbon(&self) -> &[StateChange] {
         &self.ribbon
     }
 }

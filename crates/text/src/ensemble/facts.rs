@@ -1,7 +1,7 @@
 //! The variables of a member, for the inspector.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::cluster::member::Inside;
+use ha_lab_systems::ha::cluster::member::CoreRef;
 use ha_lab_systems::ha::cluster::{Member, raft, zab};
 
 use super::super::{Lang, Names};
@@ -13,14 +13,14 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
     let none = || words!(lang, "none", "无").to_owned();
     let mut all = vec![(words!(lang, "Leader", "领导者"), member.leader().map_or_else(none, name))];
     match member.inside() {
-        Inside::Raft(server) => {
+        CoreRef::Raft(server) => {
             all.push((words!(lang, "Vote in this term", "本任期的选票"), server.vote().map_or_else(none, name)));
             let votes: Vec<String> = server.votes().map(name).collect();
             if !votes.is_empty() {
                 all.push((words!(lang, "Votes received", "得到的选票"), votes.join(words!(lang, ", ", "、"))));
             }
         }
-        Inside::Zab(server) => {
+        CoreRef::Zab(server) => {
             let (last, vote) = (server.last(), server.vote());
             let epochs = server.storage().ahead();
             let (accepted, current) = (epochs.accepted_epoch, epochs.current_epoch);
@@ -55,7 +55,7 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
 pub fn progress(lang: Lang, member: &Member, names: &Names) -> Vec<(String, String)> {
     let name = |machine| names.name(lang, machine);
     match member.inside() {
-        Inside::Raft(server) => {
+        CoreRef::Raft(server) => {
             let others = server.as_leader().into_iter().flat_map(|leader| leader.progress.iter());
             let row = |(who, progress): (MachineId, &raft::Progress)| {
                 let (matched, next) = (progress.matched, progress.next);
@@ -68,7 +68,7 @@ pub fn progress(lang: Lang, member: &Member, names: &Names) -> Vec<(String, Stri
             };
             others.map(row).collect()
         }
-        Inside::Zab(server) => {
+        CoreRef::Zab(server) => {
             let row = |(who, learner): (MachineId, &zab::Learner)| {
                 let (epoch, counter) = (learner.acked.epoch(), learner.acked.counter());
                 let how = match learner.phase {

@@ -164,7 +164,7 @@ pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -
                 "{who} 把选票投给 {leader}，其历史到 zxid {epoch}.{counter} 为止。"
             )
         }
-        zab::Note::Elected { leader, round, how: zab::How::Joined } => {
+        zab::Note::Elected { leader, round, how: zab::LeaderDiscovery::Joined } => {
             let leader = name(leader);
             say!(
                 lang,
@@ -172,7 +172,7 @@ pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -
                 "{who} 发现集群已有领导者，第 {round} 轮：{leader}。"
             )
         }
-        zab::Note::Elected { leader, round, how: zab::How::Voted } => {
+        zab::Note::Elected { leader, round, how: zab::LeaderDiscovery::Voted } => {
             let leader = name(leader);
             say!(
                 lang,
@@ -180,7 +180,7 @@ pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -
                 "{who} 的选举结束，第 {round} 轮：法定人数的成员投给 {leader}。"
             )
         }
-        zab::Note::Elected { leader, how: zab::How::Designated, .. } => {
+        zab::Note::Elected { leader, how: zab::LeaderDiscovery::Designated, .. } => {
             let leader = name(leader);
             say!(
                 lang,
@@ -240,12 +240,12 @@ pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -
         zab::Note::FollowerDropped { follower, why } => {
             let follower = name(follower);
             let why = match why {
-                zab::Dropped::Closed => words!(lang, "its connection is closed", "它的连接已关闭"),
-                zab::Dropped::Silent => words!(lang, "it was silent for too long", "它太久没有消息"),
-                zab::Dropped::Slow => {
+                zab::DropReason::Closed => words!(lang, "its connection is closed", "它的连接已关闭"),
+                zab::DropReason::Silent => words!(lang, "it was silent for too long", "它太久没有消息"),
+                zab::DropReason::Slow => {
                     words!(lang, "it did not acknowledge a proposal in time", "它没有及时确认提案")
                 }
-                zab::Dropped::Ahead => {
+                zab::DropReason::Ahead => {
                     words!(lang, "its history is newer than the leader's", "它的历史比领导者的更新")
                 }
             };
@@ -305,20 +305,22 @@ fn raft_refusal(lang: Lang, why: raft::Refusal) -> &'static str {
     }
 }
 
-fn raft_why(lang: Lang, why: raft::Why) -> &'static str {
+fn raft_why(lang: Lang, why: raft::RoleChangeReason) -> &'static str {
     match why {
-        raft::Why::Started => words!(lang, "it has just started", "它刚刚启动"),
-        raft::Why::Timeout => words!(lang, "it has heard no leader for too long", "太久没有收到领导者的消息"),
-        raft::Why::TimeoutNow => words!(lang, "its leader asked it to take over", "领导者要求它接任"),
-        raft::Why::Told => words!(lang, "the operator told it to", "值班人员的命令"),
-        raft::Why::PreVoteWon => words!(lang, "a majority would vote for it", "多数派愿意投票给它"),
-        raft::Why::Elected => words!(lang, "a majority voted for it", "多数派投票给它"),
-        raft::Why::NewerTerm => words!(lang, "it has met a newer term", "它遇到了更新的任期"),
-        raft::Why::HeardLeader => words!(lang, "it has heard a leader", "它收到了领导者的消息"),
-        raft::Why::Refused => words!(lang, "a majority refused", "多数派拒绝"),
-        raft::Why::NoQuorum => words!(lang, "it has heard no majority", "联系不上多数派"),
-        raft::Why::Removed => words!(lang, "it belongs to the ensemble no more", "它已不属于该集群"),
-        raft::Why::DiskFailed => words!(lang, "its disk takes no writes", "它的磁盘无法写入"),
+        raft::RoleChangeReason::Started => words!(lang, "it has just started", "它刚刚启动"),
+        raft::RoleChangeReason::Timeout => {
+            words!(lang, "it has heard no leader for too long", "太久没有收到领导者的消息")
+        }
+        raft::RoleChangeReason::TimeoutNow => words!(lang, "its leader asked it to take over", "领导者要求它接任"),
+        raft::RoleChangeReason::Told => words!(lang, "the operator told it to", "值班人员的命令"),
+        raft::RoleChangeReason::PreVoteWon => words!(lang, "a majority would vote for it", "多数派愿意投票给它"),
+        raft::RoleChangeReason::Elected => words!(lang, "a majority voted for it", "多数派投票给它"),
+        raft::RoleChangeReason::NewerTerm => words!(lang, "it has met a newer term", "它遇到了更新的任期"),
+        raft::RoleChangeReason::HeardLeader => words!(lang, "it has heard a leader", "它收到了领导者的消息"),
+        raft::RoleChangeReason::Refused => words!(lang, "a majority refused", "多数派拒绝"),
+        raft::RoleChangeReason::NoQuorum => words!(lang, "it has heard no majority", "联系不上多数派"),
+        raft::RoleChangeReason::Removed => words!(lang, "it belongs to the ensemble no more", "它已不属于该集群"),
+        raft::RoleChangeReason::DiskFailed => words!(lang, "its disk takes no writes", "它的磁盘无法写入"),
     }
 }
 
@@ -341,19 +343,21 @@ fn busy(lang: Lang, why: raft::Busy) -> &'static str {
     }
 }
 
-fn zab_why(lang: Lang, why: zab::Why) -> &'static str {
+fn zab_why(lang: Lang, why: zab::LookingReason) -> &'static str {
     match why {
-        zab::Why::Started => words!(lang, "it has just started", "它刚刚启动"),
-        zab::Why::LeaderClosed => words!(lang, "the connection with its leader is closed", "与领导者的连接已关闭"),
-        zab::Why::LeaderSilent => words!(lang, "its leader was silent for too long", "领导者太久没有消息"),
-        zab::Why::LeaderRefused => words!(lang, "the one elected does not lead", "当选者并没有就任"),
-        zab::Why::OldEpoch => words!(lang, "it has promised a newer epoch", "它已承诺更新的纪元"),
-        zab::Why::OutOfOrder => words!(lang, "something came out of order", "消息顺序有误"),
-        zab::Why::NoQuorum => words!(lang, "no quorum followed in time", "跟随者没有及时达到法定人数"),
-        zab::Why::QuorumLost => words!(lang, "a quorum of followers is gone", "跟随者已不足法定人数"),
-        zab::Why::Rollover => words!(lang, "the numbers of its epoch are used up", "本纪元的编号已用完"),
-        zab::Why::DiskFailed => words!(lang, "its disk takes no writes", "它的磁盘无法写入"),
-        zab::Why::Removed => words!(lang, "the leader is no member any more", "领导者已不再是成员"),
-        zab::Why::NewMembers => words!(lang, "it has heard of new members", "它得知了新的成员名单"),
+        zab::LookingReason::Started => words!(lang, "it has just started", "它刚刚启动"),
+        zab::LookingReason::LeaderClosed => {
+            words!(lang, "the connection with its leader is closed", "与领导者的连接已关闭")
+        }
+        zab::LookingReason::LeaderSilent => words!(lang, "its leader was silent for too long", "领导者太久没有消息"),
+        zab::LookingReason::LeaderRefused => words!(lang, "the one elected does not lead", "当选者并没有就任"),
+        zab::LookingReason::OldEpoch => words!(lang, "it has promised a newer epoch", "它已承诺更新的纪元"),
+        zab::LookingReason::OutOfOrder => words!(lang, "something came out of order", "消息顺序有误"),
+        zab::LookingReason::NoQuorum => words!(lang, "no quorum followed in time", "跟随者没有及时达到法定人数"),
+        zab::LookingReason::QuorumLost => words!(lang, "a quorum of followers is gone", "跟随者已不足法定人数"),
+        zab::LookingReason::Rollover => words!(lang, "the numbers of its epoch are used up", "本纪元的编号已用完"),
+        zab::LookingReason::DiskFailed => words!(lang, "its disk takes no writes", "它的磁盘无法写入"),
+        zab::LookingReason::Removed => words!(lang, "the leader is no member any more", "领导者已不再是成员"),
+        zab::LookingReason::NewMembers => words!(lang, "it has heard of new members", "它得知了新的成员名单"),
     }
 }

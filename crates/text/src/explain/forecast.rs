@@ -1,7 +1,7 @@
 //! What comes next if nobody does anything more, and how it ends.
 
 use ha_lab_engine::explain::{Explanation, Forecast, ServiceStatus, WriteBlocker};
-use ha_lab_engine::player::Told;
+use ha_lab_engine::player::RecordedEvent;
 use ha_lab_sim::{MachineId, Micros, SimTime};
 
 use super::{Teller, next, obstacle, waiting};
@@ -26,7 +26,7 @@ impl Teller<'_> {
         if !complete {
             return all;
         }
-        let is_it = |told: &Told, (at, who)| told.at == at && told.event.machine() == Some(who);
+        let is_it = |told: &RecordedEvent, (at, who)| told.at == at && told.event.machine() == Some(who);
         let is_said = next.zip(master).is_some_and(|(next, master)| is_it(&next, master));
         match (master.filter(|_| !is_said), served) {
             // The last recovery in sight is not the end of it, so its time says nothing.

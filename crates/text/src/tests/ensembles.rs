@@ -13,22 +13,22 @@ fn dialects() -> [Names; 2] {
 }
 
 fn raft_notes() -> Vec<raft::Note> {
-    use raft::{Busy, Members, Note, Pos, Refusal, Why};
+    use raft::{Busy, Members, Note, Pos, Refusal, RoleChangeReason};
     let at = Pos { term: 2, index: 128 };
     let members = Members::of([m(0), m(1), m(2)]);
     let whys = [
-        Why::Started,
-        Why::Timeout,
-        Why::TimeoutNow,
-        Why::Told,
-        Why::PreVoteWon,
-        Why::Elected,
-        Why::NewerTerm,
-        Why::HeardLeader,
-        Why::Refused,
-        Why::NoQuorum,
-        Why::Removed,
-        Why::DiskFailed,
+        RoleChangeReason::Started,
+        RoleChangeReason::Timeout,
+        RoleChangeReason::TimeoutNow,
+        RoleChangeReason::Told,
+        RoleChangeReason::PreVoteWon,
+        RoleChangeReason::Elected,
+        RoleChangeReason::NewerTerm,
+        RoleChangeReason::HeardLeader,
+        RoleChangeReason::Refused,
+        RoleChangeReason::NoQuorum,
+        RoleChangeReason::Removed,
+        RoleChangeReason::DiskFailed,
     ];
     let refusals =
         [Refusal::OlderTerm, Refusal::AlreadyVoted, Refusal::HasLeader, Refusal::BehindMe, Refusal::HearsLeader];
@@ -43,8 +43,8 @@ fn raft_notes() -> Vec<raft::Note> {
         Busy::Unhealthy,
     ];
     let mut notes = vec![
-        Note::BecameCandidate { term: 2, why: Why::Timeout },
-        Note::BecamePreCandidate { term: 2, why: Why::Timeout },
+        Note::BecameCandidate { term: 2, why: RoleChangeReason::Timeout },
+        Note::BecamePreCandidate { term: 2, why: RoleChangeReason::Timeout },
         Note::BecameLeader { term: 2, last: at },
         Note::VoteGranted { candidate: m(1), term: 2, pre: true },
         Note::CommittedTo { index: 128 },
@@ -72,21 +72,21 @@ fn raft_notes() -> Vec<raft::Note> {
 }
 
 fn zab_notes() -> Vec<zab::Note> {
-    use zab::{Dropped, How, Members, Note, Refusal, SyncMode, Why, Zxid};
+    use zab::{DropReason, LeaderDiscovery, LookingReason, Members, Note, Refusal, SyncMode, Zxid};
     let at = Zxid::new(2, 128);
     let whys = [
-        Why::Started,
-        Why::LeaderClosed,
-        Why::LeaderSilent,
-        Why::LeaderRefused,
-        Why::OldEpoch,
-        Why::OutOfOrder,
-        Why::NoQuorum,
-        Why::QuorumLost,
-        Why::Rollover,
-        Why::DiskFailed,
-        Why::Removed,
-        Why::NewMembers,
+        LookingReason::Started,
+        LookingReason::LeaderClosed,
+        LookingReason::LeaderSilent,
+        LookingReason::LeaderRefused,
+        LookingReason::OldEpoch,
+        LookingReason::OutOfOrder,
+        LookingReason::NoQuorum,
+        LookingReason::QuorumLost,
+        LookingReason::Rollover,
+        LookingReason::DiskFailed,
+        LookingReason::Removed,
+        LookingReason::NewMembers,
     ];
     let refusals = [Refusal::ReconfigInProgress, Refusal::NewConfigNoQuorum, Refusal::BadMembers];
     let mut notes = vec![
@@ -101,7 +101,13 @@ fn zab_notes() -> Vec<zab::Note> {
         Note::Halted,
         Note::Reconfigured { members: Members::of([m(0), m(1)]) },
     ];
-    notes.extend([How::Voted, How::Joined, How::Designated].map(|how| Note::Elected { leader: m(1), round: 3, how }));
+    notes.extend(
+        [LeaderDiscovery::Voted, LeaderDiscovery::Joined, LeaderDiscovery::Designated].map(|how| Note::Elected {
+            leader: m(1),
+            round: 3,
+            how,
+        }),
+    );
     notes.extend(refusals.map(|why| Note::ReconfigRefused { why }));
     notes.extend(whys.map(|why| Note::Looking { round: 3, why }));
     notes.extend(whys.map(|why| Note::LostLeader { leader: m(1), why }));
@@ -112,7 +118,7 @@ fn zab_notes() -> Vec<zab::Note> {
         from: at,
     }));
     notes.extend(
-        [Dropped::Closed, Dropped::Silent, Dropped::Slow, Dropped::Ahead]
+        [DropReason::Closed, DropReason::Silent, DropReason::Slow, DropReason::Ahead]
             .map(|why| Note::FollowerDropped { follower: m(1), why }),
     );
     notes

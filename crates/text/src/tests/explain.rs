@@ -3,7 +3,7 @@
 use ha_lab_engine::explain::Explanation;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{parse, preset, presets};
-use ha_lab_sim::{Dice, Domain, SimTime};
+use ha_lab_sim::{Domain, Rng, SimTime};
 
 use crate::explain::explanation;
 use crate::{Lang, Names};
@@ -56,7 +56,7 @@ fn whatever_happens_it_reads_as_at_most_four_sentences() {
     let wanted = std::env::var("MOMENTS").ok().and_then(|count| count.parse().ok()).unwrap_or(0_usize);
     let mut read = 0;
     for (number, preset) in presets().iter().enumerate() {
-        let mut dice = Dice::keyed(wanted as u64, Domain::Step, number as u64, 1);
+        let mut dice = Rng::keyed(wanted as u64, Domain::Step, number as u64, 1);
         let player = playing(preset.name, 8_000_000 + dice.below(30_000_000));
         for lang in Lang::ALL {
             let said = said(lang, &player);

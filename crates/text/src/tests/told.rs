@@ -1,7 +1,7 @@
 //! What the log tells of ready scenarios.
 
 use ha_lab_engine::scenario::Run;
-use ha_lab_sim::{SimTime, Tier};
+use ha_lab_sim::{Retention, SimTime};
 
 use super::super::{Lang, Names, event};
 
@@ -13,7 +13,7 @@ fn told_of(name: &str, lang: Lang) -> Vec<String> {
     run.start(&mut told);
     run.run_until(SimTime::from_us(scenario.until_us), &mut told);
     let names = Names::of(run.world().config());
-    told.retain(|(_, what)| what.tier() == Tier::Story);
+    told.retain(|(_, what)| what.tier() == Retention::Story);
     told.iter().map(|(_, what)| event(lang, what, &names)).collect()
 }
 

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Micros;
-use ha_lab_systems::measure::Figures;
+use ha_lab_systems::measure::Metrics;
 use ha_lab_text::{Label, count, duration, length, nines, percent, percent_number};
 
 use super::svg::{Paint, Svg, TextStyle, width};
@@ -19,8 +19,8 @@ const ROW: f64 = 46.0;
 /// Draws the figures.
 pub fn numbers(player: &Player, look: &FigureOptions) -> String {
     let (lang, t, f) = (look.lang, look.lang.texts(), look.lang.figures());
-    let (ledger, now) = (player.ledger(), player.now());
-    let figures = ledger.figures(now);
+    let (ledger, now) = (player.metrics_recorder(), player.now());
+    let figures = ledger.metrics(now);
     let rows = rows(player, &figures, look);
     let share = figures.availability.time;
     let said = share.map_or_else(|| t.not_measured.to_owned(), |share| percent(lang, share.good, share.all));
@@ -56,7 +56,7 @@ pub fn numbers(player: &Player, look: &FigureOptions) -> String {
 }
 
 /// What is said of this system: name, value, and whether it is bad.
-fn rows(player: &Player, figures: &Figures, look: &FigureOptions) -> Vec<(Label, String, bool)> {
+fn rows(player: &Player, figures: &Metrics, look: &FigureOptions) -> Vec<(Label, String, bool)> {
     let (lang, f) = (look.lang, look.lang.figures());
     let shape = player.world().config().shape();
     let (writes, reads, by) = (figures.writes, figures.reads, figures.mttr_by);
@@ -64,7 +64,7 @@ fn rows(player: &Player, figures: &Figures, look: &FigureOptions) -> Vec<(Label,
     let plain = |label: Label, number: u64| (label, count(number), false);
     let loss = |label: Label, number: u64| (number > 0).then(|| (label, count(number), true));
     let share = figures.availability.requests.map(|it| (f.by_requests, percent(lang, it.good, it.all), false));
-    let downtime_us = player.ledger().counted_downtime_us(player.now());
+    let downtime_us = player.metrics_recorder().counted_downtime_us(player.now());
     let downtime = if downtime_us == 0 { length(lang, 0) } else { duration(lang, downtime_us) };
     let rows = [
         share,

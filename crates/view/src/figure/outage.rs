@@ -21,7 +21,7 @@ const COLOURS: [&str; 7] = ["--p0", "--p1", "--p2", "--p3", "--p4", "--p5", "--p
 /// Draws the outage that lasts, or else the last one.
 pub fn outage(player: &Player, look: &FigureOptions) -> String {
     let t = look.lang.texts();
-    let (ledger, now, lang) = (player.ledger(), player.now(), look.lang);
+    let (ledger, now, lang) = (player.metrics_recorder(), player.now(), look.lang);
     let title = what_and_when(player, look);
     let Some(incident) = ledger.incidents().get(view::focused_outage(ledger)) else {
         let mut svg = Svg::new(look, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));

@@ -1,7 +1,7 @@
 //! Options as their types name them: a new one appears in the form by itself, behind those that have a place of their own.
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_systems::ha::options::{self, HasOptions, Holds};
+use ha_lab_systems::ha::options::{self, FieldType, HasOptions};
 use ha_lab_text::{self as i18n, Label};
 use serde_json::json;
 
@@ -49,15 +49,15 @@ impl Form<'_> {
         let said = |name: &str| i18n::option(self.lang, part, name);
         let label = said(option.name).unwrap_or(Label { name: "", explain: "" });
         match (option.holds, option.when_on) {
-            (Holds::Flag, _) => self.add(&pointer, label, Control::Flag, inner),
-            (Holds::Number { unit, .. }, None) => self.add(&pointer, label, Control::Number(unit.into()), inner),
-            (Holds::Number { unit, .. }, Some(when_on)) => {
+            (FieldType::Flag, _) => self.add(&pointer, label, Control::Flag, inner),
+            (FieldType::Number { unit, .. }, None) => self.add(&pointer, label, Control::Number(unit.into()), inner),
+            (FieldType::Number { unit, .. }, Some(when_on)) => {
                 // The switch may have words of its own.
                 let switch = said(&format!("has_{}", option.name)).unwrap_or(label);
                 self.add(&pointer, switch, Control::Present(json!(when_on)), inner);
                 self.number_if_any(&pointer, label, unit.into());
             }
-            (Holds::Length(_) | Holds::Part(_), _) => {}
+            (FieldType::Length(_) | FieldType::Part(_), _) => {}
         }
     }
 }
@@ -67,7 +67,7 @@ fn options_at(pointer: &str) -> (&str, &'static [options::Field]) {
     let names = pointer.split('/').skip(1).filter(|name| !name.starts_with(|letter: char| letter.is_ascii_digit()));
     names.fold(("", Scenario::OPTIONS), |(_, all), name| {
         let inner = all.iter().find_map(|option| match option.holds {
-            Holds::Part(inner) if option.name.trim_end_matches("[]") == name => Some(inner),
+            FieldType::Part(inner) if option.name.trim_end_matches("[]") == name => Some(inner),
             _ => None,
         });
         (name, inner.unwrap_or_default())
@@ -85,10 +85,10 @@ mod tests {
         for field in fields {
             match field.holds {
                 // What is done is described by the form of the schedule.
-                Holds::Part(_) if ["scheduled[]", "recurring[]"].contains(&field.name) => {}
-                Holds::Part(inner) => visit(field.name.trim_end_matches("[]"), inner, found),
-                Holds::Number { .. } | Holds::Flag => found(part, field),
-                Holds::Length(_) => {}
+                FieldType::Part(_) if ["scheduled[]", "recurring[]"].contains(&field.name) => {}
+                FieldType::Part(inner) => visit(field.name.trim_end_matches("[]"), inner, found),
+                FieldType::Number { .. } | FieldType::Flag => found(part, field),
+                FieldType::Length(_) => {}
             }
         }
     }

@@ -3,7 +3,7 @@
 
 use ha_lab_engine::scenario::{Run, Scenario, Text};
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 use serde::Deserialize;
 
 /// The words and the runs.
@@ -47,10 +47,10 @@ pub struct DemoResult {
 pub fn observe(scenario: &Scenario) -> DemoResult {
     let until = SimTime::from_us(scenario.until_us);
     let mut run = Run::new(scenario, scenario.seed);
-    let mut ledger = Ledger::new(run.world().config());
+    let mut ledger = MetricsRecorder::new(run.world().config());
     run.start(&mut ledger);
     run.run_until(until, &mut ledger);
-    let figures = ledger.figures(until);
+    let figures = ledger.metrics(until);
     let incidents = ledger.incidents();
     let shards = incidents.iter().map(|incident| incident.shard).max().map_or(0, |last| last + 1);
     let of_shard = |shard| {

@@ -5,7 +5,7 @@
 
 use ha_lab_engine::lesson::{Curve, Forecast, ForecastOutcome, OutageSummary, Step};
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 use serde::{Deserialize, Serialize};
 
 use crate::number_input::NumberInput;
@@ -107,7 +107,7 @@ impl Grid {
     }
 
     /// What the run has drawn so far.
-    pub fn real(&self, ledger: &Ledger, now: SimTime) -> Curve {
+    pub fn real(&self, ledger: &MetricsRecorder, now: SimTime) -> Curve {
         Curve::of(ledger, SimTime::from_us(self.from_us), now.min(SimTime::from_us(self.until_us)))
     }
 }

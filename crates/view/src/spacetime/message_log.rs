@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use ha_lab_engine::player::{Player, Told};
+use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, Loss, MachineId, SimTime};
 use ha_lab_systems::ha::message::{Brief, Kind};
 
@@ -174,8 +174,8 @@ impl MessageLog {
         is_new
     }
 
-    fn hear(&mut self, player: &Player, told: &Told) {
-        let Told { at, order, event } = *told;
+    fn hear(&mut self, player: &Player, told: &RecordedEvent) {
+        let RecordedEvent { at, order, event } = *told;
         match event {
             Event::Sent { id, from, to, arrives, brief, .. } => {
                 // Most of what lies ahead of the logs is the probe's.
@@ -296,11 +296,11 @@ impl MessageLog {
 }
 
 /// An event of the run by its number, if it is kept.
-pub fn find_event(player: &Player, order: u64) -> Option<&Told> {
+pub fn find_event(player: &Player, order: u64) -> Option<&RecordedEvent> {
     let first = player.whole_wire().next()?.order;
     let in_ring = order.checked_sub(first).and_then(|index| player.whole_wire().nth(index as usize));
     in_ring.or_else(|| {
-        let find = |story: &'_ [Told]| story.binary_search_by_key(&order, |told| told.order).ok();
+        let find = |story: &'_ [RecordedEvent]| story.binary_search_by_key(&order, |told| told.order).ok();
         let (before, ahead) = (player.story(), player.story_ahead());
         find(before).map(|index| &before[index]).or_else(|| find(ahead).map(|index| &ahead[index]))
     })

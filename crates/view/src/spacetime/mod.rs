@@ -207,12 +207,13 @@ impl Spacetime {
     pub fn show_last(&mut self, player: &Player) {
         let now = player.now().us();
         let usual = (self.axis.per_px * self.axis.height) as Micros;
-        let (from, until) = player.ledger().incidents().last().map_or((now.saturating_sub(usual), now), |last| {
-            let from = last.fault_at.unwrap_or(last.started).us();
-            let until = last.ended.map_or(now, SimTime::us);
-            let margin = (until.saturating_sub(from) / 6).max(usual / 16);
-            (from.saturating_sub(margin), (until + margin).min(now))
-        });
+        let (from, until) =
+            player.metrics_recorder().incidents().last().map_or((now.saturating_sub(usual), now), |last| {
+                let from = last.fault_at.unwrap_or(last.started).us();
+                let until = last.ended.map_or(now, SimTime::us);
+                let margin = (until.saturating_sub(from) / 6).max(usual / 16);
+                (from.saturating_sub(margin), (until + margin).min(now))
+            });
         self.axis.follows = false;
         self.axis.per_px = until.saturating_sub(from).max(1_000) as f64 / self.axis.height;
         self.axis.top = from as f64;

@@ -1,6 +1,6 @@
 //! The picture, layer by layer: outages and moments behind, then messages, machines, turns of the story, the playhead.
 
-use ha_lab_engine::player::{Player, Told};
+use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, SimTime};
 use ha_lab_systems::measure::State;
 use ha_lab_systems::sort;
@@ -96,7 +96,7 @@ impl<'a> Renderer<'a> {
     /// Where the service was not as it should be.
     fn outages(&self, brush: &mut impl Painter, labels: &mut Labels) {
         let (it, explored) = (self.it, self.player.explored());
-        let stretches = self.player.explored_ledger().ribbon_with_splits();
+        let stretches = self.player.explored_metrics_recorder().ribbon_with_splits();
         let pieces = match it.axis.spacing {
             Spacing::Time => {
                 let end_us = (it.axis.per_px * it.axis.height) as u64;
@@ -357,7 +357,7 @@ impl<'a> Renderer<'a> {
     fn turns(&self, brush: &mut impl Painter, labels: &mut Labels) {
         let it = self.it;
         let (from, until) = it.in_sight();
-        let mut turns: Vec<(EventKind, &Told)> = Vec::new();
+        let mut turns: Vec<(EventKind, &RecordedEvent)> = Vec::new();
         for story in [self.player.story(), self.player.story_ahead()] {
             let first = story.partition_point(|told| told.at < from);
             let in_sight = story[first..].iter().take_while(|told| told.at <= until);

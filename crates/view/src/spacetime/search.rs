@@ -1,6 +1,6 @@
 //! Finding messages and turns: what, from whom, to whom, before or after which moment. Each part is chosen from what there is.
 
-use ha_lab_engine::player::{Player, Told};
+use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId, SimTime, Status};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::Kind;
@@ -124,7 +124,7 @@ impl Query {
     }
 
     /// Whether a turn of the story is meant: only if turns are asked for.
-    pub fn finds_turn(&self, told: &Told) -> bool {
+    pub fn finds_turn(&self, told: &RecordedEvent) -> bool {
         let (Some(Subject::Turn(turn)), false) = (self.what, self.lost) else { return false };
         let place = Location::of(&told.event);
         EventKind::of(told.at, &told.event) == Some(turn)

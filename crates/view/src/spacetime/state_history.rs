@@ -1,6 +1,6 @@
 //! What each machine was, and from when until when: put together from what the story tells.
 
-use ha_lab_engine::player::{Player, Told};
+use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId, SimTime, Status};
 use ha_lab_systems::ha::cluster::{raft, zab};
 use ha_lab_systems::ha::note::Note;
@@ -126,7 +126,7 @@ impl StateHistory {
         }
     }
 
-    fn hear(&mut self, told: &Told) {
+    fn hear(&mut self, told: &RecordedEvent) {
         let Some(machine) = told.event.machine() else { return };
         let (has_roles, shards, warm) = (self.has_roles, self.shards, self.warm);
         let Some(lane) = self.lanes.get_mut(machine.index()) else { return };

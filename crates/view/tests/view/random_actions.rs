@@ -6,7 +6,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use ha_lab_engine::explain::beliefs;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Target, parse, presets};
-use ha_lab_sim::{Dice, Domain, Micros};
+use ha_lab_sim::{Domain, Micros, Rng};
 use ha_lab_systems::ha::action::Menu;
 use ha_lab_test_support::sampling::{on_all_cores, seeds};
 use ha_lab_text::Lang;
@@ -33,13 +33,13 @@ fn nothing_that_can_be_done_by_hand_stops_the_engine() {
     });
 }
 
-fn one_of<'a, T>(dice: &mut Dice, all: &'a [T]) -> Option<&'a T> {
+fn one_of<'a, T>(dice: &mut Rng, all: &'a [T]) -> Option<&'a T> {
     all.get(dice.below(all.len().max(1) as u64) as usize)
 }
 
 /// Notes in `done` what it does, before it does it.
 fn play(seed: u64, done: &mut Vec<String>) {
-    let mut dice = Dice::keyed(seed, Domain::Step, 0, 0);
+    let mut dice = Rng::keyed(seed, Domain::Step, 0, 0);
     let preset = &presets()[(seed % presets().len() as u64) as usize];
     let mut scenario = parse(preset.json).expect("ready scenarios are valid");
     let is_calm = dice.below(2) == 0;
@@ -71,7 +71,7 @@ fn play(seed: u64, done: &mut Vec<String>) {
         }
     }
     player.seek(player.now().after(AFTERWARDS_US));
-    let lost = player.ledger().figures(player.now()).writes.lost;
+    let lost = player.metrics_recorder().metrics(player.now()).writes.lost;
     assert!(
         lost == 0 || summarize(&player).is_some() || !player.run().shape().stores_data,
         "{lost} writes lost, and not a word"

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
 use ha_lab_engine::scenario::{Run, parse, presets};
-use ha_lab_sim::{Dice, Domain, Event, MachineId, SimTime, Sink};
+use ha_lab_sim::{Domain, Event, MachineId, Rng, SimTime, Sink};
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::{Ha, Part};
 use ha_lab_test_support::sampling::{on_all_cores, seeds, times};
@@ -60,7 +60,7 @@ fn drawn(dialect: Dialect) -> Diagram {
 
 /// A ready scenario in which something that the page offers is done every few seconds: the ways that its nodes went.
 fn ways_of(seed: u64) -> Gone {
-    let mut dice = Dice::keyed(seed, Domain::Schedule, 0x7e57, 9);
+    let mut dice = Rng::keyed(seed, Domain::Schedule, 0x7e57, 9);
     let preset = presets()[dice.below(presets().len() as u64) as usize];
     let scenario = parse(preset.json).expect("a ready scenario is right");
     let mut run = Run::new(&scenario, seed);

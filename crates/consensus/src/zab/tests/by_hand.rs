@@ -6,8 +6,8 @@ use ha_lab_sim::{CloseReason, Ticket};
 
 use super::net::{Lab, MS, S, config, id};
 use crate::zab::{
-    Config, Configuration, Durable, Effect, Input, LeaderPhase, Message, Notification, Outbox, PeerState, Record,
-    Refusal, Snapshot, State, Timer, Vote, Work, Write, Zab, Zxid,
+    Config, Configuration, Durable, Effect, Input, LeaderPhase, Message, Notification, Outbox, PeerState,
+    ProcessingDelays, Record, Refusal, Snapshot, State, Timer, Vote, Write, Zab, Zxid,
 };
 
 type Said = Vec<Effect<Lab>>;
@@ -227,7 +227,8 @@ fn a_vote_that_was_lost_with_its_connection_is_told_again_at_once() {
 /// A leader's processing delays, during which the other members wait.
 #[test]
 fn work_takes_its_time_at_every_step() {
-    let work = Work { stop_us: 20 * MS, cold_us: 10 * MS, vote_us: 4 * MS, listen_us: 8 * MS, serve_us: 40 * MS };
+    let work =
+        ProcessingDelays { stop_us: 20 * MS, cold_us: 10 * MS, vote_us: 4 * MS, listen_us: 8 * MS, serve_us: 40 * MS };
     let (mut hand, said) = Hand::of(Config { work, ..config(3) }, 2, &disk(&[1]));
     assert!(sent(&said, 0).is_empty() && timer_us(&said, Timer::Restart) == Some(2 * MS), "up to half less");
     assert_eq!(sent(&hand.give(Input::Timer(Timer::Restart)), 0).len(), 1, "now its vote is on the way");

@@ -4,7 +4,7 @@
 
 use std::fmt::Write as _;
 
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 use ha_lab_test_support::sampling::seeds;
 
 use super::net::{Config, MS, Net, S, config, id};
@@ -51,46 +51,46 @@ const HEALED_US: u64 = 16 * S;
 
 /// Each schedule uses its own mix of faults: mild ones keep the ensemble available, harsh ones rarely do.
 fn schedule(seed: u64) -> (Setup, Vec<(u64, Act)>) {
-    let dice = &mut Dice::keyed(seed, Domain::Schedule, 0, 0);
-    let members = [3, 3, 3, 5, 5, 4, 2, 1, 7][dice.below(9) as usize];
+    let rng = &mut Rng::keyed(seed, Domain::Schedule, 0, 0);
+    let members = [3, 3, 3, 5, 5, 4, 2, 1, 7][rng.below(9) as usize];
     // In every third one the members change.
-    let spares = [0, 0, 2][dice.below(3) as usize].min(7 - members);
+    let spares = [0, 0, 2][rng.below(3) as usize].min(7 - members);
     let machines = members + spares;
-    let pause_us = [40 * MS, 100 * MS, 250 * MS, 700 * MS][dice.below(4) as usize];
-    let busy = dice.below(4);
+    let pause_us = [40 * MS, 100 * MS, 250 * MS, 700 * MS][rng.below(4) as usize];
+    let busy = rng.below(4);
     let mut config = config(members);
-    config.last_counter = if dice.below(6) == 0 { 5 + dice.below(30) as u32 } else { u32::MAX };
-    (config.snapshot_every, config.log_tail) = if dice.below(3) == 0 { (7, 0) } else { (40, 40) };
-    let (mut at, mut acts) = (dice.between(0, 800 * MS), Vec::new());
+    config.last_counter = if rng.below(6) == 0 { 5 + rng.below(30) as u32 } else { u32::MAX };
+    (config.snapshot_every, config.log_tail) = if rng.below(3) == 0 { (7, 0) } else { (40, 40) };
+    let (mut at, mut acts) = (rng.between(0, 800 * MS), Vec::new());
     while at < HEALED_US {
-        let any = |dice: &mut Dice| dice.below(machines as u64) as usize;
-        let act = match dice.below(24 + 8 * busy) {
-            _ if spares > 0 && dice.below(5) == 0 => {
-                if dice.below(2) == 0 {
-                    Act::Add(any(dice))
+        let any = |rng: &mut Rng| rng.below(machines as u64) as usize;
+        let act = match rng.below(24 + 8 * busy) {
+            _ if spares > 0 && rng.below(5) == 0 => {
+                if rng.below(2) == 0 {
+                    Act::Add(any(rng))
                 } else {
-                    Act::Remove(any(dice))
+                    Act::Remove(any(rng))
                 }
             }
-            0 => Act::CrashProcess(any(dice)),
-            1 => Act::CrashMachine(any(dice), dice.below(4) as usize),
-            2 if dice.below(2) == 0 => Act::PowerLoss(dice.below(4) as usize),
-            3..=5 => Act::Start(any(dice)),
+            0 => Act::CrashProcess(any(rng)),
+            1 => Act::CrashMachine(any(rng), rng.below(4) as usize),
+            2 if rng.below(2) == 0 => Act::PowerLoss(rng.below(4) as usize),
+            3..=5 => Act::Start(any(rng)),
             6 => Act::StartAll,
-            7 => Act::Freeze(any(dice)),
-            8 | 9 => Act::Thaw(any(dice)),
-            10 => Act::Cut(any(dice), any(dice)),
-            11 => Act::Partition(dice.below(1 << machines)),
+            7 => Act::Freeze(any(rng)),
+            8 | 9 => Act::Thaw(any(rng)),
+            10 => Act::Cut(any(rng), any(rng)),
+            11 => Act::Partition(rng.below(1 << machines)),
             12..=15 => Act::Heal,
-            16 | 17 => Act::Break(any(dice), any(dice)),
-            18 => Act::Latency([3 * MS, 30 * MS, 300 * MS][dice.below(3) as usize]),
-            19 => Act::SlowDisk(any(dice), [5 * MS, 100 * MS, S][dice.below(3) as usize]),
-            20 => Act::DiskFull(any(dice), dice.below(3) == 0),
-            21 => Act::Sync(any(dice)),
-            _ => Act::Propose(any(dice)),
+            16 | 17 => Act::Break(any(rng), any(rng)),
+            18 => Act::Latency([3 * MS, 30 * MS, 300 * MS][rng.below(3) as usize]),
+            19 => Act::SlowDisk(any(rng), [5 * MS, 100 * MS, S][rng.below(3) as usize]),
+            20 => Act::DiskFull(any(rng), rng.below(3) == 0),
+            21 => Act::Sync(any(rng)),
+            _ => Act::Propose(any(rng)),
         };
         acts.push((at, act));
-        at += dice.between(MS, 2 * pause_us);
+        at += rng.between(MS, 2 * pause_us);
     }
     (Setup { config, spares }, acts)
 }

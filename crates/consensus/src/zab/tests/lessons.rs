@@ -2,7 +2,7 @@
 
 use super::by_hand::disk;
 use super::net::{Config, MS, Net, Node, S, config};
-use crate::zab::{Dropped, How, Note, State, Vote, Why, Zab, Zxid};
+use crate::zab::{DropReason, LeaderDiscovery, LookingReason, Note, State, Vote, Zab, Zxid};
 
 /// Builds a test network whose members have these histories. A first delivery registers them with the checker.
 fn with_disks(counters: &[&[u32]]) -> Net {
@@ -78,7 +78,7 @@ fn a_late_joiner_finds_the_established_leader() {
     assert!(net.run_until(S, |net| net.nodes[0].serves()), "{}", net.tell());
     assert!(net.now - before < 50 * MS, "it need not wait for anything but answers: {} us", net.now - before);
     assert_eq!(net.leader(), leader);
-    let joined = |note: &Note| matches!(note, Note::Elected { how: How::Joined, .. });
+    let joined = |note: &Note| matches!(note, Note::Elected { how: LeaderDiscovery::Joined, .. });
     assert!(net.nodes[0].said(before, joined).is_some(), "{}", net.tell());
     // All of an ensemble name the same leader, epoch and round.
     assert!(net.nodes.iter().all(|node| node.vote().peer_epoch == 1 && node.vote().leader.index() == 2));
@@ -105,7 +105,7 @@ fn a_leader_whose_process_dies_is_missed_at_once() {
     let died = net.now;
     net.crash_process(2);
     assert!(net.run_until(S, |net| net.leader().is_some()), "{}", net.tell());
-    let closed = |note: &Note| matches!(note, Note::LostLeader { why: Why::LeaderClosed, .. });
+    let closed = |note: &Note| matches!(note, Note::LostLeader { why: LookingReason::LeaderClosed, .. });
     assert!(net.nodes[0].said(died, closed).expect("it lost its leader") - died < 5 * MS, "{}", net.tell());
     // What it costs is the election: 200 ms of waiting for a better vote, at worst 200 ms more because one notified the
     // other while that still followed, and one more try to connect, because a follower is through before its leader.
@@ -118,7 +118,7 @@ fn a_leader_whose_machine_dies_is_missed_after_sync_limit() {
     let died = net.now;
     net.crash_machine(2, 0);
     assert!(net.run_until(10 * S, |net| net.leader().is_some()), "{}", net.tell());
-    let silent = |note: &Note| matches!(note, Note::LostLeader { why: Why::LeaderSilent, .. });
+    let silent = |note: &Note| matches!(note, Note::LostLeader { why: LookingReason::LeaderSilent, .. });
     let missed_us = net.nodes[0].said(died, silent).expect("it lost its leader") - died;
     let limit_us = net.config.sync_us();
     assert!((limit_us - 200 * MS..=limit_us).contains(&missed_us), "{missed_us} us\n{}", net.tell());
@@ -137,7 +137,7 @@ fn a_follower_whose_machine_dies_is_dropped_after_sync_limit_and_one_whose_proce
         net.run(5 * S);
         let dropped = |note: &Note| matches!(note, Note::FollowerDropped { .. });
         let missed_us = net.nodes[2].said(died, dropped).expect("it is dropped") - died;
-        let why = if machine { Dropped::Silent } else { Dropped::Closed };
+        let why = if machine { DropReason::Silent } else { DropReason::Closed };
         assert!(
             net.nodes[2]
                 .notes
@@ -159,7 +159,7 @@ fn a_leader_that_is_cut_off_steps_down_by_itself() {
     let value = net.propose(4);
     assert!(net.run_until(10 * S, |net| !net.nodes[4].serves()), "{}", net.tell());
     assert!(net.now - cut <= net.config.sync_us() + 2 * net.config.tick_us, "{}", net.tell());
-    let lost = |note: &Note| matches!(note, Note::SteppedDown { epoch: 1, why: Why::QuorumLost });
+    let lost = |note: &Note| matches!(note, Note::SteppedDown { epoch: 1, why: LookingReason::QuorumLost });
     assert!(net.nodes[4].said(cut, lost).is_some());
     assert!(net.run_until(10 * S, |net| net.leader() == Some(3)), "{}", net.tell());
     assert!(!net.values(4).contains(&value), "nobody else has it");
@@ -190,7 +190,7 @@ fn a_follower_that_does_not_get_its_log_to_the_disk_is_dropped() {
     let began = net.now;
     net.propose(2);
     net.run(3 * S);
-    let slow = |note: &Note| matches!(note, Note::FollowerDropped { why: Dropped::Slow, .. });
+    let slow = |note: &Note| matches!(note, Note::FollowerDropped { why: DropReason::Slow, .. });
     let dropped_us = net.nodes[2].said(began, slow).expect("it answers pings, but acknowledges nothing") - began;
     assert!(dropped_us <= net.config.sync_us() + 2 * net.config.tick_us, "{dropped_us} us");
     assert!(net.nodes[2].serves(), "{}", net.tell());

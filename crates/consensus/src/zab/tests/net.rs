@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
-use ha_lab_sim::{CloseReason, Dice, Domain, MachineId, Ticket};
+use ha_lab_sim::{CloseReason, Domain, MachineId, Rng, Ticket};
 
 use super::judge::{Applied, Judge};
 use super::wires::Wire;
@@ -146,7 +146,7 @@ impl Net {
 
     pub fn draw(&mut self, (lo, hi): (u64, u64)) -> u64 {
         self.ordinal += 1;
-        Dice::keyed(self.seed, Domain::Message, 0, self.ordinal).between(lo, hi)
+        Rng::keyed(self.seed, Domain::Message, 0, self.ordinal).between(lo, hi)
     }
 
     pub fn schedule(&mut self, after_us: u64, due: Due) {

@@ -1,7 +1,7 @@
 //! Tests of reconfiguration while the ensemble runs.
 
 use super::net::{MS, Net, S, config, id};
-use crate::zab::{How, Members, Note, Refusal, State};
+use crate::zab::{LeaderDiscovery, Members, Note, Refusal, State};
 
 /// Three members under member 2, and two servers that stand by.
 fn three_and_two() -> Net {
@@ -61,7 +61,7 @@ fn a_removed_leader_names_its_successor_and_nobody_has_to_vote() {
     net.change(|members| members.remove(id(leader)));
     assert!(net.run_until(S, |net| net.leader().is_some_and(|now| now != leader)), "{}", net.tell());
     let successor = net.leader().expect("just seen");
-    let designated = |note: &Note| matches!(note, Note::Elected { how: How::Designated, .. });
+    let designated = |note: &Note| matches!(note, Note::Elected { how: LeaderDiscovery::Designated, .. });
     assert!(net.nodes[successor].said(before, designated).is_some());
     let voted = |note: &Note| matches!(note, Note::Voted { .. });
     assert!(net.nodes[..3].iter().all(|node| node.said(before, voted).is_none()), "{}", net.tell());
@@ -112,7 +112,7 @@ fn who_was_away_hears_of_the_new_members_in_the_election() {
     let before = net.now;
     net.start(away);
     assert!(net.run_until(5 * S, |net| net.nodes[away].serves()), "{}", net.tell());
-    let learnt = |note: &Note| matches!(note, Note::Looking { why: crate::zab::Why::NewMembers, .. });
+    let learnt = |note: &Note| matches!(note, Note::Looking { why: crate::zab::LookingReason::NewMembers, .. });
     assert!(net.nodes[away].said(before, learnt).is_some(), "{}", net.tell());
     assert_eq!(members(&net, away).len(), 4);
     net.run(S);

@@ -5,7 +5,7 @@
 //!   while it was replaced can return stale data for up to a tick. It is linearizable while no other leader is established.
 //! - A session that stays with one member gets monotonic reads and reads its own writes, as long as that member stays up.
 
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 use ha_lab_test_support::linearizability::{Event, Op, What, by_key, is_linearizable, tell};
 use ha_lab_test_support::sampling::seeds;
 
@@ -50,11 +50,11 @@ fn value(net: &Net, member: usize, key: u32) -> u32 {
     net.nodes[member].applied.iter().rev().map(|(_, word)| *word).find(|word| key_of(*word) == key).unwrap_or(0)
 }
 
-fn fault(net: &mut Net, dice: &mut Dice) {
-    let member = dice.below(MEMBERS as u64) as usize;
-    match dice.below(9) {
+fn fault(net: &mut Net, rng: &mut Rng) {
+    let member = rng.below(MEMBERS as u64) as usize;
+    match rng.below(9) {
         0 => net.crash_process(member),
-        1 => net.crash_machine(member, dice.below(3) as usize),
+        1 => net.crash_machine(member, rng.below(3) as usize),
         2 | 3 => {
             // A leader alone, which does not know it yet.
             let leader = net.leader().unwrap_or(member);
@@ -73,17 +73,17 @@ fn fault(net: &mut Net, dice: &mut Dice) {
 
 /// Runs a random schedule with clients. Returns their history and the number of leaders.
 fn seen_by_clients(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
-    let dice = &mut Dice::keyed(seed, Domain::Schedule, 3, 0);
+    let rng = &mut Rng::keyed(seed, Domain::Schedule, 3, 0);
     let mut net = Net::new(config(MEMBERS), seed);
     net.start_all();
     net.run_until(10 * S, |net| net.leader().is_some());
-    net.latency_us = (MS, [3, 20][dice.below(2) as usize] * MS);
+    net.latency_us = (MS, [3, 20][rng.below(2) as usize] * MS);
     let client = |name| Client { name, member: 0, key: 0, since_us: 0, waits: Waits::Nothing };
     let mut clients: Vec<_> = (0..CLIENTS).map(client).collect();
     let (mut events, mut calls, mut next_name, mut ctx) = (Vec::new(), 0, CLIENTS, 0);
     let end_us = net.now + 10 * S;
     while net.now < end_us {
-        let pause_us = dice.between(MS, 12 * MS);
+        let pause_us = rng.between(MS, 12 * MS);
         net.run(pause_us);
         for client in &mut clients {
             let Client { name, member, key, .. } = *client;
@@ -114,8 +114,8 @@ fn seen_by_clients(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
                     say(key, What::GaveUp);
                     (client.waits, client.name, next_name) = (Waits::Nothing, next_name, next_name + 1);
                 }
-                Waits::Nothing if calls < OPERATIONS && dice.below(6) == 0 => {
-                    let member = dice.below(MEMBERS as u64) as usize;
+                Waits::Nothing if calls < OPERATIONS && rng.below(6) == 0 => {
+                    let member = rng.below(MEMBERS as u64) as usize;
                     if !net.nodes[member].serves() {
                         continue;
                     }
@@ -123,10 +123,10 @@ fn seen_by_clients(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
                     (client.member, client.since_us) = (member, at_us);
                     let mut call =
                         |key, op| events.push(Event { at_us, client: name, server: member, key, what: What::Call(op) });
-                    let reads = dice.below(2) == 0;
+                    let reads = rng.below(2) == 0;
                     if reads && how == Reads::Sync {
                         ctx += 1;
-                        client.key = dice.below(KEYS.into()) as u32;
+                        client.key = rng.below(KEYS.into()) as u32;
                         call(client.key, Op::Read);
                         net.sync(member, ctx);
                         client.waits = Waits::Sync(ctx);
@@ -143,8 +143,8 @@ fn seen_by_clients(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
                 _ => {}
             }
         }
-        if faults && dice.below(25) == 0 {
-            fault(&mut net, dice);
+        if faults && rng.below(25) == 0 {
+            fault(&mut net, rng);
         }
     }
     for client in &clients {
@@ -241,7 +241,7 @@ fn place(net: &Net, word: u32) -> usize {
 fn a_session_that_stays_with_one_member_never_goes_back() {
     let (mut own, mut roaming_back) = (0, 0);
     for seed in seeds(100) {
-        let dice = &mut Dice::keyed(seed, Domain::Schedule, 4, 0);
+        let rng = &mut Rng::keyed(seed, Domain::Schedule, 4, 0);
         let mut net = Net::new(config(MEMBERS), seed);
         net.start_all();
         net.run_until(10 * S, |net| net.leader().is_some());
@@ -249,7 +249,7 @@ fn a_session_that_stays_with_one_member_never_goes_back() {
         let (mut seen, mut roaming) = ([[0; KEYS as usize]; MEMBERS], [0; KEYS as usize]);
         let mut written: [Option<u32>; MEMBERS] = [None; MEMBERS];
         for _ in 0..400 {
-            let pause_us = dice.between(MS, 20 * MS);
+            let pause_us = rng.between(MS, 20 * MS);
             net.run(pause_us);
             for member in 0..MEMBERS {
                 if !net.nodes[member].serves() {
@@ -262,18 +262,18 @@ fn a_session_that_stays_with_one_member_never_goes_back() {
                     let key = key_of(word) as usize;
                     seen[member][key] = seen[member][key].max(place(&net, word));
                     (written[member], own) = (None, own + 1);
-                } else if written[member].is_none() && dice.below(6) == 0 {
+                } else if written[member].is_none() && rng.below(6) == 0 {
                     written[member] = Some(net.propose(member));
                 }
-                let key = dice.below(KEYS.into()) as u32;
+                let key = rng.below(KEYS.into()) as u32;
                 let at = place(&net, value(&net, member, key));
                 let key = key as usize;
                 assert!(at >= seen[member][key], "seed {seed}: a session at member {member} goes back");
                 roaming_back += usize::from(at < roaming[key]);
                 (seen[member][key], roaming[key]) = (at, at);
             }
-            if dice.below(25) == 0 {
-                fault(&mut net, dice);
+            if rng.below(25) == 0 {
+                fault(&mut net, rng);
             }
         }
     }

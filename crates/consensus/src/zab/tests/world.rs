@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use ha_lab_sim::{
-    Dice, Domain, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, Micros, Origin, Outbox, Process,
-    SimTime, Sink, System, Words, World, WorldSpec,
+    Domain, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, Micros, Origin, Outbox, Process, Rng,
+    SimTime, Sink, StableHash, System, World, WorldSpec,
 };
 use ha_lab_test_support::sampling::seeds;
 
 use super::judge::Applied;
 use super::net::{Lab, MS, S, config, id};
-use crate::zab::{self, Brief, Config, Durable, Effect, Message, Note, Timer, Why, Write, Zab};
+use crate::zab::{self, Brief, Config, Durable, Effect, LookingReason, Message, Note, Timer, Write, Zab};
 
 /// A system of nothing but members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -28,7 +28,7 @@ struct Member {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Propose(u32);
 
-impl Words for Propose {
+impl StableHash for Propose {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(self.0.into());
     }
@@ -71,7 +71,7 @@ impl System for Ensemble {
 }
 
 impl Process<Ensemble> for Member {
-    fn step(&mut self, _: LocalTime, input: Input<Ensemble>, _: &mut Dice, out: &mut Outbox<Ensemble>) {
+    fn step(&mut self, _: LocalTime, input: Input<Ensemble>, _: &mut Rng, out: &mut Outbox<Ensemble>) {
         let mut next = Some(match input {
             Input::Start => zab::Input::Start,
             Input::Message { from, body, .. } => zab::Input::Message { from, body },
@@ -209,16 +209,16 @@ fn in_the_lab_a_dead_process_is_missed_at_once_and_a_dead_machine_after_sync_lim
 #[test]
 fn in_the_lab_all_deliver_one_history_and_what_was_broken_heals() {
     for seed in seeds(300) {
-        let dice = &mut Dice::keyed(seed, Domain::Schedule, 1, 0);
-        let members = [3, 5, 4, 1][dice.below(4) as usize];
+        let rng = &mut Rng::keyed(seed, Domain::Schedule, 1, 0);
+        let members = [3, 5, 4, 1][rng.below(4) as usize];
         let mut run = Run::new(members, seed);
         let mut value = 0;
         while run.world.now().us() < 12 * S {
-            run.run(dice.between(MS, 250 * MS));
-            let any = id(dice.below(members as u64) as usize);
-            let other = id(dice.below(members as u64) as usize);
+            run.run(rng.between(MS, 250 * MS));
+            let any = id(rng.below(members as u64) as usize);
+            let other = id(rng.below(members as u64) as usize);
             value += 1;
-            run.apply(&match dice.below(20) {
+            run.apply(&match rng.below(20) {
                 0 => Fault::ProcessCrash(any),
                 1 => Fault::MachineCrash(any),
                 2 => Fault::PowerLoss(any),
@@ -255,7 +255,7 @@ fn the_simulator_names_why_a_leader_was_lost() {
     run.run(5 * S);
     run.apply(&Fault::partition(3, |machine| u8::from(machine == id(2))));
     run.run(5 * S);
-    let stepped_down = |note: &Note| matches!(note, Note::SteppedDown { why: Why::QuorumLost, .. });
-    let silent = |note: &Note| matches!(note, Note::LostLeader { why: Why::LeaderSilent, .. });
+    let stepped_down = |note: &Note| matches!(note, Note::SteppedDown { why: LookingReason::QuorumLost, .. });
+    let silent = |note: &Note| matches!(note, Note::LostLeader { why: LookingReason::LeaderSilent, .. });
     assert!(run.said(5 * S, stepped_down).is_some() && run.said(5 * S, silent).is_some());
 }

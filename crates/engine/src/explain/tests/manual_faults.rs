@@ -1,7 +1,7 @@
 //! Tests what users do but built-in scenarios don't: killing any machine, or all machines of one kind.
 
 use ha_lab_sim::{MachineId, Micros, SimTime};
-use ha_lab_systems::measure::Live;
+use ha_lab_systems::measure::Health;
 
 use super::{judge_forecast, oracle};
 use crate::explain::{Explanation, Outlook, ServiceStatus, beliefs, limits};
@@ -67,7 +67,7 @@ fn a_service_that_is_said_to_stay_as_it_is_does() {
             judge_forecast(&moment, &player, &outlook, now.forecast);
             if now.fare == ServiceStatus::Served && now.forecast.unserved.is_none() {
                 player.seek(now.at.after(WATCHED_US));
-                assert_eq!(player.ledger().service(player.now()).writes, Live::Up, "{moment}");
+                assert_eq!(player.metrics_recorder().service(player.now()).writes, Health::Up, "{moment}");
                 promises += 1;
             }
         }

@@ -12,7 +12,9 @@ use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 use super::super::options::Router;
 use super::super::problem::Rule;
 use super::super::rules::Checker;
-use super::{Beside, Claim, Clients, Cluster, Jvm, Manager, Redundancy, System, Theory, Told, Workers, master_standby};
+use super::{
+    Beside, Clients, Cluster, Jvm, LeaseConfig, Manager, Redundancy, System, Theory, Told, Workers, master_standby,
+};
 
 /// The maximum clock drift assumed between nodes that grant a lease in failsafe mode.
 const FAILSAFE_DRIFT_PPM: u32 = 1_000;
@@ -99,7 +101,7 @@ impl System for Cluster {
         }
     }
 
-    fn manager(&self) -> Option<(&Manager, u8, &Claim)> {
+    fn manager(&self) -> Option<(&Manager, u8, &LeaseConfig)> {
         match &self.data {
             DataPath::ThroughTheLog => None,
             DataPath::Workers(workers) => Some((&self.manager, self.members.max(1), &workers.claim)),
@@ -158,7 +160,7 @@ pub(super) fn check_ensemble(manager: &Manager, at: &str, rules: &mut Checker<'_
 }
 
 /// Rejects a lease that would expire before it is renewed.
-pub(super) fn check_claim(claim: &Claim, at: &str, rules: &mut Checker<'_>) {
+pub(super) fn check_claim(claim: &LeaseConfig, at: &str, rules: &mut Checker<'_>) {
     if claim.keep_alive_us >= claim.ttl_us {
         let rule = Rule::KeptAliveInTime { ttl_us: claim.ttl_us };
         let concerns = [format!("{at}.keep_alive_us"), format!("{at}.ttl_us")];
@@ -206,7 +208,7 @@ fn holder(cluster: &Cluster, workers: &Workers) -> NodeConfig {
 }
 
 /// Returns the failsafe lease, if enabled. The other replicas grant it, with the same TTL as the manager's lease.
-pub(super) fn failsafe(claim: &Claim) -> Option<Lease> {
+pub(super) fn failsafe(claim: &LeaseConfig) -> Option<Lease> {
     claim.failsafe.then_some(Lease { length_us: claim.ttl_us, drift_ppm: FAILSAFE_DRIFT_PPM })
 }
 

@@ -9,7 +9,7 @@ use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 
 use super::super::problem::Rule;
 use super::super::rules::Checker;
-use super::{Beside, Claim, Clients, Jvm, Manager, Redundancy, System, Theory, Told, cluster};
+use super::{Beside, Clients, Jvm, LeaseConfig, Manager, Redundancy, System, Theory, Told, cluster};
 
 impl System for MasterStandby {
     fn shape(&self) -> Shape {
@@ -101,7 +101,7 @@ impl System for MasterStandby {
         self.backup.is_some()
     }
 
-    fn manager(&self) -> Option<(&Manager, u8, &Claim)> {
+    fn manager(&self) -> Option<(&Manager, u8, &LeaseConfig)> {
         match &self.decision {
             Decision::Manager(lease) => Some((&lease.ensemble, lease.members.0.max(1), &lease.claim)),
             _ => None,

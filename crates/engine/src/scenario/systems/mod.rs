@@ -9,7 +9,7 @@ mod master_standby;
 mod pool;
 mod single_node;
 
-use ha_lab_systems::ha::cluster::{Claim, Cluster, Jvm, Manager, Workers};
+use ha_lab_systems::ha::cluster::{Cluster, Jvm, LeaseConfig, Manager, Workers};
 use ha_lab_systems::ha::config::{ClientConfig as Clients, MasterStandby, NodeConfig, SystemKind};
 use ha_lab_systems::ha::options::{Field, HasOptions, part};
 use ha_lab_systems::ha::pool::PoolConfig as Pool;
@@ -51,7 +51,7 @@ pub(crate) trait System {
     }
 
     /// Returns the separate manager, if any, with its member count and lease settings.
-    fn manager(&self) -> Option<(&Manager, u8, &Claim)> {
+    fn manager(&self) -> Option<(&Manager, u8, &LeaseConfig)> {
         None
     }
 
@@ -125,7 +125,7 @@ impl Setup {
     }
 
     /// Returns the separate manager, if any, with its member count and lease settings.
-    pub fn manager(&self) -> Option<(&Manager, u8, &Claim)> {
+    pub fn manager(&self) -> Option<(&Manager, u8, &LeaseConfig)> {
         self.options().manager()
     }
 

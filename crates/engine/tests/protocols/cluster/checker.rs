@@ -9,7 +9,7 @@ use ha_lab_systems::ha::cluster::registry::Registry;
 use ha_lab_systems::ha::message::{OpKind, Pos, RequestId};
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Config, Ha};
-use ha_lab_systems::measure::{Figures, Ledger};
+use ha_lab_systems::measure::{Metrics, MetricsRecorder};
 
 use super::schedules::{MS, S};
 
@@ -29,7 +29,7 @@ pub struct Acked {
 /// What is to be remembered of a run.
 pub struct Record {
     config: Rc<Config>,
-    ledger: Ledger,
+    ledger: MetricsRecorder,
     /// By shard and token: who became master, when, and on top of which log.
     masters: BTreeMap<(u8, u32), (MachineId, SimTime, Pos)>,
     said: BTreeMap<(RequestId, Pos), SimTime>,
@@ -76,7 +76,7 @@ impl Record {
     fn new(config: &Rc<Config>) -> Self {
         Self {
             config: Rc::clone(config),
-            ledger: Ledger::new(config),
+            ledger: MetricsRecorder::new(config),
             masters: BTreeMap::new(),
             said: BTreeMap::new(),
             acked: Vec::new(),
@@ -88,8 +88,8 @@ impl Record {
         }
     }
 
-    pub fn figures(&self, at: u64) -> Figures {
-        self.ledger.figures(SimTime::from_us(at))
+    pub fn metrics(&self, at: u64) -> Metrics {
+        self.ledger.metrics(SimTime::from_us(at))
     }
 
     /// Whether the log with which the master of `token` began, and what it wrote, holds `pos`.

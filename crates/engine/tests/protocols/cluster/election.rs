@@ -5,7 +5,7 @@ use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::cluster::registry::Note as Said;
 use ha_lab_systems::ha::cluster::tree::{Contender, Path};
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 
 use super::fixture::{Seen, m, ready, see};
 use super::schedules::S;
@@ -117,7 +117,7 @@ fn after_every_storm_there_is_one_coordinator_and_one_node_for_each() {
                 .collect();
             scenario.until_us = 110 * S;
             let mut run = Run::new(&scenario, seed);
-            let mut ledger = Ledger::new(run.world().config());
+            let mut ledger = MetricsRecorder::new(run.world().config());
             run.start(&mut ledger);
             run.run_until(SimTime::from_us(scenario.until_us), &mut ledger);
             let replay = format!("seed {seed}; halab run of\n{}", scenario.to_json());

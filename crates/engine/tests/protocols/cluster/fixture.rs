@@ -6,14 +6,14 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::message::Kind;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::measure::{Figures, Ledger};
+use ha_lab_systems::measure::{Metrics, MetricsRecorder};
 
 use super::schedules::S;
 
 pub struct Seen {
     replay: String,
     until: SimTime,
-    pub ledger: Ledger,
+    pub ledger: MetricsRecorder,
     events: Vec<(SimTime, Event<Ha>)>,
 }
 
@@ -39,7 +39,7 @@ pub fn workers(scenario: &mut Scenario) -> &mut Workers {
 pub fn see(scenario: &Scenario) -> Seen {
     let until = SimTime::from_us(scenario.until_us);
     let mut run = Run::new(scenario, scenario.seed);
-    let mut sinks = (Ledger::new(run.world().config()), Vec::new());
+    let mut sinks = (MetricsRecorder::new(run.world().config()), Vec::new());
     run.start(&mut sinks);
     run.run_until(until, &mut sinks);
     let (ledger, events) = sinks;
@@ -58,8 +58,8 @@ pub fn m(index: usize) -> MachineId {
 }
 
 impl Seen {
-    pub fn figures(&self) -> Figures {
-        self.ledger.figures(self.until)
+    pub fn figures(&self) -> Metrics {
+        self.ledger.metrics(self.until)
     }
 
     pub fn notes(&self) -> impl Iterator<Item = (SimTime, MachineId, u8, Note)> + '_ {

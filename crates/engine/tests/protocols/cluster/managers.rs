@@ -1,7 +1,7 @@
 //! What becomes of a cluster whose manager is in trouble, and of a pair that goes by the manager's lease.
 
 use ha_lab_engine::scenario::{
-    Action, Claim, Decision, Manager, ManagerLease, MasterStandby, Scenario, Scheduled, Setup, Target, Zookeeper,
+    Action, Decision, LeaseConfig, Manager, ManagerLease, MasterStandby, Scenario, Scheduled, Setup, Target, Zookeeper,
 };
 use ha_lab_systems::ha::cluster::registry::Note as Said;
 use ha_lab_systems::ha::note::{Note, StepDown};
@@ -127,7 +127,7 @@ fn a_master_that_alone_loses_the_manager_demotes_itself_before_another_is_promot
 fn failsafe(members: u8, faults: Vec<Scheduled>) -> Scenario {
     let mut scenario = ready("failsafe");
     let lease = lease(&mut scenario);
-    (lease.claim, lease.members.0) = (Claim { failsafe: true, ..Claim::default() }, members);
+    (lease.claim, lease.members.0) = (LeaseConfig { failsafe: true, ..LeaseConfig::default() }, members);
     (scenario.until_us, scenario.faults.scheduled) = (120 * S, faults);
     scenario
 }

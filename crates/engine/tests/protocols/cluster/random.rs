@@ -25,7 +25,7 @@ fn faults(scenario: &Scenario) -> Vec<String> {
     if !conflicts.is_empty() {
         wrong.push(format!("two owners acknowledged: {conflicts:?}"));
     }
-    let figures = record.figures(scenario.until_us);
+    let figures = record.metrics(scenario.until_us);
     // What only one disk had is gone with it, and nothing could help.
     let lost = figures.writes.lost > 0 && !record.has_lost_a_shard();
     if lost || figures.writes.conflicting > 0 || figures.split_brains > 0 {
@@ -105,12 +105,12 @@ fn a_run_repeats_and_seeking_changes_nothing() {
         assert_eq!(trace_hash(&scenario, seed, end), hash, "seed {seed}");
         let mut player = Player::with_seed(scenario.clone(), seed);
         player.seek(end);
-        let figures = player.ledger().figures(end);
+        let figures = player.metrics_recorder().metrics(end);
         assert_eq!(player.hash(), hash, "seed {seed}");
         player.seek(SimTime::from_us(5_000_000));
         player.seek(end);
         assert_eq!(player.hash(), hash, "seed {seed}: back and forth");
-        assert_eq!(player.ledger().figures(end), figures, "seed {seed}");
+        assert_eq!(player.metrics_recorder().metrics(end), figures, "seed {seed}");
     }
 }
 

@@ -1,12 +1,12 @@
 //! Random fault schedules over clusters of every shape, and over pairs under a manager's lease.
 
 use ha_lab_engine::scenario::{
-    Action, Claim, Clients, Cluster, Continuous, DataPath, Decision, Detection, Durability, Ejection, Election, Etcd,
-    Fallback, Fencing, Latency, Machines, Manager, ManagerLease, MasterStandby, Members, Network, Proxy, ReadLevel,
-    Replication, ReplicationMode, Router, Scenario, Scheduled, Setup, SilenceLimit, Strategy, Target, Text, Ticks,
-    Timing, Wire, Workers, Zookeeper,
+    Action, Clients, Cluster, Continuous, DataPath, Decision, Detection, Durability, Ejection, Election, Etcd,
+    Fallback, Fencing, Latency, LeaseConfig, Machines, Manager, ManagerLease, MasterStandby, Members, Network, Proxy,
+    ReadLevel, Replication, ReplicationMode, Router, Scenario, Scheduled, Setup, SilenceLimit, Strategy, Target, Text,
+    Ticks, Timing, Wire, Workers, Zookeeper,
 };
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 
 pub const MS: u64 = 1_000;
 pub const S: u64 = 1_000_000;
@@ -29,11 +29,11 @@ pub struct Safety {
 
 pub const SAFE: Safety = Safety { tokens: true, checked: true, sync: true };
 
-pub struct Draw(Dice);
+pub struct Draw(Rng);
 
 impl Draw {
     fn new(seed: u64, what: u64) -> Self {
-        Self(Dice::keyed(seed, Domain::Schedule, 0xc1a5, what))
+        Self(Rng::keyed(seed, Domain::Schedule, 0xc1a5, what))
     }
 
     fn below(&mut self, n: u64) -> u64 {
@@ -80,8 +80,8 @@ fn replication(draw: &mut Draw, safety: Safety) -> Replication {
     Replication { mode, durability, fallback }
 }
 
-fn claim(draw: &mut Draw, safety: Safety) -> Claim {
-    Claim {
+fn claim(draw: &mut Draw, safety: Safety) -> LeaseConfig {
+    LeaseConfig {
         ttl_us: draw.of(&[800, 1_200, 1_600]) * MS,
         keep_alive_us: draw.of(&[200, 300]) * MS,
         checked: safety.checked,

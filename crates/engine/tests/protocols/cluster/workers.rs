@@ -5,7 +5,7 @@ use ha_lab_engine::scenario::{Action, ActionError, Replication, ReplicationMode,
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::cluster::registry::Note as Said;
 use ha_lab_systems::ha::note::{Note, StepDown};
-use ha_lab_systems::measure::{Assumption, Promise};
+use ha_lab_systems::measure::{Assumption, Invariant};
 
 use super::fixture::{cluster, m, ready, see, without_manager, workers};
 use super::schedules::S;
@@ -199,10 +199,10 @@ fn who_accepted_the_loss_has_broken_the_promise_that_nothing_is_lost() {
     let scenario = given_up("worker-crash", 1);
     let mut player = Player::new(scenario.clone());
     player.seek(SimTime::from_us(29 * S));
-    assert_eq!(player.breach(), None, "a shard that is down has lost nothing yet");
+    assert_eq!(player.violation(), None, "a shard that is down has lost nothing yet");
     player.seek(SimTime::from_us(scenario.until_us));
-    let breach = player.breach().expect("acknowledged writes are gone");
-    assert!(matches!(breach.promise, Promise::NothingLost { writes: 1.. }), "{breach:?}");
+    let breach = player.violation().expect("acknowledged writes are gone");
+    assert!(matches!(breach.promise, Invariant::NothingLost { writes: 1.. }), "{breach:?}");
     assert_eq!(breach.because, Some(Assumption::NothingGivenUp(0)), "the wiped disk alone did not do it");
 }
 

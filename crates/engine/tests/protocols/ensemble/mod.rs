@@ -9,11 +9,11 @@ use ha_lab_engine::scenario::{
     self, Action, Cluster, DataPath, Etcd, Manager, Router, Run, Scenario, Scheduled, Setup, Target, Ticks, Timing,
     Wire, Zookeeper,
 };
-use ha_lab_sim::{Dice, Domain, Event, MachineId, Micros, SimTime};
+use ha_lab_sim::{Domain, Event, MachineId, Micros, Rng, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::raft::{Busy, Note as RaftNote};
 use ha_lab_systems::ha::note::{Note, StepDown};
-use ha_lab_systems::measure::{Figures, Incident, Ledger};
+use ha_lab_systems::measure::{Incident, Metrics, MetricsRecorder};
 use ha_lab_test_support::sampling;
 
 const SECOND: Micros = 1_000_000;
@@ -22,7 +22,7 @@ const SECOND: Micros = 1_000_000;
 struct Seen {
     replay: String,
     until: SimTime,
-    ledger: Ledger,
+    ledger: MetricsRecorder,
     events: Vec<(SimTime, Event<Ha>)>,
 }
 
@@ -57,7 +57,7 @@ fn see(scenario: &Scenario) -> Seen {
 fn play(scenario: &Scenario) -> Seen {
     let until = SimTime::from_us(scenario.until_us);
     let mut run = Run::new(scenario, scenario.seed);
-    let mut sinks = (Ledger::new(run.world().config()), Vec::new());
+    let mut sinks = (MetricsRecorder::new(run.world().config()), Vec::new());
     run.start(&mut sinks);
     run.run_until(until, &mut sinks);
     let (ledger, events) = sinks;
@@ -70,8 +70,8 @@ fn play(scenario: &Scenario) -> Seen {
 }
 
 impl Seen {
-    fn figures(&self) -> Figures {
-        self.ledger.figures(self.until)
+    fn figures(&self) -> Metrics {
+        self.ledger.metrics(self.until)
     }
 
     fn outage(&self) -> &Incident {
@@ -440,7 +440,7 @@ fn who_starts_among_others_need_not_wait_a_whole_election_timeout() {
 
 /// Faults at random, all healed at 40 s.
 fn random_faults(seed: u64, members: u8) -> Vec<Scheduled> {
-    let mut dice = Dice::keyed(seed, Domain::Schedule, 77, 0);
+    let mut dice = Rng::keyed(seed, Domain::Schedule, 77, 0);
     let mut faults = Vec::new();
     let mut at = 2 * SECOND;
     loop {
@@ -448,7 +448,7 @@ fn random_faults(seed: u64, members: u8) -> Vec<Scheduled> {
         if at > 40 * SECOND {
             break;
         }
-        let any = |dice: &mut Dice| Target::Node(dice.below(members.into()) as u8);
+        let any = |dice: &mut Rng| Target::Node(dice.below(members.into()) as u8);
         let (on, other) = (any(&mut dice), any(&mut dice));
         let action = match dice.below(16) {
             0 => Action::ProcessCrash { on },
@@ -487,7 +487,7 @@ fn random_faults(seed: u64, members: u8) -> Vec<Scheduled> {
 
 /// Members come and go, too; whether they can at that moment is for the ensemble to say.
 fn random_changes(seed: u64, servers: u8) -> impl Iterator<Item = Scheduled> {
-    let mut dice = Dice::keyed(seed, Domain::Schedule, 79, 0);
+    let mut dice = Rng::keyed(seed, Domain::Schedule, 79, 0);
     (0..dice.below(8)).map(move |_| {
         let on = Target::Node(dice.below(servers.into()) as u8);
         let on = if dice.below(4) == 0 { Target::Leader } else { on };
@@ -507,7 +507,7 @@ fn whatever_happens_to_the_members_nothing_acknowledged_is_lost_and_all_heals() 
 
 /// Runs one random ensemble through random faults. If it uses Raft, `adjust_raft` changes the scenario first.
 fn survives_random_faults(seed: u64, adjust_raft: impl Fn(&mut Scenario)) {
-    let mut dice = Dice::keyed(seed, Domain::Schedule, 78, 0);
+    let mut dice = Rng::keyed(seed, Domain::Schedule, 78, 0);
     let members = [3, 5, 4, 1, 3, 7][dice.below(6) as usize];
     let wire = if dice.below(2) == 0 { Wire::Connection } else { Wire::Datagram };
     let manager = if dice.below(2) == 0 {

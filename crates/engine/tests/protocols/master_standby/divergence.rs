@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Run, parse};
 use ha_lab_sim::SimTime;
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 
 /// A and B cannot hear each other, and the operator promotes whichever of them calls. C follows each in turn, so its log parts
 /// from the next master's by many batches and several epochs.
@@ -16,14 +16,14 @@ const IN_TURN: &str = r#"{
 fn refused_batches_do_not_multiply() {
     let scenario = parse(IN_TURN).expect("it is valid");
     let mut run = Run::new(&scenario, scenario.seed);
-    let mut ledger = Ledger::new(run.world().config());
+    let mut ledger = MetricsRecorder::new(run.world().config());
     run.start(&mut ledger);
     for tenth in 1..=3_000 {
         run.run_until(SimTime::from_us(tenth * 100_000), &mut ledger);
         let pending = run.world().pending();
         assert!(pending < 1_000, "{pending} things are under way after {} s of: {IN_TURN}", tenth / 10);
     }
-    assert!(ledger.figures(run.now()).failovers >= 6, "masters do take turns");
+    assert!(ledger.metrics(run.now()).failovers >= 6, "masters do take turns");
     let last = ledger.incidents().last().expect("each turn is an outage");
     assert!(last.started.us() > 240_000_000, "and C catches up with each, so that the service comes back");
 }

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Run, parse};
 use ha_lab_sim::SimTime;
-use ha_lab_systems::measure::{Ledger, Response};
+use ha_lab_systems::measure::{MetricsRecorder, Response};
 
 /// How long writes take with a master and a standby that are 5 ms apart.
 fn writes_take(mode: &str) -> Response {
@@ -14,10 +14,10 @@ fn writes_take(mode: &str) -> Response {
     println!("halab run - <<< '{text}'");
     let scenario = parse(&text).unwrap_or_else(|problems| panic!("{problems:?}"));
     let mut run = Run::new(&scenario, 1);
-    let mut ledger = Ledger::new(run.world().config());
+    let mut ledger = MetricsRecorder::new(run.world().config());
     run.start(&mut ledger);
     run.run_until(SimTime::from_us(scenario.until_us), &mut ledger);
-    ledger.figures(run.now()).write_response.expect("there were writes")
+    ledger.metrics(run.now()).write_response.expect("there were writes")
 }
 
 #[test]

@@ -7,7 +7,7 @@ use ha_lab_engine::scenario::{
     Network, Proxy, Replication, ReplicationMode, Router, Scenario, Scheduled, Setup, SilenceLimit, Stonith, Target,
     Text,
 };
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 
 pub use super::checker::{Record, observe};
 
@@ -161,11 +161,11 @@ pub const EVERYTHING: Allowed = Allowed { freezes: true, drift: true, full_disks
 /// Bound of the clocks' drift that leases trust in, in millionths.
 pub const DRIFT_PPM: u32 = 20_000;
 
-struct Draw(Dice);
+struct Draw(Rng);
 
 impl Draw {
     fn new(seed: u64, what: u64) -> Self {
-        Self(Dice::keyed(seed, Domain::Schedule, 0x7e57, what))
+        Self(Rng::keyed(seed, Domain::Schedule, 0x7e57, what))
     }
 
     fn below(&mut self, n: u64) -> u64 {

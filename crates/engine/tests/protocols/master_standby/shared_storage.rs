@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{Action, Decision, Durability, Fencing, Replication
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::NodeKind;
 use ha_lab_systems::ha::note::{Note, Stale};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 
 use super::fixture::{A, B, C, Lab, crash, lab};
 use super::schedules::{Cell, Decider, EVERYTHING, Fence, MS, Route, S, Writes, observe, stormy};
@@ -14,9 +14,9 @@ fn shared() -> Lab {
 }
 
 /// What the ledger says at the end of a run.
-fn ledger(lab: &Lab, until_ms: u64) -> Ledger {
+fn record_metrics(lab: &Lab, until_ms: u64) -> MetricsRecorder {
     let mut run = Run::new(&lab.0, lab.0.seed);
-    let mut ledger = Ledger::new(run.world().config());
+    let mut ledger = MetricsRecorder::new(run.world().config());
     run.start(&mut ledger);
     run.run_until(SimTime::from_us(until_ms * MS), &mut ledger);
     ledger
@@ -47,7 +47,7 @@ fn the_storage_is_a_single_point_of_failure() {
     assert_eq!(seen.writes_done(3_100, 6_000), 0, "but it cannot acknowledge anything");
     assert!(seen.writes_done(7_500, 9_000) > 10, "until the storage is back");
     assert!(seen.record.lost().is_empty());
-    let ledger = ledger(&lab, 9_000);
+    let ledger = record_metrics(&lab, 9_000);
     let [outage] = ledger.incidents() else { panic!("one outage, not {:?}", ledger.incidents()) };
     assert_eq!(outage.fault_at, Some(SimTime::from_us(3_000 * MS)), "whose cause is the storage");
 }
@@ -106,8 +106,8 @@ fn without_fencing_two_masters_write_over_each_other() {
     let over = |by| seen.count(|_, note| matches!(note, Note::Overwritten { by: who, .. } if *who == by));
     assert!(over(A) > 0, "A writes over what B has written");
     assert!(!seen.record.conflicts().is_empty(), "both have told clients that their writes are done");
-    let ledger = ledger(&lab, 9_000);
-    let figures = ledger.figures(SimTime::from_us(9_000 * MS));
+    let ledger = record_metrics(&lab, 9_000);
+    let figures = ledger.metrics(SimTime::from_us(9_000 * MS));
     assert!(figures.split_brains == 1 && figures.writes.conflicting > 0, "{figures:?}");
     assert!(ledger.failovers().last().expect("C takes over at last").lost > 0, "and C cannot read what B had written");
 }
@@ -121,7 +121,7 @@ fn with_epochs_the_storage_takes_writes_of_one_of_them_only() {
     let refused = seen.first(|_, note| refused(note)).expect("A is refused");
     assert!((reserved..reserved + S).contains(&refused), "{reserved}, {refused}");
     assert!(seen.record.conflicts().is_empty() && seen.record.lost().is_empty());
-    let figures = ledger(&lab, 9_000).figures(SimTime::from_us(9_000 * MS));
+    let figures = record_metrics(&lab, 9_000).metrics(SimTime::from_us(9_000 * MS));
     assert_eq!((figures.split_brains, figures.writes.conflicting, figures.writes.lost), (0, 0, 0), "{figures:?}");
 }
 
@@ -130,7 +130,7 @@ fn who_is_cut_off_from_the_storage_splits_no_brain() {
     let mut lab = two_masters(false);
     let cut = Action::Cut { from: Target::Node(0), to: Target::Storage, both_ways: true };
     lab = lab.at(3_000, cut);
-    let figures = ledger(&lab, 5_900).figures(SimTime::from_us(5_900 * MS));
+    let figures = record_metrics(&lab, 5_900).metrics(SimTime::from_us(5_900 * MS));
     assert_eq!(
         (figures.split_brains, figures.writes.conflicting),
         (0, 0),

@@ -155,7 +155,7 @@ fn an_outage_of_all_falls_into_detection_and_repair() {
     assert_eq!(phases.detect_us, noticed - incident.started.us());
     assert_eq!(phases.detect_us + phases.repair_us, incident.outage_us(seen.run.now()), "nobody is promoted");
     assert!(seen.ledger.failovers().is_empty() && seen.ledger.split_brains().is_empty());
-    let figures = seen.ledger.figures(seen.run.now());
+    let figures = seen.ledger.metrics(seen.run.now());
     assert_eq!((figures.writes.lost, figures.writes.conflicting, figures.reads.stale), (0, 0, 0));
 }
 

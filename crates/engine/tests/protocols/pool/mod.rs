@@ -13,7 +13,7 @@ use ha_lab_systems::ha::message::{Kind, OpKind};
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::pool::{Balancer, Worker};
 use ha_lab_systems::ha::{Ha, Node};
-use ha_lab_systems::measure::Ledger;
+use ha_lab_systems::measure::MetricsRecorder;
 
 pub const MS: u64 = 1_000;
 pub const S: u64 = 1_000_000;
@@ -25,7 +25,7 @@ pub struct Lab(pub Scenario);
 /// What was seen of a run.
 pub struct Seen {
     pub run: Run,
-    pub ledger: Ledger,
+    pub ledger: MetricsRecorder,
     pub notes: Vec<(u64, MachineId, Note)>,
     /// Users' requests that a balancer sent to a node.
     pub sent: Vec<(u64, MachineId)>,
@@ -91,7 +91,7 @@ impl Lab {
     fn run_in_steps(&self, until_ms: u64, step_ms: u64, mut look: impl FnMut(&Seen)) -> Seen {
         self.0.validate().unwrap_or_else(|problems| panic!("{problems}"));
         let run = Run::new(&self.0, self.0.seed);
-        let ledger = Ledger::new(run.world().config());
+        let ledger = MetricsRecorder::new(run.world().config());
         let mut seen = Seen { run: run.clone(), ledger, notes: Vec::new(), sent: Vec::new() };
         let mut run = run;
         run.start(&mut seen);

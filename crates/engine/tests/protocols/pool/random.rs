@@ -3,7 +3,7 @@
 //! `HALAB_SEED=n cargo test --test protocols pool::random` replays one seed.
 
 use ha_lab_engine::scenario::{Action, Ejection, Retries, RetryBudget, Service, Strategy, Target, WarmUp};
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 use ha_lab_systems::ha::pool::health::most_ejected;
 use ha_lab_systems::ha::pool::inspect;
 use ha_lab_test_support::sampling::seeds;
@@ -16,7 +16,7 @@ const WELL_MS: u64 = 12_000;
 const END_MS: u64 = 14_000;
 
 fn stormy(seed: u64) -> Lab {
-    let mut dice = Dice::keyed(seed, Domain::Step, 0, 0);
+    let mut dice = Rng::keyed(seed, Domain::Step, 0, 0);
     let mut draw = |n: u64| dice.below(n);
     let nodes = 1 + draw(8) as u8;
     let mut lab = lab().with(|pool| {

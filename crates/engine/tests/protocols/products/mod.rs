@@ -12,7 +12,7 @@ use ha_lab_engine::scenario::{Run, parse, to_text};
 use ha_lab_sim::{Event, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::measure::{Figures, Ledger};
+use ha_lab_systems::measure::{Metrics, MetricsRecorder};
 use serde_json::{Value, json};
 
 /// A scenario document under construction.
@@ -64,7 +64,8 @@ impl Setup {
         let document = set(&self.document, "faults.scheduled", self.faults.clone().into());
         let scenario = parse(&to_text(&document)).unwrap_or_else(|problems| panic!("{problems}"));
         let mut run = Run::new(&scenario, seed);
-        let mut outcome = Outcome { ledger: Ledger::new(run.world().config()), notes: Vec::new(), end: SimTime::ZERO };
+        let mut outcome =
+            Outcome { ledger: MetricsRecorder::new(run.world().config()), notes: Vec::new(), end: SimTime::ZERO };
         run.start(&mut outcome);
         run.run_until(SimTime::from_us(seconds * 1_000_000), &mut outcome);
         outcome.end = run.now();
@@ -79,7 +80,7 @@ impl Setup {
 
 /// What happened in a run.
 struct Outcome {
-    ledger: Ledger,
+    ledger: MetricsRecorder,
     /// Time in seconds, machine index and note.
     notes: Vec<(f64, usize, Note)>,
     end: SimTime,
@@ -95,8 +96,8 @@ impl Sink<Ha> for Outcome {
 }
 
 impl Outcome {
-    fn figures(&self) -> Figures {
-        self.ledger.figures(self.end)
+    fn figures(&self) -> Metrics {
+        self.ledger.metrics(self.end)
     }
 
     /// The length of each outage, in seconds.

@@ -6,7 +6,7 @@
 
 use ha_lab_sim::MessageBrief;
 
-use super::registry::{self, Order, Outcome};
+use super::registry::{self, Outcome, RegistryCommand};
 use super::service::{Cmd, Ensemble};
 use super::{raft, tree, zab};
 use crate::ha::brief::{Brief, Kind};
@@ -105,23 +105,23 @@ pub(in crate::ha) fn registry_brief(message: &registry::Message) -> Brief {
 }
 
 /// Summarizes a registry command: its token, its worker or shard, and its kind.
-fn order_brief(order: Order) -> Brief {
+fn order_brief(order: RegistryCommand) -> Brief {
     let (epoch, number, count) = match order {
-        Order::Grant { worker, .. } => (0, worker, 1),
-        Order::Revoke { worker, lease } => (lease, worker, 2),
-        Order::Record { shard, token, .. } => (token, shard, 3),
-        Order::HandOver { shard, token, .. } => (token, shard, 4),
-        Order::Drain { worker, on: true } => (0, worker, 5),
-        Order::Drain { worker, on: false } => (0, worker, 6),
-        Order::AcceptLoss { shard } => (0, shard, 7),
-        Order::Resume { worker, .. } => (0, worker, 11),
-        Order::Lapse { worker, lease, .. } => (lease, worker, 12),
-        Order::RevokeAll { workers, upto } => (upto, workers, 13),
-        Order::Fitness { worker, fit } => (0, worker, 14 + u32::from(fit)),
-        Order::Position { token, .. } => (token, 0, 16),
-        Order::Tree { by: (worker, _), op: tree::Op::Create { .. } } => (0, worker, 8),
-        Order::Tree { by: (worker, _), op: tree::Op::Set { .. } } => (0, worker, 9),
-        Order::Tree { by: (worker, _), op: tree::Op::Delete { .. } } => (0, worker, 10),
+        RegistryCommand::Grant { worker, .. } => (0, worker, 1),
+        RegistryCommand::Revoke { worker, lease } => (lease, worker, 2),
+        RegistryCommand::Record { shard, token, .. } => (token, shard, 3),
+        RegistryCommand::HandOver { shard, token, .. } => (token, shard, 4),
+        RegistryCommand::Drain { worker, on: true } => (0, worker, 5),
+        RegistryCommand::Drain { worker, on: false } => (0, worker, 6),
+        RegistryCommand::AcceptLoss { shard } => (0, shard, 7),
+        RegistryCommand::Resume { worker, .. } => (0, worker, 11),
+        RegistryCommand::Lapse { worker, lease, .. } => (lease, worker, 12),
+        RegistryCommand::RevokeAll { workers, upto } => (upto, workers, 13),
+        RegistryCommand::Fitness { worker, fit } => (0, worker, 14 + u32::from(fit)),
+        RegistryCommand::Position { token, .. } => (token, 0, 16),
+        RegistryCommand::Tree { by: (worker, _), op: tree::Op::Create { .. } } => (0, worker, 8),
+        RegistryCommand::Tree { by: (worker, _), op: tree::Op::Set { .. } } => (0, worker, 9),
+        RegistryCommand::Tree { by: (worker, _), op: tree::Op::Delete { .. } } => (0, worker, 10),
     };
     Brief { kind: Kind::Order, canary: false, epoch, number: number.into(), count, lane: 0 }
 }

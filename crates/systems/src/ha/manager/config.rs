@@ -7,7 +7,7 @@ mod workers;
 use ha_lab_sim::{MachineId, Micros};
 pub use protocols::{Continuous, Etcd, Hashicorp, Jvm, Ticks, Timing, Zookeeper};
 use serde::{Deserialize, Serialize};
-pub use workers::{Agent, Claim, Election, ManagerLease, Members, Spread, Workers};
+pub use workers::{Agent, Election, LeaseConfig, ManagerLease, Members, Spread, Workers};
 
 use super::{raft, zab};
 use crate::ha::limits;
@@ -203,7 +203,7 @@ pub enum Reads {
 
 /// An ensemble's current term, commit position and membership.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Standing {
+pub struct EnsembleStatus {
     /// The term, or the leader's epoch.
     pub epoch: u32,
     /// The last committed entry.

@@ -9,7 +9,7 @@ use super::entries::LogRef;
 use super::service::{Cmd, Ensemble, State};
 use super::{raft, zab};
 use crate::ha::config::Config;
-use crate::ha::message::{Op, OpKind, Standing};
+use crate::ha::message::{EnsembleStatus, Op, OpKind};
 
 /// The durable state of a member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -33,7 +33,9 @@ impl MemberDisk {
         let began = !config.cold_start || entries(longest) > 0;
         let state = Rc::new(State::provision(config));
         match ensemble.protocol {
-            _ if index >= usize::from(ensemble.founders) => Self::to_be_added(config, data[index], Standing::default()),
+            _ if index >= usize::from(ensemble.founders) => {
+                Self::to_be_added(config, data[index], EnsembleStatus::default())
+            }
             Protocol::Raft(_) => {
                 let members = raft::Members::of(data.iter().copied().take(ensemble.founders.into()));
                 let snapshot = raft::Snapshot { pos: raft::Pos::default(), members, state };
@@ -65,7 +67,7 @@ impl MemberDisk {
     ///
     /// The server's previous disk may have held votes and acknowledgements that this one lacks. It therefore starts
     /// from the ensemble's current state: it follows no older leader, and votes for no candidate with a shorter log.
-    pub fn to_be_added(config: &Config, who: MachineId, standing: Standing) -> Self {
+    pub fn to_be_added(config: &Config, who: MachineId, standing: EnsembleStatus) -> Self {
         let state = Rc::new(State::provision(config));
         if let Some(Protocol::Zab(options)) = config.ensemble().map(|ensemble| ensemble.protocol) {
             let bits = if standing.members == 0 { options.members.bits() } else { standing.members };

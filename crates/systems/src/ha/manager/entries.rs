@@ -4,7 +4,7 @@
 //! all entries. A zxid's counter restarts in each epoch, but the index continues, which tells the recorder how much one
 //! log inherited from another.
 
-use super::registry::Order;
+use super::registry::RegistryCommand;
 use super::service::{Cmd, Ensemble};
 use super::{raft, zab};
 use crate::ha::entry::{Entry, Op, OpKind, Pos};
@@ -83,7 +83,7 @@ impl<'a> LogRef<'a> {
     }
 
     /// Returns the registry command in the entry at `index`, if it has one.
-    pub fn order(self, index: u32) -> Option<Order> {
+    pub fn order(self, index: u32) -> Option<RegistryCommand> {
         let cmd = match self {
             Self::Data(_) => return None,
             Self::Raft(log) => match &log.get(index)?.payload {

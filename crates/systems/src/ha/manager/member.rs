@@ -36,7 +36,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use ha_lab_sim::{Input, LocalTime, MachineId, Outbox, Ticket};
-pub use inside::Inside;
+pub use inside::CoreRef;
 use litemap::LiteMap;
 use passed::Passed;
 use raft::RaftCore;
@@ -50,9 +50,9 @@ use super::raft::Change;
 use super::service::{Cmd, State};
 use crate::ha::config::{Config, Router};
 use crate::ha::durable::{Durable, Write};
-use crate::ha::gray::{Gray, Trouble};
+use crate::ha::gray::{Gray, GrayFailure};
 use crate::ha::limits::UNACKNOWLEDGED;
-use crate::ha::message::{Answer, Command, Message, Op, OpKind, Pos, RequestId, Standing, Timer};
+use crate::ha::message::{Answer, Command, EnsembleStatus, Message, Op, OpKind, Pos, RequestId, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::system::Ha;
 
@@ -298,7 +298,7 @@ impl Member {
     }
 
     /// Prepares a member whose disk was wiped to be added as a new server, with an empty disk.
-    fn come_in(&mut self, standing: Standing, out: &mut Outbox<Ha>) {
+    fn come_in(&mut self, standing: EnsembleStatus, out: &mut Outbox<Ha>) {
         if self.outside {
             self.start_again(MemberDisk::to_be_added(&self.config, self.me, standing), out);
         }
@@ -400,9 +400,9 @@ impl Member {
     fn request(&mut self, now: LocalTime, from: MachineId, id: RequestId, attempt: u8, op: Op, out: &mut Outbox<Ha>) {
         let asked = Asked { from, id, attempt, kind: op.kind, key: op.key };
         match self.gray.trouble {
-            Trouble::Hangs => return,
-            Trouble::Fails => return self.answer(asked, Answer::Failed, out),
-            Trouble::None => {}
+            GrayFailure::Hangs => return,
+            GrayFailure::Fails => return self.answer(asked, Answer::Failed, out),
+            GrayFailure::None => {}
         }
         if self.outside || self.config.cluster().is_some() {
             // A cluster's data is on its workers.
@@ -570,12 +570,16 @@ impl Member {
     // ---- health checks -------------------------------------------------------------------------------
 
     fn check(&self, from: MachineId, round: u32, deep: bool, out: &mut Outbox<Ha>) {
-        if deep && self.gray.trouble == Trouble::Hangs {
+        if deep && self.gray.trouble == GrayFailure::Hangs {
             return; // a deep check hangs like a request
         }
-        let well =
-            !deep || (self.gray.trouble == Trouble::None && !self.state.poisoned && !self.no_space && self.may_read());
+        let well = !deep
+            || (self.gray.trouble == GrayFailure::None && !self.state.poisoned && !self.no_space && self.may_read());
         let master = self.serves_as_leader().is_some();
         out.datagram(from, Message::CheckReply { round, master, epoch: self.epoch, well });
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::CoreRef as Inside;

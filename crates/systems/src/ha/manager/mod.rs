@@ -14,17 +14,28 @@ mod service;
 pub mod tree;
 
 pub use config::{
-    Agent, Claim, Cluster, ClusterConfig, Continuous, DataPath, Election, EnsembleConfig, Etcd, Hashicorp, Jvm,
-    Manager, ManagerLease, Members, Protocol, Reads, Spread, Standing, Ticks, Timing, Wire, Workers, Zookeeper,
+    Agent, Cluster, ClusterConfig, Continuous, DataPath, Election, EnsembleConfig, EnsembleStatus, Etcd, Hashicorp,
+    Jvm, LeaseConfig, Manager, ManagerLease, Members, Protocol, Reads, Spread, Ticks, Timing, Wire, Workers, Zookeeper,
 };
 pub use disk::MemberDisk;
 pub use entries::LogRef;
 pub use ha_lab_consensus::{raft, zab};
 pub use member::Member;
-pub use service::{Applied, Cmd, Decree, Ensemble, State};
+pub use service::{Applied, Cmd, Ensemble, LoggedCommand, State};
 
 use super::shape::{Decider, Masters, Shape};
 
 /// The shape of an ensemble that holds the client data itself.
 pub const ENSEMBLE: Shape =
     Shape { stores_data: true, masters: Masters::One, decider: Decider::Members, has_balancers: false };
+
+// Released names.
+#[doc(hidden)]
+#[deprecated = "use `LeaseConfig`"]
+pub type Claim = LeaseConfig;
+#[doc(hidden)]
+#[deprecated = "use `LoggedCommand`"]
+pub type Decree = LoggedCommand;
+#[doc(hidden)]
+#[deprecated = "use `EnsembleStatus`"]
+pub type Standing = EnsembleStatus;

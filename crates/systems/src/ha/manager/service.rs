@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use litemap::LiteMap;
 
-use super::registry::{Ahead, Ask, Logs, Order, Outcome, Registry, Revision};
+use super::registry::{CommandId, MostUpToDate, Outcome, Registry, RegistryCommand, Revision, ShardReports};
 use super::tree::{self, Session, Tree};
 use super::{raft, zab};
 use crate::ha::config::Config;
@@ -27,21 +27,21 @@ pub enum Cmd {
         op: Op,
     },
     /// A registry command. These are rare, so they are behind a pointer to keep other commands small.
-    Order(Rc<Decree>),
+    Order(Rc<LoggedCommand>),
     /// Zab: the new set of voters. Raft handles membership entries outside the state machine.
     Members(zab::Members),
 }
 
 /// A registry command as stored in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Decree {
+pub struct LoggedCommand {
     /// The client to reply to. `None` if the leader issued the command itself.
-    pub ask: Option<Ask>,
+    pub ask: Option<CommandId>,
     /// The change.
-    pub order: Order,
+    pub order: RegistryCommand,
     /// The leader's view of the workers' logs when it proposed the command, so that all members place shards
     /// identically.
-    pub ahead: Ahead,
+    pub ahead: MostUpToDate,
 }
 
 impl Cmd {
@@ -66,7 +66,7 @@ impl zab::Service for Ensemble {
     type Txn = Cmd;
     type State = State;
     /// The sessions that sent keep-alives, by worker and lease, with their log positions.
-    type Touched = LiteMap<(u8, Revision), Logs>;
+    type Touched = LiteMap<(u8, Revision), ShardReports>;
 
     fn members(txn: &Cmd) -> Option<zab::Members> {
         if let Cmd::Members(members) = txn { Some(*members) } else { None }
@@ -106,9 +106,9 @@ impl State {
     }
 
     /// Applies the registry command at `pos`.
-    pub fn carry_out(&mut self, pos: Pos, decree: Decree) -> Outcome {
+    pub fn carry_out(&mut self, pos: Pos, decree: LoggedCommand) -> Outcome {
         self.applied = pos.index;
-        if let Order::Tree { by, op } = decree.order {
+        if let RegistryCommand::Tree { by, op } = decree.order {
             return self.change_tree(pos, by, op);
         }
         let outcome = Rc::make_mut(&mut self.registry).apply_asked(decree.ask, decree.order, decree.ahead);

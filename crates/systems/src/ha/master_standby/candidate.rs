@@ -9,7 +9,7 @@ use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
 use super::super::message::{InSync, Message, Pos, Refusal, Timer};
 use super::super::note::Note;
 use super::super::system::Ha;
-use super::super::voter::{Ask, Respondent, Safe};
+use super::super::voter::{Respondent, Safe, VoteRequest};
 use super::promotion::Stage;
 use super::{DataNode, Decided, State};
 use crate::ha::config::Decision;
@@ -165,12 +165,12 @@ impl DataNode {
     }
 
     /// Returns how this node would answer a vote request now, for inspection.
-    pub fn would_say(&self, candidate: MachineId, ask: Ask) -> Refusal {
+    pub fn would_say(&self, candidate: MachineId, ask: VoteRequest) -> Refusal {
         self.voter.consider(&self.config, candidate, ask, self.respondent())
     }
 
     /// Handles a vote request.
-    pub(super) fn canvass(&mut self, now: LocalTime, from: MachineId, ask: Ask, out: &mut Outbox<Ha>) {
+    pub(super) fn canvass(&mut self, now: LocalTime, from: MachineId, ask: VoteRequest, out: &mut Outbox<Ha>) {
         self.newest_epoch = self.newest_epoch.max(ask.epoch);
         if let Some(index) = self.config.layout.data_index(from) {
             self.absent &= !(1 << index);

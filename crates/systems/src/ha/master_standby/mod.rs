@@ -52,7 +52,7 @@ use super::config::Config;
 use super::detector::Detector;
 use super::durable::{Durable, Write};
 use super::gray::Gray;
-pub use super::gray::Trouble;
+pub use super::gray::GrayFailure;
 use super::log::Log;
 use super::message::{Command, Message, Pos, Snapshot, Timer};
 use super::note::{Note, Stale};
@@ -259,7 +259,7 @@ impl DataNode {
             Message::Copy { epoch, snapshot, committed } => self.copy(now, from, epoch, &snapshot, committed, out),
             Message::Mounted { epoch, log } => self.mounted(now, epoch, &log, out),
             Message::Canvass { epoch, last, handover, pre } => {
-                self.canvass(now, from, super::voter::Ask { epoch, last, handover, pre }, out);
+                self.canvass(now, from, super::voter::VoteRequest { epoch, last, handover, pre }, out);
             }
             Message::Ballot { epoch, pre, why, promised, last, lease_left_us, in_sync, may_be_master } => {
                 self.newest_epoch = self.newest_epoch.max(promised);
@@ -555,7 +555,7 @@ impl DataNode {
     }
 
     /// Returns the node's current gray failure, if any.
-    pub fn trouble(&self) -> Trouble {
+    pub fn trouble(&self) -> GrayFailure {
         self.gray.trouble
     }
 
@@ -592,3 +592,7 @@ pub struct Decided {
     /// The longest time for which an old master's lease may still be valid.
     pub lease_left_us: Micros,
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::GrayFailure as Trouble;

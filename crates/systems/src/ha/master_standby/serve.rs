@@ -12,7 +12,7 @@ use super::super::system::Ha;
 use super::super::voter::Safe;
 use super::replication::WaitingRead;
 use super::{DataNode, State};
-use crate::ha::Trouble;
+use crate::ha::GrayFailure;
 use crate::ha::config::{ReplicationMode, Router};
 use crate::ha::log::Log;
 
@@ -30,9 +30,9 @@ impl DataNode {
     ) {
         let answer = match self.gray.trouble {
             _ if self.config.router == Router::Vip && !self.has_address() && !self.reads_here(op) => return,
-            Trouble::Hangs => return,
-            Trouble::Fails => Some(Answer::Failed),
-            Trouble::None => self.try_request(now, from, id, attempt, op, epoch, out),
+            GrayFailure::Hangs => return,
+            GrayFailure::Fails => Some(Answer::Failed),
+            GrayFailure::None => self.try_request(now, from, id, attempt, op, epoch, out),
         };
         if let Some(answer) = answer {
             let epoch = self.master_epoch();
@@ -130,11 +130,11 @@ impl DataNode {
 
     /// Whether a request would succeed now.
     fn is_well(&self) -> bool {
-        self.gray.trouble == Trouble::None && !self.poisoned && !self.cannot_write()
+        self.gray.trouble == GrayFailure::None && !self.poisoned && !self.cannot_write()
     }
 
     pub(super) fn check(&mut self, from: MachineId, round: u32, deep: bool, out: &mut Outbox<Ha>) {
-        if deep && self.gray.trouble == Trouble::Hangs {
+        if deep && self.gray.trouble == GrayFailure::Hangs {
             return; // a deep check hangs like a request
         }
         let master = matches!(&self.state, State::Master(master) if master.switching_to.is_none());

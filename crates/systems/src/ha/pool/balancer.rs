@@ -15,7 +15,7 @@ use ha_lab_sim::{CloseReason, Input, LocalTime, MachineId, Micros, Outbox};
 use super::budget::{Grant, RetryTokens};
 use super::config::{BalancerConfig, Retries, Strategy};
 use super::health::{Checks, Outlier, most_ejected};
-use super::strategy::{Candidate, Picker, try_dice};
+use super::strategy::{Candidate, Picker, attempt_rng};
 use crate::ha::config::{Config, SystemKind};
 use crate::ha::limits::{KEYS, REQUESTS, SITES};
 use crate::ha::link::{Link, confirm_refusal};
@@ -358,8 +358,8 @@ impl Balancer {
         }
         // Probes cycle through all keys, whereas a user request has its own.
         let key = if one.id.canary { u64::from(one.id.ordinal) % (KEYS as u64 - 1) } else { one.op.key.into() };
-        let mut dice = try_dice(self.config.seed, one.id, one.attempt, one.tries.into());
-        self.pickers[usize::from(one.id.canary)].pick(&candidates, key, &mut dice)
+        let mut rng = attempt_rng(self.config.seed, one.id, one.attempt, one.tries.into());
+        self.pickers[usize::from(one.id.canary)].pick(&candidates, key, &mut rng)
     }
 
     fn send(&mut self, slot: usize, to: Option<u8>, out: &mut Outbox<Ha>) {

@@ -92,19 +92,19 @@ impl RetryTokens {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_sim::{Dice, Domain};
+    use ha_lab_sim::{Domain, Rng};
 
     use super::*;
 
     #[test]
     fn retries_never_exceed_the_burst_and_the_share_of_the_requests() {
         for seed in 0..200 {
-            let mut dice = Dice::keyed(seed, Domain::Step, 0, 0);
-            let budget = RetryBudget { share_permille: dice.below(600) as u32, burst: dice.below(30) as u16 };
+            let mut rng = Rng::keyed(seed, Domain::Step, 0, 0);
+            let budget = RetryBudget { share_permille: rng.below(600) as u32, burst: rng.below(30) as u16 };
             let mut tokens = RetryTokens::new(budget);
             let (mut requests, mut retries) = (0_u64, 0_u64);
             for _ in 0..5_000 {
-                if dice.below(3) == 0 {
+                if rng.below(3) == 0 {
                     tokens.deposit();
                     requests += 1;
                 } else {

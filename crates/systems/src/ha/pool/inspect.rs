@@ -14,7 +14,7 @@ use crate::ha::message::Timer;
 
 /// A worker's status at a balancer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum BackendStatus {
     /// The worker gets its full share.
     In,
     /// The worker is in slow start, and gets this many thousandths of its share.
@@ -84,28 +84,28 @@ pub fn balancers(world: &World<Ha>) -> impl Iterator<Item = (MachineId, &Balance
 }
 
 /// Returns a worker's status at the first running balancer.
-pub fn standing(world: &World<Ha>, index: usize) -> Standing {
-    let Some((id, balancer)) = balancers(world).next() else { return Standing::Unknown };
+pub fn standing(world: &World<Ha>, index: usize) -> BackendStatus {
+    let Some((id, balancer)) = balancers(world).next() else { return BackendStatus::Unknown };
     let machine = world.machine(id);
     let now: LocalTime = machine.local(world.now());
     let backend = &balancer.backends()[index];
     let slow_start_us = options(world).map_or(0, |options| options.balancer.slow_start_us);
     if backend.draining {
-        return Standing::Draining(backend.active.iter().map(|active| u32::from(*active)).sum());
+        return BackendStatus::Draining(backend.active.iter().map(|active| u32::from(*active)).sum());
     }
     if !backend.is_in() && balancer.sends_to(backend) {
-        return Standing::Regardless;
+        return BackendStatus::Regardless;
     }
     if !backend.checks.is_up() {
-        return Standing::Out;
+        return BackendStatus::Out;
     }
     if backend.outlier.is_out() {
         let armed = machine.timers().iter().find(|armed| armed.timer == Timer::Ejection(index as u8));
-        return Standing::Ejected(armed.map_or(0, |armed| armed.deadline.since(now)));
+        return BackendStatus::Ejected(armed.map_or(0, |armed| armed.deadline.since(now)));
     }
     match backend.share_permille(now, slow_start_us) {
-        1_000 => Standing::In,
-        share => Standing::Warming(share),
+        1_000 => BackendStatus::In,
+        share => BackendStatus::Warming(share),
     }
 }
 
@@ -125,3 +125,7 @@ pub fn load(world: &World<Ha>) -> Option<Load> {
     };
     Some(Load { permille: of(workers).unwrap_or(0), one_less_permille: of(workers.saturating_sub(1)), workers })
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::BackendStatus as Standing;

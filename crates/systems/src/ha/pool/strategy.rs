@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 
 use super::config::Strategy;
 use crate::ha::entry::RequestId;
@@ -46,9 +46,9 @@ pub struct Picker {
 }
 
 /// Returns the random number generator for one attempt of a request at a balancer.
-pub(in crate::ha) fn try_dice(seed: u64, id: RequestId, attempt: u8, tried: u32) -> Dice {
+pub(in crate::ha) fn attempt_rng(seed: u64, id: RequestId, attempt: u8, tried: u32) -> Rng {
     let who = u64::from(id.site) << 32 | u64::from(id.ordinal) | 1 << 40 | u64::from(id.canary) << 41;
-    Dice::keyed(seed, Domain::Attempt, who, u64::from(attempt) << 8 | u64::from(tried))
+    Rng::keyed(seed, Domain::Attempt, who, u64::from(attempt) << 8 | u64::from(tried))
 }
 
 /// Mixes all bits, with the finalizer of `SplitMix64`.
@@ -72,13 +72,13 @@ impl Picker {
     }
 
     /// Picks one of the candidates, which are sorted by index. `key` is used for consistent hashing.
-    pub fn pick(&mut self, candidates: &[Candidate], key: u64, dice: &mut Dice) -> Option<u8> {
+    pub fn pick(&mut self, candidates: &[Candidate], key: u64, rng: &mut Rng) -> Option<u8> {
         let picked = match self.strategy {
             _ if candidates.len() < 2 => candidates.first()?.index,
             Strategy::RoundRobin | Strategy::Weighted => self.next_in_turn(candidates),
-            Strategy::Random => drawn(candidates, dice).index,
+            Strategy::Random => drawn(candidates, rng).index,
             Strategy::LeastConnections => self.least(candidates),
-            Strategy::TwoChoices => two_choices(candidates, dice),
+            Strategy::TwoChoices => two_choices(candidates, rng),
             Strategy::ConsistentHash => self.on_the_ring(candidates, key),
         };
         self.last = picked;
@@ -118,10 +118,10 @@ impl Picker {
 }
 
 /// Draws a random candidate, in proportion to its weight.
-fn drawn<'a>(candidates: impl IntoIterator<Item = &'a Candidate, IntoIter: Clone>, dice: &mut Dice) -> Candidate {
+fn drawn<'a>(candidates: impl IntoIterator<Item = &'a Candidate, IntoIter: Clone>, rng: &mut Rng) -> Candidate {
     let candidates = candidates.into_iter();
     let sum = candidates.clone().map(|candidate| u64::from(candidate.weight_milli)).sum::<u64>().max(1);
-    let mut left = dice.below(sum);
+    let mut left = rng.below(sum);
     for candidate in candidates.clone() {
         match left.checked_sub(u64::from(candidate.weight_milli)) {
             Some(rest) => left = rest,
@@ -131,9 +131,9 @@ fn drawn<'a>(candidates: impl IntoIterator<Item = &'a Candidate, IntoIter: Clone
     *candidates.last().expect("there is a candidate")
 }
 
-fn two_choices(candidates: &[Candidate], dice: &mut Dice) -> u8 {
-    let one = drawn(candidates, dice);
-    let other = drawn(candidates.iter().filter(|candidate| candidate.index != one.index), dice);
+fn two_choices(candidates: &[Candidate], rng: &mut Rng) -> u8 {
+    let one = drawn(candidates, rng);
+    let other = drawn(candidates.iter().filter(|candidate| candidate.index != one.index), rng);
     if one.is_no_busier_than(other) { one.index } else { other.index }
 }
 
@@ -154,8 +154,8 @@ mod tests {
         (0..).zip(weights).map(|(index, weight)| Candidate { index, weight_milli: *weight, active: 0 }).collect()
     }
 
-    fn dice(seed: u64) -> Dice {
-        Dice::keyed(seed, Domain::Attempt, 0, 0)
+    fn rng(seed: u64) -> Rng {
+        Rng::keyed(seed, Domain::Attempt, 0, 0)
     }
 
     #[test]
@@ -164,7 +164,7 @@ mod tests {
             let mut picker = Picker::new(strategy, 4);
             let mut got = [0_u32; 4];
             for request in 0..40_000 {
-                let picked = picker.pick(&candidates(&[1_000; 4]), request, &mut dice(request)).unwrap();
+                let picked = picker.pick(&candidates(&[1_000; 4]), request, &mut rng(request)).unwrap();
                 got[usize::from(picked)] += 1;
             }
             // Round robin is exact. Random strategies get four standard deviations of 87. A ring is inherently uneven:
@@ -182,7 +182,7 @@ mod tests {
     fn weights_are_kept_and_well_mixed() {
         let mut picker = Picker::new(Strategy::Weighted, 3);
         let order: Vec<u8> =
-            (0..7).map(|turn| picker.pick(&candidates(&[5_000, 1_000, 1_000]), 0, &mut dice(turn)).unwrap()).collect();
+            (0..7).map(|turn| picker.pick(&candidates(&[5_000, 1_000, 1_000]), 0, &mut rng(turn)).unwrap()).collect();
         assert_eq!(order, [0, 0, 1, 0, 2, 0, 0], "nginx's own example");
     }
 
@@ -193,9 +193,9 @@ mod tests {
         pool[1].active = 2;
         pool[2].active = 3;
         let mut least = Picker::new(Strategy::LeastConnections, 3);
-        assert!((0..9).all(|seed| least.pick(&pool, 0, &mut dice(seed)) == Some(1)));
+        assert!((0..9).all(|seed| least.pick(&pool, 0, &mut rng(seed)) == Some(1)));
         let mut two = Picker::new(Strategy::TwoChoices, 3);
-        let picks: Vec<_> = (0..300).map(|seed| two.pick(&pool, 0, &mut dice(seed)).unwrap()).collect();
+        let picks: Vec<_> = (0..300).map(|seed| two.pick(&pool, 0, &mut rng(seed)).unwrap()).collect();
         assert!(!picks.contains(&0), "the busiest of three loses against either of the others");
         assert!(picks.contains(&1) && picks.contains(&2));
     }
@@ -208,7 +208,7 @@ mod tests {
             let mut pool = candidates(&[1_000; 200]);
             let mut picker = Picker::new(strategy, 200);
             for request in 0..200 {
-                let picked = picker.pick(&pool, 0, &mut dice(request)).unwrap();
+                let picked = picker.pick(&pool, 0, &mut rng(request)).unwrap();
                 pool[usize::from(picked)].active += 1;
             }
             pool.iter().map(|candidate| candidate.active).max().unwrap()
@@ -224,7 +224,7 @@ mod tests {
             let mut pool = candidates(&[1_000, 1_000, 100]);
             let mut got = [0_u32; 3];
             for request in 0..2_100 {
-                let picked = usize::from(picker.pick(&pool, 0, &mut dice(request)).unwrap());
+                let picked = usize::from(picker.pick(&pool, 0, &mut rng(request)).unwrap());
                 got[picked] += 1;
                 // Requests stay in flight for a while, so that strategies that count them have something to count.
                 pool[picked].active += 1;
@@ -245,8 +245,8 @@ mod tests {
         let mut ring = Picker::new(Strategy::ConsistentHash, 5);
         let mut moved = 0;
         for key in 0..10_000 {
-            let before = ring.pick(&pool, key, &mut dice(0)).unwrap();
-            let after = ring.pick(&without, key, &mut dice(0)).unwrap();
+            let before = ring.pick(&pool, key, &mut rng(0)).unwrap();
+            let after = ring.pick(&without, key, &mut rng(0)).unwrap();
             assert!(before == 2 || before == after, "key {key} moved from {before} to {after}");
             moved += u32::from(before != after);
         }

@@ -11,12 +11,12 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use ha_lab_sim::{Dice, Domain, Input, LocalTime, MachineId, Micros, Outbox};
+use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Micros, Outbox, Rng};
 
 use super::config::{Service, WorkerConfig};
 use crate::ha::config::{Config, SystemKind};
 use crate::ha::durable::Durable;
-use crate::ha::gray::{Gray, Trouble};
+use crate::ha::gray::{Gray, GrayFailure};
 use crate::ha::limits::{CANARIES_WAITING, WORK_SLOTS};
 use crate::ha::message::{Answer, Message, Pos, RequestId, Timer};
 use crate::ha::note::Note;
@@ -113,7 +113,7 @@ impl Worker {
     }
 
     /// Returns the worker's current gray failure, if any.
-    pub fn trouble(&self) -> Trouble {
+    pub fn trouble(&self) -> GrayFailure {
         self.gray.trouble
     }
 
@@ -150,9 +150,9 @@ impl Worker {
 
     fn arrive(&mut self, now: LocalTime, job: Job, out: &mut Outbox<Ha>) {
         match self.gray.trouble {
-            Trouble::Fails => return job.answer(false, out),
-            Trouble::Hangs => return,
-            Trouble::None => {}
+            GrayFailure::Fails => return job.answer(false, out),
+            GrayFailure::Hangs => return,
+            GrayFailure::None => {}
         }
         let full = self.busy >= self.options().servers && self.queued >= self.options().queue;
         let canaries = self.waiting.len() - usize::from(self.queued);
@@ -199,7 +199,7 @@ impl Worker {
             // The service time belongs to the request, whichever worker serves it and however often it is retried.
             (Service::Exponential, What::Request(id, _)) => {
                 let who = u64::from(id.site) | 1 << 16 | u64::from(id.canary) << 17;
-                Dice::keyed(self.config.seed, Domain::Request, who, id.ordinal.into()).exponential(service_us)
+                Rng::keyed(self.config.seed, Domain::Request, who, id.ordinal.into()).exponential(service_us)
             }
             (Service::Fixed, _) | (_, What::Check(_)) => service_us,
         };
@@ -214,9 +214,9 @@ impl Worker {
         let Some(job) = self.running.get_mut(slot).and_then(Option::take) else { return };
         self.busy -= u8::from(job.weighs());
         match self.gray.trouble {
-            Trouble::None => job.answer(true, out),
-            Trouble::Fails => job.answer(false, out),
-            Trouble::Hangs => {}
+            GrayFailure::None => job.answer(true, out),
+            GrayFailure::Fails => job.answer(false, out),
+            GrayFailure::Hangs => {}
         }
         self.serve(now, out);
         if self.overflows && self.queued * 2 <= self.options().queue {

@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
-use ha_lab_sim::{Dice, LocalTime, MachineId, Micros, Outbox};
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox, Rng};
 
 use super::message::{Abort, Message, Note, Report};
-use super::watched::{INFO_US, Move, PING_US, Watched};
+use super::watched::{INFO_US, Instance, PING_US, ReconfigState};
 use super::{HELLO_US, Said, Sentinel};
 use crate::ha::system::Ha;
 
@@ -50,10 +50,10 @@ pub enum Phase {
 
 impl Sentinel {
     /// Runs the failover logic after each check of the master.
-    pub(super) fn act(&mut self, now: LocalTime, dice: &mut Dice, out: &mut Outbox<Ha>) {
+    pub(super) fn act(&mut self, now: LocalTime, rng: &mut Rng, out: &mut Outbox<Ha>) {
         self.count_agreement(out);
         if self.may_begin(now, out) {
-            self.begin(now, dice, false, out);
+            self.begin(now, rng, false, out);
             self.ask_others(now, true, out);
         }
         self.advance(now, out);
@@ -86,27 +86,27 @@ impl Sentinel {
     }
 
     /// `sentinelStartFailover`. The Sentinel votes for itself, since no other can have requested a vote in a new epoch.
-    fn begin(&mut self, now: LocalTime, dice: &mut Dice, forced: bool, out: &mut Outbox<Ha>) {
+    fn begin(&mut self, now: LocalTime, rng: &mut Rng, forced: bool, out: &mut Outbox<Ha>) {
         self.memory.epoch += 1;
         let epoch = self.memory.epoch;
         out.note(Said::Sentinel(Note::TriesFailover { epoch }));
         self.failover = Some(Failover { epoch, phase: Phase::WaitStart, since: now, forced });
-        self.tried(now, dice);
+        self.tried(now, rng);
         if !forced {
-            self.vote(now, self.me, epoch, dice, out);
+            self.vote(now, self.me, epoch, rng, out);
         }
     }
 
     /// Records an attempt with a random delay, so that two Sentinels that failed together don't retry together.
-    fn tried(&mut self, now: LocalTime, dice: &mut Dice) {
-        self.tried_at = Some(now.after(dice.below(DESYNC_MS) * 1_000));
+    fn tried(&mut self, now: LocalTime, rng: &mut Rng) {
+        self.tried_at = Some(now.after(rng.below(DESYNC_MS) * 1_000));
         self.has_said = false;
     }
 
     /// `SENTINEL FAILOVER`: forces a failover, even if the master is healthy.
-    pub(super) fn force(&mut self, now: LocalTime, dice: &mut Dice, out: &mut Outbox<Ha>) {
+    pub(super) fn force(&mut self, now: LocalTime, rng: &mut Rng, out: &mut Outbox<Ha>) {
         if self.failover.is_none() && self.select(now).is_some() {
-            self.begin(now, dice, true, out);
+            self.begin(now, rng, true, out);
         }
     }
 
@@ -139,7 +139,7 @@ impl Sentinel {
         now: LocalTime,
         candidate: MachineId,
         epoch: u32,
-        dice: &mut Dice,
+        rng: &mut Rng,
         out: &mut Outbox<Ha>,
     ) -> Option<(MachineId, u32)> {
         let before = self.memory;
@@ -148,7 +148,7 @@ impl Sentinel {
             self.memory.vote = Some((candidate, epoch));
             out.note(Said::Voted { candidate, epoch, why: crate::ha::message::Refusal::None });
             if candidate != self.me {
-                self.tried(now, dice);
+                self.tried(now, rng);
             }
         }
         if self.memory != before || candidate == self.me {
@@ -218,7 +218,7 @@ impl Sentinel {
         let down_us = master.down_at.filter(|_| master.is_down).map_or(0, |at| now.since(at));
         let longest_us = down_us + 10 * self.options().down_after_us;
         let informed_us = if master.is_down { 5 * PING_US } else { 3 * INFO_US };
-        let is_good = |node: &Watched| {
+        let is_good = |node: &Instance| {
             let may = self.config.layout.data_index(node.machine).is_some_and(|index| self.config.is_candidate(index));
             may && node.machine != master.machine
                 && !node.is_down
@@ -260,11 +260,11 @@ impl Sentinel {
         }
         let follows = promoted.map(|node| self.nodes[node].machine);
         let node = &mut self.nodes[index];
-        if matches!(node.moves, Move::Told(_)) && !report.is_master && report.follows == follows {
-            node.moves = Move::Begun;
+        if matches!(node.moves, ReconfigState::Told(_)) && !report.is_master && report.follows == follows {
+            node.moves = ReconfigState::Begun;
         }
-        if node.moves == Move::Begun && report.linked {
-            node.moves = Move::Done;
+        if node.moves == ReconfigState::Begun && report.linked {
+            node.moves = ReconfigState::Done;
         }
     }
 
@@ -275,7 +275,7 @@ impl Sentinel {
         self.save(out);
         self.enter(now, Phase::Move(node));
         for node in &mut self.nodes {
-            node.moves = Move::None;
+            node.moves = ReconfigState::None;
         }
         for other in &mut self.others {
             other.greet_soon();
@@ -299,21 +299,21 @@ impl Sentinel {
     fn move_replicas(&mut self, now: LocalTime, promoted: usize, late: bool, out: &mut Outbox<Ha>) {
         let old = self.index(self.memory.master);
         let parallel = usize::from(self.options().parallel_syncs);
-        let is_moving = |node: &Watched| matches!(node.moves, Move::Told(_) | Move::Begun);
+        let is_moving = |node: &Instance| matches!(node.moves, ReconfigState::Told(_) | ReconfigState::Begun);
         let mut moving = self.nodes.iter().filter(|node| is_moving(node)).count();
         let replicas = |index: &usize| *index != promoted && *index != old;
         for index in (0..self.nodes.len()).filter(replicas) {
             let node = &mut self.nodes[index];
-            if matches!(node.moves, Move::Told(at) if now.since(at) > MOVE_US) {
-                node.moves = Move::Done; // a replica with the wrong master is corrected later
+            if matches!(node.moves, ReconfigState::Told(at) if now.since(at) > MOVE_US) {
+                node.moves = ReconfigState::Done; // a replica with the wrong master is corrected later
             }
-            if node.moves == Move::None && node.connected && (moving < parallel || late) {
-                node.moves = Move::Told(now);
+            if node.moves == ReconfigState::None && node.connected && (moving < parallel || late) {
+                node.moves = ReconfigState::Told(now);
                 moving += 1;
                 self.make_replica(index, self.nodes[promoted].machine, out);
             }
         }
-        let is_done = |index: usize| self.nodes[index].moves == Move::Done || self.nodes[index].is_down;
+        let is_done = |index: usize| self.nodes[index].moves == ReconfigState::Done || self.nodes[index].is_down;
         if !self.nodes[promoted].is_down && (late || (0..self.nodes.len()).filter(replicas).all(is_done)) {
             self.enter(now, Phase::Update(promoted));
         }
@@ -328,7 +328,7 @@ impl Sentinel {
         for node in &mut self.nodes {
             let Report { epoch, newest, .. } = node.report;
             let report = Report { is_master: node.machine == to, epoch, newest, ..Report::default() };
-            *node = Watched::new(node.machine, now, report);
+            *node = Instance::new(node.machine, now, report);
         }
     }
 }

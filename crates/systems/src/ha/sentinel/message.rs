@@ -1,6 +1,6 @@
 //! A Sentinel's messages to the nodes and to other Sentinels, and its trace notes.
 
-use ha_lab_sim::{MachineId, Micros, Words};
+use ha_lab_sim::{MachineId, Micros, StableHash};
 use serde::Serialize;
 
 use crate::ha::brief::{Brief, Kind};
@@ -170,7 +170,7 @@ pub(in crate::ha) fn brief(message: &Message) -> Brief {
     }
 }
 
-impl Words for Note {
+impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let id = |machine: MachineId| u64::from(machine.number());
         let (tag, a, b): (u64, u64, u64) = match *self {

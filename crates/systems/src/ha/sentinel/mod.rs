@@ -31,11 +31,11 @@ mod watched;
 use std::rc::Rc;
 
 pub use failover::{Failover, Phase};
-use ha_lab_sim::{Dice, Input, LocalTime, MachineId, Micros, Outbox, Ticket};
+use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Rng, Ticket};
 pub(in crate::ha) use message::brief;
 pub use message::{Abort, Message, Note, Report};
 pub use options::{MinReplicas, Sentinels};
-pub use watched::{Move, Watched};
+pub use watched::{Instance, ReconfigState};
 
 use self::watched::{HELLO_US, INFO_US, PING_US};
 use super::config::{Config, Decision};
@@ -53,7 +53,7 @@ const LIFE_US: Micros = 20_000_000;
 
 /// What a Sentinel keeps in its configuration file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Memory {
+pub struct SavedConfig {
     /// `current-epoch`.
     pub epoch: u32,
     /// The latest vote and its epoch (`leader-epoch`).
@@ -69,11 +69,11 @@ pub struct Memory {
 pub struct Sentinel {
     config: Rc<Config>,
     me: MachineId,
-    memory: Memory,
+    memory: SavedConfig,
     /// The data nodes, by index.
-    nodes: Vec<Watched>,
+    nodes: Vec<Instance>,
     /// The other Sentinels.
-    others: Vec<Watched>,
+    others: Vec<Instance>,
     /// Whether a quorum considers the master down (objectively down).
     is_objective: bool,
     failover: Option<Failover>,
@@ -90,7 +90,7 @@ pub struct Sentinel {
 
 impl Sentinel {
     pub(super) fn new(config: Rc<Config>, me: MachineId, durable: &Durable) -> Self {
-        let first = Memory { epoch: 0, vote: None, master: config.layout.data[0], since: 0 };
+        let first = SavedConfig { epoch: 0, vote: None, master: config.layout.data[0], since: 0 };
         Self {
             me,
             memory: durable.sentinel.unwrap_or(first),
@@ -108,19 +108,12 @@ impl Sentinel {
         }
     }
 
-    pub(super) fn step(
-        &mut self,
-        now: LocalTime,
-        input: &Input<Ha>,
-        first: bool,
-        dice: &mut Dice,
-        out: &mut Outbox<Ha>,
-    ) {
+    pub(super) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, rng: &mut Rng, out: &mut Outbox<Ha>) {
         let now = now.after(LIFE_US);
         match *input {
-            Input::Start => self.start(now, first, dice, out),
-            Input::Timer(Timer::Sentinel) => self.look_around(now, dice, out),
-            Input::Message { from, body: Any::Sentinel(message), .. } => self.hear(now, from, message, dice, out),
+            Input::Start => self.start(now, first, rng, out),
+            Input::Timer(Timer::Sentinel) => self.look_around(now, rng, out),
+            Input::Message { from, body: Any::Sentinel(message), .. } => self.hear(now, from, message, rng, out),
             Input::Message { from, body: Any::DnsQuery, .. } => {
                 let node = self.master();
                 out.datagram(from, Any::DnsAnswer { node, epoch: self.node(node).report.epoch });
@@ -137,21 +130,21 @@ impl Sentinel {
                     out.stream(to, Any::Sentinel(message));
                 }
             }
-            Input::Command(Command::Switchover(_)) => self.force(now, dice, out),
+            Input::Command(Command::Switchover(_)) => self.force(now, rng, out),
             _ => {}
         }
     }
 
-    fn start(&mut self, now: LocalTime, first: bool, dice: &mut Dice, out: &mut Outbox<Ha>) {
+    fn start(&mut self, now: LocalTime, first: bool, rng: &mut Rng, out: &mut Outbox<Ha>) {
         let layout = &self.config.layout;
         let master = self.memory.master;
         let warm = first && !self.config.cold_start;
         let info_us = self.options().info_us;
         let mut watch = |machine, report| {
             if warm {
-                Watched::familiar(machine, now, report, info_us, dice)
+                Instance::familiar(machine, now, report, info_us, rng)
             } else {
-                Watched::new(machine, now, report)
+                Instance::new(machine, now, report)
             }
         };
         let epoch = u32::from(warm);
@@ -166,7 +159,7 @@ impl Sentinel {
     }
 
     /// The timer (`sentinelTimer`): the master first, then its replicas, then the other Sentinels.
-    fn look_around(&mut self, now: LocalTime, dice: &mut Dice, out: &mut Outbox<Ha>) {
+    fn look_around(&mut self, now: LocalTime, rng: &mut Rng, out: &mut Outbox<Ha>) {
         if now.since(self.looked_at) > TILT_US.0 && self.tilted_at.replace(now).is_none() {
             out.note(Said::Sentinel(Note::Tilt { on: true }));
         } else if self.tilted_at.is_some_and(|at| now.since(at) >= TILT_US.1) {
@@ -177,7 +170,7 @@ impl Sentinel {
         let master = self.index(self.memory.master);
         self.visit(now, master, out);
         if self.tilted_at.is_none() {
-            self.act(now, dice, out);
+            self.act(now, rng, out);
         }
         for index in (0..self.nodes.len()).filter(|index| *index != master) {
             self.visit(now, index, out);
@@ -195,7 +188,7 @@ impl Sentinel {
         if let Some(Failover { phase: Phase::Update(node), .. }) = self.failover {
             self.switch(now, self.nodes[node].machine, out);
         }
-        let pause = 1_000 / (HZ + dice.below(HZ)) * 1_000;
+        let pause = 1_000 / (HZ + rng.below(HZ)) * 1_000;
         out.set_timer(Timer::Sentinel, pause, pause);
     }
 
@@ -225,7 +218,7 @@ impl Sentinel {
         }
     }
 
-    fn hear(&mut self, now: LocalTime, from: MachineId, message: Message, dice: &mut Dice, out: &mut Outbox<Ha>) {
+    fn hear(&mut self, now: LocalTime, from: MachineId, message: Message, rng: &mut Rng, out: &mut Outbox<Ha>) {
         match message {
             Message::Ping => out.stream(from, Any::Sentinel(Message::Pong)),
             Message::Pong => {
@@ -237,7 +230,7 @@ impl Sentinel {
             Message::IsMasterDown { master, epoch, vote } => {
                 let known = master == self.memory.master;
                 let down = known && self.tilted_at.is_none() && self.node(master).is_down;
-                let vote = if known && vote { self.vote(now, from, epoch, dice, out) } else { None };
+                let vote = if known && vote { self.vote(now, from, epoch, rng, out) } else { None };
                 self.say(from, Message::MasterDown { down, vote }, out);
             }
             Message::MasterDown { down, vote } => {
@@ -285,11 +278,11 @@ impl Sentinel {
         self.config.layout.data_index(node).expect("it is a data node")
     }
 
-    fn node(&self, node: MachineId) -> &Watched {
+    fn node(&self, node: MachineId) -> &Instance {
         &self.nodes[self.index(node)]
     }
 
-    fn find(&mut self, machine: MachineId) -> Option<&mut Watched> {
+    fn find(&mut self, machine: MachineId) -> Option<&mut Instance> {
         self.nodes.iter_mut().chain(&mut self.others).find(|watched| watched.machine == machine)
     }
 
@@ -304,7 +297,7 @@ impl Sentinel {
     }
 
     /// Returns the persistent configuration.
-    pub fn memory(&self) -> Memory {
+    pub fn memory(&self) -> SavedConfig {
         self.memory
     }
 
@@ -323,3 +316,13 @@ impl Sentinel {
         self.tilted_at.is_some()
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::ReconfigState as Move;
+#[doc(hidden)]
+#[deprecated = "use `SavedConfig`"]
+pub type Memory = SavedConfig;
+#[doc(hidden)]
+#[deprecated = "use `Instance`"]
+pub type Watched = Instance;

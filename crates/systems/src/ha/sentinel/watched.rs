@@ -2,7 +2,7 @@
 //!
 //! The Sentinel checks each about 14 times a second, but sends a request only when the last reply is old enough.
 
-use ha_lab_sim::{Dice, LocalTime, MachineId, Micros, Outbox};
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox, Rng};
 
 use super::message::{Message, Report};
 use crate::ha::message::Message as Any;
@@ -19,7 +19,7 @@ const CALL_AGAIN_US: Micros = 15_000_000;
 
 /// The progress of reconfiguring a replica for its new master.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Move {
+pub enum ReconfigState {
     /// No command has been sent.
     #[default]
     None,
@@ -33,7 +33,7 @@ pub enum Move {
 
 /// A node or another Sentinel (`sentinelRedisInstance`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Watched {
+pub struct Instance {
     /// The monitored machine.
     pub machine: MachineId,
     /// Whether a connection is open or being opened.
@@ -56,7 +56,7 @@ pub struct Watched {
     pub(super) role_at: LocalTime,
     pub(super) master_at: LocalTime,
     /// For a replica in a failover: the progress of its reconfiguration.
-    pub(super) moves: Move,
+    pub(super) moves: ReconfigState,
 
     /// For a Sentinel: whether it agrees that the master is down.
     pub agrees: bool,
@@ -65,7 +65,7 @@ pub struct Watched {
     pub vote: Option<(MachineId, u32)>,
 }
 
-impl Watched {
+impl Instance {
     /// Starts monitoring an instance. Its down-after timeout runs from now.
     pub(super) fn new(machine: MachineId, now: LocalTime, report: Report) -> Self {
         Self {
@@ -82,7 +82,7 @@ impl Watched {
             informed_at: None,
             role_at: now,
             master_at: now,
-            moves: Move::None,
+            moves: ReconfigState::None,
             agrees: false,
             replied_at: now,
             vote: None,
@@ -90,14 +90,8 @@ impl Watched {
     }
 
     /// Creates an instance that has long been monitored, with each periodic task at a random point in its period.
-    pub(super) fn familiar(
-        machine: MachineId,
-        now: LocalTime,
-        report: Report,
-        info_us: Micros,
-        dice: &mut Dice,
-    ) -> Self {
-        let mut ago = |period_us: Micros| LocalTime::from_us(now.us() - dice.below(period_us));
+    pub(super) fn familiar(machine: MachineId, now: LocalTime, report: Report, info_us: Micros, rng: &mut Rng) -> Self {
+        let mut ago = |period_us: Micros| LocalTime::from_us(now.us() - rng.below(period_us));
         Self {
             connected: true,
             waits_since: None,

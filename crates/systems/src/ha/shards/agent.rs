@@ -8,7 +8,7 @@
 use ha_lab_sim::{LocalTime, Outbox};
 
 use crate::ha::manager::Agent as Options;
-use crate::ha::manager::registry::{Order, Registry};
+use crate::ha::manager::registry::{Registry, RegistryCommand};
 use crate::ha::master_standby::DataNode;
 use crate::ha::message::Timer;
 use crate::ha::note::{AgentNote, Note};
@@ -61,7 +61,7 @@ impl Agent {
         node: &DataNode,
         map: &Registry,
         out: &mut Outbox<Ha>,
-    ) -> Option<Order> {
+    ) -> Option<RegistryCommand> {
         if self.database == Database::Crashed {
             let takes_us = self.options.restart_us;
             self.database = Database::Restarting(now);
@@ -79,7 +79,7 @@ impl Agent {
         }
         let (token, index) = (node.as_master()?.epoch, node.committed());
         (self.options.maximum_lag_on_failover > 0 && index > 0 && index != map.position())
-            .then_some(Order::Position { token, index })
+            .then_some(RegistryCommand::Position { token, index })
     }
 
     /// Whether the registry names this worker as the owner.
@@ -109,13 +109,13 @@ impl Agent {
         map: &Registry,
         repeat: bool,
         out: &mut Outbox<Ha>,
-    ) -> Option<Order> {
+    ) -> Option<RegistryCommand> {
         let fit = self.is_fit(node, map);
         let due = (fit != map.is_fit(self.worker)).then_some(fit);
         let is_new = std::mem::replace(&mut self.reported, due) != due;
         if let (Some(false), true, Some(behind)) = (due, is_new, self.excess_lag(node, map)) {
             out.note(Note::Agent(AgentNote::Lagging { behind, limit: self.options.maximum_lag_on_failover }));
         }
-        due.filter(|_| is_new || repeat).map(|fit| Order::Fitness { worker: self.worker, fit })
+        due.filter(|_| is_new || repeat).map(|fit| RegistryCommand::Fitness { worker: self.worker, fit })
     }
 }

@@ -17,7 +17,7 @@ use crate::ha::limits::KEYS;
 use crate::ha::manager::Spread;
 use crate::ha::message::{Op, RequestId, Timer};
 use crate::ha::note::Note;
-use crate::ha::pool::{Candidate, Ejection, Outlier, Picker, most_ejected, try_dice};
+use crate::ha::pool::{Candidate, Ejection, Outlier, Picker, attempt_rng, most_ejected};
 use crate::ha::system::Ha;
 
 /// A balancer's state for distributing reads over replicas.
@@ -62,8 +62,8 @@ impl Readers {
         };
         let candidates: Vec<_> = living.iter().filter(|worker| nobody || is_in(worker)).map(candidate).collect();
         let key = if id.canary { u64::from(id.ordinal) % (KEYS as u64 - 1) } else { op.key.into() };
-        let mut dice = try_dice(config.seed, id, attempt, 0);
-        self.pickers[usize::from(shard)][usize::from(id.canary)].pick(&candidates, key, &mut dice)
+        let mut rng = attempt_rng(config.seed, id, attempt, 0);
+        self.pickers[usize::from(shard)][usize::from(id.canary)].pick(&candidates, key, &mut rng)
     }
 
     /// Counts a request sent to a worker.

@@ -22,7 +22,9 @@ use super::agent::Agent;
 use crate::ha::config::Config;
 use crate::ha::durable::{Durable, Write};
 use crate::ha::manager::ClusterConfig;
-use crate::ha::manager::registry::{self, Held, Logs, News, Order, Registrar, Registry, Shard};
+use crate::ha::manager::registry::{
+    self, Registrar, RegistrarUpdate, Registry, RegistryCommand, Shard, ShardReport, ShardReports,
+};
 use crate::ha::manager::tree::Contender;
 use crate::ha::master_standby::{DataNode, Wish};
 use crate::ha::message::{Answer, Command, Message, NodeTimer, Pos, Timer};
@@ -236,10 +238,10 @@ impl Worker {
         !self.node(shard).map_or_else(on_disk, |node| node.voter().remembers)
     }
 
-    fn logs(&self, now: LocalTime) -> Logs {
+    fn logs(&self, now: LocalTime) -> ShardReports {
         // A replica that needs a full resync should be chosen last.
         let end = |node: &DataNode| if node.is_outdated() { Pos::default() } else { node.log_end() };
-        let of = |node: &DataNode| Held { end: end(node), hears: node.hears(now) };
+        let of = |node: &DataNode| ShardReport { end: end(node), hears: node.hears(now) };
         (0..self.config.shards()).map(|shard| self.node(shard).map(of).unwrap_or_default()).collect()
     }
 
@@ -306,7 +308,7 @@ impl Worker {
     }
 
     /// Passes lease and registry changes on to the nodes.
-    fn heed(&mut self, now: LocalTime, news: News, out: &mut Outbox<Ha>) {
+    fn heed(&mut self, now: LocalTime, news: RegistrarUpdate, out: &mut Outbox<Ha>) {
         if news.lost {
             let why = if news.gave_up { StepDown::RenewalFailed } else { StepDown::LeaseLost };
             for shard in 0..self.config.shards() {
@@ -403,17 +405,17 @@ impl Worker {
         }
     }
 
-    fn order(&self, shard: u8, wish: Wish) -> Order {
+    fn order(&self, shard: u8, wish: Wish) -> RegistryCommand {
         match wish {
-            Wish::Record(set) => Order::Record { shard, token: set.epoch, set, seen: self.known.revision() },
-            Wish::HandOver(token, to) => Order::HandOver { shard, token, to },
+            Wish::Record(set) => RegistryCommand::Record { shard, token: set.epoch, set, seen: self.known.revision() },
+            Wish::HandOver(token, to) => RegistryCommand::HandOver { shard, token, to },
         }
     }
 
     fn command(&mut self, now: LocalTime, command: Command, out: &mut Outbox<Ha>) {
         match command {
-            Command::Drain(_) => self.registrar.ask(Order::Drain { worker: self.index, on: true }, out),
-            Command::Ready(_) => self.registrar.ask(Order::Drain { worker: self.index, on: false }, out),
+            Command::Drain(_) => self.registrar.ask(RegistryCommand::Drain { worker: self.index, on: true }, out),
+            Command::Ready(_) => self.registrar.ask(RegistryCommand::Drain { worker: self.index, on: false }, out),
             Command::Join => self.registrar.join(out),
             Command::Stop => self.begin_stop(out),
             Command::Leave => {

@@ -14,11 +14,11 @@ fn tale() -> Tale {
 }
 
 fn writes(tale: &Tale) -> Writes {
-    tale.ledger().figures(ms(10_000)).writes
+    tale.metrics_recorder().metrics(ms(10_000)).writes
 }
 
 fn reads(tale: &Tale) -> Reads {
-    tale.ledger().figures(ms(10_000)).reads
+    tale.metrics_recorder().metrics(ms(10_000)).reads
 }
 
 fn request(ordinal: u32) -> RequestId {
@@ -33,7 +33,7 @@ fn a_timed_out_write_is_unknown_not_failed() {
     tale.request(300, 2, request(2), OpKind::Write, 1, Outcome::Failed, Pos::default());
     tale.request(400, 1000, request(3), OpKind::Read, 1, Outcome::Unknown, Pos::default());
     tale.read(500, 2, 4, 1, pos(1, 1));
-    let figures = tale.ledger().figures(ms(10_000));
+    let figures = tale.metrics_recorder().metrics(ms(10_000));
     assert_eq!(
         figures.writes,
         Writes { acked: 1, failed: 1, unknown: 1, lost: 0, conflicting: 0, repeated: 0, by_stale_holders: 0 }
@@ -49,7 +49,7 @@ fn canaries_are_left_out_of_what_clients_get() {
     let mut tale = tale();
     tale.canaries(0, 0, 1000, Outcome::Failed);
     tale.promoted(2000, B, 2, Pos::default());
-    let figures = tale.ledger().figures(ms(10_000));
+    let figures = tale.metrics_recorder().metrics(ms(10_000));
     assert_eq!(figures.availability.requests, None);
     assert_eq!(figures.writes, Writes::default());
 }
@@ -62,9 +62,9 @@ fn an_acknowledged_write_that_the_new_master_lacks_is_lost() {
     }
     tale.promoted(1000, B, 2, pos(1, 3));
     assert_eq!(writes(&tale).lost, 2);
-    let ledger = tale.ledger();
+    let ledger = tale.metrics_recorder();
     assert_eq!(ledger.failovers()[0].lost, 2);
-    assert_eq!(ledger.figures(ms(2000)).achieved_loss, 2);
+    assert_eq!(ledger.metrics(ms(2000)).achieved_loss, 2);
 
     // The next promotion does not lose them a second time.
     tale.promoted(2000, C, 3, pos(2, 4));
@@ -72,7 +72,7 @@ fn an_acknowledged_write_that_the_new_master_lacks_is_lost() {
     // But it loses what the one before had kept, if it has even less.
     tale.promoted(3000, A, 4, pos(1, 1));
     assert_eq!(writes(&tale).lost, 4);
-    assert_eq!(tale.ledger().figures(ms(4000)).achieved_loss, 2);
+    assert_eq!(tale.metrics_recorder().metrics(ms(4000)).achieved_loss, 2);
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn an_answer_that_arrives_after_the_promotion_counts_too() {
     tale.write_slowly(100, 1, 500, 1, 1, A, pos(1, 1)); // acknowledged at 101, known at 600
     tale.promoted(300, B, 2, Pos::default());
     assert_eq!(writes(&tale), Writes { acked: 1, lost: 1, ..Writes::default() });
-    assert_eq!(tale.ledger().failovers()[0].lost, 1);
+    assert_eq!(tale.metrics_recorder().failovers()[0].lost, 1);
 }
 
 #[test]
@@ -155,7 +155,7 @@ fn the_node_that_rules_last_keeps_its_writes() {
     tale.promoted(910, A, 4, pos(1, 3));
     tale.follows(920, B, A, 4);
     assert_eq!(writes(&tale), Writes { acked: 8, lost: 5, conflicting: 5, ..Writes::default() });
-    let ledger = tale.ledger();
+    let ledger = tale.metrics_recorder();
     assert_eq!(ledger.failovers().iter().map(|failover| failover.lost).collect::<Vec<_>>(), [2, 5]);
 }
 
@@ -185,7 +185,7 @@ fn with_the_last_copy_every_acknowledged_write_is_lost() {
     assert_eq!(writes(&tale).lost, 0, "B has a copy");
     tale.fault(1200, Fault::WipeDisk(B));
     assert_eq!(writes(&tale).lost, 5);
-    assert_eq!(tale.ledger().figures(ms(2000)).achieved_loss, 5);
+    assert_eq!(tale.metrics_recorder().metrics(ms(2000)).achieved_loss, 5);
     // Whoever begins anew has nothing of it.
     tale.promoted(1300, A, 1, Pos::default());
     tale.write(1400, 6, 1, A, pos(1, 1));
@@ -220,7 +220,7 @@ fn restoring_a_backup_loses_what_came_after_it() {
     tale.note(1000, A, Note::Restoring { pos: pos(1, 4), takes_us: 500_000 });
     tale.promoted(1500, A, 2, pos(1, 4));
     assert_eq!(writes(&tale).lost, 5);
-    assert_eq!(tale.ledger().figures(ms(2000)).achieved_loss, 5, "though nobody took over");
+    assert_eq!(tale.metrics_recorder().metrics(ms(2000)).achieved_loss, 5, "though nobody took over");
 }
 
 #[test]
@@ -251,10 +251,10 @@ fn long_histories_are_counted_exactly() {
     for index in 1..=30_000_u32 {
         tale.write(u64::from(index), index, 1, A, pos(1, index));
     }
-    let mut short = tale.ledger();
+    let mut short = tale.metrics_recorder();
     tale.promoted(40_000, B, 2, pos(1, 12_345));
     assert_eq!(writes(&tale).lost, 30_000 - 12_345);
     let note = Note::BecameMaster { epoch: 2, base: pos(1, 8_191), logs_read: 1 };
     ha_lab_sim::Sink::event(&mut short, ms(40_000), 0, &ha_lab_sim::Event::Note { machine: B, lane: 0, note });
-    assert_eq!(short.figures(ms(50_000)).writes.lost, 30_000 - 8_191);
+    assert_eq!(short.metrics(ms(50_000)).writes.lost, 30_000 - 8_191);
 }

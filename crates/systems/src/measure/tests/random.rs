@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ha_lab_sim::{
-    Dice, Domain, Event, Fault, LinkSpec, MachineId, MachineSpec, Origin, SimTime, Sink, Status, Wire, World, WorldSpec,
+    Domain, Event, Fault, LinkSpec, MachineId, MachineSpec, Origin, Rng, SimTime, Sink, Status, Wire, World, WorldSpec,
 };
 use ha_lab_test_support::sampling::seeds;
 
@@ -14,11 +14,11 @@ use crate::ha::config::{Decision, Fallback, Fencing, Lease, Proxy, ReplicationMo
 use crate::ha::message::{Brief, InSync, Kind, OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{Note, Outcome, StepDown};
 use crate::ha::{Config, Ha, Layout};
-use crate::measure::{Ledger, MeansByRemedy, Phases, Remedy};
+use crate::measure::{MeansByRemedy, MetricsRecorder, Phases, Remedy};
 
 /// Computes the metrics both ways after some of the events, and compares them.
 fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: usize) {
-    let mut ledger = Ledger::new(config);
+    let mut ledger = MetricsRecorder::new(config);
     let every = (events.len() / checks).max(1);
     for (place, (at, event)) in events.iter().enumerate() {
         ledger.event(*at, place as u64, event);
@@ -27,7 +27,7 @@ fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: 
             continue;
         }
         let recount = System::new(config, &events[..=place], *at);
-        let mut figures = ledger.figures(*at);
+        let mut figures = ledger.metrics(*at);
         (figures.mttd_us, figures.mttr_by) = (None, MeansByRemedy::default());
         figures.failovers += std::mem::take(&mut figures.switchovers); // who asked for what is not counted again
         assert_eq!(figures, recount.figures(), "seed {seed}, after {place} events, at {} µs", at.us());
@@ -40,8 +40,8 @@ fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: 
 }
 
 /// Checks the invariants of the metrics recorder.
-fn check_sums(ledger: &Ledger, now: SimTime, seed: u64) {
-    let figures = ledger.figures(now);
+fn check_sums(ledger: &MetricsRecorder, now: SimTime, seed: u64) {
+    let figures = ledger.metrics(now);
     let outages: u64 = ledger.incidents().iter().map(|incident| incident.outage_us(now)).sum();
     let shards = u64::from(ledger.shards());
     assert_eq!(outages / shards, figures.downtime_us, "seed {seed}: the outages are the downtime");
@@ -75,58 +75,58 @@ const LENGTH_US: u64 = 20_000_000;
 
 /// Generates a trace of arbitrary events on all machines, whether or not they make sense.
 fn random_tale(seed: u64, shards: u8) -> (Config, Events) {
-    let mut dice = Dice::keyed(seed, Domain::Schedule, 1, u64::from(shards));
-    let sites = 1 + dice.below(3) as usize;
+    let mut rng = Rng::keyed(seed, Domain::Schedule, 1, u64::from(shards));
+    let sites = 1 + rng.below(3) as usize;
     let mut config = if shards == 0 { config(sites) } else { cluster(sites, shards) };
-    config.clients.read_permille = if dice.below(5) == 0 { 1000 } else { 500 };
-    config.nodes.fencing.epochs = dice.below(2) == 0;
+    config.clients.read_permille = if rng.below(5) == 0 { 1000 } else { 500 };
+    config.nodes.fencing.epochs = rng.below(2) == 0;
     config.nodes.replication.mode =
         [ReplicationMode::Async, ReplicationMode::SemiSync { standbys: 1 }, ReplicationMode::Sync]
-            [dice.below(3) as usize];
-    if dice.below(2) == 0 {
+            [rng.below(3) as usize];
+    if rng.below(2) == 0 {
         config.nodes.replication.fallback = Fallback::Degrade { after_us: 1 };
     }
     if let SystemKind::Cluster(cluster) = &mut config.system {
-        cluster.workers.copies = 2 + dice.below(2) as u8;
-        cluster.workers.claim.checked = dice.below(2) == 0;
+        cluster.workers.copies = 2 + rng.below(2) as u8;
+        cluster.workers.claim.checked = rng.below(2) == 0;
     }
     let mut events = Tale::new(config.clone()).events();
-    add_canaries(&mut dice, &config, &mut events);
+    add_canaries(&mut rng, &config, &mut events);
     for shard in 0..config.shards() {
-        add_roles_and_requests(&mut dice, &config, shard, &mut events);
+        add_roles_and_requests(&mut rng, &config, shard, &mut events);
     }
     if config.cluster().is_some() {
-        add_manager(&mut dice, &config, &mut events);
+        add_manager(&mut rng, &config, &mut events);
     }
     events.sort_by_key(|(at, _)| *at);
     (config, events)
 }
 
 /// Adds probes. Each client group alternates between good and bad periods, separately for each shard.
-fn add_canaries(dice: &mut Dice, config: &Config, events: &mut Events) {
+fn add_canaries(rng: &mut Rng, config: &Config, events: &mut Events) {
     let shards = config.shards();
     let mut add = |at: u64, event: Event<Ha>| events.push((SimTime::from_us(at), event));
     for site in 0..config.layout.clients.len() as u8 {
         let machine = config.layout.clients[usize::from(site)];
         let (mut bad, mut until) = (vec![false; shards.into()], vec![0; shards.into()]);
-        let mut at = dice.below(50_000);
+        let mut at = rng.below(50_000);
         let mut ordinal = 0;
         while at < LENGTH_US {
             for key in 0..shards {
                 let (bad, until) = (&mut bad[usize::from(key)], &mut until[usize::from(key)]);
                 if at >= *until {
-                    *bad = !*bad && dice.below(2) == 0;
-                    *until = at + dice.between(20_000, 1_500_000);
+                    *bad = !*bad && rng.below(2) == 0;
+                    *until = at + rng.between(20_000, 1_500_000);
                 }
                 for kind in [OpKind::Write, OpKind::Read] {
                     let id = RequestId { site, ordinal, canary: true };
                     ordinal += 1;
-                    let good = *bad == (dice.below(8) == 0);
+                    let good = *bad == (rng.below(8) == 0);
                     let outcome = if good { Outcome::Done } else { Outcome::Failed };
-                    let takes = match dice.below(6) {
+                    let takes = match rng.below(6) {
                         0 if !good => 1_000_000, // it hangs
-                        0 => dice.between(100, 400_000),
-                        _ => dice.between(100, 30_000),
+                        0 => rng.between(100, 400_000),
+                        _ => rng.between(100, 30_000),
                     };
                     add(at, Event::Note { machine, lane: 0, note: Note::Issued { id, kind, key } });
                     let note = Note::Finished { id, kind, key, outcome, version: Pos::default() };
@@ -139,7 +139,7 @@ fn add_canaries(dice: &mut Dice, config: &Config, events: &mut Events) {
 }
 
 /// Adds promotions, step-downs, following, freezes and crashes (with the first shard), and then requests.
-fn add_roles_and_requests(dice: &mut Dice, config: &Config, lane: u8, events: &mut Events) {
+fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut Events) {
     let mut add = |at: u64, event: Event<Ha>| events.push((SimTime::from_us(at), event));
     let mut epoch = 1;
     let mut epochs = vec![(1, usize::from(lane) % 3)]; // with the node of each
@@ -147,17 +147,17 @@ fn add_roles_and_requests(dice: &mut Dice, config: &Config, lane: u8, events: &m
     let mut ends = vec![100];
     let mut at = 0;
     while at < LENGTH_US {
-        at += dice.between(1_000, 600_000);
-        let node = dice.below(3) as usize;
+        at += rng.between(1_000, 600_000);
+        let node = rng.below(3) as usize;
         let machine = MachineId::from_index(node);
-        let other = MachineId::from_index(dice.below(3) as usize);
-        let (some_epoch, _) = epochs[dice.below(epochs.len() as u64) as usize];
-        let note = match dice.below(16) {
+        let other = MachineId::from_index(rng.below(3) as usize);
+        let (some_epoch, _) = epochs[rng.below(epochs.len() as u64) as usize];
+        let note = match rng.below(16) {
             0 | 1 => {
-                let any = dice.below(epochs.len() as u64) as usize;
-                let back = any.max(epochs.len() - 1 - dice.below(2) as usize % epochs.len());
-                let base = Pos { epoch: epochs[back].0, index: dice.below(ends[back] + 1) as u32 };
-                epoch += 1 + dice.below(3) as u32;
+                let any = rng.below(epochs.len() as u64) as usize;
+                let back = any.max(epochs.len() - 1 - rng.below(2) as usize % epochs.len());
+                let base = Pos { epoch: epochs[back].0, index: rng.below(ends[back] + 1) as u32 };
+                epoch += 1 + rng.below(3) as u32;
                 epochs.push((epoch, node));
                 ends.push(u64::from(base.index) + 100);
                 Note::BecameMaster { epoch, base, logs_read: 1 }
@@ -166,19 +166,19 @@ fn add_roles_and_requests(dice: &mut Dice, config: &Config, lane: u8, events: &m
             3..=5 => Note::Follows { master: other, epoch: some_epoch },
             6 => Note::Trusted { master: other },
             7 => Note::Voted { candidate: other, epoch: some_epoch, why: Refusal::None },
-            8 => Note::Degraded { on: dice.below(2) == 0, needed: 1 },
+            8 => Note::Degraded { on: rng.below(2) == 0, needed: 1 },
             9 => {
-                let members = 1 + dice.below(7) as u8;
-                Note::InSyncSet { set: InSync { epoch: some_epoch, version: dice.below(9) as u32, members } }
+                let members = 1 + rng.below(7) as u8;
+                Note::InSyncSet { set: InSync { epoch: some_epoch, version: rng.below(9) as u32, members } }
             }
             10 => Note::SwitchoverBegan { to: other },
             11 => Note::SwitchoverFailed { to: other },
             12 => Note::Suspected { master: other, silent_us: 1 },
             13 => Note::Decided { epoch: some_epoch, votes: 1, needed: 1, logs_read: 1 },
             14 if lane == 0 => {
-                let machine = MachineId::from_index(dice.below(config.layout.machines() as u64) as usize);
+                let machine = MachineId::from_index(rng.below(config.layout.machines() as u64) as usize);
                 let up = statuses[machine.index()] == Status::Up;
-                let dies = dice.below(2) == 0;
+                let dies = rng.below(2) == 0;
                 let (fault, status) = match (up, dies) {
                     (true, true) => (Fault::MachineCrash(machine), Status::Down),
                     (true, false) => (Fault::Freeze(machine), Status::Frozen),
@@ -190,7 +190,7 @@ fn add_roles_and_requests(dice: &mut Dice, config: &Config, lane: u8, events: &m
                 continue;
             }
             _ if lane == 0 => {
-                let fault = if dice.below(2) == 0 { Fault::Partition(dice.below(64)) } else { Fault::Heal };
+                let fault = if rng.below(2) == 0 { Fault::Partition(rng.below(64)) } else { Fault::Heal };
                 if fault != Fault::Partition(0) {
                     add(at, Event::Fault { origin: Origin::Random, fault });
                 }
@@ -215,20 +215,20 @@ fn add_roles_and_requests(dice: &mut Dice, config: &Config, lane: u8, events: &m
     let client = config.layout.clients[0];
     let shards = config.shards();
     for ordinal in 0..150 {
-        let at = dice.below(LENGTH_US);
-        let (takes, key) = (dice.between(1_000, 400_000), dice.below(3) as u8 * shards + lane);
+        let at = rng.below(LENGTH_US);
+        let (takes, key) = (rng.between(1_000, 400_000), rng.below(3) as u8 * shards + lane);
         let known: Vec<u32> = promoted.iter().filter(|(when, _)| *when < at).map(|(_, epoch)| *epoch).collect();
-        let place = known.len() - 1 - (dice.below(3) as usize).min(known.len() - 1);
+        let place = known.len() - 1 - (rng.below(3) as usize).min(known.len() - 1);
         let (epoch, node) = epochs[epochs.iter().position(|(epoch, _)| *epoch == known[place]).unwrap()];
         let version = Pos { epoch, index: 1 + ordinal * 97 % 150 }; // each place once
-        let kind = if dice.below(3) == 0 { OpKind::Read } else { OpKind::Write };
+        let kind = if rng.below(3) == 0 { OpKind::Read } else { OpKind::Write };
         let outcome =
-            [Outcome::Done, Outcome::Done, Outcome::Done, Outcome::Failed, Outcome::Unknown][dice.below(5) as usize];
+            [Outcome::Done, Outcome::Done, Outcome::Done, Outcome::Failed, Outcome::Unknown][rng.below(5) as usize];
         let id = RequestId { site: 0, ordinal: ordinal * u32::from(shards) + u32::from(lane), canary: false };
         add(at, Event::Note { machine: client, lane: 0, note: Note::Issued { id, kind, key } });
         if kind == OpKind::Write && outcome == Outcome::Done {
             let note = Note::Acknowledged { id, pos: version, standbys: 0 };
-            add(at + dice.between(1, takes - 1), Event::Note { machine: MachineId::from_index(node), lane, note });
+            add(at + rng.between(1, takes - 1), Event::Note { machine: MachineId::from_index(node), lane, note });
         }
         add(
             at + takes,
@@ -238,16 +238,16 @@ fn add_roles_and_requests(dice: &mut Dice, config: &Config, lane: u8, events: &m
 }
 
 /// Adds the manager's notes about leases and ownership, its members' own notes, and acts of masters.
-fn add_manager(dice: &mut Dice, config: &Config, events: &mut Events) {
+fn add_manager(rng: &mut Rng, config: &Config, events: &mut Events) {
     let mut add = |at: u64, event: Event<Ha>| events.push((SimTime::from_us(at), event));
     let mut at = 0;
     while at < LENGTH_US {
-        at += dice.between(1_000, 100_000);
-        let (shard, worker) = (dice.below(config.shards().into()) as u8, dice.below(3) as u8);
+        at += rng.between(1_000, 100_000);
+        let (shard, worker) = (rng.below(config.shards().into()) as u8, rng.below(3) as u8);
         let from = config.layout.data[usize::from(worker)];
-        let member = config.layout.members[dice.below(3) as usize];
-        let token = dice.below(60) as u32;
-        let note = match dice.below(8) {
+        let member = config.layout.members[rng.below(3) as usize];
+        let token = rng.below(60) as u32;
+        let note = match rng.below(8) {
             0 => Note::Registry(registry::Note::Expired { worker, lease: 1, silent_us: 1 }),
             1 => Note::Registry(registry::Note::Revoked { worker, lease: 1 }),
             2 => Note::Registry(registry::Note::Assigned { shard, worker, token }),
@@ -278,14 +278,14 @@ impl Sink<Ha> for Keep<'_> {
 
 /// Runs a real system with a fault injected every few seconds and repaired some time later.
 fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
-    let mut dice = Dice::keyed(seed, Domain::Schedule, 2, 0);
-    let sites = 1 + dice.below(3) as usize;
-    let proxies = dice.below(3) as usize;
+    let mut rng = Rng::keyed(seed, Domain::Schedule, 2, 0);
+    let sites = 1 + rng.below(3) as usize;
+    let proxies = rng.below(3) as usize;
     let mut config = config(sites);
     config.seed = seed;
     config.layout = Layout::new(3, false, proxies, false, false, false, sites);
     config.router = match proxies {
-        0 if dice.below(2) == 0 => Router::Vip,
+        0 if rng.below(2) == 0 => Router::Vip,
         0 => Router::Discovery,
         _ => Router::Proxy(Proxy {
             proxies: proxies as u8,
@@ -293,27 +293,27 @@ fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
             check_timeout_us: 100_000,
             fall: 2,
             rise: 2,
-            deep: dice.below(2) == 0,
+            deep: rng.below(2) == 0,
             shutdown_sessions: true,
             ..Proxy::default()
         }),
     };
     config.clients.mean_gap_us = Some(150_000);
     config.clients.canary_us = Some(100_000);
-    config.clients.attempts = 1 + dice.below(3) as u8;
+    config.clients.attempts = 1 + rng.below(3) as u8;
     config.clients.backoff_us = 50_000;
     let nodes = &mut config.nodes;
     nodes.replication.mode = [ReplicationMode::Async, ReplicationMode::SemiSync { standbys: 1 }, ReplicationMode::Sync]
-        [dice.below(3) as usize];
-    if dice.below(2) == 0 {
+        [rng.below(3) as usize];
+    if rng.below(2) == 0 {
         nodes.replication.fallback = Fallback::Degrade { after_us: 500_000 };
     }
-    if dice.below(3) == 0 {
+    if rng.below(3) == 0 {
         nodes.decision = Decision::Alone { canvass_us: 200_000 };
     }
     let lease = Lease { length_us: 500_000, drift_ppm: 1_000 };
-    nodes.fencing = Fencing { lease: (dice.below(3) == 0).then_some(lease), epochs: dice.below(3) > 0, stonith: None };
-    nodes.recovery_us = dice.below(2) * 100_000;
+    nodes.fencing = Fencing { lease: (rng.below(3) == 0).then_some(lease), epochs: rng.below(3) > 0, stonith: None };
+    nodes.recovery_us = rng.below(2) * 100_000;
     nodes.write_us = 300;
     nodes.read_us = 100;
     let machines = config.layout.machines();
@@ -329,7 +329,7 @@ fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
     let mut world = World::<Ha>::new(seed, spec);
     world.start(&mut keep);
     let mut mending: Vec<(SimTime, Fault<Ha>)> = Vec::new();
-    let mut next = SimTime::from_us(dice.between(1_000_000, 4_000_000));
+    let mut next = SimTime::from_us(rng.between(1_000_000, 4_000_000));
     while world.now() < SimTime::from_us(seconds * 1_000_000) {
         mending.sort_by_key(|(at, _)| std::cmp::Reverse(*at));
         let (at, fault) = match mending.last() {
@@ -340,17 +340,17 @@ fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
             }
             _ => {
                 let at = next;
-                next = at.after(dice.between(500_000, 5_000_000));
-                let victims = if dice.below(6) == 0 { machines } else { 3 };
-                let machine = MachineId::from_index(dice.below(victims as u64) as usize);
-                let (fault, end) = match dice.below(6) {
+                next = at.after(rng.between(500_000, 5_000_000));
+                let victims = if rng.below(6) == 0 { machines } else { 3 };
+                let machine = MachineId::from_index(rng.below(victims as u64) as usize);
+                let (fault, end) = match rng.below(6) {
                     0 => (Fault::ProcessCrash(machine), Fault::Restart(machine)),
                     1 => (Fault::MachineCrash(machine), Fault::Restart(machine)),
                     2 => (Fault::PowerLoss(machine), Fault::Restart(machine)),
                     3 | 4 => (Fault::Freeze(machine), Fault::Thaw(machine)),
                     _ => (Fault::partition(machines, |m| u8::from(m == machine)), Fault::Heal),
                 };
-                mending.push((at.after(dice.between(100_000, 6_000_000)), end));
+                mending.push((at.after(rng.between(100_000, 6_000_000)), end));
                 (at, fault)
             }
         };
@@ -383,7 +383,7 @@ fn count_real_runs(all: u64, seconds: u64) {
 fn a_checkpoint_of_a_real_run_goes_on_as_the_run_does() {
     for seed in seeds(6) {
         let (config, events) = real_run(seed, 30);
-        let mut straight = Ledger::new(&config);
+        let mut straight = MetricsRecorder::new(&config);
         let mut from_checkpoint = straight.clone();
         for (place, (at, event)) in events.iter().enumerate() {
             if place % 100 == 0 {

@@ -13,7 +13,7 @@ use crate::ha::limits::SEATS;
 use crate::ha::message::{Brief, Command, InSync, Kind, OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{Note, Outcome};
 use crate::ha::{Config, Ha, Part};
-use crate::measure::{NodeFigures, Reads, Writes};
+use crate::measure::{NodeMetrics, Reads, Writes};
 
 /// Everything that has happened to one shard, in order.
 struct Recount<'a> {
@@ -535,8 +535,8 @@ impl<'a> Recount<'a> {
         })
     }
 
-    fn node(&self, machine: MachineId) -> NodeFigures {
-        let mut figures = NodeFigures::default();
+    fn node(&self, machine: MachineId) -> NodeMetrics {
+        let mut figures = NodeMetrics::default();
         let changes: Vec<_> = self.statuses(machine).map(|(_, at, status)| (at, status == Status::Up)).collect();
         let ends = changes.iter().skip(1).map(|(at, _)| *at).chain([self.now]);
         let born = changes.iter().position(|(_, up)| *up).unwrap_or(changes.len());

@@ -25,26 +25,26 @@ fn two_believers(mode: ReplicationMode, fallback: Fallback) -> Tale {
 }
 
 fn split_us(tale: &Tale) -> u64 {
-    tale.ledger().figures(ms(5000)).split_brain_us
+    tale.metrics_recorder().metrics(ms(5000)).split_brain_us
 }
 
 #[test]
 fn two_masters_that_need_nobody_are_a_split_brain() {
     let mut tale = two_believers(ReplicationMode::Async, Fallback::Strict);
-    assert!(tale.ledger().dual_master());
+    assert!(tale.metrics_recorder().dual_master());
     tale.note(3000, A, Note::SteppedDown { epoch: 1, why: StepDown::NewerEpoch });
-    let ledger = tale.ledger();
+    let ledger = tale.metrics_recorder();
     let expected = SplitBrain { shard: 0, from: ms(1000), until: Some(ms(3000)), nodes: [A, B], epochs: [1, 2] };
     assert_eq!(ledger.split_brains(), [expected]);
-    assert_eq!((ledger.figures(ms(5000)).split_brains, split_us(&tale)), (1, 2_000_000));
+    assert_eq!((ledger.metrics(ms(5000)).split_brains, split_us(&tale)), (1, 2_000_000));
     assert!(!ledger.dual_master());
 }
 
 #[test]
 fn a_master_that_nobody_follows_only_believes() {
     let tale = two_believers(ReplicationMode::SemiSync { standbys: 1 }, Fallback::Strict);
-    assert!(tale.ledger().split_brains().is_empty());
-    assert!(tale.ledger().dual_master());
+    assert!(tale.metrics_recorder().split_brains().is_empty());
+    assert!(tale.metrics_recorder().dual_master());
 }
 
 #[test]
@@ -103,7 +103,7 @@ fn with_a_lease_a_master_that_wakes_proves_by_what_it_does_that_it_is_able() {
     tale.promoted(1000, B, 2, Pos::default());
     tale.status(500, A, Status::Frozen);
     tale.status(2000, A, Status::Up);
-    assert!(tale.ledger().split_brains().is_empty());
+    assert!(tale.metrics_recorder().split_brains().is_empty());
     let id = RequestId { site: 0, ordinal: 1, canary: false };
     tale.note(2300, A, Note::Acknowledged { id, pos: Pos::default(), standbys: 0 });
     tale.note(2400, A, Note::SteppedDown { epoch: 1, why: StepDown::LeaseLost });
@@ -115,8 +115,8 @@ fn a_dead_master_is_not_able_and_comes_back_without_the_role() {
     let mut tale = two_believers(ReplicationMode::Async, Fallback::Strict);
     tale.kill(500, A);
     tale.restart(2000, A);
-    assert!(tale.ledger().split_brains().is_empty());
-    assert!(!tale.ledger().dual_master());
+    assert!(tale.metrics_recorder().split_brains().is_empty());
+    assert!(!tale.metrics_recorder().dual_master());
 }
 
 #[test]
@@ -125,9 +125,9 @@ fn every_member_of_the_in_sync_set_must_follow() {
     let set_of_two = |members| Note::InSyncSet { set: InSync { epoch: 2, version: u32::from(members), members } };
     let mut tale = two_believers(ReplicationMode::Sync, Fallback::Strict);
     tale.note(1100, B, set_of_two(0b110));
-    assert!(tale.ledger().split_brains().is_empty(), "A waits for B and C");
+    assert!(tale.metrics_recorder().split_brains().is_empty(), "A waits for B and C");
     tale.note(2000, A, set(0b001));
-    assert!(tale.ledger().split_brains().is_empty(), "strict: alone it acknowledges nothing");
+    assert!(tale.metrics_recorder().split_brains().is_empty(), "strict: alone it acknowledges nothing");
 
     let mut tale = two_believers(ReplicationMode::Sync, Fallback::Degrade { after_us: 1 });
     tale.note(1100, B, set_of_two(0b110));
@@ -141,9 +141,9 @@ fn a_switchover_leaves_no_instant_with_two_masters() {
     tale.note(1000, A, Note::SwitchoverBegan { to: B });
     tale.promoted(1100, B, 2, Pos::default());
     tale.note(1200, A, Note::SteppedDown { epoch: 1, why: StepDown::Handover });
-    assert!(tale.ledger().split_brains().is_empty());
-    assert!(tale.ledger().failovers()[0].planned);
-    assert_eq!(tale.ledger().failovers()[0].outage, None, "and no client noticed");
+    assert!(tale.metrics_recorder().split_brains().is_empty());
+    assert!(tale.metrics_recorder().failovers()[0].planned);
+    assert_eq!(tale.metrics_recorder().failovers()[0].outage, None, "and no client noticed");
 }
 
 #[test]
@@ -151,7 +151,7 @@ fn what_changes_within_one_instant_is_no_split_brain() {
     let mut tale = tale(ReplicationMode::Async, Fallback::Strict);
     tale.promoted(1000, B, 2, Pos::default());
     tale.note(1000, A, Note::SteppedDown { epoch: 1, why: StepDown::NewerEpoch });
-    let ledger = tale.ledger();
+    let ledger = tale.metrics_recorder();
     assert!(ledger.split_brains().is_empty());
-    assert_eq!(ledger.figures(ms(2000)).split_brains, 0);
+    assert_eq!(ledger.metrics(ms(2000)).split_brains, 0);
 }

@@ -4,7 +4,7 @@ use ha_lab_sim as sim;
 use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime, Sink, Status};
 
 use crate::ha::cluster::{
-    Claim, ClusterConfig, EnsembleConfig, ManagerLease, Protocol, Reads, Wire, Workers, raft, registry,
+    ClusterConfig, EnsembleConfig, LeaseConfig, ManagerLease, Protocol, Reads, Wire, Workers, raft, registry,
 };
 use crate::ha::config::{
     ClientConfig, Decision, Detection, Durability, Fallback, Fencing, NodeConfig, Replication, ReplicationMode, Router,
@@ -13,7 +13,7 @@ use crate::ha::config::{
 use crate::ha::message::{Brief, Kind, OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{FencedBy, Note, Outcome};
 use crate::ha::{Config, Ha, Layout};
-use crate::measure::Ledger;
+use crate::measure::MetricsRecorder;
 
 pub const A: MachineId = MachineId::from_index(0);
 pub const B: MachineId = MachineId::from_index(1);
@@ -75,7 +75,7 @@ pub fn cluster(sites: usize, shards: u8) -> Config {
         session_us: 0,
         logs: Vec::new(),
     };
-    let claim = Claim { ttl_us: 1_000_000, keep_alive_us: 300_000, checked: true, ..Claim::default() };
+    let claim = LeaseConfig { ttl_us: 1_000_000, keep_alive_us: 300_000, checked: true, ..LeaseConfig::default() };
     config.system = SystemKind::Cluster(ClusterConfig {
         manager,
         workers: Workers { shards, copies: 3, claim, ..Workers::default() },
@@ -296,8 +296,8 @@ impl Tale {
     }
 
     /// Returns the metrics recorder after all events up to `until`.
-    pub fn ledger_at(&self, until: u64) -> Ledger {
-        let mut ledger = Ledger::new(&self.config);
+    pub fn ledger_at(&self, until: u64) -> MetricsRecorder {
+        let mut ledger = MetricsRecorder::new(&self.config);
         for (order, (at, event)) in self.events().iter().enumerate().take_while(|(_, (at, _))| *at <= ms(until)) {
             ledger.event(*at, order as u64, event);
         }
@@ -305,7 +305,7 @@ impl Tale {
     }
 
     /// Returns the metrics recorder after all events.
-    pub fn ledger(&self) -> Ledger {
+    pub fn metrics_recorder(&self) -> MetricsRecorder {
         self.ledger_at(u64::MAX / 1000)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ha_lab_engine::player::{Player, Told};
+use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_engine::scenario::{parse, presets};
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::inspect::Role;
@@ -48,7 +48,7 @@ impl Views {
     }
 
     /// The diagram has its sign and its ring at the playhead, on the machines that the stage frames.
-    fn where_and_when(&self, told: &Told, turn: EventKind) -> Agreement {
+    fn where_and_when(&self, told: &RecordedEvent, turn: EventKind) -> Agreement {
         let lanes = &self.diagram.lanes;
         let (x, machines) = match place(&told.event) {
             Location::Lane(machine) => (lanes.x(machine), vec![machine]),
@@ -68,7 +68,7 @@ impl Views {
     }
 
     /// The log has it at the playhead, and names the machine that is marked.
-    fn log(&self, told: &Told) -> Agreement {
+    fn log(&self, told: &RecordedEvent) -> Agreement {
         demand(just_now(&self.player, Some(told.order)).is_some(), "the log does not have it")?;
         let Location::Lane(machine) = place(&told.event) else { return Ok(()) };
         // Whichever member leads the manager, it speaks as the manager.
@@ -83,7 +83,7 @@ impl Views {
     }
 
     /// The inspector tells of this very event, and a promotion is the arrow to the master's box.
-    fn step(&self, told: &Told) -> Agreement {
+    fn step(&self, told: &RecordedEvent) -> Agreement {
         let Event::Note { machine, note, .. } = told.event else { return Ok(()) };
         let is_told = last_change(&self.player, machine, Some(told.order)).is_some_and(|it| it.order == told.order);
         demand(is_told == note.is_turn(), "the inspector tells of another event")?;
@@ -142,7 +142,7 @@ fn the_four_pictures_agree_about_every_story_event_of_every_ready_scenario() {
             }
             events += 1;
         }
-        for outage in whole.ledger().incidents() {
+        for outage in whole.metrics_recorder().incidents() {
             // A shard's outage is a part of the service's.
             let y = pictures.diagram.y_at(outage.started.after(outage.outage_us(whole.now()) / 2));
             let is_marked = pictures.drawn.fills.iter().any(|(rect, colour)| {

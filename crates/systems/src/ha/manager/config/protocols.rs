@@ -255,7 +255,7 @@ impl Zookeeper {
             finalize_wait_us: self.finalize_wait_us,
             notify_first_us: self.notify_us,
             connect_retry_us: self.connect_retry_us,
-            work: zab::Work {
+            work: zab::ProcessingDelays {
                 stop_us: jvm.stop_us,
                 cold_us: jvm.cold_us,
                 vote_us: jvm.vote_us,

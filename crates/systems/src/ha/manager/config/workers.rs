@@ -31,7 +31,7 @@ pub struct Workers {
     /// Time to replay the log before a new owner starts serving.
     pub recovery_us: Micros,
     /// The lease or session by which workers show that they are alive.
-    pub claim: Claim,
+    pub claim: LeaseConfig,
     /// Fencing tokens: the other replicas and the balancer reject messages with an older token.
     pub tokens: bool,
     /// The number of load balancers: one or two.
@@ -60,7 +60,7 @@ impl Default for Workers {
             },
             heartbeat_us: 1_000_000,
             recovery_us: 500_000,
-            claim: Claim::default(),
+            claim: LeaseConfig::default(),
             tokens: true,
             balancers: 1,
             strategy: Strategy::RoundRobin,
@@ -104,7 +104,7 @@ impl HasOptions for Workers {
         part::<Replication>("replication"),
         ms("heartbeat_us", MS, 600 * SECOND),
         ms("recovery_us", 0, HOUR),
-        part::<Claim>("claim"),
+        part::<LeaseConfig>("claim"),
         flag("tokens"),
         up_to("balancers", 1, limits::BALANCERS),
         ms("timeout_us", MS, 600 * SECOND),
@@ -146,7 +146,7 @@ pub struct ManagerLease {
     /// The number of members in the ensemble.
     pub members: Members,
     /// The master's lease.
-    pub claim: Claim,
+    pub claim: LeaseConfig,
     /// An agent such as Patroni holds the lease and runs the database as a separate process; `null`: they are one process.
     #[serde(skip_serializing_if = "is_off")]
     pub agent: Option<Agent>,
@@ -155,7 +155,7 @@ pub struct ManagerLease {
 impl HasOptions for ManagerLease {
     const OPTIONS: &'static [Field] = &[
         up_to("members", 1, limits::ENSEMBLE),
-        part::<Claim>("claim"),
+        part::<LeaseConfig>("claim"),
         part::<Agent>("agent"),
         part::<Manager>("ensemble"),
     ];
@@ -204,8 +204,8 @@ impl Default for Members {
 /// The etcd lease or ZooKeeper session by which a worker or master shows that it is alive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default, deny_unknown_fields)]
-pub struct Claim {
+#[serde(rename = "Claim", default, deny_unknown_fields)]
+pub struct LeaseConfig {
     /// The TTL: after this long without a keep-alive, the manager considers the holder dead.
     pub ttl_us: Micros,
     /// The keep-alive interval.
@@ -223,7 +223,7 @@ pub struct Claim {
     pub retry_timeout_us: Option<Micros>,
 }
 
-impl Default for Claim {
+impl Default for LeaseConfig {
     fn default() -> Self {
         Self {
             ttl_us: 10_000_000,
@@ -236,7 +236,7 @@ impl Default for Claim {
     }
 }
 
-impl HasOptions for Claim {
+impl HasOptions for LeaseConfig {
     const OPTIONS: &'static [Field] = &[
         seconds("ttl_us", MS, HOUR),
         seconds("keep_alive_us", MS, HOUR),

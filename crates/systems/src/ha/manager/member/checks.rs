@@ -3,7 +3,7 @@
 //! Heartbeats don't reset its timer. The timer fires every one to two heartbeat timeouts, and the follower campaigns if its last
 //! contact is then older than one. Instead of simulating the checks that pass, the member computes the first one that would fail.
 
-use ha_lab_sim::{Dice, Domain, LocalTime, MachineId, Micros};
+use ha_lab_sim::{Domain, LocalTime, MachineId, Micros, Rng};
 
 /// The schedule of one follower's checks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -17,7 +17,7 @@ impl Checks {
     pub(super) fn contact(&mut self, now: LocalTime, timeout_us: Micros, (seed, me): (u64, MachineId)) -> Micros {
         if self.failing.since(now) < timeout_us {
             let passed = self.failing.max(now);
-            let mut rng = Dice::keyed(seed, Domain::Tick, me.number().into(), passed.us());
+            let mut rng = Rng::keyed(seed, Domain::Tick, me.number().into(), passed.us());
             self.failing = passed.after(timeout_us + rng.below(timeout_us));
         }
         self.failing.since(now)

@@ -9,14 +9,14 @@ use super::super::raft::{Role as RaftRole, Timer as RaftTimer};
 use super::super::service::{Cmd, Ensemble, State};
 use super::super::zab::{LeaderPhase, State as ZabState, Timer as ZabTimer, Zab};
 use super::{Core, Member};
-use crate::ha::Trouble;
+use crate::ha::GrayFailure;
 use crate::ha::config::Config;
 use crate::ha::inspect::Role;
-use crate::ha::message::{Pos, Standing, Timer};
+use crate::ha::message::{EnsembleStatus, Pos, Timer};
 
 /// The protocol core of a member.
 #[derive(Clone, Copy, Debug)]
-pub enum Inside<'a> {
+pub enum CoreRef<'a> {
     /// Raft.
     Raft(&'a raft::Raft<Cmd>),
     /// Zab.
@@ -30,10 +30,10 @@ impl Member {
     }
 
     /// Returns the protocol core.
-    pub fn inside(&self) -> Inside<'_> {
+    pub fn inside(&self) -> CoreRef<'_> {
         match &self.core {
-            Core::Raft(core) => Inside::Raft(&core.raft),
-            Core::Zab(core) => Inside::Zab(&core.zab),
+            Core::Raft(core) => CoreRef::Raft(&core.raft),
+            Core::Zab(core) => CoreRef::Zab(&core.zab),
         }
     }
 
@@ -142,7 +142,7 @@ impl Member {
     }
 
     /// Returns the member's current gray failure, if any.
-    pub fn trouble(&self) -> Trouble {
+    pub fn trouble(&self) -> GrayFailure {
         self.gray.trouble
     }
 
@@ -193,14 +193,14 @@ impl Member {
     }
 
     /// Returns the ensemble's term, commit position and membership, as this member sees them.
-    pub fn standing(&self) -> Standing {
+    pub fn standing(&self) -> EnsembleStatus {
         let epoch = match &self.core {
             Core::Raft(core) => core.raft.term(),
             Core::Zab(core) => core.zab.epoch(),
         };
         let committed = self.log().pos(self.committed()).unwrap_or_default();
         let members = self.members().iter().fold(0, |bits, member| bits | 1 << member.number());
-        Standing { epoch, committed, members }
+        EnsembleStatus { epoch, committed, members }
     }
 
     /// Returns the voters in this member's newest configuration.

@@ -9,7 +9,7 @@ use super::super::config::Wire;
 use super::super::entries::place;
 use super::super::raft::{
     Busy, Change, Config, Durable, Effect, InFlight, Input, Members, Message as Word, Note as Said, Outbox as Effects,
-    Payload, Raft, Refusal as No, Role, Timer as RaftTimer, Timing, Why,
+    Payload, Raft, Refusal as No, Role, RoleChangeReason, Timer as RaftTimer, Timing,
 };
 use super::super::service::{Cmd, State};
 use super::checks::Checks;
@@ -345,14 +345,14 @@ impl Member {
                 out.note(Note::Raft(said));
             }
             Said::BecameCandidate { term, why } => {
-                if why != Why::PreVoteWon {
+                if why != RoleChangeReason::PreVoteWon {
                     self.stands(now, why, before, out);
                 }
                 let last = self.log().last();
                 out.note(Note::Canvassing { epoch: term, last });
             }
             Said::BecameFollower { term, leader: Some(leader), .. } => self.follow(now, leader, term, out),
-            Said::BecameFollower { why: Why::Refused, .. } if before.stage == Stage::Candidate => {
+            Said::BecameFollower { why: RoleChangeReason::Refused, .. } if before.stage == Stage::Candidate => {
                 self.canvass_failed(before, out);
             }
             Said::BecameLeader { term, last } => {
@@ -371,10 +371,10 @@ impl Member {
             Said::SteppedDown { why, .. } => {
                 self.heard_at = now;
                 let reason = match why {
-                    Why::NewerTerm if before.handed_over => StepDown::Handover,
-                    Why::NoQuorum => StepDown::NoQuorum,
-                    Why::DiskFailed => StepDown::DiskFailed,
-                    Why::Removed => StepDown::Removed,
+                    RoleChangeReason::NewerTerm if before.handed_over => StepDown::Handover,
+                    RoleChangeReason::NoQuorum => StepDown::NoQuorum,
+                    RoleChangeReason::DiskFailed => StepDown::DiskFailed,
+                    RoleChangeReason::Removed => StepDown::Removed,
                     _ => StepDown::NewerEpoch,
                 };
                 if !self.close(reason, out) {
@@ -430,10 +430,10 @@ impl Member {
     }
 
     /// Logs why the member starts campaigning: the leader timed out, or the last election failed.
-    fn stands(&self, now: LocalTime, why: Why, before: &Before, out: &mut Outbox<Ha>) {
+    fn stands(&self, now: LocalTime, why: RoleChangeReason, before: &Before, out: &mut Outbox<Ha>) {
         if before.stage == Stage::Candidate {
             self.canvass_failed(before, out);
-        } else if why == Why::Timeout && before.stage == Stage::Follower {
+        } else if why == RoleChangeReason::Timeout && before.stage == Stage::Follower {
             self.miss(now, before.leader, out);
         }
     }

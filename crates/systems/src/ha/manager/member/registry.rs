@@ -27,15 +27,16 @@ use litemap::LiteMap;
 
 use super::super::config::{Protocol, Wire};
 use super::super::registry::{
-    self, Ahead, Ask, Logs, Message, Note, Order, Outcome, Registry, Revision, Timer, UNHEARD, ttl_us,
+    self, CommandId, Message, MostUpToDate, Note, Outcome, Registry, RegistryCommand, Revision, ShardReports, Timer,
+    UNHEARD, ttl_us,
 };
-use super::super::service::{Cmd, Decree};
-use super::super::tree::{Look, Path, Tree, Watches};
+use super::super::service::{Cmd, LoggedCommand};
+use super::super::tree::{Path, ReadKind, Tree, Watches};
 use super::{Core, Member};
 use crate::ha::limits::{ORDERS, WATCH_HISTORY};
 use crate::ha::message::{self, Message as Any, Pos};
 use crate::ha::system::Ha;
-use crate::ha::{Trouble, note};
+use crate::ha::{GrayFailure, note};
 
 /// How often etcd's lessor checks for expired leases (`lease/lessor.go`: 500 ms). A lease can expire at any time
 /// between two checks, so one random delay in this range is equivalent to simulating them.
@@ -54,13 +55,13 @@ pub(super) struct Desk {
     /// Watches on nodes of the tree.
     watches: Watches,
     /// Commands received by this member and not yet applied, oldest first.
-    asks: VecDeque<Ask>,
+    asks: VecDeque<CommandId>,
     /// Recent revisions of the registry, oldest first, from which a watch stream can resume.
     recent: VecDeque<Rc<Registry>>,
     /// On the leader: the leases being timed, by worker.
     claims: LiteMap<u8, Counted>,
     /// On the leader: each worker's last reported log positions.
-    logs: LiteMap<u8, Logs>,
+    logs: LiteMap<u8, ShardReports>,
 }
 
 /// A lease or session being timed by the leader.
@@ -114,10 +115,10 @@ impl Member {
             body,
             Message::Watch { .. } | Message::KeepAlive { .. } | Message::Order { .. } | Message::Look { .. }
         ) {
-            if self.gray.trouble == Trouble::Hangs {
+            if self.gray.trouble == GrayFailure::Hangs {
                 return;
             }
-            if self.gray.trouble == Trouble::Fails || !self.has_leader() {
+            if self.gray.trouble == GrayFailure::Fails || !self.has_leader() {
                 return tell(from, Message::Unavailable, out);
             }
             self.desk.clients.entry(from).or_insert(false);
@@ -132,7 +133,7 @@ impl Member {
                 }
             }
             Message::Order { number, seen, order } => {
-                self.ordered(now, Ask { client: from, number, seen }, order, out);
+                self.ordered(now, CommandId { client: from, number, seen }, order, out);
             }
             Message::Look { number, applied, path, what, watch } if self.is_zab() => {
                 self.looked_at(from, (number, applied), (path, what), watch, out);
@@ -188,7 +189,7 @@ impl Member {
 
     // ---- commands ------------------------------------------------------------------------------------
 
-    fn ordered(&mut self, now: LocalTime, ask: Ask, order: Order, out: &mut Outbox<Ha>) {
+    fn ordered(&mut self, now: LocalTime, ask: CommandId, order: RegistryCommand, out: &mut Outbox<Ha>) {
         if !self.desk.asks.contains(&ask) {
             self.desk.asks.push_back(ask);
         }
@@ -203,11 +204,11 @@ impl Member {
         }
     }
 
-    fn propose(&mut self, now: LocalTime, ask: Option<Ask>, order: Order, out: &mut Outbox<Ha>) {
+    fn propose(&mut self, now: LocalTime, ask: Option<CommandId>, order: RegistryCommand, out: &mut Outbox<Ha>) {
         if self.no_space {
             return; // the client will retry
         }
-        let cmd = Cmd::Order(Rc::new(Decree { ask, order, ahead: self.ahead() }));
+        let cmd = Cmd::Order(Rc::new(LoggedCommand { ask, order, ahead: self.ahead() }));
         match self.core {
             Core::Raft(_) => self.raft(now, super::super::raft::Input::Propose(cmd), None, out),
             Core::Zab(_) => self.zab(now, super::super::zab::Input::Propose(cmd), None, out),
@@ -216,7 +217,7 @@ impl Member {
 
     /// Returns each shard's most up-to-date live replicas, according to their keep-alives. Only a leader receives them
     /// all, and a new leader knows nothing until the next ones arrive.
-    fn ahead(&self) -> Ahead {
+    fn ahead(&self) -> MostUpToDate {
         let mut ahead = UNHEARD;
         if self.serves_as_leader().is_none() {
             return ahead;
@@ -262,7 +263,7 @@ impl Member {
             }
             let heard = self.heard(worker);
             if owned & !heard != 0 {
-                self.propose(now, None, Order::Lapse { worker, lease: 0, heard }, out);
+                self.propose(now, None, RegistryCommand::Lapse { worker, lease: 0, heard }, out);
             }
         }
     }
@@ -289,7 +290,7 @@ impl Member {
     /// Proposes the operator's acceptance of data loss on a shard without an owner.
     pub(super) fn accept_loss(&mut self, now: LocalTime, shard: u8, out: &mut Outbox<Ha>) {
         if !self.outside && self.config.cluster().is_some() {
-            self.propose(now, None, Order::AcceptLoss { shard }, out);
+            self.propose(now, None, RegistryCommand::AcceptLoss { shard }, out);
         }
     }
 
@@ -302,8 +303,8 @@ impl Member {
     }
 
     /// Applies a committed registry command, and notifies its sender and all watchers.
-    pub(super) fn carry_out(&mut self, now: LocalTime, pos: Pos, decree: Decree, out: &mut Outbox<Ha>) {
-        let Decree { ask, order, .. } = decree;
+    pub(super) fn carry_out(&mut self, now: LocalTime, pos: Pos, decree: LoggedCommand, out: &mut Outbox<Ha>) {
+        let LoggedCommand { ask, order, .. } = decree;
         let (before, tree) = (Rc::clone(&self.state.registry), Rc::clone(&self.state.tree));
         let outcome = Rc::make_mut(&mut self.state).carry_out(pos, decree);
         if self.reign.is_some() {
@@ -312,9 +313,9 @@ impl Member {
             }
         }
         if let Some(at) = self.desk.asks.iter().position(|waiting| Some(*waiting) == ask)
-            && let Some(Ask { client, number, .. }) = self.desk.asks.remove(at)
+            && let Some(CommandId { client, number, .. }) = self.desk.asks.remove(at)
         {
-            if let (Order::Grant { .. }, Outcome::Done(lease), true) = (order, outcome, self.is_zab()) {
+            if let (RegistryCommand::Grant { .. }, Outcome::Done(lease), true) = (order, outcome, self.is_zab()) {
                 self.desk.sessions.insert(client, lease);
             }
             tell(client, Message::Ordered { number, outcome }, out);
@@ -361,7 +362,7 @@ impl Member {
         if self.desk.recent.len() > WATCH_HISTORY {
             self.desk.recent.pop_front();
         }
-        if self.gray.trouble != Trouble::None {
+        if self.gray.trouble != GrayFailure::None {
             return;
         }
         let is_one_shot = self.is_zab();
@@ -383,7 +384,7 @@ impl Member {
         &mut self,
         from: MachineId,
         (number, applied): (u32, u32),
-        (path, what): (Path, Look),
+        (path, what): (Path, ReadKind),
         watch: bool,
         out: &mut Outbox<Ha>,
     ) {
@@ -408,7 +409,7 @@ impl Member {
             }
         }
         for (client, path, event) in self.desk.watches.fire(before, &self.state.tree) {
-            if self.gray.trouble == Trouble::None {
+            if self.gray.trouble == GrayFailure::None {
                 tell(client, Message::NodeFired { path, event }, out);
             }
         }
@@ -421,7 +422,7 @@ impl Member {
         now: LocalTime,
         from: MachineId,
         round: u32,
-        claim: Option<((u8, Revision), &Logs)>,
+        claim: Option<((u8, Revision), &ShardReports)>,
         out: &mut Outbox<Ha>,
     ) {
         let Some((claim, logs)) = claim else { return tell(from, Message::Kept { round }, out) };
@@ -454,7 +455,7 @@ impl Member {
         &mut self,
         now: LocalTime,
         (worker, lease): (u8, Revision),
-        logs: &Logs,
+        logs: &ShardReports,
         out: &mut Outbox<Ha>,
     ) -> Option<bool> {
         self.serves_as_leader()?;
@@ -580,11 +581,11 @@ impl Member {
         let waiting = waiting.map(|(other, _)| *other).filter(|other| !self.waits_for_heirs(now, *other));
         let waiting = waiting.fold(0, |bits, other| bits | 1 << other);
         let order = if waiting != 0 {
-            Order::RevokeAll { workers: waiting | 1 << worker, upto: self.state.registry.revision() }
+            RegistryCommand::RevokeAll { workers: waiting | 1 << worker, upto: self.state.registry.revision() }
         } else if self.is_failsafe() {
-            Order::Lapse { worker, lease, heard: self.heard(worker) }
+            RegistryCommand::Lapse { worker, lease, heard: self.heard(worker) }
         } else {
-            Order::Revoke { worker, lease }
+            RegistryCommand::Revoke { worker, lease }
         };
         self.propose(now, None, order, out);
         self.free_unheard(now, out);

@@ -5,7 +5,7 @@
 //! timeout is drawn on each role change (`raft.go`, `resetRandomizedElectionTimeout`) and kept until the next. This
 //! determines how often a member campaigns just before the others would vote for it.
 
-use ha_lab_sim::{Dice, Domain, LocalTime, MachineId, Micros};
+use ha_lab_sim::{Domain, LocalTime, MachineId, Micros, Rng};
 
 use super::super::raft::{Timer, Timing};
 
@@ -59,19 +59,19 @@ impl Ticker {
         (timer, lo_us, hi_us): (Timer, Micros, Micros),
     ) -> (Micros, Micros) {
         let Timing::Ticks { tick_us, election_ticks, heartbeat_ticks } = timing else { return (lo_us, hi_us) };
-        let dice = |roles: u32| {
+        let rng = |roles: u32| {
             let life = self.began.us() << 16 | u64::from(roles & 0xffff);
-            Dice::keyed(seed, Domain::Tick, me.number().into(), life)
+            Rng::keyed(seed, Domain::Tick, me.number().into(), life)
         };
         let election_ticks = election_ticks.max(1);
         let ticks = match timer {
             Timer::Disk => return (lo_us, hi_us),
             Timer::Heartbeat => heartbeat_ticks.max(1),
-            Timer::Election => election_ticks + dice(self.roles).below(election_ticks.into()) as u32,
+            Timer::Election => election_ticks + rng(self.roles).below(election_ticks.into()) as u32,
             Timer::Lease | Timer::Quorum | Timer::Transfer | Timer::CatchUp => election_ticks,
         };
         // Real processes don't start in the same microsecond, even if the simulated ones do.
-        let since_tick_us = (now.since(self.began) + dice(0).below(tick_us)) % tick_us;
+        let since_tick_us = (now.since(self.began) + rng(0).below(tick_us)) % tick_us;
         let us = Micros::from(ticks) * tick_us - since_tick_us;
         if timer == Timer::Election {
             self.patient_until = now.after(us);

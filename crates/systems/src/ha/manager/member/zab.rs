@@ -6,7 +6,9 @@ use std::rc::Rc;
 use ha_lab_sim::{self as sim, LocalTime, MachineId, Outbox};
 
 use super::super::service::{Cmd, Ensemble, State};
-use super::super::zab::{Config, Durable, Effect, Input, Note as Said, Outbox as Effects, Refusal, Why, Zab, Zxid};
+use super::super::zab::{
+    Config, Durable, Effect, Input, LookingReason, Note as Said, Outbox as Effects, Refusal, Zab, Zxid,
+};
 use super::{Asked, Core, Member, Reign, Waiting};
 use crate::ha::durable::Write;
 use crate::ha::message::{Answer, Message, Pos, Timer};
@@ -140,15 +142,15 @@ impl Member {
                     self.follow(now, leader, epoch, out);
                 }
             }
-            Said::LostLeader { leader, why: Why::LeaderSilent | Why::LeaderClosed } if served => {
+            Said::LostLeader { leader, why: LookingReason::LeaderSilent | LookingReason::LeaderClosed } if served => {
                 self.miss(now, Some(leader), out);
             }
             Said::SteppedDown { why, .. } => {
                 self.heard_at = now;
                 let reason = match why {
-                    Why::DiskFailed => StepDown::DiskFailed,
-                    Why::Rollover => StepDown::NewerEpoch,
-                    Why::Removed => StepDown::Removed,
+                    LookingReason::DiskFailed => StepDown::DiskFailed,
+                    LookingReason::Rollover => StepDown::NewerEpoch,
+                    LookingReason::Removed => StepDown::Removed,
                     _ => StepDown::NoQuorum,
                 };
                 if !self.close(reason, out) {

@@ -1,9 +1,9 @@
 //! Derives trace notes from the difference between the registry before and after a command.
 
-use super::{Note, Order, Registry};
+use super::{Note, Registry, RegistryCommand};
 
 /// Returns the changes that `order` made between two consecutive registries.
-pub fn changes(before: &Registry, after: &Registry, order: Order) -> Vec<Note> {
+pub fn changes(before: &Registry, after: &Registry, order: RegistryCommand) -> Vec<Note> {
     let mut notes = Vec::new();
     for worker in 0..after.workers.len() as u8 {
         match (before.worker(worker), after.worker(worker)) {
@@ -29,7 +29,7 @@ pub fn changes(before: &Registry, after: &Registry, order: Order) -> Vec<Note> {
         }
         match (was.owner, is.owner) {
             (Some(from), Some(to))
-                if from != to && was.token != is.token && matches!(order, Order::HandOver { .. }) =>
+                if from != to && was.token != is.token && matches!(order, RegistryCommand::HandOver { .. }) =>
             {
                 notes.push(Note::HandedOver { shard, from, to, token: is.token });
             }
@@ -39,7 +39,7 @@ pub fn changes(before: &Registry, after: &Registry, order: Order) -> Vec<Note> {
             (Some(_), None) => notes.push(Note::Vacant { shard, token: is.token }),
             _ => {}
         }
-        if let (Order::AcceptLoss { shard: of }, Some(worker)) = (order, is.owner)
+        if let (RegistryCommand::AcceptLoss { shard: of }, Some(worker)) = (order, is.owner)
             && of == shard
             && was.owner.is_none()
         {
@@ -48,7 +48,7 @@ pub fn changes(before: &Registry, after: &Registry, order: Order) -> Vec<Note> {
         if is.is_lost() && !was.is_lost() {
             notes.push(Note::Lost { shard });
         }
-        if let (Order::Record { .. }, true) = (order, was.in_sync.version != is.in_sync.version) {
+        if let (RegistryCommand::Record { .. }, true) = (order, was.in_sync.version != is.in_sync.version) {
             notes.push(Note::Recorded { shard, set: is.in_sync });
         }
         if was.holders != is.holders {

@@ -4,15 +4,15 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{MachineId, Words};
+use ha_lab_sim::{MachineId, StableHash};
 use serde::Serialize;
 
-use super::{Logs, Order, Outcome, Registry, Revision};
+use super::{Outcome, Registry, RegistryCommand, Revision, ShardReports};
 use crate::ha::manager::tree;
 
 /// Identifies a client's command, so that the reply can be matched to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Ask {
+pub struct CommandId {
     /// The requesting client.
     pub client: MachineId,
     /// The request number. As in etcd (`idutil`), a client's numbers start from its boot time, so a reply from before a
@@ -48,7 +48,7 @@ pub enum Message {
         /// The newest revision that the client has seen.
         seen: Revision,
         /// The worker's log positions, which tell the manager which replica is most up to date.
-        logs: Logs,
+        logs: ShardReports,
     },
     /// Acknowledges a keep-alive and renews the lease.
     Kept {
@@ -67,7 +67,7 @@ pub enum Message {
         /// The newest revision that the client knows of.
         seen: Revision,
         /// The change.
-        order: Order,
+        order: RegistryCommand,
     },
     /// The result of a command.
     Ordered {
@@ -85,7 +85,7 @@ pub enum Message {
         /// The znode's path.
         path: tree::Path,
         /// What to read.
-        what: tree::Look,
+        what: tree::ReadKind,
         /// Whether to set a watch on the result.
         watch: bool,
     },
@@ -94,7 +94,7 @@ pub enum Message {
         /// The request number.
         number: u32,
         /// The result.
-        found: Rc<tree::Found>,
+        found: Rc<tree::ReadResult>,
     },
     /// A one-shot watch on a znode has fired.
     NodeFired {
@@ -110,9 +110,9 @@ pub enum Message {
     /// etcd: a member forwards a command to its leader.
     ForwardOrder {
         /// The client's request.
-        ask: Ask,
+        ask: CommandId,
         /// The change.
-        order: Order,
+        order: RegistryCommand,
     },
     /// A member forwards a keep-alive to its leader: every one in etcd, and a session's first on this member in
     /// ZooKeeper.
@@ -124,7 +124,7 @@ pub enum Message {
         /// The worker and the lease to renew.
         claim: (u8, Revision),
         /// The worker's log positions.
-        logs: Logs,
+        logs: ShardReports,
     },
     /// The leader's reply to a forwarded keep-alive.
     ForwardKept {
@@ -157,7 +157,7 @@ pub enum Timer {
     Retry,
 }
 
-impl Words for Timer {
+impl StableHash for Timer {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         sink(match *self {
             Self::KeepAlive => 1,

@@ -25,14 +25,14 @@
 //! balancers, and the member's `registry` module is the server.
 //!
 //! ```
-//! use ha_lab_systems::ha::manager::registry::{Order, Outcome, Registry};
+//! use ha_lab_systems::ha::manager::registry::{RegistryCommand, Outcome, Registry};
 //!
 //! // Three workers, three shards, two copies of each.
 //! let mut registry = Registry::of(3, 0, 3, 2, true).started(3);
 //! assert_eq!(registry.shard(0).unwrap().owner, Some(0));
 //!
 //! // The first one's lease runs out: who has all of its data gets its shard, under a new token.
-//! assert_eq!(registry.apply(Order::Revoke { worker: 0, lease: 1 }), Outcome::Done(2));
+//! assert_eq!(registry.apply(RegistryCommand::Revoke { worker: 0, lease: 1 }), Outcome::Done(2));
 //! let shard = registry.shard(0).unwrap();
 //! assert_eq!((shard.owner, shard.token), (Some(1), 2));
 //! ```
@@ -50,10 +50,10 @@ mod ttl;
 use std::rc::Rc;
 
 pub use changes::changes;
-pub use message::{Ask, Message, Timer};
+pub use message::{CommandId, Message, Timer};
 pub use note::Note;
 pub use order::Outcome;
-pub use registrar::{News, Registrar};
+pub use registrar::{Registrar, RegistrarUpdate};
 pub use ttl::ttl_us;
 
 use super::{Protocol, tree};
@@ -66,7 +66,7 @@ pub type Revision = u32;
 
 /// What a worker's keep-alive reports about one shard. The default is for a shard that it doesn't hold.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Held {
+pub struct ShardReport {
     /// The end of the worker's log.
     pub end: Pos,
     /// The token of the owner whose heartbeats the worker receives, or 0 if it receives none.
@@ -74,14 +74,14 @@ pub struct Held {
 }
 
 /// A worker's reports, indexed by shard.
-pub type Logs = Rc<[Held]>;
+pub type ShardReports = Rc<[ShardReport]>;
 
 /// For each shard, the live workers with the most up-to-date log, as a bit set. The manager's leader derives it from
 /// keep-alives, so it is as stale as they are. An empty set means that there are no reports.
-pub type Ahead = [u8; SHARDS as usize];
+pub type MostUpToDate = [u8; SHARDS as usize];
 
 /// No reports for any shard.
-pub const UNHEARD: Ahead = [0; SHARDS as usize];
+pub const UNHEARD: MostUpToDate = [0; SHARDS as usize];
 
 /// The state of the registry at some log index.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -103,7 +103,7 @@ pub struct Registry {
     /// Bit *i*: worker *i* may own a shard only through a handover.
     barred: u8,
     /// The request that created each worker's lease, if any.
-    granted: Vec<Option<Ask>>,
+    granted: Vec<Option<CommandId>>,
     /// The revision at which each worker last registered after losing data on its disk, or 0 if it never did.
     emptied: Vec<Revision>,
     /// ZooKeeper: the number of the next sequential node. Every registration takes one, and none is reused.
@@ -150,7 +150,7 @@ pub struct Shard {
 
 /// A command that changes the registry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Order {
+pub enum RegistryCommand {
     /// Registers a worker, replacing any lease that it still has.
     Grant {
         /// The worker's index.
@@ -441,3 +441,22 @@ impl Registry {
 fn bit(worker: u8) -> u8 {
     1_u8.checked_shl(worker.into()).unwrap_or(0)
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::RegistryCommand as Order;
+#[doc(hidden)]
+#[deprecated = "use `MostUpToDate`"]
+pub type Ahead = MostUpToDate;
+#[doc(hidden)]
+#[deprecated = "use `CommandId`"]
+pub type Ask = CommandId;
+#[doc(hidden)]
+#[deprecated = "use `ShardReport`"]
+pub type Held = ShardReport;
+#[doc(hidden)]
+#[deprecated = "use `ShardReports`"]
+pub type Logs = ShardReports;
+#[doc(hidden)]
+#[deprecated = "use `RegistrarUpdate`"]
+pub type News = RegistrarUpdate;

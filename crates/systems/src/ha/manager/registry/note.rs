@@ -1,7 +1,7 @@
 //! Trace notes about the registry. Only the ensemble's leader logs a change when it applies it, although a new leader
 //! may repeat the old one's last notes. Workers and balancers log the events of their own sessions.
 
-use ha_lab_sim::{MachineId, Micros, Words};
+use ha_lab_sim::{MachineId, Micros, StableHash};
 use serde::Serialize;
 
 use super::Revision;
@@ -188,7 +188,7 @@ pub enum Note {
     },
 }
 
-impl Words for Note {
+impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let of = |which: u8, revision: Revision| u64::from(which) | u64::from(revision) << 8;
         let id = |machine: MachineId| u64::from(machine.number());

@@ -3,7 +3,7 @@
 //! A command that changes nothing creates no revision, so retries don't wake watchers. An owner's commands carry its
 //! fencing token, and those of a previous owner are rejected.
 
-use super::{Ahead, Ask, Order, Registration, Registry, Revision, Shard, UNHEARD, bit};
+use super::{CommandId, MostUpToDate, Registration, Registry, RegistryCommand, Revision, Shard, UNHEARD, bit};
 use crate::ha::entry::InSync;
 
 /// The result of a command.
@@ -18,12 +18,12 @@ pub enum Outcome {
 
 impl Registry {
     /// Applies a command and reassigns any shards that it frees.
-    pub fn apply(&mut self, order: Order) -> Outcome {
+    pub fn apply(&mut self, order: RegistryCommand) -> Outcome {
         self.apply_knowing(order, UNHEARD)
     }
 
     /// Like `apply`, given the most up-to-date replicas of each shard.
-    pub fn apply_knowing(&mut self, order: Order, ahead: Ahead) -> Outcome {
+    pub fn apply_knowing(&mut self, order: RegistryCommand, ahead: MostUpToDate) -> Outcome {
         let mut next = self.clone();
         next.revision = self.revision.checked_add(1).expect("nobody waits for four billion changes");
         if next.carry_out(order, ahead).is_none() {
@@ -40,8 +40,9 @@ impl Registry {
 
     /// Like `apply_knowing`, for a command that may be duplicated or delayed. A worker that retries a successful grant
     /// keeps its lease, and a delayed grant doesn't replace a newer lease.
-    pub fn apply_asked(&mut self, ask: Option<Ask>, order: Order, ahead: Ahead) -> Outcome {
-        let (Order::Grant { worker, .. } | Order::Resume { worker, .. }, Some(ask)) = (order, ask) else {
+    pub fn apply_asked(&mut self, ask: Option<CommandId>, order: RegistryCommand, ahead: MostUpToDate) -> Outcome {
+        let (RegistryCommand::Grant { worker, .. } | RegistryCommand::Resume { worker, .. }, Some(ask)) = (order, ask)
+        else {
             return self.apply_knowing(order, ahead);
         };
         let place = usize::from(worker);
@@ -59,11 +60,11 @@ impl Registry {
     }
 
     /// Returns `None` if the command must be rejected.
-    fn carry_out(&mut self, order: Order, ahead: Ahead) -> Option<()> {
+    fn carry_out(&mut self, order: RegistryCommand, ahead: MostUpToDate) -> Option<()> {
         match order {
-            Order::Grant { worker, lost } => self.grant(worker, lost, 0),
-            Order::Resume { worker, lost, reigns } => self.grant(worker, lost, reigns & !lost),
-            Order::Lapse { worker, lease, heard } => {
+            RegistryCommand::Grant { worker, lost } => self.grant(worker, lost, 0),
+            RegistryCommand::Resume { worker, lost, reigns } => self.grant(worker, lost, reigns & !lost),
+            RegistryCommand::Lapse { worker, lease, heard } => {
                 if self.has_lease(worker, lease) || !self.lives(worker) {
                     self.release(worker, heard);
                     self.leave_behind(worker);
@@ -71,7 +72,7 @@ impl Registry {
                 }
                 Some(())
             }
-            Order::Revoke { worker, lease } => {
+            RegistryCommand::Revoke { worker, lease } => {
                 // If the worker has another lease or none, this one is already revoked.
                 if self.has_lease(worker, lease) {
                     self.release(worker, 0);
@@ -80,7 +81,7 @@ impl Registry {
                 }
                 Some(())
             }
-            Order::RevokeAll { workers, upto } => {
+            RegistryCommand::RevokeAll { workers, upto } => {
                 let begun = |worker: &u8| self.worker(*worker).is_some_and(|known| known.lease <= upto);
                 let all: Vec<u8> =
                     self.indexes().filter(|worker| workers & bit(*worker) != 0 && begun(worker)).collect();
@@ -93,9 +94,9 @@ impl Registry {
                 }
                 Some(())
             }
-            Order::Record { shard, token, set, seen } => self.record(shard, token, set, seen),
-            Order::HandOver { shard, token, to } => self.hand_over(shard, token, to),
-            Order::Drain { worker, on } => {
+            RegistryCommand::Record { shard, token, set, seen } => self.record(shard, token, set, seen),
+            RegistryCommand::HandOver { shard, token, to } => self.hand_over(shard, token, to),
+            RegistryCommand::Drain { worker, on } => {
                 self.workers.get(usize::from(worker))?;
                 self.leaving = if on { self.leaving | bit(worker) } else { self.leaving & !bit(worker) };
                 if let Some(known) = &mut self.workers[usize::from(worker)] {
@@ -103,9 +104,9 @@ impl Registry {
                 }
                 Some(())
             }
-            Order::AcceptLoss { shard } => self.accept_loss(shard, ahead),
-            Order::Tree { .. } => None,
-            Order::Fitness { worker, fit } => {
+            RegistryCommand::AcceptLoss { shard } => self.accept_loss(shard, ahead),
+            RegistryCommand::Tree { .. } => None,
+            RegistryCommand::Fitness { worker, fit } => {
                 self.workers.get(usize::from(worker))?;
                 self.unfit = if fit { self.unfit & !bit(worker) } else { self.unfit | bit(worker) };
                 if !fit {
@@ -113,7 +114,7 @@ impl Registry {
                 }
                 Some(())
             }
-            Order::Position { token, index } => {
+            RegistryCommand::Position { token, index } => {
                 self.shard(0).filter(|shard| shard.owner.is_some() && shard.token == token)?;
                 self.position = index;
                 Some(())
@@ -176,7 +177,7 @@ impl Registry {
     /// Accepts data loss, like Elasticsearch's `allocate_stale_primary` and `allocate_empty_primary`, or Kafka's
     /// unclean election. The chosen worker becomes the only in-sync replica. Other replicas that return discard their
     /// extra entries when they follow it.
-    fn accept_loss(&mut self, shard: u8, ahead: Ahead) -> Option<()> {
+    fn accept_loss(&mut self, shard: u8, ahead: MostUpToDate) -> Option<()> {
         let heir = self.heir(shard, ahead)?;
         let lagged = std::mem::take(&mut self.position) > 0 && !self.is_fit(heir);
         let shard = self.shards.get_mut(usize::from(shard))?;
@@ -192,7 +193,7 @@ impl Registry {
 
     /// Returns the worker that would own an ownerless shard if data loss were accepted: the most up-to-date live
     /// replica, or else an empty worker.
-    pub fn heir(&self, shard: u8, ahead: Ahead) -> Option<u8> {
+    pub fn heir(&self, shard: u8, ahead: MostUpToDate) -> Option<u8> {
         let place = usize::from(shard);
         let known = self.shards.get(place).filter(|shard| shard.owner.is_none())?;
         let may = |worker: &u8| self.is_in(*worker) || self.lives(*worker) && known.is_held_by(*worker);

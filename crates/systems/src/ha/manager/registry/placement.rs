@@ -10,7 +10,7 @@
 //!    ([`Shard::eligible`]). Without synchronous replication the set only lists replicas that once had the data, and
 //!    the new owner may lack the latest writes. The most up-to-date replica, according to the keep-alives, is then
 //!    preferred. A new replica that may be empty still becomes owner only through a handover. In failsafe mode, an
-//!    owner whose lease has expired keeps the shards whose other replicas all hear it ([`Order::Lapse`]).
+//!    owner whose lease has expired keeps the shards whose other replicas all hear it ([`RegistryCommand::Lapse`]).
 //! 2. **Replicas are added** to shards that would have too few without the draining workers. A dead worker keeps its
 //!    replicas, so that an outage doesn't copy all data across the network. A worker that is gone for good must be
 //!    drained.
@@ -23,8 +23,8 @@
 //!    only when enough other replicas are in sync.
 
 #[cfg(doc)]
-use super::Order;
-use super::{Ahead, Registry, Shard, bit};
+use super::RegistryCommand;
+use super::{MostUpToDate, Registry, Shard, bit};
 use crate::ha::entry::InSync;
 
 /// A generous bound on placement rounds. Each round but the last adds or removes a replica.
@@ -32,7 +32,7 @@ const ROUNDS: usize = 64;
 
 impl Registry {
     /// Applies the placement rules until nothing changes. Idempotent.
-    pub(super) fn settle(&mut self, ahead: Ahead) {
+    pub(super) fn settle(&mut self, ahead: MostUpToDate) {
         for _ in 0..ROUNDS {
             self.assign(ahead);
             let added = self.add_missing();
@@ -91,7 +91,7 @@ impl Registry {
         (!self.is_in(worker), self.owned_by(worker), sequence, worker)
     }
 
-    fn assign(&mut self, ahead: Ahead) {
+    fn assign(&mut self, ahead: MostUpToDate) {
         for (index, ahead) in (0..self.shards.len()).zip(ahead) {
             let shard = self.shards[index];
             if shard.owner.is_some() {

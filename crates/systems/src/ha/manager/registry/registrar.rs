@@ -25,10 +25,10 @@ use std::rc::Rc;
 
 use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
 
-use super::{Logs, Message, Note, Order, Outcome, Registry, Revision, Timer, ttl_us};
+use super::{Message, Note, Outcome, Registry, RegistryCommand, Revision, ShardReports, Timer, ttl_us};
 use crate::ha::config::Config;
 use crate::ha::limits::LEASE_ROUNDS;
-use crate::ha::manager::tree::{Look, Path};
+use crate::ha::manager::tree::{Path, ReadKind};
 use crate::ha::message::{self, Message as Any};
 use crate::ha::note;
 use crate::ha::system::Ha;
@@ -53,7 +53,7 @@ pub struct Registrar {
     /// Bit *s*: the worker is master of shard *s*, with or without a lease (failsafe mode).
     reigns: u8,
     /// The worker's most recently reported log positions.
-    logs: Logs,
+    logs: ShardReports,
     session: Session,
     /// Outstanding keep-alives: sequence number, lease, and send time.
     rounds: VecDeque<(u32, Option<Revision>, LocalTime)>,
@@ -107,7 +107,7 @@ struct Session {
 
 /// What changed in one step of the registrar.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct News {
+pub struct RegistrarUpdate {
     /// A newer registry arrived.
     pub map: bool,
     /// The lease was renewed, which extends [`Registrar::claim`].
@@ -142,9 +142,9 @@ impl Registrar {
     }
 
     /// Processes one input. Pass it every input of the machine; it ignores those that aren't its own.
-    pub fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) -> News {
+    pub fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) -> RegistrarUpdate {
         self.now = now;
-        let mut news = News::default();
+        let mut news = RegistrarUpdate::default();
         if let Some(lease) = self.has_run_out() {
             self.lose(lease, false, &mut news, out);
         }
@@ -162,19 +162,19 @@ impl Registrar {
     }
 
     /// Sends a command to the manager. It may be lost, so the caller must retry until the registry shows the change.
-    pub fn ask(&mut self, order: Order, out: &mut Outbox<Ha>) {
+    pub fn ask(&mut self, order: RegistryCommand, out: &mut Outbox<Ha>) {
         self.order(order, out);
     }
 
     /// Like `ask`, but returns the request number that the reply will carry.
-    pub fn order(&mut self, order: Order, out: &mut Outbox<Ha>) -> u32 {
+    pub fn order(&mut self, order: RegistryCommand, out: &mut Outbox<Ha>) -> u32 {
         let number = self.take_number();
         self.send(Message::Order { number, seen: self.seen, order }, out);
         number
     }
 
     /// Reads a znode from a ZooKeeper-like manager. Only a member that has applied at least `applied` may answer.
-    pub fn look(&mut self, (path, what): (Path, Look), watch: bool, applied: u32, out: &mut Outbox<Ha>) -> u32 {
+    pub fn look(&mut self, (path, what): (Path, ReadKind), watch: bool, applied: u32, out: &mut Outbox<Ha>) -> u32 {
         let number = self.take_number();
         self.send(Message::Look { number, applied, path, what, watch }, out);
         number
@@ -192,7 +192,7 @@ impl Registrar {
     }
 
     /// Sets each shard's log position and current master, to be reported with the next keep-alive.
-    pub fn has_logs(&mut self, logs: Logs) {
+    pub fn has_logs(&mut self, logs: ShardReports) {
         self.logs = logs;
     }
 
@@ -209,7 +209,7 @@ impl Registrar {
         let Some(worker) = self.worker else { return };
         if let Claim::Held { lease, .. } | Claim::Granted(lease) = std::mem::replace(&mut self.claim, Claim::Left) {
             out.cancel_timer(message::Timer::Registry(Timer::Claim));
-            self.ask(Order::Revoke { worker, lease }, out);
+            self.ask(RegistryCommand::Revoke { worker, lease }, out);
         }
     }
 
@@ -333,7 +333,7 @@ impl Registrar {
         out.set_timer(message::Timer::Registry(Timer::Retry), pause_us, pause_us);
     }
 
-    fn retry(&mut self, news: &mut News, out: &mut Outbox<Ha>) {
+    fn retry(&mut self, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         let (Some((lease, _)), Some((left_us, tried_us))) = (self.claim(), self.retry_budget_us()) else { return };
         if left_us > 0 {
             self.session.failed = 0;
@@ -359,8 +359,8 @@ impl Registrar {
         let Asked { number, seen, .. } = asked;
         let lost = self.lost;
         let order = match self.reigns {
-            0 => Order::Grant { worker, lost },
-            reigns => Order::Resume { worker, lost, reigns },
+            0 => RegistryCommand::Grant { worker, lost },
+            reigns => RegistryCommand::Resume { worker, lost, reigns },
         };
         self.send(Message::Order { number, seen, order }, out);
     }
@@ -397,7 +397,7 @@ impl Registrar {
         self.hello(out);
     }
 
-    fn hear(&mut self, body: &Message, news: &mut News, out: &mut Outbox<Ha>) {
+    fn hear(&mut self, body: &Message, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         if matches!(body, Message::Unavailable | Message::TooNew) {
             return self.give_up_member(out);
         }
@@ -430,7 +430,7 @@ impl Registrar {
         }
     }
 
-    fn read(&mut self, map: &Rc<Registry>, news: &mut News, out: &mut Outbox<Ha>) {
+    fn read(&mut self, map: &Rc<Registry>, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         if map.revision() <= self.map.revision() {
             return;
         }
@@ -468,7 +468,7 @@ impl Registrar {
         }
     }
 
-    fn ordered(&mut self, number: u32, outcome: Outcome, news: &mut News, out: &mut Outbox<Ha>) {
+    fn ordered(&mut self, number: u32, outcome: Outcome, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         let Claim::Wanted(Some(asked)) = self.claim else { return };
         if asked.number != number {
             return;
@@ -501,7 +501,7 @@ impl Registrar {
         }
     }
 
-    fn kept(&mut self, round: u32, news: &mut News, out: &mut Outbox<Ha>) {
+    fn kept(&mut self, round: u32, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         let heard = self.rounds.iter().find(|(sent, ..)| *sent == round).copied();
         let (Some(lease), Some((_, claim, sent))) = (self.lease(), heard) else { return };
         let until = self.claim().map_or(sent, |(_, until)| until);
@@ -516,12 +516,12 @@ impl Registrar {
     }
 
     /// Drops the lease for good. The worker's shards will be reassigned.
-    fn lose(&mut self, lease: Revision, told: bool, news: &mut News, out: &mut Outbox<Ha>) {
+    fn lose(&mut self, lease: Revision, told: bool, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         Self::note(Note::ClaimLost { lease, told }, out);
         self.drop_claim(news, out);
     }
 
-    fn drop_claim(&mut self, news: &mut News, out: &mut Outbox<Ha>) {
+    fn drop_claim(&mut self, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         self.renewing_since = None;
         out.cancel_timer(message::Timer::Registry(Timer::Claim));
         news.lost = true;

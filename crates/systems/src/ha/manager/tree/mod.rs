@@ -39,7 +39,7 @@ mod watches;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-pub use path::{Path, Word};
+pub use path::{Path, PathComponent};
 pub use recipe::{Contender, Recipe};
 use serde::Serialize;
 pub use watches::{Event, Watches};
@@ -157,7 +157,7 @@ pub enum Change {
 
 /// The kind of read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Look {
+pub enum ReadKind {
     /// Whether the node exists (`exists`).
     Exists,
     /// The node's children (`getChildren`).
@@ -166,7 +166,7 @@ pub enum Look {
 
 /// The result of reading a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Found {
+pub struct ReadResult {
     /// The member's last applied index. The client avoids members that have applied less.
     pub applied: u32,
     /// The node, if there is one.
@@ -324,10 +324,10 @@ impl Tree {
     }
 
     /// Reads a node.
-    pub(super) fn look(&self, path: Path, what: Look, applied: u32) -> Found {
-        let children = self.nodes().filter(|(child, _)| what == Look::Children && child.parent() == Some(path));
+    pub(super) fn look(&self, path: Path, what: ReadKind, applied: u32) -> ReadResult {
+        let children = self.nodes().filter(|(child, _)| what == ReadKind::Children && child.parent() == Some(path));
         let children = children.map(|(child, node)| (child, node.owner)).collect();
-        Found { applied, node: self.get(path).copied(), children }
+        ReadResult { applied, node: self.get(path).copied(), children }
     }
 
     /// Returns the changes since an earlier tree.
@@ -347,3 +347,10 @@ impl Tree {
         changes
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::{PathComponent as Word, ReadKind as Look};
+#[doc(hidden)]
+#[deprecated = "use `ReadResult`"]
+pub type Found = ReadResult;

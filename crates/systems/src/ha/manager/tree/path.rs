@@ -9,7 +9,7 @@ use crate::ha::limits::ZNODE_DEPTH;
 /// A path component. These are all that the lab's recipes need.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Word {
+pub enum PathComponent {
     /// `election`: the parent of all candidates. Its data names the coordinator.
     Election,
     /// `n_`: a candidate.
@@ -20,7 +20,7 @@ pub enum Word {
 /// ZooKeeper a persistent one may.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Path {
-    words: [Option<Word>; ZNODE_DEPTH],
+    words: [Option<PathComponent>; ZNODE_DEPTH],
     number: Option<u32>,
 }
 
@@ -28,16 +28,16 @@ impl Path {
     /// `/`.
     pub const ROOT: Self = Self { words: [None; ZNODE_DEPTH], number: None };
     /// `/election`.
-    pub const ELECTION: Self = Self::ROOT.under(Word::Election);
+    pub const ELECTION: Self = Self::ROOT.under(PathComponent::Election);
     /// `/election/n_`, to which the parent adds a number.
-    pub const CANDIDATE: Self = Self::ELECTION.under(Word::Candidate);
+    pub const CANDIDATE: Self = Self::ELECTION.under(PathComponent::Candidate);
 
     /// Returns the path of a child.
     ///
     /// # Panics
     /// If the path would be too deep, or this one has a number.
     #[must_use]
-    pub const fn under(mut self, word: Word) -> Self {
+    pub const fn under(mut self, word: PathComponent) -> Self {
         assert!(self.number.is_none());
         let mut depth = 0;
         while self.words[depth].is_some() {
@@ -62,7 +62,7 @@ impl Path {
     }
 
     /// Returns the components, starting at the root.
-    pub fn words(self) -> impl Iterator<Item = Word> {
+    pub fn words(self) -> impl Iterator<Item = PathComponent> {
         self.words.into_iter().flatten()
     }
 
@@ -83,8 +83,8 @@ impl fmt::Display for Path {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for word in self.words() {
             f.write_str(match word {
-                Word::Election => "/election",
-                Word::Candidate => "/n_",
+                PathComponent::Election => "/election",
+                PathComponent::Candidate => "/n_",
             })?;
         }
         match self.number {

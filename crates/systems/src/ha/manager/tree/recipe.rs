@@ -16,8 +16,8 @@
 
 use ha_lab_sim::{Input, MachineId, Outbox};
 
-use super::super::registry::{Message, News, Note, Order, Outcome, Registrar, Timer};
-use super::{Event, Found, Look, Mode, Op, Path, Session};
+use super::super::registry::{Message, Note, Outcome, Registrar, RegistrarUpdate, RegistryCommand, Timer};
+use super::{Event, Mode, Op, Path, ReadKind, ReadResult, Session};
 use crate::ha::message::{self, Message as Any};
 use crate::ha::note;
 use crate::ha::system::Ha;
@@ -98,7 +98,7 @@ impl Contender {
     }
 
     /// Processes an input, after the worker's registrar has done so.
-    pub fn step(&mut self, input: &Input<Ha>, news: News, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+    pub fn step(&mut self, input: &Input<Ha>, news: RegistrarUpdate, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
         let with = registrar.claim().map(|(lease, _)| ((self.worker, lease), registrar.member()));
         let session = |with: Option<(Session, MachineId)>| with.map(|(session, _)| session);
         if news.lost || session(with) != session(self.with) {
@@ -155,7 +155,7 @@ impl Contender {
             return;
         }
         let watch = self.recipe == Recipe::WatchAll;
-        let number = registrar.look((Path::ELECTION, Look::Children), watch, self.applied, out);
+        let number = registrar.look((Path::ELECTION, ReadKind::Children), watch, self.applied, out);
         self.asked(number, Wants::Children);
     }
 
@@ -171,7 +171,7 @@ impl Contender {
 
     fn order(&self, op: Op, registrar: &mut Registrar, out: &mut Outbox<Ha>) -> Option<u32> {
         let (by, _) = self.with?;
-        Some(registrar.order(Order::Tree { by, op }, out))
+        Some(registrar.order(RegistryCommand::Tree { by, op }, out))
     }
 
     /// Sends an operation and waits for its result.
@@ -232,7 +232,7 @@ impl Contender {
     }
 
     /// Decides the next step from the children of `/election`.
-    fn sees(&mut self, found: &Found, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+    fn sees(&mut self, found: &ReadResult, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
         let Some((session, _)) = self.with else { return };
         let Some(parent) = found.node else {
             let op = Op::Create { path: Path::ELECTION, mode: Mode::Persistent, data: 0 };
@@ -256,7 +256,7 @@ impl Contender {
             }
             Some(_) if self.recipe == Recipe::WatchAll => self.wait(Path::ELECTION, out),
             Some(before) => {
-                let number = registrar.look((before, Look::Exists), true, self.applied, out);
+                let number = registrar.look((before, ReadKind::Exists), true, self.applied, out);
                 self.asked(number, Wants::Before(before));
             }
         }

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::MachineId;
 
-use super::{Change, Error, Event, Look, Mode, Op, Path, Session, Tree, Watches};
+use super::{Change, Error, Event, Mode, Op, Path, ReadKind, Session, Tree, Watches};
 use crate::ha::entry::Pos;
 
 const A: Session = (0, 1);
@@ -99,9 +99,9 @@ fn a_watch_fires_once() {
     let (mut tree, made) = candidates(2);
     let mut watches = Watches::default();
     let client = MachineId::from_index(5);
-    watches.set(client, made[1], Look::Exists);
-    watches.set(client, Path::ELECTION, Look::Exists);
-    watches.set(client, Path::ELECTION, Look::Children);
+    watches.set(client, made[1], ReadKind::Exists);
+    watches.set(client, Path::ELECTION, ReadKind::Exists);
+    watches.set(client, Path::ELECTION, ReadKind::Children);
     let before = tree.clone();
     tree.apply(at(9), A, Op::Set { path: Path::ELECTION, data: 1, version: None }).unwrap();
     assert_eq!(watches.fire(&before, &tree), [(client, Path::ELECTION, Event::Changed)], "its children are the same");
@@ -123,9 +123,9 @@ fn a_death_wakes_the_next_in_line_or_the_whole_herd() {
         let (mut herd, mut line) = (Watches::default(), Watches::default());
         for worker in (0..8_u8).filter(|worker| *worker != dead) {
             let client = MachineId::from_index(worker.into());
-            herd.set(client, Path::ELECTION, Look::Children);
+            herd.set(client, Path::ELECTION, ReadKind::Children);
             if let Some(before) = worker.checked_sub(1) {
-                line.set(client, made[usize::from(before)], Look::Exists);
+                line.set(client, made[usize::from(before)], ReadKind::Exists);
             }
         }
         assert_eq!(herd.fire(&tree, &after).len(), 7, "the {dead}th");

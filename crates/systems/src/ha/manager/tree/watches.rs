@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use ha_lab_sim::MachineId;
 use serde::Serialize;
 
-use super::{Look, Path, Tree};
+use super::{Path, ReadKind, Tree};
 
 /// The event that a watch reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -34,10 +34,10 @@ pub struct Watches {
 
 impl Watches {
     /// Sets a client's watch on a read.
-    pub fn set(&mut self, client: MachineId, path: Path, what: Look) {
+    pub fn set(&mut self, client: MachineId, path: Path, what: ReadKind) {
         match what {
-            Look::Exists => self.nodes.insert((path, client)),
-            Look::Children => self.children.insert((path, client)),
+            ReadKind::Exists => self.nodes.insert((path, client)),
+            ReadKind::Children => self.children.insert((path, client)),
         };
     }
 

@@ -7,7 +7,7 @@
 use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
 
 use super::Worker;
-use crate::ha::manager::registry::{Order, Revision};
+use crate::ha::manager::registry::{RegistryCommand, Revision};
 use crate::ha::message::{Answer, Message, Timer};
 use crate::ha::system::Ha;
 
@@ -62,7 +62,7 @@ impl Worker {
         if is_revoked || matches!(input, Input::Timer(Timer::Shutdown)) {
             out.exit();
         } else if std::mem::replace(member, self.registrar.member()) != *member {
-            self.registrar.ask(Order::Revoke { worker: self.index, lease: *lease }, out);
+            self.registrar.ask(RegistryCommand::Revoke { worker: self.index, lease: *lease }, out);
         }
     }
 

@@ -6,7 +6,7 @@ use ha_lab_sim::{Input, LocalTime, Outbox};
 
 use super::super::agent::Database;
 use super::Worker;
-use crate::ha::manager::registry::News;
+use crate::ha::manager::registry::RegistrarUpdate;
 use crate::ha::message::{Answer, Command, Message, Timer};
 use crate::ha::system::Ha;
 
@@ -37,7 +37,7 @@ impl Worker {
             }
             Input::Timer(Timer::DatabaseStart) => {
                 agent.database_started(out);
-                self.heed(now, News { map: true, ..News::default() }, out);
+                self.heed(now, RegistrarUpdate { map: true, ..RegistrarUpdate::default() }, out);
             }
             // Patroni's `/primary` reports who holds the lock, whatever the state of the database (`api.py`: `do_GET`).
             Input::Message { from, body: Message::Check { round, .. }, .. } => {

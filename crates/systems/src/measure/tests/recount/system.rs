@@ -7,7 +7,7 @@ use crate::ha::message::OpKind;
 use crate::ha::note::Outcome;
 use crate::ha::{Config, Ha};
 use crate::measure::responses::Responses;
-use crate::measure::{Availability, Figures, MeansByRemedy, Reads, Response, Share, Writes};
+use crate::measure::{Availability, MeansByRemedy, Metrics, Reads, Response, Share, Writes};
 
 /// Rounds a time to its bucket in the recorder's histogram.
 fn class_of(us: u64) -> u64 {
@@ -71,7 +71,7 @@ impl<'a> System<'a> {
     }
 
     /// Returns all metrics except the mean time to detect.
-    pub fn figures(&self) -> Figures {
+    pub fn figures(&self) -> Metrics {
         let shards = self.shards();
         let horizon = self.horizon();
         let (count, now) = (shards.len() as u64, self.now);
@@ -100,7 +100,7 @@ impl<'a> System<'a> {
                 |percent: usize| all.get((all.len() * percent).div_ceil(100).max(1) - 1).map(|us| class_of(*us));
             Some(Response { median_us: within(50)?, p99_us: within(99)? })
         };
-        Figures {
+        Metrics {
             availability: Availability {
                 time: Share::of(now.us() * count - down_us, now.us() * count),
                 time_reads: Share::of(now.us() * count - down_reads_us, now.us() * count),

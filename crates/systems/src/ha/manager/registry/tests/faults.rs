@@ -1,6 +1,6 @@
 //! Tests of clients while the manager has faults, and of which clock expires a lease first.
 
-use ha_lab_sim::{Dice, Domain, Fault, MachineId};
+use ha_lab_sim::{Domain, Fault, MachineId, Rng};
 use ha_lab_test_support::sampling::seeds;
 
 use super::stand::{Lab, Like, MS, S, config};
@@ -170,8 +170,8 @@ fn a_member_refuses_a_client_that_has_seen_more_than_itself() {
 fn with_etcd_the_holder_stops_before_the_granter_grants() {
     let (mut expired, mut renewed) = (0, 0);
     for seed in seeds(60) {
-        let dice = &mut Dice::keyed(seed, Domain::Schedule, 8, 0);
-        let slowest = [5 * MS, 50 * MS, 400 * MS][dice.below(3) as usize];
+        let rng = &mut Rng::keyed(seed, Domain::Schedule, 8, 0);
+        let slowest = [5 * MS, 50 * MS, 400 * MS][rng.below(3) as usize];
         let mut lab = Lab::of(config(Like::Etcd, 3, 0, 3), seed, (MS, slowest));
         let replay = format!(
             "seed {seed}\nreplay: HALAB_SEED={seed} cargo test --profile checked --lib registry::tests::faults"
@@ -179,7 +179,7 @@ fn with_etcd_the_holder_stops_before_the_granter_grants() {
         // A crash must not make the judge forget what was committed.
         let mut registry = lab.registry();
         for _ in 0..30 {
-            let pause_us = dice.between(100 * MS, 2 * S);
+            let pause_us = rng.between(100 * MS, 2 * S);
             let end = lab.world.now().after(pause_us);
             while lab.world.now() < end {
                 lab.run(10 * MS);
@@ -198,8 +198,8 @@ fn with_etcd_the_holder_stops_before_the_granter_grants() {
                     );
                 }
             }
-            let (worker, member) = (lab.worker(dice.below(3) as usize), lab.member_id(dice.below(3) as usize));
-            match dice.below(8) {
+            let (worker, member) = (lab.worker(rng.below(3) as usize), lab.member_id(rng.below(3) as usize));
+            match rng.below(8) {
                 0 => lab.cut_off(&[worker]),
                 1 => lab.cut_off(&[member]),
                 2 => lab.cut_off(&[worker, member]),

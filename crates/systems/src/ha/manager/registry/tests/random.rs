@@ -1,10 +1,10 @@
 //! Checks the invariants after each of thousands of random commands: most valid, some delayed, some invalid.
 
-use ha_lab_sim::{Dice, Domain};
+use ha_lab_sim::{Domain, Rng};
 use ha_lab_test_support::sampling::seeds;
 
 use crate::ha::entry::InSync;
-use crate::ha::manager::registry::{Order, Outcome, Registry, UNHEARD};
+use crate::ha::manager::registry::{Outcome, Registry, RegistryCommand, UNHEARD};
 
 const ORDERS: usize = 400;
 
@@ -12,48 +12,52 @@ fn workers(registry: &Registry) -> u8 {
     registry.workers.len() as u8
 }
 
-fn some_order(registry: &Registry, dice: &mut Dice) -> Order {
-    let worker = dice.below(workers(registry).into()) as u8;
-    let shard = dice.below(registry.shards().len() as u64) as u8;
+fn some_order(registry: &Registry, rng: &mut Rng) -> RegistryCommand {
+    let worker = rng.below(workers(registry).into()) as u8;
+    let shard = rng.below(registry.shards().len() as u64) as u8;
     let known = *registry.shard(shard).expect("there is one");
     // Some come late.
-    let token = if dice.below(8) == 0 { known.token.saturating_sub(1) } else { known.token };
-    match dice.below(16) {
-        0 => Order::Grant { worker, lost: 0 },
-        1 => Order::Grant { worker, lost: if dice.below(3) == 0 { dice.word() as u8 } else { 0 } },
+    let token = if rng.below(8) == 0 { known.token.saturating_sub(1) } else { known.token };
+    match rng.below(16) {
+        0 => RegistryCommand::Grant { worker, lost: 0 },
+        1 => RegistryCommand::Grant { worker, lost: if rng.below(3) == 0 { rng.word() as u8 } else { 0 } },
         2 => {
             let lease = registry.worker(worker).map_or(1, |known| known.lease);
-            Order::Revoke { worker, lease: if dice.below(6) == 0 { lease.saturating_sub(1) } else { lease } }
+            RegistryCommand::Revoke { worker, lease: if rng.below(6) == 0 { lease.saturating_sub(1) } else { lease } }
         }
-        3 => Order::Drain { worker, on: dice.below(3) != 0 },
+        3 => RegistryCommand::Drain { worker, on: rng.below(3) != 0 },
         13 => {
             let lease = registry.worker(worker).map_or(1, |known| known.lease);
-            Order::Lapse { worker, lease, heard: dice.word() as u8 }
+            RegistryCommand::Lapse { worker, lease, heard: rng.word() as u8 }
         }
         15 => {
-            let upto = registry.revision() - dice.below(9).min(registry.revision().into()) as u32;
-            Order::RevokeAll { workers: dice.word() as u8, upto }
+            let upto = registry.revision() - rng.below(9).min(registry.revision().into()) as u32;
+            RegistryCommand::RevokeAll { workers: rng.word() as u8, upto }
         }
         14 => {
-            let lost = if dice.below(4) == 0 { dice.word() as u8 } else { 0 };
-            Order::Resume { worker, lost, reigns: dice.word() as u8 }
+            let lost = if rng.below(4) == 0 { rng.word() as u8 } else { 0 };
+            RegistryCommand::Resume { worker, lost, reigns: rng.word() as u8 }
         }
-        12 => Order::AcceptLoss { shard },
-        4 => Order::Drain { worker, on: false },
+        12 => RegistryCommand::AcceptLoss { shard },
+        4 => RegistryCommand::Drain { worker, on: false },
         5..=8 => {
             let owner = known.owner.unwrap_or(0);
-            let members = if dice.below(8) == 0 { dice.below(256) as u8 } else { known.holders & dice.word() as u8 };
-            let members = if dice.below(8) == 0 { members } else { members | 1 << owner };
-            let version = known.in_sync.version + dice.below(3) as u32;
-            let seen = registry.revision() - dice.below(4).min(registry.revision().into()) as u32;
-            Order::Record { shard, token, set: InSync { epoch: token, version, members }, seen }
+            let members = if rng.below(8) == 0 { rng.below(256) as u8 } else { known.holders & rng.word() as u8 };
+            let members = if rng.below(8) == 0 { members } else { members | 1 << owner };
+            let version = known.in_sync.version + rng.below(3) as u32;
+            let seen = registry.revision() - rng.below(4).min(registry.revision().into()) as u32;
+            RegistryCommand::Record { shard, token, set: InSync { epoch: token, version, members }, seen }
         }
-        _ => Order::HandOver { shard, token, to: known.successor.filter(|_| dice.below(6) != 0).unwrap_or(worker) },
+        _ => RegistryCommand::HandOver {
+            shard,
+            token,
+            to: known.successor.filter(|_| rng.below(6) != 0).unwrap_or(worker),
+        },
     }
 }
 
 /// Returns the invariant that a command violated, if any.
-fn fault(before: &Registry, after: &Registry, order: Order, outcome: Outcome) -> Option<String> {
+fn fault(before: &Registry, after: &Registry, order: RegistryCommand, outcome: Outcome) -> Option<String> {
     let changed = before != after;
     let wrong = |what: &str| Some(format!("{what}: {order:?} gives {outcome:?}\nbefore {before:?}\nafter {after:?}"));
     if after.revision() != before.revision() + u32::from(changed) || (changed && outcome == Outcome::Refused) {
@@ -64,8 +68,9 @@ fn fault(before: &Registry, after: &Registry, order: Order, outcome: Outcome) ->
     if outcome != Outcome::Refused && again != *after {
         return wrong("what is settled is settled");
     }
-    let given_up = |shard: usize| matches!(order, Order::AcceptLoss { shard: of } if usize::from(of) == shard);
-    let grants = matches!(order, Order::Grant { .. } | Order::Resume { .. });
+    let given_up =
+        |shard: usize| matches!(order, RegistryCommand::AcceptLoss { shard: of } if usize::from(of) == shard);
+    let grants = matches!(order, RegistryCommand::Grant { .. } | RegistryCommand::Resume { .. });
     let granted = u32::from(grants && outcome != Outcome::Refused);
     if after.next_sequence != before.next_sequence.map(|next| next + granted) {
         return wrong("every registration takes one number, and nothing else does");
@@ -79,8 +84,10 @@ fn fault(before: &Registry, after: &Registry, order: Order, outcome: Outcome) ->
         if is.token < was.token || (is.owner.is_some() && is.owner != was.owner && is.token != after.revision()) {
             return wrong("tokens grow, and are the revision of the change");
         }
-        if let (Order::Record { token, shard: at, .. } | Order::HandOver { token, shard: at, .. }, true) =
-            (order, changed)
+        if let (
+            RegistryCommand::Record { token, shard: at, .. } | RegistryCommand::HandOver { token, shard: at, .. },
+            true,
+        ) = (order, changed)
             && usize::from(at) == shard
             && token != was.token
         {
@@ -99,19 +106,19 @@ fn fault(before: &Registry, after: &Registry, order: Order, outcome: Outcome) ->
         } else if (0..workers(after)).any(may_own) {
             return wrong("nobody owns what somebody could");
         }
-        let wiped = matches!(order, Order::Grant { lost, .. } | Order::Resume { lost, .. } if lost >> shard & 1 == 1);
+        let wiped = matches!(order, RegistryCommand::Grant { lost, .. } | RegistryCommand::Resume { lost, .. } if lost >> shard & 1 == 1);
         if is.eligible & (is.in_sync.members | !is.holders) != 0 {
             return wrong("who is eligible holds the shard, and is not in sync");
         }
         if is.in_sync.members & !is.holders != 0 || is.is_lost() && !was.is_lost() && !wiped {
             return wrong("somebody has everything, and holds it, unless disks are lost");
         }
-        if let (Order::Grant { worker, .. } | Order::Resume { worker, .. }, true) = (order, wiped)
+        if let (RegistryCommand::Grant { worker, .. } | RegistryCommand::Resume { worker, .. }, true) = (order, wiped)
             && (is.in_sync.members | is.eligible) >> worker & 1 == 1
         {
             return wrong("who has lost its disk has not everything");
         }
-        if let (Order::Record { seen, set, .. }, true) = (order, is.in_sync != was.in_sync)
+        if let (RegistryCommand::Record { seen, set, .. }, true) = (order, is.in_sync != was.in_sync)
             && (0..workers(after)).any(|worker| set.has(worker.into()) && after.emptied(worker) > seen)
         {
             return wrong("a set that was asked for before a disk was lost is refused");
@@ -143,11 +150,11 @@ fn come_to_rest(registry: &mut Registry) -> bool {
             if known.in_sync.members != members || known.in_sync.epoch != known.token {
                 let set =
                     InSync { epoch: known.token, version: known.in_sync.version + 1, members: members | 1 << owner };
-                registry.apply(Order::Record { shard, token: known.token, set, seen: registry.revision() });
+                registry.apply(RegistryCommand::Record { shard, token: known.token, set, seen: registry.revision() });
             }
             let known = *registry.shard(shard).expect("there is one");
             if let Some(to) = known.successor {
-                registry.apply(Order::HandOver { shard, token: known.token, to });
+                registry.apply(RegistryCommand::HandOver { shard, token: known.token, to });
             }
         }
         if *registry == before {
@@ -162,26 +169,26 @@ fn spread(counts: impl Iterator<Item = usize> + Clone) -> usize {
 }
 
 fn play(seed: u64) -> Result<(usize, usize), String> {
-    let dice = &mut Dice::keyed(seed, Domain::Schedule, 7, 0);
-    let count = dice.between(1, 8) as u8;
-    let spares = dice.below(count.into()) as u8;
-    let (shards, copies, sync) = (dice.between(1, 4) as u8, dice.between(1, 3) as u8, dice.below(3) != 0);
+    let rng = &mut Rng::keyed(seed, Domain::Schedule, 7, 0);
+    let count = rng.between(1, 8) as u8;
+    let spares = rng.below(count.into()) as u8;
+    let (shards, copies, sync) = (rng.between(1, 4) as u8, rng.between(1, 3) as u8, rng.below(3) != 0);
     let mut registry = Registry::of(count, spares, shards, copies, sync);
-    if dice.below(2) == 0 {
+    if rng.below(2) == 0 {
         registry = registry.with_sequences();
     }
-    if dice.below(2) == 0 {
+    if rng.below(2) == 0 {
         registry = registry.strict();
     }
-    if dice.below(4) != 0 {
+    if rng.below(4) != 0 {
         registry = registry.started(count - spares);
     }
     let (mut refused, mut owners) = (0, 0);
     for _ in 0..ORDERS {
         let before = registry.clone();
-        let order = some_order(&registry, dice);
+        let order = some_order(&registry, rng);
         let mut ahead = UNHEARD;
-        ahead.fill_with(|| dice.word() as u8 & dice.word() as u8);
+        ahead.fill_with(|| rng.word() as u8 & rng.word() as u8);
         let outcome = registry.apply_knowing(order, ahead);
         refused += usize::from(outcome == Outcome::Refused);
         owners += registry.shards().iter().zip(before.shards()).filter(|(is, was)| is.token != was.token).count();
@@ -191,9 +198,9 @@ fn play(seed: u64) -> Result<(usize, usize), String> {
     }
     // Everybody lives again, and is to stay.
     for worker in 0..count {
-        registry.apply(Order::Drain { worker, on: false });
+        registry.apply(RegistryCommand::Drain { worker, on: false });
         if registry.worker(worker).is_none() {
-            registry.apply(Order::Grant { worker, lost: 0 });
+            registry.apply(RegistryCommand::Grant { worker, lost: 0 });
         }
     }
     if !come_to_rest(&mut registry) {
@@ -207,8 +214,8 @@ fn play(seed: u64) -> Result<(usize, usize), String> {
         return Err(format!("shards are not dealt out evenly: {registry:?}"));
     }
     // One of them goes, and nobody misses it.
-    let leaver = dice.below(count.into()) as u8;
-    registry.apply(Order::Drain { worker: leaver, on: true });
+    let leaver = rng.below(count.into()) as u8;
+    registry.apply(RegistryCommand::Drain { worker: leaver, on: true });
     if !come_to_rest(&mut registry) || (count > 1 && !lost && !registry.is_drained(leaver)) {
         return Err(format!("{leaver} is not empty: {registry:?}"));
     }

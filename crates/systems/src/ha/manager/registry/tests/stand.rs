@@ -5,17 +5,18 @@
 use std::rc::Rc;
 
 use ha_lab_sim::{
-    self as sim, Dice, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, Micros, Origin, Outbox,
-    Output, Process, SimTime, System, World, WorldSpec,
+    self as sim, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, Micros, Origin, Outbox, Output,
+    Process, Rng, SimTime, System, World, WorldSpec,
 };
 
-use super::super::{Note, Order, Registrar, Registry, Revision};
+use super::super::{Note, Registrar, Registry, RegistryCommand, Revision};
 use crate::ha::config::{
     ClientConfig, Decision, Detection, Durability, Fallback, Fencing, NodeConfig, Part, Replication, ReplicationMode,
     Router, SilenceLimit, Standby, SystemKind,
 };
 use crate::ha::manager::{
-    Claim, ClusterConfig, EnsembleConfig, ManagerLease, Member, MemberDisk, Protocol, Reads, Wire, Workers, raft, zab,
+    ClusterConfig, EnsembleConfig, LeaseConfig, ManagerLease, Member, MemberDisk, Protocol, Reads, Wire, Workers, raft,
+    zab,
 };
 use crate::ha::message::{Brief, Command, Message, Timer};
 use crate::ha::{Config, Durable, Ha, Layout, Write, note};
@@ -96,7 +97,7 @@ impl System for Stand {
 }
 
 impl Process<Stand> for Actor {
-    fn step(&mut self, now: LocalTime, input: Input<Stand>, _: &mut Dice, out: &mut Outbox<Stand>) {
+    fn step(&mut self, now: LocalTime, input: Input<Stand>, _: &mut Rng, out: &mut Outbox<Stand>) {
         // The processes belong to another family: an outbox of theirs goes on where this one's tickets stand.
         let mut inner = Outbox::<Ha>::detached();
         while inner.next_ticket() < out.next_ticket() {
@@ -150,7 +151,7 @@ impl Client {
             Input::Command(Command::Ready(_)) => self.registrar.join(out),
             Input::Command(Command::Recover) => self.registrar.leave(out),
             Input::Command(Command::Drain(worker)) => {
-                self.registrar.ask(Order::Drain { worker: worker.number(), on: true }, out);
+                self.registrar.ask(RegistryCommand::Drain { worker: worker.number(), on: true }, out);
             }
             _ => {}
         }
@@ -193,7 +194,7 @@ pub fn config(like: Like, workers: usize, spares: u8, members: usize) -> Config 
         session_us: 0,
         logs: Vec::new(),
     };
-    let claim = Claim { ttl_us: 3 * S, keep_alive_us: S, checked: true, ..Claim::default() };
+    let claim = LeaseConfig { ttl_us: 3 * S, keep_alive_us: S, checked: true, ..LeaseConfig::default() };
     let cluster =
         ClusterConfig { manager, workers: Workers { shards: 3, copies: 2, spares, claim, ..Workers::default() } };
     let replication =

@@ -39,7 +39,7 @@ pub(super) struct Series(u64);
 /// Uses `SplitMix64`, because a key serves only a few draws and seeding is free. It is written here as `mix` of a counter because
 /// a library call took a fifteenth of the run time in builds without whole-program optimisation.
 #[derive(Clone, Debug)]
-pub struct Dice(u64);
+pub struct Rng(u64);
 
 /// The increment of `SplitMix64`.
 const GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
@@ -62,16 +62,16 @@ impl Series {
 
     /// Returns the generator for this ordinal.
     #[inline]
-    pub(super) fn dice(self, ordinal: u64) -> Dice {
-        Dice(mix(self.0 ^ ordinal))
+    pub(super) fn rng(self, ordinal: u64) -> Rng {
+        Rng(mix(self.0 ^ ordinal))
     }
 }
 
-impl Dice {
+impl Rng {
     /// Returns the generator for the key (`seed`, `domain`, `who`, `ordinal`).
     #[inline]
     pub fn keyed(seed: u64, domain: Domain, who: u64, ordinal: u64) -> Self {
-        Series::new(seed, domain, who).dice(ordinal)
+        Series::new(seed, domain, who).rng(ordinal)
     }
 
     /// 64 random bits.
@@ -119,15 +119,15 @@ mod tests {
 
     #[test]
     fn dice_are_keyed_not_consumed() {
-        let mut first = Dice::keyed(1, Domain::Message, 3, 9);
-        let _other = Dice::keyed(1, Domain::Message, 3, 10).word();
-        assert_eq!(first.word(), Dice::keyed(1, Domain::Message, 3, 9).word());
+        let mut first = Rng::keyed(1, Domain::Message, 3, 9);
+        let _other = Rng::keyed(1, Domain::Message, 3, 10).word();
+        assert_eq!(first.word(), Rng::keyed(1, Domain::Message, 3, 9).word());
     }
 
     #[test]
     fn dice_are_the_generator_of_the_library() {
         use rand::{Rng as _, SeedableRng as _};
-        let (mut ours, mut theirs) = (Dice(u64::MAX - 7), rand_xoshiro::SplitMix64::seed_from_u64(u64::MAX - 7));
+        let (mut ours, mut theirs) = (Rng(u64::MAX - 7), rand_xoshiro::SplitMix64::seed_from_u64(u64::MAX - 7));
         for _ in 0..100 {
             assert_eq!(ours.word(), theirs.next_u64());
         }
@@ -135,12 +135,12 @@ mod tests {
 
     #[test]
     fn keys_that_differ_in_one_part_are_independent() {
-        let base = Dice::keyed(1, Domain::Message, 3, 9).word();
+        let base = Rng::keyed(1, Domain::Message, 3, 9).word();
         for other in [
-            Dice::keyed(2, Domain::Message, 3, 9),
-            Dice::keyed(1, Domain::Timer, 3, 9),
-            Dice::keyed(1, Domain::Message, 4, 9),
-            Dice::keyed(1, Domain::Message, 3, 8),
+            Rng::keyed(2, Domain::Message, 3, 9),
+            Rng::keyed(1, Domain::Timer, 3, 9),
+            Rng::keyed(1, Domain::Message, 4, 9),
+            Rng::keyed(1, Domain::Message, 3, 8),
         ] {
             assert_ne!(base, other.clone().word());
         }
@@ -149,7 +149,7 @@ mod tests {
     #[test]
     fn an_exponential_has_its_mean() {
         let n = 20_000;
-        let sum: u64 = (0..n).map(|i| Dice::keyed(5, Domain::Failure, 0, i).exponential(1_000_000)).sum();
+        let sum: u64 = (0..n).map(|i| Rng::keyed(5, Domain::Failure, 0, i).exponential(1_000_000)).sum();
         let mean = sum as f64 / n as f64;
         // Standard error is mean / √n = 0.7 %; four of them.
         assert!((mean - 1e6).abs() < 28_500.0, "seed 5: mean {mean}");
@@ -159,7 +159,7 @@ mod tests {
     fn a_range_reaches_both_ends_and_nothing_else() {
         let mut seen = [0_u32; 5];
         for i in 0..500 {
-            seen[(Dice::keyed(5, Domain::Timer, 0, i).between(10, 14) - 10) as usize] += 1;
+            seen[(Rng::keyed(5, Domain::Timer, 0, i).between(10, 14) - 10) as usize] += 1;
         }
         assert!(seen.iter().all(|&n| n > 50), "{seen:?}");
     }

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::Micros;
 
-use super::nodes::NodeFigures;
+use super::nodes::NodeMetrics;
 use super::responses::Response;
 
 /// A ratio of good events or time to the total.
@@ -123,7 +123,7 @@ pub struct MeansByRemedy {
 /// cannot use it. Times are means over the shards, that is, how long an average key was unavailable. Outages,
 /// failovers, split brains and requests are summed over the shards. A system that is not a cluster has one shard.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Figures {
+pub struct Metrics {
     /// Availability.
     pub availability: Availability,
     /// Time in which at least half of the client groups were down, averaged over all shards.
@@ -167,10 +167,10 @@ pub struct Figures {
     /// The most writes lost in a single change of log, for comparison with the recovery point objective.
     pub achieved_loss: u64,
     /// The metrics of each machine, ordered by ID.
-    pub per_node: Vec<NodeFigures>,
+    pub per_node: Vec<NodeMetrics>,
 }
 
-impl Figures {
+impl Metrics {
     /// Returns the nines of time-based availability, or `None` without downtime.
     pub fn nines(&self) -> Option<f64> {
         self.availability.time.and_then(Share::nines)

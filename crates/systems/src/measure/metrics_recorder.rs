@@ -18,13 +18,13 @@ use super::account::Account;
 use super::books::{self, Books, Failover};
 use super::budget::Budget;
 use super::capped::Pieces;
-use super::figures::{Availability, Figures, MeansByRemedy, Reads, Share, Writes, mean};
 use super::incident::Incident;
+use super::metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes, mean};
 use super::nodes::NodeTally;
 use super::phases::Phases;
-use super::probe::Live;
+use super::probe::Health;
 use super::responses::Responses;
-use super::service::{READS, Service, Stretch, WRITES};
+use super::service::{READS, Service, StateChange, WRITES};
 use super::split_brain::{self, SplitBrain};
 use super::whole::{Standing, Whole};
 use crate::ha::cluster::registry;
@@ -35,7 +35,7 @@ use crate::ha::{Config, Ha, Part};
 
 /// The metrics recorder of a run. It is fed only by the trace, and is cheap to clone.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Ledger {
+pub struct MetricsRecorder {
     parts: Rc<[Part]>,
     /// The shard of each key.
     shard_of: [u8; KEYS],
@@ -53,23 +53,23 @@ pub struct Ledger {
 
 /// The archived lists of a metrics recorder. Archives of the same run share their common parts.
 #[derive(Clone, Debug)]
-pub struct Lists {
+pub struct ArchivedLists {
     books: books::Shelved,
-    ribbon: Pieces<Stretch>,
+    ribbon: Pieces<StateChange>,
 }
 
-impl Ledger {
+impl MetricsRecorder {
     /// Moves the lists into an archive that shares memory with an `earlier` one, so that a copy of the recorder is
     /// cheap to keep. Until they are restored, it reports no outages, failovers or split brains.
-    pub fn put_away(&mut self, earlier: Option<&Lists>) -> Lists {
-        Lists {
+    pub fn put_away(&mut self, earlier: Option<&ArchivedLists>) -> ArchivedLists {
+        ArchivedLists {
             books: self.books.put_away(earlier.map(|earlier| &earlier.books)),
             ribbon: self.whole.ribbon.put_away(earlier.map(|earlier| &earlier.ribbon)),
         }
     }
 
     /// Restores the lists from an archive.
-    pub fn take_back(&mut self, lists: &Lists) {
+    pub fn take_back(&mut self, lists: &ArchivedLists) {
         self.books.take_back(&lists.books);
         self.whole.ribbon.take_back(&lists.ribbon);
     }
@@ -220,8 +220,8 @@ impl Ledger {
     pub fn service(&self, now: SimTime) -> Service {
         let shards: Vec<Service> = self.accounts.iter().map(|account| account.sites.live(now)).collect();
         Service {
-            writes: Live::of_all(shards.iter().map(|shard| shard.writes)),
-            reads: Live::of_all(shards.iter().map(|shard| shard.reads)),
+            writes: Health::of_all(shards.iter().map(|shard| shard.writes)),
+            reads: Health::of_all(shards.iter().map(|shard| shard.reads)),
         }
     }
 
@@ -244,12 +244,12 @@ impl Ledger {
     }
 
     /// Returns the timeline of the service's state, as far as it is final.
-    pub fn ribbon(&self) -> &[Stretch] {
+    pub fn ribbon(&self) -> &[StateChange] {
         self.whole.ribbon()
     }
 
     /// Returns the timeline with split brains overlaid, which shows correctness as well as availability.
-    pub fn ribbon_with_splits(&self) -> Vec<Stretch> {
+    pub fn ribbon_with_splits(&self) -> Vec<StateChange> {
         split_brain::over(self.ribbon(), self.split_brains())
     }
 
@@ -276,7 +276,7 @@ impl Ledger {
     }
 
     /// Returns all metrics at `now`, which must not be before the last event.
-    pub fn figures(&self, now: SimTime) -> Figures {
+    pub fn metrics(&self, now: SimTime) -> Metrics {
         let shards = u64::from(self.shards());
         let all_us = now.us() * shards;
         let [down_us, down_reads_us] = [self.lead, READS].map(|kind| self.sum(|one| one.sites.down_us(kind, now)));
@@ -295,7 +295,7 @@ impl Ledger {
         let [failover_us, planned_us, repair_us] = ended_by.map(|(count, us)| mean(us, count));
         let [write_response, read_response] = self.responses().map(|all| all.figures());
         let stale_holders = self.accounts.iter().filter_map(|one| one.tenure).map(|tenure| tenure.episodes());
-        Figures {
+        Metrics {
             availability: Availability {
                 time: time(down_us),
                 time_reads: time(down_reads_us),
@@ -323,12 +323,18 @@ impl Ledger {
             read_response,
             achieved_recovery_us: longest_us.filter(|_| outages > 0),
             achieved_loss: self.accounts.iter().map(Account::loss).max().unwrap_or(0),
-            per_node: self.nodes.iter().map(|node| node.figures(now)).collect(),
+            per_node: self.nodes.iter().map(|node| node.metrics(now)).collect(),
         }
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "use `metrics`"]
+    pub fn figures(&self, now: SimTime) -> Metrics {
+        self.metrics(now)
     }
 }
 
-impl Sink<Ha> for Ledger {
+impl Sink<Ha> for MetricsRecorder {
     #[inline(always)]
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         self.now = at;

@@ -15,7 +15,7 @@ use std::rc::Rc;
 
 use ha_lab_sim::{Event, Fault, MachineId, SimTime, World};
 
-use super::{Ledger, limits};
+use super::{MetricsRecorder, limits};
 use crate::ha::cluster::Member;
 use crate::ha::cluster::registry::Note as Said;
 use crate::ha::config::ReplicationMode;
@@ -26,7 +26,7 @@ use crate::ha::{Config, Ha, Node, Part};
 
 /// A violated invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Promise {
+pub enum Invariant {
     /// Two leaders in one term or epoch.
     OneLeader {
         /// The term or epoch.
@@ -76,18 +76,18 @@ pub enum Assumption {
 
 /// A violation of an invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Breach {
+pub struct Violation {
     /// When the violation was found.
     pub at: SimTime,
     /// The violated invariant.
-    pub promise: Promise,
+    pub promise: Invariant,
     /// The assumption that an action broke earlier. `None` means a bug in the lab.
     pub because: Option<Assumption>,
 }
 
 /// The invariant checker. It is fed by the trace, and is cheap to clone.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Promises {
+pub struct InvariantChecker {
     parts: Rc<[Part]>,
     /// Whether the data nodes are the ensemble.
     is_ensemble: bool,
@@ -99,10 +99,10 @@ pub struct Promises {
     /// Bit *s*: the operator has accepted that shard *s* has lost data.
     given_up: u8,
     assumption: Option<Assumption>,
-    breach: Option<Breach>,
+    breach: Option<Violation>,
 }
 
-impl Promises {
+impl InvariantChecker {
     /// Creates the checker for this system's invariants.
     pub fn new(config: &Config) -> Self {
         let is_ensemble = config.shape().decider == Decider::Members;
@@ -121,12 +121,18 @@ impl Promises {
     }
 
     /// Returns the first violation.
-    pub fn breach(&self) -> Option<Breach> {
+    pub fn violation(&self) -> Option<Violation> {
         self.breach
     }
 
+    #[doc(hidden)]
+    #[deprecated = "use `violation`"]
+    pub fn breach(&self) -> Option<Violation> {
+        self.violation()
+    }
+
     /// Checks an event that the metrics recorder has already processed.
-    pub fn event(&mut self, at: SimTime, event: &Event<Ha>, ledger: &Ledger) {
+    pub fn event(&mut self, at: SimTime, event: &Event<Ha>, ledger: &MetricsRecorder) {
         match *event {
             Event::Fault { fault: Fault::Command(_, Command::ForceNewCluster), .. } => self.given_up |= 1,
             Event::Fault { fault, .. } => self.assumption = self.assumption.or(broken_by(&fault)),
@@ -140,11 +146,11 @@ impl Promises {
                 self.reigns(at, shard, epoch, machine);
                 let lost = ledger.lost();
                 if self.keeps_writes && lost > self.lost {
-                    let promise = Promise::NothingLost { writes: lost - self.lost };
+                    let promise = Invariant::NothingLost { writes: lost - self.lost };
                     // Accepted data loss explains the violation, whatever happened before.
                     let given_up = self.given_up >> lane & 1 == 1;
                     let because = if given_up { Some(Assumption::NothingGivenUp(lane)) } else { self.assumption };
-                    self.breach.get_or_insert(Breach { at, promise, because });
+                    self.breach.get_or_insert(Violation { at, promise, because });
                 }
                 self.lost = lost;
             }
@@ -166,11 +172,11 @@ impl Promises {
         match (other, shard) {
             (Some((_, _, first)), None) => {
                 let first = *first;
-                self.broken(at, Promise::OneLeader { epoch, first, second: who });
+                self.broken(at, Invariant::OneLeader { epoch, first, second: who });
             }
             (Some((_, _, first)), Some(shard)) => {
                 let first = *first;
-                self.broken(at, Promise::OneOwner { shard, token: epoch, first, second: who });
+                self.broken(at, Invariant::OneOwner { shard, token: epoch, first, second: who });
             }
             (None, _) => {
                 if self.reigns.len() == limits::REIGNS {
@@ -181,8 +187,8 @@ impl Promises {
         }
     }
 
-    fn broken(&mut self, at: SimTime, promise: Promise) {
-        self.breach.get_or_insert(Breach { at, promise, because: self.assumption });
+    fn broken(&mut self, at: SimTime, promise: Invariant) {
+        self.breach.get_or_insert(Violation { at, promise, because: self.assumption });
     }
 }
 
@@ -197,7 +203,7 @@ fn broken_by(fault: &Fault<Ha>) -> Option<Assumption> {
 }
 
 /// Finds two members that differ in their newest common applied entries, or have different states at the same index.
-pub fn audit(world: &World<Ha>) -> Option<Promise> {
+pub fn audit(world: &World<Ha>) -> Option<Invariant> {
     let members: Vec<(MachineId, &Member)> = world
         .machines()
         .filter_map(|(id, machine)| Some((id, machine.process().and_then(Node::member)?)))
@@ -214,7 +220,7 @@ pub fn audit(world: &World<Ha>) -> Option<Promise> {
             let same_place = a.committed() == b.committed();
             let oldest = index.saturating_sub(limits::AUDITED).max(1);
             if (oldest..=index).rev().any(differs) || same_place && a.applied() != b.applied() {
-                return Some(Promise::SameState { first: *first, second: *second, index });
+                return Some(Invariant::SameState { first: *first, second: *second, index });
             }
         }
     }
@@ -236,13 +242,13 @@ mod tests {
     }
 
     /// Checks these events in a cluster, one millisecond apart.
-    fn told(events: &[Event<Ha>]) -> Option<Breach> {
+    fn told(events: &[Event<Ha>]) -> Option<Violation> {
         let config = cluster(1, 2);
-        let (mut promises, ledger) = (Promises::new(&config), Ledger::new(&config));
+        let (mut promises, ledger) = (InvariantChecker::new(&config), MetricsRecorder::new(&config));
         for (at, event) in (1..).zip(events) {
             promises.event(SimTime::from_us(at * MS), event, &ledger);
         }
-        promises.breach()
+        promises.violation()
     }
 
     fn reigns(machine: MachineId, lane: u8, epoch: u32) -> Event<Ha> {
@@ -253,8 +259,8 @@ mod tests {
     fn two_leaders_in_one_term_are_the_labs_own_fault() {
         let leads = |who: usize, term: u32| reigns(member(who), 0, term);
         assert_eq!(told(&[leads(0, 1), leads(1, 2), leads(0, 3), leads(0, 3)]), None, "the same one may say so twice");
-        let promise = Promise::OneLeader { epoch: 1, first: member(0), second: member(2) };
-        let breach = Breach { at: SimTime::from_us(3 * MS), promise, because: None };
+        let promise = Invariant::OneLeader { epoch: 1, first: member(0), second: member(2) };
+        let breach = Violation { at: SimTime::from_us(3 * MS), promise, because: None };
         assert_eq!(told(&[leads(0, 1), leads(1, 2), leads(2, 1)]), Some(breach));
     }
 
@@ -262,7 +268,7 @@ mod tests {
     fn a_token_belongs_to_one_worker_and_one_shard() {
         let (a, b) = (MachineId::from_index(0), MachineId::from_index(1));
         assert_eq!(told(&[reigns(a, 0, 4), reigns(b, 1, 4)]), None, "another shard is another matter");
-        let promise = Promise::OneOwner { shard: 1, token: 4, first: a, second: b };
+        let promise = Invariant::OneOwner { shard: 1, token: 4, first: a, second: b };
         assert_eq!(told(&[reigns(a, 1, 4), reigns(b, 1, 4)]).map(|breach| breach.promise), Some(promise));
     }
 
