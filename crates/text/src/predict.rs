@@ -163,6 +163,14 @@ pub fn part(lang: Lang, part: &Part) -> String {
             let takes = time(takes_us);
             say!(lang, "work of the processes, {takes}", "进程自身处理 {takes}")
         }
+        Term::VoteLost { permille, notify_us } => {
+            let (share, pause) = (ppm(lang, permille * 1_000), time(notify_us));
+            say!(
+                lang,
+                "calls cross: in {share} of the elections the best vote is lost and comes again after {pause}",
+                "两边同时建立连接：有 {share} 的选举中最好的选票丢失，{pause}后重发"
+            )
+        }
         Term::CameTooEarly { permille, retry_us } => {
             let (share, pause) = (ppm(lang, permille * 1_000), time(retry_us));
             say!(

@@ -362,6 +362,14 @@ texts! {
 
     // Live region.
     live: "What happens", "实时播报";
+
+    // Released fields that the page does not use.
+    file_unreadable: "The file could not be read.", "无法读取该文件。";
+    amount_normal: "normal again", "恢复正常";
+    disk_full: "full", "写满";
+    disk_has_room: "has room again", "恢复空间";
+    gray_fails: "requests fail", "请求失败";
+    gray_hangs: "requests hang", "请求挂起";
 }
 
 texts! {

@@ -26,6 +26,8 @@ pub struct PhasePart {
     pub us: u64,
     /// Its share of the bar.
     pub share: f64,
+    /// Whether the part is wide enough for a label.
+    pub labelled: bool,
 }
 
 /// The parts of a bar of `width` for phases of these lengths. Phases of length 0 have no part.
@@ -42,7 +44,7 @@ pub fn parts(phases_us: &[u64], width: f64) -> Vec<PhasePart> {
     present()
         .map(|(phase, us)| {
             let share = if real(*us) < least { least } else { real(*us) * scale };
-            PhasePart { phase, us: *us, share }
+            PhasePart { phase, us: *us, share, labelled: share * width >= 38.0 }
         })
         .collect()
 }

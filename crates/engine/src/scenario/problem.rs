@@ -98,6 +98,11 @@ pub enum Rule {
     SharedIsReadByTheMaster,
     /// Backups of shared storage are not simulated.
     SharedHasNoBackup,
+    /// A health check must time out before the next one starts. Validation does not report this rule.
+    CheckEndsFirst {
+        /// The interval between checks.
+        check_us: u64,
+    },
     /// Clients can read from standbys only if standbys serve reads.
     ReadsNeedServingStandbys,
     /// The machine must exist.
@@ -228,6 +233,12 @@ impl fmt::Display for Rule {
                 f,
                 "null, or another system.master_standby.replication.mode: backups of a shared storage are not simulated"
             ),
+            Self::CheckEndsFirst { check_us } => {
+                write!(
+                    f,
+                    "at most {check_us}, the time from one check to the next: a check ends before the next begins"
+                )
+            }
             Self::ReadsNeedServingStandbys => {
                 write!(f, "false, or true as system.master_standby.standby.serves_reads: else standbys refuse reads")
             }

@@ -82,6 +82,13 @@ pub enum Term {
         /// How often, in thousandths.
         permille: u32,
     },
+    /// The mean delay when the best vote is lost and sent again. Predictions do not contain this term.
+    VoteLost {
+        /// How often that happens, in thousandths.
+        permille: u32,
+        /// The pause before the vote is sent again.
+        notify_us: Micros,
+    },
     /// The time from the first election timeout until a majority has timed out and a campaign succeeds (hashicorp/raft).
     MajorityTimeout,
     /// What processes work on, beside requests.

@@ -166,4 +166,7 @@ table! {
     b_too_many: "No more than 100 blocks fit, groups counted too; nothing was changed.", "最多 100 个方块（含编组），未作更改。";
     b_too_deep: "Blocks can be nested at most 10 deep; nothing was changed.", "方块最多嵌套 10 层，未作更改。";
     b_file_bad: "This file cannot be used; the diagram stays as it was.", "该文件无法使用，框图保持不变。";
+
+    // Released fields that the page does not use.
+    b_file_unreadable: "The file could not be read.", "无法读取文件。";
 }
