@@ -16,7 +16,7 @@ fn main() {
     let crates = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo says it")).join("..");
     let assets = crates.join("../assets");
     let lessons = names(&assets.join("lessons"), ".json").into_iter().map(|(name, file)| {
-        format!("Ready {{ name: {name:?}, json: include_str!({:?}) }},\n", file.display().to_string())
+        format!("BuiltInLesson {{ name: {name:?}, json: include_str!({:?}) }},\n", file.display().to_string())
     });
     write("lessons.rs", format!("&[{}]", lessons.collect::<String>()));
     // When this crate is packaged alone, the other crates' sources are missing, so there is no code to show.
