@@ -18,7 +18,6 @@
 //! assert!(lost(0).median > 0 && lost(1).most == 0);
 //! ```
 
-pub use crate::compat::comparison::*;
 use ha_lab_engine::scenario::{Run, Scenario, Scheduled};
 use ha_lab_sim::{Domain, Micros, Rng, SimTime};
 use ha_lab_systems::measure::{MetricsRecorder, Response};
@@ -27,6 +26,7 @@ use serde::{Deserialize, Serialize};
 use super::progress::Progress;
 use super::runs::spread;
 use super::{GREATEST_SEED, limits};
+pub use crate::compat::comparison::*;
 
 /// The default number of seeds.
 pub const RUNS: u64 = 100;

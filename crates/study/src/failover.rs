@@ -14,7 +14,6 @@
 //! assert_eq!(crash_scenario(&scenario, 7).expect("the same run").faults.scheduled.len(), 1);
 //! ```
 
-pub use crate::compat::failover::*;
 use std::ops::Range;
 
 use ha_lab_engine::scenario::{Action, Clients, Faults, Run, Scenario, Scheduled, Target};
@@ -26,6 +25,7 @@ use serde::{Deserialize, Serialize};
 use super::progress::Progress;
 use super::projection::shape as nodes_of;
 use super::runs::spread;
+pub use crate::compat::failover::*;
 
 /// The interval in which the crash happens. It starts in steady state and covers every heartbeat phase.
 pub const CRASH_BETWEEN_US: (Micros, Micros) = (10_000_000, 20_000_000);

@@ -22,7 +22,6 @@
 //! # Ok::<(), ha_lab_engine::scenario::Problems>(())
 //! ```
 
-pub use crate::compat::judge::*;
 use ha_lab_engine::lesson::{Assertion, Challenge, Condition, Step, Verdict};
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::timings::set;
@@ -35,6 +34,7 @@ use serde::{Deserialize, Serialize};
 use super::comparison::{in_world, instants, played};
 use super::progress::Progress;
 use super::runs::spread;
+pub use crate::compat::judge::*;
 
 /// The number of runs that a solution must pass.
 pub const RUNS: u64 = 100;

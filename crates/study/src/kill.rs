@@ -16,7 +16,6 @@
 //! assert!(killed.outage_us.expect("another is elected") > 1_000_000);
 //! ```
 
-pub use crate::compat::kill::*;
 use std::ops::Range;
 
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, read_back, to_value};
@@ -30,6 +29,7 @@ use serde_json::json;
 use super::failover::{SHARD, crash_at_us, steady, victim};
 use super::progress::Progress;
 use super::runs::{GREATEST_SEED, spread};
+pub use crate::compat::kill::*;
 
 /// The settings of the clients' probe writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

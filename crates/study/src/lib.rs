@@ -33,13 +33,14 @@ mod runs;
 mod summary;
 pub mod years;
 
-pub use crate::compat::root::*;
 pub use incremental::IncrementalJob;
 pub use job::{Job, JobResult, MergedResults, RUNS_PER_JOB, RejectedResult, Scheduler, Task, WorkerMessage};
 pub use progress::{Progress, time_left};
 use runs::GREATEST_SEED;
 pub use runs::{Outage, RunResult, Study};
 pub use summary::{QUANTILES, Summary};
+
+pub use crate::compat::root::*;
 
 #[doc(hidden)]
 #[deprecated = "use `comparison`"]

@@ -9,7 +9,6 @@
 
 mod dependencies;
 
-pub use crate::compat::projection::*;
 pub use dependencies::{dependencies, manager};
 pub use ha_lab_engine::scenario::Redundancy as Shape;
 use ha_lab_engine::scenario::{Action, Class, Run, Scenario, Scheduled, Target};
@@ -22,6 +21,7 @@ use ha_lab_systems::measure::MetricsRecorder;
 use super::failover::{Measurement, SHARD, crash_scenario, steady};
 use super::predict::agrees_in_sync;
 use super::years::{Distribution, EventKind, FailoverConfig, History, Serving, SystemModel};
+pub use crate::compat::projection::*;
 
 /// The duration of a failover that never happens: a thousand years. The first repaired node serves instead.
 pub const NEVER: Distribution = Distribution::Constant { us: 1_000 * super::years::YEAR_US };

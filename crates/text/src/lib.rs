@@ -125,7 +125,9 @@ pub use number::{
     clock, clock_fine, count, duration, length, nines, on_axis, parts, percent, percent_number, ppm, times, unbroken,
 };
 pub use outage::{cause, live, service_turns, state};
-pub use problem::{expected, found, no_text, place, unread};
+#[doc(hidden)]
+pub use problem::compat::{place, unread};
+pub use problem::{expected, found, location, no_text};
 pub use promise::breach;
 pub use registry::node_name;
 pub use schedule::{

@@ -1,68 +1,67 @@
-//! What is wrong with a scenario, in both languages.
+//! Validation errors in scenarios, lessons and links, in both languages. The English texts are those of the command line.
+//!
+//! Every `match` here is exhaustive, so that a new kind of error doesn't compile until it has a Chinese text.
 
-use ha_lab_engine::scenario::{Advice, Expected, Problem, Rule, time_text};
+pub(crate) mod compat;
+
+use ha_lab_engine::scenario::{Actual, Advice, Expected, Problem, Rule, time_text};
+use ha_lab_typed::json::{Position, SyntaxError, SyntaxErrorKind};
 use ha_lab_typed::{Cause, NoText};
 
 use super::{Lang, Names};
 
-/// What would be right: the end of "expected …", without a full stop.
+/// Returns the expected value: the end of "expected …", without a full stop.
 pub fn expected(lang: Lang, expected: &Expected) -> String {
     match lang {
-        // The command line says the same.
         Lang::En => expected.to_string(),
         Lang::Zh => chinese(expected),
     }
 }
 
-/// Where it stands: a field by its path; in what is not even JSON, the line.
-pub fn place(lang: Lang, path: &str) -> String {
-    let line = || path.strip_prefix("line ")?.split_once(", column ");
-    match (lang, line()) {
-        (Lang::Zh, Some((line, column))) => format!("第 {line} 行第 {column} 列"),
-        _ => path.to_owned(),
+/// Returns the location of a problem: the field's path, or the line and column of a syntax error.
+pub fn location(lang: Lang, problem: &Problem) -> String {
+    match (lang, problem.position()) {
+        (Lang::Zh, Some(position)) => chinese_position(position),
+        _ => problem.path.clone(),
     }
 }
 
-/// What stands there. JSON is quoted as it is; what is said about it in words has to be in the language.
+/// Returns the value found. JSON is quoted unchanged, and descriptions are translated.
 pub fn found(lang: Lang, problem: &Problem) -> String {
-    let found = problem.found.as_str();
-    let is_quoted = match &problem.expected {
-        Expected::Json(_) => found != "nothing",
-        _ => found.starts_with(['"', '{', '[']) && !found.ends_with(" again"),
-    };
-    if lang == Lang::En || is_quoted {
-        return found.to_owned();
+    if lang == Lang::En {
+        return problem.found.clone();
     }
-    let word = match found {
-        "nothing" => "空白",
-        "more than one" => "出现多次",
-        "neither" => "两者都没有",
-        "both" => "两者都有",
-        "a router" => "设置了 router",
-        "a lease" => "设置了 lease",
-        "backups" => "设置了 backup",
-        "every data node" => "所有数据节点",
-        "a larger file" => "更大的文件",
-        _ => "",
-    };
-    if !word.is_empty() {
-        return word.to_owned();
-    }
-    let parts = |infix| found.split_once(infix);
-    if let Some((low, high)) = parts(" above ") {
-        format!("{low}，大于 {high}")
-    } else if let Some((one, other)) = parts(" and ") {
-        format!("{one} 与 {other}")
-    } else if let Some(sizes) = found.strip_prefix("groups of ") {
-        format!("各组大小为 {sizes}")
-    } else if let Some(name) = found.strip_suffix(" again") {
-        format!("{name} 重复出现")
-    } else {
-        found.to_owned()
+    match &problem.actual {
+        Actual::Missing | Actual::Literal(_) => problem.found.clone(),
+        Actual::Blank => "空白".into(),
+        Actual::LargerFile => "更大的文件".into(),
+        Actual::Duplicate => "出现多次".into(),
+        Actual::Neither => "两者都没有".into(),
+        Actual::Both => "两者都有".into(),
+        Actual::Above(low, high) => format!("{low}，大于 {high}"),
+        Actual::Counts(first, second) => format!("{first} 与 {second}"),
+        Actual::Items(count) => format!("{count} 项"),
+        Actual::GroupSizes(sizes) => format!("各组大小为 {sizes:?}"),
+        Actual::Repeated(machine) => format!("{machine} 重复出现"),
+        Actual::Router => "设置了 router".into(),
+        Actual::Lease => "设置了 lease".into(),
+        Actual::Backups => "设置了 backup".into(),
+        Actual::Election => "设置了 election".into(),
+        Actual::EveryDataNode => "所有数据节点".into(),
     }
 }
 
-/// Why a file that was opened has no text to read: a sentence or two.
+/// Returns a syntax error with its position and, if known, the field in which it is.
+pub(crate) fn syntax_error(lang: Lang, error: &SyntaxError, field: Option<&str>) -> String {
+    let field = field.map(|field| say!(lang, "{field}: ", "{field}：")).unwrap_or_default();
+    let Position { line, column } = error.position;
+    match lang {
+        Lang::En => format!("{field}{error} at line {line} column {column}"),
+        Lang::Zh => format!("{}，{field}{}", chinese_position(error.position), chinese_syntax(error.kind)),
+    }
+}
+
+/// Returns why a file can't be read as text, in one or two sentences.
 pub fn no_text(lang: Lang, why: NoText) -> String {
     match why {
         NoText::Unreadable => words!(lang, "The file could not be read.", "无法读取该文件。").into(),
@@ -87,30 +86,22 @@ pub fn no_text(lang: Lang, why: NoText) -> String {
     }
 }
 
-/// Why a text is no JSON, and where if it says so, in Chinese. What only the reader of JSON can explain it says in English.
-pub fn unread(said: &str) -> String {
-    let known = [
-        ("recursion limit", "嵌套过深"),
-        ("out of range", "数值超出范围"),
-        ("control character", "文本中含有控制字符"),
-        ("escape", "转义字符有误"),
-        ("surrogate", "转义字符有误"),
-        ("longer than", "文档过长"),
-    ];
-    let (why, at) = said.split_once(" at line ").unwrap_or((said, ""));
-    // The field may stand before it.
-    let (field, why) = why.split_once(": ").filter(|(field, _)| !field.contains(' ')).unwrap_or(("", why));
-    let by_name = Cause::ALL.into_iter().find(|cause| cause.to_string() == why).map(cause);
-    let by_word = || known.iter().find(|(english, _)| why.contains(english)).map(|(_, chinese)| *chinese);
-    let why = by_name.or_else(by_word).unwrap_or(why);
-    let why = if field.is_empty() { why.to_owned() } else { format!("{field}：{why}") };
-    match at.split_once(" column ") {
-        Some((line, column)) => format!("{}，{why}", place(Lang::Zh, &format!("line {line}, column {column}"))),
-        None => why,
+fn chinese_position(Position { line, column }: Position) -> String {
+    format!("第 {line} 行第 {column} 列")
+}
+
+fn chinese_syntax(kind: SyntaxErrorKind) -> &'static str {
+    match kind {
+        SyntaxErrorKind::Mistake(cause) => chinese_cause(cause),
+        SyntaxErrorKind::TooDeep => "嵌套过深",
+        SyntaxErrorKind::NumberOutOfRange => "数值超出范围",
+        SyntaxErrorKind::ControlCharacter => "文本中含有控制字符",
+        SyntaxErrorKind::InvalidEscape => "转义字符有误",
+        SyntaxErrorKind::UnexpectedCharacter => "此处有 JSON 不允许的字符，例如全角空格",
     }
 }
 
-fn cause(cause: Cause) -> &'static str {
+fn chinese_cause(cause: Cause) -> &'static str {
     match cause {
         Cause::Empty => "没有任何内容",
         Cause::TrailingComma => "多了一个逗号，后面已没有内容",
@@ -135,10 +126,13 @@ fn cause(cause: Cause) -> &'static str {
 
 fn chinese(expected: &Expected) -> String {
     match expected {
-        Expected::Json(why) => format!("JSON 文档（{}）", unread(why)),
+        Expected::Json(why) => format!("JSON 文档（{}）", compat::unread(why)),
+        Expected::Syntax(error) => format!("JSON 文档（{}）", chinese_syntax(error.kind)),
         Expected::Bytes(most) => format!("不超过 {most} 字节"),
         Expected::Version(version) => format!("{version}，即本引擎支持的版本"),
         Expected::Number { min, max } => format!("从 {min} 到 {max} 的整数"),
+        Expected::Float => "数字".into(),
+        Expected::Pair => "包含两项的列表：[第一项, 第二项]".into(),
         Expected::Bool => "true 或 false".into(),
         Expected::Text => "双引号中的文本".into(),
         Expected::Object => "对象 {…}".into(),
@@ -158,7 +152,6 @@ fn chinese(expected: &Expected) -> String {
     }
 }
 
-/// What is asked for in lessons and links.
 fn chinese_advice(advice: Advice) -> String {
     match advice {
         Advice::Newer { reads } => format!("不超过 {reads}：它由更新版本的实验室生成，请用新版本打开"),

@@ -1,8 +1,15 @@
 //! The names that released versions exported. Each public module re-exports its part of this file.
 
+mod problem;
+
+pub use problem::Problem;
+pub(crate) use problem::convert;
+
 pub mod root {
     #[doc(hidden)]
     pub use crate::SteadyState as Steady;
+    #[doc(hidden)]
+    pub use crate::ValidationError as Wrong;
 
     #[doc(hidden)]
     #[deprecated = "use `TransientState`"]

@@ -3,20 +3,22 @@
 //! Each model declares its fields and ranges once. Values from a document and from a slider go through the same checks, and all
 //! errors are reported together.
 
+use ha_lab_typed::json::quote;
+use ha_lab_typed::{Path, Problem};
 use serde_json::{Map, Value as Json};
 
-use super::problem::{Kind, Problem, Range, Wrong};
+use super::problem::{Kind, Problems, Range, ValidationError};
 use super::share::Share;
-use super::{decimal, limits};
+use super::{compat, decimal, limits};
 
 /// The field visitor.
 #[derive(Debug)]
 pub struct Fields<'a> {
-    /// The document, if one is read.
+    /// The document, or `None` if the current values are validated.
     document: Option<&'a Map<String, Json>>,
-    path: String,
+    path: Path,
     known: Vec<&'static str>,
-    problems: Vec<Problem>,
+    problems: Problems,
 }
 
 /// The value that a document gives for a field.
@@ -38,22 +40,30 @@ pub trait HasFields: Default {
 impl<'a> Fields<'a> {
     /// Reads the fields from a document.
     pub fn reading(document: &'a Map<String, Json>, path: &str) -> Self {
-        Self { document: Some(document), path: path.to_owned(), known: Vec::new(), problems: Vec::new() }
+        Self::new(Some(document), Path::of(path))
     }
 
     /// Validates the fields' current values.
     pub fn checking(path: &str) -> Self {
-        Self { document: None, path: path.to_owned(), known: Vec::new(), problems: Vec::new() }
+        Self::new(None, Path::of(path))
+    }
+
+    fn new(document: Option<&'a Map<String, Json>>, path: Path) -> Self {
+        Self { document, path, known: Vec::new(), problems: Vec::new() }
     }
 
     /// Returns all errors, including unknown fields in the document.
-    pub fn problems(mut self) -> Vec<Problem> {
+    pub fn problems(self) -> Vec<compat::Problem> {
+        compat::convert(self.finish())
+    }
+
+    pub(crate) fn finish(mut self) -> Problems {
         for name in self.document.into_iter().flat_map(Map::keys) {
             if !self.known.contains(&name.as_str()) {
                 let mtbf = name.contains("mtbf") && self.known.contains(&"mttf_hours");
-                let wrong = if mtbf { Wrong::Mtbf } else { Wrong::Unknown { known: self.known.clone() } };
-                let field = self.field(name);
-                self.problems.push(Problem { field, wrong });
+                let kind =
+                    if mtbf { ValidationError::Mtbf } else { ValidationError::Unknown { known: self.known.clone() } };
+                self.wrong(name, kind);
             }
         }
         self.problems.truncate(limits::PROBLEMS);
@@ -70,7 +80,7 @@ impl<'a> Fields<'a> {
         self.document.is_some_and(|document| document.contains_key(name))
     }
 
-    /// Whether nothing is wrong so far.
+    /// Whether there are no errors so far.
     pub fn is_fine(&self) -> bool {
         self.problems.is_empty()
     }
@@ -85,7 +95,7 @@ impl<'a> Fields<'a> {
         self.document.is_some()
     }
 
-    /// Marks a field as known that is read elsewhere.
+    /// Accepts a field that is read elsewhere.
     pub fn known(&mut self, name: &'static str) {
         self.known.push(name);
     }
@@ -120,13 +130,13 @@ impl<'a> Fields<'a> {
         match self.given(name) {
             Given::Json(json) => match json.as_f64() {
                 Some(number) => *value = number,
-                None => return self.kind(name, json, Kind::Number),
+                None => return self.type_error(name, json, Kind::Number),
             },
-            Given::Missing => return self.wrong(name, Wrong::Missing),
+            Given::Missing => return self.wrong(name, ValidationError::Missing),
             Given::Checked => {}
         }
         if !range.has(*value) {
-            self.wrong(name, Wrong::Range { found: *value, expected: range });
+            self.wrong(name, ValidationError::Range { found: *value, expected: range });
         }
     }
 
@@ -157,7 +167,7 @@ impl<'a> Fields<'a> {
         }
         if number.fract() != 0.0 {
             let found = decimal::number(number);
-            return self.wrong(name, Wrong::Kind { found, expected: Kind::Whole });
+            return self.wrong(name, ValidationError::Kind { found, expected: Kind::Whole });
         }
         *value = number as u32;
     }
@@ -178,12 +188,12 @@ impl<'a> Fields<'a> {
         if let Some(json) = self.optional(name, false) {
             match json.as_str() {
                 Some(text) => text.clone_into(value),
-                None => return self.kind(name, json, Kind::Text),
+                None => return self.type_error(name, json, Kind::Text),
             }
         }
         let found = value.chars().count();
         if found > most {
-            self.wrong(name, Wrong::Long { found, most });
+            self.wrong(name, ValidationError::Long { found, most });
         }
     }
 
@@ -194,7 +204,7 @@ impl<'a> Fields<'a> {
             *value = *meant;
         } else {
             let known = words.iter().map(|(word, _)| *word).collect();
-            self.wrong(name, Wrong::Word { found: quoted(json), known });
+            self.wrong(name, ValidationError::Word { found: quote(json), known });
         }
     }
 
@@ -203,17 +213,17 @@ impl<'a> Fields<'a> {
         let Some(json) = self.optional(name, false) else { return };
         match json.as_bool() {
             Some(flag) => *value = flag,
-            None => self.kind(name, json, Kind::Bool),
+            None => self.type_error(name, json, Kind::Bool),
         }
     }
 
     /// A part with fields of its own.
     pub fn part<T: HasFields>(&mut self, name: &'static str, part: &mut T) {
-        let path = self.field(name);
+        let path = self.path.key(name);
         match self.given(name) {
-            Given::Missing => self.wrong(name, Wrong::Missing),
-            Given::Json(json) => self.inside(path, Some(json), part),
-            Given::Checked => self.inside(path, None, part),
+            Given::Missing => self.wrong(name, ValidationError::Missing),
+            Given::Json(json) => self.visit_part(path, Some(json), part),
+            Given::Checked => self.visit_part(path, None, part),
         }
     }
 
@@ -221,8 +231,8 @@ impl<'a> Fields<'a> {
     pub fn parts<T: HasFields>(&mut self, name: &'static str, parts: &mut Vec<T>, most: usize) {
         let items = self.list(name, parts, most);
         for (index, part) in parts.iter_mut().enumerate() {
-            let path = format!("{}[{index}]", self.field(name));
-            self.inside(path, items.map(|items| &items[index]), part);
+            let path = self.path.key(name).index(index);
+            self.visit_part(path, items.map(|items| &items[index]), part);
         }
     }
 
@@ -230,17 +240,17 @@ impl<'a> Fields<'a> {
     pub fn numbers(&mut self, name: &'static str, numbers: &mut Vec<f64>, most: usize, range: Range) {
         let items = self.list(name, numbers, most);
         for (index, number) in numbers.iter_mut().enumerate() {
-            let field = format!("{}[{index}]", self.field(name));
+            let path = self.path.key(name).index(index);
             if let Some(json) = items.map(|items| &items[index]) {
                 let Some(found) = json.as_f64() else {
-                    let wrong = Wrong::Kind { found: quoted(json), expected: Kind::Number };
-                    self.problems.push(Problem { field, wrong });
+                    let kind = ValidationError::Kind { found: quote(json), expected: Kind::Number };
+                    self.problems.push(Problem { path, kind });
                     continue;
                 };
                 *number = found;
             }
             if !range.has(*number) {
-                self.problems.push(Problem { field, wrong: Wrong::Range { found: *number, expected: range } });
+                self.problems.push(Problem { path, kind: ValidationError::Range { found: *number, expected: range } });
             }
         }
     }
@@ -248,90 +258,90 @@ impl<'a> Fields<'a> {
     /// An availability: a number or a decimal text.
     pub fn availability(&mut self, name: &'static str, share: &mut Share) {
         let json = match self.given(name) {
-            Given::Missing => return self.wrong(name, Wrong::Missing),
+            Given::Missing => return self.wrong(name, ValidationError::Missing),
             Given::Json(json) => Some(json),
             Given::Checked => None,
         };
-        let field = self.field(name);
-        self.problems.extend(read_availability(json, share, field));
+        let path = self.path.key(name);
+        self.problems.extend(read_availability(json, share, path));
     }
 
     /// A list of availabilities, each a number or a decimal string, parsed exactly.
     pub fn availabilities(&mut self, name: &'static str, shares: &mut Vec<Share>, most: usize) {
         let items = self.list(name, shares, most);
         for (index, share) in shares.iter_mut().enumerate() {
-            let field = format!("{}[{index}]", self.field(name));
-            self.problems.extend(read_availability(items.map(|items| &items[index]), share, field));
+            let path = self.path.key(name).index(index);
+            self.problems.extend(read_availability(items.map(|items| &items[index]), share, path));
         }
     }
 
-    /// Two fields in order: the first less than the second.
+    /// Requires a field to be less than another.
     pub fn below(&mut self, name: &'static str, found: f64, other: &'static str, limit: f64) {
         if found >= limit && self.problems.is_empty() {
-            self.wrong(name, Wrong::Order { found, other, limit, or_equal: false });
+            self.wrong(name, ValidationError::Order { found, other, limit, or_equal: false });
         }
     }
 
-    /// Two fields in order: the first not more than the second.
+    /// Requires a field not to exceed another.
     pub fn not_above(&mut self, name: &'static str, found: f64, other: &'static str, limit: f64) {
         if found > limit && self.problems.is_empty() {
-            self.wrong(name, Wrong::Order { found, other, limit, or_equal: true });
+            self.wrong(name, ValidationError::Order { found, other, limit, or_equal: true });
         }
     }
 
     /// Records an error for the current object as a whole.
-    pub fn wrong_here(&mut self, wrong: Wrong) {
-        self.problems.push(Problem { field: self.path.clone(), wrong });
+    pub fn wrong_here(&mut self, kind: ValidationError) {
+        self.problems.push(Problem { path: self.path.clone(), kind });
     }
 
-    /// The document as JSON, to be quoted.
+    /// Returns the current object as JSON, for an error message.
     pub fn quoted(&self) -> String {
-        self.document.map_or(String::new(), |document| quoted(&Json::Object(document.clone())))
+        self.document.map_or(String::new(), |document| quote(&Json::Object(document.clone())))
     }
 
     /// Records an error for a field.
-    pub fn wrong(&mut self, name: &str, wrong: Wrong) {
-        let field = self.field(name);
-        self.problems.push(Problem { field, wrong });
+    pub fn wrong(&mut self, name: &str, kind: ValidationError) {
+        let path = self.path.key(name);
+        self.problems.push(Problem { path, kind });
     }
 
-    /// Sizes `room` for the document's list. Returns `None` if the field is not a list or has an invalid length.
-    fn list<T: Default>(&mut self, name: &'static str, room: &mut Vec<T>, most: usize) -> Option<&'a Vec<Json>> {
+    /// Sizes `values` for the document's list. Returns `None` if the field is not a list or has an invalid length.
+    fn list<T: Default>(&mut self, name: &'static str, values: &mut Vec<T>, most: usize) -> Option<&'a Vec<Json>> {
         let items = match self.given(name) {
             Given::Missing => {
-                self.wrong(name, Wrong::Missing);
+                self.wrong(name, ValidationError::Missing);
                 return None;
             }
             Given::Json(Json::Array(items)) => Some(items),
             Given::Json(json) => {
-                self.kind(name, json, Kind::List);
+                self.type_error(name, json, Kind::List);
                 return None;
             }
             Given::Checked => None,
         };
-        let found = items.map_or(room.len(), Vec::len);
+        let found = items.map_or(values.len(), Vec::len);
         if found == 0 || found > most {
-            room.clear();
-            self.wrong(name, Wrong::Items { found, most });
+            values.clear();
+            self.wrong(name, ValidationError::Items { found, most });
             return None;
         }
         if items.is_some() {
-            *room = (0..found).map(|_| T::default()).collect();
+            *values = (0..found).map(|_| T::default()).collect();
         }
         items
     }
 
-    fn inside<T: HasFields>(&mut self, path: String, json: Option<&Json>, part: &mut T) {
+    fn visit_part<T: HasFields>(&mut self, path: Path, json: Option<&Json>, part: &mut T) {
         let mut inner = match json {
-            Some(Json::Object(document)) => Fields::reading(document, &path),
+            Some(Json::Object(document)) => Fields::new(Some(document), path),
             Some(other) => {
-                let wrong = Wrong::Kind { found: quoted(other), expected: Kind::Object };
-                return self.problems.push(Problem { field: path, wrong });
+                let kind = ValidationError::Kind { found: quote(other), expected: Kind::Object };
+                return self.problems.push(Problem { path, kind });
             }
-            None => Fields::checking(&path),
+            None => Fields::new(None, path),
         };
         part.fields(&mut inner);
-        self.problems.append(&mut inner.problems());
+        self.problems.append(&mut inner.finish());
     }
 
     fn given(&mut self, name: &'static str) -> Given<'a> {
@@ -346,23 +356,19 @@ impl<'a> Fields<'a> {
     fn optional(&mut self, name: &'static str, needed: bool) -> Option<&'a Json> {
         match self.given(name) {
             Given::Json(json) => return Some(json),
-            Given::Missing if needed => self.wrong(name, Wrong::Missing),
+            Given::Missing if needed => self.wrong(name, ValidationError::Missing),
             Given::Missing | Given::Checked => {}
         }
         None
     }
 
-    fn kind(&mut self, name: &str, json: &Json, expected: Kind) {
-        self.wrong(name, Wrong::Kind { found: quoted(json), expected });
-    }
-
-    fn field(&self, name: &str) -> String {
-        if self.path.is_empty() { name.to_owned() } else { format!("{}.{name}", self.path) }
+    fn type_error(&mut self, name: &str, json: &Json, expected: Kind) {
+        self.wrong(name, ValidationError::Kind { found: quote(json), expected });
     }
 }
 
 /// Parses an availability exactly. Returns the error, if any.
-fn read_availability(json: Option<&Json>, share: &mut Share, field: String) -> Option<Problem> {
+fn read_availability(json: Option<&Json>, share: &mut Share, path: Path) -> Option<Problem<ValidationError>> {
     if let Some(json) = json {
         let text = json.as_str().map(str::to_owned).or(json.as_f64().map(|number| number.to_string()));
         let down = text.as_deref().and_then(decimal::complement_of).and_then(|down| down.parse().ok());
@@ -370,15 +376,6 @@ fn read_availability(json: Option<&Json>, share: &mut Share, field: String) -> O
         *share = up.zip(down).map_or(Share { up: 0.0, down: 0.0 }, |(up, down)| Share { up, down });
     }
     let fine = share.up > 0.0 && share.down > 0.0 && share.up <= 1.0 && share.down <= 1.0;
-    let found = || json.map_or_else(|| decimal::number(share.up), quoted);
-    (!fine).then(|| Problem { field, wrong: Wrong::Kind { found: found(), expected: Kind::Availability } })
-}
-
-/// Formats a JSON value for an error message, truncated to fit a line.
-pub(super) fn quoted(json: &Json) -> String {
-    let text = json.to_string();
-    match text.char_indices().nth(60) {
-        Some((end, _)) => format!("{}…", &text[..end]),
-        None => text,
-    }
+    let found = || json.map_or_else(|| decimal::number(share.up), quote);
+    (!fine).then(|| Problem { path, kind: ValidationError::Kind { found: found(), expected: Kind::Availability } })
 }

@@ -37,18 +37,19 @@ mod problem;
 mod request;
 mod share;
 mod steady;
-mod strict;
 mod transient;
 
-pub use crate::compat::root::*;
 pub use chain::Chain;
+pub use compat::Problem;
 pub use decimal::complement;
 pub use fields::{Fields, HasFields};
 pub use gamma::gamma_quantile;
 pub use models::Model;
 pub use outputs::{Outputs, Value, YEAR_HOURS};
-pub use problem::{Kind, Problem, Range, Wrong};
+pub use problem::{Kind, Range, ValidationError};
 pub use request::{Request, answer, beside_params};
 pub use share::Share;
 pub use steady::{SteadyState, mean_hours_to_failure};
 pub use transient::{TransientState, reliability};
+
+pub use crate::compat::root::*;

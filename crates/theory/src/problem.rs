@@ -3,20 +3,15 @@
 
 use std::fmt;
 
-use ha_lab_typed::{NoText, Unread};
+use ha_lab_typed::json::{Position, SyntaxError};
+use ha_lab_typed::{NoText, NumberError, Problem};
 
-/// A validation error.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Problem {
-    /// The field, like `params.components[2].mttr_hours`; empty for the whole.
-    pub field: String,
-    /// What is wrong with it.
-    pub wrong: Wrong,
-}
+/// The errors in a request or in a model's parameters.
+pub(crate) type Problems = Vec<Problem<ValidationError>>;
 
-/// What is wrong, and what would be right.
+/// The reason a parameter, a request or a typed number is invalid.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Wrong {
+pub enum ValidationError {
     /// The field is missing.
     Missing,
     /// The field appears twice in its object.
@@ -74,7 +69,7 @@ pub enum Wrong {
         /// The maximum depth.
         most: usize,
     },
-    /// A text that is too long.
+    /// The string is too long.
     Long {
         /// The length in characters.
         found: usize,
@@ -88,17 +83,30 @@ pub enum Wrong {
         /// The families that have the model.
         right: Vec<&'static str>,
     },
-    /// The document is not valid JSON.
+    /// A syntax error as English text. The parser returns [`Self::Syntax`] or [`Self::TooLarge`] instead.
+    #[doc(hidden)]
     Json {
-        /// The parser's error message.
+        /// The error message.
         found: String,
     },
     /// The result is too large or too small to represent precisely.
     Digits,
     /// User input is not a single valid number.
-    Typed(Unread),
+    Typed(NumberError),
     /// The file does not contain text.
     NoText(NoText),
+    /// The document is not valid JSON.
+    Syntax {
+        /// The mistake and its position.
+        error: Box<SyntaxError>,
+        /// The last field name before the mistake, if there is one on the same line.
+        field: Option<String>,
+    },
+    /// The document is larger than the limit.
+    TooLarge {
+        /// The limit.
+        max_bytes: usize,
+    },
 }
 
 /// The type of a field.
@@ -127,9 +135,9 @@ pub enum Kind {
 pub struct Range {
     /// The unit, such as `hours`; empty for a plain number.
     pub unit: &'static str,
-    /// Smallest.
+    /// The minimum.
     pub from: f64,
-    /// Greatest.
+    /// The maximum.
     pub to: f64,
     /// Whether the range includes its ends.
     pub closed: bool,
@@ -141,7 +149,7 @@ impl Range {
         Self { unit, from, to, closed: true }
     }
 
-    /// Whether a number lies in it.
+    /// Whether the range contains `value`.
     pub fn has(&self, value: f64) -> bool {
         if self.closed { self.from <= value && value <= self.to } else { self.from < value && value < self.to }
     }
@@ -180,7 +188,7 @@ impl fmt::Display for Kind {
     }
 }
 
-impl fmt::Display for Wrong {
+impl fmt::Display for ValidationError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Missing => write!(f, "is missing"),
@@ -205,20 +213,19 @@ impl fmt::Display for Wrong {
                 write!(f, "found {found}; expected {}, where this model belongs", right.join(" or "))
             }
             Self::Json { found } => write!(f, "expected a JSON document; {found}"),
-            // Parsing a request never produces these two; their messages are in `i18n`.
-            Self::Typed(unread) => write!(f, "expected a number; found {unread:?}"),
+            Self::Syntax { error, field } => {
+                let field = field.as_ref().map(|field| format!("{field}: ")).unwrap_or_default();
+                let Position { line, column } = error.position;
+                write!(f, "expected a JSON document; {field}{error} at line {line} column {column}")
+            }
+            Self::TooLarge { max_bytes } => write!(f, "expected a JSON document; longer than {max_bytes} bytes"),
+            // Parsing a request never produces these two; their messages are in `ha-lab-text`.
+            Self::Typed(error) => write!(f, "expected a number; found {error:?}"),
             Self::NoText(why) => write!(f, "expected a text; found {why:?}"),
             Self::Digits => write!(
                 f,
                 "the result is smaller or greater than numbers can say here; take fewer nodes or less extreme times"
             ),
         }
-    }
-}
-
-impl fmt::Display for Problem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let gap = if self.field.is_empty() { "" } else { ": " };
-        write!(f, "{}{gap}{}", self.field, self.wrong)
     }
 }

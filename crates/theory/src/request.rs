@@ -3,16 +3,16 @@
 //! The family `transient` evaluates a chain at the times in `t_hours`; every other family returns its model's normal results.
 //! Fields other than `family` and `params`, such as an `id`, are ignored.
 
-use ha_lab_typed::{Slip, column_of, slip};
+use ha_lab_typed::json::{self, ParseError, SyntaxError, quote};
+use ha_lab_typed::{Path, Problem};
 use serde_json::{Map, Value as Json};
 
-use super::fields::{Fields, quoted};
-use super::limits;
+use super::fields::Fields;
 use super::models::{Model, held};
 use super::outputs::Outputs;
-use super::problem::{Kind, Problem, Range, Wrong};
-use super::strict::{self, Unread};
+use super::problem::{Kind, Problems, Range, ValidationError};
 use super::transient::TransientState;
+use super::{compat, limits};
 
 /// The family that evaluates chains at given times.
 const TRANSIENT: &str = "transient";
@@ -28,41 +28,52 @@ pub struct Request {
 
 impl Request {
     /// Parses one request from text.
-    pub fn parse(text: &str) -> Result<Self, Vec<Problem>> {
-        Self::read(&document(text)?)
+    pub fn parse(text: &str) -> Result<Self, Vec<compat::Problem>> {
+        document(text).and_then(|json| Self::from_json(&json)).map_err(compat::convert)
     }
 
     /// Reads one request from a JSON value.
-    pub fn read(json: &Json) -> Result<Self, Vec<Problem>> {
-        let one = |field: &str, wrong| Err(vec![Problem { field: field.to_owned(), wrong }]);
+    pub fn read(json: &Json) -> Result<Self, Vec<compat::Problem>> {
+        Self::from_json(json).map_err(compat::convert)
+    }
+
+    /// Computes the results. The parameters must already be validated.
+    pub fn answer(&self) -> Result<Outputs, Vec<compat::Problem>> {
+        self.solve().map_err(compat::convert)
+    }
+
+    fn from_json(json: &Json) -> Result<Self, Problems> {
+        let fail = |path: &str, kind| Err(vec![Problem { path: Path::of(path), kind }]);
         let Some(json) = json.as_object() else {
-            return one("", Wrong::Kind { found: quoted(json), expected: Kind::Object });
+            return fail("", ValidationError::Kind { found: quote(json), expected: Kind::Object });
         };
         let family = match word(json, "family") {
             Ok(family) => family,
-            Err(wrong) => return one("family", wrong),
+            Err(kind) => return fail("family", kind),
         };
         let families = families();
         if !families.contains(&family) {
-            return one("family", Wrong::Word { found: quoted(&family.into()), known: families });
+            return fail("family", ValidationError::Word { found: quote(&family.into()), known: families });
         }
         let params = match json.get("params") {
-            None => return one("params", Wrong::Missing),
+            None => return fail("params", ValidationError::Missing),
             Some(Json::Object(params)) => params,
-            Some(other) => return one("params", Wrong::Kind { found: quoted(other), expected: Kind::Object }),
+            Some(other) => {
+                return fail("params", ValidationError::Kind { found: quote(other), expected: Kind::Object });
+            }
         };
         let name = match word(params, "model") {
             Ok(name) => name,
-            Err(wrong) => return one("params.model", wrong),
+            Err(kind) => return fail("params.model", kind),
         };
         let Some(mut model) = Model::named(name) else {
             let known = Model::ALL.iter().filter(|(_, of)| *of == family || family == TRANSIENT);
             let known = known.map(|(name, _)| *name).collect();
-            return one("params.model", Wrong::Word { found: quoted(&name.into()), known });
+            return fail("params.model", ValidationError::Word { found: quote(&name.into()), known });
         };
         if family != TRANSIENT && family != model.family() {
             let right = vec![model.family()];
-            return one("family", Wrong::Family { found: quoted(&family.into()), right });
+            return fail("family", ValidationError::Family { found: quote(&family.into()), right });
         }
         let mut at = Fields::reading(params, "params");
         at.known("model");
@@ -71,19 +82,18 @@ impl Request {
         if family == TRANSIENT {
             at.numbers("t_hours", &mut t_hours, limits::TIMES, Range::closed("hours", limits::HOURS));
         }
-        let problems = at.problems();
+        let problems = at.finish();
         if !problems.is_empty() {
             return Err(problems);
         }
         if family == TRANSIENT && model.chain().is_none() {
             let right = vec![model.family()];
-            return one("family", Wrong::Family { found: quoted(&family.into()), right });
+            return fail("family", ValidationError::Family { found: quote(&family.into()), right });
         }
         Ok(Self { model, t_hours })
     }
 
-    /// Computes the results. The parameters must already be validated.
-    pub fn answer(&self) -> Result<Outputs, Vec<Problem>> {
+    fn solve(&self) -> Result<Outputs, Problems> {
         let chain = self.model.chain().filter(|_| !self.t_hours.is_empty());
         let Some(chain) = chain else { return self.model.answer() };
         let rows = self.t_hours.iter().map(|&hours| {
@@ -101,28 +111,34 @@ impl Request {
 /// Answers one request or a list of them. The response is JSON of the same shape, with `outputs` for each.
 ///
 /// ```
-/// let question = r#"{"family": "single", "params": {"model": "single", "mttf_hours": 99, "mttr_hours": 1}}"#;
-/// let answer = ha_lab_theory::answer(question).unwrap();
+/// let request = r#"{"family": "single", "params": {"model": "single", "mttf_hours": 99, "mttr_hours": 1}}"#;
+/// let answer = ha_lab_theory::answer(request).unwrap();
 /// assert!(answer.contains(r#""availability": 0.99,"#), "{answer}");
 ///
-/// let wrong = ha_lab_theory::answer(&question.replace("99", "-99")).unwrap_err();
-/// assert_eq!(wrong[0].to_string(), "params.mttf_hours: found -99; expected from 1e-9 to 1e9 hours");
+/// let problems = ha_lab_theory::answer(&request.replace("99", "-99")).unwrap_err();
+/// assert_eq!(problems[0].to_string(), "params.mttf_hours: found -99; expected from 1e-9 to 1e9 hours");
 /// ```
-pub fn answer(text: &str) -> Result<String, Vec<Problem>> {
+pub fn answer(text: &str) -> Result<String, Vec<compat::Problem>> {
+    respond(text).map_err(compat::convert)
+}
+
+fn respond(text: &str) -> Result<String, Problems> {
     let json = document(text)?;
     let Json::Array(items) = json else {
-        let outputs = Request::read(&json).and_then(|request| request.answer())?;
-        return Ok(wrapped(&outputs, 0));
+        let outputs = Request::from_json(&json).and_then(|request| request.solve())?;
+        return Ok(response(&outputs, 0));
     };
     if items.is_empty() || items.len() > limits::REQUESTS {
-        let wrong = Wrong::Items { found: items.len(), most: limits::REQUESTS };
-        return Err(vec![Problem { field: String::new(), wrong }]);
+        let kind = ValidationError::Items { found: items.len(), most: limits::REQUESTS };
+        return Err(vec![Problem::at_root(kind)]);
     }
     let (mut answers, mut problems) = (Vec::new(), Vec::new());
     for (index, item) in items.iter().enumerate() {
-        match Request::read(item).and_then(|request| request.answer()) {
-            Ok(outputs) => answers.push(wrapped(&outputs, 2)),
-            Err(found) => problems.extend(found.into_iter().map(|problem| inside(index, problem))),
+        match Request::from_json(item).and_then(|request| request.solve()) {
+            Ok(outputs) => answers.push(response(&outputs, 2)),
+            Err(found) => {
+                problems.extend(found.into_iter().map(|problem| problem.within(&Path::default().index(index))));
+            }
         }
         if problems.len() > limits::PROBLEMS {
             break;
@@ -134,8 +150,8 @@ pub fn answer(text: &str) -> Result<String, Vec<Problem>> {
 /// Returns the paths of model parameters that are misplaced outside `params`, where they are ignored.
 ///
 /// ```
-/// let question = r#"{"family": "single", "mttr_hours": 5, "params": {"model": "single", "mttf_hours": 99, "mttr_hours": 1}}"#;
-/// assert_eq!(ha_lab_theory::beside_params(question), ["mttr_hours"]);
+/// let request = r#"{"family": "single", "mttr_hours": 5, "params": {"model": "single", "mttf_hours": 99, "mttr_hours": 1}}"#;
+/// assert_eq!(ha_lab_theory::beside_params(request), ["mttr_hours"]);
 /// ```
 pub fn beside_params(text: &str) -> Vec<String> {
     match document(text) {
@@ -143,13 +159,13 @@ pub fn beside_params(text: &str) -> Vec<String> {
             let items = items.iter().take(limits::REQUESTS).enumerate();
             items.flat_map(|(index, item)| misplaced(item).map(move |name| format!("[{index}].{name}"))).collect()
         }
-        Ok(one) => misplaced(&one).collect(),
+        Ok(request) => misplaced(&request).collect(),
         Err(_) => Vec::new(),
     }
 }
 
-fn misplaced(question: &Json) -> impl Iterator<Item = String> {
-    let params = question.get("params").and_then(Json::as_object);
+fn misplaced(request: &Json) -> impl Iterator<Item = String> {
+    let params = request.get("params").and_then(Json::as_object);
     let model = params.and_then(|params| Model::named(params.get("model")?.as_str()?));
     let mut known = Vec::new();
     if let (Some(params), Some(mut model)) = (params, model) {
@@ -159,28 +175,31 @@ fn misplaced(question: &Json) -> impl Iterator<Item = String> {
         at.known("t_hours");
         known = at.names();
     }
-    let names = question.as_object().into_iter().flat_map(Map::keys);
+    let names = request.as_object().into_iter().flat_map(Map::keys);
     names.filter(|name| known.contains(&name.as_str())).cloned().collect::<Vec<_>>().into_iter()
 }
 
-fn document(text: &str) -> Result<Json, Vec<Problem>> {
-    if text.len() > limits::REQUEST_BYTES {
-        return Err(vec![no_json(format!("longer than {} bytes", limits::REQUEST_BYTES))]);
-    }
-    strict::read(text).map_err(|unread| match unread {
-        Unread::Json(error) => vec![no_json(place(text, &error))],
-        Unread::Twice(field) => vec![Problem { field, wrong: Wrong::Twice }],
+fn document(text: &str) -> Result<Json, Problems> {
+    json::parse(text, limits::REQUEST_BYTES).map_err(|Problem { path, kind }| {
+        let kind = match kind {
+            ParseError::TooLarge { max_bytes } => ValidationError::TooLarge { max_bytes },
+            ParseError::Syntax(error) => ValidationError::Syntax { field: field_before(text, &error), error },
+            ParseError::DuplicateField => ValidationError::Twice,
+        };
+        vec![Problem { path, kind }]
     })
 }
 
-fn wrapped(outputs: &Outputs, indent: usize) -> String {
-    let gap = " ".repeat(indent);
-    format!("{{\n{gap}  \"outputs\": {}\n{gap}}}", outputs.json(indent + 2))
+/// Returns the last field name before a syntax error, if there is one on the same line.
+fn field_before(text: &str, error: &SyntaxError) -> Option<String> {
+    let before: String = error.line_in(text).chars().take(error.position.column).collect();
+    let (name, _) = before.rsplit_once(':')?;
+    name.trim_end().strip_suffix('"')?.rsplit('"').next().map(str::to_owned)
 }
 
-fn inside(index: usize, problem: Problem) -> Problem {
-    let dot = if problem.field.is_empty() { "" } else { "." };
-    Problem { field: format!("[{index}]{dot}{}", problem.field), ..problem }
+fn response(outputs: &Outputs, indent: usize) -> String {
+    let gap = " ".repeat(indent);
+    format!("{{\n{gap}  \"outputs\": {}\n{gap}}}", outputs.json(indent + 2))
 }
 
 fn families() -> Vec<&'static str> {
@@ -190,26 +209,7 @@ fn families() -> Vec<&'static str> {
     families
 }
 
-fn word<'a>(object: &'a Map<String, Json>, name: &str) -> Result<&'a str, Wrong> {
-    let json = object.get(name).ok_or(Wrong::Missing)?;
-    json.as_str().ok_or_else(|| Wrong::Kind { found: quoted(json), expected: Kind::Text })
-}
-
-fn no_json(found: String) -> Problem {
-    Problem { field: String::new(), wrong: Wrong::Json { found } }
-}
-
-/// Describes a syntax error with its position and field. Falls back to the parser's message, as for `1e999`.
-fn place(text: &str, error: &serde_json::Error) -> String {
-    let (line, column, why) = if let Some(Slip { line, column, cause }) = slip(text) {
-        (line, column, cause.to_string())
-    } else {
-        let said = error.to_string();
-        let why = said.split(" at line ").next().unwrap_or_default().to_owned();
-        (error.line(), column_of(text, error.line(), error.column()), why)
-    };
-    let before: String = text.lines().nth(line - 1).unwrap_or_default().chars().take(column).collect();
-    let field = before.rsplit_once(':').and_then(|(name, _)| name.trim_end().strip_suffix('"')?.rsplit('"').next());
-    let field = field.map(|field| format!("{field}: ")).unwrap_or_default();
-    format!("{field}{why} at line {line} column {column}")
+fn word<'a>(object: &'a Map<String, Json>, name: &str) -> Result<&'a str, ValidationError> {
+    let json = object.get(name).ok_or(ValidationError::Missing)?;
+    json.as_str().ok_or_else(|| ValidationError::Kind { found: quote(json), expected: Kind::Text })
 }

@@ -1,12 +1,19 @@
-//! Parsing of user input: typed numbers with units, and files in the encodings that editors save.
+//! Parsing of user input: numbers with units, files in the encodings that editors save, and strict JSON.
 //!
 //! Ambiguous input is returned with both readings rather than guessed, and incomplete input is not mistaken for a smaller number.
-//! The error messages are in `i18n`.
+//! Errors are data rather than text, so that `ha-lab-text` can translate them.
 
+mod compat;
 mod file;
-mod json;
+pub mod json;
 mod number;
+mod path;
+mod problem;
 
+#[doc(hidden)]
+pub use compat::*;
 pub use file::{Found, NoText, table_text_of, text_of};
-pub use json::{Cause, Slip, column_of, slip};
-pub use number::{Decimal, Unread, Wanted, is_clearly, read};
+pub use json::diagnose::{Cause, Diagnosis, column_of, diagnose};
+pub use number::{Decimal, NumberError, Quantity, is_clearly, read};
+pub use path::{Path, Step};
+pub use problem::Problem;

@@ -5,14 +5,14 @@
 //! All arithmetic is decimal, so 99.9 % is exactly 0.999.
 //!
 //! ```
-//! use ha_lab_typed::{Unread, Wanted, read};
+//! use ha_lab_typed::{NumberError, Quantity, read};
 //!
-//! const HOURS: Wanted = Wanted::Time { unit_us: 3_600_000_000 };
+//! const HOURS: Quantity = Quantity::Time { unit_us: 3_600_000_000 };
 //! assert_eq!(read("30 min", HOURS).unwrap().whole(), Some(1_800_000_000));
 //! assert_eq!(read("1,000", HOURS).unwrap(), read("1000", HOURS).unwrap());
-//! assert_eq!(read("99,9", Wanted::Availability).unwrap().to_f64(), 0.999);
-//! assert_eq!(read("99.", Wanted::Availability), Err(Unread::Unfinished));
-//! let Err(Unread::Ambiguous { readings, .. }) = read("1,500", HOURS) else { panic!("is it 1.5?") };
+//! assert_eq!(read("99,9", Quantity::Availability).unwrap().to_f64(), 0.999);
+//! assert_eq!(read("99.", Quantity::Availability), Err(NumberError::Unfinished));
+//! let Err(NumberError::Ambiguous { readings, .. }) = read("1,500", HOURS) else { panic!("is it 1.5?") };
 //! assert_eq!(readings, ["1500", "1.5"]);
 //! ```
 
@@ -23,7 +23,7 @@ const DIGITS: usize = 24;
 
 /// The kind of value that a field expects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wanted {
+pub enum Quantity {
     /// A whole number. A comma is a thousands separator.
     Count,
     /// A plain number.
@@ -43,7 +43,7 @@ pub enum Wanted {
 
 /// Why input is not a valid number for a field.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Unread {
+pub enum NumberError {
     /// The input is empty.
     Empty,
     /// The input is an incomplete number.
@@ -174,16 +174,16 @@ pub fn is_clearly(typed: &str, written: &str) -> bool {
 /// # Errors
 ///
 /// If the input is empty, invalid, incomplete or ambiguous.
-pub fn read(text: &str, wanted: Wanted) -> Result<Decimal, Unread> {
+pub fn read(text: &str, quantity: Quantity) -> Result<Decimal, NumberError> {
     let letters: Vec<char> = text.trim().chars().map(usual).collect();
     if letters.is_empty() {
-        return Err(Unread::Empty);
+        return Err(NumberError::Empty);
     }
     let found = || text.trim().chars().take(24).collect::<String>();
-    let reader = Reader { letters: &letters, at: 0, wanted };
+    let reader = Reader { letters: &letters, at: 0, quantity };
     reader.all().map_err(|why| match why {
-        Unread::NoNumber { .. } => Unread::NoNumber { found: found() },
-        Unread::Ambiguous { readings, .. } => Unread::Ambiguous { found: found(), readings },
+        NumberError::NoNumber { .. } => NumberError::NoNumber { found: found() },
+        NumberError::Ambiguous { readings, .. } => NumberError::Ambiguous { found: found(), readings },
         other => other,
     })
 }
@@ -200,12 +200,12 @@ fn usual(letter: char) -> char {
     }
 }
 
-const NO_NUMBER: Unread = Unread::NoNumber { found: String::new() };
+const NO_NUMBER: NumberError = NumberError::NoNumber { found: String::new() };
 
 struct Reader<'a> {
     letters: &'a [char],
     at: usize,
-    wanted: Wanted,
+    quantity: Quantity,
 }
 
 impl Reader<'_> {
@@ -219,13 +219,13 @@ impl Reader<'_> {
         found
     }
 
-    fn all(mut self) -> Result<Decimal, Unread> {
+    fn all(mut self) -> Result<Decimal, NumberError> {
         if self.letters.len() > LONGEST {
             return Err(NO_NUMBER);
         }
         let is_negative = self.peek() == Some('-');
         if self.skip(|letter| "+-".contains(letter)) && self.peek().is_none() {
-            return Err(Unread::Unfinished);
+            return Err(NumberError::Unfinished);
         }
         let (mut sum, mut last_us) = (None::<Decimal>, u64::MAX);
         loop {
@@ -233,7 +233,7 @@ impl Reader<'_> {
             let (value, unit_us) = self.with_unit(number)?;
             if sum.is_some() && unit_us == 0 {
                 // "1 h 30" is an incomplete "1 h 30 min".
-                return Err(Unread::Unfinished);
+                return Err(NumberError::Unfinished);
             }
             // "1 h 30 min": each unit is smaller than the one before it.
             if unit_us >= last_us {
@@ -249,7 +249,7 @@ impl Reader<'_> {
     }
 
     /// Parses digits with their separators and an optional power of ten.
-    fn number(&mut self) -> Result<Decimal, Unread> {
+    fn number(&mut self) -> Result<Decimal, NumberError> {
         let from = self.at;
         while self.peek().is_some_and(|letter| letter.is_ascii_digit() || ".,' ".contains(letter)) {
             self.at += 1;
@@ -264,7 +264,7 @@ impl Reader<'_> {
         Ok(number.shifted(power))
     }
 
-    fn digits(&self, letters: &[char], is_last: bool) -> Result<Decimal, Unread> {
+    fn digits(&self, letters: &[char], is_last: bool) -> Result<Decimal, NumberError> {
         let point = self.point(letters, is_last)?;
         let (whole, part) = match point {
             Some(at) => (&letters[..at], &letters[at + 1..]),
@@ -276,7 +276,7 @@ impl Reader<'_> {
         let digits = whole.iter().chain(part).filter_map(|letter| letter.to_digit(10));
         let digits: Vec<_> = digits.skip_while(|digit| *digit == 0).collect();
         if count(whole) + count(part) == 0 || digits.len() > DIGITS {
-            return Err(if is_last && letters == ['.'] { Unread::Unfinished } else { NO_NUMBER });
+            return Err(if is_last && letters == ['.'] { NumberError::Unfinished } else { NO_NUMBER });
         }
         let digits = digits.into_iter().fold(0, |sum: u128, digit| sum * 10 + u128::from(digit));
         // The input length is limited, so this cannot overflow.
@@ -285,13 +285,13 @@ impl Reader<'_> {
     }
 
     /// Finds the decimal point or comma. Other points and commas are thousands separators.
-    fn point(&self, letters: &[char], is_last: bool) -> Result<Option<usize>, Unread> {
+    fn point(&self, letters: &[char], is_last: bool) -> Result<Option<usize>, NumberError> {
         let all = |sign: char| letters.iter().filter(|letter| **letter == sign).count();
         let last = letters.iter().rposition(|letter| ".,".contains(*letter));
         let Some(at) = last else { return Ok(None) };
         if at + 1 == letters.len() {
             // "1," and "1." may still be completed; "1. h" cannot.
-            return Err(if is_last { Unread::Unfinished } else { NO_NUMBER });
+            return Err(if is_last { NumberError::Unfinished } else { NO_NUMBER });
         }
         let (points, commas) = (all('.'), all(','));
         if points + commas > 1 {
@@ -305,12 +305,12 @@ impl Reader<'_> {
         let (before, behind) = (&letters[..at], &letters[at + 1..]);
         let begins_thousands = (1..=3).contains(&before.len()) && before[0] != '0' && all('\'') + all(' ') == 0;
         let noughts = behind.iter().all(|digit| *digit == '0');
-        match self.wanted {
-            Wanted::Share | Wanted::Availability => Ok(Some(at)),
+        match self.quantity {
+            Quantity::Share | Quantity::Availability => Ok(Some(at)),
             // Possibly an incomplete 1,000.
-            _ if begins_thousands && noughts && behind.len() < 3 && is_last => Err(Unread::Unfinished),
-            Wanted::Count if behind.len() < 3 && is_last => Err(Unread::Unfinished),
-            Wanted::Count => Ok(None),
+            _ if begins_thousands && noughts && behind.len() < 3 && is_last => Err(NumberError::Unfinished),
+            Quantity::Count if behind.len() < 3 && is_last => Err(NumberError::Unfinished),
+            Quantity::Count => Ok(None),
             // Chinese counts in groups of four digits, but does not write them with commas.
             _ if begins_thousands && noughts && behind.len() > 3 => Err(NO_NUMBER),
             _ if !begins_thousands || behind.len() != 3 => Ok(Some(at)),
@@ -319,7 +319,7 @@ impl Reader<'_> {
                 let text = |letters: &[char]| letters.iter().collect::<String>();
                 let (before, behind) = (text(before), text(behind));
                 let part = behind.trim_end_matches('0');
-                Err(Unread::Ambiguous {
+                Err(NumberError::Ambiguous {
                     found: String::new(),
                     readings: [format!("{before}{behind}"), format!("{before}.{part}")],
                 })
@@ -328,7 +328,7 @@ impl Reader<'_> {
     }
 
     /// A power of ten: `e3`, `× 10⁶`, or a word for it.
-    fn power(&mut self) -> Result<i32, Unread> {
+    fn power(&mut self) -> Result<i32, NumberError> {
         let from = self.at;
         if self.skip(|letter| "eE".contains(letter)) {
             if let Some(power) = self.exponent()? {
@@ -359,7 +359,7 @@ impl Reader<'_> {
     }
 
     /// Parses the exponent after `e`. Returns `None` if the `e` starts a word.
-    fn exponent(&mut self) -> Result<Option<i32>, Unread> {
+    fn exponent(&mut self) -> Result<Option<i32>, NumberError> {
         let is_negative = self.peek().is_some_and(|letter| "-⁻".contains(letter));
         let signed = self.skip(|letter| "+-⁻⁺".contains(letter));
         let (mut power, mut count) = (0, 0);
@@ -370,7 +370,7 @@ impl Reader<'_> {
             }
         }
         match count {
-            0 if self.peek().is_none() => Err(Unread::Unfinished),
+            0 if self.peek().is_none() => Err(NumberError::Unfinished),
             0 if signed => Err(NO_NUMBER),
             0 => Ok(None),
             _ => Ok(Some(if is_negative { -power } else { power })),
@@ -385,7 +385,7 @@ impl Reader<'_> {
     }
 
     /// Parses the unit. Returns the converted value and, for a time, the unit in microseconds.
-    fn with_unit(&mut self, number: Decimal) -> Result<(Decimal, u64), Unread> {
+    fn with_unit(&mut self, number: Decimal) -> Result<(Decimal, u64), NumberError> {
         self.skip(|letter| letter == ' ');
         let word = self.word();
         self.at += word.chars().count();
@@ -396,42 +396,42 @@ impl Reader<'_> {
         }
         let one_of = |name: &str| name.len() > 3 && Some(&*word) == name.strip_suffix('s');
         let is_named = |names: &[&str]| names.iter().any(|name| word == *name || one_of(name));
-        match self.wanted {
-            Wanted::Time { .. } | Wanted::Duration => {
+        match self.quantity {
+            Quantity::Time { .. } | Quantity::Duration => {
                 if let Some((us, _)) = TIMES.iter().find(|(_, names)| is_named(names)) {
                     return Ok((number.times(*us).ok_or(NO_NUMBER)?, *us));
                 }
             }
-            Wanted::Share | Wanted::Availability => {
+            Quantity::Share | Quantity::Availability => {
                 if let Some((places, _)) = PARTS.iter().find(|(_, names)| is_named(names)).filter(|_| is_last) {
                     return Ok((number.shifted(*places), 0));
                 }
             }
-            Wanted::Number if is_last && FACTORS.contains(&&*word) => return Ok((number, 0)),
-            Wanted::Number | Wanted::Count => {}
+            Quantity::Number if is_last && FACTORS.contains(&&*word) => return Ok((number, 0)),
+            Quantity::Number | Quantity::Count => {}
         }
         let begins = |names: &[&str]| names.iter().any(|name| name.starts_with(&*word));
-        let could_go_on = match self.wanted {
-            Wanted::Time { .. } | Wanted::Duration => TIMES.iter().any(|(_, names)| begins(names)),
-            Wanted::Share | Wanted::Availability => PARTS.iter().any(|(_, names)| begins(names)),
+        let could_go_on = match self.quantity {
+            Quantity::Time { .. } | Quantity::Duration => TIMES.iter().any(|(_, names)| begins(names)),
+            Quantity::Share | Quantity::Availability => PARTS.iter().any(|(_, names)| begins(names)),
             _ => false,
         };
         let could_go_on = could_go_on || POWERS.iter().any(|(_, names)| begins(names));
-        Err(if could_go_on && is_last { Unread::Unfinished } else { Unread::Unit { found: word } })
+        Err(if could_go_on && is_last { NumberError::Unfinished } else { NumberError::Unit { found: word } })
     }
 
     /// A number without a unit.
-    fn bare(&self, number: Decimal) -> Result<Decimal, Unread> {
+    fn bare(&self, number: Decimal) -> Result<Decimal, NumberError> {
         let one = Decimal { is_negative: false, digits: 1, power: 0 };
-        match self.wanted {
-            Wanted::Time { unit_us } => number.times(unit_us).ok_or(NO_NUMBER),
-            Wanted::Duration => Err(NO_NUMBER),
-            Wanted::Availability if number == one => {
-                Err(Unread::Ambiguous { found: String::new(), readings: ["1%".into(), "100%".into()] })
+        match self.quantity {
+            Quantity::Time { unit_us } => number.times(unit_us).ok_or(NO_NUMBER),
+            Quantity::Duration => Err(NO_NUMBER),
+            Quantity::Availability if number == one => {
+                Err(NumberError::Ambiguous { found: String::new(), readings: ["1%".into(), "100%".into()] })
             }
-            Wanted::Availability if number.to_f64() < 1.0 => Ok(number),
-            Wanted::Share | Wanted::Availability => Ok(number.shifted(-2)),
-            Wanted::Number | Wanted::Count => Ok(number),
+            Quantity::Availability if number.to_f64() < 1.0 => Ok(number),
+            Quantity::Share | Quantity::Availability => Ok(number.shifted(-2)),
+            Quantity::Number | Quantity::Count => Ok(number),
         }
     }
 }
@@ -449,7 +449,7 @@ fn digit_of(letter: char) -> Option<i32> {
 
 /// Checks that separators divide the digits into groups of three. After the decimal point, groups count from the point and the
 /// last may be shorter.
-fn groups(letters: &[char], behind_the_point: bool, is_last: bool) -> Result<(), Unread> {
+fn groups(letters: &[char], behind_the_point: bool, is_last: bool) -> Result<(), NumberError> {
     let groups: Vec<usize> = letters.split(|letter| !letter.is_ascii_digit()).map(<[char]>::len).collect();
     let [first, between @ .., last] = groups.as_slice() else { return Ok(()) };
     let signs: Vec<char> = letters.iter().copied().filter(|letter| !letter.is_ascii_digit()).collect();
@@ -461,7 +461,7 @@ fn groups(letters: &[char], behind_the_point: bool, is_last: bool) -> Result<(),
     match (*last, behind_the_point) {
         (3, _) | (1.., true) => Ok(()),
         // "1 00" is an incomplete "1 000".
-        _ if is_last => Err(Unread::Unfinished),
+        _ if is_last => Err(NumberError::Unfinished),
         _ => Err(NO_NUMBER),
     }
 }

@@ -24,9 +24,10 @@
 mod divergence;
 mod rows;
 
-pub use crate::compat::compare::*;
 pub use divergence::{Divergence, DivergenceSearch, KeyEvent};
 pub use rows::{Metric, MetricValue, Row, side_by_side};
+
+pub use crate::compat::compare::*;
 
 #[cfg(test)]
 mod tests;

@@ -1,7 +1,8 @@
 //! Limits of the lookahead.
 
-pub use crate::compat::explain_limits::*;
 use ha_lab_sim::Micros;
+
+pub use crate::compat::explain_limits::*;
 
 /// The minimum horizon, unless the system settles earlier.
 pub const HORIZON_US: Micros = 60_000_000;

@@ -8,10 +8,11 @@
 
 use std::fmt::Display;
 
+use ha_lab_typed::{Path, Problem};
 use serde_json::{Map, Value, json};
 
 use super::VERSION;
-use crate::scenario::{Advice, Expected, Problem, Problems, document_of};
+use crate::scenario::{Actual, Advice, Expected, Mismatch, Problems, parse_object};
 
 /// The prefixes that mark a choice, and whether each marks a correct one.
 const CHOICES: [(&str, bool); 3] = [("- [ ] ", false), ("- [x] ", true), ("- [X] ", true)];
@@ -111,12 +112,10 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
 
 /// Parses the fields of a `lab` block.
 fn lab(path: &str, block: &str) -> Result<Map<String, Value>, Problems> {
-    match document_of(block, super::limits::DOCUMENT_BYTES) {
+    match parse_object(block, super::limits::DOCUMENT_BYTES) {
         Ok(Value::Object(fields)) => Ok(fields),
         Ok(_) => Ok(Map::new()),
-        Err(Problems(problems)) => {
-            Err(Problems(problems.into_iter().map(|problem| Problem { path: path.to_owned(), ..problem }).collect()))
-        }
+        Err(problem) => Err(Problem { path: Path::of(path), ..problem }.into()),
     }
 }
 
@@ -125,8 +124,8 @@ fn both(en: &str, zh: &str) -> Value {
 }
 
 fn unlike(path: &str, en: &dyn Display, zh: &dyn Display) -> Problems {
-    let found = format!("{en} / {zh}");
-    Problems(vec![Problem { path: path.to_owned(), found, expected: Expected::Advice(Advice::SameInBoth) }])
+    let actual = Actual::Literal(format!("{en} / {zh}"));
+    Mismatch::at(Path::of(path), actual, Expected::Advice(Advice::SameInBoth)).into()
 }
 
 impl Prose {

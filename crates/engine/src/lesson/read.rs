@@ -2,170 +2,167 @@
 
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_typed::{Wanted, read};
+use ha_lab_typed::json::quote;
+use ha_lab_typed::{Path, Problem, Quantity, read};
 use serde_json::Value;
 
 use super::assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit};
 use super::{Challenge, Choice, Forecast, ForecastKind, Lesson, Question, Step, VERSION, limits};
 use crate::player::Session;
 use crate::scenario::{
-    Advice, EXACT, Expected, MOST, Problem, Problems, Rule, Scenario, Text, document_of, parse, preset, presets, quote,
-    single,
+    Actual, Advice, EXACT, Expected, MAX_PROBLEMS, Mismatch, Problems, Rule, Scenario, Text, parse, parse_object,
+    preset, presets,
 };
 use crate::snapshot::{Snapshot, ViewState};
 
 pub(super) fn lesson(text: &str) -> Result<Lesson, Problems> {
-    document(&document_of(text, limits::DOCUMENT_BYTES)?)
+    document(&parse_object(text, limits::DOCUMENT_BYTES)?)
 }
 
 /// Reads a lesson from parsed JSON.
 pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
-    let found = || document.get("lesson").map(quote).unwrap_or_default();
-    match document["lesson"].as_u64() {
-        Some(VERSION) => {}
-        Some(newer) if newer > VERSION => {
-            let expected = Expected::Advice(Advice::Newer { reads: VERSION });
-            return Err(single("lesson".to_owned(), found(), expected));
-        }
-        _ => return Err(single("lesson".to_owned(), found(), Expected::Version(VERSION as u32))),
+    let expected = match document["lesson"].as_u64() {
+        Some(VERSION) => None,
+        Some(newer) if newer > VERSION => Some(Expected::Advice(Advice::Newer { reads: VERSION })),
+        _ => Some(Expected::Version(VERSION as u32)),
+    };
+    if let Some(expected) = expected {
+        return Err(Mismatch::at(Path::of("lesson"), Actual::field(document.get("lesson")), expected).into());
     }
     let mut reader = Reader::default();
-    let all = Place { path: String::new(), value: document };
+    let all = Node { path: Path::default(), value: document };
     reader.object(&all, &["lesson", "title", "notes", "steps"]);
     let title = reader.text(&all, "title", limits::TITLE);
     let notes = reader.text(&all, "notes", limits::TEXT);
     let mut steps = Vec::new();
-    let mut before = Before::Nothing;
+    let mut before = Previous::Nothing;
     for place in reader.items(&all, "steps", limits::STEPS) {
         let (step, moment) = reader.step(&place, &before);
         steps.extend(step);
-        before = moment.map_or(Before::Unread, |moment| Before::Moment(Box::new(moment)));
+        before = moment.map_or(Previous::Invalid, |moment| Previous::Moment(Box::new(moment)));
     }
     if reader.problems.is_empty() {
-        reader.answer_in_time(&mut steps);
+        reader.default_forecast_times(&mut steps);
     }
-    if reader.problems.is_empty() { Ok(Lesson { title, notes, steps }) } else { Err(Problems(reader.problems)) }
+    Problems::check(reader.problems)?;
+    Ok(Lesson { title, notes, steps })
 }
 
 /// A value and its path.
-struct Place<'a> {
-    path: String,
+struct Node<'a> {
+    path: Path,
     value: &'a Value,
 }
 
-impl<'a> Place<'a> {
-    fn path_of(&self, field: &str) -> String {
-        if self.path.is_empty() { field.to_owned() } else { format!("{}.{field}", self.path) }
-    }
-
+impl<'a> Node<'a> {
     /// Returns a field, or `None` if it is missing or `null`.
     fn field(&self, name: &str) -> Option<Self> {
         let value: &'a Value = self.value.get(name).filter(|value| !value.is_null())?;
-        Some(Self { path: self.path_of(name), value })
+        Some(Self { path: self.path.key(name), value })
     }
 }
 
 /// The previous step's snapshot.
-enum Before {
+enum Previous {
     /// There is no previous step.
     Nothing,
     /// The snapshot was invalid, which has already been reported.
-    Unread,
+    Invalid,
     Moment(Box<Snapshot>),
 }
 
 #[derive(Default)]
 struct Reader {
-    problems: Vec<Problem>,
+    problems: Vec<Problem<Mismatch>>,
 }
 
 impl Reader {
-    fn report(&mut self, problem: Problem) {
-        if self.problems.len() < MOST {
+    fn report(&mut self, problem: Problem<Mismatch>) {
+        if self.problems.len() < MAX_PROBLEMS {
             self.problems.push(problem);
         }
     }
 
-    fn complain(&mut self, at: &Place, expected: Expected) {
-        self.report(Problem { path: at.path.clone(), found: quote(at.value), expected });
+    fn reject(&mut self, at: &Node, expected: Expected) {
+        self.report(Mismatch::at(at.path.clone(), Actual::json(at.value), expected));
     }
 
-    fn advise(&mut self, at: &Place, advice: Advice) {
-        self.complain(at, Expected::Advice(advice));
+    fn advise(&mut self, at: &Node, advice: Advice) {
+        self.reject(at, Expected::Advice(advice));
     }
 
-    fn missing(&mut self, at: &Place, field: &str) {
-        self.report(Problem { path: at.path_of(field), found: String::new(), expected: Expected::Present });
+    fn missing(&mut self, at: &Node, field: &str) {
+        self.report(Mismatch::at(at.path.key(field), Actual::Missing, Expected::Present));
     }
 
     /// Reports the errors of a nested document.
-    fn inside(&mut self, at: &Place, problems: Problems) {
+    fn report_nested(&mut self, at: &Node, problems: Problems) {
         for problem in problems.0 {
-            let path = if problem.path.is_empty() { at.path.clone() } else { at.path_of(&problem.path) };
-            self.report(Problem { path, ..problem });
+            let path = if problem.path.is_empty() { at.path.clone() } else { at.path.key(&problem.path) };
+            self.report(Mismatch::at(path, problem.actual, problem.expected));
         }
     }
 
-    // ---- what every document is made of --------------------------------------------------------------
+    // ---- objects, lists, texts and times -------------------------------------------------------------
 
     /// Whether the value is an object. Also reports unknown fields.
-    fn object(&mut self, at: &Place, known: &[&str]) -> bool {
+    fn object(&mut self, at: &Node, known: &[&str]) -> bool {
         let Some(fields) = at.value.as_object() else {
-            self.complain(at, Expected::Object);
+            self.reject(at, Expected::Object);
             return false;
         };
         for (name, value) in fields.iter().filter(|(name, _)| !known.contains(&name.as_str())) {
             let known = known.iter().map(|name| (*name).to_owned()).collect();
-            self.complain(&Place { path: at.path_of(name), value }, Expected::Fields(known));
+            self.reject(&Node { path: at.path.key(name), value }, Expected::Fields(known));
         }
         true
     }
 
-    fn items<'a>(&mut self, at: &Place<'a>, field: &str, most: usize) -> Vec<Place<'a>> {
+    fn items<'a>(&mut self, at: &Node<'a>, field: &str, most: usize) -> Vec<Node<'a>> {
         let Some(list) = at.field(field) else {
             self.missing(at, field);
             return Vec::new();
         };
         let Some(items) = list.value.as_array() else {
-            self.complain(&list, Expected::List(None));
+            self.reject(&list, Expected::List(None));
             return Vec::new();
         };
         if items.len() > most {
-            self.complain(&list, Expected::List(Some(most)));
+            self.reject(&list, Expected::List(Some(most)));
         }
-        let place = |(index, value)| Place { path: format!("{}[{index}]", list.path), value };
+        let place = |(index, value)| Node { path: list.path.index(index), value };
         items.iter().take(most).enumerate().map(place).collect()
     }
 
     /// Reads a bilingual text, in which either language may be missing.
-    fn text(&mut self, at: &Place, field: &str, most: usize) -> Text {
+    fn text(&mut self, at: &Node, field: &str, most: usize) -> Text {
         let Some(both) = at.field(field).filter(|both| self.object(both, &["en", "zh"])) else {
             return Text::default();
         };
         let mut one = |lang: &str| {
             let Some(text) = both.field(lang) else { return String::new() };
-            let Some(letters) = text.value.as_str() else {
-                self.complain(&text, Expected::Text);
+            let Some(string) = text.value.as_str() else {
+                self.reject(&text, Expected::Text);
                 return String::new();
             };
-            if letters.chars().count() > most {
-                self.complain(&text, Expected::Characters(most));
+            if string.chars().count() > most {
+                self.reject(&text, Expected::Characters(most));
             }
-            letters.to_owned()
+            string.to_owned()
         };
         Text { en: one("en"), zh: one("zh") }
     }
 
     /// Reads a required bilingual text.
-    fn needed_text(&mut self, at: &Place, field: &str, most: usize) -> Text {
+    fn required_text(&mut self, at: &Node, field: &str, most: usize) -> Text {
         if at.field(field).is_none() {
             self.missing(at, field);
         }
         self.text(at, field, most)
     }
 
-    fn time(&mut self, at: &Place) -> Option<u64> {
-        let time = at.value.as_str().and_then(|text| read(text, Wanted::Duration).ok()?.whole());
+    fn time(&mut self, at: &Node) -> Option<u64> {
+        let time = at.value.as_str().and_then(|text| read(text, Quantity::Duration).ok()?.whole());
         let longest = i128::from(limits::HOURS) * 3_600_000_000;
         let time = time.filter(|us| (0..=longest).contains(us));
         if time.is_none() {
@@ -177,7 +174,7 @@ impl Reader {
     // ---- steps ---------------------------------------------------------------------------------------
 
     /// Returns the step if it could be read, and its snapshot for the next step.
-    fn step(&mut self, at: &Place, before: &Before) -> (Option<Step>, Option<Snapshot>) {
+    fn step(&mut self, at: &Node, before: &Previous) -> (Option<Step>, Option<Snapshot>) {
         if !self.object(at, &["moment", "text", "notes", "question", "claim", "challenge", "beside"]) {
             return (None, None);
         }
@@ -192,12 +189,12 @@ impl Reader {
         (step, moment)
     }
 
-    fn moment(&mut self, step: &Place, before: &Before) -> Option<Snapshot> {
+    fn moment(&mut self, step: &Node, before: &Previous) -> Option<Snapshot> {
         let Some(at) = step.field("moment") else {
             return match before {
-                Before::Moment(moment) => Some((**moment).clone()),
-                Before::Unread => None,
-                Before::Nothing => {
+                Previous::Moment(moment) => Some((**moment).clone()),
+                Previous::Invalid => None,
+                Previous::Nothing => {
                     self.missing(step, "moment");
                     None
                 }
@@ -206,31 +203,31 @@ impl Reader {
         let read = match at.value {
             Value::String(link) => Snapshot::from_link(link),
             Value::Object(fields) if fields.contains_key("moment") => Snapshot::from_value(at.value),
-            Value::Object(_) => return self.by_hand(&at, before),
+            Value::Object(_) => return self.snapshot_object(&at, before),
             _ => {
                 self.advise(&at, Advice::Moment);
                 return None;
             }
         };
-        read.map_err(|why| self.inside(&at, why.problems(quote(at.value)))).ok()
+        read.map_err(|why| self.report_nested(&at, why.problems(quote(at.value)))).ok()
     }
 
     /// Reads a snapshot given as a scenario and a time. Without a scenario, it continues the previous step's run.
-    fn by_hand(&mut self, at: &Place, before: &Before) -> Option<Snapshot> {
+    fn snapshot_object(&mut self, at: &Node, before: &Previous) -> Option<Snapshot> {
         self.object(at, &["scenario", "seed", "at"]);
         let now = at.field("at").map_or(Some(0), |at| self.time(&at));
         let seed = at.field("seed").map(|seed| {
             let number = seed.value.as_u64().filter(|number| *number <= EXACT.unsigned_abs());
             if number.is_none() {
-                self.complain(&seed, Expected::Number { min: 0, max: EXACT });
+                self.reject(&seed, Expected::Number { min: 0, max: EXACT });
             }
             number
         });
         let (mut session, shown) = match (at.field("scenario"), before) {
             (Some(scenario), _) => (start(self.scenario(&scenario)?), ViewState::default()),
-            (None, Before::Moment(moment)) => (moment.session.clone(), moment.shown.clone()),
-            (None, Before::Unread) => return None,
-            (None, Before::Nothing) => {
+            (None, Previous::Moment(moment)) => (moment.session.clone(), moment.shown.clone()),
+            (None, Previous::Invalid) => return None,
+            (None, Previous::Nothing) => {
                 self.missing(at, "scenario");
                 return None;
             }
@@ -243,27 +240,27 @@ impl Reader {
     }
 
     /// Reads a built-in scenario's name or an inline scenario.
-    fn scenario(&mut self, at: &Place) -> Option<Scenario> {
+    fn scenario(&mut self, at: &Node) -> Option<Scenario> {
         let text = match at.value {
             Value::String(name) => {
-                let Some(ready) = preset(name) else {
+                let Some(built_in) = preset(name) else {
                     let names = presets().iter().map(|preset| preset.name.to_owned()).collect();
-                    self.complain(at, Expected::OneOf(names));
+                    self.reject(at, Expected::OneOf(names));
                     return None;
                 };
-                ready.json.to_owned()
+                built_in.json.to_owned()
             }
             document => document.to_string(),
         };
-        parse(&text).map_err(|problems| self.inside(at, problems)).ok()
+        parse(&text).map_err(|problems| self.report_nested(at, problems)).ok()
     }
 
-    fn question(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Question> {
+    fn question(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Question> {
         let is_forecast = ["forecast", "until", "why"].iter().any(|name| at.value.get(name).is_some());
         if !self.object(at, if is_forecast { &["ask", "forecast", "until", "why"] } else { &["ask", "choices"] }) {
             return None;
         }
-        let ask = self.needed_text(at, "ask", limits::QUESTION);
+        let ask = self.required_text(at, "ask", limits::QUESTION);
         if is_forecast {
             return Some(Question { ask, choices: Vec::new(), forecast: Some(self.forecast(at, moment)?) });
         }
@@ -277,10 +274,10 @@ impl Reader {
             let right = place.field("right");
             let is_right = right.as_ref().map_or(Some(false), |right| right.value.as_bool());
             if let (None, Some(right)) = (is_right, &right) {
-                self.complain(right, Expected::Bool);
+                self.reject(right, Expected::Bool);
             }
             choices.push(Choice {
-                text: self.needed_text(place, "text", limits::QUESTION),
+                text: self.required_text(place, "text", limits::QUESTION),
                 // Treat an invalid flag as correct, to avoid a second error about having no correct choice.
                 right: is_right.unwrap_or(true),
                 why: self.text(place, "why", limits::QUESTION),
@@ -297,7 +294,7 @@ impl Reader {
     }
 
     /// Reads a prediction. If `until` is omitted, it is filled in after all steps are read.
-    fn forecast(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Forecast> {
+    fn forecast(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Forecast> {
         let why = self.text(at, "why", limits::QUESTION);
         let now = moment.map(|moment| moment.session.now);
         let until = at.field("until").and_then(|place| {
@@ -312,7 +309,7 @@ impl Reader {
             return None;
         };
         let Some(of) = ForecastKind::ALL.into_iter().find(|of| place.value.as_str() == Some(of.name())) else {
-            self.complain(&place, Expected::OneOf(ForecastKind::ALL.map(|of| of.name().to_owned()).into()));
+            self.reject(&place, Expected::OneOf(ForecastKind::ALL.map(|of| of.name().to_owned()).into()));
             return None;
         };
         let moment = moment?;
@@ -325,25 +322,23 @@ impl Reader {
     }
 
     /// Defaults each prediction's `until` to the time of the next step.
-    fn answer_in_time(&mut self, steps: &mut [Step]) {
+    fn default_forecast_times(&mut self, steps: &mut [Step]) {
         for at in 0..steps.len() {
             let next =
                 steps.get(at + 1).filter(|next| next.is_ahead_of(&steps[at])).map(|next| next.moment.session.now);
             let now = steps[at].moment.session.now;
             let forecast = steps[at].question.as_mut().and_then(|question| question.forecast.as_mut());
             let Some(forecast) = forecast.filter(|forecast| forecast.until == now) else { continue };
-            match next.filter(|next| next.us() <= limits::HOURS * 3_600_000_000) {
-                Some(next) => forecast.until = next,
-                None => self.report(Problem {
-                    path: format!("steps[{at}].question.until"),
-                    found: String::new(),
-                    expected: Expected::Advice(Advice::Later { at_us: now.us() }),
-                }),
+            if let Some(next) = next.filter(|next| next.us() <= limits::HOURS * 3_600_000_000) {
+                forecast.until = next;
+            } else {
+                let path = Path::of("steps").index(at).key("question").key("until");
+                self.report(Mismatch::at(path, Actual::Missing, Expected::Advice(Advice::Later { at_us: now.us() })));
             }
         }
     }
 
-    fn challenge(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Challenge> {
+    fn challenge(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Challenge> {
         if !self.object(at, &["goal", "machines", "free"]) {
             return None;
         }
@@ -354,7 +349,7 @@ impl Reader {
         let machines = at.field("machines").map(|machines| {
             let number = machines.value.as_u64().filter(|number| (1..=limits::MACHINES).contains(number));
             if number.is_none() {
-                self.complain(&machines, Expected::Number { min: 1, max: limits::MACHINES.cast_signed() });
+                self.reject(&machines, Expected::Number { min: 1, max: limits::MACHINES.cast_signed() });
             }
             number.unwrap_or(1) as usize
         });
@@ -362,7 +357,7 @@ impl Reader {
         for place in self.items(at, "free", limits::CHOICES.1) {
             match place.value.as_str() {
                 Some(path) => free.push(path.to_owned()),
-                None => self.complain(&place, Expected::Text),
+                None => self.reject(&place, Expected::Text),
             }
         }
         Some(Challenge { goal: goal?, machines, free })
@@ -370,7 +365,7 @@ impl Reader {
 
     // ---- claims --------------------------------------------------------------------------------------
 
-    fn claim(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Assertion> {
+    fn claim(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Assertion> {
         let names = Metric::ALL.map(Metric::name);
         let known: Vec<&str> = ["until", "master"].into_iter().chain(names).collect();
         if !self.object(at, &known) {
@@ -399,7 +394,7 @@ impl Reader {
         Some(claim)
     }
 
-    fn master(&mut self, at: &Place, moment: Option<&Snapshot>) -> Option<Master> {
+    fn master(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Master> {
         let config = moment.map(|moment| moment.session.scenario.config(moment.session.seed))?;
         if config.shape().masters != Masters::One {
             self.advise(at, Advice::OneMaster);
@@ -418,7 +413,7 @@ impl Reader {
     }
 
     /// An amount, or `{"at_least": …, "at_most": …}`.
-    fn bounds(&mut self, at: &Place, measure: MetricUnit) -> Option<Bounds> {
+    fn bounds(&mut self, at: &Node, measure: MetricUnit) -> Option<Bounds> {
         let such = match measure {
             MetricUnit::Count => r#"{"at_least": 1, "at_most": 3}"#,
             MetricUnit::Time => r#"{"at_least": "2s", "at_most": "8s"}"#,
@@ -442,23 +437,23 @@ impl Reader {
         if let (Some(least), Some(most)) = (read.least, read.most)
             && least > most
         {
-            self.complain(at, Expected::Rule(Rule::Ordered));
+            self.reject(at, Expected::Rule(Rule::Ordered));
         }
         Some(read)
     }
 
-    fn amount(&mut self, at: &Place, measure: MetricUnit) -> Option<u64> {
+    fn amount(&mut self, at: &Node, measure: MetricUnit) -> Option<u64> {
         match measure {
             MetricUnit::Time => self.time(at),
             MetricUnit::Count => {
                 let count = at.value.as_u64().filter(|count| *count <= limits::COUNT);
                 if count.is_none() {
-                    self.complain(at, Expected::Number { min: 0, max: limits::COUNT.cast_signed() });
+                    self.reject(at, Expected::Number { min: 0, max: limits::COUNT.cast_signed() });
                 }
                 count
             }
             MetricUnit::Share => {
-                let share = at.value.as_str().and_then(|text| read(text, Wanted::Availability).ok());
+                let share = at.value.as_str().and_then(|text| read(text, Quantity::Availability).ok());
                 let ppm = share.and_then(|share| share.shifted(6).whole()).filter(|ppm| (0..=1_000_000).contains(ppm));
                 if ppm.is_none() {
                     self.advise(at, Advice::Share);

@@ -1,7 +1,7 @@
 //! The reasons an action can't be applied to a running system.
 
 use super::action::Target;
-use super::problem::Problem;
+use super::compat::Problem;
 
 /// The reason an action can't be applied.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

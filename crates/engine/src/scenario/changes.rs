@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use ha_lab_typed::json::{self, DeserializeError, SchemaError};
+use ha_lab_typed::{Path, Step};
 use serde_json::{Map, Value};
 
 use super::document::Scenario;
 use super::parse::mended;
-use super::path::{Path, Step};
-use super::read::{Wrong, read};
 use super::write::to_value;
 
 /// A field whose value was replaced.
@@ -40,7 +40,7 @@ pub fn changes(before: &Value, after: &Value) -> Vec<Change> {
     let mut found = Vec::new();
     let [from, to] = [before, after].map(|document| to_value(&mended(document)));
     compare(&from, &to, &Path::default(), &mut |at, from, to| {
-        let written = at.look(before);
+        let written = at.get(before);
         found.push(Change {
             path: at.to_string(),
             from: written.unwrap_or(from).clone(),
@@ -76,8 +76,8 @@ fn is_choice(at: &Path) -> bool {
         Step::Key(name) => Value::from_iter([(name.as_str(), inner)]),
         Step::Index(_) => Value::Array(vec![inner]),
     });
-    read::<Scenario>(&probe)
-        .is_err_and(|error| matches!(error.split(), (Wrong::Variant(_), place) if place.path == *at))
+    let problem = json::deserialize::<Scenario>(&probe).map_err(DeserializeError::into_problem);
+    problem.is_err_and(|problem| matches!(problem.kind, SchemaError::UnknownVariant(_)) && problem.path == *at)
 }
 
 #[cfg(test)]

@@ -10,15 +10,14 @@
 mod action_error;
 mod advice;
 mod changes;
+mod compat;
 mod document;
 mod options;
 mod parse;
-mod path;
 mod plan;
 mod presets;
 mod problem;
 mod ranges;
-mod read;
 mod rules;
 mod run;
 #[cfg(test)]
@@ -28,10 +27,10 @@ pub mod timings;
 mod wiring;
 mod write;
 
-pub use crate::compat::scenario::*;
 pub use action_error::ActionError;
 pub use advice::{Advice, time_text};
 pub use changes::{Change, changes};
+pub use compat::{Problem, Problems};
 pub use document::{
     Class, Distribution, Faults, Objective, RandomFaults, RandomKind, Recurring, Scenario, Scheduled, Text, VERSION,
     View,
@@ -51,17 +50,18 @@ pub use ha_lab_systems::ha::pool::{
     WorkerConfig as Worker,
 };
 pub use options::{ClockOf, Latency, Machines, NameOf, Network, Router};
-pub use parse::{LARGEST, mended, parse, read_as, settle_numbers};
-pub(crate) use parse::{document_of, single};
+pub(crate) use parse::parse_object;
+pub use parse::{LARGEST, mended, parse, read_as, read_back, settle_numbers};
 pub use presets::{Preset, Topic, preset, presets};
-pub use problem::{Expected, Problem, Problems, Rule};
-pub(crate) use problem::{MOST, quote, shorten};
+pub(crate) use problem::MAX_PROBLEMS;
+pub use problem::{Actual, Expected, Mismatch, Rule};
 pub(crate) use ranges::EXACT;
 pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
-pub use read::read_back;
 pub use run::{Run, Skipped, trace_hash};
 pub use systems::{Redundancy, Setup, SingleNode, Theory};
 pub use write::{to_text, to_value};
+
+pub use crate::compat::scenario::*;
 
 // Released names.
 #[doc(hidden)]

@@ -3,16 +3,14 @@
 //! Serde stops at the first error. To find the rest, the parser records the invalid field, removes it so that its
 //! default applies, and retries until the document parses.
 
-use std::collections::BTreeSet;
-
-use ha_lab_typed::{Cause, Slip, column_of, slip};
+use ha_lab_typed::json::{self, DeserializeError, ParseError, SchemaError, ValueType};
+use ha_lab_typed::{Path, Problem, Step};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use super::compat::Problems;
 use super::document::{Scenario, VERSION};
-use super::path::{Path, Step};
-use super::problem::{Expected, MOST, Problem, Problems, quote, shorten};
-use super::read::{Place, Wrong, read};
+use super::problem::{Actual, Expected, MAX_PROBLEMS, Mismatch};
 use super::write::{to_text, to_value};
 use super::{ranges, rules};
 
@@ -27,28 +25,23 @@ pub const LARGEST: usize = 1 << 20;
 /// assert!(scenario::parse(r#"{"version": 1, "clients": {"sites": 1}}"#).is_ok());
 ///
 /// let problems = scenario::parse(r#"{"version": 1, "seed": "x", "clients": {"sights": 1, "attempts": 0}}"#);
-/// let said = problems.unwrap_err().to_string();
-/// assert!(said.contains("seed: found \"x\"; expected a whole number from 0 to 9007199254740991"), "{said}");
-/// assert!(said.contains("clients.sights: found 1; expected no such field; known here: sites, "), "{said}");
-/// assert!(said.contains("clients.attempts: found 0; expected a whole number from 1 to 20"), "{said}");
+/// let reported = problems.unwrap_err().to_string();
+/// assert!(reported.contains("seed: found \"x\"; expected a whole number from 0 to 9007199254740991"), "{reported}");
+/// assert!(reported.contains("clients.sights: found 1; expected no such field; known here: sites, "), "{reported}");
+/// assert!(reported.contains("clients.attempts: found 0; expected a whole number from 1 to 20"), "{reported}");
 /// ```
 ///
 /// # Errors
 ///
 /// Returns up to 50 invalid fields, each with its path, the value found and the value expected.
 pub fn parse(text: &str) -> Result<Scenario, Problems> {
-    let document = object(text, LARGEST)?;
+    let (document, duplicate) = parse_with_duplicate(text, LARGEST)?;
     let mut reader = Reader::new(document);
     reader.check_version();
     let scenario = reader.read();
     reader.check(&scenario);
-    if reader.problems.is_empty() {
-        return match twice(text) {
-            Some(path) => Err(single(path.to_string(), "more than one".to_owned(), Expected::Once)),
-            None => Ok(scenario),
-        };
-    }
-    Err(Problems(reader.problems.into_iter().map(|(_, problem)| problem).collect()))
+    Problems::check(reader.problems)?;
+    duplicate.map_or(Ok(scenario), |duplicate| Err(duplicate.into()))
 }
 
 /// Parses a possibly invalid document, using defaults for the fields that can't be read. The result isn't validated, so
@@ -63,51 +56,45 @@ pub fn mended(document: &Value) -> Scenario {
 ///
 /// Returns the first error.
 pub fn read_as<T: DeserializeOwned>(text: &str, largest: usize) -> Result<T, Problems> {
-    let document = document_of(text, largest)?;
-    read(&document).map_err(|error| {
-        let (wrong, Place { path, .. }) = error.split();
-        if let Wrong::Missing(field) = wrong {
-            return single(path.key(field).to_string(), String::new(), Expected::Present);
-        }
-        let expected = expected(&path, wrong, false);
-        let place = if matches!(expected, Expected::WithOptions(_)) { path.parent() } else { path };
-        single(place.to_string(), place.look(&document).map(quote).unwrap_or_default(), expected)
-    })
+    let document = parse_object(text, largest)?;
+    json::deserialize(&document).map_err(|error| describe(error.into_problem(), &document).into())
+}
+
+/// Parses JSON that this program wrote. Reuses the shared deserializer to keep the page small.
+///
+/// # Errors
+///
+/// Returns the first error.
+pub fn read_back<T: DeserializeOwned>(text: &str) -> Result<T, String> {
+    let document: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    json::deserialize(&document).map_err(|error| error.to_string())
 }
 
 /// Parses a JSON object and rejects duplicate fields.
-pub(crate) fn document_of(text: &str, largest: usize) -> Result<Value, Problems> {
-    let document = object(text, largest)?;
-    match twice(text) {
-        Some(path) => Err(single(path.to_string(), "more than one".to_owned(), Expected::Once)),
-        None => Ok(document),
-    }
+pub(crate) fn parse_object(text: &str, max_bytes: usize) -> Result<Value, Problem<Mismatch>> {
+    let (document, duplicate) = parse_with_duplicate(text, max_bytes)?;
+    duplicate.map_or(Ok(document), Err)
 }
 
-/// Parses a JSON object.
-fn object(text: &str, largest: usize) -> Result<Value, Problems> {
+/// Parses a JSON object, and returns its first duplicate field separately.
+fn parse_with_duplicate(text: &str, max_bytes: usize) -> Result<(Value, Option<Problem<Mismatch>>), Problem<Mismatch>> {
     let text = text.trim_start_matches('\u{feff}'); // some editors begin a file with a byte order mark
-    if text.len() > largest {
+    let describe = |Problem { path, kind }| match kind {
         // The caller may have stopped reading at the limit, so the real size is unknown.
-        return Err(single(String::new(), "a larger file".to_owned(), Expected::Bytes(largest)));
-    }
-    if text.trim().is_empty() {
-        return Err(single(String::new(), "nothing".to_owned(), Expected::Json(Cause::Empty.to_string())));
-    }
-    let mut document: Value = serde_json::from_str(text).map_err(|error| {
-        let said = error.to_string();
-        let why = said.split(" at line ").next().unwrap_or_default().to_owned();
-        // `serde_json` counts columns in bytes, and reports a position after the mistake.
-        let (line, column, why) = match slip(text) {
-            Some(Slip { line, column, cause }) => (line, column, cause.to_string()),
-            None => (error.line(), column_of(text, error.line(), error.column()), why),
-        };
-        let found = text.lines().nth(line.saturating_sub(1)).unwrap_or_default().trim();
-        let found = if found.is_empty() { "nothing".to_owned() } else { shorten(found) };
-        single(format!("line {line}, column {column}"), found, Expected::Json(why))
-    })?;
+        ParseError::TooLarge { max_bytes } => Mismatch::at(path, Actual::LargerFile, Expected::Bytes(max_bytes)),
+        ParseError::DuplicateField => Mismatch::at(path, Actual::Duplicate, Expected::Once),
+        ParseError::Syntax(error) => {
+            let line = error.line_in(text).trim();
+            let actual = if line.is_empty() { Actual::Blank } else { Actual::Literal(json::shorten(line)) };
+            Mismatch::at(path, actual, Expected::Syntax(error))
+        }
+    };
+    let (mut document, duplicate) = json::parse_with_duplicate(text, max_bytes).map_err(describe)?;
     settle_numbers(&mut document);
-    if document.is_object() { Ok(document) } else { Err(single(String::new(), quote(&document), Expected::Object)) }
+    if !document.is_object() {
+        return Err(Mismatch::at(Path::default(), Actual::json(&document), Expected::Object));
+    }
+    Ok((document, duplicate.map(describe)))
 }
 
 /// Converts numbers such as `6e7` and `60000000.0` to integers, since both people and programs write integers that way.
@@ -127,60 +114,10 @@ pub fn settle_numbers(value: &mut Value) {
     }
 }
 
-/// Returns a list with a single problem.
-pub(crate) fn single(path: String, found: String, expected: Expected) -> Problems {
-    Problems(vec![Problem { path, found, expected }])
-}
-
-/// Returns the path of the first duplicate field. `text` must be valid JSON.
-///
-/// A [`Value`] silently keeps the last duplicate, which would hide the mistake from the user.
-fn twice(text: &str) -> Option<Path> {
-    let mut path = Path::default();
-    let mut seen: Vec<BTreeSet<String>> = Vec::new(); // for each open bracket
-    let mut letters = text.char_indices();
-    while let Some((start, letter)) = letters.next() {
-        match letter {
-            '{' | '[' => {
-                path.0.push(if letter == '{' { Step::Key(String::new()) } else { Step::Index(0) });
-                seen.push(BTreeSet::new());
-            }
-            '}' | ']' => {
-                path.0.pop();
-                seen.pop();
-            }
-            ',' => {
-                if let Some(Step::Index(index)) = path.0.last_mut() {
-                    *index += 1;
-                }
-            }
-            '"' => {
-                while letters.next().is_some_and(|(_, letter)| letter != '"') {
-                    // An escaped character doesn't end the string.
-                    if text[..letters.offset()].ends_with('\\') {
-                        letters.next();
-                    }
-                }
-                let end = letters.offset();
-                if text[end..].trim_start().starts_with(':')
-                    && let (Some(Step::Key(key)), Some(seen)) = (path.0.last_mut(), seen.last_mut())
-                {
-                    serde_json::from_str::<Value>(&text[start..end]).ok()?.as_str()?.clone_into(key);
-                    if !seen.insert(key.clone()) {
-                        return Some(path);
-                    }
-                }
-            }
-            _ => {}
-        }
-    }
-    None
-}
-
 /// A document from which invalid fields are removed until it parses.
 struct Reader {
     document: Value,
-    problems: Vec<(Path, Problem)>,
+    problems: Vec<Problem<Mismatch>>,
     /// The original paths of the removed fields.
     removed: Vec<Path>,
     /// The removed list items, as the list's original path and the item's original index, sorted by index.
@@ -193,29 +130,27 @@ impl Reader {
     }
 
     fn check_version(&mut self) {
-        let found = self.document.get("version").map(quote).unwrap_or_default();
-        if self.document.get("version").and_then(Value::as_u64) != Some(u64::from(VERSION)) {
-            self.report(Path::of("version"), found, Expected::Version(VERSION));
+        let version = self.document.get("version");
+        if version.and_then(Value::as_u64) != Some(u64::from(VERSION)) {
+            self.report(Mismatch::at(Path::of("version"), Actual::field(version), Expected::Version(VERSION)));
             self.document["version"] = VERSION.into();
         }
     }
 
-    fn report(&mut self, path: Path, found: String, expected: Expected) {
-        if self.problems.len() < MOST {
-            let problem = Problem { path: path.to_string(), found, expected };
-            self.problems.push((path, problem));
+    fn report(&mut self, problem: Problem<Mismatch>) {
+        if self.problems.len() < MAX_PROBLEMS {
+            self.problems.push(problem);
         }
     }
 
     /// Removes invalid fields until the document parses.
     fn read(&mut self) -> Scenario {
-        for _ in 0..MOST {
-            let error = match read(&self.document) {
+        for _ in 0..MAX_PROBLEMS {
+            let error = match json::deserialize(&self.document) {
                 Ok(scenario) => return scenario,
                 Err(error) => error,
             };
-            let (wrong, place) = error.split();
-            if !self.take_out(place, wrong) {
+            if !self.recover(error) {
                 break;
             }
         }
@@ -223,33 +158,31 @@ impl Reader {
     }
 
     /// Records one error and removes its cause. Returns false if nothing could be removed.
-    fn take_out(&mut self, place: Place, wrong: Wrong) -> bool {
-        let Place { path: mut broken, variants } = place;
-        let original = self.original(&broken);
-        match wrong {
-            Wrong::Missing(field) => {
-                let missing = original.key(field);
-                if !self.removed.contains(&missing) {
-                    self.report(missing, String::new(), Expected::Present);
-                }
-            }
-            // The pair is short because an invalid element was removed, which has already been reported.
-            Wrong::Length(_) if self.removed.iter().any(|gone| original.touches(gone)) => {}
-            wrong => {
-                let expected = expected(&broken, wrong, true);
-                let place = if matches!(expected, Expected::WithOptions(_)) { broken.parent() } else { broken.clone() };
-                let found = place.look(&self.document).map(quote).unwrap_or_default();
-                self.report(self.original(&place), found, expected);
-            }
-        }
+    fn recover(&mut self, error: DeserializeError) -> bool {
         // Remove a variant with invalid options entirely (`{"slow": …}`), not just its contents.
-        broken.0.truncate(broken.0.len() - variants);
-        self.remove(&broken)
+        let field = error.field();
+        let error = error.into_problem();
+        let original = self.original(&error.path);
+        // A field is also missing, and a pair short, after an invalid value was removed and reported.
+        let is_reported = match error.kind {
+            SchemaError::MissingField(name) => self.removed.contains(&original.key(name)),
+            SchemaError::Length(_) => self.removed.iter().any(|removed| original.overlaps(removed)),
+            _ => false,
+        };
+        if !is_reported {
+            let is_type_error = matches!(error.kind, SchemaError::Length(_) | SchemaError::Type(_));
+            let Problem { path, mut kind } = describe(error, &self.document);
+            if is_type_error && let Some(range) = ranges::range_of(&path.to_string()) {
+                kind.expected = Expected::Number { min: range.min, max: range.max };
+            }
+            self.report(Problem { path: self.original(&path), kind });
+        }
+        self.remove(&field)
     }
 
-    fn remove(&mut self, now: &Path) -> bool {
-        let original = self.original(now);
-        if let Some((Step::Index(_), list)) = now.0.split_last()
+    fn remove(&mut self, current: &Path) -> bool {
+        let original = self.original(current);
+        if let Some((Step::Index(_), list)) = current.0.split_last()
             && let Some(Step::Index(index)) = original.0.last()
         {
             let list = self.original(&Path(list.to_vec()));
@@ -257,12 +190,12 @@ impl Reader {
             self.gaps.insert(place, (list, *index));
         }
         self.removed.push(original);
-        now.remove(&mut self.document)
+        current.remove(&mut self.document)
     }
 
     /// Maps a path in the repaired document to its path in the original.
-    fn original(&self, now: &Path) -> Path {
-        now.0.iter().fold(Path::default(), |path, step| match step {
+    fn original(&self, current: &Path) -> Path {
+        current.0.iter().fold(Path::default(), |path, step| match step {
             Step::Key(key) => path.key(key),
             Step::Index(index) => {
                 let gaps = self.gaps.iter().filter(|(list, _)| *list == path);
@@ -274,19 +207,18 @@ impl Reader {
 
     /// Checks ranges and cross-field rules on the fields that parsed.
     fn check(&mut self, scenario: &Scenario) {
-        for (path, problem) in ranges::check(&self.document) {
+        for Problem { path, kind } in ranges::check(&self.document) {
             let path = self.original(&path);
-            if !self.problems.iter().any(|(known, _)| known == &path) {
-                self.report(path, problem.found, problem.expected);
+            if !self.problems.iter().any(|known| known.path == path) {
+                self.report(Problem { path, kind });
             }
         }
-        for broken in rules::check(scenario) {
+        for violation in rules::check(scenario) {
             // A rule about a field that could not be read, or is out of range, would only confuse.
-            let concerns: Vec<Path> = broken.concerns.iter().map(|path| self.original(path)).collect();
-            let known = |path: &Path| self.problems.iter().any(|(known, _)| known.touches(path));
-            if !concerns.iter().any(known) {
-                let path = concerns[0].clone();
-                self.report(path, broken.found, Expected::Rule(broken.rule));
+            let fields: Vec<Path> = violation.fields.iter().map(|path| self.original(path)).collect();
+            let is_reported = |path: &Path| self.problems.iter().any(|known| known.path.overlaps(path));
+            if !fields.iter().any(is_reported) {
+                self.report(Mismatch::at(fields[0].clone(), violation.actual, Expected::Rule(violation.rule)));
             }
         }
     }
@@ -303,8 +235,7 @@ impl Scenario {
         let mut reader = Reader::new(document);
         reader.check_version();
         reader.check(self);
-        let problems: Vec<Problem> = reader.problems.into_iter().map(|(_, problem)| problem).collect();
-        if problems.is_empty() { Ok(()) } else { Err(Problems(problems)) }
+        Problems::check(reader.problems)
     }
 
     /// Returns the scenario as JSON that round-trips through [`parse`].
@@ -315,35 +246,32 @@ impl Scenario {
     }
 }
 
-/// What would be right at a place; in a scenario, numbers have ranges.
-fn expected(path: &Path, wrong: Wrong, in_a_scenario: bool) -> Expected {
+/// Converts a deserialization error to the value found in `document` and the value expected.
+fn describe(Problem { mut path, kind }: Problem<SchemaError>, document: &Value) -> Problem<Mismatch> {
     let owned = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
-    let last = || if let Some(Step::Key(name)) = path.0.last() { name.clone() } else { String::new() };
-    if matches!(wrong, Wrong::Length(_) | Wrong::Type(_))
-        && let Some(range) = in_a_scenario.then(|| ranges::range_of(&path.to_string())).flatten()
-    {
-        return Expected::Number { min: range.min, max: range.max };
-    }
-    let wanted = match wrong {
-        Wrong::Field(known) => return Expected::Fields(owned(known)),
-        Wrong::Variant(known) => return Expected::OneOf(owned(known)),
-        Wrong::Alone => return Expected::Alone(last()),
-        Wrong::WithOptions => return Expected::WithOptions(last()),
-        Wrong::Missing(_) => return Expected::Present,
-        Wrong::Length(wanted) | Wrong::Type(wanted) => wanted,
+    let variant = if let Some(Step::Key(name)) = path.0.last() { name.clone() } else { String::new() };
+    let expected = match kind {
+        SchemaError::MissingField(name) => return Mismatch::at(path.key(name), Actual::Missing, Expected::Present),
+        SchemaError::UnknownField(known) => Expected::Fields(owned(known)),
+        SchemaError::UnknownVariant(known) => Expected::OneOf(owned(known)),
+        SchemaError::UnexpectedOptions => Expected::Alone(variant),
+        SchemaError::MissingOptions => {
+            path = path.parent();
+            Expected::WithOptions(variant)
+        }
+        SchemaError::Length(expected) | SchemaError::Type(expected) => match expected {
+            ValueType::Unsigned(max) => Expected::Number { min: 0, max },
+            ValueType::Float => Expected::Float,
+            ValueType::Bool => Expected::Bool,
+            ValueType::String => Expected::Text,
+            ValueType::List => Expected::List(None),
+            ValueType::Pair => Expected::Pair,
+            ValueType::Object => Expected::Object,
+            ValueType::Other(description) => Expected::Other(description),
+        },
     };
-    match wanted.as_str() {
-        "u8" => Expected::Number { min: 0, max: u8::MAX.into() },
-        "u32" => Expected::Number { min: 0, max: u32::MAX.into() },
-        "u64" => Expected::Number { min: 0, max: i64::MAX },
-        "f64" => Expected::Other("a number".to_owned()),
-        "a boolean" => Expected::Bool,
-        "a string" => Expected::Text,
-        "a sequence" => Expected::List(None),
-        _ if wanted.starts_with("struct ") => Expected::Object,
-        _ if wanted.starts_with("a tuple") => Expected::Other("a list of two: [first, second]".to_owned()),
-        _ => Expected::Other(wanted),
-    }
+    let actual = Actual::field(path.get(document));
+    Mismatch::at(path, actual, expected)
 }
 
 #[cfg(test)]
@@ -353,18 +281,18 @@ mod tests {
     use super::super::Text;
     use super::*;
 
-    fn said(text: &str) -> Vec<String> {
+    fn messages(text: &str) -> Vec<String> {
         parse(text).map_or_else(|problems| problems.0.iter().map(ToString::to_string).collect(), |_| Vec::new())
     }
 
     #[test]
-    fn the_version_alone_is_the_lab_of_the_first_visit() {
+    fn a_document_with_only_a_version_has_the_defaults() {
         let default = Scenario { title: Text::default(), story: Text::default(), ..Scenario::default() };
         assert_eq!(parse(r#"{"version": 1}"#), Ok(default));
     }
 
     #[test]
-    fn what_is_written_reads_back_the_same() {
+    fn a_scenario_round_trips() {
         let scenario = Scenario::default();
         assert_eq!(parse(&scenario.to_json()), Ok(scenario));
     }
@@ -412,17 +340,20 @@ mod tests {
             "faults.scheduled[7].do.loss.between[1]: found 4; expected one of master, standby, old_master, node",
             "faults.scheduled[8].do.slow.permille: found 0; expected a whole number from 1 to 1000000",
         ];
-        let said = said(text);
+        let reported = messages(text);
         for wanted in expected {
-            assert!(said.iter().any(|said| said.starts_with(wanted)), "not said: {wanted}\nbut: {said:#?}");
+            assert!(
+                reported.iter().any(|reported| reported.starts_with(wanted)),
+                "not reported: {wanted}\nbut: {reported:#?}"
+            );
         }
         // Node 8 can't be checked while the number of standbys is invalid.
-        assert_eq!(said.len(), expected.len(), "{said:#?}");
+        assert_eq!(reported.len(), expected.len(), "{reported:#?}");
     }
 
     #[test]
     fn rules_name_the_remedy() {
-        let rule = |text: &str| said(text).join("\n");
+        let rule = |text: &str| messages(text).join("\n");
         let lease =
             r#"{"version": 1, "system": {"master_standby": {"decision": {"alone": {}}, "fencing": {"lease": {}}}}}"#;
         assert!(rule(lease).contains("\"majority\" as system.master_standby.decision"), "{}", rule(lease));
@@ -448,69 +379,69 @@ mod tests {
     fn a_whole_number_may_be_written_with_a_point_or_a_power() {
         let scenario = parse(r#"{"version": 1.0, "seed": 7.0, "until_us": 6e7}"#).unwrap();
         assert_eq!((scenario.seed, scenario.until_us), (7, 60_000_000));
-        assert!(said(r#"{"version": 1, "seed": 7.5}"#)[0].starts_with("seed: found 7.5; expected a whole number"));
+        assert!(messages(r#"{"version": 1, "seed": 7.5}"#)[0].starts_with("seed: found 7.5; expected a whole number"));
     }
 
     #[test]
-    fn what_is_not_json_is_refused_with_line_and_column() {
+    fn a_syntax_error_has_line_and_column() {
         assert_eq!(
-            said("{\n  \"version\": 1,\n}"),
+            messages("{\n  \"version\": 1,\n}"),
             ["line 2, column 15: found \"version\": 1,; expected JSON (a comma too many: nothing follows it)"]
         );
-        assert_eq!(said(" \n"), ["found nothing; expected JSON (there is nothing in it)"]);
-        let chinese = said("{\"title\": {\"zh\": \"主节点\\u12\"}}");
+        assert_eq!(messages(" \n"), ["found nothing; expected JSON (there is nothing in it)"]);
+        let chinese = messages("{\"title\": {\"zh\": \"主节点\\u12\"}}");
         assert!(chinese[0].starts_with("line 1, column 2"), "characters are counted, not bytes: {chinese:?}");
-        assert_eq!(said("[1]"), ["found [1]; expected an object {…}"]);
-        assert!(said(&"[".repeat(5_000))[0].contains("recursion limit"));
-        assert_eq!(said(&" ".repeat(LARGEST + 1)), ["found a larger file; expected at most 1048576 bytes"]);
+        assert_eq!(messages("[1]"), ["found [1]; expected an object {…}"]);
+        assert!(messages(&"[".repeat(5_000))[0].contains("recursion limit"));
+        assert_eq!(messages(&" ".repeat(LARGEST + 1)), ["found a larger file; expected at most 1048576 bytes"]);
     }
 
     #[test]
     fn another_version_is_refused() {
-        assert_eq!(said("{}"), ["version: missing; expected 1, the version that this engine reads"]);
-        assert_eq!(said(r#"{"version": 2}"#), ["version: found 2; expected 1, the version that this engine reads"]);
+        assert_eq!(messages("{}"), ["version: missing; expected 1, the version that this engine reads"]);
+        assert_eq!(messages(r#"{"version": 2}"#), ["version: found 2; expected 1, the version that this engine reads"]);
     }
 
     #[test]
-    fn a_field_that_stands_there_twice_is_refused() {
+    fn a_duplicate_field_is_refused() {
         assert_eq!(
-            said(r#"{"version": 1, "clients": {"sites": 1, "sites": 2}}"#),
+            messages(r#"{"version": 1, "clients": {"sites": 1, "sites": 2}}"#),
             ["clients.sites: found more than one; expected this field once"]
         );
         assert_eq!(
-            said(r#"{"version": 1, "title": {"en": "\\\"en\": {[", "e\u006e" : ""}}"#),
+            messages(r#"{"version": 1, "title": {"en": "\\\"en\": {[", "e\u006e" : ""}}"#),
             ["title.en: found more than one; expected this field once"]
         );
         let second = r#"{"at_us": 1, "do": "heal"}, {"at_us": 1, "do": "heal", "at_us": 2}"#;
         assert_eq!(
-            said(&format!(r#"{{"version": 1, "faults": {{"scheduled": [{second}]}}}}"#)),
+            messages(&format!(r#"{{"version": 1, "faults": {{"scheduled": [{second}]}}}}"#)),
             ["faults.scheduled[1].at_us: found more than one; expected this field once"]
         );
     }
 
     #[test]
-    fn what_recurs_can_be_undone() {
+    fn a_recurring_action_must_be_reversible() {
         let recurring = |action: &str| format!(r#"{{"version": 1, "faults": {{"recurring": [{{"do": {action}}}]}}}}"#);
         assert!(parse(&recurring(r#"{"gray": {"on": "master"}}"#)).is_ok());
         assert_eq!(
-            said(&recurring(r#""heal""#)),
+            messages(&recurring(r#""heal""#)),
             [
                 "faults.recurring[0].do: found \"heal\"; expected a fault that can be taken back, such as slow, cut or gray; what \
               happens once, and orders, stand in faults.scheduled"
             ]
         );
-        assert_eq!(said(&recurring(r#"{"slow": {"on": {"node": 9}, "permille": 0}}"#)).len(), 2);
+        assert_eq!(messages(&recurring(r#"{"slow": {"on": {"node": 9}, "permille": 0}}"#)).len(), 2);
     }
 
     #[test]
-    fn fields_have_names() {
-        assert_eq!(said(r#"{"version": 1, "clients": [200]}"#), ["clients: found [200]; expected an object {…}"]);
+    fn a_struct_cannot_be_a_list() {
+        assert_eq!(messages(r#"{"version": 1, "clients": [200]}"#), ["clients: found [200]; expected an object {…}"]);
     }
 
     #[test]
-    fn fifty_problems_are_enough() {
+    fn at_most_fifty_problems_are_reported() {
         let fields: Vec<String> = (0..200).map(|number| format!("\"x{number}\": 0")).collect();
-        assert_eq!(said(&format!("{{\"version\": 1, {}}}", fields.join(", "))).len(), MOST);
+        assert_eq!(messages(&format!("{{\"version\": 1, {}}}", fields.join(", "))).len(), MAX_PROBLEMS);
     }
 
     /// Randomly replaces, removes, renames or duplicates fields, and checks that parsing never panics.

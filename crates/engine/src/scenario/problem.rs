@@ -1,38 +1,95 @@
-//! Validation errors: the location, the value found and the value expected.
+//! The kinds of validation errors in scenarios, lessons and links, with their English messages.
+//!
+//! The enums are exhaustive, so that a new variant doesn't compile until `ha-lab-text` has its translation.
 
 use std::fmt;
 
+use ha_lab_typed::json::{self, SyntaxError};
+use ha_lab_typed::{Path, Problem};
 use serde_json::Value;
 
 use super::advice::Advice;
 
 /// The maximum number of problems reported at once.
-pub const MOST: usize = 50;
+pub(crate) const MAX_PROBLEMS: usize = 50;
 
-/// The maximum length of a quoted value, in characters.
-const QUOTED: usize = 60;
-/// The maximum length of a displayed path, in characters. Field names are user input, so they can be arbitrarily long.
-const LONGEST_PATH: usize = 300;
-
-/// A non-empty list of validation errors.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub struct Problems(pub Vec<Problem>);
-
-/// A validation error.
+/// What a field contains, and what it should contain.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Problem {
-    /// The field, such as `system.master_standby.replication.mode`, or `line 3, column 7` for a JSON syntax error.
-    pub path: String,
-    /// The value found, as JSON. Empty if the field is missing.
-    pub found: String,
+pub struct Mismatch {
+    /// The value found.
+    pub actual: Actual,
     /// The expected value.
     pub expected: Expected,
+}
+
+/// The value found in a field, or a description of it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Actual {
+    /// The field is missing.
+    Missing,
+    /// Text that is the same in every language: JSON, a number, or the name of a field or action.
+    Literal(String),
+    /// The document or line is blank.
+    Blank,
+    /// The document exceeds the size limit.
+    LargerFile,
+    /// The field appears more than once.
+    Duplicate,
+    /// Neither of two alternative fields is set.
+    Neither,
+    /// Both of two alternative fields are set.
+    Both,
+    /// A lower bound, and the upper bound that it exceeds.
+    Above(u64, u64),
+    /// Two counts whose sum is too large.
+    Counts(u8, u8),
+    /// A list with this many items.
+    Items(usize),
+    /// Groups of these sizes.
+    GroupSizes(Vec<usize>),
+    /// A machine that is already listed, as JSON.
+    Repeated(String),
+    /// A router is configured.
+    Router,
+    /// A lease is configured.
+    Lease,
+    /// Backups are configured.
+    Backups,
+    /// An election is configured.
+    Election,
+    /// The list contains every data node.
+    EveryDataNode,
+}
+
+impl Actual {
+    /// Quotes a JSON value.
+    pub fn json(value: &Value) -> Self {
+        Self::Literal(json::quote(value))
+    }
+
+    /// Quotes a field that may be missing.
+    pub fn field(value: Option<&Value>) -> Self {
+        value.map_or(Self::Missing, Self::json)
+    }
+
+    /// Quotes a number, or the name of a field or action.
+    pub fn literal(value: impl fmt::Display) -> Self {
+        Self::Literal(value.to_string())
+    }
+}
+
+impl Mismatch {
+    /// Returns the problem that the field at `path` contains `actual` instead of `expected`.
+    pub fn at(path: Path, actual: Actual, expected: Expected) -> Problem<Self> {
+        Problem { path, kind: Self { actual, expected } }
+    }
 }
 
 /// What a field was expected to contain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Expected {
-    /// Valid JSON. Holds the syntax error.
+    /// Valid JSON, with the syntax error as English text. The parser returns [`Self::Syntax`] instead.
+    #[doc(hidden)]
     Json(String),
     /// At most this many bytes.
     Bytes(usize),
@@ -71,8 +128,14 @@ pub enum Expected {
     Rule(Rule),
     /// A requirement specific to lessons and links.
     Advice(Advice),
-    /// The deserializer's own message, when no other variant applies.
+    /// An English description that is not translated. Only for documents that the page doesn't open, such as system models.
     Other(String),
+    /// Valid JSON. Holds the syntax error.
+    Syntax(Box<SyntaxError>),
+    /// Any number.
+    Float,
+    /// A list of two items.
+    Pair,
 }
 
 /// A cross-field validation rule. Its message states the requirement and how to meet it.
@@ -307,34 +370,25 @@ impl fmt::Display for Rule {
 
 impl fmt::Display for Expected {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let names = |f: &mut fmt::Formatter<'_>, names: &[String]| {
-            for (index, name) in names.iter().enumerate() {
-                write!(f, "{}{name}", if index == 0 { "" } else { ", " })?;
-            }
-            Ok(())
-        };
         match self {
             Self::Json(why) => write!(f, "JSON ({why})"),
+            Self::Syntax(error) => write!(f, "JSON ({error})"),
             Self::Bytes(most) => write!(f, "at most {most} bytes"),
             Self::Version(version) => write!(f, "{version}, the version that this engine reads"),
             Self::Number { min, max } => write!(f, "a whole number from {min} to {max}"),
+            Self::Float => write!(f, "a number"),
+            Self::Pair => write!(f, "a list of two: [first, second]"),
             Self::Bool => write!(f, "true or false"),
             Self::Text => write!(f, "a text in double quotes"),
             Self::Object => write!(f, "an object {{…}}"),
             Self::List(None) => write!(f, "a list […]"),
             Self::List(Some(most)) => write!(f, "at most {most} items"),
             Self::Characters(most) => write!(f, "at most {most} characters"),
-            Self::OneOf(options) => {
-                write!(f, "one of ")?;
-                names(f, options)
-            }
+            Self::OneOf(options) => write!(f, "one of {}", options.join(", ")),
             Self::Alone(name) => write!(f, "only the name, \"{name}\""),
             Self::WithOptions(name) => write!(f, "its options too, {{\"{name}\": {{…}}}}"),
             Self::Fields(fields) if fields.is_empty() => write!(f, "no field at all here"),
-            Self::Fields(fields) => {
-                write!(f, "no such field; known here: ")?;
-                names(f, fields)
-            }
+            Self::Fields(fields) => write!(f, "no such field; known here: {}", fields.join(", ")),
             Self::Present => write!(f, "this field to be there"),
             Self::Once => write!(f, "this field once"),
             Self::Rule(rule) => rule.fmt(f),
@@ -344,44 +398,26 @@ impl fmt::Display for Expected {
     }
 }
 
-impl fmt::Display for Problem {
+impl fmt::Display for Actual {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if !self.path.is_empty() {
-            write!(f, "{}: ", cut(&self.path, LONGEST_PATH))?;
-        }
-        if self.found.is_empty() {
-            write!(f, "missing; expected {}", self.expected)
-        } else {
-            write!(f, "found {}; expected {}", self.found, self.expected)
+        match self {
+            Self::Missing => Ok(()),
+            Self::Literal(text) => f.write_str(text),
+            Self::Blank => write!(f, "nothing"),
+            Self::LargerFile => write!(f, "a larger file"),
+            Self::Duplicate => write!(f, "more than one"),
+            Self::Neither => write!(f, "neither"),
+            Self::Both => write!(f, "both"),
+            Self::Above(low, high) => write!(f, "{low} above {high}"),
+            Self::Counts(first, second) => write!(f, "{first} and {second}"),
+            Self::Items(count) => write!(f, "{count} items"),
+            Self::GroupSizes(sizes) => write!(f, "groups of {sizes:?}"),
+            Self::Repeated(machine) => write!(f, "{machine} again"),
+            Self::Router => write!(f, "a router"),
+            Self::Lease => write!(f, "a lease"),
+            Self::Backups => write!(f, "backups"),
+            Self::Election => write!(f, "an election"),
+            Self::EveryDataNode => write!(f, "every data node"),
         }
     }
-}
-
-impl fmt::Display for Problems {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, problem) in self.0.iter().enumerate() {
-            write!(f, "{}{problem}", if index == 0 { "" } else { "\n" })?;
-        }
-        Ok(())
-    }
-}
-
-/// Returns a value as JSON, truncated if long.
-pub(crate) fn quote(value: &Value) -> String {
-    shorten(&value.to_string())
-}
-
-/// Truncates a long string and replaces control characters, which a terminal would interpret.
-pub(crate) fn shorten(text: &str) -> String {
-    cut(text, QUOTED)
-}
-
-fn cut(text: &str, most: usize) -> String {
-    let visible = |letter: char| if letter.is_control() { '\u{fffd}' } else { letter };
-    let mut letters = text.chars();
-    let mut short: String = letters.by_ref().take(most).map(visible).collect();
-    if letters.next().is_some() {
-        short.push('…');
-    }
-    short
 }

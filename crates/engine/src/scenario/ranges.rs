@@ -8,11 +8,11 @@ use std::slice::Iter;
 use std::sync::LazyLock;
 
 use ha_lab_systems::ha::options::{Field, FieldType, HOUR, HasOptions};
+use ha_lab_typed::{Path, Problem};
 use serde_json::Value;
 
 use super::document::Scenario;
-use super::path::{self, Path};
-use super::problem::{Expected, Problem, quote};
+use super::problem::{Actual, Expected, Mismatch};
 
 /// The inclusive range of a numeric field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,41 +103,41 @@ pub fn range_of(path: &str) -> Option<Range> {
 }
 
 /// Returns every range and length violation, with its path.
-pub(super) fn check(document: &Value) -> Vec<(Path, Problem)> {
+pub(super) fn check(document: &Value) -> Vec<Problem<Mismatch>> {
     let mut problems = Vec::new();
     for range in RANGES {
-        path::visit(document, range.path, &mut |path, value| out_of_range(path, value, *range, &mut problems));
+        Path::visit(document, range.path, &mut |path, value| out_of_range(path, value, *range, &mut problems));
     }
     for length in LENGTHS {
-        path::visit(document, length.path, &mut |path, value| {
+        Path::visit(document, length.path, &mut |path, value| {
             let expected = match value {
                 Value::Array(items) if items.len() > length.max => Expected::List(Some(length.max)),
                 Value::String(text) if text.chars().count() > length.max => Expected::Characters(length.max),
                 _ => return,
             };
-            problems.push((path.clone(), Problem { path: path.to_string(), found: quote(value), expected }));
+            problems.push(Mismatch::at(path.clone(), Actual::json(value), expected));
         });
     }
     problems
 }
 
 /// Returns the range violations in an action.
-pub(super) fn check_action(action: &Value) -> Vec<Problem> {
+pub(super) fn check_action(action: &Value) -> Vec<Problem<Mismatch>> {
     let mut problems = Vec::new();
     for (pattern, range) in RANGES.iter().filter_map(|range| Some((range.path.strip_prefix(ACTION)?, range))) {
-        path::visit(action, pattern, &mut |path, value| out_of_range(path, value, *range, &mut problems));
+        Path::visit(action, pattern, &mut |path, value| out_of_range(path, value, *range, &mut problems));
     }
-    problems.into_iter().map(|(_, problem)| problem).collect()
+    problems
 }
 
-fn out_of_range(path: &Path, value: &Value, range: Range, problems: &mut Vec<(Path, Problem)>) {
+fn out_of_range(path: &Path, value: &Value, range: Range, problems: &mut Vec<Problem<Mismatch>>) {
     let fits = match value {
         Value::Number(number) => number.as_i64().is_some_and(|number| (range.min..=range.max).contains(&number)),
         _ => true,
     };
     if !fits {
         let expected = Expected::Number { min: range.min, max: range.max };
-        problems.push((path.clone(), Problem { path: path.to_string(), found: quote(value), expected }));
+        problems.push(Mismatch::at(path.clone(), Actual::json(value), expected));
     }
 }
 

@@ -3,34 +3,34 @@
 use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::shape::Decider;
+use ha_lab_typed::Path;
 
 use super::action::{ANY, Action, Target, TargetsMut};
 use super::document::{Class, Scenario, Scheduled};
 use super::options::Latency;
-use super::path::Path;
-use super::problem::{Rule, quote};
+use super::problem::{Actual, Rule};
 use super::wiring;
 use super::write::to_value;
 
 /// A rule violation.
-pub(super) struct Broken {
+pub(super) struct Violation {
     /// The fields involved. The error is reported on the first.
-    pub concerns: Vec<Path>,
+    pub fields: Vec<Path>,
     /// The value found.
-    pub found: String,
+    pub actual: Actual,
     /// The rule.
     pub rule: Rule,
 }
 
 /// Returns all rule violations.
-pub(super) fn check(scenario: &Scenario) -> Vec<Broken> {
-    let mut checker = Checker { scenario, layout: scenario.layout(), broken: Vec::new() };
+pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
+    let mut checker = Checker { scenario, layout: scenario.layout(), violations: Vec::new() };
     scenario.system.options().check(&mut checker);
     checker.traffic();
     checker.places();
     checker.names();
     checker.faults();
-    checker.broken
+    checker.violations
 }
 
 /// Collects the rule violations of a scenario.
@@ -38,14 +38,14 @@ pub(crate) struct Checker<'a> {
     /// The scenario being checked.
     pub(super) scenario: &'a Scenario,
     layout: Layout,
-    broken: Vec<Broken>,
+    violations: Vec<Violation>,
 }
 
 impl Checker<'_> {
-    /// Records a violation, to be reported on the first field in `concerns`.
-    pub(super) fn refuse(&mut self, rule: Rule, found: impl Into<String>, concerns: &[&str]) {
-        let concerns = concerns.iter().map(|path| Path::of(path)).collect();
-        self.broken.push(Broken { concerns, found: found.into(), rule });
+    /// Records a violation, to be reported on the first field in `fields`.
+    pub(super) fn refuse(&mut self, rule: Rule, actual: Actual, fields: &[&str]) {
+        let fields = fields.iter().map(|path| Path::of(path)).collect();
+        self.violations.push(Violation { fields, actual, rule });
     }
 
     fn traffic(&mut self) {
@@ -54,7 +54,7 @@ impl Checker<'_> {
             let Latency { lo_us, hi_us } = latency;
             if lo_us > hi_us {
                 let at = |field| format!("network.{name}.{field}");
-                self.refuse(Rule::Ordered, format!("{lo_us} above {hi_us}"), &[&at("lo_us"), &at("hi_us")]);
+                self.refuse(Rule::Ordered, Actual::Above(lo_us, hi_us), &[&at("lo_us"), &at("hi_us")]);
             }
         }
     }
@@ -64,7 +64,7 @@ impl Checker<'_> {
         if !target.is_place() {
             self.refuse(Rule::Place, name(target), &[at]);
         } else if self.exists(target, at) && seen.contains(&target) {
-            self.refuse(Rule::Once, format!("{} again", name(target)), &[at]);
+            self.refuse(Rule::Once, Actual::Repeated(to_value(&target).to_string()), &[at]);
         }
         seen.push(target);
     }
@@ -85,7 +85,7 @@ impl Checker<'_> {
             self.place(*target, &format!("machines.down[{index}]"), &mut seen);
         }
         if (0..self.layout.data.len()).all(|index| seen.contains(&Target::Node(index as u8))) {
-            self.refuse(Rule::SomebodyUp, "every data node", &["machines.down"]);
+            self.refuse(Rule::SomebodyUp, Actual::EveryDataNode, &["machines.down"]);
         }
     }
 
@@ -101,9 +101,9 @@ impl Checker<'_> {
             self.place(one.on, &format!("machines.names[{index}].on"), &mut seen);
             let at = format!("machines.names[{index}].name");
             if !one.is_readable() {
-                self.refuse(Rule::Readable, quote(&to_value(&one.name)), &[&at]);
+                self.refuse(Rule::Readable, Actual::json(&to_value(&one.name)), &[&at]);
             } else if taken.iter().any(|other| other.eq_ignore_ascii_case(&one.name)) {
-                self.refuse(Rule::NameOfItsOwn, quote(&to_value(&one.name)), &[&at]);
+                self.refuse(Rule::NameOfItsOwn, Actual::json(&to_value(&one.name)), &[&at]);
             }
             taken.push(one.name.clone());
         }
@@ -167,17 +167,17 @@ impl Checker<'_> {
             let at = format!("faults.recurring[{index}].do");
             self.action(&recurring.action, &at);
             if recurring.action.undo().is_none() {
-                self.refuse(Rule::NeedsUndo, quote(&to_value(&recurring.action)), &[&at]);
+                self.refuse(Rule::NeedsUndo, Actual::json(&to_value(&recurring.action)), &[&at]);
             }
         }
     }
 
     fn time(&mut self, scheduled: &Scheduled, at: &str) {
         match (scheduled.at_us, scheduled.between_us) {
-            (Some(_), Some(_)) => self.refuse(Rule::OneTime, "both", &[at]),
-            (None, None) => self.refuse(Rule::OneTime, "neither", &[at]),
+            (Some(_), Some(_)) => self.refuse(Rule::OneTime, Actual::Both, &[at]),
+            (None, None) => self.refuse(Rule::OneTime, Actual::Neither, &[at]),
             (None, Some((lo, hi))) if lo > hi => {
-                self.refuse(Rule::Ordered, format!("{lo} above {hi}"), &[&format!("{at}.between_us")]);
+                self.refuse(Rule::Ordered, Actual::Above(lo, hi), &[&format!("{at}.between_us")]);
             }
             _ => {}
         }
@@ -202,7 +202,7 @@ impl Checker<'_> {
             _ => None,
         };
         if let Some(rule) = needs {
-            return self.refuse(rule, name, &[at, "system"]);
+            return self.refuse(rule, Actual::literal(name), &[at, "system"]);
         }
         let field = |field: &str| format!("{at}.{name}.{field}");
         match action.clone().row(ANY, ANY).whom {
@@ -215,7 +215,9 @@ impl Checker<'_> {
             TargetsMut::Zone(zone) => self.zone(zone, &field("zone")),
             TargetsMut::Shard(shard) => self.shard(shard, at),
             TargetsMut::Heir(Some(to)) => self.data_node(*to, &field("to")),
-            TargetsMut::Manager if !shape.has_ensemble() => self.refuse(Rule::NeedsManager, name, &[at, "system"]),
+            TargetsMut::Manager if !shape.has_ensemble() => {
+                self.refuse(Rule::NeedsManager, Actual::literal(name), &[at, "system"]);
+            }
             TargetsMut::Manager
             | TargetsMut::Heir(None)
             | TargetsMut::Nodes
@@ -224,7 +226,7 @@ impl Checker<'_> {
             | TargetsMut::Network => {}
         }
         if matches!(action, Action::RestoreBackup { .. }) && !self.scenario.has_backups() {
-            self.refuse(Rule::NeedsBackup, name, &[at, "system"]);
+            self.refuse(Rule::NeedsBackup, Actual::literal(name), &[at, "system"]);
         }
     }
 
@@ -243,7 +245,7 @@ impl Checker<'_> {
         let through_the_log = shape.decider == Decider::Members;
         let field = format!("{at}.{action}.on");
         match (shape.has_ensemble(), on) {
-            (false, _) => self.refuse(Rule::NeedsManager, action, &[at, "system"]),
+            (false, _) => self.refuse(Rule::NeedsManager, Actual::literal(action), &[at, "system"]),
             (_, Target::Member(_) | Target::Leader) => _ = self.exists(on, &field),
             (_, Target::Node(_)) if through_the_log => _ = self.exists(on, &field),
             (_, on) if !on.is_place() && through_the_log => _ = self.exists(on, &field),
@@ -253,12 +255,12 @@ impl Checker<'_> {
 
     fn shard(&mut self, shard: u8, at: &str) {
         if !self.scenario.shape().is_managed() {
-            return self.refuse(Rule::NeedsManager, "accept_loss", &[at, "system"]);
+            return self.refuse(Rule::NeedsManager, Actual::literal("accept_loss"), &[at, "system"]);
         }
         let shards = self.scenario.system.shards();
         if shard >= shards {
             let field = format!("{at}.accept_loss.shard");
-            self.refuse(Rule::Exists { count: shards.into() }, shard.to_string(), &[&field, "system"]);
+            self.refuse(Rule::Exists { count: shards.into() }, Actual::literal(shard), &[&field, "system"]);
         }
     }
 
@@ -272,14 +274,14 @@ impl Checker<'_> {
     fn groups(&mut self, groups: &[Vec<Target>], at: &str) {
         if !(2..=4).contains(&groups.len()) || groups.iter().any(Vec::is_empty) {
             let sizes: Vec<usize> = groups.iter().map(Vec::len).collect();
-            self.refuse(Rule::Groups, format!("groups of {sizes:?}"), &[at]);
+            self.refuse(Rule::Groups, Actual::GroupSizes(sizes), &[at]);
         }
         let mut seen = Vec::new();
         for (index, group) in groups.iter().enumerate() {
             for (place, target) in group.iter().enumerate() {
                 let at = format!("{at}[{index}][{place}]");
                 if self.exists(*target, &at) && seen.contains(target) {
-                    self.refuse(Rule::Once, format!("{} again", name(*target)), &[&at]);
+                    self.refuse(Rule::Once, Actual::Repeated(to_value(target).to_string()), &[&at]);
                 }
                 seen.push(*target);
             }
@@ -289,15 +291,15 @@ impl Checker<'_> {
     fn zone(&mut self, zone: u8, at: &str) {
         let count = self.scenario.network.zones.len();
         if usize::from(zone) >= count {
-            self.refuse(Rule::Exists { count }, zone.to_string(), &[at, "network.zones"]);
+            self.refuse(Rule::Exists { count }, Actual::literal(zone), &[at, "network.zones"]);
         }
     }
 }
 
-fn name(target: Target) -> String {
-    to_value(&target).to_string()
+fn name(target: Target) -> Actual {
+    Actual::json(&to_value(&target))
 }
 
-fn class(class: Class) -> String {
-    to_value(&class).to_string()
+fn class(class: Class) -> Actual {
+    Actual::json(&to_value(&class))
 }

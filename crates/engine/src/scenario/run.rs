@@ -483,5 +483,5 @@ fn check_ranges(action: &Action) -> Result<(), ActionError> {
     ) {
         return Ok(());
     }
-    ranges::check_action(&to_value(action)).pop().map_or(Ok(()), |problem| Err(ActionError::OutOfRange(problem)))
+    ranges::check_action(&to_value(action)).pop().map_or(Ok(()), |problem| Err(ActionError::OutOfRange(problem.into())))
 }

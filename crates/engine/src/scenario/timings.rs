@@ -6,12 +6,12 @@
 
 use std::sync::LazyLock;
 
+use ha_lab_typed::Path;
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
 use super::changes::is_other_choice;
 use super::document::Text;
-use super::path::Path;
 
 /// The defaults of one real system.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -122,7 +122,7 @@ pub fn set(document: &Value, path: &str, value: Value) -> Value {
     let at = Path::of(item);
     let is_item = at.to_string() == item && (rest.is_empty() || rest.starts_with('.'));
     let nested = |path: &str, value| path.rsplit('.').fold(value, |inner, name| Value::from_iter([(name, inner)]));
-    match at.look_mut(&mut changed).filter(|_| is_item && !item.is_empty()) {
+    match at.get_mut(&mut changed).filter(|_| is_item && !item.is_empty()) {
         Some(onto) if rest.is_empty() => lay(&value, onto, &at),
         Some(onto) => lay(&nested(&rest[1..], value), onto, &at),
         None => lay(&nested(path, value), &mut changed, &Path::default()),

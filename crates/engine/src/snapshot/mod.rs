@@ -32,13 +32,14 @@ mod link;
 mod validation;
 
 pub use comparison::ComparedRun;
+use ha_lab_typed::json::shorten;
 pub use link::unpack;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 pub use crate::compat::snapshot::*;
 use crate::player::{Player, Session, SessionError};
-use crate::scenario::{Scenario, Target, Text, parse, preset, presets, shorten, to_value};
+use crate::scenario::{Scenario, Target, Text, parse, preset, presets, to_value};
 
 /// The format version that is written.
 pub const VERSION: u64 = 1;

@@ -1,55 +1,54 @@
 //! Converts snapshot errors to validation problems with paths, for lessons and the command line.
 
+use ha_lab_typed::Path;
 use serde_json::{Value, json};
 
 use super::{MAX_BYTES, MAX_TIME_US, SnapshotError, VERSION};
 use crate::player::{SessionError, limits};
-use crate::scenario::{Advice, EXACT, Expected, Problem, Problems, presets, quote, single};
+use crate::scenario::{Actual, Advice, EXACT, Expected, Mismatch, Problems, presets};
 
 impl SnapshotError {
     /// Converts the error to problems. `found` is quoted when no specific field is at fault.
     pub fn problems(&self, found: String) -> Problems {
-        match self {
-            Self::TooLong => single(String::new(), "a larger file".to_owned(), Expected::Bytes(MAX_BYTES)),
-            Self::Damaged => single(String::new(), found, Expected::Advice(Advice::WholeLink)),
-            Self::Newer(newer) => {
-                let reads = Advice::Newer { reads: VERSION };
-                single(String::new(), newer.to_string(), Expected::Advice(reads))
-            }
+        let found = if found.is_empty() { Actual::Missing } else { Actual::Literal(found) };
+        let (path, actual, expected) = match self {
+            Self::TooLong => ("", Actual::LargerFile, Expected::Bytes(MAX_BYTES)),
+            Self::Damaged => ("", found, Expected::Advice(Advice::WholeLink)),
+            Self::Newer(newer) => ("", Actual::literal(newer), Expected::Advice(Advice::Newer { reads: VERSION })),
             Self::Unknown(name) => {
                 let names = presets().iter().map(|preset| preset.name.to_owned()).collect();
-                single("of".to_owned(), quote(&name.as_str().into()), Expected::OneOf(names))
+                ("of", Actual::json(&name.as_str().into()), Expected::OneOf(names))
             }
-            Self::Session(SessionError::Scenario(problems)) => problems.clone(),
+            Self::Session(SessionError::Scenario(problems)) => return problems.clone(),
             Self::Session(SessionError::NotJson | SessionError::Field(_)) => {
-                single(String::new(), found, Expected::Advice(Advice::InOrder))
+                ("", found, Expected::Advice(Advice::InOrder))
             }
-        }
+        };
+        Mismatch::at(Path::of(path), actual, expected).into()
     }
 }
 
 /// Checks that the time, seed and action lists are within their limits.
 pub(super) fn check(document: &Value) -> Result<(), SnapshotError> {
     let mut problems = Vec::new();
-    let mut complain = |path: &str, expected| {
-        let found = document.get(path).map(quote).unwrap_or_default();
-        problems.push(Problem { path: path.to_owned(), found, expected });
+    let mut report = |path: &str, expected| {
+        problems.push(Mismatch::at(Path::of(path), Actual::field(document.get(path)), expected));
     };
     for (field, most, may_be_missing) in [("at", MAX_TIME_US, false), ("seed", EXACT.unsigned_abs(), true)] {
         let value = &document[field];
         if !(value.as_u64().is_some_and(|number| number <= most) || may_be_missing && value.is_null()) {
-            complain(field, Expected::Number { min: 0, max: most.cast_signed() });
+            report(field, Expected::Number { min: 0, max: most.cast_signed() });
         }
     }
     for list in ["did", "undone"] {
         match &document[list] {
             Value::Null => {}
             Value::Array(actions) if actions.len() <= limits::ACTIONS => {}
-            Value::Array(_) => complain(list, Expected::List(Some(limits::ACTIONS))),
-            _ => complain(list, Expected::List(None)),
+            Value::Array(_) => report(list, Expected::List(Some(limits::ACTIONS))),
+            _ => report(list, Expected::List(None)),
         }
     }
-    if problems.is_empty() { Ok(()) } else { Err(SessionError::Scenario(Problems(problems)).into()) }
+    Problems::check(problems).map_err(|problems| SessionError::Scenario(problems).into())
 }
 
 /// Converts an action list to the session format.

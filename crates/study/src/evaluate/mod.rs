@@ -31,7 +31,6 @@ mod values;
 mod xlsx;
 mod zone;
 
-pub use crate::compat::evaluate::*;
 pub use alerts::Alert;
 pub use column::Column;
 pub use datetime::{DAY_S, DateOrder, civil};
@@ -44,6 +43,8 @@ pub use metrics::{
 };
 pub use table::Layout;
 pub use zone::parse_offset;
+
+pub use crate::compat::evaluate::*;
 
 /// What is asked of a list.
 #[derive(Clone, Debug, PartialEq)]

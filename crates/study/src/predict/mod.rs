@@ -34,7 +34,6 @@ mod step;
 #[cfg(test)]
 mod tests;
 
-pub use crate::compat::predict::*;
 pub use assumption::{Assumption, CheckedAssumption, Violation};
 pub use cluster::election_us;
 use ha_lab_engine::scenario::{Action, Class, Decision, Scenario, Target, Theory};
@@ -45,6 +44,8 @@ use ha_lab_theory::{Chain, Share, SteadyState, YEAR_HOURS};
 pub use observed::{Observed, Verdict, Z_95};
 pub use rates::Rates;
 pub use step::{Part, Phase, Step, Term};
+
+pub use crate::compat::predict::*;
 
 /// Microseconds of an hour.
 pub(super) const HOUR_US: f64 = 3_600e6;

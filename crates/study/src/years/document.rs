@@ -3,10 +3,12 @@
 //! Any model that parses can be simulated. Otherwise the error gives the field's path, the value found and the value
 //! expected.
 
-use ha_lab_engine::scenario::{Expected, Problem, Problems, read_as};
+use ha_lab_engine::scenario::{Actual, Expected, Mismatch, Problems, read_as};
 use ha_lab_theory::blocks::{Block, Kind};
 use ha_lab_theory::models::{Composite, Model};
 use ha_lab_theory::{self as theory, Request};
+use ha_lab_typed::json::shorten;
+use ha_lab_typed::{Path, Problem};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
@@ -40,13 +42,13 @@ pub enum ReadError {
 /// assert!(said.starts_with(r#"up: found {"exponential":{"mean_us":1}}; expected a mean of at least a minute"#), "{said}");
 /// ```
 pub fn read_system_model(text: &str) -> Result<SystemModel, ReadError> {
-    let is_question = || serde_json::from_str::<Json>(text).is_ok_and(|json| json.get("family").is_some());
-    if text.len() <= limits::MODEL_BYTES && is_question() {
+    let is_request = || serde_json::from_str::<Json>(text).is_ok_and(|json| json.get("family").is_some());
+    if text.len() <= limits::MODEL_BYTES && is_request() {
         let request = Request::parse(text).map_err(ReadError::Question)?;
         if !request.t_hours.is_empty() {
             let expected =
                 Expected::Other("the family of the model: years tell of the long run, not of an hour".to_owned());
-            return Err(Problems(vec![problem("family", &"transient", expected)]).into());
+            return Err(Problems::from(problem("family", &"transient", expected)).into());
         }
         let plant = system_model_of(&request.model).map_err(|problem| Problems(vec![problem]))?;
         check(&plant)?;
@@ -84,7 +86,7 @@ pub fn read_diagram(text: &str) -> Result<Option<(Diagram, ExactResults)>, ReadE
         return Ok(None);
     };
     let diagram = Diagram::of(&block).map_err(|UnsupportedBlock { spot, why }| {
-        let right = match why {
+        let expected = match why {
             UnsupportedReason::Nodes => "at most 16 nodes, which is what is simulated",
             UnsupportedReason::Coverage => {
                 "a coverage of at most six digits: what is simulated counts in parts of a million"
@@ -93,22 +95,19 @@ pub fn read_diagram(text: &str) -> Result<Option<(Diagram, ExactResults)>, ReadE
             UnsupportedReason::Times => "mean up times of a minute or more, and no time beyond ten thousand years",
             UnsupportedReason::Other => "a block that can be simulated",
         };
-        Problems(vec![Problem {
-            path: path_of(&block, &spot),
-            found: block.at(&spot).map(|block| format!("\"{}\"", block.name)).unwrap_or_default(),
-            expected: Expected::Other(right.to_owned()),
-        }])
+        let name = block.at(&spot).map_or(Actual::Missing, |block| Actual::Literal(format!("\"{}\"", block.name)));
+        Problems::from(Mismatch::at(path_of(&block, &spot), name, Expected::Other(expected.to_owned())))
     })?;
     // Parsing has already checked that the request can be answered.
     Ok(block.answer().ok().map(|answer| (diagram, (&answer).into())))
 }
 
 /// Returns a block's path in the request.
-fn path_of(root: &Block, spot: &[usize]) -> String {
-    let mut path = "params.block".to_owned();
+fn path_of(root: &Block, spot: &[usize]) -> Path {
+    let mut path = Path::of("params.block");
     for (depth, place) in spot.iter().enumerate() {
-        let is_row = root.at(&spot[..depth]).is_some_and(|block| matches!(block.kind, Kind::Series(_)));
-        path = format!("{path}.{}[{place}]", if is_row { "series" } else { "parallel" });
+        let is_series = root.at(&spot[..depth]).is_some_and(|block| matches!(block.kind, Kind::Series(_)));
+        path = path.key(if is_series { "series" } else { "parallel" }).index(*place);
     }
     path
 }
@@ -125,66 +124,65 @@ pub(super) fn check(plant: &SystemModel) -> Result<(), Problems> {
     let nodes = plant.nodes.clamp(1, NODES);
     count("needed", plant.needed, nodes);
     count("crews", plant.crews, nodes);
-    let mut lasting = |field: &str, times: Option<&Distribution>| {
+    let mut check_times = |field: &str, times: Option<&Distribution>| {
         let Some(times) = times else { return };
         if *times == Distribution::missing() {
             let expected =
                 Expected::Other("how long a takeover by hand takes, where covered_ppm is below 1000000".to_owned());
-            problems.push(Problem { path: field.to_owned(), found: String::new(), expected });
-        } else if let Some(right) = wrong_with(times) {
-            problems.push(problem(field, times, Expected::Other(right.to_owned())));
+            problems.push(Mismatch::at(Path::of(field), Actual::Missing, expected));
+        } else if let Some(expected) = expected_times(times) {
+            problems.push(problem(field, times, Expected::Other(expected.to_owned())));
         } else if is_long(field) && times.mean_us() < SHORTEST_US {
-            let right = "a mean of at least a minute, 60000000 us".to_owned();
-            problems.push(problem(field, times, Expected::Other(right)));
+            let expected = "a mean of at least a minute, 60000000 us".to_owned();
+            problems.push(problem(field, times, Expected::Other(expected)));
         }
     };
-    lasting("up", Some(&plant.up));
-    lasting("repair", Some(&plant.repair));
-    lasting("common_cause", plant.common_cause.as_ref());
+    check_times("up", Some(&plant.up));
+    check_times("repair", Some(&plant.repair));
+    check_times("common_cause", plant.common_cause.as_ref());
     for (place, node) in plant.each.iter().enumerate() {
-        lasting(&format!("each[{place}].up"), node.up.as_ref());
-        lasting(&format!("each[{place}].repair"), node.repair.as_ref());
+        check_times(&format!("each[{place}].up"), node.up.as_ref());
+        check_times(&format!("each[{place}].repair"), node.repair.as_ref());
     }
     for (place, cause) in plant.other_causes.iter().enumerate() {
-        lasting(&format!("other_causes[{place}].up"), Some(&cause.up));
-        lasting(&format!("other_causes[{place}].repair"), Some(&cause.repair));
+        check_times(&format!("other_causes[{place}].up"), Some(&cause.up));
+        check_times(&format!("other_causes[{place}].repair"), Some(&cause.repair));
     }
     for (place, zone) in plant.zones.iter().enumerate() {
-        lasting(&format!("zones[{place}].up"), Some(&zone.up));
-        lasting(&format!("zones[{place}].repair"), Some(&zone.repair));
+        check_times(&format!("zones[{place}].up"), Some(&zone.up));
+        check_times(&format!("zones[{place}].repair"), Some(&zone.repair));
     }
     for (place, support) in plant.supports.iter().enumerate() {
-        lasting(&format!("supports[{place}].up"), Some(&support.up));
-        lasting(&format!("supports[{place}].repair"), Some(&support.repair));
-        lasting(&format!("supports[{place}].takeover"), Some(&support.takeover));
-        lasting(&format!("supports[{place}].common_cause"), support.common_cause.as_ref());
-        lasting(&format!("supports[{place}].goes_on"), support.goes_on.as_ref());
+        check_times(&format!("supports[{place}].up"), Some(&support.up));
+        check_times(&format!("supports[{place}].repair"), Some(&support.repair));
+        check_times(&format!("supports[{place}].takeover"), Some(&support.takeover));
+        check_times(&format!("supports[{place}].common_cause"), support.common_cause.as_ref());
+        check_times(&format!("supports[{place}].goes_on"), support.goes_on.as_ref());
     }
     if let Some(maintenance) = &plant.maintenance {
-        lasting("maintenance.every", Some(&maintenance.every));
-        lasting("maintenance.takes", Some(&maintenance.takes));
-        lasting("maintenance.switchover", Some(&maintenance.switchover));
+        check_times("maintenance.every", Some(&maintenance.every));
+        check_times("maintenance.takes", Some(&maintenance.takes));
+        check_times("maintenance.switchover", Some(&maintenance.switchover));
     }
     if let Serving::Leader(takeover) = &plant.serving {
-        lasting("serving.leader.automatic", Some(&takeover.automatic));
-        lasting("serving.leader.by_hand", Some(&takeover.by_hand));
-        lasting("serving.leader.restart", takeover.restart.as_ref());
-        lasting("serving.leader.unseen_until", takeover.unseen_until.as_ref());
-        lasting("serving.leader.failback.wait", takeover.failback.as_ref().map(|failback| &failback.wait));
-        lasting("serving.leader.failback.takes", takeover.failback.as_ref().map(|failback| &failback.takes));
+        check_times("serving.leader.automatic", Some(&takeover.automatic));
+        check_times("serving.leader.by_hand", Some(&takeover.by_hand));
+        check_times("serving.leader.restart", takeover.restart.as_ref());
+        check_times("serving.leader.unseen_until", takeover.unseen_until.as_ref());
+        check_times("serving.leader.failback.wait", takeover.failback.as_ref().map(|failback| &failback.wait));
+        check_times("serving.leader.failback.takes", takeover.failback.as_ref().map(|failback| &failback.takes));
         if takeover.covered_ppm > 1_000_000 {
             let range = Expected::Number { min: 0, max: 1_000_000 };
             problems.push(problem("serving.leader.covered_ppm", &takeover.covered_ppm, range));
         }
     }
     for (place, zone) in plant.zones.iter().enumerate().filter(|(_, zone)| !zone.is_of(nodes)) {
-        let right = format!("one or more of the nodes from 0 to {}, each once", nodes - 1);
-        problems.push(problem(&format!("zones[{place}].nodes"), &zone.nodes, Expected::Other(right)));
+        let expected = format!("one or more of the nodes from 0 to {}, each once", nodes - 1);
+        problems.push(problem(&format!("zones[{place}].nodes"), &zone.nodes, Expected::Other(expected)));
     }
     let mut list = |field: &str, found: usize, max: usize| {
         if found > max {
-            let (path, found) = (field.to_owned(), format!("{found} items"));
-            problems.push(Problem { path, found, expected: Expected::List(Some(max)) });
+            problems.push(Mismatch::at(Path::of(field), Actual::Items(found), Expected::List(Some(max))));
         }
     };
     list("each", plant.each.len(), usize::from(nodes));
@@ -193,14 +191,12 @@ pub(super) fn check(plant: &SystemModel) -> Result<(), Problems> {
     if !(0.0..=10.0).contains(&plant.stress) {
         problems.push(problem("stress", &plant.stress, Expected::Other("a number from 0 to 10".to_owned())));
     }
-    if !problems.is_empty() {
-        return Err(Problems(problems));
-    }
+    Problems::check(problems)?;
     // The remaining checks are cross-field rules.
-    plant.check().map_err(|wrong| {
-        let said = wrong.to_string();
-        let (field, right) = said.split_once(": expected ").unwrap_or(("", &said));
-        let found = match (&wrong, &plant.serving) {
+    plant.check().map_err(|error| {
+        let message = error.to_string();
+        let (field, expected) = message.split_once(": expected ").unwrap_or(("", &message));
+        let found = match (&error, &plant.serving) {
             (ModelError::OneServes, _) => plant.needed.into(),
             (ModelError::Dormancy, Serving::Leader(takeover)) => takeover.dormancy_factor.into(),
             (ModelError::Supports, _) => json!(plant.supports),
@@ -208,7 +204,7 @@ pub(super) fn check(plant: &SystemModel) -> Result<(), Problems> {
             (ModelError::Unseen, Serving::Leader(takeover)) => json!(takeover.unseen_until),
             _ => Json::from(plant.rest_while_down),
         };
-        Problems(vec![problem(field, &found, Expected::Other(right.to_owned()))])
+        problem(field, &found, Expected::Other(expected.to_owned())).into()
     })
 }
 
@@ -219,7 +215,7 @@ fn is_long(field: &str) -> bool {
 }
 
 /// Returns what is expected if the distribution is invalid.
-fn wrong_with(times: &Distribution) -> Option<&'static str> {
+fn expected_times(times: &Distribution) -> Option<&'static str> {
     if let Distribution::Empirical(list) = times
         && !(1..=limits::TIMES).contains(&list.len())
     {
@@ -241,10 +237,7 @@ fn wrong_with(times: &Distribution) -> Option<&'static str> {
     })
 }
 
-fn problem(path: &str, found: &impl Serialize, expected: Expected) -> Problem {
-    let mut found = serde_json::to_string(found).unwrap_or_default();
-    if found.chars().count() > 60 {
-        found = found.chars().take(60).chain(['…']).collect();
-    }
-    Problem { path: path.to_owned(), found, expected }
+fn problem(path: &str, found: &impl Serialize, expected: Expected) -> Problem<Mismatch> {
+    let found = serde_json::to_string(found).unwrap_or_default();
+    Mismatch::at(Path::of(path), Actual::Literal(shorten(&found)), expected)
 }

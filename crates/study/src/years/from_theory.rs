@@ -3,10 +3,11 @@
 //! Only exact equivalents are simulated, with the same states, repair order and failure behavior. Times are rounded to
 //! the microsecond, and the coverage must be a whole number of parts per million.
 
-use ha_lab_engine::scenario::{Expected, Problem};
+use ha_lab_engine::scenario::{Actual, Expected, Mismatch, Problem};
 use ha_lab_sim::Micros;
 use ha_lab_theory::Model;
 use ha_lab_theory::models::{self, Delay, DuringFailover, Failover, KOfN, ManagedCluster, Series, Single, WhileDown};
+use ha_lab_typed::Path;
 
 use super::dependency::{Dependency, DependencyKind};
 use super::distribution::Distribution;
@@ -115,7 +116,7 @@ pub fn system_model_of(model: &Model) -> Result<SystemModel, Problem> {
         other => {
             let known = SIMULATED.iter().map(|name| (*name).to_owned()).collect();
             let expected = Expected::OneOf(known);
-            Err(Problem { path: "params.model".to_owned(), found: format!("\"{}\"", other.name()), expected })
+            Err(Mismatch::at(Path::of("params.model"), Actual::json(&other.name().into()), expected).into())
         }
     }
 }
@@ -225,5 +226,5 @@ fn ppm(coverage: f64) -> Result<u32, Problem> {
 }
 
 fn refused(path: &str, found: &str, right: &str) -> Problem {
-    Problem { path: path.to_owned(), found: found.to_owned(), expected: Expected::Other(right.to_owned()) }
+    Mismatch::at(Path::of(path), Actual::literal(found), Expected::Other(right.to_owned())).into()
 }

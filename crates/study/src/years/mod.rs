@@ -41,7 +41,6 @@ mod shard;
 mod tally;
 mod to_theory;
 
-pub use crate::compat::years::*;
 pub use dependency::{Dependency, DependencyKind};
 pub use diagram::{
     Diagram, DiagramError, DiagramReport, DiagramStudy, DiagramTally, ExactResults, UnsupportedBlock, UnsupportedReason,
@@ -63,6 +62,7 @@ pub use to_theory::model_of;
 
 use super::limits;
 use super::progress::{Progress, add_up};
+pub use crate::compat::years::*;
 
 /// The number of years in a chunk. The last chunk may be shorter.
 pub const CHUNK_YEARS: u64 = 10_000;

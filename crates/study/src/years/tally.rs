@@ -1,7 +1,8 @@
 //! The totals of a long-term simulation. All are integers, so merging gives the same result in any order or grouping.
 
-use ha_lab_engine::scenario::{Expected, Problem, Problems, read_as};
+use ha_lab_engine::scenario::{Actual, Expected, Mismatch, Problems, read_as};
 use ha_lab_sim::Micros;
+use ha_lab_typed::Path;
 use serde::{Deserialize, Serialize};
 
 use super::{CHUNK_YEARS, limits};
@@ -257,7 +258,7 @@ impl Tally {
             return Ok(tally);
         }
         let expected = Expected::Other("sums that so many years can have come to".to_owned());
-        Err(Problems(vec![Problem { path: "years".to_owned(), found: tally.years.to_string(), expected }]))
+        Err(Mismatch::at(Path::of("years"), Actual::literal(tally.years), expected).into())
     }
 
     /// Returns the duration of the longest outage, or 0 if there was none.

@@ -4,7 +4,8 @@ use ha_lab_theory::explore::Amount;
 use ha_lab_theory::{Kind, Share, Wrong};
 use ha_lab_typed::Unread;
 
-use crate::{Lang, no_text, unread};
+use crate::problem::{compat, syntax_error};
+use crate::{Lang, no_text};
 
 /// More nines than this are not written out.
 const MOST_NINES: f64 = 13.0;
@@ -294,10 +295,20 @@ fn of_file(lang: Lang, wrong: &Wrong) -> String {
             say!(lang, "This file is about {found}; expected {right}.", "该文件的内容是 {found}，应为 {right}。")
         }
         Wrong::Json { found } => {
-            let why = if lang == Lang::Zh { unread(found) } else { found.clone() };
+            let why = if lang == Lang::Zh { compat::unread(found) } else { found.clone() };
             say!(lang, "This is not JSON: {why}.", "这不是 JSON：{why}。")
         }
-        other => other.to_string(),
+        Wrong::Syntax { error, field } => {
+            let why = syntax_error(lang, error, field.as_deref());
+            say!(lang, "This is not JSON: {why}.", "这不是 JSON：{why}。")
+        }
+        Wrong::TooLarge { max_bytes } => {
+            say!(lang, "This is not JSON: longer than {max_bytes} bytes.", "这不是 JSON：文档过长。")
+        }
+        // The caller translates these. They are listed so that a new variant doesn't compile without a translation.
+        Wrong::Range { .. } | Wrong::Order { .. } | Wrong::Typed(_) | Wrong::NoText(_) | Wrong::Digits => {
+            wrong.to_string()
+        }
     }
 }
 

@@ -25,7 +25,7 @@ fn what_was_found_in_a_bad_file_is_said_in_chinese_too() {
     let all = |text: &str| {
         let problems = ha_lab_engine::scenario::parse(text).unwrap_err();
         let said = problems.0.iter().map(|one| {
-            format!("{}：{}；{}", place(Lang::Zh, &one.path), found(Lang::Zh, one), expected(Lang::Zh, &one.expected))
+            format!("{}：{}；{}", location(Lang::Zh, one), found(Lang::Zh, one), expected(Lang::Zh, &one.expected))
         });
         said.collect::<Vec<_>>().join("\n")
     };
@@ -41,6 +41,15 @@ fn what_was_found_in_a_bad_file_is_said_in_chinese_too() {
     assert!(all(range).contains("9，大于 3；") && all(range).contains("两者都没有；"), "{}", all(range));
     let zones = r#"{"version": 1, "network": {"zones": [[{"node": 0}, {"node": 0}]]}}"#;
     assert!(all(zones).contains("{\"node\":0} 重复出现；"), "{}", all(zones));
+    assert!(all("{\"version\":\u{3000}1}").ends_with("JSON 文档（此处有 JSON 不允许的字符，例如全角空格）"));
+    let triple = r#"{"version": 1, "faults": {"scheduled": [{"between_us": [1, 2, 3], "do": "heal"}]}}"#;
+    assert!(all(triple).contains("[1,2,3]；包含两项的列表"), "{}", all(triple));
+    let request = &ha_lab_theory::answer("{\"mttf_hours\": .5}").unwrap_err()[0].wrong;
+    assert_eq!(
+        crate::numbers::wrong(Lang::Zh, request, ha_lab_theory::explore::Amount::Count),
+        "这不是 JSON：第 1 行第 16 列，mttf_hours：数字写法有误，应如 0.5 或 -20。"
+    );
+    assert_eq!(place(Lang::Zh, "line 3, column 7"), "第 3 行第 7 列");
     let english = ha_lab_engine::scenario::parse("").unwrap_err();
     assert_eq!(found(Lang::En, &english.0[0]), "nothing");
 }

@@ -3,7 +3,7 @@
 use super::{Block, BlockPath, Kind};
 use crate::limits;
 use crate::models::{exactly, how_many_up};
-use crate::problem::Wrong;
+use crate::problem::ValidationError;
 use crate::share::Share;
 
 const YEAR_HOURS: f64 = super::super::YEAR_HOURS;
@@ -50,7 +50,7 @@ pub struct BlockError {
     /// The block.
     pub spot: BlockPath,
     /// What is wrong.
-    pub wrong: Wrong,
+    pub wrong: ValidationError,
 }
 
 /// A block with its own results.
@@ -91,7 +91,7 @@ impl Block {
         let solved = solve(self, &mut Vec::new())?;
         let whole = solved.share;
         if whole.down < limits::SMALLEST || solved.per_hour.is_infinite() {
-            return Err(BlockError { spot: Vec::new(), wrong: Wrong::Digits });
+            return Err(BlockError { spot: Vec::new(), wrong: ValidationError::Digits });
         }
         let mut blocks = Vec::new();
         solved.rank(&solved, &mut Vec::new(), 1.0, &mut blocks);
@@ -118,12 +118,12 @@ fn solve<'a>(block: &'a Block, spot: &mut BlockPath) -> Result<Solved<'a>, Block
         }
         Kind::Built(inputs) => match inputs.answer() {
             Ok(answer) => leaf(answer.availability, answer.outages_per_year / YEAR_HOURS),
-            Err(complaints) => refuse(complaints.into_iter().next().map_or(Wrong::Digits, |one| one.wrong)),
+            Err(complaints) => refuse(complaints.into_iter().next().map_or(ValidationError::Digits, |one| one.wrong)),
         },
         Kind::Series(_) | Kind::Parallel { .. } => {
             let (blocks, needed) = (block.blocks(), block.needed());
             if blocks.is_empty() {
-                return refuse(Wrong::Items { found: 0, most: limits::BLOCKS });
+                return refuse(ValidationError::Items { found: 0, most: limits::BLOCKS });
             }
             let mut inside = Vec::with_capacity(blocks.len());
             for (place, block) in blocks.iter().enumerate() {

@@ -7,7 +7,7 @@ use crate::explore::{Amount, Architecture, Inputs};
 use crate::fields::{Fields, HasFields};
 use crate::limits;
 use crate::models::Single;
-use crate::problem::{Range, Wrong};
+use crate::problem::{Range, ValidationError};
 
 impl HasFields for Block {
     fn fields(&mut self, at: &mut Fields) {
@@ -84,11 +84,11 @@ fn built(inputs: &mut Inputs, at: &mut Fields) {
 pub(crate) fn check_size(block: &Block, at: &mut Fields) {
     let (found, most) = (block.count(), limits::BLOCKS);
     if found > most {
-        at.wrong("block", Wrong::Items { found, most });
+        at.wrong("block", ValidationError::Items { found, most });
     }
     let (found, most) = (block.depth(), limits::BLOCK_DEPTH);
     if found > most {
-        at.wrong("block", Wrong::Deep { found, most });
+        at.wrong("block", ValidationError::Deep { found, most });
     }
 }
 

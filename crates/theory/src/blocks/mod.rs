@@ -25,7 +25,6 @@ mod answer;
 mod document;
 mod unrepaired;
 
-pub use crate::compat::blocks::*;
 pub use answer::{Answer, BlockError, RankedBlock};
 pub(super) use document::check_size;
 pub use document::to_request;
@@ -33,6 +32,7 @@ pub use document::to_request;
 use super::explore::{Architecture, Inputs};
 use super::models::Single;
 use super::share::Share;
+pub use crate::compat::blocks::*;
 
 /// The path to a block: child indices from the outermost block, whose own path is empty.
 pub type BlockPath = Vec<usize>;

@@ -5,7 +5,7 @@ use super::input::Input;
 use crate::chain::Chain;
 use crate::models::{DistinctNodes, Model, Single};
 use crate::outputs::{Value, YEAR_HOURS};
-use crate::problem::Wrong;
+use crate::problem::ValidationError;
 use crate::share::Share;
 use crate::steady::SteadyState;
 use crate::{decimal, limits};
@@ -16,7 +16,7 @@ pub struct InputError {
     /// The input, or `None` if the combination is invalid.
     pub input: Option<Input>,
     /// What is wrong with it.
-    pub wrong: Wrong,
+    pub wrong: ValidationError,
 }
 
 /// Why the service is down.
@@ -171,7 +171,7 @@ impl Inputs {
             self.with_common_cause(&mut answer, beta);
         }
         if answer.availability.down < limits::SMALLEST || !answer.outages_per_year.is_finite() {
-            return Err(vec![InputError { input: None, wrong: Wrong::Digits }]);
+            return Err(vec![InputError { input: None, wrong: ValidationError::Digits }]);
         }
         answer.causes.retain(|(_, down)| *down > 0.0);
         Ok(answer)
@@ -429,7 +429,7 @@ mod tests {
         assert!((inputs.answer().expect("good").availability.down - 0.05).abs() < 1e-15);
         inputs.set(Input::Mttr, 1_000.0 * 3_600.0);
         let complaints = inputs.answer().expect_err("no time is left to be up");
-        assert!(matches!(complaints[0], InputError { input: Some(Input::Mttr), wrong: Wrong::Order { .. } }));
+        assert!(matches!(complaints[0], InputError { input: Some(Input::Mttr), wrong: ValidationError::Order { .. } }));
     }
 
     #[test]

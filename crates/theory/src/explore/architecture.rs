@@ -7,7 +7,7 @@ use crate::models::{
     Coverage, Failback, Failover, IdenticalNodes, KOfN, LatentFailure, LoadShared, ManagedCluster, Model, Pair,
     QuorumLeader, Series, Single, Standby, WhileDown,
 };
-use crate::problem::Wrong;
+use crate::problem::ValidationError;
 
 const HOUR_S: f64 = 3_600.0;
 
@@ -182,7 +182,7 @@ impl Inputs {
                 complaints.push(InputError { input: Some(input), wrong });
             } else if self.basis == Basis::Mtbf && input.is_up_time() && found <= self.get(input.repair()) {
                 let limit = self.get(input.repair());
-                let wrong = Wrong::Order { found: limit, other: input.name(), limit: found, or_equal: false };
+                let wrong = ValidationError::Order { found: limit, other: input.name(), limit: found, or_equal: false };
                 complaints.push(InputError { input: Some(input.repair()), wrong });
             }
         }

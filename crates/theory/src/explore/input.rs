@@ -2,7 +2,7 @@
 
 use ha_lab_typed::{Unread, Wanted};
 
-use crate::problem::{Kind, Range, Wrong};
+use crate::problem::{Kind, Range, ValidationError};
 use crate::{decimal, limits};
 
 /// Seconds of an hour.
@@ -320,13 +320,13 @@ impl Input {
     }
 
     /// Whether a value is allowed, whatever the other inputs are.
-    pub fn check(self, value: f64) -> Result<f64, Wrong> {
+    pub fn check(self, value: f64) -> Result<f64, ValidationError> {
         let range = self.range();
         if !range.has(value) {
-            return Err(Wrong::Range { found: value, expected: range });
+            return Err(ValidationError::Range { found: value, expected: range });
         }
         if self.amount() == Amount::Count && libm::trunc(value) < value {
-            return Err(Wrong::Kind { found: decimal::number(value), expected: Kind::Whole });
+            return Err(ValidationError::Kind { found: decimal::number(value), expected: Kind::Whole });
         }
         Ok(value)
     }
@@ -340,16 +340,16 @@ impl Input {
 /// assert_eq!(read("99.9999", true).unwrap().to_string(), "0.999999");
 /// assert!(read("many", false).is_err());
 /// ```
-pub fn read(text: &str, percent: bool) -> Result<f64, Wrong> {
+pub fn read(text: &str, percent: bool) -> Result<f64, ValidationError> {
     read_as(text, if percent { Wanted::Share } else { Wanted::Number })
 }
 
 /// Parses user input of the `wanted` kind. Shares are returned from 0 to 1, times in seconds.
-pub fn read_as(text: &str, wanted: Wanted) -> Result<f64, Wrong> {
+pub fn read_as(text: &str, wanted: Wanted) -> Result<f64, ValidationError> {
     let number = ha_lab_typed::read(text, wanted).map_err(|why| match why {
-        Unread::Empty => Wrong::Kind { found: String::new(), expected: Kind::Number },
-        Unread::NoNumber { found } => Wrong::Kind { found, expected: Kind::Number },
-        other => Wrong::Typed(other),
+        Unread::Empty => ValidationError::Kind { found: String::new(), expected: Kind::Number },
+        Unread::NoNumber { found } => ValidationError::Kind { found, expected: Kind::Number },
+        other => ValidationError::Typed(other),
     })?;
     let is_time = matches!(wanted, Wanted::Time { .. } | Wanted::Duration);
     Ok(if is_time { number.shifted(-6) } else { number }.to_f64())
@@ -381,10 +381,10 @@ mod tests {
         assert_eq!(read("1e1", true), Ok(0.1));
         assert_eq!(read("９９，９ %", true), Ok(0.999));
         for text in ["", "many", "inf", "NaN", "1.2.3", "--1"] {
-            assert!(matches!(read(text, false), Err(Wrong::Kind { expected: Kind::Number, .. })), "'{text}'");
+            assert!(matches!(read(text, false), Err(ValidationError::Kind { expected: Kind::Number, .. })), "'{text}'");
         }
-        assert!(matches!(Input::Mttf.check(read("1e999", false).unwrap_or(1.0)), Err(Wrong::Range { .. })));
-        assert!(matches!(Input::Nodes.check(2.5), Err(Wrong::Kind { expected: Kind::Whole, .. })));
-        assert!(matches!(Input::Nodes.check(102.0), Err(Wrong::Range { .. })));
+        assert!(matches!(Input::Mttf.check(read("1e999", false).unwrap_or(1.0)), Err(ValidationError::Range { .. })));
+        assert!(matches!(Input::Nodes.check(2.5), Err(ValidationError::Kind { expected: Kind::Whole, .. })));
+        assert!(matches!(Input::Nodes.check(102.0), Err(ValidationError::Range { .. })));
     }
 }

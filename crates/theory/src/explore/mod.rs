@@ -27,9 +27,10 @@ pub mod curves;
 mod input;
 mod symbol;
 
-pub use crate::compat::explore::*;
 pub use answer::{Answer, Cause, FormulaParts, InputError, Period};
 pub use architecture::{Architecture, Basis, Inputs};
 pub use budget::Budget;
 pub use input::{Amount, Input, Scale, Span, TIMES, Time, read, read_as};
 pub use symbol::Symbol;
+
+pub use crate::compat::explore::*;

@@ -4,7 +4,7 @@ use super::Theory;
 use crate::blocks::{Block, RankedBlock, check_size};
 use crate::fields::{Fields, HasFields};
 use crate::outputs::{Outputs, Value, YEAR_HOURS};
-use crate::problem::Wrong;
+use crate::problem::ValidationError;
 
 /// A block diagram.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -18,7 +18,7 @@ impl HasFields for Composite {
         at.part("block", &mut self.block);
         check_size(&self.block, at);
         if at.is_fine() && self.block.answer().is_err() {
-            at.wrong("block", Wrong::Digits);
+            at.wrong("block", ValidationError::Digits);
         }
     }
 }

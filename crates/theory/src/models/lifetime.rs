@@ -9,7 +9,7 @@ use super::single::{Constant, Distribution, Lognormal, Mean, Weibull};
 use crate::fields::{Fields, HasFields};
 use crate::limits;
 use crate::outputs::{Outputs, Value};
-use crate::problem::{Range, Wrong};
+use crate::problem::{Range, ValidationError};
 use crate::share::Share;
 
 /// A part, or a group of them.
@@ -171,10 +171,10 @@ impl HasFields for Lifetime {
         at.part("block", &mut self.block);
         let (count, depth) = (self.block.count(), self.block.depth());
         if count > limits::BLOCKS {
-            at.wrong("block", Wrong::Items { found: count, most: limits::BLOCKS });
+            at.wrong("block", ValidationError::Items { found: count, most: limits::BLOCKS });
         }
         if depth > limits::BLOCK_DEPTH {
-            at.wrong("block", Wrong::Deep { found: depth, most: limits::BLOCK_DEPTH });
+            at.wrong("block", ValidationError::Deep { found: depth, most: limits::BLOCK_DEPTH });
         }
         at.numbers("t_hours", &mut self.t_hours, limits::TIMES, Range::closed("hours", limits::HOURS));
     }

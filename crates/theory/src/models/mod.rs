@@ -17,11 +17,11 @@ mod single;
 mod spares;
 mod succession;
 
-pub use crate::compat::models::*;
 pub use composite::Composite;
 pub use coverage::{Coverage, Failback, LatentFailure, TwoProcessors};
 pub use detection::{FalseAlarm, HeartbeatPush, Poll, RaftSplitVote, Vrrp};
 pub use failover::{Delay, DuringFailover, Failover, TimedFailover, TwoStage};
+use ha_lab_typed::Problem;
 pub use lifetime::{Lifetime, LifetimeBlock, LifetimeKind};
 pub use managed::ManagedCluster;
 pub use nines::Nines;
@@ -38,11 +38,13 @@ pub use succession::Succession;
 
 use super::article::Article;
 use super::chain::Chain;
+use super::compat;
 use super::fields::{Fields, HasFields};
 use super::outputs::{Outputs, Value, YEAR_HOURS};
-use super::problem::{Problem, Wrong};
+use super::problem::{Problems, ValidationError};
 use super::share::Share;
 use super::steady::SteadyState;
+pub use crate::compat::models::*;
 
 /// A model, with its parameters.
 pub trait Theory: HasFields {
@@ -203,22 +205,22 @@ models! {
 
 impl Model {
     /// Validates the parameters and computes the results, usually for the steady state.
-    pub fn solve(&mut self) -> Result<Outputs, Vec<Problem>> {
+    pub fn solve(&mut self) -> Result<Outputs, Vec<compat::Problem>> {
         let mut at = Fields::checking("");
         self.fields(&mut at);
         let problems = at.problems();
-        if problems.is_empty() { self.answer() } else { Err(problems) }
+        if problems.is_empty() { self.answer().map_err(compat::convert) } else { Err(problems) }
     }
 
     /// Computes the results for validated parameters. Fails if they lose precision.
-    pub(super) fn answer(&self) -> Result<Outputs, Vec<Problem>> {
+    pub(super) fn answer(&self) -> Result<Outputs, Problems> {
         held(self.outputs())
     }
 }
 
 /// Returns the results, or an error if they have lost precision.
-pub(super) fn held(outputs: Outputs) -> Result<Outputs, Vec<Problem>> {
-    if outputs.holds() { Ok(outputs) } else { Err(vec![Problem { field: String::new(), wrong: Wrong::Digits }]) }
+pub(super) fn held(outputs: Outputs) -> Result<Outputs, Problems> {
+    if outputs.holds() { Ok(outputs) } else { Err(vec![Problem::at_root(ValidationError::Digits)]) }
 }
 
 /// Returns the steady-state results common to all chains.

@@ -5,7 +5,7 @@ use crate::chain::Chain;
 use crate::fields::{Fields, HasFields};
 use crate::limits;
 use crate::outputs::Outputs;
-use crate::problem::{Kind, Range, Wrong};
+use crate::problem::{Kind, Range, ValidationError};
 use crate::share::Share;
 
 /// One repairable node, exponential times. A = MTTF / (MTTF + MTTR).
@@ -189,7 +189,7 @@ impl HasFields for Distribution {
             }
         }
         if at.is_reading() && found != 1 {
-            let wrong = Wrong::Kind { found: at.quoted(), expected: Kind::Distribution };
+            let wrong = ValidationError::Kind { found: at.quoted(), expected: Kind::Distribution };
             return at.wrong_here(wrong);
         }
         match self {

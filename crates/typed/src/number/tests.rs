@@ -2,13 +2,13 @@
 
 use super::*;
 
-const HOURS: Wanted = Wanted::Time { unit_us: 3_600_000_000 };
+const HOURS: Quantity = Quantity::Time { unit_us: 3_600_000_000 };
 
 #[track_caller]
-fn all_mean(expected: f64, wanted: Wanted, texts: &[&str]) {
+fn all_mean(expected: f64, quantity: Quantity, texts: &[&str]) {
     for text in texts {
-        let read = read(text, wanted).unwrap_or_else(|why| panic!("'{text}' as {wanted:?}: {why:?}"));
-        assert_eq!(read.to_f64().to_bits(), expected.to_bits(), "'{text}' as {wanted:?} is {read:?}");
+        let read = read(text, quantity).unwrap_or_else(|why| panic!("'{text}' as {quantity:?}: {why:?}"));
+        assert_eq!(read.to_f64().to_bits(), expected.to_bits(), "'{text}' as {quantity:?} is {read:?}");
     }
 }
 
@@ -41,22 +41,22 @@ fn a_thousand_is_written_in_many_ways() {
         "1000.0",
         "1000,0",
     ];
-    all_mean(1_000.0, Wanted::Number, &thousand);
+    all_mean(1_000.0, Quantity::Number, &thousand);
     all_mean(3.6e12, HOURS, &thousand);
-    all_mean(1_000_000.0, Wanted::Count, &["1,000,000", "1.000.000", "1 000 000", "1e6", "100万", "1 million"]);
-    all_mean(1_234.5, Wanted::Number, &["1,234.5", "1.234,5", "1 234,5", "1'234.50"]);
-    all_mean(-0.5, Wanted::Number, &["-.5", "−0.5", "－０．５", "-0,5"]);
+    all_mean(1_000_000.0, Quantity::Count, &["1,000,000", "1.000.000", "1 000 000", "1e6", "100万", "1 million"]);
+    all_mean(1_234.5, Quantity::Number, &["1,234.5", "1.234,5", "1 234,5", "1'234.50"]);
+    all_mean(-0.5, Quantity::Number, &["-.5", "−0.5", "－０．５", "-0,5"]);
 }
 
 #[test]
 fn a_share_is_in_percent_unless_it_says_otherwise() {
     let high = ["99.9", "99,9", "99.9%", "99.9 %", "９９．９", "９９。９％", "99.9 percent", "999‰", "99.90"];
-    all_mean(0.999, Wanted::Share, &high);
-    all_mean(0.999, Wanted::Availability, &high);
-    all_mean(0.999, Wanted::Availability, &["0.999", "0,999", ".999"]);
-    all_mean(0.999_999_877, Wanted::Availability, &["99.999 987 7", "99.9999877"]);
-    all_mean(0.005, Wanted::Share, &["0.5", "0.5%", "5000 ppm"]);
-    all_mean(0.005, Wanted::Availability, &["0.5%"]);
+    all_mean(0.999, Quantity::Share, &high);
+    all_mean(0.999, Quantity::Availability, &high);
+    all_mean(0.999, Quantity::Availability, &["0.999", "0,999", ".999"]);
+    all_mean(0.999_999_877, Quantity::Availability, &["99.999 987 7", "99.9999877"]);
+    all_mean(0.005, Quantity::Share, &["0.5", "0.5%", "5000 ppm"]);
+    all_mean(0.005, Quantity::Availability, &["0.5%"]);
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn a_time_may_bring_its_unit() {
     let half_an_hour =
         ["0.5", "0,5", "30 min", "30min", "30 minutes", "30m", "1800 s", "30 分钟", "30分", "0.5小时", "３０ ｍｉｎ"];
     all_mean(1.8e9, HOURS, &half_an_hour);
-    all_mean(1.8e9, Wanted::Duration, &half_an_hour[2..]);
+    all_mean(1.8e9, Quantity::Duration, &half_an_hour[2..]);
     all_mean(5.0e5, HOURS, &["500 ms", "500毫秒", "0.5 s", "500,000 us"]);
     all_mean(7.2e9, HOURS, &["2 h", "2 小时", "2 hours", "2H", "2 个小时", "1 h 60 min"]);
     all_mean(8.64e11, HOURS, &["10 days", "10 天", "10天", "10d", "1 week 3 days"]);
@@ -75,23 +75,23 @@ fn a_time_may_bring_its_unit() {
 
 #[test]
 fn what_can_mean_two_things_is_asked() {
-    for (text, wanted, one, other) in [
+    for (text, quantity, one, other) in [
         ("1,500", HOURS, "1500", "1.5"),
         ("8,760 h", HOURS, "8760", "8.76"),
-        ("12,345", Wanted::Number, "12345", "12.345"),
-        ("1", Wanted::Availability, "1%", "100%"),
+        ("12,345", Quantity::Number, "12345", "12.345"),
+        ("1", Quantity::Availability, "1%", "100%"),
     ] {
-        let Err(Unread::Ambiguous { found, readings }) = read(text, wanted) else { panic!("'{text}' is clear") };
+        let Err(NumberError::Ambiguous { found, readings }) = read(text, quantity) else { panic!("'{text}' is clear") };
         assert_eq!((found.as_str(), readings.each_ref().map(String::as_str)), (text, [one, other]));
         assert!(
-            readings.iter().all(|reading| read(reading, wanted).is_ok()),
+            readings.iter().all(|reading| read(reading, quantity).is_ok()),
             "'{text}': an answer is no question again"
         );
     }
     // Where only one makes sense, that one is meant.
-    all_mean(0.999_99, Wanted::Availability, &["99,999"]);
-    all_mean(0.125, Wanted::Number, &["0,125"]);
-    all_mean(1_500.0, Wanted::Count, &["1,500"]);
+    all_mean(0.999_99, Quantity::Availability, &["99,999"]);
+    all_mean(0.125, Quantity::Number, &["0,125"]);
+    all_mean(1_500.0, Quantity::Count, &["1,500"]);
 }
 
 /// A prefix of a number is not mistaken for a smaller number, where the two can be distinguished.
@@ -112,7 +112,7 @@ fn half_a_number_is_no_number() {
     ] {
         for text in unfinished {
             assert!(whole.starts_with(text) && read(whole, HOURS).is_ok());
-            assert_eq!(read(text, HOURS), Err(Unread::Unfinished), "'{text}'");
+            assert_eq!(read(text, HOURS), Err(NumberError::Unfinished), "'{text}'");
         }
     }
 }
@@ -135,15 +135,15 @@ fn what_is_no_number_is_refused() {
         "1:30",
     ] {
         let found = read(text, HOURS);
-        assert!(matches!(found, Err(Unread::NoNumber { .. } | Unread::Unit { .. })), "'{text}': {found:?}");
+        assert!(matches!(found, Err(NumberError::NoNumber { .. } | NumberError::Unit { .. })), "'{text}': {found:?}");
     }
-    assert_eq!(read("  ", HOURS), Err(Unread::Empty));
-    assert_eq!(read("5", Wanted::Duration), Err(Unread::NoNumber { found: "5".into() }), "of what?");
-    for (text, wanted, unit) in [("30 kg", HOURS, "kg"), ("30%", HOURS, "%"), ("3 h", Wanted::Count, "h")] {
-        assert_eq!(read(text, wanted), Err(Unread::Unit { found: unit.into() }));
+    assert_eq!(read("  ", HOURS), Err(NumberError::Empty));
+    assert_eq!(read("5", Quantity::Duration), Err(NumberError::NoNumber { found: "5".into() }), "of what?");
+    for (text, quantity, unit) in [("30 kg", HOURS, "kg"), ("30%", HOURS, "%"), ("3 h", Quantity::Count, "h")] {
+        assert_eq!(read(text, quantity), Err(NumberError::Unit { found: unit.into() }));
     }
     assert!(read(&"9".repeat(1_000), HOURS).is_err());
-    assert_eq!(read("1e999", Wanted::Number).map(Decimal::to_f64), Ok(f64::INFINITY));
+    assert_eq!(read("1e999", Quantity::Number).map(Decimal::to_f64), Ok(f64::INFINITY));
 }
 
 #[test]
@@ -152,9 +152,9 @@ fn whole_numbers_are_exact() {
     assert_eq!(whole("0.000000001"), None, "3.6 µs");
     assert_eq!(read("0.000000001", HOURS).unwrap().before_the_point(), Some(3));
     assert_eq!(whole("0.1"), Some(360_000_000));
-    assert_eq!(read("9007199254740993", Wanted::Count).unwrap().whole(), Some((1 << 53) + 1));
-    assert_eq!(read("1e40", Wanted::Count).unwrap().whole(), None);
-    assert_eq!(read("1e-40", Wanted::Count).unwrap().before_the_point(), Some(0));
+    assert_eq!(read("9007199254740993", Quantity::Count).unwrap().whole(), Some((1 << 53) + 1));
+    assert_eq!(read("1e40", Quantity::Count).unwrap().whole(), None);
+    assert_eq!(read("1e-40", Quantity::Count).unwrap().before_the_point(), Some(0));
 }
 
 /// A generator that needs no crate: `SplitMix64`.
@@ -206,7 +206,7 @@ fn any_number_can_be_written_in_any_way() {
         // With a unit behind it nobody is still typing.
         match read(&format!("{text} h"), HOURS) {
             Ok(found) => assert_eq!(found, read(&plain, HOURS).unwrap(), "seed {seed}: '{text}'"),
-            Err(Unread::Ambiguous { readings, .. }) => {
+            Err(NumberError::Ambiguous { readings, .. }) => {
                 let right = readings.iter().any(|one| read(one, HOURS) == read(&plain, HOURS));
                 assert!(right, "seed {seed}: '{text}' is none of {readings:?}");
             }
@@ -219,11 +219,12 @@ fn any_number_can_be_written_in_any_way() {
 #[test]
 fn nothing_that_is_typed_is_a_defect() {
     let letters: Vec<char> = "0159.,' -+eE%‰×x^³hms年天万百kµİ９．。：\u{a0}\t/".chars().collect();
-    let wanted = [Wanted::Count, Wanted::Number, Wanted::Share, Wanted::Availability, HOURS, Wanted::Duration];
+    let quantity =
+        [Quantity::Count, Quantity::Number, Quantity::Share, Quantity::Availability, HOURS, Quantity::Duration];
     for seed in 0..100_000 {
         let mut chance = Chance(seed);
         let text: String = (0..chance.below(9)).map(|_| chance.one(&letters)).collect();
-        if let Ok(number) = read(&text, chance.one(&wanted)) {
+        if let Ok(number) = read(&text, chance.one(&quantity)) {
             let _ = (number.whole(), number.before_the_point());
             assert!(!number.to_f64().is_nan(), "seed {seed}: '{text}'");
         }

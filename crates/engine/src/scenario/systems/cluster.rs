@@ -10,7 +10,7 @@ use ha_lab_systems::ha::shape::Shape;
 use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 
 use super::super::options::Router;
-use super::super::problem::Rule;
+use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
 use super::{
     Beside, Clients, Cluster, Jvm, LeaseConfig, Manager, Redundancy, System, Theory, Told, Workers, master_standby,
@@ -57,7 +57,7 @@ impl System for Cluster {
         let (most, spares) = (limits::ENSEMBLE as u8, self.spare_members);
         let at = ["system.cluster.spare_members", "system.cluster.members"];
         if self.members.saturating_add(spares) > most {
-            rules.refuse(Rule::MostMembers { most }, format!("{} and {spares}", self.members), &at);
+            rules.refuse(Rule::MostMembers { most }, Actual::Counts(self.members, spares), &at);
         }
         if let DataPath::Workers(workers) = &self.data {
             return check_workers(self, workers, rules);
@@ -65,12 +65,16 @@ impl System for Cluster {
         let logs = self.logs.len();
         let stay = matches!(&self.manager, Manager::Etcd(etcd) if etcd.withhold_entries);
         if logs > 0 && !self.cold_start && !stay {
-            rules.refuse(Rule::LogsNeedColdStart, "logs", &["system.cluster.logs", "system.cluster.cold_start"]);
+            rules.refuse(
+                Rule::LogsNeedColdStart,
+                Actual::literal("logs"),
+                &["system.cluster.logs", "system.cluster.cold_start"],
+            );
         } else if logs > usize::from(self.members) {
             let count = self.members.into();
             rules.refuse(
                 Rule::OneLogEach { count },
-                logs.to_string(),
+                Actual::literal(logs),
                 &["system.cluster.logs", "system.cluster.members"],
             );
         }
@@ -116,33 +120,33 @@ impl System for Cluster {
 fn check_workers(options: &Cluster, workers: &Workers, rules: &mut Checker<'_>) {
     let at = |field: &str| format!("system.cluster.data.workers.{field}");
     if rules.scenario.router != Router::default() {
-        rules.refuse(Rule::ClusterHasItsBalancer, "a router", &["router", "system"]);
+        rules.refuse(Rule::ClusterHasItsBalancer, Actual::Router, &["router", "system"]);
     }
     if !options.logs.is_empty() {
-        rules.refuse(Rule::LogsNeedTheLog, "logs", &["system.cluster.logs", "system.cluster.data"]);
+        rules.refuse(Rule::LogsNeedTheLog, Actual::literal("logs"), &["system.cluster.logs", "system.cluster.data"]);
     }
     let most = limits::POOL as u8;
     if workers.count.saturating_add(workers.spares) > most {
-        let found = format!("{} and {}", workers.count, workers.spares);
+        let found = Actual::Counts(workers.count, workers.spares);
         rules.refuse(Rule::MostWorkers { most }, found, &[&at("spares"), &at("count")]);
     }
     if workers.copies > workers.count {
         let rule = Rule::EnoughWorkers { count: workers.count };
-        rules.refuse(rule, workers.copies.to_string(), &[&at("copies"), &at("count")]);
+        rules.refuse(rule, Actual::literal(workers.copies), &[&at("copies"), &at("count")]);
     }
     let standbys = workers.copies.saturating_sub(1);
     match workers.replication.mode {
         ReplicationMode::SemiSync { standbys: wanted } if wanted > standbys => {
             let (field, other) = (at("replication.mode.semi_sync.standbys"), at("copies"));
-            rules.refuse(Rule::EnoughStandbys { standbys }, wanted.to_string(), &[&field, &other]);
+            rules.refuse(Rule::EnoughStandbys { standbys }, Actual::literal(wanted), &[&field, &other]);
         }
         ReplicationMode::SharedStorage => {
-            rules.refuse(Rule::NotShared, "shared_storage", &[&at("replication.mode")]);
+            rules.refuse(Rule::NotShared, Actual::literal("shared_storage"), &[&at("replication.mode")]);
         }
         _ => {}
     }
     if workers.election != Election::None && !matches!(options.manager, Manager::Zookeeper(_)) {
-        rules.refuse(Rule::ElectionNeedsNodes, "an election", &[&at("election"), "system.cluster.manager"]);
+        rules.refuse(Rule::ElectionNeedsNodes, Actual::Election, &[&at("election"), "system.cluster.manager"]);
     }
     check_claim(&workers.claim, &at("claim"), rules);
 }
@@ -154,7 +158,7 @@ pub(super) fn check_ensemble(manager: &Manager, at: &str, rules: &mut Checker<'_
         && times.election_lo_us > times.election_hi_us
     {
         let at = |field| format!("{at}.etcd.timing.continuous.{field}");
-        let found = format!("{} above {}", times.election_lo_us, times.election_hi_us);
+        let found = Actual::Above(times.election_lo_us, times.election_hi_us);
         rules.refuse(Rule::Ordered, found, &[&at("election_lo_us"), &at("election_hi_us")]);
     }
 }
@@ -164,7 +168,7 @@ pub(super) fn check_claim(claim: &LeaseConfig, at: &str, rules: &mut Checker<'_>
     if claim.keep_alive_us >= claim.ttl_us {
         let rule = Rule::KeptAliveInTime { ttl_us: claim.ttl_us };
         let concerns = [format!("{at}.keep_alive_us"), format!("{at}.ttl_us")];
-        rules.refuse(rule, claim.keep_alive_us.to_string(), &concerns.each_ref().map(String::as_str));
+        rules.refuse(rule, Actual::literal(claim.keep_alive_us), &concerns.each_ref().map(String::as_str));
     }
 }
 

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::config::{
 use ha_lab_systems::ha::shape::{Decider, Shape};
 use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 
-use super::super::problem::Rule;
+use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
 use super::{Beside, Clients, Jvm, LeaseConfig, Manager, Redundancy, System, Theory, Told, cluster};
 
@@ -50,7 +50,7 @@ impl System for MasterStandby {
         }
         let standbys = self.standbys;
         if self.never_promoted > standbys {
-            let found = self.never_promoted.to_string();
+            let found = Actual::literal(self.never_promoted);
             rules.refuse(Rule::EnoughStandbys { standbys }, found, &[&at("never_promoted"), &at("standbys")]);
         } else if let ReplicationMode::SemiSync { standbys: wanted } = self.replication.mode
             && wanted > standbys - self.never_promoted
@@ -60,10 +60,10 @@ impl System for MasterStandby {
                 never => Rule::EnoughCandidates { standbys: standbys - never },
             };
             let field = at("replication.mode.semi_sync.standbys");
-            rules.refuse(rule, wanted.to_string(), &[&field, &at("never_promoted"), &at("standbys")]);
+            rules.refuse(rule, Actual::literal(wanted), &[&field, &at("never_promoted"), &at("standbys")]);
         }
         if let Some(min) = self.min_replicas.filter(|min| min.to_write > standbys) {
-            let (field, found) = (at("min_replicas.to_write"), min.to_write.to_string());
+            let (field, found) = (at("min_replicas.to_write"), Actual::literal(min.to_write));
             rules.refuse(Rule::EnoughStandbys { standbys }, found, &[&field, &at("standbys")]);
         }
         if self.replication.mode == ReplicationMode::SharedStorage {
@@ -71,18 +71,18 @@ impl System for MasterStandby {
         }
         if self.fencing.lease.is_some() && self.decision != Decision::Majority {
             let concerns = ["system.master_standby.fencing.lease", "system.master_standby.decision"];
-            rules.refuse(Rule::LeaseNeedsMajority, "a lease", &concerns);
+            rules.refuse(Rule::LeaseNeedsMajority, Actual::Lease, &concerns);
         }
         if let Decision::Operator { reaction_lo_us, reaction_hi_us } = self.decision
             && reaction_lo_us > reaction_hi_us
         {
             let (lo, hi) = ("reaction_lo_us", "reaction_hi_us");
             let at = |field| format!("system.master_standby.decision.operator.{field}");
-            rules.refuse(Rule::Ordered, format!("{reaction_lo_us} above {reaction_hi_us}"), &[&at(lo), &at(hi)]);
+            rules.refuse(Rule::Ordered, Actual::Above(reaction_lo_us, reaction_hi_us), &[&at(lo), &at(hi)]);
         }
         if rules.scenario.clients.reads_anywhere && !self.standby.serves_reads {
             let concerns = ["clients.reads_anywhere", "system.master_standby.standby.serves_reads"];
-            rules.refuse(Rule::ReadsNeedServingStandbys, "true", &concerns);
+            rules.refuse(Rule::ReadsNeedServingStandbys, Actual::literal("true"), &concerns);
         }
     }
 
@@ -130,12 +130,16 @@ fn check_sentinels(options: &MasterStandby, sentinels: &Sentinels, rules: &mut C
     let decision = at("decision");
     if sentinels.quorum > sentinels.count {
         let (field, other) = (at("decision.sentinels.quorum"), at("decision.sentinels.count"));
-        rules.refuse(Rule::QuorumOfAll { count: sentinels.count }, sentinels.quorum.to_string(), &[&field, &other]);
+        rules.refuse(
+            Rule::QuorumOfAll { count: sentinels.count },
+            Actual::literal(sentinels.quorum),
+            &[&field, &other],
+        );
     }
     let standbys = options.standbys;
     if let Some(min) = sentinels.min_replicas.filter(|min| min.to_write > standbys) {
         let (field, other) = (at("decision.sentinels.min_replicas.to_write"), at("standbys"));
-        rules.refuse(Rule::EnoughStandbys { standbys }, min.to_write.to_string(), &[&field, &other]);
+        rules.refuse(Rule::EnoughStandbys { standbys }, Actual::literal(min.to_write), &[&field, &other]);
     }
     check_led_by_others(options, Rule::SentinelsDoNotFence, &decision, rules);
 }
@@ -144,16 +148,16 @@ fn check_sentinels(options: &MasterStandby, sentinels: &Sentinels, rules: &mut C
 /// and failback.
 fn check_led_by_others(options: &MasterStandby, no_fencing: Rule, decision: &str, rules: &mut Checker<'_>) {
     if options.replication.mode == ReplicationMode::SharedStorage {
-        rules.refuse(Rule::NotShared, "shared_storage", &[&at("replication.mode"), decision]);
+        rules.refuse(Rule::NotShared, Actual::literal("shared_storage"), &[&at("replication.mode"), decision]);
     }
     if options.backup.is_some() {
-        rules.refuse(Rule::ManagerHasNoBackup, "backups", &[&at("backup"), decision]);
+        rules.refuse(Rule::ManagerHasNoBackup, Actual::Backups, &[&at("backup"), decision]);
     }
     if options.fencing.stonith.is_some() {
-        rules.refuse(no_fencing, "stonith", &[&at("fencing.stonith"), decision]);
+        rules.refuse(no_fencing, Actual::literal("stonith"), &[&at("fencing.stonith"), decision]);
     }
     if options.failback_after_us.is_some() {
-        rules.refuse(no_fencing, "failback", &[&at("failback_after_us"), decision]);
+        rules.refuse(no_fencing, Actual::literal("failback"), &[&at("failback_after_us"), decision]);
     }
 }
 
@@ -161,10 +165,10 @@ fn check_led_by_others(options: &MasterStandby, no_fencing: Rule, decision: &str
 fn check_shared_storage(options: &MasterStandby, rules: &mut Checker<'_>) {
     let mode = at("replication.mode");
     if options.standby.serves_reads {
-        rules.refuse(Rule::SharedIsReadByTheMaster, "true", &[&at("standby.serves_reads"), &mode]);
+        rules.refuse(Rule::SharedIsReadByTheMaster, Actual::literal("true"), &[&at("standby.serves_reads"), &mode]);
     }
     if options.backup.is_some() {
-        rules.refuse(Rule::SharedHasNoBackup, "backups", &[&at("backup"), &mode]);
+        rules.refuse(Rule::SharedHasNoBackup, Actual::Backups, &[&at("backup"), &mode]);
     }
 }
 

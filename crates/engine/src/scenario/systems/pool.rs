@@ -6,7 +6,7 @@ use ha_lab_systems::ha::shape::Shape;
 use ha_lab_systems::ha::{self, Layout, limits};
 
 use super::super::options::Router;
-use super::super::problem::Rule;
+use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
 use super::{Beside, Clients, Jvm, Pool, Redundancy, SingleNode, System, Theory, Told};
 
@@ -35,17 +35,17 @@ impl System for Pool {
     fn check(&self, rules: &mut Checker<'_>) {
         let at = |field: &str| format!("system.pool.balancer.{field}");
         if rules.scenario.router != Router::default() {
-            rules.refuse(Rule::PoolHasItsBalancer, "a router", &["router", "system"]);
+            rules.refuse(Rule::PoolHasItsBalancer, Actual::Router, &["router", "system"]);
         }
         if rules.scenario.clients.reads_anywhere {
-            rules.refuse(Rule::AnyWorkerAnswers, "true", &["clients.reads_anywhere", "system"]);
+            rules.refuse(Rule::AnyWorkerAnswers, Actual::literal("true"), &["clients.reads_anywhere", "system"]);
         }
         let (weights, count) = (self.balancer.weights.len(), usize::from(self.nodes));
         if weights > 0 && self.balancer.strategy != Strategy::Weighted {
-            rules.refuse(Rule::WeightsNeedWeighted, "weights", &[&at("weights"), &at("strategy")]);
+            rules.refuse(Rule::WeightsNeedWeighted, Actual::literal("weights"), &[&at("weights"), &at("strategy")]);
         } else if weights > count {
             let rule = Rule::OneWeightEach { count };
-            rules.refuse(rule, weights.to_string(), &[&at("weights"), "system.pool.nodes"]);
+            rules.refuse(rule, Actual::literal(weights), &[&at("weights"), "system.pool.nodes"]);
         }
     }
 

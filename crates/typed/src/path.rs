@@ -6,23 +6,27 @@ use serde_json::Value;
 
 /// One step of a path.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Step {
+pub enum Step {
+    /// A field of an object.
     Key(String),
+    /// An item of a list.
     Index(usize),
 }
 
 /// A location in a document, displayed as `faults.scheduled[2].do`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Path(pub(super) Vec<Step>);
+pub struct Path(pub Vec<Step>);
 
 impl Path {
+    /// Returns the path of a field of the object at this path.
     #[must_use]
-    pub(super) fn key(&self, key: &str) -> Self {
+    pub fn key(&self, key: &str) -> Self {
         self.with(Step::Key(key.to_owned()))
     }
 
+    /// Returns the path of an item of the list at this path.
     #[must_use]
-    pub(super) fn index(&self, index: usize) -> Self {
+    pub fn index(&self, index: usize) -> Self {
         self.with(Step::Index(index))
     }
 
@@ -32,13 +36,14 @@ impl Path {
         Self(steps)
     }
 
+    /// Returns the path without its last step.
     #[must_use]
-    pub(super) fn parent(&self) -> Self {
+    pub fn parent(&self) -> Self {
         Self(self.0.split_last().map_or(Vec::new(), |(_, parent)| parent.to_vec()))
     }
 
     /// Parses a path such as `a.b[0].c`. Intended for paths written in the code.
-    pub(super) fn of(text: &str) -> Self {
+    pub fn of(text: &str) -> Self {
         let mut steps = Vec::new();
         for part in text.split('.').filter(|part| !part.is_empty()) {
             let (name, indexes) = part.split_once('[').map_or((part, ""), |(name, rest)| (name, rest));
@@ -52,18 +57,20 @@ impl Path {
     }
 
     /// Whether one path is a prefix of the other.
-    pub(super) fn touches(&self, other: &Self) -> bool {
+    pub fn overlaps(&self, other: &Self) -> bool {
         self.0.iter().zip(&other.0).all(|(a, b)| a == b)
     }
 
-    pub(super) fn look<'a>(&self, value: &'a Value) -> Option<&'a Value> {
+    /// Returns the value at this path.
+    pub fn get<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         self.0.iter().try_fold(value, |value, step| match step {
             Step::Key(key) => value.get(key),
             Step::Index(index) => value.get(index),
         })
     }
 
-    pub(super) fn look_mut<'a>(&self, value: &'a mut Value) -> Option<&'a mut Value> {
+    /// Returns the value at this path, for changing it.
+    pub fn get_mut<'a>(&self, value: &'a mut Value) -> Option<&'a mut Value> {
         self.0.iter().try_fold(value, |value, step| match step {
             Step::Key(key) => value.get_mut(key),
             Step::Index(index) => value.get_mut(index),
@@ -71,9 +78,9 @@ impl Path {
     }
 
     /// Removes the value at this path. Returns false if there is none.
-    pub(super) fn remove(&self, value: &mut Value) -> bool {
+    pub fn remove(&self, value: &mut Value) -> bool {
         let Some((last, parent)) = self.0.split_last() else { return false };
-        match (Self(parent.to_vec()).look_mut(value), last) {
+        match (Self(parent.to_vec()).get_mut(value), last) {
             (Some(Value::Object(fields)), Step::Key(key)) => fields.remove(key).is_some(),
             (Some(Value::Array(items)), Step::Index(index)) if *index < items.len() => {
                 items.remove(*index);
@@ -81,6 +88,28 @@ impl Path {
             }
             _ => false,
         }
+    }
+
+    /// Calls `found` for every value that matches a pattern such as `faults.scheduled[].at_us`, where `[]` matches any
+    /// index.
+    pub fn visit(value: &Value, pattern: &str, found: &mut impl FnMut(&Path, &Value)) {
+        fn go(value: &Value, pattern: &str, at: &Path, found: &mut impl FnMut(&Path, &Value)) {
+            let pattern = pattern.strip_prefix('.').unwrap_or(pattern);
+            if pattern.is_empty() {
+                found(at, value);
+            } else if let Some(rest) = pattern.strip_prefix("[]") {
+                for (index, item) in value.as_array().into_iter().flatten().enumerate() {
+                    go(item, rest, &at.index(index), found);
+                }
+            } else {
+                let end = pattern.find(['.', '[']).unwrap_or(pattern.len());
+                let (key, rest) = pattern.split_at(end);
+                if let Some(field) = value.get(key) {
+                    go(field, rest, &at.key(key), found);
+                }
+            }
+        }
+        go(value, pattern, &Path::default(), found);
     }
 }
 
@@ -96,28 +125,6 @@ impl fmt::Display for Path {
     }
 }
 
-/// Calls `found` for every value that matches a pattern such as `faults.scheduled[].at_us`, where `[]` matches any
-/// index.
-pub(super) fn visit(value: &Value, pattern: &str, found: &mut impl FnMut(&Path, &Value)) {
-    fn go(value: &Value, pattern: &str, at: &Path, found: &mut impl FnMut(&Path, &Value)) {
-        let pattern = pattern.strip_prefix('.').unwrap_or(pattern);
-        if pattern.is_empty() {
-            found(at, value);
-        } else if let Some(rest) = pattern.strip_prefix("[]") {
-            for (index, item) in value.as_array().into_iter().flatten().enumerate() {
-                go(item, rest, &at.index(index), found);
-            }
-        } else {
-            let end = pattern.find(['.', '[']).unwrap_or(pattern.len());
-            let (key, rest) = pattern.split_at(end);
-            if let Some(field) = value.get(key) {
-                go(field, rest, &at.key(key), found);
-            }
-        }
-    }
-    go(value, pattern, &Path::default(), found);
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;
@@ -125,17 +132,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pattern_meets_every_item() {
+    fn a_pattern_matches_every_item() {
         let document = json!({"a": [{"b": [1, 2]}, {"c": 0}, {"b": [3]}]});
         let mut met = Vec::new();
-        visit(&document, "a[].b[]", &mut |path, value| met.push(format!("{path}={value}")));
+        Path::visit(&document, "a[].b[]", &mut |path, value| met.push(format!("{path}={value}")));
         assert_eq!(met, ["a[0].b[0]=1", "a[0].b[1]=2", "a[2].b[0]=3"]);
     }
 
     #[test]
-    fn a_path_reads_as_it_is_written() {
+    fn a_path_round_trips_through_text() {
         let path = Path::of("faults.scheduled[2].do");
         assert_eq!(path.to_string(), "faults.scheduled[2].do");
-        assert!(path.touches(&Path::of("faults")) && !path.touches(&Path::of("faults.random")));
+        assert!(path.overlaps(&Path::of("faults")) && !path.overlaps(&Path::of("faults.random")));
     }
 }

@@ -13,76 +13,119 @@ use serde::de::{
 use serde::forward_to_deserialize_any;
 use serde_json::{Map, Value, map};
 
-use super::path::{Path, Step};
+use crate::{Path, Problem, Step};
 
+type Error = DeserializeError;
 type Names = &'static [&'static str];
 
-/// Deserializes a document, stopping at the first error.
-pub(super) fn read<T: DeserializeOwned>(document: &Value) -> Result<T, Error> {
-    T::deserialize(Here { value: document, trail: &Trail::Start })
-}
-
-/// Parses JSON that this program wrote. Reuses the shared deserializer to keep the page small.
+/// Deserializes a document. Unlike `serde_json`, it accepts a struct only as an object.
 ///
 /// # Errors
 ///
 /// Returns the first error.
-pub fn read_back<T: DeserializeOwned>(text: &str) -> Result<T, String> {
-    let document: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
-    read(&document).map_err(|error| error.to_string())
+pub fn deserialize<T: DeserializeOwned>(document: &Value) -> Result<T, DeserializeError> {
+    T::deserialize(Node { value: document, trail: &Trail::Start })
 }
 
 /// A deserialization error. Boxed because it is returned through every level of the call stack.
 #[derive(Debug)]
-pub(super) struct Error(Box<Detail>);
+pub struct DeserializeError(Box<Detail>);
 
 #[derive(Debug)]
 struct Detail {
-    what: Wrong,
-    place: Option<Place>,
+    kind: SchemaError,
+    location: Option<Location>,
 }
 
-/// The location of an error.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Place {
-    pub(super) path: Path,
+#[derive(Debug, Default)]
+struct Location {
+    path: Path,
     /// The number of trailing path steps that are variant names rather than field names.
-    pub(super) variants: usize,
+    variants: usize,
 }
 
-/// The kind of error.
-#[derive(Debug)]
-pub(super) enum Wrong {
-    /// This field is missing.
-    Missing(&'static str),
-    /// Unknown field. Holds the valid names.
-    Field(Names),
-    /// Unknown variant. Holds the valid names.
-    Variant(Names),
+/// The way in which a value doesn't match its Rust type.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SchemaError {
+    /// The object lacks this field.
+    MissingField(&'static str),
+    /// The field is unknown. Holds the valid names.
+    UnknownField(Names),
+    /// The variant is unknown. Holds the valid names.
+    UnknownVariant(Names),
     /// The variant takes no options.
-    Alone,
+    UnexpectedOptions,
     /// The variant requires options.
-    WithOptions,
-    /// Wrong number of items. Holds what was expected.
-    Length(String),
-    /// Wrong type or value. Holds what was expected.
-    Type(String),
+    MissingOptions,
+    /// The list has the wrong number of items for this type.
+    Length(ValueType),
+    /// The value is not of this type.
+    Type(ValueType),
+}
+
+/// The type that a value must have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ValueType {
+    /// An integer from 0 to this maximum.
+    Unsigned(i64),
+    /// Any number.
+    Float,
+    /// `true` or `false`.
+    Bool,
+    /// A string.
+    String,
+    /// A list.
+    List,
+    /// A list of two items.
+    Pair,
+    /// An object.
+    Object,
+    /// Another type, as its `Deserialize` implementation describes it.
+    Other(String),
+}
+
+impl ValueType {
+    /// Recognises the type that a visitor expects. Serde offers only its description.
+    #[inline(never)]
+    fn of(expected: &dyn Expected) -> Self {
+        let description = expected.to_string();
+        match description.as_str() {
+            "u8" => Self::Unsigned(u8::MAX.into()),
+            "u32" => Self::Unsigned(u32::MAX.into()),
+            "u64" => Self::Unsigned(i64::MAX),
+            "f64" => Self::Float,
+            "a boolean" => Self::Bool,
+            "a string" => Self::String,
+            "a sequence" => Self::List,
+            other if other.starts_with("struct ") => Self::Object,
+            other if other.starts_with("a tuple") => Self::Pair,
+            _ => Self::Other(description),
+        }
+    }
 }
 
 impl Error {
-    fn new(what: Wrong) -> Self {
-        Self(Box::new(Detail { what, place: None }))
+    fn new(kind: SchemaError) -> Self {
+        Self(Box::new(Detail { kind, location: None }))
     }
 
     /// Records the location, unless a more specific one is already set.
     #[inline(never)]
     fn at(mut self, trail: &Trail<'_>) -> Self {
-        self.0.place.get_or_insert_with(|| trail.place());
+        self.0.location.get_or_insert_with(|| trail.location());
         self
     }
 
-    pub(super) fn split(self) -> (Wrong, Place) {
-        (self.0.what, self.0.place.unwrap_or_default())
+    /// Returns the path of the enclosing field or list item. It differs from the problem's path if the error is in an enum
+    /// variant as a whole, whose name is the last step of that path.
+    pub fn field(&self) -> Path {
+        let steps = self.0.location.as_ref().map(|at| &at.path.0[..at.path.0.len() - at.variants]);
+        Path(steps.unwrap_or_default().to_vec())
+    }
+
+    /// Returns the error's path and kind.
+    pub fn into_problem(self) -> Problem<SchemaError> {
+        Problem { path: self.0.location.unwrap_or_default().path, kind: self.0.kind }
     }
 }
 
@@ -95,44 +138,44 @@ impl fmt::Display for Error {
 impl std::error::Error for Error {}
 
 impl serde::de::Error for Error {
-    fn custom<T: fmt::Display>(said: T) -> Self {
-        Self::new(Wrong::Type(said.to_string()))
+    fn custom<T: fmt::Display>(message: T) -> Self {
+        Self::new(SchemaError::Type(ValueType::Other(message.to_string())))
     }
 
     #[inline(never)]
     fn invalid_type(_: Unexpected<'_>, expected: &dyn Expected) -> Self {
-        Self::new(Wrong::Type(expected.to_string()))
+        Self::new(SchemaError::Type(ValueType::of(expected)))
     }
 
     #[inline(never)]
     fn invalid_value(_: Unexpected<'_>, expected: &dyn Expected) -> Self {
-        Self::new(Wrong::Type(expected.to_string()))
+        Self::new(SchemaError::Type(ValueType::of(expected)))
     }
 
     #[inline(never)]
     fn invalid_length(_: usize, expected: &dyn Expected) -> Self {
-        Self::new(Wrong::Length(expected.to_string()))
+        Self::new(SchemaError::Length(ValueType::of(expected)))
     }
 
     #[inline(never)]
     fn unknown_variant(_: &str, known: Names) -> Self {
-        Self::new(Wrong::Variant(known))
+        Self::new(SchemaError::UnknownVariant(known))
     }
 
     #[inline(never)]
     fn unknown_field(_: &str, known: Names) -> Self {
-        Self::new(Wrong::Field(known))
+        Self::new(SchemaError::UnknownField(known))
     }
 
     #[inline(never)]
     fn missing_field(field: &'static str) -> Self {
-        Self::new(Wrong::Missing(field))
+        Self::new(SchemaError::MissingField(field))
     }
 
     /// Cannot happen: a [`Value`] has each field once.
     #[inline(never)]
     fn duplicate_field(field: &'static str) -> Self {
-        Self::new(Wrong::Missing(field))
+        Self::new(SchemaError::MissingField(field))
     }
 }
 
@@ -145,7 +188,7 @@ enum Trail<'a> {
 }
 
 impl Trail<'_> {
-    fn place(&self) -> Place {
+    fn location(&self) -> Location {
         let (mut steps, mut trail, mut variants) = (Vec::new(), self, 0);
         loop {
             let (before, step) = match *trail {
@@ -161,26 +204,26 @@ impl Trail<'_> {
             trail = before;
         }
         steps.reverse();
-        Place { path: Path(steps), variants }
+        Location { path: Path(steps), variants }
     }
 }
 
 /// A value and its path.
 #[derive(Clone, Copy)]
-struct Here<'a> {
+struct Node<'a> {
     value: &'a Value,
     trail: &'a Trail<'a>,
 }
 
-impl Here<'_> {
+impl Node<'_> {
     #[inline(never)]
-    fn wrong(self, what: Wrong) -> Error {
-        Error::new(what).at(self.trail)
+    fn error(self, kind: SchemaError) -> Error {
+        Error::new(kind).at(self.trail)
     }
 
     #[inline(never)]
     fn expected(self, expected: &dyn Expected) -> Error {
-        self.wrong(Wrong::Type(expected.to_string()))
+        self.error(SchemaError::Type(ValueType::of(expected)))
     }
 
     fn unsigned<'de, V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
@@ -196,12 +239,12 @@ impl Here<'_> {
     }
 
     fn fields<'de, V: Visitor<'de>>(self, fields: &Map<String, Value>, visitor: V) -> Result<V::Value, Error> {
-        let fields = Fields { rest: fields.iter(), now: None, trail: self.trail };
+        let fields = Fields { rest: fields.iter(), current: None, trail: self.trail };
         visitor.visit_map(fields).map_err(|error: Error| error.at(self.trail))
     }
 }
 
-impl<'de> Deserializer<'de> for Here<'_> {
+impl<'de> Deserializer<'de> for Node<'_> {
     type Error = Error;
 
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
@@ -278,7 +321,7 @@ impl<'de> Deserializer<'de> for Here<'_> {
     fn deserialize_tuple<V: Visitor<'de>>(self, len: usize, visitor: V) -> Result<V::Value, Error> {
         match self.value.as_array() {
             Some(items) if items.len() == len => self.items(items, visitor),
-            Some(_) => Err(self.wrong(Wrong::Length(visitor_says(&visitor)))),
+            Some(_) => Err(self.error(SchemaError::Length(ValueType::of(&visitor)))),
             None => Err(self.expected(&visitor)),
         }
     }
@@ -300,9 +343,9 @@ impl<'de> Deserializer<'de> for Here<'_> {
             Value::String(name) => (name, None),
             Value::Object(fields) if fields.len() == 1 => match fields.iter().next() {
                 Some((name, options)) => (name, Some(options)),
-                None => return Err(self.wrong(Wrong::Variant(variants))),
+                None => return Err(self.error(SchemaError::UnknownVariant(variants))),
             },
-            _ => return Err(self.wrong(Wrong::Variant(variants))),
+            _ => return Err(self.error(SchemaError::UnknownVariant(variants))),
         };
         visitor.visit_enum(Variant { name, options, trail: self.trail })
     }
@@ -314,12 +357,6 @@ impl<'de> Deserializer<'de> for Here<'_> {
     forward_to_deserialize_any! {
         i8 i16 i32 f32 f64 char bytes byte_buf unit_struct tuple_struct identifier ignored_any
     }
-}
-
-/// Returns the visitor's description of what it expects.
-#[inline(never)]
-fn visitor_says(visitor: &dyn Expected) -> String {
-    visitor.to_string()
 }
 
 struct Items<'a> {
@@ -335,7 +372,7 @@ impl<'de> SeqAccess<'de> for Items<'_> {
         let Some(value) = self.rest.next() else { return Ok(None) };
         let index = self.index;
         self.index += 1;
-        seed.deserialize(Here { value, trail: &Trail::Index(self.trail, index) }).map(Some)
+        seed.deserialize(Node { value, trail: &Trail::Index(self.trail, index) }).map(Some)
     }
 }
 
@@ -368,15 +405,15 @@ impl<'de> Deserializer<'de> for Name<'_> {
 
 struct Fields<'a> {
     rest: map::Iter<'a>,
-    now: Option<(&'a str, &'a Value)>,
+    current: Option<(&'a str, &'a Value)>,
     trail: &'a Trail<'a>,
 }
 
 impl Fields<'_> {
     #[inline(never)]
     fn step(&mut self) -> Option<&str> {
-        self.now = self.rest.next().map(|(name, value)| (name.as_str(), value));
-        self.now.map(|(name, _)| name)
+        self.current = self.rest.next().map(|(name, value)| (name.as_str(), value));
+        self.current.map(|(name, _)| name)
     }
 }
 
@@ -393,8 +430,8 @@ impl<'de> MapAccess<'de> for Fields<'_> {
     }
 
     fn next_value_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<T::Value, Error> {
-        let (name, value) = self.now.unwrap_or(("", &Value::Null));
-        seed.deserialize(Here { value, trail: &Trail::Key(self.trail, name) })
+        let (name, value) = self.current.unwrap_or(("", &Value::Null));
+        seed.deserialize(Node { value, trail: &Trail::Key(self.trail, name) })
     }
 }
 
@@ -408,8 +445,8 @@ struct Variant<'a> {
 
 impl Variant<'_> {
     #[inline(never)]
-    fn wrong(self, what: Wrong) -> Error {
-        Error::new(what).at(&Trail::Variant(self.trail, self.name))
+    fn error(self, kind: SchemaError) -> Error {
+        Error::new(kind).at(&Trail::Variant(self.trail, self.name))
     }
 }
 
@@ -429,26 +466,26 @@ impl<'de> VariantAccess<'de> for Variant<'_> {
     type Error = Error;
 
     fn unit_variant(self) -> Result<(), Error> {
-        if self.options.is_none_or(Value::is_null) { Ok(()) } else { Err(self.wrong(Wrong::Alone)) }
+        if self.options.is_none_or(Value::is_null) { Ok(()) } else { Err(self.error(SchemaError::UnexpectedOptions)) }
     }
 
     fn newtype_variant_seed<T: DeserializeSeed<'de>>(self, seed: T) -> Result<T::Value, Error> {
-        let Some(value) = self.options else { return Err(self.wrong(Wrong::WithOptions)) };
-        seed.deserialize(Here { value, trail: &Trail::Variant(self.trail, self.name) })
+        let Some(value) = self.options else { return Err(self.error(SchemaError::MissingOptions)) };
+        seed.deserialize(Node { value, trail: &Trail::Variant(self.trail, self.name) })
     }
 
     fn tuple_variant<V: Visitor<'de>>(self, len: usize, visitor: V) -> Result<V::Value, Error> {
-        let Some(value) = self.options else { return Err(self.wrong(Wrong::WithOptions)) };
-        Here { value, trail: &Trail::Variant(self.trail, self.name) }.deserialize_tuple(len, visitor)
+        let Some(value) = self.options else { return Err(self.error(SchemaError::MissingOptions)) };
+        Node { value, trail: &Trail::Variant(self.trail, self.name) }.deserialize_tuple(len, visitor)
     }
 
     fn struct_variant<V: Visitor<'de>>(self, _: Names, visitor: V) -> Result<V::Value, Error> {
         match self.options {
             Some(Value::Object(fields)) => {
                 let trail = &Trail::Variant(self.trail, self.name);
-                Here { value: &Value::Null, trail }.fields(fields, visitor)
+                Node { value: &Value::Null, trail }.fields(fields, visitor)
             }
-            _ => Err(self.wrong(Wrong::WithOptions)),
+            _ => Err(self.error(SchemaError::MissingOptions)),
         }
     }
 }
