@@ -60,7 +60,7 @@ impl IncrementalJob {
         Self::Crashes { scenario: Box::new(scenario), seeds, trial: None, measured: Vec::new() }
     }
 
-    /// Runs one step, and returns the answer once the job is complete.
+    /// Runs one step, and returns the result once the job is complete.
     pub fn go_on(&mut self) -> Option<JobResult> {
         match self {
             Self::Whole(job) => Some(job.clone().run()),

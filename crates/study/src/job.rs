@@ -6,7 +6,7 @@
 //! 3. Results are merged in job order and never past a gap. A partial result therefore equals that of a shorter study,
 //!    and the final result is byte-identical to an unsplit run.
 //!
-//! Jobs and answers are sent as JSON ([`WorkerMessage`]).
+//! Jobs and results are sent as JSON ([`WorkerMessage`]).
 //!
 //! ```
 //! use ha_lab_engine::scenario::Scenario;
@@ -275,13 +275,13 @@ pub enum MergedResults {
     Judged(Vec<GradedRun>),
 }
 
-/// The reason a [`Scheduler`] rejected an answer.
+/// The reason a [`Scheduler`] rejected a job's result.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RejectedResult {
     /// The job failed.
     #[error("{0}")]
     Refused(String),
-    /// The answer belongs to a different kind of task.
+    /// The result belongs to a different kind of task.
     #[error("an answer to another question")]
     Other,
 }
@@ -292,7 +292,7 @@ pub struct Scheduler {
     task: Task,
     jobs: u64,
     next: u64,
-    /// Answers that arrived out of order.
+    /// Results that arrived out of order.
     early: LiteMap<u64, JobResult>,
     merged: u64,
     sum: MergedResults,
@@ -355,11 +355,11 @@ impl Scheduler {
         Some((number, job))
     }
 
-    /// Accepts a job's answer. Answers can arrive in any order.
+    /// Accepts a job's result. Results can arrive in any order.
     ///
     /// # Errors
     ///
-    /// Fails if the job failed or the answer belongs to a different kind of task.
+    /// Fails if the job failed or the result belongs to a different kind of task.
     pub fn take(&mut self, number: u64, answer: JobResult) -> Result<(), RejectedResult> {
         match (&answer, &self.sum) {
             (JobResult::Refused(why), _) => return Err(RejectedResult::Refused(why.clone())),
@@ -402,7 +402,7 @@ impl Scheduler {
         &self.sum
     }
 
-    /// Returns the number of jobs answered, including those not yet merged.
+    /// Returns the number of jobs completed, including those not yet merged.
     pub fn answered(&self) -> u64 {
         self.merged + self.early.len() as u64
     }
@@ -445,7 +445,7 @@ mod tests {
         }
     }
 
-    /// In any order of answers, the results are byte-identical to those of an unsplit study.
+    /// Whatever order results arrive in, the total is byte-identical to that of an unsplit study.
     #[test]
     fn any_order_of_answers_gives_the_bytes_of_the_study_in_one_piece() {
         let plant = pair();

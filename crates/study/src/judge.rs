@@ -134,7 +134,7 @@ impl Submission {
         Ok(Self { instants: instants([&scenario]), scenario, goal: goal.clone(), until })
     }
 
-    /// Returns the trial in the form that is sent to workers.
+    /// Returns the submission in the form that is sent to workers.
     pub fn case(&self) -> SerializedSubmission {
         SerializedSubmission {
             scenario: self.scenario.to_json(),
@@ -153,7 +153,7 @@ impl Submission {
         GradedRun { world, verdicts: self.goal.judge_run(run.world(), &ledger, self.until) }
     }
 
-    /// Grades the first `worlds` runs on `threads` threads, or fewer if cancelled.
+    /// Grades the first `runs` runs on `threads` threads, or fewer if cancelled.
     pub fn worlds_watched(&self, worlds: u64, threads: usize, progress: &Progress) -> Vec<GradedRun> {
         progress.expect(worlds);
         spread(worlds, threads, progress, |world| self.world(world))

@@ -166,7 +166,7 @@ fn inject(scenario: &Scenario, fault: &Action, probe: Probe, seed: u64) -> Resul
     Ok(FaultResult { seed, at_us, outage_us: stopwatch.outage_us(run.now()) })
 }
 
-/// Kills the master's process once for each seed. The result is empty if there is no master, or nobody to take over.
+/// Kills the master's process once for each seed. The result is empty if the system has no master or no failover.
 pub fn measure_all(scenario: &Scenario, probe: Probe, seeds: Range<u64>, threads: usize) -> Vec<FaultResult> {
     measure_with_progress(scenario, probe, seeds, threads, &Progress::default())
 }

@@ -2,8 +2,9 @@
 //!
 //! 1. [`shape`] returns how many nodes the scenario has and needs. A cluster with workers is modeled by the replicas of
 //!    one shard. All shards are alike, so they have the same average downtime.
-//! 2. [`system_model_of`] builds the model. Nodes fail and are repaired as [`ReliabilityAssumptions`], and failovers take as long as
-//!    [measured](super::failover). Routers, storage and the manager can optionally fail too ([`dependencies`]).
+//! 2. [`system_model_of`] builds the model. Nodes fail and are repaired according to the [`ReliabilityAssumptions`], and
+//!    failovers take as long as [measured](super::failover). Routers, storage and the manager can optionally fail too
+//!    ([`dependencies()`]).
 //! 3. [`replay`] turns the longest outage into a scenario. A plain failover is the measured run with that seed.
 //!    Otherwise nodes fail and recover in the same order, with shorter waits in between.
 
@@ -306,7 +307,7 @@ mod tests {
         }
     }
 
-    /// What a replay shows, as the ledger sees it: how many machines crash, and how long the longest outage is.
+    /// Runs a replay, and returns the number of scheduled actions and the length of each outage.
     fn watch(replay: &Replay) -> (usize, Vec<Micros>) {
         let scenario = &replay.scenario;
         assert!(scenario.validate().is_ok(), "{:?}", scenario.validate());
@@ -346,7 +347,7 @@ mod tests {
         let kinds: Vec<_> = found.iter().map(|support| (support.what, support.nodes, support.needed)).collect();
         assert_eq!(kinds, [(DependencyKind::Manager, 3, 2), (DependencyKind::Router, 1, 1)]);
         assert_eq!(found[0].goes_on, Some(Distribution::Uniform { lo_us: 9_000_000, hi_us: 10_000_000 }));
-        // One failure in ten is shared; who is alone shares with nobody.
+        // One failure in ten has a common cause, except in a group of one machine.
         assert_eq!(found[0].common_cause, Some(Distribution::Exponential { mean_us: 10_000 * HOUR_US }));
         assert_eq!((found[1].common_cause.clone(), found[1].up.mean_us()), (None, 1_000.0 * HOUR_US as f64));
     }
@@ -432,7 +433,7 @@ mod tests {
                 }
                 let down = replay.down().expect("not the measured run");
                 assert!(!down.is_empty(), "{name}, seed {seed}");
-                // Its outage is as long as that of the years, up to the waits that were shortened.
+                // The replay has an outage too, although the waits were shortened.
                 let (_, outages) = watch(&replay);
                 let place = replay.place_among_outages().expect("the shard is down");
                 assert!(outages[place] > 3_000_000, "{name}, seed {seed}: {outages:?}, the {place}th");

@@ -36,7 +36,8 @@ pub struct Row {
 }
 
 impl Row {
-    /// The article's "availability" of the pair (its section 3.1.2). In truth the chance that the slave fails first.
+    /// Returns the article's "availability" of the pair (its section 3.1.2), which is really the probability that the
+    /// slave fails first.
     pub fn article(&self) -> f64 {
         self.mtbf_master_hours / (self.mtbf_master_hours + self.mtbf_slave_hours)
     }
@@ -46,7 +47,7 @@ impl Row {
         Single { mttf_hours: self.mtbf_master_hours, mttr_hours: self.mttr_hours }.availability()
     }
 
-    /// The availability of the pair, if each is repaired by itself and the failover takes no time: 1 − U·U.
+    /// Returns the availability of the pair with independent repairs and instant failover: 1 − U·U.
     pub fn pair(&self) -> Share {
         let slave = Single { mttf_hours: self.mtbf_slave_hours, mttr_hours: self.mttr_hours };
         self.master_alone().or(slave.availability())

@@ -4,7 +4,7 @@
 //! compute the unavailability, and subtract it from 1 digit by digit. The same applies to inputs: a coverage of 0.999999 leaves
 //! exactly one in a million, while `1.0 - 0.999999` does not.
 
-/// 1 − `share`, for the decimal number that `share` is written as.
+/// Returns 1 − `share`, computed exactly on the decimal digits of `share`.
 pub fn complement(share: f64) -> f64 {
     complement_of(&share.to_string()).and_then(|text| text.parse().ok()).unwrap_or(1.0 - share)
 }
@@ -73,7 +73,7 @@ mod tests {
 
     #[test]
     fn the_mean_of_what_has_decayed_is_smooth_where_the_series_ends() {
-        // By 30-digit arithmetic: (x - 1 + exp(-x)) / x.
+        // Reference values of (x - 1 + exp(-x)) / x, computed with 30 digits.
         for (x, mean) in [
             (1e-9, 4.999_999_998_333_333e-10),
             (0.4, 0.175_800_115_089_098_2),

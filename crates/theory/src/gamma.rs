@@ -3,7 +3,7 @@
 //! A quantile of χ² with k degrees of freedom is twice the gamma quantile of shape k/2. Poisson bounds for a count of n use the
 //! quantile of shape n + 1.
 
-/// The number below which a gamma variable of this shape and of scale 1 lies with the probability `below`.
+/// Returns the quantile at probability `below` of the gamma distribution with this shape and scale 1.
 ///
 /// ```
 /// use ha_lab_theory::gamma_quantile;
@@ -68,7 +68,7 @@ fn probability(shape: f64, x: f64) -> f64 {
 mod tests {
     use super::*;
 
-    /// From R: qgamma.
+    /// Reference values from R's `qgamma`.
     #[test]
     fn quantiles_are_those_of_the_tables() {
         for (shape, below, quantile) in [

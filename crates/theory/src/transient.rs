@@ -14,9 +14,9 @@ const TERMS: usize = 20;
 /// A chain after some time, if everything was up at the start.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct TransientState {
-    /// The point availability: how likely the service is up at that moment.
+    /// The point availability: the probability that the service is up at that time.
     pub now: Share,
-    /// The interval availability: how much of the time until then it is up, on average.
+    /// The interval availability: the mean fraction of time that the service is up until then.
     pub so_far: Share,
 }
 

@@ -16,7 +16,7 @@ fn ready(name: &str) -> Scenario {
     parse(preset(name).expect("there is one").json).expect("valid")
 }
 
-/// The same scenario with another value in one place.
+/// Returns the scenario with one field changed.
 fn but(scenario: &Scenario, pointer: &str, value: Value) -> Scenario {
     let mut document = to_value(scenario);
     *document.pointer_mut(pointer).expect("it is there") = value;
@@ -35,7 +35,7 @@ fn first(sides: [Scenario; 2], until: u64) -> Option<Divergence> {
 
 const MODE: &str = "/system/master_standby/replication/mode";
 
-/// When each request was issued, and which.
+/// Returns the time and ID of each request issued.
 fn arrivals(scenario: &Scenario) -> Vec<(SimTime, RequestId)> {
     let mut told: Vec<(SimTime, Event<Ha>)> = Vec::new();
     let mut run = Run::new(scenario, 7);

@@ -14,12 +14,12 @@ use super::outlook::is_turn;
 use super::*;
 use crate::scenario::{Scenario, parse, presets};
 
-/// Moments of each scenario.
+/// The number of sample times per scenario.
 const MOMENTS: usize = 10;
-/// They lie in this stretch.
+/// The time span from which samples are drawn.
 const STRETCH_US: Micros = 60_000_000;
 
-/// Each ready scenario at its moments, in order of time, with what names the moment and repeats it.
+/// Visits each built-in scenario at its sample times, in order, with a label that says how to reproduce the case.
 fn each_moment(mut visit: impl FnMut(&str, &Player)) {
     let seed = std::env::var("LAB_SEED").ok().and_then(|seed| seed.parse().ok()).unwrap_or(1);
     for (number, preset) in presets().iter().enumerate() {
@@ -36,14 +36,14 @@ fn each_moment(mut visit: impl FnMut(&str, &Player)) {
     }
 }
 
-/// When somebody, the schedule or chance does something next; what is foreseen holds until then.
+/// Returns the time of the next user action, scheduled fault or random fault. A forecast holds only until then.
 fn disturbed_at(later: &Player, order: u64) -> SimTime {
     let outside = |event: &Event<Ha>| matches!(event, Event::Fault { origin, .. } if *origin != Origin::Process);
     let found = later.story().iter().find(|told| told.order >= order && outside(&told.event));
     found.map_or(SimTime::NEVER, |told| told.at)
 }
 
-/// Plays on, and compares what happens with what was foreseen. Gives how many forecasts of masters and service came true.
+/// Runs on and compares the outcome with the forecast. Returns the number of predictions that were checked.
 fn judge_forecast(moment: &str, player: &Player, outlook: &Outlook, forecast: Forecast) -> usize {
     let order = player.world().events();
     let mut later = player.clone();
@@ -75,7 +75,7 @@ fn judge_forecast(moment: &str, player: &Player, outlook: &Outlook, forecast: Fo
         );
         judged += 1;
     }
-    // Who is told that writes only wait sees none fail.
+    // If the forecast says that writes are only delayed, none may fail.
     if let Some(then) = forecast.served.filter(|then| *then < disturbed && !forecast.fails) {
         let outages = |player: &Player| player.metrics_recorder().incidents().iter().filter(|one| !one.open()).count();
         let begun = player.metrics_recorder().incidents().len();

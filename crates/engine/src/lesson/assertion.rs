@@ -1,7 +1,6 @@
 //! A lesson's assertions about a run, checked by simulating it.
 //!
-//! An assertion (`Assertion`) covers the metrics that the page shows, from the start of the run to the snapshot or a later
-//! time.
+//! An [`Assertion`] covers the metrics that the page shows, from the start of the run to the snapshot or a later time.
 
 use ha_lab_sim::{SimTime, World};
 use ha_lab_systems::ha::Ha;

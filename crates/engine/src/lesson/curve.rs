@@ -156,7 +156,7 @@ mod tests {
         SimTime::from_us(seconds * SECOND)
     }
 
-    /// From 9 s to 39 s, with these heights from these seconds on.
+    /// Returns a curve from 9 s to 39 s, given as (second, height) pairs.
     fn curve(heights: &[(u64, u16)]) -> Curve {
         Curve::new(9 * SECOND, 39 * SECOND, heights.iter().map(|(at, height)| (at * SECOND, *height)))
     }

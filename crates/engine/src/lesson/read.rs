@@ -363,7 +363,7 @@ impl Reader {
         Some(Challenge { goal: goal?, machines, free })
     }
 
-    // ---- claims --------------------------------------------------------------------------------------
+    // ---- assertions ----------------------------------------------------------------------------------
 
     fn claim(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Assertion> {
         let names = Metric::ALL.map(Metric::name);

@@ -10,7 +10,7 @@ fn at(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1_000)
 }
 
-/// A lesson with these steps.
+/// Returns a lesson document with these steps.
 fn with(steps: &str) -> String {
     format!(r#"{{"lesson": 1, "steps": [{steps}]}}"#)
 }
@@ -30,7 +30,7 @@ fn says(steps: &str, wanted: &str) {
     assert!(said.iter().any(|said| said.contains(wanted)), "not said: {wanted}\nbut: {said:#?}");
 }
 
-/// What was done by hand, at its time.
+/// Returns a snapshot with one user action.
 fn session() -> Snapshot {
     let mut player = Player::with_seed(crate::scenario::parse(preset("crash").unwrap().json).unwrap(), 9);
     player.seek(at(4_000));

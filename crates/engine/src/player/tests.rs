@@ -22,7 +22,7 @@ fn restart() -> Action {
     Action::Restart { on: Target::Node(0) }
 }
 
-/// Few clients, so that hours go by quickly.
+/// A scenario with little traffic, so that hours simulate quickly.
 fn calm() -> Scenario {
     let mut scenario = Scenario::default();
     scenario.clients.canary_us = Some(1_000_000);
@@ -30,7 +30,7 @@ fn calm() -> Scenario {
     scenario
 }
 
-/// Things also happen by themselves.
+/// A scenario with scheduled and random faults.
 fn eventful() -> Scenario {
     let mut scenario = Scenario::default();
     scenario.clients.canary_us = Some(200_000);
@@ -43,7 +43,7 @@ fn eventful() -> Scenario {
     scenario
 }
 
-/// All that is to be equal when two ways lead to one moment.
+/// Returns the state that must be equal however the playhead got to its position.
 fn state(player: &Player) -> (SimTime, u64, u64, Metrics, Vec<Flight>, Vec<RecordedEvent>) {
     (
         player.now(),
@@ -55,7 +55,7 @@ fn state(player: &Player) -> (SimTime, u64, u64, Metrics, Vec<Flight>, Vec<Recor
     )
 }
 
-/// The same moment, reached without detours.
+/// Replays the session from the start to the playhead, without seeking back.
 fn straight(player: &Player) -> Player {
     let (mut fresh, _) = player.session().resume();
     fresh.seek(player.now());
@@ -129,7 +129,7 @@ fn acting_in_the_past_moves_later_actions_into_the_redo_branch() {
     assert_eq!(player.explored(), at(15_000), "the future is open again");
     assert_straight(&player, "fork");
 
-    // They come back one by one, each at its own time.
+    // Redo restores the actions one by one, each at its original time.
     assert!(player.redo());
     assert_eq!(player.actions()[2], (at(30_000), restart()));
     assert_eq!((player.now(), player.actions_done()), (at(15_000), 2));
@@ -143,7 +143,7 @@ fn acting_in_the_past_moves_later_actions_into_the_redo_branch() {
 
 #[test]
 fn an_action_is_all_that_a_fork_changes() {
-    // Scheduled and random faults come at the same times in every course of events.
+    // Scheduled and random faults occur at the same times on every branch.
     let faults = |player: &Player| -> Vec<(SimTime, Fault<ha_lab_systems::ha::Ha>)> {
         let told = player.story().iter();
         told.filter_map(|told| match told.event {
@@ -420,7 +420,7 @@ fn a_saved_scenario_holds_what_was_done() {
     let saved = player.as_scenario();
     assert_eq!((saved.seed, saved.faults.scheduled.len()), (5, 1));
     saved.validate().unwrap();
-    // Who did it is told differently; what happens is the same.
+    // The action's origin differs in the trace, but the metrics are the same.
     player.seek(at(20_000));
     let mut again = Player::new(saved);
     again.seek(at(20_000));
@@ -437,13 +437,13 @@ fn every_ready_scenario_can_be_travelled() {
         assert_straight(&player, preset.name);
         player.seek(at(40_000));
         assert!(state(&player) == end, "{}: the way back led elsewhere", preset.name);
-        // A message never leaves the pictures without having arrived or been lost.
+        // Every message in flight eventually arrives or is lost.
         let oldest = player.flights().next().map_or(player.now(), |flight| flight.sent);
         assert!(player.now().since(oldest) < 20_000_000, "{}: a message is forgotten on its way", preset.name);
     }
 }
 
-/// The seeds of random journeys: one from the environment, or a few.
+/// Returns the seeds of the randomized tests: the one in `LAB_SEED`, or a default set.
 fn seeds() -> Vec<u64> {
     match std::env::var("LAB_SEED").map(|seed| seed.parse()) {
         Ok(Ok(seed)) => vec![seed],

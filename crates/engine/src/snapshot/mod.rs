@@ -116,7 +116,7 @@ pub enum SnapshotError {
 pub struct PresetDiff(Map<String, Value>);
 
 impl PresetDiff {
-    /// Computes the origin of a scenario.
+    /// Computes the diff between a scenario and the built-in scenario that it is based on.
     pub fn of(scenario: &Scenario) -> Self {
         let mut text = Map::new();
         let (name, base) = nearest(scenario);

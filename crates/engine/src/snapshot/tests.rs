@@ -113,7 +113,7 @@ fn a_link_keeps_what_is_watched_beside_its_moment() {
         let link = moment.to_link_beside(&PresetDiff::of(&one), &beside);
         assert!(link.len() < 400, "{} letters", link.len());
         assert_eq!(ComparedRun::from_link(&link), Ok(Some(beside)));
-        // Who knows nothing of comparisons opens the moment.
+        // A reader that doesn't support comparisons still opens the snapshot.
         assert_eq!(Snapshot::from_link(&link), Ok(moment.clone()));
     }
     assert_eq!(ComparedRun::from_link(&moment.to_link()), Ok(None));

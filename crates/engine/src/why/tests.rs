@@ -9,7 +9,7 @@ use super::{Cause, CauseKind, chain, chains, outage_began, outage_ended, split_b
 use crate::player::Player;
 use crate::scenario::{Action, Scenario, Target, parse, presets};
 
-/// The numbers of the links, in the trace's order, of which a link is wanted.
+/// Returns the position of the earliest matching link, counted from the root cause and starting at 1.
 fn place(chain: &[Cause], what: &str, wanted: impl Fn(&Cause) -> bool) -> usize {
     let place = chain.iter().rposition(wanted);
     place.map_or_else(|| panic!("{what} is missing in {chain:#?}"), |place| chain.len() - place)

@@ -1,4 +1,4 @@
-//! The designs that there are to choose from: ordinary scenarios, with the timings of real systems.
+//! The designs that the adviser compares: ordinary scenarios with the default timings of real systems.
 
 use ha_lab_engine::scenario::timings::{Timing, set, timings};
 use ha_lab_engine::scenario::{Scenario, Setup, Target, parse, to_text};
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::{InjectedFault, Requirements};
 
-/// What runs already, or what everybody knows how to run.
+/// A product that the user already runs, or knows how to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Product {
     /// PostgreSQL.
@@ -25,7 +25,7 @@ pub enum Product {
 }
 
 impl Product {
-    /// All, with their names on the command line.
+    /// All products, with their names on the command line.
     pub const ALL: [(&'static str, Self); 6] = [
         ("postgresql", Self::Postgres),
         ("mysql", Self::MySql),
@@ -41,24 +41,24 @@ impl Product {
     }
 }
 
-/// A design, and what it takes.
+/// A design and the resources that it needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Design {
-    /// What it is called on the command line and in texts.
+    /// The name on the command line and in texts.
     pub name: &'static str,
-    /// Whose defaults it has; those of HAProxy are only about the way there.
+    /// The name of the timing preset. HAProxy's preset sets only the routing.
     timing: &'static str,
-    /// The system, as a scenario has it.
+    /// The `system` field of the scenario, as JSON.
     system: &'static str,
-    /// What is set after the timings.
+    /// The fields that are set after the timing preset has been applied.
     after: &'static [(&'static str, &'static str)],
-    /// Machines with data, or with a vote.
+    /// The number of machines that hold data or vote.
     pub nodes: u8,
-    /// Machines beside them that etcd runs on; none where there is one already.
+    /// The number of additional machines for etcd, unless the user already runs a coordination service.
     manager: u8,
-    /// Another one that only votes.
+    /// Whether there is a witness, which only votes.
     witness: bool,
-    /// Somebody has to act, day and night.
+    /// Whether failover is manual, so that an operator has to be on call.
     pub by_hand: bool,
     /// The products that can replicate and fail over in this way.
     products: &'static [Product],
@@ -73,7 +73,7 @@ const fn design(name: &'static str, timing: &'static str, system: &'static str, 
     Design { name, timing, system, after: &[], nodes, manager: 0, witness: false, by_hand: false, products: PROMOTABLE }
 }
 
-/// All of them, the simplest first.
+/// All designs, simplest first.
 pub const DESIGNS: [Design; 13] = [
     Design {
         products: &[Product::Postgres, Product::MySql, Product::Redis, Product::MongoDb],
@@ -174,17 +174,17 @@ impl Design {
         self.manager > 0 && has.is_some_and(|has| !has.is_database())
     }
 
-    /// How many machines it takes that are not there yet.
+    /// Returns the number of new machines that the design needs.
     pub fn machines(&self, has: Option<Product>) -> u8 {
         let manager = if self.reuses_manager(has) { 0 } else { self.manager };
         self.nodes + manager + u8::from(self.witness)
     }
 
-    /// The design as a scenario of the lab, with what is done to it.
+    /// Returns the design as a scenario that injects `fault`.
     ///
     /// # Panics
     ///
-    /// If a design is no scenario; a test plays them all.
+    /// Panics if the design is not a valid scenario. A test checks every design.
     pub fn scenario(&self, needs: &Requirements, blow: InjectedFault) -> Scenario {
         let read = |text: &str| -> Value { serde_json::from_str(text).expect("designs are written in JSON") };
         let start = json!({ "version": 1, "seed": 1, "system": read(self.system) });
@@ -213,7 +213,7 @@ impl Design {
         scenario
     }
 
-    /// Its machines, dealt out to so many zones in turn. What only votes stands where the fewest are.
+    /// Assigns the machines to `zones` zones, round-robin. The witness goes in the last zone, which has the fewest.
     fn zones(&self, zones: u8) -> Vec<Vec<Target>> {
         if zones < 2 {
             return Vec::new();

@@ -35,19 +35,19 @@ use crate::predict::{Phase, Prediction, Rates};
 use crate::progress::Progress;
 use crate::runs::spread;
 
-/// How much of what was confirmed may be lost when a machine dies.
+/// How many acknowledged writes may be lost when a machine fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LossTolerance {
-    /// Nothing.
+    /// No writes.
     Nothing,
-    /// What was written in the last few seconds.
+    /// The writes of the last few seconds.
     Moment,
-    /// It does not matter.
+    /// Any number of writes.
     Anything,
 }
 
 impl LossTolerance {
-    /// How many microseconds of writes.
+    /// Returns the recovery point objective (RPO).
     fn allowed_us(self) -> Micros {
         match self {
             Self::Nothing => 0,
@@ -57,24 +57,24 @@ impl LossTolerance {
     }
 }
 
-/// What an engineer answers.
+/// The user's requirements and constraints.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Requirements {
-    /// What may be lost.
+    /// The acceptable data loss.
     pub loss: LossTolerance,
-    /// How long one failure may keep it down.
+    /// The longest acceptable outage after a single fault (the recovery time objective).
     pub outage_us: Micros,
-    /// The availability that a year should have.
+    /// The target availability over a year.
     pub objective: f64,
-    /// Somebody is on call, day and night.
+    /// Whether an operator is on call at all times.
     pub on_call: bool,
-    /// Over how many zones machines can be spread. With more than one, the loss of one has to be survived.
+    /// The number of zones available. With more than one, the service must survive the loss of a zone.
     pub zones: u8,
-    /// How many machines there may be.
+    /// The maximum number of machines.
     pub machines: u8,
-    /// What is there already.
+    /// The product that the user already runs.
     pub has: Option<Product>,
-    /// How long a machine is up and down, on average.
+    /// The MTTF and MTTR of a machine.
     pub rates: Rates,
 }
 
@@ -88,23 +88,23 @@ impl Default for Requirements {
             zones: 1,
             machines: 3,
             has: None,
-            // A failure a quarter, and an hour until it is repaired.
+            // One failure per quarter, repaired in an hour.
             rates: Rates { mttf_us: 90.0 * 86_400e6, mttr_us: 3_600e6 },
         }
     }
 }
 
-/// What a blow cost.
+/// The outage and data loss that an injected fault caused.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct FaultImpact {
-    /// The longest outage; none if it did not come back by itself.
+    /// The longest outage, or `None` if the service didn't recover by itself.
     pub outage_us: Option<Micros>,
-    /// Confirmed writes that were lost.
+    /// The number of acknowledged writes that were lost.
     pub lost: u64,
 }
 
 impl FaultImpact {
-    /// How long all clients take for so many writes.
+    /// Returns the time in which the clients issue as many writes as were lost.
     pub fn lost_us(self) -> Micros {
         self.lost * design::GAP_US / design::SITES
     }
@@ -115,25 +115,25 @@ impl FaultImpact {
     }
 }
 
-/// A run that is to be played.
+/// One run: a design, a fault and a seed.
 #[derive(Clone, Copy, Debug)]
 pub struct Job {
-    /// Of which design.
+    /// The design to simulate.
     pub design: &'static Design,
-    /// What is done to it.
+    /// The fault to inject.
     pub blow: InjectedFault,
     seed: u64,
 }
 
-/// Seeds of each blow.
+/// The number of seeds per fault.
 const SEEDS: u64 = 3;
-/// Simulated time that is played at once.
+/// The simulated time per step of a [`Trial`].
 const STEP_US: Micros = 1_000_000;
-/// Simulated time between two looks.
+/// The simulated time between checks for recovery.
 const LOOK_US: Micros = 5_000_000;
 
 impl Job {
-    /// All runs for these needs.
+    /// Returns all runs for these requirements.
     pub fn all(needs: &Requirements) -> Vec<Self> {
         let mut jobs = Vec::new();
         for design in DESIGNS.iter().filter(|design| design.suits(needs.has)) {
@@ -144,7 +144,7 @@ impl Job {
         jobs
     }
 
-    /// Plays it.
+    /// Simulates the run to completion.
     pub fn play(&self, needs: &Requirements) -> FaultImpact {
         let mut trial = self.begin(needs);
         loop {
@@ -154,14 +154,14 @@ impl Job {
         }
     }
 
-    /// Begins to play it, for who has something else to do meanwhile.
+    /// Starts the run incrementally, so the caller can do other work in between.
     pub fn begin(&self, needs: &Requirements) -> Trial {
         let scenario = self.design.scenario(needs, self.blow);
         let run = Run::new(&scenario, self.seed);
         let mut trial = Trial {
             ledger: MetricsRecorder::new(run.world().config()),
             run,
-            // Nobody takes over: it is down until it is repaired.
+            // A single node has no failover, so it is down until it is repaired.
             is_alone: self.design.nodes == 1,
             settled_us: self.blow.settled_us(),
             last_us: scenario.until_us,
@@ -171,7 +171,7 @@ impl Job {
     }
 }
 
-/// A run that is being played.
+/// A run in progress.
 #[derive(Debug)]
 pub struct Trial {
     run: Run,
@@ -182,7 +182,7 @@ pub struct Trial {
 }
 
 impl Trial {
-    /// Simulates the next second; what the blow cost, once that is known.
+    /// Simulates one more second, and returns the fault's impact once it is known.
     pub fn go_on(&mut self) -> Option<FaultImpact> {
         if self.is_alone {
             return Some(FaultImpact::default());
@@ -202,22 +202,22 @@ impl Trial {
     }
 }
 
-/// What a design lacks.
+/// A requirement that a design doesn't meet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shortfall {
-    /// Somebody who acts, day and night.
+    /// It needs an operator on call.
     OnCall,
-    /// It takes too many machines.
+    /// It needs too many machines.
     Machines,
-    /// It is down too long when its master dies.
+    /// The outage after a master crash is too long.
     Outage,
-    /// It loses too much then.
+    /// It loses too many writes when the master or a zone fails.
     Loss,
-    /// It is down too long when a zone fails.
+    /// The outage after a zone failure is too long.
     Zone,
-    /// When the network splits, two masters confirm writes, and those of one are lost.
+    /// In a partition, two masters acknowledge writes, and one side's writes are lost.
     Split,
-    /// Its year is not good enough.
+    /// Its yearly availability is below the objective.
     Year,
     /// Nothing may be lost, and it loses writes when two machines fail.
     DoubleFault,
@@ -225,18 +225,18 @@ pub enum Shortfall {
     Replication,
 }
 
-/// Where a design is weakest, of what it can do.
+/// The main weakness of a design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Weakness {
-    /// What was confirmed can be lost.
+    /// It can lose acknowledged writes.
     Loses,
-    /// Nobody takes over: it waits for a repair.
+    /// It has no failover, so an outage lasts until the repair.
     Repair,
-    /// It waits for a human.
+    /// Failover waits for an operator.
     Human,
-    /// It does not come back by itself when a zone fails.
+    /// It doesn't recover by itself from a zone failure.
     Zone,
-    /// Most of a failover is this part of it.
+    /// This phase, of this length, is the longest part of a failover.
     Phase(Phase, Micros),
     /// It loses writes only when two machines fail.
     DoubleFault,
@@ -244,52 +244,53 @@ pub enum Weakness {
     Fallback,
 }
 
-/// What a design comes to.
+/// The results for one design.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Verdict {
-    /// Which.
+    /// The design.
     pub design: &'static Design,
-    /// When its master dies.
+    /// The impact of a master crash.
     pub crash: FaultImpact,
-    /// When a zone fails, if there are several.
+    /// The impact of a zone failure, if there are several zones.
     pub zone: Option<FaultImpact>,
-    /// When the network splits, if there is somebody to be separated from.
+    /// The impact of a partition, if the design has more than one node.
     pub split: Option<FaultImpact>,
     /// The double fault that lost the most writes, if the design has more than one node.
     pub double_fault: Option<(InjectedFault, FaultImpact)>,
     /// Its replication mode and fallback.
     pub replication: Replication,
-    /// Its predicted year.
+    /// The predicted long-term availability.
     pub availability: Share,
-    /// How many machines it takes that are not there yet.
+    /// The number of new machines needed.
     pub machines: u8,
-    /// What is missing for it to fit; nothing if it does.
+    /// The unmet requirements. Empty if the design fits.
     pub lacks: Vec<Shortfall>,
-    /// Its weak point.
+    /// The main weakness.
     pub weak: Weakness,
 }
 
-/// What was computed to fit, and what just does not.
+/// The designs that meet the requirements, and the one that comes closest among the rest.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Recommendation {
-    /// The best two or three.
+    /// Up to three designs that meet the requirements, best first.
     pub fits: Vec<Verdict>,
-    /// The nearest miss.
+    /// The design that misses the requirements most narrowly.
     pub near: Option<Verdict>,
-    /// Everything that was played.
+    /// All designs that were simulated.
     pub all: Vec<Verdict>,
 }
 
-/// Designs that are proposed.
+/// The maximum number of designs to recommend.
 const PROPOSED: usize = 3;
 
 impl Recommendation {
-    /// Plays everything on so many threads.
+    /// Simulates all designs on `threads` threads.
     pub fn of(needs: &Requirements, threads: usize) -> Self {
         Self::watched(needs, threads, &Progress::default()).expect("nobody stops it")
     }
 
-    /// The same with an eye on it. None if it was stopped: a design that was spared a blow would look too good.
+    /// Like [`Self::of`], with progress reporting and cancellation. Returns `None` if cancelled, because a design that
+    /// skipped a fault would look too good.
     pub fn watched(needs: &Requirements, threads: usize, progress: &Progress) -> Option<Self> {
         let jobs = Job::all(needs);
         progress.expect(jobs.len() as u64);
@@ -297,12 +298,12 @@ impl Recommendation {
         (seen.len() == jobs.len()).then(|| Self::from(needs, &jobs, &seen))
     }
 
-    /// The same on all cores.
+    /// Like [`Self::of`], on all cores.
     pub fn on_all_cores(needs: &Requirements) -> Self {
         Self::of(needs, thread::available_parallelism().map_or(1, usize::from))
     }
 
-    /// Of runs that have been played, in the order of [`Job::all`].
+    /// Builds the recommendation from the results of `jobs`, in the order of [`Job::all`].
     pub fn from(needs: &Requirements, jobs: &[Job], seen: &[FaultImpact]) -> Self {
         let designs = DESIGNS.iter().filter(|design| jobs.iter().any(|job| job.design == *design));
         let mut all: Vec<_> = designs
@@ -313,11 +314,12 @@ impl Recommendation {
                 })
             })
             .collect();
-        // What is there already, then the fewest machines; the list begins with the simplest.
+        // Prefer what the user already runs, then fewer machines. The sort is stable, so ties go to the simpler design.
         sort::by_key(&mut all, |verdict| (!verdict.design.is_at_hand(needs.has), verdict.machines));
         let fits: Vec<_> = all.iter().filter(|verdict| verdict.lacks.is_empty()).take(PROPOSED).cloned().collect();
         let near = all.iter().filter(|verdict| !verdict.lacks.is_empty()).min_by_key(|verdict| {
-            // Next to designs that fit, one that is merely bigger teaches nothing. If none fits, it may be the way out.
+            // If some designs fit, one that only needs more machines is not worth showing. If none fits, it may be the
+            // solution.
             let is_less_useful = if fits.is_empty() {
                 !verdict.design.is_at_hand(needs.has)
             } else {
@@ -406,7 +408,7 @@ impl Verdict {
     }
 }
 
-/// The scenario in which the master of a design dies, to be opened in the lab.
+/// Returns the scenario in which a design's master crashes, for opening in the lab.
 pub fn demo_scenario(design: &Design, needs: &Requirements) -> Scenario {
     design.scenario(needs, InjectedFault::Crash)
 }

@@ -1,25 +1,26 @@
-//! Backwards: for a wanted availability, how many copies, and how fast a failover has to be.
+//! Sizing for an availability target: how many replicas it takes, and how fast failover has to be.
 
 use ha_lab_theory::SteadyState;
 use ha_lab_theory::models::Succession;
 
 use crate::predict::Rates;
 
-/// A number of copies, and how long a failover may take with them.
+/// A number of replicas, and the longest failover with which they meet the target.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Sizing {
-    /// How many machines hold the data.
+    /// The number of machines that hold the data.
     pub copies: u32,
-    /// A majority of them has to be up; otherwise one is enough, and somebody else decides who is master.
+    /// Whether a majority must be up. Otherwise one is enough, and an external system chooses the master.
     pub by_majority: bool,
-    /// The longest failover, from the failure until another serves, in seconds. None: however fast, it is not enough.
+    /// The longest acceptable failover in seconds, or `None` if no failover is fast enough.
     pub failover_s: Option<f64>,
 }
 
-/// Fastest and slowest failover that are looked at.
+/// The range of failover times that is searched, in seconds.
 const RANGE_S: (f64, f64) = (0.1, 86_400.0);
 
-/// What each number of copies asks for. A single machine has no failover: nothing, or any.
+/// Returns the longest acceptable failover for each common number of replicas. A single machine has no failover, so it
+/// meets the target either with any failover time or with none.
 pub fn sizings(objective: f64, rates: Rates) -> Vec<Sizing> {
     let all = [(1, false), (2, false), (3, false), (3, true), (5, true), (7, true)];
     all.map(|(copies, by_majority)| Sizing {
@@ -56,7 +57,7 @@ fn slowest(copies: u32, by_majority: bool, objective: f64, rates: Rates) -> Opti
     if is_enough(slow) {
         return Some(slow);
     }
-    // A thousandth is more than anybody can configure.
+    // Bisect to 0.1%, which is finer than any real setting.
     while slow / fast > 1.001 {
         let middle = (slow * fast).sqrt();
         *if is_enough(middle) { &mut fast } else { &mut slow } = middle;

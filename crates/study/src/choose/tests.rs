@@ -1,4 +1,4 @@
-//! Every design is played, and answers that contradict each other are told apart.
+//! Tests of the adviser's results for each design and for conflicting requirements.
 
 use ha_lab_engine::scenario::Manager;
 
@@ -19,7 +19,7 @@ fn offered(has: Product) -> Vec<&'static str> {
     DESIGNS.iter().filter(|design| design.suits(Some(has))).map(|design| design.name).collect()
 }
 
-/// The same as docs/guarantees.md says of them.
+/// These results match docs/guarantees.md.
 #[test]
 fn who_confirms_alone_loses_and_who_waits_for_another_does_not() {
     let choice = Recommendation::on_all_cores(&Requirements::default());
@@ -157,7 +157,7 @@ fn more_nines_ask_for_more_copies_and_faster_failovers() {
     let limits = |objective| sizings(objective, rates).into_iter().map(|way| way.failover_s).collect::<Vec<_>>();
     let (three, five) = (limits(0.999), limits(0.99999));
     assert!(three[0].is_some() && five[0].is_none(), "an hour a quarter is 99.95 %: {three:?} {five:?}");
-    // 5.3 minutes a year, in four failovers of each master.
+    // Five nines allow 5.3 minutes a year, and the master fails four times a year.
     let pair = five[1].expect("a pair can");
     assert!((60.0..80.0).contains(&pair), "{pair}");
     assert!(three[1] > five[1]);

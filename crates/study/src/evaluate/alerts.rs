@@ -1,35 +1,37 @@
-//! Alerts on the burn rate of an error budget: which there are, and which of them past outages would have set off.
+//! Burn-rate alerts for an error budget, and when past outages would have triggered them.
 //!
-//! An alert has a long window and a short one, and fires while the budget burns too fast in both: the long one says that it
-//! matters, the short one that it still goes on (*The Site Reliability Workbook*, ch. 5, “Multiwindow, Multi-Burn-Rate Alerts”).
-//! During an outage everything fails here, so partial failures would be noticed later.
+//! An alert fires while the budget burns too fast in both a long and a short window. The long window shows that the
+//! problem is significant, and the short one that it is ongoing (*The Site Reliability Workbook*, ch. 5, “Multiwindow,
+//! Multi-Burn-Rate Alerts”). Here every request fails during an outage; a partial failure would trigger the alert
+//! later.
 
 use ha_lab_theory::explore::Budget;
 
-/// The usual alerts: the share of the budget that may burn in the long window, and its length in seconds. The short window is a
-/// twelfth of it.
+/// The Workbook's alerts: the fraction of the budget that may burn in the long window, that window in seconds, and
+/// whether the alert pages. The short window is one twelfth of the long one.
 const USUAL: [(f64, i64, bool); 3] = [(0.02, 3_600, true), (0.05, 6 * 3_600, true), (0.1, 3 * 86_400, false)];
 const SHORT: i64 = 12;
 
-/// An alert.
+/// A burn-rate alert.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Alert {
-    /// The share of the budget that burns in the long window when it fires.
+    /// The fraction of the budget that has burned in the long window when the alert fires.
     pub share: f64,
     /// The long window, in seconds.
     pub long_s: i64,
-    /// The short one.
+    /// The short window, in seconds.
     pub short_s: i64,
-    /// The burn rate from which on it fires.
+    /// The burn rate at which the alert fires.
     pub burn: f64,
-    /// It wakes somebody up; otherwise it makes a ticket.
+    /// Whether the alert pages the on-call engineer. Otherwise it opens a ticket.
     pub pages: bool,
-    /// After how many seconds of a total outage it fires, if nothing failed before. None: even then it never would.
+    /// The seconds from the start of a total outage until the alert fires, with no earlier outage. `None` if it can
+    /// never fire.
     pub after_s: Option<i64>,
 }
 
 impl Alert {
-    /// The alerts for an objective.
+    /// Returns the recommended alerts for an objective.
     pub fn usual(budget: &Budget) -> Vec<Self> {
         let fits = |(_, long_s, _): &(f64, i64, bool)| *long_s as f64 <= budget.window_s;
         let alert = |(share, long_s, pages): (f64, i64, bool)| {
@@ -41,11 +43,11 @@ impl Alert {
         USUAL.into_iter().filter(fits).map(alert).collect()
     }
 
-    /// After how many seconds of the outage at `place` it fires; none if that is over before.
+    /// Returns the seconds from the start of outage `index` until the alert fires, or `None` if the outage ends first.
     ///
-    /// The downtime within a window that moves on never shrinks during an outage, so there is one moment from which on it is enough.
+    /// The downtime in a sliding window never decreases during an outage, so bisection finds the time.
     pub fn fires(&self, outages: &Outages, place: usize) -> Option<i64> {
-        // In a window of seconds, what burns too fast is a length.
+        // The threshold, as the fraction of a window that must be downtime.
         let share = self.after_s? as f64 / self.long_s as f64;
         let (from, to) = outages.0[place];
         let is_on = |at: i64| {
@@ -65,12 +67,12 @@ impl Alert {
     }
 }
 
-/// When it was down: in their order, and none overlaps another.
+/// The start and end times of outages, sorted and disjoint.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Outages(pub Vec<(i64, i64)>);
 
 impl Outages {
-    /// The seconds that it was down from one moment to another.
+    /// Returns the seconds of downtime between two times.
     pub fn down_s(&self, from: i64, to: i64) -> i64 {
         let first = self.0.partition_point(|outage| outage.1 <= from);
         let inside = self.0[first..].iter().take_while(|outage| outage.0 < to);

@@ -1,59 +1,60 @@
 //! Dates and times as people and spreadsheets write them.
 //!
-//! `2024-03-05 14:02`, `05/03/2024 2:02 PM`, `2024年3月5日 14:02`, `5 Mar 2024` and `2024-03-05T14:02:00+08:00` are dates. In
-//! `05/03/2024` nobody can tell day and month apart, so it stays [`Day::Open`] until the whole file says which [`DateOrder`] it has.
+//! Accepted forms include `2024-03-05 14:02`, `05/03/2024 2:02 PM`, `2024年3月5日 14:02`, `5 Mar 2024` and
+//! `2024-03-05T14:02:00+08:00`. In `05/03/2024`, day and month are ambiguous, so it stays [`Day::Open`] until the whole
+//! file determines the [`DateOrder`].
 
 use jiff_core::civil::{Date, UnixEpochDay};
 
 use super::zone::Zone;
 
-/// Seconds of a day.
+/// The seconds in a day.
 pub const DAY_S: i64 = 86_400;
-/// Years that an incident can be of.
+/// The supported years.
 pub const YEARS: std::ops::RangeInclusive<u32> = 1970..=2199;
 /// The number that spreadsheets store for 1970-01-01.
 pub const SPREADSHEET_1970: i64 = 25_569;
-/// Longest text that is looked at, in characters.
+/// The maximum length of a timestamp, in characters.
 const LONGEST: usize = 64;
 
-/// In which order a date of three numbers has them.
+/// The order of the three numbers in a date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DateOrder {
     /// Day, month, year.
     DayFirst,
     /// Month, day, year.
     MonthFirst,
-    /// Year, month, day; of a year with two digits only. One with four names itself.
+    /// Year, month, day. Applies only to two-digit years, because a four-digit year is unambiguous.
     YearFirst,
 }
 
 impl DateOrder {
-    /// All.
+    /// All orders.
     pub const ALL: [Self; 3] = [Self::DayFirst, Self::MonthFirst, Self::YearFirst];
 
-    /// The day that three numbers are in this order, counted from 1970; none if there is no such day.
+    /// Reads three numbers in this order and returns the days since 1970, or `None` if the date doesn't exist.
     pub fn day(self, [a, b, c]: [u32; 3]) -> Option<i64> {
         let (year, month, day) = match self {
             Self::DayFirst => (c, b, a),
             Self::MonthFirst => (c, a, b),
             Self::YearFirst => (a, b, c),
         };
-        // With two digits it is of this century.
+        // Two-digit years are in this century.
         let year = if year < 100 { 2_000 + year } else { year };
         day_of(year, month, day)
     }
 }
 
-/// Which day.
+/// A date, which may be ambiguous or incomplete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Day {
-    /// This one, counted from 1970.
+    /// An exact date, in days since 1970.
     Known(i64),
-    /// Three numbers whose order is open.
+    /// Three numbers in an unknown order.
     Open([u32; 3]),
     /// A month and a day, as in `Mar 5`.
     NoYear([u32; 2]),
-    /// Two numbers whose order is open, as in `3/5`.
+    /// Two numbers in an unknown order, as in `3/5`.
     OpenNoYear([u32; 2]),
 }
 
@@ -82,7 +83,7 @@ impl When {
     }
 }
 
-/// The number of a date, counted from 1970, if the date exists.
+/// Returns a date as days since 1970, if it exists.
 pub fn day_of(year: u32, month: u32, day: u32) -> Option<i64> {
     if !YEARS.contains(&year) {
         return None;
@@ -91,13 +92,13 @@ pub fn day_of(year: u32, month: u32, day: u32) -> Option<i64> {
     Some(date.to_unix_epoch_day().day().into())
 }
 
-/// Year, month and day of a day that is counted from 1970.
+/// Converts days since 1970 to year, month and day.
 pub fn civil(day: i64) -> (i64, i64, i64) {
     let date = i32::try_from(day).ok().and_then(|day| UnixEpochDay::new(day).ok()).map(UnixEpochDay::to_date);
     date.map_or((0, 0, 0), |date| (date.year().into(), date.month().into(), date.day().into()))
 }
 
-/// The first day of the month in which a day lies, or of the next one.
+/// Returns the first day of the month that contains `day`, or of the next month.
 pub fn month_of(day: i64, next: bool) -> i64 {
     let date = i32::try_from(day).ok().and_then(|day| UnixEpochDay::new(day).ok()).map(UnixEpochDay::to_date);
     date.map_or(day, |date| {
@@ -106,10 +107,10 @@ pub fn month_of(day: i64, next: bool) -> i64 {
     })
 }
 
-/// A part of what was typed.
+/// A token of a timestamp.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Token {
-    /// A number, and how many digits it has.
+    /// A number and its digit count.
     Number(u32, usize),
     Word(String),
     Sign(char),
@@ -117,10 +118,10 @@ enum Token {
 
 const MONTHS: [&str; 12] = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
-/// What only makes a date read well.
+/// Words that carry no information, such as ordinal suffixes.
 const FILLING: [&str; 10] = ["st", "nd", "rd", "th", "of", "at", "t", "h", "hrs", "uhr"];
 
-/// Reads a date or a time of day; none if it is neither.
+/// Parses a date, a time of day or both.
 pub fn read(text: &str) -> Option<When> {
     let text = text.trim();
     if text.is_empty() || text.chars().count() > LONGEST {
@@ -182,7 +183,7 @@ pub fn start_of(text: &str) -> Option<When> {
     range(text).map(|(from, _)| from).or_else(|| read(text))
 }
 
-/// Seconds or milliseconds since 1970, as monitoring has them; or days since 1900, as spreadsheets count them.
+/// Parses Unix time in seconds or milliseconds, or a spreadsheet's serial date in days since 1900.
 fn serial(text: &str) -> Option<When> {
     let (whole, part) = text.split_once('.').unwrap_or((text, ""));
     if !whole.bytes().chain(part.bytes()).all(|digit| digit.is_ascii_digit()) {
@@ -210,7 +211,7 @@ fn serial(text: &str) -> Option<When> {
 
 fn tokens(text: &str) -> Option<Vec<Token>> {
     let mut tokens: Vec<Token> = Vec::new();
-    // From one moment to another: those are two.
+    // A spaced hyphen marks a range, not a single timestamp.
     if text.contains(" - ") {
         return None;
     }
@@ -235,7 +236,7 @@ fn tokens(text: &str) -> Option<Vec<Token>> {
                             tokens.push(Token::Number(digits[part.clone()].parse().ok()?, part.len()));
                         }
                     }
-                    // 140211, behind the T of a time without signs.
+                    // 140211, after the T in ISO 8601's basic format.
                     6 | 4 if tokens.last() == Some(&Token::Word("t".into())) => {
                         for from in (0..digits.len()).step_by(2) {
                             if from > 0 {
@@ -247,7 +248,7 @@ fn tokens(text: &str) -> Option<Vec<Token>> {
                     length => tokens.push(Token::Number(digits.parse().ok()?, length)),
                 }
             }
-            // The Chinese words for parts of a day stand before the time.
+            // The Chinese words for parts of the day come before the time.
             '上' | '早' | '凌' => tokens.push(Token::Word("morning".into())),
             '下' | '晚' | '傍' => {
                 letters.next_if_eq(&'上');
@@ -277,7 +278,7 @@ fn tokens(text: &str) -> Option<Vec<Token>> {
     Some(tokens)
 }
 
-/// Small letters, and one sign for all that look alike.
+/// Converts to lowercase, and maps full-width and variant characters to their common form.
 fn usual(letter: char) -> char {
     match letter {
         '\u{ff01}'..='\u{ff5e}' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter).to_ascii_lowercase(),
@@ -292,7 +293,7 @@ fn usual(letter: char) -> char {
 struct Reader {
     tokens: Vec<Token>,
     at: usize,
-    /// The numbers of the date, with how many digits each has.
+    /// The numbers of the date, each with its digit count.
     numbers: Vec<(u32, usize)>,
     month: Option<u32>,
     second: Option<i64>,
@@ -337,7 +338,7 @@ impl Reader {
         Some(())
     }
 
-    /// The time of day whose hour has been read.
+    /// Parses the rest of a time of day, given its hour.
     fn time(&mut self, hour: u32) -> Option<()> {
         let (mut minute, mut second) = (0, 0);
         if self.sign(":").is_some() {
@@ -345,7 +346,7 @@ impl Reader {
             if self.sign(":").is_some() {
                 second = self.number().map_or(0, |(second, _)| second);
                 let from = self.at;
-                // What is less than a second: .123 or ,123.
+                // Skip fractions of a second: .123 or ,123.
                 if self.sign(".,").is_some() && self.number().is_none_or(|(_, length)| length < 3) {
                     self.at = from;
                 }
@@ -358,7 +359,7 @@ impl Reader {
         self.zone()
     }
 
-    /// How far the clock is ahead: +08:00, +0800 or +8.
+    /// Parses an optional UTC offset: +08:00, +0800 or +8.
     fn zone(&mut self) -> Option<()> {
         let from = self.at;
         let Some(sign) = self.sign("+-") else { return Some(()) };
@@ -413,7 +414,7 @@ impl Reader {
             (None, [(year, 2), (month, _), (day, _)]) if text.contains('年') => {
                 Some(Day::Known(day_of(2_000 + *year, *month, *day)?))
             }
-            // With points between them, the day stands first wherever people write so.
+            // Locales that separate with dots put the day first.
             (None, [(day, 1..=2), (month, 1..=2), (year, 4)]) if self.has_points => {
                 Some(Day::Known(day_of(*year, *month, *day)?))
             }
@@ -435,20 +436,20 @@ impl Reader {
     }
 }
 
-/// Why the order of a file's dates is not known.
+/// The reason the date order of a file can't be determined.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Undecided {
-    /// Several orders are possible: the first date that shows it, by place, and each order with its day.
+    /// Several orders are possible. Holds the index of the first ambiguous date, and the day it means in each order.
     Open(usize, Vec<(DateOrder, i64)>),
-    /// None is.
+    /// No order fits all dates.
     None,
 }
 
-/// Most days over which incidents lie, if years of two digits are read rightly.
+/// The longest plausible span of a list in days, used to find which number is a two-digit year.
 const FEW_YEARS: i64 = 3 * 365;
 
-/// In which order the dates of a file are written. One of them with a day above 12 decides for all; and years of two digits stand
-/// where they change least.
+/// Determines the date order of a file. A single date with a day above 12 decides for all. A two-digit year is taken to
+/// be the number that varies least.
 pub fn order_of(dates: &[[u32; 3]]) -> Result<DateOrder, Undecided> {
     let days = |order: DateOrder| dates.iter().map(|date| order.day(*date)).collect::<Option<Vec<_>>>();
     let span = |days: &[i64]| days.iter().max().unwrap_or(&0) - days.iter().min().unwrap_or(&0);

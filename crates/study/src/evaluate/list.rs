@@ -12,68 +12,68 @@ use super::table::{Layout, Table};
 use super::values::{self, State};
 use super::{EvaluationError, Query};
 
-/// An incident as the list has it. Moments are seconds since 1970, on the clock of the list.
+/// An incident. Times are seconds since 1970, on the list's clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Incident {
-    /// Its line.
+    /// The line in the file.
     pub line: u64,
-    /// When it began.
+    /// The start time.
     pub from: i64,
-    /// When it was over.
+    /// The end time.
     pub to: i64,
-    /// Only the day of its beginning is known.
+    /// Whether only the date of the start is known.
     pub is_day_only: bool,
-    /// Why it happened, as it was typed; empty if nobody says.
+    /// The cause as written, or empty.
     pub cause: String,
-    /// What was down; empty if nobody says.
+    /// The affected service, or empty.
     pub service: String,
-    /// It was planned.
+    /// Whether it was planned maintenance.
     pub is_planned: bool,
-    /// When monitoring noticed it.
+    /// When monitoring detected it.
     pub noticed: Option<i64>,
-    /// What is known of its users.
+    /// What users reported.
     pub users: Option<Users>,
 }
 
-/// What users said.
+/// What users reported about an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Users {
-    /// They reported it at this moment.
+    /// They first reported it at this time.
     At(i64),
-    /// So many reported it.
+    /// This many users reported it.
     Count(u64),
-    /// They noticed it first, or did not.
+    /// Whether they noticed it before monitoring did.
     First(bool),
 }
 
-/// Why something in a row does not count.
+/// The reason a row is ignored or adjusted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RemarkKind {
-    /// It does not say when it began.
+    /// The row has no start time.
     NoStart,
-    /// A cell cannot be read.
+    /// A cell can't be parsed.
     Unread {
-        /// What stands there, shortened.
+        /// The cell, shortened.
         found: String,
     },
-    /// A number can mean two things.
+    /// A duration is ambiguous.
     TwoMeanings {
-        /// What stands there.
+        /// The cell.
         found: String,
-        /// How either would be written.
+        /// An unambiguous way to write each reading.
         readings: [String; 2],
     },
-    /// Nobody says when it was over.
+    /// The row has no end time.
     Open,
-    /// The same; it counts until the end of what was watched.
+    /// The row has no end time, so the incident counts until the end of the period.
     OpenUntilNow,
-    /// It was over before it began.
+    /// The end is before the start.
     EndsFirst,
-    /// It lies outside of the time that was watched.
+    /// The incident is outside the evaluated period.
     Outside,
-    /// Another one was on at the same time: down is down once.
+    /// The incident overlaps another, and the shared downtime counts once.
     Overlaps {
-        /// The line of the other.
+        /// The line of the other incident.
         with: u64,
     },
     /// The duration cannot be read.
@@ -93,18 +93,18 @@ pub enum RemarkKind {
 }
 
 impl RemarkKind {
-    /// Whether the incident is left out of all figures because something is wrong with it.
+    /// Whether the row is invalid, and so excluded from all results.
     pub fn is_lost(&self) -> bool {
         !matches!(self, Self::OpenUntilNow | Self::Outside | Self::Overlaps { .. })
     }
 }
 
-/// Something that a reader of the figures should know of a row.
+/// A warning about a row.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remark {
-    /// Its line.
+    /// The line in the file.
     pub line: u64,
-    /// What.
+    /// The reason for the warning.
     pub why: RemarkKind,
 }
 
@@ -140,18 +140,18 @@ pub struct Assumptions {
     pub merged_services: usize,
 }
 
-/// Everything in a list.
+/// A parsed incident list.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct List {
-    /// By their beginnings.
+    /// The incidents, sorted by start time.
     pub incidents: Vec<Incident>,
-    /// By their lines.
+    /// The remarks, sorted by line.
     pub remarks: Vec<Remark>,
-    /// The order of its dates, where that mattered.
+    /// The date order, if any date was ambiguous.
     pub order: Option<DateOrder>,
-    /// Bare lengths were taken for minutes.
+    /// Whether durations without a unit were assumed to be minutes.
     pub in_minutes: bool,
-    /// Some times name their zone and others do not; those count as UTC.
+    /// Whether only some times have a time zone. The others count as UTC.
     pub mixes_zones: bool,
     /// The columns that were used.
     pub layout: Layout,
@@ -288,7 +288,7 @@ fn is_up(table: &Table, row: &Row) -> bool {
     matches!(values::state(cell), Some(State::Up | State::Paused)) || values::boolean(cell) == Some(true)
 }
 
-/// Of two incidents of which only the day is known, one came after the other.
+/// Places incidents that have the same date and no time of day one after another, so that they don't overlap.
 fn put_in_a_row(incidents: &mut [Incident]) {
     for at in 1..incidents.len() {
         let (before, here) = incidents.split_at_mut(at);

@@ -1,4 +1,5 @@
-//! What the incidents come to: means and shares with their intervals, the error budget, alerts, and what would help.
+//! The results for an incident list: availability, MTTF and MTTR with confidence intervals, the error budget, alerts
+//! and possible improvements.
 
 use ha_lab_systems::sort;
 use ha_lab_theory::{Share, gamma_quantile};
@@ -10,143 +11,144 @@ use super::table::Layout;
 use super::{EvaluationError, Query, test_plan, values};
 use crate::limits;
 
-/// How likely the truth lies beyond each end of an interval.
+/// The tail probability on each side of a 95% confidence interval.
 const TAIL: f64 = 0.025;
 
-/// A time that was watched.
+/// The evaluated period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Period {
-    /// Its beginning, in seconds since 1970.
+    /// The start, in seconds since 1970.
     pub from: i64,
-    /// Its end.
+    /// The end, in seconds since 1970.
     pub until: i64,
-    /// Nobody has said so: these are whole months around the incidents.
+    /// Whether the user left an end of the period open, so that it was extended to a whole month.
     pub is_assumed: bool,
 }
 
-/// A mean time in seconds, with its 95 % interval.
+/// A mean time in seconds, with its 95% confidence interval.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Mean {
     /// The mean.
     pub mean_s: f64,
-    /// Both ends.
+    /// The lower and upper bound.
     pub interval_s: (f64, f64),
 }
 
-/// A time in which the service was down, of one incident or of several at once.
+/// An outage, which consists of one incident or several overlapping ones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outage {
     /// The line of the first incident.
     pub line: u64,
-    /// When it began.
+    /// The start time.
     pub from: i64,
-    /// When it was over.
+    /// The end time.
     pub to: i64,
-    /// Why the first incident happened; empty if nobody says.
+    /// The cause of the first incident, or empty.
     pub cause: String,
-    /// The first alert that it would have set off, by place, and after how many seconds.
+    /// The index of the first alert that would have fired, and after how many seconds.
     pub alert: Option<(usize, i64)>,
 }
 
-/// What an error budget allows, and what was spent.
+/// An error budget and how much of it was spent.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct BudgetUsage {
-    /// What it allows in a window, in seconds.
+    /// The downtime allowed per window, in seconds.
     pub allowed_s: f64,
-    /// What was spent of it in the last window.
+    /// The downtime in the last window, in seconds.
     pub last_s: i64,
-    /// The most that was spent in any window, and when that ended.
+    /// The highest downtime in any window, and the end of that window.
     pub worst: (i64, i64),
 }
 
-/// What could have been otherwise.
+/// A hypothetical improvement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Improvement {
-    /// Half as many outages, or half as long ones: it comes to the same.
+    /// Half as many outages, or outages half as long.
     Half,
-    /// Nothing of this cause.
+    /// No outages with this cause.
     Without(String),
-    /// Nothing over the length of the median one.
+    /// No outage longer than the median, which is this many seconds.
     NoneLonger(i64),
-    /// Monitoring notices each at once.
+    /// Monitoring detects every incident immediately.
     AtOnce,
 }
 
-/// Something that would have helped, and how much.
+/// An improvement and the downtime that it would have saved.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ImprovementEffect {
-    /// What.
+    /// The improvement.
     pub help: Improvement,
-    /// Downtime that would not have been, in seconds.
+    /// The downtime saved, in seconds.
     pub saved_s: i64,
-    /// The availability then.
+    /// The resulting availability.
     pub availability: Share,
 }
 
-/// A fault to be injected.
+/// A fault that is worth testing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SuggestedTest {
-    /// The cause that it is like; none for those that are always worth a test.
+    /// The cause that the fault resembles, or `None` for a test that is always recommended.
     pub cause: Option<String>,
-    /// The ready scenario that plays it.
+    /// The built-in scenario that injects the fault.
     pub scenario: &'static str,
 }
 
-/// What users said, beside what was measured.
+/// User reports, compared with monitoring.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct UserReports {
-    /// Outages of which something is known.
+    /// The number of incidents with information about user reports.
     pub known: usize,
-    /// Those of which users knew before monitoring.
+    /// The number of those that users noticed before monitoring did.
     pub first: usize,
-    /// By how many seconds users were earlier, in the median outage that says so; less than 0: later.
+    /// The median number of seconds by which users were earlier. Negative if they were later.
     pub earlier_s: Option<i64>,
-    /// Reports of users, where they were counted.
+    /// The total number of user reports, if the list counts them.
     pub reports: Option<u64>,
-    /// The availability if each outage begins with its first report, where one came before the outage as it was measured.
+    /// The availability if outages start at their first user report, or `None` if no report came before its outage.
     pub availability: Option<Share>,
 }
 
-/// How available a system was.
+/// The results of evaluating an incident list.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Evaluation {
-    /// The time that was watched.
+    /// The evaluated period.
     pub period: Period,
-    /// What counts, in its order.
+    /// The outages, in order of time.
     pub outages: Vec<Outage>,
-    /// The time that it was down.
+    /// The total downtime, in seconds.
     pub down_s: i64,
     /// The availability.
     pub availability: Share,
-    /// The 95 % interval of the unavailability. Without an outage it is 0 to 1, because nothing is known about their length.
+    /// The 95% confidence interval of the unavailability. Without an outage it is 0 to 1, because nothing is known
+    /// about outage lengths.
     pub interval: (f64, f64),
-    /// Mean up time.
+    /// The mean time to failure.
     pub mttf: Option<Mean>,
-    /// Mean down time.
+    /// The mean time to repair.
     pub mttr: Option<Mean>,
     /// The error budget.
     pub spent: BudgetUsage,
-    /// The usual alerts for it.
+    /// The recommended alerts for the error budget.
     pub alerts: Vec<Alert>,
-    /// The time down by cause, the longest first. Unless all have none.
+    /// The downtime by cause, longest first. Empty if no incident has a cause.
     pub causes: Vec<(String, i64)>,
-    /// What would have helped, the best first.
+    /// The possible improvements, most effective first.
     pub levers: Vec<ImprovementEffect>,
-    /// What to test.
+    /// The faults to test.
     pub tests: Vec<SuggestedTest>,
-    /// What users said, if the list has it.
+    /// The user reports, if the list has any.
     pub felt: Option<UserReports>,
-    /// Planned work, which counts as no outage: how often, and how long.
+    /// The number and total duration of planned maintenance windows, which don't count as outages.
     pub planned: (usize, i64),
     /// The services that the list names.
     pub services: Vec<String>,
-    /// What does not count, or not as it stands there.
+    /// The rows that were ignored or adjusted.
     pub remarks: Vec<Remark>,
-    /// The order of dates, where that mattered.
+    /// The date order, if any date was ambiguous.
     pub order: Option<DateOrder>,
-    /// Bare lengths were taken for minutes.
+    /// Whether durations without a unit were assumed to be minutes.
     pub in_minutes: bool,
-    /// Times without a zone stand beside others with one, and count as UTC.
+    /// Whether only some times have a time zone. The others count as UTC.
     pub mixes_zones: bool,
     /// The columns that were used.
     pub layout: Layout,
@@ -195,7 +197,7 @@ impl Evaluation {
         let mut causes: Vec<(String, i64)> = Vec::new();
         let mut outages: Vec<Outage> = Vec::new();
         for one in &counted {
-            // Whose time it is: of the incident that was there first.
+            // Overlapping downtime is attributed to the incident that began first.
             let mut own_s = one.to - one.from;
             match outages.last_mut().filter(|last| one.from < last.to) {
                 Some(last) => {
@@ -259,7 +261,7 @@ impl Evaluation {
         })
     }
 
-    /// How many rows are left out because something is wrong with them.
+    /// Returns the number of invalid rows that were ignored.
     pub fn lost(&self) -> usize {
         self.remarks.iter().filter(|remark| remark.why.is_lost()).count()
     }
@@ -273,11 +275,12 @@ fn services(incidents: &[Incident]) -> Vec<String> {
     names.into_iter().map(|(_, name)| name.to_owned()).collect()
 }
 
-/// The 95 % interval of the downtime that such a time has on average, in seconds.
+/// Returns the 95% confidence interval of the expected downtime in the period, in seconds.
 ///
-/// Outages come at random, so each length that was seen is a Poisson count of its own, and the downtime is their weighted sum. Its
-/// interval is that of Fay and Feuer (*Statistics in Medicine* 16, 1997): gamma distributions with the mean and the variance of the
-/// sum, the upper one with another outage of the greatest length. Where all are equally long it is the exact one of Garwood.
+/// Outages arrive at random, so each observed length is a separate Poisson count, and the downtime is their weighted
+/// sum. The interval is that of Fay and Feuer (*Statistics in Medicine* 16, 1997): gamma distributions with the sum's
+/// mean and variance, where the upper one adds another outage of the greatest length. If all lengths are equal, it is
+/// Garwood's exact interval.
 fn interval(lengths: &[i64]) -> (f64, f64) {
     let sum: f64 = lengths.iter().map(|s| *s as f64).sum();
     let squares: f64 = lengths.iter().map(|s| (*s as f64) * (*s as f64)).sum();
@@ -289,14 +292,14 @@ fn interval(lengths: &[i64]) -> (f64, f64) {
     (bound(sum, squares, TAIL), bound(sum + most, squares + most * most, 1.0 - TAIL))
 }
 
-/// The mean up time, with the exact interval of a Poisson count (Garwood, *Biometrika* 28, 1936).
+/// Returns the MTTF, with the exact interval for a Poisson count (Garwood, *Biometrika* 28, 1936).
 fn up(count: usize, up_s: i64) -> Option<Mean> {
     let (count, up_s) = (count as f64, up_s as f64);
     let interval_s = (up_s / gamma_quantile(count + 1.0, 1.0 - TAIL), up_s / gamma_quantile(count, TAIL));
     (count > 0.0).then(|| Mean { mean_s: up_s / count, interval_s })
 }
 
-/// The mean down time. Its interval is exact if lengths are exponential; where they scatter more, it is wider by that.
+/// Returns the MTTR. The interval is exact for exponential lengths, and is widened if they vary more than that.
 fn down(lengths: &[i64]) -> Option<Mean> {
     let count = lengths.len() as f64;
     let mean_s = lengths.iter().sum::<i64>() as f64 / count;
@@ -357,7 +360,8 @@ fn felt(counted: &[Incident], outages: &[Outage], all_s: i64) -> Option<UserRepo
         match one.users {
             Some(Users::At(at)) => {
                 earlier.push(one.noticed.unwrap_or(one.from) - at);
-                // What users felt before anybody measured it belongs to the outage, unless that lies in another one.
+                // The time from a user report to the recorded start counts as downtime, unless it is part of the
+                // previous outage.
                 let free =
                     outages.iter().rev().find(|outage| outage.to <= one.from).map_or(i64::MIN, |before| before.to);
                 more_s += (one.from - at.max(free)).max(0);

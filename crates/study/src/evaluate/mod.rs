@@ -1,8 +1,9 @@
 //! The availability of a real system, computed from its incident list.
 //!
-//! An [`IncidentFile`] is CSV, JSON or xlsx. Its columns get their roles by name and content, and its rows become incidents.
-//! Overlapping incidents are one outage, and planned maintenance is not an outage. Every result comes with its [`Layout`] and
-//! [`Assumptions`], which a [`Query`] can override. Ambiguous input is a [`EvaluationError`], and a row that is left out is a [`Remark`].
+//! An [`IncidentFile`] is CSV, JSON or xlsx. Its columns get their roles by name and content, and its rows become
+//! incidents. Overlapping incidents are one outage, and planned maintenance is not an outage. Every result comes with
+//! its [`Layout`] and [`Assumptions`], which a [`Query`] can override. Ambiguous input is an [`EvaluationError`], and a
+//! row that is left out is a [`Remark`].
 //!
 //! ```
 //! use ha_lab_study::evaluate::{Query, evaluate};
@@ -46,17 +47,16 @@ pub use zone::parse_offset;
 
 pub use crate::compat::evaluate::*;
 
-/// What is asked of a list.
+/// The options for evaluating an incident list.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Query {
-    /// What is promised, and for which time.
+    /// The objective and its window.
     pub budget: Budget,
-    /// From when on the system was watched, in seconds since 1970; if nobody says, from the first day of the month of the first
-    /// incident.
+    /// The start of the period, in seconds since 1970. Defaults to the start of the month of the first incident.
     pub from: Option<i64>,
-    /// Until when; if nobody says, until the end of the month of the last one.
+    /// The end of the period. Defaults to the end of the month of the last incident.
     pub until: Option<i64>,
-    /// In which order its dates are, if somebody has said so.
+    /// The date order, if the user gave one.
     pub order: Option<DateOrder>,
     /// Only incidents of this service. Case is ignored.
     pub service: Option<String>,
@@ -90,37 +90,37 @@ impl Default for Query {
     }
 }
 
-/// Why a list cannot be evaluated.
+/// The reason a list can't be evaluated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EvaluationError {
-    /// There is nothing in it.
+    /// The list is empty.
     Empty,
-    /// It has too many bytes.
+    /// The file is too large.
     TooLong,
-    /// It has too many rows.
+    /// The list has too many rows.
     TooMany,
-    /// No row names a beginning and an end, or a length.
+    /// The columns don't include a start, plus an end or a duration.
     NoColumns {
-        /// What the nearest row names.
+        /// The roles that were found.
         known: Vec<Column>,
     },
-    /// Day and month cannot be told apart.
+    /// The order of day and month is ambiguous.
     Dates {
-        /// The line of a date that shows it.
+        /// The line of an ambiguous date.
         line: u64,
         /// The date.
         found: String,
-        /// The orders that are possible, and which day it would be, counted from 1970.
+        /// The possible orders, each with the resulting date in days since 1970.
         readings: Vec<(DateOrder, i64)>,
     },
     /// Some dates have the day first, others the month.
     MixedDates,
     /// No row can be counted.
     Nothing {
-        /// Why not.
+        /// The reason for each row.
         remarks: Vec<Remark>,
     },
-    /// What was watched is over before it begins.
+    /// The period ends before it starts.
     Period,
     /// The text begins like JSON but has a syntax error.
     InvalidJson {
@@ -189,8 +189,8 @@ pub fn parse_year(text: &str) -> Option<u32> {
     text.trim().trim_end_matches('年').parse().ok().filter(|year| datetime::YEARS.contains(year))
 }
 
-/// A moment as somebody types it, in seconds since 1970; the end of its day if only that is named, and the end is meant. None if it
-/// is no date, or one that can mean two.
+/// Parses a timestamp into seconds since 1970. With `is_end`, a date without a time means the end of that day. Returns
+/// `None` if the date is invalid or ambiguous.
 pub fn parse_timestamp(text: &str, is_end: bool) -> Option<i64> {
     let found = datetime::read(text)?;
     let datetime::Day::Known(day) = found.day? else { return None };

@@ -1,6 +1,6 @@
-//! What to test: for each cause a ready scenario that plays the like. Causes are free text, so words in them decide.
+//! Suggests a built-in scenario to test for each incident cause. Causes are free text, so they are matched by keyword.
 
-/// Words of a cause, and the scenario.
+/// Scenario names with their keywords. The first match wins.
 const LIKE: [(&str, &[&str]); 23] = [
     ("split-brain", &["split brain", "split-brain", "dual master", "脑裂", "双主"]),
     ("planned-switchover", &["switchover", "maintenance", "planned", "维护", "计划", "切换演练"]),
@@ -88,10 +88,10 @@ const LIKE: [(&str, &[&str]); 23] = [
     ),
 ];
 
-/// What should be tested whatever has happened: these are forgotten most often.
+/// The scenarios that are always recommended, because these tests are most often forgotten.
 pub const ALWAYS: [&str; 3] = ["crash", "failback", "gray-failure"];
 
-/// The ready scenario that plays the like of a cause.
+/// Returns the built-in scenario that resembles a cause.
 pub fn like(cause: &str) -> Option<&'static str> {
     let cause = cause.to_lowercase();
     LIKE.iter().find(|(_, words)| words.iter().any(|word| cause.contains(word))).map(|(name, _)| *name)

@@ -1,4 +1,4 @@
-//! Lists as people save them, and what they come to.
+//! Tests of the results for typical incident lists.
 
 use rand::{RngExt as _, SeedableRng as _};
 use rand_xoshiro::Xoshiro256PlusPlus;
@@ -14,7 +14,7 @@ fn year() -> Query {
     Query { from: parse_timestamp("2024-01-01", false), until: parse_timestamp("2024-12-31", true), ..Query::default() }
 }
 
-/// The example of the course: four outages, of 10, 35, 5 and 70 minutes, in a year.
+/// The example from the course: four outages of 10, 35, 5 and 70 minutes in a year.
 #[test]
 fn four_outages_of_a_year_come_to_what_the_course_says() {
     let list = "start,minutes\n2024-02-01 10:00,10\n2024-04-02 11:00,35\n2024-08-03 12:00,5\n2024-11-04 13:00,70\n";
@@ -37,7 +37,7 @@ fn one_list_is_the_same_however_it_was_saved() {
     let same = found(plain);
     assert_eq!((same.outages.len(), same.down_s), (2, 50 * 60));
     for list in [
-        // A spreadsheet of a German, with titles above the names and a sum below.
+        // A German spreadsheet, with a title above the header.
         "Ausfälle;;\n;;\nCause;Start;End\ndisk full;05.03.2024 14:02;05.03.2024 14:32\ndeploy;17.03.2024 23:50;18.03.2024 00:10\n",
         "Start\tEnd\tCause\r\n3/5/2024 2:02 PM\t3/5/2024 2:32 PM\tdisk full\r\n3/17/2024 11:50 PM\t3/18/2024 12:10 AM\tdeploy\r\n",
         "开始时间,恢复时间,故障原因\n2024年3月5日 14:02,2024年3月5日 14:32,disk full\n2024/3/17 23:50,2024/3/18 0:10,deploy\n",
@@ -78,7 +78,8 @@ fn what_cannot_be_counted_is_named_with_its_line() {
         [(3, RemarkKind::Open), (4, RemarkKind::EndsFirst), (5, unread("soon")), (6, RemarkKind::NoStart)]
     );
     assert_eq!((one.lost(), one.outages.len()), (4, 1));
-    // Whoever says until when was watched says that the last one was down until then. The others were over before the next.
+    // With an explicit end of the period, only the last open incident lasts until then. Earlier ones ended before the
+    // next began.
     let until = Query { until: parse_timestamp("2024-03-09 12:00", true), ..Query::default() };
     assert_eq!(evaluate(list, &until).unwrap().down_s, 3_600);
     let open = format!("{list}2024-03-09 10:00,\n");
@@ -165,8 +166,8 @@ fn the_budget_has_a_last_window_and_a_worst_one() {
     assert_eq!(found.levers[0].saved_s, 3_600);
 }
 
-/// 2,000 systems whose true availability is known: how many of the intervals hold it? Lengths are lognormal, as repairs are, and
-/// scatter much: the longest of a year has not always been seen.
+/// Measures the interval's coverage over 2,000 systems with a known availability. Outage lengths are lognormal, like
+/// real repairs, so a single year may miss the long tail.
 #[test]
 fn nine_intervals_of_ten_hold_the_truth_even_where_lengths_scatter() {
     const SEED: u64 = 1;
@@ -183,7 +184,7 @@ fn nine_intervals_of_ten_hold_the_truth_even_where_lengths_scatter() {
                 if at >= year_s as f64 {
                     break;
                 }
-                // By Box and Muller.
+                // The Box-Muller transform.
                 let normal = (-2.0 * libm::log(1.0 - dice.random::<f64>())).sqrt()
                     * libm::cos(std::f64::consts::TAU * dice.random::<f64>());
                 let from = at as i64;

@@ -1,4 +1,4 @@
-//! What a prediction rests on, and what of that is broken: by the scenario, or by what happened.
+//! The assumptions of a prediction, and which of them the scenario or the run violates.
 
 use ha_lab_engine::scenario::{
     Action, Decision, Distribution, MasterStandby, Proxy, RandomKind, Router, Scenario, SilenceLimit, Strategy, Theory,
@@ -12,62 +12,62 @@ use ha_lab_systems::measure::{Cause, Incident};
 
 use super::{Model, Phase, Prediction, step};
 
-/// What a prediction takes for granted.
+/// An assumption of a prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Assumption {
-    /// Failures come by chance, not by hand or by schedule.
+    /// Failures are random, not manual or scheduled.
     Chance,
-    /// The times up and down are exponential: a machine is never due.
+    /// Up and down times are exponential, so a machine's age doesn't matter.
     Memoryless,
-    /// Machines fail by themselves, not together.
+    /// Machines fail independently.
     Independent,
-    /// What fails is silent and gone: no gray failures, no frozen machines that wake up.
+    /// Failures are fail-silent: there are no gray failures, and no frozen machines that resume.
     FailSilent,
-    /// The network is whole.
+    /// The network has no partitions or link faults.
     WholeNetwork,
     /// There is enough capacity for the load.
     Capacity,
-    /// A worker that is dead and still in rotation costs a pool single requests, and no two canaries in a row.
+    /// A dead worker that is still in a pool's rotation fails single requests, but never two probes in a row.
     SingleRequests,
-    /// Failures are rare beside the failover: another one hardly comes while it runs.
+    /// Failures are rare compared with the failover time, so a second one during a failover is unlikely.
     RareFailures,
-    /// What the failover is made of is what takes time, not the clients' caches.
+    /// Clients' DNS caches are short compared with the rest of the failover.
     ShortCaches,
-    /// Clients leave the dead node before the new one is open.
+    /// Clients stop using the dead node before the new master starts serving.
     ClientsMove,
-    /// Somebody takes over by itself; nobody waits for a human.
+    /// Failover is automatic.
     Automatic,
-    /// Canaries are frequent beside the outages.
+    /// The probe interval is short compared with an outage.
     FineProbe,
-    /// No replacement of a master that was well, and none asked for.
+    /// A healthy master is never replaced, whether by a false alarm or by a planned switchover.
     NoFalseAlarm,
-    /// Detection is not exact where heartbeats get lost.
+    /// No heartbeats are lost. With loss, the predicted detection time is not exact.
     NoLoss,
-    /// All standbys wait for the same silence; with phi-accrual each has learnt a limit of its own, and who asks before the
-    /// others suspect is refused.
+    /// All standbys have the same timeout. With phi accrual each learns its own, and one that requests votes before the
+    /// others suspect the master is refused.
     SamePatience,
 }
 
-/// Who breaks an assumption.
+/// What violates an assumption.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Violation {
-    /// The scenario does, from the start.
+    /// The scenario's configuration.
     Configured,
-    /// It happened in the run.
+    /// An event during the run.
     Happened,
 }
 
 /// An assumption, and whether it holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CheckedAssumption {
-    /// What is assumed.
+    /// The assumption.
     pub assumption: Assumption,
-    /// Who breaks it, if anybody does.
+    /// What violates it, or `None` if it holds.
     pub broken: Option<Violation>,
 }
 
 impl Assumption {
-    /// All of them, the gravest first.
+    /// All assumptions, most important first.
     pub const ALL: [Self; 15] = [
         Self::Chance,
         Self::Independent,
@@ -87,14 +87,14 @@ impl Assumption {
     ];
 }
 
-/// How much longer than the rest of the failover clients' caches may be: half of it.
+/// The longest DNS TTL that counts as short, as a fraction of the rest of the failover.
 const LONG_CACHES: f64 = 0.5;
-/// How many failovers a node must be up, for failures to be rare.
+/// The minimum MTTF at which failures count as rare, in multiples of the failover time.
 const RARE: f64 = 20.0;
-/// How many canaries must fit into an outage.
+/// The minimum number of probe intervals in an outage.
 const CANARIES: f64 = 5.0;
 
-/// All premises of a prediction, as far as the scenario tells.
+/// Checks every assumption against the scenario's configuration.
 pub(super) fn of(scenario: &Scenario, prediction: &Prediction) -> Vec<CheckedAssumption> {
     let breaks = |assumption| is_broken(scenario, prediction, assumption).then_some(Violation::Configured);
     Assumption::ALL.into_iter().map(|assumption| CheckedAssumption { assumption, broken: breaks(assumption) }).collect()
@@ -108,7 +108,7 @@ fn is_broken(scenario: &Scenario, prediction: &Prediction, assumption: Assumptio
     let failover_us = prediction.failover_us().unwrap_or_else(|| step::sum_us(&prediction.again));
     match assumption {
         Assumption::Chance => !random.is_empty() && scheduled().next().is_some(),
-        // Fixed times that start together stay together.
+        // Machines with fixed up and down times all fail together.
         Assumption::Memoryless => random.iter().any(|one| one.distribution == Distribution::Fixed),
         Assumption::Independent => {
             random.iter().any(|one| one.distribution == Distribution::Fixed && nodes(&prediction.model) > 1)
@@ -120,13 +120,14 @@ fn is_broken(scenario: &Scenario, prediction: &Prediction, assumption: Assumptio
             matches!(prediction.model, Model::KOfN { nodes, needed } if needed > 1 && needed >= nodes)
                 || scheduled().any(breaks)
         }
-        // Turn by turn, both canaries of a site at once: of two workers one gets all that are writes.
+        // A client group sends its read and write probes together, so round-robin over two workers gives one of them
+        // all the writes.
         Assumption::SingleRequests => match scenario.system.theory() {
             Theory::KOfN(pool) => pool.nodes == 2 || pool.balancer.strategy != Strategy::RoundRobin,
             _ => false,
         },
         Assumption::RareFailures => {
-            // Until a node has all data again, it is as good as down.
+            // A node is effectively down until its resync finishes.
             let copy_us = match scenario.system.theory() {
                 Theory::Failover(pair) => pair.copy_us as f64,
                 _ => 0.0,
@@ -144,8 +145,9 @@ fn is_broken(scenario: &Scenario, prediction: &Prediction, assumption: Assumptio
         },
         Assumption::ClientsMove => {
             let (timeout_us, open_us) = (scenario.clients.timeout_us as f64, until_open(prediction));
-            // Standbys of a pair send clients back until one of them is master. In an ensemble a silent member is left alone for
-            // twice the timeout, counted from the first one: where nobody leads for longer than that, most have turned back.
+            // Standbys redirect clients to the old master until one of them is promoted. In an ensemble, clients avoid
+            // a silent member for twice their timeout, counted from the first timeout. If there is no leader for longer
+            // than that, most have returned to it.
             let patience = if scenario.shape().decider == Decider::Members { 4.0 } else { 2.0 };
             let turn_back = open_us > patience * timeout_us;
             prediction.failover_us().is_some()
@@ -155,7 +157,7 @@ fn is_broken(scenario: &Scenario, prediction: &Prediction, assumption: Assumptio
                     _ => false,
                 }
         }
-        // Where some are never promoted, nobody may be left who is.
+        // If some standbys are never promoted automatically, there may be no candidate left.
         Assumption::Automatic => {
             let waits = matches!(scenario.system.theory(), Theory::Failover(pair) if pair.never_promoted > 0);
             waits || scenario.shape().decider == Decider::Operator
@@ -176,7 +178,7 @@ fn is_broken(scenario: &Scenario, prediction: &Prediction, assumption: Assumptio
     }
 }
 
-/// How many machines can fail together.
+/// Returns the number of machines that can fail together.
 fn nodes(model: &Model) -> u32 {
     match model {
         Model::KOfN { nodes, .. } => *nodes,
@@ -184,17 +186,17 @@ fn nodes(model: &Model) -> u32 {
     }
 }
 
-/// Until the new master is open.
+/// Returns the time from the failure until the new master serves.
 fn until_open(prediction: &Prediction) -> f64 {
     prediction.failover.iter().filter(|step| step.phase < Phase::Redirect).map(step::Step::us).sum()
 }
 
-/// Without epochs a proxy sends requests to the old master, too, for as long as it takes that for one.
+/// Whether epochs are checked. Without them, a proxy also sends requests to the old master until it marks it down.
 fn has_epochs(scenario: &Scenario) -> bool {
     !matches!(scenario.system.theory(), Theory::Failover(pair) if !pair.fencing.epochs)
 }
 
-/// How long after a node has failed a proxy takes it out.
+/// Returns the time from a node's failure until a proxy marks it down.
 fn until_out(proxy: &Proxy) -> f64 {
     let (fall, check) = (f64::from(proxy.fall.max(1)), proxy.check_us as f64);
     let checks = || check / 2.0 + fall * proxy.check_timeout_us as f64 + (fall - 1.0) * check;
@@ -202,7 +204,7 @@ fn until_out(proxy: &Proxy) -> f64 {
 }
 
 impl Prediction {
-    /// The premises after these outages: what happened in them may break more.
+    /// Returns the assumptions, including the violations that these outages show.
     pub fn premises_after<'a>(&self, outages: impl IntoIterator<Item = &'a Incident>) -> Vec<CheckedAssumption> {
         let mut premises = self.premises.clone();
         let mut broke = |assumption: Assumption| {
@@ -229,19 +231,19 @@ impl Prediction {
     }
 }
 
-/// What an action breaks by standing in a scenario, beside the chance.
+/// Returns the assumption that a planned action violates, other than [`Assumption::Chance`].
 fn broken_by_plan(action: &Action) -> Option<Assumption> {
     let mut action = action.clone();
     let Row { kind, fault, whom, .. } = action.row(ANY, ANY);
     match (kind, whom) {
         (Kind::Stroke, TargetsMut::Zone(_)) => Some(Assumption::Independent),
-        // A slow machine may still be fast enough: only an outage tells.
+        // A slow machine may still be fast enough. Only an outage shows that it isn't.
         (Kind::Dial, TargetsMut::Machine(_)) => None,
         _ => broken_by(&fault?),
     }
 }
 
-/// What a fault that somebody did breaks, beside the chance.
+/// Returns the assumption that an injected fault violates, other than [`Assumption::Chance`].
 fn broken_by(fault: &Fault<Ha>) -> Option<Assumption> {
     match fault {
         _ if Impact::of(fault) != Impact::Harm => None,
@@ -249,7 +251,7 @@ fn broken_by(fault: &Fault<Ha>) -> Option<Assumption> {
         Fault::Command(_, Command::Load(_)) => Some(Assumption::Capacity),
         Fault::ClockJump(..) | Fault::ClockRate(..) => None,
         _ if fault.machine().is_none() => Some(Assumption::WholeNetwork),
-        // Who has to be started again is silent until then.
+        // A machine that needs a restart is silent until then.
         _ if matches!(remedy(fault), Some(Fault::Restart(_))) => None,
         _ => Some(Assumption::FailSilent),
     }

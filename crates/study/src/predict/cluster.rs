@@ -1,8 +1,9 @@
-//! Where a manager says who is master: a claim that runs out takes the place of the silence, and the manager's majority has to
-//! be there when it does.
+//! Predictions for systems in which a manager chooses the master. Lease expiry replaces the heartbeat timeout, and
+//! failover needs a majority of the manager.
 //!
-//! As long as nothing else fails, nobody needs the manager (static stability). But a claim that cannot be renewed runs out: a
-//! manager that is away for longer than that takes everything down. So it stands in series with the outages that last so long.
+//! While nothing else fails, the service doesn't need the manager (static stability). But a lease that can't be renewed
+//! expires, so a manager outage that outlasts the lease takes the service down. The manager is therefore in series,
+//! counting only those outages.
 
 use ha_lab_engine::scenario::{
     Class, Cluster, LeaseConfig, Manager, ManagerLease, MasterStandby, Replication, Scenario, Workers,
@@ -17,7 +18,7 @@ use super::heartbeat_age::Words;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
 use super::{HOUR_US, InSeries, Model, Rates, Series, System, agrees_in_sync, long_run};
 
-/// How long a manager of so many members takes to elect its leader, in which claims like this are held.
+/// Returns the mean leader election time of a manager with `members` members that holds leases with these settings.
 pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, claim: &LeaseConfig) -> f64 {
     let words = Words::paced(claim.keep_alive_us.max(1) as f64);
     let members = u32::from(members.max(1));
@@ -25,7 +26,7 @@ pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, claim: &
     election(manager, all, &Times::of(scenario), words, scenario.network.connection_timeout_us).takes_us()
 }
 
-/// What both kinds of managed systems have.
+/// The settings that a leased master and a sharded cluster have in common.
 struct Managed<'a> {
     manager: &'a Manager,
     members: u32,
@@ -37,24 +38,25 @@ struct Managed<'a> {
 }
 
 impl Managed<'_> {
-    /// The election of the manager's leader, whom nobody but it speaks to often.
+    /// Returns the manager's leader election. Its only regular traffic is keep-alives.
     fn election(&self, scenario: &Scenario, times: &Times) -> Election {
         let words = Words::paced(self.claim.keep_alive_us.max(1) as f64);
         let all = (self.members, self.members.saturating_sub(1));
         election(self.manager, all, times, words, scenario.network.connection_timeout_us)
     }
 
-    /// The manager, if its members fail by chance: only what lasts longer than a claim counts.
+    /// Returns the manager as a component in series, if its members fail at random. Only outages that outlast a lease
+    /// count.
     fn in_series(&self, scenario: &Scenario, times: &Times) -> Option<InSeries> {
         let rates = Rates::of(scenario, Class::Members)?;
         let election = self.election(scenario, times);
         let (takeover_us, again_us) = (election.takes_us(), election.takes_again_us());
         let one = quorum(self.members, rates, takeover_us, again_us);
-        // Too few members; elections alone are shorter than any claim.
+        // Count only the loss of the majority, because an election alone is shorter than any lease.
         let (all, _) = long_run(&one.chain());
         let (elections, _) = (takeover_us / rates.mttf_us, 0.0);
         let too_few = (all.down - elections).max(0.0);
-        // With too few up, one more comes back at so many times the rate of one.
+        // Without a majority, this many members are repaired in parallel.
         let missing = f64::from(self.members - self.members / 2);
         let outage_us = rates.mttr_us / missing;
         let outlasts = libm::exp(-(self.claim.ttl_us as f64) / outage_us);
@@ -62,7 +64,8 @@ impl Managed<'_> {
         Some(InSeries { part: Series::Manager, share, outages_per_hour: share.down / outage_us * HOUR_US })
     }
 
-    /// `arrive` is how clients find the new owner, so long after the old one failed.
+    /// Returns the model, the failover and restart steps, and the undetected time. `client_steps` returns how clients
+    /// reach the new owner, given the time since the old one failed.
     fn system(
         &self,
         scenario: &Scenario,
@@ -71,7 +74,7 @@ impl Managed<'_> {
     ) -> (Succession, Vec<Step>, Vec<Step>, f64) {
         let times = Times::of(scenario);
         let (node, client, sync_us) = (times.node_us, times.client_us, times.sync_us);
-        // What the manager grants is not always what is asked for.
+        // The manager may grant a different TTL than requested.
         let (ttl_us, keep_alive_us) = (registry::ttl_us(&scenario.config(scenario.seed)), self.claim.keep_alive_us);
         let term = Term::Claim { ttl_us, keep_alive_us };
         let mut runs_out = vec![Part { term, us: ttl_us as f64 - keep_alive_us as f64 / 2.0 + node }];
@@ -79,17 +82,17 @@ impl Managed<'_> {
             let tick_us = zookeeper.tick_us;
             runs_out.push(Part { term: Term::NextTick { tick_us }, us: tick_us as f64 / 2.0 });
         }
-        // The order that takes the claim away goes through the log; then the next owner is told.
+        // The revocation goes through the log, and then the next owner is notified.
         let mut decided = vec![trips(2, node), syncs(1, sync_us), trips(1, node)];
         if let Some(poll_us) = self.claim.poll_us {
-            // Until a look sees the last renewal, and until one sees that its time is over: each time the rest of a pause that
-            // is drawn between one and 2.2 times as long, which comes to E(x²) / 2 E(x).
+            // One poll has to see the last renewal, and another the expiry. Each waits for the rest of an interval x
+            // that is drawn between 1 and 2.2 times `poll_us`, which is E(x²) / 2 E(x) on average.
             let rest = (1.0 + 2.2 + 2.2 * 2.2) / 3.0 / (1.0 + 2.2) * poll_us as f64;
             decided.push(Part { term: Term::Polls { poll_us }, us: 2.0 * rest });
         }
         if self.claim.failsafe {
-            // The others vouch for it as long as the leases run that they granted it, half the time longer than the claim, and
-            // say so with their next word.
+            // The other replicas vouch for the old master until the failsafe leases that they granted expire. Half of
+            // the time that is after the manager's lease, and they report it with their next keep-alive.
             let beat = keep_alive_us as f64;
             let vouched_us = beat / 6.0 + beat / 2.0 / f64::from(self.nodes.max(1));
             decided.push(Part { term: Term::LeaseLeft { length_us: ttl_us }, us: vouched_us });
@@ -104,7 +107,7 @@ impl Managed<'_> {
         let stood_us = detect.us() + decide.us() + promote.us();
         let [redirect, resume] = arrive(stood_us);
         let failover = steps([detect, decide.clone(), promote.clone(), redirect, resume]);
-        // Who comes back registers anew.
+        // A node that returns has to register again.
         let registers = Step::new(Phase::Detect, [trips(3, node)]);
         let [redirect, resume] = arrive(f64::INFINITY);
         let again = steps([registers, decide, promote, redirect, resume]);
@@ -127,7 +130,7 @@ impl Managed<'_> {
     }
 }
 
-/// A pair whose master holds a lease in a manager.
+/// Predicts a master that holds a lease in a manager.
 pub(super) fn leased(scenario: &Scenario, pair: &MasterStandby, lease: &ManagerLease, rates: Rates) -> System {
     let MasterStandby { standbys, replication, standby, recovery_us, .. } = pair;
     let managed = Managed {
@@ -140,7 +143,7 @@ pub(super) fn leased(scenario: &Scenario, pair: &MasterStandby, lease: &ManagerL
         start_up_us: standby.start_up_us,
     };
     let times = Times::of(scenario);
-    // A claim that is gone takes its holder out of the agreed set, so nobody waits for the old master.
+    // An expired lease removes its holder from the in-sync set, so writes don't wait for the old master.
     let arrives = |stood_us: f64| arrive(scenario, pair, &times, stood_us, None, f64::INFINITY);
     let (one, failover, again, unseen_us) = managed.system(scenario, rates, arrives);
     let (share, outages_per_hour) = long_run(&one.chain());
@@ -148,8 +151,8 @@ pub(super) fn leased(scenario: &Scenario, pair: &MasterStandby, lease: &ManagerL
     System { model: Model::Failover(one), failover, again, unseen_us, share, outages_per_hour, manager }
 }
 
-/// Workers that hold shards: each is as available as its holders. The system's time availability is the mean of them, and its
-/// outages are those of all.
+/// Predicts a sharded cluster. Each shard is as available as its replicas. The system's availability is the mean over
+/// the shards, and its outages are those of all shards.
 pub(super) fn shards(scenario: &Scenario, cluster: &Cluster, workers: &Workers, rates: Rates) -> System {
     let Cluster { manager, members, write_us, .. } = cluster;
     let managed = Managed {
@@ -163,7 +166,7 @@ pub(super) fn shards(scenario: &Scenario, cluster: &Cluster, workers: &Workers, 
     };
     let times = Times::of(scenario);
     let (node, client) = (times.node_us, times.client_us);
-    // The balancer hears of the new owner as soon as it is one.
+    // The balancer learns of the new owner immediately.
     let arrives = |_: f64| {
         let there = [times.next_canary(), trips(3, node), write(*write_us), syncs(1, times.sync_us)];
         let back = [trips(1, node), trips(1, client)];

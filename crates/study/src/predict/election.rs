@@ -1,7 +1,7 @@
-//! A majority that elects its leader: Raft's election and Zab's, part by part, and the chain that makes.
+//! Predictions for a consensus ensemble: the steps of a Raft or Zab election, and the resulting Markov chain.
 //!
-//! Followers wait from the leader's last word on, and every write is a word too. Members that have never talked to each other
-//! need a connection first: the first message takes three trips.
+//! A follower's timeout runs from the leader's last message, which can be a heartbeat or a write. Members that have
+//! never communicated need a connection first, so their first message takes three one-way trips.
 
 use ha_lab_engine::scenario::{Cluster, Etcd, Manager, ReadLevel, Scenario, Timing, Wire, Zookeeper};
 use ha_lab_sim::{Micros, limits};
@@ -13,8 +13,7 @@ use super::race::{Checks, Race};
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips, work};
 use super::{Model, Rates, System, long_run, ways};
 
-/// What an election takes: noticing, deciding, and opening; and the same when a member has just come back to an ensemble without
-/// leader.
+/// The phases of an election after the leader fails, and after a member returns to an ensemble that has no leader.
 pub(super) struct Election {
     pub(super) detect: Step,
     pub(super) decide: Step,
@@ -24,18 +23,18 @@ pub(super) struct Election {
 }
 
 impl Election {
-    /// After a leader's failure.
+    /// Returns the election time after the leader fails.
     pub(super) fn takes_us(&self) -> f64 {
         self.detect.us() + self.decide.us() + self.open.us()
     }
 
-    /// After a member's return.
+    /// Returns the election time after a member returns.
     pub(super) fn takes_again_us(&self) -> f64 {
         self.detect_again.us() + self.decide_again.us() + self.open.us()
     }
 }
 
-/// Data that go through the manager's own log.
+/// Predicts an ensemble that stores the data in its own log.
 pub(super) fn through_the_log(scenario: &Scenario, cluster: &Cluster, rates: Rates) -> System {
     let times = Times::of(scenario);
     let members = u32::from(cluster.members.max(1));
@@ -47,7 +46,7 @@ pub(super) fn through_the_log(scenario: &Scenario, cluster: &Cluster, rates: Rat
     let stood_us = all.takes_us();
     let arrive = |stood_us: f64| arrive(scenario, cluster, &times, stood_us);
     let [redirect, resume] = arrive(stood_us - turned_back_us(all.detect.us(), &times));
-    // With some of the others down, those who wait are fewer.
+    // If other members are down too, fewer timers compete, so the first one fires later.
     let spread: f64 = by_waiting(members, rates).map(|(chance, waiting)| chance * elects(waiting).takes_us()).sum();
     let fewer_us = if members > 1 { spread - stood_us } else { 0.0 };
     let failover = steps([all.detect, all.decide, all.open.clone(), redirect, resume]);
@@ -67,7 +66,8 @@ fn turned_back_us(detect_us: f64, times: &Times) -> f64 {
     detect_us - detect_us % (4.0 * times.timeout_us)
 }
 
-/// How many of the others are up when a leader fails, as long as they are enough, each with its chance.
+/// Returns the distribution of the number of followers that are up when the leader fails, given that they form a
+/// majority, as (probability, count).
 fn by_waiting(members: u32, rates: Rates) -> impl Iterator<Item = (f64, u32)> {
     let share = rates.share();
     let others = members.saturating_sub(1);
@@ -79,7 +79,8 @@ fn by_waiting(members: u32, rates: Rates) -> impl Iterator<Item = (f64, u32)> {
     enough.map(move |up| (chance(up) / all, up))
 }
 
-/// What makes the leader speak, beside its own pace: both canaries of a site leave together, and those of all sites.
+/// Returns the client traffic that makes the leader send messages. All client groups send both of their probes at the
+/// same time.
 fn client_words(scenario: &Scenario, cluster: &Cluster, times: &Times) -> Words {
     let clients = &scenario.clients;
     let per_us = clients.mean_gap_us.map_or(0.0, |gap| f64::from(times.sites) / gap.max(1) as f64);
@@ -94,7 +95,7 @@ fn client_words(scenario: &Scenario, cluster: &Cluster, times: &Times) -> Words 
     }
 }
 
-/// A majority that is needed for all.
+/// Returns the model in which elections and writes both need a majority.
 pub(super) fn quorum(members: u32, rates: Rates, takeover_us: f64, again_us: f64) -> Succession {
     let majority = members / 2 + 1;
     Succession {
@@ -107,7 +108,7 @@ pub(super) fn quorum(members: u32, rates: Rates, takeover_us: f64, again_us: f64
     }
 }
 
-/// From the leader that can commit until clients have answers.
+/// Returns the steps from the time the leader can commit until clients get responses.
 fn arrive(scenario: &Scenario, cluster: &Cluster, times: &Times, stood_us: f64) -> [Step; 2] {
     let way = Way::of(scenario, times, stood_us);
     let session_us = if let Manager::Zookeeper(_) = cluster.manager { times.jvm.session_us } else { 0 };
@@ -117,7 +118,8 @@ fn arrive(scenario: &Scenario, cluster: &Cluster, times: &Times, stood_us: f64) 
     [Step::new(Phase::Redirect, way.redirect), Step::new(Phase::Resume, resume)]
 }
 
-/// How an ensemble elects, so many members of which so many wait. `words` are those that its leader says because of others.
+/// Returns the election in an ensemble of `members` with `waiting` followers up. `traffic` is what the leader sends
+/// besides heartbeats.
 pub(super) fn election(
     manager: &Manager,
     (members, waiting): (u32, u32),
@@ -166,12 +168,12 @@ fn raft(
         Term::FirstTimeout { lo_us: silence_us.0, hi_us: silence_us.1, waiting, words_us: (2.0 * age_us) as Micros };
     let noticed = Part { term, us: (first_us - age_us + times.node_us).max(0.0) };
 
-    // On a new connection a message takes three trips; the answers come back on it.
+    // On a new connection a request takes three trips, and the response one.
     let connects = etcd.wire == Wire::Connection;
     let first_trip = if connects { 4 } else { 2 };
     let (node, sync_us) = (times.node_us, times.sync_us);
     let asks = if etcd.pre_vote { first_trip + 2 } else { first_trip };
-    // Its own vote, and the voter's.
+    // The candidate syncs its own vote, and then the voter syncs its vote.
     let campaign = |asks: u32| [trips(asks, node), syncs(2, sync_us)];
     let race = Race {
         members,
@@ -191,16 +193,17 @@ fn raft(
     let repeats = Part { term, us: contest.cost_us };
     let decide = |asks: u32| campaign(asks).into_iter().chain([repeats]);
 
-    // Who has come back waits for a whole timeout of its own; the others call it, after pauses that double.
+    // A member that returns waits for a full election timeout, unless the others reconnect first, with exponential
+    // backoff.
     let alone = members == 1;
     let waits_us = if alone { first_us } else { next_campaign_us(lo_us, hi_us, connection_timeout_us) };
     Election {
         detect: Step::new(Phase::Detect, [noticed]),
         decide: Step::new(Phase::Decide, decide(asks)),
-        // The entry that opens the term is on a majority of disks.
+        // The first entry of the term has to reach a majority of disks.
         open: Step::new(Phase::Promote, [trips(2, node), syncs(1, sync_us)]),
         detect_again: Step::new(Phase::Detect, [Part { term: Term::NextCampaign, us: waits_us }]),
-        // By then nobody has a leader any more, so the first campaign gets its votes.
+        // By then no member still follows a leader, so the first campaign succeeds.
         decide_again: if race.needs_majority_timeout() {
             Step::new(Phase::Decide, campaign(asks))
         } else {
@@ -209,8 +212,9 @@ fn raft(
     }
 }
 
-/// Mean time until either a call to the member that is back gets through, or it campaigns itself. Calls are repeated after
-/// pauses that double, and given up after the connection's timeout; somebody may have begun anywhere in that.
+/// Returns the mean time until a connection to the returned member succeeds, or the member campaigns itself. Connection
+/// attempts back off exponentially until the connection timeout, and the member returns at a random point in that
+/// cycle.
 fn next_campaign_us(lo_us: Micros, hi_us: Micros, connection_timeout_us: Micros) -> f64 {
     const STEPS: u32 = 400;
     let mut pauses = Vec::new();
@@ -233,15 +237,16 @@ fn next_campaign_us(lo_us: Micros, hi_us: Micros, connection_timeout_us: Micros)
 
 fn zab(zookeeper: &Zookeeper, members: u32, times: &Times, words: Words) -> Election {
     let (node, sync_us, jvm, tick_us) = (times.node_us, times.sync_us, times.jvm, zookeeper.tick_us);
-    // Pings leave every half tick; proposals and commits count as well.
+    // The leader pings every half tick. Proposals and commits also reset the timeout.
     let beat_us = tick_us as f64 / 2.0;
     let age_us = Words { pace_us: words.pace_us.min(beat_us), read_rate: 0.0, ..words }.age_us();
     let silence_us = f64::from(zookeeper.sync_limit) * tick_us as f64 - age_us + node;
     let term = Term::Silence { beats_permille: zookeeper.sync_limit * 2_000, heartbeat_us: tick_us / 2 };
     let wait_us = zookeeper.finalize_wait_us;
     let waits = Part { term: Term::FinalizeWait { wait_us }, us: wait_us as f64 };
-    // Of three, the one that follows has elected the leader before the leader itself knows; every other time it comes too
-    // early. With more, the leader knows before anybody comes. If it has to prepare first, all come too early.
+    // With three members, the follower finishes the election before the leader does, and half of the time it connects
+    // too early. With more, the leader finishes first. If the leader needs time to start listening, every follower is
+    // too early.
     let retry_us = zookeeper.connect_retry_us;
     let early = |permille, us| Part { term: Term::CameTooEarly { permille, retry_us }, us };
     let comes = match members / 2 + 1 {
@@ -252,9 +257,10 @@ fn zab(zookeeper: &Zookeeper, members: u32, times: &Times, words: Words) -> Elec
     let alone = members == 1;
     let back = if alone { trips(0, node) } else { trips(5, node) };
     let votes = work(2 * jvm.vote_us);
-    // All look within a trip of each other, and call each other; of two calls the later one stands. The best vote takes three
-    // trips on a call of its own, and two on another's, and the answer one more. If enough of the others called later than its
-    // owner did, a quorum shares it a trip sooner; of three, who follows would come too early then (above).
+    // All members start looking within one trip of each other and connect to each other; of two connections, the later
+    // one is kept. The best vote takes three trips on its sender's connection or two on the peer's, and the reply one
+    // more. If enough peers connected later than its sender, a quorum agrees one trip sooner. With three members, the
+    // follower would then be too early (see above).
     let (others, needed) = (members.saturating_sub(1), members / 2);
     let told = if needed > 1 { f64::from(needed) / f64::from(others) } else { 1.0 };
     Election {
@@ -263,12 +269,12 @@ fn zab(zookeeper: &Zookeeper, members: u32, times: &Times, words: Words) -> Elec
             Phase::Decide,
             [work(jvm.stop_us + jvm.cold_us), trips(3, node), trips(1, told * node), votes, waits, comes],
         ),
-        // The leader's epoch and its history are agreed on.
+        // The members agree on the leader's epoch and history.
         open: Step::new(
             Phase::Promote,
             [trips(if alone { 0 } else { 4 }, node), syncs(3, sync_us), work(jvm.serve_us)],
         ),
-        // Who comes back tells the others at once.
+        // A member that returns notifies the others immediately.
         detect_again: Step::new(Phase::Detect, []),
         decide_again: Step::new(Phase::Decide, [back, votes, waits, comes].into_iter().filter(|_| !alone)),
     }

@@ -1,8 +1,8 @@
-//! One master, and those who take over: what the parts of a failover are, and which chain that makes.
+//! Predictions for a master with standbys: the steps of a failover, and the resulting Markov chain.
 //!
-//! The silence that raises suspicion is counted from the last heartbeat, which was sent half a period before the failure, on
-//! average, and heard a trip later. A first message on a new connection needs three trips: call, answer, message. A dead
-//! master's connections are gone, so a new master has none with anybody.
+//! The timeout runs from the last heartbeat, which on average was sent half a period before the failure and arrived one
+//! trip later. The first message on a new connection takes three one-way trips: two for the handshake and one for the
+//! message. A new master has no connections yet.
 
 use ha_lab_engine::scenario::{
     Class, Decision, Detection, Dns, Durability, Jvm, MasterStandby, Proxy, ReplicationMode, Router, Scenario,
@@ -16,24 +16,24 @@ use ha_lab_theory::models::Succession;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
 use super::{Model, Rates, System, agrees_in_sync, long_run, middle, sentinel};
 
-/// The times that many parts need.
+/// The latencies and intervals that many steps use.
 #[derive(Clone, Copy)]
 pub(super) struct Times {
-    /// One way between two machines of the system.
+    /// The mean one-way latency between two machines of the system.
     pub(super) node_us: f64,
-    /// Its shortest and its longest.
+    /// The minimum and maximum of that latency.
     pub(super) node_range_us: (f64, f64),
-    /// One way between a client and the system.
+    /// The mean one-way latency between a client and the system.
     pub(super) client_us: f64,
-    /// One sync.
+    /// The duration of a disk sync.
     pub(super) sync_us: Micros,
-    /// Pause between two canaries.
+    /// The interval between probes.
     pub(super) canary_us: f64,
-    /// Clients' patience.
+    /// The clients' request timeout.
     pub(super) timeout_us: f64,
-    /// Client sites.
+    /// The number of client groups.
     pub(super) sites: u32,
-    /// What ZooKeeper's processes work on.
+    /// ZooKeeper's processing times.
     pub(super) jvm: Jvm,
 }
 
@@ -53,22 +53,22 @@ impl Times {
         }
     }
 
-    /// How long after a failure the first canary leaves that fails. One that is under way when it happens fails too, and
-    /// then the outage begins with the failure; `way_us` is how long they are under way.
+    /// Returns the mean time from a failure until the first probe that fails is sent. If a probe is in flight, it fails
+    /// too, and the outage starts with the failure. `probe_latency_us` is how long a probe is in flight.
     pub(super) fn unseen_us(&self, way_us: f64) -> f64 {
         let gap = (self.canary_us - way_us).max(0.0);
         if self.canary_us > 0.0 { gap * gap / (2.0 * self.canary_us) } else { 0.0 }
     }
 
-    /// The next canary.
+    /// Returns the mean wait for the next probe.
     pub(super) fn next_canary(&self) -> Part {
         let us = self.canary_us / 2.0;
         Part { term: Term::NextCanary { canary_us: self.canary_us as Micros }, us }
     }
 }
 
-/// How the new master's clients find it, as parts after its opening: until requests go there (the phase `Redirect`), from
-/// there until one arrives, and from the answer back.
+/// How clients reach the new master once it serves: the time until requests are routed to it (the `Redirect` phase),
+/// until a request arrives, and until the response is back.
 pub(super) struct Way {
     pub(super) redirect: Vec<Part>,
     pub(super) there: Vec<Part>,
@@ -76,7 +76,7 @@ pub(super) struct Way {
 }
 
 impl Way {
-    /// `takeover_us` have passed since the old master failed.
+    /// Returns the path for the scenario's router, `takeover_us` after the old master failed.
     pub(super) fn of(scenario: &Scenario, times: &Times, takeover_us: f64) -> Self {
         let (client, node) = (times.client_us, times.node_us);
         match &scenario.router {
@@ -91,7 +91,7 @@ impl Way {
                 back: vec![trips(1, client)],
             },
             Router::Dns(Dns { ttl_us }) => {
-                // So many of the sites must have asked again that fewer than half are down.
+                // Enough client groups must have resolved the name again that fewer than half are down.
                 let (sites, ttl) = (f64::from(times.sites), *ttl_us as f64);
                 let asked = f64::from(times.sites / 2 + 1) / (sites + 1.0);
                 let caches = Part { term: Term::Caches { ttl_us: *ttl_us, sites: times.sites }, us: ttl * asked };
@@ -102,8 +102,8 @@ impl Way {
                 }
             }
             Router::Discovery => {
-                // Nobody leaves the dead node before a request to it has timed out. From then on others time out all the time,
-                // and clients turn from node to node until one serves them.
+                // Clients leave the dead node only after a request to it has timed out. From then on, requests time out
+                // continually, and clients try one node after another until one serves them.
                 let wait = (times.timeout_us - takeover_us).max(0.0);
                 Self {
                     redirect: vec![Part { term: Term::Timeout { timeout_us: times.timeout_us as Micros }, us: wait }],
@@ -116,14 +116,14 @@ impl Way {
 }
 
 fn through_proxy(proxy: &Proxy, times: &Times) -> Vec<Part> {
-    // A check begins when the last one has ended for so long.
+    // The check interval runs from the end of the previous check.
     let check = proxy.check_us as f64 + 2.0 * times.node_us;
     let (checks, check_us) = (u32::from(proxy.rise.max(1)), check as Micros);
     let term = if checks == 1 { Term::NextCheck { check_us } } else { Term::Rise { checks, check_us } };
     vec![Part { term, us: (f64::from(checks) - 0.5) * check }, trips(1, times.node_us)]
 }
 
-/// A single node: down until it is repaired, has replayed its log, and is found.
+/// Predicts a single node, which is down until it is repaired, has replayed its log and is reachable again.
 pub(super) fn single(scenario: &Scenario, single: &SingleNode, rates: Rates) -> System {
     let times = Times::of(scenario);
     let recovery = Part { term: Term::Recovery { recovery_us: single.recovery_us }, us: single.recovery_us as f64 };
@@ -132,7 +132,7 @@ pub(super) fn single(scenario: &Scenario, single: &SingleNode, rates: Rates) -> 
     let write = write(single.write_us);
     let own = u32::from(single.durability == Durability::Synced);
     let mut resume = way.there;
-    // The address did not move; only the connection is new.
+    // The address is unchanged, so clients only have to reconnect.
     let redirect = if matches!(scenario.router, Router::Proxy(_)) { way.redirect } else { Vec::new() };
     resume.extend([write, syncs(own, times.sync_us)]);
     resume.extend(way.back);
@@ -144,7 +144,7 @@ pub(super) fn single(scenario: &Scenario, single: &SingleNode, rates: Rates) -> 
     System { model, failover: Vec::new(), again, unseen_us, share, outages_per_hour, manager: None }
 }
 
-/// How long a canary write is under way when all is well.
+/// Returns the latency of a probe write in a healthy system.
 pub(super) fn way_us(scenario: &Scenario, times: &Times, replication_us: f64) -> f64 {
     let proxied = if matches!(scenario.router, Router::Proxy(_)) { 2.0 * times.node_us } else { 0.0 };
     2.0 * times.client_us + proxied + times.sync_us as f64 + replication_us
@@ -154,13 +154,13 @@ pub(super) fn write(service_us: Micros) -> Part {
     Part { term: Term::Write { service_us }, us: service_us as f64 }
 }
 
-/// The silence that raises suspicion, and the part that it is of a failover.
+/// Returns the failure detector's timeout, and the detection time that it adds to a failover.
 pub(super) fn silence(scenario: &Scenario, detection: &Detection, times: &Times) -> (f64, Part) {
     let heartbeat_us = detection.heartbeat_us;
     let limit_us = match detection.limit {
         SilenceLimit::Missed { heartbeats } => heartbeat_us * u64::from(heartbeats),
         SilenceLimit::Phi { .. } => {
-            // What a detector has learnt from intervals that scatter as two latencies differ.
+            // Train a detector on intervals that vary like the difference of two latencies.
             let nodes = scenario.network.between_nodes;
             let scatter = ((nodes.hi_us.saturating_sub(nodes.lo_us)) as f64 / libm::sqrt(6.0)) as u64;
             let mut at = 0;
@@ -180,8 +180,9 @@ pub(super) fn silence(scenario: &Scenario, detection: &Detection, times: &Times)
     (limit_us as f64, Part { term: Term::Silence { beats_permille, heartbeat_us }, us })
 }
 
-/// The chance that a voter is asked before it suspects the master itself: the last heartbeat came to it later than to the
-/// candidate, by more than the candidate waits and its question takes.
+/// Returns the probability that a voter gets a vote request before it suspects the master itself. That happens if it
+/// received the last heartbeat later than the candidate did, by more than the candidate's delay plus the request's
+/// latency.
 fn asked_too_early(times: &Times, heartbeat_us: f64) -> f64 {
     const STEPS: u32 = 12;
     let (lo, hi) = times.node_range_us;
@@ -198,7 +199,7 @@ fn asked_too_early(times: &Times, heartbeat_us: f64) -> f64 {
     early as f64 / f64::from(STEPS.pow(4))
 }
 
-/// What has to be decided, with how long the old master's lease has run by then.
+/// Returns the parts of the decision, and how much of the old master's lease elapses during them.
 fn decide(pair: &MasterStandby, times: &Times, again: bool) -> (Vec<Part>, f64) {
     let heartbeat_us = pair.detection.heartbeat_us;
     let beat = heartbeat_us as f64;
@@ -209,13 +210,13 @@ fn decide(pair: &MasterStandby, times: &Times, again: bool) -> (Vec<Part>, f64) 
             (vec![stagger, window], beat / 16.0)
         }
         Decision::Majority => {
-            // First what they would say, then the vote itself, which is on a disk before it is given.
+            // First a pre-vote, then the vote, which is synced to disk before it is granted.
             let early = if again { 0.0 } else { asked_too_early(times, beat) };
             let cost = if pair.standbys > 1 { 0.5 * beat } else { 2.75 * beat };
             let too_early =
                 Part { term: Term::AskedTooEarly { permille: (early * 1_000.0).round() as u32 }, us: early * cost };
             let parts = vec![stagger, too_early, trips(4, times.node_us), syncs(1, times.sync_us)];
-            // Its own grant counts from when it asks for the vote, after the first round.
+            // The candidate's own lease grant counts from its vote request, after the pre-vote.
             (parts, beat / 16.0 + early * cost + 2.0 * times.node_us)
         }
         Decision::Operator { reaction_lo_us, reaction_hi_us } => {
@@ -226,7 +227,7 @@ fn decide(pair: &MasterStandby, times: &Times, again: bool) -> (Vec<Part>, f64) 
             (vec![trips(4, times.node_us), reaction], 4.0 * times.node_us + reaction.us)
         }
         Decision::Manager(_) => (Vec::new(), 0.0),
-        // Started again, a node is what it was.
+        // A restarted node resumes its previous role.
         Decision::Sentinels(_) if again => (Vec::new(), 0.0),
         Decision::Sentinels(sentinels) => {
             ([sentinel::decide(times), vec![sentinel::split_vote(sentinels, times)]].concat(), 0.0)
@@ -234,14 +235,14 @@ fn decide(pair: &MasterStandby, times: &Times, again: bool) -> (Vec<Part>, f64) 
     }
 }
 
-/// Until the old master cannot write; `elapsed_us` of its lease have run.
+/// Returns the parts of fencing the old master, when `elapsed_us` of its lease have passed.
 fn fence(pair: &MasterStandby, times: &Times, elapsed_us: f64) -> Vec<Part> {
     if let Some(stonith) = &pair.fencing.stonith {
         let success = (f64::from(stonith.success_ppm) / 1e6).clamp(0.0, 1.0);
         let once = stonith.delay_us as f64 + 2.0 * times.node_us;
         let tries = i32::from(stonith.tries.max(1));
         let all_fail = (0..tries).fold(1.0, |chance, _| chance * (1.0 - success));
-        // 1 + q + q² + …: each order is given if all before it have failed.
+        // 1 + q + q² + …: each attempt is made only if all earlier ones failed.
         let orders = (0..tries).fold((0.0, 1.0), |(sum, chance), _| (sum + chance, chance * (1.0 - success))).0;
         let by_hand = all_fail * (stonith.operator_us as f64 + 4.0 * times.node_us);
         let term = Term::PowerOff { delay_us: stonith.delay_us, success_ppm: stonith.success_ppm };
@@ -294,8 +295,8 @@ fn given_up_us(pair: &MasterStandby, limit_us: f64) -> Option<Micros> {
     Some(timeout_us(timeout, limit_us) as Micros)
 }
 
-/// From the opening until clients have answers. `stood_us` are gone since the old master failed; `given_up_us` is how long it
-/// is waited for, if it does not follow again after `returns_us`.
+/// Returns the steps from the promotion until clients get responses. `elapsed_us` is the time since the old master
+/// failed. Writes wait `stall_us` for it, unless it rejoins after `returns_us`.
 pub(super) fn arrive(
     scenario: &Scenario,
     pair: &MasterStandby,
@@ -321,11 +322,11 @@ pub(super) fn arrive(
         let given_up = Part { term: Term::GivenUp { after_us }, us: after_us as f64 };
         resume.push(if soon_us < given_up.us { returns } else { given_up });
         if write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority {
-            // The smaller set is on a majority's disks before anything is acknowledged by it.
+            // The smaller in-sync set must be on a majority of disks before it is used to acknowledge writes.
             resume.extend([trips(2, node), syncs(1, times.sync_us)]);
         }
     } else if write_quorum(pair).standbys_awaited() > 0 {
-        // A standby hears the new master, calls it, and follows; a write that comes earlier waits for that.
+        // A standby has to hear from the new master, connect and start replicating. Earlier writes wait for that.
         let arrived = redirect.us() + Step::new(Phase::Resume, resume.iter().copied()).us();
         resume.push(Part { term: Term::Followers, us: (4.0 * node - arrived).max(0.0) });
         resume.extend([trips(2, node), syncs(1, times.sync_us)]);
@@ -336,7 +337,7 @@ pub(super) fn arrive(
     [redirect, Step::new(Phase::Resume, resume)]
 }
 
-/// A master with standbys.
+/// Predicts a master with standbys.
 pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: Rates) -> System {
     let times = Times::of(scenario);
     let nodes = u32::from(pair.standbys) + 1;
@@ -352,7 +353,7 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
     let stood_us = [&detect, &decide_step, &fence_step, &promoted].into_iter().map(Step::us).sum();
     let beat = pair.detection.heartbeat_us as f64;
     let follows = beat / 2.0 + 6.0 * times.node_us + times.sync_us as f64;
-    // Its power is cut, and comes back, while the new master replays its log.
+    // Fencing power-cycles the old master, which reboots while the new one replays its log.
     let revives = pair.fencing.stonith.as_ref().is_some_and(|stonith| stonith.reboot);
     let up_us = (scenario.machines.boot_us + scenario.machines.start_us) as f64;
     let returns_us = if revives { up_us + follows - promoted.us() } else { f64::INFINITY };
@@ -363,12 +364,13 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
     let again = back(scenario, pair, &times, choose, limit_us, promoted);
     let unseen_us = times.unseen_us(way_us(scenario, &times, replication_us(pair, &times)));
     let measured = |us: f64| System::measured(us, unseen_us);
-    // A standby that has come back hears the master, calls it, and has what waited: then that is acknowledged.
+    // A standby that returns hears from the master, connects and receives the pending writes, which are then
+    // acknowledged.
     let proxied = if matches!(scenario.router, Router::Proxy(_)) { times.node_us } else { 0.0 };
     let rejoin_us = follows + times.client_us + proxied;
     let min_replicas = pair.min_replicas.map_or(0, |min| u32::from(min.to_write));
     let write = u32::from(write_quorum(pair).min_nodes()).max(1 + min_replicas);
-    // A majority has to record that somebody is done without.
+    // Removing a standby from the in-sync set needs a majority.
     let records = write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority;
     let write = if records { write.max(choose) } else { write };
     let one = Succession {
@@ -388,7 +390,7 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
     System { model, failover, again, unseen_us, share, outages_per_hour, manager: None }
 }
 
-/// How many data nodes must be up to choose a master, as long as the witness is.
+/// Returns the number of data nodes that must be up to choose a master, assuming that the witness is up.
 fn choose(scenario: &Scenario, nodes: u32) -> u32 {
     match scenario.shape().decider {
         Decider::Majority if has_witness(nodes) => nodes.div_ceil(2),
@@ -397,12 +399,12 @@ fn choose(scenario: &Scenario, nodes: u32) -> u32 {
     }
 }
 
-/// A witness votes where the data nodes are an even number.
+/// Whether there is a witness, which is the case for an even number of data nodes.
 fn has_witness(nodes: u32) -> bool {
     nodes.is_multiple_of(2)
 }
 
-/// The chain, or what it comes to on average while a witness that fails too is up, and while it is down.
+/// Solves the chain. If the witness can fail too, returns the weighted mean of the results with and without it.
 fn with_witness(scenario: &Scenario, one: &Succession) -> (ha_lab_theory::Share, f64) {
     let with = long_run(&one.chain());
     let votes = scenario.shape().decider == Decider::Majority;
@@ -424,7 +426,7 @@ pub(super) fn stall(quorum: WriteQuorum, detector_us: f64, times: &Times) -> Opt
     (after_us + 2.0 * times.client_us > times.timeout_us).then_some((below, after_us / 1e6))
 }
 
-/// The way back when enough are up again to choose a master, after there were too few.
+/// Returns the steps of the recovery once enough nodes are up again to choose a master.
 fn back(
     scenario: &Scenario,
     pair: &MasterStandby,
@@ -434,7 +436,7 @@ fn back(
     promoted: Step,
 ) -> Vec<Step> {
     let beat = pair.detection.heartbeat_us as f64;
-    // Who is up already asks again and again; who has just come up waits for a whole silence first.
+    // A node that stayed up keeps campaigning. One that has just started waits for a full timeout first.
     let (detect, waited_us) = if choose > 1 && matches!(pair.decision, Decision::Majority) {
         let next = 2.75 * beat / f64::from(choose);
         (Part { term: Term::NextCampaign, us: next }, next)
@@ -444,7 +446,7 @@ fn back(
         (Part { term: Term::WholeSilence { limit_us: limit_us as Micros }, us: limit_us }, limit_us)
     };
     let (decided, runs_us) = decide(pair, times, true);
-    // Its own disk does not say what lease it has granted: as if it had done so as it came up.
+    // Lease grants aren't persisted, so a restarted node assumes that it granted one at startup.
     let fenced = fence(pair, times, waited_us + runs_us);
     let [redirect, resume] = arrive(scenario, pair, times, f64::INFINITY, None, f64::INFINITY);
     steps([

@@ -1,47 +1,47 @@
-//! How long ago a leader last spoke when it fails: the mean age of its last word.
+//! The mean time since a leader's last message, at the time the leader fails.
 //!
-//! Followers wait from there on, so it comes off what they wait. A leader speaks of its own accord, at a fixed pace; and
-//! whenever something is written or read, once when it is proposed and once more when it is committed. At a moment that has
-//! nothing to do with any of these, the age is above `a` if none of them has spoken within `a`; the mean is the integral of
-//! that chance. A pace alone comes to half of it.
+//! Followers' timeouts run from that message, so its age is subtracted from the detection time. A leader sends
+//! heartbeats at a fixed interval, plus one message when a request is proposed and another when it is committed. At a
+//! random time, the age exceeds `a` if none of these sources sent a message within `a`, and the mean is the integral of
+//! that probability. With heartbeats alone, it is half the interval.
 
-/// Of what a leader's words consist.
+/// The sources of a leader's messages.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Words {
-    /// From one word of its own accord to the next.
+    /// The heartbeat interval.
     pub pace_us: f64,
-    /// From one canary to the next; infinite if there is none.
+    /// The probe interval, or infinity if there are no probes.
     pub canary_us: f64,
-    /// Writes of users in a microsecond.
+    /// Client writes per microsecond.
     pub write_rate: f64,
-    /// Reads of users in a microsecond, where they make the leader speak.
+    /// Client reads per microsecond, if reads make the leader send a message.
     pub read_rate: f64,
-    /// From a proposal to the word that it is committed.
+    /// The time from a proposal to its commit message.
     pub commit_us: f64,
 }
 
-/// Steps of the integral.
+/// The number of integration steps.
 const STEPS: u32 = 1_000;
-/// So many times the mean pause between two requests never pass without one: e⁻⁴⁰.
+/// The longest gap between requests to consider, in mean gaps. A longer one has probability e⁻⁴⁰.
 const NEVER: f64 = 40.0;
 
 impl Words {
-    /// Only of its own accord.
+    /// Returns traffic that consists only of heartbeats.
     pub(super) fn paced(pace_us: f64) -> Self {
         let canary_us = f64::INFINITY;
         Self { pace_us, canary_us, write_rate: 0.0, read_rate: 0.0, commit_us: 0.0 }
     }
 
-    /// The mean age of the last one.
+    /// Returns the mean age of the last message.
     pub(super) fn age_us(&self) -> f64 {
-        // Users who speak all the time leave no silence beyond this that counts.
+        // With frequent requests, longer gaps are negligible.
         let users = NEVER / (self.write_rate + self.read_rate);
         let longest = self.pace_us.min(self.canary_us).min(users);
         let step = longest / f64::from(STEPS);
         (0..STEPS).map(|index| self.silent_for((f64::from(index) + 0.5) * step) * step).sum()
     }
 
-    /// The chance that nothing was said for so long.
+    /// Returns the probability that no message was sent for `us`.
     fn silent_for(&self, us: f64) -> f64 {
         let paced = (1.0 - us / self.pace_us).max(0.0);
         let canaries = if self.canary_us.is_finite() {
@@ -68,7 +68,7 @@ mod tests {
     fn a_commit_halfway_between_two_canaries_halves_it() {
         let words = Words { canary_us: 5e5, commit_us: 2.5e5, ..Words::paced(1e12) };
         assert!((words.age_us() / 1.25e5 - 1.0).abs() < 1e-3, "{}", words.age_us());
-        // Two paces that know nothing of each other: a third.
+        // Two independent sources with the same interval give a third of it.
         let two = Words { canary_us: 5e5, ..Words::paced(5e5) };
         assert!((two.age_us() / (5e5 / 3.0) - 1.0).abs() < 1e-3, "{}", two.age_us());
     }

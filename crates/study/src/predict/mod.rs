@@ -1,12 +1,14 @@
-//! Predicted: from a scenario to a model of [`theory`](ha_lab_theory), its exact answer, and what that rests on.
+//! Predicts a scenario's availability: maps it to a model of [`theory`](ha_lab_theory), solves that, and lists the
+//! assumptions.
 //!
-//! What a failover should last is added up from the configured times, part by part ([`Step`]): how long until somebody
-//! notices, decides, has fenced the old master, has opened, and until the clients are there. With that, the failures and the
-//! repairs, the system is a chain ([`Succession`], or `k` of `n`); the router stands in series. `docs/models.md` ("From a
-//! scenario to its model") derives each part.
+//! The failover time is the sum of the configured times in each phase ([`Step`]): detection, decision, fencing,
+//! promotion, and clients reaching the new master. Together with the failure and repair rates, that gives a Markov
+//! chain ([`Succession`], or `k` of `n`), with the router in series. `docs/models.md` ("From a scenario to its model")
+//! derives each part.
 //!
-//! Nothing is simulated here. So what a run shows can be held against it: [`Observed`] has the interval, and where the two
-//! part, a [`CheckedAssumption`] should be broken. Some are broken by the scenario itself, others by what happened in the run.
+//! Nothing is simulated here, so a run is an independent check. [`Observed`] gives the run's confidence interval. If
+//! the prediction is outside it, a [`CheckedAssumption`] should be violated, either by the scenario or by an event
+//! during the run.
 //!
 //! ```
 //! use ha_lab_engine::scenario::{parse, preset};
@@ -47,36 +49,36 @@ pub use step::{Part, Phase, Step, Term};
 
 pub use crate::compat::predict::*;
 
-/// Microseconds of an hour.
+/// The microseconds in an hour.
 pub(super) const HOUR_US: f64 = 3_600e6;
 
-/// Which model of theory a scenario is.
+/// The analytical model of a scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Model {
-    /// One node: up, or in repair.
+    /// One node that is either up or under repair.
     Single(Succession),
-    /// A master and those who take over.
+    /// A master with standbys.
     Failover(Succession),
-    /// A majority, and a leader that it elects.
+    /// A majority quorum with an elected leader.
     Quorum(Succession),
-    /// So many of so many, without a leader.
+    /// A leaderless k-of-n system.
     KOfN {
-        /// How many there are.
+        /// The number of nodes.
         nodes: u32,
-        /// How many must be up.
+        /// The number of nodes that must be up.
         needed: u32,
     },
-    /// Shards that a manager gives to workers; a shard is as available as its holders, and as the manager.
+    /// Shards that a manager assigns to workers. A shard needs its replicas and the manager.
     Shards {
-        /// One shard's holders.
+        /// The replicas of one shard.
         holders: Succession,
-        /// How many shards there are.
+        /// The number of shards.
         shards: u32,
     },
 }
 
 impl Model {
-    /// The leader and those who may succeed it, if there is one.
+    /// Returns the model of the leader and its successors, if the system has a leader.
     pub fn succession(&self) -> Option<&Succession> {
         match self {
             Self::Single(one) | Self::Failover(one) | Self::Quorum(one) | Self::Shards { holders: one, .. } => {
@@ -86,24 +88,24 @@ impl Model {
         }
     }
 
-    /// How many services there are, each with outages of its own.
+    /// Returns the number of shards, each of which has its own outages.
     fn shards(&self) -> f64 {
         if let Self::Shards { shards, .. } = self { f64::from(*shards) } else { 1.0 }
     }
 }
 
-/// A part of the whole that must be up, with its own availability.
+/// A component that the service needs, with its own availability.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct InSeries {
-    /// Which.
+    /// The component.
     pub part: Series,
-    /// How much of the time it is up.
+    /// Its availability.
     pub share: Share,
-    /// How often it fails, per hour; of shards, one of them.
+    /// Its outages per hour. With shards, those of one shard.
     pub outages_per_hour: f64,
 }
 
-/// What stands in series.
+/// The kind of a component in series.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Series {
     /// The nodes that serve.
@@ -116,32 +118,32 @@ pub enum Series {
     Manager,
 }
 
-/// What theory says of a scenario.
+/// The analytical prediction for a scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Prediction {
-    /// By which model.
+    /// The model used.
     pub model: Model,
-    /// Nothing fails by chance in the scenario: the rates are assumed ones.
+    /// Whether the scenario has no random faults, so that the rates are assumed.
     pub by_hand: bool,
-    /// How long a node is up and down, on average.
+    /// The MTTF and MTTR of a node.
     pub rates: Rates,
-    /// The parts of a failover, in order; none where nobody takes over.
+    /// The phases of a failover, in order. Empty if the system has no failover.
     pub failover: Vec<Step>,
-    /// The parts of the way back after too few were up.
+    /// The phases of the recovery after too few nodes were up.
     pub again: Vec<Step>,
-    /// How long an outage lasts before a canary shows it; the outages that are observed are so much shorter.
+    /// The mean time until a probe notices an outage. Observed outages are shorter by this much.
     pub unseen_us: f64,
-    /// What must be up, each with its own availability.
+    /// The components in series, each with its own availability.
     pub series: Vec<InSeries>,
-    /// How much of the time the service is up, and down.
+    /// The availability of the service.
     pub availability: Share,
-    /// Outages in a year of 365 days; those of all shards, as the ledger counts them.
+    /// Outages per 365-day year, summed over all shards as in the metrics recorder.
     pub outages_per_year: f64,
-    /// What it rests on, and what of that is broken by the scenario.
+    /// The assumptions, and which of them the scenario violates.
     pub premises: Vec<CheckedAssumption>,
 }
 
-/// A system without its surroundings: what the different architectures come to.
+/// The prediction for the system itself, without its router and storage.
 pub(super) struct System {
     pub(super) model: Model,
     pub(super) failover: Vec<Step>,
@@ -183,11 +185,11 @@ fn stay_down(scenario: &Scenario) -> u32 {
 }
 
 impl Prediction {
-    /// Of a scenario; `assumed` are the rates of its nodes if nothing fails by chance in it.
+    /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates.
     pub fn of(scenario: &Scenario, assumed: Rates) -> Self {
         let random = Rates::of(scenario, Class::Data);
         let by_hand = random.is_none() && scenario.faults.random.is_empty();
-        // Something else fails by chance, but the nodes do not.
+        // If only other machines have random faults, the nodes never fail.
         let rates = random.unwrap_or(if by_hand { assumed } else { Rates::NEVER });
         let mut system = match scenario.system.theory() {
             Theory::Single(single) => failover::single(scenario, single, rates),
@@ -225,34 +227,34 @@ impl Prediction {
         prediction
     }
 
-    /// Mean length of a failover, from the failure until clients are served again; none where nobody takes over, or where whoever
-    /// does cannot write before the failed node is back.
+    /// Returns the mean time from the failure until clients are served again. Returns `None` if the system has no
+    /// failover, or the new master can't write until the failed node returns.
     pub fn failover_us(&self) -> Option<f64> {
         let waits = |one: &Succession| one.write >= one.nodes && !one.revives;
         let ends = !self.model.succession().is_some_and(waits);
         (!self.failover.is_empty() && ends).then(|| step::sum_us(&self.failover))
     }
 
-    /// Mean length of an outage, of whatever kind.
+    /// Returns the mean length of an outage of any kind.
     pub fn outage_us(&self) -> Option<f64> {
         // The availability is that of one shard.
         let per_hour = self.outages_per_year / YEAR_HOURS / self.model.shards();
         (per_hour > 0.0).then(|| self.availability.down / per_hour * HOUR_US)
     }
 
-    /// Downtime of a year of 365 days.
+    /// Returns the downtime per 365-day year.
     pub fn downtime_us_per_year(&self) -> f64 {
         self.availability.down * YEAR_HOURS * HOUR_US
     }
 }
 
-/// Whether only members of an agreed in-sync set may lead: who was down while others wrote waits for one of them. A standby
-/// that decides alone asks nobody.
+/// Whether only members of an agreed in-sync set may lead, so that a node that missed writes waits for one of them.
+/// This never applies to standbys that decide alone.
 pub fn agrees_in_sync(scenario: &Scenario) -> bool {
     scenario.config(scenario.seed).promotes_only_in_sync()
 }
 
-/// All of them must be up, and none cares for the others.
+/// Returns the availability and the outages per hour of independent components in series.
 fn in_series(parts: &[InSeries]) -> (Share, f64) {
     let none = (Share { up: 1.0, down: 0.0 }, 0.0);
     parts.iter().fold(none, |(share, per_hour), part| {
@@ -260,13 +262,13 @@ fn in_series(parts: &[InSeries]) -> (Share, f64) {
     })
 }
 
-/// The long run of a chain: its availability, and how often it fails.
+/// Returns a chain's steady-state availability and its outages per hour.
 pub(super) fn long_run(chain: &Chain) -> (Share, f64) {
     let steady = SteadyState::of(chain);
     (steady.availability(), steady.outages_per_hour())
 }
 
-/// The middle of a range.
+/// Returns the midpoint of a range.
 pub(super) fn middle(lo_us: Micros, hi_us: Micros) -> f64 {
     f64::midpoint(lo_us as f64, hi_us.max(lo_us) as f64)
 }

@@ -1,4 +1,4 @@
-//! What a run has shown beside what was predicted: the interval, and whether the two part.
+//! Compares a run with its prediction, using the run's confidence interval.
 
 use ha_lab_sim::{Fault, Micros, SimTime};
 use ha_lab_systems::ha::message::Command;
@@ -8,44 +8,46 @@ use ha_lab_systems::sort;
 use super::Prediction;
 use crate::years::{Cycles, poisson_bounds};
 
-/// Standard errors to both sides that leave 5 % outside.
+/// The number of standard errors in a two-sided 95% interval.
 pub const Z_95: f64 = 1.96;
-/// How often a Poisson bound is missed, to each side.
+/// The tail probability on each side of a 95% Poisson interval.
 const TAIL_95: f64 = 0.025;
 
-/// What one run has shown.
+/// The measurements of one run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Observed {
-    /// How long it was watched.
+    /// The duration of the run.
     pub watched_us: Micros,
-    /// How much of that the service was down.
+    /// The fraction of that time in which the service was down.
     pub unavailability: f64,
-    /// Its standard error; none if there were too few outages to tell.
+    /// The standard error of the unavailability, or `None` if there were too few outages.
     pub standard_error: Option<f64>,
-    /// Outages that began.
+    /// The number of outages that began.
     pub outages: u64,
-    /// Mean length of the failovers: the outages with one fault that a promotion ended; none without one.
+    /// The mean length of the failovers, which are the outages that had one fault and ended with a promotion. `None` if
+    /// there were none.
     pub failover_us: Option<f64>,
-    /// How many failovers that is.
+    /// The number of those failovers.
     pub failovers: u64,
 }
 
-/// What the two come to, side by side.
+/// The result of comparing a run with its prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// Faults are made by hand: there is nothing to hold the prediction against.
+    /// The scenario has no random faults, so there is nothing to compare.
     ByHand,
-    /// Too few outages to tell.
+    /// There were too few outages for a confidence interval.
     TooFew,
-    /// The prediction lies within the interval.
+    /// The prediction is inside the confidence interval.
     Agrees,
-    /// It lies outside.
+    /// The prediction is outside the confidence interval.
     Parts,
 }
 
 impl Observed {
-    /// Until now. Cycles from the end of one outage to the end of the next are taken for independent, as in simulated years. Of
-    /// several shards the first has the cycles, and what all are down in one counts: they share their machines.
+    /// Measures a run up to `now`. As in long-term studies, the cycles from the end of one outage to the end of the
+    /// next are treated as independent. With several shards, the first one defines the cycles and the downtime of all
+    /// counts, because they share machines.
     pub fn of(ledger: &MetricsRecorder, now: SimTime) -> Self {
         let figures = ledger.metrics(now);
         let time = figures.availability.time;
@@ -77,20 +79,20 @@ impl Observed {
         }
     }
 
-    /// The interval of so many standard errors to each side, not below 0.
+    /// Returns the unavailability ± `errors` standard errors, clamped at 0.
     pub fn interval(&self, errors: f64) -> Option<(f64, f64)> {
         let half = errors * self.standard_error?;
         Some(((self.unavailability - half).max(0.0), self.unavailability + half))
     }
 
-    /// Between how many outages in a year lie, with 95 %: exact, and so also for few.
+    /// Returns the 95% confidence interval of outages per year. It is exact, so it also holds for few outages.
     pub fn outages_per_year_bounds(&self) -> Option<(f64, f64)> {
         let years = self.watched_us as f64 / crate::years::YEAR_US as f64;
         let (low, high) = poisson_bounds(self.outages, TAIL_95);
         (years > 0.0).then(|| (low / years, high / years))
     }
 
-    /// Whether the prediction lies within so many standard errors.
+    /// Compares the prediction with the interval of `errors` standard errors.
     pub fn verdict(&self, prediction: &Prediction, errors: f64) -> Verdict {
         match self.interval(errors) {
             _ if prediction.by_hand => Verdict::ByHand,
@@ -101,8 +103,8 @@ impl Observed {
     }
 }
 
-/// Another node took over from one that had failed alone: not the old master itself after its repair, and nobody had to be
-/// waited for. A planned switchover has nothing to detect.
+/// Whether an outage was a plain failover: one node failed, and another took over without waiting for a repair. Planned
+/// switchovers don't count, because they have no detection phase.
 fn failed_over(incident: &Incident) -> bool {
     // The prediction is for a crash. A node that stops in order, or whose agent survives, doesn't wait for a timeout.
     let reacts = |active: &FaultRef| matches!(active.fault, Fault::Command(_, Command::Stop | Command::DatabaseCrash));

@@ -1,5 +1,5 @@
-//! A pool: so many workers must be up, and the balancer. Nobody takes over; a dead worker costs single requests until it is
-//! noticed, and those are no outage.
+//! Predictions for a pool, which needs enough workers and its balancer. There is no failover: a dead worker fails
+//! single requests until it is detected, and that is not an outage.
 
 use ha_lab_engine::scenario::{Pool, Scenario};
 use ha_lab_sim::Micros;
@@ -9,12 +9,12 @@ use super::failover::Times;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, trips};
 use super::{HOUR_US, Model, Rates, System, long_run};
 
-/// A pool behind its balancer.
+/// Predicts a pool behind its balancer.
 pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> System {
     let times = Times::of(scenario);
     let nodes = u32::from(pool.nodes.max(1));
     let needed = needed(scenario, pool).clamp(1, nodes);
-    // When all are down, the first that is back has to pass its checks.
+    // After an outage, a worker that returns has to pass its health checks.
     let mut waits = Vec::new();
     if let Some(check) = &pool.balancer.check {
         let every_us = check.interval_us + (2.0 * times.node_us) as Micros;
@@ -30,7 +30,7 @@ pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> System {
     let (fails, repair) = (HOUR_US / rates.mttf_us, HOUR_US / rates.mttr_us);
     let back = HOUR_US / (sum_us(&again) - unseen_us).max(1.0);
     let mut chain = Chain::new();
-    // By how many are down; and, with enough up again, on the way back.
+    // One state for each number of workers down, plus one in which enough are up but not yet in rotation.
     let down: Vec<_> = (0..=nodes).map(|down| chain.state(down.to_string().into(), nodes - down >= needed)).collect();
     let rises = chain.down("rises");
     for failed in 0..nodes {
@@ -48,7 +48,7 @@ pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> System {
     System { model, failover: Vec::new(), again, unseen_us, share, outages_per_hour, manager: None }
 }
 
-/// How many workers can carry what the clients ask for.
+/// Returns the number of workers that the load needs.
 fn needed(scenario: &Scenario, pool: &Pool) -> u32 {
     let Some(gap_us) = scenario.clients.mean_gap_us.filter(|gap| *gap > 0) else { return 1 };
     let asked_per_us = f64::from(scenario.clients.sites.max(1)) / gap_us as f64;

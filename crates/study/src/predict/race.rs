@@ -1,38 +1,39 @@
-//! What it costs an election of Raft that several members campaign at once.
+//! The mean cost of split votes in a Raft election.
 //!
-//! The first to time out usually wins, undisturbed. Another one that times out before it is asked for its vote campaigns too;
-//! then nobody may get a majority, and all wait for another timeout. No formula covers that for any number of members, because
-//! it hangs on who reaches whom first. On new connections it is worse than the textbooks have it: the question takes three
-//! trips, but once the first call has arrived, one's own question goes back on it in one. So of two that wait the votes split
-//! if the second times out between one and three trips after the first; later rounds split within one trip.
+//! The first member to time out usually wins unopposed. Another member that times out before it gets the vote request
+//! campaigns too. Then no candidate may reach a majority, and all wait for another timeout. There is no closed form for
+//! any number of members, because the result depends on the order of messages. New connections make it worse than in
+//! the textbooks: a request takes three trips, but once the connection attempt has arrived, the peer's own request uses
+//! it and takes one. So with two followers, the vote splits if the second times out between one and three trips after
+//! the first. Later rounds split within one trip.
 //!
-//! So the mean over all timeouts is taken point by point: they are spread evenly over their range (an additive lattice, one
-//! irrational step for each member), and at each point the rules of the protocol are gone through with the mean times of
-//! trips and syncs. Where the second timeout comes when the first has already won, there is nothing to go through.
+//! The mean is therefore integrated numerically. The timeouts are spread evenly over their range (an additive lattice,
+//! with one irrational step per member), and at each point a minimal model of the protocol is run. Points at which the
+//! first candidate wins before the second timeout are skipped.
 
 use ha_lab_sim::Micros;
 use litemap::LiteMap;
 
-/// Who races, and how long things take; microseconds.
+/// The parameters of an election. Times are in microseconds.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Race {
-    /// Members of the ensemble.
+    /// The number of members in the ensemble.
     pub members: u32,
-    /// How many of them are up, without a leader.
+    /// The number of members that are up and have no leader.
     pub waiting: u32,
-    /// Shortest election timeout.
+    /// The minimum election timeout.
     pub lo_us: f64,
-    /// Longest.
+    /// The maximum election timeout.
     pub hi_us: f64,
-    /// Shortest and longest trip between two members.
+    /// The minimum and maximum one-way latency between two members.
     pub trip_us: (f64, f64),
-    /// One sync.
+    /// The duration of a disk sync.
     pub sync_us: f64,
-    /// Candidates ask before they raise the term.
+    /// Whether candidates run a pre-vote before they increment the term.
     pub pre_vote: bool,
-    /// Messages need a connection, and there is none yet.
+    /// Whether messages need a connection, which doesn't exist yet.
     pub connects: bool,
-    /// A newer term makes a member wait anew, as in etcd.
+    /// Whether a newer term resets a member's election timer, as in etcd.
     pub counts_anew: bool,
     /// How followers time out in hashicorp/raft. The range above then applies from the second timeout on.
     pub checks: Option<Checks>,
@@ -63,22 +64,22 @@ impl Checks {
     }
 }
 
-/// What a race comes to on average.
+/// The mean result of an election.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Contest {
-    /// How often the first campaign elects nobody.
+    /// The probability that the first campaign elects no leader.
     pub again: f64,
-    /// How much longer all takes than an undisturbed campaign of who times out first.
+    /// The extra time, compared with an unopposed campaign by the first member to time out.
     pub cost_us: f64,
 }
 
-/// Points of the lattice.
+/// The number of lattice points.
 const POINTS: u32 = 2_048;
-/// Steps that a race may take; then it counts as it stands.
+/// The maximum number of events per election. A longer election counts with the time reached.
 const STEPS: u32 = 400;
 
 impl Race {
-    /// From its timeout until the first is elected, if nobody disturbs it.
+    /// Returns the time from a member's timeout to its election, if it is unopposed.
     pub(super) fn undisturbed_us(&self) -> f64 {
         let first = if self.connects { 4.0 } else { 2.0 };
         let trips = if self.pre_vote { first + 2.0 } else { first };
@@ -94,7 +95,7 @@ impl Race {
         f64::midpoint(self.trip_us.0, self.trip_us.1)
     }
 
-    /// The mean over all timeouts.
+    /// Returns the mean result over all timeouts.
     pub(super) fn contest(&self) -> Contest {
         let none = Contest { again: 0.0, cost_us: 0.0 };
         if self.waiting < self.members / 2 + 1 || self.waiting < 2 {
@@ -107,7 +108,7 @@ impl Race {
                 (0..self.waiting).map(|member| self.first_timeout(draws.first(member))).collect();
             timers.sort_by(f64::total_cmp);
             let quiet_us = timers[0] + self.undisturbed_us();
-            // Its request is everywhere by then: who times out later has voted.
+            // By then every member has voted for the first candidate.
             if timers[1] > quiet_us && !self.needs_majority_timeout() {
                 continue;
             }
@@ -127,7 +128,7 @@ impl Race {
     }
 }
 
-/// Numbers from 0 to 1: the first of each member from the lattice, all others scattered.
+/// Numbers from 0 to 1. Each member's first one comes from the lattice, and the rest are pseudorandom.
 struct Draws {
     point: u32,
     word: u64,
@@ -139,7 +140,7 @@ impl Draws {
     }
 
     fn first(&self, member: u32) -> f64 {
-        // Roots of the first primes: irrational, and independent of each other.
+        // The square roots of the first primes are irrational and linearly independent.
         const STEPS: [f64; 8] = [
             std::f64::consts::SQRT_2,
             1.732_050_807_568_877_2,
@@ -154,7 +155,7 @@ impl Draws {
         turns - turns.floor()
     }
 
-    /// By the finaliser of `SplitMix64`.
+    /// Returns the next number from `SplitMix64`.
     fn next(&mut self) -> f64 {
         self.word = self.word.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let z = (self.word ^ (self.word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -163,7 +164,7 @@ impl Draws {
     }
 }
 
-/// What one member is.
+/// A member's role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
     Follows,
@@ -171,22 +172,22 @@ enum Stage {
     Stands,
 }
 
-/// One member.
+/// The state of one member.
 #[derive(Clone, Debug)]
 struct Racer {
     timer_us: f64,
     stage: Stage,
     /// It has not timed out yet, and refuses votes for that reason.
     has_leader: bool,
-    /// Terms since the old leader's.
+    /// The number of terms since the old leader's.
     term: u32,
     vote: Option<usize>,
     granted: u32,
-    /// What it promises waits for its disk until then.
+    /// When its vote is synced to disk. Responses wait until then.
     synced_us: f64,
 }
 
-/// A connection: who called, and when.
+/// A connection: which member opened it, and when.
 #[derive(Clone, Copy, Debug)]
 struct Call {
     by: usize,
@@ -194,7 +195,7 @@ struct Call {
     id: u32,
 }
 
-/// What comes to a member.
+/// An input to a member.
 #[derive(Clone, Copy, Debug)]
 enum Word {
     Asked {
@@ -208,7 +209,7 @@ enum Word {
         pre: bool,
         granted: bool,
     },
-    /// Its vote for itself is on its disk.
+    /// Its vote for itself has been synced to disk.
     Canvass {
         term: u32,
     },
@@ -218,12 +219,12 @@ enum Word {
 struct Due {
     at_us: f64,
     to: usize,
-    /// On which connection.
+    /// The connection that carries the message.
     call: Option<(usize, usize, u32)>,
     word: Word,
 }
 
-/// One race.
+/// The simulation of one election.
 struct Course<'a> {
     race: &'a Race,
     racers: Vec<Racer>,
@@ -250,7 +251,7 @@ impl<'a> Course<'a> {
         Self { race, racers, calls: LiteMap::new(), due: Vec::new(), draws, next_call: 0, terms: 0 }
     }
 
-    /// When somebody is elected, and in which term.
+    /// Returns when a leader is elected, and in which term.
     fn run(mut self) -> (f64, u32) {
         let mut now_us = 0.0;
         for _ in 0..STEPS {
@@ -290,7 +291,7 @@ impl<'a> Course<'a> {
         }
     }
 
-    /// It raises the term, and asks when that is on its disk.
+    /// Increments the term. The vote requests are sent once it is synced to disk.
     fn stands(&mut self, now_us: f64, who: usize) {
         let synced_us = now_us + self.race.sync_us;
         let racer = &mut self.racers[who];
@@ -330,9 +331,9 @@ impl<'a> Course<'a> {
         let mean_us = self.race.mean_trip_us();
         let leaves_us = match self.calls.get(&pair) {
             Some(call) if call.by == from => now_us.max(call.at_us + 2.0 * mean_us),
-            // Its call is here; what goes back on it comes behind the answer.
+            // The peer's connection attempt has arrived, so the message follows the handshake's reply.
             Some(call) if now_us >= call.at_us + mean_us => now_us.max(call.at_us + 2.0 * mean_us - trip_us),
-            // Nobody has called, or it is not known yet: it calls itself, and what waits on the other call is lost.
+            // The sender knows of no connection, so it opens one. Messages queued on the peer's attempt are lost.
             _ => {
                 self.next_call += 1;
                 self.calls.insert(pair, Call { by: from, at_us: now_us, id: self.next_call });
@@ -343,7 +344,7 @@ impl<'a> Course<'a> {
         self.due.push(Due { at_us: leaves_us + trip_us, to, call: Some((pair.0, pair.1, id)), word });
     }
 
-    /// Gives whether somebody is elected.
+    /// Delivers a message, and returns whether that elects a leader.
     fn comes(&mut self, now_us: f64, due: Due) -> bool {
         if let Some((lower, higher, id)) = due.call
             && self.calls.get(&(lower, higher)).is_none_or(|call| call.id != id)
@@ -452,7 +453,7 @@ mod tests {
         }
     }
 
-    /// Two timeouts lie less than d apart with 1 − (1 − d/range)².
+    /// Two timeouts are less than d apart with probability 1 − (1 − d/range)².
     fn within(parts: f64) -> f64 {
         1.0 - (1.0 - parts) * (1.0 - parts)
     }

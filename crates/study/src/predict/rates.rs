@@ -1,4 +1,4 @@
-//! How often machines fail, and how long they are down, as the scenario's random faults have it.
+//! The failure and repair rates of machines, derived from the scenario's random faults.
 
 use ha_lab_engine::scenario::{Class, Distribution, RandomFaults, RandomKind, Scenario};
 use ha_lab_theory::Share;
@@ -6,23 +6,23 @@ use ha_lab_theory::models::Succession;
 
 use super::{HOUR_US, InSeries, Series, System, long_run, middle};
 
-/// A billion hours: longer than anybody watches.
+/// A billion hours, which is effectively never.
 const NEVER_US: f64 = 1e9 * HOUR_US;
 
-/// How long a machine is up and down, on average.
+/// The MTTF and MTTR of a machine.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Rates {
-    /// Mean up time; infinite if it never fails.
+    /// The mean time to failure.
     pub mttf_us: f64,
-    /// Mean down time, booting and starting included.
+    /// The mean time to repair, including boot and process start.
     pub mttr_us: f64,
 }
 
 impl Rates {
-    /// It never fails. The numbers are those of a failure in so many years that nobody will see it.
+    /// The rates of a machine that effectively never fails.
     pub const NEVER: Self = Self { mttf_us: NEVER_US, mttr_us: HOUR_US };
 
-    /// Of the machines of a class, if they fail by chance.
+    /// Returns the rates of a class of machines, or `None` if it has no random faults.
     pub fn of(scenario: &Scenario, class: Class) -> Option<Self> {
         let mut per_us = 0.0;
         let mut down = 0.0;
@@ -34,8 +34,8 @@ impl Rates {
         (per_us > 0.0).then(|| Self { mttf_us: 1.0 / per_us, mttr_us: down / per_us })
     }
 
-    /// The repair is drawn, and booting comes on top; the next failure is drawn from the repair on, so it may come before the
-    /// machine is up. Then it is down for another repair: (MTTF + MTTR)·e^(boot/MTTF) − MTTF in all.
+    /// Boot time is added to the repair time. The next failure is drawn from the end of the repair, so it can occur
+    /// during boot and require another repair. The mean down time is then (MTTF + MTTR)·e^(boot/MTTF) − MTTF.
     fn of_faults(scenario: &Scenario, faults: &RandomFaults) -> Self {
         let machines = &scenario.machines;
         let up_again = match faults.kind {
@@ -46,7 +46,8 @@ impl Rates {
         let (mttf_us, mttr_us) = (faults.mttf_us.max(1) as f64, faults.mttr_us.max(1) as f64);
         match faults.distribution {
             Distribution::Exponential => {
-                // Who fails again and again while it boots is as good as never back; but a chain has to lead back.
+                // A machine that keeps failing during boot effectively never returns, but the chain needs a finite
+                // repair time.
                 let mttr_us = (mttf_us + mttr_us) * libm::exp(up_again / mttf_us) - mttf_us;
                 Self { mttf_us, mttr_us: mttr_us.min(NEVER_US) }
             }
@@ -54,12 +55,12 @@ impl Rates {
         }
     }
 
-    /// How much of the time such a machine is up.
+    /// Returns the machine's availability.
     pub fn share(self) -> Share {
         Share::of_times(self.mttf_us, self.mttr_us)
     }
 
-    /// So many nodes of which any leads and writes alone, and to which everything comes at once: the rest is for the caller.
+    /// Returns a base model of `nodes` nodes, in which any node can lead and write alone and failover is instant.
     pub(super) fn nodes(self, nodes: u32) -> Succession {
         Succession {
             nodes,
@@ -77,21 +78,21 @@ impl Rates {
         }
     }
 
-    /// Alone in series.
+    /// Returns a single machine as a component in series.
     fn in_series(self, part: Series) -> InSeries {
         let share = self.share();
         InSeries { part, share, outages_per_hour: share.up * HOUR_US / self.mttf_us }
     }
 }
 
-/// The storage that all nodes share, if it fails by chance.
+/// Returns the shared storage as a component in series, if it has random faults.
 pub(super) fn storage(scenario: &Scenario) -> Option<InSeries> {
     let rates = Rates::of(scenario, Class::Storage).filter(|_| scenario.layout().storage.is_some())?;
     Some(rates.in_series(Series::Storage))
 }
 
-/// The proxies or balancers, if they fail by chance. Of two, clients go to the other one when a request has timed out.
-/// A name server is asked only when a cache has run out, and the old answer is used until it answers; so it is left out.
+/// Returns the proxies or balancers as a component in series, if they have random faults. With two, clients switch
+/// after a request times out. A DNS server is left out, because clients keep using the cached answer until it responds.
 pub(super) fn router(scenario: &Scenario) -> Option<InSeries> {
     let class = if scenario.shape().has_balancers { Class::Balancers } else { Class::Proxies };
     let count = scenario.layout().fronts().len() as u8;
@@ -111,7 +112,7 @@ pub(super) fn router(scenario: &Scenario) -> Option<InSeries> {
 }
 
 impl System {
-    /// A leader and its successors with these rates; the times are those of the steps, less what no canary sees.
+    /// Returns an outage's length in seconds as probes measure it, without the time that goes unnoticed.
     pub(super) fn measured(us: f64, unseen_us: f64) -> f64 {
         (us - unseen_us).max(1.0) / 1e6
     }

@@ -1,4 +1,4 @@
-//! How long a failover by Sentinels takes: the steps of `ha/sentinel`, each with its mean.
+//! The mean duration of each step of a Sentinel failover, as implemented in `ha/sentinel`.
 
 use ha_lab_engine::scenario::Sentinels;
 
@@ -6,21 +6,23 @@ use super::failover::Times;
 use super::step::{Part, Term, syncs, trips};
 use super::ways;
 
-/// Ten to nineteen looks around a second, all equally likely: from one to the next, and from any moment to the next.
+/// A Sentinel's timer runs at a random 10 to 19 Hz. These are the mean period, and the mean time from a random instant
+/// to the next tick.
 const LOOK_US: (f64, f64) = (71_300.0, 37_200.0);
-/// A ping, or an `INFO` in an emergency, comes with the first look after a second.
+/// A ping, or an `INFO` during a failover, is sent at the first tick after one second.
 const SECOND_US: f64 = 1_000_000.0 + LOOK_US.1;
 
 fn looks(count: u32) -> Part {
     Part { term: Term::Looks { count }, us: f64::from(count) * LOOK_US.0 }
 }
 
-/// The first look after an answer, which takes so long.
+/// Returns the wait for the first tick after a reply that takes `answer_us`.
 fn look_after(answer_us: f64) -> Part {
     Part { term: Term::Looks { count: 1 }, us: LOOK_US.0.max(answer_us + LOOK_US.1) - answer_us }
 }
 
-/// Until as many as the quorum have been owed an answer for long enough. Each has begun to ask at a moment of its own.
+/// Returns the parts until a quorum of Sentinels has waited `down-after-milliseconds` for a reply. Their pings aren't
+/// synchronized.
 pub(super) fn detect(sentinels: &Sentinels) -> Vec<Part> {
     let share = f64::from(sentinels.quorum) / f64::from(sentinels.count + 1);
     let down_after_us = sentinels.down_after_us;
@@ -30,7 +32,7 @@ pub(super) fn detect(sentinels: &Sentinels) -> Vec<Part> {
     ]
 }
 
-/// They agree, elect a leader, and it chooses and orders.
+/// Returns the parts in which the Sentinels agree and elect a leader, which selects and promotes a replica.
 pub(super) fn decide(times: &Times) -> Vec<Part> {
     let asked_us = 2.0 * times.node_us;
     let elected_us = asked_us + 2.0 * times.sync_us as f64;
@@ -65,8 +67,9 @@ pub(super) fn split_vote(sentinels: &Sentinels, times: &Times) -> Part {
     Part { term: Term::SplitVotes { permille }, us }
 }
 
-/// Until the leader knows, and with it the Sentinel that a client asks. It asked all replicas when it found the master down,
-/// and asks again a second later; unless it asks every second all the time.
+/// Returns the parts until the leader sees the promotion, and the Sentinel that a client asks learns of it. The leader
+/// queried all replicas when it found the master down, and does so again a second later, unless it already polls every
+/// second.
 pub(super) fn tell(sentinels: &Sentinels, times: &Times) -> Vec<Part> {
     let gone_us = super::step::Step::new(super::Phase::Decide, decide(times)).us() - 2.0 * times.node_us;
     let since_then_us = (SECOND_US + 2.0 * times.node_us - gone_us).max(0.0) % SECOND_US;

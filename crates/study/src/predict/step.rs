@@ -1,85 +1,85 @@
-//! The parts that a failover is added up from, each with the formula that gives it.
+//! The parts that add up to a failover, each with its formula.
 
 use ha_lab_sim::Micros;
 
-/// In which phase of an outage a part lies; the same as those of a measured one.
+/// A phase of an outage, as in the breakdown of a measured one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
-    /// Until the failure is noticed.
+    /// Until the failure is detected.
     Detect,
-    /// Until it is decided who takes over.
+    /// Until a new master is chosen.
     Decide,
-    /// Until the old master cannot write any more.
+    /// Until the old master can't write.
     Fence,
-    /// Until the new one is open.
+    /// Until the new master serves.
     Promote,
-    /// Until requests go there.
+    /// Until requests are routed to the new master.
     Redirect,
-    /// Until clients have answers again.
+    /// Until clients get responses again.
     Resume,
 }
 
-/// What a part consists of; times are those of the configuration.
+/// A term in the sum for a failover's duration. Times are the configured ones.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Term {
-    /// (limit − ½) heartbeats: the last one was sent somewhat before the failure.
+    /// The heartbeat timeout, less half an interval, because the last heartbeat was sent before the failure.
     Silence {
-        /// Silent heartbeats until suspicion, in thousandths.
+        /// The number of missed heartbeats until the master is suspected, in thousandths.
         beats_permille: u32,
-        /// One heartbeat.
+        /// The heartbeat interval.
         heartbeat_us: Micros,
     },
-    /// A whole silence limit: nothing was heard since the start.
+    /// A full timeout, for a node that has received no heartbeat since it started.
     WholeSilence {
-        /// Its length.
+        /// The timeout.
         limit_us: Micros,
     },
-    /// The first of so many election timeouts, from the leader's last message. If they are evenly distributed, that is
-    /// shortest + range / (waiting + 1).
+    /// The first of several election timeouts, from the leader's last message. If they are uniformly distributed, that
+    /// is minimum + range / (waiting + 1).
     FirstTimeout {
-        /// Shortest timeout.
+        /// The minimum timeout.
         lo_us: Micros,
-        /// Longest.
+        /// The maximum timeout.
         hi_us: Micros,
-        /// How many wait.
+        /// The number of followers whose timers are running.
         waiting: u32,
-        /// From one word of the leader to the next: half of it has passed.
+        /// The interval between the leader's messages, half of which has already passed.
         words_us: Micros,
     },
-    /// A campaign that is under way, or the next one.
+    /// The wait for the current or next campaign.
     NextCampaign,
-    /// So many one-way trips.
+    /// One-way network trips.
     Trips {
-        /// How many.
+        /// The number of trips.
         count: u32,
-        /// One of them, on average.
+        /// The mean one-way latency.
         one_way_us: Micros,
     },
-    /// So many disk syncs.
+    /// Disk syncs.
     Syncs {
-        /// How many.
+        /// The number of syncs.
         count: u32,
-        /// One of them.
+        /// The duration of one sync.
         sync_us: Micros,
     },
-    /// Who stands nearest waits a random bit of a heartbeat before it asks.
+    /// The first standby's random delay before it campaigns, which is a fraction of a heartbeat interval.
     Stagger {
-        /// One heartbeat.
+        /// The heartbeat interval.
         heartbeat_us: Micros,
     },
-    /// The window in which the other standbys may name their logs.
+    /// The window in which the other standbys can report their log positions.
     Canvass {
-        /// Its length.
+        /// The length of the window.
         window_us: Micros,
     },
-    /// A voter was asked before it suspected, and the question comes again: what that costs on average.
+    /// The mean cost of repeating a vote request that arrived before the voter suspected the master.
     AskedTooEarly {
-        /// How often, in thousandths.
+        /// The probability, in thousandths.
         permille: u32,
     },
-    /// Votes that were split, and the election is held again: what that costs on average.
+    /// The mean cost of repeating an election after a split vote.
     SplitVotes {
-        /// How often, in thousandths.
+        /// The probability, in thousandths.
         permille: u32,
     },
     /// The mean delay when the best vote is lost and sent again. Predictions do not contain this term.
@@ -91,188 +91,188 @@ pub enum Term {
     },
     /// The time from the first election timeout until a majority has timed out and a campaign succeeds (hashicorp/raft).
     MajorityTimeout,
-    /// What processes work on, beside requests.
+    /// Processing time other than for requests.
     Work {
-        /// On average.
+        /// The mean duration.
         takes_us: Micros,
     },
-    /// The follower comes before the leader can be followed, and is sent away once.
+    /// The mean cost of a follower connecting before the leader accepts followers, and having to retry.
     CameTooEarly {
-        /// How often, in thousandths.
+        /// The probability, in thousandths.
         permille: u32,
-        /// The pause before it comes again.
+        /// The delay before the retry.
         retry_us: Micros,
     },
-    /// The operator's reaction.
+    /// The operator's reaction time.
     Operator {
-        /// Shortest.
+        /// The minimum.
         lo_us: Micros,
-        /// Longest.
+        /// The maximum.
         hi_us: Micros,
     },
-    /// The rest of a claim that the manager holds: its time to live less half a keep-alive.
+    /// The rest of a lease in the manager: its TTL less half a keep-alive interval.
     Claim {
-        /// Time to live.
+        /// The lease's TTL.
         ttl_us: Micros,
-        /// Pause between two words.
+        /// The keep-alive interval.
         keep_alive_us: Micros,
     },
-    /// Who could take over looks at the claim only from time to time.
+    /// The delay because candidates only poll the lease.
     Polls {
-        /// The shortest pause between two looks.
+        /// The minimum polling interval.
         poll_us: Micros,
     },
-    /// ZooKeeper-like managers count sessions down in whole ticks: half of one, on average.
+    /// Half a tick on average, because ZooKeeper-like managers expire sessions only at whole ticks.
     NextTick {
-        /// Its length.
+        /// The length of a tick.
         tick_us: Micros,
     },
     /// The rest of the old master's lease.
     LeaseLeft {
-        /// Its whole length.
+        /// The full length of the lease.
         length_us: Micros,
     },
-    /// The power is cut.
+    /// Powering off the old master.
     PowerOff {
-        /// How long that takes.
+        /// The duration of one attempt.
         delay_us: Micros,
-        /// How often it works, in a million.
+        /// The probability that an attempt succeeds, in parts per million.
         success_ppm: u32,
     },
-    /// Votes wait for a better one.
+    /// ZooKeeper's wait for a better vote (`finalizeWait`).
     FinalizeWait {
-        /// So long.
+        /// The length of the wait.
         wait_us: Micros,
     },
-    /// The service is started.
+    /// Starting the service.
     StartUp {
-        /// So long.
+        /// The startup time.
         start_up_us: Micros,
     },
-    /// The log is replayed.
+    /// Replaying the log.
     Recovery {
-        /// So long.
+        /// The recovery time.
         recovery_us: Micros,
     },
-    /// Half of the pause between two health checks.
+    /// Half the interval between health checks.
     NextCheck {
-        /// The pause.
+        /// The check interval.
         check_us: Micros,
     },
-    /// Health checks in a row until a worker is in again.
+    /// The consecutive health checks that a node must pass to get traffic.
     Rise {
-        /// How many.
+        /// The number of checks.
         checks: u32,
-        /// The pause between two.
+        /// The check interval.
         check_us: Micros,
     },
-    /// The old master is still believed to be up.
+    /// The time in which requests are still routed to the old master.
     OldRoute,
-    /// What is left of the clients' caches, of those sites that make half of all.
+    /// The time until the DNS caches of most client groups have expired.
     Caches {
-        /// Time to live.
+        /// The record's TTL.
         ttl_us: Micros,
-        /// How many sites there are.
+        /// The number of client groups.
         sites: u32,
     },
-    /// Clients ask one node after the other.
+    /// Clients trying one node after another.
     AskAround {
-        /// How many nodes.
+        /// The number of nodes.
         nodes: u32,
     },
-    /// Clients wait for an answer that does not come.
+    /// Clients waiting for a request to time out.
     Timeout {
-        /// How long.
+        /// The request timeout.
         timeout_us: Micros,
     },
-    /// Half of the pause between two canaries.
+    /// Half the interval between probes.
     NextCanary {
-        /// The pause.
+        /// The probe interval.
         canary_us: Micros,
     },
-    /// Until a standby follows the new master, who needs it for writes.
+    /// The wait for a standby to replicate from the new master, which needs it for writes.
     Followers,
-    /// Until the next ping, of a Sentinel that asks once a second.
+    /// The wait for a Sentinel's next ping, which is sent once a second.
     NextPing,
-    /// An answer is owed to a Sentinel for so long.
+    /// The time that a Sentinel waits for a reply.
     Owed {
         /// `down-after-milliseconds`.
         down_after_us: Micros,
     },
-    /// So many looks around of a Sentinel: it acts only then.
+    /// Ticks of a Sentinel's timer. It acts only on a tick.
     Looks {
-        /// How many.
+        /// The number of ticks.
         count: u32,
     },
-    /// Until the leading Sentinel asks the new master what it is.
+    /// The wait for the leading Sentinel's next `INFO` to the new master.
     NextInfo,
-    /// Until the other Sentinels are told.
+    /// The wait for the hello message that informs the other Sentinels.
     Hello,
-    /// Writes need the node that has failed, too, until it has been booted and follows.
+    /// Writes waiting for the failed node until it has rebooted and rejoined.
     Returns,
-    /// Writes need the node that has failed, too, until the new master gives it up.
+    /// Writes waiting for the failed node until the new master continues without it.
     GivenUp {
-        /// After so long.
+        /// The time after which the master continues without it.
         after_us: Micros,
     },
     /// The write itself.
     Write {
-        /// Service time.
+        /// The service time.
         service_us: Micros,
     },
 }
 
-/// A term with what it comes to.
+/// A term and its duration.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Part {
-    /// What.
+    /// The term.
     pub term: Term,
-    /// Its mean.
+    /// Its mean duration.
     pub us: f64,
 }
 
 /// The parts of one phase.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
-    /// Which phase.
+    /// The phase.
     pub phase: Phase,
-    /// In order; they add up.
+    /// The parts in order, which add up to the phase's duration.
     pub parts: Vec<Part>,
 }
 
 impl Step {
-    /// Of parts; those that take no time are left out.
+    /// Creates a step, omitting parts that take no time.
     pub(super) fn new(phase: Phase, parts: impl IntoIterator<Item = Part>) -> Self {
         Self { phase, parts: parts.into_iter().filter(|part| part.us > 0.0).collect() }
     }
 
-    /// Its mean length.
+    /// Returns the mean duration.
     pub fn us(&self) -> f64 {
         self.parts.iter().map(|part| part.us).sum()
     }
 }
 
-/// Of all steps.
+/// Returns the total duration of the steps.
 pub(super) fn sum_us(steps: &[Step]) -> f64 {
     steps.iter().map(Step::us).sum()
 }
 
-/// Only those that take time.
+/// Collects the steps that take any time.
 pub(super) fn steps(all: impl IntoIterator<Item = Step>) -> Vec<Step> {
     all.into_iter().filter(|step| step.us() > 0.0).collect()
 }
 
-/// So many trips of this mean length.
+/// Returns `count` one-way trips with this mean latency.
 pub(super) fn trips(count: u32, one_way_us: f64) -> Part {
     Part { term: Term::Trips { count, one_way_us: one_way_us.round() as Micros }, us: f64::from(count) * one_way_us }
 }
 
-/// Work of this mean length.
+/// Returns processing time of this mean length.
 pub(super) fn work(takes_us: Micros) -> Part {
     Part { term: Term::Work { takes_us }, us: takes_us as f64 }
 }
 
-/// So many syncs.
+/// Returns `count` disk syncs.
 pub(super) fn syncs(count: u32, sync_us: Micros) -> Part {
     Part { term: Term::Syncs { count, sync_us }, us: f64::from(count) * sync_us as f64 }
 }

@@ -1,4 +1,4 @@
-//! What a prediction follows from, one input at a time.
+//! Tests how a prediction depends on each input.
 
 use ha_lab_engine::scenario::{
     Cluster, DataPath, Dns, Fencing, Lease, MasterStandby, Proxy, RandomFaults, RandomKind, ReplicationMode, Router,
@@ -81,7 +81,7 @@ fn more_redundancy_is_more_available_and_a_proxy_that_fails_stands_in_series() {
         })
     };
     assert!(pair(ReplicationMode::Async).availability.down < single.availability.down / 2.0);
-    // Who waits for the only standby needs both.
+    // A master that waits for its only standby needs both nodes.
     assert!(pair(ReplicationMode::SemiSync { standbys: 1 }).availability.down > single.availability.down);
     let all_fail = of(|scenario, _| scenario.faults.random[0].on = Class::All);
     let two = of(|scenario, _| {
@@ -94,7 +94,7 @@ fn more_redundancy_is_more_available_and_a_proxy_that_fails_stands_in_series() {
     assert!(perfect.availability.down < two.availability.down && two.availability.down < all_fail.availability.down);
 }
 
-/// Machines that fail while they boot, again and again, come back after a billion hours as far as a chain is concerned.
+/// In the chain, a machine that keeps failing during boot returns after a billion hours.
 #[test]
 fn who_fails_whenever_it_boots_has_a_prediction_too() {
     let cluster = Scenario { system: Setup::Cluster(Cluster::default()), ..Scenario::default() };
@@ -108,7 +108,7 @@ fn who_fails_whenever_it_boots_has_a_prediction_too() {
     }
 }
 
-/// Two nodes that both must have a write: somebody takes over soon, and all wait for the repair.
+/// If both nodes must have every write, the standby is promoted quickly but writes wait for the repair.
 #[test]
 fn a_takeover_that_cannot_write_is_no_failover_to_speak_of() {
     let pair = |standbys, mode| {
@@ -122,7 +122,7 @@ fn a_takeover_that_cannot_write_is_no_failover_to_speak_of() {
     assert!(pair(1, ReplicationMode::Async).failover_us().is_some());
 }
 
-/// What all shards come to is counted, what one goes through is timed: so it is in the ledger.
+/// As in the metrics recorder, outages are counted over all shards, but their length is that of one shard.
 #[test]
 fn an_outage_of_a_shard_is_as_long_however_many_there_are() {
     let with = |shards| {

@@ -1,9 +1,8 @@
 //! A system model's dependencies other than its nodes: the manager, load balancers and shared storage.
 //!
-//! A dependency ([`Dependency`]) is a separate group of machines with their own failures and repairs. It is up while
-//! enough of them are up and one leads. Without it the service is down, unless `goes_on` is set (static stability). In
-//! that case failover is suspended, and the leader serves for a limited time and then stops until the dependency
-//! recovers.
+//! A [`Dependency`] is a separate group of machines with their own failures and repairs. It is up while enough of them
+//! are up and one leads. Without it the service is down, unless `goes_on` is set (static stability). In that case
+//! failover is suspended, and the leader serves for a limited time and then stops until the dependency recovers.
 
 use serde::{Deserialize, Serialize};
 

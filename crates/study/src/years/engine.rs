@@ -4,9 +4,9 @@
 //! current failover, and external events (common-cause failures, zones, maintenance) share another. The engine fires
 //! the earliest timer, then determines whether the service is up, and if not, why.
 //!
-//! `lives` handles node failures and repairs, `service` leadership, `outside` events that affect several nodes,
-//! `supports` dependencies, and `account` the totals. `moves` exposes the engine as a Markov chain for importance
-//! sampling.
+//! `nodes` handles node failures and repairs, `service` leadership, `external` events that affect several nodes,
+//! `dependencies` routers, storage and the manager, and `accounting` the totals. `transitions` exposes the engine as a
+//! Markov chain for importance sampling.
 //!
 //! An event takes tens of nanoseconds, so call overhead matters. Rarely used features are `#[cold]`, and the path for a
 //! plain failure and repair is inlined.

@@ -115,7 +115,7 @@ mod tests {
     fn a_million_tenths_are_summed_to_the_last_bit() {
         let mut sum = ExactSum::default();
         (0..1_000_000).for_each(|_| sum.add(0.1));
-        // One after the other, floats come to 100000.00000133288.
+        // Naive summation gives 100000.00000133288.
         assert!((sum.value() - 1e6 * 0.1).abs() < 1e-10, "{}", sum.value());
         assert!(ExactSum::default().value() == 0.0);
     }

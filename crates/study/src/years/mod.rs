@@ -8,9 +8,9 @@
 //! The states are those of `theory`'s Markov chains, but durations can have any distribution. If all are exponential,
 //! the two must agree, which `crates/study/tests/study/years.rs` checks.
 //!
-//! A system model ([`SystemModel`]) is parsed from a document ([`read_system_model`]) or built from an analytical model
-//! ([`system_model_of`]); [`model_of`] converts back. Each shard of a study yields a [`ShardResult`], [`merge`] combines the parts,
-//! and a [`Report`] holds the results. `docs/years.md` describes the formats.
+//! A [`SystemModel`] is parsed from a document ([`read_system_model`]) or built from an analytical model
+//! ([`system_model_of`]); [`model_of`] converts back. Each shard of a study yields a [`ShardResult`], [`merge`]
+//! combines them, and a [`Report`] holds the results. `docs/years.md` describes the formats.
 //!
 //! ```
 //! use ha_lab_study::years::{SystemModel, Serving, Study, FailoverConfig, Distribution};

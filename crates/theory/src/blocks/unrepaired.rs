@@ -68,7 +68,7 @@ mod tests {
     #[test]
     fn two_of_three_last_for_five_sixths_of_one() {
         assert!((mean(&two_of_three(0.0)) - 5_000.0 / 6.0).abs() < 1e-6);
-        // One in ten failures takes all three at once. The others take one after the other.
+        // One in ten failures takes down all three nodes at once. The others take down one node each.
         let (first, second) = (3.0 * 0.9e-3 + 0.1e-3, 2.0 * 0.9e-3 + 0.1e-3);
         let right = 1.0 / first + 3.0 * 0.9e-3 / first / second;
         assert!((mean(&two_of_three(0.1)) - right).abs() < 1e-6);

@@ -32,21 +32,21 @@ pub enum Cause {
     Failover,
     /// Automatic failover failed, and the service waits for an operator.
     ByHand,
-    /// The standby turned out to be dead.
+    /// The failover failed, because the standby had a latent failure.
     InVain,
     /// The service goes back to its preferred master.
     Failback,
     /// Both nodes, or all of them, are down.
     AllDown,
-    /// One node too few is up.
+    /// Exactly one more node would have to be up.
     OneTooFew,
-    /// More than one node too few is up.
+    /// At least two more nodes would have to be up.
     TooFew,
     /// A leader is being elected.
     Election,
     /// No majority is up.
     NoMajority,
-    /// Leases have run out, or nobody can take over, because the manager has no leader.
+    /// The manager has no leader, so leases have expired or failover is blocked.
     NoManager,
     /// All nodes failed together.
     Common,

@@ -1,4 +1,4 @@
-//! The architectures, their inputs, and the models that they become.
+//! The architectures, their inputs, and the models that they map to.
 
 use super::answer::InputError;
 use super::input::Input;

@@ -1,4 +1,4 @@
-//! The error budget: what an objective allows in a window, and how fast an availability burns it.
+//! The error budget: the downtime that an objective allows in a window, and the burn rate.
 
 use crate::decimal;
 use crate::share::Share;

@@ -40,7 +40,7 @@ pub enum LifetimeKind {
 /// A diagram and the times at which to evaluate its reliability.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Lifetime {
-    /// Its outermost piece.
+    /// The outermost block.
     pub block: LifetimeBlock,
     /// Hours since everything was new.
     pub t_hours: Vec<f64>,

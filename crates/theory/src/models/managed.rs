@@ -36,9 +36,9 @@ pub struct ManagedCluster {
 /// The phase of the data nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Doing {
-    /// One serves.
+    /// A node serves.
     Serves,
-    /// The lease of the one that served runs out, and another is promoted.
+    /// The failed node's lease is expiring, and then another node is promoted.
     TakesOver,
     /// No lease is outstanding, so a node acquires one and is promoted.
     Begins,
@@ -183,7 +183,7 @@ mod tests {
         let frozen = down(&forever);
         // An endless lease also blocks takeover for years.
         assert!(frozen > 0.5, "{frozen}");
-        // Without a lease to wait for, and with a manager that is always there, it is a quorum in which one is enough.
+        // A lease that expires at once makes the service depend on the manager at all times.
         let steady = ManagedCluster { copies: 3, members: 1, lease_mean_seconds: 30.0, ..cluster() };
         let quick = ManagedCluster { promotion_mean_seconds: at_once, lease_mean_seconds: at_once, ..steady };
         let manager_alone = KOfN::Alike(IdenticalNodes {

@@ -1,4 +1,4 @@
-//! What an availability allows: downtime per year, month, week and day.
+//! The downtime that an availability allows per year, month, week and day.
 
 use super::Theory;
 use crate::fields::{Fields, HasFields};

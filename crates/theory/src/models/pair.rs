@@ -19,8 +19,8 @@ pub enum Standby {
     Cold,
 }
 
-/// Two of the same, exponential times. With r = MTTR/MTTF, α = `dormancy_factor` and one crew:
-/// A = (1 + (1+α)r) / (1 + (1+α)r + (1+α)r²).
+/// Two identical nodes with exponential times. With r = MTTR/MTTF, α = `dormancy_factor` and one crew: A = (1 + (1+α)r)
+/// / (1 + (1+α)r + (1+α)r²).
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Pair {
     /// Which of the three models it is.

@@ -76,7 +76,7 @@ pub fn exactly(chances: &[f64], up: usize) -> f64 {
 }
 
 impl DistinctNodes {
-    /// The chance that at least `k` are up, by adding one node after the other: exact, without a subtraction.
+    /// Returns the probability that at least `k` nodes are up. It adds one node at a time, which needs no subtraction.
     pub fn availability(&self) -> Share {
         let up = how_many_up(self.nodes.iter().copied());
         let (too_few, enough) = up.split_at((self.k as usize).min(up.len()));
@@ -206,7 +206,7 @@ impl Theory for QuorumLeader {
     fn outputs(&self) -> Outputs {
         let chain = self.chain().unwrap_or_default();
         let steady = SteadyState::of(&chain);
-        // Every outage begins with the loss of a leader, be it alone or with the majority.
+        // Every outage begins with the loss of the leader, with or without the majority.
         summary(&chain, &steady).number("leader_losses_per_year_365d", YEAR_HOURS * steady.outages_per_hour())
     }
 }
@@ -245,7 +245,7 @@ impl LoadShared {
         }
     }
 
-    /// What share of the demand is served on average, and how much of the time all of it is.
+    /// Returns the mean fraction of demand served, and the fraction of time in which all of it is served.
     fn service(&self, steady: &SteadyState) -> (Share, Share) {
         let (mut on_average, mut in_full) = (Share { up: 0.0, down: 0.0 }, Share { up: 0.0, down: 0.0 });
         for down in 0..=self.n {

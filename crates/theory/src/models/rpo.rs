@@ -1,10 +1,10 @@
-//! What asynchronous replication loses when the master dies: the recovery point.
+//! The recovery point: the writes that asynchronous replication loses when the master fails.
 
 use super::Theory;
 use crate::fields::{Fields, HasFields};
 use crate::outputs::Outputs;
 
-/// The standby is always the same time behind, and writes come as a Poisson process: Poisson(w·L) of them are lost.
+/// A constant replication lag L, with writes arriving as a Poisson process at rate w. The number lost is Poisson(w·L).
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ConstantLag {
     /// How far the standby is behind, in seconds.
@@ -30,7 +30,8 @@ impl Theory for ConstantLag {
     }
 }
 
-/// The log is shipped in batches; a crash falls anywhere between two: U(0, batch) + transfer is lost.
+/// Log shipping in batches. A crash is uniform between two batches, so the last U(0, batch) + transfer seconds are
+/// lost.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Batch {
     /// Time from one batch to the next, in seconds.
@@ -59,8 +60,9 @@ impl Theory for Batch {
     }
 }
 
-/// The standby applies one write after the other, each in exponential time, and writes come as a Poisson process: the M/M/1
-/// queue. With ρ = w/μ: ρ/(1−ρ) writes wait. At ρ = 1 there is no bound, so writes must come more slowly than they are applied.
+/// An M/M/1 queue: writes arrive as a Poisson process, and the standby applies them one at a time in exponential time.
+/// With ρ = w/μ, the mean backlog is ρ/(1−ρ). It is unbounded at ρ = 1, so writes must arrive more slowly than they are
+/// applied.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Backlog {
     /// Writes per second.

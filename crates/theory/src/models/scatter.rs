@@ -19,7 +19,8 @@ pub struct Run {
 }
 
 impl Run {
-    /// The mean availability of such runs: a bit better than in the long run, because all start up.
+    /// Returns the mean availability of such runs. It is slightly above the steady state, because every run starts with
+    /// the node up.
     pub fn mean(&self) -> Share {
         Share::but(Share::of_times(self.mttf_hours, self.mttr_hours).down * mean_decayed(self.length()))
     }

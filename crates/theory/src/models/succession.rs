@@ -32,11 +32,11 @@ pub struct Succession {
     pub mttf_hours: f64,
     /// Mean down time of a node, in hours. Nodes are repaired independently.
     pub mttr_hours: f64,
-    /// From the leader's failure until another serves, in seconds.
+    /// The time from the leader's failure until another node serves, in seconds.
     pub takeover_seconds: f64,
-    /// From the moment when enough are up again to choose a leader until one serves, in seconds.
+    /// The time until a leader serves, once enough nodes are up again to elect one, in seconds.
     pub again_seconds: f64,
-    /// From the moment when enough are up again for a leader's writes until they are served, in seconds.
+    /// The time until writes resume, once enough nodes are up again to acknowledge them, in seconds.
     pub rejoin_seconds: f64,
     /// (N, seconds): when a standby fails and fewer than N nodes remain, writes stall this long before continuing without it.
     pub stall: Option<(u32, f64)>,
@@ -45,13 +45,13 @@ pub struct Succession {
 /// The phase of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Doing {
-    /// One leads.
+    /// A leader serves.
     Leads,
-    /// One leads, and writes wait for a standby that has died.
+    /// There is a leader, but writes wait for a standby that has failed.
     Stalls,
-    /// One leads, and writes wait for a standby that has come back.
+    /// There is a leader, but writes wait for a standby that is rejoining.
     Rejoins,
-    /// Another takes over.
+    /// A failover is in progress.
     TakesOver,
     /// An election after a period with no candidate.
     Again,
@@ -272,7 +272,8 @@ mod tests {
     #[test]
     fn with_two_nodes_and_one_voter_it_is_a_pair_whose_failover_nothing_stops() {
         let pair = Succession { choose: 1, write: 1, steps_down: false, again_seconds: 1e-6, ..quorum(2) };
-        // UU, FO, FO with both up, U1, DD by hand: the failover's mean is what it is, whoever comes back meanwhile.
+        // The same chain written out: UU, FO, FO with both up, U1 and DD. A repair during the failover doesn't shorten
+        // it.
         let mut chain = Chain::new();
         let (fails, repair, ends) = (1e-3, 0.1, 120.0);
         let [both, over] = [chain.up("UU"), chain.down("FO")];

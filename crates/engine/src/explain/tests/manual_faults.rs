@@ -8,7 +8,7 @@ use crate::explain::{Explanation, Outlook, ServiceStatus, beliefs, limits};
 use crate::player::Player;
 use crate::scenario::{Action, Target, parse, preset};
 
-/// One of each kind of system, and of each way to find the master.
+/// One scenario for each kind of system and each kind of router.
 const SYSTEMS: [&str; 11] = [
     "crash",
     "frozen-lease",
@@ -23,10 +23,10 @@ const SYSTEMS: [&str; 11] = [
     "worker-crash-zookeeper",
 ];
 const KILLED_AT_US: Micros = 6_000_000;
-/// Longer than any lease of these.
+/// Longer than any lease in these scenarios.
 const WATCHED_US: Micros = 20_000_000;
 
-/// A ready scenario without its own faults, after these have been killed.
+/// Returns a built-in scenario without its own faults, just after `victims` have been killed.
 fn after_killing(name: &str, victims: &[Target]) -> Player {
     let mut scenario = parse(preset(name).expect("it is ready").json).expect("it is valid");
     scenario.faults.scheduled.clear();
@@ -38,7 +38,7 @@ fn after_killing(name: &str, victims: &[Target]) -> Player {
     player
 }
 
-/// Of each kind of machine: the first, all but the first, and all.
+/// Returns the sets of machines to kill. For each kind of machine: the first, all but the first, and all.
 fn victims(name: &str) -> Vec<Vec<Target>> {
     let player = after_killing(name, &[]);
     let layout = &player.world().config().layout;

@@ -6,7 +6,7 @@ use ha_lab_systems::ha::{Ha, Node, NodeKind};
 
 use crate::explain::{ActualState, Belief, StopReason};
 
-/// Whom a process holds for its master or leader.
+/// Returns the machine that a process believes to be its master or leader.
 fn master_of(process: &Node) -> Option<MachineId> {
     match &process.kind {
         NodeKind::Data(node) => node.voter().master,
@@ -32,7 +32,7 @@ fn is_so(world: &World<Ha>, who: &[MachineId], whom: MachineId, reality: ActualS
         ActualState::Gone(StopReason::Frozen) => status == Status::Frozen,
         ActualState::Gone(StopReason::Starting) => matches!(status, Status::Starting | Status::Booting),
         ActualState::CutOff => status == Status::Up && who.iter().all(|one| is_cut(*one)),
-        // Who has just been elected is followed with every right.
+        // It is correct to follow a member that has just been elected.
         ActualState::NotMaster => {
             status == Status::Up && !machine.process().is_some_and(|it| leads(it) || it.role() == Role::Elected)
         }
@@ -40,7 +40,7 @@ fn is_so(world: &World<Ha>, who: &[MachineId], whom: MachineId, reality: ActualS
     if holds { Ok(()) } else { Err(format!("{whom:?} is {status:?}")) }
 }
 
-/// Whether it is as the belief says.
+/// Checks that a reported belief matches the processes' actual state.
 pub fn judge(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
     let process = |id: MachineId| world.machine(id).process();
     match belief {

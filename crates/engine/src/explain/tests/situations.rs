@@ -92,7 +92,7 @@ fn without_a_majority_nobody_can_be_promoted_and_nothing_changes_by_itself() {
 
 #[test]
 fn a_voter_says_why_it_refuses() {
-    // The link between master and second standby is cut: that one suspects the master, and the first standby hears it.
+    // With its link to the master cut, the second standby suspects the master, while the first still gets heartbeats.
     let mut player = Player::new(Scenario::default());
     player.seek(at(5_000));
     player.act(Action::Cut { from: Target::Node(0), to: Target::Node(2), both_ways: true }).unwrap();

@@ -13,7 +13,8 @@ fn built(name: &str, architecture: Architecture, values: &[(Input, f64)]) -> Blo
     Block::built(name, inputs)
 }
 
-/// Two zones of a web server and a database each, and a pair with failover and a common cause behind them.
+/// Two zones with a web server and a database each, in series with a failover pair that has common-cause failures, and
+/// with disks.
 fn two_zones() -> Block {
     let zone = || Block::series("zone", vec![Block::part("web", 300.0, 5.0), Block::part("database", 900.0, 30.0)]);
     let common = [(Input::Mttf, 3.6e6), (Input::Mttr, 36_000.0), (Input::CommonCause, 0.1)];
@@ -63,7 +64,7 @@ fn years_of_a_diagram_agree_with_theory() {
     let off = |seen: f64, right: f64| (seen / right - 1.0).abs();
     assert!(off(report.estimate.unavailability, exact.down) < 0.005, "{:?} {exact:?}", report.estimate);
     assert!(off(report.estimate.outages_per_year, exact.outages_per_year) < 0.005, "{:?} {exact:?}", report.estimate);
-    // The common cause makes two blocks of the pair that theory has as one.
+    // The common cause adds two blocks to the pair, which the analytical model counts as one.
     let mut number = 0;
     for ranked in &answer.blocks {
         let seen = report.of_downtime(number);

@@ -1,4 +1,4 @@
-//! Simulates the service's dependencies (`Dependency`), and how the service behaves without them.
+//! Simulates the service's dependencies, and how the service behaves without them.
 
 use super::{Cause, Chunk, Micros, NEVER, Running};
 use crate::years::dependency::{Dependency, DependencyKind};
