@@ -1,4 +1,4 @@
-//! Everything that can be done to a system by hand, as a list of buttons: which actions, on whom, how much.
+//! The action buttons: which faults and commands the page offers for a machine, a link or the whole system.
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
@@ -7,12 +7,12 @@ use ha_lab_systems::ha::cluster::EnsembleConfig;
 use ha_lab_systems::ha::{Config, Layout};
 use ha_lab_text::{Dialect, Label, Lang, Names, action_label, choice_among};
 
-/// One kind of action and the amounts to choose from.
+/// The buttons for one kind of action.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ActionButton {
-    /// What it is called, and what it does.
+    /// The action's name and explanation.
     pub label: Label,
-    /// Each amount with its name; a single one needs no choice.
+    /// The variants to choose from, each with its label. A single variant has an empty label.
     pub amounts: Vec<(String, Action)>,
 }
 
@@ -24,7 +24,7 @@ impl ActionButton {
     }
 }
 
-/// Whether it makes sense to offer an action in a system, whoever it is for.
+/// Whether an action applies to a system with this layout, regardless of its target.
 pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
     let (has_balancers, has_manager) = (!layout.balancers.is_empty(), !layout.members.is_empty());
     match action {
@@ -38,29 +38,29 @@ pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
     }
 }
 
-/// The buttons for those of a menu's actions that are for whom they should be.
-fn acts(
+/// Returns the buttons for the actions of `menu` that apply to the system and pass `filter`.
+fn buttons(
     menu: Menu,
     layout: &Layout,
     (lang, names): (Lang, &Names),
-    is_here: impl Fn(&Action, TargetsMut<'_>) -> bool,
+    filter: impl Fn(&Action, TargetsMut<'_>) -> bool,
 ) -> Vec<ActionButton> {
-    let is_it = |action: &Action| is_offered(action, layout) && is_here(action, action.clone().row(ANY, ANY).whom);
+    let is_wanted = |action: &Action| is_offered(action, layout) && filter(action, action.clone().row(ANY, ANY).whom);
     let entries = Action::listed(menu).into_iter().map(|(_, amounts)| amounts);
     entries
-        .filter(|amounts| amounts.first().is_some_and(is_it))
+        .filter(|amounts| amounts.first().is_some_and(is_wanted))
         .filter_map(|amounts| ActionButton::new(&amounts, lang, names))
         .collect()
 }
 
-/// What can be done to one machine.
+/// Returns the buttons for one machine.
 pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<ActionButton> {
     let on = Target::of(&config.layout, machine);
     let menu = Menu { heir: Some(on), shards: config.shards(), ..Menu::of(on) };
-    acts(menu, &config.layout, (lang, &Names::PLAIN), |action, whom| match (action, whom) {
+    buttons(menu, &config.layout, (lang, &Names::PLAIN), |action, whom| match (action, whom) {
         (Action::RestoreBackup { .. }, _) if config.nodes.backup.is_none() => false,
         (Action::DatabaseCrash { .. }, _) if config.agent().is_none() => false,
-        // In an ensemble nobody leads by order.
+        // An ensemble elects its leader, so the operator can't promote a member.
         (Action::Promote { .. }, _) if config.shape().has_ensemble() => false,
         (Action::ForceNewCluster { .. }, _) if !config.ensemble().is_some_and(EnsembleConfig::is_like_etcd) => false,
         (_, TargetsMut::Machine(_)) => true,
@@ -72,17 +72,17 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
     })
 }
 
-/// What can be done to the wires between two machines.
+/// Returns the buttons for the link between two machines.
 pub fn between(layout: &Layout, from: MachineId, to: MachineId, names: &Names, lang: Lang) -> Vec<ActionButton> {
     let menu = Menu { other: Target::of(layout, to), ..Menu::of(Target::of(layout, from)) };
-    acts(menu, layout, (lang, names), |_, whom| matches!(whom, TargetsMut::Way(..) | TargetsMut::Link(_)))
+    buttons(menu, layout, (lang, names), |_, whom| matches!(whom, TargetsMut::Way(..) | TargetsMut::Link(_)))
 }
 
-/// What can be done to the system as a whole.
+/// Returns the buttons for the whole system.
 pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Vec<ActionButton> {
     let menu = Menu { zones: zones as u8, ..Menu::of(Target::Master) };
     let is_like_etcd = [Some(names.dialect), names.manager.map(|(dialect, _)| dialect)].contains(&Some(Dialect::Raft));
-    let mut acts = acts(menu, layout, (lang, names), |_, whom| {
+    let mut buttons = buttons(menu, layout, (lang, names), |_, whom| {
         is_like_etcd && matches!(whom, TargetsMut::Manager)
             || matches!(
                 whom,
@@ -97,28 +97,28 @@ pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Ve
     let a = lang.actions();
     let sides = partitions(layout, names, lang);
     if !sides.is_empty() {
-        acts.insert(0, ActionButton { label: a.partition, amounts: sides });
+        buttons.insert(0, ActionButton { label: a.partition, amounts: sides });
     }
     if !layout.members.is_empty() {
         let action = Action::MachineCrash { on: Target::Leader };
-        acts.push(ActionButton { label: a.leader_crash, amounts: vec![(String::new(), action)] });
+        buttons.push(ActionButton { label: a.leader_crash, amounts: vec![(String::new(), action)] });
     }
-    acts
+    buttons
 }
 
-/// Partitions worth trying: the master alone, the master with half of the clients, each node alone.
+/// Returns the partitions on offer. Each isolates the leader, the master, the master with a client group, or one node.
 fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action)> {
     if layout.data.len() < 2 {
         return Vec::new();
     }
     let master = lang.texts().target_master;
     let rest = lang.texts().the_rest;
-    let others = |but: &[Target]| -> Vec<Target> {
+    let others = |excluded: &[Target]| -> Vec<Target> {
         let all = layout.parts().into_iter().map(|(machine, _)| Target::of(layout, machine));
-        all.filter(|target| !but.contains(target)).collect()
+        all.filter(|target| !excluded.contains(target)).collect()
     };
     let mut sides = Vec::new();
-    // A role stands for a machine of the list, so the group of the others is left to who is not named.
+    // A role is resolved to a machine only when the action runs, so the other side can't be listed here.
     if !layout.members.is_empty() {
         let leader = ha_lab_text::target(lang, Target::Leader);
         sides.push((format!("{leader} | {rest}"), vec![Target::Leader]));
@@ -128,11 +128,11 @@ fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action
             layout
                 .clients
                 .first()
-                .map(|site| (format!("{} | {rest}", names.name(lang, *site)), vec![Target::of(layout, *site)])),
+                .map(|client| (format!("{} | {rest}", names.name(lang, *client)), vec![Target::of(layout, *client)])),
         );
-    } else if let Some(site) = layout.clients.first() {
-        let group = vec![Target::Master, Target::of(layout, *site)];
-        let name = format!("{master} + {} | {rest}", names.name(lang, *site));
+    } else if let Some(client) = layout.clients.first() {
+        let group = vec![Target::Master, Target::of(layout, *client)];
+        let name = format!("{master} + {} | {rest}", names.name(lang, *client));
         sides.push((name, group));
     }
     if layout.balancers.is_empty() {
@@ -144,8 +144,8 @@ fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action
     sides
         .into_iter()
         .map(|(name, group)| {
-            // Who is not named belongs to the first group, which must not be empty: a client or helper that is on
-            // the other side anyway stands for all the rest.
+            // Unlisted machines belong to the first group, but that group must not be empty. Fill it with a client or
+            // helper, which is on that side anyway.
             let anchor = others(&group).into_iter().rev().find(|target| !matches!(target, Target::Node(_)));
             let anchor = anchor.or_else(|| others(&group).into_iter().find(|target| !group.contains(target)));
             (name, Action::Partition { groups: vec![anchor.into_iter().collect(), group] })
@@ -161,7 +161,7 @@ mod tests {
 
     use super::*;
 
-    fn everything() -> Scenario {
+    fn full_scenario() -> Scenario {
         let mut setup = MasterStandby { backup: Some(Backup::default()), ..MasterStandby::default() };
         setup.fencing.stonith = Some(Stonith::default());
         let mut scenario = Scenario { system: Setup::MasterStandby(setup), ..Scenario::default() };
@@ -173,23 +173,23 @@ mod tests {
         let config = scenario.config(1);
         let layout = &config.layout;
         let names = Names::of(&config);
-        let mut acts = on_system(layout, scenario.network.zones.len(), &names, Lang::En);
+        let mut buttons = on_system(layout, scenario.network.zones.len(), &names, Lang::En);
         for (machine, _) in layout.parts() {
-            acts.extend(on_machine(&config, machine, Lang::En));
+            buttons.extend(on_machine(&config, machine, Lang::En));
             if machine.index() > 0 {
-                acts.extend(between(layout, MachineId::from_index(0), machine, &names, Lang::En));
+                buttons.extend(between(layout, MachineId::from_index(0), machine, &names, Lang::En));
             }
         }
-        acts
+        buttons
     }
 
     #[test]
-    fn members_come_and_go_by_a_button() {
+    fn offers_to_add_ensemble_members() {
         for manager in ["etcd", "zookeeper"] {
             let text =
                 format!(r#"{{ "version": 1, "system": {{ "cluster": {{ "manager": {{ "{manager}": {{}} }} }} }} }}"#);
             let scenario = ha_lab_engine::scenario::parse(&text).expect("it is valid");
-            let added = all(&scenario).iter().filter(|act| act.label == Lang::En.actions().add_member).count();
+            let added = all(&scenario).iter().filter(|button| button.label == Lang::En.actions().add_member).count();
             assert_eq!(added, 3, "{manager}");
         }
     }
@@ -201,7 +201,8 @@ mod tests {
         let agent =
             r#"{ "version": 1, "system": { "master_standby": { "decision": { "manager": { "agent": {} } } } } }"#;
         let agent = ha_lab_engine::scenario::parse(agent).expect("it is valid");
-        let labels: Vec<_> = [everything(), cluster, agent].iter().flat_map(all).map(|act| act.label.name).collect();
+        let labels: Vec<_> =
+            [full_scenario(), cluster, agent].iter().flat_map(all).map(|button| button.label.name).collect();
         for (_, amounts) in Action::listed(Menu { zones: 1, ..Menu::of(Target::Master) }) {
             let Some(mut action) = amounts.into_iter().next() else { continue };
             let label = action_label(Lang::En, &action).name;
@@ -210,22 +211,22 @@ mod tests {
     }
 
     #[test]
-    fn every_button_does_something_that_can_be_done() {
+    fn every_button_has_a_valid_action() {
         let of =
             |text: &str| ha_lab_engine::scenario::parse(&format!(r#"{{ "version": 1, "system": {text} }}"#)).unwrap();
         let cluster = of(r#"{ "cluster": { "data": { "workers": { "spares": 1 } } } }"#);
         let managed = of(r#"{ "master_standby": { "decision": { "manager": {} } } }"#);
         let pool = of(r#"{ "pool": {} }"#);
-        for scenario in [everything(), Scenario { router: Router::Vip, ..everything() }, cluster, managed, pool] {
+        for scenario in [full_scenario(), Scenario { router: Router::Vip, ..full_scenario() }, cluster, managed, pool] {
             let mut player = Player::new(scenario.clone());
             player.seek(ha_lab_sim::SimTime::from_us(2_000_000));
-            for act in all(&scenario) {
-                for (name, action) in act.amounts {
-                    let done = player.clone().act(action);
-                    // Who is master or belongs to an ensemble, what is broken and what there is to restore is known when
-                    // the button is pressed, not when it is drawn. So is which shard has no owner.
-                    let too_early = matches!(
-                        done,
+            for button in all(&scenario) {
+                for (name, action) in button.amounts {
+                    let result = player.clone().act(action);
+                    // These errors depend on the state when the button is pressed: the master, the membership, the
+                    // active faults, the backups and the shard owners.
+                    let depends_on_state = matches!(
+                        result,
                         Err(ActionError::IsAMember(_)
                             | ActionError::ShardHasOwner(_)
                             | ActionError::CannotStandAlone(_)
@@ -233,7 +234,7 @@ mod tests {
                             | ActionError::NoBackup(_)
                             | ActionError::SoAlready)
                     );
-                    assert!(done.is_ok() || too_early, "{} {name}: {done:?}", act.label.name);
+                    assert!(result.is_ok() || depends_on_state, "{} {name}: {result:?}", button.label.name);
                 }
             }
         }

@@ -1,5 +1,6 @@
-//! The fields of the Numbers view: what was typed, in which unit, and what it means. Whatever is typed, the last good answer
-//! stays; what is wrong is told of its field.
+//! The state of the availability calculator: each field's text, unit and parsed value.
+//!
+//! Invalid input marks its field with an error, and the last valid result stays on screen.
 
 use ha_lab_text::Lang;
 use ha_lab_theory::Wrong;
@@ -11,72 +12,72 @@ use ha_lab_typed::{Wanted, is_clearly};
 
 use super::blocks::Editor;
 
-/// Steps of a slider.
+/// The number of steps on a slider.
 pub const STEPS: u32 = 1_000;
 
-/// What a field is about: an input of the architecture, or one of the tools beside it.
+/// Identifies a field of the calculator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Field {
     /// An input of the architecture.
     Input(Input),
-    /// The availability of a part of a diagram.
+    /// The availability of a part in a block diagram.
     Availability,
-    /// The availability that is promised, in percent.
+    /// The availability objective (SLO), shown in percent.
     Objective,
-    /// For how long.
+    /// The window of the objective.
     Window,
-    /// What the article calls the master's MTBF.
+    /// The master's MTBF in the article's formula.
     ArticleMaster,
-    /// What it calls the standby's.
+    /// The standby's MTBF in the article's formula.
     ArticleStandby,
-    /// The repair, which its formula does not ask for.
+    /// The repair time, which the article's formula leaves out.
     ArticleRepair,
 }
 
-/// A field: its text, its unit if it is a time, and what it means.
+/// The state of one field.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FieldState {
-    /// What it is about.
+    /// Which field this is.
     pub field: Field,
-    /// What stands in it.
+    /// The text as typed.
     pub text: String,
-    /// The unit of a time.
+    /// The unit, if the value is a time.
     pub unit: Time,
-    /// The last good value, times in seconds.
+    /// The last valid value. Times are in seconds.
     pub value: f64,
-    /// What is wrong with the text.
+    /// The error in the text.
     pub wrong: Option<Wrong>,
 }
 
-/// All that the view shows.
+/// The calculator's state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Calculator {
-    /// The inputs as the fields have them.
+    /// The current inputs.
     pub inputs: Inputs,
-    /// The inputs of the last good answer.
+    /// The inputs that `answer` was computed for.
     pub shown: Inputs,
-    /// The last good answer.
+    /// The last valid result.
     pub answer: Answer,
     /// The fields.
     pub entries: Vec<FieldState>,
-    /// Which input the chart moves.
+    /// The input on the chart's x-axis.
     pub moved: Input,
-    /// The article's pair.
+    /// The inputs of the article's master and standby formula.
     pub article: Row,
-    /// The objective.
+    /// The objective and its window.
     pub budget: Budget,
-    /// What is wrong with all inputs together.
+    /// An error that doesn't belong to a single field.
     pub wrong: Option<Wrong>,
-    /// The diagram of blocks, once it was asked for.
+    /// The block diagram editor, created on first use.
     board: Option<Box<Editor>>,
-    /// The diagram takes the place of the architectures.
-    composing: bool,
-    /// What is being typed into, and what it held before.
+    /// Whether the block diagram is shown instead of an architecture.
+    shows_editor: bool,
+    /// The field being typed into, and its value before the typing began.
     typing: Option<(Field, f64)>,
 }
 
 impl Field {
-    /// Its place on the page.
+    /// Returns the field's identifier on the page.
     pub fn name(self) -> &'static str {
         match self {
             Self::Input(input) => input.name(),
@@ -89,7 +90,7 @@ impl Field {
         }
     }
 
-    /// What it is measured in.
+    /// Returns the kind of quantity.
     pub fn amount(self) -> Amount {
         match self {
             Self::Input(input) => input.amount(),
@@ -98,7 +99,7 @@ impl Field {
         }
     }
 
-    /// What can be typed into it; a time without a unit is in this one.
+    /// Returns how to parse the field. A time without a unit is in `unit`.
     fn wanted(self, unit: Time) -> Wanted {
         match self.amount() {
             Amount::Time => Wanted::Time { unit_us: (unit.seconds() * 1e6) as u64 },
@@ -109,8 +110,8 @@ impl Field {
         }
     }
 
-    /// The input whose limits and slider it shares.
-    fn like(self) -> Input {
+    /// Returns the input whose limits and slider range this field uses.
+    fn limits_from(self) -> Input {
         match self {
             Self::Input(input) => input,
             Self::Availability | Self::Objective => Input::Coverage,
@@ -119,7 +120,7 @@ impl Field {
         }
     }
 
-    fn start(self) -> (f64, Time) {
+    fn default_value(self) -> (f64, Time) {
         match self {
             Self::Input(input) => (input.start(), input.unit()),
             Self::Availability | Self::Objective => (0.999, Time::Hour),
@@ -131,33 +132,33 @@ impl Field {
 
     fn check(self, value: f64) -> Result<f64, Wrong> {
         if matches!(self, Self::Availability | Self::Objective) {
-            // Nothing promised, or all of it, leaves no budget to speak of; and no part is always up.
+            // 0 and 1 are excluded: neither gives a useful error budget, and no part is always up.
             let expected = ha_lab_theory::Range { unit: "", from: 0.0, to: 1.0, closed: false };
             return if expected.has(value) { Ok(value) } else { Err(Wrong::Range { found: value, expected }) };
         }
-        self.like().check(value)
+        self.limits_from().check(value)
     }
 }
 
 impl FieldState {
     fn new(field: Field) -> Self {
-        let (value, unit) = field.start();
+        let (value, unit) = field.default_value();
         Self::of(field, value, unit)
     }
 
-    /// A field that holds this value.
+    /// Creates a field with a valid value.
     pub(super) fn of(field: Field, value: f64, unit: Time) -> Self {
         Self { field, text: show(field, value, unit), unit, value, wrong: None }
     }
 
-    /// Where its slider stands, in steps.
+    /// Returns the slider position, from 0 to [`STEPS`].
     pub fn place(&self, nodes: u32) -> u32 {
-        (self.field.like().span(nodes).place(self.value) * f64::from(STEPS)) as u32
+        (self.field.limits_from().span(nodes).place(self.value) * f64::from(STEPS)) as u32
     }
 
-    /// The slider was moved: three digits, of what the field shows; of a share near 1, of what is missing.
+    /// Sets the text from a slider position, rounded to a few digits. For a fraction near 1, it rounds the complement.
     pub(super) fn slide(&mut self, step: u32, nodes: u32) {
-        let value = self.field.like().span(nodes).at(f64::from(step) / f64::from(STEPS));
+        let value = self.field.limits_from().span(nodes).at(f64::from(step) / f64::from(STEPS));
         let value = match self.field.amount() {
             Amount::Time => rounded(value / self.unit.seconds()) * self.unit.seconds(),
             Amount::Share if value > 0.5 && value < 1.0 => 1.0 - format!("{:.1e}", 1.0 - value).parse().unwrap_or(0.0),
@@ -167,7 +168,7 @@ impl FieldState {
         self.text = show(self.field, value, self.unit);
     }
 
-    /// Another unit: the value stays.
+    /// Changes the unit and keeps the value.
     pub(super) fn measure(&mut self, unit: usize) {
         let unit = TIMES[unit.min(TIMES.len() - 1)];
         if self.wrong.is_none() {
@@ -176,45 +177,46 @@ impl FieldState {
         self.unit = unit;
     }
 
-    /// What its text means.
+    /// Parses and validates the text.
     pub(super) fn read(&self) -> Result<f64, Wrong> {
         self.field.check(read_as(&self.text, self.field.wanted(self.unit))?)
     }
 
-    /// Half a number, or one of two: nothing can be said of it yet.
-    pub(super) fn is_open(&self) -> bool {
+    /// Whether the text can't be read as a number yet, for example because it is incomplete or ambiguous.
+    pub(super) fn is_incomplete(&self) -> bool {
         matches!(self.wrong, Some(Wrong::Typed(_)))
     }
 
-    /// What was understood, in the unit of the field, if it is written in another way than the field writes it.
+    /// Returns the parsed value in the field's unit, if the user wrote it in another notation.
     pub fn understood(&self) -> Option<String> {
         let shown = show(self.field, self.value, self.unit);
         (self.wrong.is_none() && !is_clearly(&self.text, &shown)).then_some(shown)
     }
 }
 
-/// A value as a field shows it: without noughts at the end, and in percent if it is a share.
+/// Formats a value for a field, without trailing zeros. Fractions are shown in percent.
 pub fn show(field: Field, value: f64, unit: Time) -> String {
     match field.amount() {
-        Amount::Time => tidy(value / unit.seconds()),
+        Amount::Time => format_number(value / unit.seconds()),
         Amount::Share => {
-            // The point is moved in the text, see `read`.
+            // Shift the decimal point in the text, because multiplying by 100 would add rounding errors.
             let moved: f64 = format!("{value:e}").parse().unwrap_or(value);
             let (digits, exponent) =
                 format!("{moved:e}").split_once('e').map_or((String::new(), 0), |(digits, exponent)| {
                     (digits.to_owned(), exponent.parse::<i32>().unwrap_or(0))
                 });
-            let percent = tidy(format!("{digits}e{}", exponent + 2).parse().unwrap_or(value * 100.0));
-            // Without the sign, 0.9 would be nine tenths where nearly all is expected.
+            let percent = format_number(format!("{digits}e{}", exponent + 2).parse().unwrap_or(value * 100.0));
+            // Without a percent sign, an availability of "0.9" would be read back as 90%.
             let is_small = value > 0.0 && value <= 0.01 && field.wanted(unit) == Wanted::Availability;
             if is_small { percent + "%" } else { percent }
         }
-        Amount::Count | Amount::Factor => tidy(value),
+        Amount::Count | Amount::Factor => format_number(value),
     }
 }
 
-/// At most twelve digits, which hides what the last bits of a division leave; very large and very small ones with a power.
-fn tidy(value: f64) -> String {
+/// Formats a number with at most twelve digits, which hides rounding errors. Very large and very small numbers get an
+/// exponent.
+fn format_number(value: f64) -> String {
     if value == 0.0 || !value.is_finite() {
         return "0".into();
     }
@@ -222,7 +224,7 @@ fn tidy(value: f64) -> String {
     if (1e-6..1e12).contains(&rounded.abs()) { rounded.to_string() } else { format!("{rounded:e}") }
 }
 
-/// Three digits that matter: what a slider gives.
+/// Rounds to three significant digits.
 fn rounded(value: f64) -> f64 {
     format!("{value:.2e}").parse().unwrap_or(value)
 }
@@ -234,7 +236,7 @@ impl Default for Calculator {
 }
 
 impl Calculator {
-    /// A pair whose failover works most of the time.
+    /// Creates a calculator for a pair whose failover usually succeeds.
     pub fn new() -> Self {
         let inputs = Inputs::of(Architecture::Coverage);
         let mut fields: Vec<Field> = Vec::new();
@@ -252,7 +254,7 @@ impl Calculator {
             Field::ArticleStandby,
             Field::ArticleRepair,
         ]);
-        let answer = inputs.answer().expect("what one starts from is good");
+        let answer = inputs.answer().expect("the default inputs are valid");
         let article = Row { mtbf_master_hours: 1_000.0, mtbf_slave_hours: 1_000.0, mttr_hours: 1.0 };
         let budget = Budget { objective: 0.999, window_s: 30.0 * 86_400.0 };
         let entries = fields.into_iter().map(FieldState::new).collect();
@@ -266,15 +268,15 @@ impl Calculator {
             budget,
             wrong: None,
             board: None,
-            composing: false,
+            shows_editor: false,
             typing: None,
         }
     }
 
-    /// The field.
+    /// Returns a field's state. The selected block's fields take precedence while the editor is shown.
     pub fn entry(&self, field: Field) -> &FieldState {
-        let on_board = self.board().and_then(|board| board.entries.iter().find(|entry| entry.field == field));
-        if let Some(entry) = on_board {
+        let in_editor = self.board().and_then(|board| board.entries.iter().find(|entry| entry.field == field));
+        if let Some(entry) = in_editor {
             return entry;
         }
         self.entries.iter().find(|entry| entry.field == field).unwrap_or(&self.entries[0])
@@ -285,95 +287,95 @@ impl Calculator {
         &mut self.entries[place]
     }
 
-    /// Another architecture, with the values that the fields have.
+    /// Selects an architecture and keeps the field values.
     pub fn choose(&mut self, architecture: Architecture) {
-        self.composing = false;
+        self.shows_editor = false;
         self.inputs.architecture = architecture;
         if !architecture.inputs().contains(&self.moved) {
-            let telling = [Input::Failover, Input::Lease, Input::Election, Input::Nodes, Input::Mttr];
-            let best = telling.into_iter().find(|input| architecture.inputs().contains(input));
+            let preferred = [Input::Failover, Input::Lease, Input::Election, Input::Nodes, Input::Mttr];
+            let best = preferred.into_iter().find(|input| architecture.inputs().contains(input));
             self.moved = best.unwrap_or(Input::Mttr);
         }
-        self.settle();
+        self.recompute();
     }
 
-    /// What up times are.
+    /// Sets how the up times are interpreted.
     pub fn count_from(&mut self, basis: Basis) {
         self.inputs.basis = basis;
-        self.settle();
+        self.recompute();
     }
 
-    /// Something was typed.
+    /// Sets a field's text.
     pub fn type_in(&mut self, field: Field, text: String) {
-        if let Some(board) = self.board_of(field) {
+        if let Some(board) = self.editor_of(field) {
             return board.type_in(field, text);
         }
         if self.typing.is_none_or(|(other, _)| other != field) {
             self.typing = Some((field, self.entry(field).value));
         }
         self.entry_mut(field).text = text;
-        self.settle();
+        self.recompute();
     }
 
-    /// The slider was moved.
+    /// Sets a field from its slider.
     pub fn slide(&mut self, field: Field, step: u32) {
-        if let Some(board) = self.board_of(field) {
+        if let Some(board) = self.editor_of(field) {
             return board.slide(field, step);
         }
         let nodes = self.inputs.nodes();
         self.typing = None;
         self.entry_mut(field).slide(step, nodes);
-        self.settle();
+        self.recompute();
     }
 
-    /// Another unit: the value stays.
+    /// Changes a field's unit and keeps its value.
     pub fn measure(&mut self, field: Field, unit: usize) {
-        if let Some(board) = self.board_of(field) {
+        if let Some(board) = self.editor_of(field) {
             return board.measure(field, unit);
         }
         self.typing = None;
         self.entry_mut(field).measure(unit);
-        self.settle();
+        self.recompute();
     }
 
-    /// The board, if it is shown.
+    /// Returns the block diagram editor, if it is shown.
     pub fn board(&self) -> Option<&Editor> {
-        self.board.as_deref().filter(|_| self.composing)
+        self.board.as_deref().filter(|_| self.shows_editor)
     }
 
-    /// The board, if it is shown, to be changed.
+    /// Like [`Self::board`], but mutable.
     pub fn board_mut(&mut self) -> Option<&mut Editor> {
-        self.board.as_deref_mut().filter(|_| self.composing)
+        self.board.as_deref_mut().filter(|_| self.shows_editor)
     }
 
-    /// The board, if this field is one of its block's.
-    fn board_of(&mut self, field: Field) -> Option<&mut Editor> {
+    /// Returns the editor, if `field` belongs to its selected block.
+    fn editor_of(&mut self, field: Field) -> Option<&mut Editor> {
         self.board_mut().filter(|board| board.entries.iter().any(|entry| entry.field == field))
     }
 
-    /// Whether a diagram was begun.
+    /// Whether the block diagram editor has been opened.
     pub fn has_board(&self) -> bool {
         self.board.is_some()
     }
 
-    /// A diagram of blocks takes the place of the architectures.
+    /// Shows the block diagram editor instead of an architecture.
     pub fn compose(&mut self, lang: Lang) {
-        self.composing = true;
+        self.shows_editor = true;
         self.board.get_or_insert_with(|| Box::new(Editor::new(lang))).speak(lang);
     }
 
-    /// The answer that is shown: the board's, or the architecture's.
+    /// Returns the result to display: the block diagram's or the architecture's.
     pub fn said(&self) -> &Answer {
         self.board().map_or(&self.answer, |board| &board.whole)
     }
 
-    /// How many nodes a field is about.
+    /// Returns the number of nodes, which limits the sliders.
     pub fn nodes(&self) -> u32 {
         self.board().map_or_else(|| self.inputs.nodes(), Editor::nodes)
     }
 
-    /// Reads all fields and answers, if nothing is wrong.
-    fn settle(&mut self) {
+    /// Parses all fields, and recomputes the result if they are valid.
+    fn recompute(&mut self) {
         self.wrong = None;
         for index in 0..self.entries.len() {
             let entry = &mut self.entries[index];
@@ -381,10 +383,10 @@ impl Calculator {
                 Ok(value) => (entry.value, entry.wrong) = (value, None),
                 Err(wrong) => entry.wrong = Some(wrong),
             }
-            if let (Some((field, before)), true) = (self.typing, entry.is_open())
+            if let (Some((field, before)), true) = (self.typing, entry.is_incomplete())
                 && field == entry.field
             {
-                // It says nothing yet, nor did the digits on the way to it.
+                // The number is incomplete, so also revert the digits typed before, such as the "1" of "1,0".
                 entry.value = before;
             }
             let (field, value) = (entry.field, entry.value);
@@ -399,24 +401,24 @@ impl Calculator {
             }
         }
         let inputs = self.inputs.architecture.inputs();
-        let is_wrong = |entry: &FieldState| entry.wrong.is_some() && !entry.is_open();
-        if inputs.iter().any(|input| is_wrong(self.entry(Field::Input(*input)))) {
+        let is_invalid = |entry: &FieldState| entry.wrong.is_some() && !entry.is_incomplete();
+        if inputs.iter().any(|input| is_invalid(self.entry(Field::Input(*input)))) {
             return;
         }
         match self.inputs.answer() {
             Ok(answer) => (self.answer, self.shown) = (answer, self.inputs.clone()),
-            Err(complaints) => complaints.into_iter().for_each(|complaint| self.complain(complaint)),
+            Err(complaints) => complaints.into_iter().for_each(|complaint| self.set_error(complaint)),
         }
     }
 
-    fn complain(&mut self, complaint: InputError) {
+    fn set_error(&mut self, complaint: InputError) {
         match complaint.input {
             Some(input) => self.entry_mut(Field::Input(input)).wrong = Some(complaint.wrong),
             None => self.wrong = Some(complaint.wrong),
         }
     }
 
-    /// Whether the fields are what the answer answers.
+    /// Whether the result is up to date and its inputs are valid.
     pub fn is_good(&self) -> bool {
         if let Some(board) = self.board() {
             return board.is_good();
@@ -434,30 +436,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_wrong_is_told_and_the_last_good_answer_stays() {
-        let mut desk = Calculator::new();
-        let before = desk.answer.clone();
+    fn invalid_input_is_marked_and_keeps_the_last_result() {
+        let mut calculator = Calculator::new();
+        let before = calculator.answer.clone();
         for wrong in ["0", "-5", "many", "", "1e999", "inf", "1e-30"] {
-            desk.type_in(Field::Input(Input::Mttf), wrong.into());
-            assert!(desk.entry(Field::Input(Input::Mttf)).wrong.is_some(), "'{wrong}'");
-            assert_eq!(desk.answer, before, "'{wrong}'");
-            assert!(!desk.is_good());
+            calculator.type_in(Field::Input(Input::Mttf), wrong.into());
+            assert!(calculator.entry(Field::Input(Input::Mttf)).wrong.is_some(), "'{wrong}'");
+            assert_eq!(calculator.answer, before, "'{wrong}'");
+            assert!(!calculator.is_good());
         }
-        desk.type_in(Field::Input(Input::Mttf), "2000".into());
-        assert!(desk.is_good() && desk.answer.availability.down < before.availability.down);
-        desk.choose(Architecture::KOfN);
-        desk.type_in(Field::Input(Input::Needed), "7".into());
-        assert!(matches!(desk.entry(Field::Input(Input::Needed)).wrong, Some(Wrong::Range { .. })), "7 of 3");
-        desk.type_in(Field::Input(Input::Needed), "1.5".into());
-        let wrong = &desk.entry(Field::Input(Input::Needed)).wrong;
+        calculator.type_in(Field::Input(Input::Mttf), "2000".into());
+        assert!(calculator.is_good() && calculator.answer.availability.down < before.availability.down);
+        calculator.choose(Architecture::KOfN);
+        calculator.type_in(Field::Input(Input::Needed), "7".into());
+        assert!(matches!(calculator.entry(Field::Input(Input::Needed)).wrong, Some(Wrong::Range { .. })), "7 of 3");
+        calculator.type_in(Field::Input(Input::Needed), "1.5".into());
+        let wrong = &calculator.entry(Field::Input(Input::Needed)).wrong;
         assert!(matches!(wrong, Some(Wrong::Kind { expected: Kind::Whole, .. })), "{wrong:?}");
-        desk.type_in(Field::Input(Input::Nodes), "102".into());
-        assert!(desk.entry(Field::Input(Input::Nodes)).wrong.is_some(), "more nodes than allowed");
+        calculator.type_in(Field::Input(Input::Nodes), "102".into());
+        assert!(calculator.entry(Field::Input(Input::Nodes)).wrong.is_some(), "more nodes than allowed");
     }
 
-    /// The way people type: letter by letter, and not always as a program would.
+    /// People use decimal commas, thousands separators, units and full-width digits.
     #[test]
-    fn numbers_are_read_as_people_write_them() {
+    fn common_number_notations_are_accepted() {
         for (field, text, value, understood) in [
             (Field::Objective, "99,9", 0.999, Some("99.9")),
             (Field::Objective, "99.9%", 0.999, Some("99.9")),
@@ -470,71 +472,71 @@ mod tests {
             (Field::Input(Input::Mttr), "2 小时", 7_200.0, Some("2")),
             (Field::Input(Input::CommonCause), "0.5", 0.005, None),
         ] {
-            let mut desk = Calculator::new();
-            desk.type_in(field, text.into());
-            let entry = desk.entry(field);
+            let mut calculator = Calculator::new();
+            calculator.type_in(field, text.into());
+            let entry = calculator.entry(field);
             assert_eq!((entry.value, entry.wrong.as_ref()), (value, None), "'{text}'");
             assert_eq!(entry.understood().as_deref(), understood, "'{text}'");
         }
     }
 
     #[test]
-    fn half_a_number_never_has_a_result() {
-        let mut desk = Calculator::new();
-        let (mttf, before) = (Field::Input(Input::Mttf), desk.answer.clone());
+    fn an_incomplete_number_does_not_change_the_result() {
+        let mut calculator = Calculator::new();
+        let (mttf, before) = (Field::Input(Input::Mttf), calculator.answer.clone());
         for text in ["1,", "1,0", "1,00"] {
-            // The digits before the comma had an answer of their own.
-            desk.type_in(mttf, "1".into());
-            assert_ne!(desk.answer, before);
-            desk.type_in(mttf, text.into());
-            assert!(!desk.is_good() && desk.answer == before, "'{text}' is on the way to a thousand");
+            // The digit before the comma is a valid number by itself.
+            calculator.type_in(mttf, "1".into());
+            assert_ne!(calculator.answer, before);
+            calculator.type_in(mttf, text.into());
+            assert!(!calculator.is_good() && calculator.answer == before, "'{text}' is an incomplete number");
         }
-        desk.type_in(Field::Objective, "99".into());
-        desk.type_in(Field::Objective, "99.".into());
-        assert_eq!(desk.budget.objective.to_string(), "0.999");
-        desk.type_in(mttf, "1,000".into());
-        assert!(desk.is_good() && desk.answer == before);
-        desk.type_in(mttf, "1,500".into());
-        assert!(matches!(desk.entry(mttf).wrong, Some(Wrong::Typed(Unread::Ambiguous { .. }))));
+        calculator.type_in(Field::Objective, "99".into());
+        calculator.type_in(Field::Objective, "99.".into());
+        assert_eq!(calculator.budget.objective.to_string(), "0.999");
+        calculator.type_in(mttf, "1,000".into());
+        assert!(calculator.is_good() && calculator.answer == before);
+        calculator.type_in(mttf, "1,500".into());
+        assert!(matches!(calculator.entry(mttf).wrong, Some(Wrong::Typed(Unread::Ambiguous { .. }))));
     }
 
     #[test]
-    fn another_unit_is_the_same_time() {
-        let mut desk = Calculator::new();
-        let before = desk.answer.clone();
+    fn changing_the_unit_keeps_the_value() {
+        let mut calculator = Calculator::new();
+        let before = calculator.answer.clone();
         let mttf = Field::Input(Input::Mttf);
         for (unit, text) in [(3, "41.6666666667"), (2, "1000"), (0, "3600000"), (4, "0.114155251142")] {
-            desk.measure(mttf, unit);
-            assert_eq!(desk.entry(mttf).text, text);
-            assert!((desk.answer.availability.down / before.availability.down - 1.0).abs() < 1e-9);
+            calculator.measure(mttf, unit);
+            assert_eq!(calculator.entry(mttf).text, text);
+            assert!((calculator.answer.availability.down / before.availability.down - 1.0).abs() < 1e-9);
         }
     }
 
     #[test]
-    fn sliders_give_round_numbers_that_are_allowed() {
+    fn sliders_give_round_valid_numbers() {
         for architecture in Architecture::ALL {
-            let mut desk = Calculator::new();
-            desk.choose(architecture);
+            let mut calculator = Calculator::new();
+            calculator.choose(architecture);
             for input in architecture.inputs() {
-                let before = desk.entry(Field::Input(*input)).text.clone();
+                let before = calculator.entry(Field::Input(*input)).text.clone();
                 for step in [0, 1, 333, 500, 999, 1_000] {
-                    desk.slide(Field::Input(*input), step);
-                    let entry = desk.entry(Field::Input(*input));
+                    calculator.slide(Field::Input(*input), step);
+                    let entry = calculator.entry(Field::Input(*input));
                     assert!(entry.text.len() <= 12, "{input:?} at {step}: '{}'", entry.text);
                     let only_together = matches!(input, Input::Nodes | Input::Mttf | Input::Mttr);
                     assert!(entry.wrong.is_none() || only_together, "{input:?} at {step}: {:?}", entry.wrong);
                 }
-                desk.type_in(Field::Input(*input), before);
+                calculator.type_in(Field::Input(*input), before);
             }
         }
     }
 
     #[test]
-    fn shares_keep_their_digits() {
-        let mut desk = Calculator::new();
+    fn percentages_keep_their_digits() {
+        let mut calculator = Calculator::new();
         let coverage = Field::Input(Input::Coverage);
-        desk.type_in(coverage, "99.9999".into());
-        assert_eq!(desk.inputs.get(Input::Coverage).to_string(), "0.999999");
+        calculator.type_in(coverage, "99.9999".into());
+        assert_eq!(calculator.inputs.get(Input::Coverage).to_string(), "0.999999");
         assert_eq!(show(coverage, 0.999_999, Time::Hour), "99.9999");
         assert_eq!(show(coverage, 0.07, Time::Hour), "7");
     }

@@ -1,50 +1,50 @@
-//! What a node's card shows: the end of its log, and the time until its next timer.
+//! The graphics on a node's card: the log bar and the timer ring.
 
 use ha_lab_systems::ha::cluster::LogRef;
 use ha_lab_systems::ha::message::Entry;
 
-/// Cells of a log bar.
+/// The number of cells in a log bar.
 pub const CELLS: usize = 12;
 
-/// One place of the log, as one node has it.
+/// The state of one log entry on one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cell {
-    /// It has the entry, and the entry is acknowledged.
+    /// The node has the entry, and it is committed.
     Committed,
-    /// It has the entry, and nobody has been promised anything.
+    /// The node has the entry, but it isn't committed yet.
     Pending,
-    /// It has another entry there than the master.
+    /// The node's entry differs from the master's.
     Diverged,
-    /// Others have an entry there, this node has not: its lag.
+    /// The node is lagging and doesn't have the entry.
     Missing,
     /// Nothing has been written there yet.
     Empty,
 }
 
-/// What the bar has to know about a node's log.
+/// The positions in a node's log that its bar shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LogView {
-    /// Index of its last entry.
+    /// The index of the last entry.
     pub last: u32,
-    /// Index of its last acknowledged entry, as far as it knows.
+    /// The index of the last entry that the node knows to be committed.
     pub committed: u32,
-    /// Index of the first entry that differs from the master's log, if one does.
+    /// The index of the first entry that differs from the master's log.
     pub diverged: Option<u32>,
-    /// Client writes from there on: nobody else has them.
+    /// The number of client writes from `diverged` on.
     pub strays: u32,
 }
 
-/// The entries that bars show: the newest client writes of the leading log, the same for all nodes, so that
-/// their bars can be compared. The probe's writes are left out: they come forty times a second.
+/// Returns the indexes of the newest client writes in the leading log. All bars show these entries, so that they can be
+/// compared. Probe writes are left out, because there are forty per second.
 pub fn window(log: LogRef<'_>) -> Vec<u32> {
-    let is_client = |entry: &Entry| entry.request.is_some_and(|id| !id.canary);
-    let newest = log.newest_first().filter(|(_, entry)| is_client(entry)).map(|(pos, _)| pos.index);
+    let is_client_write = |entry: &Entry| entry.request.is_some_and(|id| !id.canary);
+    let newest = log.newest_first().filter(|(_, entry)| is_client_write(entry)).map(|(pos, _)| pos.index);
     let mut window: Vec<u32> = newest.take(CELLS).collect();
     window.reverse();
     window
 }
 
-/// The cells of a node's log for the entries of the [`window`].
+/// Returns the cells of a node's bar for the entries in the [`window`].
 pub fn cells(window: &[u32], log: LogView) -> [Cell; CELLS] {
     let mut cells = [Cell::Empty; CELLS];
     for (cell, index) in cells.iter_mut().zip(window) {
@@ -56,13 +56,13 @@ pub fn cells(window: &[u32], log: LogView) -> [Cell; CELLS] {
             Cell::Pending
         };
     }
-    // What only this node has stands behind what all have.
+    // Diverged entries are drawn at the end of the bar.
     let strays = (log.strays as usize).min(CELLS / 3);
     cells[CELLS - strays..].fill(Cell::Diverged);
     cells
 }
 
-/// The share of a timer that has run, and what is left of it, from its start and end on the machine's clock.
+/// Returns a timer's elapsed fraction and remaining time. All arguments are on the machine's local clock.
 pub fn ring(now_us: u64, set_at_us: u64, deadline_us: u64) -> (f64, u64) {
     let whole = deadline_us.saturating_sub(set_at_us);
     let left = deadline_us.saturating_sub(now_us);
@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lagging_standby_has_holes_and_a_returned_master_has_what_nobody_else_has() {
+    fn the_bar_shows_missing_and_diverged_entries() {
         use Cell::{Committed as C, Diverged as D, Empty as E, Missing as M, Pending as P};
         let window = [3, 9, 12, 20, 31];
         let standby = cells(&window, LogView { last: 15, committed: 10, ..LogView::default() });

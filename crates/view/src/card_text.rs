@@ -1,8 +1,7 @@
-//! What a node's card says: its badge, what it is doing, what stands below its bar, and what is odd about it. The page and
-//! still pictures draw the same words.
+//! The text of a node's card: its badge, status line, footer and flags. The page and the figures share it.
 //!
-//! The page shows the cards of a master and its standbys before the whole program is here: what they need asks for single
-//! texts, and the rest stays in functions of its own.
+//! The cards of a master and its standbys are part of the page's first load. Their code therefore uses `text!` for
+//! single texts, and the other kinds of card have separate functions.
 
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
@@ -19,29 +18,29 @@ use super::node_state::{Health, NodeView};
 use super::pool::WorkerView;
 use super::stage_layout::Density;
 
-/// The look of a state.
+/// The color scheme of a status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
-    /// It takes writes.
+    /// Accepting writes.
     Master,
-    /// All is well.
+    /// Healthy.
     Standby,
-    /// Something is under way.
+    /// In transition.
     Busy,
-    /// It has heard nothing for too long.
+    /// Suspecting that the master has failed.
     Suspects,
-    /// Something is wrong.
+    /// Impaired.
     Warn,
-    /// Nothing runs.
+    /// Down.
     Down,
-    /// It stands still.
+    /// Frozen.
     Frozen,
-    /// It takes no part.
+    /// Not participating.
     Spare,
 }
 
 impl Tone {
-    /// For style sheets.
+    /// Returns the name used in style sheets.
     pub fn word(self) -> &'static str {
         match self {
             Self::Master => "master",
@@ -56,78 +55,78 @@ impl Tone {
     }
 }
 
-/// The sign beside a state's word.
+/// The icon of a badge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Icon {
-    /// It leads.
+    /// A master or leader.
     Crown,
-    /// It stands by.
+    /// A standby or follower.
     Shield,
-    /// It asks for votes.
+    /// Requesting votes.
     Ballot,
-    /// It cuts somebody off.
+    /// Fencing another node.
     Bolt,
-    /// It is on its way up.
+    /// Being promoted, or warming up.
     Rise,
-    /// It comes back.
+    /// Starting, rejoining or draining.
     Turn,
-    /// It is down, or out.
+    /// Down or removed.
     Cross,
-    /// It is frozen.
+    /// Frozen.
     Snow,
-    /// Something is odd.
+    /// A warning.
     Alert,
-    /// It reads a backup.
+    /// Restoring a backup.
     Disk,
-    /// It serves like all others.
+    /// A healthy worker.
     Check,
-    /// It waits to be asked in.
+    /// A spare that hasn't joined.
     Person,
 }
 
-/// What a node is, in a word.
+/// A node's role or status, in one word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Badge {
-    /// The sign beside it.
+    /// The icon.
     pub sign: Icon,
-    /// The word.
+    /// The label.
     pub word: &'static str,
-    /// How it looks.
+    /// The color scheme.
     pub tone: Tone,
 }
 
-/// Something about a node that does not show in what it does.
+/// An extra tag on a card, such as "VIP" or a gray failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Flag {
-    /// What it is.
+    /// The label.
     pub word: &'static str,
-    /// It is trouble.
+    /// Whether it is a warning.
     pub is_bad: bool,
 }
 
-/// Everything that a card says but the name.
+/// All text on a card, except the name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CardText {
-    /// What it is.
+    /// The role or status.
     pub badge: Badge,
-    /// What it is doing.
+    /// The current activity.
     pub line: String,
-    /// What stands on the left and on the right below its bar.
+    /// The left and right text of the footer.
     pub ends: [String; 2],
-    /// What is odd about it, or special.
+    /// The extra tags.
     pub flags: [Option<Flag>; 2],
 }
 
-/// What all cards of a picture have in common.
+/// Produces the text of the cards on one stage.
 #[derive(Clone, Copy)]
 pub struct CardFormatter<'a> {
-    /// The system.
+    /// The simulator's state.
     pub world: &'a World<Ha>,
-    /// What its machines are called.
+    /// The machine names.
     pub names: &'a Names,
     /// The language.
     pub lang: Lang,
-    /// How much room there is.
+    /// How much the cards show.
     pub density: Density,
 }
 
@@ -135,13 +134,13 @@ fn badge(sign: Icon, word: &'static str, tone: Tone) -> Badge {
     Badge { sign, word, tone }
 }
 
-fn bad(is: bool, word: &'static str) -> Option<Flag> {
+fn warning(is: bool, word: &'static str) -> Option<Flag> {
     is.then_some(Flag { word, is_bad: true })
 }
 
 impl CardFormatter<'_> {
-    /// A machine that does not run as it should.
-    fn unwell(&self, machine: MachineId, health: Health) -> Option<Badge> {
+    /// Returns the badge of a machine that isn't running, or `None` if it is up.
+    fn not_running_badge(&self, machine: MachineId, health: Health) -> Option<Badge> {
         Some(match health {
             Health::Down => badge(Icon::Cross, text!(self.lang, down_word), Tone::Down),
             Health::Frozen => badge(Icon::Snow, text!(self.lang, frozen_word), Tone::Frozen),
@@ -154,19 +153,19 @@ impl CardFormatter<'_> {
         status(self.lang, self.world.machine(machine).status())
     }
 
-    /// A node with a log of its own.
+    /// Returns the text for a master, a standby or an ensemble member that holds data.
     pub fn node(&self, node: &NodeView) -> CardText {
-        let (lang, dense) = (self.lang, self.density);
-        let line = if dense == Density::Full { doing } else { doing_briefly };
+        let lang = self.lang;
+        let line = if self.density == Density::Full { doing } else { doing_briefly };
         let log = if node.dataless { String::new() } else { format!("{} {}", text!(lang, log), node.log.last) };
         let has_address = matches!(self.world.config().router, Router::Vip) && node.answers();
         CardText {
-            badge: self.unwell(node.machine, node.health).unwrap_or_else(|| self.role(node)),
+            badge: self.not_running_badge(node.machine, node.health).unwrap_or_else(|| self.role(node)),
             line: line(lang, node.doing, self.names),
             ends: [log, self.progress(node)],
             flags: [
                 has_address.then_some(Flag { word: "VIP", is_bad: false }),
-                bad(node.gray, text!(lang, gray)).or(bad(node.degraded, text!(lang, degraded_word))),
+                warning(node.gray, text!(lang, gray)).or(warning(node.degraded, text!(lang, degraded_word))),
             ],
         }
     }
@@ -191,8 +190,7 @@ impl CardFormatter<'_> {
         }
     }
 
-    /// The same for a member of an ensemble.
-    #[inline(never)]
+    /// Returns the badge of an ensemble member.
     fn member_role(&self, now: Role, doing: Doing) -> Badge {
         let w = self.lang.cluster_texts();
         match doing {
@@ -214,15 +212,15 @@ impl CardFormatter<'_> {
         badge(sign, word(self.lang, now), tone)
     }
 
-    /// How far a node is with what it has to take over, or to have confirmed.
+    /// Returns the replication status: a standby's lag, or a master's unacknowledged or committed writes.
     fn progress(&self, node: &NodeView) -> String {
         let (lang, is_full, small) = (self.lang, self.density == Density::Full, self.density == Density::Chip);
         let is_master = node.answers();
         if node.dataless {
-            // A smaller card has no room for it, and the storage stands below.
+            // Smaller cards have no space for this, and the storage is drawn right below.
             if is_full { text!(lang, on_storage).to_owned() } else { String::new() }
         } else if small && is_master {
-            // The bar above shows what waits.
+            // The log bar already shows the pending writes.
             String::new()
         } else if let (Some(_), false) = (node.log.diverged, small) {
             if is_full { text!(lang, log_diverged) } else { text!(lang, log_forked) }.to_owned()
@@ -238,8 +236,7 @@ impl CardFormatter<'_> {
         }
     }
 
-    /// A worker of a pool.
-    #[inline(never)]
+    /// Returns the text for a pool worker.
     pub fn worker(&self, worker: &WorkerView) -> CardText {
         let (t, lang) = (self.lang.texts(), self.lang);
         let standing = || match worker.standing {
@@ -262,15 +259,14 @@ impl CardFormatter<'_> {
         };
         let cold = worker.cold_permille > 1_000 && !worker.gray;
         CardText {
-            badge: self.unwell(worker.machine, worker.health).unwrap_or_else(standing),
+            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(standing),
             line,
             ends,
-            flags: [cold.then_some(Flag { word: t.cold, is_bad: false }), bad(worker.gray, t.gray)],
+            flags: [cold.then_some(Flag { word: t.cold, is_bad: false }), warning(worker.gray, t.gray)],
         }
     }
 
-    /// A worker that holds shards.
-    #[inline(never)]
+    /// Returns the text for a cluster worker.
     pub fn holder(&self, worker: &Holder) -> CardText {
         let (t, w, lang) = (self.lang.texts(), self.lang.cluster_texts(), self.lang);
         let standing = || match worker.standing {
@@ -306,15 +302,14 @@ impl CardFormatter<'_> {
         };
         let via = worker.member.filter(|_| !small && worker.standing != WorkerStatus::Spare);
         CardText {
-            badge: self.unwell(worker.machine, worker.health).unwrap_or_else(standing),
+            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(standing),
             line,
             ends: [left, via.map_or_else(String::new, |member| say::via(lang, member, self.names))],
-            flags: [None, bad(worker.gray, t.gray)],
+            flags: [None, warning(worker.gray, t.gray)],
         }
     }
 
-    /// A member of the manager, in a box of this width.
-    #[inline(never)]
+    /// Returns the text for a manager member in a box of this width.
     pub fn member(&self, machine: MachineId, view: &MemberView, width: f64) -> CardText {
         let words = self.names.spoken_by(machine);
         let now = || match view.role {
@@ -328,7 +323,7 @@ impl CardFormatter<'_> {
             doing_briefly(self.lang, view.doing, &words)
         };
         CardText {
-            badge: self.unwell(machine, view.health).unwrap_or_else(now),
+            badge: self.not_running_badge(machine, view.health).unwrap_or_else(now),
             line,
             ends: [String::new(), String::new()],
             flags: [None; 2],
@@ -336,5 +331,5 @@ impl CardFormatter<'_> {
     }
 }
 
-/// Below this width a member's box has fewer letters.
+/// Below this width, a member's box uses shorter text.
 pub const SLIM: f64 = 140.0;

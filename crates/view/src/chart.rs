@@ -1,7 +1,7 @@
-//! Charts as pure geometry: scales, ticks, lines and bars, in the units of an SVG's view box.
+//! Chart geometry in SVG user units: scales, ticks, lines and bars.
 //!
-//! What always holds: every length is finite, whatever the values are; a scale is never empty, so a line of one point, or
-//! one that never moves, has room around it; there are never more ticks than asked for.
+//! Every length is finite, whatever the input. A scale never has zero extent, so a single point or a constant line has
+//! space around it. There are never more ticks than requested.
 //!
 //! ```
 //! use ha_lab_view::chart::{Kind, Scale};
@@ -13,18 +13,18 @@
 
 use super::fixed::fixed;
 
-/// How values become lengths.
+/// How a scale maps values to pixels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// Evenly.
+    /// Linear.
     Linear,
-    /// Evenly, with a tick at whole numbers only.
+    /// Linear, with ticks only at integers.
     Whole,
-    /// By factors; values are above 0.
+    /// Logarithmic. Values must be positive.
     Log,
 }
 
-/// A scale: values along an axis.
+/// A mapping from values to pixels along one axis.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Scale {
     kind: Kind,
@@ -33,17 +33,17 @@ pub struct Scale {
     pixels: (f64, f64),
 }
 
-/// Smallest value on a logarithmic scale.
-const TINY: f64 = 1e-300;
-/// Greatest value on any scale.
-const HUGE: f64 = 1e300;
+/// The smallest value on a logarithmic scale.
+const MIN_LOG_VALUE: f64 = 1e-300;
+/// The largest value on any scale.
+const MAX_VALUE: f64 = 1e300;
 
 impl Scale {
-    /// From one value to another, which lie at these pixels.
+    /// Creates a scale that maps `from..=to` to `pixels`.
     pub fn new(kind: Kind, from: f64, to: f64, pixels: (f64, f64)) -> Self {
-        let floor = if kind == Kind::Log { TINY } else { -HUGE };
-        let [from, to] = [from, to].map(|end| end.clamp(floor, HUGE));
-        // Nothing between the ends: as much again on both sides.
+        let floor = if kind == Kind::Log { MIN_LOG_VALUE } else { -MAX_VALUE };
+        let [from, to] = [from, to].map(|end| end.clamp(floor, MAX_VALUE));
+        // Widen an empty range on both sides.
         let (from, to) = match kind {
             _ if from < to => (from, to),
             Kind::Log => (from / 10.0, from * 10.0),
@@ -52,12 +52,12 @@ impl Scale {
         Self { kind, from, to, pixels }
     }
 
-    /// Wide enough for all of these values; those that are not finite do not count. Logarithmic scales are at least a
-    /// decade wide, and end at a 1, 2 or 5.
+    /// Creates a scale that covers all finite `values`. A logarithmic scale spans at least a decade, and ends at 1, 2
+    /// or 5 times a power of ten.
     pub fn around(kind: Kind, values: impl Iterator<Item = f64>, pixels: (f64, f64)) -> Self {
-        let good = values.filter(|value| value.is_finite() && (kind != Kind::Log || *value >= TINY));
+        let finite = values.filter(|value| value.is_finite() && (kind != Kind::Log || *value >= MIN_LOG_VALUE));
         let (mut from, mut to) =
-            good.fold((f64::INFINITY, 0.0_f64), |(from, to), value| (from.min(value), to.max(value)));
+            finite.fold((f64::INFINITY, 0.0_f64), |(from, to), value| (from.min(value), to.max(value)));
         if !from.is_finite() {
             (from, to) = (1.0, 1.0);
         }
@@ -72,64 +72,64 @@ impl Scale {
         Self::new(kind, from, to, pixels)
     }
 
-    /// The pixel of a value; values outside are at the ends.
+    /// Maps a value to a pixel, clamped to the scale.
     pub fn at(&self, value: f64) -> f64 {
         let share = match self.kind {
             Kind::Linear | Kind::Whole => (value - self.from) / (self.to - self.from),
-            Kind::Log => libm::log10(value.max(TINY) / self.from) / libm::log10(self.to / self.from),
+            Kind::Log => libm::log10(value.max(MIN_LOG_VALUE) / self.from) / libm::log10(self.to / self.from),
         };
         let share = if share.is_nan() { 0.0 } else { share.clamp(0.0, 1.0) };
         self.pixels.0 + (self.pixels.1 - self.pixels.0) * share
     }
 
-    /// Round values within the scale, at most so many.
-    pub fn ticks(&self, most: usize) -> Vec<f64> {
+    /// Returns at most `max` round values within the scale.
+    pub fn ticks(&self, max: usize) -> Vec<f64> {
         match self.kind {
-            Kind::Linear => linear_ticks(self.from, self.to, most, 0.0),
-            Kind::Whole => linear_ticks(self.from, self.to, most, 1.0),
-            Kind::Log => log_ticks(self.from, self.to, most),
+            Kind::Linear => linear_ticks(self.from, self.to, max, 0.0),
+            Kind::Whole => linear_ticks(self.from, self.to, max, 1.0),
+            Kind::Log => log_ticks(self.from, self.to, max),
         }
     }
 }
 
-/// What stands at ticks: `write` is given a value and how many digits more than usual, as many as it takes to tell all ticks apart.
+/// Formats tick labels with enough digits to make them distinct. `write` gets a value and the number of extra digits.
 pub fn labels(ticks: &[f64], write: impl Fn(f64, usize) -> String) -> Vec<String> {
     let with = |more: usize| ticks.iter().map(|tick| write(*tick, more)).collect::<Vec<_>>();
     let differ = |labels: &Vec<String>| (1..labels.len()).all(|place| !labels[..place].contains(&labels[place]));
     (0..12).map(with).find(differ).unwrap_or_else(|| with(0))
 }
 
-/// So many times 10 to a whole power, as the decimal number that it is: 3 · 10⁻⁴ by multiplication has stray digits.
+/// Returns `times` × 10^`exponent`. It parses the number, because multiplying leaves rounding errors, as in 3 · 10⁻⁴.
 fn decimal(times: u32, exponent: i32) -> f64 {
     format!("{times}e{exponent}").parse().unwrap_or(0.0)
 }
 
 fn decade(value: f64) -> i32 {
-    // A bit more, so that 1000 is not taken for 999.999….
+    // The epsilon keeps 1000 from being treated as 999.999….
     libm::floor(libm::log10(value) + 1e-9) as i32
 }
 
-/// The 1, 2 or 5 of a decade at or below a value.
+/// Rounds down to 1, 2 or 5 times a power of ten.
 fn step_down(value: f64) -> f64 {
     let steps = [5, 2, 1].map(|times| decimal(times, decade(value)));
     steps.into_iter().find(|step| *step <= value * (1.0 + 1e-9)).unwrap_or(steps[2])
 }
 
-/// The 1, 2 or 5 of a decade at or above a value.
+/// Rounds up to 1, 2 or 5 times a power of ten.
 fn step_up(value: f64) -> f64 {
     let steps = [1, 2, 5, 10].map(|times| decimal(times, decade(value)));
     steps.into_iter().find(|step| *step >= value * (1.0 - 1e-9)).unwrap_or(steps[3])
 }
 
-fn linear_ticks(from: f64, to: f64, most: usize, least: f64) -> Vec<f64> {
-    let room = (to - from) / most.saturating_sub(1).max(1) as f64;
-    let step = step_up(room.max(TINY)).max(least);
+fn linear_ticks(from: f64, to: f64, max: usize, floor: f64) -> Vec<f64> {
+    let min_step = (to - from) / max.saturating_sub(1).max(1) as f64;
+    let step = step_up(min_step.max(MIN_LOG_VALUE)).max(floor);
     let (first, last) = (libm::ceil(from / step - 1e-9), libm::floor(to / step + 1e-9));
     let count = (last - first).max(0.0) as usize + 1;
-    (0..count.min(most)).map(|index| (first + index as f64) * step).collect()
+    (0..count.min(max)).map(|index| (first + index as f64) * step).collect()
 }
 
-fn log_ticks(from: f64, to: f64, most: usize) -> Vec<f64> {
+fn log_ticks(from: f64, to: f64, max: usize) -> Vec<f64> {
     let (first, last) = (decade(from), decade(to));
     let fits = |value: &f64| *value >= from * (1.0 - 1e-9) && *value <= to * (1.0 + 1e-9);
     let steps = |steps: &[u32]| -> Vec<f64> {
@@ -138,16 +138,16 @@ fn log_ticks(from: f64, to: f64, most: usize) -> Vec<f64> {
     };
     for some in [&[1, 2, 3, 4, 5, 6, 7, 8, 9][..], &[1, 2, 5], &[1, 3], &[1]] {
         let ticks = steps(some);
-        if ticks.len() <= most {
+        if ticks.len() <= max {
             return ticks;
         }
     }
     let decades = steps(&[1]);
-    let every = decades.len().div_ceil(most.max(1));
+    let every = decades.len().div_ceil(max.max(1));
     decades.into_iter().step_by(every).collect()
 }
 
-/// A line through points, as the `d` of a path.
+/// Returns the SVG path data of a polyline.
 pub fn line(points: impl Iterator<Item = (f64, f64)>) -> String {
     let mut d = String::new();
     for (x, y) in points.filter(|(x, y)| x.is_finite() && y.is_finite()) {
@@ -159,80 +159,81 @@ pub fn line(points: impl Iterator<Item = (f64, f64)>) -> String {
     d
 }
 
-/// The area between two lines over the same places, as the `d` of a path.
+/// Returns the SVG path data of the area between two lines.
 pub fn band(low: &[(f64, f64)], high: &[(f64, f64)]) -> String {
     let around = line(low.iter().copied().chain(high.iter().rev().copied()));
     if around.is_empty() { around } else { around + "Z" }
 }
 
-/// A column of a histogram, standing on the horizontal axis.
+/// A column of a histogram.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Column {
-    /// Its left edge.
+    /// The left edge.
     pub x: f64,
-    /// Its upper edge.
+    /// The top edge.
     pub y: f64,
-    /// Its width.
+    /// The width.
     pub width: f64,
-    /// Its height.
+    /// The height.
     pub height: f64,
 }
 
-/// Columns for classes of values: from, to, and what they count. Neighbours are a hair apart; one that is not 0 can be seen.
+/// Lays out histogram bins, given as `(from, to, count)`. Columns have a small gap, and a nonzero column is always
+/// visible.
 pub fn columns(classes: &[(f64, f64, f64)], x: &Scale, y: &Scale) -> Vec<Column> {
-    let ground = y.at(0.0);
+    let baseline = y.at(0.0);
     let column = |(from, to, count): &(f64, f64, f64)| {
         let (left, right) = (x.at(*from), x.at(*to));
-        let height = if *count > 0.0 { (ground - y.at(*count)).max(1.5) } else { 0.0 };
+        let height = if *count > 0.0 { (baseline - y.at(*count)).max(1.5) } else { 0.0 };
         let gap = ((right - left) * 0.12).min(1.5);
-        Column { x: left + gap / 2.0, width: (right - left - gap).max(0.0), y: ground - height, height }
+        Column { x: left + gap / 2.0, width: (right - left - gap).max(0.0), y: baseline - height, height }
     };
     classes.iter().map(column).collect()
 }
 
-/// A bar.
+/// A horizontal bar.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Bar {
-    /// Its top edge.
+    /// The top edge.
     pub y: f64,
-    /// Its length.
+    /// The length.
     pub length: f64,
-    /// Its share of all bars together.
+    /// The bar's fraction of the total.
     pub share: f64,
 }
 
-/// Horizontal bars, one under the other, `row` apart, the longest as long as `most`. One that is not 0 can be seen.
-pub fn bars(values: &[f64], most: f64, row: f64) -> Vec<Bar> {
+/// Lays out horizontal bars `row` apart, the longest with length `max`. A nonzero bar is always visible.
+pub fn bars(values: &[f64], max: f64, row: f64) -> Vec<Bar> {
     let clean = |value: &f64| if value.is_finite() && *value > 0.0 { *value } else { 0.0 };
     let (longest, all) =
         values.iter().map(clean).fold((0.0_f64, 0.0), |(longest, all), value| (longest.max(value), all + value));
     let of = |value: f64, whole: f64| if whole > 0.0 { value / whole } else { 0.0 };
     let bar = |(index, value): (usize, &f64)| {
         let value = clean(value);
-        let length = of(value, longest) * most;
+        let length = of(value, longest) * max;
         Bar { y: row * index as f64, length: if value > 0.0 { length.max(1.5) } else { 0.0 }, share: of(value, all) }
     };
     values.iter().enumerate().map(bar).collect()
 }
 
-/// A cell of a table: what is read on the page, and what stands in the file. Programs want plain numbers, all of a column in
-/// the same unit, which its head names.
+/// A table cell, formatted for the page and for CSV export. The export has plain numbers, in the unit that the column's
+/// header names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cell {
-    /// On the page.
+    /// The text on the page.
     pub shown: String,
-    /// In the file.
+    /// The text in the CSV file.
     pub plain: String,
 }
 
 impl Cell {
-    /// Other words in the file than on the page.
+    /// Creates a cell whose exported text differs from the displayed text.
     pub fn new(shown: impl Into<String>, plain: &dyn ToString) -> Self {
         Self { shown: shown.into(), plain: plain.to_string() }
     }
 }
 
-/// The same in both.
+/// Uses the same text on the page and in the file.
 impl<T: Into<String>> From<T> for Cell {
     fn from(text: T) -> Self {
         let shown = text.into();
@@ -240,31 +241,31 @@ impl<T: Into<String>> From<T> for Cell {
     }
 }
 
-/// A table as a CSV file: fields with commas, quotes or line breaks are quoted (RFC 4180). It begins with a byte order mark,
-/// without which Excel takes Chinese for something else. What a user typed stays text: a spreadsheet would calculate `=1+1`.
-pub fn csv(heads: &[String], rows: &[Vec<String>]) -> String {
+/// Formats a table as CSV (RFC 4180). The file starts with a byte order mark, without which Excel garbles Chinese. Text
+/// that a spreadsheet would evaluate, such as `=1+1`, is escaped.
+pub fn csv(headers: &[String], rows: &[Vec<String>]) -> String {
     let field = |text: &String| {
         let is_formula = text.starts_with(['=', '+', '-', '@', '\t', '\r']) && text.parse::<f64>().is_err();
         let text = if is_formula { &format!("'{text}") } else { text };
         if text.contains([',', '"', '\n', '\r']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text.clone() }
     };
     let row = |fields: &[String]| fields.iter().map(field).collect::<Vec<_>>().join(",") + "\r\n";
-    std::iter::once("\u{feff}".to_owned()).chain([row(heads)]).chain(rows.iter().map(|fields| row(fields))).collect()
+    std::iter::once("\u{feff}".to_owned()).chain([row(headers)]).chain(rows.iter().map(|fields| row(fields))).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const AWKWARD: [f64; 9] = [0.0, -1.0, 1e-300, 1e300, f64::NAN, f64::INFINITY, f64::NEG_INFINITY, 1.0, 7e-12];
+    const EXTREMES: [f64; 9] = [0.0, -1.0, 1e-300, 1e300, f64::NAN, f64::INFINITY, f64::NEG_INFINITY, 1.0, 7e-12];
 
     #[test]
-    fn nothing_is_ever_off_the_chart() {
+    fn extreme_values_stay_on_the_chart() {
         for kind in [Kind::Linear, Kind::Whole, Kind::Log] {
-            for a in AWKWARD {
-                for b in AWKWARD {
+            for a in EXTREMES {
+                for b in EXTREMES {
                     let scale = Scale::around(kind, [a, b].into_iter(), (10.0, 210.0));
-                    for value in AWKWARD {
+                    for value in EXTREMES {
                         let at = scale.at(value);
                         assert!((10.0..=210.0).contains(&at), "{kind:?} around {a}, {b}: {value} at {at}");
                     }
@@ -276,28 +277,28 @@ mod tests {
                 }
             }
         }
-        assert!(!line(AWKWARD.into_iter().zip(AWKWARD)).contains(['N', 'i']), "no NaN and no inf in a path");
+        assert!(!line(EXTREMES.into_iter().zip(EXTREMES)).contains(['N', 'i']), "no NaN and no inf in a path");
     }
 
     #[test]
     fn ticks_are_round_and_in_order() {
-        let ticks = |kind, from, to, most| Scale::new(kind, from, to, (0.0, 1.0)).ticks(most);
+        let ticks = |kind, from, to, max| Scale::new(kind, from, to, (0.0, 1.0)).ticks(max);
         assert_eq!(ticks(Kind::Linear, 0.0, 100.0, 6), [0.0, 20.0, 40.0, 60.0, 80.0, 100.0]);
         assert_eq!(ticks(Kind::Whole, 1.0, 4.0, 9), [1.0, 2.0, 3.0, 4.0]);
         assert_eq!(ticks(Kind::Log, 1e-5, 1e-4, 4), [1e-5, 2e-5, 5e-5, 1e-4]);
         assert_eq!(ticks(Kind::Log, 1e-12, 1e-1, 6), [1e-12, 1e-10, 1e-8, 1e-6, 1e-4, 1e-2]);
-        for most in 2..12 {
+        for max in 2..12 {
             for (from, to) in [(0.0, 3.7), (12.0, 9_000.0), (1.0, 15.0)] {
                 for kind in [Kind::Linear, Kind::Whole, Kind::Log] {
-                    let ticks = ticks(kind, from, to, most);
-                    assert!(ticks.len() <= most && ticks.windows(2).all(|two| two[0] < two[1]), "{kind:?}: {ticks:?}");
+                    let ticks = ticks(kind, from, to, max);
+                    assert!(ticks.len() <= max && ticks.windows(2).all(|two| two[0] < two[1]), "{kind:?}: {ticks:?}");
                 }
             }
         }
     }
 
     #[test]
-    fn no_two_ticks_are_labelled_alike() {
+    fn tick_labels_are_distinct() {
         use ha_lab_text::numbers::{digits, tick_number};
         let years = [50_000.0, 100_000.0, 150_000.0, 200_000.0];
         assert_eq!(labels(&years, tick_number), ["50000", "10⁵", "1.5·10⁵", "2·10⁵"]);
@@ -307,14 +308,14 @@ mod tests {
     }
 
     #[test]
-    fn a_line_that_never_moves_has_room_around_it() {
+    fn a_constant_line_has_space_around_it() {
         let scale = Scale::around(Kind::Log, [3e-6, 3e-6].into_iter(), (100.0, 0.0));
         assert!((scale.at(3e-6) - 50.0).abs() < 20.0, "in the middle: {}", scale.at(3e-6));
         assert!(scale.ticks(6).len() >= 2);
     }
 
     #[test]
-    fn the_smallest_bar_can_be_seen() {
+    fn a_tiny_bar_is_visible() {
         let bars = bars(&[1.0, 1e-9, 0.0], 200.0, 30.0);
         assert_eq!(bars[0], Bar { y: 0.0, length: 200.0, share: 1.0 / (1.0 + 1e-9) });
         assert!(bars[1].length >= 1.0);
@@ -323,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn columns_stand_side_by_side_on_the_ground() {
+    fn columns_start_at_the_axis_and_do_not_overlap() {
         let x = Scale::new(Kind::Log, 1.0, 16.0, (100.0, 500.0));
         let y = Scale::new(Kind::Linear, 0.0, 1.0, (210.0, 10.0));
         let columns = columns(&[(1.0, 2.0, 0.5), (2.0, 4.0, 0.0), (4.0, 16.0, 1e-9)], &x, &y);
@@ -333,20 +334,20 @@ mod tests {
     }
 
     #[test]
-    fn a_band_goes_there_and_back() {
+    fn a_band_is_a_closed_path() {
         assert_eq!(band(&[(0.0, 4.0), (1.0, 3.0)], &[(0.0, 1.0), (1.0, 2.0)]), "M0.0 4.0L1.0 3.0L1.0 2.0L0.0 1.0Z");
         assert_eq!(band(&[], &[]), "");
     }
 
     #[test]
-    fn a_table_survives_commas_and_quotes() {
-        let heads = ["name".to_owned(), "n".to_owned()];
+    fn csv_quotes_commas_and_quotes() {
+        let headers = ["name".to_owned(), "n".to_owned()];
         let rows = vec![vec!["so, \"so\"".to_owned(), "1".to_owned()]];
-        assert_eq!(csv(&heads, &rows), "\u{feff}name,n\r\n\"so, \"\"so\"\"\",1\r\n");
+        assert_eq!(csv(&headers, &rows), "\u{feff}name,n\r\n\"so, \"\"so\"\"\",1\r\n");
     }
 
     #[test]
-    fn what_was_typed_is_no_formula_in_a_spreadsheet() {
+    fn csv_escapes_spreadsheet_formulas() {
         let rows = vec![vec!["=1+1".to_owned(), "-5".to_owned()]];
         assert_eq!(csv(&[], &rows), "\u{feff}\r\n'=1+1,-5\r\n");
         assert_eq!(csv(&[], &[vec!["a\r=1+1".to_owned()]]), "\u{feff}\r\n\"a\r=1+1\"\r\n");

@@ -1,7 +1,7 @@
-//! A cluster as its cards show it: what each worker owns and holds, how long its claim lasts, and what the manager knows.
+//! View models for a cluster: each worker's shards and lease, and the state of the manager's members.
 //!
-//! A worker's card shows what the worker itself believes. Of one that does not run it shows what the manager still
-//! believes of it: until its claim has run out, its shards are its own.
+//! A running worker's card shows the worker's own view. A stopped worker's card shows the manager's view, in which it
+//! owns its shards until its lease expires. "Lease" here also covers a ZooKeeper session.
 
 pub(super) use ha_lab_engine::explain::member;
 #[doc(hidden)]
@@ -20,99 +20,98 @@ use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::sort;
 use ha_lab_text::Doing;
 
-use super::node_state::{Health, doing, membership, seen_as, since};
+use super::node_state::{Health, displayed_role, doing, membership, since_status_change};
 
-/// What a worker is to its cluster, in a word.
+/// A worker's status in the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorkerStatus {
-    /// Owns shards, and holds others perhaps.
+    /// Owns at least one shard.
     Owner,
-    /// Holds shards that others own.
+    /// Holds only replicas.
     Holder,
-    /// Belongs to the cluster, without shards.
+    /// Is in the cluster, but has no shards.
     Idle,
-    /// Its claim is lost or not there yet: it registers.
+    /// Has no lease, and is registering.
     Claiming,
-    /// Its claim is lost, and it goes on as owner because all other holders let it (failsafe mode).
+    /// Has lost its lease, but remains the owner because all other replicas agree (failsafe mode).
     Failsafe,
-    /// Does not belong to the cluster.
+    /// Has not joined the cluster.
     Spare,
-    /// Does not run.
+    /// Is not running.
     Gone,
 }
 
-/// What a worker is to one shard.
+/// A worker's role for one shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ShardRole {
-    /// Its master: takes writes.
+    /// The master, accepting writes.
     Owner,
-    /// Is to be its master, and is not open yet.
+    /// Being promoted, and not yet accepting writes.
     Opening,
-    /// Has stopped taking writes, to hand it over.
+    /// Has stopped accepting writes for a switchover.
     HandingOver,
-    /// Holds a copy, and may become its master.
+    /// A replica that can be promoted.
     Follower,
-    /// Holds a copy that does not have everything.
+    /// A replica that is not in sync.
     Behind,
-    /// Does not run; in the manager's eyes it is still the owner.
+    /// Not running, but still the owner according to the manager.
     LostOwner,
-    /// Does not run, and held a copy.
+    /// A replica that is not running.
     LostCopy,
 }
 
 /// A shard on a worker's card.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ShardView {
-    /// Which.
+    /// The shard number.
     pub shard: u8,
-    /// What the worker is to it.
+    /// The worker's role for this shard.
     pub hold: ShardRole,
     /// The newest fencing token that the worker knows of.
     pub token: u32,
 }
 
-/// A worker's card.
+/// The contents of a worker's card.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WorkerView {
-    /// Which machine.
+    /// The worker's machine.
     pub machine: MachineId,
-    /// Whether it runs.
+    /// Whether it is running.
     pub health: Health,
-    /// What it is.
+    /// Its status in the cluster.
     pub standing: WorkerStatus,
-    /// It is to be emptied.
+    /// Whether it has been told to drain.
     pub leaving: bool,
-    /// It was to be emptied, and is empty.
+    /// Whether it has finished draining.
     pub drained: bool,
     /// Its shards.
     pub shards: Vec<ShardView>,
-    /// Those of its shards that nobody owns, in the manager's eyes.
+    /// Those of its shards that have no owner, according to the manager.
     pub ownerless: Vec<u8>,
-    /// How long its claim lasts, on its own clock.
+    /// The time left on its lease, by its own clock.
     pub claim_left_us: Option<Micros>,
-    /// How long the manager's leader waits before it takes the claim; none where nobody leads, or nothing is claimed.
+    /// The time until the manager's leader expires the lease. `None` if there is no leader or no lease.
     pub manager_left_us: Option<Micros>,
-    /// In the manager's eyes it still has a claim. Where nobody leads, nobody can take it.
+    /// Whether the manager still records a lease. Without a leader, the lease can't expire.
     pub claimed: bool,
-    /// The member that it talks to.
+    /// The manager member that it is connected to.
     pub member: Option<MachineId>,
-    /// The number of its ephemeral sequence node, as the manager has it; none with an etcd-like one.
+    /// The number of its ephemeral sequential node. `None` with an etcd-like manager.
     pub sequence: Option<u32>,
-    /// It coordinates the workers, as far as it knows.
+    /// Whether it believes that it is the workers' coordinator.
     pub coordinates: bool,
-    /// It fails or hangs requests although it seems well.
+    /// Whether it has a gray failure: it looks healthy, but requests fail or hang.
     pub gray: bool,
-    /// Bad data keeps it from serving.
+    /// Whether corrupt data keeps it from serving.
     pub poisoned: bool,
 }
 
-/// The shards that nobody owns: no worker lives that surely has all of their data.
+/// Returns the shards that have no owner, because no live worker is known to have all of their data.
 pub fn ownerless(registry: &Registry) -> impl Iterator<Item = (u8, &Shard)> {
     (0..).zip(registry.shards()).filter(|(_, shard)| shard.owner.is_none())
 }
 
-/// All workers, as their cards show them.
-#[inline(never)]
+/// Returns the cards of all workers.
 pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
     let registry = registry(world).unwrap_or_default();
     let data = (0..).zip(&world.config().layout.data);
@@ -122,7 +121,8 @@ pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
 fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> WorkerView {
     let machine = world.machine(id);
     let holder = machine.process().and_then(Node::holder);
-    let shards = holder.map_or_else(|| believed(registry, index), |holder| held(registry, index, holder));
+    let shards =
+        holder.map_or_else(|| shards_of_stopped(registry, index), |holder| shards_of_running(registry, index, holder));
     let is = |hold: ShardRole| shards.iter().any(|shard| shard.hold == hold);
     let nodes = |holder: &Worker| -> Vec<(GrayFailure, bool)> {
         let nodes = (0..world.config().shards()).filter_map(|shard| holder.node(shard));
@@ -160,8 +160,8 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
     }
 }
 
-/// What a worker that runs is to its shards.
-fn held(registry: &Registry, index: u8, holder: &Worker) -> Vec<ShardView> {
+/// Returns a running worker's shards, as the worker sees them.
+fn shards_of_running(registry: &Registry, index: u8, holder: &Worker) -> Vec<ShardView> {
     let of = |(shard, known): (u8, &Shard)| {
         let node = holder.node(shard)?;
         let hold = match node.role() {
@@ -180,8 +180,8 @@ fn held(registry: &Registry, index: u8, holder: &Worker) -> Vec<ShardView> {
     (0..).zip(registry.shards()).filter_map(of).collect()
 }
 
-/// What the manager believes of a worker that does not run.
-fn believed(registry: &Registry, index: u8) -> Vec<ShardView> {
+/// Returns a stopped worker's shards, as the manager sees them.
+fn shards_of_stopped(registry: &Registry, index: u8) -> Vec<ShardView> {
     let holds = |(_, shard): &(u8, &Shard)| shard.is_held_by(index);
     let of = |(number, shard): (u8, &Shard)| {
         let hold = if shard.owner == Some(index) { ShardRole::LostOwner } else { ShardRole::LostCopy };
@@ -190,14 +190,13 @@ fn believed(registry: &Registry, index: u8) -> Vec<ShardView> {
     (0..).zip(registry.shards()).filter(holds).map(of).collect()
 }
 
-/// How long a worker's claim lasts, and how long it is when it is new: on its own clock.
-#[inline(never)]
+/// Returns the time left on a worker's lease, by its own clock, and the lease's full TTL.
 pub fn claim(world: &World<Ha>, machine: &Machine<Ha>) -> Option<(Micros, Micros)> {
     let (_, until) = machine.process()?.holder()?.registrar().claim()?;
     Some((until.since(machine.local(world.now())), ttl_us(world.config())))
 }
 
-/// The log of one shard on a worker, of the only one on any other machine.
+/// Returns a worker's log for `shard`, or the only log of any other machine.
 pub(super) fn log_of_shard(machine: &Machine<Ha>, shard: u8) -> LogRef<'_> {
     if shard == 0 {
         return log_of(machine);
@@ -208,9 +207,8 @@ pub(super) fn log_of_shard(machine: &Machine<Ha>, shard: u8) -> LogRef<'_> {
     log.map_or_else(|| log_of(machine), LogRef::Data)
 }
 
-/// What the node of the only shard is doing, on a worker under a manager's lease.
-#[inline(never)]
-pub(super) fn running(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode) -> Doing {
+/// Returns the activity of a single-shard worker that runs under a manager's lease.
+pub(super) fn activity(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode) -> Doing {
     let database = machine.process().and_then(Node::holder).map_or(Database::Running, Worker::database);
     if database != Database::Running {
         return Doing::DatabaseDown { restarting: database != Database::Crashed };
@@ -233,14 +231,14 @@ pub(super) fn running(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode)
     }
 }
 
-/// A member's box.
+/// The contents of a manager member's box.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MemberView {
-    /// Whether it runs.
+    /// Whether it is running.
     pub health: Health,
-    /// What it is; none while there is no process.
+    /// Its role, or `None` if it has no process.
     pub role: Option<Role>,
-    /// What it is doing.
+    /// Its current activity.
     pub doing: Doing,
     /// Its term or epoch.
     pub term: u32,
@@ -248,18 +246,17 @@ pub struct MemberView {
     pub last: u32,
     /// Index of its last committed entry.
     pub committed: u32,
-    /// It leads, and can commit.
+    /// Whether it is the leader and can commit.
     pub serves: bool,
 }
 
-/// A member of the manager, as its box shows it.
-#[inline(never)]
+/// Returns the box of one manager member.
 pub fn member_view(player: &Player, id: MachineId) -> MemberView {
     let world = player.world();
     let machine = world.machine(id);
     let member = member(machine);
     let health = Health::of(machine.status());
-    let (since_us, master_in) = since(world.now(), id, player.story());
+    let (since_us, master_in) = since_status_change(world.now(), id, player.story());
     let doing = match health {
         Health::Up => membership(player, machine),
         Health::Frozen => Doing::Frozen { since_us },
@@ -268,7 +265,7 @@ pub fn member_view(player: &Player, id: MachineId) -> MemberView {
     };
     MemberView {
         health,
-        role: machine.process().map(|process| seen_as(process.role(), doing)),
+        role: machine.process().map(|process| displayed_role(process.role(), doing)),
         doing,
         term: member.map_or(0, Member::term),
         last: member.map_or(0, |member| member.log().last_index()),
@@ -277,22 +274,20 @@ pub fn member_view(player: &Player, id: MachineId) -> MemberView {
     }
 }
 
-/// Where the balancers lead requests: each to the owners that it knows.
-#[inline(never)]
+/// Returns the distinct pairs of a balancer and a shard owner that it routes to.
 pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
-    let ways = world.config().layout.balancers.iter().flat_map(|id| routes(world, *id));
-    sort::distinct(ways.filter(|(_, to)| to.is_some()))
+    let all = world.config().layout.balancers.iter().flat_map(|id| routes(world, *id));
+    sort::distinct(all.filter(|(_, to)| to.is_some()))
 }
 
-/// Where a balancer leads the requests of each shard.
-#[inline(never)]
+/// Returns a balancer's target for each shard.
 pub fn routes(world: &World<Ha>, balancer: MachineId) -> Vec<(MachineId, Option<MachineId>)> {
     let gateway = world.machine(balancer).process().and_then(Node::gateway);
     let shards = 0..world.config().shards();
     gateway.map_or_else(Vec::new, |gateway| shards.map(|shard| (balancer, gateway.route(shard))).collect())
 }
 
-/// The most members that an ensemble of this size can lose, and whether one fewer could lose as many.
+/// Returns how many failures an ensemble of this size tolerates, and whether one member fewer would tolerate as many.
 pub fn survives(members: usize) -> (usize, bool) {
     let losses = members.saturating_sub(1) / 2;
     (losses, members > 1 && members.is_multiple_of(2))
@@ -329,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dead_workers_shards_are_its_own_until_its_claim_has_run_out() {
+    fn a_dead_worker_owns_its_shards_until_its_lease_expires() {
         for manager in [r#"{ "etcd": {} }"#, r#"{ "zookeeper": {} }"#] {
             let system = format!(r#"{{ "cluster": {{ "manager": {manager}, "data": {{ "workers": {{}} }} }} }}"#);
             let mut player = player(&system);
@@ -342,7 +337,7 @@ mod tests {
             assert_eq!(holds(&player, 0), [(0, ShardRole::LostOwner), (2, ShardRole::LostCopy)], "{manager}");
             let dead = workers(player.world()).swap_remove(0);
             assert_eq!((dead.standing, dead.claim_left_us), (WorkerStatus::Gone, None));
-            let left = dead.manager_left_us.expect("the leader waits");
+            let left = dead.manager_left_us.expect("the lease is still running");
             assert!((2_000_000..12_000_000).contains(&left), "{left}");
             player.seek(at(30));
             assert_eq!(holds(&player, 0), [(0, ShardRole::LostCopy), (2, ShardRole::LostCopy)], "{manager}");
@@ -353,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_manager_nobody_takes_a_dead_workers_claim() {
+    fn a_lease_does_not_expire_while_the_manager_is_down() {
         let mut player = Player::new(parse(ha_lab_engine::scenario::preset("manager-down").unwrap().json).unwrap());
         player.seek(at(21));
         let now = workers(player.world());
@@ -383,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pair_under_a_managers_lease_looks_like_a_pair() {
+    fn nodes_under_a_manager_lease_show_as_master_and_standbys() {
         let mut player = player(r#"{ "master_standby": { "decision": { "manager": {} } } }"#);
         player.seek(at(5));
         let cards = crate::nodes(&player);
@@ -399,7 +394,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_leader_of_the_manager_is_seen() {
+    fn a_new_manager_leader_is_shown() {
         let mut player = player(r#"{ "cluster": { "data": { "workers": {} } } }"#);
         player.seek(at(3));
         let leader = manager(player.world()).unwrap();
@@ -413,7 +408,7 @@ mod tests {
     }
 
     #[test]
-    fn the_probes_writes_are_left_out_on_every_shard() {
+    fn probe_writes_are_recognized_on_every_shard() {
         let mut player = player(r#"{ "cluster": { "data": { "workers": {} } } }"#);
         let mut seen = [[0_u32; 2]; 3];
         for tenth in 10..100 {
@@ -428,12 +423,12 @@ mod tests {
                 }
             }
         }
-        // The probe writes to every shard twenty times a second, clients a few times.
+        // The probe writes to every shard twenty times a second, and clients only a few times.
         assert!(seen.iter().all(|[users, probes]| users < probes && *probes > 20), "{seen:?}");
     }
 
     #[test]
-    fn four_members_survive_no_more_than_three() {
+    fn four_members_tolerate_no_more_failures_than_three() {
         assert_eq!([1, 2, 3, 4, 5].map(survives), [(0, false), (0, true), (1, false), (1, true), (2, false)]);
     }
 }

@@ -1,4 +1,4 @@
-//! The settings of a cluster: its manager, its workers, and the claims by which they are known to live.
+//! The settings of a cluster: its manager, its workers and their leases.
 
 use ha_lab_engine::scenario::{
     Continuous, Etcd, Hashicorp, Manager, ManagerLease, Sentinels, Ticks, Workers, Zookeeper, to_value,
@@ -14,8 +14,7 @@ const BASE: &str = "/system/cluster";
 const WORKERS: &str = "/system/cluster/data/workers";
 const LEASE: &str = "decision/manager";
 
-/// What is built: the manager, and where the data are.
-#[inline(never)]
+/// Adds the fields for the manager and for where data is stored.
 pub(super) fn fields(form: &mut Form, lang: Lang) {
     let (o, c) = (lang.options(), lang.cluster_options());
     form.options(BASE, Which::Only(&["members", "spare_members"]));
@@ -31,7 +30,7 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
         o.read_level,
         vec![plain("linearizable", o.linearizable), plain("local", o.local_reads)],
     );
-    // What any holder may answer is spread over them; everything else goes to the shard's owner.
+    // Only local reads are balanced over replicas. All other requests go to the shard's owner.
     if form.document().pointer(&format!("{BASE}/reads")).and_then(Value::as_str) == Some("local") {
         pool_form::strategy(form, &format!("{WORKERS}/strategy"), lang, false);
         pool_form::ejection(form, &format!("{WORKERS}/ejection"), lang);
@@ -41,8 +40,7 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
     form.options(BASE, Which::Only(&["idempotence"]));
 }
 
-/// The logs that members begin with, where that is possible.
-#[inline(never)]
+/// Adds the members' initial logs, if the configuration allows them.
 pub(super) fn logs(form: &mut Form, lang: Lang) {
     let is_on = |form: &Form, at: &str| form.document().pointer(&format!("{BASE}/{at}")) == Some(&Value::Bool(true));
     if is_on(form, "cold_start") || is_on(form, "manager/etcd/withhold_entries") {
@@ -51,7 +49,7 @@ pub(super) fn logs(form: &mut Form, lang: Lang) {
     }
 }
 
-/// The protocol of an ensemble and its times.
+/// Adds an ensemble's protocol and timing.
 fn ensemble(form: &mut Form, at: &str, o: &Options, c: &ClusterOptions) {
     let etcd = format!("{at}/etcd");
     let manager = |manager: &Manager| {
@@ -87,13 +85,12 @@ fn ensemble(form: &mut Form, at: &str, o: &Options, c: &ClusterOptions) {
     form.inner_options(&format!("{at}/zookeeper"), ALL);
 }
 
-/// How workers are found dead, and what becomes of their shards then.
-#[inline(never)]
+/// Adds the fields for detecting dead workers and failing over their shards.
 pub(super) fn failover(form: &mut Form, lang: Lang) {
     let c = lang.cluster_options();
     form.options(&format!("{WORKERS}/claim"), ALL);
     form.options(WORKERS, Which::Only(&["tokens"]));
-    // The recipe needs ZooKeeper's nodes.
+    // The election recipe needs ZooKeeper's znodes.
     if form.document().pointer(&format!("{BASE}/manager/zookeeper")).is_some() {
         form.choice(
             &format!("{WORKERS}/election"),
@@ -108,18 +105,17 @@ pub(super) fn failover(form: &mut Form, lang: Lang) {
     form.options(WORKERS, Which::Only(&["heartbeat_us", "recovery_us"]));
 }
 
-/// The choice of a manager's lease for the decision on a promotion.
+/// Returns the "manager lease" choice for the failover decision.
 pub(super) fn manager_lease(o: &Options) -> Choice {
     tagged("manager", o.by_manager, to_value(&ManagerLease::default()))
 }
 
-/// The choice of Sentinels.
+/// Returns the "Sentinels" choice for the failover decision.
 pub(super) fn sentinels(o: &Options) -> Choice {
     tagged("sentinels", o.by_sentinels, to_value(&Sentinels::default()))
 }
 
-/// What belongs to that choice.
-#[inline(never)]
+/// Adds the fields of the "manager lease" choice.
 pub(super) fn lease(form: &mut Form, lang: Lang) {
     let (o, c) = (lang.options(), lang.cluster_options());
     let base = format!("{}/{LEASE}", setup(form.document()));
@@ -131,8 +127,7 @@ pub(super) fn lease(form: &mut Form, lang: Lang) {
     ensemble(form, &format!("{base}/ensemble"), o, c);
 }
 
-/// A list of numbers, one for each machine: as many as there are, or none.
-#[inline(never)]
+/// Adds an optional list with one number per machine.
 pub(super) fn list(form: &mut Form, at: &str, label: Label, (count, each): (u64, u64), lang: Lang) {
     let c = lang.cluster_options();
     let numbers: Vec<Value> = (0..count).map(|_| json!(each)).collect();

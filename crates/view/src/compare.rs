@@ -1,7 +1,7 @@
-//! What a comparison needs beside the runs: which settings could be another, what two scenarios differ in, and how a figure
-//! spreads over many worlds.
+//! Support for comparing runs: "What if" alternatives, the differences between two scenarios, and histograms over many
+//! seeds.
 //!
-//! All of it is made from the fields of the settings, so a new option can be compared as soon as it has a field.
+//! Alternatives and differences are derived from the settings form, so they need no code of their own for a new option.
 
 use std::mem::discriminant;
 
@@ -12,19 +12,19 @@ use serde_json::{Value, json};
 
 use super::form::{self, Control, Field, Page, Unit, chosen};
 
-/// One setting that could be another.
+/// A scenario that differs from the current one in one setting.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Alternative {
-    /// Which one, and what it would be.
+    /// The setting and its new value.
     pub name: String,
-    /// What that means.
+    /// The explanation of the new value.
     pub explain: &'static str,
-    /// The scenario with it.
+    /// The changed scenario.
     pub scenario: Scenario,
 }
 
-/// Settings whose change tells most, the first first. A field belongs to the first of these in which its pointer ends.
-const TELLING: [&str; 22] = [
+/// The settings to vary, most instructive first. A field gets the rank of the first suffix that matches its pointer.
+const RANKED_SETTINGS: [&str; 22] = [
     "/replication/mode",
     "/decision",
     "/fencing/epochs",
@@ -48,24 +48,23 @@ const TELLING: [&str; 22] = [
     "/pre_vote",
     "/check_quorum",
 ];
-/// Offers that are made at most.
-const MOST: usize = 14;
-/// Pages whose fields decide on the system.
+/// Maximum number of alternatives.
+const MAX_ALTERNATIVES: usize = 14;
+/// The form pages that affect the system's behavior.
 const PAGES: [Page; 6] = [Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Router, Page::Clients];
 
-/// What could be asked of a scenario, the most telling first. Each differs from it in one setting.
-#[inline(never)]
+/// Returns alternatives to a scenario, most instructive first. Each changes one setting.
 pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
     let document = to_value(scenario);
     let mut found: Vec<(usize, Alternative)> = Vec::new();
     for field in PAGES.into_iter().flat_map(|page| form::fields(&document, page, lang)) {
-        let Some(rank) = TELLING.iter().position(|ending| field.pointer.ends_with(ending)) else { continue };
-        for (value, explain) in others(&field, document.pointer(&field.pointer).unwrap_or(&Value::Null)) {
+        let Some(rank) = RANKED_SETTINGS.iter().position(|ending| field.pointer.ends_with(ending)) else { continue };
+        for (value, explain) in other_values(&field, document.pointer(&field.pointer).unwrap_or(&Value::Null)) {
             let mut changed = document.clone();
             let Some(place) = changed.pointer_mut(&field.pointer) else { continue };
             *place = value;
-            let name = about(lang, field.label.name, &said(&field, &changed, lang));
-            // What cannot be had together is no offer.
+            let name = about(lang, field.label.name, &value_text(&field, &changed, lang));
+            // Skip invalid combinations.
             let Ok(scenario) = parse(&changed.to_string()) else { continue };
             if !found.iter().any(|(_, other)| other.scenario == scenario) {
                 found.push((rank, Alternative { name, explain, scenario }));
@@ -73,11 +72,11 @@ pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
         }
     }
     sort::by_key(&mut found, |(rank, _)| *rank);
-    found.into_iter().map(|(_, offer)| offer).take(MOST).collect()
+    found.into_iter().map(|(_, alternative)| alternative).take(MAX_ALTERNATIVES).collect()
 }
 
-/// What a field could hold instead, and what that means.
-fn others(field: &Field, value: &Value) -> Vec<(Value, &'static str)> {
+/// Returns the other values to try for a field, each with its explanation.
+fn other_values(field: &Field, value: &Value) -> Vec<(Value, &'static str)> {
     let explain = field.label.explain;
     match &field.control {
         Control::Choice(choices) => {
@@ -89,7 +88,7 @@ fn others(field: &Field, value: &Value) -> Vec<(Value, &'static str)> {
         Control::Present(contents) => vec![(if value.is_null() { contents.clone() } else { Value::Null }, explain)],
         Control::Number(Unit::Count) => {
             let number = value.as_u64().unwrap_or_default();
-            // Two, three or five nodes hold the data: one of them is the master.
+            // One, two or four standbys make two, three or five data nodes.
             let others = if field.pointer.ends_with("/standbys") { [1, 2, 4] } else { [1, 3, 5] };
             others.into_iter().filter(|other| *other != number).map(|other| (json!(other), explain)).collect()
         }
@@ -97,8 +96,8 @@ fn others(field: &Field, value: &Value) -> Vec<(Value, &'static str)> {
     }
 }
 
-/// What a field of a document holds, in words.
-pub(super) fn said(field: &Field, document: &Value, lang: Lang) -> String {
+/// Formats a field's value for display.
+pub(super) fn value_text(field: &Field, document: &Value, lang: Lang) -> String {
     let t = lang.texts();
     let value = document.pointer(&field.pointer).unwrap_or(&Value::Null);
     match &field.control {
@@ -113,14 +112,13 @@ pub(super) fn said(field: &Field, document: &Value, lang: Lang) -> String {
 /// One setting in which two scenarios differ.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
-    /// Its name.
+    /// The setting's name.
     pub name: &'static str,
-    /// What it is in either.
+    /// Its value in each scenario.
     pub of: [String; 2],
 }
 
-/// Every setting in which two scenarios differ.
-#[inline(never)]
+/// Returns every setting in which two scenarios differ.
 pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
     let documents = sides.map(to_value);
     let mut changes: Vec<(String, Change)> = Vec::new();
@@ -133,8 +131,8 @@ pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
             if one == other || matches!(field.control, Control::List(_)) || changes.iter().any(is_known) {
                 continue;
             }
-            let of = documents.each_ref().map(|document| said(field, document, lang));
-            // Of a choice only the options inside may differ: those have fields of their own.
+            let of = documents.each_ref().map(|document| value_text(field, document, lang));
+            // If both chose the same variant, only its options differ, and those have their own fields.
             if of[0] != of[1] {
                 changes.push((field.pointer.clone(), Change { name: field.label.name, of }));
             }
@@ -143,28 +141,28 @@ pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
     changes.into_iter().map(|(_, change)| change).collect()
 }
 
-/// Ready scenarios with the same system as this one, with their places on the shelf.
+/// Returns the other scenarios in `catalog` that have the same kind of system, with their indexes.
 pub fn similar_scenarios<'a>(
     scenario: &'a Scenario,
-    shelf: &'a [Scenario],
+    catalog: &'a [Scenario],
 ) -> impl Iterator<Item = (usize, &'a Scenario)> {
-    let is_kin =
+    let is_similar =
         move |other: &Scenario| discriminant(&other.system) == discriminant(&scenario.system) && other != scenario;
-    shelf.iter().enumerate().filter(move |(_, other)| is_kin(other))
+    catalog.iter().enumerate().filter(move |(_, other)| is_similar(other))
 }
 
-/// How something spreads over many worlds: equal steps from the least to the most, and how many worlds fall into each.
+/// Histograms of one metric on both sides of a comparison, with shared bins of equal width.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Histogram {
-    /// Of either side.
+    /// The number of runs in each bin, for each side.
     pub counts: [Vec<u32>; 2],
-    /// The highest of all.
+    /// The largest count.
     pub most: u32,
-    /// Where it begins and ends.
+    /// The smallest and largest value.
     pub range: (u64, u64),
 }
 
-/// Both sides on one scale.
+/// Sorts both samples into `steps` shared bins. Returns `None` if both are empty.
 pub fn histogram(samples: [&[u64]; 2], steps: usize) -> Option<Histogram> {
     let all = || samples.into_iter().flatten().copied();
     let (from, to) = (all().min()?, all().max()?);
@@ -193,7 +191,7 @@ mod compat {
     #[doc(hidden)]
     pub use super::histogram as heap;
     #[doc(hidden)]
-    pub use super::similar_scenarios as kin;
+    pub use super::similar_scenarios as similar;
 }
 pub use compat::*;
 
@@ -203,23 +201,23 @@ mod tests {
 
     use super::*;
 
-    fn ready(name: &str) -> Scenario {
-        parse(preset(name).expect("there is one").json).expect("valid")
+    fn built_in(name: &str) -> Scenario {
+        parse(preset(name).expect("it exists").json).expect("valid")
     }
 
     #[test]
-    fn every_scenario_has_telling_offers_that_differ_in_one_setting() {
+    fn every_scenario_has_alternatives_that_change_one_setting() {
         for preset in presets() {
-            let scenario = ready(preset.name);
+            let scenario = built_in(preset.name);
             let alternatives = alternatives(&scenario, Lang::En);
             assert!(!alternatives.is_empty(), "{}", preset.name);
-            // One in four of them: looking for every difference takes its time.
-            for offer in alternatives.iter().step_by(4) {
-                assert_eq!(offer.scenario.validate(), Ok(()));
-                let changes = changes([&scenario, &offer.scenario], Lang::En);
-                assert_eq!(changes.len(), 1, "{}: {}: {changes:?}", preset.name, offer.name);
+            // Check every fourth one, because computing the differences is slow.
+            for alternative in alternatives.iter().step_by(4) {
+                assert_eq!(alternative.scenario.validate(), Ok(()));
+                let changes = changes([&scenario, &alternative.scenario], Lang::En);
+                assert_eq!(changes.len(), 1, "{}: {}: {changes:?}", preset.name, alternative.name);
                 assert!(
-                    offer.name.starts_with(changes[0].name) && offer.name.ends_with(&changes[0].of[1]),
+                    alternative.name.starts_with(changes[0].name) && alternative.name.ends_with(&changes[0].of[1]),
                     "{changes:?}"
                 );
             }
@@ -227,21 +225,25 @@ mod tests {
     }
 
     #[test]
-    fn the_first_question_to_lost_writes_is_whether_somebody_should_have_waited() {
-        let alternatives = alternatives(&ready("async-loss"), Lang::En);
+    fn synchronous_replication_is_the_first_alternative_to_lost_writes() {
+        let alternatives = alternatives(&built_in("async-loss"), Lang::En);
         assert_eq!(alternatives[0].name, "Replication: Semi-synchronous");
         assert_eq!(alternatives[1].name, "Replication: Synchronous");
     }
 
     #[test]
-    fn scenarios_are_compared_with_their_kin() {
-        let shelf: Vec<Scenario> = presets().iter().map(|preset| ready(preset.name)).collect();
-        let kin: Vec<_> = similar_scenarios(&ready("crash"), &shelf).map(|(place, _)| presets()[place].name).collect();
-        assert!(kin.contains(&"async-loss") && !kin.contains(&"crash") && !kin.contains(&"pool-crash"), "{kin:?}");
+    fn similar_scenarios_have_the_same_kind_of_system() {
+        let catalog: Vec<Scenario> = presets().iter().map(|preset| built_in(preset.name)).collect();
+        let similar: Vec<_> =
+            similar_scenarios(&built_in("crash"), &catalog).map(|(place, _)| presets()[place].name).collect();
+        assert!(
+            similar.contains(&"async-loss") && !similar.contains(&"crash") && !similar.contains(&"pool-crash"),
+            "{similar:?}"
+        );
     }
 
     #[test]
-    fn both_sides_lie_on_one_scale() {
+    fn both_sides_share_their_bins() {
         let histogram = histogram([&[0, 1, 9], &[9, 9]], 5).expect("a sample");
         assert_eq!(histogram.counts, [vec![2, 0, 0, 0, 1], vec![0, 0, 0, 0, 2]]);
         assert_eq!((histogram.most, histogram.range), (2, (0, 9)));

@@ -7,12 +7,12 @@ use ha_lab_study::evaluate::{
 use ha_lab_theory::explore::Budget;
 use ha_lab_typed::NoText;
 
-/// A field for a day.
+/// One of the two date fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DateField {
-    /// The first day that was watched.
+    /// The first day of the observation period.
     From,
-    /// The last one.
+    /// The last day of the observation period.
     Until,
 }
 
@@ -59,18 +59,18 @@ impl Overrides {
     }
 }
 
-/// The fields, and the answer.
+/// The form's fields and result.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Form {
-    /// The list, as it was typed or opened.
+    /// The incident list, as typed or opened.
     pub list: String,
-    /// Why a file that was opened has no text.
+    /// Why the opened file couldn't be read as text.
     pub no_text: Option<NoText>,
-    /// What stands in the fields of both days.
+    /// The text of the two date fields.
     pub days: [String; 2],
-    /// Only this service is asked for.
+    /// Evaluates only this service, if set.
     pub service: Option<String>,
-    /// The answer, or why there is none; nothing as long as there is no list.
+    /// The result or the error. `None` while the list is empty.
     pub answer: Option<Result<Evaluation, EvaluationError>>,
     /// The user's corrections.
     pub overrides: Overrides,
@@ -102,7 +102,7 @@ impl Form {
         }
     }
 
-    /// A file was opened.
+    /// Loads a text file, or records why it couldn't be read.
     pub fn open(&mut self, text: Result<String, NoText>) {
         match text {
             Ok(list) => self.write(list),
@@ -137,17 +137,17 @@ impl Form {
         parse_timestamp(&self.days[end as usize], end == DateField::Until)
     }
 
-    /// Whether something stands in the field of a day that is none.
+    /// Whether a date field holds something other than a date.
     pub fn is_wrong(&self, end: DateField) -> bool {
         !self.days[end as usize].trim().is_empty() && self.day(end).is_none()
     }
 
-    /// Dates are meant like this.
+    /// Sets the order of day and month.
     pub fn mean(&mut self, order: DateOrder) {
         self.overrides.order = Some(order);
     }
 
-    /// Answers again.
+    /// Recomputes the result.
     pub fn settle(&mut self, budget: Budget) {
         let (from, until) = (self.day(DateField::From), self.day(DateField::Until));
         let question = Query { budget, from, until, service: self.service.clone(), ..self.overrides.question() };
@@ -163,7 +163,7 @@ impl Form {
         self.answer = file.map(|file| file.as_ref().map_err(EvaluationError::clone)?.evaluate(&question));
     }
 
-    /// What came out, if anything did.
+    /// Returns the result, if the evaluation succeeded.
     pub fn found(&self) -> Option<&Evaluation> {
         self.answer.as_ref()?.as_ref().ok()
     }
@@ -234,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn a_question_about_dates_is_answered_once() {
+    fn ambiguous_dates_are_resolved_by_choosing_an_order() {
         let mut form = Form::default();
         form.write("start,minutes\n05/03/2024,10\n".into());
         form.settle(MONTH);

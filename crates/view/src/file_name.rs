@@ -1,27 +1,28 @@
-//! What saved files are called: after what they hold, and of what. A name ends in its kind, so that no two kinds share one, and
-//! has nothing in it that a file system refuses.
+//! Names for downloaded files. A name includes the kind of content, so that different kinds never collide, and has only
+//! characters that file systems accept.
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_engine::snapshot::{base_preset, sanitize_file_name};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 
-/// A file about a scenario: `ha-lab-crash-scenario.json`, or `ha-lab-crash-stage-12.500s.svg` if it is of a moment.
-pub fn of_scenario(scenario: &Scenario, lang: Lang, kind: &str, at: Option<SimTime>, ending: &str) -> String {
+/// Returns the name of a scenario's file: `ha-lab-crash-scenario.json`, or with a time,
+/// `ha-lab-crash-stage-12.500s.svg`.
+pub fn of_scenario(scenario: &Scenario, lang: Lang, kind: &str, at: Option<SimTime>, extension: &str) -> String {
     let title = &scenario.title;
-    let (mine, other) = if lang == Lang::En { (&title.en, &title.zh) } else { (&title.zh, &title.en) };
+    let (preferred, other) = if lang == Lang::En { (&title.en, &title.zh) } else { (&title.zh, &title.en) };
     let name = base_preset(scenario)
-        .map_or_else(|| sanitize_file_name(if mine.is_empty() { other } else { mine }), str::to_owned);
+        .map_or_else(|| sanitize_file_name(if preferred.is_empty() { other } else { preferred }), str::to_owned);
     let at = at.map_or_else(String::new, |at| {
         let ms = at.us() / 1_000;
         format!("-{}.{:03}s", ms / 1_000, ms % 1_000)
     });
-    format!("ha-lab-{name}-{kind}{at}.{ending}")
+    format!("ha-lab-{name}-{kind}{at}.{extension}")
 }
 
-/// A file of the Numbers view, about an architecture or a diagram: `ha-lab-failover-causes.csv`.
-pub fn of_model(model: &str, kind: &str, ending: &str) -> String {
-    format!("ha-lab-{model}-{kind}.{ending}")
+/// Returns the name of a calculator export, such as `ha-lab-failover-causes.csv`.
+pub fn of_model(model: &str, kind: &str, extension: &str) -> String {
+    format!("ha-lab-{model}-{kind}.{extension}")
 }
 
 #[cfg(test)]
@@ -31,11 +32,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_is_called_after_what_it_holds() {
-        let ready = parse(preset("split-brain").unwrap().json).unwrap();
-        assert_eq!(of_scenario(&ready, Lang::Zh, "scenario", None, "json"), "ha-lab-split-brain-scenario.json");
+    fn a_file_name_describes_its_content() {
+        let built_in = parse(preset("split-brain").unwrap().json).unwrap();
+        assert_eq!(of_scenario(&built_in, Lang::Zh, "scenario", None, "json"), "ha-lab-split-brain-scenario.json");
         let title = Text { en: "CON: <my> db/1?\\..".into(), zh: "双活 机房".into() };
-        let own = Scenario { title, ..ready };
+        let own = Scenario { title, ..built_in };
         let at = Some(SimTime::from_us(12_500_400));
         assert_eq!(of_scenario(&own, Lang::En, "stage", at, "svg"), "ha-lab-con-my-db-1-stage-12.500s.svg");
         assert_eq!(of_scenario(&own, Lang::Zh, "stage", at, "png"), "ha-lab-双活-机房-stage-12.500s.png");

@@ -1,25 +1,25 @@
-//! Numbers with a fixed number of digits, for styles and paths.
+//! Fixed-point formatting for CSS and SVG coordinates.
 //!
-//! The standard library prints every float exactly, with tables and big integers of its own: kilobytes that a page
-//! does not need for places of boxes.
+//! The standard library's exact float formatting adds kilobytes of tables and big-integer code, which coordinates don't
+//! need.
 
 use std::fmt;
 
-/// A number to be printed with so many digits behind the point.
+/// A number that displays with a fixed number of decimals.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Fixed(f64, u32);
 
-/// Rounded to the nearest whole number.
+/// Formats with no decimals.
 pub fn whole(value: f64) -> Fixed {
     Fixed(value, 0)
 }
 
-/// Rounded to tenths.
+/// Formats with one decimal.
 pub fn tenths(value: f64) -> Fixed {
     Fixed(value, 1)
 }
 
-/// Rounded to this many digits, at most 9.
+/// Formats with `digits` decimals, at most 9.
 pub fn fixed(value: f64, digits: u32) -> Fixed {
     Fixed(value, digits)
 }
@@ -44,7 +44,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_look_as_the_standard_library_prints_them() {
+    fn output_matches_the_standard_library() {
         for value in [0.0, 0.04, 0.05, 1.0, -1.26, 99.96, 1234.5] {
             assert_eq!(tenths(value + 0.001).to_string(), format!("{:.1}", value + 0.001));
             assert_eq!(whole(value + 0.001).to_string(), format!("{:.0}", value + 0.001));

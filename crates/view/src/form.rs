@@ -230,7 +230,6 @@ impl<'a> Form<'a> {
     }
 
     /// A list with its items; `each` adds the fields of one and says what the item is in a line.
-    #[inline(never)]
     pub(super) fn list(
         &mut self,
         pointer: &str,
@@ -482,7 +481,6 @@ fn failures(form: &mut Form, lang: Lang) {
     form.options("/objective", ALL);
 }
 
-#[inline(never)]
 fn about(form: &mut Form, lang: Lang) {
     let s = lang.schedule_options();
     form.add("/title/en", s.title_en, Control::Text(false), false);

@@ -1,5 +1,5 @@
-//! The formulas of the architectures as trees, with symbols and with the present numbers put in; the page makes
-//! `MathML` of them.
+//! The formula of each architecture as an expression tree, with symbols and with the current values. The page renders
+//! the trees as `MathML`.
 //!
 //! ```
 //! use ha_lab_theory::explore::{Architecture, Inputs};
@@ -15,49 +15,49 @@
 use ha_lab_text::numbers::digits;
 use ha_lab_theory::explore::{Answer, Architecture, Input, Inputs, Symbol};
 
-/// A piece of a formula.
+/// A node of an expression tree.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Math {
     /// A symbol.
     Symbol(Symbol),
-    /// A symbol of which there are several, with its number.
+    /// A symbol with an index.
     Numbered(Symbol, &'static str),
-    /// A symbol of something that has a name.
+    /// A symbol with a name as its subscript.
     Of(Symbol, String),
     /// A number.
     Number(String),
     /// An operator or a bracket.
     Op(&'static str),
-    /// One after the other.
+    /// A sequence of expressions.
     Row(Vec<Math>),
     /// A fraction.
     Over(Box<[Math; 2]>),
     /// A power.
     Power(Box<[Math; 2]>),
-    /// A sum or product: operator, lower and upper end.
+    /// A sum or product: the operator, and its lower and upper bound.
     Big(&'static str, Box<[Math; 2]>),
     /// A binomial coefficient.
     Choose(Box<[Math; 2]>),
 }
 
-/// A line: left = symbols = numbers = result.
+/// One equation: left = symbols = numbers = result.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Line {
-    /// What it says something about.
+    /// The left-hand side.
     pub left: Math,
-    /// Whether it is near rather than exact.
+    /// Whether the equation is an approximation.
     pub near: bool,
-    /// With symbols.
+    /// The right-hand side, with symbols.
     pub symbols: Math,
-    /// With numbers, where that says more than the result.
+    /// The right-hand side with values substituted, if that adds information.
     pub numbers: Option<Math>,
-    /// What comes out; none: it is a rule.
+    /// The value. `None` for a general rule, such as a recurrence.
     pub result: Option<f64>,
 }
 
-/// What stands in the place of a symbol: itself, or its number.
+/// Renders a symbol, either as itself or as its value.
 type Leaf<'a> = dyn Fn(Symbol) -> Math + 'a;
-/// Writes a formula, whatever stands in the place of its symbols.
+/// Builds an expression, using a `Leaf` for its symbols.
 type Build<'a> = dyn Fn(&Leaf) -> Math + 'a;
 
 fn over(a: Math, b: Math) -> Math {
@@ -93,7 +93,7 @@ fn minus(a: Math, b: Math) -> Math {
 }
 
 impl Math {
-    /// As plain text, for tests and for who cannot see formulas.
+    /// Returns the expression as plain text, for screen readers and tests.
     pub fn text(&self) -> String {
         match self {
             Self::Symbol(symbol) => name(*symbol).concat(),
@@ -126,7 +126,7 @@ impl Math {
     }
 }
 
-/// How a symbol is written: the letters, and what stands below them.
+/// Returns a symbol's letters and subscript.
 pub fn name(symbol: Symbol) -> [&'static str; 2] {
     match symbol {
         Symbol::A => ["A", ""],
@@ -159,7 +159,7 @@ pub fn name(symbol: Symbol) -> [&'static str; 2] {
     }
 }
 
-/// The symbols of some lines, each once, in the order in which they appear.
+/// Returns the distinct symbols in `lines`, in order of appearance.
 pub fn symbols(lines: &[Line]) -> Vec<Symbol> {
     let mut found = Vec::new();
     for line in lines {
@@ -169,7 +169,7 @@ pub fn symbols(lines: &[Line]) -> Vec<Symbol> {
     found
 }
 
-/// The formula of an architecture, line by line.
+/// Returns the equations for an architecture.
 pub fn formula(inputs: &Inputs, answer: &Answer) -> Vec<Line> {
     use Symbol as S;
     let beta = inputs.common_cause() > 0.0;
@@ -190,7 +190,8 @@ pub fn formula(inputs: &Inputs, answer: &Answer) -> Vec<Line> {
     }
     let ratio = line(S::R, false, &|of| over(of(S::Mttr), of(up)), Some(parts.ratio));
     let cycle = |of: &Leaf| plus(of(up), of(S::Mttr));
-    // π₂ of the chain by the number of nodes down; its states weigh 1, (1 + α)·r and (1 + α)·r²/m, here all times m.
+    // π₂ of the Markov chain over the number of failed nodes. The states have the weights 1, (1 + α)·r and (1 +
+    // α)·r²/m, all multiplied by m here.
     let pair = |of: &Leaf| {
         let failing = || brackets(plus(number("1"), of(S::Alpha)));
         let two = times(failing(), power(of(S::R), number("2")));
@@ -203,7 +204,7 @@ pub fn formula(inputs: &Inputs, answer: &Answer) -> Vec<Line> {
     };
     match inputs.architecture {
         Architecture::Single => lines.push(line(S::A, false, &one, Some(answer.availability.up))),
-        Architecture::Series => lines.push(in_a_row(inputs, answer)),
+        Architecture::Series => lines.push(series(inputs, answer)),
         Architecture::Pair => lines.extend([ratio, line(u, false, &pair, Some(parts.own))]),
         Architecture::Failover => {
             lines.extend([ratio, both]);
@@ -231,9 +232,9 @@ pub fn formula(inputs: &Inputs, answer: &Answer) -> Vec<Line> {
         Architecture::KOfN if inputs.crews() == inputs.nodes() => {
             lines.extend([ratio, binomial(u, S::N, parts.ratio, put, Some(parts.own))]);
         }
-        Architecture::KOfN => lines.extend([ratio, births(None), tail(u, put, Some(parts.own))]),
+        Architecture::KOfN => lines.extend([ratio, birth_death_ratio(None), tail(u, put, Some(parts.own))]),
         Architecture::Quorum => {
-            lines.extend([ratio, births(None), tail(S::UMajority, put, parts.majority)]);
+            lines.extend([ratio, birth_death_ratio(None), tail(S::UMajority, put, parts.majority)]);
             near(&mut lines, &|of| plus(over(of(S::Te), of(up)), of(S::UMajority)));
         }
         Architecture::Managed => {
@@ -250,7 +251,7 @@ pub fn formula(inputs: &Inputs, answer: &Answer) -> Vec<Line> {
         }
         Architecture::Pool => {
             let last = Math::Numbered(S::P, "n");
-            lines.extend([ratio, births(Some(S::Gamma))]);
+            lines.extend([ratio, birth_death_ratio(Some(S::Gamma))]);
             let left = Math::Symbol(u);
             lines.push(Line { left, near: false, symbols: last, numbers: None, result: Some(parts.own) });
         }
@@ -267,8 +268,8 @@ pub fn formula(inputs: &Inputs, answer: &Answer) -> Vec<Line> {
     lines
 }
 
-/// The product over the parts of a row.
-fn in_a_row(inputs: &Inputs, answer: &Answer) -> Line {
+/// Builds the availability of a series: the product of its parts' availabilities.
+fn series(inputs: &Inputs, answer: &Answer) -> Line {
     let part = |up: Math, down: Math| over(up.clone(), plus(up, down));
     let of = [(Input::Mttf, Input::Mttr), (Input::Mttf2, Input::Mttr2), (Input::Mttf3, Input::Mttr3)];
     let mut numbers = Vec::new();
@@ -290,8 +291,8 @@ fn in_a_row(inputs: &Inputs, answer: &Answer) -> Line {
     }
 }
 
-/// How much less likely it is that one node more is down.
-fn births(gamma: Option<Symbol>) -> Line {
+/// Builds the birth-death recurrence: the ratio of the probabilities that j and j − 1 nodes are down.
+fn birth_death_ratio(gamma: Option<Symbol>) -> Line {
     use Symbol as S;
     let up = || plus(minus(Math::Symbol(S::N), Math::Symbol(S::J)), number("1"));
     let stress = gamma.map(|gamma| power(brackets(over(Math::Symbol(S::N), up())), Math::Symbol(gamma)));
@@ -302,7 +303,7 @@ fn births(gamma: Option<Symbol>) -> Line {
     Line { left, near: false, symbols: over(rate, crews), numbers: None, result: None }
 }
 
-/// The chance that too few are up.
+/// Builds the probability that fewer than k nodes are up.
 fn tail(left: Symbol, put: impl Fn(Symbol) -> Math, result: Option<f64>) -> Line {
     use Symbol as S;
     let sum = |of: &Leaf| {
@@ -313,7 +314,7 @@ fn tail(left: Symbol, put: impl Fn(Symbol) -> Math, result: Option<f64>) -> Line
     Line { left: Math::Symbol(left), near: false, symbols: sum(&Math::Symbol), numbers: Some(sum(&put)), result }
 }
 
-/// The chance that too few of independent machines are up; each is down for r/(1 + r) of its time.
+/// Builds the probability that fewer than k independent machines are up. Each is down r/(1 + r) of the time.
 fn binomial(left: Symbol, count: Symbol, ratio: f64, put: impl Fn(Symbol) -> Math, result: Option<f64>) -> Line {
     use Symbol as S;
     let sum = |n: Math, k: Math, r: Math| {
@@ -338,7 +339,7 @@ mod tests {
                 let mut inputs = Inputs::of(architecture);
                 inputs.set(Input::CommonCause, beta);
                 inputs.set(Input::Crews, crews);
-                let answer = inputs.answer().expect("good");
+                let answer = inputs.answer().expect("valid");
                 let lines = formula(&inputs, &answer);
                 let last = lines.last().expect("a line");
                 let is_total = matches!(last.left, Math::Symbol(Symbol::A | Symbol::U));
@@ -358,9 +359,9 @@ mod tests {
     }
 
     #[test]
-    fn a_formula_can_be_read_aloud() {
+    fn a_formula_has_a_plain_text_form() {
         let inputs = Inputs::of(Architecture::Failover);
-        let lines = formula(&inputs, &inputs.answer().expect("good"));
+        let lines = formula(&inputs, &inputs.answer().expect("valid"));
         assert_eq!(lines[0].symbols.text(), "MTTR/MTTF");
         assert_eq!(lines[2].symbols.text(), "Tf/(MTTF + MTTR) + U2");
     }

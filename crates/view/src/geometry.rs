@@ -1,25 +1,25 @@
-//! Points, boxes, and the ways that messages take.
+//! Points, rectangles, and the paths that messages travel along.
 
 use std::fmt::Write as _;
 
 use super::fixed::tenths;
 
-/// A place.
+/// A point or vector.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
-    /// To the right.
+    /// The distance from the left.
     pub x: f64,
-    /// Downwards.
+    /// The distance from the top.
     pub y: f64,
 }
 
 impl Point {
-    /// A place.
+    /// Creates a point.
     pub const fn new(x: f64, y: f64) -> Self {
         Self { x, y }
     }
 
-    /// How far it is to `other`.
+    /// Returns the distance to `other`.
     pub fn distance(self, other: Self) -> f64 {
         let (dx, dy) = (other.x - self.x, other.y - self.y);
         (dx * dx + dy * dy).sqrt()
@@ -30,7 +30,7 @@ impl Point {
     }
 }
 
-/// A box.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rect {
     /// Left edge.
@@ -44,7 +44,7 @@ pub struct Rect {
 }
 
 impl Rect {
-    /// A box around a horizontal centre.
+    /// Creates a rectangle that is centered horizontally on `x`, with its top at `y`.
     pub fn centred(x: f64, y: f64, w: f64, h: f64) -> Self {
         Self { x: x - w / 2.0, y, w, h }
     }
@@ -79,18 +79,18 @@ impl Rect {
         Point::new(self.right(), self.y + self.h / 2.0)
     }
 
-    /// Whether the two share more than an edge.
+    /// Whether the rectangles share more than an edge.
     pub fn overlaps(self, other: Self) -> bool {
         self.x < other.right() && other.x < self.right() && self.y < other.bottom() && other.y < self.bottom()
     }
 }
 
-/// A curve that knows its length: equal shares of it are equally long.
+/// A curve that is parameterized by arc length, so that messages move along it at constant speed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Path {
-    /// The `d` of an SVG path.
+    /// The SVG path data.
     pub d: String,
-    /// Points on it, and how far each is from the start.
+    /// Points on the curve, each with its distance from the start.
     samples: Vec<(Point, f64)>,
 }
 
@@ -105,7 +105,7 @@ impl Path {
         path
     }
 
-    /// From corner to corner.
+    /// A polyline.
     pub fn through(corners: &[Point]) -> Self {
         let mut path = Self::start(corners.first().copied().unwrap_or_default());
         for corner in corners.iter().skip(1) {
@@ -130,7 +130,7 @@ impl Path {
         path
     }
 
-    /// From top to bottom, leaving and arriving upright.
+    /// An S-curve that leaves and arrives vertically.
     pub fn drop(from: Point, to: Point) -> Self {
         if (from.x - to.x).abs() < 1.0 {
             return Self::line(from, to);
@@ -139,7 +139,7 @@ impl Path {
         Self::cubic(from, Point::new(from.x, from.y + bend), Point::new(to.x, to.y - bend), to)
     }
 
-    /// A bow that hangs below two places.
+    /// An arc that hangs `depth` below its lower end.
     pub fn bow(from: Point, to: Point, depth: f64) -> Self {
         // A cubic reaches three quarters of the way to its control points.
         let low = from.y.max(to.y) + depth / 0.75;
@@ -151,11 +151,11 @@ impl Path {
     }
 
     fn add(&mut self, to: Point) {
-        let &(last, length) = self.samples.last().expect("a path begins somewhere");
+        let &(last, length) = self.samples.last().expect("a path has a start");
         self.samples.push((to, length + last.distance(to)));
     }
 
-    /// This way, and then the other one.
+    /// Appends another path.
     #[must_use]
     pub fn then(&self, next: &Self) -> Self {
         let mut path = self.clone();
@@ -166,17 +166,17 @@ impl Path {
         path
     }
 
-    /// Its corners, and points on its curves.
+    /// Returns the sampled points.
     pub fn points(&self) -> impl Iterator<Item = Point> {
         self.samples.iter().map(|(point, _)| *point)
     }
 
-    /// How long it is.
+    /// Returns the arc length.
     pub fn length(&self) -> f64 {
         self.samples.last().map_or(0.0, |(_, length)| *length)
     }
 
-    /// The place after this share of the way, and the direction (a unit vector) there.
+    /// Returns the point and the unit tangent at a fraction of the length.
     pub fn at(&self, share: f64) -> (Point, Point) {
         let wanted = share.clamp(0.0, 1.0) * self.length();
         let after = self.samples.partition_point(|(_, length)| *length < wanted).clamp(1, self.samples.len() - 1);
@@ -186,21 +186,21 @@ impl Path {
         (a.towards(b, (wanted - from) / step), direction)
     }
 
-    /// The share of the way at which it comes nearest to a place.
-    pub fn nearest(&self, place: Point) -> f64 {
+    /// Returns the fraction of the length at which the path is closest to `point`.
+    pub fn nearest(&self, target: Point) -> f64 {
         let near = self.samples.windows(2).map(|pair| {
             let ((a, from), (b, to)) = (pair[0], pair[1]);
             let length = (to - from).max(f64::EPSILON);
-            let along = ((place.x - a.x) * (b.x - a.x) + (place.y - a.y) * (b.y - a.y)) / length;
+            let along = ((target.x - a.x) * (b.x - a.x) + (target.y - a.y) * (b.y - a.y)) / length;
             let along = along.clamp(0.0, length);
-            (a.towards(b, along / length).distance(place), from + along)
+            (a.towards(b, along / length).distance(target), from + along)
         });
         let (_, along) = near.min_by(|a, b| a.0.total_cmp(&b.0)).unwrap_or_default();
         along / self.length().max(f64::EPSILON)
     }
 
-    /// The place of something that travels forth (or back, with `reversed`): on the right-hand side of the way,
-    /// so that request and reply do not hide each other.
+    /// Returns the position of a message, offset by `aside` to the right of its direction of travel, so that requests
+    /// and replies don't overlap. With `reversed`, it travels from the end to the start.
     pub fn lane(&self, share: f64, reversed: bool, aside: f64) -> Point {
         let (point, direction) = self.at(if reversed { 1.0 - share } else { share });
         let side = if reversed { -aside } else { aside };
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn equal_shares_of_a_curve_are_equally_long() {
+    fn a_curve_is_parameterized_by_arc_length() {
         let path = Path::drop(Point::new(0.0, 0.0), Point::new(300.0, 100.0));
         let steps: Vec<f64> =
             (0..10).map(|i| path.at(f64::from(i) / 10.0).0.distance(path.at(f64::from(i + 1) / 10.0).0)).collect();
@@ -230,22 +230,22 @@ mod tests {
     }
 
     #[test]
-    fn forth_and_back_pass_each_other() {
+    fn opposite_directions_use_opposite_sides() {
         let path = Path::line(Point::new(0.0, 0.0), Point::new(0.0, 10.0));
-        let (forth, back) = (path.lane(0.5, false, 3.0), path.lane(0.5, true, 3.0));
-        assert!((forth.distance(back) - 6.0).abs() < 1e-9);
-        assert!(forth.x < back.x, "downwards, the right-hand side is on the left of the screen");
+        let (forward, back) = (path.lane(0.5, false, 3.0), path.lane(0.5, true, 3.0));
+        assert!((forward.distance(back) - 6.0).abs() < 1e-9);
+        assert!(forward.x < back.x, "heading down, the right side is on the left of the screen");
     }
 
     #[test]
-    fn a_place_beside_the_way_is_found_on_it() {
+    fn nearest_projects_a_point_onto_the_path() {
         let path = Path::line(Point::new(0.0, 0.0), Point::new(0.0, 10.0));
         assert!((path.nearest(Point::new(3.0, 2.5)) - 0.25).abs() < 1e-9);
         assert!((path.nearest(Point::new(3.0, 25.0)) - 1.0).abs() < 1e-9);
     }
 
     #[test]
-    fn joined_ways_are_as_long_as_both() {
+    fn joined_paths_add_their_lengths() {
         let (a, b, c) = (Point::new(0.0, 0.0), Point::new(0.0, 10.0), Point::new(10.0, 10.0));
         let joined = Path::line(a, b).then(&Path::line(b, c));
         assert!((joined.length() - 20.0).abs() < 1e-9);

@@ -1,16 +1,16 @@
-//! Pure geometry: what stands where at time t, with which colour, mark and label.
+//! Layout and view models: the position, color, mark and label of everything on the page and in exported figures.
 //!
-//! Nothing here knows the browser. Lengths are CSS pixels, the origin is the top left corner of the picture,
-//! and the same input always gives the same picture.
+//! This crate uses no browser APIs, and the same input always gives the same output. Lengths are in CSS pixels, with
+//! the origin at the top left.
 //!
 //! ```
 //! use ha_lab_systems::ha::Layout;
 //! use ha_lab_view::{Density, StageLayout, RouterKind};
 //!
-//! // One master, two standbys, two client sites: full cards fit on a projector.
-//! let plan = StageLayout::new(&Layout::new(3, false, 0, false, false, false, 2), RouterKind::Address, 896.0, 548.0);
-//! assert_eq!(plan.density, Density::Full);
-//! assert!(plan.places.iter().all(|place| place.rect.right() <= 896.0));
+//! // One master, two standbys, two client groups: full cards fit on a projector.
+//! let stage = StageLayout::new(&Layout::new(3, false, 0, false, false, false, 2), RouterKind::Address, 896.0, 548.0);
+//! assert_eq!(stage.density, Density::Full);
+//! assert!(stage.places.iter().all(|place| place.rect.right() <= 896.0));
 //! ```
 
 pub mod actions;

@@ -1,4 +1,4 @@
-//! The settings of machines and wires, with their lists: zones, clocks, who is down at first, and random failures.
+//! The settings of machines and the network: names, zones, clocks, initially down machines, and random failures.
 
 use ha_lab_engine::scenario::{Class, RandomFaults, to_value};
 use ha_lab_text::{Lang, about, length, zone_choice};
@@ -7,14 +7,13 @@ use serde_json::{Value, json};
 use super::form::{ALL, Choice, Control, Form, Item, Unit, chosen, plain};
 use super::targets::Targets;
 
-/// Machines and wires.
-#[inline(never)]
+/// Adds the fields of the Machines page.
 pub(super) fn fields(form: &mut Form, lang: Lang) {
     let o = lang.options();
-    for (base, whose) in [("/network/between_nodes", o.between_nodes), ("/network/to_clients", o.to_clients)] {
+    for (base, link) in [("/network/between_nodes", o.between_nodes), ("/network/to_clients", o.to_clients)] {
         for field in form.options(base, ALL) {
-            // The explanation says between whom, the name says which bound.
-            field.label.explain = whose.name;
+            // The label names the latency bound, so use the explanation to name the link.
+            field.label.explain = link.name;
         }
     }
     form.options("/network", ALL);
@@ -34,7 +33,7 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
     form.add(down, lang.schedule_options().down, Control::Set(choices, None), false);
 }
 
-/// What machines are called by those who run them.
+/// Adds the list of custom machine names.
 fn names(form: &mut Form, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
     let all = "/machines/names";
@@ -87,14 +86,13 @@ fn clocks(form: &mut Form, targets: &Targets, lang: Lang) {
             let value = form.value(&format!("{at}/{field}"));
             (value != &json!(0)).then(|| format!("{} {}", unit.show(value), unit.name(lang.texts())))
         };
-        let says = [shown("offset_us", Unit::Seconds), shown("rate_ppb", Unit::Drift)];
-        let says: Vec<String> = says.into_iter().flatten().collect();
-        Item { title: about(lang, &title, &says.join(" · ")), folds: true, ..Item::default() }
+        let summary = [shown("offset_us", Unit::Seconds), shown("rate_ppb", Unit::Drift)];
+        let summary: Vec<String> = summary.into_iter().flatten().collect();
+        Item { title: about(lang, &title, &summary.join(" · ")), folds: true, ..Item::default() }
     });
 }
 
-/// Random failures.
-#[inline(never)]
+/// Adds the list of random failures.
 pub(super) fn random_failures(form: &mut Form, lang: Lang) {
     let (o, a) = (lang.options(), lang.actions());
     let targets = Targets::of(form.document(), lang);
@@ -135,13 +133,13 @@ pub(super) fn random_failures(form: &mut Form, lang: Lang) {
     });
 }
 
-/// How random times scatter.
+/// Returns the choices of distribution for random times.
 pub(super) fn distributions(lang: Lang) -> Vec<Choice> {
     let o = lang.options();
     vec![plain("exponential", o.exponential), plain("fixed", o.fixed)]
 }
 
-/// What is chosen, by its name.
+/// Returns the name of the choice that matches `value`.
 pub(super) fn name_of(choices: &[Choice], value: &Value) -> String {
     chosen(choices, value).map_or_else(String::new, |place| choices[place].name.clone().into_owned())
 }

@@ -1,9 +1,9 @@
-//! How messages look: each kind has a shape of its own, so that no eye needs the colour.
+//! The marks that represent messages. Shapes differ as well as colors, so that color-blind users can tell them apart.
 
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::message::Kind;
 
-/// What a message looks like.
+/// The shape of a mark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Shape {
     /// A filled circle: a request.
@@ -14,33 +14,33 @@ pub enum Shape {
     NoEntry,
     /// A filled square: log entries.
     Square,
-    /// A square: log entries are there.
+    /// A square outline: an acknowledgement of log entries.
     Frame,
-    /// A filled diamond: asks for a vote.
+    /// A filled diamond: a vote request.
     Diamond,
-    /// A diamond: the vote.
+    /// A diamond outline: a vote.
     Lozenge,
     /// A small filled circle: a heartbeat.
     Speck,
-    /// A small circle: a health check, or the answer to a heartbeat.
+    /// A small circle: a health check or a heartbeat reply.
     Ringlet,
-    /// A flag: here I am, an address or a name.
+    /// A flag: an address announcement or a DNS message.
     Flag,
-    /// A bolt: cut the power.
+    /// A lightning bolt: a fencing request or reply.
     Bolt,
-    /// A triangle: become master.
+    /// A triangle: a promotion or handover.
     Triangle,
-    /// A bell: the operator is called.
+    /// A bell: a page to the operator.
     Bell,
 }
 
 impl Shape {
-    /// Whether it is a circle; what has corners besides has them inside.
+    /// Whether the shape is drawn as a circle. Any [`corners`](Self::corners) are drawn inside it.
     pub fn is_round(self) -> bool {
         matches!(self, Self::Dot | Self::Speck | Self::Ring | Self::Ringlet | Self::NoEntry)
     }
 
-    /// Width of its outline; none: it is filled.
+    /// Returns the width of the outline, or `None` if the shape is filled.
     pub fn outline(self) -> Option<f64> {
         match self {
             Self::Ringlet => Some(1.5),
@@ -49,7 +49,7 @@ impl Shape {
         }
     }
 
-    /// Its corners, as seen from its middle and in its size.
+    /// Returns the polygon's vertices, relative to the center and in units of the mark's size.
     pub fn corners(self) -> &'static [(f64, f64)] {
         match self {
             Self::Dot | Self::Speck | Self::Ring | Self::Ringlet => &[],
@@ -64,7 +64,7 @@ impl Shape {
     }
 }
 
-/// A colour by its meaning; the style sheet has one for each theme.
+/// A semantic color. The style sheet defines it for each theme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tint {
     /// Requests and replies.
@@ -75,20 +75,20 @@ pub enum Tint {
     Vote,
     /// Heartbeats and checks.
     Heartbeat,
-    /// Refused, failed, cut off.
+    /// Refusals, failures and cut links.
     Down,
-    /// Fencing and calls for help.
+    /// Fencing and pages to the operator.
     Warn,
-    /// Master, promotion, address.
+    /// The master, promotions and addresses.
     Accent,
-    /// Lines.
+    /// Wires.
     Line,
-    /// Service is there.
+    /// A healthy service.
     Up,
 }
 
 impl Tint {
-    /// All of them.
+    /// All tints.
     pub const ALL: [Self; 9] = [
         Self::Request,
         Self::Replication,
@@ -101,7 +101,7 @@ impl Tint {
         Self::Up,
     ];
 
-    /// The custom property of the style sheet that holds it.
+    /// Returns the CSS custom property.
     pub fn property(self) -> &'static str {
         match self {
             Self::Request => "--req",
@@ -120,15 +120,15 @@ impl Tint {
 /// Shape, colour and size of a message.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Mark {
-    /// Its shape.
+    /// The shape.
     pub shape: Shape,
-    /// Its colour.
+    /// The color.
     pub tint: Tint,
-    /// Half its width.
+    /// Half the width.
     pub size: f64,
 }
 
-/// How a message of this kind looks.
+/// Returns the mark for a kind of message.
 pub fn mark(kind: Kind) -> Mark {
     let of = |shape, tint, size| Mark { shape, tint, size };
     match kind {
@@ -158,8 +158,7 @@ pub fn mark(kind: Kind) -> Mark {
     }
 }
 
-/// How the messages look that only an ensemble has.
-#[inline(never)]
+/// Returns the mark for a message of an ensemble, a manager or a Sentinel.
 fn of_ensemble(kind: Kind) -> Mark {
     let of = |shape, tint, size| Mark { shape, tint, size };
     match kind {
@@ -191,15 +190,15 @@ fn of_ensemble(kind: Kind) -> Mark {
     }
 }
 
-/// The share of its way that a message has behind it: (now − sent) / (arrives − sent).
+/// Returns the fraction of its path that a message has traveled: (now − sent) / (arrives − sent).
 pub fn progress(now: SimTime, sent: SimTime, arrives: SimTime) -> f64 {
-    let way = arrives.since(sent);
-    if way == 0 { 1.0 } else { (now.since(sent) as f64 / way as f64).min(1.0) }
+    let flight_time_us = arrives.since(sent);
+    if flight_time_us == 0 { 1.0 } else { (now.since(sent) as f64 / flight_time_us as f64).min(1.0) }
 }
 
-/// Whether so many messages pass a link in a second of the screen that dots only flicker: above 30.
+/// Whether a link carries more than 30 messages per second of real time, at which point single dots only flicker.
 ///
-/// `under_way` messages of `flight_us` each are on the link at once; the lab runs at `speed_permille`.
+/// `under_way` messages are in flight at once, each for `flight_us`. The playback speed is `speed_permille`.
 pub fn is_crowded(under_way: usize, flight_us: u64, speed_permille: u64) -> bool {
     let screen_us = flight_us.max(1) as f64 * 1000.0 / speed_permille.max(1) as f64;
     under_way as f64 * 1_000_000.0 / screen_us > 30.0
@@ -218,18 +217,18 @@ mod tests {
     }
 
     #[test]
-    fn dots_give_way_above_thirty_a_second_of_the_screen() {
+    fn a_link_is_crowded_above_thirty_messages_per_real_second() {
         // One message of 150 ms at normal speed: about 7 a second.
         assert!(!is_crowded(1, 150_000, 1_000));
         // The same link a hundred times as fast: 667 a second.
         assert!(is_crowded(1, 150_000, 100_000));
-        // Slow motion makes dots of what was a stream.
+        // Slow motion turns a stream back into single dots.
         assert!(is_crowded(2, 500, 1_000));
         assert!(!is_crowded(2, 500, 1));
     }
 
     #[test]
-    fn what_is_told_apart_by_colour_is_told_apart_by_shape() {
+    fn the_main_message_kinds_have_distinct_shapes() {
         let kinds = [Kind::WriteRequest, Kind::Done, Kind::Append, Kind::Canvass, Kind::Heartbeat, Kind::Fence];
         let mut shapes: Vec<_> = kinds.iter().map(|kind| mark(*kind).shape).collect();
         shapes.sort();

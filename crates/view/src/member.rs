@@ -1,4 +1,4 @@
-//! A member of an ensemble as its card shows it.
+//! The activity shown on the card of a Raft or Zab member.
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Micros;
@@ -6,23 +6,24 @@ use ha_lab_systems::ha::cluster::member::CoreRef;
 use ha_lab_systems::ha::cluster::{Member, raft, zab};
 use ha_lab_text::Membership;
 
-use super::quorum::{configuration, heard};
+use super::quorum::{configuration, voters_in_contact};
 
-/// What it is doing; its timer runs for `left_us` more.
+/// Returns a member's activity. `left_us` is the time left on its timer.
 pub(super) fn member_state(player: &Player, member: &Member, left_us: Micros) -> Membership {
     if member.is_outside() {
         return Membership::Outside;
     }
     match member.inside() {
         CoreRef::Raft(server) => outside(player, server).unwrap_or_else(|| of_raft(player, member, server, left_us)),
-        CoreRef::Zab(server) if !server.voters().newest().contains(server.me()) => voteless(server),
+        CoreRef::Zab(server) if !server.voters().newest().contains(server.me()) => non_voter(server),
         CoreRef::Zab(server) => of_zab(member, server, left_us),
     }
 }
 
 type Raft = raft::Raft<ha_lab_systems::ha::cluster::Cmd>;
 
-/// What a server is that has no say. It may not know: nobody tells a removed follower, and it asks for votes in vain.
+/// Returns the status of a server that isn't a voter. This uses the ensemble's configuration, because a removed
+/// follower isn't notified and keeps requesting votes.
 fn outside(player: &Player, server: &Raft) -> Option<Membership> {
     let world = player.world();
     let members = configuration(world).filter(|members| !members.contains(&server.me()))?;
@@ -44,7 +45,7 @@ fn of_raft(player: &Player, member: &Member, server: &Raft, left_us: Micros) -> 
     match server.role() {
         raft::Role::Leader(_) if member.serves_as_leader().is_some() => {
             let of = server.configuration().1.voters().count() as u32;
-            Membership::Leads { term, with: heard(player, server.me(), server), of, beat_us: left_us }
+            Membership::Leads { term, with: voters_in_contact(player, server.me(), server), of, beat_us: left_us }
         }
         raft::Role::Leader(_) => Membership::Takes { term },
         raft::Role::Candidate(_) => Membership::Stands { term, pre: false, votes, needed },
@@ -56,8 +57,8 @@ fn of_raft(player: &Player, member: &Member, server: &Raft, left_us: Micros) -> 
     }
 }
 
-/// It follows like everybody, once it has found the leader; but nobody waits for it.
-fn voteless(server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>) -> Membership {
+/// Returns the status of a non-voting Zab server. It follows the leader, but doesn't count toward a quorum.
+fn non_voter(server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>) -> Membership {
     match server.state() {
         zab::State::Following { leader, .. } if !server.serves() => Membership::Joins { leader },
         _ if server.config().members.contains(server.me()) => Membership::Removed,

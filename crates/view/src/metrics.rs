@@ -1,67 +1,67 @@
-//! The boxes of the nines, and the bar that takes an outage apart.
+//! Geometry for the metrics panel: the boxes that show the nines, and the outage breakdown bar.
 
 use ha_lab_sim::Micros;
 use ha_lab_systems::measure::MetricsRecorder;
 
-/// How full a box with a 9 in it is.
+/// One of the boxes that show the number of nines.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct NineBox {
-    /// From 0 to 1.
+    /// How full the box is, from 0 to 1.
     pub fill: f64,
 }
 
-/// Five boxes for a number of nines: 1.2 nines fill one box and a fifth of the next.
+/// Returns five boxes for a number of nines: 1.2 nines fill one box and a fifth of the next.
 ///
-/// Without any failure there is no such number; all boxes are full then.
+/// `None` means that nothing has failed, and fills all boxes.
 pub fn nine_boxes(nines: Option<f64>) -> [NineBox; 5] {
     std::array::from_fn(|index| NineBox { fill: nines.map_or(1.0, |nines| (nines - index as f64).clamp(0.0, 1.0)) })
 }
 
-/// One phase of an outage, as a part of its bar.
+/// One segment of an outage breakdown bar.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct PhasePart {
-    /// Which phase.
+    /// The index of the phase.
     pub phase: usize,
-    /// How long it took.
+    /// The duration of the phase.
     pub us: u64,
-    /// Its share of the bar.
+    /// The segment's fraction of the bar.
     pub share: f64,
     /// Whether the part is wide enough for a label.
     pub labelled: bool,
 }
 
-/// The parts of a bar of `width` for phases of these lengths. Phases of length 0 have no part.
+/// Splits a bar of `width` pixels into one segment per phase, skipping empty phases.
 ///
-/// A short phase still gets a sliver that can be seen; the long ones pay for it.
+/// A very short phase gets a minimum width, at the expense of the long ones.
 pub fn parts(phases_us: &[u64], width: f64) -> Vec<PhasePart> {
     let whole: u64 = phases_us.iter().sum();
-    let least = 4.0 / width;
+    let min_share = 4.0 / width;
     let real = |us: u64| us as f64 / whole as f64;
     let present = || phases_us.iter().enumerate().filter(|(_, us)| **us > 0);
-    let slivers = present().filter(|(_, us)| real(**us) < least).count() as f64;
-    let rest: f64 = present().map(|(_, us)| real(*us)).filter(|share| *share >= least).sum();
-    let scale = (1.0 - slivers * least) / rest.max(f64::EPSILON);
+    let slivers = present().filter(|(_, us)| real(**us) < min_share).count() as f64;
+    let rest: f64 = present().map(|(_, us)| real(*us)).filter(|share| *share >= min_share).sum();
+    let scale = (1.0 - slivers * min_share) / rest.max(f64::EPSILON);
     present()
         .map(|(phase, us)| {
-            let share = if real(*us) < least { least } else { real(*us) * scale };
+            let share = if real(*us) < min_share { min_share } else { real(*us) * scale };
             PhasePart { phase, us: *us, share, labelled: share * width >= 38.0 }
         })
         .collect()
 }
 
-/// A phase of one outage among several.
+/// One phase of an outage that is aligned with other outages.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct AlignedPhase {
-    /// Which phase.
+    /// The index of the phase.
     pub phase: usize,
-    /// Where it begins, as a share of the width.
+    /// The start, as a fraction of the width.
     pub from: f64,
-    /// How long it is, as a share of the width.
+    /// The length, as a fraction of the width.
     pub share: f64,
 }
 
-/// Several outages under one another on one time scale. Each phase begins at the same place in all of them, behind the longest
-/// that the phase before it was in any.
+/// Lays out several outages on one time scale. Each phase gets a column as wide as its longest occurrence, so that it
+/// starts at the same position in every outage.
 pub fn aligned<const PHASES: usize>(outages: &[[Micros; PHASES]]) -> Vec<Vec<AlignedPhase>> {
     let longest: [Micros; PHASES] =
         std::array::from_fn(|phase| outages.iter().map(|phases| phases[phase]).max().unwrap_or(0));
@@ -74,14 +74,14 @@ pub fn aligned<const PHASES: usize>(outages: &[[Micros; PHASES]]) -> Vec<Vec<Ali
     outages.iter().map(of).collect()
 }
 
-/// The outage to look at first: the one that has gone on for longest, or else the last one.
-pub fn focused_outage(ledger: &MetricsRecorder) -> usize {
-    let incidents = ledger.incidents();
+/// Returns the index of the outage to show by default: the oldest ongoing one, or else the last one.
+pub fn focused_outage(recorder: &MetricsRecorder) -> usize {
+    let incidents = recorder.incidents();
     let open = incidents.iter().position(|incident| incident.open());
     open.unwrap_or(incidents.len().saturating_sub(1))
 }
 
-/// The nines of a service with one such outage in every such stretch of time.
+/// Returns the nines of a service that has one outage of `outage_us` after every `every_us` of uptime.
 pub fn nines_of(outage_us: Micros, every_us: Micros) -> f64 {
     -libm::log10(outage_us.max(1) as f64 / (outage_us + every_us) as f64)
 }
@@ -101,7 +101,7 @@ mod tests {
             let parts = parts(&phases, 350.0);
             let sum: f64 = parts.iter().map(|part| part.share).sum();
             assert!((sum - 1.0).abs() < 1e-9);
-            assert!(parts.iter().all(|part| part.share * 350.0 >= 3.9), "each can be seen");
+            assert!(parts.iter().all(|part| part.share * 350.0 >= 3.9), "every segment is visible");
             assert_eq!(parts.len(), phases.iter().filter(|us| **us > 0).count());
         }
         assert!(parts(&[0; 7], 350.0).is_empty());
@@ -110,19 +110,20 @@ mod tests {
     #[test]
     fn each_phase_begins_at_the_same_place_in_all_outages() {
         let part = |phase, from, share| AlignedPhase { phase, from, share };
-        // Detected slowly and resumed at once; detected at once and resumed slowly.
+        // The first outage is slow to detect, and the second is slow to resume.
         let both = aligned(&[[4_000_000, 0, 1_000_000], [2_000_000, 0, 6_000_000]]);
         assert_eq!(both, [[part(0, 0.0, 0.4), part(2, 0.4, 0.1)], [part(0, 0.0, 0.2), part(2, 0.4, 0.6)]]);
         assert_eq!(aligned(&[[0, 0]]), [[]]);
     }
 
     #[test]
-    fn nobody_is_fenced_while_an_elected_leader_takes_over() {
+    fn a_leader_election_has_no_fencing_phase() {
         let mut player = Player::new(parse(preset("leader-crash").unwrap().json).unwrap());
-        // B is elected at 15.8 s, and serves a little later.
-        let is_elected = |told: &RecordedEvent| matches!(told.event, Event::Note { note: Note::Decided { .. }, .. });
+        // B is elected at 15.8 s, and starts serving a little later.
+        let is_elected =
+            |record: &RecordedEvent| matches!(record.event, Event::Note { note: Note::Decided { .. }, .. });
         while !player.story().iter().any(is_elected) {
-            assert!(player.step_forward(StepBy::Story), "somebody is elected");
+            assert!(player.step_forward(StepBy::Story), "a leader is elected");
         }
         player.seek(player.now().after(100_000));
         let incident = player.metrics_recorder().incidents().last().unwrap().clone();
@@ -132,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn an_outage_that_goes_on_comes_before_one_that_is_over() {
+    fn an_ongoing_outage_is_preferred_to_a_finished_one() {
         let mut player = Player::new(parse(preset("lease-too-long").unwrap().json).unwrap());
         player.seek(SimTime::from_us(25_000_000));
         let incidents = player.metrics_recorder().incidents();
@@ -141,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn one_and_a_fifth_nines_fill_as_many_boxes() {
+    fn fractional_nines_fill_a_box_partly() {
         let fills = nine_boxes(Some(1.2)).map(|nine| nine.fill);
         assert!((fills[0] - 1.0).abs() < 1e-9 && (fills[1] - 0.2).abs() < 1e-9 && fills[2].abs() < 1e-9);
         assert!(nine_boxes(None).iter().all(|nine| (nine.fill - 1.0).abs() < 1e-9));

@@ -1,4 +1,4 @@
-//! A data node as its card shows it, read from the world.
+//! The view model of a data node's card, read from the simulator's state.
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{ArmedTimer, Event, LocalTime, Machine, MachineId, Micros, SimTime, Status, World};
@@ -15,21 +15,21 @@ use super::card::LogView;
 use super::cluster;
 use super::member::member_state;
 
-/// Whether a node runs, as far as a picture is concerned.
+/// A machine's status, simplified for display.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Health {
-    /// It runs.
+    /// Running.
     Up,
-    /// It stands still.
+    /// Frozen.
     Frozen,
-    /// Nothing runs.
+    /// Crashed or powered off.
     Down,
-    /// It is on its way up.
+    /// Booting, or starting its process.
     Starting,
 }
 
 impl Health {
-    /// Of a machine in this state.
+    /// Converts a simulator status.
     pub fn of(status: Status) -> Self {
         match status {
             Status::Up => Self::Up,
@@ -39,7 +39,7 @@ impl Health {
         }
     }
 
-    /// For tests and style sheets.
+    /// Returns the name used in style sheets and tests.
     pub fn word(self) -> &'static str {
         match self {
             Self::Up => "up",
@@ -50,40 +50,41 @@ impl Health {
     }
 }
 
-/// A card's contents.
+/// The contents of a data node's card.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NodeView {
-    /// Which machine.
+    /// The node's machine.
     pub machine: MachineId,
-    /// Whether it runs.
+    /// Whether it is running.
     pub health: Health,
-    /// What it is; none while there is no process.
+    /// Its role, or `None` if it has no process.
     pub role: Option<Role>,
-    /// What it is doing.
+    /// Its current activity.
     pub doing: Doing,
     /// Its log.
     pub log: LogView,
-    /// Client writes that nobody has been promised yet.
+    /// The number of client writes in its log that aren't committed yet.
     pub unacknowledged: u32,
-    /// Its log ends so far before the master's, or before the most advanced one while nobody is master.
+    /// The number of entries by which it trails the [`leading_log`].
     pub lag: u32,
-    /// It holds nothing itself: the data are on the shared storage, and it is not master.
+    /// Whether it has no data of its own, because it is a standby and the data is on shared storage.
     pub dataless: bool,
-    /// It fails or hangs requests although it seems well.
+    /// Whether it has a gray failure: it looks healthy, but requests fail or hang.
     pub gray: bool,
-    /// Bad data keeps it from serving.
+    /// Whether corrupt data keeps it from serving.
     pub poisoned: bool,
-    /// A master that goes on with too few standbys.
+    /// Whether it is a master that keeps accepting writes with too few standbys.
     pub degraded: bool,
 }
 
 impl NodeView {
-    /// It answers under the virtual address, if there is one: who steps down gives it up, wherever clients still send.
+    /// Whether the node holds the virtual IP, if there is one. A node that steps down releases it, even if clients
+    /// still send to that node.
     pub fn answers(&self) -> bool {
         matches!(self.role, Some(Role::Master | Role::Leader))
     }
 
-    /// For tests: the role as a word, `none` without a process.
+    /// Returns the role's name for tests, or `none` if there is no process.
     pub fn role_word(&self) -> &'static str {
         match self.role {
             Some(Role::Master) => "master",
@@ -94,15 +95,14 @@ impl NodeView {
             Some(Role::Promoting) => "promoting",
             Some(Role::Restoring) => "restoring",
             Some(Role::Rejoining) => "rejoining",
-            Some(role) => member_word(role),
+            Some(role) => member_role_name(role),
             None => "none",
         }
     }
 }
 
-/// The role of a member of an ensemble as a word.
-#[inline(never)]
-fn member_word(role: Role) -> &'static str {
+/// Returns the name of an ensemble member's role.
+fn member_role_name(role: Role) -> &'static str {
     match role {
         Role::Leader => "leader",
         Role::Elected => "elected",
@@ -116,13 +116,13 @@ fn member_word(role: Role) -> &'static str {
     }
 }
 
-/// The timer that the card of a data node or member shows in its ring, if one runs.
+/// Returns the running timer that a card shows as a ring.
 pub fn countdown(machine: &Machine<Ha>) -> Option<ArmedTimer<Timer>> {
     let wanted = machine.process()?.countdown()?;
     machine.timers().iter().find(|armed| armed.timer == wanted).copied()
 }
 
-/// All data nodes, as their cards show them.
+/// Returns the cards of all data nodes.
 pub fn nodes(player: &Player) -> Vec<NodeView> {
     let world = player.world();
     let data = &world.config().layout.data;
@@ -131,39 +131,38 @@ pub fn nodes(player: &Player) -> Vec<NodeView> {
     data.iter().map(|id| node(player, *id, reference.filter(|_| Some(*id) != master))).collect()
 }
 
-/// The log that all others are compared with: the master's, or else the most advanced one.
+/// Returns the log that the others are compared with: the master's, or else the most advanced one.
 pub fn leading_log(world: &World<Ha>) -> LogRef<'_> {
     let master = ha_lab_systems::ha::inspect::current_master(world);
     let layout = &world.config().layout;
     let logs = layout.data.iter().chain(&layout.storage).map(|id| log_of(world.machine(*id)));
-    let most = logs.max_by_key(|log| log.last()).expect("there is a data node");
-    master.map_or(most, |id| log_of(world.machine(id)))
+    let most_advanced = logs.max_by_key(|log| log.last()).expect("there is a data node");
+    master.map_or(most_advanced, |id| log_of(world.machine(id)))
 }
 
-/// Whether a message is there for the probe alone, also the replication of nothing but its writes.
+/// Whether a message is probe traffic. That includes replication messages that carry only probe writes.
 pub fn is_probe_message(world: &World<Ha>, from: MachineId, to: MachineId, brief: &Brief) -> bool {
-    let is_probes = |whose: MachineId, index: u32| {
-        let entry = cluster::log_of_shard(world.machine(whose), brief.lane).get(index);
+    let is_probe_write = |owner: MachineId, index: u32| {
+        let entry = cluster::log_of_shard(world.machine(owner), brief.lane).get(index);
         entry.is_some_and(|entry| entry.request.is_some_and(|id| id.canary))
     };
     let Brief { kind, canary, number, count, .. } = *brief;
     match kind {
-        Kind::Append if count > 0 => (number + 1..=number + count).all(|index| is_probes(from, index)),
-        Kind::AppendReply => is_probes(to, number),
-        Kind::Ack | Kind::Commit => is_zabs_probe(world, if kind == Kind::Ack { to } else { from }, brief),
+        Kind::Append if count > 0 => (number + 1..=number + count).all(|index| is_probe_write(from, index)),
+        Kind::AppendReply => is_probe_write(to, number),
+        Kind::Ack | Kind::Commit => is_zab_probe(world, if kind == Kind::Ack { to } else { from }, brief),
         _ => canary,
     }
 }
 
-/// Whether an acknowledgement or a commit of Zab is about a write of the probe.
-#[inline(never)]
-fn is_zabs_probe(world: &World<Ha>, leader: MachineId, brief: &Brief) -> bool {
+/// Whether a Zab acknowledgement or commit refers to a probe write.
+fn is_zab_probe(world: &World<Ha>, leader: MachineId, brief: &Brief) -> bool {
     let entry = log_of(world.machine(leader)).transaction(brief.epoch, brief.number);
     entry.is_some_and(|entry| entry.request.is_some_and(|id| id.canary))
 }
 
 fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView {
-    let (world, story) = (player.world(), player.story());
+    let (world, events) = (player.world(), player.story());
     let machine = world.machine(id);
     let data = machine.process().and_then(only_node);
     let log = log_of(machine);
@@ -176,12 +175,12 @@ fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView 
     let committed = data.map(DataNode::committed).or(member.map(Member::committed)).unwrap_or(log.base_index());
     let doing = match (health, data) {
         (Health::Up, None) if member.is_some() => membership(player, machine),
-        (Health::Up, Some(data)) if world.config().shape().is_managed() => cluster::running(world, machine, data),
-        (Health::Up, Some(data)) => running(world, machine, data),
-        (Health::Frozen, _) => Doing::Frozen { since_us: since(world.now(), id, story).0 },
+        (Health::Up, Some(data)) if world.config().shape().is_managed() => cluster::activity(world, machine, data),
+        (Health::Up, Some(data)) => activity(world, machine, data),
+        (Health::Frozen, _) => Doing::Frozen { since_us: since_status_change(world.now(), id, events).0 },
         (Health::Starting, _) => Doing::Starts,
         _ => {
-            let (since_us, master_in) = since(world.now(), id, story);
+            let (since_us, master_in) = since_status_change(world.now(), id, events);
             Doing::Gone { master_in, since_us }
         }
     };
@@ -189,7 +188,7 @@ fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView 
     NodeView {
         machine: id,
         health,
-        role: machine.process().map(|process| seen_as(role(process), doing)),
+        role: machine.process().map(|process| displayed_role(role(process), doing)),
         doing,
         log: LogView { last, committed, diverged, strays: diverged.map_or(0, |first| client_writes(log, first)) },
         unacknowledged: machine.process().map_or(0, |_| client_writes(log, committed + 1)),
@@ -201,34 +200,34 @@ fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView 
     }
 }
 
-/// The data node in a process, or the one of the only shard that a worker holds under a manager.
+/// Returns a process's data node. For a worker under a manager, that is the node of shard 0.
 pub fn only_node(process: &Node) -> Option<&DataNode> {
     process.data().or_else(|| process.holder()?.node(0))
 }
 
-/// Writes of clients, not of the probe, from this index on.
+/// Counts the client writes from index `from` on, excluding probe writes.
 pub(super) fn client_writes(log: LogRef<'_>, from: u32) -> u32 {
     let newest = log.newest_first().take_while(|(pos, _)| pos.index >= from);
     newest.filter(|(_, entry)| entry.request.is_some_and(|id| !id.canary)).count() as u32
 }
 
-/// Index of the first entry of `log` that is not what `reference` has there.
+/// Returns the index of the first entry in which `log` differs from `reference`.
 fn diverged(log: LogRef<'_>, reference: LogRef<'_>) -> Option<u32> {
     let first = log.base_index().max(reference.base_index()) + 1;
     (first..=log.last_index()).find(|index| match (log.pos(*index), reference.pos(*index)) {
         (Some(mine), Some(other)) => mine != other,
-        // What is longer than the master's log belongs to an older epoch, or is not there yet.
+        // An entry beyond the end of the master's log has diverged only if it is from an older epoch.
         (Some(mine), None) => mine.epoch < reference.last().epoch,
         _ => false,
     })
 }
 
-fn running(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode) -> Doing {
+fn activity(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode) -> Doing {
     let left_us = countdown(machine).map_or(0, |armed| armed.deadline.since(machine.local(world.now())));
     doing(world, machine, data, left_us)
 }
 
-/// What a data node is doing; its timer runs for `left_us` more.
+/// Returns a data node's activity. `left_us` is the time left on its timer.
 pub(super) fn doing(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode, left_us: Micros) -> Doing {
     let now: LocalTime = machine.local(world.now());
     let voter = data.voter();
@@ -270,8 +269,7 @@ pub(super) fn doing(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode, l
     }
 }
 
-/// What a member of an ensemble is doing.
-#[inline(never)]
+/// Returns an ensemble member's activity.
 pub(super) fn membership(player: &Player, machine: &Machine<Ha>) -> Doing {
     let Some(member) = machine.process().and_then(Node::member) else { return Doing::Starts };
     let left_us = countdown(machine).map_or(0, |armed| armed.deadline.since(machine.local(player.now())));
@@ -281,8 +279,8 @@ pub(super) fn membership(player: &Player, machine: &Machine<Ha>) -> Doing {
     }
 }
 
-/// What a member is to its ensemble, which a removed one may not know.
-pub(super) fn seen_as(role: Role, doing: Doing) -> Role {
+/// Returns the role to display for a member. A removed member may not know that it was removed.
+pub(super) fn displayed_role(role: Role, doing: Doing) -> Role {
     match doing {
         Doing::Member(Membership::Spare | Membership::Removed) => Role::Outside,
         Doing::Member(Membership::Joins { .. }) => Role::Joining,
@@ -290,12 +288,12 @@ pub(super) fn seen_as(role: Role, doing: Doing) -> Role {
     }
 }
 
-/// How long a machine has been as it is, and in which epoch it was master until then.
-pub(super) fn since(now: SimTime, id: MachineId, story: &[RecordedEvent]) -> (Micros, Option<u32>) {
+/// Returns the time since a machine's last status change, and the epoch in which it was master until then, if any.
+pub(super) fn since_status_change(now: SimTime, id: MachineId, events: &[RecordedEvent]) -> (Micros, Option<u32>) {
     let mut since = None;
-    for told in story.iter().rev() {
-        match told.event {
-            Event::Machine { machine, .. } if machine == id && since.is_none() => since = Some(now.since(told.at)),
+    for record in events.iter().rev() {
+        match record.event {
+            Event::Machine { machine, .. } if machine == id && since.is_none() => since = Some(now.since(record.at)),
             Event::Note { machine, note, .. } if machine == id => match note {
                 Note::BecameMaster { epoch, .. } => return (since.unwrap_or(now.us()), Some(epoch)),
                 Note::SteppedDown { .. } | Note::Follows { .. } | Note::Suspected { .. } => break,
@@ -307,7 +305,7 @@ pub(super) fn since(now: SimTime, id: MachineId, story: &[RecordedEvent]) -> (Mi
     (since.unwrap_or(now.us()), None)
 }
 
-/// Where the clients' way leads now: to which node, in which epoch, as far as most of them know.
+/// Returns where requests are currently routed, as pairs of a balancer, proxy or client group and its target.
 pub fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     use ha_lab_systems::ha::NodeKind;
     let (layout, shape) = (&world.config().layout, world.config().shape());
@@ -340,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn the_cards_tell_a_failover() {
+    fn the_cards_show_a_failover() {
         let mut player = Player::new(Scenario::default());
         player.seek(at(3));
         let roles = |player: &Player| -> Vec<_> {
@@ -358,19 +356,19 @@ mod tests {
     }
 
     #[test]
-    fn who_steps_down_gives_the_address_up() {
+    fn a_master_that_steps_down_releases_the_virtual_ip() {
         let mut player = Player::new(parse(preset("split-brain-prevented").unwrap().json).unwrap());
         let mut answer = |second| {
             player.seek(at(second));
             nodes(&player).iter().map(NodeView::answers).collect::<Vec<_>>()
         };
         assert_eq!(answer(9), [true, false]);
-        // B was promoted, and A's clients do not know: their way still leads to A.
+        // B was promoted, but A's clients still send to A.
         assert_eq!(answer(20), [false, true]);
     }
 
     #[test]
-    fn a_leader_that_reads_much_hears_everybody() {
+    fn a_leader_with_many_reads_counts_all_voters() {
         let mut player = Player::new(parse(preset("leader-crash").unwrap().json).unwrap());
         for tenth in 20..95 {
             player.seek(SimTime::from_us(tenth * 100_000));
@@ -383,7 +381,7 @@ mod tests {
     }
 
     #[test]
-    fn a_removed_member_looks_removed() {
+    fn a_removed_member_is_shown_as_removed() {
         for name in ["change-members", "change-members-zookeeper"] {
             let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
             let voters = |player: &Player| Quorum::of(player.world()).unwrap().voters;
@@ -399,7 +397,7 @@ mod tests {
     const PAIR: &str = r#"{ "version": 1, "system": { "cluster": { "members": 2, "data": "through_the_log" } } }"#;
 
     #[test]
-    fn two_members_survive_none() {
+    fn two_members_tolerate_no_failure() {
         let mut player = Player::new(parse(PAIR).unwrap());
         player.seek(at(3));
         assert!(!Quorum::of(player.world()).unwrap().is_lost());
@@ -410,7 +408,7 @@ mod tests {
     }
 
     #[test]
-    fn the_way_leads_to_the_master() {
+    fn requests_are_routed_to_the_master() {
         let mut player = Player::new(Scenario::default());
         player.seek(at(3));
         let master = ha_lab_systems::ha::inspect::current_master(player.world());

@@ -1,4 +1,4 @@
-//! A single number that is typed into a lesson or an address: what it may be, and what is said if it is not that.
+//! Parses and validates a single number in a lesson or a URL.
 
 use ha_lab_engine::lesson::limits;
 use ha_lab_engine::snapshot::MAX_TIME_US;
@@ -8,27 +8,27 @@ use ha_lab_typed::{self as typed, Wanted};
 
 const SECONDS: Wanted = Wanted::Time { unit_us: 1_000_000 };
 
-/// What a field takes. Times are in microseconds, shares in percent.
+/// The kind and range of number that an input accepts. Times are in microseconds, and fractions in percent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NumberInput {
     wanted: Wanted,
-    least: u64,
-    most: u64,
+    min: u64,
+    max: u64,
 }
 
 impl NumberInput {
-    /// A time in a run; seconds, if no unit is named.
-    pub const TIME: Self = Self { wanted: SECONDS, least: 0, most: MAX_TIME_US };
-    /// How long a run plays before it answers a question.
-    pub const WAIT: Self = Self { wanted: SECONDS, least: 1_000_000, most: limits::HOURS * 3_600_000_000 };
-    /// A share, down to whole percent.
-    pub const PERCENT: Self = Self { wanted: Wanted::Share, least: 0, most: 100 };
-    /// A seed: what JSON holds exactly.
-    pub const SEED: Self = Self { wanted: Wanted::Count, least: 0, most: (1 << 53) - 1 };
-    /// Hands that are raised for a choice.
-    pub const HANDS: Self = Self { wanted: Wanted::Count, least: 0, most: super::lesson::MOST_HANDS as u64 };
+    /// A time in a run. The default unit is seconds.
+    pub const TIME: Self = Self { wanted: SECONDS, min: 0, max: MAX_TIME_US };
+    /// How long a run plays before it answers a prediction question.
+    pub const WAIT: Self = Self { wanted: SECONDS, min: 1_000_000, max: limits::HOURS * 3_600_000_000 };
+    /// A percentage, rounded down to an integer.
+    pub const PERCENT: Self = Self { wanted: Wanted::Share, min: 0, max: 100 };
+    /// A seed. The maximum is the largest integer that a JavaScript number holds exactly.
+    pub const SEED: Self = Self { wanted: Wanted::Count, min: 0, max: (1 << 53) - 1 };
+    /// The number of votes for a choice in a poll.
+    pub const HANDS: Self = Self { wanted: Wanted::Count, min: 0, max: super::lesson::MOST_HANDS as u64 };
 
-    /// The number; none exactly if there is a [`NumberInput::complaint`].
+    /// Parses a number. Returns `None` exactly when [`NumberInput::complaint`] returns an error.
     pub fn read(self, text: &str) -> Option<u64> {
         let number = typed::read(text, self.wanted).ok().filter(|number| number.to_f64() >= 0.0)?;
         let whole = match self.wanted {
@@ -36,15 +36,15 @@ impl NumberInput {
             Wanted::Share => number.shifted(2).before_the_point(),
             _ => number.before_the_point(),
         };
-        u64::try_from(whole?).ok().filter(|whole| (self.least..=self.most).contains(whole))
+        u64::try_from(whole?).ok().filter(|whole| (self.min..=self.max).contains(whole))
     }
 
-    /// What is wrong with it.
+    /// Returns the error message for invalid text.
     pub fn complaint(self, lang: Lang, text: &str) -> Option<String> {
         if let Err(why) = typed::read(text, self.wanted) {
             return Some(not_read(lang, &why));
         }
-        self.read(text).is_none().then(|| i18n::out_of_range(lang, self.wanted, self.least, self.most))
+        self.read(text).is_none().then(|| i18n::out_of_range(lang, self.wanted, self.min, self.max))
     }
 }
 
@@ -53,8 +53,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_typed_is_read_or_complained_of() {
-        for (entry, text, number) in [
+    fn input_gives_either_a_number_or_an_error() {
+        for (input, text, number) in [
             (NumberInput::TIME, "1 分 30 秒", Some(90_000_000)),
             (NumberInput::TIME, "1,500", None),
             (NumberInput::TIME, "-3", None),
@@ -66,8 +66,8 @@ mod tests {
             (NumberInput::HANDS, "2.5", None),
             (NumberInput::SEED, "seven", None),
         ] {
-            assert_eq!(entry.read(text), number, "{text}");
-            assert_eq!(entry.complaint(Lang::Zh, text).is_some(), number.is_none(), "{text}");
+            assert_eq!(input.read(text), number, "{text}");
+            assert_eq!(input.complaint(Lang::Zh, text).is_some(), number.is_none(), "{text}");
         }
     }
 }

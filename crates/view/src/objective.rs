@@ -12,15 +12,15 @@ const MONTH_US: Micros = 30 * 86_400_000_000;
 /// Returns the monthly error budget and how much of it is used. Only outages use it up, so without one the sentence
 /// also says if the requests miss the objective, or if nothing was measured.
 pub fn objective(lang: Lang, player: &Player) -> String {
-    let (ledger, now) = (player.metrics_recorder(), player.now());
+    let (recorder, now) = (player.metrics_recorder(), player.now());
     let Objective { availability_ppm, rto_us, rpo_writes } = player.scenario().objective;
-    let monthly = ledger.budget(now, availability_ppm, MONTH_US);
+    let monthly = recorder.budget(now, availability_ppm, MONTH_US);
     let text = budget(lang, availability_ppm, monthly.used_us, monthly.allowed_us);
     if monthly.used_us > 0 || now == SimTime::ZERO {
         return text;
     }
-    match ledger.attainments(now, availability_ppm, rto_us, rpo_writes).availability {
-        Attainment::Missed => match ledger.metrics(now).availability.requests {
+    match recorder.attainments(now, availability_ppm, rto_us, rpo_writes).availability {
+        Attainment::Missed => match recorder.metrics(now).availability.requests {
             Some(requests) => text + &objective_missed(lang, requests.good, requests.all),
             None => text,
         },

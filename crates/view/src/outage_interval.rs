@@ -1,5 +1,4 @@
-//! How often an outage is assumed to happen: what was typed, in which unit, and the last good value. Whatever is typed, that
-//! one stays.
+//! The input field for the assumed time between outages. Invalid input keeps the last valid value.
 
 use ha_lab_sim::Micros;
 use ha_lab_typed::{self as typed, Decimal, Wanted};
@@ -29,21 +28,21 @@ impl Unit {
     }
 }
 
-/// So many of a unit are the most.
-const MOST: u64 = 100_000;
-/// A hundredth of a unit is the least.
-const PARTS: u64 = 100;
+/// The maximum value, in the selected unit.
+const MAX_UNITS: u64 = 100_000;
+/// The minimum value is the selected unit divided by this.
+const MIN_DIVISOR: u64 = 100;
 
 /// The field for the time from one outage to the next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OutageInterval {
-    /// What stands in it.
+    /// The text as typed.
     pub text: String,
-    /// Its unit.
+    /// The selected unit.
     pub unit: Unit,
-    /// The last good value.
+    /// The last valid value.
     pub every_us: Micros,
-    /// What stands in it is no such number.
+    /// Whether the text is invalid.
     pub wrong: bool,
 }
 
@@ -54,13 +53,13 @@ impl Default for OutageInterval {
 }
 
 impl OutageInterval {
-    /// Something was typed.
+    /// Sets the text.
     pub fn typed(&mut self, text: String) {
         self.text = text;
         self.read();
     }
 
-    /// Another unit was chosen, by its place.
+    /// Selects a unit by its index.
     pub fn measured_in(&mut self, place: usize) {
         self.unit = Unit::ALL[place.min(Unit::ALL.len() - 1)];
         self.read();
@@ -70,18 +69,18 @@ impl OutageInterval {
         let unit_us = self.unit.us();
         let every_us = typed::read(&self.text, Wanted::Time { unit_us }).ok().and_then(Decimal::before_the_point);
         let every_us = every_us.and_then(|us| Micros::try_from(us).ok());
-        let every_us = every_us.filter(|us| (unit_us / PARTS..=unit_us * MOST).contains(us));
+        let every_us = every_us.filter(|us| (unit_us / MIN_DIVISOR..=unit_us * MAX_UNITS).contains(us));
         self.wrong = every_us.is_none();
         self.every_us = every_us.unwrap_or(self.every_us);
     }
 
-    /// For another visit; nothing that is wrong is kept.
+    /// Serializes the field for browser storage. Returns `None` if it is invalid.
     pub fn kept(&self) -> Option<String> {
         let place = Unit::ALL.iter().position(|unit| *unit == self.unit)?;
         (!self.wrong).then(|| format!("{place} {}", self.text.trim()))
     }
 
-    /// What was kept, if it can be read.
+    /// Parses a stored field. Returns `None` if it is invalid.
     pub fn from_kept(kept: &str) -> Option<Self> {
         let (place, text) = kept.split_once(' ')?;
         let mut interval = Self { unit: *Unit::ALL.get(place.parse::<usize>().ok()?)?, ..Self::default() };
@@ -95,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_good_value_stays() {
+    fn invalid_input_keeps_the_last_valid_value() {
         let mut interval = OutageInterval::default();
         interval.typed("2.5".into());
         assert_eq!((interval.every_us, interval.wrong), (216_000_000_000, false));
@@ -111,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn it_is_remembered() {
+    fn the_field_round_trips_through_storage() {
         let mut interval = OutageInterval::default();
         interval.measured_in(0);
         interval.typed("12.25".into());

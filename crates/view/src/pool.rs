@@ -1,4 +1,4 @@
-//! A pool as its cards show it: what each worker carries, and what the balancers hold of it.
+//! View models for a load-balanced pool: each worker's load, and its status at the balancers.
 
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
@@ -9,48 +9,47 @@ use ha_lab_systems::ha::pool::{Balancer, Worker};
 use super::card::CELLS;
 use super::node_state::Health;
 
-/// A worker's card.
+/// The contents of a worker's card.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WorkerView {
-    /// Which machine.
+    /// The worker's machine.
     pub machine: MachineId,
-    /// Whether it runs.
+    /// Whether it is running.
     pub health: Health,
-    /// Servers at work for users.
+    /// The number of servers that are processing user requests.
     pub busy: u8,
-    /// All its servers.
+    /// The total number of servers.
     pub servers: u8,
-    /// Users' requests that wait.
+    /// The number of queued user requests.
     pub queued: u16,
-    /// How many may.
+    /// The capacity of the queue.
     pub queue: u16,
-    /// It refuses what comes on top.
+    /// Whether it is rejecting further requests.
     pub overflows: bool,
-    /// It fails or hangs requests although it answers shallow checks.
+    /// Whether it has a gray failure: it passes shallow health checks, but requests fail or hang.
     pub gray: bool,
-    /// Thousandths of the usual service time: above 1000 it has only just been started.
+    /// Its service time in thousandths of the normal one. Above 1000, it is still warming up.
     pub cold_permille: u32,
-    /// What the balancer holds of it.
+    /// Its status at the balancer.
     pub standing: BackendStatus,
-    /// An order to drain it stands.
+    /// Whether it has been told to drain.
     pub draining: bool,
 }
 
-/// One place of a worker's bar.
+/// One cell of a worker's load bar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Slot {
-    /// A server at work.
+    /// A busy server.
     Busy,
-    /// A server that waits.
+    /// An idle server.
     Idle,
-    /// A part of the queue that is taken.
+    /// An occupied part of the queue.
     Taken,
-    /// A part of the queue that is free.
+    /// A free part of the queue.
     Free,
 }
 
-/// All workers, as their cards show them.
-#[inline(never)]
+/// Returns the cards of all workers.
 pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
     let Some(options) = options(world) else { return Vec::new() };
     let data = world.config().layout.data.iter().enumerate();
@@ -75,7 +74,7 @@ pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
     .collect()
 }
 
-/// The cells of a worker's bar: its servers in front, the queue behind them.
+/// Returns the cells of a worker's load bar: first its servers, then its queue.
 pub fn slots(worker: &WorkerView) -> [Slot; CELLS] {
     let servers = usize::from(worker.servers).min(CELLS / 3);
     let busy = share(worker.busy.into(), worker.servers.into(), servers);
@@ -93,13 +92,12 @@ pub fn slots(worker: &WorkerView) -> [Slot; CELLS] {
     slots
 }
 
-/// Cells for a part of a whole: none for nothing, all for everything, at least one for something.
+/// Scales `part` of `whole` to a number of cells. It rounds up, so that a nonzero part gets at least one cell.
 fn share(part: usize, whole: usize, cells: usize) -> usize {
     if whole == 0 { 0 } else { (part * cells).div_ceil(whole).min(cells) }
 }
 
-/// Where the balancers send requests: each with every worker that gets some.
-#[inline(never)]
+/// Returns every pair of a balancer and a worker that it sends requests to.
 pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     let data = &world.config().layout.data;
     let of = |(id, balancer): (MachineId, &Balancer)| {
@@ -134,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cascade_is_seen_coming_before_anything_breaks() {
+    fn high_load_is_visible_before_a_cascade() {
         let mut player = player("overload-cascade");
         player.seek(SimTime::from_us(9_900_000));
         let before = load(player.world()).unwrap();
@@ -148,10 +146,11 @@ mod tests {
     }
 
     #[test]
-    fn an_outage_that_lasts_is_detection_and_then_repair() {
+    fn a_cascade_has_a_detection_outage_and_then_a_repair_outage() {
         let mut player = player("overload-cascade");
         player.seek(SimTime::from_us(40_000_000));
-        // Until the balancer has taken the dead node out; then, when the storm has begun, there is nothing left to detect.
+        // The first outage lasts until the balancer removes the dead node. The retry storm that follows has nothing to
+        // detect.
         let incidents = player.metrics_recorder().incidents().to_vec();
         let [crash, storm] = &incidents[..] else { panic!("{incidents:#?}") };
         let phases = player.metrics_recorder().phases(crash, player.now());
@@ -162,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_card_says_what_the_balancer_holds_of_its_node() {
+    fn a_card_shows_the_workers_status_at_the_balancer() {
         let mut player = player("passive-ejection");
         player.seek(SimTime::from_us(15_000_000));
         let standing = |player: &Player, index: usize| workers(player.world())[index].standing;
@@ -179,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_balancer_in_panic_is_seen_to_send_to_all() {
+    fn a_balancer_in_panic_mode_routes_to_all_workers() {
         let mut player = player("panic-mode");
         player.seek(SimTime::from_us(20_000_000));
         let workers = workers(player.world());
@@ -189,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bar_shows_servers_in_front_and_the_queue_behind() {
+    fn a_bar_shows_servers_and_then_the_queue() {
         use Slot::{Busy as B, Free as F, Idle as I, Taken as T};
         let mut player = player("pool-crash");
         player.seek(SimTime::from_us(1_000_000));

@@ -1,4 +1,4 @@
-//! The page of the settings on which a pool is balanced, and its nodes get their capacity.
+//! The settings of a pool: load balancing and worker capacity.
 
 use ha_lab_engine::scenario::{Check, Ejection, Retries, RetryBudget, WarmUp, to_value};
 use ha_lab_text::Lang;
@@ -6,7 +6,7 @@ use ha_lab_text::Lang;
 use super::cluster_form;
 use super::form::{ALL, Control, Form, Which, plain, setup};
 
-/// How a worker is picked; weights only where there are some.
+/// Adds the balancing strategy. The weighted strategy is offered only if `weights` is set.
 pub(super) fn strategy(form: &mut Form, at: &str, lang: Lang, weights: bool) {
     let p = lang.pool_options();
     let mut all = vec![
@@ -23,15 +23,14 @@ pub(super) fn strategy(form: &mut Form, at: &str, lang: Lang, weights: bool) {
     form.choice(at, p.strategy, all);
 }
 
-/// When a worker gets nothing for a while.
+/// Adds the fields for ejecting failing workers.
 pub(super) fn ejection(form: &mut Form, at: &str, lang: Lang) {
     let p = lang.pool_options();
     form.present(at, p.ejection, to_value(&Ejection::default()));
     form.inner_options(at, ALL);
 }
 
-/// The fields, as far as the document has them: none for other systems.
-#[inline(never)]
+/// Adds the fields of the Balancer page. Other systems than a pool have none.
 pub(super) fn fields(form: &mut Form, lang: Lang) {
     let (o, p) = (lang.options(), lang.pool_options());
     let setup = setup(form.document());

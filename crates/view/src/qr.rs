@@ -1,51 +1,52 @@
-//! QR codes: a text as squares that a phone reads from a screen, a slide or paper.
+//! QR codes for links, as SVG paths.
 //!
 //! ```
 //! use ha_lab_view::qr;
 //!
 //! let code = qr::code("https://example.org/#m=1.q1Yqzk8").expect("it is short");
 //! let svg = format!("<svg viewBox=\"0 0 {0} {0}\"><path d=\"{1}\"/></svg>", code.side, code.path);
-//! assert!(svg.contains("M4 4h7v1h-7z"), "the corner begins behind the margin");
+//! assert!(svg.contains("M4 4h7v1h-7z"), "the finder pattern starts after the quiet zone");
 //! ```
 
 use std::fmt::Write as _;
 
 use qrcodegen::{QrCode, QrCodeEcc, QrSegment, Version};
 
-/// The largest size for a screen, of the 40 that there are: with its margin it is 105 squares wide. Three pixels for each of
-/// them make 315, which is as much as a dialog, a phone's screen and a slide's corner have for it; with fewer, the squares run
-/// into each other in a phone's camera.
-const LARGEST: u8 = 20;
-/// The longest text in bytes that such a code holds.
+/// The largest QR version (of 40) used on a screen. With its quiet zone it is 105 modules wide. At three pixels per
+/// module that is 315 pixels, which fits a dialog, a phone or the corner of a slide. Phone cameras can't resolve
+/// smaller modules.
+const MAX_SCREEN_VERSION: u8 = 20;
+/// The capacity of a code on a screen, in bytes.
 pub const LONGEST: usize = 858;
-/// The same on paper, which has room for the largest size.
+/// The capacity of a printed code, which may use the largest version.
 pub const LONGEST_ON_PAPER: usize = 2_953;
-/// Squares that stay white around a code (ISO/IEC 18004).
-const MARGIN: i32 = 4;
+/// The width of the quiet zone in modules (ISO/IEC 18004).
+const QUIET_ZONE: i32 = 4;
 
-/// A code: dark squares on a white ground.
+/// A QR code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Code {
-    /// How many squares it is wide and high, with its margin.
+    /// The width and height in modules, including the quiet zone.
     pub side: u32,
-    /// The dark ones, as the `d` of an SVG path in which each is 1 wide.
+    /// The dark modules as SVG path data, one unit per module.
     pub path: String,
 }
 
-/// The code of a text; none if it is longer than [`LONGEST`].
+/// Encodes a text for a screen. Returns `None` if it is longer than [`LONGEST`].
 pub fn code(text: &str) -> Option<Code> {
-    up_to(text, Version::new(LARGEST))
+    encode(text, Version::new(MAX_SCREEN_VERSION))
 }
 
-/// The same for paper; none if it is longer than [`LONGEST_ON_PAPER`].
+/// Encodes a text for print. Returns `None` if it is longer than [`LONGEST_ON_PAPER`].
 pub fn on_paper(text: &str) -> Option<Code> {
-    up_to(text, Version::MAX)
+    encode(text, Version::MAX)
 }
 
-fn up_to(text: &str, most: Version) -> Option<Code> {
-    // A screen has no scratches: with the least correction the squares are the largest.
+fn encode(text: &str, max_version: Version) -> Option<Code> {
+    // A screen has no scratches, so use the lowest error correction, which gives the largest modules.
     let segments = QrSegment::make_segments(text);
-    let code = QrCode::encode_segments_advanced(&segments, QrCodeEcc::Low, Version::MIN, most, None, true).ok()?;
+    let code =
+        QrCode::encode_segments_advanced(&segments, QrCodeEcc::Low, Version::MIN, max_version, None, true).ok()?;
     let mut path = String::new();
     for y in 0..code.size() {
         let mut x = 0;
@@ -53,12 +54,12 @@ fn up_to(text: &str, most: Version) -> Option<Code> {
             let end = (x..code.size()).find(|x| !code.get_module(*x, y)).unwrap_or(code.size());
             let run = end - x;
             if run > 0 {
-                let _ = write!(path, "M{} {}h{run}v1h-{run}z", x + MARGIN, y + MARGIN);
+                let _ = write!(path, "M{} {}h{run}v1h-{run}z", x + QUIET_ZONE, y + QUIET_ZONE);
             }
             x += run.max(1);
         }
     }
-    Some(Code { side: (code.size() + 2 * MARGIN).unsigned_abs(), path })
+    Some(Code { side: (code.size() + 2 * QUIET_ZONE).unsigned_abs(), path })
 }
 
 #[cfg(test)]

@@ -1,32 +1,33 @@
-//! A whole system in a small frame: drawn as large as it has to be, and shown smaller.
+//! Scales the stage to fit a frame.
 
 use ha_lab_systems::ha::Layout;
 
 use super::{RouterKind, StageLayout};
 
-/// Smaller than this nobody can read it.
-const LEAST: f64 = 0.6;
+/// The smallest scale at which text is legible.
+const MIN_SCALE: f64 = 0.6;
 const STEP: f64 = 0.05;
 
-/// Larger than this nobody needs it: the smallest letters are as large as headings are elsewhere.
-const MOST: f64 = 2.4;
+/// The largest useful scale. At this scale the smallest text is as large as a normal heading.
+const MAX_SCALE: f64 = 2.4;
 
-/// The picture for a frame of this size, and how much smaller than drawn it is shown there: as little as it can be.
-pub fn scale_to_fit(layout: &Layout, way: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
-    fitted(layout, way, (width, height), 1.0)
+/// Returns the layout and the largest scale, at most 1, at which it fits the frame. At the minimum scale it may
+/// overflow.
+pub fn scale_to_fit(layout: &Layout, router: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
+    fit(layout, router, (width, height), 1.0)
 }
 
-/// The same for a hall: as large as it can be.
-pub fn scale_to_fill(layout: &Layout, way: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
-    fitted(layout, way, (width, height), MOST)
+/// Like [`scale_to_fit`], but also enlarges the stage, for a projector.
+pub fn scale_to_fill(layout: &Layout, router: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
+    fit(layout, router, (width, height), MAX_SCALE)
 }
 
-fn fitted(layout: &Layout, way: RouterKind, (width, height): (f64, f64), most: f64) -> (StageLayout, f64) {
-    let mut scale = most;
+fn fit(layout: &Layout, router: RouterKind, (width, height): (f64, f64), max_scale: f64) -> (StageLayout, f64) {
+    let mut scale = max_scale;
     loop {
-        let plan = StageLayout::new(layout, way, width / scale, height / scale);
-        if scale <= LEAST || plan.height * scale <= height + 0.5 {
-            return (plan, scale);
+        let stage = StageLayout::new(layout, router, width / scale, height / scale);
+        if scale <= MIN_SCALE || stage.height * scale <= height + 0.5 {
+            return (stage, scale);
         }
         scale -= STEP;
     }
@@ -37,17 +38,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pair_with_its_clients_fits_into_a_page_of_text() {
+    fn a_small_system_fits_an_embedded_frame() {
         let layout = Layout::new(3, false, 0, false, false, false, 2);
         for (width, height) in [(640.0, 350.0), (800.0, 400.0), (1280.0, 670.0)] {
-            let (plan, scale) = scale_to_fit(&layout, RouterKind::Address, width, height);
-            assert!(plan.height * scale <= height + 0.5, "{width} × {height}: {scale}");
-            assert!((plan.width * scale - width).abs() < 0.5);
+            let (stage, scale) = scale_to_fit(&layout, RouterKind::Address, width, height);
+            assert!(stage.height * scale <= height + 0.5, "{width} × {height}: {scale}");
+            assert!((stage.width * scale - width).abs() < 0.5);
         }
     }
 
     #[test]
-    fn what_has_room_is_not_made_smaller() {
+    fn a_stage_that_fits_is_not_scaled() {
         let layout = Layout::new(2, false, 0, false, false, false, 1);
         assert_eq!(scale_to_fit(&layout, RouterKind::Address, 896.0, 548.0).1.to_bits(), 1.0_f64.to_bits());
     }

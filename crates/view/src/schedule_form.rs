@@ -1,7 +1,7 @@
-//! The page of the settings that says what is done to the system, and when.
+//! The settings for scheduled and recurring faults.
 //!
-//! Each entry says when (at a time, or at a random one of a stretch), what, and whom it is for. Another action keeps the
-//! machine that the one before was for, if that makes sense.
+//! Each scheduled entry has a time (fixed, or random within a range), an action and a target. Changing the action keeps
+//! the target if the new action accepts it.
 
 use ha_lab_engine::scenario::{Action, RandomFaults, Target, to_value};
 use ha_lab_systems::ha::action::{ANY, Group, Menu, TargetsMut};
@@ -14,24 +14,22 @@ use super::machines_form::{distributions, name_of};
 use super::targets::Targets;
 
 const ALL: &str = "/faults/scheduled";
-/// When the first entry happens, and how long after the last one the next.
+/// The default time of the first entry, and the default gap between entries.
 const FIRST_US: u64 = 10_000_000;
-const LATER_US: u64 = 5_000_000;
+const DEFAULT_GAP_US: u64 = 5_000_000;
 
-/// The fields.
-#[inline(never)]
+/// Adds the fields of the Schedule page.
 pub(super) fn fields(form: &mut Form, lang: Lang) {
     let targets = Targets::of(form.document(), lang);
     let scheduled = form.document().pointer(ALL).and_then(Value::as_array);
     let last = scheduled.into_iter().flatten().filter_map(|entry| times(entry).1.as_u64()).max();
-    let at_us = last.map_or(FIRST_US, |last| last.saturating_add(LATER_US));
+    let at_us = last.map_or(FIRST_US, |last| last.saturating_add(DEFAULT_GAP_US));
     let first = targets.data().first().map(to_value).unwrap_or_default();
     let item = json!({ "at_us": at_us, "do": { "machine_crash": { "on": first } } });
     form.list(ALL, lang.options().schedule, item, &mut |form, at, _| entry(form, at, &targets, lang));
 }
 
-/// What comes and goes at random.
-#[inline(never)]
+/// Adds the list of faults that recur at random.
 pub(super) fn recurring(form: &mut Form, lang: Lang) {
     let o = lang.options();
     let targets = Targets::of(form.document(), lang);
@@ -50,7 +48,7 @@ pub(super) fn recurring(form: &mut Form, lang: Lang) {
     });
 }
 
-/// The first and the last instant of an entry; null where it says none.
+/// Returns an entry's earliest and latest time. They are null if the entry has none.
 fn times(entry: &Value) -> (&Value, &Value) {
     match &entry["between_us"] {
         Value::Null => (&entry["at_us"], &entry["at_us"]),
@@ -63,7 +61,7 @@ fn entry(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> Item {
     let entry = form.value(at);
     let (lo, hi) = times(entry);
     let is_random = !entry["between_us"].is_null();
-    // What is chosen stays as it is written, and the other way takes over its times.
+    // The current choice keeps the entry unchanged. The other choice converts its times.
     let when = |random: bool| match (random == is_random, random) {
         (true, _) => entry.clone(),
         (_, true) => json!({ "between_us": [lo, later(lo)], "do": entry["do"] }),
@@ -79,12 +77,12 @@ fn entry(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> Item {
     Item { lead, title, folds: true }
 }
 
-/// The end of a stretch that begins there.
+/// Returns the default end of a time range that starts at `us`.
 fn later(us: &Value) -> Value {
-    us.as_u64().map_or_else(|| us.clone(), |us| json!(us.saturating_add(LATER_US)))
+    us.as_u64().map_or_else(|| us.clone(), |us| json!(us.saturating_add(DEFAULT_GAP_US)))
 }
 
-/// What is done, with all that belongs to it; says it in a line.
+/// Adds an action's fields, and returns its one-line summary.
 fn action(form: &mut Form, at: &str, targets: &Targets, may: impl Fn(&Action) -> bool, lang: Lang) -> String {
     let s = lang.schedule_options();
     let now = form.value(at);
@@ -95,34 +93,34 @@ fn action(form: &mut Form, at: &str, targets: &Targets, may: impl Fn(&Action) ->
     let (tag, kind) = (variant(now).to_owned(), name_of(&kinds, now));
     form.add(at, s.what, Control::Choice(kinds), true);
     let base = format!("{at}/{tag}");
-    let mut says = Vec::new();
+    let mut summary = Vec::new();
     let mut target = |form: &mut Form, field: &str, label: Label, whom: &[Target]| {
         let at = format!("{base}/{field}");
         let choices = targets.choices(whom, form.value(&at));
-        says.push(within(lang, &name_of(&choices, form.value(&at))));
+        summary.push(within(lang, &name_of(&choices, form.value(&at))));
         form.add(&at, label, Control::Choice(choices), true);
     };
     match like.as_mut().map(|action| action.row(ANY, ANY).whom) {
-        Some(TargetsMut::Machine(_)) => target(form, "on", s.on, &targets.anybody()),
+        Some(TargetsMut::Machine(_)) => target(form, "on", s.on, &targets.all_targets()),
         Some(TargetsMut::Node(_)) => target(form, "on", s.on, &targets.data()),
         Some(TargetsMut::Server(_)) => target(form, "on", s.on, &targets.servers()),
         Some(TargetsMut::Way(..)) => {
-            target(form, "from", s.from, &targets.anybody());
-            target(form, "to", s.to, &targets.anybody());
+            target(form, "from", s.from, &targets.all_targets());
+            target(form, "to", s.to, &targets.all_targets());
         }
         Some(TargetsMut::Link(_)) => {
-            target(form, "between/0", s.one_end, &targets.anybody());
-            target(form, "between/1", s.other_end, &targets.anybody());
+            target(form, "between/0", s.one_end, &targets.all_targets());
+            target(form, "between/1", s.other_end, &targets.all_targets());
         }
         Some(TargetsMut::Heir(_)) => {
-            heir(form, &format!("{base}/to"), targets, lang);
-            says.extend(
+            switchover_target(form, &format!("{base}/to"), targets, lang);
+            summary.extend(
                 form.document().pointer(&format!("{base}/to")).filter(|to| !to.is_null()).map(|to| targets.name(to)),
             );
         }
-        Some(TargetsMut::Groups(_)) => says.push(partition(form, &format!("{base}/groups"), targets, lang)),
-        Some(TargetsMut::Zone(_)) => says.push(zone(form, &format!("{base}/zone"), targets, lang)),
-        Some(TargetsMut::Shard(_)) => says.push(shard(form, &format!("{base}/shard"), lang)),
+        Some(TargetsMut::Groups(_)) => summary.push(partition(form, &format!("{base}/groups"), targets, lang)),
+        Some(TargetsMut::Zone(_)) => summary.push(zone(form, &format!("{base}/zone"), targets, lang)),
+        Some(TargetsMut::Shard(_)) => summary.push(shard(form, &format!("{base}/shard"), lang)),
         Some(
             TargetsMut::Nodes | TargetsMut::Manager | TargetsMut::Clients | TargetsMut::Client | TargetsMut::Network,
         )
@@ -132,10 +130,10 @@ fn action(form: &mut Form, at: &str, targets: &Targets, may: impl Fn(&Action) ->
     let is_one_way = form.value(&format!("{base}/both_ways")) == &json!(false);
     let link = if is_one_way { " → " } else { " ↔ " };
     let kind = if form.value(&format!("{base}/full")) == &json!(false) { lang.actions().disk_room.name } else { &kind };
-    about(lang, kind, &says.join(link))
+    about(lang, kind, &summary.join(link))
 }
 
-/// The numbers and switches of an action.
+/// Adds an action's parameters.
 fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
     let s = lang.schedule_options();
     let at = |field: &str| format!("{base}/{field}");
@@ -157,8 +155,8 @@ fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
     );
 }
 
-/// To whom the master hands over.
-fn heir(form: &mut Form, at: &str, targets: &Targets, lang: Lang) {
+/// Adds the target of a switchover.
+fn switchover_target(form: &mut Form, at: &str, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
     let nodes: Vec<Target> = targets.data().into_iter().filter(|target| target.is_place()).collect();
     let mut choices = vec![Choice::new(s.most_advanced, Value::Null)];
@@ -166,18 +164,19 @@ fn heir(form: &mut Form, at: &str, targets: &Targets, lang: Lang) {
     form.add(at, s.heir, Control::Choice(choices), true);
 }
 
-/// How many groups there are, and who is in which.
+/// Adds a partition's groups and their members, and returns its summary.
 fn partition(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
     let s = lang.schedule_options();
     let groups = form.value(at).as_array().cloned().unwrap_or_default();
-    let so_many = |count: usize| resized(&groups, count, &targets.places().iter().map(to_value).collect::<Vec<_>>());
+    let with_groups =
+        |count: usize| resized(&groups, count, &targets.places().iter().map(to_value).collect::<Vec<_>>());
     let counts = [s.two_groups, s.three_groups, s.four_groups];
-    let counts = counts.iter().zip(2..).map(|(label, count)| Choice::new(*label, so_many(count))).collect();
+    let counts = counts.iter().zip(2..).map(|(label, count)| Choice::new(*label, with_groups(count))).collect();
     form.add(at, s.groups, Control::Choice(counts), true);
     let labels = [s.first_group, s.second_group, s.third_group, s.fourth_group];
     let mut sides = Vec::new();
     for (index, group) in groups.iter().enumerate() {
-        let choices = targets.members(&targets.anybody(), group);
+        let choices = targets.members(&targets.all_targets(), group);
         let label = labels[index.min(labels.len() - 1)];
         form.add(&format!("{at}/{index}"), label, Control::Set(choices, Some(at.to_owned())), true);
         let names: Vec<String> = targets.names(group).iter().map(|name| within(lang, name)).collect();
@@ -186,7 +185,8 @@ fn partition(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String
     sides.join(" | ")
 }
 
-/// So many groups. A new one begins with somebody who is in none, or comes from the largest: empty ones are refused.
+/// Resizes a partition to `count` groups. Empty groups are invalid, so a new group gets an unassigned machine, or else
+/// one from the largest group.
 fn resized(groups: &[Value], count: usize, places: &[Value]) -> Value {
     let mut groups: Vec<Vec<Value>> =
         groups.iter().map(|group| group.as_array().cloned().unwrap_or_default()).collect();
@@ -200,7 +200,7 @@ fn resized(groups: &[Value], count: usize, places: &[Value]) -> Value {
     groups.into_iter().map(Value::Array).collect()
 }
 
-/// Which zone; says its name.
+/// Adds the choice of zone, and returns the selected zone's name.
 fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
     let zones = &targets.scenario.network.zones;
     let now = form.value(at);
@@ -216,12 +216,12 @@ fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
         let name = ha_lab_text::missing_choice(lang, &zone_choice(lang, number + 1, &[]));
         choices.push(Choice { group: "", name: name.into(), explain: "", contents: now.clone() });
     }
-    let says = name_of(&choices, now);
+    let summary = name_of(&choices, now);
     form.add(at, lang.schedule_options().zone, Control::Choice(choices), true);
-    says
+    summary
 }
 
-/// Which shard; says its name.
+/// Adds the choice of shard, and returns the selected shard's name.
 fn shard(form: &mut Form, at: &str, lang: Lang) -> String {
     let shards = form.value("/system/cluster/data/workers/shards").as_u64().unwrap_or(1) as u8;
     let now = form.value(at);
@@ -232,13 +232,13 @@ fn shard(form: &mut Form, at: &str, lang: Lang) -> String {
         let name = called(u8::try_from(number).unwrap_or(u8::MAX - 1));
         choices.push(choice(ha_lab_text::missing_choice(lang, &name), now.clone()));
     }
-    let says = name_of(&choices, now);
+    let summary = name_of(&choices, now);
     form.add(at, lang.schedule_options().shard, Control::Choice(choices), true);
-    says
+    summary
 }
 
-/// Whom an action is for, or the first of two.
-fn whom(action: &Value) -> Option<&Value> {
+/// Returns an action's target, or the first if it has two.
+fn target_of(action: &Value) -> Option<&Value> {
     let options = action.as_object()?.values().next()?;
     [options.get("on"), options.get("from"), options.pointer("/between/0"), options.get("to")]
         .into_iter()
@@ -246,15 +246,14 @@ fn whom(action: &Value) -> Option<&Value> {
         .find(|target| !target.is_null())
 }
 
-/// Every action that can be done to this system, each with what it begins with; the present one is always among them.
-#[inline(never)]
+/// Returns the actions that apply to this system, with default parameters. The current action is always included.
 fn kinds(now: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)> {
     let keep = |among: &[Target]| {
-        let kept = whom(now).and_then(|now| among.iter().find(|target| to_value(*target) == *now));
+        let kept = target_of(now).and_then(|now| among.iter().find(|target| to_value(*target) == *now));
         kept.or(among.first()).copied().unwrap_or(Target::Master)
     };
-    let on = keep(&targets.anybody());
-    // The other end of a link: whoever comes first and is another machine.
+    let on = keep(&targets.all_targets());
+    // The other end of a link defaults to the last machine that isn't `on`.
     let other = targets.places().into_iter().rev().find(|place| *place != on).unwrap_or(on);
     let (node, server) = (keep(&targets.data()), keep(&targets.servers()));
     let menu = Menu { on, other, node, server, heir: None, zones: 1, shards: 1 };

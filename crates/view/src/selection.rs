@@ -1,6 +1,6 @@
-//! What the stage and the inspector show of a chosen event.
+//! What the stage and the inspector show for the selected event.
 //!
-//! What always holds: they show it on the machines on which the space-time diagram marks it.
+//! They highlight the same machines as the space-time diagram.
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId};
@@ -8,7 +8,7 @@ use ha_lab_systems::ha::Ha;
 
 use super::spacetime::Location;
 
-/// Where the stage marks an event: a message is on the way between two machines.
+/// Returns where the stage highlights an event. Messages and connections are highlighted between their two machines.
 pub fn place(event: &Event<Ha>) -> Location {
     match *event {
         Event::Sent { from, to, .. }
@@ -21,17 +21,23 @@ pub fn place(event: &Event<Ha>) -> Location {
     }
 }
 
-/// The last thing that changed a machine's role or state. Of several in this very instant, the chosen one.
+/// Returns the last event that changed a machine's role or status. If several happened at the current time, prefers the
+/// selected one.
 pub fn last_change(player: &Player, machine: MachineId, chosen: Option<u64>) -> Option<&RecordedEvent> {
-    let is_change = |told: &&RecordedEvent| match told.event {
-        Event::Machine { machine: whose, .. } => whose == machine,
-        Event::Note { machine: whose, note, .. } => whose == machine && note.is_turn(),
+    let is_change = |record: &&RecordedEvent| match record.event {
+        Event::Machine { machine: source, .. } => source == machine,
+        Event::Note { machine: source, note, .. } => source == machine && note.is_turn(),
         _ => false,
     };
     just_now(player, chosen).filter(is_change).or_else(|| player.story().iter().rfind(is_change))
 }
 
-/// The chosen event, if it belongs to the story and the playhead stands at it.
+/// Returns the selected event, if it is a key event at the playhead.
 pub fn just_now(player: &Player, chosen: Option<u64>) -> Option<&RecordedEvent> {
-    player.story().iter().rev().take_while(|told| told.at == player.now()).find(|told| Some(told.order) == chosen)
+    player
+        .story()
+        .iter()
+        .rev()
+        .take_while(|record| record.at == player.now())
+        .find(|record| Some(record.order) == chosen)
 }

@@ -1,4 +1,4 @@
-//! State machines as pictures: what a node does, and every way from there that the code knows.
+//! State diagrams of the protocols, with every transition that the code can make.
 //!
 //! ```text
 //! standby ──▶ candidate ──▶ fencing ──▶ promoting ──▶ master
@@ -6,7 +6,8 @@
 //! rejoining ◀──────────────────────╯   restoring     hand over
 //! ```
 //!
-//! What always holds: no way leads through a box. `crates/view/tests/view/state_diagrams.rs` compares the ways with what nodes do in random runs.
+//! No arrow crosses a box. `tests/view/state_diagrams.rs` compares the transitions with those that nodes make in
+//! random runs.
 
 use std::fmt::Write as _;
 
@@ -19,41 +20,41 @@ use ha_lab_systems::ha::note::Note;
 use super::fixed::tenths;
 use super::geometry::{Point, Rect};
 
-/// A box of the picture.
+/// A state in a diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum State {
     /// Follows a master, or looks for one.
     Standby,
-    /// Asks whether it may become master.
+    /// Requesting votes.
     Candidate,
-    /// Makes sure that the old master cannot write.
+    /// Fencing the old master.
     Fencing,
-    /// Replays its log.
+    /// Replaying its log.
     Promoting,
-    /// Takes writes.
+    /// Accepting writes.
     Master,
-    /// Hands over.
+    /// Handing over to another node.
     SteppingDown,
-    /// Brings its data in line with the master's.
+    /// Resynchronizing with the master.
     Rejoining,
-    /// Restores a backup.
+    /// Restoring a backup.
     Restoring,
-    /// Of an ensemble: follows a leader, or waits for one.
+    /// Following an ensemble's leader, or waiting for one.
     Follower,
-    /// Asks who would vote for it.
+    /// In the pre-vote phase (Raft).
     PreCandidate,
-    /// Was elected, and cannot commit yet.
+    /// Elected, but not yet able to commit.
     Elected,
-    /// Leads an ensemble.
+    /// Leading an ensemble.
     Leader,
-    /// Looks for a leader (Zab).
+    /// Looking for a leader (Zab).
     Looking,
-    /// Is brought to its leader's history (Zab).
+    /// Synchronizing with the leader (Zab).
     Joining,
 }
 
 impl State {
-    /// The box for a role; none for who takes no part.
+    /// Returns the state for a role, or `None` if no diagram has one.
     pub fn of(role: Role) -> Option<Self> {
         Some(match role {
             Role::Standby | Role::Suspecting => Self::Standby,
@@ -78,45 +79,45 @@ impl State {
 /// A transition.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrow {
-    /// From where.
+    /// The source state.
     pub from: State,
-    /// Where to.
+    /// The target state.
     pub to: State,
-    /// The `d` of an SVG path.
+    /// The SVG path data.
     pub d: String,
 }
 
-/// The picture.
+/// The layout of a state diagram.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Diagram {
     /// The boxes.
     pub states: Vec<(State, Rect)>,
     /// The transitions.
     pub arrows: Vec<Arrow>,
-    /// How high it is.
+    /// The total height.
     pub height: f64,
 }
 
 const HEIGHT: f64 = 26.0;
 const GAP: f64 = 9.0;
-/// Upper edges of the two rows of boxes, and where ways run above, between and below them.
+/// The top edges of the two rows, and the y of the arrows above, between and below them.
 const ROWS: [f64; 2] = [14.0, 64.0];
 const ABOVE: f64 = 5.0;
 const BETWEEN: f64 = 52.0;
 const BELOW: f64 = 98.0;
-/// Room on the right for a way around the boxes.
+/// The right margin, for arrows that go around the boxes.
 const MARGIN: f64 = 8.0;
 
-/// How a way runs.
+/// How an arrow is routed.
 #[derive(Clone, Copy)]
 enum Routing {
     /// Straight to a box of the same row or column.
     Straight,
-    /// In front of the box, up or down to its height.
+    /// Horizontally, with a vertical step just before the target.
     Step,
     /// Above the boxes.
     Above,
-    /// Past the neighbour and above the boxes.
+    /// Up beside the source, then above the boxes.
     StepAbove,
     /// Between the rows.
     Between,
@@ -124,7 +125,7 @@ enum Routing {
     Below,
     /// Around the boxes on the right, and below them.
     Around,
-    /// Straight on, then up.
+    /// Right, then up.
     Up,
 }
 
@@ -132,7 +133,7 @@ impl Routing {
     fn points(self, a: Rect, b: Rect, width: f64) -> Vec<Point> {
         let at = |rect: Rect, share: f64| rect.x + rect.w * share;
         let facing = |rect: Rect| if rect.y < BETWEEN { rect.bottom() } else { rect.y };
-        // Ways leave a box on the left of its middle, and come in on the right.
+        // Arrows leave a box left of its center, and enter right of it.
         let (out, into) = (at(a, 0.4), at(b, 0.6));
         let before = b.x - GAP / 2.0;
         let (right, left) = (a.right_middle(), b.left_middle());
@@ -160,34 +161,39 @@ impl Routing {
     }
 }
 
-/// A picture with boxes in columns and two rows.
-fn picture(width: f64, columns: f64, boxes: &[(State, f64, usize)], ways: &[(&[State], Routing, &[State])]) -> Diagram {
+/// Lays out boxes, given as `(state, column, row)`, and the arrows between them.
+fn lay_out(
+    width: f64,
+    columns: f64,
+    boxes: &[(State, f64, usize)],
+    transitions: &[(&[State], Routing, &[State])],
+) -> Diagram {
     let w = (width - MARGIN - 2.0 - (columns - 1.0) * GAP) / columns;
     let place = |(state, column, row): &(State, f64, usize)| {
         (*state, Rect { x: 2.0 + column * (w + GAP), y: ROWS[*row], w, h: HEIGHT })
     };
     let states: Vec<(State, Rect)> = boxes.iter().map(place).collect();
     let rect = |wanted: State| states.iter().find(|(state, _)| *state == wanted).expect("every state has a box").1;
-    let arrow = |from: State, way: Routing, to: State| {
+    let arrow = |from: State, routing: Routing, to: State| {
         let mut d = String::new();
-        for (place, point) in way.points(rect(from), rect(to), width).into_iter().enumerate() {
+        for (place, point) in routing.points(rect(from), rect(to), width).into_iter().enumerate() {
             d.push(if place == 0 { 'M' } else { 'L' });
             let _ = write!(d, "{} {}", tenths(point.x), tenths(point.y));
         }
         Arrow { from, to, d }
     };
-    let each = |(from, way, to): &(&[State], Routing, &[State])| {
+    let each = |(from, routing, to): &(&[State], Routing, &[State])| {
         let pairs = from.iter().flat_map(|from| to.iter().map(|to| (*from, *to)));
-        pairs.map(|(from, to)| arrow(from, *way, to)).collect::<Vec<_>>()
+        pairs.map(|(from, to)| arrow(from, *routing, to)).collect::<Vec<_>>()
     };
-    let arrows = ways.iter().flat_map(each).collect();
+    let arrows = transitions.iter().flat_map(each).collect();
     Diagram { states, arrows, height: BELOW + 3.0 }
 }
 
-/// A master or standby.
+/// Returns the state diagram of a master or standby.
 pub fn diagram(width: f64) -> Diagram {
     use State::{Candidate, Fencing, Master, Promoting, Rejoining, Restoring, Standby, SteppingDown};
-    picture(
+    lay_out(
         width,
         5.0,
         &[
@@ -207,11 +213,11 @@ pub fn diagram(width: f64) -> Diagram {
             (&[Promoting], Routing::Straight, &[Master]),
             (&[Rejoining], Routing::Straight, &[Standby, Restoring]),
             (&[Rejoining], Routing::Step, &[Candidate]),
-            // Ordered to, or asked by a master that hands over.
+            // On an operator command or a switchover.
             (&[Standby], Routing::Above, &[Fencing]),
-            // And where rank decides, without being asked.
+            // The same while rejoining, or when rank decides without a vote.
             (&[Rejoining], Routing::StepAbove, &[Fencing, Promoting]),
-            // Somebody else is master, or nobody agrees.
+            // Another node became master, or the election failed.
             (&[Candidate, Fencing, Promoting], Routing::Between, &[Standby, Rejoining]),
             (&[Master], Routing::Straight, &[SteppingDown]),
             (&[SteppingDown], Routing::Straight, &[Master]),
@@ -223,11 +229,11 @@ pub fn diagram(width: f64) -> Diagram {
     )
 }
 
-/// The state machine of a Raft server (Ongaro, figure 3.3), with the round of questions before a campaign, and the time until
-/// an elected leader can commit.
+/// Returns the state diagram of a Raft server (Ongaro, figure 3.3). It adds the pre-vote phase, and the phase in which
+/// a new leader can't commit yet.
 pub fn raft_diagram(width: f64) -> Diagram {
     use State::{Candidate, Elected, Follower, Leader, PreCandidate, SteppingDown};
-    picture(
+    lay_out(
         width,
         5.0,
         &[
@@ -243,7 +249,7 @@ pub fn raft_diagram(width: f64) -> Diagram {
             (&[PreCandidate], Routing::Straight, &[Candidate]),
             (&[Candidate], Routing::Straight, &[Elected]),
             (&[Elected], Routing::Straight, &[Leader]),
-            // Without pre-vote, or when the leader asks for it.
+            // Without pre-vote, or on a leadership transfer.
             (&[Follower], Routing::Above, &[Candidate]),
             (&[Candidate], Routing::Between, &[PreCandidate]),
             (&[PreCandidate, Candidate, Elected, Leader, SteppingDown], Routing::Between, &[Follower]),
@@ -255,10 +261,10 @@ pub fn raft_diagram(width: f64) -> Diagram {
     )
 }
 
-/// The state machine of a Zab member: who looks either leads or follows.
+/// Returns the state diagram of a Zab server.
 pub fn zab_diagram(width: f64) -> Diagram {
     use State::{Elected, Follower, Joining, Leader, Looking};
-    picture(
+    lay_out(
         width,
         4.0,
         &[(Looking, 0.0, 0), (Elected, 1.0, 0), (Leader, 3.0, 0), (Joining, 1.0, 1), (Follower, 2.0, 1)],
@@ -269,7 +275,7 @@ pub fn zab_diagram(width: f64) -> Diagram {
             (&[Joining], Routing::Straight, &[Follower]),
             (&[Elected, Leader], Routing::Above, &[Looking]),
             (&[Joining, Follower], Routing::Below, &[Looking]),
-            // A leader that is removed names the next one.
+            // A leader that is removed designates its successor.
             (&[Follower], Routing::Between, &[Elected, Joining]),
         ],
     )
@@ -280,8 +286,8 @@ impl Diagram {
         self.states.iter().any(|(known, _)| *known == state)
     }
 
-    /// The state in which a node of this kind was when it said this.
-    fn said(&self, event: &Event<Ha>) -> Option<State> {
+    /// Returns the state that a node was in when it emitted `event`, if the event implies one.
+    fn state_at(&self, event: &Event<Ha>) -> Option<State> {
         let Event::Note { machine, note, .. } = event else { return None };
         let state = match note {
             Note::Canvassing { .. } | Note::CanvassFailed { .. } | Note::Raft(raft::Note::BecameCandidate { .. }) => {
@@ -307,51 +313,51 @@ impl Diagram {
         Some(state).filter(|state| self.has(*state))
     }
 
-    /// The states through which a node went from `before` to `after` while it said this, oldest first.
+    /// Returns the transitions that a node made from `before` to `after` while it emitted `events`, oldest first.
     pub fn went<'a>(
         &self,
         before: State,
-        said: impl Iterator<Item = &'a Event<Ha>>,
+        events: impl Iterator<Item = &'a Event<Ha>>,
         after: State,
     ) -> Vec<(State, State)> {
         let mut states = vec![before];
-        states.extend(said.filter_map(|event| self.said(event)));
+        states.extend(events.filter_map(|event| self.state_at(event)));
         states.push(after);
         states.dedup();
         states.windows(2).map(|two| (two[0], two[1])).collect()
     }
 
-    /// The transition that a node made with the newest of what it said, newest first; none if it stayed where it was.
-    pub fn step_by<'a>(&self, said: impl Iterator<Item = &'a Event<Ha>> + Clone) -> Option<(State, State)> {
-        let mut states = said.clone().map(|event| self.said(event));
+    /// Returns the transition that the first of `events` caused, if any. `events` are one node's, newest first.
+    pub fn step_by<'a>(&self, events: impl Iterator<Item = &'a Event<Ha>> + Clone) -> Option<(State, State)> {
+        let mut states = events.clone().map(|event| self.state_at(event));
         let to = states.next()??;
         match states.flatten().next()? {
-            // Also who reopens in a new epoch, and does not say that it is promoting.
+            // This includes a master that reopens in a new epoch without reporting a promotion.
             _ if to == State::Master => Some((State::Promoting, to)),
             from if from == to => None,
-            _ => self.last_step(to, said),
+            _ => self.last_step(to, events),
         }
     }
 
-    /// The last transition of a node that is in `here` now, as far as it said so, newest first; none if it has done nothing but
-    /// start, or nobody remembers.
-    pub fn last_step<'a>(&self, here: State, said: impl Iterator<Item = &'a Event<Ha>>) -> Option<(State, State)> {
+    /// Returns the transition into the current state `here`. `events` are one node's, newest first. Returns `None` if
+    /// the node has only started, or if the events don't determine the transition.
+    pub fn last_step<'a>(&self, here: State, events: impl Iterator<Item = &'a Event<Ha>>) -> Option<(State, State)> {
         let is = |event: &Event<Ha>, what: fn(&Note) -> bool| matches!(event, Event::Note { note, .. } if what(note));
         let gave_up = |note: &Note| matches!(note, Note::CanvassFailed { .. } | Note::SwitchoverFailed { .. });
         let is_silent = |note: &Note| matches!(note, Note::Trusted { .. } | Note::DiskFailed);
-        let mut came = false;
-        for event in said {
-            match self.said(event) {
-                // What it was after it gave up, and until it came here, it did not say.
-                Some(_) if came && is(event, gave_up) => return None,
-                Some(state) if state == here => came = true,
-                // Who follows a master again may have asked the others before, and does not say so.
+        let mut arrived = false;
+        for event in events {
+            match self.state_at(event) {
+                // The node doesn't report its state between giving up and arriving here.
+                Some(_) if arrived && is(event, gave_up) => return None,
+                Some(state) if state == here => arrived = true,
+                // A node that follows a master again may have been a candidate in between, without reporting it.
                 Some(_) if here == State::Standby => return None,
                 Some(state) => {
                     let is_drawn = self.arrows.iter().any(|arrow| (arrow.from, arrow.to) == (state, here));
                     return is_drawn.then_some((state, here));
                 }
-                // Nor whether it had asked the others before it heard its master again, or how long its disk kept it out.
+                // The same holds when it hears from its master again, and after a disk failure.
                 None if is(event, is_silent) => return None,
                 None if matches!(event, Event::Machine { status, .. } if !status.has_process()) => return None,
                 None => {}
@@ -372,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn no_state_covers_another_and_all_fit() {
+    fn states_do_not_overlap_or_overflow() {
         for diagram in all() {
             for (i, (_, a)) in diagram.states.iter().enumerate() {
                 assert!(a.x >= 0.0 && a.right() <= WIDTH && a.bottom() <= diagram.height);
@@ -382,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn no_way_leads_through_a_state() {
+    fn no_arrow_crosses_a_state() {
         for diagram in all() {
             for arrow in &diagram.arrows {
                 let numbers = |one: &str| one.split(' ').map(|number| number.parse().unwrap()).collect::<Vec<f64>>();
@@ -390,12 +396,12 @@ mod tests {
                 for two in points.windows(2) {
                     let (x, y) = (two[0][0].min(two[1][0]), two[0][1].min(two[1][1]));
                     let (w, h) = ((two[0][0] - two[1][0]).abs(), (two[0][1] - two[1][1]).abs());
-                    assert!(w < 0.2 || h < 0.2, "{arrow:?} goes along the lines");
+                    assert!(w < 0.2 || h < 0.2, "{arrow:?} has a diagonal segment");
                     let inner =
                         |rect: &Rect| Rect { x: rect.x + 1.0, y: rect.y + 1.0, w: rect.w - 2.0, h: rect.h - 2.0 };
-                    let way = Rect { x, y, w: w.max(0.1), h: h.max(0.1) };
-                    let through = diagram.states.iter().find(|(_, rect)| inner(rect).overlaps(way));
-                    assert!(through.is_none(), "{arrow:?} leads through {through:?}");
+                    let routing = Rect { x, y, w: w.max(0.1), h: h.max(0.1) };
+                    let through = diagram.states.iter().find(|(_, rect)| inner(rect).overlaps(routing));
+                    assert!(through.is_none(), "{arrow:?} crosses {through:?}");
                     assert!(x >= 0.0 && x + w <= WIDTH && y + h <= diagram.height, "{arrow:?} sticks out");
                 }
             }
@@ -403,7 +409,7 @@ mod tests {
     }
 
     #[test]
-    fn every_way_is_drawn_once() {
+    fn every_transition_is_drawn_once() {
         for diagram in all() {
             for (place, one) in diagram.arrows.iter().enumerate() {
                 assert!(

@@ -1,4 +1,4 @@
-//! The state machine of one node as it is now: where in its picture the node is, and how it came there.
+//! A node's state machine at the playhead: the diagram, the current state and the last transition.
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::MachineId;
@@ -13,18 +13,17 @@ use super::state_diagram::{Diagram, State, diagram, raft_diagram, zab_diagram};
 /// A node's state machine.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StateMachine {
-    /// All states, and the ways between them.
+    /// All states and transitions.
     pub diagram: Diagram,
-    /// The present one; none while there is no process.
+    /// The current state, or `None` if the node has no process.
     pub here: Option<State>,
-    /// The last transition, if the node has told of it.
+    /// The last transition, if the trace shows it.
     pub last: Option<(State, State)>,
     dialect: Dialect,
 }
 
 impl StateMachine {
-    /// That of a machine, as wide as this; none if it has no roles to change between.
-    #[inline(never)]
+    /// Lays out a machine's state machine at this width. Returns `None` if the machine has no roles to show.
     pub fn of(player: &Player, names: &Names, machine: MachineId, width: f64) -> Option<Self> {
         let config = player.world().config();
         let has_log = config.layout.data_index(machine).is_some() && config.shape().stores_data && config.shards() == 1;
@@ -39,20 +38,20 @@ impl StateMachine {
         };
         let role_of = |process: &Node| only_node(process).map_or(process.role(), DataNode::role);
         let here = player.world().machine(machine).process().and_then(|process| State::of(role_of(process)));
-        let said = player.story().iter().rev().map(|told| &told.event);
-        let said = said.filter(|event| event.machine() == Some(machine));
-        let last = here.and_then(|here| diagram.last_step(here, said));
+        let events = player.story().iter().rev().map(|record| &record.event);
+        let events = events.filter(|event| event.machine() == Some(machine));
+        let last = here.and_then(|here| diagram.last_step(here, events));
         Some(Self { diagram, here, last, dialect })
     }
 
-    /// The transition that an event of this node is, if it is one. More may have followed in the same instant.
+    /// Returns the transition that `event` caused, if any. Later transitions may have the same timestamp.
     pub fn step_of(&self, player: &Player, event: &RecordedEvent) -> Option<(State, State)> {
-        let until = player.story().partition_point(|told| told.order <= event.order);
-        let said = player.story()[..until].iter().rev().map(|told| &told.event);
-        self.diagram.step_by(said.filter(|said| said.machine() == event.event.machine()))
+        let until = player.story().partition_point(|record| record.order <= event.order);
+        let events = player.story()[..until].iter().rev().map(|record| &record.event);
+        self.diagram.step_by(events.filter(|events| events.machine() == event.event.machine()))
     }
 
-    /// What a state is called.
+    /// Returns a state's display name.
     pub fn name(&self, lang: Lang, state: State) -> &'static str {
         let t = lang.texts();
         match state {

@@ -1,7 +1,8 @@
-//! The board on which a diagram is edited: the block that is looked at with its fields, undo, and the last good answer.
+//! The state of the block diagram editor: the selected block and its fields, the undo history, and the last valid
+//! result.
 //!
-//! A value that makes no sense stays in its field, with what is wrong, and out of the diagram, where the last good one counts.
-//! It is still there when its block is looked at again, wherever that has moved meanwhile, until it is put right or undone.
+//! An invalid value stays in its field with an error, while the diagram keeps the last valid one. The invalid text
+//! follows its block through other edits until the user corrects it or undoes it.
 
 use ha_lab_text::{Lang, numbers};
 use ha_lab_theory::blocks::{ARCHITECTURES, Answer, Block, BlockError, BlockPath, Kind, KnownPart, to_request};
@@ -10,62 +11,62 @@ use ha_lab_theory::models::Model;
 use ha_lab_theory::{Problem, Range, Request, Share, Wrong, limits};
 use ha_lab_typed::NoText;
 
-use super::drafts::{Drafts, has_wrong};
+use super::drafts::{Drafts, has_error};
 use super::edit::{self, Edit, PartKind};
 use super::example::{Example, example};
 use super::layout::{DiagramLayout, Direction};
 use crate::calculator::{Field, FieldState};
 
-/// Seconds of an hour.
+/// Seconds per hour.
 const HOUR_S: f64 = 3_600.0;
-/// So many acts can be taken back.
-const UNDO: usize = 100;
+/// Maximum number of undo steps.
+const MAX_UNDO: usize = 100;
 
-/// Why an act was not done, or what stands in the way of an answer.
+/// Why an edit was rejected, or why the diagram has no result.
 #[derive(Clone, Debug, PartialEq)]
 pub enum EditorError {
-    /// There is nothing to answer for.
+    /// The diagram has no blocks.
     Empty,
-    /// As many blocks as there may be.
+    /// The edit would exceed the maximum number of blocks.
     TooMany,
-    /// As many blocks within each other as there may be.
+    /// The edit would exceed the maximum nesting depth.
     TooDeep,
-    /// The figures of this block, or of the whole, leave the range of numbers.
+    /// The result for a block, or for the whole diagram, is out of numeric range.
     Refused(BlockError),
 }
 
-/// A diagram on the board.
+/// The block diagram editor.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Editor {
-    /// The diagram; the outermost block is a series.
+    /// The diagram. The root is always a series.
     pub root: Block,
-    /// The block that is looked at; the outermost: none.
+    /// The path to the selected block. Empty if nothing is selected.
     pub spot: BlockPath,
-    /// Its fields.
+    /// The fields of the selected block.
     pub entries: Vec<FieldState>,
-    /// The diagram of the last good answer.
+    /// The diagram that `answer` was computed for.
     pub shown: Block,
-    /// The last good answer.
+    /// The last valid result.
     pub answer: Answer,
-    /// What the whole would come to if the weakest block were down a tenth of the time that it is.
+    /// The overall availability if the weakest block had a tenth of its downtime.
     pub better: Option<Share>,
-    /// The same as the other architectures have it.
+    /// `answer`, in the form that the calculator uses for architectures.
     pub whole: explore::Answer,
-    /// What stands in the way.
+    /// The current error.
     pub told: Option<EditorError>,
-    /// What is wrong with the file that was opened last.
+    /// The errors in the file that was opened last.
     pub file: Option<Vec<Problem>>,
-    /// The fields of other blocks in which something is wrong.
+    /// Invalid input in blocks that aren't selected.
     drafts: Drafts,
-    past: Vec<UndoState>,
-    future: Vec<UndoState>,
-    /// What is being typed into: going on with it is no new act.
+    undo_stack: Vec<UndoState>,
+    redo_stack: Vec<UndoState>,
+    /// The field being typed into. Consecutive changes to it are one undo step.
     typing: Option<&'static str>,
-    /// Which example it is, and in which language, until something else was made of it.
+    /// The example and its language, until the user edits it.
     untouched: Option<(Example, Lang)>,
 }
 
-/// What undo goes back to.
+/// An entry of the undo history.
 #[derive(Clone, Debug, PartialEq)]
 struct UndoState {
     root: Block,
@@ -73,7 +74,7 @@ struct UndoState {
     drafts: Drafts,
 }
 
-fn whole(answer: &Answer) -> explore::Answer {
+fn to_calculator_answer(answer: &Answer) -> explore::Answer {
     explore::Answer {
         availability: answer.availability,
         outages_per_year: answer.per_year(),
@@ -89,13 +90,13 @@ fn one_nine_better(root: &Block, answer: &Answer) -> Option<Share> {
 }
 
 impl Editor {
-    /// What one starts from.
+    /// Creates an editor that shows the first example.
     pub fn new(lang: Lang) -> Self {
         let root = example(lang);
-        let answer = root.answer().expect("the example is good");
-        let mut board = Self {
+        let answer = root.answer().expect("the example is valid");
+        let mut editor = Self {
             shown: root.clone(),
-            whole: whole(&answer),
+            whole: to_calculator_answer(&answer),
             better: one_nine_better(&root, &answer),
             answer,
             root,
@@ -104,32 +105,32 @@ impl Editor {
             told: None,
             file: None,
             drafts: Drafts::default(),
-            past: Vec::new(),
-            future: Vec::new(),
+            undo_stack: Vec::new(),
+            redo_stack: Vec::new(),
             typing: None,
             untouched: Some((Example::Shop, lang)),
         };
-        board.look(board.answer.blocks[board.answer.weakest].spot.clone());
-        board
+        editor.look(editor.answer.blocks[editor.answer.weakest].spot.clone());
+        editor
     }
 
-    /// The example speaks the language of the page, as long as it is the example.
+    /// Translates the diagram, if it is still an unedited example.
     pub fn speak(&mut self, lang: Lang) {
-        let Some((which, _)) = self.untouched.filter(|(_, spoken)| *spoken != lang) else { return };
+        let Some((example_kind, _)) = self.untouched.filter(|(_, current)| *current != lang) else { return };
         self.drafts = self.all_drafts();
         self.entries.clear();
-        (self.root, self.untouched) = (which.block(lang), Some((which, lang)));
-        (self.past, self.future) = (Vec::new(), Vec::new());
-        self.settle();
+        (self.root, self.untouched) = (example_kind.block(lang), Some((example_kind, lang)));
+        (self.undo_stack, self.redo_stack) = (Vec::new(), Vec::new());
+        self.recompute();
         self.look(self.spot.clone());
     }
 
-    /// The block that is looked at.
+    /// Returns the selected block.
     pub fn here(&self) -> Option<&Block> {
         if self.spot.is_empty() { None } else { self.root.at(&self.spot) }
     }
 
-    /// What stands in the way, in words.
+    /// Returns the current error message.
     pub fn says(&self, lang: Lang) -> Option<String> {
         let w = lang.numbers();
         let Some(told) = &self.told else {
@@ -150,45 +151,45 @@ impl Editor {
         })
     }
 
-    /// Whether this is what the answer answers.
+    /// Whether the result is up to date and all fields are valid.
     pub fn is_good(&self) -> bool {
-        self.shown == self.root && self.drafts.first().is_none() && !has_wrong(&self.entries)
+        self.shown == self.root && self.drafts.first().is_none() && !has_error(&self.entries)
     }
 
-    /// Whether something is wrong in the fields of this block.
+    /// Whether a block has an invalid field.
     pub fn is_wrong_at(&self, spot: &[usize]) -> bool {
-        if spot == self.spot { has_wrong(&self.entries) } else { self.drafts.has(spot) }
+        if spot == self.spot { has_error(&self.entries) } else { self.drafts.has(spot) }
     }
 
-    /// Looks at another block.
+    /// Selects a block.
     pub fn look(&mut self, spot: BlockPath) {
         self.drafts = self.all_drafts();
         self.spot = if self.root.at(&spot).is_some() { spot } else { Vec::new() };
         self.typing = None;
         self.file = None;
-        self.fill();
+        self.fill_fields();
     }
 
-    /// The drafts, with that of the block that is looked at.
+    /// Returns the drafts, including the selected block's.
     fn all_drafts(&self) -> Drafts {
         let mut drafts = self.drafts.clone();
         drafts.put(&self.spot, &self.entries);
         drafts
     }
 
-    /// Looks at the next block in a direction.
-    pub fn walk(&mut self, way: Direction) {
-        if let Some(spot) = DiagramLayout::of(&self.root).towards(&self.spot, way) {
+    /// Moves the selection in a direction.
+    pub fn walk(&mut self, direction: Direction) {
+        if let Some(spot) = DiagramLayout::of(&self.root).towards(&self.spot, direction) {
             self.look(spot);
         }
     }
 
-    /// Whether an act would do something now.
+    /// Whether an edit applies to the selected block.
     pub fn can(&self, act: &Edit) -> bool {
         edit::apply(&self.root, &self.spot, act).is_some()
     }
 
-    /// Does something with the block that is looked at.
+    /// Applies an edit to the selected block.
     pub fn act(&mut self, act: &Edit) {
         let Some((root, spot)) = edit::apply(&self.root, &self.spot, act) else { return };
         self.told = None;
@@ -197,25 +198,26 @@ impl Editor {
         } else if root.depth() > limits::BLOCK_DEPTH {
             self.told = Some(EditorError::TooDeep);
         } else if root != self.root {
-            self.note(matches!(act, Edit::Rename(_)).then_some("name"));
+            self.push_undo(matches!(act, Edit::Rename(_)).then_some("name"));
             if matches!(act, Edit::Rename(_)) {
                 self.root = root;
             } else {
                 self.drafts = self.all_drafts().after(&self.root, &self.spot, act);
                 (self.root, self.spot) = (root, spot);
-                self.fill();
+                self.fill_fields();
             }
-            self.settle();
+            self.recompute();
         }
-        self.recognize();
+        self.forget_example_if_edited();
     }
 
-    /// What is no example any more does not speak the page's language, and is kept for the next visit.
-    fn recognize(&mut self) {
-        self.untouched = self.untouched.filter(|(which, lang)| self.root == which.block(*lang));
+    /// Clears `untouched` if the diagram differs from the example. The page saves an edited diagram and doesn't
+    /// translate it.
+    fn forget_example_if_edited(&mut self) {
+        self.untouched = self.untouched.filter(|(example_kind, lang)| self.root == example_kind.block(*lang));
     }
 
-    /// A new name for a new block, which no other has.
+    /// Returns an unused block name: `stem` and a number.
     pub fn fresh_name(&self, stem: &str) -> String {
         fn has(block: &Block, name: &str) -> bool {
             block.name == name || block.blocks().iter().any(|block| has(block, name))
@@ -224,78 +226,78 @@ impl Editor {
         names.into_iter().find(|name| !has(&self.root, name)).unwrap_or_default()
     }
 
-    /// Takes the last act back.
+    /// Undoes the last edit.
     pub fn undo(&mut self) {
-        if let Some(before) = self.past.pop() {
-            let now = self.exchange(before);
-            self.future.push(now);
+        if let Some(before) = self.undo_stack.pop() {
+            let now = self.restore(before);
+            self.redo_stack.push(now);
         }
     }
 
-    /// Does it again.
+    /// Redoes the last undone edit.
     pub fn redo(&mut self) {
-        if let Some(after) = self.future.pop() {
-            let now = self.exchange(after);
-            self.past.push(now);
+        if let Some(after) = self.redo_stack.pop() {
+            let now = self.restore(after);
+            self.undo_stack.push(now);
         }
     }
 
-    /// Whether something can be taken back, and done again.
+    /// Whether undo and redo are available, in that order.
     pub fn can_undo(&self) -> (bool, bool) {
-        (!self.past.is_empty(), !self.future.is_empty())
+        (!self.undo_stack.is_empty(), !self.redo_stack.is_empty())
     }
 
-    /// Another diagram instead of this one.
+    /// Replaces the diagram.
     pub fn replace(&mut self, root: Block) {
         let row = matches!(root.kind, Kind::Series(_));
         let root = if row { root } else { Block::series("", vec![root]) };
-        self.note(None);
+        self.push_undo(None);
         (self.root, self.untouched) = (root, None);
         self.drafts = Drafts::default();
         self.entries.clear();
-        self.settle();
+        self.recompute();
         self.look(self.answer.blocks[self.answer.weakest].spot.clone());
     }
 
-    /// Back to an example.
-    pub fn begin_again(&mut self, which: Example, lang: Lang) {
-        self.replace(which.block(lang));
-        self.untouched = Some((which, lang));
+    /// Replaces the diagram with an example.
+    pub fn begin_again(&mut self, example_kind: Example, lang: Lang) {
+        self.replace(example_kind.block(lang));
+        self.untouched = Some((example_kind, lang));
     }
 
-    /// Opens a file; what is wrong with it is told, and nothing changes.
+    /// Opens a file. If it is invalid, sets `file` and keeps the diagram.
     pub fn open(&mut self, text: Option<&str>) {
-        match text.map(diagram) {
+        match text.map(parse_diagram) {
             Some(Ok(root)) => self.replace(root),
             Some(Err(problems)) => self.file = Some(problems),
             None => self.refuse(NoText::Unreadable),
         }
     }
 
-    /// A file had no text.
+    /// Reports a file that couldn't be read as text.
     pub fn refuse(&mut self, why: NoText) {
         self.file = Some(vec![Problem { field: String::new(), wrong: Wrong::NoText(why) }]);
     }
 
-    /// Goes on with what was kept from an earlier visit; if it cannot be used any more, with what is there.
-    pub fn resume(&mut self, kept: &str) {
-        if let Ok(root) = diagram(kept) {
+    /// Restores the diagram of an earlier visit. Does nothing if it is invalid.
+    pub fn resume(&mut self, stored: &str) {
+        if let Ok(root) = parse_diagram(stored) {
             self.replace(root);
-            self.past.clear();
+            self.undo_stack.clear();
         }
     }
 
-    /// Whether it is this example, as nobody has touched it.
-    pub fn is_example(&self, which: Example) -> bool {
-        self.untouched.is_some_and(|(it, _)| it == which)
+    /// Whether the diagram is this example, unedited.
+    pub fn is_example(&self, example_kind: Example) -> bool {
+        self.untouched.is_some_and(|(it, _)| it == example_kind)
     }
 
-    /// As a file, which `halab theory` answers too.
+    /// Serializes the diagram in the format that `halab theory` reads.
     pub fn written(&self) -> String {
         to_request(&self.root)
     }
 
-    /// Something was typed.
+    /// Sets a field's text.
     pub fn type_in(&mut self, field: Field, text: String) {
         if let Some(entry) = self.entries.iter_mut().find(|entry| entry.field == field) {
             entry.text = text;
@@ -303,7 +305,7 @@ impl Editor {
         }
     }
 
-    /// The slider was moved.
+    /// Sets a field from its slider.
     pub fn slide(&mut self, field: Field, step: u32) {
         let nodes = self.nodes();
         if let Some(entry) = self.entries.iter_mut().find(|entry| entry.field == field) {
@@ -312,7 +314,7 @@ impl Editor {
         }
     }
 
-    /// Another unit: the value stays.
+    /// Changes a field's unit and keeps its value.
     pub fn measure(&mut self, field: Field, unit: usize) {
         if let Some(entry) = self.entries.iter_mut().find(|entry| entry.field == field) {
             entry.measure(unit);
@@ -320,7 +322,7 @@ impl Editor {
         }
     }
 
-    /// How many nodes the fields are about.
+    /// Returns the number of nodes in the selected block, which limits its sliders.
     pub fn nodes(&self) -> u32 {
         match self.here().map(|here| &here.kind) {
             Some(Kind::Built(inputs)) => inputs.nodes(),
@@ -329,7 +331,7 @@ impl Editor {
         }
     }
 
-    /// What kind of part is looked at; none: a group, or nothing.
+    /// Returns the kind of the selected block, or `None` for a group or an empty selection.
     pub fn is(&self) -> Option<PartKind> {
         match &self.here()?.kind {
             Kind::Part(_) => Some(PartKind::Part),
@@ -339,7 +341,7 @@ impl Editor {
         }
     }
 
-    /// All kinds of parts, in the order in which they are offered.
+    /// Returns all kinds of leaf block, in menu order.
     pub fn kinds() -> Vec<PartKind> {
         [PartKind::Part, PartKind::Known, PartKind::Promised]
             .into_iter()
@@ -347,37 +349,37 @@ impl Editor {
             .collect()
     }
 
-    fn exchange(&mut self, UndoState { root, spot, drafts }: UndoState) -> UndoState {
+    fn restore(&mut self, UndoState { root, spot, drafts }: UndoState) -> UndoState {
         let drafts_now = self.all_drafts();
         let root = std::mem::replace(&mut self.root, root);
         let before = UndoState { root, spot: self.spot.clone(), drafts: drafts_now };
         self.drafts = drafts;
         self.entries.clear();
-        self.settle();
+        self.recompute();
         self.look(spot);
-        self.recognize();
+        self.forget_example_if_edited();
         before
     }
 
-    /// Keeps the diagram for undo; typing on in one field is one act.
-    fn note(&mut self, typing: Option<&'static str>) {
-        self.future.clear();
+    /// Pushes the current state onto the undo history, unless the user is still typing in the same field.
+    fn push_undo(&mut self, typing: Option<&'static str>) {
+        self.redo_stack.clear();
         if typing.is_some() && typing == self.typing {
             return;
         }
         self.typing = typing;
         let (root, spot) = (self.root.clone(), self.spot.clone());
-        self.past.push(UndoState { root, spot, drafts: self.all_drafts() });
-        if self.past.len() > UNDO {
-            self.past.remove(0);
+        self.undo_stack.push(UndoState { root, spot, drafts: self.all_drafts() });
+        if self.undo_stack.len() > MAX_UNDO {
+            self.undo_stack.remove(0);
         }
     }
 
-    /// Fills the fields from the block, or with what was left in them.
-    fn fill(&mut self) {
+    /// Fills the fields from the selected block's draft, or else from the block.
+    fn fill_fields(&mut self) {
         if let Some(entries) = self.drafts.take(&self.spot) {
             self.entries = entries;
-            // It may make sense by now: four of a group that has grown.
+            // The draft may have become valid, for example "4 needed" in a group that has grown to four.
             if let Some(field) = self.entries.iter().find(|entry| entry.wrong.is_some()).map(|entry| entry.field) {
                 self.take(field);
             }
@@ -406,30 +408,30 @@ impl Editor {
         };
     }
 
-    /// Takes what the fields say into the diagram, if it makes sense.
+    /// Writes the fields to the diagram, if they are valid.
     fn take(&mut self, field: Field) {
         self.told = None;
         let typed = self.read();
-        let is_open = self.entries.iter().any(|entry| entry.field == field && entry.is_open());
-        if let (true, Some(before)) = (is_open && self.typing == Some(field.name()), self.past.last()) {
-            // It says nothing yet, nor did the digits on the way to it.
+        let is_incomplete = self.entries.iter().any(|entry| entry.field == field && entry.is_incomplete());
+        if let (true, Some(before)) = (is_incomplete && self.typing == Some(field.name()), self.undo_stack.last()) {
+            // The number is incomplete, so also revert the digits typed before, such as the "1" of "1,0".
             self.root = before.root.clone();
-            return self.settle();
+            return self.recompute();
         }
         if let Some(kind) = typed {
             if self.here().is_some_and(|here| here.kind == kind) {
-                return self.settle();
+                return self.recompute();
             }
-            self.note(Some(field.name()));
+            self.push_undo(Some(field.name()));
             self.untouched = None;
             if let Some(here) = self.root.at_mut(&self.spot) {
                 here.kind = kind;
             }
-            self.settle();
+            self.recompute();
         }
     }
 
-    /// What the fields say the block is; none, and what is wrong at its field, if that makes no sense.
+    /// Parses the fields into a block. If any is invalid, marks it and returns `None`.
     fn read(&mut self) -> Option<Kind> {
         for entry in &mut self.entries {
             match entry.read() {
@@ -439,9 +441,9 @@ impl Editor {
         }
         let mut kind = self.here()?.kind.clone();
         for entry in self.entries.iter_mut().filter(|entry| entry.wrong.is_none()) {
-            put(&mut kind, entry);
+            put_value(&mut kind, entry);
         }
-        if has_wrong(&self.entries) {
+        if has_error(&self.entries) {
             return None;
         }
         if let Kind::Built(inputs) = &kind
@@ -459,15 +461,15 @@ impl Editor {
         Some(kind)
     }
 
-    /// Answers, if there is something to answer for.
-    fn settle(&mut self) {
+    /// Recomputes the result, or sets the error.
+    fn recompute(&mut self) {
         if self.root.blocks().is_empty() {
             self.told = Some(EditorError::Empty);
             return;
         }
         match self.root.answer() {
             Ok(answer) => {
-                (self.whole, self.better) = (whole(&answer), one_nine_better(&self.root, &answer));
+                (self.whole, self.better) = (to_calculator_answer(&answer), one_nine_better(&self.root, &answer));
                 (self.answer, self.shown, self.told) = (answer, self.root.clone(), None);
             }
             Err(refusal) => self.told = Some(EditorError::Refused(refusal)),
@@ -475,15 +477,15 @@ impl Editor {
     }
 }
 
-/// Puts a field's value into a block.
-fn put(kind: &mut Kind, entry: &mut FieldState) {
+/// Writes a field's value to a block.
+fn put_value(kind: &mut Kind, entry: &mut FieldState) {
     let (field, value) = (entry.field, entry.value);
     let hours = value / HOUR_S;
     match (kind, field) {
         (Kind::Part(part), Field::Input(Input::Mttf)) => part.mttf_hours = hours,
         (Kind::Part(part), Field::Input(Input::Mttr)) => part.mttr_hours = hours,
         (Kind::Known(known), Field::Input(Input::Mttr)) => known.mttr_hours = hours,
-        // What was not typed anew keeps digits that a number next to 1 has no room for.
+        // Skip an unchanged value: the stored unavailability is more precise than `1 - value`.
         (Kind::Known(KnownPart { availability, .. }), Field::Availability) if (availability.up - value).abs() > 0.0 => {
             let down = ha_lab_theory::complement(value);
             *availability = Share { up: value, down };
@@ -501,8 +503,8 @@ fn put(kind: &mut Kind, entry: &mut FieldState) {
     }
 }
 
-/// The diagram of a file.
-fn diagram(text: &str) -> Result<Block, Vec<Problem>> {
+/// Parses a diagram file.
+fn parse_diagram(text: &str) -> Result<Block, Vec<Problem>> {
     match Request::parse(text)?.model {
         Model::Composite(composite) => Ok(composite.block),
         other => {

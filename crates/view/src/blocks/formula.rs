@@ -1,4 +1,4 @@
-//! The formula of a diagram: one line for each group, from the inside to the whole.
+//! The formula of a block diagram: one line per group, innermost first.
 
 use ha_lab_text::numbers::digits;
 use ha_lab_theory::blocks::{Answer, Block, Kind};
@@ -6,73 +6,73 @@ use ha_lab_theory::explore::Symbol;
 
 use super::super::formula::{Line, Math};
 
-/// Factors that are written out; of more, the first and the last.
-const FACTORS: usize = 5;
+/// Maximum number of factors that are written out. Longer products get an ellipsis.
+const MAX_FACTORS: usize = 5;
 
 fn row(parts: impl IntoIterator<Item = Math>) -> Math {
     Math::Row(parts.into_iter().collect())
 }
 
-/// The lines: what a part's unavailability is, then each group, and at the end the whole.
+/// Returns the formula: the unavailability of a part, then of each group, and finally of the whole diagram.
 pub fn formula(root: &Block, answer: &Answer) -> Vec<Line> {
     let times = |symbol| Math::Symbol(symbol);
     let cycle = row([times(Symbol::Mttf), Math::Op("+"), times(Symbol::Mttr)]);
     let part = Math::Over(Box::new([times(Symbol::Mttr), cycle]));
     let left = Math::Numbered(Symbol::U, "i");
     let mut lines = vec![Line { left, near: false, symbols: part, numbers: None, result: None }];
-    groups(root, answer, &mut Vec::new(), &mut lines);
+    push_groups(root, answer, &mut Vec::new(), &mut lines);
     lines
 }
 
-fn groups(block: &Block, answer: &Answer, spot: &mut Vec<usize>, lines: &mut Vec<Line>) {
-    for (place, one) in block.blocks().iter().enumerate() {
-        spot.push(place);
-        groups(one, answer, spot, lines);
+fn push_groups(block: &Block, answer: &Answer, spot: &mut Vec<usize>, lines: &mut Vec<Line>) {
+    for (index, child) in block.blocks().iter().enumerate() {
+        spot.push(index);
+        push_groups(child, answer, spot, lines);
         spot.pop();
     }
     let Some(own) = answer.place(spot).filter(|_| block.is_group()) else { return };
-    let left = if spot.is_empty() { Math::Symbol(Symbol::U) } else { Math::Of(Symbol::U, name(block, spot)) };
+    let left = if spot.is_empty() { Math::Symbol(Symbol::U) } else { Math::Of(Symbol::U, subscript(block, spot)) };
     let inside: Vec<(Math, Math)> = block
         .blocks()
         .iter()
         .enumerate()
-        .filter_map(|(place, one)| {
-            let at: Vec<usize> = spot.iter().copied().chain([place]).collect();
+        .filter_map(|(index, child)| {
+            let at: Vec<usize> = spot.iter().copied().chain([index]).collect();
             let down = answer.blocks[answer.place(&at)?].availability.down;
-            Some((Math::Of(Symbol::U, name(one, &at)), Math::Number(digits(down, 4))))
+            Some((Math::Of(Symbol::U, subscript(child, &at)), Math::Number(digits(down, 4))))
         })
         .collect();
     let (symbols, numbers): (Vec<_>, Vec<_>) = inside.into_iter().unzip();
     let (needed, n) = (block.needed(), block.blocks().len());
-    let alike = block.blocks().windows(2).all(|two| two[0].kind == two[1].kind);
+    let are_identical = block.blocks().windows(2).all(|two| two[0].kind == two[1].kind);
     let (symbols, numbers) = match &block.kind {
-        _ if needed == n => (all(symbols), Some(all(numbers))),
+        _ if needed == n => (series(symbols), Some(series(numbers))),
         Kind::Parallel { .. } if needed == 1 => (product(symbols), Some(product(numbers))),
-        _ if alike => {
+        _ if are_identical => {
             let down = numbers.into_iter().next().unwrap_or(Math::Op(""));
             let name = symbols.into_iter().next().unwrap_or(Math::Op(""));
             (binomial(&name, needed, n), Some(binomial(&down, needed, n)))
         }
-        _ => (chance(needed, n), None),
+        _ => (k_of_n(needed, n), None),
     };
     let result = Some(answer.blocks[own].availability.down);
     lines.push(Line { left, near: false, symbols, numbers, result });
 }
 
-/// What stands below a U: the block's name, or where it is.
-fn name(block: &Block, spot: &[usize]) -> String {
+/// Returns a block's subscript: its name, or its position if it has none.
+fn subscript(block: &Block, spot: &[usize]) -> String {
     if block.name.is_empty() {
-        spot.iter().map(|place| (place + 1).to_string()).collect::<Vec<_>>().join(".")
+        spot.iter().map(|index| (index + 1).to_string()).collect::<Vec<_>>().join(".")
     } else {
         block.name.clone()
     }
 }
 
-/// Some factors with dots between them; in the middle of many, more dots.
+/// Builds a product, with an ellipsis if it has more than `MAX_FACTORS` factors.
 fn product(mut factors: Vec<Math>) -> Math {
-    if factors.len() > FACTORS {
+    if factors.len() > MAX_FACTORS {
         let last = factors.pop();
-        factors.truncate(FACTORS - 2);
+        factors.truncate(MAX_FACTORS - 2);
         factors.push(Math::Op("…"));
         factors.extend(last);
     }
@@ -86,17 +86,17 @@ fn product(mut factors: Vec<Math>) -> Math {
     row(parts)
 }
 
-/// One minus the product of what is up.
-fn all(downs: Vec<Math>) -> Math {
-    if let [one] = downs.as_slice() {
-        return one.clone();
+/// Builds the unavailability of a series: one minus the product of the availabilities.
+fn series(downs: Vec<Math>) -> Math {
+    if let [only] = downs.as_slice() {
+        return only.clone();
     }
     let one = || Math::Number("1".into());
     let up = |down: Math| row([Math::Op("("), one(), Math::Op("−"), down, Math::Op(")")]);
     row([one(), Math::Op("−"), product(downs.into_iter().map(up).collect())])
 }
 
-/// Of n alike, more than n − k are down.
+/// Builds the probability that more than n − k of n identical blocks are down.
 fn binomial(down: &Math, needed: usize, n: usize) -> Math {
     let number = |value: usize| Math::Number(value.to_string());
     let j = || Math::Symbol(Symbol::J);
@@ -112,8 +112,8 @@ fn binomial(down: &Math, needed: usize, n: usize) -> Math {
     ])
 }
 
-/// Fewer than k of n unlike blocks are up.
-fn chance(needed: usize, n: usize) -> Math {
+/// Builds the probability that fewer than k of n different blocks are up.
+fn k_of_n(needed: usize, n: usize) -> Math {
     let number = |value: usize| Math::Number(value.to_string());
     let event =
         row([Math::Symbol(Symbol::N), Math::Op("−"), Math::Symbol(Symbol::J), Math::Op("<"), Math::Symbol(Symbol::K)]);
@@ -141,16 +141,17 @@ mod tests {
     use crate::blocks::example;
 
     #[test]
-    fn the_formula_goes_from_the_inside_to_the_whole() {
+    fn the_formula_lists_inner_groups_first() {
         let root = example(Lang::En);
-        let lines = formula(&root, &root.answer().expect("good"));
-        let said: Vec<_> = lines.iter().map(|line| format!("{} = {}", line.left.text(), line.symbols.text())).collect();
-        assert_eq!(said[1], "U[Load balancers] = U[Load balancer 1] · U[Load balancer 2]");
-        assert!(said[2].starts_with("U[Application] = ∑(j = 2…3) C(3, j)"), "{}", said[2]);
-        assert!(said[3].starts_with("U = 1 − (1 − U[Load balancers]) · (1 − U[Application])"), "{}", said[3]);
-        assert_eq!(lines[3].result, Some(root.answer().expect("good").availability.down));
+        let lines = formula(&root, &root.answer().expect("valid"));
+        let texts: Vec<_> =
+            lines.iter().map(|line| format!("{} = {}", line.left.text(), line.symbols.text())).collect();
+        assert_eq!(texts[1], "U[Load balancers] = U[Load balancer 1] · U[Load balancer 2]");
+        assert!(texts[2].starts_with("U[Application] = ∑(j = 2…3) C(3, j)"), "{}", texts[2]);
+        assert!(texts[3].starts_with("U = 1 − (1 − U[Load balancers]) · (1 − U[Application])"), "{}", texts[3]);
+        assert_eq!(lines[3].result, Some(root.answer().expect("valid").availability.down));
         let many = Block::series("", vec![Block::part("", 10.0, 1.0); 9]);
-        let lines = formula(&many, &many.answer().expect("good"));
+        let lines = formula(&many, &many.answer().expect("valid"));
         assert_eq!(lines[1].symbols.text(), "1 − (1 − U[1]) · (1 − U[2]) · (1 − U[3]) ·  …  · (1 − U[9])");
     }
 }

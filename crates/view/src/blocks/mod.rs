@@ -1,19 +1,18 @@
-//! Block diagrams on the page: the drawing ([`DiagramLayout`]), what can be done to a diagram ([`Edit`]), the formula, and the board
-//! on which it is edited ([`Editor`]). Nothing here knows the browser.
+//! Reliability block diagrams: their layout ([`DiagramLayout`]), edits ([`Edit`]), formula and editor ([`Editor`]).
 //!
-//! The outermost block is always a series, and the only one that may be empty; then the last good answer stays.
+//! The root is always a series. It is the only group that may be empty, in which case the last valid result stays.
 //!
 //! ```
 //! use ha_lab_text::Lang;
 //! use ha_lab_view::blocks::{Edit, Editor};
 //!
-//! let mut board = Editor::new(Lang::En);
-//! let before = board.answer.availability.down;
-//! board.look(vec![2]);
-//! board.act(&Edit::Beside);
-//! assert!(board.answer.availability.down < before, "a second one beside it helps");
-//! board.undo();
-//! assert_eq!(board.answer.availability.down, before);
+//! let mut editor = Editor::new(Lang::En);
+//! let before = editor.answer.availability.down;
+//! editor.look(vec![2]);
+//! editor.act(&Edit::Beside);
+//! assert!(editor.answer.availability.down < before, "a parallel copy reduces the downtime");
+//! editor.undo();
+//! assert_eq!(editor.answer.availability.down, before);
 //! ```
 
 mod drafts;

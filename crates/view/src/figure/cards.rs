@@ -1,4 +1,4 @@
-//! The cards of a still picture: what they say is what the page says, without what can be clicked.
+//! The node cards of a figure. They have the same text as on the page, but no controls.
 
 use ha_lab_sim::MachineId;
 
@@ -7,7 +7,7 @@ use crate::cluster::{ShardRole, member_view, workers};
 use crate::pool::{Slot, slots, workers as pool_workers};
 use crate::{CELLS, CardText, Cell, Rect, Tone, cells, leading_log, nodes, window};
 
-/// Of the frame, the card, the badge, and its word.
+/// Returns the colors of a card's border, its background, its badge and the badge's text.
 pub(super) fn colours(tone: Tone) -> [&'static str; 4] {
     match tone {
         Tone::Master => ["--accent", "--accent-soft", "--surface", "--accent"],
@@ -20,13 +20,13 @@ pub(super) fn colours(tone: Tone) -> [&'static str; 4] {
     }
 }
 
-/// What stands in the middle of a card.
+/// The graphic in the middle of a card.
 pub(super) enum Body {
-    /// The newest entries of its log.
+    /// The newest log entries.
     Log([Cell; CELLS]),
-    /// Its servers and its queue.
+    /// A pool worker's servers and queue.
     Load([Slot; CELLS]),
-    /// Its shards.
+    /// A cluster worker's shards.
     Shards(Vec<(u8, ShardRole)>),
 }
 
@@ -34,36 +34,36 @@ pub(super) enum Body {
 pub(super) struct Card {
     pub(super) rect: Rect,
     pub(super) name: String,
-    pub(super) says: CardText,
+    pub(super) text: CardText,
     pub(super) body: Body,
 }
 
 impl Scene<'_> {
-    /// The cards of all nodes that clients are led to.
+    /// Returns the cards of all data nodes.
     pub(super) fn cards(&self) -> Vec<Card> {
-        let (player, speaker) = (self.player, self.speaker());
+        let (player, formatter) = (self.player, self.formatter());
         let world = player.world();
-        let card = |machine: MachineId, says: CardText, body: Body| {
-            let name = self.names.heading(self.look.lang, machine);
-            Card { rect: self.plan.rect(machine), name, says, body }
+        let card = |machine: MachineId, text: CardText, body: Body| {
+            let name = self.names.heading(self.options.lang, machine);
+            Card { rect: self.stage.rect(machine), name, text, body }
         };
         if !world.config().shape().has_roles() {
             let workers = pool_workers(world);
-            return workers.iter().map(|it| card(it.machine, speaker.worker(it), Body::Load(slots(it)))).collect();
+            return workers.iter().map(|it| card(it.machine, formatter.worker(it), Body::Load(slots(it)))).collect();
         }
         if world.config().shards() > 1 {
             let shards = |it: &crate::cluster::WorkerView| {
                 Body::Shards(it.shards.iter().map(|shard| (shard.shard, shard.hold)).collect())
             };
-            return workers(world).iter().map(|it| card(it.machine, speaker.holder(it), shards(it))).collect();
+            return workers(world).iter().map(|it| card(it.machine, formatter.holder(it), shards(it))).collect();
         }
         let window = window(leading_log(world));
         let nodes = nodes(player);
-        nodes.iter().map(|it| card(it.machine, speaker.node(it), Body::Log(cells(&window, it.log)))).collect()
+        nodes.iter().map(|it| card(it.machine, formatter.node(it), Body::Log(cells(&window, it.log)))).collect()
     }
 
-    /// What a member of the manager says.
+    /// Returns the text of a manager member's box.
     pub(super) fn member(&self, machine: MachineId, width: f64) -> CardText {
-        self.speaker().member(machine, &member_view(self.player, machine), width)
+        self.formatter().member(machine, &member_view(self.player, machine), width)
     }
 }

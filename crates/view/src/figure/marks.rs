@@ -1,10 +1,10 @@
-//! Messages on their way, as a still picture has them.
+//! Message marks in a figure.
 
 use super::svg::{Paint, Svg};
 use crate::{Mark, Point, tenths};
 
 impl Svg<'_> {
-    /// A message.
+    /// Draws a message.
     pub(super) fn mark(&mut self, at: Point, Mark { shape, tint, size }: Mark) {
         let colour = tint.property();
         let paint = shape.outline().map_or_else(|| Paint::fill(colour), |width| Paint::line(colour, width));
@@ -18,7 +18,7 @@ impl Svg<'_> {
         }
     }
 
-    /// A message was lost here, or a link is cut.
+    /// Draws the cross for a lost message or a cut link.
     pub(super) fn cross(&mut self, at: Point, size: f64) {
         let [left, top, right, bottom] = [at.x - size, at.y - size, at.x + size, at.y + size].map(tenths);
         let d = format!("M{left} {top}L{right} {bottom}M{right} {top}L{left} {bottom}");

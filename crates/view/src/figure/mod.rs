@@ -1,7 +1,7 @@
-//! A moment as a picture on its own: an SVG for manuals, slides and places where the lab cannot run.
+//! Exports the current state of a run as a standalone SVG figure, for manuals and slides.
 //!
-//! What always holds: the picture needs no style sheet, script, font or file beside it; every name in it is text that can be
-//! searched and read aloud; whatever a scenario is called, the picture stays a picture.
+//! A figure needs no external style sheet, script, font or file. Labels are real text, so they can be searched and read
+//! by screen readers. User-supplied names are escaped.
 //!
 //! ```
 //! use ha_lab_text::Lang;
@@ -10,8 +10,8 @@
 //! use ha_lab_view::figure::{FigureOptions, Palette, stage};
 //!
 //! let styles = ":root { --ink: #16202c; --surface: #fff; } [data-theme=\"dark\"] { --ink: #e8edf2; }";
-//! let look = FigureOptions { lang: Lang::En, palette: Palette::of(styles, false), width: 960.0, height: 600.0 };
-//! let svg = stage(&Player::new(Scenario::default()), &look);
+//! let options = FigureOptions { lang: Lang::En, palette: Palette::of(styles, false), width: 960.0, height: 600.0 };
+//! let svg = stage(&Player::new(Scenario::default()), &options);
 //! assert!(svg.starts_with("<svg ") && svg.contains(">Master<"));
 //! ```
 
@@ -39,27 +39,27 @@ pub use svg::{TextStyle, truncate, width};
 
 use crate::Point;
 
-/// What there are figures of.
+/// A kind of figure.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum FigureKind {
-    /// The machines, and what is on its way.
+    /// The machines and the messages in flight.
     #[default]
     Stage,
-    /// An outage, taken apart.
+    /// An outage breakdown.
     Anatomy,
     /// The state machine of a node.
     Diagram,
-    /// What was measured.
+    /// The metrics.
     Numbers,
-    /// Machines side by side, time going down, and messages between them.
+    /// The space-time diagram.
     Spacetime,
 }
 
 impl FigureKind {
-    /// All of them.
+    /// All kinds.
     pub const ALL: [Self; 5] = [Self::Stage, Self::Anatomy, Self::Diagram, Self::Numbers, Self::Spacetime];
 
-    /// For command lines and names of files.
+    /// Returns the name used on the command line and in file names.
     pub fn word(self) -> &'static str {
         match self {
             Self::Stage => "stage",
@@ -70,48 +70,49 @@ impl FigureKind {
         }
     }
 
-    /// Draws it as it is now; `machine` is whose state machine is drawn.
-    pub fn draw(self, player: &Player, machine: MachineId, look: &FigureOptions) -> String {
+    /// Draws the figure at the playhead. Only the state machine figure uses `machine`.
+    pub fn draw(self, player: &Player, machine: MachineId, options: &FigureOptions) -> String {
         match self {
-            Self::Stage => stage(player, look),
-            Self::Anatomy => outage(player, look),
-            Self::Diagram => diagram(player, machine, look),
-            Self::Numbers => numbers(player, look),
-            Self::Spacetime => spacetime(player, look),
+            Self::Stage => stage(player, options),
+            Self::Anatomy => outage(player, options),
+            Self::Diagram => diagram(player, machine, options),
+            Self::Numbers => numbers(player, options),
+            Self::Spacetime => spacetime(player, options),
         }
     }
 }
 
-/// How a figure is to look.
+/// The language, colors and size of a figure.
 #[derive(Clone, Debug)]
 pub struct FigureOptions {
-    /// Its language.
+    /// The language.
     pub lang: Lang,
-    /// Its colours.
+    /// The colors.
     pub palette: Palette,
-    /// How wide it may be, in pixels. A stage fills its room; the others are as high as what they hold.
+    /// The maximum width in pixels. The stage fills the given size, and most other figures are as high as their
+    /// content.
     pub width: f64,
-    /// How high it may be.
+    /// The maximum height in pixels.
     pub height: f64,
 }
 
-/// The scenario's title in the language, or in the other one.
-fn heading(player: &Player, look: &FigureOptions) -> String {
+/// Returns the scenario's title, falling back to the other language.
+fn heading(player: &Player, options: &FigureOptions) -> String {
     let title = &player.scenario().title;
-    let (mine, other) = if look.lang == Lang::En { (&title.en, &title.zh) } else { (&title.zh, &title.en) };
-    let title = if mine.is_empty() { other } else { mine };
-    if title.is_empty() { look.lang.texts().own_system.to_owned() } else { title.clone() }
+    let (preferred, other) = if options.lang == Lang::En { (&title.en, &title.zh) } else { (&title.zh, &title.en) };
+    let title = if preferred.is_empty() { other } else { preferred };
+    if title.is_empty() { options.lang.texts().own_system.to_owned() } else { title.clone() }
 }
 
-/// The same with the moment.
-fn what_and_when(player: &Player, look: &FigureOptions) -> String {
-    format!("{}, {}", heading(player, look), clock(player.now().us()))
+/// Returns the title and the current time.
+fn title_and_time(player: &Player, options: &FigureOptions) -> String {
+    format!("{}, {}", heading(player, options), clock(player.now().us()))
 }
 
-/// Both above a figure that is so wide; letters are `scale` times as large as on the stage.
+/// Draws the title and the time at the top of a figure. `scale` is the font size relative to the stage figure.
 fn caption(svg: &mut Svg, player: &Player, width: f64, scale: f64) {
     let (margin, y, word) = (18.0 * scale, 27.0 * scale, TextStyle::bold(17.0 * scale, "--ink"));
-    let title = heading(player, svg.look);
+    let title = heading(player, svg.options);
     svg.text(Point::new(margin, y), width - 2.0 * margin - 130.0 * scale, word, &title);
     let time = TextStyle { colour: "--muted", ..word }.to_the_left();
     svg.text(Point::new(width - margin, y), 120.0 * scale, time, &clock(player.now().us()));

@@ -1,4 +1,4 @@
-//! An outage taken apart, as a still picture: a bar of its phases, and what each of them was.
+//! The outage breakdown figure: a bar of the outage's phases, with a legend.
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
@@ -6,43 +6,43 @@ use ha_lab_systems::measure::Phases;
 use ha_lab_text::{Label, cause, clock, duration, parts};
 
 use super::svg::{Paint, Svg, TextStyle};
-use super::{FigureOptions, caption, what_and_when};
+use super::{FigureOptions, caption, title_and_time};
 use crate::{self as view, Point, Rect};
 
-/// The picture is drawn in this width, and then made as large as it is to be.
+/// The width of the view box. The figure is scaled to the requested size.
 const WIDTH: f64 = 960.0;
 const MARGIN: f64 = 18.0;
-/// Height of a line of the list.
+/// The height of a legend row.
 const ROW: f64 = 30.0;
 const BAR: Rect = Rect { x: MARGIN, y: 112.0, w: WIDTH - 2.0 * MARGIN, h: 52.0 };
 /// The colours of the phases.
 const COLOURS: [&str; 7] = ["--p0", "--p1", "--p2", "--p3", "--p4", "--p5", "--p6"];
 
-/// Draws the outage that lasts, or else the last one.
-pub fn outage(player: &Player, look: &FigureOptions) -> String {
-    let t = look.lang.texts();
-    let (ledger, now, lang) = (player.metrics_recorder(), player.now(), look.lang);
-    let title = what_and_when(player, look);
-    let Some(incident) = ledger.incidents().get(view::focused_outage(ledger)) else {
-        let mut svg = Svg::new(look, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
+/// Draws the ongoing outage, or else the last one.
+pub fn outage(player: &Player, options: &FigureOptions) -> String {
+    let t = options.lang.texts();
+    let (recorder, now, lang) = (player.metrics_recorder(), player.now(), options.lang);
+    let title = title_and_time(player, options);
+    let Some(incident) = recorder.incidents().get(view::focused_outage(recorder)) else {
+        let mut svg = Svg::new(options, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
         caption(&mut svg, player, WIDTH, 1.0);
         svg.text(Point::new(MARGIN, 76.0), BAR.w, TextStyle::plain(16.0, "--muted"), t.no_outage);
         return svg.finish();
     };
-    let until = ledger.counted_until(incident, now);
-    let phases = phases(look, &ledger.phases(incident, until));
+    let until = recorder.counted_until(incident, now);
+    let phases = phases(options, &recorder.phases(incident, until));
     let us = phases.map(|(_, us)| us);
     let shown = parts(lang, &us);
     let named = phases.iter().filter(|(_, us)| *us > 0).count() as f64;
     let height = BAR.bottom() + 46.0 + named * ROW;
     let what = if incident.open() { t.this_outage } else { t.last_outage };
-    let mut svg = Svg::new(look, WIDTH, height, &format!("{title}. {what}, {}", shown[0]));
+    let mut svg = Svg::new(options, WIDTH, height, &format!("{title}. {what}, {}", shown[0]));
     caption(&mut svg, player, WIDTH, 1.0);
     svg.text(Point::new(MARGIN, 70.0), BAR.w - 320.0, TextStyle::bold(20.0, "--ink"), what);
     let summary = format!("{} · {}", shown[0], cause(lang, incident.cause).name);
     svg.text(Point::new(BAR.right(), 70.0), 300.0, TextStyle::bold(20.0, "--ink").to_the_left(), &summary);
 
-    // When it began and ended stands at the ends of the bar.
+    // Label the ends of the bar with the start and end times.
     let times = TextStyle::plain(13.0, "--muted");
     let clock = |at: SimTime| clock(at.us());
     svg.text(Point::new(BAR.x, BAR.y - 8.0), 200.0, times, &clock(incident.started));
@@ -52,7 +52,7 @@ pub fn outage(player: &Player, look: &FigureOptions) -> String {
         let w = part.share * BAR.w;
         svg.rect(Rect { x, w: (w - 2.0).max(1.0), ..BAR }, 3.0, Paint::fill(COLOURS[part.phase]));
         let middle = Point::new(x + w / 2.0, BAR.y + BAR.h / 2.0);
-        // What does not fit stands in the list below.
+        // A narrow segment is labeled only in the legend.
         if w > 74.0 {
             let of = TextStyle::bold(14.0, "--on-phase").centred();
             svg.text(Point::new(middle.x, middle.y - 3.0), w - 8.0, of, phases[part.phase].0.name);
@@ -77,8 +77,8 @@ pub fn outage(player: &Player, look: &FigureOptions) -> String {
 }
 
 /// The phases with their labels, in order.
-fn phases(look: &FigureOptions, phases: &Phases) -> [(Label, Micros); 7] {
-    let f = look.lang.figures();
+fn phases(options: &FigureOptions, phases: &Phases) -> [(Label, Micros); 7] {
+    let f = options.lang.figures();
     [
         (f.detect, phases.detect_us),
         (f.decide, phases.decide_us),

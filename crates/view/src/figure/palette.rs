@@ -1,4 +1,4 @@
-//! The colours of the page, taken from its style sheet, so that a figure looks as the page does.
+//! The page's colors, read from its style sheet so that figures match the page.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Palette(BTreeMap<String, String>);
 
-/// The colours that figures have.
+/// The properties that figures use.
 const NAMES: &[&str] = &[
     "--surface",
     "--sunken",
@@ -46,12 +46,12 @@ const NAMES: &[&str] = &[
 ];
 
 impl Palette {
-    /// Those that `colour` gives for the names of their properties.
+    /// Builds a palette by calling `colour` with each property name.
     pub fn read(colour: impl Fn(&str) -> String) -> Self {
         Self(NAMES.iter().map(|name| ((*name).to_owned(), colour(name))).collect())
     }
 
-    /// Those of a style sheet: what `:root` says, and for dark figures what `[data-theme="dark"]` says instead.
+    /// Parses the `:root` block of a style sheet. If `dark` is set, `[data-theme="dark"]` overrides it.
     pub fn of(styles: &str, dark: bool) -> Self {
         let mut all = BTreeMap::new();
         let themes = [":root", "[data-theme=\"dark\"]"];
@@ -66,7 +66,7 @@ impl Palette {
         Self(all)
     }
 
-    /// A colour; black if there is none of this name.
+    /// Returns a color, or black if the property is unknown.
     pub fn get(&self, name: &str) -> &str {
         self.0.get(name).map_or("#000", String::as_str)
     }

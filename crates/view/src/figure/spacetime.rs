@@ -1,4 +1,4 @@
-//! The space-time diagram as a still picture.
+//! The space-time diagram figure.
 
 use std::fmt::Write as _;
 
@@ -6,54 +6,58 @@ use ha_lab_engine::player::Player;
 use ha_lab_text::Names;
 
 use super::svg::{Paint, Svg, TextStyle};
-use super::{FigureOptions, caption, what_and_when};
+use super::{FigureOptions, caption, title_and_time};
 use crate::spacetime::{Painter, Renderer, Spacetime, Stroke};
 use crate::{Mark, Point, Rect, tenths};
 
-/// Room for the title and the names of the machines.
-const HEAD: f64 = 62.0;
-/// Below the last moment.
-const FOOT: f64 = 10.0;
-/// The narrowest picture whose words can be read.
-const LEAST: f64 = 480.0;
+/// The height of the title and the machine names.
+const HEADER_HEIGHT: f64 = 62.0;
+/// The bottom margin.
+const FOOTER_HEIGHT: f64 = 10.0;
+/// The smallest width at which the labels are legible.
+const MIN_WIDTH: f64 = 480.0;
 
-/// Draws the last outage with what led to it, or what happened last.
-pub fn spacetime(player: &Player, look: &FigureOptions) -> String {
-    let mut diagram = Spacetime::new(player, look.width.max(LEAST), (look.height - HEAD - FOOT).max(200.0));
+/// Draws the last outage with the events around it, or the latest events if there was no outage.
+pub fn spacetime(player: &Player, options: &FigureOptions) -> String {
+    let mut diagram = Spacetime::new(
+        player,
+        options.width.max(MIN_WIDTH),
+        (options.height - HEADER_HEIGHT - FOOTER_HEIGHT).max(200.0),
+    );
     diagram.follow(player);
     diagram.show_last(player);
-    spacetime_as(player, &diagram, look)
+    spacetime_as(player, &diagram, options)
 }
 
-/// Draws what somebody has in sight.
-pub fn spacetime_as(player: &Player, shown: &Spacetime, look: &FigureOptions) -> String {
+/// Draws the time range that `shown` displays.
+pub fn spacetime_as(player: &Player, shown: &Spacetime, options: &FigureOptions) -> String {
     let names = Names::in_scenario(player.scenario(), player.world().config());
     let mut diagram = shown.clone();
-    let (width, height) = (look.width.max(LEAST), (look.height - HEAD - FOOT).max(200.0));
+    let (width, height) = (options.width.max(MIN_WIDTH), (options.height - HEADER_HEIGHT - FOOTER_HEIGHT).max(200.0));
     diagram.resize(player, width, height);
     let width = diagram.lanes.width;
-    let title = format!("{}. {}", what_and_when(player, look), look.lang.spacetime().title);
-    let mut svg = Svg::new(look, width, height + HEAD + FOOT, &title);
+    let title = format!("{}. {}", title_and_time(player, options), options.lang.spacetime().title);
+    let mut svg = Svg::new(options, width, height + HEADER_HEIGHT + FOOTER_HEIGHT, &title);
     caption(&mut svg, player, width, 0.8);
     let lanes = &diagram.lanes;
     for machine in &lanes.machines {
-        let name = names.heading(look.lang, *machine);
+        let name = names.heading(options.lang, *machine);
         svg.text(
-            Point::new(lanes.x(*machine), HEAD - 10.0),
+            Point::new(lanes.x(*machine), HEADER_HEIGHT - 10.0),
             lanes.pitch - 4.0,
             TextStyle::bold(11.5, "--ink").centred(),
             &name,
         );
     }
-    svg.open_window(Rect { x: 0.0, y: HEAD, w: width, h: height });
-    let drawing = Renderer { it: &diagram, player, names: &names, lang: look.lang, chosen: None, lit: &[] };
-    drawing.draw(&mut svg);
-    svg.close_window();
+    svg.open_viewport(Rect { x: 0.0, y: HEADER_HEIGHT, w: width, h: height });
+    let renderer = Renderer { it: &diagram, player, names: &names, lang: options.lang, chosen: None, lit: &[] };
+    renderer.draw(&mut svg);
+    svg.close_viewport();
     svg.finish()
 }
 
 impl Painter for Svg<'_> {
-    fn lines(&mut self, lines: &[(Point, Point)], ink: Stroke) {
+    fn lines(&mut self, lines: &[(Point, Point)], stroke: Stroke) {
         if lines.is_empty() {
             return;
         }
@@ -62,8 +66,8 @@ impl Painter for Svg<'_> {
             let [x, y, to_x, to_y] = [from.x, from.y, to.x, to.y].map(tenths);
             let _ = write!(d, "M{x} {y}L{to_x} {to_y}");
         }
-        let paint = Paint::line(ink.colour, ink.width);
-        self.faded(ink.strength, |svg| svg.path(&d, if ink.dashed { paint.dashed("4 3") } else { paint }));
+        let paint = Paint::line(stroke.colour, stroke.width);
+        self.faded(stroke.strength, |svg| svg.path(&d, if stroke.dashed { paint.dashed("4 3") } else { paint }));
     }
 
     fn fill(&mut self, rect: Rect, colour: &'static str, strength: f64) {
@@ -78,7 +82,7 @@ impl Painter for Svg<'_> {
         Svg::cross(self, at, size);
     }
 
-    fn text(&mut self, at: Point, of: TextStyle, text: &str) {
-        Svg::text(self, at, f64::INFINITY, of, text);
+    fn text(&mut self, at: Point, style: TextStyle, text: &str) {
+        Svg::text(self, at, f64::INFINITY, style, text);
     }
 }

@@ -1,4 +1,4 @@
-//! The stage as a still picture: machines, wires, and what is on its way.
+//! The stage figure: machines, links and messages in flight.
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
@@ -9,7 +9,7 @@ use ha_lab_text::{Names, cuts_power, holds, pool, sentinel_believes, status, was
 
 use super::cards::{Body, Card, colours};
 use super::svg::{Paint, Svg, TextStyle, width};
-use super::{FigureOptions, caption, what_and_when};
+use super::{FigureOptions, caption, title_and_time};
 use crate::cluster::{ShardRole, routes};
 use crate::pool::Slot;
 use crate::{
@@ -17,76 +17,80 @@ use crate::{
     StageLayout, Tint, Tone,
 };
 
-/// Room for the title, and for what the marks mean.
-const HEAD: f64 = 40.0;
-const FOOT: f64 = 30.0;
+/// The heights of the title and the legend.
+const HEADER_HEIGHT: f64 = 40.0;
+const FOOTER_HEIGHT: f64 = 30.0;
 const MARGIN: f64 = 18.0;
-/// How far a message is beside its wire.
-const LANE: f64 = 4.0;
-/// Most messages that are drawn.
-const MARKS: usize = 400;
-/// How long a message that was lost is seen, in microseconds of who watches.
-const CROSS_US: u64 = 1_400_000;
+/// The distance between a message and its wire.
+const LANE_OFFSET: f64 = 4.0;
+/// Maximum number of messages drawn.
+const MAX_MARKS: usize = 400;
+/// How long a lost message stays visible, in real time.
+const LOSS_VISIBLE_US: u64 = 1_400_000;
 
 /// Draws the stage.
-pub fn stage(player: &Player, look: &FigureOptions) -> String {
+pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let config = player.world().config();
     let names = Names::in_scenario(player.scenario(), config);
-    let plan =
-        StageLayout::new(&config.layout, RouterKind::from(&config.router), look.width, look.height - HEAD - FOOT);
-    let height = plan.height + HEAD + FOOT;
-    let mut svg = Svg::new(look, plan.width, height, &what_and_when(player, look));
-    caption(&mut svg, player, plan.width, 1.0);
-    svg.open_group(0.0, HEAD);
-    let scene = Scene { player, plan: &plan, names: &names, look };
+    let stage = StageLayout::new(
+        &config.layout,
+        RouterKind::from(&config.router),
+        options.width,
+        options.height - HEADER_HEIGHT - FOOTER_HEIGHT,
+    );
+    let height = stage.height + HEADER_HEIGHT + FOOTER_HEIGHT;
+    let mut svg = Svg::new(options, stage.width, height, &title_and_time(player, options));
+    caption(&mut svg, player, stage.width, 1.0);
+    svg.open_group(0.0, HEADER_HEIGHT);
+    let scene = Scene { player, stage: &stage, names: &names, options };
     scene.wires(&mut svg);
-    for place in &plan.places {
+    for place in &stage.places {
         scene.helper(place, &mut svg);
     }
     scene.hub(&mut svg);
     for one in scene.cards() {
-        card(&one, plan.density, &mut svg);
+        card(&one, stage.density, &mut svg);
     }
-    let seen = scene.messages(&mut svg);
+    let shapes = scene.messages(&mut svg);
     svg.close_group();
-    legend(&seen, Point::new(MARGIN, height - 11.0), &mut svg);
+    legend(&shapes, Point::new(MARGIN, height - 11.0), &mut svg);
     svg.finish()
 }
 
-/// What is drawn.
+/// The inputs of the stage figure.
 pub(super) struct Scene<'a> {
     pub(super) player: &'a Player,
-    pub(super) plan: &'a StageLayout,
+    pub(super) stage: &'a StageLayout,
     pub(super) names: &'a Names,
-    pub(super) look: &'a FigureOptions,
+    pub(super) options: &'a FigureOptions,
 }
 
 impl Scene<'_> {
-    /// What its cards say.
-    pub(super) fn speaker(&self) -> CardFormatter<'_> {
+    /// Returns the formatter for the cards' text.
+    pub(super) fn formatter(&self) -> CardFormatter<'_> {
         CardFormatter {
             world: self.player.world(),
             names: self.names,
-            lang: self.look.lang,
-            density: self.plan.density,
+            lang: self.options.lang,
+            density: self.stage.density,
         }
     }
 
     fn wires(&self, svg: &mut Svg) {
         let world = self.player.world();
         let is_dead = |id: MachineId| !world.machine(id).status().has_process();
-        let ways = view::current_routes(world);
-        for line in self.plan.network.iter().flat_map(|network| &network.lines) {
+        let active = view::current_routes(world);
+        for line in self.stage.network.iter().flat_map(|network| &network.lines) {
             svg.path(&line.d, Paint::line("--wire", 3.0));
         }
-        for link in &self.plan.links {
+        for link in &self.stage.links {
             let (a, b) = link.ends;
-            let leads_there = |id: MachineId| ways.iter().any(|(_, to)| *to == Some(id));
+            let is_routed_to = |id: MachineId| active.iter().any(|(_, to)| *to == Some(id));
             let is_used = match (world.config().layout.part(a), b) {
                 (Part::Client(_), Some(b)) => self.next_hop(a) == Some(b),
-                (_, Some(b)) => ways.contains(&(a, Some(b))),
+                (_, Some(b)) => active.contains(&(a, Some(b))),
                 (Part::Client(_), None) => true,
-                (_, None) => !link.net && leads_there(a),
+                (_, None) => !link.net && is_routed_to(a),
             };
             let paint = if self.is_cut(link) {
                 Paint::line("--down-line", 2.0).dashed("6 6")
@@ -107,9 +111,9 @@ impl Scene<'_> {
         }
     }
 
-    /// Where a site sends its requests now.
-    fn next_hop(&self, site: MachineId) -> Option<MachineId> {
-        match &self.player.world().machine(site).process()?.kind {
+    /// Returns where a client group currently sends its requests.
+    fn next_hop(&self, client: MachineId) -> Option<MachineId> {
+        match &self.player.world().machine(client).process()?.kind {
             NodeKind::Client(client) => client.next_hop(),
             _ => None,
         }
@@ -120,16 +124,17 @@ impl Scene<'_> {
         !link.pairs.iter().any(|(a, b)| network.passes(*a, *b) || network.passes(*b, *a))
     }
 
-    /// On a link of its own: of a common network nobody could say where the trouble is.
+    /// Whether a direct link is degraded. Links to the shared network never are, because the fault could be at either
+    /// end.
     fn is_impaired(&self, link: &Link) -> bool {
         let network = self.player.world().network();
         let fine = |a, b| network.passes(a, b) && !network.link(a, b).is_impaired();
         !link.net && link.pairs.iter().any(|(a, b)| !fine(*a, *b) || !fine(*b, *a))
     }
 
-    /// Whoever holds no data.
+    /// Draws a machine that isn't a data node.
     fn helper(&self, at: &Placement, svg: &mut Svg) {
-        let lang = self.look.lang;
+        let lang = self.options.lang;
         let health = Health::of(self.player.world().machine(at.machine).status());
         let name = self.names.heading(lang, at.machine);
         match at.part {
@@ -146,8 +151,8 @@ impl Scene<'_> {
                 svg.text(Point::new(x, y + 40.0), at.rect.w, TextStyle::plain(13.0, colour).centred(), &name);
             }
             Part::Member(_) => {
-                let says = self.member(at.machine, at.rect.w);
-                small(at.rect, (&name, says.badge.word, &says.line), says.badge.tone, svg);
+                let text = self.member(at.machine, at.rect.w);
+                small_card(at.rect, (&name, text.badge.word, &text.line), text.badge.tone, svg);
             }
             part => {
                 let t = lang.texts();
@@ -164,14 +169,14 @@ impl Scene<'_> {
                     Health::Down => Tone::Down,
                 };
                 let name = if kind.is_empty() { name } else { format!("{kind} {name}") };
-                small(at.rect, (&name, "", &self.device(at, health)), tone, svg);
+                small_card(at.rect, (&name, "", &self.status_line(at, health)), tone, svg);
             }
         }
     }
 
-    /// What a device is about, in a line.
-    fn device(&self, at: &Placement, health: Health) -> String {
-        let (world, lang, names) = (self.player.world(), self.look.lang, self.names);
+    /// Returns the status line of a helper machine.
+    fn status_line(&self, at: &Placement, health: Health) -> String {
+        let (world, lang, names) = (self.player.world(), self.options.lang, self.names);
         let machine = world.machine(at.machine);
         let state = status(lang, machine.status()).to_owned();
         let name = |to: Option<MachineId>| to.map(|to| names.name(lang, to));
@@ -203,113 +208,113 @@ impl Scene<'_> {
         }
     }
 
-    /// Where the clients' ways meet.
+    /// Draws the hub: the virtual IP, DNS name or service discovery, with its targets.
     fn hub(&self, svg: &mut Svg) {
-        let Some(rect) = self.plan.hub else { return };
-        let o = self.look.lang.options();
+        let Some(rect) = self.stage.hub else { return };
+        let o = self.options.lang.options();
         let name = match self.player.world().config().router {
             Router::Vip => o.vip.name,
             Router::Dns { .. } => o.dns.name,
             _ => o.discovery.name,
         };
         let targets = sort::distinct(view::current_routes(self.player.world()).iter().filter_map(|(_, to)| *to));
-        let to = self.names.list(self.look.lang, targets.into_iter());
+        let to = self.names.list(self.options.lang, targets.into_iter());
         let text = format!("{name} → {}", if to.is_empty() { "?" } else { &to });
         svg.rect(rect, rect.h / 2.0, Paint::fill("--surface").framed("--edge", 1.5));
         let middle = Point::new(rect.x + rect.w / 2.0, rect.y + rect.h / 2.0 + 4.8);
         svg.text(middle, rect.w - 24.0, TextStyle::bold(13.5, "--ink").centred(), &text);
     }
 
-    /// What is on its way, and what was lost a moment ago; gives what was to be seen.
+    /// Draws the messages in flight and those lost recently. Returns the shapes of the former, for the legend.
     fn messages(&self, svg: &mut Svg) -> Vec<Shape> {
-        let (player, plan, now) = (self.player, self.plan, self.player.now());
+        let (player, stage, now) = (self.player, self.stage, self.player.now());
         let is_probe_message = |flight: &ha_lab_engine::player::Flight| {
             view::is_probe_message(player.world(), flight.from, flight.to, &flight.brief)
         };
-        let mut seen = Vec::new();
-        for flight in player.flights().filter(|flight| !is_probe_message(flight)).take(MARKS) {
-            let (path, reversed) = plan.route(flight.from, flight.to);
+        let mut shapes = Vec::new();
+        for flight in player.flights().filter(|flight| !is_probe_message(flight)).take(MAX_MARKS) {
+            let (path, reversed) = stage.route(flight.from, flight.to);
             let share = if flight.held {
-                let barrier = plan.cut_point(flight.from, flight.to, |link| self.is_cut(link));
+                let barrier = stage.cut_point(flight.from, flight.to, |link| self.is_cut(link));
                 let barrier = barrier.map_or(0.5, |at| path.nearest(at));
                 (if reversed { 1.0 - barrier } else { barrier }) - 16.0 / path.length().max(24.0)
             } else {
                 view::progress(now, flight.sent, flight.arrives)
             };
             let mark = view::mark(flight.brief.kind);
-            svg.mark(path.lane(share.max(0.02), reversed, LANE), mark);
-            seen.push(mark.shape);
+            svg.mark(path.lane(share.max(0.02), reversed, LANE_OFFSET), mark);
+            shapes.push(mark.shape);
         }
-        let lasting_us = CROSS_US * u64::from(player.scenario().view.speed_permille) / 1_000;
-        for lost in player.losses().filter(|lost| !is_probe_message(&lost.flight) && now.since(lost.at) < lasting_us) {
-            let (path, reversed) = plan.route(lost.flight.from, lost.flight.to);
+        let visible_us = LOSS_VISIBLE_US * u64::from(player.scenario().view.speed_permille) / 1_000;
+        for lost in player.losses().filter(|lost| !is_probe_message(&lost.flight) && now.since(lost.at) < visible_us) {
+            let (path, reversed) = stage.route(lost.flight.from, lost.flight.to);
             let share = view::progress(lost.at, lost.flight.sent, lost.flight.arrives);
-            svg.cross(path.lane(share.clamp(0.08, 0.92), reversed, LANE), 4.5);
+            svg.cross(path.lane(share.clamp(0.08, 0.92), reversed, LANE_OFFSET), 4.5);
         }
-        seen
+        shapes
     }
 }
 
-/// A card of two lines: a name with its badge, and what it says.
-fn small(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, svg: &mut Svg) {
+/// Draws a two-line card: the name and badge, and a status line.
+fn small_card(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, svg: &mut Svg) {
     let Rect { x, y, w, h } = rect;
     let [edge, fill, _, ink] = colours(tone);
     svg.rect(rect, 8.0, Paint::fill(fill).framed(edge, 1.5));
-    let (bold, room) = (TextStyle::bold(13.5, "--ink"), w - 20.0);
-    svg.text(Point::new(x + 10.0, y + 19.0), room, bold, name);
+    let (bold, max_width) = (TextStyle::bold(13.5, "--ink"), w - 20.0);
+    svg.text(Point::new(x + 10.0, y + 19.0), max_width, bold, name);
     let used = width(name, bold) + 8.0;
-    svg.text(Point::new(x + 10.0 + used, y + 19.0), room - used, TextStyle::bold(12.0, ink), badge);
-    svg.text(Point::new(x + 10.0, y + h - 10.0), room, TextStyle::plain(12.0, "--muted"), line);
+    svg.text(Point::new(x + 10.0 + used, y + 19.0), max_width - used, TextStyle::bold(12.0, ink), badge);
+    svg.text(Point::new(x + 10.0, y + h - 10.0), max_width, TextStyle::plain(12.0, "--muted"), line);
 }
 
-/// A node's card.
-fn card(Card { rect, name, says, body: inside }: &Card, dense: Density, svg: &mut Svg) {
+/// Draws a node's card.
+fn card(Card { rect, name, text, body: inside }: &Card, density: Density, svg: &mut Svg) {
     let Rect { x, y, w, h } = *rect;
-    let tone = says.badge.tone;
+    let tone = text.badge.tone;
     let [edge, fill, soft, ink] = colours(tone);
     let frame = Paint::fill(fill).framed(edge, if tone == Tone::Master { 2.2 } else { 1.5 });
     let is_broken = matches!(tone, Tone::Down | Tone::Spare);
     svg.rect(*rect, 10.0, if is_broken { frame.dashed("7 4") } else { frame });
-    let (left, room) = (x + 11.0, w - 22.0);
-    let bold = TextStyle::bold(if dense == Density::Full { 18.0 } else { 16.0 }, "--ink");
-    // Beside the name, or below it where the card is narrow.
+    let (left, max_width) = (x + 11.0, w - 22.0);
+    let bold = TextStyle::bold(if density == Density::Full { 18.0 } else { 16.0 }, "--ink");
+    // The badge goes beside the name, or below it on a narrow card.
     let word = TextStyle::bold(12.5, ink);
-    let wanted = width(says.badge.word, word) + 14.0;
-    let badge = if dense == Density::Chip {
-        svg.text(Point::new(left, y + 26.0), room, bold, name);
-        Rect { x: left, y: y + 36.0, w: wanted.min(room), h: 20.0 }
+    let wanted = width(text.badge.word, word) + 14.0;
+    let badge = if density == Density::Chip {
+        svg.text(Point::new(left, y + 26.0), max_width, bold, name);
+        Rect { x: left, y: y + 36.0, w: wanted.min(max_width), h: 20.0 }
     } else {
-        svg.text(Point::new(left, y + 26.0), room - wanted.min(room / 2.0) - 8.0, bold, name);
-        let wanted = wanted.min((room - width(name, bold) - 8.0).max(room / 2.0));
-        Rect { x: left + room - wanted, y: y + 10.0, w: wanted, h: 20.0 }
+        svg.text(Point::new(left, y + 26.0), max_width - wanted.min(max_width / 2.0) - 8.0, bold, name);
+        let wanted = wanted.min((max_width - width(name, bold) - 8.0).max(max_width / 2.0));
+        Rect { x: left + max_width - wanted, y: y + 10.0, w: wanted, h: 20.0 }
     };
     svg.rect(badge, 5.0, Paint::fill(soft));
     let middle = Point::new(badge.x + badge.w / 2.0, badge.y + 14.5);
-    svg.text(middle, badge.w - 6.0, word.centred(), says.badge.word);
+    svg.text(middle, badge.w - 6.0, word.centred(), text.badge.word);
     let line = TextStyle::plain(13.0, if tone == Tone::Down { "--ink" } else { "--muted" });
-    match dense {
-        Density::Full => svg.lines(Point::new(left, y + 54.0), (room, 2), line, &says.line),
-        Density::Compact => svg.lines(Point::new(left, y + 50.0), (room, 1), line, &says.line),
+    match density {
+        Density::Full => svg.lines(Point::new(left, y + 54.0), (max_width, 2), line, &text.line),
+        Density::Compact => svg.lines(Point::new(left, y + 50.0), (max_width, 1), line, &text.line),
         Density::Chip => 0,
     };
     let end = TextStyle::plain(12.5, "--muted");
-    let [one, two] = &says.ends;
-    let stacked = width(one, end) + width(two, end) + 8.0 > room;
+    let [one, two] = &text.ends;
+    let stacked = width(one, end) + width(two, end) + 8.0 > max_width;
     let bottom = y + h - 14.0;
-    svg.text(Point::new(left, bottom - if stacked { 17.0 } else { 0.0 }), room, end, one);
+    svg.text(Point::new(left, bottom - if stacked { 17.0 } else { 0.0 }), max_width, end, one);
     if stacked {
-        svg.text(Point::new(left, bottom), room, end, two);
+        svg.text(Point::new(left, bottom), max_width, end, two);
     } else {
-        svg.text(Point::new(left + room, bottom), room, end.to_the_left(), two);
+        svg.text(Point::new(left + max_width, bottom), max_width, end.to_the_left(), two);
     }
-    let top = bottom - if dense == Density::Full { 52.0 } else { 50.0 };
-    body(inside, Rect { x: left, y: top, w: room, h: 14.0 }, svg);
-    // Trouble on the left, anything else on the right.
-    for flag in says.flags.into_iter().flatten() {
+    let top = bottom - if density == Density::Full { 52.0 } else { 50.0 };
+    body(inside, Rect { x: left, y: top, w: max_width, h: 14.0 }, svg);
+    // Warnings go on the left, and other flags on the right.
+    for flag in text.flags.into_iter().flatten() {
         let ink = if flag.is_bad { "--surface" } else { "--on-accent" };
         let word = TextStyle::bold(12.0, ink);
-        let w = (width(flag.word, word) + 14.0).min(room);
-        let rect = Rect { x: if flag.is_bad { left } else { left + room - w }, y: y - 11.0, w, h: 19.0 };
+        let w = (width(flag.word, word) + 14.0).min(max_width);
+        let rect = Rect { x: if flag.is_bad { left } else { left + max_width - w }, y: y - 11.0, w, h: 19.0 };
         svg.rect(rect, 5.0, Paint::fill(if flag.is_bad { "--down" } else { "--accent" }));
         svg.text(Point::new(rect.x + 7.0, rect.y + 14.0), rect.w - 12.0, word, flag.word);
     }
@@ -367,9 +372,9 @@ fn body(body: &Body, at: Rect, svg: &mut Svg) {
     }
 }
 
-/// What the marks mean that are to be seen.
-fn legend(seen: &[Shape], at: Point, svg: &mut Svg) {
-    let t = svg.look.lang.texts();
+/// Draws the legend for the shapes in `shapes`.
+fn legend(shapes: &[Shape], at: Point, svg: &mut Svg) {
+    let t = svg.options.lang.texts();
     let all = [
         (Shape::Dot, Tint::Request, t.legend_request),
         (Shape::Ring, Tint::Request, t.legend_answer),
@@ -378,7 +383,7 @@ fn legend(seen: &[Shape], at: Point, svg: &mut Svg) {
         (Shape::Speck, Tint::Heartbeat, t.legend_heartbeat),
     ];
     let mut x = at.x;
-    for (shape, tint, name) in all.into_iter().filter(|(shape, ..)| seen.contains(shape)) {
+    for (shape, tint, name) in all.into_iter().filter(|(shape, ..)| shapes.contains(shape)) {
         let of = TextStyle::plain(12.5, "--muted");
         svg.mark(Point::new(x + 6.0, at.y - 4.5), Mark { shape, tint, size: 5.0 });
         svg.text(Point::new(x + 16.0, at.y), 160.0, of, name);

@@ -1,4 +1,4 @@
-//! Writing SVG: elements with their places and colours, and text that fits where it stands.
+//! A small SVG writer, with text measurement, truncation and wrapping.
 
 use std::fmt::Write as _;
 
@@ -7,60 +7,60 @@ use ha_lab_text::Lang;
 use super::FigureOptions;
 use crate::{Point, Rect, fixed, tenths};
 
-/// Fonts that are there on most machines, Chinese ones among them.
+/// Fonts that most systems have, including Chinese ones.
 const FONT: &str = "system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, 'Noto Sans', 'PingFang SC', 'Microsoft YaHei', \
     'Noto Sans SC', 'Noto Sans CJK SC', sans-serif";
 
-/// A picture that is being drawn.
+/// An SVG document under construction.
 pub(super) struct Svg<'a> {
-    pub(super) look: &'a FigureOptions,
+    pub(super) options: &'a FigureOptions,
     text: String,
 }
 
-/// How a text is written.
+/// The style of a text.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct TextStyle {
-    /// Height of its letters.
+    /// The font size.
     pub size: f64,
-    /// Its colour, a custom property of the style sheet.
+    /// The color, as a CSS custom property.
     pub colour: &'static str,
-    /// In bold.
+    /// Whether the text is bold.
     pub bold: bool,
-    /// What of it stands at its place: `start`, `middle` or `end`.
+    /// The SVG `text-anchor`: `start`, `middle` or `end`.
     pub anchor: &'static str,
 }
 
 impl TextStyle {
-    /// A usual text.
+    /// Creates a regular, left-aligned style.
     pub const fn plain(size: f64, colour: &'static str) -> Self {
         Self { size, colour, bold: false, anchor: "start" }
     }
 
-    /// A strong one.
+    /// Creates a bold, left-aligned style.
     pub const fn bold(size: f64, colour: &'static str) -> Self {
         Self { bold: true, ..Self::plain(size, colour) }
     }
 
-    /// Around its place.
+    /// Centers the text on its position.
     #[must_use]
     pub const fn centred(self) -> Self {
         Self { anchor: "middle", ..self }
     }
 
-    /// To the left of its place.
+    /// Right-aligns the text, so that it ends at its position.
     #[must_use]
     pub const fn to_the_left(self) -> Self {
         Self { anchor: "end", ..self }
     }
 }
 
-/// How a shape is painted.
+/// The fill and stroke of a shape.
 #[derive(Clone, Copy)]
 pub(super) struct Paint {
     pub(super) fill: &'static str,
     pub(super) stroke: &'static str,
     pub(super) width: f64,
-    /// The pattern of its line, if that is not whole.
+    /// The `stroke-dasharray`. Empty for a solid line.
     pub(super) dashes: &'static str,
 }
 
@@ -83,11 +83,11 @@ impl Paint {
 }
 
 impl<'a> Svg<'a> {
-    /// An empty picture of this size, drawn as large as there is room; `title` is what it is called for those who do not see it.
-    pub(super) fn new(look: &'a FigureOptions, width: f64, height: f64, title: &str) -> Self {
-        let lang = look.lang.tag();
-        let scale = (look.width / width).min(look.height / height);
-        let mut svg = Self { look, text: String::new() };
+    /// Starts a figure with this view box, scaled to fit `options`. `title` is its accessible name.
+    pub(super) fn new(options: &'a FigureOptions, width: f64, height: f64, title: &str) -> Self {
+        let lang = options.lang.tag();
+        let scale = (options.width / width).min(options.height / height);
+        let mut svg = Self { options, text: String::new() };
         let _ = write!(
             svg.text,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{}\" height=\"{}\" viewBox=\"0 0 {} {}\" role=\"img\" \
@@ -108,7 +108,7 @@ impl<'a> Svg<'a> {
         self.text
     }
 
-    /// What follows is drawn from here on.
+    /// Opens a group whose origin is at `(x, y)`.
     pub(super) fn open_group(&mut self, x: f64, y: f64) {
         let _ = writeln!(self.text, "<g transform=\"translate({} {})\">", tenths(x), tenths(y));
     }
@@ -117,27 +117,27 @@ impl<'a> Svg<'a> {
         self.text.push_str("</g>\n");
     }
 
-    /// What follows is cut where this box ends, and drawn from its corner on.
-    pub(super) fn open_window(&mut self, rect: Rect) {
+    /// Opens a nested viewport, which clips to `rect` and has its origin there.
+    pub(super) fn open_viewport(&mut self, rect: Rect) {
         let [x, y, w, h] = [rect.x, rect.y, rect.w, rect.h].map(tenths);
         let _ = writeln!(self.text, "<svg x=\"{x}\" y=\"{y}\" width=\"{w}\" height=\"{h}\" overflow=\"hidden\">");
     }
 
-    pub(super) fn close_window(&mut self) {
+    pub(super) fn close_viewport(&mut self) {
         self.text.push_str("</svg>\n");
     }
 
-    /// Draws something as strong as this, from 0 to 1.
-    pub(super) fn faded(&mut self, strength: f64, draw: impl FnOnce(&mut Self)) {
-        if strength >= 1.0 {
+    /// Draws with an opacity from 0 to 1.
+    pub(super) fn faded(&mut self, opacity: f64, draw: impl FnOnce(&mut Self)) {
+        if opacity >= 1.0 {
             return draw(self);
         }
-        let _ = write!(self.text, "<g opacity=\"{}\">", fixed(strength, 2));
+        let _ = write!(self.text, "<g opacity=\"{}\">", fixed(opacity, 2));
         draw(self);
         self.close_group();
     }
 
-    /// Whatever somebody has called a thing: no markup, and nothing that XML does not know.
+    /// Appends text, escaping markup and replacing characters that XML forbids.
     fn escaped(&mut self, text: &str) {
         for letter in text.chars() {
             match letter {
@@ -153,7 +153,7 @@ impl<'a> Svg<'a> {
     }
 
     fn paint(&mut self, paint: Paint) {
-        let palette = &self.look.palette;
+        let palette = &self.options.palette;
         let colour = |name: &str| if name.is_empty() { "none".to_owned() } else { palette.get(name).to_owned() };
         let (fill, stroke) = (colour(paint.fill), colour(paint.stroke));
         let _ = write!(self.text, " fill=\"{fill}\"");
@@ -166,9 +166,9 @@ impl<'a> Svg<'a> {
         self.text.push_str("/>\n");
     }
 
-    pub(super) fn rect(&mut self, rect: Rect, round: f64, paint: Paint) {
-        let ([x, y, w, h], round) = ([rect.x, rect.y, rect.w, rect.h].map(tenths), tenths(round));
-        let _ = write!(self.text, "<rect x=\"{x}\" y=\"{y}\" width=\"{w}\" height=\"{h}\" rx=\"{round}\"");
+    pub(super) fn rect(&mut self, rect: Rect, radius: f64, paint: Paint) {
+        let ([x, y, w, h], radius) = ([rect.x, rect.y, rect.w, rect.h].map(tenths), tenths(radius));
+        let _ = write!(self.text, "<rect x=\"{x}\" y=\"{y}\" width=\"{w}\" height=\"{h}\" rx=\"{radius}\"");
         self.paint(paint);
     }
 
@@ -182,43 +182,49 @@ impl<'a> Svg<'a> {
         self.paint(paint);
     }
 
-    /// A line of text whose baseline begins here, cut if it is wider than there is room.
-    pub(super) fn text(&mut self, at: Point, room: f64, of: TextStyle, text: &str) {
-        let text = truncate(text, room, of);
+    /// Draws one line of text, truncated to `max_width`. `at` is on the baseline.
+    pub(super) fn text(&mut self, at: Point, max_width: f64, style: TextStyle, text: &str) {
+        let text = truncate(text, max_width, style);
         if text.is_empty() {
             return;
         }
-        let colour = self.look.palette.get(of.colour).to_owned();
+        let colour = self.options.palette.get(style.colour).to_owned();
         let _ = write!(
             self.text,
             "<text x=\"{}\" y=\"{}\" font-size=\"{}\" fill=\"{colour}\"",
             tenths(at.x),
             tenths(at.y),
-            tenths(of.size)
+            tenths(style.size)
         );
-        if of.bold {
+        if style.bold {
             self.text.push_str(" font-weight=\"650\"");
         }
-        if of.anchor != "start" {
-            let _ = write!(self.text, " text-anchor=\"{}\"", of.anchor);
+        if style.anchor != "start" {
+            let _ = write!(self.text, " text-anchor=\"{}\"", style.anchor);
         }
         self.text.push('>');
         self.escaped(&text);
         self.text.push_str("</text>\n");
     }
 
-    /// A text in at most so many lines; gives how many there are.
-    pub(super) fn lines(&mut self, at: Point, (room, most): (f64, usize), of: TextStyle, text: &str) -> usize {
-        let lines = broken(text, room, most, of, self.look.lang);
+    /// Draws text wrapped to at most `max_lines` lines. Returns the number of lines.
+    pub(super) fn lines(
+        &mut self,
+        at: Point,
+        (max_width, max_lines): (f64, usize),
+        style: TextStyle,
+        text: &str,
+    ) -> usize {
+        let lines = wrap(text, max_width, max_lines, style, self.options.lang);
         for (number, line) in lines.iter().enumerate() {
-            self.text(Point::new(at.x, at.y + number as f64 * of.size * 1.35), room, of, line);
+            self.text(Point::new(at.x, at.y + number as f64 * style.size * 1.35), max_width, style, line);
         }
         lines.len()
     }
 }
 
-/// How wide a text is, about: rather a little too wide, for fonts differ.
-pub fn width(text: &str, of: TextStyle) -> f64 {
+/// Estimates the width of a text. Fonts differ, so it errs on the wide side.
+pub fn width(text: &str, style: TextStyle) -> f64 {
     let share = |letter: char| match letter {
         '\u{2e80}'.. => 1.0,
         'm' | 'w' | 'M' | 'W' | '%' | '→' => 0.88,
@@ -226,18 +232,18 @@ pub fn width(text: &str, of: TextStyle) -> f64 {
         'A'..='Z' => 0.7,
         _ => 0.58,
     };
-    text.chars().map(share).sum::<f64>() * of.size * if of.bold { 1.05 } else { 1.0 }
+    text.chars().map(share).sum::<f64>() * style.size * if style.bold { 1.05 } else { 1.0 }
 }
 
-/// As much of a text as there is room for.
-pub fn truncate(text: &str, room: f64, of: TextStyle) -> String {
-    if width(text, of) <= room {
+/// Truncates a text to the width `max_width`, with an ellipsis.
+pub fn truncate(text: &str, max_width: f64, style: TextStyle) -> String {
+    if width(text, style) <= max_width {
         return text.to_owned();
     }
     let mut short = String::new();
     for letter in text.chars() {
         short.push(letter);
-        if width(&short, of) > room - of.size * 0.9 {
+        if width(&short, style) > max_width - style.size * 0.9 {
             short.pop();
             break;
         }
@@ -246,8 +252,8 @@ pub fn truncate(text: &str, room: f64, of: TextStyle) -> String {
     if short.is_empty() { String::new() } else { format!("{short}…") }
 }
 
-/// Broken between words, in Chinese between any two letters but before a punctuation mark.
-fn broken(text: &str, room: f64, most: usize, of: TextStyle, lang: Lang) -> Vec<String> {
+/// Wraps text at spaces. Chinese also wraps before any Han character, but never before punctuation.
+fn wrap(text: &str, max_width: f64, max_lines: usize, style: TextStyle, lang: Lang) -> Vec<String> {
     let mut lines = vec![String::new()];
     let mut pieces = Vec::new();
     for letter in text.chars() {
@@ -262,8 +268,8 @@ fn broken(text: &str, room: f64, most: usize, of: TextStyle, lang: Lang) -> Vec<
     }
     for piece in pieces {
         let last = lines.len() - 1;
-        let is_last = lines.len() == most;
-        if is_last || lines[last].is_empty() || width(&lines[last], of) + width(&piece, of) <= room {
+        let is_last = lines.len() == max_lines;
+        if is_last || lines[last].is_empty() || width(&lines[last], style) + width(&piece, style) <= max_width {
             lines[last].push_str(&piece);
         } else {
             lines.push(piece.trim_start().to_owned());

@@ -1,4 +1,4 @@
-//! Every ready scenario can be drawn, at any size, in both languages.
+//! Tests that figures can be drawn for every built-in scenario, at several sizes and in both languages.
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{parse, presets};
@@ -9,7 +9,7 @@ use super::*;
 const STYLES: &str = include_str!("../../../../assets/styles/main.css");
 
 #[test]
-fn every_ready_scenario_can_be_drawn() {
+fn every_built_in_scenario_can_be_drawn() {
     for (number, preset) in presets().iter().enumerate() {
         let mut player = Player::new(parse(preset.json).expect("valid"));
         player.seek(SimTime::from_us(20_000_000));
@@ -17,10 +17,10 @@ fn every_ready_scenario_can_be_drawn() {
         for (width, height) in [(960.0, 600.0), (375.0, 700.0)] {
             let colours = Palette::of(STYLES, number % 3 == 0);
             let palette = Palette::read(|name| colours.get(name).to_owned());
-            let look = FigureOptions { lang, palette, width, height };
+            let options = FigureOptions { lang, palette, width, height };
             let machines = player.world().config().layout.parts();
             let machine = machines[number % machines.len()].0;
-            for svg in FigureKind::ALL.map(|what| what.draw(&player, machine, &look)) {
+            for svg in FigureKind::ALL.map(|what| what.draw(&player, machine, &options)) {
                 assert!(!svg.contains("NaN") && !svg.contains("inf"), "{}", preset.name);
                 assert!(!svg.contains("\"#000\""), "{}: a colour that the style sheet lacks", preset.name);
             }
@@ -29,20 +29,20 @@ fn every_ready_scenario_can_be_drawn() {
 }
 
 #[test]
-fn a_dark_figure_has_the_colours_of_the_dark_page() {
+fn a_dark_figure_uses_the_dark_theme() {
     let [light, dark] = [false, true].map(|dark| Palette::of(STYLES, dark));
     assert_eq!((light.get("--ink"), dark.get("--ink")), ("#16202c", "#e8edf2"));
     assert_eq!(light.get("--nothing"), "#000");
 }
 
 #[test]
-fn a_text_that_is_too_long_is_cut_or_broken() {
+fn long_text_is_truncated_or_wrapped() {
     use super::svg::{Svg, TextStyle, width};
     use crate::Point;
-    let look = FigureOptions { lang: Lang::Zh, palette: Palette::of(STYLES, false), width: 100.0, height: 100.0 };
+    let options = FigureOptions { lang: Lang::Zh, palette: Palette::of(STYLES, false), width: 100.0, height: 100.0 };
     let of = TextStyle::plain(10.0, "--ink");
     assert!((width("主节点", of) - 30.0).abs() < 1e-9);
-    let mut svg = Svg::new(&look, 100.0, 100.0, "");
+    let mut svg = Svg::new(&options, 100.0, 100.0, "");
     svg.text(Point::new(0.0, 10.0), 60.0, of, "主节点已经宕机，没有谁察觉");
     assert_eq!(svg.lines(Point::new(0.0, 20.0), (60.0, 2), of, "主节点已经宕机，没有谁察觉"), 2);
     let svg = svg.finish();

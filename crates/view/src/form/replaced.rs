@@ -5,7 +5,7 @@ use ha_lab_text::Lang;
 use serde_json::Value;
 
 use super::{Field, Page, fields, pointer, variant};
-use crate::compare::said;
+use crate::compare::value_text;
 
 /// One setting that a preset replaced.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,7 +54,7 @@ impl Side {
     }
 
     fn value(&self, pointer: &str, lang: Lang) -> String {
-        let in_words = self.field(pointer).map(|field| said(field, &self.document, lang));
+        let in_words = self.field(pointer).map(|field| value_text(field, &self.document, lang));
         in_words.filter(|words| !words.is_empty()).unwrap_or_else(|| match self.document.pointer(pointer) {
             None | Some(Value::Null | Value::Bool(false)) => lang.texts().switched_off.to_owned(),
             Some(Value::Bool(true)) => lang.texts().switched_on.to_owned(),

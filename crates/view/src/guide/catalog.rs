@@ -1,4 +1,4 @@
-//! The ready scenarios by what people ask: `assets/questions.json`. The order there is that in which one would watch them.
+//! The catalog of built-in scenarios in `assets/questions.json`, grouped by question and in suggested viewing order.
 
 use std::sync::OnceLock;
 
@@ -12,21 +12,21 @@ use super::Index;
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Question {
-    /// As somebody would ask it.
+    /// The question, as a visitor would ask it.
     pub ask: Text,
-    /// The easiest ones first.
+    /// The scenarios, easiest first.
     pub scenarios: Vec<CatalogEntry>,
 }
 
-/// How one comes to a scenario.
+/// A scenario in the catalog.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CatalogEntry {
-    /// Its name.
+    /// The name of the built-in scenario.
     pub name: String,
-    /// From 1, for everybody, to 3.
+    /// The difficulty, from 1 (beginner) to 3.
     pub level: u8,
-    /// What else somebody might look for who needs it: symptoms, systems, other words.
+    /// Search keywords: symptoms, products and synonyms.
     pub words: String,
 }
 
@@ -36,11 +36,11 @@ struct File {
     questions: Vec<Question>,
 }
 
-/// All questions.
+/// Returns all questions.
 ///
 /// # Panics
 ///
-/// Never: a test reads the same file.
+/// Panics if the embedded file is invalid, which a test rules out.
 pub fn questions() -> &'static [Question] {
     static QUESTIONS: OnceLock<Vec<Question>> = OnceLock::new();
     QUESTIONS.get_or_init(|| {
@@ -49,41 +49,41 @@ pub fn questions() -> &'static [Question] {
     })
 }
 
-/// All scenarios in the order of the questions.
-fn ways() -> impl Iterator<Item = &'static CatalogEntry> {
+/// Returns all entries in catalog order.
+fn entries() -> impl Iterator<Item = &'static CatalogEntry> {
     questions().iter().flat_map(|question| &question.scenarios)
 }
 
-/// What is known of a scenario.
+/// Returns a scenario's catalog entry.
 pub fn catalog_entry(name: &str) -> Option<&'static CatalogEntry> {
-    ways().find(|way| way.name == name)
+    entries().find(|entry| entry.name == name)
 }
 
-/// The scenario to watch after this one; none after the last.
+/// Returns the scenario to watch next, or `None` after the last one.
 pub fn next(name: &str) -> Option<&'static str> {
-    ways().skip_while(|way| way.name != name).nth(1).map(|way| &*way.name)
+    entries().skip_while(|entry| entry.name != name).nth(1).map(|entry| &*entry.name)
 }
 
-/// How many minutes it takes to watch it all.
+/// Returns the playback time of a scenario in minutes.
 pub fn minutes(scenario: &Scenario) -> u64 {
     let seconds = scenario.until_us / 1_000 / u64::from(scenario.view.speed_permille.max(1));
     seconds.saturating_sub(15).div_ceil(60).max(1)
 }
 
-/// What finds scenarios by their places in [`presets`]. In both languages, whatever the page speaks.
-pub fn search(shelf: &[Scenario]) -> Index {
+/// Builds the scenario search index, in both languages. Its results are indexes into [`presets`].
+pub fn search(scenarios: &[Scenario]) -> Index {
     let mut index = Index::default();
     for question in questions() {
-        for way in &question.scenarios {
-            let is_it = |(_, (preset, _)): &(usize, (&Preset, &Scenario))| preset.name == way.name;
-            let Some((place, (preset, scenario))) = presets().iter().zip(shelf).enumerate().find(is_it) else {
+        for entry in &question.scenarios {
+            let is_entry = |(_, (preset, _)): &(usize, (&Preset, &Scenario))| preset.name == entry.name;
+            let Some((place, (preset, scenario))) = presets().iter().zip(scenarios).enumerate().find(is_entry) else {
                 continue;
             };
             for (text, weight) in [
                 (&scenario.title.en, 5.0),
                 (&scenario.title.zh, 5.0),
-                (&way.words, 4.0),
-                (&way.name, 4.0),
+                (&entry.words, 4.0),
+                (&entry.name, 4.0),
                 (&question.ask.en, 2.0),
                 (&question.ask.zh, 2.0),
                 (&scenario.story.en, 1.0),
@@ -106,17 +106,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_ready_scenario_answers_one_question_and_can_be_found() {
-        let mut answered: Vec<&str> = ways().map(|way| &*way.name).collect();
-        let mut ready: Vec<&str> = presets().iter().map(|preset| preset.name).collect();
+    fn every_built_in_scenario_is_in_the_catalog_once() {
+        let mut answered: Vec<&str> = entries().map(|entry| &*entry.name).collect();
+        let mut built_in: Vec<&str> = presets().iter().map(|preset| preset.name).collect();
         answered.sort_unstable();
-        ready.sort_unstable();
-        assert_eq!(answered, ready, "assets/questions.json has each ready scenario once");
-        for way in ways() {
-            assert!((1..=3).contains(&way.level), "{}: level {}", way.name, way.level);
+        built_in.sort_unstable();
+        assert_eq!(answered, built_in, "assets/questions.json lists each built-in scenario once");
+        for entry in entries() {
+            assert!((1..=3).contains(&entry.level), "{}: level {}", entry.name, entry.level);
             let is_chinese = |word: &str| word.chars().any(|letter| letter >= '\u{4e00}');
-            let (zh, en): (Vec<_>, Vec<_>) = way.words.split(';').partition(|word| is_chinese(word));
-            assert!(!zh.is_empty() && !en.is_empty(), "{}: words in both languages", way.name);
+            let (zh, en): (Vec<_>, Vec<_>) = entry.words.split(';').partition(|word| is_chinese(word));
+            assert!(!zh.is_empty() && !en.is_empty(), "{}: words in both languages", entry.name);
         }
         for question in questions() {
             assert!(question.ask.en.ends_with('?') && question.ask.zh.ends_with('？'), "{}", question.ask.en);
@@ -124,19 +124,19 @@ mod tests {
     }
 
     #[test]
-    fn one_scenario_leads_to_the_next_until_all_are_seen() {
+    fn following_next_visits_every_scenario() {
         let first = &*questions()[0].scenarios[0].name;
         assert_eq!(std::iter::successors(Some(first), |name| next(name)).count(), presets().len());
         assert_eq!(next("split-brain"), Some("split-brain-prevented"));
     }
 
     #[test]
-    fn the_length_is_that_on_the_screen() {
+    fn minutes_are_playback_time() {
         let minutes_of = |name| minutes(&parse(ha_lab_engine::scenario::preset(name).unwrap().json).unwrap());
         assert_eq!(["crash", "pool-crash", "random-failures"].map(minutes_of), [1, 1, 2]);
     }
 
-    /// What students and engineers type, and the scenario that they need.
+    /// Typical queries, and the scenario that each should find.
     const QUERIES: &[(&str, &str)] = &[
         ("two masters", "split-brain"),
         ("split brain", "split-brain"),
@@ -185,9 +185,9 @@ mod tests {
     ];
 
     #[test]
-    fn what_people_type_finds_the_right_scenario_among_the_first_three() {
-        let shelf: Vec<Scenario> = presets().iter().map(|preset| parse(preset.json).unwrap()).collect();
-        let index = search(&shelf);
+    fn typical_queries_find_their_scenario_in_the_top_three() {
+        let scenarios: Vec<Scenario> = presets().iter().map(|preset| parse(preset.json).unwrap()).collect();
+        let index = search(&scenarios);
         let mut missed = Vec::new();
         for (query, wanted) in QUERIES.iter().copied() {
             let found: Vec<&str> = index.find(query).into_iter().map(|place| presets()[place].name).collect();

@@ -1,57 +1,57 @@
-//! What four big words mean, shown by runs in which one machine dies: `assets/texts/one-machine-dies.json`. What is said of a run is
-//! played, not typed in.
+//! The demo runs in `assets/texts/one-machine-dies.json`. They contrast four glossary terms by killing one machine in
+//! different systems. Their results are simulated, not stored.
 
 use ha_lab_engine::scenario::{Run, Scenario, Text};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::MetricsRecorder;
 use serde::Deserialize;
 
-/// The words and the runs.
+/// The terms and the runs that illustrate them.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Demos {
-    /// Terms of the glossary.
+    /// The IDs of the glossary terms.
     pub words: Vec<String>,
-    /// What to compare.
+    /// The runs to compare.
     pub runs: Vec<Demo>,
 }
 
-/// A run, and what it shows.
+/// One demo run.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Demo {
-    /// A ready scenario.
+    /// The name of a built-in scenario.
     pub scenario: String,
-    /// What one sees in it.
+    /// What the run demonstrates.
     pub shows: Text,
 }
 
-/// What was observed in a run.
+/// The results of a demo run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DemoResult {
-    /// How long it was.
+    /// The length of the run.
     pub until_us: Micros,
-    /// When a part of the service was down: from and to.
+    /// The start and end of each outage.
     pub down: Vec<(Micros, Micros)>,
-    /// How long the worst part was down: that is what its users saw.
+    /// The total downtime of the worst shard, which is what that shard's users saw.
     pub downtime_us: Micros,
-    /// Requests that were not answered as they should.
+    /// Requests that failed or have an unknown outcome.
     pub failed: u64,
-    /// All requests that were finished.
+    /// All completed requests.
     pub requests: u64,
     /// Acknowledged writes that were lost.
     pub lost: u64,
 }
 
-/// Plays a scenario to its end, with its own seed.
+/// Runs a scenario to its end, with its own seed.
 pub fn observe(scenario: &Scenario) -> DemoResult {
     let until = SimTime::from_us(scenario.until_us);
     let mut run = Run::new(scenario, scenario.seed);
-    let mut ledger = MetricsRecorder::new(run.world().config());
-    run.start(&mut ledger);
-    run.run_until(until, &mut ledger);
-    let figures = ledger.metrics(until);
-    let incidents = ledger.incidents();
+    let mut recorder = MetricsRecorder::new(run.world().config());
+    run.start(&mut recorder);
+    run.run_until(until, &mut recorder);
+    let metrics = recorder.metrics(until);
+    let incidents = recorder.incidents();
     let shards = incidents.iter().map(|incident| incident.shard).max().map_or(0, |last| last + 1);
     let of_shard = |shard| {
         let own = incidents.iter().filter(|incident| incident.shard == shard);
@@ -62,13 +62,13 @@ pub fn observe(scenario: &Scenario) -> DemoResult {
         until_us: scenario.until_us,
         down: incidents.iter().map(|incident| (incident.started.us(), end(incident.ended))).collect(),
         downtime_us: (0..shards).map(of_shard).max().unwrap_or(0),
-        failed: figures.writes.failed + figures.writes.unknown + figures.reads.failed,
-        requests: figures.writes.acked
-            + figures.writes.failed
-            + figures.writes.unknown
-            + figures.reads.served
-            + figures.reads.failed,
-        lost: figures.writes.lost,
+        failed: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,
+        requests: metrics.writes.acked
+            + metrics.writes.failed
+            + metrics.writes.unknown
+            + metrics.reads.served
+            + metrics.reads.failed,
+        lost: metrics.writes.lost,
     }
 }
 
@@ -78,32 +78,32 @@ mod tests {
 
     use super::*;
 
-    fn seen(name: &str) -> DemoResult {
+    fn result_of(name: &str) -> DemoResult {
         observe(&parse(preset(name).unwrap().json).unwrap())
     }
 
     const SECOND: Micros = 1_000_000;
 
     #[test]
-    fn one_machine_dies_and_five_systems_answer_in_five_ways() {
-        let restart = seen("single-node");
+    fn five_systems_react_differently_to_a_dead_machine() {
+        let restart = result_of("single-node");
         assert!(restart.downtime_us > 10 * SECOND, "a restart: {restart:?}");
-        let failover = seen("crash");
+        let failover = result_of("crash");
         assert!(
             failover.downtime_us < restart.downtime_us / 2 && failover.downtime_us > SECOND,
             "a failover: {failover:?}"
         );
-        let tolerant = seen("no-interruption");
+        let tolerant = result_of("no-interruption");
         assert_eq!((tolerant.downtime_us, tolerant.failed), (0, 0), "no interruption at all: {tolerant:?}");
-        let balanced = seen("only-balancer");
+        let balanced = result_of("only-balancer");
         assert!(balanced.downtime_us > 10 * SECOND, "balanced, and down: {balanced:?}");
-        let distributed = seen("no-copies");
+        let distributed = result_of("no-copies");
         assert!(distributed.downtime_us > 10 * SECOND, "distributed, and down: {distributed:?}");
         assert_eq!(distributed.lost, 0);
     }
 
     #[test]
-    fn the_card_names_runs_and_words_that_exist() {
+    fn the_demos_refer_to_existing_scenarios_and_terms() {
         let runs: Demos = serde_json::from_str(include_str!("../../../../assets/texts/one-machine-dies.json")).unwrap();
         let glossary = super::super::Glossary::parse(include_str!("../../../../assets/texts/glossary.json")).unwrap();
         assert!(runs.words.iter().all(|word| glossary.place(word).is_some()), "{:?}", runs.words);

@@ -1,4 +1,4 @@
-//! The words of the field: `assets/texts/glossary.json`, which the page fetches when it first shows a word of it.
+//! The glossary in `assets/texts/glossary.json`, which the page fetches on first use.
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
@@ -12,23 +12,23 @@ use serde::Deserialize;
 
 use super::Index;
 
-/// The systems that have names of their own for things, in the order in which they are shown.
+/// The real systems whose terminology the glossary lists, in display order.
 pub const SYSTEMS: [&str; 5] = ["etcd", "ZooKeeper", "Redis", "PostgreSQL", "Kubernetes"];
 
-/// How many marked texts are remembered; they are the same ones again and again.
-const REMEMBERED: usize = 2_000;
+/// Maximum number of cached texts. The page looks up the same texts repeatedly.
+const MAX_CACHED: usize = 2_000;
 
-/// What was found in a text, Chinese or not.
+/// The terms found in each text. The key's flag is set for Chinese.
 type MatchCache = BTreeMap<(bool, String), Rc<[TermMatch]>>;
 
-/// All of them.
+/// The glossary.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Glossary {
     /// The version of the format.
     #[serde(rename = "glossary")]
     pub version: u32,
-    /// In an order in which one could read them.
+    /// The terms, in reading order.
     pub terms: Vec<Term>,
     #[serde(skip)]
     index: OnceCell<Index>,
@@ -36,87 +36,88 @@ pub struct Glossary {
     marked: RefCell<MatchCache>,
 }
 
-/// One of them.
+/// A glossary entry.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Term {
-    /// What others call it in the file.
+    /// The identifier that other files refer to.
     pub id: String,
-    /// What it is called.
+    /// The display name.
     pub name: Text,
-    /// How else it is written on the page.
+    /// Other spellings that appear on the page.
     #[serde(default)]
     pub also: Forms,
-    /// What it is, in two sentences.
+    /// The definition, in two sentences.
     pub text: Text,
-    /// A tiny picture: a line for each machine, see [`signs`].
+    /// A small illustration with one line per machine. See [`signs`].
     #[serde(default)]
     pub picture: Vec<String>,
-    /// The ready scenario that shows it best.
+    /// The built-in scenario that demonstrates the term best.
     pub scenario: String,
-    /// What real systems call it.
+    /// The term's name in real systems.
     #[serde(default)]
     pub called: BTreeMap<String, String>,
 }
 
-/// Other forms of a name.
+/// Other spellings of a term.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Forms {
-    /// In English, whatever the case of the letters.
+    /// English spellings, matched case-insensitively.
     pub en: Vec<String>,
-    /// In Chinese.
+    /// Chinese spellings.
     pub zh: Vec<String>,
 }
 
-/// Where a term stands in a text.
+/// An occurrence of a term in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TermMatch {
-    /// The bytes of the text.
+    /// The byte range in the text.
     pub at: Range<usize>,
-    /// Its place among the terms.
+    /// The index of the term.
     pub term: usize,
 }
 
 impl Glossary {
-    /// Reads the file.
+    /// Parses the glossary.
     ///
     /// # Errors
     ///
-    /// What is wrong with it.
+    /// Returns an error if the text isn't a valid glossary.
     pub fn parse(text: &str) -> Result<Self, serde_json::Error> {
         serde_json::from_str(text)
     }
 
-    /// The place of a term.
+    /// Returns the index of a term.
     pub fn place(&self, id: &str) -> Option<usize> {
         self.terms.iter().position(|term| term.id == id)
     }
 
-    /// The terms in a text, from its beginning to its end, each once. Where several begin at one place, the longest counts.
+    /// Returns the first occurrence of each term in a text, in order. If several start at one position, the longest
+    /// wins.
     pub fn marks(&self, lang: Lang, text: &str) -> Rc<[TermMatch]> {
         let key = (lang == Lang::Zh, text.to_owned());
         if let Some(known) = self.marked.borrow().get(&key) {
             return Rc::clone(known);
         }
-        let marks: Rc<[TermMatch]> = self.look(lang, text).into();
+        let marks: Rc<[TermMatch]> = self.scan(lang, text).into();
         let mut marked = self.marked.borrow_mut();
-        if marked.len() >= REMEMBERED {
+        if marked.len() >= MAX_CACHED {
             marked.clear();
         }
         marked.insert(key, Rc::clone(&marks));
         marks
     }
 
-    fn look(&self, lang: Lang, text: &str) -> Vec<TermMatch> {
-        // What is no ASCII keeps its length, so places stay the same.
-        let small = text.to_ascii_lowercase();
+    fn scan(&self, lang: Lang, text: &str) -> Vec<TermMatch> {
+        // ASCII lowercasing keeps the byte offsets.
+        let lowercase = text.to_ascii_lowercase();
         let mut found: Vec<TermMatch> = Vec::new();
         for (term, known) in self.terms.iter().enumerate() {
             for form in known.forms(lang) {
                 let form = form.to_ascii_lowercase();
-                let places = small.match_indices(&*form).map(|(start, _)| start..start + form.len());
-                found.extend(places.filter(|at| is_whole(&small, at)).map(|at| TermMatch { at, term }));
+                let places = lowercase.match_indices(&*form).map(|(start, _)| start..start + form.len());
+                found.extend(places.filter(|at| is_whole_word(&lowercase, at)).map(|at| TermMatch { at, term }));
             }
         }
         sort::by_key(&mut found, |mark| (mark.at.start, usize::MAX - mark.at.end, mark.term));
@@ -130,15 +131,15 @@ impl Glossary {
         marks
     }
 
-    /// The terms that fit what was typed, in both languages and by the names of other systems; all of them if nothing was.
+    /// Searches the terms in both languages, and by their names in real systems. An empty query returns all terms.
     pub fn find(&self, query: &str) -> Vec<usize> {
         if query.trim().is_empty() {
             return (0..self.terms.len()).collect();
         }
-        self.index.get_or_init(|| self.indexed()).find(query)
+        self.index.get_or_init(|| self.build_index()).find(query)
     }
 
-    fn indexed(&self) -> Index {
+    fn build_index(&self) -> Index {
         let mut index = Index::default();
         for (place, term) in self.terms.iter().enumerate() {
             for form in Lang::ALL.into_iter().flat_map(|lang| term.forms(lang)) {
@@ -155,7 +156,7 @@ impl Glossary {
 }
 
 impl Term {
-    /// Its name and its other forms.
+    /// Returns the term's name and other spellings.
     pub fn forms(&self, lang: Lang) -> impl Iterator<Item = &str> {
         let (name, also) = match lang {
             Lang::En => (&self.name.en, &self.also.en),
@@ -165,8 +166,8 @@ impl Term {
     }
 }
 
-/// Whether a Latin word is not only a part of a longer one: there is no log in "logic".
-fn is_whole(text: &str, at: &Range<usize>) -> bool {
+/// Whether a match lies on word boundaries, so that "log" doesn't match in "logic".
+fn is_whole_word(text: &str, at: &Range<usize>) -> bool {
     let is_latin = |letter: char| letter.is_ascii_alphanumeric();
     let form = &text[at.clone()];
     let joins = |inner: Option<char>, outer: Option<char>| inner.is_some_and(is_latin) && outer.is_some_and(is_latin);
@@ -174,27 +175,27 @@ fn is_whole(text: &str, at: &Range<usize>) -> bool {
         && !joins(form.chars().next_back(), text[at.end..].chars().next())
 }
 
-/// What a cell of a tiny picture shows.
+/// One cell of a term's illustration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PictureCell {
     /// Nothing.
     Empty,
-    /// It works.
+    /// The machine is up.
     Well,
-    /// It does not.
+    /// The machine is down.
     Down,
-    /// Nobody can tell.
+    /// The machine's state is unknown.
     Unsure,
     /// A message.
     Dot,
-    /// It is master, or has the entry, or is in the epoch, that is called so.
+    /// A letter or digit that names a role, a log entry or an epoch.
     Letter(char),
 }
 
-/// A line of a tiny picture: whose it is, and its cells. `A ==xx~~.!12` is A, which works, is down, is unsure, is not there,
-/// sends something, and has 1 and 2.
+/// Parses one line of an illustration into its label and cells. In `A ==xx~~.!12`, machine A is up, down, unknown and
+/// absent, then sends a message, and then has entries 1 and 2.
 pub fn signs(line: &str) -> (&str, Vec<PictureCell>) {
-    let (whose, cells) = line.split_once(' ').unwrap_or(("", line));
+    let (label, cells) = line.split_once(' ').unwrap_or(("", line));
     let sign = |cell| match cell {
         '.' => PictureCell::Empty,
         '=' => PictureCell::Well,
@@ -203,7 +204,7 @@ pub fn signs(line: &str) -> (&str, Vec<PictureCell>) {
         '!' => PictureCell::Dot,
         letter => PictureCell::Letter(letter),
     };
-    (whose, cells.chars().map(sign).collect())
+    (label, cells.chars().map(sign).collect())
 }
 
 #[cfg(test)]
@@ -226,18 +227,18 @@ mod tests {
     }
 
     #[test]
-    fn terms_are_found_in_what_the_page_says() {
+    fn terms_are_found_in_page_text() {
         let of = |lang, text: &str| marked(lang, text).into_iter().map(|(form, _)| form).collect::<Vec<_>>();
         assert_eq!(of(Lang::En, "In-sync set"), ["In-sync set"]);
         assert_eq!(of(Lang::En, "Missed heartbeats"), ["heartbeats"]);
         assert_eq!(of(Lang::Zh, "租约剩余"), ["租约"]);
-        assert_eq!(of(Lang::Zh, "平均修复时间（MTTR）"), ["平均修复时间（MTTR）"], "the longest one counts");
-        assert_eq!(of(Lang::En, "Logic and catalogues"), [""; 0], "a part of a word is no term");
+        assert_eq!(of(Lang::Zh, "平均修复时间（MTTR）"), ["平均修复时间（MTTR）"], "the longest match wins");
+        assert_eq!(of(Lang::En, "Logic and catalogues"), [""; 0], "a part of a word does not match");
         assert_eq!(marked(Lang::En, "Fencing token")[0].1, "fencing-token");
     }
 
     #[test]
-    fn the_list_is_searched_in_both_languages_and_by_the_names_of_other_systems() {
+    fn search_covers_both_languages_and_product_names() {
         let glossary = glossary();
         let first = |query: &str| glossary.find(query).first().map(|place| glossary.terms[*place].id.as_str());
         for (query, term) in [
@@ -252,7 +253,7 @@ mod tests {
         assert_eq!(glossary.find(" ").len(), glossary.terms.len());
     }
 
-    /// Figures that say in plain words what they are.
+    /// Metrics whose names need no glossary entry.
     const PLAIN: &[&str] = &[
         "By requests",
         "Writes take",
@@ -274,12 +275,12 @@ mod tests {
         let glossary = glossary();
         let explained = |lang, text| glossary.marks(lang, text).iter().map(|mark| mark.term).collect::<BTreeSet<_>>();
         let options = [Options::ALL, PoolOptions::ALL, ClusterOptions::ALL].concat();
-        for (is_figure, (field, _, [en, zh])) in
+        for (is_metric, (field, _, [en, zh])) in
             Figures::ALL.iter().map(|one| (true, one)).chain(options.iter().map(|one| (false, one)))
         {
             let terms = explained(Lang::En, en.name);
-            assert!(!is_figure || !terms.is_empty() || PLAIN.contains(&en.name), "nothing explains “{}”", en.name);
-            // Choices, which are not marked, and one that says more in Chinese.
+            assert!(!is_metric || !terms.is_empty() || PLAIN.contains(&en.name), "nothing explains “{}”", en.name);
+            // The exceptions are choices, which get no glossary links, and one label that says more in Chinese.
             if !["sync", "failback_none", "polls", "retry_writes"].contains(field) {
                 assert_eq!(terms, explained(Lang::Zh, zh.name), "“{}” and “{}” explain the same", en.name, zh.name);
             }
@@ -291,10 +292,10 @@ mod tests {
     }
 
     #[test]
-    fn every_term_leads_to_a_scenario_and_names_known_systems() {
+    fn every_term_refers_to_a_known_scenario_and_known_systems() {
         let glossary = glossary();
         let ids: BTreeSet<&str> = glossary.terms.iter().map(|term| &*term.id).collect();
-        assert_eq!(ids.len(), glossary.terms.len(), "each term is there once");
+        assert_eq!(ids.len(), glossary.terms.len(), "IDs are unique");
         for term in &glossary.terms {
             assert!(preset(&term.scenario).is_some(), "{}: no scenario {}", term.id, term.scenario);
             assert!(term.called.keys().all(|system| SYSTEMS.contains(&&**system)), "{}: {:?}", term.id, term.called);
@@ -302,10 +303,10 @@ mod tests {
     }
 
     #[test]
-    fn a_tiny_picture_is_a_line_of_signs() {
-        let (whose, cells) = signs("A =x.M");
+    fn an_illustration_line_is_parsed_into_cells() {
+        let (label, cells) = signs("A =x.M");
         assert_eq!(
-            (whose, &*cells),
+            (label, &*cells),
             ("A", &[PictureCell::Well, PictureCell::Down, PictureCell::Empty, PictureCell::Letter('M')][..])
         );
     }

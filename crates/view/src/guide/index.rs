@@ -1,21 +1,21 @@
-//! Full-text search for a few hundred short texts, in English and Chinese at once.
+//! Full-text search over a few hundred short texts in English and Chinese.
 //!
-//! Texts are cut into words, and Chinese, which has no spaces, into pairs of neighbouring characters. Letter case, width of
-//! characters and punctuation do not matter. What few texts have counts more than what many have, and who has most of what was
-//! typed comes first.
+//! English is split into words. Chinese has no spaces, so it is split into bigrams. Case, character width and
+//! punctuation are ignored. Rare tokens score higher than common ones, and texts that match more of the query rank
+//! first.
 
 use std::collections::BTreeMap;
 
 use ha_lab_systems::sort;
 use litemap::LiteMap;
 
-/// Words that say nothing of what is looked for.
-const FILLERS: &[&str] = &[
+/// Words that the search ignores.
+const STOP_WORDS: &[&str] = &[
     "a", "an", "and", "are", "at", "be", "by", "can", "did", "do", "does", "for", "from", "had", "has", "have", "how",
     "i", "if", "in", "is", "it", "its", "me", "my", "of", "on", "or", "our", "so", "that", "the", "there", "this",
     "to", "was", "we", "were", "what", "when", "which", "who", "why", "with",
 ];
-const FILLERS_ZH: &[&str] = &[
+const STOP_WORDS_ZH: &[&str] = &[
     "为什么",
     "什么",
     "怎么办",
@@ -38,56 +38,59 @@ const FILLERS_ZH: &[&str] = &[
     "在",
 ];
 
-/// Letters that are only an ending: `masters`, `crashed`, `crashes`.
-const ENDINGS: &[&str] = &["ing", "ed", "es", "s"];
+/// Suffixes that stemming removes, as in `masters`, `crashed` and `crashes`.
+const SUFFIXES: &[&str] = &["ing", "ed", "es", "s"];
 
-/// What share of the best result's score another one needs to be one at all.
-const FLOOR: f64 = 0.3;
+/// The minimum score of a result, as a fraction of the best score.
+const MIN_RELATIVE_SCORE: f64 = 0.3;
 
-/// Where each piece of text occurs, and how much it counts there.
+/// An inverted index from tokens to the texts that contain them, with weights.
 #[derive(Clone, Debug, Default)]
 pub struct Index {
-    places: BTreeMap<String, LiteMap<usize, f64>>,
+    postings: BTreeMap<String, LiteMap<usize, f64>>,
     texts: usize,
 }
 
 impl Index {
-    /// Adds a text under its number; what is said with more weight counts more.
+    /// Adds `text` to the document `number`. Matches in text with a higher `weight` score higher.
     pub fn add(&mut self, number: usize, text: &str, weight: f64) {
         self.texts = self.texts.max(number + 1);
-        for piece in pieces(text) {
-            let here = self.places.entry(piece).or_default().entry(number).or_default();
+        for token in tokenize(text) {
+            let here = self.postings.entry(token).or_default().entry(number).or_default();
             *here = here.max(weight);
         }
     }
 
-    /// The numbers of the texts that fit, the best one first; none if nothing was asked for.
+    /// Returns the numbers of the matching documents, best first. An empty query matches nothing.
     pub fn find(&self, query: &str) -> Vec<usize> {
-        let asked = sort::distinct(pieces(query));
-        // Of each text: its score, and how much of the query it has.
+        let query_tokens = sort::distinct(tokenize(query));
+        // For each document: its score, and how many query tokens it matches.
         let mut scores: LiteMap<usize, (f64, f64)> = LiteMap::new();
-        for piece in &asked {
+        for token in &query_tokens {
             let mut here: LiteMap<usize, f64> = LiteMap::new();
-            // A word may not have been typed to its end.
-            let longer = self.places.range(piece.clone()..).take_while(|(known, _)| known.starts_with(piece.as_str()));
-            for (known, places) in longer {
-                let rare = libm::log((self.texts + 1) as f64 / places.len() as f64);
-                let whole = if known == piece { 1.0 } else { 0.6 };
-                for (number, weight) in places {
+            // Match prefixes too, because the user may still be typing.
+            let longer =
+                self.postings.range(token.clone()..).take_while(|(known, _)| known.starts_with(token.as_str()));
+            for (known, postings) in longer {
+                let idf = libm::log((self.texts + 1) as f64 / postings.len() as f64);
+                let whole = if known == token { 1.0 } else { 0.6 };
+                for (number, weight) in postings {
                     let score = here.entry(*number).or_default();
-                    *score = score.max(rare * whole * weight);
+                    *score = score.max(idf * whole * weight);
                 }
             }
             for (number, score) in here {
-                let (sum, had) = scores.entry(number).or_default();
+                let (sum, matched) = scores.entry(number).or_default();
                 *sum += score;
-                *had += 1.0;
+                *matched += 1.0;
             }
         }
-        let mut found: Vec<(usize, f64)> =
-            scores.into_iter().map(|(number, (sum, had))| (number, sum * had / asked.len() as f64)).collect();
+        let mut found: Vec<(usize, f64)> = scores
+            .into_iter()
+            .map(|(number, (sum, matched))| (number, sum * matched / query_tokens.len() as f64))
+            .collect();
         sort::by(&mut found, |a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
-        let floor = found.first().map_or(0.0, |(_, best)| best * FLOOR);
+        let floor = found.first().map_or(0.0, |(_, best)| best * MIN_RELATIVE_SCORE);
         found.into_iter().filter(|(_, score)| *score >= floor).map(|(number, _)| number).collect()
     }
 }
@@ -96,8 +99,8 @@ fn is_han(letter: char) -> bool {
     letter >= '\u{2e80}'
 }
 
-/// Small letters of half width; a space for everything that is neither letter nor digit.
-fn plain(text: &str) -> String {
+/// Converts text to lowercase half-width characters, and replaces everything but letters and digits with spaces.
+fn normalize(text: &str) -> String {
     let narrow = text.chars().map(|letter| match letter {
         '\u{ff01}'..='\u{ff5e}' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter),
         _ => letter,
@@ -105,31 +108,31 @@ fn plain(text: &str) -> String {
     narrow.flat_map(char::to_lowercase).map(|letter| if letter.is_alphanumeric() { letter } else { ' ' }).collect()
 }
 
-/// What a text is compared by.
-fn pieces(text: &str) -> Vec<String> {
-    let mut text = plain(text);
-    for filler in FILLERS_ZH {
-        text = text.replace(filler, " ");
+/// Splits a text into search tokens.
+fn tokenize(text: &str) -> Vec<String> {
+    let mut text = normalize(text);
+    for stop_word in STOP_WORDS_ZH {
+        text = text.replace(stop_word, " ");
     }
-    let mut pieces = Vec::new();
+    let mut tokens = Vec::new();
     for word in text.split_whitespace() {
         let letters: Vec<char> = word.chars().collect();
         for run in letters.chunk_by(|a, b| is_han(*a) == is_han(*b)) {
             if is_han(run[0]) {
-                pieces.extend(run.windows(run.len().min(2)).map(|pair| pair.iter().collect::<String>()));
+                tokens.extend(run.windows(run.len().min(2)).map(|pair| pair.iter().collect::<String>()));
             } else {
                 let word: String = run.iter().collect();
-                if !FILLERS.contains(&&*word) {
-                    pieces.push(stem(&word).to_owned());
+                if !STOP_WORDS.contains(&&*word) {
+                    tokens.push(stem(&word).to_owned());
                 }
             }
         }
     }
-    pieces
+    tokens
 }
 
 fn stem(word: &str) -> &str {
-    let without = ENDINGS.iter().filter_map(|ending| word.strip_suffix(ending)).find(|rest| rest.len() >= 4);
+    let without = SUFFIXES.iter().filter_map(|ending| word.strip_suffix(ending)).find(|rest| rest.len() >= 4);
     without.unwrap_or(word)
 }
 
@@ -148,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn width_case_endings_and_punctuation_do_not_matter() {
+    fn width_case_suffixes_and_punctuation_are_ignored() {
         for query in [
             "two masters",
             "TWO MASTER!",
@@ -162,14 +165,14 @@ mod tests {
     }
 
     #[test]
-    fn a_word_is_found_before_it_is_typed_to_its_end() {
+    fn a_prefix_matches() {
         assert_eq!(index().find("cras"), [1]);
         assert_eq!(index().find("磁盘"), [2]);
         assert_eq!(index().find("磁"), [2]);
     }
 
     #[test]
-    fn nothing_is_found_for_nothing() {
+    fn empty_and_unknown_queries_match_nothing() {
         for query in ["", "  ", "the", "什么", "xylophone"] {
             assert_eq!(index().find(query), [0; 0], "{query}");
         }

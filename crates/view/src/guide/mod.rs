@@ -1,4 +1,4 @@
-//! What helps visitors along: the words of the field, the ready scenarios by what people ask, and what comes next.
+//! Help for visitors: the glossary, the scenario catalog and its search, and the demo runs.
 
 mod catalog;
 mod demos;

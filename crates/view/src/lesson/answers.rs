@@ -1,6 +1,6 @@
-//! What is answered to a question: by who plays alone, or by a hall that raises its hands.
+//! The answers to a lesson question: one reader's choice, or a classroom poll by show of hands.
 //!
-//! What always holds: nothing says which answer is right before somebody has asked for that.
+//! The correct answer stays hidden until the user reveals it.
 
 use ha_lab_engine::lesson::{ForecastOutcome, Question};
 use serde::{Deserialize, Serialize};
@@ -8,65 +8,66 @@ use serde::{Deserialize, Serialize};
 use super::Drawing;
 use crate::number_input::NumberInput;
 
-/// Most hands for one choice.
+/// Maximum number of votes for one choice.
 pub const MOST_HANDS: u32 = 9_999;
-/// Votes on one question: before and after a talk with the neighbours.
-const VOTES: usize = 2;
-/// Between these shares of right answers, in percent, a talk in pairs teaches more than an explanation: fewer cannot convince
-/// the others, and more need not. It is the rule of thumb of peer instruction, as Eric Mazur teaches.
-const PAIRS: (u64, u64) = (35, 70);
+/// The number of polling rounds: before and after peer discussion.
+const MAX_ROUNDS: usize = 2;
+/// The range of correct answers, in percent, in which peer discussion works better than an explanation. Below it, too
+/// few students can convince the others. Above it, they don't need to. This is Eric Mazur's rule of thumb for peer
+/// instruction.
+const DISCUSSION_RANGE: (u64, u64) = (35, 70);
 
 /// The answers to one question.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Answers {
-    /// What was chosen by who plays alone.
+    /// The choice of a single reader.
     pub chosen: Option<usize>,
-    /// The hands of each choice, vote by vote.
+    /// The votes for each choice, per round.
     pub votes: Vec<Vec<u32>>,
-    /// The right answer is shown.
+    /// Whether the correct answer is shown.
     pub revealed: bool,
-    /// The line that was drawn, where that is the answer.
+    /// The drawn line, for a question that is answered by drawing.
     #[serde(default)]
     pub drawn: Option<Drawing>,
-    /// The answer stands, and the run goes on to give its own.
+    /// Whether the prediction has been submitted, so that the run continues to its outcome.
     #[serde(default)]
     pub stands: bool,
-    /// What the run answered.
+    /// The actual outcome of the run.
     #[serde(default)]
     pub came: Option<ForecastOutcome>,
 }
 
-/// What to do after a vote.
+/// The suggested next step after a poll.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Advice {
-    /// Too few know: explain, then ask again.
+    /// Too few are correct: explain, then ask again.
     Explain,
-    /// Neighbours convince each other; then everybody votes again.
+    /// Let the students discuss in pairs, then vote again.
     Discuss,
-    /// Most know: a word suffices.
+    /// Most are correct: explain briefly and move on.
     GoOn,
 }
 
 impl Answers {
-    /// None yet to a question with so many choices.
+    /// Creates empty answers for a question with `choices` choices.
     pub fn new(choices: usize) -> Self {
         Self { votes: vec![vec![0; choices]], ..Self::default() }
     }
 
-    /// Whether they belong to a question with so many choices.
+    /// Whether these answers are valid for a question with `choices` choices.
     pub fn fit(&self, choices: usize) -> bool {
         let is_vote = |hands: &Vec<u32>| hands.len() == choices && hands.iter().all(|hands| *hands <= MOST_HANDS);
-        (1..=VOTES).contains(&self.votes.len())
+        (1..=MAX_ROUNDS).contains(&self.votes.len())
             && self.votes.iter().all(is_vote)
             && self.chosen.is_none_or(|chosen| chosen < choices)
     }
 
-    /// The run has to answer again. A line that was drawn can be drawn on.
+    /// Withdraws the prediction and its outcome. A drawn line is kept for further editing.
     pub fn take_back(&mut self) {
         (self.chosen, self.stands, self.came) = (None, false, None);
     }
 
-    /// So many hands for a choice, as typed: what is no number is none.
+    /// Sets the votes for a choice from typed text. Invalid text counts as zero.
     pub fn count(&mut self, choice: usize, hands: &str) {
         let hands = NumberInput::HANDS.read(hands).unwrap_or_default() as u32;
         if let Some(counted) = self.votes.last_mut().and_then(|vote| vote.get_mut(choice)) {
@@ -74,39 +75,39 @@ impl Answers {
         }
     }
 
-    /// Whether hands were counted in this vote.
+    /// Whether a round has any votes.
     pub fn has_hands(&self, vote: usize) -> bool {
         self.votes.get(vote).is_some_and(|hands| hands.iter().any(|hands| *hands > 0))
     }
 
-    /// Whether there can be another vote.
+    /// Whether another round can start.
     pub fn can_vote_again(&self) -> bool {
-        self.votes.len() < VOTES && self.has_hands(0) && !self.revealed
+        self.votes.len() < MAX_ROUNDS && self.has_hands(0) && !self.revealed
     }
 
-    /// Begins another vote; the first one stays beside it.
+    /// Starts another round, keeping the first for comparison.
     pub fn vote_again(&mut self) {
         if self.can_vote_again() {
             self.votes.push(vec![0; self.votes[0].len()]);
         }
     }
 
-    /// The share of all hands that a choice has in a vote, in percent.
+    /// Returns a choice's percentage of the votes in a round.
     pub fn percent(&self, vote: usize, choice: usize) -> u64 {
         let Some(hands) = self.votes.get(vote) else { return 0 };
         let all: u64 = hands.iter().map(|hands| u64::from(*hands)).sum();
         hands.get(choice).map_or(0, |hands| (u64::from(*hands) * 200 + all) / (2 * all.max(1)))
     }
 
-    /// What the last vote advises.
+    /// Returns the advice for the last round, or `None` if it has no votes.
     pub fn advice(&self, question: &Question) -> Option<Advice> {
         let hands = self.votes.last()?;
         let all: u64 = hands.iter().map(|hands| u64::from(*hands)).sum();
         let right = question.choices.iter().zip(hands).filter(|(choice, _)| choice.right);
         let right: u64 = right.map(|(_, hands)| u64::from(*hands)).sum();
         (all > 0).then(|| match right * 100 {
-            share if share < PAIRS.0 * all => Advice::Explain,
-            share if share <= PAIRS.1 * all => Advice::Discuss,
+            share if share < DISCUSSION_RANGE.0 * all => Advice::Explain,
+            share if share <= DISCUSSION_RANGE.1 * all => Advice::Discuss,
             _ => Advice::GoOn,
         })
     }
@@ -128,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_talk_in_pairs_pays_between_a_third_and_two_thirds() {
+    fn discussion_is_advised_from_35_to_70_percent_correct() {
         for (wrong, right, advice) in [
             ("66", "34", Advice::Explain),
             ("65", "35", Advice::Discuss),
@@ -144,10 +145,10 @@ mod tests {
     }
 
     #[test]
-    fn the_second_vote_stands_beside_the_first() {
+    fn a_second_round_keeps_the_first() {
         let mut answers = Answers::new(2);
         answers.vote_again();
-        assert_eq!(answers.votes.len(), 1, "there was no first one");
+        assert_eq!(answers.votes.len(), 1, "the first round has no votes");
         answers.count(0, " 6 ");
         answers.count(1, "3");
         answers.vote_again();
@@ -156,11 +157,11 @@ mod tests {
         assert_eq!(answers.votes, [[6, 3], [0, 9]]);
         assert_eq!([(0, 0), (0, 1), (1, 1)].map(|(vote, choice)| answers.percent(vote, choice)), [67, 33, 100]);
         answers.vote_again();
-        assert_eq!(answers.votes.len(), VOTES);
+        assert_eq!(answers.votes.len(), MAX_ROUNDS);
     }
 
     #[test]
-    fn what_no_hall_can_have_answered_is_not_taken_up() {
+    fn invalid_stored_answers_are_rejected() {
         assert!(Answers::new(3).fit(3) && !Answers::new(3).fit(4) && !Answers::default().fit(0));
         let mut answers = Answers::new(2);
         answers.votes[0][1] = MOST_HANDS + 1;

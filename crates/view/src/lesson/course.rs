@@ -1,10 +1,10 @@
-//! The course: every chapter in `assets/course/`, as `build.rs` lists them.
+//! The chapters in `assets/course/`, as listed by `build.rs`.
 
-/// A chapter of the course, or a famous outage. It is written as prose ([`Lesson::from_prose`](ha_lab_engine::lesson::Lesson::from_prose)),
-/// which is fetched when somebody opens it.
+/// A course chapter, or a case study of a famous outage. Its text is fetched when it is opened, and parsed by
+/// [`Lesson::from_prose`](ha_lab_engine::lesson::Lesson::from_prose).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Chapter {
-    /// What it is called in addresses of the page.
+    /// The name used in URLs.
     pub name: &'static str,
     /// The name of its English file.
     pub en: &'static str,
@@ -12,11 +12,11 @@ pub struct Chapter {
     pub zh: &'static str,
     /// Its title, in English and in Chinese.
     pub title: [&'static str; 2],
-    /// How many steps it has.
+    /// The number of steps.
     pub steps: usize,
 }
 
-/// All chapters, in order.
+/// Returns all chapters, in order.
 pub fn chapters() -> &'static [Chapter] {
     include!(concat!(env!("OUT_DIR"), "/chapters.rs"))
 }

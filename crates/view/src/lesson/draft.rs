@@ -1,7 +1,7 @@
-//! A lesson that is being made.
+//! The state of the lesson editor.
 //!
-//! What always holds: nothing is longer than the format allows; a lesson that is not finished, such as a question without a
-//! right answer, is kept like any other, and only saving it as a file has to wait.
+//! Edits never exceed the limits of the lesson format. An incomplete lesson, such as one with a question that has no
+//! correct answer, is still stored in the browser. It just can't be saved as a file.
 
 use ha_lab_engine::lesson::{Choice, Forecast, ForecastKind, Lesson, Question, Step, limits};
 use ha_lab_engine::scenario::{Problem, Text};
@@ -12,90 +12,90 @@ use serde::{Deserialize, Serialize};
 
 use crate::number_input::NumberInput;
 
-/// A lesson, and what of it is open.
+/// A lesson being edited.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Draft {
-    /// As far as it is made.
+    /// The lesson so far.
     pub lesson: Lesson,
-    /// The step whose fields are open.
+    /// The step that is expanded for editing.
     pub open: Option<usize>,
-    /// The step that was deleted last, and its place.
+    /// The last deleted step and its index.
     dropped: Option<(usize, Box<Step>)>,
 }
 
-/// A text that can be typed.
+/// A text field of the editor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Field {
-    /// What the lesson is called.
+    /// The lesson's title.
     Title,
-    /// For the lecturer, about all of it.
+    /// The presenter's notes for the whole lesson.
     About,
-    /// Of a step, for the audience.
+    /// A step's text, for the audience.
     Text(usize),
-    /// Of a step, for the lecturer.
+    /// A step's notes, for the presenter.
     Notes(usize),
-    /// The question of a step.
+    /// A step's question.
     Ask(usize),
-    /// An answer to it.
+    /// The text of a choice, by step and choice.
     Choice(usize, usize),
-    /// Why it is right, or why not.
+    /// The explanation of a choice, or of a prediction question.
     Why(usize, usize),
 }
 
-/// What can be done to a draft.
+/// An edit to a draft. The first index is the step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Edit {
-    /// This was typed.
+    /// Sets a field's text in one language.
     Type(Field, Lang, String),
-    /// This step is opened, or the open one closed.
+    /// Expands a step, or collapses it if it is expanded.
     Open(usize),
-    /// A step goes up, or down.
+    /// Moves a step down (`true`) or up (`false`).
     Move(usize, bool),
-    /// A step goes.
+    /// Deletes a step.
     Drop(usize),
-    /// The step that went comes back.
+    /// Restores the last deleted step.
     PutBack,
-    /// A step asks something, or nothing any more.
+    /// Adds or removes a step's question.
     Asks(usize),
-    /// One more answer.
+    /// Adds a choice.
     MoreChoices(usize),
-    /// One answer less.
+    /// Removes a choice.
     DropChoice(usize, usize),
-    /// An answer is right, or is not.
+    /// Toggles whether a choice is correct.
     Right(usize, usize),
-    /// This is for the run to answer; none: there are answers to choose.
+    /// Makes the question a prediction, or with `None`, a multiple-choice question.
     Foresee(usize, Option<ForecastKind>),
-    /// The run answers after so many seconds, as typed.
+    /// Sets how long the run plays before it answers a prediction, from typed text.
     After(usize, String),
 }
 
-/// A question as it is kept, however unfinished.
+/// The stored form of a question, which may be incomplete.
 #[derive(Serialize, Deserialize)]
 struct StoredQuestion {
     ask: Text,
     choices: Vec<(Text, bool, Text)>,
-    /// What the run answers, until when, and why.
+    /// The prediction's subject, end time and explanation.
     #[serde(default)]
     forecast: Option<(ForecastKind, u64, Text)>,
 }
 
-/// A draft as it is kept: the lesson without its questions, which its reader might refuse, and they beside it.
+/// The stored form of a draft. Questions are stored separately, because the lesson parser rejects incomplete ones.
 #[derive(Serialize, Deserialize)]
 struct StoredDraft {
     lesson: String,
     questions: Vec<Option<StoredQuestion>>,
 }
 
-/// After so long the run answers where no later step says when.
-const HALF_A_MINUTE_US: u64 = 30_000_000;
+/// How long a prediction's run plays if no later step sets the end.
+const DEFAULT_PREDICTION_US: u64 = 30_000_000;
 
-/// Answers that nobody has written yet.
+/// Returns the minimum number of empty choices.
 fn blank() -> Vec<Choice> {
     vec![Choice::default(); limits::CHOICES.0]
 }
 
 impl Field {
-    /// Its longest text, in characters.
+    /// Returns the maximum length in characters.
     pub fn longest(self) -> usize {
         match self {
             Self::Title => limits::TITLE,
@@ -106,14 +106,14 @@ impl Field {
 }
 
 impl Draft {
-    /// To go on with a lesson that there is.
+    /// Starts editing an existing lesson.
     pub fn of(lesson: Lesson) -> Self {
         Self { lesson, ..Self::default() }
     }
 
-    /// Collects a moment behind the open step, or at the end; false if the lesson is full.
+    /// Adds a snapshot as a step after the expanded one, or at the end. Returns false if the lesson is full.
     ///
-    /// What the page showed beside it stays behind: a lesson switches nobody's language.
+    /// The snapshot's display settings are dropped, so that a lesson never changes the reader's language.
     pub fn add(&mut self, moment: Snapshot) -> bool {
         if self.lesson.steps.len() >= limits::STEPS {
             return false;
@@ -127,7 +127,7 @@ impl Draft {
         true
     }
 
-    /// What is typed in a field.
+    /// Returns a field's text.
     pub fn text(&self, field: Field) -> Option<&Text> {
         let step = |step: usize| self.lesson.steps.get(step);
         let question = |at: usize| step(at)?.question.as_ref();
@@ -164,7 +164,7 @@ impl Draft {
         self.lesson.steps.get_mut(at)?.question.as_mut()
     }
 
-    /// Does something to it.
+    /// Applies an edit.
     pub fn edit(&mut self, edit: Edit) {
         let steps = self.lesson.steps.len();
         match edit {
@@ -223,7 +223,7 @@ impl Draft {
                 }
             }
             Edit::Foresee(at, of) => {
-                let until = self.answered_at(at);
+                let until = self.default_prediction_end(at);
                 if let Some(question) = self.question(at) {
                     let before = question.forecast.take();
                     question.choices = if of.is_some() { Vec::new() } else { blank() };
@@ -244,31 +244,31 @@ impl Draft {
         }
     }
 
-    /// When the run answers, if nobody says it: at the next step, or half a minute later.
-    fn answered_at(&self, at: usize) -> SimTime {
+    /// Returns the default end of a prediction: the time of the next step, or 30 seconds after this one.
+    fn default_prediction_end(&self, at: usize) -> SimTime {
         let (here, next) = (self.lesson.steps.get(at), self.lesson.steps.get(at + 1));
         let next = next.filter(|next| here.is_some_and(|here| next.is_ahead_of(here)));
-        let later = || here.map_or(SimTime::ZERO, |here| here.moment.session.now).after(HALF_A_MINUTE_US);
+        let later = || here.map_or(SimTime::ZERO, |here| here.moment.session.now).after(DEFAULT_PREDICTION_US);
         next.map_or_else(later, |next| next.moment.session.now)
     }
 
-    /// Whether a step that went can come back.
+    /// Whether a deleted step can be restored.
     pub fn has_dropped(&self) -> bool {
         self.dropped.is_some()
     }
 
-    /// What is missing before it is a lesson that everybody can open.
+    /// Returns the errors that the lesson parser would report.
     pub fn problems(&self) -> Vec<Problem> {
         Lesson::parse(&self.lesson.to_json()).err().map_or_else(Vec::new, |problems| problems.0)
     }
 
-    /// What its file is called.
+    /// Returns the file name to save the lesson under.
     pub fn file_name(&self) -> String {
         let name = file_name_of(&self.lesson.title);
         format!("{}.json", if name.is_empty() { "lesson" } else { &name })
     }
 
-    /// As the browser keeps it.
+    /// Serializes the draft for browser storage.
     pub fn to_text(&self) -> String {
         let mut lesson = self.lesson.clone();
         let questions = lesson.steps.iter_mut().map(|step| {
@@ -281,7 +281,7 @@ impl Draft {
         serde_json::to_string(&StoredDraft { lesson: lesson.to_json(), questions }).expect("texts can be written")
     }
 
-    /// What was kept; none if it cannot be read.
+    /// Parses a stored draft. Returns `None` if it is invalid.
     pub fn from_text(text: &str) -> Option<Self> {
         let StoredDraft { lesson, questions } = ha_lab_engine::scenario::read_back(text).ok()?;
         let mut lesson = Lesson::parse(&lesson).ok()?;
@@ -309,7 +309,7 @@ mod tests {
         text.to_owned()
     }
 
-    /// Two moments of a run, with a kill between them.
+    /// Returns a draft with two snapshots of a run, before and after a crash.
     fn draft() -> Draft {
         let mut player = Player::new(Scenario::default());
         let mut draft = Draft::default();
@@ -322,7 +322,7 @@ mod tests {
     }
 
     #[test]
-    fn moments_that_were_collected_are_a_lesson_that_can_be_saved_and_opened() {
+    fn snapshots_make_a_lesson_that_round_trips() {
         let mut draft = draft();
         draft.edit(Edit::Type(Field::Title, Lang::En, text("Who takes over?")));
         draft.edit(Edit::Type(Field::Text(1), Lang::Zh, text("谁来接管？")));
@@ -330,11 +330,11 @@ mod tests {
         assert_eq!(draft.problems(), []);
         let lesson = Lesson::parse(&draft.lesson.to_json()).unwrap();
         assert_eq!(lesson, draft.lesson);
-        assert!(lesson.steps[1].is_ahead_of(&lesson.steps[0]), "the kill happens on the way");
+        assert!(lesson.steps[1].is_ahead_of(&lesson.steps[0]), "the crash happens between the steps");
     }
 
     #[test]
-    fn an_unfinished_question_survives_a_reload_and_only_saving_waits() {
+    fn an_incomplete_question_is_stored_but_cannot_be_saved() {
         let mut draft = draft();
         draft.edit(Edit::Asks(0));
         draft.edit(Edit::Type(Field::Ask(0), Lang::En, text("Who?")));
@@ -344,10 +344,10 @@ mod tests {
         assert_eq!(
             MissingPart::all(&draft.lesson),
             [MissingPart::Choice(0, 0), MissingPart::Choice(0, 1), MissingPart::Right(0)],
-            "each is named"
+            "every missing part is listed"
         );
-        let kept = Draft::from_text(&draft.to_text()).expect("it was kept");
-        assert_eq!(kept.lesson, draft.lesson);
+        let stored = Draft::from_text(&draft.to_text()).expect("the stored draft is valid");
+        assert_eq!(stored.lesson, draft.lesson);
         for (choice, answer) in ["A", "C"].iter().enumerate() {
             draft.edit(Edit::Type(Field::Choice(0, choice), Lang::En, text(answer)));
         }
@@ -356,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn a_question_for_the_run_is_kept_and_saved() {
+    fn a_prediction_question_is_stored_and_saved() {
         let mut draft = draft();
         draft.edit(Edit::Asks(0));
         draft.edit(Edit::Foresee(0, Some(ForecastKind::Master)));
@@ -369,13 +369,13 @@ mod tests {
         assert_eq!((draft.problems(), MissingPart::all(&draft.lesson)), (vec![], vec![]));
         let until = |step: &Step| step.forecast().map(|forecast| forecast.until.us());
         assert_eq!(draft.lesson.steps.iter().map(until).collect::<Vec<_>>(), [Some(9_000_000), Some(21_000_000)]);
-        assert_eq!(Draft::from_text(&draft.to_text()).expect("it was kept").lesson, draft.lesson);
+        assert_eq!(Draft::from_text(&draft.to_text()).expect("the stored draft is valid").lesson, draft.lesson);
         draft.edit(Edit::Foresee(0, None));
-        assert_eq!(MissingPart::all(&draft.lesson).len(), 3, "now there are answers to write");
+        assert_eq!(MissingPart::all(&draft.lesson).len(), 3, "the new choices are empty");
     }
 
     #[test]
-    fn steps_change_places_go_and_come_back() {
+    fn steps_can_be_moved_deleted_and_restored() {
         let mut draft = draft();
         let [first, second] = [0, 1].map(|at| draft.lesson.steps[at].clone());
         draft.edit(Edit::Move(0, true));
@@ -392,7 +392,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_longer_than_the_format_allows() {
+    fn edits_respect_the_format_limits() {
         let mut draft = draft();
         draft.edit(Edit::Type(Field::Title, Lang::Zh, "长".repeat(1_000)));
         assert_eq!(draft.problems(), []);

@@ -1,7 +1,6 @@
-//! A line that somebody draws before the run draws its own: how availability will go.
+//! The availability curve that a reader draws as a prediction.
 //!
-//! What always holds: the line goes from the first column to the last. What has not been drawn yet goes on as high as the pen was
-//! left.
+//! The line always spans all columns. Beyond the last column drawn, it continues at the same height.
 
 use ha_lab_engine::lesson::{Curve, Forecast, ForecastOutcome, OutageSummary, Step};
 use ha_lab_sim::{Micros, SimTime};
@@ -10,115 +9,115 @@ use serde::{Deserialize, Serialize};
 
 use crate::number_input::NumberInput;
 
-/// Most columns of a drawing: a key for each must not be too many.
-const MOST: u64 = 40;
-/// Most marks on the axis of time.
-const MARKS: u64 = 6;
-/// So near to the top or the bottom, in percent, it is meant.
-const NEAR: f64 = 6.0;
-/// By so much a key lifts the pen, in percent.
-const LIFT: u8 = 10;
-/// Widths that can be counted, in milliseconds.
-const WIDTHS: [u64; 16] = [
+/// Maximum number of columns, so that drawing with the keyboard stays practical.
+const MAX_COLUMNS: u64 = 40;
+/// Maximum number of intervals on the time axis.
+const MAX_TICKS: u64 = 6;
+/// Heights within this many percent of the top or bottom snap to it.
+const SNAP_PERCENT: f64 = 6.0;
+/// The change in height per key press, in percent.
+const KEY_STEP_PERCENT: u8 = 10;
+/// Round column widths, in milliseconds.
+const ROUND_WIDTHS_MS: [u64; 16] = [
     100, 200, 500, 1_000, 2_000, 5_000, 10_000, 15_000, 30_000, 60_000, 120_000, 300_000, 600_000, 1_800_000,
     3_600_000, 86_400_000,
 ];
 
-/// The paper: a stretch of time in columns.
+/// The drawing area: a time range divided into columns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Grid {
-    /// Where it begins, in microseconds.
+    /// The start time.
     pub from_us: Micros,
-    /// Where it ends.
+    /// The end time.
     pub until_us: Micros,
-    /// How wide a column is.
+    /// The width of a column.
     pub step_us: Micros,
 }
 
-/// What was drawn.
+/// A drawn line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Drawing {
-    /// How high the line is in each column, in percent.
+    /// The height in each column, in percent.
     heights: Vec<u8>,
     /// The last column that was drawn.
     reach: usize,
-    /// Where the pen is.
+    /// The column that the pen is in.
     at: usize,
 }
 
-/// What the pen does. Places are shares of the paper, from the left and from below.
+/// An input to a drawing. Positions are fractions of the grid, measured from the bottom left.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PenInput {
-    /// It is put down.
+    /// The pointer was pressed.
     Down(f64, f64),
-    /// It is drawn to here.
+    /// The pointer was dragged.
     Drag(f64, f64),
-    /// It is lifted.
+    /// The pointer was released.
     Up,
-    /// A column on, or back.
+    /// Moves one column right (`true`) or left (`false`).
     Step(bool),
-    /// Higher, or lower.
+    /// Moves up (`true`) or down (`false`).
     Lift(bool),
-    /// To the first column, or to the last.
+    /// Moves to the last column (`true`) or the first (`false`).
     End(bool),
-    /// The outage begins after so many seconds, as typed.
+    /// Sets the start of the outage from typed text.
     After(String),
-    /// It lasts for so many seconds, as typed.
+    /// Sets the duration of the outage from typed text.
     For(String),
-    /// So many percent are left meanwhile, as typed.
+    /// Sets the availability during the outage from typed text.
     Left(String),
 }
 
-fn width(us: Micros, most: u64) -> Micros {
-    let widths = WIDTHS.map(|ms| ms * 1_000);
-    widths.into_iter().find(|width| us.div_ceil(*width) <= most).unwrap_or_else(|| us.div_ceil(most))
+fn round_width(us: Micros, max_count: u64) -> Micros {
+    let widths = ROUND_WIDTHS_MS.map(|ms| ms * 1_000);
+    widths.into_iter().find(|width| us.div_ceil(*width) <= max_count).unwrap_or_else(|| us.div_ceil(max_count))
 }
 
 impl Grid {
-    /// The paper for a step's question.
+    /// Returns the grid for a step's prediction question.
     pub fn of(step: &Step, forecast: &Forecast) -> Self {
         Self::new(step.moment.session.now, forecast.until)
     }
 
     fn new(from: SimTime, until: SimTime) -> Self {
         let us = until.since(from).max(1);
-        Self { from_us: from.us(), until_us: from.us() + us, step_us: width(us, MOST) }
+        Self { from_us: from.us(), until_us: from.us() + us, step_us: round_width(us, MAX_COLUMNS) }
     }
 
-    /// How much time there is on it.
+    /// Returns the length of the time range.
     pub fn us(&self) -> Micros {
         self.until_us - self.from_us
     }
 
-    /// How many columns it has.
+    /// Returns the number of columns.
     pub fn columns(&self) -> usize {
         self.us().div_ceil(self.step_us) as usize
     }
 
-    /// Round times for the axis, after the beginning.
+    /// Returns the ticks of the time axis, relative to the start.
     pub fn marks(&self) -> impl Iterator<Item = Micros> {
-        let (us, mark) = (self.us(), width(self.us(), MARKS));
+        let (us, mark) = (self.us(), round_width(self.us(), MAX_TICKS));
         (0..=us / mark).map(move |number| number * mark)
     }
 
-    /// The share of its width at which a time stands.
+    /// Returns the position of a time, as a fraction of the width.
     pub fn share(&self, at_us: Micros) -> f64 {
         at_us.saturating_sub(self.from_us) as f64 / self.us() as f64
     }
 
-    /// What the run has drawn so far.
-    pub fn real(&self, ledger: &MetricsRecorder, now: SimTime) -> Curve {
-        Curve::of(ledger, SimTime::from_us(self.from_us), now.min(SimTime::from_us(self.until_us)))
+    /// Returns the run's actual curve up to `now`.
+    pub fn real(&self, recorder: &MetricsRecorder, now: SimTime) -> Curve {
+        Curve::of(recorder, SimTime::from_us(self.from_us), now.min(SimTime::from_us(self.until_us)))
     }
 }
 
 impl Drawing {
-    /// A line that nobody has touched, as high as things are now.
+    /// Creates a flat line at the availability `permille`.
     pub fn new(grid: &Grid, permille: u16) -> Self {
         Self { heights: vec![(permille / 10).min(100) as u8; grid.columns()], reach: 0, at: 0 }
     }
 
-    /// Whether it was drawn on this paper.
+    /// Whether the drawing is valid for this grid.
     pub fn fits(&self, grid: &Grid) -> bool {
         let columns = grid.columns();
         self.heights.len() == columns
@@ -127,17 +126,17 @@ impl Drawing {
             && self.heights.iter().all(|height| *height <= 100)
     }
 
-    /// Where the pen is: the time after the beginning, and the height in percent.
+    /// Returns the pen's position: the time since the start, and the height in percent.
     pub fn pen(&self, grid: &Grid) -> (Micros, u8) {
         (self.at as Micros * grid.step_us, self.heights[self.at])
     }
 
-    /// The share of the paper up to which it was drawn.
+    /// Returns the fraction of the width that has been drawn.
     pub fn drawn(&self) -> f64 {
         (self.reach + 1) as f64 / self.heights.len() as f64
     }
 
-    /// Does something with the pen.
+    /// Applies an input.
     pub fn draw(&mut self, pen: PenInput, grid: &Grid) {
         let last = self.heights.len() - 1;
         match pen {
@@ -154,7 +153,10 @@ impl Drawing {
             PenInput::End(last_one) => self.at = if last_one { last } else { 0 },
             PenInput::Lift(up) => {
                 let here = self.heights[self.at];
-                self.put(self.at, if up { (here + LIFT).min(100) } else { here.saturating_sub(LIFT) });
+                self.put(
+                    self.at,
+                    if up { (here + KEY_STEP_PERCENT).min(100) } else { here.saturating_sub(KEY_STEP_PERCENT) },
+                );
             }
             PenInput::After(typed) => {
                 let (_, lasts) = self.outage(grid).unwrap_or((0, grid.step_us));
@@ -190,7 +192,7 @@ impl Drawing {
         }
     }
 
-    /// A straight line from the pen to here: a quick hand leaves no gaps.
+    /// Draws a straight line from the pen, so that a fast drag leaves no gaps.
     fn line_to(&mut self, to: usize, height: u8) {
         let (from, here) = (self.at, f64::from(self.heights[self.at]));
         let far = from.abs_diff(to);
@@ -202,24 +204,24 @@ impl Drawing {
         self.at = to;
     }
 
-    /// The line as a curve.
+    /// Converts the line to a curve.
     pub fn curve(&self, grid: &Grid) -> Curve {
         let heights = self.heights.iter().enumerate();
         let heights = heights.map(|(at, height)| (grid.from_us + at as Micros * grid.step_us, u16::from(*height) * 10));
         Curve::new(grid.from_us, grid.until_us, heights)
     }
 
-    /// The outage that was drawn: after how long it begins, and how long it lasts.
+    /// Returns the start and duration of the drawn outage.
     pub fn outage(&self, grid: &Grid) -> Option<(Micros, Micros)> {
         self.curve(grid).dip().map(|dip| (dip.after_us, dip.us))
     }
 
-    /// How many percent were drawn as left meanwhile.
+    /// Returns the lowest availability during the drawn outage, in percent.
     pub fn left(&self, grid: &Grid) -> Option<u8> {
         self.curve(grid).dip().map(|dip| (dip.least / 10) as u8)
     }
 
-    /// Draws this outage, and nothing else.
+    /// Replaces the line with a single outage.
     fn put_outage(&mut self, (after, lasts): (Micros, Micros), grid: &Grid) {
         let least = self.left(grid).unwrap_or(0);
         let column = |us: Micros| ((us + grid.step_us / 2) / grid.step_us) as usize;
@@ -232,16 +234,16 @@ impl Drawing {
     }
 }
 
-/// A height in percent.
+/// Converts a fraction to percent, snapping to 0 and 100.
 fn height(share: f64) -> u8 {
     match share.clamp(0.0, 1.0) * 100.0 {
-        percent if percent < NEAR => 0,
-        percent if percent > 100.0 - NEAR => 100,
+        percent if percent < SNAP_PERCENT => 0,
+        percent if percent > 100.0 - SNAP_PERCENT => 100,
         percent => (percent + 0.5) as u8,
     }
 }
 
-/// What came, if it is a curve.
+/// Returns the outcome's availability curve, if it is one.
 pub fn curve_of(came: Option<&ForecastOutcome>) -> Option<&Curve> {
     match came {
         Some(ForecastOutcome::Availability(curve)) => Some(curve),
@@ -258,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_column_is_a_time_that_can_be_counted() {
+    fn columns_have_a_round_width() {
         let grid = grid();
         assert_eq!((grid.step_us, grid.columns()), (1_000_000, 31));
         assert_eq!(grid.marks().collect::<Vec<_>>(), [0, 10_000_000, 20_000_000, 30_000_000]);
@@ -267,22 +269,22 @@ mod tests {
     }
 
     #[test]
-    fn a_quick_hand_leaves_no_gaps_and_the_line_goes_on_to_the_end() {
+    fn a_fast_drag_leaves_no_gaps_and_the_line_extends_to_the_end() {
         let (grid, mut drawing) = (grid(), Drawing::new(&grid(), 1_000));
         drawing.draw(PenInput::Down(0.0, 0.97), &grid);
         drawing.draw(PenInput::Drag(0.15, 1.0), &grid);
         drawing.draw(PenInput::Drag(0.17, 0.03), &grid);
-        assert_eq!(drawing.outage(&grid), Some((5_000_000, 26_000_000)), "nobody has drawn that it ends");
+        assert_eq!(drawing.outage(&grid), Some((5_000_000, 26_000_000)), "the outage extends to the end");
         drawing.draw(PenInput::Drag(0.5, 0.0), &grid);
         drawing.draw(PenInput::Drag(0.52, 1.0), &grid);
         assert_eq!(drawing.outage(&grid), Some((5_000_000, 11_000_000)));
         assert!(drawing.fits(&grid) && drawing.drawn() < 0.6);
         drawing.draw(PenInput::Drag(-3.0, 7.0), &grid);
-        assert!(drawing.fits(&grid), "a pen that leaves the paper stays at its edge");
+        assert!(drawing.fits(&grid), "the pen is clamped to the grid");
     }
 
     #[test]
-    fn keys_draw_what_a_hand_can_draw() {
+    fn an_outage_can_be_drawn_with_the_keyboard() {
         let (grid, mut drawing) = (grid(), Drawing::new(&grid(), 1_000));
         let mut press = |pen: PenInput, times: usize| (0..times).for_each(|_| drawing.draw(pen.clone(), &grid));
         press(PenInput::Step(true), 2);
@@ -300,12 +302,12 @@ mod tests {
         drawing.draw(PenInput::After(" 1,2 ".to_owned()), &grid);
         assert_eq!(drawing.outage(&grid), Some((1_000_000, 12_000_000)));
         drawing.draw(PenInput::For("a while".to_owned()), &grid);
-        assert_eq!(drawing.outage(&grid), Some((1_000_000, 12_000_000)), "what is no time changes nothing");
+        assert_eq!(drawing.outage(&grid), Some((1_000_000, 12_000_000)), "an invalid time is ignored");
         drawing.draw(PenInput::Left("67".to_owned()), &grid);
         assert_eq!((drawing.outage(&grid), drawing.left(&grid)), (Some((1_000_000, 12_000_000)), Some(67)));
         drawing.draw(PenInput::For("0".to_owned()), &grid);
         assert_eq!(drawing.outage(&grid), None);
         drawing.draw(PenInput::For("500".to_owned()), &grid);
-        assert_eq!(drawing.outage(&grid), Some((0, 31_000_000)), "it ends with the paper");
+        assert_eq!(drawing.outage(&grid), Some((0, 31_000_000)), "the outage is clamped to the grid");
     }
 }

@@ -1,33 +1,33 @@
-//! The few signs that a lesson's text may have: `## ` before a heading, four spaces before code, `**strong**`,
-//! `` `code` ``, `[words](https://…)`, and `| rows | of a table |`. Everything else is as it was typed.
+//! Parses the Markdown subset of lesson texts: `## ` headings, code indented by four spaces, `**strong**`, `` `code`
+//! ``, `[links](https://…)` and `| table | rows |`. Everything else is plain text.
 
-/// A line, or several of code.
+/// A block of text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Line<'a> {
-    /// What a step is about.
+    /// A heading.
     Heading(&'a str),
-    /// Lines as they stand.
+    /// A code block.
     Code(String),
     /// A paragraph.
     Words(Vec<Span<'a>>),
-    /// Rows of cells. There is a first one, which names the columns.
+    /// A table. It has at least one row, which is the header.
     Table(Vec<Vec<Vec<Span<'a>>>>),
 }
 
-/// A part of a paragraph.
+/// An inline span.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Span<'a> {
-    /// As it is.
+    /// Plain text.
     Plain(&'a str),
-    /// What matters.
+    /// Bold text.
     Strong(&'a str),
-    /// A word of a program.
+    /// Inline code.
     Code(&'a str),
-    /// Words, and where they lead: a safe address elsewhere, or a moment or a view of this lab.
+    /// A link's text and target. The target is an HTTPS URL, or a query or fragment of this page.
     Link(&'a str, &'a str),
 }
 
-/// A text, line by line; empty ones are left out.
+/// Parses a text into blocks, skipping empty lines.
 pub fn lines(text: &str) -> Vec<Line<'_>> {
     let mut lines = Vec::new();
     for line in text.lines() {
@@ -39,35 +39,34 @@ pub fn lines(text: &str) -> Vec<Line<'_>> {
         } else if let Some(heading) = line.strip_prefix("## ") {
             lines.push(Line::Heading(heading.trim()));
         } else if let Some(row) = line.trim().strip_prefix('|').and_then(|row| row.strip_suffix('|')) {
-            let cells = row.split('|').map(|cell| pieces(cell.trim())).collect();
+            let cells = row.split('|').map(|cell| spans(cell.trim())).collect();
             match lines.last_mut() {
-                // The rule below the names of the columns.
+                // Skip the separator row below the header.
                 Some(Line::Table(_)) if row.chars().all(|sign| "|-: ".contains(sign)) => {}
                 Some(Line::Table(rows)) => rows.push(cells),
                 _ => lines.push(Line::Table(vec![cells])),
             }
         } else if !line.trim().is_empty() {
-            lines.push(Line::Words(pieces(line.trim())));
+            lines.push(Line::Words(spans(line.trim())));
         }
     }
     lines
 }
 
-fn pieces(mut line: &str) -> Vec<Span<'_>> {
-    let mut pieces = Vec::new();
+fn spans(mut line: &str) -> Vec<Span<'_>> {
+    let mut spans = Vec::new();
     let mut from = 0;
     while let Some(at) = line[from..].find(['*', '`', '[']).map(|at| at + from) {
-        let Some((piece, rest)) = strong(&line[at..]).or_else(|| code(&line[at..])).or_else(|| link(&line[at..]))
-        else {
+        let Some((span, rest)) = strong(&line[at..]).or_else(|| code(&line[at..])).or_else(|| link(&line[at..])) else {
             from = at + 1;
             continue;
         };
-        pieces.extend((at > 0).then_some(Span::Plain(&line[..at])));
-        pieces.push(piece);
+        spans.extend((at > 0).then_some(Span::Plain(&line[..at])));
+        spans.push(span);
         (line, from) = (rest, 0);
     }
-    pieces.extend((!line.is_empty()).then_some(Span::Plain(line)));
-    pieces
+    spans.extend((!line.is_empty()).then_some(Span::Plain(line)));
+    spans
 }
 
 fn strong(text: &str) -> Option<(Span<'_>, &str)> {
@@ -93,7 +92,7 @@ mod tests {
     use super::lines;
 
     #[test]
-    fn headings_code_strong_words_and_links_are_told_apart() {
+    fn headings_code_bold_text_and_links_are_parsed() {
         let text = "## Who?\nThe **master** calls `fail()`; [a report](https://example.org/1).\n\n\
             \u{20}   if (silent > 3)\n      promote()\nDone.";
         let report = Link("a report", "https://example.org/1");
@@ -117,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn what_only_looks_like_a_sign_stays_as_it_was_typed() {
+    fn incomplete_or_unsafe_markup_stays_plain_text() {
         for typed in ["2 * 3 ** 4", "**", "a [note] (1)", "[x](javascript:alert(1))", "**open", "#1", "|", "|x| > 1"] {
             assert_eq!(lines(typed), [Words(vec![Plain(typed)])], "{typed}");
         }

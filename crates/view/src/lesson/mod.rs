@@ -1,5 +1,4 @@
-//! Lessons, as far as they need no browser: how one is played, what a class answers, how one is made, and what the window in
-//! the hall and the lecturer's tell each other.
+//! The browser-independent parts of lessons: playback, polls, editing, and syncing the presenter and audience windows.
 
 mod answers;
 mod course;
@@ -24,12 +23,12 @@ pub use playback::{Move, Playback, Progress};
 pub use sync::{Correction, Heartbeat, Operation, Position, Speed, SyncMessage, SyncMonitor, SyncState};
 pub use url::address;
 
-/// The letter of a choice.
+/// Returns the letter of a choice: A, B, C and so on.
 pub fn letter(choice: usize) -> char {
     char::from(b'A' + choice.min(25) as u8)
 }
 
-/// A text in this language, or in the other one if only that is there.
+/// Returns a text in `lang`, falling back to the other language.
 pub fn either(lang: Lang, text: &Text) -> &str {
     let (first, second) = match lang {
         Lang::En => (&text.en, &text.zh),

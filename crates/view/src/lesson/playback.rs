@@ -1,7 +1,7 @@
-//! A lesson that is played: at which step it is, and what leads to the next one.
+//! Lesson playback: the current step, and the transitions between steps.
 //!
-//! What always holds: the step is one that there is; a step with the moment of the one before leaves the run alone, so what was
-//! done by hand can be asked about.
+//! The current step always exists. A step with the same snapshot as the previous one doesn't reset the run, so it can
+//! ask about what the user just did.
 
 use std::collections::BTreeMap;
 
@@ -11,46 +11,46 @@ use serde::{Deserialize, Serialize};
 
 use super::{Answers, Grid};
 
-/// A lesson, and how far it is.
+/// A lesson being played.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Playback {
-    /// The lesson; it has a step at least.
+    /// The lesson. It has at least one step.
     pub lesson: Lesson,
-    /// Its name in addresses, if it is a ready one.
+    /// The name used in URLs, if the lesson is built in.
     pub name: Option<String>,
-    /// How far it is.
+    /// The reader's progress.
     pub progress: Progress,
 }
 
-/// How far a lesson is, and what was answered.
+/// The current step and the answers so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Progress {
-    /// The step that is shown.
+    /// The index of the current step.
     pub step: usize,
-    /// The run plays on to the next step.
+    /// Whether the run is playing toward the next step.
     pub on_the_way: bool,
-    /// What was answered, by step.
+    /// The answers, by step.
     pub answers: BTreeMap<usize, Answers>,
 }
 
-/// How to get to a step.
+/// A transition to a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Move {
-    /// Its moment is shown at once.
+    /// Jumps to the step's snapshot.
     Show(usize),
-    /// The run plays on until there.
+    /// Plays the run until it reaches the step.
     Play(usize),
-    /// Only the words change.
+    /// Changes only the text, and leaves the run as it is.
     Stay(usize),
 }
 
 impl Playback {
-    /// From the beginning; none if it has no steps.
+    /// Starts a lesson. Returns `None` if it has no steps.
     pub fn new(lesson: Lesson, name: Option<String>) -> Option<Self> {
         (!lesson.steps.is_empty()).then_some(Self { lesson, name, progress: Progress::default() })
     }
 
-    /// With another progress, as far as this lesson has such steps.
+    /// Restores saved progress, dropping whatever doesn't fit this lesson.
     #[must_use]
     pub fn at(mut self, mut progress: Progress) -> Self {
         let last = self.lesson.steps.len() - 1;
@@ -59,29 +59,29 @@ impl Playback {
         progress.answers.retain(|step, answers| {
             let step = self.lesson.steps.get(*step).filter(|step| step.question.is_some());
             let grid = step.and_then(|step| Some(Grid::of(step, step.forecast()?)));
-            let is_on_paper = |drawn| grid.is_some_and(|grid| super::Drawing::fits(drawn, &grid));
-            step.is_some_and(|step| answers.fit(step.answers())) && answers.drawn.as_ref().is_none_or(is_on_paper)
+            let fits_grid = |drawn| grid.is_some_and(|grid| super::Drawing::fits(drawn, &grid));
+            step.is_some_and(|step| answers.fit(step.answers())) && answers.drawn.as_ref().is_none_or(fits_grid)
         });
         self.progress = progress;
         self
     }
 
-    /// The step that is shown.
+    /// Returns the current step.
     pub fn step(&self) -> &Step {
         &self.lesson.steps[self.progress.step]
     }
 
-    /// The step after it.
+    /// Returns the next step.
     pub fn ahead(&self) -> Option<&Step> {
         self.lesson.steps.get(self.progress.step + 1)
     }
 
-    /// What leads on. Who is on the way already is there at once.
+    /// Returns the transition for "Next". If the run is already playing toward the next step, it jumps there.
     pub fn next(&self) -> Option<Move> {
         let (here, next) = (self.step(), self.progress.step + 1);
         let ahead = self.ahead()?;
-        // The run that has answered a question is further than the question.
-        let answered = here.forecast().filter(|_| self.has_come()).map(|forecast| forecast.until);
+        // After a prediction, the run has advanced beyond the step's snapshot.
+        let answered = here.forecast().filter(|_| self.has_outcome()).map(|forecast| forecast.until);
         Some(if self.progress.on_the_way {
             Move::Show(next)
         } else if ahead.moment == here.moment && answered.is_none() {
@@ -93,24 +93,24 @@ impl Playback {
         })
     }
 
-    /// What leads back. Who is on the way returns to where it began.
+    /// Returns the transition for "Back". If the run is playing, it returns to the start of the current step.
     pub fn back(&self) -> Option<Move> {
         let step = self.progress.step;
         if self.progress.on_the_way || self.awaited().is_some() {
             return Some(Move::Show(step));
         }
         let before = step.checked_sub(1)?;
-        let is_same = self.lesson.steps[before].moment == self.step().moment && !self.has_come();
+        let is_same = self.lesson.steps[before].moment == self.step().moment && !self.has_outcome();
         Some(if is_same { Move::Stay(before) } else { Move::Show(before) })
     }
 
-    /// Notes a move; what does not exist is not gone to.
+    /// Records a transition. Ignores steps that don't exist.
     pub fn make(&mut self, to: Move) {
         let (Move::Show(step) | Move::Play(step) | Move::Stay(step)) = to;
         if step >= self.lesson.steps.len() {
             return;
         }
-        // Who goes back to a question answers it anew.
+        // Going back to a prediction question lets the reader answer it again.
         if to == Move::Show(self.progress.step)
             && !self.progress.on_the_way
             && let Some(answers) = self.progress.answers.get_mut(&step).filter(|answers| answers.stands)
@@ -121,14 +121,14 @@ impl Playback {
         self.progress.step = if self.progress.on_the_way { step - 1 } else { step };
     }
 
-    /// The pause point is reached.
+    /// Advances to the next step, once the run has played up to it.
     pub fn arrive(&mut self) {
         if std::mem::take(&mut self.progress.on_the_way) {
             self.progress.step += 1;
         }
     }
 
-    /// What was answered at this step; none if it asks nothing.
+    /// Returns the answers to the current step, or `None` if it has no question.
     pub fn answers(&mut self) -> Option<&mut Answers> {
         self.step().question.as_ref()?;
         let choices = self.step().answers();
@@ -139,12 +139,12 @@ impl Playback {
         self.progress.answers.get(&self.progress.step)
     }
 
-    /// Whether the run has answered the question of this step.
-    fn has_come(&self) -> bool {
+    /// Whether the current step's prediction has its outcome.
+    fn has_outcome(&self) -> bool {
         self.answered().is_some_and(|answers| answers.came.is_some())
     }
 
-    /// Until when the run goes on to answer it, once somebody's answer stands.
+    /// Returns the time at which a submitted prediction gets its outcome, if it is still pending.
     pub fn awaited(&self) -> Option<SimTime> {
         self.answered().filter(|answers| answers.stands && answers.came.is_none())?;
         self.step().forecast().map(|forecast| forecast.until)
@@ -168,56 +168,56 @@ mod tests {
     }
 
     #[test]
-    fn it_asks_plays_on_to_the_pause_point_and_shows_another_run() {
-        let mut playing = lesson();
+    fn each_step_gets_the_right_transition() {
+        let mut playback = lesson();
         let mut moves = Vec::new();
-        while let Some(next) = playing.next() {
+        while let Some(next) = playback.next() {
             moves.push(next);
-            playing.make(next);
-            playing.arrive();
+            playback.make(next);
+            playback.arrive();
         }
         assert_eq!(moves, [Move::Stay(1), Move::Play(2), Move::Show(3)]);
-        assert_eq!(playing.back(), Some(Move::Show(2)));
+        assert_eq!(playback.back(), Some(Move::Show(2)));
     }
 
     #[test]
-    fn a_second_press_on_the_way_jumps_and_back_returns_to_where_it_began() {
-        let mut playing = lesson();
-        playing.make(Move::Stay(1));
-        playing.make(Move::Play(2));
-        assert_eq!((playing.progress.step, playing.progress.on_the_way), (1, true));
-        assert_eq!(playing.next(), Some(Move::Show(2)));
-        assert_eq!(playing.back(), Some(Move::Show(1)));
+    fn while_playing_next_jumps_ahead_and_back_returns() {
+        let mut playback = lesson();
+        playback.make(Move::Stay(1));
+        playback.make(Move::Play(2));
+        assert_eq!((playback.progress.step, playback.progress.on_the_way), (1, true));
+        assert_eq!(playback.next(), Some(Move::Show(2)));
+        assert_eq!(playback.back(), Some(Move::Show(1)));
     }
 
     #[test]
-    fn the_run_goes_on_until_it_has_answered() {
+    fn a_prediction_plays_until_its_outcome() {
         let lesson = Lesson::parse(
             r#"{ "lesson": 1, "steps": [
                 { "moment": { "scenario": "crash", "at": "9s" }, "question": { "ask": { "en": "Who?" }, "forecast": "master" } },
                 { "moment": { "at": "20s" } } ] }"#,
         );
-        let mut playing = Playback::new(lesson.unwrap(), None).expect("it has steps");
-        assert_eq!((playing.awaited(), playing.next()), (None, Some(Move::Play(1))), "who does not answer may go on");
-        let answers = playing.answers().unwrap();
+        let mut playback = Playback::new(lesson.unwrap(), None).expect("it has steps");
+        assert_eq!((playback.awaited(), playback.next()), (None, Some(Move::Play(1))), "the question can be skipped");
+        let answers = playback.answers().unwrap();
         (answers.chosen, answers.stands) = (Some(1), true);
-        assert_eq!(playing.awaited(), Some(SimTime::from_us(20_000_000)));
-        assert_eq!(playing.back(), Some(Move::Show(0)));
-        playing.answers().unwrap().came =
+        assert_eq!(playback.awaited(), Some(SimTime::from_us(20_000_000)));
+        assert_eq!(playback.back(), Some(Move::Show(0)));
+        playback.answers().unwrap().came =
             Some(ha_lab_engine::lesson::ForecastOutcome::Master(ha_lab_engine::lesson::Master::Node(2)));
-        assert_eq!((playing.awaited(), playing.next()), (None, Some(Move::Show(1))), "the run is already there");
-        let kept: Progress = serde_json::from_str(&serde_json::to_string(&playing.progress).unwrap()).unwrap();
-        assert_eq!(playing.clone().at(kept).progress, playing.progress, "a reload keeps the answer");
-        playing.make(Move::Show(0));
-        assert_eq!(playing.answers().unwrap(), &Answers::new(3), "and asks anew who wants that");
+        assert_eq!((playback.awaited(), playback.next()), (None, Some(Move::Show(1))), "the run is already there");
+        let stored: Progress = serde_json::from_str(&serde_json::to_string(&playback.progress).unwrap()).unwrap();
+        assert_eq!(playback.clone().at(stored).progress, playback.progress, "a reload keeps the answer");
+        playback.make(Move::Show(0));
+        assert_eq!(playback.answers().unwrap(), &Answers::new(3), "going back asks the question again");
     }
 
     #[test]
-    fn what_was_kept_of_another_lesson_is_fitted_to_this_one() {
-        let mut kept = Progress { step: 9, on_the_way: true, ..Progress::default() };
-        kept.answers.insert(0, Answers::new(2));
-        kept.answers.insert(1, Answers::new(5));
-        let playing = lesson().at(kept);
-        assert_eq!(playing.progress, Progress { step: 3, ..Progress::default() });
+    fn saved_progress_is_clamped_to_the_lesson() {
+        let mut stored = Progress { step: 9, on_the_way: true, ..Progress::default() };
+        stored.answers.insert(0, Answers::new(2));
+        stored.answers.insert(1, Answers::new(5));
+        let playback = lesson().at(stored);
+        assert_eq!(playback.progress, Progress { step: 3, ..Progress::default() });
     }
 }

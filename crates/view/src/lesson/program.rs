@@ -1,4 +1,4 @@
-//! A program in the operator's place: what it is told of a run, what it wishes, and the script around it.
+//! A failover script that the reader writes in a lesson: its input, its commands, and the wrapper that runs it.
 
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
@@ -13,10 +13,11 @@ use serde_json::{Map, Value, json};
 use super::markdown::{Line, lines};
 use crate::nodes;
 
-/// Simulated time between two looks.
+/// The simulated time between two calls of the script.
 pub const EVERY_US: Micros = 100_000;
 
-/// Around what the reader writes: `look` is called with what [`report`] says, and may `promote`, `kill` and `stop`.
+/// The wrapper around the reader's code. It calls `look` with the [`report`], and provides `promote`, `kill` and
+/// `stop`.
 const SCRIPT: &str = "
 let wishes;
 const promote = (node) => { wishes.promote.push(String(node)); };
@@ -30,21 +31,21 @@ onmessage = ({ data }) => {
 };
 ";
 
-/// What a program answers.
+/// The result of one call of the script.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 pub struct Answer {
-    /// Nodes that are to be promoted.
+    /// The nodes to promote.
     pub promote: Vec<String>,
-    /// Nodes whose process is to die at once.
+    /// The nodes whose process to kill.
     pub kill: Vec<String>,
-    /// Nodes whose process is told to end.
+    /// The nodes whose process to stop gracefully.
     pub stop: Vec<String>,
-    /// What went wrong in it.
+    /// The exception that the script threw.
     pub error: Option<String>,
 }
 
 impl Answer {
-    /// What is to be done. Names of nodes that are not there are passed over.
+    /// Converts the commands to actions, skipping unknown node names.
     pub fn actions(&self, player: &Player) -> Vec<Action> {
         let named = |name: &String| node(player, name);
         let killed = self.kill.iter().filter_map(named).map(|on| Action::ProcessCrash { on });
@@ -54,12 +55,12 @@ impl Answer {
     }
 }
 
-/// The program of a step, if it has one: the first code in its text that looks at something.
+/// Returns a step's script: the first code block that defines `look`.
 pub fn of(step: &Step) -> Option<String> {
     versions(step).map(|(program, _)| program)
 }
 
-/// The same program in Python, to read: it follows the other at once.
+/// Returns the Python version that directly follows the script. It is only displayed, never run.
 pub fn in_python(step: &Step) -> Option<String> {
     versions(step)?.1
 }
@@ -73,12 +74,12 @@ fn versions(step: &Step) -> Option<(String, Option<String>)> {
     Some((code, python))
 }
 
-/// The whole script for a program.
+/// Appends the wrapper to the reader's code.
 pub fn script(program: &str) -> String {
     format!("{program}\n{SCRIPT}")
 }
 
-/// What it is told: the time, and for each standby how long it has heard no heartbeat, in seconds.
+/// Returns the script's input as JSON: the current time, and each standby's time since its last heartbeat, in seconds.
 pub fn report(player: &Player) -> String {
     let layout = &player.world().config().layout;
     let seconds = |us: Micros| us as f64 / 1e6;
@@ -91,7 +92,7 @@ pub fn report(player: &Player) -> String {
     json!({ "silence": silence.collect::<Map<String, Value>>(), "now": seconds(player.now().us()) }).to_string()
 }
 
-/// The data node that a program names.
+/// Resolves the name of a data node.
 pub fn node(player: &Player, name: &str) -> Option<Target> {
     let nodes = player.world().config().layout.data.len() as u8;
     (0..nodes).find(|place| short_name(Part::Data(*place)) == name).map(Target::Node)
@@ -105,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_hears_how_long_each_standby_has_heard_nothing() {
+    fn the_report_has_each_standbys_time_since_its_last_heartbeat() {
         let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
         player.seek(SimTime::from_us(12_000_000));
         let report: Value = serde_json::from_str(&report(&player)).unwrap();

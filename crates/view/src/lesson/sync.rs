@@ -1,10 +1,10 @@
-//! What the window in the hall and the lecturer's tell each other.
+//! The protocol that keeps the presenter window and the audience window in sync.
 //!
-//! Each runs the engine itself, so they tell only what is done, and where: the rest follows. Every second they say where they
-//! stand. If they stand still and the traces differ, the lecturer's window sends the whole moment.
+//! Each window runs its own deterministic engine, so they exchange only operations and their positions. They also send
+//! a heartbeat every second. If they are paused and their traces differ, the presenter window sends its full state.
 //!
-//! What always holds: whatever cannot be read is passed over; a difference is seen twice before anything is done about it, for
-//! a message may be under way.
+//! Invalid messages are ignored. A mismatch is corrected only after it is seen twice in a row, because a message may
+//! still be in flight.
 
 use ha_lab_engine::scenario::{Action, read_back};
 use ha_lab_sim::SimTime;
@@ -12,154 +12,157 @@ use serde::{Deserialize, Serialize};
 
 use super::{Move, Progress};
 
-/// A message.
+/// A message between the two windows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SyncMessage {
-    /// A window was opened, or loaded again, and wants to know.
+    /// A window was opened or reloaded, and requests the full state.
     Hello,
-    /// Everything.
+    /// The full state.
     Whole(Box<SyncState>),
-    /// Something was done.
+    /// The user performed an operation.
     Did {
-        /// Where the playhead was.
+        /// The playhead before the operation.
         from: Position,
-        /// What it was.
+        /// The operation.
         operation: Operation,
-        /// How it plays since.
+        /// The playback speed after the operation.
         speed: Speed,
-        /// How far the lesson is.
+        /// The lesson progress after the operation.
         progress: Progress,
     },
-    /// The state of things, every second.
+    /// The heartbeat, sent every second.
     Beat(Heartbeat),
-    /// The lesson is over, and the hall has its page back.
+    /// The presentation has ended, and the audience window returns to the normal page.
     Bye,
 }
 
-/// A place in a run: a time, and how many events lie before it.
+/// A position in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Position {
     /// The time, in microseconds.
     pub at_us: u64,
-    /// Events before it.
+    /// The number of events before this position.
     pub events: u64,
 }
 
-/// Whether and how fast it plays.
+/// The playback state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Speed {
-    /// It plays.
+    /// Whether the run is playing.
     pub playing: bool,
-    /// Thousandths of real time.
+    /// The speed, in thousandths of real time.
     pub permille: u32,
-    /// It goes slowly when something happens.
+    /// Whether playback slows down at faults.
     pub slow_at_faults: bool,
 }
 
-/// Everything that a window needs to show the same.
+/// Everything that a window needs to show the same as the other.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SyncState {
-    /// The moment, as text.
+    /// The serialized snapshot.
     pub moment: String,
-    /// How it plays.
+    /// The playback state.
     pub speed: Speed,
-    /// The lesson as a document, with its name if it is a ready one.
+    /// The serialized lesson, and its name if it is built in.
     pub lesson: Option<(String, Option<String>)>,
-    /// How far it is.
+    /// The lesson progress.
     pub progress: Progress,
 }
 
-/// What can be done.
+/// A user operation that the other window repeats.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Operation {
-    /// The playhead went there, or stayed there.
+    /// Seeks to a time in microseconds, which may be the current one.
     Go(u64),
-    /// A step.
+    /// Steps through the events.
     Step {
-        /// To a turn of the story, not only to the next event.
+        /// Whether to step to a key event instead of any event.
         story: bool,
-        /// On, not back.
+        /// Whether to step forward.
         forward: bool,
     },
-    /// Done to the system.
+    /// Applies actions to the system.
     Act(Vec<Action>),
-    /// Taken back.
+    /// Undoes the last action.
     Undo,
-    /// Done again.
+    /// Redoes the last undone action.
     Redo,
-    /// From the beginning, with this seed.
+    /// Restarts the run with this seed.
     Restart(u64),
-    /// To a step of the lesson.
+    /// Moves to a lesson step.
     Lesson(Move),
 }
 
-/// Where a window stands.
+/// A window's periodic status.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Heartbeat {
-    /// Its playhead, in microseconds.
+    /// The playhead, in microseconds.
     pub at_us: u64,
-    /// The hash of its trace up to there, in hexadecimal: no number of JavaScript is as long.
+    /// The trace hash at the playhead, in hexadecimal because it doesn't fit a JavaScript number.
     pub hash: String,
-    /// How much had been done by hand up to there.
+    /// The number of user actions up to the playhead.
     pub actions: usize,
-    /// How it plays.
+    /// The playback state.
     pub speed: Speed,
-    /// The step of its lesson.
+    /// The current lesson step.
     pub step: usize,
-    /// It plays to a moment that was asked for, and cannot be compared.
+    /// Whether the window is still seeking, and so can't be compared.
     pub is_on_its_way: bool,
 }
 
 impl SyncMessage {
-    /// As text.
+    /// Serializes the message.
     pub fn to_text(&self) -> String {
-        serde_json::to_string(self).expect("a message has names for its fields only")
+        serde_json::to_string(self).expect("messages are serializable")
     }
 
-    /// From text; none if it is no message of this lab.
+    /// Parses a message. Returns `None` if it is invalid.
     pub fn from_text(text: &str) -> Option<Self> {
         read_back(text).ok()
     }
 }
 
-/// What the lecturer's window does about a difference.
+/// How the presenter window corrects a mismatch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Correction {
-    /// The playheads have drifted apart: the hall goes to this one.
+    /// The playheads have drifted apart, so the audience window seeks to this time.
     Go(SimTime),
-    /// They show different things: the hall gets the whole moment.
+    /// The states differ, so the audience window gets the full state.
     Whole,
 }
 
-/// Real time by which two playheads may differ while they move, in milliseconds: nobody sees it from one screen to another.
-const DRIFT_MS: u64 = 400;
-/// Differences in a row before anything is done.
-const PATIENCE: u8 = 2;
+/// The allowed drift between two moving playheads, in real time. It is too small to notice across two screens.
+const MAX_DRIFT_MS: u64 = 400;
+/// The number of consecutive mismatches that triggers a correction.
+const MISMATCH_LIMIT: u8 = 2;
 
-/// Compares the two windows.
+/// Detects when the two windows are out of sync.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SyncMonitor {
-    differences: u8,
+    mismatches: u8,
 }
 
 impl SyncMonitor {
-    /// What to do, now that the hall says where it stands.
-    pub fn compare(&mut self, here: &Heartbeat, hall: &Heartbeat) -> Option<Correction> {
-        if here.is_on_its_way || hall.is_on_its_way {
+    /// Compares the heartbeats of both windows, and returns a correction if one is due.
+    pub fn compare(&mut self, presenter: &Heartbeat, audience: &Heartbeat) -> Option<Correction> {
+        if presenter.is_on_its_way || audience.is_on_its_way {
             return None;
         }
-        let is_same = here.step == hall.step && here.speed == hall.speed && here.actions == hall.actions;
-        let remedy = if is_same && here.speed.playing {
-            let drift = here.at_us.abs_diff(hall.at_us);
-            (drift > DRIFT_MS * u64::from(here.speed.permille)).then(|| Correction::Go(SimTime::from_us(here.at_us)))
+        let is_same = presenter.step == audience.step
+            && presenter.speed == audience.speed
+            && presenter.actions == audience.actions;
+        let correction = if is_same && presenter.speed.playing {
+            let drift = presenter.at_us.abs_diff(audience.at_us);
+            (drift > MAX_DRIFT_MS * u64::from(presenter.speed.permille))
+                .then(|| Correction::Go(SimTime::from_us(presenter.at_us)))
         } else {
-            let stands_alike = is_same && here.at_us == hall.at_us && here.hash == hall.hash;
-            (!stands_alike).then_some(Correction::Whole)
+            let is_in_sync = is_same && presenter.at_us == audience.at_us && presenter.hash == audience.hash;
+            (!is_in_sync).then_some(Correction::Whole)
         };
-        self.differences = if remedy.is_some() { self.differences + 1 } else { 0 };
-        let is_time = self.differences >= PATIENCE;
-        self.differences %= PATIENCE;
-        remedy.filter(|_| is_time)
+        self.mismatches = if correction.is_some() { self.mismatches + 1 } else { 0 };
+        let is_due = self.mismatches >= MISMATCH_LIMIT;
+        self.mismatches %= MISMATCH_LIMIT;
+        correction.filter(|_| is_due)
     }
 }
 
@@ -169,14 +172,14 @@ mod tests {
 
     use super::*;
 
-    const STILL: Speed = Speed { playing: false, permille: 1_000, slow_at_faults: false };
+    const PAUSED: Speed = Speed { playing: false, permille: 1_000, slow_at_faults: false };
 
-    fn beat(at_us: u64, hash: &str) -> Heartbeat {
-        Heartbeat { at_us, hash: hash.to_owned(), actions: 0, speed: STILL, step: 0, is_on_its_way: false }
+    fn heartbeat(at_us: u64, hash: &str) -> Heartbeat {
+        Heartbeat { at_us, hash: hash.to_owned(), actions: 0, speed: PAUSED, step: 0, is_on_its_way: false }
     }
 
     #[test]
-    fn what_is_said_is_what_is_heard() {
+    fn messages_round_trip_and_invalid_ones_are_ignored() {
         let from = Position { at_us: 9_000_001, events: 77 };
         let operations = [
             Operation::Act(vec![Action::MachineCrash { on: Target::Master }, Action::Freeze { on: Target::Node(1) }]),
@@ -187,8 +190,8 @@ mod tests {
         for operation in operations {
             let mut progress = Progress::default();
             progress.answers.insert(2, super::super::Answers::new(4));
-            let said = SyncMessage::Did { from, operation, speed: STILL, progress };
-            assert_eq!(SyncMessage::from_text(&said.to_text()), Some(said));
+            let message = SyncMessage::Did { from, operation, speed: PAUSED, progress };
+            assert_eq!(SyncMessage::from_text(&message.to_text()), Some(message));
         }
         for noise in ["", "null", "{}", r#"{"Did": 1}"#, r#"{"Beat": {"at_us": -1}}"#] {
             assert_eq!(SyncMessage::from_text(noise), None, "{noise}");
@@ -196,35 +199,35 @@ mod tests {
     }
 
     #[test]
-    fn two_windows_that_stand_still_must_have_the_same_trace() {
-        let mut watch = SyncMonitor::default();
-        assert_eq!(watch.compare(&beat(5, "a"), &beat(5, "a")), None);
-        assert_eq!(watch.compare(&beat(5, "a"), &beat(5, "b")), None, "a message may be under way");
-        assert_eq!(watch.compare(&beat(5, "a"), &beat(5, "a")), None, "it was");
-        assert_eq!(watch.compare(&beat(5, "a"), &beat(5, "b")), None);
-        assert_eq!(watch.compare(&beat(5, "a"), &beat(5, "b")), Some(Correction::Whole));
-        assert_eq!(watch.compare(&beat(5, "a"), &beat(5, "b")), None, "it takes a while to arrive");
+    fn paused_windows_must_have_the_same_trace() {
+        let mut monitor = SyncMonitor::default();
+        assert_eq!(monitor.compare(&heartbeat(5, "a"), &heartbeat(5, "a")), None);
+        assert_eq!(monitor.compare(&heartbeat(5, "a"), &heartbeat(5, "b")), None, "a message may be in flight");
+        assert_eq!(monitor.compare(&heartbeat(5, "a"), &heartbeat(5, "a")), None, "the message has arrived");
+        assert_eq!(monitor.compare(&heartbeat(5, "a"), &heartbeat(5, "b")), None);
+        assert_eq!(monitor.compare(&heartbeat(5, "a"), &heartbeat(5, "b")), Some(Correction::Whole));
+        assert_eq!(monitor.compare(&heartbeat(5, "a"), &heartbeat(5, "b")), None, "the correction is in flight");
     }
 
     #[test]
-    fn playheads_that_move_may_differ_a_little() {
-        let mut watch = SyncMonitor::default();
+    fn moving_playheads_may_drift_a_little() {
+        let mut monitor = SyncMonitor::default();
         let playing = |at_us| {
             let speed = Speed { playing: true, permille: 500, slow_at_faults: false };
-            Heartbeat { speed, ..beat(at_us, "never compared") }
+            Heartbeat { speed, ..heartbeat(at_us, "never compared") }
         };
         for _ in 0..3 {
-            assert_eq!(watch.compare(&playing(1_000_000), &playing(1_150_000)), None);
+            assert_eq!(monitor.compare(&playing(1_000_000), &playing(1_150_000)), None);
         }
-        watch.compare(&playing(1_000_000), &playing(1_250_000));
+        monitor.compare(&playing(1_000_000), &playing(1_250_000));
         let there = Some(Correction::Go(SimTime::from_us(2_000_000)));
-        assert_eq!(watch.compare(&playing(2_000_000), &playing(2_250_000)), there);
+        assert_eq!(monitor.compare(&playing(2_000_000), &playing(2_250_000)), there);
     }
 
     #[test]
-    fn who_is_on_the_way_is_not_compared() {
-        let hall = Heartbeat { is_on_its_way: true, ..beat(1, "b") };
-        let mut watch = SyncMonitor::default();
-        assert!((0..5).all(|_| watch.compare(&beat(5, "a"), &hall).is_none()));
+    fn a_seeking_window_is_not_compared() {
+        let audience = Heartbeat { is_on_its_way: true, ..heartbeat(1, "b") };
+        let mut monitor = SyncMonitor::default();
+        assert!((0..5).all(|_| monitor.compare(&heartbeat(5, "a"), &audience).is_none()));
     }
 }

@@ -1,4 +1,4 @@
-//! How a step is found again: an address that can be typed, if there is one.
+//! The URL of a lesson step, in a form that is easy to type if there is one.
 
 use ha_lab_engine::scenario::time_text;
 use ha_lab_engine::snapshot::Snapshot;
@@ -7,18 +7,18 @@ use serde_json::Value;
 
 use super::Playback;
 
-/// What stands behind the address of the page to come to this step: `?lesson=NAME&step=3`, `?scenario=crash&at=12s`, or the
-/// whole moment.
-pub fn address(playing: &Playback, step: usize) -> String {
-    match (&playing.name, playing.lesson.steps.get(step)) {
+/// Returns the query or fragment that opens a step: `?lesson=NAME&step=3`, `?scenario=crash&at=12s`, or a full
+/// snapshot.
+pub fn address(playback: &Playback, step: usize) -> String {
+    match (&playback.name, playback.lesson.steps.get(step)) {
         (Some(name), _) => format!("?lesson={name}&step={}", step + 1),
-        (None, Some(step)) => by_hand(&step.moment).unwrap_or_else(|| format!("#m={}", step.moment.to_link())),
+        (None, Some(step)) => short_query(&step.moment).unwrap_or_else(|| format!("#m={}", step.moment.to_link())),
         (None, None) => String::new(),
     }
 }
 
-/// A ready scenario in which nothing was done.
-fn by_hand(moment: &Snapshot) -> Option<String> {
+/// Returns a short query if the snapshot is a built-in scenario without changes or actions.
+fn short_query(moment: &Snapshot) -> Option<String> {
     let text: Value = serde_json::from_str(&moment.to_text()).ok()?;
     let is_plain = ["but", "did", "undone"].iter().all(|field| text.get(field).is_none());
     let at = SimTime::from_us(moment.session.now.us().min(moment.session.scenario.until_us));
@@ -35,19 +35,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_as_short_as_it_can_be() {
+    fn a_step_gets_its_shortest_url() {
         let lesson = Lesson::parse(
             r#"{ "lesson": 1, "steps": [ { "moment": { "scenario": "crash", "at": "12s", "seed": 5 } }, { "moment": { "at": "20s" } } ] }"#,
         );
-        let mut playing = Playback::new(lesson.unwrap(), None).unwrap();
-        assert_eq!(address(&playing, 0), "?scenario=crash&at=12s&seed=5");
-        let (mut player, to) = playing.lesson.steps[1].moment.session.clone().resume();
+        let mut playback = Playback::new(lesson.unwrap(), None).unwrap();
+        assert_eq!(address(&playback, 0), "?scenario=crash&at=12s&seed=5");
+        let (mut player, to) = playback.lesson.steps[1].moment.session.clone().resume();
         player.seek(to);
         player.act(Action::MachineCrash { on: Target::Master }).unwrap();
-        playing.lesson.steps[1].moment = Snapshot::of(&player);
-        let link = address(&playing, 1);
-        assert_eq!(Snapshot::from_link(&link).as_ref(), Ok(&playing.lesson.steps[1].moment));
-        playing.name = Some("first-lecture".to_owned());
-        assert_eq!(address(&playing, 1), "?lesson=first-lecture&step=2");
+        playback.lesson.steps[1].moment = Snapshot::of(&player);
+        let link = address(&playback, 1);
+        assert_eq!(Snapshot::from_link(&link).as_ref(), Ok(&playback.lesson.steps[1].moment));
+        playback.name = Some("first-lecture".to_owned());
+        assert_eq!(address(&playback, 1), "?lesson=first-lecture&step=2");
     }
 }

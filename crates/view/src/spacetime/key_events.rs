@@ -1,4 +1,4 @@
-//! Turns of the story, as marks on the lanes.
+//! Classifies key events, and places their marks on the lanes.
 
 use ha_lab_sim::{Event, MachineId, Scope, SimTime, Status};
 use ha_lab_systems::ha::Ha;
@@ -7,29 +7,29 @@ use ha_lab_systems::ha::note::Note;
 
 use crate::{Impact, Mark, Shape, Tint, about};
 
-/// A turn of the story, as a mark on a lane.
+/// The kind of a key event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum EventKind {
-    /// Something breaks.
+    /// A fault.
     Fault,
-    /// Something is as it was, or a machine is up again.
+    /// A repair, or a machine that is starting or up again.
     Repair,
-    /// An order of the operator.
+    /// An operator command.
     Order,
-    /// Somebody is master or leader from now on.
+    /// A node became master or leader.
     Promotion,
-    /// Somebody is master or leader no more.
+    /// A master or leader stepped down.
     StepDown,
-    /// Suspicion, votes, elections.
+    /// Failure detection, a vote or an election.
     Election,
-    /// An old master is kept from writing.
+    /// Fencing of an old master.
     Fencing,
-    /// Everything else that belongs to the story.
+    /// Any other key event.
     Other,
 }
 
 impl EventKind {
-    /// Of an event; none if it is no turn of the story, or only that everything is up at the start.
+    /// Classifies an event. Returns `None` if it isn't a key event, or is a machine's initial start.
     pub fn of(at: SimTime, event: &Event<Ha>) -> Option<Self> {
         match event {
             Event::Fault { fault, .. } => Some(match Impact::of(fault) {
@@ -77,7 +77,7 @@ impl EventKind {
         }
     }
 
-    /// How it looks; a fault is a cross.
+    /// Returns the mark, or `None` for a fault, which is drawn as a cross.
     pub fn mark(self) -> Option<Mark> {
         let of = |shape, tint, size| Some(Mark { shape, tint, size });
         match self {
@@ -93,19 +93,19 @@ impl EventKind {
     }
 }
 
-/// Where a turn is marked.
+/// Where an event is marked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Location {
     /// On a lane.
     Lane(MachineId),
     /// Between two lanes.
     Between(MachineId, MachineId),
-    /// Across all of them.
+    /// Across all lanes.
     All,
 }
 
 impl Location {
-    /// That of an event of the story.
+    /// Returns the location of a key event.
     pub fn of(event: &Event<Ha>) -> Self {
         match event {
             Event::Fault { fault, .. } => match (fault.scope(), about(fault)) {
@@ -117,7 +117,7 @@ impl Location {
         }
     }
 
-    /// Whether a machine is part of it.
+    /// Whether the location includes a machine.
     pub fn has(self, machine: MachineId) -> bool {
         match self {
             Self::Lane(one) => one == machine,

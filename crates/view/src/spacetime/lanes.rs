@@ -1,31 +1,32 @@
-//! Where the lanes stand, side by side: clients first, then the way to the nodes, the nodes, and whoever decides.
+//! The horizontal positions of the lanes. From left to right: clients, routers, data nodes, then coordinators and
+//! helpers.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::{Layout, Part};
 use ha_lab_systems::sort;
 
-/// Room for the names of moments.
+/// The width of the column of time labels.
 pub const GUTTER: f64 = 79.0;
-/// The same where there is little.
-const TIGHT: f64 = 70.0;
-/// The narrowest lane.
-const LEAST: f64 = 26.0;
-/// Lanes are no further apart: messages are read more easily the shorter they are.
-const MOST: f64 = 190.0;
+/// The same on a narrow screen.
+const NARROW_GUTTER: f64 = 70.0;
+/// The minimum lane width.
+const MIN_PITCH: f64 = 26.0;
+/// The maximum lane width. Shorter message lines are easier to read.
+const MAX_PITCH: f64 = 190.0;
 
-/// See the [module](self).
+/// The horizontal layout of the diagram.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lanes {
-    /// The machines from the left to the right.
+    /// The machines, from left to right.
     pub machines: Vec<MachineId>,
-    /// From one lane to the next.
+    /// The distance between lanes.
     pub pitch: f64,
-    /// Where the first lane begins.
+    /// The left edge of the first lane.
     pub gutter: f64,
-    /// As wide as everything is.
+    /// The total width.
     pub width: f64,
-    /// Places by machine.
-    places: Vec<f64>,
+    /// The center of each lane, by machine index.
+    centers: Vec<f64>,
 }
 
 fn rank(part: Part) -> u8 {
@@ -42,27 +43,27 @@ fn rank(part: Part) -> u8 {
 }
 
 impl Lanes {
-    /// All machines in a room so wide; if that is too little, they take more.
-    pub fn new(layout: &Layout, room: f64) -> Self {
+    /// Lays out all machines in the width `available_width`, or wider if they don't fit.
+    pub fn new(layout: &Layout, available_width: f64) -> Self {
         let mut parts = layout.parts();
         sort::by_key(&mut parts, |(_, part)| rank(*part));
         let machines: Vec<MachineId> = parts.into_iter().map(|(machine, _)| machine).collect();
-        let gutter = if room < 560.0 { TIGHT } else { GUTTER };
-        let pitch = ((room - gutter) / machines.len().max(1) as f64).clamp(LEAST, MOST);
-        let mut places = vec![0.0; machines.len()];
+        let gutter = if available_width < 560.0 { NARROW_GUTTER } else { GUTTER };
+        let pitch = ((available_width - gutter) / machines.len().max(1) as f64).clamp(MIN_PITCH, MAX_PITCH);
+        let mut centers = vec![0.0; machines.len()];
         for (index, machine) in machines.iter().enumerate() {
-            places[machine.index()] = gutter + pitch * (index as f64 + 0.5);
+            centers[machine.index()] = gutter + pitch * (index as f64 + 0.5);
         }
-        let width = room.max(gutter + pitch * machines.len() as f64);
-        Self { machines, pitch, gutter, width, places }
+        let width = available_width.max(gutter + pitch * machines.len() as f64);
+        Self { machines, pitch, gutter, width, centers }
     }
 
-    /// The middle of a machine's lane.
+    /// Returns the center of a machine's lane.
     pub fn x(&self, machine: MachineId) -> f64 {
-        self.places.get(machine.index()).copied().unwrap_or(self.gutter)
+        self.centers.get(machine.index()).copied().unwrap_or(self.gutter)
     }
 
-    /// Where the last lane ends.
+    /// Returns the right edge of the last lane.
     pub fn right(&self) -> f64 {
         self.gutter + self.pitch * self.machines.len() as f64
     }

@@ -1,7 +1,7 @@
-//! Messages with both their ends, put together from the player's newest events.
+//! The diagram's messages, built by matching the send and receive events in the player's buffer.
 //!
-//! What always holds: nothing is here that the trace does not tell, and a message is one line, however often it set out. The
-//! tape follows the player event by event, and is made anew when another course of events begins.
+//! The log contains only what is in the trace. A retransmitted message remains one entry. The log is updated
+//! incrementally, and rebuilt when the run branches.
 
 use std::collections::VecDeque;
 
@@ -11,31 +11,31 @@ use ha_lab_systems::ha::message::{Brief, Kind};
 
 use crate::{Tint, is_probe_message, mark};
 
-/// What messages are about: what is folded away together.
+/// A group of messages that are folded together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Category {
-    /// Requests of clients, and what becomes of them.
+    /// Client requests and their replies.
     Request,
-    /// Entries of logs.
+    /// Log replication.
     Replication,
-    /// Votes, and what is agreed on.
+    /// Votes and agreements.
     Vote,
-    /// Orders, routes, addresses.
+    /// Commands, routes and addresses.
     Order,
-    /// Heartbeats, health checks, claims kept alive.
+    /// Heartbeats, health checks and keep-alives.
     Pulse,
-    /// The probe's own traffic.
+    /// Probe traffic.
     Probe,
 }
 
 impl Category {
-    /// All of them.
+    /// All categories.
     pub const ALL: [Self; 6] = [Self::Request, Self::Replication, Self::Vote, Self::Order, Self::Pulse, Self::Probe];
 
-    /// Of a message that is not the probe's.
+    /// Returns the category of a message that isn't probe traffic.
     pub fn of(brief: &Brief) -> Self {
         match brief.kind {
-            // Nothing new, only how far the log holds.
+            // An empty append only carries the commit index.
             Kind::Append if brief.count == 0 => Self::Pulse,
             Kind::NotMaster | Kind::Failed | Kind::Forward => Self::Request,
             Kind::AppendRefused => Self::Replication,
@@ -52,113 +52,118 @@ impl Category {
     }
 }
 
-/// What became of a message.
+/// The delivery status of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Delivery {
-    /// It is on its way, as far as is known.
+    /// In flight, as far as the run has been simulated.
     Flying,
-    /// Its connection cannot carry it.
+    /// Waiting at the sender, because its connection can't deliver it.
     Held,
-    /// It arrived.
+    /// Delivered.
     Arrived,
-    /// It will never arrive.
+    /// Lost.
     Lost(Loss),
 }
 
 /// A message.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Message {
-    /// The trace's number for it.
+    /// The message's ID in the trace.
     pub id: u64,
     /// Sender.
     pub from: MachineId,
     /// Receiver.
     pub to: MachineId,
-    /// What it says.
+    /// A summary of the contents.
     pub brief: Brief,
-    /// What it is about.
+    /// The category.
     pub family: Category,
-    /// When it first set out, and the number of that event. None if that was before what is kept.
+    /// The time and event number of the first send. `None` if that event isn't in memory.
     pub sent: Option<(SimTime, u64)>,
-    /// When it set out last: a connection sends again what it could not carry.
+    /// The time of the last send, which differs from the first after a retransmission.
     pub left: SimTime,
-    /// When it arrived, was lost, or is due.
+    /// When it arrived, was lost, or is expected to arrive.
     pub end: SimTime,
-    /// When it would have arrived, had nothing happened to it.
+    /// The scheduled arrival time.
     pub due: SimTime,
-    /// The number of the event that ended it.
+    /// The number of the arrival or loss event.
     pub ended: Option<u64>,
-    /// What became of it.
+    /// The delivery status.
     pub fate: Delivery,
 }
 
 impl Message {
-    /// Whether it did not arrive as it should: that is never folded away.
+    /// Whether the message was lost, held or retransmitted. Such messages are never folded away, except for probes.
     pub fn is_odd(&self) -> bool {
         matches!(self.fate, Delivery::Held | Delivery::Lost(_)) || self.sent.is_some_and(|(at, _)| at != self.left)
     }
 
-    /// The event by which it is chosen: its arrival, if it arrived.
+    /// Returns the event that selects the message: its arrival or loss, or else its send.
     pub fn order(&self) -> u64 {
         let sent = self.sent.map(|(_, order)| order);
         self.ended.or(sent).unwrap_or_default()
     }
 }
 
-/// One end of a message among all events.
+/// A send, arrival or loss event.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct MessageEnd {
-    /// When.
+    /// The event's time.
     pub at: SimTime,
     /// The event's number.
     pub order: u64,
-    /// What the message is about.
+    /// The message's category.
     pub family: Category,
-    /// It did not arrive as it should.
+    /// See [`Message::is_odd`].
     pub odd: bool,
 }
 
-/// See the [module](self).
+/// The messages in the player's buffer.
 #[derive(Clone, Debug, Default)]
 pub struct MessageLog {
     branch: u32,
-    /// Numbers of the first event on the tape, and of the one that comes next.
+    /// The numbers of the first event, and of the next event to read.
     span: (u64, u64),
-    /// Where the playhead was when what lay ahead of it was taken in: no log tells yet whose replication that is.
-    foreseen: Option<u64>,
-    /// When the first event was.
+    /// The playhead's position when events after it were read. Their categories are provisional, because the nodes'
+    /// logs don't show yet which writes are probes.
+    read_ahead_at: Option<u64>,
+    /// The time of the first event.
     from: SimTime,
-    /// When the last one was.
+    /// The time of the last event.
     until: SimTime,
-    /// In the order in which they set out, which is that of their ids.
+    /// The messages in send order, which is also ID order.
     messages: VecDeque<Message>,
-    /// Those that set out before the first event.
-    strays: VecDeque<Message>,
-    /// Their ends, in order.
+    /// The messages that were sent before the first event.
+    orphans: VecDeque<Message>,
+    /// The send, arrival and loss events, in order.
     ends: VecDeque<MessageEnd>,
 }
 
-/// Most messages whose beginning is not known.
-const STRAYS: usize = 1_024;
-/// After so many events, what was foreseen is looked at anew.
-const CLEARER: u64 = 2_000;
+/// Maximum number of messages whose send event is unknown.
+const MAX_ORPHANS: usize = 1_024;
+/// Provisional categories are recomputed once the playhead has advanced by this many events.
+const RECLASSIFY_AFTER: u64 = 2_000;
 
 impl MessageLog {
-    /// Takes in what is new; tells whether there was anything.
+    /// Reads new events from the player. Returns whether there were any.
     pub fn follow(&mut self, player: &Player) -> bool {
         let Some(first) = player.whole_wire().next() else { return false };
         let next = first.order + player.whole_wire().len() as u64;
-        let goes_on = self.branch == player.branch() && (self.span.0..=self.span.1).contains(&first.order);
+        let is_continuation = self.branch == player.branch() && (self.span.0..=self.span.1).contains(&first.order);
         let here = player.world().events();
-        if !goes_on || next < self.span.1 || self.foreseen.is_some_and(|then| here >= next.min(then + CLEARER)) {
-            let foreseen = (here < next).then_some(here);
-            *self = Self { branch: player.branch(), span: (first.order, first.order), foreseen, ..Self::default() };
+        if !is_continuation
+            || next < self.span.1
+            || self.read_ahead_at.is_some_and(|then| here >= next.min(then + RECLASSIFY_AFTER))
+        {
+            let read_ahead_at = (here < next).then_some(here);
+            *self =
+                Self { branch: player.branch(), span: (first.order, first.order), read_ahead_at, ..Self::default() };
         }
         let new = (self.span.1 - first.order) as usize;
         let is_new = next > self.span.1;
-        for told in player.whole_wire().skip(new) {
-            self.hear(player, told);
-            self.until = told.at;
+        for record in player.whole_wire().skip(new) {
+            self.apply(player, record);
+            self.until = record.at;
         }
         self.span = (first.order, next);
         self.from = if first.order == 0 { SimTime::ZERO } else { first.at };
@@ -168,21 +173,21 @@ impl MessageLog {
         while self.messages.front().is_some_and(|it| it.sent.is_none_or(|(_, order)| order < first.order)) {
             self.messages.pop_front();
         }
-        while self.strays.front().is_some_and(|it| it.order() < first.order) {
-            self.strays.pop_front();
+        while self.orphans.front().is_some_and(|it| it.order() < first.order) {
+            self.orphans.pop_front();
         }
         is_new
     }
 
-    fn hear(&mut self, player: &Player, told: &RecordedEvent) {
-        let RecordedEvent { at, order, event } = *told;
+    fn apply(&mut self, player: &Player, record: &RecordedEvent) {
+        let RecordedEvent { at, order, event } = *record;
         match event {
             Event::Sent { id, from, to, arrives, brief, .. } => {
-                // Most of what lies ahead of the logs is the probe's.
+                // Replication after the playhead can't be looked up in the logs yet. Most of it is probe traffic.
                 let is_ahead = order >= player.world().events()
                     && matches!(brief.kind, Kind::Append | Kind::AppendReply | Kind::Ack | Kind::Commit);
-                let is_probes = is_ahead || is_probe_message(player.world(), from, to, &brief);
-                let family = if is_probes { Category::Probe } else { Category::of(&brief) };
+                let is_probe = is_ahead || is_probe_message(player.world(), from, to, &brief);
+                let family = if is_probe { Category::Probe } else { Category::of(&brief) };
                 let held = arrives == SimTime::NEVER;
                 let (end, fate) = if held { (at, Delivery::Held) } else { (arrives, Delivery::Flying) };
                 let sent = Some((at, order));
@@ -207,7 +212,7 @@ impl MessageLog {
                 });
                 let (family, odd) = family.unwrap_or_else(|| {
                     let family = if brief.canary { Category::Probe } else { Category::of(&brief) };
-                    let stray = Message {
+                    let orphan = Message {
                         id,
                         from,
                         to,
@@ -220,10 +225,10 @@ impl MessageLog {
                         ended: Some(order),
                         fate: Delivery::Arrived,
                     };
-                    if self.strays.len() == STRAYS {
-                        self.strays.pop_front();
+                    if self.orphans.len() == MAX_ORPHANS {
+                        self.orphans.pop_front();
                     }
-                    self.strays.push_back(stray);
+                    self.orphans.push_back(orphan);
                     (family, false)
                 });
                 self.ends.push_back(MessageEnd { at, order, family, odd });
@@ -246,7 +251,7 @@ impl MessageLog {
         }
     }
 
-    /// Changes a message that is on its way; what is odd about it shows at its beginning, too.
+    /// Updates a message in flight. If it becomes irregular, its send event is flagged too.
     fn change(&mut self, id: u64, change: impl FnOnce(&mut Message)) -> Option<(Category, bool)> {
         let index = self.messages.binary_search_by_key(&id, |message| message.id).ok()?;
         let message = &mut self.messages[index];
@@ -260,27 +265,27 @@ impl MessageLog {
         Some((family, odd))
     }
 
-    /// All messages; those whose beginning is not known come first.
+    /// Returns all messages, starting with those whose send event is unknown.
     pub fn messages(&self) -> impl DoubleEndedIterator<Item = &Message> {
-        self.strays.iter().chain(&self.messages)
+        self.orphans.iter().chain(&self.messages)
     }
 
-    /// Their ends, in order.
+    /// Returns the send, arrival and loss events, in order.
     pub fn ends(&self) -> impl DoubleEndedIterator<Item = &MessageEnd> {
         self.ends.iter()
     }
 
-    /// The stretch of time of which all messages are known.
+    /// Returns the time range that the log covers.
     pub fn span(&self) -> (SimTime, SimTime) {
         (self.from, self.until)
     }
 
-    /// Number of the first event on it.
+    /// Returns the number of the first event.
     pub fn first(&self) -> u64 {
         self.span.0
     }
 
-    /// The message that an event is about.
+    /// Returns the message that an event belongs to.
     pub fn about(&self, player: &Player, order: u64) -> Option<&Message> {
         let (Event::Sent { id, .. }
         | Event::Arrived { id, .. }
@@ -291,16 +296,16 @@ impl MessageLog {
             return None;
         };
         let index = self.messages.binary_search_by_key(&id, |message| message.id).ok();
-        index.map(|index| &self.messages[index]).or_else(|| self.strays.iter().find(|message| message.id == id))
+        index.map(|index| &self.messages[index]).or_else(|| self.orphans.iter().find(|message| message.id == id))
     }
 }
 
-/// An event of the run by its number, if it is kept.
+/// Returns an event by its number, if it is in memory.
 pub fn find_event(player: &Player, order: u64) -> Option<&RecordedEvent> {
     let first = player.whole_wire().next()?.order;
     let in_ring = order.checked_sub(first).and_then(|index| player.whole_wire().nth(index as usize));
     in_ring.or_else(|| {
-        let find = |story: &'_ [RecordedEvent]| story.binary_search_by_key(&order, |told| told.order).ok();
+        let find = |events: &'_ [RecordedEvent]| events.binary_search_by_key(&order, |record| record.order).ok();
         let (before, ahead) = (player.story(), player.story_ahead());
         find(before).map(|index| &before[index]).or_else(|| find(ahead).map(|index| &ahead[index]))
     })

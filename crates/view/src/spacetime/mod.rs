@@ -1,7 +1,7 @@
-//! The space-time diagram: a lane for each machine, time going down, messages as slanted lines.
+//! The space-time diagram: one lane per machine, time running down, and messages as slanted lines.
 //!
-//! What always holds: everything in it is an event of the player's trace, at its own moment and on its own machines; a stretch
-//! of which nothing is kept says so; whatever is folded away is counted.
+//! Everything in the diagram is an event of the player's trace, drawn at its time and on its machines. Periods whose
+//! messages aren't in memory are marked, and folded messages are counted.
 //!
 //! ```
 //! use ha_lab_engine::player::Player;
@@ -13,8 +13,8 @@
 //! player.seek(SimTime::from_us(5_000_000));
 //! let mut diagram = Spacetime::new(&player, 800.0, 500.0);
 //! diagram.follow(&player);
-//! let heartbeat = diagram.tape.messages().find(|message| message.family == Category::Pulse).expect("a master has a pulse");
-//! assert!(diagram.y(heartbeat.end, 0) > diagram.y(heartbeat.left, 0), "what arrives later stands further down");
+//! let heartbeat = diagram.tape.messages().find(|message| message.family == Category::Pulse).expect("the master sends heartbeats");
+//! assert!(diagram.y(heartbeat.end, 0) > diagram.y(heartbeat.left, 0), "later times are further down");
 //! ```
 
 mod axis;
@@ -48,15 +48,15 @@ pub use search::{EventRef, ExampleQuery, Filter, Query, Subject, pieces};
 pub use state_history::{LaneState, StateHistory, StateSpan};
 pub use suggestions::{Suggestion, family, piece};
 
-/// What is in sight at first, in microseconds of who watches.
-const IN_SIGHT_US: Micros = 16_000_000;
+/// The initially visible range, in real time at the scenario's speed.
+const INITIAL_RANGE_US: Micros = 16_000_000;
 
-/// What is folded away.
+/// Which messages are folded away.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Folds {
-    /// By family. What did not arrive as it should is shown all the same, unless it is the probe's.
+    /// Whether each category is folded. Lost, held and retransmitted messages are shown anyway, except for probes.
     pub away: [bool; Category::ALL.len()],
-    /// Stretches of events, by their numbers, in which nothing is.
+    /// The ranges of event numbers that the user has expanded.
     pub open: Vec<(u64, u64)>,
 }
 
@@ -67,7 +67,7 @@ impl Default for Folds {
 }
 
 impl Folds {
-    /// Whether a message of this family is shown, with an end in event number `order`.
+    /// Whether the message event `order` is shown. `odd` is [`Message::is_odd`].
     pub fn shows(&self, family: Category, odd: bool, order: u64) -> bool {
         !self.away[family as usize]
             || odd && family != Category::Probe
@@ -75,36 +75,36 @@ impl Folds {
     }
 }
 
-/// The diagram as it is shown. See the [module](self).
+/// The state of the diagram. See the [module](self).
 #[derive(Clone, Debug)]
 pub struct Spacetime {
     /// The messages.
     pub tape: MessageLog,
-    /// What the machines were.
+    /// The machines' states over time.
     pub spells: StateHistory,
-    /// Where they stand.
+    /// The horizontal layout.
     pub lanes: Lanes,
-    /// What is in sight.
+    /// The visible range.
     pub axis: Axis,
-    /// What is folded away.
+    /// Which messages are folded away.
     pub folds: Folds,
-    /// What is looked for.
+    /// The current search.
     pub query: Query,
-    /// What was found, by the numbers of the events.
+    /// The numbers of the events that match the search.
     pub finds: Vec<u64>,
-    /// Rows, if events are spaced by their order.
+    /// The rows, used when events are spaced by order.
     pub rows: Rows,
-    /// The furthest moment that was reached.
+    /// The furthest time that has been simulated.
     explored: SimTime,
-    /// The scale of time, kept while events are spaced by their order.
+    /// The time scale, saved while events are spaced by order.
     time_per_px: f64,
 }
 
 impl Spacetime {
-    /// The diagram in a room of this size.
+    /// Creates an empty diagram of this size.
     pub fn new(player: &Player, width: f64, height: f64) -> Self {
         let speed = u64::from(player.scenario().view.speed_permille);
-        let axis = Axis::new((IN_SIGHT_US * speed / 1_000).max(1_000), height);
+        let axis = Axis::new((INITIAL_RANGE_US * speed / 1_000).max(1_000), height);
         Self {
             tape: MessageLog::default(),
             spells: StateHistory::default(),
@@ -119,13 +119,13 @@ impl Spacetime {
         }
     }
 
-    /// Fits it into another room.
+    /// Changes the size.
     pub fn resize(&mut self, player: &Player, width: f64, height: f64) {
         self.lanes = Lanes::new(&player.world().config().layout, width);
         self.axis.resize(height);
     }
 
-    /// Takes in what has happened, and goes along with the playhead.
+    /// Reads new events from the player, and scrolls with the playhead.
     pub fn follow(&mut self, player: &Player) {
         let has_new = self.tape.follow(player);
         self.spells.follow(player);
@@ -141,7 +141,7 @@ impl Spacetime {
         }
     }
 
-    /// The unit of a moment. Event number `order` tells what was first in it, where events have rows.
+    /// Returns an event's position in axis units: its time or its row.
     pub fn unit(&self, at: SimTime, order: u64) -> f64 {
         match self.axis.spacing {
             Spacing::Time => at.us() as f64,
@@ -149,12 +149,12 @@ impl Spacetime {
         }
     }
 
-    /// Where an event stands.
+    /// Returns an event's y coordinate.
     pub fn y(&self, at: SimTime, order: u64) -> f64 {
         self.axis.y(self.unit(at, order))
     }
 
-    /// Where a moment stands: below everything that had happened by then.
+    /// Returns the y coordinate of a time, below all events up to that time.
     pub fn y_at(&self, at: SimTime) -> f64 {
         self.axis.y(self.unit_at(at))
     }
@@ -166,16 +166,16 @@ impl Spacetime {
         }
     }
 
-    /// The unit of the playhead.
+    /// Returns the playhead's position in axis units.
     pub fn head(&self, player: &Player) -> f64 {
         match self.axis.spacing {
             Spacing::Time => player.now().us() as f64,
-            // It may stand amid a microsecond.
+            // The playhead may be between two events with the same timestamp.
             Spacing::Order => self.rows.of(player.world().events()).min(self.rows.until(player.now())),
         }
     }
 
-    /// The last unit.
+    /// Returns the end of the run in axis units.
     pub fn end(&self) -> f64 {
         match self.axis.spacing {
             Spacing::Time => self.explored.us() as f64,
@@ -183,7 +183,7 @@ impl Spacetime {
         }
     }
 
-    /// The moment that stands there.
+    /// Returns the time at a y coordinate.
     pub fn moment(&self, y: f64) -> SimTime {
         let unit = self.axis.unit(y);
         match self.axis.spacing {
@@ -192,18 +192,18 @@ impl Spacetime {
         }
     }
 
-    /// The stretch of time in sight.
+    /// Returns the visible time range.
     pub fn in_sight(&self) -> (SimTime, SimTime) {
         (self.moment(0.0), self.moment(self.axis.height).min(self.explored))
     }
 
-    /// Whether messages were sent in the stretch in sight that are not kept.
+    /// Whether the visible range includes a period whose messages aren't in memory.
     pub fn has_gap(&self) -> bool {
         let ((from, until), (first, last)) = (self.in_sight(), self.tape.span());
         from < until && (from < first || until > last)
     }
 
-    /// Has the last outage in sight, with what led to it and what came of it; without one, what happened last.
+    /// Shows the last outage with some time around it, or the latest events if there was no outage.
     pub fn show_last(&mut self, player: &Player) {
         let now = player.now().us();
         let usual = (self.axis.per_px * self.axis.height) as Micros;
@@ -219,7 +219,7 @@ impl Spacetime {
         self.axis.top = from as f64;
     }
 
-    /// Spaces events in the other way.
+    /// Switches the spacing.
     pub fn space(&mut self, player: &Player, spacing: Spacing) {
         if spacing == self.axis.spacing {
             return;
@@ -235,13 +235,13 @@ impl Spacetime {
         self.axis.space(spacing, old, new, self.time_per_px);
     }
 
-    /// Looks for something else.
+    /// Runs a search.
     pub fn ask(&mut self, player: &Player, query: Query) {
         self.query = query;
         self.finds = query.all(player, &self.tape);
     }
 
-    /// Whether a message is shown: it is not folded away, or was looked for.
+    /// Whether a message is shown: it isn't folded away, or it matches the search.
     pub fn shows(&self, message: &Message) -> bool {
         let ends = [message.sent.map(|(_, order)| order), message.ended];
         ends.into_iter().flatten().any(|order| self.folds.shows(message.family, message.is_odd(), order))
@@ -294,6 +294,6 @@ mod compat {
     #[doc(hidden)]
     pub use super::Subject as What;
     #[doc(hidden)]
-    pub use super::find_event as told;
+    pub use super::find_event as record;
 }
 pub use compat::*;

@@ -1,50 +1,50 @@
-//! What the diagram is drawn with: the page's canvas, or an SVG. Colours are custom properties of the style sheet.
+//! The drawing interface that the page's canvas and the SVG writer implement. Colors are CSS custom properties.
 
 use crate::figure::TextStyle;
 use crate::{Mark, Point, Rect};
 
-/// How lines look.
+/// The style of a line.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Stroke {
-    /// Their colour.
+    /// The color.
     pub colour: &'static str,
-    /// How broad they are.
+    /// The width.
     pub width: f64,
-    /// They are broken.
+    /// Whether the line is dashed.
     pub dashed: bool,
-    /// From 0 to 1.
+    /// The opacity, from 0 to 1.
     pub strength: f64,
 }
 
 impl Stroke {
-    /// Whole and strong.
+    /// Creates a solid, opaque stroke.
     pub const fn new(colour: &'static str, width: f64) -> Self {
         Self { colour, width, dashed: false, strength: 1.0 }
     }
 
-    /// Broken.
+    /// Makes the stroke dashed.
     #[must_use]
     pub const fn dashed(self) -> Self {
         Self { dashed: true, ..self }
     }
 
-    /// Paler.
+    /// Sets the opacity.
     #[must_use]
     pub const fn pale(self, strength: f64) -> Self {
         Self { strength, ..self }
     }
 }
 
-/// Who draws.
+/// A surface that the diagram can be drawn on.
 pub trait Painter {
-    /// Lines of one look, from the first place to the second.
-    fn lines(&mut self, lines: &[(Point, Point)], ink: Stroke);
-    /// A filled box.
+    /// Draws line segments with one stroke.
+    fn lines(&mut self, lines: &[(Point, Point)], stroke: Stroke);
+    /// Fills a rectangle. `strength` is the opacity.
     fn fill(&mut self, rect: Rect, colour: &'static str, strength: f64);
-    /// A mark, as messages have them.
+    /// Draws a mark.
     fn mark(&mut self, at: Point, mark: Mark);
-    /// A cross: something was lost, or broke.
+    /// Draws the cross for a lost message or a fault.
     fn cross(&mut self, at: Point, size: f64);
-    /// A text that fits; `at` is on its baseline.
-    fn text(&mut self, at: Point, of: TextStyle, text: &str);
+    /// Draws text without truncating it. `at` is on the baseline.
+    fn text(&mut self, at: Point, style: TextStyle, text: &str);
 }

@@ -1,4 +1,4 @@
-//! The picture, layer by layer: outages and moments behind, then messages, machines, turns of the story, the playhead.
+//! Draws the diagram from back to front: outages, the time scale, messages, machines, key events and the playhead.
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, SimTime};
@@ -16,50 +16,50 @@ use super::{LaneState, Spacetime, Spacing, tick_name, ticks};
 use crate::figure::{TextStyle, width};
 use crate::{Mark, Point, Rect, Scale, Shape, Tint, Tone, mark};
 
-/// All that a picture is made of.
+/// The inputs for drawing one frame.
 #[derive(Clone, Copy)]
 pub struct Renderer<'a> {
     /// The diagram.
     pub it: &'a Spacetime,
-    /// Whose run it shows.
+    /// The run.
     pub player: &'a Player,
-    /// What its machines are called.
+    /// The machine names.
     pub names: &'a Names,
-    /// The language of its words.
+    /// The language of the labels.
     pub lang: Lang,
-    /// The chosen event, by its number.
+    /// The number of the selected event.
     pub chosen: Option<u64>,
-    /// Events that led to it.
+    /// The numbers of the events that caused it.
     pub lit: &'a [u64],
 }
 
-/// What was drawn.
+/// Message counts for the visible range.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RenderStats {
-    /// Messages that are in sight.
+    /// The messages shown.
     pub shown: u32,
-    /// Those that are folded away there, by family.
+    /// The messages folded away, by category.
     pub folded: [u32; Category::ALL.len()],
 }
 
-/// A message with its line.
+/// A message and its line on screen.
 struct Line<'a> {
     message: &'a Message,
     start: Point,
     end: Point,
-    is_found: bool,
+    is_match: bool,
 }
 
-/// With more lines in sight they are thin, and have no marks.
-const SPARSE: usize = 260;
-/// With more they have no names.
-const FEW: usize = 70;
-/// Turns of the story that have names at most.
-const TURNS: usize = 240;
-/// Lines of one kind that are closer to each other than this are drawn as one: drawing is what a frame takes its time for.
-const SAME: f64 = 2.0;
+/// Above this many visible lines, lines are thinner and have no marks.
+const MAX_MARKED_LINES: usize = 260;
+/// Above this many visible lines, lines have no labels.
+const MAX_LABELED_LINES: usize = 70;
+/// Above this many visible key events, key events have no labels.
+const MAX_LABELED_EVENTS: usize = 240;
+/// Similar lines within this many pixels of each other are drawn once, because drawing dominates the frame time.
+const MERGE_DISTANCE: f64 = 2.0;
 
-/// The colour of a machine's bar.
+/// Returns the color of a machine's bar.
 pub fn colour(tone: Tone) -> &'static str {
     match tone {
         Tone::Master => "--accent",
@@ -73,28 +73,28 @@ pub fn colour(tone: Tone) -> &'static str {
 }
 
 impl<'a> Renderer<'a> {
-    /// Draws it.
-    pub fn draw(&self, brush: &mut impl Painter) -> RenderStats {
-        let mut seen = RenderStats::default();
+    /// Draws the diagram.
+    pub fn draw(&self, painter: &mut impl Painter) -> RenderStats {
+        let mut stats = RenderStats::default();
         let mut labels = Labels::new(self.it.lanes.width, self.it.axis.height);
-        self.outages(brush, &mut labels);
-        self.scale(brush);
-        let lines = self.lines(&mut seen);
-        self.messages(&lines, brush);
-        self.machines(brush);
-        self.turns(brush, &mut labels);
-        self.marks(&lines, &mut labels, brush);
-        labels.write(brush);
-        self.gaps(brush);
-        self.playhead(brush);
-        self.causes(brush);
-        seen
+        self.outages(painter, &mut labels);
+        self.scale(painter);
+        let lines = self.lines(&mut stats);
+        self.messages(&lines, painter);
+        self.machines(painter);
+        self.key_events(painter, &mut labels);
+        self.marks(&lines, &mut labels, painter);
+        labels.write(painter);
+        self.gaps(painter);
+        self.playhead(painter);
+        self.causes(painter);
+        stats
     }
 
-    // ---- behind ------------------------------------------------------------------------------------
+    // ---- background -------------------------------------------------------------------------------
 
-    /// Where the service was not as it should be.
-    fn outages(&self, brush: &mut impl Painter, labels: &mut Labels) {
+    /// Shades the periods in which the service was down or degraded.
+    fn outages(&self, painter: &mut impl Painter, labels: &mut Labels) {
         let (it, explored) = (self.it, self.player.explored());
         let stretches = self.player.explored_metrics_recorder().ribbon_with_splits();
         let pieces = match it.axis.spacing {
@@ -116,47 +116,48 @@ impl<'a> Renderer<'a> {
                 State::Down | State::SplitBrain => ("--down-soft", "--down-line"),
                 State::PartlyDown | State::ReadsOnly | State::WritesOnly => ("--warn-soft", "--warn-line"),
             };
-            brush.fill(strip, strong, if piece.state == State::Up { 0.45 } else { 1.0 });
+            painter.fill(strip, strong, if piece.state == State::Up { 0.45 } else { 1.0 });
             if soft.is_empty() {
                 continue;
             }
             let wide = Rect { x: lanes.gutter - 7.0, w: lanes.width - lanes.gutter + 7.0, ..strip };
-            brush.fill(wide, soft, 0.55 * piece.share.max(0.3));
+            painter.fill(wide, soft, 0.55 * piece.share.max(0.3));
             let lasts = duration(self.lang, piece.until.since(piece.from));
-            // An outage that ends for reads before it ends for writes: without its tail it would look shorter than in the panel.
+            // Reads can recover before writes. Add that tail, or the outage would look shorter than in the metrics
+            // panel.
             let tail =
                 pieces.get(place + 1).filter(|next| piece.state == State::Down && next.state == State::ReadsOnly);
             let tail = tail.map(|tail| format!(" + {}", duration(self.lang, tail.until.since(tail.from))));
             let text = format!("{} · {lasts}{}", state(self.lang, piece.state), tail.unwrap_or_default());
-            let word = TextStyle::bold(11.0, if strong == "--down-line" { "--down" } else { "--warn" }).to_the_left();
+            let style = TextStyle::bold(11.0, if strong == "--down-line" { "--down" } else { "--warn" }).to_the_left();
             if bottom - top > 15.0 {
-                labels.put(Point::new(lanes.width - 8.0, top + 12.0), word, &text, 180.0);
+                labels.put(Point::new(lanes.width - 8.0, top + 12.0), style, &text, 180.0);
             }
         }
     }
 
-    /// The names of moments, and a fine line for each.
-    fn scale(&self, brush: &mut impl Painter) {
+    /// Draws the time labels and grid lines.
+    fn scale(&self, painter: &mut impl Painter) {
         let (it, lanes) = (self.it, &self.it.lanes);
-        let word = TextStyle::plain(if lanes.gutter < 75.0 { 10.0 } else { 11.0 }, "--muted").to_the_left();
+        let style = TextStyle::plain(if lanes.gutter < 75.0 { 10.0 } else { 11.0 }, "--muted").to_the_left();
         let right = lanes.gutter - 11.0;
         let line = |y: f64| (Point::new(lanes.gutter, y), Point::new(lanes.width, y));
         if it.axis.spacing == Spacing::Time {
             let (ticks, distance) = ticks(&it.axis, 44.0);
             let lines: Vec<_> = ticks.iter().map(|at| line(it.axis.y(at.us() as f64))).collect();
-            brush.lines(&lines, Stroke::new("--line", 1.0));
+            painter.lines(&lines, Stroke::new("--line", 1.0));
             let head = it.axis.y(it.head(self.player));
             for at in ticks {
                 let y = it.axis.y(at.us() as f64);
-                // The playhead names its own moment.
+                // The playhead has its own label.
                 if (y - head).abs() < 18.0 {
                     continue;
                 }
-                brush.text(Point::new(right, y.max(6.0) + 4.0), word, &tick_name(at, distance));
+                painter.text(Point::new(right, y.max(6.0) + 4.0), style, &tick_name(at, distance));
             }
             return;
         }
-        // A row names its moment unless the row before has the same, or stands too close.
+        // Skip a row's label if it repeats the previous one or is too close to it.
         let mut free_from = f64::NEG_INFINITY;
         let mut last = String::new();
         let mut folds = Vec::new();
@@ -175,15 +176,15 @@ impl<'a> Renderer<'a> {
             };
             if name != last {
                 free_from = y + 13.0;
-                brush.text(Point::new(right, y + 4.0), word, &name);
+                painter.text(Point::new(right, y + 4.0), style, &name);
                 last = name;
             }
         }
-        brush.lines(&folds, Stroke::new("--line", 1.0).dashed());
+        painter.lines(&folds, Stroke::new("--line", 1.0).dashed());
     }
 
-    /// Stretches of which no messages are kept.
-    fn gaps(&self, brush: &mut impl Painter) {
+    /// Hatches the periods whose messages aren't in memory.
+    fn gaps(&self, painter: &mut impl Painter) {
         let (it, explored) = (self.it, self.player.explored());
         if it.axis.spacing == Spacing::Order {
             return;
@@ -200,68 +201,68 @@ impl<'a> Renderer<'a> {
                 let y = top + 9.0 * step as f64;
                 (Point::new(x, y), Point::new(it.lanes.width, y))
             };
-            brush.lines(&(0..=steps).map(rung).collect::<Vec<_>>(), Stroke::new("--line", 1.0).pale(0.8));
+            painter.lines(&(0..=steps).map(rung).collect::<Vec<_>>(), Stroke::new("--line", 1.0).pale(0.8));
             if bottom - top > 20.0 {
                 let text = self.lang.spacetime().forgotten;
-                let word = TextStyle::plain(12.0, "--ink");
+                let style = TextStyle::plain(12.0, "--ink");
                 let middle = f64::midpoint(top, bottom);
-                let back = Rect { x: x + 8.0, y: middle - 11.0, w: width(text, word) + 12.0, h: 20.0 };
-                brush.fill(back, "--surface", 0.95);
-                brush.text(Point::new(x + 14.0, middle + 3.5), word, text);
+                let back = Rect { x: x + 8.0, y: middle - 11.0, w: width(text, style) + 12.0, h: 20.0 };
+                painter.fill(back, "--surface", 0.95);
+                painter.text(Point::new(x + 14.0, middle + 3.5), style, text);
             }
         }
     }
 
-    // ---- messages ----------------------------------------------------------------------------------
+    // ---- messages ---------------------------------------------------------------------------------
 
-    /// Those in sight; where many run side by side on one line of the screen, one stands for all of them.
-    fn lines(&self, seen: &mut RenderStats) -> Vec<Line<'a>> {
+    /// Returns the visible lines, merging those that would be drawn on top of each other.
+    fn lines(&self, stats: &mut RenderStats) -> Vec<Line<'a>> {
         let it = self.it;
         let height = it.axis.height;
         let count = it.lanes.machines.len();
         let mut last = vec![(f64::NAN, f64::NAN); count * count * Tint::ALL.len()];
         let mut lines = Vec::new();
         let (from, until) = it.in_sight();
-        let is_asked = !it.query.is_empty();
+        let is_searching = !it.query.is_empty();
         for message in it.tape.messages() {
             let ends = if matches!(message.fate, Delivery::Held) { SimTime::NEVER } else { message.end };
             if ends < from {
                 continue;
             }
             if message.left > until && message.sent.is_none_or(|(at, _)| at > until) {
-                // They stand in the order in which they set out; only what was sent again is late.
+                // Messages are sorted by their first send time. Only a retransmission leaves later.
                 if message.sent.is_some_and(|(at, _)| at > until) {
                     break;
                 }
                 continue;
             }
-            let is_found = is_asked && it.query.finds(message);
-            if !is_found && !it.shows(message) {
-                seen.folded[message.family as usize] += 1;
+            let is_match = is_searching && it.query.finds(message);
+            if !is_match && !it.shows(message) {
+                stats.folded[message.family as usize] += 1;
                 continue;
             }
             let Some((start, end)) = it.line(self.player, message) else { continue };
             if end.y < 0.0 || start.y > height {
                 continue;
             }
-            seen.shown += 1;
+            stats.shown += 1;
             let tint = mark(message.brief.kind).tint as usize;
             let place = (message.from.index() * count + message.to.index()) * Tint::ALL.len() + tint;
-            if !is_found && let Some(before) = last.get_mut(place) {
-                if (start.y - before.0).abs() < SAME && (end.y - before.1).abs() < SAME {
+            if !is_match && let Some(before) = last.get_mut(place) {
+                if (start.y - before.0).abs() < MERGE_DISTANCE && (end.y - before.1).abs() < MERGE_DISTANCE {
                     continue;
                 }
                 *before = (start.y, end.y);
             }
-            lines.push(Line { message, start, end, is_found });
+            lines.push(Line { message, start, end, is_match });
         }
         lines
     }
 
-    fn messages(&self, lines: &[Line<'a>], brush: &mut impl Painter) {
-        let is_asked = !self.it.query.is_empty();
-        let width = if lines.len() > SPARSE { 1.0 } else { 1.4 };
-        let strength = if lines.len() > 4 * SPARSE { 0.6 } else { 0.9 };
+    fn messages(&self, lines: &[Line<'a>], painter: &mut impl Painter) {
+        let is_searching = !self.it.query.is_empty();
+        let width = if lines.len() > MAX_MARKED_LINES { 1.0 } else { 1.4 };
+        let strength = if lines.len() > 4 * MAX_MARKED_LINES { 0.6 } else { 0.9 };
         let mut plain: [Vec<(Point, Point)>; Tint::ALL.len()] = Default::default();
         let mut found: [Vec<(Point, Point)>; Tint::ALL.len()] = Default::default();
         let (mut lost, mut waits) = (Vec::new(), Vec::new());
@@ -269,139 +270,145 @@ impl<'a> Renderer<'a> {
             let Line { message, start, end, .. } = line;
             let tint = mark(message.brief.kind).tint as usize;
             match message.fate {
-                _ if line.is_found => found[tint].push((*start, *end)),
+                _ if line.is_match => found[tint].push((*start, *end)),
                 Delivery::Lost(_) => lost.push((*start, *end)),
                 Delivery::Held => waits.push((*start, *end)),
                 _ => plain[tint].push((*start, *end)),
             }
-            // What a connection could not carry at once waited at its sender.
+            // Show the time that a retransmitted message waited at its sender.
             if let Some((at, order)) = message.sent.filter(|(at, _)| *at != message.left) {
                 let x = start.x + (end.x - start.x).signum() * 8.0;
                 waits.push((Point::new(x, self.it.y(at, order)), Point::new(x, start.y)));
             }
         }
-        let fade = if is_asked { 0.16 } else { 1.0 };
+        let fade = if is_searching { 0.16 } else { 1.0 };
         for (tint, lines) in Tint::ALL.into_iter().zip(&plain) {
-            brush.lines(lines, Stroke::new(tint.property(), width).pale(strength * fade));
+            painter.lines(lines, Stroke::new(tint.property(), width).pale(strength * fade));
         }
-        brush.lines(&waits, Stroke::new("--warn-line", 1.4).dashed().pale(fade));
-        brush.lines(&lost, Stroke::new("--down-line", 1.2).dashed().pale(strength * fade));
+        painter.lines(&waits, Stroke::new("--warn-line", 1.4).dashed().pale(fade));
+        painter.lines(&lost, Stroke::new("--down-line", 1.2).dashed().pale(strength * fade));
         for (tint, lines) in Tint::ALL.into_iter().zip(&found) {
-            brush.lines(lines, Stroke::new(tint.property(), 2.4));
+            painter.lines(lines, Stroke::new(tint.property(), 2.4));
         }
     }
 
-    /// What messages are, by shape and name, where there is room for that.
-    fn marks(&self, lines: &[Line<'a>], labels: &mut Labels, brush: &mut impl Painter) {
-        let is_asked = !self.it.query.is_empty();
-        let all = lines.iter().filter(|line| !is_asked || line.is_found);
-        let sparse = all.clone().take(SPARSE + 1).count() <= SPARSE;
-        let few = all.clone().take(FEW + 1).count() <= FEW;
+    /// Draws the messages' marks and labels, if there are few enough.
+    fn marks(&self, lines: &[Line<'a>], labels: &mut Labels, painter: &mut impl Painter) {
+        let is_searching = !self.it.query.is_empty();
+        let all = lines.iter().filter(|line| !is_searching || line.is_match);
+        let sparse = all.clone().take(MAX_MARKED_LINES + 1).count() <= MAX_MARKED_LINES;
+        let few = all.clone().take(MAX_LABELED_LINES + 1).count() <= MAX_LABELED_LINES;
         let now = self.player.now();
         for Line { message, start, end, .. } in all {
             let is_lost = matches!(message.fate, Delivery::Lost(_));
-            if is_lost && (sparse || lines.len() < 4 * SPARSE) {
-                brush.cross(*end, 3.5);
+            if is_lost && (sparse || lines.len() < 4 * MAX_MARKED_LINES) {
+                painter.cross(*end, 3.5);
             }
             if !sparse {
                 continue;
             }
             let Mark { shape, tint, size } = mark(message.brief.kind);
             let is_flying = !is_lost && message.left <= now && message.end > now && message.fate != Delivery::Held;
-            // One that is on its way is where it is now; the others have their mark past the middle, where no answer crosses.
+            // A message in flight is marked at its current position. The others are marked past the middle, clear of
+            // their replies.
             let share = if is_flying { crate::progress(now, message.left, message.end) } else { 0.6 };
             let at = Point::new(start.x + (end.x - start.x) * share, start.y + (end.y - start.y) * share);
             if !is_lost && message.sent.is_some() {
-                brush.mark(at, Mark { shape, tint, size: (size * 0.75).max(2.2) });
+                painter.mark(at, Mark { shape, tint, size: (size * 0.75).max(2.2) });
             }
             if few {
-                let room = (self.it.lanes.pitch - 26.0).min((end.x - start.x).abs() - 24.0);
+                let max_width = (self.it.lanes.pitch - 26.0).min((end.x - start.x).abs() - 24.0);
                 let name = kind(self.lang, message.brief.kind);
-                labels.put(Point::new(at.x + 8.0, at.y - 3.0), TextStyle::plain(10.5, "--muted"), name, room.max(0.0));
+                labels.put(
+                    Point::new(at.x + 8.0, at.y - 3.0),
+                    TextStyle::plain(10.5, "--muted"),
+                    name,
+                    max_width.max(0.0),
+                );
             }
         }
     }
 
-    // ---- machines and turns ------------------------------------------------------------------------
+    // ---- machines and key events ------------------------------------------------------------------
 
-    /// What each machine was, as a bar: broad for who leads, a fine broken line for who is down.
-    fn machines(&self, brush: &mut impl Painter) {
+    /// Draws each machine's states as a bar: wide for a master, and a thin dashed line while it is down.
+    fn machines(&self, painter: &mut impl Painter) {
         let (it, explored) = (self.it, self.player.explored());
         let bottom = it.y_at(explored).min(it.axis.height);
         for machine in &it.lanes.machines {
             let x = it.lanes.x(*machine);
-            let spells = it.spells.of(*machine);
-            let tops = spells.iter().map(|spell| it.y(spell.from, spell.order));
+            let spans = it.spells.of(*machine);
+            let tops = spans.iter().map(|span| it.y(span.from, span.order));
             let ends = tops.clone().skip(1).chain([bottom]);
-            for ((spell, top), end) in spells.iter().zip(tops).zip(ends) {
+            for ((span, top), end) in spans.iter().zip(tops).zip(ends) {
                 let (top, end) = (top.max(0.0), end.min(bottom));
                 if end <= top || end < 0.0 {
                     continue;
                 }
-                let (being, tone) = (spell.being, colour(spell.being.tone()));
+                let (being, tone) = (span.being, colour(span.being.tone()));
                 if being == LaneState::Down {
-                    brush.lines(&[(Point::new(x, top), Point::new(x, end))], Stroke::new(tone, 1.6).dashed());
+                    painter.lines(&[(Point::new(x, top), Point::new(x, end))], Stroke::new(tone, 1.6).dashed());
                     continue;
                 }
                 let bar = Rect { x: x - being.width() / 2.0, y: top, w: being.width(), h: end - top };
-                brush.fill(bar, tone, 1.0);
+                painter.fill(bar, tone, 1.0);
                 if being == LaneState::Frozen {
-                    // Hollow: it is there, and nothing moves in it.
-                    brush.fill(Rect { x: bar.x + 1.5, w: bar.w - 3.0, ..bar }, "--surface", 1.0);
+                    // A frozen machine has a hollow bar.
+                    painter.fill(Rect { x: bar.x + 1.5, w: bar.w - 3.0, ..bar }, "--surface", 1.0);
                 }
             }
         }
     }
 
-    /// Turns of the story: the telling ones are named first.
-    fn turns(&self, brush: &mut impl Painter, labels: &mut Labels) {
+    /// Draws the key events. The most important ones get their labels first.
+    fn key_events(&self, painter: &mut impl Painter, labels: &mut Labels) {
         let it = self.it;
         let (from, until) = it.in_sight();
-        let mut turns: Vec<(EventKind, &RecordedEvent)> = Vec::new();
-        for story in [self.player.story(), self.player.story_ahead()] {
-            let first = story.partition_point(|told| told.at < from);
-            let in_sight = story[first..].iter().take_while(|told| told.at <= until);
-            turns.extend(in_sight.filter_map(|told| Some((EventKind::of(told.at, &told.event)?, told))));
+        let mut key_events: Vec<(EventKind, &RecordedEvent)> = Vec::new();
+        for events in [self.player.story(), self.player.story_ahead()] {
+            let first = events.partition_point(|record| record.at < from);
+            let in_sight = events[first..].iter().take_while(|record| record.at <= until);
+            key_events.extend(in_sight.filter_map(|record| Some((EventKind::of(record.at, &record.event)?, record))));
         }
-        let is_asked = !it.query.is_empty();
+        let is_searching = !it.query.is_empty();
         let mut last: Vec<(EventKind, Location, f64)> = Vec::new();
-        for (turn, told) in &turns {
-            let (place, y) = (Location::of(&told.event), it.y(told.at, told.order));
+        for (event_kind, record) in &key_events {
+            let (place, y) = (Location::of(&record.event), it.y(record.at, record.order));
             let is_same = |(other, at, before): &(EventKind, Location, f64)| {
-                (other, at) == (turn, &place) && (y - before).abs() < 2.0
+                (other, at) == (event_kind, &place) && (y - before).abs() < 2.0
             };
             if last.iter().rev().take(12).any(is_same) {
                 continue;
             }
-            last.push((*turn, place, y));
-            if is_asked && *turn == EventKind::Other && !it.query.finds_turn(told) {
+            last.push((*event_kind, place, y));
+            if is_searching && *event_kind == EventKind::Other && !it.query.finds_turn(record) {
                 continue;
             }
             let x = match place {
                 Location::Lane(machine) => it.lanes.x(machine),
                 Location::Between(a, b) => {
                     let (a, b) = (it.lanes.x(a), it.lanes.x(b));
-                    brush.lines(&[(Point::new(a, y), Point::new(b, y))], Stroke::new("--down-line", 1.4).dashed());
+                    painter.lines(&[(Point::new(a, y), Point::new(b, y))], Stroke::new("--down-line", 1.4).dashed());
                     f64::midpoint(a, b)
                 }
                 Location::All => {
                     let (left, right) = (it.lanes.gutter, it.lanes.right());
-                    brush.lines(
+                    painter.lines(
                         &[(Point::new(left, y), Point::new(right, y))],
                         Stroke::new("--down-line", 1.4).dashed(),
                     );
                     left + 6.0
                 }
             };
-            match turn.mark() {
-                Some(mark) => brush.mark(Point::new(x, y), mark),
-                None => brush.cross(Point::new(x, y), 5.0),
+            match event_kind.mark() {
+                Some(mark) => painter.mark(Point::new(x, y), mark),
+                None => painter.cross(Point::new(x, y), 5.0),
             }
         }
-        if turns.len() > TURNS {
+        if key_events.len() > MAX_LABELED_EVENTS {
             return;
         }
-        sort::by_key(&mut turns, |(turn, _)| match turn {
+        sort::by_key(&mut key_events, |(event_kind, _)| match event_kind {
             EventKind::Promotion => 0,
             EventKind::Fault => 1,
             EventKind::StepDown => 2,
@@ -409,55 +416,55 @@ impl<'a> Renderer<'a> {
             EventKind::Election => 4,
             EventKind::Other => 5,
         });
-        for (turn, told) in turns {
-            let Some(text) = turn_briefly(self.lang, &told.event, self.names) else { continue };
-            let x = match Location::of(&told.event) {
+        for (event_kind, record) in key_events {
+            let Some(text) = turn_briefly(self.lang, &record.event, self.names) else { continue };
+            let x = match Location::of(&record.event) {
                 Location::Lane(machine) => it.lanes.x(machine),
                 Location::Between(a, b) => f64::midpoint(it.lanes.x(a), it.lanes.x(b)),
                 Location::All => it.lanes.gutter + 6.0,
             };
-            let word = match turn {
+            let style = match event_kind {
                 EventKind::Promotion => TextStyle::bold(11.5, "--accent"),
                 EventKind::Fault => TextStyle::bold(11.5, "--down"),
                 _ => TextStyle::plain(11.0, "--ink"),
             };
-            // The playhead stands on a chosen event, and would strike out its name.
-            let lift = if self.chosen == Some(told.order) { 9.0 } else { 0.0 };
-            let at = Point::new(x + 10.0, it.y(told.at, told.order) + 4.0 - lift);
-            labels.put(at, word, &text, (2.0 * it.lanes.pitch - 22.0).clamp(40.0, 230.0));
+            // The playhead is on the selected event, and would strike through its label.
+            let lift = if self.chosen == Some(record.order) { 9.0 } else { 0.0 };
+            let at = Point::new(x + 10.0, it.y(record.at, record.order) + 4.0 - lift);
+            labels.put(at, style, &text, (2.0 * it.lanes.pitch - 22.0).clamp(40.0, 230.0));
         }
     }
 
-    // ---- above -------------------------------------------------------------------------------------
+    // ---- foreground -------------------------------------------------------------------------------
 
-    /// The playhead. What lies beyond it is pale: it may still become different.
-    fn playhead(&self, brush: &mut impl Painter) {
+    /// Draws the playhead, and fades the events after it, which an action can still change.
+    fn playhead(&self, painter: &mut impl Painter) {
         let (it, lanes) = (self.it, &self.it.lanes);
         let y = it.axis.y(it.head(self.player));
         let end = it.y_at(self.player.explored()).min(it.axis.height);
         if end > y.max(0.0) + 1.0 {
             let top = y.max(0.0);
             let rest = Rect { x: lanes.gutter - 8.0, y: top, w: lanes.width - lanes.gutter + 8.0, h: end - top };
-            brush.fill(rest, "--surface", 0.6);
+            painter.fill(rest, "--surface", 0.6);
         }
         if !(-1.0..=it.axis.height + 1.0).contains(&y) {
             return;
         }
-        brush.lines(&[(Point::new(0.0, y), Point::new(lanes.width, y))], Stroke::new("--accent", 1.6));
+        painter.lines(&[(Point::new(0.0, y), Point::new(lanes.width, y))], Stroke::new("--accent", 1.6));
         let name = clock(self.player.now().us());
         let size = if lanes.gutter < 75.0 { 10.0 } else { 11.0 };
         let top = if y > it.axis.height - 18.0 { y - 17.0 } else { y };
-        brush.fill(Rect { x: 0.0, y: top, w: lanes.gutter - 8.0, h: 17.0 }, "--accent", 1.0);
-        let word = TextStyle::bold(size, "--on-accent").to_the_left();
-        brush.text(Point::new(lanes.gutter - 11.0, top + 12.5), word, &name);
+        painter.fill(Rect { x: 0.0, y: top, w: lanes.gutter - 8.0, h: 17.0 }, "--accent", 1.0);
+        let style = TextStyle::bold(size, "--on-accent").to_the_left();
+        painter.text(Point::new(lanes.gutter - 11.0, top + 12.5), style, &name);
     }
 
-    /// Where an event stands.
-    fn spot(&self, order: u64) -> Option<Point> {
+    /// Returns an event's position.
+    fn position(&self, order: u64) -> Option<Point> {
         let it = self.it;
-        let told = find_event(self.player, order)?;
-        let y = it.y(told.at, order);
-        let x = match (&told.event, Location::of(&told.event)) {
+        let record = find_event(self.player, order)?;
+        let y = it.y(record.at, order);
+        let x = match (&record.event, Location::of(&record.event)) {
             (Event::Lost { .. }, _) => {
                 let message = it.tape.about(self.player, order)?;
                 return it.line(self.player, message).map(|(_, end)| end);
@@ -469,33 +476,35 @@ impl<'a> Renderer<'a> {
         Some(Point::new(x, y))
     }
 
-    /// The chosen event, and the way that led to it: along lanes, and along messages.
-    fn causes(&self, brush: &mut impl Painter) {
+    /// Highlights the selected event, its chain of causes, and the search results.
+    fn causes(&self, painter: &mut impl Painter) {
         let it = self.it;
         let ring = |size| Mark { shape: Shape::Ring, tint: Tint::Accent, size };
-        let mut way = Vec::new();
-        let mut spots: Vec<(u64, Point)> =
-            self.lit.iter().filter_map(|order| Some((*order, self.spot(*order)?))).collect();
-        sort::by_key(&mut spots, |(order, _)| *order);
-        spots.dedup_by_key(|(order, _)| *order);
-        way.extend(spots.windows(2).map(|two| (two[0].1, two[1].1)));
+        let mut chain = Vec::new();
+        let mut positions: Vec<(u64, Point)> =
+            self.lit.iter().filter_map(|order| Some((*order, self.position(*order)?))).collect();
+        sort::by_key(&mut positions, |(order, _)| *order);
+        positions.dedup_by_key(|(order, _)| *order);
+        chain.extend(positions.windows(2).map(|two| (two[0].1, two[1].1)));
         let chosen = self.chosen.and_then(|order| it.tape.about(self.player, order));
-        way.extend(chosen.filter(|message| message.sent.is_some()).and_then(|it_is| it.line(self.player, it_is)));
-        brush.lines(&way, Stroke::new("--accent", 3.0).pale(0.85));
-        for (_, spot) in &spots {
-            brush.mark(*spot, ring(5.0));
+        chain.extend(chosen.filter(|message| message.sent.is_some()).and_then(|message| it.line(self.player, message)));
+        painter.lines(&chain, Stroke::new("--accent", 3.0).pale(0.85));
+        for (_, position) in &positions {
+            painter.mark(*position, ring(5.0));
         }
-        if let Some(spot) = self.chosen.and_then(|order| self.spot(order)) {
-            brush.mark(spot, ring(8.5));
+        if let Some(position) = self.chosen.and_then(|order| self.position(order)) {
+            painter.mark(position, ring(8.5));
         }
-        let found = it.finds.iter().filter(|_| it.finds.len() <= SPARSE);
-        for spot in found.filter_map(|order| self.spot(*order)).filter(|spot| (0.0..=it.axis.height).contains(&spot.y))
+        let found = it.finds.iter().filter(|_| it.finds.len() <= MAX_MARKED_LINES);
+        for position in found
+            .filter_map(|order| self.position(*order))
+            .filter(|position| (0.0..=it.axis.height).contains(&position.y))
         {
-            brush.mark(spot, ring(5.5));
+            painter.mark(position, ring(5.5));
         }
     }
 
-    /// How many events are folded away at a row, in words.
+    /// Returns the text that says how many events a row folds away.
     pub fn fold(&self, from: u64, to: u64) -> String {
         let rows = self.it.rows.between(0.0, self.it.rows.len() as f64);
         let count =

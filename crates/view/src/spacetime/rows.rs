@@ -1,4 +1,4 @@
-//! Rows for events that are spaced by their order: one for each that is shown, and one for all that is folded between two.
+//! The rows for spacing by order: one per shown event, and one per run of folded events.
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::SimTime;
@@ -10,39 +10,39 @@ use super::message_log::MessageLog;
 /// A row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// When its event was, or the first that is folded in it.
+    /// The time of the row's first event.
     pub at: SimTime,
-    /// That event's number.
+    /// The number of the row's first event.
     pub order: u64,
-    /// Number of the last event in it.
+    /// The number of the row's last event.
     pub last: u64,
-    /// How many events are folded in it; 0: it shows one; or [`FORGOTTEN`].
+    /// The number of folded events, 0 for a shown event, or [`FORGOTTEN`].
     pub folded: u32,
 }
 
-/// Stands for events that are not kept: nobody has counted them.
+/// The value of [`Row::folded`] for an unknown number of events that aren't in memory.
 pub const FORGOTTEN: u32 = u32::MAX;
 
-/// All of them, in order.
+/// All rows, in order.
 #[derive(Clone, Debug, Default)]
 pub struct Rows(Vec<Row>);
 
 impl Rows {
-    /// Counts them anew.
-    pub fn fill(&mut self, player: &Player, tape: &MessageLog, folds: &Folds) {
+    /// Rebuilds the rows.
+    pub fn fill(&mut self, player: &Player, log: &MessageLog, folds: &Folds) {
         self.0.clear();
-        let turns = player.story().iter().chain(player.story_ahead());
-        let mut turns = turns.filter(|told| EventKind::of(told.at, &told.event).is_some()).peekable();
-        let first = tape.first();
+        let key_events = player.story().iter().chain(player.story_ahead());
+        let mut key_events = key_events.filter(|record| EventKind::of(record.at, &record.event).is_some()).peekable();
+        let first = log.first();
         if first > 0 {
-            while let Some(told) = turns.next_if(|told| told.order < first) {
-                self.show(told.at, told.order);
+            while let Some(record) = key_events.next_if(|record| record.order < first) {
+                self.show(record.at, record.order);
             }
-            self.0.push(Row { at: tape.span().0, order: first - 1, last: first - 1, folded: FORGOTTEN });
+            self.0.push(Row { at: log.span().0, order: first - 1, last: first - 1, folded: FORGOTTEN });
         }
-        for end in tape.ends() {
-            while let Some(told) = turns.next_if(|told| told.order < end.order) {
-                self.show(told.at, told.order);
+        for end in log.ends() {
+            while let Some(record) = key_events.next_if(|record| record.order < end.order) {
+                self.show(record.at, record.order);
             }
             if folds.shows(end.family, end.odd, end.order) {
                 self.show(end.at, end.order);
@@ -52,8 +52,8 @@ impl Rows {
                 self.0.push(Row { at: end.at, order: end.order, last: end.order, folded: 1 });
             }
         }
-        for told in turns {
-            self.show(told.at, told.order);
+        for record in key_events {
+            self.show(record.at, record.order);
         }
     }
 
@@ -61,36 +61,36 @@ impl Rows {
         self.0.push(Row { at, order, last: order, folded: 0 });
     }
 
-    /// Those from one place to another.
+    /// Returns the rows between two axis units, with their indexes.
     pub fn between(&self, from: f64, to: f64) -> impl Iterator<Item = (usize, &Row)> {
         let (from, to) = (from.max(0.0) as usize, to.max(0.0).ceil() as usize + 1);
         self.0.iter().enumerate().take(to).skip(from)
     }
 
-    /// The row of an event.
+    /// Returns an event's row. An event without a row lies halfway between its neighbors.
     pub fn of(&self, order: u64) -> f64 {
         let index = self.0.partition_point(|row| row.last < order);
         let is_there = self.0.get(index).is_some_and(|row| row.order <= order);
         if is_there { index as f64 } else { index as f64 - 0.5 }
     }
 
-    /// Where a moment stands: behind everything that had happened by then.
+    /// Returns the position of a time, after all rows up to that time.
     pub fn until(&self, at: SimTime) -> f64 {
         self.0.partition_point(|row| row.at <= at) as f64 - 0.5
     }
 
-    /// The moment of a row.
+    /// Returns the time of a row.
     pub fn at(&self, row: f64) -> SimTime {
         let last = self.0.len().saturating_sub(1);
         self.0.get((row.max(0.0).round() as usize).min(last)).map_or(SimTime::ZERO, |row| row.at)
     }
 
-    /// How many there are.
+    /// Returns the number of rows.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there is none.
+    /// Whether there are no rows.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -1,4 +1,4 @@
-//! Finding messages and turns: what, from whom, to whom, before or after which moment. Each part is chosen from what there is.
+//! Searches messages and key events by kind, sender, receiver and time. Filters are offered from what the run contains.
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId, SimTime, Status};
@@ -10,44 +10,44 @@ use ha_lab_systems::sort;
 use super::key_events::{EventKind, Location};
 use super::message_log::{Delivery, Message, MessageLog};
 
-/// What is looked for.
+/// The kind of event to search for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject {
     /// Messages of a kind.
     Kind(Kind),
-    /// Votes for this one.
+    /// Votes for a machine.
     VoteFor(MachineId),
-    /// Turns of the story.
+    /// Key events of a kind.
     Turn(EventKind),
 }
 
-/// A turn of the story, as a moment that others come before or after.
+/// A reference to a key event, used as a time bound.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EventRef {
-    /// When.
+    /// The event's time.
     pub at: SimTime,
     /// The event's number.
     pub order: u64,
 }
 
-/// A part of a question.
+/// One condition of a query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Filter {
-    /// What.
+    /// Only this kind of event.
     What(Subject),
-    /// Only messages that did not arrive.
+    /// Only lost messages.
     Lost,
-    /// From whom.
+    /// Only from this machine.
     From(MachineId),
-    /// To whom.
+    /// Only to this machine.
     To(MachineId),
-    /// Only after this.
+    /// Only after this event.
     After(EventRef),
-    /// Only before this.
+    /// Only before this event.
     Before(EventRef),
 }
 
-/// A question. What is left out may be anything.
+/// A search query, with at most one filter of each kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Query {
     what: Option<Subject>,
@@ -59,24 +59,24 @@ pub struct Query {
 }
 
 impl Query {
-    /// The same with one part more, in place of another of its kind.
+    /// Adds a filter, replacing any of the same kind.
     #[must_use]
-    pub fn with(mut self, piece: Filter) -> Self {
-        match piece {
+    pub fn with(mut self, filter: Filter) -> Self {
+        match filter {
             Filter::What(what) => self.what = Some(what),
             Filter::Lost => self.lost = true,
             Filter::From(machine) => self.from = Some(machine),
             Filter::To(machine) => self.to = Some(machine),
-            Filter::After(moment) => self.after = Some(moment),
-            Filter::Before(moment) => self.before = Some(moment),
+            Filter::After(bound) => self.after = Some(bound),
+            Filter::Before(bound) => self.before = Some(bound),
         }
         self
     }
 
-    /// The same without a part.
+    /// Removes the filter of this kind.
     #[must_use]
-    pub fn without(mut self, piece: Filter) -> Self {
-        match piece {
+    pub fn without(mut self, filter: Filter) -> Self {
+        match filter {
             Filter::What(_) => self.what = None,
             Filter::Lost => self.lost = false,
             Filter::From(_) => self.from = None,
@@ -87,7 +87,7 @@ impl Query {
         self
     }
 
-    /// Its parts.
+    /// Returns the filters.
     pub fn pieces(&self) -> Vec<Filter> {
         let pieces = [
             self.what.map(Filter::What),
@@ -100,22 +100,23 @@ impl Query {
         pieces.into_iter().flatten().collect()
     }
 
-    /// Whether anything is asked.
+    /// Whether the query has no filters.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 
-    /// Whether a message is meant. What somebody got counts from its arrival, what somebody sent from when it set out.
+    /// Whether a message matches. Time bounds apply to its arrival if the query names a receiver, and otherwise to its
+    /// send.
     pub fn finds(&self, message: &Message) -> bool {
-        let is_it = match self.what {
+        let is_match = match self.what {
             None => true,
             Some(Subject::Kind(kind)) => message.brief.kind == kind,
-            Some(Subject::VoteFor(whom)) => voted_for(message) == Some(whom),
+            Some(Subject::VoteFor(machine)) => voted_for(message) == Some(machine),
             Some(Subject::Turn(_)) => false,
         };
         let sent = message.sent.map_or(0, |(_, order)| order);
         let counts = if self.to.is_some() { message.ended.unwrap_or(u64::MAX) } else { sent };
-        is_it
+        is_match
             && (!self.lost || matches!(message.fate, Delivery::Lost(_)))
             && self.from.is_none_or(|from| from == message.from)
             && self.to.is_none_or(|to| to == message.to)
@@ -123,95 +124,96 @@ impl Query {
             && self.before.is_none_or(|before| counts < before.order)
     }
 
-    /// Whether a turn of the story is meant: only if turns are asked for.
-    pub fn finds_turn(&self, told: &RecordedEvent) -> bool {
-        let (Some(Subject::Turn(turn)), false) = (self.what, self.lost) else { return false };
-        let place = Location::of(&told.event);
-        EventKind::of(told.at, &told.event) == Some(turn)
+    /// Whether a key event matches. Key events match only if the query asks for their kind.
+    pub fn finds_turn(&self, record: &RecordedEvent) -> bool {
+        let (Some(Subject::Turn(kind)), false) = (self.what, self.lost) else { return false };
+        let place = Location::of(&record.event);
+        EventKind::of(record.at, &record.event) == Some(kind)
             && [self.from, self.to].into_iter().flatten().all(|machine| place.has(machine))
-            && self.after.is_none_or(|after| told.order > after.order)
-            && self.before.is_none_or(|before| told.order < before.order)
+            && self.after.is_none_or(|after| record.order > after.order)
+            && self.before.is_none_or(|before| record.order < before.order)
     }
 
-    /// Whether anything is meant.
-    pub fn has_answer(&self, player: &Player, tape: &MessageLog) -> bool {
-        player.story().iter().chain(player.story_ahead()).any(|told| self.finds_turn(told))
-            || tape.messages().any(|message| self.finds(message))
+    /// Whether anything matches.
+    pub fn has_answer(&self, player: &Player, log: &MessageLog) -> bool {
+        player.story().iter().chain(player.story_ahead()).any(|record| self.finds_turn(record))
+            || log.messages().any(|message| self.finds(message))
     }
 
-    /// The numbers of all events that are meant, in order.
-    pub fn all(&self, player: &Player, tape: &MessageLog) -> Vec<u64> {
+    /// Returns the numbers of all matching events, in order.
+    pub fn all(&self, player: &Player, log: &MessageLog) -> Vec<u64> {
         if self.is_empty() {
             return Vec::new();
         }
-        let turns = player.story().iter().chain(player.story_ahead()).filter(|told| self.finds_turn(told));
-        let turns = turns.map(|told| told.order);
-        let messages = tape.messages().filter(|message| self.finds(message)).map(Message::order);
-        let mut all: Vec<u64> = turns.chain(messages).collect();
+        let key_events = player.story().iter().chain(player.story_ahead()).filter(|record| self.finds_turn(record));
+        let key_events = key_events.map(|record| record.order);
+        let messages = log.messages().filter(|message| self.finds(message)).map(Message::order);
+        let mut all: Vec<u64> = key_events.chain(messages).collect();
         all.sort_unstable(); // there can be thousands
         all
     }
 }
 
-/// For whom a message votes, if it is a vote.
+/// Returns the candidate that a message votes for, if it is a vote.
 pub fn voted_for(message: &Message) -> Option<MachineId> {
     let machine = |number: u32| MachineId::from_index(number as usize);
     match message.brief.kind {
         Kind::VoteGranted => Some(message.to),
         Kind::Notification => Some(machine(message.brief.number)),
-        // Machines are counted from 1 here: 0 is nobody.
+        // This message numbers machines from 1, and uses 0 for no vote.
         Kind::MasterDown => message.brief.number.checked_sub(1).map(machine),
         _ => None,
     }
 }
 
-/// Everybody who got a vote.
-fn candidates(tape: &MessageLog) -> Vec<MachineId> {
-    sort::distinct(tape.messages().filter_map(voted_for))
+/// Returns every machine that received a vote.
+fn candidates(log: &MessageLog) -> Vec<MachineId> {
+    sort::distinct(log.messages().filter_map(voted_for))
 }
 
-/// A ready-made question.
+/// A suggested query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExampleQuery {
-    /// Every vote for this one.
+    /// All votes for a machine.
     VotesFor(MachineId),
-    /// What reached this one after its lease ran out.
+    /// Messages to a machine after its lease expired.
     AfterLease(MachineId, EventRef),
-    /// What this one still sent after another was master.
+    /// Messages from an old master after a new one was promoted.
     AfterSuperseded(MachineId, EventRef),
-    /// What was sent to this one after it went down.
+    /// Messages to a machine after it went down.
     AfterDown(MachineId, EventRef),
-    /// What was lost.
+    /// All lost messages.
     Lost,
-    /// Who became master or leader.
+    /// All promotions to master or leader.
     Promotions,
 }
 
 impl ExampleQuery {
-    /// What it asks.
+    /// Returns the query.
     pub fn query(self) -> Query {
         let all = Query::default();
         match self {
-            Self::VotesFor(whom) => all.with(Filter::What(Subject::VoteFor(whom))),
-            Self::AfterLease(whom, moment) | Self::AfterDown(whom, moment) => {
-                all.with(Filter::To(whom)).with(Filter::After(moment))
+            Self::VotesFor(machine) => all.with(Filter::What(Subject::VoteFor(machine))),
+            Self::AfterLease(machine, bound) | Self::AfterDown(machine, bound) => {
+                all.with(Filter::To(machine)).with(Filter::After(bound))
             }
-            Self::AfterSuperseded(whom, moment) => all.with(Filter::From(whom)).with(Filter::After(moment)),
+            Self::AfterSuperseded(machine, bound) => all.with(Filter::From(machine)).with(Filter::After(bound)),
             Self::Lost => all.with(Filter::Lost),
             Self::Promotions => all.with(Filter::What(Subject::Turn(EventKind::Promotion))),
         }
     }
 
-    /// Those that may be asked here, the most telling first; of those about the same machine only the newest.
-    pub fn ready(player: &Player, tape: &MessageLog) -> Vec<Self> {
-        let story = || player.story().iter().chain(player.story_ahead()).rev();
-        let about = |ask: fn(MachineId, EventRef) -> Self, is_it: fn(&Event<Ha>) -> bool| {
+    /// Returns the examples that apply to this run, most instructive first. Each kind uses only a machine's latest
+    /// event.
+    pub fn ready(player: &Player, log: &MessageLog) -> Vec<Self> {
+        let events = || player.story().iter().chain(player.story_ahead()).rev();
+        let about = |ask: fn(MachineId, EventRef) -> Self, is_match: fn(&Event<Ha>) -> bool| {
             let mut known = Vec::new();
-            story().filter(|told| is_it(&told.event)).for_each(|told| {
-                let machine = told.event.machine().filter(|it| known.iter().all(|(known, _)| known != it));
-                known.extend(machine.map(|machine| (machine, EventRef { at: told.at, order: told.order })));
+            events().filter(|record| is_match(&record.event)).for_each(|record| {
+                let machine = record.event.machine().filter(|it| known.iter().all(|(known, _)| known != it));
+                known.extend(machine.map(|machine| (machine, EventRef { at: record.at, order: record.order })));
             });
-            known.into_iter().map(move |(machine, moment)| ask(machine, moment))
+            known.into_iter().map(move |(machine, bound)| ask(machine, bound))
         };
         let lost_lease = about(Self::AfterLease, |event| {
             matches!(event, Event::Note { note: Note::SteppedDown { why: StepDown::LeaseLost, .. }, .. })
@@ -219,37 +221,38 @@ impl ExampleQuery {
         let down = about(Self::AfterDown, |event| {
             matches!(event, Event::Machine { status: Status::Down | Status::Crashed, .. })
         });
-        let mut masters = story().filter_map(|told| match told.event {
-            Event::Note { machine, note: Note::BecameMaster { .. }, .. } => Some((machine, told)),
+        let mut masters = events().filter_map(|record| match record.event {
+            Event::Note { machine, note: Note::BecameMaster { .. }, .. } => Some((machine, record)),
             _ => None,
         });
         let superseded = masters.next().zip(masters.next()).filter(|((new, _), (old, _))| new != old);
         let superseded = superseded
-            .map(|((_, told), (old, _))| Self::AfterSuperseded(old, EventRef { at: told.at, order: told.order }));
-        let votes = candidates(tape).into_iter().map(Self::VotesFor);
+            .map(|((_, record), (old, _))| Self::AfterSuperseded(old, EventRef { at: record.at, order: record.order }));
+        let votes = candidates(log).into_iter().map(Self::VotesFor);
         lost_lease.chain(superseded).chain(votes).chain(down).chain([Self::Lost, Self::Promotions]).collect()
     }
 }
 
-/// Moments that are offered at most: the newest.
-const MOMENTS: usize = 160;
+/// Maximum number of events offered as time bounds. The newest are kept.
+const MAX_TIME_BOUNDS: usize = 160;
 
-/// Every part that a question can have here.
-pub fn pieces(player: &Player, tape: &MessageLog, machines: &[MachineId]) -> Vec<Filter> {
-    let kinds = sort::distinct(tape.messages().map(|message| message.brief.kind));
-    let story = || player.story().iter().chain(player.story_ahead());
-    let turns = story().filter_map(|told| EventKind::of(told.at, &told.event));
-    let turns = sort::distinct(turns.filter(|turn| *turn != EventKind::Other));
-    let mut all: Vec<Filter> = turns.into_iter().map(|turn| Filter::What(Subject::Turn(turn))).collect();
+/// Returns every filter that applies to this run.
+pub fn pieces(player: &Player, log: &MessageLog, machines: &[MachineId]) -> Vec<Filter> {
+    let kinds = sort::distinct(log.messages().map(|message| message.brief.kind));
+    let events = || player.story().iter().chain(player.story_ahead());
+    let key_events = events().filter_map(|record| EventKind::of(record.at, &record.event));
+    let key_events = sort::distinct(key_events.filter(|kind| *kind != EventKind::Other));
+    let mut all: Vec<Filter> = key_events.into_iter().map(|kind| Filter::What(Subject::Turn(kind))).collect();
     all.push(Filter::Lost);
-    all.extend(candidates(tape).into_iter().map(|whom| Filter::What(Subject::VoteFor(whom))));
+    all.extend(candidates(log).into_iter().map(|machine| Filter::What(Subject::VoteFor(machine))));
     all.extend(kinds.into_iter().map(|kind| Filter::What(Subject::Kind(kind))));
     all.extend(machines.iter().flat_map(|machine| [Filter::To(*machine), Filter::From(*machine)]));
-    let told =
-        story().rev().filter(|told| !matches!(EventKind::of(told.at, &told.event), None | Some(EventKind::Other)));
-    for told in told.take(MOMENTS) {
-        let moment = EventRef { at: told.at, order: told.order };
-        all.extend([Filter::After(moment), Filter::Before(moment)]);
+    let record = events()
+        .rev()
+        .filter(|record| !matches!(EventKind::of(record.at, &record.event), None | Some(EventKind::Other)));
+    for record in record.take(MAX_TIME_BOUNDS) {
+        let bound = EventRef { at: record.at, order: record.order };
+        all.extend([Filter::After(bound), Filter::Before(bound)]);
     }
     all
 }

@@ -1,4 +1,4 @@
-//! What each machine was, and from when until when: put together from what the story tells.
+//! Each machine's state over time, reconstructed from the key events.
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId, SimTime, Status};
@@ -8,27 +8,27 @@ use ha_lab_systems::ha::{Config, Part};
 
 use crate::Tone;
 
-/// What a machine is, as far as a bar can show it.
+/// A machine's state, as its bar shows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LaneState {
-    /// Master or leader, of one shard at least.
+    /// The master or leader, of at least one shard.
     Leads,
-    /// Follows, or serves like all others.
+    /// A standby, a follower or a pool worker.
     Serves,
-    /// Has no master, or is about to change its role.
+    /// Without a master, or changing its role.
     Seeks,
-    /// Runs, and has no role to change.
+    /// Running, with no role in replication.
     Helps,
-    /// Stands still.
+    /// Frozen.
     Frozen,
-    /// Is on its way up.
+    /// Booting, or starting its process.
     Starts,
-    /// Nothing runs.
+    /// Crashed or powered off.
     Down,
 }
 
 impl LaneState {
-    /// How it looks.
+    /// Returns the tone that sets the bar's color.
     pub fn tone(self) -> Tone {
         match self {
             Self::Leads => Tone::Master,
@@ -40,7 +40,7 @@ impl LaneState {
         }
     }
 
-    /// How broad its bar is: who leads is seen without colours.
+    /// Returns the bar's width. A master's bar is widest, so that it stands out without color.
     pub fn width(self) -> f64 {
         match self {
             Self::Leads => 10.0,
@@ -51,37 +51,37 @@ impl LaneState {
     }
 }
 
-/// From here on, until the next one.
+/// A period in one state. It lasts until the next span starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StateSpan {
-    /// When.
+    /// The start time.
     pub from: SimTime,
-    /// The event with which it began.
+    /// The number of the event that started it.
     pub order: u64,
-    /// What the machine is.
+    /// The state.
     pub being: LaneState,
 }
 
-/// One machine, as far as the story has told.
+/// The history and current state of one machine.
 #[derive(Clone, Debug)]
 struct Lane {
     part: Part,
-    /// It is a member of an ensemble.
+    /// Whether it is a member of an ensemble.
     is_member: bool,
     status: Status,
-    /// Bit *i*: it leads shard *i*.
+    /// Bit *i* is set if it is the master of shard *i*.
     leads: u32,
-    /// What it is besides.
+    /// Its state while it is up and not a master.
     role: LaneState,
-    spells: Vec<StateSpan>,
+    spans: Vec<StateSpan>,
 }
 
-/// The spells of all machines.
+/// The state history of all machines.
 #[derive(Clone, Debug, Default)]
 pub struct StateHistory {
     lanes: Vec<Lane>,
     branch: u32,
-    /// The event that comes next.
+    /// The number of the next event to read.
     next: u64,
     has_roles: bool,
     shards: u8,
@@ -89,18 +89,18 @@ pub struct StateHistory {
 }
 
 impl StateHistory {
-    /// Takes in what the story has told since.
+    /// Reads new key events from the player.
     pub fn follow(&mut self, player: &Player) {
         let ahead = player.story_ahead().last().or(player.story().last());
-        let newest = ahead.map_or(0, |told| told.order + 1);
+        let newest = ahead.map_or(0, |record| record.order + 1);
         if self.lanes.is_empty() || self.branch != player.branch() || newest < self.next {
             *self = Self::begin(player.world().config());
             self.branch = player.branch();
         }
-        for story in [player.story(), player.story_ahead()] {
-            let new = story.partition_point(|told| told.order < self.next);
-            for told in &story[new..] {
-                self.hear(told);
+        for events in [player.story(), player.story_ahead()] {
+            let new = events.partition_point(|record| record.order < self.next);
+            for record in &events[new..] {
+                self.apply(record);
             }
         }
         self.next = self.next.max(newest);
@@ -114,7 +114,7 @@ impl StateHistory {
             status: Status::Down,
             leads: 0,
             role: LaneState::Helps,
-            spells: vec![StateSpan { from: SimTime::ZERO, order: 0, being: LaneState::Down }],
+            spans: vec![StateSpan { from: SimTime::ZERO, order: 0, being: LaneState::Down }],
         };
         Self {
             lanes: config.layout.parts().iter().map(lane).collect(),
@@ -126,49 +126,49 @@ impl StateHistory {
         }
     }
 
-    fn hear(&mut self, told: &RecordedEvent) {
-        let Some(machine) = told.event.machine() else { return };
+    fn apply(&mut self, record: &RecordedEvent) {
+        let Some(machine) = record.event.machine() else { return };
         let (has_roles, shards, warm) = (self.has_roles, self.shards, self.warm);
         let Some(lane) = self.lanes.get_mut(machine.index()) else { return };
-        match told.event {
+        match record.event {
             Event::Machine { status, .. } => {
-                // Whoever thaws is what it was.
+                // Only a restart resets the role. A machine that unfreezes keeps it.
                 if !status.has_process() || status == Status::Starting {
                     lane.leads = 0;
-                    lane.role = lane.at_first(has_roles, shards, false);
-                } else if told.at == SimTime::ZERO {
-                    lane.role = lane.at_first(has_roles, shards, warm);
+                    lane.role = lane.initial_state(has_roles, shards, false);
+                } else if record.at == SimTime::ZERO {
+                    lane.role = lane.initial_state(has_roles, shards, warm);
                 }
                 lane.status = status;
             }
-            Event::Note { lane: shard, note, .. } => lane.say(shard, &note, shards),
+            Event::Note { lane: shard, note, .. } => lane.apply_note(shard, &note, shards),
             _ => return,
         }
-        if told.at == SimTime::ZERO {
-            lane.spells.clear();
+        if record.at == SimTime::ZERO {
+            lane.spans.clear();
         }
-        let being = lane.being();
-        if lane.spells.last().is_none_or(|last| last.being != being) {
-            lane.spells.push(StateSpan { from: told.at, order: told.order, being });
+        let being = lane.state();
+        if lane.spans.last().is_none_or(|last| last.being != being) {
+            lane.spans.push(StateSpan { from: record.at, order: record.order, being });
         }
     }
 
-    /// The spells of a machine, in order.
+    /// Returns a machine's spans, in order.
     pub fn of(&self, machine: MachineId) -> &[StateSpan] {
-        self.lanes.get(machine.index()).map_or(&[], |lane| &lane.spells)
+        self.lanes.get(machine.index()).map_or(&[], |lane| &lane.spans)
     }
 
-    /// What a machine was at a moment.
+    /// Returns a machine's state at a time.
     pub fn at(&self, machine: MachineId, at: SimTime) -> Option<LaneState> {
-        let spells = self.of(machine);
-        spells[..spells.partition_point(|spell| spell.from <= at)].last().map(|spell| spell.being)
+        let spans = self.of(machine);
+        spans[..spans.partition_point(|span| span.from <= at)].last().map(|span| span.being)
     }
 }
 
 impl Lane {
-    fn at_first(&self, has_roles: bool, shards: u8, warm: bool) -> LaneState {
+    fn initial_state(&self, has_roles: bool, shards: u8, warm: bool) -> LaneState {
         match self.part {
-            // Raft begins as a follower, and Zab says that it looks for a leader.
+            // Raft starts as a follower, and Zab reports when it starts looking for a leader.
             _ if self.is_member => LaneState::Serves,
             Part::Data(_) if has_roles && shards == 1 && !warm => LaneState::Seeks,
             Part::Data(_) => LaneState::Serves,
@@ -176,7 +176,7 @@ impl Lane {
         }
     }
 
-    fn being(&self) -> LaneState {
+    fn state(&self) -> LaneState {
         match self.status {
             Status::Down | Status::Crashed => LaneState::Down,
             Status::Booting | Status::Starting => LaneState::Starts,
@@ -186,7 +186,7 @@ impl Lane {
         }
     }
 
-    fn say(&mut self, shard: u8, note: &Note, shards: u8) {
+    fn apply_note(&mut self, shard: u8, note: &Note, shards: u8) {
         let bit = 1 << (shard % 32);
         let role = match note {
             Note::BecameMaster { .. } | Note::SwitchoverFailed { .. } => {
@@ -205,7 +205,7 @@ impl Lane {
                 LaneState::Serves
             }
             Note::Trusted { .. } | Note::Zab(zab::Note::Established { leading: false, .. }) => LaneState::Serves,
-            // Who stands once more says so next.
+            // If the member starts another election, a new note follows.
             Note::CanvassFailed { .. } if self.is_member => LaneState::Serves,
             Note::Suspected { .. }
             | Note::NoMaster { .. }
@@ -223,7 +223,7 @@ impl Lane {
             Note::Outside => LaneState::Helps,
             _ => return,
         };
-        // Of a worker with many shards, only whether it owns any can be shown.
+        // For a worker with several shards, the bar shows only whether it owns any.
         if matches!(self.part, Part::Member(_)) || matches!(self.part, Part::Data(_)) && shards == 1 {
             self.role = role;
         } else if matches!(self.part, Part::Data(_)) {

@@ -1,4 +1,4 @@
-//! Everything that the diagram shows happened, where and when it stands there; and what happened is there.
+//! Tests that the diagram shows every event of the trace at the right time and place, and nothing else.
 
 mod consistency;
 mod phrases;
@@ -17,7 +17,7 @@ use crate::{Mark, Point, Rect};
 const WIDTH: f64 = 880.0;
 const HEIGHT: f64 = 460.0;
 
-/// Draws nothing and remembers everything.
+/// A painter that records its calls.
 #[derive(Default)]
 struct Recorder {
     marks: Vec<(Point, Mark)>,
@@ -57,13 +57,13 @@ fn open(player: &Player) -> Spacetime {
 
 fn drawn(player: &Player, it: &Spacetime) -> (Recorder, RenderStats) {
     let names = Names::in_scenario(player.scenario(), player.world().config());
-    let mut notebook = Recorder::default();
-    let drawing = Renderer { it, player, names: &names, lang: Lang::En, chosen: None, lit: &[] };
-    let seen = drawing.draw(&mut notebook);
-    (notebook, seen)
+    let mut recorder = Recorder::default();
+    let renderer = Renderer { it, player, names: &names, lang: Lang::En, chosen: None, lit: &[] };
+    let stats = renderer.draw(&mut recorder);
+    (recorder, stats)
 }
 
-/// The master crashes after eight seconds, and another one takes over.
+/// Returns a run in which the master crashes at 8 s and a standby takes over.
 fn failover() -> Player {
     let mut player = Player::new(Scenario::default());
     player.seek(at(8_000));
@@ -72,54 +72,54 @@ fn failover() -> Player {
     player
 }
 
-fn ready(name: &str) -> Player {
+fn built_in(name: &str) -> Player {
     let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
     player.seek(at(40_000));
     player
 }
 
 #[test]
-fn a_message_leaves_one_lane_when_it_is_sent_and_reaches_the_other_when_it_arrives() {
+fn a_message_line_runs_from_its_send_to_its_arrival() {
     let player = failover();
     let diagram = open(&player);
     let mut arrived = 0;
-    for told in player.wire() {
-        let Event::Arrived { id, from, to, .. } = told.event else { continue };
+    for record in player.wire() {
+        let Event::Arrived { id, from, to, .. } = record.event else { continue };
         let message = diagram.tape.messages().find(|message| message.id == id).expect("every message is a line");
-        assert_eq!((message.from, message.to, message.end, message.fate), (from, to, told.at, Delivery::Arrived));
+        assert_eq!((message.from, message.to, message.end, message.fate), (from, to, record.at, Delivery::Arrived));
         let (start, end) = diagram.line(&player, message).unwrap();
         assert!((start.x - diagram.lanes.x(from)).abs() < 1e-9 && (end.x - diagram.lanes.x(to)).abs() < 1e-9);
-        assert!(start.y < end.y && (end.y - diagram.axis.y(told.at.us() as f64)).abs() < 1e-9);
+        assert!(start.y < end.y && (end.y - diagram.axis.y(record.at.us() as f64)).abs() < 1e-9);
         arrived += 1;
     }
     assert!(arrived > 100, "{arrived}");
 }
 
 #[test]
-fn heartbeats_that_arrived_are_folded_away_and_counted_and_lost_ones_stay() {
+fn delivered_heartbeats_are_folded_and_counted_and_lost_ones_are_shown() {
     let player = failover();
     let mut diagram = open(&player);
     let end = diagram.end();
     diagram.axis.fit(end);
-    let pulses = || diagram.tape.messages().filter(|message| message.family == Category::Pulse);
-    let lost = pulses().filter(|message| matches!(message.fate, Delivery::Lost(_))).count();
-    assert!(lost > 0, "nobody answers where the old master was");
-    assert!(pulses().all(|message| diagram.shows(message) == message.is_odd()));
-    let (_, seen) = drawn(&player, &diagram);
-    assert_eq!(seen.folded[Category::Pulse as usize] as usize, pulses().count() - lost);
+    let heartbeats = || diagram.tape.messages().filter(|message| message.family == Category::Pulse);
+    let lost = heartbeats().filter(|message| matches!(message.fate, Delivery::Lost(_))).count();
+    assert!(lost > 0, "heartbeats to the old master are lost");
+    assert!(heartbeats().all(|message| diagram.shows(message) == message.is_odd()));
+    let (_, stats) = drawn(&player, &diagram);
+    assert_eq!(stats.folded[Category::Pulse as usize] as usize, heartbeats().count() - lost);
     diagram.folds.away[Category::Pulse as usize] = false;
     let (_, all) = drawn(&player, &diagram);
     assert_eq!(all.folded[Category::Pulse as usize], 0);
-    assert_eq!(all.shown, seen.shown + seen.folded[Category::Pulse as usize]);
+    assert_eq!(all.shown, stats.shown + stats.folded[Category::Pulse as usize]);
 }
 
-/// All messages, but not whose replication they are: that is read from the logs of the moment.
+/// Returns all messages without their categories, which depend on the logs at the time they were read.
 fn lines(diagram: &Spacetime) -> Vec<Message> {
     diagram.tape.messages().map(|message| Message { family: Category::Request, ..*message }).collect()
 }
 
 #[test]
-fn it_is_the_same_diagram_whether_one_has_watched_or_comes_late() {
+fn incremental_updates_match_a_fresh_diagram() {
     let mut player = Player::new(Scenario::default());
     let mut watched = open(&player);
     for step in 1..150 {
@@ -129,7 +129,7 @@ fn it_is_the_same_diagram_whether_one_has_watched_or_comes_late() {
         }
         watched.follow(&player);
     }
-    // Into the past and back, and another course of events from there.
+    // Seek back, then branch the run with another action.
     player.seek(at(6_000));
     watched.follow(&player);
     let late = open(&player);
@@ -144,9 +144,9 @@ fn it_is_the_same_diagram_whether_one_has_watched_or_comes_late() {
     }
 }
 
-/// Bars say what machines are: compared with the machines themselves.
+/// Compares the bars with the simulator's state.
 #[test]
-fn a_bar_says_what_its_machine_is() {
+fn bars_match_the_machines_states() {
     let mut wrong = Vec::new();
     for preset in presets() {
         let mut player = Player::new(parse(preset.json).expect("valid"));
@@ -168,7 +168,7 @@ fn a_bar_says_what_its_machine_is() {
                     Status::Up => LaneState::Serves,
                 };
                 let shown = diagram.spells.at(*machine, player.now());
-                // Between its roles a machine can be many things.
+                // The exact state of a running non-master isn't checked.
                 let is_right = match shown {
                     Some(LaneState::Serves | LaneState::Seeks | LaneState::Helps) => expected == LaneState::Serves,
                     other => other == Some(expected),
@@ -195,7 +195,7 @@ fn rows_follow_the_order_of_events_and_fold_what_is_not_shown() {
     let shown = diagram.tape.messages().filter(|message| diagram.shows(message));
     for message in shown.filter(|message| message.fate == Delivery::Arrived) {
         let (start, end) = diagram.line(&player, message).unwrap();
-        assert!(start.y < end.y, "a message arrives below its beginning");
+        assert!(start.y < end.y, "a message arrives below its send");
     }
     // A click on a fold opens it.
     let (index, fold) = rows.iter().enumerate().find(|(_, row)| row.folded > 1).expect("heartbeats are folded");
@@ -208,14 +208,16 @@ fn rows_follow_the_order_of_events_and_fold_what_is_not_shown() {
 }
 
 #[test]
-fn whoever_points_at_a_message_or_a_mark_means_it() {
+fn pointing_at_a_message_or_mark_selects_it() {
     let player = failover();
     let mut diagram = open(&player);
     diagram.axis.follows = false;
     diagram.axis.per_px = 3_000.0;
-    let promoted =
-        player.story().iter().rfind(|told| matches!(told.event, Event::Note { note: Note::BecameMaster { .. }, .. }));
-    let promoted = promoted.expect("somebody took over");
+    let promoted = player
+        .story()
+        .iter()
+        .rfind(|record| matches!(record.event, Event::Note { note: Note::BecameMaster { .. }, .. }));
+    let promoted = promoted.expect("a standby took over");
     diagram.axis.top = promoted.at.us() as f64 - 600_000.0;
     let x = diagram.lanes.x(promoted.event.machine().unwrap());
     let spot = Point::new(x, diagram.y(promoted.at, promoted.order));
@@ -261,42 +263,42 @@ fn the_arrow_keys_reach_every_shown_event_once() {
 }
 
 #[test]
-fn every_vote_for_c() {
-    let mut player = ready("split-votes");
+fn search_finds_every_vote_for_a_machine() {
+    let mut player = built_in("split-votes");
     player.seek(at(20_000));
     let mut diagram = open(&player);
-    let voted = diagram.tape.messages().find(|it| it.brief.kind == Kind::VoteGranted).expect("somebody is elected").to;
+    let voted = diagram.tape.messages().find(|it| it.brief.kind == Kind::VoteGranted).expect("a leader is elected").to;
     diagram.ask(&player, Query::default().with(Filter::What(Subject::VoteFor(voted))));
-    let is_meant = |it: &&Message| it.brief.kind == Kind::VoteGranted && it.to == voted;
-    assert_eq!(diagram.finds.len(), diagram.tape.messages().filter(is_meant).count());
-    assert!(diagram.finds.iter().all(|order| is_meant(&diagram.tape.about(&player, *order).unwrap())));
+    let is_match = |it: &&Message| it.brief.kind == Kind::VoteGranted && it.to == voted;
+    assert_eq!(diagram.finds.len(), diagram.tape.messages().filter(is_match).count());
+    assert!(diagram.finds.iter().all(|order| is_match(&diagram.tape.about(&player, *order).unwrap())));
     let first = diagram.next_find(None, true);
     assert_eq!(first, diagram.finds.first().copied());
-    assert_eq!(diagram.next_find(first, false), diagram.finds.last().copied(), "around the corner");
+    assert_eq!(diagram.next_find(first, false), diagram.finds.last().copied(), "the search wraps around");
 }
 
 #[test]
-fn what_reached_the_old_master_after_its_lease_ran_out() {
+fn search_finds_messages_to_a_master_after_its_lease_expired() {
     let is_lost = |event: &Event<ha_lab_systems::ha::Ha>| {
         matches!(event, Event::Note { note: Note::SteppedDown { why: StepDown::LeaseLost, .. }, .. })
     };
     let player = presets()
         .iter()
-        .map(|preset| ready(preset.name))
-        .find(|player| player.story().iter().any(|told| is_lost(&told.event)));
-    let player = player.expect("a ready scenario is about leases");
+        .map(|preset| built_in(preset.name))
+        .find(|player| player.story().iter().any(|record| is_lost(&record.event)));
+    let player = player.expect("a lease expires in some built-in scenario");
     let mut diagram = open(&player);
     let question = ExampleQuery::ready(&player, &diagram.tape)[0];
-    let ExampleQuery::AfterLease(whom, moment) = question else { panic!("{question:?}") };
+    let ExampleQuery::AfterLease(machine, moment) = question else { panic!("{question:?}") };
     diagram.ask(&player, question.query());
     for order in &diagram.finds {
         let message = diagram.tape.about(&player, *order).unwrap();
-        assert!(message.to == whom && message.ended.is_none_or(|ended| ended > moment.order));
+        assert!(message.to == machine && message.ended.is_none_or(|ended| ended > moment.order));
     }
 }
 
 #[test]
-fn what_is_typed_is_offered_as_parts_of_a_question() {
+fn typed_text_gets_filter_suggestions() {
     let player = failover();
     let diagram = open(&player);
     let names = Names::in_scenario(player.scenario(), player.world().config());
@@ -313,7 +315,7 @@ fn what_is_typed_is_offered_as_parts_of_a_question() {
         offered("after down", Lang::En)
     );
     assert!(offered("no such thing", Lang::En).is_empty());
-    // As people type it; the last is the example in the empty field.
+    // Natural phrasings. The last one is the search field's placeholder.
     for (typed, same, lang) in [
         ("all heartbeats", "heartbeat", Lang::En),
         ("所有投给B的票", "投给 B 票", Lang::Zh),
@@ -325,7 +327,7 @@ fn what_is_typed_is_offered_as_parts_of_a_question() {
 }
 
 #[test]
-fn a_stretch_whose_messages_are_gone_says_so() {
+fn a_period_without_messages_in_memory_is_marked() {
     let mut player = Player::new(parse(preset("leader-crash").unwrap().json).unwrap());
     player.seek(at(400_000));
     let mut diagram = open(&player);
@@ -334,23 +336,23 @@ fn a_stretch_whose_messages_are_gone_says_so() {
     diagram.axis.fit(end);
     let (first, _) = diagram.tape.span();
     assert!(first > SimTime::ZERO && diagram.has_gap());
-    let (notebook, _) = drawn(&player, &diagram);
-    assert!(notebook.texts.iter().any(|text| text == Lang::En.spacetime().forgotten));
-    // Whoever goes there has them again.
+    let (recorder, _) = drawn(&player, &diagram);
+    assert!(recorder.texts.iter().any(|text| text == Lang::En.spacetime().forgotten));
+    // Seeking there brings the messages back.
     player.seek(at(60_000));
     diagram.follow(&player);
     assert!(diagram.tape.span().0 < at(56_000) && diagram.tape.span().1 >= at(59_900));
 }
 
 #[test]
-fn time_is_zoomed_around_the_place_that_one_points_at() {
+fn zoom_keeps_the_time_under_the_pointer() {
     let mut axis = Axis::new(10_000_000, 500.0);
     let before = axis.unit(200.0);
     axis.zoom(0.25, 200.0, 60_000_000.0);
     assert!((axis.unit(200.0) - before).abs() < 1.0);
     let mut early = Axis::new(16_000_000, 500.0);
     early.zoom(0.5, 100.0, 3_000_000.0);
-    assert!((early.per_px * early.height - 8_000_000.0).abs() < 1.0, "half, also where the run has just begun");
+    assert!((early.per_px * early.height - 8_000_000.0).abs() < 1.0, "zooming halves the range even early in a run");
     for _ in 0..60 {
         axis.zoom(0.5, 100.0, 60_000_000.0);
     }

@@ -1,4 +1,5 @@
-//! One event, four pictures: stage, diagram, state machine and log agree on its machine, its time and what it leaves.
+//! Tests that the stage, the space-time diagram, the state machine and the event log agree on each event's machine,
+//! time and resulting state.
 
 use std::collections::BTreeMap;
 
@@ -15,86 +16,87 @@ use crate::selection::{just_now, last_change, place};
 use crate::spacetime::{EventKind, LaneState, Location, Renderer, Spacetime};
 use crate::{Health, Point, RouterKind, Shape, StageLayout, State, StateMachine, Tint, nodes};
 
-/// The diagram of a whole run, and the other pictures at the playhead.
+/// The diagram of a whole run, and the other views at the playhead.
 struct Views {
     player: Player,
     names: Names,
-    plan: StageLayout,
+    stage: StageLayout,
     diagram: Spacetime,
     drawn: Recorder,
 }
 
-/// What the pictures disagree about.
+/// The error describes how the views disagree.
 type Agreement = Result<(), String>;
 
-fn demand(holds: bool, otherwise: &str) -> Agreement {
+fn ensure(holds: bool, otherwise: &str) -> Agreement {
     if holds { Ok(()) } else { Err(otherwise.to_owned()) }
 }
 
 impl Views {
-    /// With every event of the story lit, and the playhead at the start.
+    /// Draws the diagram with every key event highlighted, and puts the playhead at the start.
     fn of(whole: &Player) -> Self {
         let config = whole.world().config();
         let names = Names::in_scenario(whole.scenario(), config);
         let mut diagram = open(whole);
         let end = diagram.end();
         diagram.axis.fit(end);
-        let lit: Vec<u64> = whole.story().iter().map(|told| told.order).collect();
+        let lit: Vec<u64> = whole.story().iter().map(|record| record.order).collect();
         let mut drawn = Recorder::default();
         Renderer { it: &diagram, player: whole, names: &names, lang: Lang::En, chosen: None, lit: &lit }
             .draw(&mut drawn);
-        let plan = StageLayout::new(&config.layout, RouterKind::from(&config.router), WIDTH, HEIGHT);
-        Self { player: Player::new(whole.scenario().clone()), names, plan, diagram, drawn }
+        let stage = StageLayout::new(&config.layout, RouterKind::from(&config.router), WIDTH, HEIGHT);
+        Self { player: Player::new(whole.scenario().clone()), names, stage, diagram, drawn }
     }
 
-    /// The diagram has its sign and its ring at the playhead, on the machines that the stage frames.
-    fn where_and_when(&self, told: &RecordedEvent, turn: EventKind) -> Agreement {
+    /// Checks that the diagram marks and highlights the event at the playhead, on the same machines as the stage.
+    fn where_and_when(&self, record: &RecordedEvent, kind: EventKind) -> Agreement {
         let lanes = &self.diagram.lanes;
-        let (x, machines) = match place(&told.event) {
+        let (x, machines) = match place(&record.event) {
             Location::Lane(machine) => (lanes.x(machine), vec![machine]),
             Location::Between(a, b) => (f64::midpoint(lanes.x(a), lanes.x(b)), vec![a, b]),
             Location::All => (lanes.gutter + 6.0, Vec::new()),
         };
         for machine in machines {
-            demand(lanes.machines.contains(&machine), "its machine has no lane")?;
-            demand(self.plan.places.iter().any(|place| place.machine == machine), "its machine is not on the stage")?;
+            ensure(lanes.machines.contains(&machine), "its machine has no lane")?;
+            ensure(self.stage.places.iter().any(|place| place.machine == machine), "its machine is not on the stage")?;
         }
         let spot = Point::new(x, self.diagram.y_at(self.player.now()));
         let near = |at: &Point| at.distance(spot) < 2.5;
         let has = |looks| self.drawn.marks.iter().any(|(at, mark)| (mark.shape, mark.tint) == looks && near(at));
-        let has_sign = turn.mark().map_or_else(|| self.drawn.crosses.iter().any(near), |it| has((it.shape, it.tint)));
-        demand(has_sign, "the diagram has no sign for it")?;
-        demand(has((Shape::Ring, Tint::Accent)), "the diagram does not light it")
+        let has_sign = kind.mark().map_or_else(|| self.drawn.crosses.iter().any(near), |it| has((it.shape, it.tint)));
+        ensure(has_sign, "the diagram has no mark for it")?;
+        ensure(has((Shape::Ring, Tint::Accent)), "the diagram does not highlight it")
     }
 
-    /// The log has it at the playhead, and names the machine that is marked.
-    fn log(&self, told: &RecordedEvent) -> Agreement {
-        demand(just_now(&self.player, Some(told.order)).is_some(), "the log does not have it")?;
-        let Location::Lane(machine) = place(&told.event) else { return Ok(()) };
-        // Whichever member leads the manager, it speaks as the manager.
-        if matches!(told.event, Event::Note { note: Note::Registry(_), .. }) {
+    /// Checks that the event log has the event at the playhead, and names the marked machine.
+    fn log(&self, record: &RecordedEvent) -> Agreement {
+        ensure(just_now(&self.player, Some(record.order)).is_some(), "the log does not have it")?;
+        let Location::Lane(machine) = place(&record.event) else { return Ok(()) };
+        // The log attributes registry events to "the manager", not to its leader.
+        if matches!(record.event, Event::Note { note: Note::Registry(_), .. }) {
             return Ok(());
         }
         Lang::ALL.into_iter().try_for_each(|lang| {
-            let (said, name) = (event(lang, &told.event, &self.names), self.names.name(lang, machine));
-            let is_named = said.contains(&name) || name.len() > 2 && said.to_lowercase().contains(&name.to_lowercase());
-            demand(is_named, &format!("the log does not name {name}: {said}"))
+            let (text, name) = (event(lang, &record.event, &self.names), self.names.name(lang, machine));
+            let is_named = text.contains(&name) || name.len() > 2 && text.to_lowercase().contains(&name.to_lowercase());
+            ensure(is_named, &format!("the log does not name {name}: {text}"))
         })
     }
 
-    /// The inspector tells of this very event, and a promotion is the arrow to the master's box.
-    fn step(&self, told: &RecordedEvent) -> Agreement {
-        let Event::Note { machine, note, .. } = told.event else { return Ok(()) };
-        let is_told = last_change(&self.player, machine, Some(told.order)).is_some_and(|it| it.order == told.order);
-        demand(is_told == note.is_turn(), "the inspector tells of another event")?;
+    /// Checks that the inspector shows this event, and that a promotion is a transition to the master state.
+    fn step(&self, record: &RecordedEvent) -> Agreement {
+        let Event::Note { machine, note, .. } = record.event else { return Ok(()) };
+        let is_shown =
+            last_change(&self.player, machine, Some(record.order)).is_some_and(|it| it.order == record.order);
+        ensure(is_shown == note.is_turn(), "the inspector shows another event")?;
         let Some(states) = StateMachine::of(&self.player, &self.names, machine, WIDTH) else { return Ok(()) };
-        let step = states.step_of(&self.player, told);
+        let step = states.step_of(&self.player, record);
         let rises = matches!(note, Note::BecameMaster { .. });
         let is_rise = matches!(step, Some((_, State::Master | State::Leader)));
-        demand(told.at == SimTime::ZERO || rises == is_rise, &format!("the state machine marks {step:?}"))
+        ensure(record.at == SimTime::ZERO || rises == is_rise, &format!("the state machine marks {step:?}"))
     }
 
-    /// Card, bar and box say the same of a machine.
+    /// Checks that a machine's card, bar and state machine agree.
     fn state(&self, machine: MachineId) -> Agreement {
         let bar = self.diagram.spells.at(machine, self.player.now()).ok_or("it has no bar")?;
         let health = match bar {
@@ -104,48 +106,48 @@ impl Views {
             LaneState::Leads | LaneState::Serves | LaneState::Seeks | LaneState::Helps => Health::Up,
         };
         let real = Health::of(self.player.world().machine(machine).status());
-        demand(health == real, &format!("its card says {real:?}, its bar {bar:?}"))?;
+        ensure(health == real, &format!("its card says {real:?}, its bar {bar:?}"))?;
         let Some(states) = StateMachine::of(&self.player, &self.names, machine, WIDTH) else { return Ok(()) };
         let card = nodes(&self.player).into_iter().find(|card| card.machine == machine);
         let role = card.map_or_else(|| member_view(&self.player, machine).role, |card| card.role);
         let here = states.here;
-        // The card of a member without a vote says that, and its bar what it does meanwhile; no box is for it.
+        // A non-voting member has no state in the diagram. Its card shows its membership, and its bar its activity.
         if matches!((role, here), (Some(Role::Outside | Role::Joining), None)) {
             return Ok(());
         }
-        demand(role.and_then(State::of) == here, &format!("its card says {role:?}, its state machine {here:?}"))?;
+        ensure(role.and_then(State::of) == here, &format!("its card says {role:?}, its state machine {here:?}"))?;
         let expected = match role.filter(|_| health == Health::Up) {
             None => return Ok(()),
             Some(Role::Master | Role::Leader) => LaneState::Leads,
             Some(Role::Standby | Role::Follower) => LaneState::Serves,
             Some(_) => LaneState::Seeks,
         };
-        demand(bar == expected, &format!("its card says {role:?}, its bar {bar:?}"))
+        ensure(bar == expected, &format!("its card says {role:?}, its bar {bar:?}"))
     }
 }
 
 #[test]
-fn the_four_pictures_agree_about_every_story_event_of_every_ready_scenario() {
+fn the_four_views_agree_on_every_key_event_of_every_built_in_scenario() {
     let mut wrong: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut events = 0;
     for preset in presets() {
         let mut whole = Player::new(parse(preset.json).expect("valid"));
         whole.seek(SimTime::from_us(whole.scenario().until_us));
-        let mut pictures = Views::of(&whole);
-        for told in whole.story() {
-            let Some(turn) = EventKind::of(told.at, &told.event) else { continue };
-            pictures.player.seek(told.at);
-            let state = told.event.machine().map_or(Ok(()), |machine| pictures.state(machine));
-            let all = [pictures.where_and_when(told, turn), pictures.log(told), pictures.step(told), state];
+        let mut views = Views::of(&whole);
+        for record in whole.story() {
+            let Some(kind) = EventKind::of(record.at, &record.event) else { continue };
+            views.player.seek(record.at);
+            let state = record.event.machine().map_or(Ok(()), |machine| views.state(machine));
+            let all = [views.where_and_when(record, kind), views.log(record), views.step(record), state];
             for what in all.into_iter().filter_map(Result::err) {
-                wrong.entry(what).or_default().push(format!("{} at {:?}: {:?}", preset.name, told.at, told.event));
+                wrong.entry(what).or_default().push(format!("{} at {:?}: {:?}", preset.name, record.at, record.event));
             }
             events += 1;
         }
         for outage in whole.metrics_recorder().incidents() {
-            // A shard's outage is a part of the service's.
-            let y = pictures.diagram.y_at(outage.started.after(outage.outage_us(whole.now()) / 2));
-            let is_marked = pictures.drawn.fills.iter().any(|(rect, colour)| {
+            // A shard's outage lies within the service's outage.
+            let y = views.diagram.y_at(outage.started.after(outage.outage_us(whole.now()) / 2));
+            let is_marked = views.drawn.fills.iter().any(|(rect, colour)| {
                 matches!(*colour, "--down-line" | "--warn-line") && rect.y - 2.5 <= y && y <= rect.bottom() + 2.5
             });
             if !is_marked {
@@ -153,10 +155,10 @@ fn the_four_pictures_agree_about_every_story_event_of_every_ready_scenario() {
             }
         }
     }
-    let said = wrong.iter().map(|(what, all)| {
+    let text = wrong.iter().map(|(what, all)| {
         let some: Vec<_> = all.iter().step_by(all.len().div_ceil(12)).cloned().collect();
         format!("{what}, {} times:\n  {}", all.len(), some.join("\n  "))
     });
-    assert!(wrong.is_empty(), "{}", said.collect::<Vec<_>>().join("\n"));
+    assert!(wrong.is_empty(), "{}", text.collect::<Vec<_>>().join("\n"));
     assert!(events > 1_000, "{events}");
 }

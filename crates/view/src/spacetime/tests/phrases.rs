@@ -1,4 +1,4 @@
-//! A question that is typed in one go finds what its parts find when they are chosen one by one.
+//! Tests that a typed phrase finds the same as its filters selected one by one.
 
 use super::*;
 
@@ -12,11 +12,11 @@ fn after_the_crash() -> (Player, Spacetime, Names) {
 }
 
 #[test]
-fn a_phrase_is_read_as_several_parts_in_both_languages() {
+fn a_phrase_is_parsed_into_filters_in_both_languages() {
     let (player, diagram, names) = after_the_crash();
     let [a, b] = [0, 1].map(ha_lab_sim::MachineId::from_index);
-    let down = player.story().iter().find(|told| matches!(told.event, Event::Machine { status: Status::Down, .. }));
-    let down = down.map(|told| EventRef { at: told.at, order: told.order }).expect("A went down");
+    let down = player.story().iter().find(|record| matches!(record.event, Event::Machine { status: Status::Down, .. }));
+    let down = down.map(|record| EventRef { at: record.at, order: record.order }).expect("A went down");
     let heartbeats = Filter::What(Subject::Kind(Kind::Heartbeat));
     for (english, chinese, meant) in [
         ("lost heartbeats", "丢失的心跳", vec![heartbeats, Filter::Lost]),
@@ -33,24 +33,24 @@ fn a_phrase_is_read_as_several_parts_in_both_languages() {
 }
 
 #[test]
-fn what_was_lost_is_narrowed_down_like_everything_else() {
+fn lost_combines_with_other_filters() {
     let (player, diagram, names) = after_the_crash();
     let finds = |typed| diagram.suggest(typed, &player, Lang::En, &names)[0].query.all(&player, &diagram.tape);
     let (to_a, lost_to_a) = (finds("to A"), finds("lost to A"));
     assert!(!lost_to_a.is_empty() && lost_to_a.len() < to_a.len(), "{} of {}", lost_to_a.len(), to_a.len());
     assert!(lost_to_a.iter().all(|order| to_a.contains(order)));
-    assert!(finds("lost heartbeats from A to B").is_empty(), "who is down sends nothing that could be lost");
+    assert!(finds("lost heartbeats from A to B").is_empty(), "a node that is down sends nothing");
 }
 
 #[test]
-fn a_word_that_only_stands_in_the_name_of_a_moment_does_not_ask_for_that_moment() {
+fn a_time_filter_needs_before_or_after() {
     let (player, diagram, names) = after_the_crash();
     let offered = diagram.suggest("votes after A crashed", &player, Lang::En, &names);
     assert!(offered.len() > 1 && offered.iter().all(|one| !one.text.contains("before")), "{offered:#?}");
 }
 
 #[test]
-fn a_phrase_with_a_word_that_means_nothing_here_is_not_guessed_at() {
+fn a_phrase_with_an_unknown_word_has_no_suggestions() {
     let (player, diagram, names) = after_the_crash();
     for typed in ["lost umbrellas", "heartbeats to Z", &"heartbeats to B ".repeat(500)] {
         assert_eq!(diagram.suggest(typed, &player, Lang::En, &names), [], "{typed}");
