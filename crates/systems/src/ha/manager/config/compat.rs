@@ -6,7 +6,7 @@
 use std::ops::Deref;
 use std::sync::{Mutex, PoisonError};
 
-use super::{Claim, ClusterConfig, Spread};
+use super::{ClusterConfig, LeaseConfig, Spread};
 use crate::ha::manager::tree::Recipe;
 
 /// The deprecated fields of a [`ClusterConfig`].
@@ -21,7 +21,7 @@ pub struct ReleasedFields {
     #[deprecated = "use `workers.spares`"]
     pub spares: u8,
     #[deprecated = "use `workers.claim`"]
-    pub claim: Claim,
+    pub claim: LeaseConfig,
     #[deprecated = "use `workers.election.recipe()`"]
     pub election: Option<Recipe>,
     #[deprecated = "use `workers.spread()`"]
