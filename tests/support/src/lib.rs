@@ -5,6 +5,8 @@
 #![allow(missing_docs, reason = "test code")]
 
 pub mod cli;
+#[cfg(feature = "checkers")]
 pub mod linearizability;
+#[cfg(feature = "checkers")]
 pub mod model;
 pub mod sampling;

@@ -17,8 +17,10 @@ use ha_lab_engine::scenario::{
 use ha_lab_sim::SimTime;
 use ha_lab_study::choose::{Design, InjectedFault, Requirements};
 use ha_lab_study::failover::{measure_all, victim};
+use ha_lab_study::predict::Observed;
 use ha_lab_study::predict::{Assumption, Model, Prediction, Rates};
 use ha_lab_systems::measure::MetricsRecorder;
+use serde_json::{Value, json};
 
 /// Crashes are simulated in batches of this size until the mean is known to [`PRECISION`].
 const BATCH: u64 = 60;
@@ -250,4 +252,43 @@ fn a_synchronous_master_with_a_lease_stalls_as_predicted_when_a_standby_crashes(
     let [stall] = ledger.incidents().iter().collect::<Vec<_>>()[..] else { panic!("only the standby has crashed") };
     let observed_s = stall.outage_us(run.now()) as f64 / 1e6;
     assert!((observed_s / predicted_s - 1.0).abs() < 0.1, "predicted {predicted_s} s, observed {observed_s} s");
+}
+
+/// Applies a preset to a scenario document.
+fn with_preset(name: &str, document: &Value) -> Scenario {
+    let timing = timings().iter().find(|timing| timing.name == name).expect("a preset");
+    parse(&to_text(&timing.over(document))).expect("it is valid")
+}
+
+#[test]
+fn predictions_for_hashicorp_raft_include_the_wait_for_a_majority() {
+    let leader_crash = parse(preset("leader-crash").expect("it is built in").json).expect("it is valid");
+    for (members, pre_vote) in [(3, true), (3, false), (5, false)] {
+        let mut scenario = with_preset("hashicorp-raft", &to_value(&leader_crash));
+        scenario.faults.scheduled.clear();
+        scenario.clients.timeout_us = 100_000;
+        let Setup::Cluster(cluster) = &mut scenario.system else { panic!("it is a cluster") };
+        cluster.members = members;
+        let Manager::Etcd(etcd) = &mut cluster.manager else { panic!("it runs Raft") };
+        etcd.pre_vote = pre_vote;
+        let runs = measure_all(&scenario, 1..61, 2);
+        let mean_us = runs.iter().map(|run| run.outage_us.expect("a new leader") as f64).sum::<f64>() / 60.0;
+        let predicted_us = Prediction::of(&scenario, Rates::NEVER).failover_us().expect("a failover");
+        // Failovers have a standard deviation of 0.5 s, so the mean of 60 has a standard error of 65 ms.
+        assert!((predicted_us - mean_us).abs() < 200_000.0, "{members}, {pre_vote}: {predicted_us} and {mean_us}");
+    }
+}
+
+#[test]
+fn a_stop_is_not_compared_with_the_prediction_for_a_crash() {
+    let observed = |action: &str| {
+        let fault = json!({ "at_us": 10_500_000, "do": { action: { "on": "master" } } });
+        let scenario = with_preset("keepalived", &json!({ "version": 1, "faults": { "scheduled": [fault] } }));
+        let mut run = Run::new(&scenario, 1);
+        let mut ledger = MetricsRecorder::new(run.world().config());
+        run.start(&mut ledger);
+        run.run_until(SimTime::from_us(40_000_000), &mut ledger);
+        Observed::of(&ledger, run.now()).failovers
+    };
+    assert_eq!((observed("stop"), observed("machine_crash")), (0, 1));
 }

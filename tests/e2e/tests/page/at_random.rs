@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{Lab, Size};
+use ha_lab_test_support::sampling::{sample_or, seeds};
 use serde_json::{Value, json};
 
 const STEPS: u32 = 60;
-const SEEDS: u64 = 3;
 
 const SIZES: [(u32, u32); 9] = [
     (1280, 720),
@@ -103,11 +103,10 @@ fn number(name: &str) -> Option<u64> {
 #[test]
 fn whatever_is_done_at_random_nothing_breaks_sticks_out_or_gets_lost() {
     let end = number("HALAB_MINUTES").map(|minutes| Instant::now() + Duration::from_mins(minutes));
-    let seeds = match number("HALAB_SEED") {
-        first if end.is_some() => first.unwrap_or(0)..u64::MAX,
-        Some(seed) => seed..seed + 1,
-        None => 0..SEEDS * number("HALAB_TIMES").unwrap_or(1),
-    };
+    let mut seeds = seeds(sample_or(1, 3));
+    if end.is_some() {
+        seeds.end = u64::MAX;
+    }
     let mut failed = Vec::new();
     for seed in seeds.take_while(|_| end.is_none_or(|end| Instant::now() < end)) {
         let wrong = visit(seed).err();

@@ -1,6 +1,7 @@
 //! Diagrams of blocks in the Numbers view: built by hand, and what happens when a value makes no sense.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_test_support::sampling::sample_every;
 
 /// Sets a field as a person would: its value, then the event.
 fn set(lab: &Lab, id: &str, value: &str) {
@@ -173,7 +174,7 @@ fn a_diagram_is_kept_for_the_next_visit_and_speaks_the_page_s_language_until_the
 
 #[test]
 fn a_diagram_fits_a_projector_and_a_phone_without_barriers() {
-    for (theme, language) in [("light", "en"), ("dark", "zh")] {
+    for (theme, language) in sample_every(2, [("dark", "zh"), ("light", "en")]) {
         let lab = open(&format!("?lang={language}&theme={theme}"));
         lab.assert_in_view(&[
             "n-availability",

@@ -3,6 +3,7 @@
 use std::fs;
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
+use ha_lab_test_support::sampling::sample_every;
 
 /// Three members, three workers, three shards, in times for the eye.
 const CLUSTER: &str = r#"{ "version": 1, "system": { "cluster": { "data": { "workers": {} } } } }"#;
@@ -62,7 +63,7 @@ fn a_workers_shards_move_and_the_manager_survives_its_leader() {
 
 #[test]
 fn the_largest_cluster_fits_a_projector_and_a_phone() {
-    for (size, language) in [(DESKTOP, "en"), (DESKTOP, "zh"), (PHONE, "zh")] {
+    for (size, language) in sample_every(2, [(DESKTOP, "en"), (DESKTOP, "zh"), (PHONE, "zh")]) {
         let lab = open(&format!("?lang={language}"), size, LARGEST);
         lab.assert_fits_the_width();
         lab.get("kill-1").click();

@@ -7,6 +7,7 @@ use ha_lab_e2e::lab::{page_folder, repository};
 use ha_lab_e2e::server::{POLICY, with_policy};
 use ha_lab_e2e::{DESKTOP, FRAME, Lab, Size};
 use ha_lab_serve::{Body, Server, folder};
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
 /// Somebody's page, with the lab of the same host in `lab/`.
@@ -67,7 +68,7 @@ const CLOCK_STANDS: &str = "document.querySelector(\"[data-testid='play']\").get
 
 #[test]
 fn a_small_frame_shows_the_stage_one_figure_play_and_kill() {
-    for (width, height) in [(640, 400), (800, 450), (1280, 720), (375, 480), (320, 400)] {
+    for (width, height) in sample_every(4, [(640, 400), (800, 450), (1280, 720), (375, 480), (320, 400)]) {
         let lab = Lab::open("?embed&lang=en", Size { width, height });
         let master = lab.master();
         lab.assert_fits_the_width();

@@ -4,6 +4,7 @@ use std::fs;
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
 fn place(lab: &Lab) -> String {
@@ -218,15 +219,15 @@ const ILLEGIBLE: &str = "
 #[test]
 fn every_word_on_the_stage_of_a_hall_can_be_read_from_the_last_row() {
     let lab = Lab::start(Size { width: 1920, height: 1080 });
-    for scenario in ["crash", "redis-sentinel", "worker-crash", "majority-loss", "shared-storage", "herd-effect"] {
-        for lang in ["en", "zh"] {
-            lab.visit(&format!("?lang={lang}&scenario={scenario}&at=14s&hall=last-row"));
-            lab.get("hall").wait();
-            lab.wait_until("it is there", || lab.get("hall").text().contains("00:14"));
-            assert!(lab.get("hall-tale").text().chars().count() > 5, "{scenario}, {lang}: what happened is told");
-            let illegible = lab.browser.eval(ILLEGIBLE);
-            assert_eq!(illegible, "", "{scenario}, {lang}");
-        }
+    let scenarios = ["crash", "redis-sentinel", "worker-crash", "majority-loss", "shared-storage", "herd-effect"];
+    let cases = scenarios.into_iter().flat_map(|scenario| [(scenario, "en"), (scenario, "zh")]);
+    for (scenario, lang) in sample_every(5, cases) {
+        lab.visit(&format!("?lang={lang}&scenario={scenario}&at=14s&hall=last-row"));
+        lab.get("hall").wait();
+        lab.wait_until("it is there", || lab.get("hall").text().contains("00:14"));
+        assert!(lab.get("hall-tale").text().chars().count() > 5, "{scenario}, {lang}: what happened is told");
+        let illegible = lab.browser.eval(ILLEGIBLE);
+        assert_eq!(illegible, "", "{scenario}, {lang}");
     }
     lab.close();
 }

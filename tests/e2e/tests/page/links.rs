@@ -6,6 +6,7 @@ use std::{env, fs};
 use ha_lab_browser::Browser;
 use ha_lab_e2e::lab::{number, repository};
 use ha_lab_e2e::{DESKTOP, Lab};
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
 /// A moment as the end of an address.
@@ -168,8 +169,10 @@ fn assert_opens(lab: &Lab, name: &str, link: &str) {
 #[test]
 fn the_link_of_every_ready_scenario_opens_to_its_trace() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
-    for file in repository().join("assets/scenarios").read_dir().expect("the ready scenarios") {
-        let path = file.expect("a file").path();
+    let files = repository().join("assets/scenarios").read_dir().expect("the built-in scenarios");
+    let mut paths: Vec<_> = files.map(|file| file.expect("a file").path()).collect();
+    paths.sort();
+    for path in sample_every(8, paths) {
         let name = path.file_stem().and_then(|name| name.to_str()).expect("a name");
         assert_opens(&lab, name, &halab(&["link", name, "--at", &format!("{:.2}s", telling_s(name))]));
     }

@@ -1,6 +1,7 @@
 //! The Numbers view: theory's figures for an architecture, moved by hand.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_test_support::sampling::sample_every;
 
 /// Sets a field as a person would: its value, then the event.
 fn set(lab: &Lab, id: &str, value: &str) {
@@ -133,7 +134,7 @@ fn the_lab_stands_still_meanwhile_and_goes_on_afterwards() {
 
 #[test]
 fn the_numbers_fit_a_projector_and_a_phone_without_barriers() {
-    for (theme, language) in [("light", "en"), ("dark", "zh")] {
+    for (theme, language) in sample_every(2, [("light", "en"), ("dark", "zh")]) {
         let lab = Lab::open(&format!("?lang={language}&theme={theme}#numbers"), DESKTOP);
         lab.get("n-availability").wait();
         lab.assert_in_view(&[

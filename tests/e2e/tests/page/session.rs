@@ -1,6 +1,7 @@
 //! What one has done is kept: through a reload, beside other tabs, and for as long as one likes.
 
 use ha_lab_e2e::{DESKTOP, Lab};
+use ha_lab_test_support::sampling::sample_or;
 use serde_json::{Value, json};
 
 fn is_down(lab: &Lab, node: &str) -> bool {
@@ -151,7 +152,8 @@ fn a_long_run_at_the_highest_speed_takes_no_more_and_more_elements_or_memory() {
     );
     lab.visit("?lang=en");
     let given = |name: &str| std::env::var(name).ok();
-    let hours: f64 = given("HA_LAB_HOURS").map_or(1.0, |hours| hours.parse().expect("a number of hours"));
+    let hours: f64 =
+        given("HA_LAB_HOURS").map_or(sample_or(0.25, 1.0), |hours| hours.parse().expect("a number of hours"));
     let scenario = given("HA_LAB_SCENARIO").unwrap_or_else(|| "random-failures".to_owned());
     lab.get("scenario-open").click();
     lab.get(&format!("preset-{scenario}")).click();

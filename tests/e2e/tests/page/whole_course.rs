@@ -2,21 +2,16 @@
 
 use ha_lab_e2e::lab::number;
 use ha_lab_e2e::{DESKTOP, Lab};
+use ha_lab_test_support::sampling::sample_or;
 
 /// Whether something with this `data-testid` is on the page.
 fn has(lab: &Lab, id: &str) -> bool {
     lab.browser.find(&format!("[data-testid='{id}']")).is_some()
 }
 
-/// It takes its time. So every other chapter, and every other challenge, is taken in English and the rest in Chinese; with
-/// `HALAB_TIMES`, as `./dev prove` sets it, all of them in both.
-fn has_turn(lang: &str, number: u32) -> bool {
-    std::env::var_os("HALAB_TIMES").is_some() || number.is_multiple_of(2) == (lang == "en")
-}
-
 /// Answers what the step asks, and waits for what is said to that.
-fn answer(lab: &Lab, place: &str, is_judged: bool) {
-    if is_judged && has(lab, "judge") {
+fn answer(lab: &Lab, place: &str) {
+    if has(lab, "judge") {
         lab.get("judge").click();
         // The system of a challenge fails, or has too many machines: that is what it is for.
         lab.wait_until(&format!("{place}: the judge refuses it"), || has(lab, "worst") || has(lab, "unfit"));
@@ -58,7 +53,8 @@ fn go_on(lab: &Lab, from: &str) {
     lab.wait_until(&format!("the step after {from}"), || step() != from);
 }
 
-fn take(lang: &str, which: impl Fn(&str) -> bool) {
+/// Works through the chapters that `which` selects at full size, and otherwise only through `sample`.
+fn take(lang: &str, sample: &str, which: impl Fn(&str) -> bool) {
     let lab = Lab::open(&format!("?lang={lang}"), DESKTOP);
     lab.get("course-open").click();
     lab.get("course").wait();
@@ -67,10 +63,8 @@ fn take(lang: &str, which: impl Fn(&str) -> bool) {
     );
     let chapters: Vec<&str> = chapters.as_array().expect("a list").iter().filter_map(|name| name.as_str()).collect();
     assert!(chapters.len() >= 13, "{chapters:?}");
-    for (place, name) in (0..).zip(chapters).filter(|(_, name)| which(name)) {
-        if !has_turn(lang, place) && !name.ends_with("challenges") {
-            continue;
-        }
+    assert!(chapters.contains(&sample), "{chapters:?}");
+    for name in chapters.into_iter().filter(|name| sample_or(*name == sample, which(name))) {
         lab.visit(&format!("?lang={lang}&lesson={name}"));
         lab.get("lesson-step").wait();
         let steps = lab.browser.eval("return document.querySelector(\"[data-testid='lesson-step']\").innerText");
@@ -81,7 +75,7 @@ fn take(lang: &str, which: impl Fn(&str) -> bool) {
             println!("{lang}: {place}");
             assert_eq!(number(step.trim_start_matches(|c: char| !c.is_ascii_digit())), Some(f64::from(at)), "{place}");
             assert!(lab.get("lesson-text").text().chars().count() > 20, "{place}: it says something");
-            answer(&lab, &place, has_turn(lang, at));
+            answer(&lab, &place);
             if f64::from(at) < steps.expect("a number") {
                 go_on(&lab, &step);
             }
@@ -92,17 +86,17 @@ fn take(lang: &str, which: impl Fn(&str) -> bool) {
 
 #[test]
 fn the_course_is_taken_in_english() {
-    take("en", |name| !name.starts_with("outage-"));
+    take("en", "4-numbers", |name| !name.starts_with("outage-"));
 }
 
 #[test]
 fn the_course_is_taken_in_chinese() {
-    take("zh", |name| !name.starts_with("outage-"));
+    take("zh", "7-choosing", |name| !name.starts_with("outage-"));
 }
 
 #[test]
 fn the_famous_outages_are_taken_in_both_languages() {
-    for lang in ["en", "zh"] {
-        take(lang, |name| name.starts_with("outage-"));
+    for (lang, sample) in [("en", "outage-stripe"), ("zh", "outage-cloudflare")] {
+        take(lang, sample, |name| name.starts_with("outage-"));
     }
 }

@@ -5,8 +5,6 @@ use std::collections::BTreeSet;
 use ha_lab_engine::scenario::timings::timings;
 use ha_lab_engine::scenario::{self, Action, Hashicorp, Scenario, Scheduled, Target, Ticks, Timing};
 use ha_lab_sim::Micros;
-use ha_lab_study::failover::measure_all;
-use ha_lab_study::predict::{Prediction, Rates};
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_test_support::sampling;
 
@@ -106,21 +104,6 @@ fn a_hashicorp_raft_leader_without_a_majority_steps_down_within_two_lease_timeou
     let seen = see(&with_preset("hashicorp-raft", 1, vec![crash(1), crash(2)]));
     let at_us = first_us(&seen, 0, |note| matches!(note, Note::SteppedDown { why: StepDown::NoQuorum, .. }));
     seen.holds((10_300_000..=11_010_000).contains(&at_us), "after 0.5 to 1 s without replies");
-}
-
-#[test]
-fn predictions_for_hashicorp_raft_include_the_wait_for_a_majority() {
-    for (members, pre_vote) in [(3, true), (3, false), (5, false)] {
-        let mut scenario = with_preset("hashicorp-raft", 1, Vec::new());
-        scenario.clients.timeout_us = 100_000;
-        cluster(&mut scenario).members = members;
-        etcd(&mut scenario).pre_vote = pre_vote;
-        let runs = measure_all(&scenario, 1..61, 2);
-        let mean_us = runs.iter().map(|run| run.outage_us.expect("a new leader") as f64).sum::<f64>() / 60.0;
-        let predicted_us = Prediction::of(&scenario, Rates::NEVER).failover_us().expect("a failover");
-        // Failovers scatter by 0.5 s, so the mean of 60 has a standard error of 65 ms.
-        assert!((predicted_us - mean_us).abs() < 200_000.0, "{members}, {pre_vote}: {predicted_us} and {mean_us}");
-    }
 }
 
 #[test]

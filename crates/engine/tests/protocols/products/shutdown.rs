@@ -1,6 +1,5 @@
 //! An orderly stop hands the role over, instead of leaving it to a timeout.
 
-use ha_lab_study::predict::Observed;
 use ha_lab_systems::ha::note::Note;
 use serde_json::json;
 
@@ -47,15 +46,6 @@ fn keepalived_waits_only_for_the_skew_time() {
         let waited = run.promotions()[0].0 - 10.5;
         assert!((0.609..0.63).contains(&waited), "{waited}");
     }
-}
-
-#[test]
-fn a_stop_is_not_compared_with_the_prediction_for_a_crash() {
-    let observed = |action| {
-        let run = preset("keepalived").at(10.5, action, "master").run(40, 1);
-        Observed::of(&run.ledger, run.end).failovers
-    };
-    assert_eq!((observed("stop"), observed("machine_crash")), (0, 1));
 }
 
 #[test]

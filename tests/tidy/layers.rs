@@ -1,0 +1,163 @@
+//! Enforces the module dependencies in `ARCHITECTURE.md`. Cargo enforces those between crates.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use crate::assert_none;
+use crate::source::{code, files, is_identifier_char, relative, rust_files};
+
+/// Each top-level module of a crate, and the modules that it may use. The permission is transitive.
+type Dependencies = &'static [(&'static str, &'static [&'static str])];
+
+const SYSTEMS: Dependencies = &[("measure", &["ha", "sort"]), ("ha", &[]), ("sort", &[])];
+
+/// Includes the modules of `ha-lab-systems`, which the engine uses.
+const ENGINE: Dependencies = &[
+    ("lesson", &["snapshot"]),
+    ("compare", &["player"]),
+    ("snapshot", &["player"]),
+    ("why", &["player"]),
+    ("explain", &["player"]),
+    ("player", &["scenario", "measure"]),
+    ("scenario", &["ha", "sort"]),
+    ("measure", &["ha"]),
+    ("ha", &[]),
+    ("sort", &[]),
+];
+
+/// The layers that a crate re-exports only to keep released paths compiling.
+const REEXPORTS: [(&str, &[&str]); 2] =
+    [("systems", &["sim"]), ("engine", &["sim", "ha", "measure", "sort", "theory", "typed"])];
+
+/// The files that provide the released paths, or check them.
+const COMPATIBILITY: [&str; 2] = ["crates/page/src/lib.rs", "tools/released-api/"];
+
+#[test]
+fn modules_use_only_the_modules_below_them() {
+    let mut violations = Vec::new();
+    for (folder, dependencies) in [("crates/systems/src", SYSTEMS), ("crates/engine/src", ENGINE)] {
+        for file in files(folder, &["rs"]) {
+            let Some(module) = top_level_module(&file) else { continue };
+            let name = relative(&file);
+            let Some(allowed) = reachable(dependencies, &module) else {
+                violations.push(format!("{name}: add the module '{module}' to this test and to ARCHITECTURE.md"));
+                continue;
+            };
+            let code = code(&file);
+            for (line, used) in ["crate", "ha_lab_systems"].into_iter().flat_map(|root| items_under(root, &code)) {
+                let is_module = dependencies.iter().any(|(known, _)| *known == used);
+                if is_module && used != module && !allowed.contains(used) {
+                    violations.push(format!(
+                        "{name}:{line}: {module} must not use {used} (it may use {allowed:?}): move the code, or pass the value in"
+                    ));
+                }
+            }
+        }
+    }
+    assert_none(&violations);
+}
+
+#[test]
+fn no_layer_is_reached_through_a_compatibility_reexport() {
+    let mut violations = Vec::new();
+    for file in rust_files() {
+        let name = relative(&file);
+        if name == file!().replace('\\', "/") || COMPATIBILITY.iter().any(|prefix| name.starts_with(prefix)) {
+            continue;
+        }
+        for (line, path) in reexports_used(&name, &code(&file)) {
+            violations.push(format!("{name}:{line}: {path} is a re-export: name the crate that defines it"));
+        }
+    }
+    assert_none(&violations);
+}
+
+/// Returns the paths in a file that go through a compatibility re-export, with their line numbers.
+fn reexports_used(file: &str, code: &str) -> Vec<(usize, String)> {
+    let mut used = Vec::new();
+    let mut find = |root: &str, is_reexport: &dyn Fn(&str) -> bool| {
+        let items = items_under(root, code).into_iter().filter(|(_, item)| is_reexport(item));
+        used.extend(items.map(|(line, item)| (line, format!("{root}::{item}"))));
+    };
+    find("ha_lab_page", &|_| true);
+    for (layer, reexports) in REEXPORTS {
+        find(&format!("ha_lab_{layer}"), &|item| reexports.contains(&item));
+        if file.starts_with(&format!("crates/{layer}/src/")) {
+            find("crate", &|item| reexports.contains(&item));
+        }
+    }
+    used
+}
+
+/// Returns the modules that `module` may use, directly or indirectly, or `None` if it isn't listed.
+fn reachable(dependencies: Dependencies, module: &str) -> Option<BTreeSet<&'static str>> {
+    let (_, direct) = dependencies.iter().find(|(name, _)| *name == module)?;
+    let mut found: BTreeSet<_> = direct.iter().copied().collect();
+    for dependency in *direct {
+        found.append(&mut reachable(dependencies, dependency).expect("every dependency is listed"));
+    }
+    Some(found)
+}
+
+/// Returns the top-level module that a file belongs to, or `None` for a crate root or its released names.
+fn top_level_module(file: &Path) -> Option<String> {
+    let path = relative(file);
+    let first = path.split("/src/").nth(1)?.split('/').next()?;
+    (!matches!(first, "lib.rs" | "compat.rs" | "bin")).then(|| first.trim_end_matches(".rs").to_owned())
+}
+
+/// Returns each name that follows `root::`, with its line number. `crate::{ha, sim::World}` yields `ha` and `sim`.
+fn items_under<'a>(root: &str, code: &'a str) -> Vec<(usize, &'a str)> {
+    let prefix = format!("{root}::");
+    let mut items = Vec::new();
+    for (start, _) in code.match_indices(&prefix).filter(|(start, _)| !code[..*start].ends_with(is_identifier_char)) {
+        let start = start + prefix.len();
+        let offsets = if code[start..].starts_with('{') { group_members(&code[start..]) } else { vec![0] };
+        for offset in offsets {
+            let (before, rest) = code.split_at(start + offset);
+            let name = rest.split(|letter| !is_identifier_char(letter)).next().unwrap_or_default();
+            items.push((1 + before.matches('\n').count(), name));
+        }
+    }
+    items
+}
+
+/// Returns the offset of each member of the `{…}` group at the start of `text`.
+fn group_members(text: &str) -> Vec<usize> {
+    let mut offsets = Vec::new();
+    let (mut depth, mut expects_member) = (0, true);
+    for (offset, letter) in text.char_indices() {
+        match letter {
+            '{' => depth += 1,
+            '}' if depth == 1 => break,
+            '}' => depth -= 1,
+            ',' if depth == 1 => expects_member = true,
+            _ if depth == 1 && expects_member && !letter.is_whitespace() => {
+                offsets.push(offset);
+                expects_member = false;
+            }
+            _ => {}
+        }
+    }
+    offsets
+}
+
+#[test]
+fn paths_are_found_inside_groups() {
+    let code = "use crate::{ha::{client, sim}, player};\nlet x = crate::lesson::read();\nuse other_crate::Limits;\n";
+    assert_eq!(items_under("crate", code), [(1, "ha"), (1, "player"), (2, "lesson")]);
+}
+
+#[test]
+fn permissions_are_transitive_and_point_down() {
+    assert!(reachable(ENGINE, "lesson").is_some_and(|modules| modules.contains("ha")));
+    assert!(reachable(ENGINE, "measure").is_some_and(|modules| !modules.contains("scenario")));
+}
+
+#[test]
+fn reexports_are_told_from_a_crates_own_modules() {
+    let code = "use crate::{ha, sim};\nuse ha_lab_engine::{player, theory};\nuse ha_lab_page::view;\n";
+    let paths = |file| reexports_used(file, code).into_iter().map(|(_, path)| path).collect::<Vec<_>>();
+    assert_eq!(paths("crates/systems/src/sort.rs"), ["ha_lab_page::view", "crate::sim", "ha_lab_engine::theory"]);
+    assert_eq!(paths("crates/view/src/lib.rs"), ["ha_lab_page::view", "ha_lab_engine::theory"]);
+}

@@ -1,0 +1,63 @@
+//! Finds and reads the files of the repository.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+pub fn root() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// Returns the files below `folder` that have one of the extensions, sorted. Skips build output, and hidden files
+/// except `.ci`.
+pub fn files(folder: &str, extensions: &[&str]) -> impl Iterator<Item = PathBuf> + use<> {
+    let mut found = Vec::new();
+    let mut pending = vec![root().join(folder)];
+    while let Some(folder) = pending.pop() {
+        for entry in folder.read_dir().into_iter().flatten().flatten() {
+            let path = entry.path();
+            let name = entry.file_name().to_string_lossy().into_owned();
+            if path.is_dir() {
+                if !matches!(&*name, "target" | "dist" | "node_modules") && (!name.starts_with('.') || name == ".ci") {
+                    pending.push(path);
+                }
+            } else {
+                let extension = path.extension().unwrap_or_default().to_string_lossy();
+                if extensions.contains(&&*extension) && !name.starts_with('.') {
+                    found.push(path);
+                }
+            }
+        }
+    }
+    found.sort();
+    found.into_iter()
+}
+
+/// Returns every Rust file, including tests and tools.
+pub fn rust_files() -> impl Iterator<Item = PathBuf> {
+    files(".", &["rs"])
+}
+
+/// Returns a path relative to the repository, with forward slashes.
+pub fn relative(file: &Path) -> String {
+    let parts = file.strip_prefix(root()).unwrap_or(file).iter().filter(|part| *part != ".");
+    parts.map(|part| part.to_string_lossy()).collect::<Vec<_>>().join("/")
+}
+
+pub fn read(file: &Path) -> String {
+    fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", relative(file)))
+}
+
+/// Reads a Rust file without its comments. Line numbers are preserved.
+pub fn code(file: &Path) -> String {
+    let mut code = String::new();
+    for line in read(file).lines() {
+        let comment = line.match_indices("//").find(|(start, _)| !line[..*start].ends_with(':'));
+        code.push_str(comment.map_or(line, |(start, _)| &line[..start]));
+        code.push('\n');
+    }
+    code
+}
+
+pub fn is_identifier_char(letter: char) -> bool {
+    letter.is_alphanumeric() || letter == '_'
+}
