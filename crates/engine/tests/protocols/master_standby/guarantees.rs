@@ -203,7 +203,7 @@ fn write_scenario() {
 const HEAD: &str = "\
 # What can go wrong in which architecture
 
-<!-- Made by crates/engine/tests/protocols/master_standby/guarantees.rs; do not edit. UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees:: -->
+<!-- Generated; do not edit. UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees:: -->
 
 Two questions, asked of every combination of replication, decision, fencing and router:
 
