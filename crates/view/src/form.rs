@@ -1,11 +1,10 @@
-//! The settings as a form: which fields there are, with which names, units and choices.
+//! The settings form: its fields, with their labels, units and choices.
 //!
-//! The form works on the scenario's JSON document: a field is a JSON pointer (RFC 6901), so that what the reader of
-//! scenarios complains about can be shown at the field that it is about, and a draft may be wrong for a while.
+//! The form edits the scenario's JSON document. Each field is a JSON pointer (RFC 6901), so a validation error can be shown at
+//! its field, and a draft can be temporarily invalid.
 //!
-//! What stands in a list has a head with which items are added, and each item a line that says what it is; its fields
-//! follow it. Nothing of a document is changed by showing it, and what it holds can always be chosen again, even if the
-//! system has no such thing any more.
+//! A list has a header for adding items. Each item has a summary line, followed by its fields. Showing a document never changes
+//! it, and its current values can always be selected, even if they refer to a machine that the system doesn't have.
 
 mod draft;
 mod lists;
@@ -17,49 +16,53 @@ use std::borrow::Cow;
 
 pub use draft::Draft;
 use ha_lab_engine::scenario::{
-    Backup, Dns, LENGTHS, Lease, MinReplicas, Proxy, RetryBudget, Router, Setup, Stonith, mended, to_value,
+    Backup, Decision, Dns, Fallback, LENGTHS, Lease, MinReplicas, Proxy, Replication, RetryBudget, Router, Setup,
+    SilenceLimit, Stonith, mended, to_value,
 };
 use ha_lab_systems::sort;
 use ha_lab_text::{self as i18n, Label, Lang, Options, Texts};
+use ha_lab_typed::json::deserialize;
 pub use lists::{change_list, field_of, toggled};
 pub(super) use options::{ALL, Which};
 pub use replaced::Replaced;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 pub use unit::Unit;
 
 use super::{cluster_form, machines_form, pool_form, schedule_form};
 
-/// A page of the form.
+/// A tab of the form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Page {
-    /// What is built.
+    /// The architecture.
     System,
     /// When a write is acknowledged.
     Replication,
     /// Detection, decision, fencing, promotion.
     Failover,
-    /// How a pool is balanced, and what its nodes can carry.
+    /// Load balancing and worker capacity.
     Balancer,
     /// How clients find the master.
     Router,
-    /// Those who use it.
+    /// The clients and their workload.
     Clients,
-    /// Machines and wires.
+    /// Machines and the network.
     Machines,
-    /// Random failures and what is promised.
+    /// Random failures and service level objectives.
     Failures,
-    /// What is done, and when.
+    /// Scheduled actions.
     Schedule,
-    /// What the scenario is about.
+    /// Title, description and playback.
     About,
-    /// Defaults of real systems, to lay over all that.
+    /// Timing presets of real systems.
     Timings,
-    /// The whole document.
+    /// The scenario as JSON.
     Document,
 }
 
 impl Page {
-    /// All of them, in order.
+    /// All tabs, in order.
     pub const ALL: [Self; 12] = [
         Self::System,
         Self::Replication,
@@ -75,7 +78,7 @@ impl Page {
         Self::Document,
     ];
 
-    /// What it is called.
+    /// Returns the tab's title.
     pub fn name(self, t: &Texts) -> &'static str {
         match self {
             Self::System => t.tab_system,
@@ -94,65 +97,65 @@ impl Page {
     }
 }
 
-/// How a field is filled in.
+/// A field's input control.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Control {
     /// A number.
     Number(Unit),
-    /// Yes or no.
+    /// A checkbox.
     Flag,
-    /// A text: a long one, or one line.
+    /// A text; `true` if it has several lines.
     Text(bool),
-    /// Present with these contents, or null.
+    /// A switch between this value and `null`.
     Present(Value),
-    /// One of several.
+    /// One of several choices.
     Choice(Vec<Choice>),
-    /// Any of several machines, as a list. With the list of such lists in which a machine may stand once, if there is one.
+    /// A set of machines. The pointer, if any, is a list of sets that must not overlap.
     Set(Vec<Choice>, Option<String>),
-    /// The head of a list, to which one more item like this can be added; none if it is as long as it may be.
+    /// A list's header, with the item that can be added; `None` if the list is full.
     List(Option<Value>),
-    /// An item of a list, which can be removed. The inner fields that follow belong to it.
+    /// A removable list item. The inner fields that follow belong to it.
     Item(Item),
 }
 
-/// What can be chosen.
+/// An entry of a selection.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Choice {
-    /// The heading under which it stands; empty: under none.
+    /// The group heading; may be empty.
     pub group: &'static str,
-    /// What it is called.
+    /// The label.
     pub name: Cow<'static, str>,
-    /// What it means, in a sentence.
+    /// A one-sentence explanation.
     pub explain: &'static str,
-    /// The field's contents when it is chosen anew.
+    /// The value that the field gets when this entry is selected.
     pub contents: Value,
 }
 
-/// An item of a list in a line.
+/// The summary line of a list item.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Item {
-    /// What the list is in order of, such as a time; may be empty.
+    /// The sort key, such as a time; may be empty.
     pub lead: String,
-    /// What it says.
+    /// The summary.
     pub title: String,
-    /// Its fields are shown when it is opened, not always.
+    /// Whether the item's fields are collapsed until it is opened.
     pub folds: bool,
 }
 
 /// A field of the form.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Field {
-    /// Where it is in the document.
+    /// The JSON pointer.
     pub pointer: String,
-    /// Its name and explanation.
+    /// The label and help text.
     pub label: Label,
-    /// How it is filled in.
+    /// The input control.
     pub control: Control,
-    /// It belongs to the field above it.
+    /// Whether the field is a child of the previous one.
     pub inner: bool,
 }
 
-/// The pointer of a field that the reader of scenarios names by its path: `system.single_node` → `/system/single_node`.
+/// Converts an error's path to a JSON pointer: `system.single_node` → `/system/single_node`.
 pub fn pointer(path: &str) -> String {
     let mut pointer = String::new();
     for part in path.replace('[', ".").replace(']', "").split('.').filter(|part| !part.is_empty()) {
@@ -162,7 +165,7 @@ pub fn pointer(path: &str) -> String {
     pointer
 }
 
-/// The name of the variant that a value holds: `"async"` or `{"semi_sync": {…}}`.
+/// Returns the variant name of a serialized enum: `"async"` or `{"semi_sync": {…}}`.
 pub fn variant(value: &Value) -> &str {
     match value {
         Value::Object(fields) => fields.keys().next().map_or("", String::as_str),
@@ -170,7 +173,7 @@ pub fn variant(value: &Value) -> &str {
     }
 }
 
-/// Collects the fields of a page, as far as the document has them at the moment.
+/// Collects the fields of a tab. Fields that the document doesn't have are skipped.
 pub(super) struct Form<'a> {
     document: &'a Value,
     lang: Lang,
@@ -182,7 +185,7 @@ impl<'a> Form<'a> {
         self.document
     }
 
-    /// What stands there; null if nothing does.
+    /// Returns the value at a pointer, or `null`.
     pub(super) fn value(&self, pointer: &str) -> &'a Value {
         self.document.pointer(pointer).unwrap_or(&Value::Null)
     }
@@ -193,14 +196,14 @@ impl<'a> Form<'a> {
         }
     }
 
-    /// The number of what may be absent, below the switch for it.
+    /// Adds the field of an optional number, if it is switched on.
     pub(super) fn number_if_any(&mut self, pointer: &str, label: Label, unit: Unit) {
         if !self.value(pointer).is_null() {
             self.add(pointer, label, Control::Number(unit), true);
         }
     }
 
-    /// Numbers that belong to the field above; they are there only while it has them.
+    /// Adds number fields as children of the previous field.
     pub(super) fn inner(&mut self, base: &str, fields: &[(&str, Label, Unit)]) {
         for (name, label, unit) in fields {
             self.add(&format!("{base}/{name}"), *label, Control::Number(*unit), true);
@@ -211,25 +214,25 @@ impl<'a> Form<'a> {
         self.add(pointer, label, Control::Choice(choices), false);
     }
 
-    /// Whether a manager's lease or Sentinels decide: then some things cannot be had, and are only there to be put right.
+    /// Whether a manager or Sentinels decide on failover, which rules out some options.
     fn is_managed(&self) -> bool {
         let decides =
-            |who| self.document.pointer("/system/master_standby/decision").and_then(|it| it.get(who)).is_some();
+            |decider| self.document.pointer("/system/master_standby/decision").and_then(|it| it.get(decider)).is_some();
         decides("manager") || decides("sentinels")
     }
 
-    /// Whether something that cannot be had under them is shown all the same.
-    fn may_have(&self, pointer: &str) -> bool {
+    /// Whether to show such an option. It is shown if it is set, so that you can switch it off.
+    fn is_offered(&self, pointer: &str) -> bool {
         !self.is_managed() || !self.value(pointer).is_null()
     }
 
     fn unless_managed(&mut self, pointer: &str, label: Label, contents: Value) {
-        if self.may_have(pointer) {
+        if self.is_offered(pointer) {
             self.present(pointer, label, contents);
         }
     }
 
-    /// A list with its items; `each` adds the fields of one and says what the item is in a line.
+    /// Adds a list and its items. `each` adds the fields of one item and returns its summary.
     pub(super) fn list(
         &mut self,
         pointer: &str,
@@ -238,13 +241,13 @@ impl<'a> Form<'a> {
         each: &mut dyn FnMut(&mut Self, &str, usize) -> Item,
     ) {
         let Some(items) = self.document.pointer(pointer).and_then(Value::as_array) else { return };
-        let item = (items.len() < most_items(pointer)).then_some(item);
+        let item = (items.len() < max_items(pointer)).then_some(item);
         self.add(pointer, label, Control::List(item), false);
         for index in 0..items.len() {
             let (at, place) = (format!("{pointer}/{index}"), self.fields.len());
             self.add(&at, label, Control::Item(Item::default()), false);
-            let said = each(self, &at, index);
-            self.fields[place].control = Control::Item(said);
+            let summary = each(self, &at, index);
+            self.fields[place].control = Control::Item(summary);
         }
     }
 
@@ -254,24 +257,24 @@ impl<'a> Form<'a> {
 }
 
 impl Choice {
-    /// One with a fixed name.
+    /// Creates a choice with a fixed label.
     pub(super) fn new(label: Label, contents: Value) -> Self {
         Self { group: "", name: Cow::Borrowed(label.name), explain: label.explain, contents }
     }
 
-    /// The same under a heading.
+    /// Puts the choice under a group heading.
     pub(super) fn under(self, group: &'static str) -> Self {
         Self { group, ..self }
     }
 }
 
-/// How long a list may be.
-fn most_items(pointer: &str) -> usize {
-    let is_it = |path: &str| path.len() + 1 == pointer.len() && pointer[1..].split('/').eq(path.split('.'));
-    LENGTHS.iter().find(|length| is_it(length.path)).map_or(usize::MAX, |length| length.max)
+/// Returns the maximum length of the list at a pointer.
+fn max_items(pointer: &str) -> usize {
+    let matches = |path: &str| path.len() + 1 == pointer.len() && pointer[1..].split('/').eq(path.split('.'));
+    LENGTHS.iter().find(|length| matches(length.path)).map_or(usize::MAX, |length| length.max)
 }
 
-/// Which of these is chosen while a field holds this value: the very same one, or else the one of its variant.
+/// Returns the index of the selected choice: the one equal to `value`, or else the one with the same variant.
 pub fn chosen(choices: &[Choice], value: &Value) -> Option<usize> {
     let is_same_kind = |choice: &Choice| variant(&choice.contents) == variant(value);
     choices
@@ -280,17 +283,24 @@ pub fn chosen(choices: &[Choice], value: &Value) -> Option<usize> {
         .or_else(|| choices.iter().position(is_same_kind).filter(|_| !variant(value).is_empty()))
 }
 
-/// A variant without options.
+/// Returns the choice of a variant without options.
 pub(super) fn plain(name: &'static str, label: Label) -> Choice {
     Choice::new(label, json!(name))
 }
 
-/// A variant with options.
+/// Returns the choice of a variant with options.
 pub(super) fn tagged(name: &'static str, label: Label, contents: Value) -> Choice {
     Choice::new(label, Value::from_iter([(name, contents)]))
 }
 
-/// The fields of a page for a document in its present state.
+/// Returns the choice of a variant of `T`, with the defaults of its options.
+fn with_defaults<T: Serialize + DeserializeOwned>(name: &'static str, label: Label) -> Choice {
+    let variant: T =
+        deserialize(&Value::from_iter([(name, json!({}))])).expect("every option of the variant has a default");
+    Choice::new(label, to_value(&variant))
+}
+
+/// Returns the fields of a tab for the current document.
 pub fn fields(document: &Value, page: Page, lang: Lang) -> Vec<Field> {
     let o = lang.options();
     let mut form = Form { document, lang, fields: Vec::new() };
@@ -314,8 +324,8 @@ pub(super) fn setup(document: &Value) -> String {
     format!("/system/{}", variant(&document["system"]))
 }
 
-/// Options of a whole system that have a place of their own in the form.
-const PLACED: Which = Which::AllBut(&[
+/// A system's options, except those that are placed explicitly.
+const OTHER_OPTIONS: Which = Which::AllBut(&[
     "nodes",
     "standbys",
     "never_promoted",
@@ -328,28 +338,28 @@ const PLACED: Which = Which::AllBut(&[
     "announce_again_us",
 ]);
 
-/// What a system is called.
-fn name_of(system: &Setup, lang: Lang) -> Label {
+/// Returns a system's label.
+fn system_label(system: &Setup, lang: Lang) -> Label {
     i18n::option(lang, "system", variant(&to_value(system))).unwrap_or(Label { name: "", explain: "" })
 }
 
 fn system(form: &mut Form, lang: Lang) {
     let o = lang.options();
     let setup = setup(form.document);
-    // What a first visit shows stands first.
+    // The default system comes first.
     let mut systems = Setup::all();
     sort::by_key(&mut systems, |system| *system != Setup::default());
     form.choice(
         "/system",
         o.system,
-        systems.iter().map(|system| Choice::new(name_of(system, lang), to_value(system))).collect(),
+        systems.iter().map(|system| Choice::new(system_label(system, lang), to_value(system))).collect(),
     );
     cluster_form::fields(form, lang);
     form.options(&setup, Which::Only(&["nodes", "standbys", "never_promoted"]));
     form.options(&format!("{setup}/standby"), ALL);
     form.options(&setup, Which::Only(&["cold_start"]));
     cluster_form::logs(form, lang);
-    form.options(&setup, PLACED);
+    form.options(&setup, OTHER_OPTIONS);
     let backup = format!("{setup}/backup");
     form.unless_managed(&backup, o.backup, to_value(&Backup::default()));
     form.inner_options(&backup, ALL);
@@ -364,7 +374,7 @@ fn replication(form: &mut Form, o: &Options) {
     let mode = format!("{base}/mode");
     let mut modes = vec![
         plain("async", o.asynchronous),
-        tagged("semi_sync", o.semi_sync, json!({ "standbys": 1 })),
+        Choice::new(o.semi_sync, to_value(&Replication::default().mode)),
         plain("sync", o.sync),
         plain("shared_storage", o.shared_storage),
     ];
@@ -381,7 +391,7 @@ fn replication(form: &mut Form, o: &Options) {
     form.choice(
         &fallback,
         o.fallback,
-        vec![plain("strict", o.strict), tagged("degrade", o.degrade, json!({ "after_us": 2_000_000 }))],
+        vec![plain("strict", o.strict), with_defaults::<Fallback>("degrade", o.degrade)],
     );
     form.inner_options(&format!("{fallback}/degrade"), ALL);
     let min = format!("{setup}/min_replicas");
@@ -398,10 +408,7 @@ fn failover(form: &mut Form, lang: Lang) {
     form.choice(
         &limit,
         o.detection,
-        vec![
-            tagged("missed", o.missed, json!({ "heartbeats": 3 })),
-            tagged("phi", o.phi, json!({ "threshold_milli": 8_000 })),
-        ],
+        vec![with_defaults::<SilenceLimit>("missed", o.missed), with_defaults::<SilenceLimit>("phi", o.phi)],
     );
     form.inner_options(&format!("{limit}/missed"), ALL);
     form.inner_options(&format!("{limit}/phi"), ALL);
@@ -411,8 +418,8 @@ fn failover(form: &mut Form, lang: Lang) {
         o.decision,
         vec![
             plain("majority", o.majority),
-            tagged("alone", o.alone, json!({ "canvass_us": 1_000_000 })),
-            tagged("operator", o.by_operator, json!({ "reaction_lo_us": 5_000_000, "reaction_hi_us": 15_000_000 })),
+            with_defaults::<Decision>("alone", o.alone),
+            with_defaults::<Decision>("operator", o.by_operator),
             cluster_form::manager_lease(o),
             cluster_form::sentinels(o),
         ],
@@ -440,7 +447,7 @@ fn failover(form: &mut Form, lang: Lang) {
     form.inner_options(&stonith, Which::Only(first));
     form.inner_options(&stonith, Which::AllBut(first));
     form.options(&setup, Which::Only(&["recovery_us"]));
-    if form.may_have(&format!("{setup}/failback_after_us")) {
+    if form.is_offered(&format!("{setup}/failback_after_us")) {
         form.options(&setup, Which::Only(&["failback_after_us"]));
     }
     if form.document["router"] == "vip" {
@@ -449,7 +456,7 @@ fn failover(form: &mut Form, lang: Lang) {
 }
 
 fn router(form: &mut Form, o: &Options) {
-    // Who has balancers has no router; one is only there to be put right.
+    // A system with balancers has no router. Show one only if it is set, so that you can reset it.
     let has_balancers = mended(form.document).shape().has_balancers;
     if has_balancers && form.document["router"] == to_value(&Router::default()) {
         return;

@@ -12,6 +12,7 @@ mod advice;
 mod changes;
 mod compat;
 mod document;
+mod omitted;
 mod options;
 mod parse;
 mod plan;
@@ -49,6 +50,7 @@ pub use ha_lab_systems::ha::pool::{
     BalancerConfig as Balancer, Check, Ejection, PoolConfig as Pool, Retries, RetryBudget, Service, Strategy, WarmUp,
     WorkerConfig as Worker,
 };
+pub use omitted::add_omitted_options;
 pub use options::{ClockOf, Latency, Machines, NameOf, Network, Router};
 pub(crate) use parse::parse_object;
 pub use parse::{LARGEST, mended, parse, read_as, read_back, settle_numbers};

@@ -16,14 +16,21 @@ type Done = Result<(), fmt::Error>;
 
 /// Serializes to pretty-printed JSON.
 pub fn to_text(contents: &impl Serialize) -> String {
-    let mut writer = Writer::default();
-    contents.serialize(&mut writer).expect("what a scenario holds can be written as JSON");
-    writer.text
+    Writer::default().write(contents)
 }
 
 /// Serializes to a JSON value.
 pub fn to_value(contents: &impl Serialize) -> Value {
-    serde_json::from_str(&to_text(contents)).expect("what was written as JSON is JSON")
+    reparse(&to_text(contents))
+}
+
+/// Serializes to a JSON value, with `null` for every field that [`to_value`] omits.
+pub(super) fn to_value_with_omitted(contents: &impl Serialize) -> Value {
+    reparse(&Writer { writes_omitted: true, ..Writer::default() }.write(contents))
+}
+
+fn reparse(text: &str) -> Value {
+    serde_json::from_str(text).expect("the writer produces valid JSON")
 }
 
 #[derive(Default)]
@@ -32,9 +39,16 @@ struct Writer {
     depth: usize,
     /// Whether the innermost array or object is still empty.
     empty: bool,
+    /// Whether fields with `skip_serializing_if` are written as `null` instead of being skipped.
+    writes_omitted: bool,
 }
 
 impl Writer {
+    fn write(mut self, contents: &impl Serialize) -> String {
+        contents.serialize(&mut self).expect("a scenario contains only types that JSON can represent");
+        self.text
+    }
+
     #[inline(never)]
     fn open(&mut self, bracket: char) {
         self.text.push(bracket);
@@ -297,6 +311,10 @@ impl SerializeStruct for &mut Writer {
     fn serialize_field<T: Serialize + ?Sized>(&mut self, name: Name, value: &T) -> Done {
         self.name(name)?;
         value.serialize(&mut **self)
+    }
+
+    fn skip_field(&mut self, name: Name) -> Done {
+        if self.writes_omitted { SerializeStruct::serialize_field(self, name, &()) } else { Ok(()) }
     }
 
     fn end(self) -> Done {

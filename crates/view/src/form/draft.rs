@@ -1,88 +1,88 @@
-//! The settings while they are being changed: the document, and its text if it was changed as text.
+//! The settings that you are editing, as a JSON document and as the text of the JSON tab.
 //!
-//! What was typed stays as it was typed, right or wrong, until a field or a system's timings change the document. As long as
-//! the text is no document, the other pages have no fields: one that was changed there would throw the text away.
+//! Typed text is kept verbatim, even if it is invalid, until a field or a preset changes the document. While the text is not a
+//! JSON object, the other tabs show no fields, because changing one would discard the text.
 
 use ha_lab_engine::scenario::timings::Timing;
-use ha_lab_engine::scenario::{Problem, Scenario, parse, settle_numbers, to_text, to_value};
+use ha_lab_engine::scenario::{Problem, Scenario, add_omitted_options, parse, settle_numbers, to_text, to_value};
 use ha_lab_text::Lang;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::replaced::{Replaced, replaced};
 
-/// Settings that are not applied yet.
+/// Settings that have not been applied yet.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Draft {
-    /// The last document.
+    /// The most recent JSON object.
     document: Value,
-    /// What was typed on the page of the whole document.
+    /// The text of the JSON tab, if it was edited last.
     typed: Option<String>,
-    /// What was typed is a document.
-    is_whole: bool,
+    /// Whether the text is a JSON object.
+    is_object: bool,
     is_changed: bool,
     /// The name of the preset that made the last change, and the document before it.
     last_preset: Option<(String, Value)>,
-    /// What is wrong.
+    /// The validation errors.
     pub problems: Vec<Problem>,
 }
 
 impl Draft {
-    /// The settings as they are in force.
+    /// Creates a draft of a scenario.
     pub fn of(scenario: &Scenario) -> Self {
         Self {
-            document: with_room(to_value(scenario)),
+            document: with_omitted_options(to_value(scenario)),
             typed: None,
-            is_whole: true,
+            is_object: true,
             is_changed: false,
             last_preset: None,
             problems: Vec::new(),
         }
     }
 
-    /// The document; while what is typed is none, the last that was one.
+    /// Returns the document, or the most recent one if the text is not a JSON object.
     pub fn document(&self) -> &Value {
         &self.document
     }
 
-    /// The document as the fields show it; nothing while what is typed is none.
+    /// Returns the document for the form fields, or `null` if the text is not a JSON object.
     pub fn fields(&self) -> &Value {
-        if self.is_whole { &self.document } else { &Value::Null }
+        if self.is_object { &self.document } else { &Value::Null }
     }
 
-    /// The whole as text: as it was typed, if it was.
+    /// Returns the text of the JSON tab.
     pub fn text(&self) -> String {
         self.typed.clone().unwrap_or_else(|| to_text(&self.document))
     }
 
-    /// The text was changed.
+    /// Replaces the text of the JSON tab.
     pub fn type_in(&mut self, text: String) {
         self.problems = check(&text);
         let mut document = serde_json::from_str(&text).ok().filter(Value::is_object);
         document.iter_mut().for_each(settle_numbers);
-        self.is_whole = document.is_some();
-        self.document = document.map_or_else(|| std::mem::take(&mut self.document), with_room);
+        self.is_object = document.is_some();
+        self.document = document.map_or_else(|| std::mem::take(&mut self.document), with_omitted_options);
         (self.typed, self.is_changed, self.last_preset) = (Some(text), true, None);
     }
 
-    /// A field was changed.
+    /// Sets the field at a JSON pointer.
     pub fn set(&mut self, pointer: &str, value: Value) {
-        if !self.is_whole {
+        if !self.is_object {
             return;
         }
         if let Some(place) = self.document.pointer_mut(pointer) {
             *place = value;
-            self.document = with_room(std::mem::take(&mut self.document));
-            self.written();
+            self.document = with_omitted_options(std::mem::take(&mut self.document));
+            self.document_changed();
         }
     }
 
-    /// The timings of a real system are laid over it.
+    /// Applies a timing preset.
     pub fn lay(&mut self, timing: &Timing) {
         // A second click must not clear the list of what the first one replaced.
-        if self.is_whole && self.before(timing).is_none() {
+        if self.is_object && self.before(timing).is_none() {
             let before = self.document.clone();
             self.document = timing.over(&before);
-            self.written();
+            self.document_changed();
             self.last_preset = Some((timing.name.clone(), before));
         }
     }
@@ -96,45 +96,24 @@ impl Draft {
         self.last_preset.as_ref().filter(|(name, _)| *name == timing.name).map(|(_, before)| before)
     }
 
-    /// The scenario, if nothing is wrong.
+    /// Returns the scenario, if the draft is valid.
     pub fn scenario(&self) -> Option<Scenario> {
         parse(&self.text()).ok()
     }
 
-    /// Whether there is something to lose.
+    /// Whether the draft has been edited.
     pub fn is_changed(&self) -> bool {
         self.is_changed
     }
 
-    fn written(&mut self) {
+    fn document_changed(&mut self) {
         (self.typed, self.is_changed, self.last_preset) = (None, true, None);
         self.problems = check(&to_text(&self.document));
     }
 }
 
-/// With room for the options that a scenario does not mention while they are off.
-fn with_room(mut document: Value) -> Value {
-    let unmentioned = [
-        ("/machines", "names", json!([])),
-        ("/system/cluster/manager/etcd", "blocks_on_disk", json!(false)),
-        ("/system/master_standby/decision/manager/ensemble/etcd", "blocks_on_disk", json!(false)),
-        ("/system/master_standby", "never_promoted", json!(0)),
-        ("/system/pool/balancer", "panic_permille", json!(0)),
-        ("/system/pool/balancer/retries", "only_failed_connections", json!(false)),
-        ("/system/pool/balancer/retries", "same_worker_after_us", Value::Null),
-        ("/system/master_standby", "min_replicas", Value::Null),
-        ("/system/master_standby", "copy_us", json!(0)),
-        ("/system/master_standby", "monitor", Value::Null),
-        ("/system/master_standby/fencing/stonith", "exclude_fenced", json!(false)),
-        ("/system/master_standby/decision/manager", "agent", Value::Null),
-        ("/system/master_standby/decision/manager/claim", "retry_timeout_us", Value::Null),
-        ("/system/cluster/data/workers/claim", "retry_timeout_us", Value::Null),
-    ];
-    for (at, name, off) in unmentioned {
-        if let Some(part) = document.pointer_mut(at).and_then(Value::as_object_mut) {
-            part.entry(name).or_insert(off);
-        }
-    }
+fn with_omitted_options(mut document: Value) -> Value {
+    add_omitted_options(&mut document);
     document
 }
 
@@ -144,20 +123,22 @@ fn check(text: &str) -> Vec<Problem> {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[test]
-    fn what_is_typed_stays_as_it_was_typed() {
+    fn typed_text_is_kept_verbatim() {
         let mut draft = Draft::of(&Scenario::default());
-        let whole = draft.text();
+        let original = draft.text();
         for text in ["", "{", "{\"version\": 1,", "{ \"version\" : 1 ,\n\n \"seed\":7}", "[1]"] {
             draft.type_in(text.into());
             assert_eq!(draft.text(), text);
         }
-        assert!(draft.scenario().is_none() && !draft.problems.is_empty(), "a list is no scenario");
+        assert!(draft.scenario().is_none() && !draft.problems.is_empty(), "a list is not a scenario");
         draft.type_in("{ \"version\" : 1 ,\n \"seed\":7 }".into());
-        assert_eq!(draft.scenario().map(|scenario| scenario.seed), Some(7), "and it is what is applied");
-        draft.type_in(whole);
+        assert_eq!(draft.scenario().map(|scenario| scenario.seed), Some(7), "the typed text is applied");
+        draft.type_in(original);
         assert_eq!(draft.scenario(), Some(Scenario::default()));
         assert!(draft.is_changed() && !Draft::of(&Scenario::default()).is_changed());
     }
@@ -186,9 +167,9 @@ mod tests {
         assert_eq!((&*first.path, first.name), ("system", Lang::Zh.options().system.name));
     }
 
-    /// A field of another page does not throw away what was typed and is not finished.
+    /// A field on another tab must not discard unfinished text.
     #[test]
-    fn half_a_text_is_not_lost_to_a_field() {
+    fn a_field_cannot_overwrite_unfinished_text() {
         let mut draft = Draft::of(&Scenario::default());
         draft.type_in("{\"version\": 1, \"seed\": 7".into());
         assert!(draft.fields().is_null() && draft.document().is_object());

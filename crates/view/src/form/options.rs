@@ -1,4 +1,4 @@
-//! Options as their types name them: a new one appears in the form by itself, behind those that have a place of their own.
+//! Generates fields from the option metadata, so that a new option appears in the form automatically.
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_systems::ha::options::{self, FieldType, HasOptions};
@@ -7,31 +7,31 @@ use serde_json::json;
 
 use super::{Control, Field, Form};
 
-/// Which options of a part are shown.
+/// A selection of the options of an object.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Which {
     /// These, in this order.
     Only(&'static [&'static str]),
-    /// All others.
+    /// All options except these.
     AllBut(&'static [&'static str]),
 }
 
-/// All of them.
+/// All options.
 pub(crate) const ALL: Which = Which::AllBut(&[]);
 
 impl Form<'_> {
-    /// The numbers and flags of what stands there.
+    /// Adds fields for the numbers and flags of the object at `at`, and returns them.
     pub(crate) fn options(&mut self, at: &str, which: Which) -> &mut [Field] {
-        self.named(at, which, false)
+        self.add_options(at, which, false)
     }
 
-    /// The same where they belong to the field above.
+    /// Adds them as children of the previous field.
     pub(crate) fn inner_options(&mut self, at: &str, which: Which) {
-        self.named(at, which, true);
+        self.add_options(at, which, true);
     }
 
     #[inline(never)]
-    fn named(&mut self, at: &str, which: Which, inner: bool) -> &mut [Field] {
+    fn add_options(&mut self, at: &str, which: Which, inner: bool) -> &mut [Field] {
         let before = self.fields.len();
         let (part, all) = options_at(at);
         let shown: Vec<&options::Field> = match which {
@@ -46,14 +46,14 @@ impl Form<'_> {
 
     fn option(&mut self, at: &str, part: &str, option: &options::Field, inner: bool) {
         let pointer = format!("{at}/{}", option.name);
-        let said = |name: &str| i18n::option(self.lang, part, name);
-        let label = said(option.name).unwrap_or(Label { name: "", explain: "" });
+        let label_of = |name: &str| i18n::option(self.lang, part, name);
+        let label = label_of(option.name).unwrap_or(Label { name: "", explain: "" });
         match (option.holds, option.when_on) {
             (FieldType::Flag, _) => self.add(&pointer, label, Control::Flag, inner),
             (FieldType::Number { unit, .. }, None) => self.add(&pointer, label, Control::Number(unit.into()), inner),
             (FieldType::Number { unit, .. }, Some(when_on)) => {
-                // The switch may have words of its own.
-                let switch = said(&format!("has_{}", option.name)).unwrap_or(label);
+                // The switch may have its own label.
+                let switch = label_of(&format!("has_{}", option.name)).unwrap_or(label);
                 self.add(&pointer, switch, Control::Present(json!(when_on)), inner);
                 self.number_if_any(&pointer, label, unit.into());
             }
@@ -62,7 +62,7 @@ impl Form<'_> {
     }
 }
 
-/// The options of what stands at a pointer, and what it is called. The items of a list are called as the list.
+/// Returns the name and the options of the object at a pointer. List items have the list's name.
 fn options_at(pointer: &str) -> (&str, &'static [options::Field]) {
     let names = pointer.split('/').skip(1).filter(|name| !name.starts_with(|letter: char| letter.is_ascii_digit()));
     names.fold(("", Scenario::OPTIONS), |(_, all), name| {
@@ -80,11 +80,11 @@ mod tests {
 
     use super::*;
 
-    /// Calls `found` for each option that can be filled in, with what it belongs to.
+    /// Calls `found` for each editable option, with the name of its parent.
     fn visit(part: &str, fields: &[options::Field], found: &mut impl FnMut(&str, &options::Field)) {
         for field in fields {
             match field.holds {
-                // What is done is described by the form of the schedule.
+                // The schedule form has its own labels for actions.
                 FieldType::Part(_) if ["scheduled[]", "recurring[]"].contains(&field.name) => {}
                 FieldType::Part(inner) => visit(field.name.trim_end_matches("[]"), inner, found),
                 FieldType::Number { .. } | FieldType::Flag => found(part, field),
@@ -96,10 +96,10 @@ mod tests {
     #[test]
     fn every_option_has_a_name_and_an_explanation() {
         visit("", Scenario::OPTIONS, &mut |part, field| {
-            let is_for_people = field.name != "version" && !field.name.ends_with("[]");
-            for lang in Lang::ALL.into_iter().filter(|_| is_for_people) {
+            let is_editable = field.name != "version" && !field.name.ends_with("[]");
+            for lang in Lang::ALL.into_iter().filter(|_| is_editable) {
                 let label = i18n::option(lang, part, field.name);
-                assert!(label.is_some(), "{part}.{}: it needs its two sentences in i18n/labels.rs", field.name);
+                assert!(label.is_some(), "{part}.{}: add a label and a help text", field.name);
             }
         });
     }

@@ -48,7 +48,7 @@ impl Side {
         Self { document, fields }
     }
 
-    /// An optional number has a switch and then a number field, which says more.
+    /// Returns the last field at a pointer: for an optional number, the number rather than its switch.
     fn field(&self, pointer: &str) -> Option<&Field> {
         self.fields.iter().rfind(|field| field.pointer == pointer)
     }

@@ -1,4 +1,4 @@
-//! Every option has a field, and what the form offers is valid.
+//! Checks that every option has a field, and that every offered value is valid.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use ha_lab_engine::scenario::{
 
 use super::*;
 
-/// The pointers of all values that are neither objects nor lists, as far as they are for a form.
+/// Collects the pointers of all values that are neither objects nor lists.
 fn leaves(value: &Value, at: &str, found: &mut BTreeSet<String>) {
     match value {
         Value::Object(fields) => {
@@ -27,17 +27,16 @@ fn leaves(value: &Value, at: &str, found: &mut BTreeSet<String>) {
 #[test]
 fn every_system_has_a_name() {
     for (system, lang) in Setup::all().iter().flat_map(|system| Lang::ALL.map(|lang| (system, lang))) {
-        assert!(!name_of(system, lang).name.is_empty(), "{system:?}: it needs its two sentences in i18n/labels.rs");
+        assert!(!system_label(system, lang).name.is_empty(), "{system:?}: add a label and a help text");
     }
 }
 
-/// Every page's fields.
+/// Returns the fields of all tabs.
 fn all_fields(document: &Value) -> Vec<Field> {
     Page::ALL.iter().flat_map(|page| fields(document, *page, Lang::En)).collect()
 }
 
-/// Whether a leaf is shown by a field: by one of its own, as a machine of a set, or as part of what is chosen, such as
-/// `{"node": 1}`.
+/// Whether a field shows the leaf: directly, as a machine in a set, or as part of a choice such as `{"node": 1}`.
 fn is_shown(document: &Value, leaf: &str, fields: &[Field]) -> bool {
     let parent = leaf.rsplit_once('/').map_or("", |(parent, _)| parent);
     let is_one_of = |choices: &[Choice], value: &Value| choices.iter().any(|choice| choice.contents == *value);
@@ -59,21 +58,21 @@ fn is_shown(document: &Value, leaf: &str, fields: &[Field]) -> bool {
     })
 }
 
-/// The leaves that no field shows.
+/// Returns the leaves that no field shows.
 fn hidden(document: &Value) -> Vec<String> {
-    let mut wanted = BTreeSet::new();
-    leaves(document, "", &mut wanted);
+    let mut expected = BTreeSet::new();
+    leaves(document, "", &mut expected);
     let fields = all_fields(document);
-    wanted.remove("/version");
+    expected.remove("/version");
     if document.pointer("/system/cluster/manager/zookeeper").is_none() {
-        // Only ZooKeeper has the nodes on which workers elect.
-        wanted.remove("/system/cluster/data/workers/election");
+        // The election recipe requires ZooKeeper's znodes.
+        expected.remove("/system/cluster/data/workers/election");
     }
-    wanted.into_iter().filter(|leaf| !is_shown(document, leaf, &fields)).collect()
+    expected.into_iter().filter(|leaf| !is_shown(document, leaf, &fields)).collect()
 }
 
-/// The documents that hold all that there is, and all ready scenarios.
-fn ready() -> impl Iterator<Item = (&'static str, Value)> {
+/// Returns the test documents that use every option, and the built-in scenarios.
+fn test_documents() -> impl Iterator<Item = (&'static str, Value)> {
     let everything = [
         ("everything", include_str!("../../../../tests/data/everything.json")),
         ("cluster", include_str!("../../../../tests/data/cluster.json")),
@@ -83,7 +82,7 @@ fn ready() -> impl Iterator<Item = (&'static str, Value)> {
     all.map(|(name, text)| (name, to_value(&parse(text).unwrap_or_else(|problems| panic!("{name}: {problems}")))))
 }
 
-/// Only servers like ZooKeeper's run in a JVM, and only a virtual address is announced.
+/// JVM options apply only to ZooKeeper, and announcements only to a virtual IP.
 fn is_offered(document: &Value, leaf: &str) -> bool {
     let ensembles = ["/system/cluster/manager/zookeeper", "/system/master_standby/decision/manager/ensemble/zookeeper"];
     match leaf {
@@ -94,9 +93,9 @@ fn is_offered(document: &Value, leaf: &str) -> bool {
 }
 
 #[test]
-fn every_part_of_every_ready_scenario_can_be_reached() {
-    for (name, document) in ready() {
-        // A balancer is in the router's place, and only what any holder may answer is spread.
+fn every_value_of_every_built_in_scenario_has_a_field() {
+    for (name, document) in test_documents() {
+        // A balancer replaces the router, and balancing strategies apply only to local reads.
         let mut hidden = hidden(&document);
         let has_balancers = !ha_lab_engine::scenario::mended(&document).layout().balancers.is_empty();
         hidden.retain(|leaf| !(has_balancers && leaf.starts_with("/router")));
@@ -113,8 +112,8 @@ fn every_part_of_every_ready_scenario_can_be_reached() {
 }
 
 #[test]
-fn what_a_field_shows_is_what_stands_there() {
-    for (name, document) in ready() {
+fn every_field_shows_its_value() {
+    for (name, document) in test_documents() {
         for field in all_fields(&document) {
             let value = document.pointer(&field.pointer).unwrap();
             let fits = match &field.control {
@@ -141,13 +140,13 @@ fn what_a_field_shows_is_what_stands_there() {
 #[test]
 fn every_option_has_a_field() {
     let mut scenario = Scenario::default();
-    let Setup::MasterStandby(setup) = &mut scenario.system else { panic!("the first visit has standbys") };
+    let Setup::MasterStandby(setup) = &mut scenario.system else { panic!("the default scenario has standbys") };
     setup.fencing.lease = Some(Lease::default());
     setup.fencing.stonith = Some(Stonith::default());
     setup.backup = Some(Backup::default());
     setup.failback_after_us = Some(1);
     scenario.faults.random.push(RandomFaults::default());
-    scenario.faults.recurring.push(comes_and_goes());
+    scenario.faults.recurring.push(recurring_fault());
     let mut single = Scenario { system: Setup::SingleNode(SingleNode::default()), ..Scenario::default() };
     single.router = Router::Dns(Dns::default());
     let mut pool = Pool::default();
@@ -167,7 +166,7 @@ fn every_option_has_a_field() {
     let documents = [to_value(&scenario), to_value(&single), pool, weighted, ensemble];
     for document in documents.into_iter().chain(clusters()) {
         let mut missing = hidden(&document);
-        // What a manager's lease rules out is not offered.
+        // Options that conflict with a manager's lease are not offered.
         let ruled_out = ["/backup", "/fencing/lease", "/fencing/stonith", "/failback_after_us"];
         let managed = document.pointer("/system/master_standby/decision/manager").is_some();
         missing.retain(|pointer| !(managed && ruled_out.iter().any(|end| pointer.ends_with(end))));
@@ -176,15 +175,15 @@ fn every_option_has_a_field() {
     }
 }
 
-fn comes_and_goes() -> Recurring {
+fn recurring_fault() -> Recurring {
     let action = Action::Slow { on: Target::Node(1), permille: 3_000 };
     Recurring { action, mttf_us: 1_000_000, mttr_us: 1_000_000, distribution: Distribution::Fixed }
 }
 
 #[test]
-fn what_is_offered_to_come_and_go_can_be_undone() {
+fn only_reversible_actions_are_offered_as_recurring() {
     let mut scenario = Scenario::default();
-    scenario.faults.recurring.push(comes_and_goes());
+    scenario.faults.recurring.push(recurring_fault());
     for field in all_fields(&to_value(&scenario)) {
         let (true, Control::Choice(kinds)) = (field.pointer == "/faults/recurring/0/do", &field.control) else {
             continue;
@@ -196,7 +195,7 @@ fn what_is_offered_to_come_and_go_can_be_undone() {
     panic!("the action has a field");
 }
 
-/// Workers under both kinds of manager, and a pair under a manager's lease.
+/// Returns a master under a manager's lease, and workers under etcd and ZooKeeper.
 fn clusters() -> Vec<Value> {
     use ha_lab_engine::scenario::{Decision, Manager, ManagerLease, Zookeeper};
     let etcd = Cluster::default();
@@ -207,20 +206,20 @@ fn clusters() -> Vec<Value> {
     let mut all = vec![of(pair), of(Setup::Cluster(etcd)), of(Setup::Cluster(zookeeper))];
     for cluster in &mut all[1..] {
         cluster.as_object_mut().unwrap().remove("router"); // it has balancers
-        cluster["system"]["cluster"]["reads"] = json!("local"); // then they are spread
+        cluster["system"]["cluster"]["reads"] = json!("local"); // enables the balancing options
     }
     all
 }
 
-/// Problems of a document with other contents at a place.
-fn complaints(document: &Value, pointer: &str, contents: Value) -> Vec<Problem> {
+/// Returns the document's errors after replacing the value at `pointer`.
+fn problems_with(document: &Value, pointer: &str, contents: Value) -> Vec<Problem> {
     let mut draft = document.clone();
     *draft.pointer_mut(pointer).unwrap() = contents;
     parse(&draft.to_string()).map_or_else(|problems| problems.0, |_| Vec::new())
 }
 
 #[test]
-fn every_choice_is_a_good_one_by_itself() {
+fn every_choice_is_valid_on_its_own() {
     let pool = Scenario { system: Setup::Pool(Pool::default()), ..Scenario::default() };
     let documents: Vec<_> = [Scenario::default(), pool].iter().map(to_value).chain(clusters()).collect();
     for (document, page) in documents.iter().flat_map(|document| Page::ALL.map(|page| (document.clone(), page))) {
@@ -231,7 +230,7 @@ fn every_choice_is_a_good_one_by_itself() {
                 _ => continue,
             };
             for contents in contents {
-                let problems = complaints(&document, &field.pointer, contents);
+                let problems = problems_with(&document, &field.pointer, contents);
                 assert!(problems.is_empty(), "{}: {problems:?}", field.pointer);
             }
         }
@@ -239,15 +238,15 @@ fn every_choice_is_a_good_one_by_itself() {
 }
 
 #[test]
-fn whatever_is_chosen_in_a_schedule_can_be_run() {
-    for (name, document) in ready() {
+fn every_choice_in_a_schedule_is_valid() {
+    for (name, document) in test_documents() {
         let mut draft = document.clone();
         draft["network"]["zones"] = json!([[{ "node": 0 }]]);
         for field in fields(&draft, Page::Schedule, Lang::En) {
             let Control::Choice(choices) = &field.control else { continue };
             for choice in choices {
-                let problems = complaints(&draft, &field.pointer, choice.contents.clone());
-                // A link has two ends: who is at the other one already makes none.
+                let problems = problems_with(&draft, &field.pointer, choice.contents.clone());
+                // Choosing the machine at the other end of a link is the only expected error.
                 let is_end =
                     ["/from", "/to", "/between/0", "/between/1"].iter().any(|end| field.pointer.ends_with(end));
                 let is_fine = problems.iter().all(|one| is_end && one.expected.to_string() == "two different machines");
@@ -258,7 +257,7 @@ fn whatever_is_chosen_in_a_schedule_can_be_run() {
 }
 
 #[test]
-fn another_action_keeps_whom_the_one_before_was_for() {
+fn changing_an_action_keeps_its_target() {
     let mut document = to_value(&Scenario::default());
     document["faults"]["scheduled"] = json!([{ "at_us": 1_000_000, "do": { "freeze": { "on": { "node": 1 } } } }]);
     let choose = |document: &Value, tag: &str| {
@@ -275,11 +274,11 @@ fn another_action_keeps_whom_the_one_before_was_for() {
 
 #[test]
 fn lists_grow_and_shrink_one_by_one() {
-    for (name, document) in ready() {
+    for (name, document) in test_documents() {
         for list in all_fields(&document).iter().filter(|field| matches!(field.control, Control::List(_))) {
             let (at, longer) = change_list(&document, list).expect("no list is full");
             assert_eq!(at, list.pointer);
-            assert_eq!(complaints(&document, &at, longer.clone()), [], "{name}: {at}");
+            assert_eq!(problems_with(&document, &at, longer.clone()), [], "{name}: {at}");
             let mut draft = document.clone();
             *draft.pointer_mut(&at).unwrap() = longer;
             let shown = all_fields(&draft);
@@ -309,8 +308,8 @@ fn a_machine_belongs_to_one_zone_only() {
     document["network"]["zones"] = json!([[{ "node": 0 }, { "node": 1 }], []]);
     let toggle = |document: &mut Value, zone: &str, name: &str| {
         let shown = fields(document, Page::Machines, Lang::En);
-        let is_it = |field: &&Field| field.pointer == zone && matches!(field.control, Control::Set(..));
-        let field = shown.iter().find(is_it).unwrap();
+        let matches = |field: &&Field| field.pointer == zone && matches!(field.control, Control::Set(..));
+        let field = shown.iter().find(matches).unwrap();
         let Control::Set(choices, _) = &field.control else { unreachable!() };
         let place = choices.iter().position(|choice| choice.name == name).unwrap();
         let (at, value) = toggled(document, field, place).unwrap();
@@ -324,12 +323,12 @@ fn a_machine_belongs_to_one_zone_only() {
     assert_eq!(
         document["machines"]["down"],
         json!([{ "node": 1 }]),
-        "zones and who is down know nothing of each other"
+        "zones and the initially down machines are independent"
     );
 }
 
 #[test]
-fn what_the_system_lost_is_still_shown_and_can_be_removed() {
+fn a_removed_machine_is_still_shown_where_it_is_used() {
     let mut document = to_value(&Scenario::default());
     document["system"]["master_standby"]["standbys"] = json!(1);
     document["faults"]["scheduled"] = json!([{ "at_us": 1, "do": { "freeze": { "on": { "node": 2 } } } }]);
@@ -345,7 +344,7 @@ fn what_the_system_lost_is_still_shown_and_can_be_removed() {
 }
 
 #[test]
-fn a_problem_is_shown_at_the_field_that_it_is_about() {
+fn an_error_is_shown_at_its_field() {
     let cases = [
         (json!([{ "at_us": -1, "do": "heal" }]), "/faults/scheduled/0/at_us"),
         (json!([{ "at_us": "soon", "do": "heal" }]), "/faults/scheduled/0/at_us"),
@@ -365,15 +364,15 @@ fn a_problem_is_shown_at_the_field_that_it_is_about() {
         ),
         (json!([{ "at_us": 1, "do": { "restore_backup": { "on": "master" } } }]), "/faults/scheduled/0/do"),
     ];
-    for (scheduled, wanted) in cases {
+    for (scheduled, expected) in cases {
         let mut document = to_value(&Scenario::default());
         document["faults"]["scheduled"] = scheduled;
         let problems = parse(&document.to_string()).unwrap_err();
         let shown = fields(&document, Page::Schedule, Lang::En);
         let found = field_of(&shown, &problems.0[0].path).map(|place| shown[place].pointer.as_str());
-        assert_eq!(found, Some(wanted), "{problems}");
+        assert_eq!(found, Some(expected), "{problems}");
     }
-    // What is about something deep inside a choice is for the page that shows it.
+    // An error nested deep inside a choice belongs to the tab that shows its field.
     let document = to_value(&Scenario::default());
     assert_eq!(field_of(&fields(&document, Page::System, Lang::En), "system.master_standby.replication.mode"), None);
 }
@@ -402,7 +401,7 @@ fn numbers_are_read_as_they_are_shown() {
         assert_eq!(unit.read(text), json!(stored), "'{text}'");
         assert_eq!(unit.understood(text).as_deref(), understood, "'{text}'");
     }
-    assert_eq!(Unit::Count.read("1.5"), json!("1.5"), "one and a half standbys are none");
+    assert_eq!(Unit::Count.read("1.5"), json!("1.5"), "a count must be an integer");
     let asked = Unit::Ms.not_read("1,500", Lang::En).unwrap();
     assert!(asked.contains("1500") && asked.contains("1.5"), "{asked}");
     assert_eq!(Unit::Drift.show(&json!(-20_000)), "-0.02");

@@ -1,31 +1,26 @@
-//! Units: the document counts in microseconds and parts in a million, people do not.
+//! Converts between the integers of a scenario (microseconds, parts per million) and the numbers that people read and type.
 
 use ha_lab_systems::ha::options;
 use ha_lab_text::numbers::not_read;
 use ha_lab_text::{Lang, Texts, number_between};
-use ha_lab_typed::{self as typed, Unread, Wanted};
+use ha_lab_typed::{self as typed, NumberError, Quantity};
 use serde_json::{Value, json};
 
-/// How people read and type the numbers of the document. A type of this crate, because its public methods need the texts.
+/// The unit of a number field.
+///
+/// It mirrors [`options::Unit`], which describes the variants. The two can't be one type, because the methods here need the texts,
+/// and `ha-lab-systems` can't depend on those.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "documented on `options::Unit`")]
 pub enum Unit {
-    /// As it is.
     Count,
-    /// Microseconds in milliseconds.
     Ms,
-    /// Microseconds in seconds.
     Seconds,
-    /// Parts in a million in per cent.
     Ppm,
-    /// Parts in a million of what is nearly all, such as an availability.
     Availability,
-    /// Thousandths in per cent.
     Permille,
-    /// Thousandths as a number.
     Milli,
-    /// Thousandths as so many times.
     Times,
-    /// Parts in a billion in milliseconds gained each second.
     Drift,
 }
 
@@ -46,7 +41,7 @@ impl From<options::Unit> for Unit {
 }
 
 impl Unit {
-    /// Units of the document in one that is shown.
+    /// Returns the number of stored units in one displayed unit.
     pub fn scale(self) -> u64 {
         match self {
             Self::Count => 1,
@@ -57,7 +52,7 @@ impl Unit {
         }
     }
 
-    /// What stands behind the number.
+    /// Returns the unit's symbol.
     pub fn name(self, t: &Texts) -> &'static str {
         match self {
             Self::Count | Self::Milli => "",
@@ -69,7 +64,7 @@ impl Unit {
         }
     }
 
-    /// The number as it is shown, exactly.
+    /// Formats a stored value without rounding.
     pub fn show(self, value: &Value) -> String {
         let number = match value {
             Value::Number(number) if number.is_i64() => number.as_i64().unwrap_or_default(),
@@ -81,47 +76,47 @@ impl Unit {
         let sign = if number < 0 { "-" } else { "" };
         let text = format!("{sign}{}.{:0digits$}", parts / scale, parts % scale);
         let text = text.trim_end_matches('0').trim_end_matches('.');
-        // Without its sign, 0.9 would be nine tenths.
+        // Without a percent sign, 0.9 would be read back as 90%.
         let is_small = self == Self::Availability && number > 0 && parts <= scale;
         format!("{text}{}", if is_small { "%" } else { "" })
     }
 
-    /// A range of the document's numbers, as it is said at the field.
+    /// Describes a range of stored values in this unit.
     pub fn between(self, (min, max): (i64, i64), lang: Lang) -> String {
         let shown = |number: i64| self.show(&json!(number));
         number_between(lang, &shown(min), &shown(max), self.name(lang.texts()))
     }
 
-    /// The number that was typed; what is none stays a text, for the reader to complain about.
+    /// Parses typed text into a stored value. Invalid text is returned as a string, so that validation reports it.
     pub fn read(self, text: &str) -> Value {
-        let (wanted, places) = wanted(self);
-        // A part of a unit is no whole number of them: 1.5 standbys are none, 1.5 ms are.
-        let number = typed::read(text, wanted).ok().and_then(|number| number.shifted(places).whole());
+        let (quantity, places) = quantity(self);
+        // The stored value must be an integer: 1.5 ms is valid, but 1.5 standbys is not.
+        let number = typed::read(text, quantity).ok().and_then(|number| number.shifted(places).whole());
         number.and_then(|number| i64::try_from(number).ok()).map_or_else(|| json!(text), |number| json!(number))
     }
 
-    /// What was understood, if the text is another than the one that is shown for it.
+    /// Returns how the text was interpreted, unless that is obvious from the text.
     pub fn understood(self, text: &str) -> Option<String> {
         let shown = self.read(text).is_number().then(|| self.show(&self.read(text)))?;
         (!typed::is_clearly(text, &shown)).then_some(shown)
     }
 
-    /// Why a text is no number, if that is more than a wrong number: it can mean two things, or is not finished.
+    /// Explains error the text is not a number, if it is ambiguous, incomplete or has an invalid unit.
     pub fn not_read(self, text: &str, lang: Lang) -> Option<String> {
-        let why = typed::read(text, wanted(self).0).err()?;
-        (!matches!(why, Unread::Empty | Unread::NoNumber { .. })).then(|| not_read(lang, &why))
+        let error = typed::read(text, quantity(self).0).err()?;
+        (!matches!(error, NumberError::Empty | NumberError::NoNumber { .. })).then(|| not_read(lang, &error))
     }
 }
 
-/// What can be typed, and by how many places what is read is moved to be in the document's unit.
-fn wanted(unit: Unit) -> (Wanted, i32) {
+/// Returns the quantity to parse, and the decimal shift that converts it to the stored unit.
+fn quantity(unit: Unit) -> (Quantity, i32) {
     match unit {
-        Unit::Count => (Wanted::Count, 0),
-        Unit::Ms | Unit::Seconds => (Wanted::Time { unit_us: unit.scale() }, 0),
-        Unit::Ppm => (Wanted::Share, 6),
-        Unit::Availability => (Wanted::Availability, 6),
-        Unit::Permille => (Wanted::Share, 3),
-        Unit::Milli | Unit::Times => (Wanted::Number, 3),
-        Unit::Drift => (Wanted::Number, 6),
+        Unit::Count => (Quantity::Count, 0),
+        Unit::Ms | Unit::Seconds => (Quantity::Time { unit_us: unit.scale() }, 0),
+        Unit::Ppm => (Quantity::Share, 6),
+        Unit::Availability => (Quantity::Availability, 6),
+        Unit::Permille => (Quantity::Share, 3),
+        Unit::Milli | Unit::Times => (Quantity::Number, 3),
+        Unit::Drift => (Quantity::Number, 6),
     }
 }

@@ -1,0 +1,72 @@
+//! Restores the options that a saved scenario omits while they are off, so that older releases can read it.
+
+use ha_lab_systems::ha::options::{Field, FieldType, HasOptions};
+use serde_json::Value;
+
+use super::document::Scenario;
+use super::parse::mended;
+use super::write::{to_value, to_value_with_omitted};
+
+/// Adds every option that is omitted because it is off, so that an editor has a value to show and change.
+///
+/// The document may be invalid or incomplete. Options in lists and in missing objects are not added.
+pub fn add_omitted_options(document: &mut Value) {
+    let scenario = mended(document);
+    add(document, &to_value(&scenario), &to_value_with_omitted(&scenario), Scenario::OPTIONS);
+}
+
+/// An option is omitted if it is in `complete` but not in `saved`.
+fn add(document: &mut Value, saved: &Value, complete: &Value, options: &[Field]) {
+    let Some(fields) = document.as_object_mut() else { return };
+    for option in options.iter().filter(|option| complete.get(option.name).is_some()) {
+        let Some(saved) = saved.get(option.name) else {
+            fields.entry(option.name).or_insert_with(|| off(option));
+            continue;
+        };
+        if let (FieldType::Part(inner), Some(part)) = (option.holds, fields.get_mut(option.name)) {
+            add(part, saved, &complete[option.name], inner);
+        }
+    }
+}
+
+/// Returns the value of an option that is off.
+fn off(option: &Field) -> Value {
+    match option.holds {
+        FieldType::Flag => false.into(),
+        FieldType::Number { .. } if option.when_on.is_none() => 0.into(),
+        FieldType::Length(_) => Value::Array(Vec::new()),
+        FieldType::Number { .. } | FieldType::Part(_) => Value::Null,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::super::{parse, presets};
+    use super::*;
+
+    #[test]
+    fn omitted_options_are_added_without_changing_the_scenario() {
+        for preset in presets() {
+            let mut scenario = parse(preset.json).unwrap();
+            scenario.faults.scheduled.clear();
+            let mut document = to_value(&scenario);
+            add_omitted_options(&mut document);
+            assert_eq!(parse(&document.to_string()).as_ref(), Ok(&scenario), "{}", preset.name);
+            assert_eq!(count_fields(&document), count_fields(&to_value_with_omitted(&scenario)), "{}", preset.name);
+        }
+    }
+
+    fn count_fields(value: &Value) -> usize {
+        value.as_object().map_or(0, |fields| fields.len() + fields.values().map(count_fields).sum::<usize>())
+    }
+
+    #[test]
+    fn an_invalid_document_keeps_its_values() {
+        let mut document = json!({"system": {"master_standby": {"copy_us": "soon"}}, "machines": {}, "clients": {}});
+        add_omitted_options(&mut document);
+        let nodes = json!({"copy_us": "soon", "never_promoted": 0, "min_replicas": null, "monitor": null});
+        assert_eq!(document, json!({"system": {"master_standby": nodes}, "machines": {"names": []}, "clients": {}}));
+    }
+}
