@@ -3,12 +3,12 @@
 //! Invalid input marks its field with an error, and the last valid result stays on screen.
 
 use ha_lab_text::Lang;
-use ha_lab_theory::Wrong;
+use ha_lab_theory::ValidationError;
 use ha_lab_theory::article::Row;
 use ha_lab_theory::explore::{
     Amount, Answer, Architecture, Basis, Budget, Input, InputError, Inputs, TIMES, Time, read_as,
 };
-use ha_lab_typed::{Wanted, is_clearly};
+use ha_lab_typed::{Quantity, is_clearly};
 
 use super::blocks::Editor;
 
@@ -46,7 +46,7 @@ pub struct FieldState {
     /// The last valid value. Times are in seconds.
     pub value: f64,
     /// The error in the text.
-    pub wrong: Option<Wrong>,
+    pub wrong: Option<ValidationError>,
 }
 
 /// The calculator's state.
@@ -67,7 +67,7 @@ pub struct Calculator {
     /// The objective and its window.
     pub budget: Budget,
     /// An error that doesn't belong to a single field.
-    pub wrong: Option<Wrong>,
+    pub wrong: Option<ValidationError>,
     /// The block diagram editor, created on first use.
     board: Option<Box<Editor>>,
     /// Whether the block diagram is shown instead of an architecture.
@@ -100,13 +100,13 @@ impl Field {
     }
 
     /// Returns how to parse the field. A time without a unit is in `unit`.
-    fn wanted(self, unit: Time) -> Wanted {
+    fn wanted(self, unit: Time) -> Quantity {
         match self.amount() {
-            Amount::Time => Wanted::Time { unit_us: (unit.seconds() * 1e6) as u64 },
-            Amount::Share if self == Self::Input(Input::CommonCause) => Wanted::Share,
-            Amount::Share => Wanted::Availability,
-            Amount::Count => Wanted::Count,
-            Amount::Factor => Wanted::Number,
+            Amount::Time => Quantity::Time { unit_us: (unit.seconds() * 1e6) as u64 },
+            Amount::Share if self == Self::Input(Input::CommonCause) => Quantity::Share,
+            Amount::Share => Quantity::Availability,
+            Amount::Count => Quantity::Count,
+            Amount::Factor => Quantity::Number,
         }
     }
 
@@ -130,11 +130,15 @@ impl Field {
         }
     }
 
-    fn check(self, value: f64) -> Result<f64, Wrong> {
+    fn check(self, value: f64) -> Result<f64, ValidationError> {
         if matches!(self, Self::Availability | Self::Objective) {
             // 0 and 1 are excluded: neither gives a useful error budget, and no part is always up.
             let expected = ha_lab_theory::Range { unit: "", from: 0.0, to: 1.0, closed: false };
-            return if expected.has(value) { Ok(value) } else { Err(Wrong::Range { found: value, expected }) };
+            return if expected.has(value) {
+                Ok(value)
+            } else {
+                Err(ValidationError::Range { found: value, expected })
+            };
         }
         self.limits_from().check(value)
     }
@@ -178,13 +182,13 @@ impl FieldState {
     }
 
     /// Parses and validates the text.
-    pub(super) fn read(&self) -> Result<f64, Wrong> {
+    pub(super) fn read(&self) -> Result<f64, ValidationError> {
         self.field.check(read_as(&self.text, self.field.wanted(self.unit))?)
     }
 
     /// Whether the text can't be read as a number yet, for example because it is incomplete or ambiguous.
     pub(super) fn is_incomplete(&self) -> bool {
-        matches!(self.wrong, Some(Wrong::Typed(_)))
+        matches!(self.wrong, Some(ValidationError::Typed(_)))
     }
 
     /// Returns the parsed value in the field's unit, if the user wrote it in another notation.
@@ -207,7 +211,7 @@ pub fn show(field: Field, value: f64, unit: Time) -> String {
                 });
             let percent = format_number(format!("{digits}e{}", exponent + 2).parse().unwrap_or(value * 100.0));
             // Without a percent sign, an availability of "0.9" would be read back as 90%.
-            let is_small = value > 0.0 && value <= 0.01 && field.wanted(unit) == Wanted::Availability;
+            let is_small = value > 0.0 && value <= 0.01 && field.wanted(unit) == Quantity::Availability;
             if is_small { percent + "%" } else { percent }
         }
         Amount::Count | Amount::Factor => format_number(value),
@@ -431,7 +435,7 @@ impl Calculator {
 #[cfg(test)]
 mod tests {
     use ha_lab_theory::Kind;
-    use ha_lab_typed::Unread;
+    use ha_lab_typed::NumberError;
 
     use super::*;
 
@@ -449,10 +453,13 @@ mod tests {
         assert!(calculator.is_good() && calculator.answer.availability.down < before.availability.down);
         calculator.choose(Architecture::KOfN);
         calculator.type_in(Field::Input(Input::Needed), "7".into());
-        assert!(matches!(calculator.entry(Field::Input(Input::Needed)).wrong, Some(Wrong::Range { .. })), "7 of 3");
+        assert!(
+            matches!(calculator.entry(Field::Input(Input::Needed)).wrong, Some(ValidationError::Range { .. })),
+            "7 of 3"
+        );
         calculator.type_in(Field::Input(Input::Needed), "1.5".into());
         let wrong = &calculator.entry(Field::Input(Input::Needed)).wrong;
-        assert!(matches!(wrong, Some(Wrong::Kind { expected: Kind::Whole, .. })), "{wrong:?}");
+        assert!(matches!(wrong, Some(ValidationError::Kind { expected: Kind::Whole, .. })), "{wrong:?}");
         calculator.type_in(Field::Input(Input::Nodes), "102".into());
         assert!(calculator.entry(Field::Input(Input::Nodes)).wrong.is_some(), "more nodes than allowed");
     }
@@ -497,7 +504,7 @@ mod tests {
         calculator.type_in(mttf, "1,000".into());
         assert!(calculator.is_good() && calculator.answer == before);
         calculator.type_in(mttf, "1,500".into());
-        assert!(matches!(calculator.entry(mttf).wrong, Some(Wrong::Typed(Unread::Ambiguous { .. }))));
+        assert!(matches!(calculator.entry(mttf).wrong, Some(ValidationError::Typed(NumberError::Ambiguous { .. }))));
     }
 
     #[test]

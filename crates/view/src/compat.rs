@@ -27,6 +27,8 @@ pub type Aligned = crate::AlignedPhase;
 #[doc(hidden)]
 pub use crate::Impact as Deed;
 #[doc(hidden)]
+pub use crate::IntervalUnit as Unit;
+#[doc(hidden)]
 pub use crate::OutageInterval as Once;
 #[doc(hidden)]
 pub use crate::current_routes as way_leads_to;

@@ -68,7 +68,7 @@ pub use metrics::{AlignedPhase, NineBox, PhasePart, aligned, focused_outage, nin
 pub use network::Network;
 pub use node_state::{Health, NodeView, countdown, current_routes, is_probe_message, leading_log, nodes, only_node};
 pub use objective::objective;
-pub use outage_interval::{OutageInterval, Unit};
+pub use outage_interval::{IntervalUnit, OutageInterval};
 pub use quorum::{Quorum, configuration};
 pub use scaling::{scale_to_fill, scale_to_fit};
 pub use stage_layout::{Density, Link, Placement, RouterKind, StageLayout};

@@ -4,14 +4,14 @@ use ha_lab_engine::lesson::limits;
 use ha_lab_engine::snapshot::MAX_TIME_US;
 use ha_lab_text::numbers::not_read;
 use ha_lab_text::{self as i18n, Lang};
-use ha_lab_typed::{self as typed, Wanted};
+use ha_lab_typed::{self as typed, Quantity};
 
-const SECONDS: Wanted = Wanted::Time { unit_us: 1_000_000 };
+const SECONDS: Quantity = Quantity::Time { unit_us: 1_000_000 };
 
 /// The kind and range of number that an input accepts. Times are in microseconds, and fractions in percent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NumberInput {
-    wanted: Wanted,
+    wanted: Quantity,
     min: u64,
     max: u64,
 }
@@ -22,18 +22,18 @@ impl NumberInput {
     /// How long a run plays before it answers a prediction question.
     pub const WAIT: Self = Self { wanted: SECONDS, min: 1_000_000, max: limits::HOURS * 3_600_000_000 };
     /// A percentage, rounded down to an integer.
-    pub const PERCENT: Self = Self { wanted: Wanted::Share, min: 0, max: 100 };
+    pub const PERCENT: Self = Self { wanted: Quantity::Share, min: 0, max: 100 };
     /// A seed. The maximum is the largest integer that a JavaScript number holds exactly.
-    pub const SEED: Self = Self { wanted: Wanted::Count, min: 0, max: (1 << 53) - 1 };
+    pub const SEED: Self = Self { wanted: Quantity::Count, min: 0, max: (1 << 53) - 1 };
     /// The number of votes for a choice in a poll.
-    pub const HANDS: Self = Self { wanted: Wanted::Count, min: 0, max: super::lesson::MOST_HANDS as u64 };
+    pub const HANDS: Self = Self { wanted: Quantity::Count, min: 0, max: super::lesson::MOST_HANDS as u64 };
 
     /// Parses a number. Returns `None` exactly when [`NumberInput::complaint`] returns an error.
     pub fn read(self, text: &str) -> Option<u64> {
         let number = typed::read(text, self.wanted).ok().filter(|number| number.to_f64() >= 0.0)?;
         let whole = match self.wanted {
-            Wanted::Count => number.whole(),
-            Wanted::Share => number.shifted(2).before_the_point(),
+            Quantity::Count => number.whole(),
+            Quantity::Share => number.shifted(2).before_the_point(),
             _ => number.before_the_point(),
         };
         u64::try_from(whole?).ok().filter(|whole| (self.min..=self.max).contains(whole))

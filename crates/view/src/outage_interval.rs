@@ -1,11 +1,11 @@
 //! The input field for the assumed time between outages. Invalid input keeps the last valid value.
 
 use ha_lab_sim::Micros;
-use ha_lab_typed::{self as typed, Decimal, Wanted};
+use ha_lab_typed::{self as typed, Decimal, Quantity};
 
 /// A unit of time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unit {
+pub enum IntervalUnit {
     /// Hours.
     Hour,
     /// Days.
@@ -14,7 +14,7 @@ pub enum Unit {
     Month,
 }
 
-impl Unit {
+impl IntervalUnit {
     /// From the shortest.
     pub const ALL: [Self; 3] = [Self::Hour, Self::Day, Self::Month];
 
@@ -39,7 +39,7 @@ pub struct OutageInterval {
     /// The text as typed.
     pub text: String,
     /// The selected unit.
-    pub unit: Unit,
+    pub unit: IntervalUnit,
     /// The last valid value.
     pub every_us: Micros,
     /// Whether the text is invalid.
@@ -48,7 +48,7 @@ pub struct OutageInterval {
 
 impl Default for OutageInterval {
     fn default() -> Self {
-        Self { text: "30".into(), unit: Unit::Day, every_us: 30 * Unit::Day.us(), wrong: false }
+        Self { text: "30".into(), unit: IntervalUnit::Day, every_us: 30 * IntervalUnit::Day.us(), wrong: false }
     }
 }
 
@@ -61,13 +61,13 @@ impl OutageInterval {
 
     /// Selects a unit by its index.
     pub fn measured_in(&mut self, place: usize) {
-        self.unit = Unit::ALL[place.min(Unit::ALL.len() - 1)];
+        self.unit = IntervalUnit::ALL[place.min(IntervalUnit::ALL.len() - 1)];
         self.read();
     }
 
     fn read(&mut self) {
         let unit_us = self.unit.us();
-        let every_us = typed::read(&self.text, Wanted::Time { unit_us }).ok().and_then(Decimal::before_the_point);
+        let every_us = typed::read(&self.text, Quantity::Time { unit_us }).ok().and_then(Decimal::before_the_point);
         let every_us = every_us.and_then(|us| Micros::try_from(us).ok());
         let every_us = every_us.filter(|us| (unit_us / MIN_DIVISOR..=unit_us * MAX_UNITS).contains(us));
         self.wrong = every_us.is_none();
@@ -76,14 +76,14 @@ impl OutageInterval {
 
     /// Serializes the field for browser storage. Returns `None` if it is invalid.
     pub fn kept(&self) -> Option<String> {
-        let place = Unit::ALL.iter().position(|unit| *unit == self.unit)?;
+        let place = IntervalUnit::ALL.iter().position(|unit| *unit == self.unit)?;
         (!self.wrong).then(|| format!("{place} {}", self.text.trim()))
     }
 
     /// Parses a stored field. Returns `None` if it is invalid.
     pub fn from_kept(kept: &str) -> Option<Self> {
         let (place, text) = kept.split_once(' ')?;
-        let mut interval = Self { unit: *Unit::ALL.get(place.parse::<usize>().ok()?)?, ..Self::default() };
+        let mut interval = Self { unit: *IntervalUnit::ALL.get(place.parse::<usize>().ok()?)?, ..Self::default() };
         interval.typed(text.to_owned());
         (!interval.wrong).then_some(interval)
     }

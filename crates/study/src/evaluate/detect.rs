@@ -4,7 +4,7 @@
 //! start, end or duration equally well and disagree, the user has to choose.
 
 use ha_lab_systems::sort;
-use ha_lab_typed::Unread;
+use ha_lab_typed::NumberError;
 
 use super::column::{Column, Name, Rank};
 use super::sheet::Row;
@@ -108,7 +108,7 @@ impl<'a> Profile<'a> {
         let times =
             times.filter(|times| !is_amount && !(name.is_duration() && (is_number || *times == Times::TimeOfDay)));
         let is_duration = matches!(times, None | Some(Times::TimeOfDay))
-            && mostly(&|cell| matches!(duration::read(cell, name.unit()), Ok(_) | Err(Unread::Ambiguous { .. })));
+            && mostly(&|cell| matches!(duration::read(cell, name.unit()), Ok(_) | Err(NumberError::Ambiguous { .. })));
         let is_range = mostly(&|cell| datetime::range(cell).is_some());
         Self { index, name, has_name: !header.is_empty(), sample, times, is_range, is_duration, is_number }
     }

@@ -1,6 +1,6 @@
 //! Durations as people, spreadsheets and monitoring tools write them.
 
-use ha_lab_typed::{self as typed, Unread, Wanted};
+use ha_lab_typed::{self as typed, NumberError, Quantity};
 
 use super::column::is_in;
 
@@ -89,20 +89,20 @@ pub fn agree(a: i64, b: i64) -> bool {
 }
 
 /// Parses a duration into seconds. Without a `unit`, a bare number is in minutes.
-pub fn read(text: &str, unit: Option<Unit>) -> Result<i64, Unread> {
-    let invalid = || Unread::NoNumber { found: text.trim().chars().take(24).collect() };
+pub fn read(text: &str, unit: Option<Unit>) -> Result<i64, NumberError> {
+    let invalid = || NumberError::NoNumber { found: text.trim().chars().take(24).collect() };
     let text = exact(text);
     let seconds = if text.contains([':', '：']) {
         let clock = clock(text, unit).ok_or_else(invalid)?;
         // 35:12 is rarely 35 hours, but it can be.
         if unit.is_none() && has_two_parts(text) && clock >= 86_400.0 {
             let readings = [format!("{text}:00"), format!("0:{text}")];
-            return Err(Unread::Ambiguous { found: text.to_owned(), readings });
+            return Err(NumberError::Ambiguous { found: text.to_owned(), readings });
         }
         clock
     } else {
         let unit_us = unit.unwrap_or(Unit::Minutes).definition().0 * 1_000;
-        typed::read(&with_plain_units(text), Wanted::Time { unit_us })?.to_f64() / 1e6
+        typed::read(&with_plain_units(text), Quantity::Time { unit_us })?.to_f64() / 1e6
     };
     if (0.0..LONGEST_S).contains(&seconds) { Ok(libm::round(seconds) as i64) } else { Err(invalid()) }
 }
@@ -194,7 +194,7 @@ mod tests {
         }
         assert_eq!(read("1M 3d 4h", None), Ok(2_865_600));
         assert_eq!((read("半小时", None), read("1个半小时", None)), (Ok(1_800), Ok(5_400)));
-        assert!(matches!(read("35:12", None), Err(Unread::Ambiguous { .. })));
+        assert!(matches!(read("35:12", None), Err(NumberError::Ambiguous { .. })));
         for text in ["", "long", "1:99", "-5", "a:b", "-1:20", "P1", "Pending"] {
             assert!(read(text, None).is_err(), "{text}");
         }

@@ -1,7 +1,7 @@
 //! Turns rows into incidents. A row that can't be counted gets a remark with its line.
 
 use ha_lab_systems::sort;
-use ha_lab_typed::{self as typed, Unread, Wanted};
+use ha_lab_typed::{self as typed, NumberError, Quantity};
 
 use super::calendar::{Calendar, Near, Record, Time};
 use super::column::{Column, Name};
@@ -378,13 +378,13 @@ impl Reader<'_> {
         Ok((to, None))
     }
 
-    fn parse_duration(&self, cell: &str) -> Result<i64, Unread> {
+    fn parse_duration(&self, cell: &str) -> Result<i64, NumberError> {
         duration::read(&cell.replace(|letter| Some(letter) == self.thousands, ""), self.unit)
     }
 
     fn duration(&mut self, cell: &str) -> Result<i64, RemarkKind> {
         let seconds = self.parse_duration(cell).map_err(|why| match why {
-            Unread::Ambiguous { found, readings } => RemarkKind::TwoMeanings { found, readings },
+            NumberError::Ambiguous { found, readings } => RemarkKind::TwoMeanings { found, readings },
             _ => RemarkKind::InvalidDuration { found: short(cell) },
         })?;
         if duration::is_bare(cell) {
@@ -406,7 +406,7 @@ impl Reader<'_> {
     fn users(&self, record: &Record, from: i64) -> Option<Users> {
         let cell = self.table.cell(record.row, Column::Users);
         // Larger numbers are Unix timestamps.
-        let count = typed::read(cell, Wanted::Count).ok().and_then(typed::Decimal::whole);
+        let count = typed::read(cell, Quantity::Count).ok().and_then(typed::Decimal::whole);
         if let Some(count) = count.filter(|count| *count < 1_000_000_000) {
             return u64::try_from(count).ok().map(Users::Count);
         }

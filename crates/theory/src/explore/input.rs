@@ -1,6 +1,6 @@
 //! The inputs of architectures: their kinds, slider ranges and valid ranges.
 
-use ha_lab_typed::{Unread, Wanted};
+use ha_lab_typed::{NumberError, Quantity};
 
 use crate::problem::{Kind, Range, ValidationError};
 use crate::{decimal, limits};
@@ -341,17 +341,17 @@ impl Input {
 /// assert!(read("many", false).is_err());
 /// ```
 pub fn read(text: &str, percent: bool) -> Result<f64, ValidationError> {
-    read_as(text, if percent { Wanted::Share } else { Wanted::Number })
+    read_as(text, if percent { Quantity::Share } else { Quantity::Number })
 }
 
 /// Parses user input of the `wanted` kind. Shares are returned from 0 to 1, times in seconds.
-pub fn read_as(text: &str, wanted: Wanted) -> Result<f64, ValidationError> {
+pub fn read_as(text: &str, wanted: Quantity) -> Result<f64, ValidationError> {
     let number = ha_lab_typed::read(text, wanted).map_err(|why| match why {
-        Unread::Empty => ValidationError::Kind { found: String::new(), expected: Kind::Number },
-        Unread::NoNumber { found } => ValidationError::Kind { found, expected: Kind::Number },
+        NumberError::Empty => ValidationError::Kind { found: String::new(), expected: Kind::Number },
+        NumberError::NoNumber { found } => ValidationError::Kind { found, expected: Kind::Number },
         other => ValidationError::Typed(other),
     })?;
-    let is_time = matches!(wanted, Wanted::Time { .. } | Wanted::Duration);
+    let is_time = matches!(wanted, Quantity::Time { .. } | Quantity::Duration);
     Ok(if is_time { number.shifted(-6) } else { number }.to_f64())
 }
 

@@ -8,7 +8,7 @@ use ha_lab_text::{Lang, numbers};
 use ha_lab_theory::blocks::{ARCHITECTURES, Answer, Block, BlockError, BlockPath, Kind, KnownPart, to_request};
 use ha_lab_theory::explore::{self, Amount, FormulaParts, Input, Time};
 use ha_lab_theory::models::Model;
-use ha_lab_theory::{Problem, Range, Request, Share, Wrong, limits};
+use ha_lab_theory::{Problem, Range, Request, Share, ValidationError, limits};
 use ha_lab_typed::NoText;
 
 use super::drafts::{Drafts, has_error};
@@ -276,7 +276,7 @@ impl Editor {
 
     /// Reports a file that couldn't be read as text.
     pub fn refuse(&mut self, why: NoText) {
-        self.file = Some(vec![Problem { field: String::new(), wrong: Wrong::NoText(why) }]);
+        self.file = Some(vec![Problem { field: String::new(), wrong: ValidationError::NoText(why) }]);
     }
 
     /// Restores the diagram of an earlier visit. Does nothing if it is invalid.
@@ -496,7 +496,7 @@ fn put_value(kind: &mut Kind, entry: &mut FieldState) {
             if expected.has(value) {
                 *needed = value as u32;
             } else {
-                entry.wrong = Some(Wrong::Range { found: value, expected });
+                entry.wrong = Some(ValidationError::Range { found: value, expected });
             }
         }
         _ => {}
@@ -508,7 +508,7 @@ fn parse_diagram(text: &str) -> Result<Block, Vec<Problem>> {
     match Request::parse(text)?.model {
         Model::Composite(composite) => Ok(composite.block),
         other => {
-            let wrong = Wrong::Family { found: format!("\"{}\"", other.family()), right: vec!["composite"] };
+            let wrong = ValidationError::Family { found: format!("\"{}\"", other.family()), right: vec!["composite"] };
             Err(vec![Problem { field: "family".into(), wrong }])
         }
     }

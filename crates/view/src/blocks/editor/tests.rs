@@ -20,7 +20,7 @@ fn invalid_input_is_marked_and_keeps_the_last_result() {
     assert!(editor.is_good() && editor.answer.availability.down < before.availability.down);
     editor.look(vec![1]);
     editor.type_in(Field::Input(Input::Needed), "4".into());
-    assert!(matches!(editor.entries[0].wrong, Some(Wrong::Range { .. })), "four of three");
+    assert!(matches!(editor.entries[0].wrong, Some(ValidationError::Range { .. })), "four of three");
 }
 
 #[test]
