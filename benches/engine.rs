@@ -7,11 +7,11 @@
 //! 1 ms disk syncs, 50 ms heartbeats and 5 writes a second, with the trace hash and metrics on. Each runs without a
 //! probe, and with a probe every 50 ms. The benchmark also times seeking in sessions of 1 and 100 hours.
 
-use ha_lab::measure::MetricsRecorder;
-use ha_lab::player::Player;
-use ha_lab::scenario::{Run, parse, preset};
-use ha_lab::sim::{SimTime, TraceHash};
-use ha_lab::study::years::{Distribution, FailoverConfig, Serving, Study, SystemModel, Tally};
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{Run, parse, preset};
+use ha_lab_sim::{SimTime, TraceHash};
+use ha_lab_study::years::{Distribution, FailoverConfig, Serving, Study, SystemModel, Tally};
+use ha_lab_systems::measure::MetricsRecorder;
 
 const SIMULATED_S: u64 = 3_600;
 

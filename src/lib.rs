@@ -1,18 +1,62 @@
-//! HA Lab (高可用实验室): a laboratory for high availability.
+//! HA Lab (高可用实验室) runs real failover and consensus state machines on simulated machines.
 //!
-//! Real failover state machines run on simulated machines. This is the whole library under one name, and the home of the
-//! command line; its layers are the crates in `crates`, and `ARCHITECTURE.md` says which may know which.
+//! A run is deterministic: its scenario, seed and actions decide every result. All times are simulated, and a name that ends
+//! in `_us` is in microseconds.
+//!
+//! | to | use |
+//! | --- | --- |
+//! | load a scenario | [`built_in_scenario`], [`parse_scenario`] |
+//! | run it | [`Player::new`], [`Player::seek`] |
+//! | inject a fault | [`Player::act`] with an [`Action`] |
+//! | read the metrics | [`Player::metrics`] |
+//! | run it with many seeds | [`Study::run`], [`Summary::of`] |
+//! | solve an availability model | [`Model::solve`] with parameters from [`models`] |
+//!
+//! ```
+//! use ha_lab::{Action, Player, SimTime, Target, parse_scenario};
+//!
+//! // Every field has a default. The default system is a master with two standbys.
+//! let mut player = Player::new(parse_scenario(r#"{"version": 1, "seed": 7}"#)?);
+//! player.seek(SimTime::from_secs(10));
+//! player.act(Action::MachineCrash { on: Target::Master })?;
+//! player.seek(SimTime::from_secs(30));
+//!
+//! let metrics = player.metrics();
+//! assert_eq!((metrics.failovers, metrics.writes.lost), (1, 0));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! The repository's `examples` directory has two complete programs. For traces, protocols and the types of a scenario's
+//! options, depend on the layer crates, such as `ha-lab-engine`.
+
+mod compat;
 
 #[doc(hidden)]
-#[expect(deprecated, reason = "a released path")]
-pub use ha_lab_engine::moment;
-pub use ha_lab_engine::{compare, explain, lesson, player, scenario, snapshot, why};
-pub use ha_lab_sim as sim;
-pub use ha_lab_study as study;
-pub use ha_lab_systems::{ha, measure};
-pub use ha_lab_text as i18n;
-pub use ha_lab_theory as theory;
-pub use ha_lab_typed as typed;
-#[cfg(target_arch = "wasm32")]
-pub use ha_lab_ui as ui;
-pub use ha_lab_view as view;
+pub use compat::*;
+pub use ha_lab_engine::player::Player;
+pub use ha_lab_engine::scenario::{Action, ActionError, Problems, Scenario, Target, parse as parse_scenario};
+use ha_lab_engine::scenario::{preset, presets};
+pub use ha_lab_sim::SimTime;
+pub use ha_lab_study::{Outage, RunResult, Study, Summary};
+pub use ha_lab_systems::measure::Metrics;
+pub use ha_lab_theory::{Model, Outputs, Value, models};
+
+/// Returns the built-in scenario with this name, or `None` if there isn't one.
+///
+/// ```
+/// let scenario = ha_lab::built_in_scenario("crash").unwrap();
+/// assert_eq!(scenario.title.en, "The master crashes");
+/// assert!(ha_lab::built_in_scenario("no-such-scenario").is_none());
+/// ```
+pub fn built_in_scenario(name: &str) -> Option<Scenario> {
+    preset(name).map(|preset| parse_scenario(preset.json).expect("built-in scenarios are valid"))
+}
+
+/// Returns the names of the built-in scenarios, in teaching order.
+///
+/// ```
+/// assert!(ha_lab::built_in_names().any(|name| name == "split-brain"));
+/// ```
+pub fn built_in_names() -> impl Iterator<Item = &'static str> {
+    presets().iter().map(|preset| preset.name)
+}

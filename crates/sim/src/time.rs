@@ -25,6 +25,11 @@ impl SimTime {
         Self(us)
     }
 
+    /// The instant `seconds` after the start, saturating at [`SimTime::NEVER`].
+    pub const fn from_secs(seconds: u64) -> Self {
+        Self(seconds.saturating_mul(1_000_000))
+    }
+
     /// Microseconds since the start.
     pub const fn us(self) -> Micros {
         self.0

@@ -28,6 +28,17 @@ pub enum Value {
     Table(Vec<Outputs>),
 }
 
+impl Value {
+    /// Returns the value of a number or a share, and `None` for anything else.
+    pub fn as_f64(&self) -> Option<f64> {
+        match self {
+            Self::Number(number) => Some(*number),
+            Self::Share(share) => Some(share.up),
+            Self::Text(_) | Self::Group(_) | Self::Table(_) => None,
+        }
+    }
+}
+
 impl Outputs {
     /// Creates an empty set of results.
     pub fn new() -> Self {

@@ -49,7 +49,7 @@ use ha_lab_systems::ha::Ha;
 pub use ha_lab_systems::measure::recorder::RecordedEvent;
 use ha_lab_systems::measure::recorder::TraceRecorder;
 pub use ha_lab_systems::measure::{Flight, Lost};
-use ha_lab_systems::measure::{MetricsRecorder, Violation};
+use ha_lab_systems::measure::{Metrics, MetricsRecorder, Violation};
 pub use history::ActionOutcome;
 pub use lookahead::Lookahead;
 pub use pace::{Pace, SPEEDS};
@@ -165,6 +165,11 @@ impl Player {
     /// Returns the world at the playhead.
     pub fn world(&self) -> &World<Ha> {
         self.run.world()
+    }
+
+    /// Returns the metrics from the start of the run up to the playhead.
+    pub fn metrics(&self) -> Metrics {
+        self.metrics_recorder().metrics(self.now())
     }
 
     /// Returns the metrics recorder at the playhead.
