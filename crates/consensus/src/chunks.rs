@@ -15,13 +15,13 @@ pub struct Chunks<T> {
     base: u32,
     last: u32,
     /// All but the first and the last are full.
-    pieces: VecDeque<Rc<Vec<T>>>,
+    list: VecDeque<Rc<Vec<T>>>,
 }
 
 impl<T: Clone> Chunks<T> {
     /// Creates an empty list whose first entry will have index `base + 1`.
     pub fn behind(base: u32) -> Self {
-        Self { base, last: base, pieces: VecDeque::new() }
+        Self { base, last: base, list: VecDeque::new() }
     }
 
     /// Index before the first entry.
@@ -49,25 +49,25 @@ impl<T: Clone> Chunks<T> {
         if index <= self.base || index > self.last {
             return None;
         }
-        let (chunk, offset) = self.place(index);
-        self.pieces[chunk].get(offset)
+        let (chunk, offset) = self.locate(index);
+        self.list[chunk].get(offset)
     }
 
     /// Iterates over the entries and their indexes, oldest first.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (u32, &T)> {
         let (base, skipped) = (self.base, self.base % CHUNK);
-        self.pieces.iter().enumerate().flat_map(move |(chunk, entries)| {
+        self.list.iter().enumerate().flat_map(move |(chunk, entries)| {
             let first = if chunk == 0 { base + 1 } else { base - skipped + chunk as u32 * CHUNK + 1 };
             entries.iter().enumerate().map(move |(offset, entry)| (first + offset as u32, entry))
         })
     }
 
     /// Returns the positions, in `self` and in `other`, of chunks that cover the same index range.
-    fn twins(&self, other: &Self) -> impl Iterator<Item = (usize, usize)> + use<T> {
+    fn matching_chunks(&self, other: &Self) -> impl Iterator<Item = (usize, usize)> + use<T> {
         let (mine, theirs) = ((self.base / CHUNK) as usize, (other.base / CHUNK) as usize);
         let from = mine.max(theirs);
-        let upto = (mine + self.pieces.len()).min(theirs + other.pieces.len());
-        (from..upto).map(move |piece| (piece - mine, piece - theirs))
+        let upto = (mine + self.list.len()).min(theirs + other.list.len());
+        (from..upto).map(move |chunk| (chunk - mine, chunk - theirs))
     }
 
     /// Shares the memory of equal chunks with `other`. The contents do not change.
@@ -75,32 +75,32 @@ impl<T: Clone> Chunks<T> {
     where
         T: PartialEq,
     {
-        for (mine, theirs) in self.twins(other) {
-            let (piece, twin) = (&mut self.pieces[mine], &other.pieces[theirs]);
-            if !Rc::ptr_eq(piece, twin) && piece == twin {
-                *piece = Rc::clone(twin);
+        for (mine, theirs) in self.matching_chunks(other) {
+            let (chunk, matching) = (&mut self.list[mine], &other.list[theirs]);
+            if !Rc::ptr_eq(chunk, matching) && chunk == matching {
+                *chunk = Rc::clone(matching);
             }
         }
     }
 
     /// Returns the address and size in bytes of each chunk. Shared chunks have the same address.
     pub fn memory(&self) -> impl Iterator<Item = (usize, usize)> {
-        self.pieces.iter().map(|piece| (Rc::as_ptr(piece).addr(), piece.capacity() * size_of::<T>()))
+        self.list.iter().map(|chunk| (Rc::as_ptr(chunk).addr(), chunk.capacity() * size_of::<T>()))
     }
 
     /// Returns the number of chunks shared with `other`.
     pub fn shared_with(&self, other: &Self) -> usize {
-        self.twins(other).filter(|(mine, theirs)| Rc::ptr_eq(&self.pieces[*mine], &other.pieces[*theirs])).count()
+        self.matching_chunks(other).filter(|(mine, theirs)| Rc::ptr_eq(&self.list[*mine], &other.list[*theirs])).count()
     }
 
     /// Appends an entry and returns its index.
     pub fn push(&mut self, entry: T) -> u32 {
-        match self.pieces.back_mut() {
+        match self.list.back_mut() {
             Some(chunk) if !self.last.is_multiple_of(CHUNK) => Rc::make_mut(chunk).push(entry),
             _ => {
                 let mut chunk = Vec::with_capacity(CHUNK as usize);
                 chunk.push(entry);
-                self.pieces.push_back(Rc::new(chunk));
+                self.list.push_back(Rc::new(chunk));
             }
         }
         self.last += 1;
@@ -115,12 +115,12 @@ impl<T: Clone> Chunks<T> {
             return 0;
         }
         if keep == self.base {
-            self.pieces.clear();
+            self.list.clear();
         } else {
-            let (chunk, offset) = self.place(keep);
-            self.pieces.truncate(chunk + 1);
-            if self.pieces[chunk].len() > offset + 1 {
-                Rc::make_mut(&mut self.pieces[chunk]).truncate(offset + 1);
+            let (chunk, offset) = self.locate(keep);
+            self.list.truncate(chunk + 1);
+            if self.list[chunk].len() > offset + 1 {
+                Rc::make_mut(&mut self.list[chunk]).truncate(offset + 1);
             }
         }
         self.last = keep;
@@ -133,18 +133,18 @@ impl<T: Clone> Chunks<T> {
         while self.base < index {
             let until = (self.base - self.base % CHUNK + CHUNK).min(self.last);
             if until <= index {
-                self.pieces.pop_front();
+                self.list.pop_front();
                 self.base = until;
             } else {
                 let dropped = (index - self.base) as usize;
-                Rc::make_mut(&mut self.pieces[0]).drain(..dropped);
+                Rc::make_mut(&mut self.list[0]).drain(..dropped);
                 self.base = index;
             }
         }
     }
 
     /// Returns the chunk and offset of the entry at `index`.
-    fn place(&self, index: u32) -> (usize, usize) {
+    fn locate(&self, index: u32) -> (usize, usize) {
         let chunk = (index - 1) / CHUNK - self.base / CHUNK;
         let offset = if chunk == 0 { index - 1 - self.base } else { (index - 1) % CHUNK };
         (chunk as usize, offset as usize)
@@ -157,7 +157,7 @@ mod tests {
 
     /// After any truncation, the list matches a plain list and equals one built directly from the remaining entries.
     #[test]
-    fn cutting_at_either_end_leaves_what_a_plain_list_has() {
+    fn truncation_at_either_end_matches_a_plain_list() {
         for base in [0, 1, 63, 64, 65, 200] {
             for last in [base, base + 1, base + 64, base + 130] {
                 let mut whole = Chunks::behind(base);

@@ -27,13 +27,13 @@ pub enum CloseReason {
 
 /// The connection state at one end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum End {
+pub(super) enum EndState {
     /// The handshake is in progress.
     Opening,
     /// Established, as far as this end can tell.
     Open,
     /// This end has no connection.
-    Gone,
+    Closed,
 }
 
 /// A message on a connection.
@@ -46,7 +46,7 @@ pub(super) struct Segment<S: System> {
 
 /// One direction of a connection.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Lane<S: System> {
+pub(super) struct Direction<S: System> {
     /// Segments that wait for the handshake or behind an undelivered segment.
     pub(super) held: VecDeque<Segment<S>>,
     /// No later segment arrives before this.
@@ -54,23 +54,23 @@ pub(super) struct Lane<S: System> {
     /// When the handshake, or the first segment of `held`, first failed.
     pub(super) stalled_since: Option<SimTime>,
     /// The backoff before the next retransmission.
-    pub(super) pause_us: Micros,
+    pub(super) backoff_us: Micros,
 }
 
-impl<S: System> Lane<S> {
+impl<S: System> Direction<S> {
     fn new() -> Self {
         Self {
             held: VecDeque::new(),
             last_arrival: SimTime::ZERO,
             stalled_since: None,
-            pause_us: limits::RETRANSMIT_FIRST_US,
+            backoff_us: limits::RETRANSMIT_FIRST_US,
         }
     }
 
     /// Resets the backoff after a successful transmission.
-    pub(super) fn moves_on(&mut self) {
+    pub(super) fn reset_backoff(&mut self) {
         self.stalled_since = None;
-        self.pause_us = limits::RETRANSMIT_FIRST_US;
+        self.backoff_us = limits::RETRANSMIT_FIRST_US;
     }
 }
 
@@ -78,18 +78,25 @@ impl<S: System> Lane<S> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Connection<S: System> {
     pub(super) id: u64,
-    pub(super) opener: MachineId,
+    pub(super) initiator: MachineId,
     pub(super) opened_at: SimTime,
-    pub(super) ends: [End; 2],
-    /// `lanes[i]` carries what end `i` sends.
-    pub(super) lanes: [Lane<S>; 2],
+    pub(super) ends: [EndState; 2],
+    /// `directions[i]` carries what end `i` sends.
+    pub(super) directions: [Direction<S>; 2],
     /// Whether each end still holds an older, half-open connection that this one replaced.
     pub(super) stale: [bool; 2],
 }
 
 impl<S: System> Connection<S> {
-    pub(super) fn new(id: u64, opener: MachineId, at: SimTime) -> Self {
-        Self { id, opener, opened_at: at, ends: [End::Gone; 2], lanes: [Lane::new(), Lane::new()], stale: [false; 2] }
+    pub(super) fn new(id: u64, initiator: MachineId, at: SimTime) -> Self {
+        Self {
+            id,
+            initiator,
+            opened_at: at,
+            ends: [EndState::Closed; 2],
+            directions: [Direction::new(), Direction::new()],
+            stale: [false; 2],
+        }
     }
 }
 
@@ -97,36 +104,36 @@ impl<S: System> Connection<S> {
 #[derive(Clone, Debug)]
 pub(super) struct Connections<S: System> {
     machines: usize,
-    places: Vec<Option<Box<Connection<S>>>>,
+    slots: Vec<Option<Box<Connection<S>>>>,
 }
 
 impl<S: System> Connections<S> {
     pub(super) fn new(machines: usize) -> Self {
-        Self { machines, places: vec![None; machines * machines] }
+        Self { machines, slots: vec![None; machines * machines] }
     }
 
-    fn place(&self, Pair(lower, higher): Pair) -> usize {
+    fn slot_index(&self, Pair(lower, higher): Pair) -> usize {
         lower.index() * self.machines + higher.index()
     }
 
     pub(super) fn get(&self, pair: Pair) -> Option<&Connection<S>> {
-        self.places[self.place(pair)].as_deref()
+        self.slots[self.slot_index(pair)].as_deref()
     }
 
     pub(super) fn get_mut(&mut self, pair: Pair) -> Option<&mut Connection<S>> {
-        let place = self.place(pair);
-        self.places[place].as_deref_mut()
+        let place = self.slot_index(pair);
+        self.slots[place].as_deref_mut()
     }
 
     /// Inserts a connection and returns the one it replaces.
     pub(super) fn insert(&mut self, pair: Pair, connection: Connection<S>) -> Option<Box<Connection<S>>> {
-        let place = self.place(pair);
-        self.places[place].replace(Box::new(connection))
+        let place = self.slot_index(pair);
+        self.slots[place].replace(Box::new(connection))
     }
 
     pub(super) fn remove(&mut self, pair: Pair) {
-        let place = self.place(pair);
-        self.places[place] = None;
+        let place = self.slot_index(pair);
+        self.slots[place] = None;
     }
 
     /// Returns the connections of one machine, ordered by pair.

@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use super::disk::{Disk, Ticket};
 use super::limits;
-use super::queue::Place;
-use super::rng::{Domain, Series};
+use super::queue::Position;
+use super::rng::{Domain, KeyPrefix};
 use super::system::{Input, Output, SourceLocation, System};
 use super::time::{Clock, LocalTime, Micros, SimTime};
 use super::world::MachineId;
@@ -77,14 +77,14 @@ pub struct ArmedTimer<T> {
     pub deadline: LocalTime,
     pub(super) generation: u64,
     /// The queue position at which the timer fires.
-    pub(super) due: Place,
+    pub(super) due: Position,
     /// The timer's queue entry. An entry that is popped before `due` is requeued at `due`.
-    pub(super) entry: Option<Place>,
+    pub(super) entry: Option<Position>,
 }
 
 /// An item in a machine's inbox.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Waiting<S: System> {
+pub(super) enum InboxItem<S: System> {
     /// An input and the number of the event that caused it.
     Input(Input<S>, u64),
     /// An expired timer, ignored if its generation has changed by the time it is handled.
@@ -93,7 +93,7 @@ pub(super) enum Waiting<S: System> {
 
 /// The effects of a step, held until the step ends.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Held<S: System> {
+pub(super) struct HeldEffects<S: System> {
     pub(super) ends: SimTime,
     /// The number of the event that caused the step.
     pub(super) cause: u64,
@@ -106,24 +106,24 @@ pub struct Machine<S: System> {
     pub(super) spec: MachineSpec,
     pub(super) status: Status,
     /// The incarnation number, used to discard events scheduled before a crash.
-    pub(super) life: u32,
+    pub(super) incarnation: u32,
     pub(super) process: Option<S::Process>,
     pub(super) clock: Clock,
     pub(super) disk: Disk<S>,
     pub(super) timers: Vec<ArmedTimer<S::Timer>>,
-    pub(super) inbox: VecDeque<Waiting<S>>,
+    pub(super) inbox: VecDeque<InboxItem<S>>,
     /// The number of messages (probes) spending their service time in parallel before they enter the inbox.
-    pub(super) beside: u32,
+    pub(super) parallel_messages: u32,
     /// Effects of the step under way, and when it ends; they are kept while the machine is frozen.
-    pub(super) held: Option<Held<S>>,
+    pub(super) held: Option<HeldEffects<S>>,
     pub(super) slow_permille: u32,
     pub(super) next_ticket: Ticket,
     pub(super) timers_set: u64,
-    pub(super) timer_rng: Series,
+    pub(super) timer_rng: KeyPrefix,
     pub(super) steps: u64,
-    pub(super) step_rng: Series,
+    pub(super) step_rng: KeyPrefix,
     /// The source location of the process's last state transition.
-    pub(super) turned_at: Option<SourceLocation>,
+    pub(super) last_transition: Option<SourceLocation>,
 }
 
 impl<S: System> Machine<S> {
@@ -131,21 +131,21 @@ impl<S: System> Machine<S> {
         Self {
             spec,
             status: Status::Down,
-            life: 0,
+            incarnation: 0,
             process: None,
             clock: Clock::new(spec.clock_offset_us, spec.clock_rate_ppb),
             disk: Disk::new(durable, spec.sync_us),
             timers: Vec::new(),
             inbox: VecDeque::new(),
-            beside: 0,
+            parallel_messages: 0,
             held: None,
             slow_permille: 1000,
             next_ticket: Ticket::FIRST,
             timers_set: 0,
-            timer_rng: Series::new(seed, Domain::Timer, id.number().into()),
+            timer_rng: KeyPrefix::new(seed, Domain::Timer, id.number().into()),
             steps: 0,
-            step_rng: Series::new(seed, Domain::Step, id.number().into()),
-            turned_at: None,
+            step_rng: KeyPrefix::new(seed, Domain::Step, id.number().into()),
+            last_transition: None,
         }
     }
 
@@ -186,7 +186,7 @@ impl<S: System> Machine<S> {
 
     /// Returns the source location of the process's last state transition, if any.
     pub fn turned_at(&self) -> Option<SourceLocation> {
-        self.turned_at
+        self.last_transition
     }
 
     /// Returns the number of queued inputs.
@@ -215,21 +215,21 @@ impl<S: System> Machine<S> {
 
     /// Whether the inbox is full.
     pub(super) fn is_full(&self) -> bool {
-        self.inbox.len() + self.beside as usize >= limits::INBOX
+        self.inbox.len() + self.parallel_messages as usize >= limits::INBOX
     }
 
     /// Whether it can take a step now.
-    pub(super) fn is_free(&self) -> bool {
+    pub(super) fn is_idle(&self) -> bool {
         self.status == Status::Up && self.held.is_none()
     }
 
     /// Discards all volatile state.
-    pub(super) fn lose_memory(&mut self) {
+    pub(super) fn clear_volatile_state(&mut self) {
         self.process = None;
         self.timers.clear();
         self.inbox.clear();
-        self.beside = 0;
+        self.parallel_messages = 0;
         self.held = None;
-        self.life += 1;
+        self.incarnation += 1;
     }
 }

@@ -1,6 +1,6 @@
 //! The network between machines: latency, jitter, loss, cut links and partitions.
 
-use super::rng::{Domain, Rng, Series};
+use super::rng::{Domain, KeyPrefix, Rng};
 use super::time::Micros;
 use super::world::MachineId;
 
@@ -29,7 +29,7 @@ pub struct Link {
     /// Injected loss, in parts per million.
     pub extra_loss_ppm: u32,
     sent: u64,
-    rng: Series,
+    rng: KeyPrefix,
 }
 
 /// All links, and the partition if there is one.
@@ -42,7 +42,7 @@ pub struct Network {
 
 /// Whether a datagram arrives, and with what latency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fate {
+pub(super) enum Delivery {
     Arrives(Micros),
     Lost,
 }
@@ -58,7 +58,7 @@ impl Network {
                 jitter_us: 0,
                 extra_loss_ppm: 0,
                 sent: 0,
-                rng: Series::new(seed, Domain::Message, u64::from(from.number()) << 8 | u64::from(to.number())),
+                rng: KeyPrefix::new(seed, Domain::Message, u64::from(from.number()) << 8 | u64::from(to.number())),
             }
         };
         let links = (0..machines * machines).map(link).collect();
@@ -90,12 +90,12 @@ impl Network {
         !self.link(from, to).cut && (self.groups == 0 || self.group(from) == self.group(to))
     }
 
-    pub(super) fn is_parted_into(&self, groups: u64) -> bool {
+    pub(super) fn is_partitioned_into(&self, groups: u64) -> bool {
         self.groups == groups
     }
 
     /// Whether the network has no cut link and no partition.
-    pub(super) fn is_whole(&self) -> bool {
+    pub(super) fn is_fully_connected(&self) -> bool {
         self.groups == 0 && self.links.iter().all(|link| !link.cut)
     }
 
@@ -112,34 +112,34 @@ impl Network {
 
     /// Draws loss and latency for the next message, as a function of (link, ordinal) alone.
     #[inline]
-    pub(super) fn draw(&mut self, from: MachineId, to: MachineId) -> Fate {
+    pub(super) fn draw(&mut self, from: MachineId, to: MachineId) -> Delivery {
         self.link_mut(from, to).draw()
     }
 
     /// Returns the latency of the next message, if it arrives. Unlike `draw`, draws nothing when the link is blocked.
     #[inline]
-    pub(super) fn carry(&mut self, from: MachineId, to: MachineId) -> Option<Micros> {
-        let parted = self.groups != 0 && self.group(from) != self.group(to);
+    pub(super) fn transmit(&mut self, from: MachineId, to: MachineId) -> Option<Micros> {
+        let partitioned = self.groups != 0 && self.group(from) != self.group(to);
         let link = self.link_mut(from, to);
-        if parted || link.cut {
+        if partitioned || link.cut {
             return None;
         }
         match link.draw() {
-            Fate::Arrives(takes) => Some(takes),
-            Fate::Lost => None,
+            Delivery::Arrives(takes) => Some(takes),
+            Delivery::Lost => None,
         }
     }
 }
 
 impl Link {
     #[inline]
-    fn draw(&mut self) -> Fate {
+    fn draw(&mut self) -> Delivery {
         let mut rng = self.rng.rng(self.sent);
         self.sent += 1;
         if rng.chance_ppm(self.spec.loss_ppm.saturating_add(self.extra_loss_ppm)) {
-            return Fate::Lost;
+            return Delivery::Lost;
         }
-        Fate::Arrives(self.latency(&mut rng))
+        Delivery::Arrives(self.latency(&mut rng))
     }
 
     #[inline]

@@ -2,7 +2,7 @@
 //!
 //! A timing wheel (Varghese and Lauck 1987). The next two seconds are divided into buckets, each a short sorted list, so
 //! insertion costs the same with ten messages in flight as with a thousand. Later events wait in one sorted overflow list. Both
-//! hold only indices into a slab (`shelves`), so an event never moves until it is popped.
+//! hold only indices into a slab, so an event never moves until it is popped.
 
 use super::time::SimTime;
 
@@ -17,12 +17,12 @@ const NONE: u32 = u32::MAX;
 
 /// A position in the queue: time, then insertion order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Place {
+pub(super) struct Position {
     pub(super) at: SimTime,
     order: u64,
 }
 
-impl Place {
+impl Position {
     /// Returns the number of whole bucket intervals since time zero.
     #[inline]
     fn tick(self) -> u64 {
@@ -38,7 +38,7 @@ fn bucket_of(tick: u64) -> usize {
 /// The queue position and list link of a slab entry.
 #[derive(Clone, Copy, Debug)]
 struct Slot {
-    place: Place,
+    position: Position,
     /// The next entry in the bucket's circular list; [`NONE`] for an entry in the overflow list.
     next: u32,
 }
@@ -46,207 +46,207 @@ struct Slot {
 /// The queue of pending events.
 #[derive(Clone, Debug)]
 pub(super) struct Queue<T> {
-    shelves: Vec<Option<T>>,
+    slab: Vec<Option<T>>,
     /// One per slab entry.
     slots: Vec<Slot>,
-    empty: Vec<u32>,
+    free: Vec<u32>,
     /// The last entry of each bucket, because most insertions append.
     tails: Box<[u32; BUCKETS]>,
     /// Which buckets hold anything.
-    filled: [u64; WORDS],
+    occupied: [u64; WORDS],
     /// The start of the wheel: the tick of the last popped event.
     tick: u64,
     /// The overflow list: entries that were beyond the wheel when inserted, soonest last.
-    beyond: Vec<u32>,
+    overflow: Vec<u32>,
     /// The entry to pop next.
-    soonest: u32,
+    head: u32,
     next_order: u64,
 }
 
 impl<T> Queue<T> {
     pub(super) fn new() -> Self {
         Self {
-            shelves: Vec::new(),
+            slab: Vec::new(),
             slots: Vec::new(),
-            empty: Vec::new(),
+            free: Vec::new(),
             tails: Box::new([NONE; BUCKETS]),
-            filled: [0; WORDS],
+            occupied: [0; WORDS],
             tick: 0,
-            beyond: Vec::new(),
-            soonest: NONE,
+            overflow: Vec::new(),
+            head: NONE,
             next_order: 0,
         }
     }
 
     #[inline(always)]
     pub(super) fn push(&mut self, at: SimTime, what: T) {
-        let place = self.reserve(at);
-        self.push_at(place, what);
+        let position = self.reserve(at);
+        self.push_at(position, what);
     }
 
     /// Reserves the next position at this time, for an event that may be inserted later.
-    pub(super) fn reserve(&mut self, at: SimTime) -> Place {
-        let place = Place { at, order: self.next_order };
+    pub(super) fn reserve(&mut self, at: SimTime) -> Position {
+        let position = Position { at, order: self.next_order };
         self.next_order += 1;
-        place
+        position
     }
 
     /// Inserts at a reserved position that has not passed yet. Inlined so that the event is built in place.
     #[inline(always)]
-    pub(super) fn push_at(&mut self, place: Place, what: T) {
-        let shelf = self.line_up(place);
-        self.shelves[shelf as usize].get_or_insert(what);
+    pub(super) fn push_at(&mut self, position: Position, what: T) {
+        let entry = self.allocate(position);
+        self.slab[entry as usize].get_or_insert(what);
     }
 
     /// Allocates an empty slab entry and queues it at this position.
-    fn line_up(&mut self, place: Place) -> u32 {
-        let shelf = self.empty.pop().unwrap_or_else(|| {
-            self.shelves.push(None);
-            self.slots.push(Slot { place, next: NONE });
-            u32::try_from(self.shelves.len() - 1).expect("everything that is due comes from a buffer with a limit")
+    fn allocate(&mut self, position: Position) -> u32 {
+        let entry = self.free.pop().unwrap_or_else(|| {
+            self.slab.push(None);
+            self.slots.push(Slot { position, next: NONE });
+            u32::try_from(self.slab.len() - 1).expect("everything that is due comes from a buffer with a limit")
         });
-        let next = if place.tick().wrapping_sub(self.tick) < BUCKETS as u64 {
-            self.link(shelf, place)
+        let next = if position.tick().wrapping_sub(self.tick) < BUCKETS as u64 {
+            self.link(entry, position)
         } else {
-            let later = self.beyond.partition_point(|other| self.slot(*other).place > place);
-            self.beyond.insert(later, shelf);
+            let later = self.overflow.partition_point(|other| self.slot(*other).position > position);
+            self.overflow.insert(later, entry);
             NONE
         };
-        self.slots[shelf as usize] = Slot { place, next };
-        if self.is_before(place, self.soonest) {
-            self.soonest = shelf;
+        self.slots[entry as usize] = Slot { position, next };
+        if self.is_before(position, self.head) {
+            self.head = entry;
         }
-        shelf
+        entry
     }
 
     /// Links an entry into its bucket and returns its successor.
-    fn link(&mut self, shelf: u32, place: Place) -> u32 {
-        let bucket = bucket_of(place.tick());
+    fn link(&mut self, entry: u32, position: Position) -> u32 {
+        let bucket = bucket_of(position.tick());
         let mut before = self.tails[bucket];
         if before == NONE {
-            self.tails[bucket] = shelf;
-            self.filled[bucket / 64] |= 1 << (bucket % 64);
-            return shelf;
+            self.tails[bucket] = entry;
+            self.occupied[bucket / 64] |= 1 << (bucket % 64);
+            return entry;
         }
-        if self.slot(before).place < place {
-            self.tails[bucket] = shelf;
+        if self.slot(before).position < position {
+            self.tails[bucket] = entry;
         } else {
-            before = self.last_before(place, before);
+            before = self.last_before(position, before);
         }
-        std::mem::replace(&mut self.slots[before as usize].next, shelf)
+        std::mem::replace(&mut self.slots[before as usize].next, entry)
     }
 
     /// Unlinks an entry from its bucket, where it follows `before`.
-    fn unlink(&mut self, bucket: usize, before: u32, shelf: u32) {
-        if before == shelf {
+    fn unlink(&mut self, bucket: usize, before: u32, entry: u32) {
+        if before == entry {
             self.tails[bucket] = NONE;
-            self.filled[bucket / 64] &= !(1 << (bucket % 64));
+            self.occupied[bucket / 64] &= !(1 << (bucket % 64));
             return;
         }
-        self.slots[before as usize].next = self.slot(shelf).next;
-        if self.tails[bucket] == shelf {
+        self.slots[before as usize].next = self.slot(entry).next;
+        if self.tails[bucket] == entry {
             self.tails[bucket] = before;
         }
     }
 
-    /// Returns the bucket's last entry before `place`, or `tail` if there is none. `tail` must not be before `place`.
-    fn last_before(&self, place: Place, tail: u32) -> u32 {
+    /// Returns the bucket's last entry before `position`, or `tail` if there is none. `tail` must not be before `position`.
+    fn last_before(&self, position: Position, tail: u32) -> u32 {
         let mut before = tail;
-        while self.slot(self.slot(before).next).place < place {
+        while self.slot(self.slot(before).next).position < position {
             before = self.slot(before).next;
         }
         before
     }
 
-    fn slot(&self, shelf: u32) -> &Slot {
-        &self.slots[shelf as usize]
+    fn slot(&self, entry: u32) -> &Slot {
+        &self.slots[entry as usize]
     }
 
-    /// Whether `place` comes before the entry's position. Every position comes before [`NONE`].
-    fn is_before(&self, place: Place, shelf: u32) -> bool {
-        self.slots.get(shelf as usize).is_none_or(|slot| place < slot.place)
+    /// Whether `position` comes before the entry's position. Every position comes before [`NONE`].
+    fn is_before(&self, position: Position, entry: u32) -> bool {
+        self.slots.get(entry as usize).is_none_or(|slot| position < slot.position)
     }
 
-    fn find_soonest(&self) -> u32 {
+    fn find_head(&self) -> u32 {
         let on_wheel = self.first_bucket().map_or(NONE, |bucket| self.slot(self.tails[bucket]).next);
-        let beyond = self.beyond.last().copied();
-        beyond.filter(|shelf| self.is_before(self.slot(*shelf).place, on_wheel)).unwrap_or(on_wheel)
+        let overflow = self.overflow.last().copied();
+        overflow.filter(|entry| self.is_before(self.slot(*entry).position, on_wheel)).unwrap_or(on_wheel)
     }
 
     /// Returns the first non-empty bucket, scanning once around the wheel from its start.
     fn first_bucket(&self) -> Option<usize> {
         let from = bucket_of(self.tick);
-        let ahead = self.filled[from / 64] >> (from % 64);
+        let ahead = self.occupied[from / 64] >> (from % 64);
         if ahead != 0 {
             return Some(from + ahead.trailing_zeros() as usize);
         }
-        let word = (0..WORDS).map(|step| (from / 64 + 1 + step) % WORDS).find(|word| self.filled[*word] != 0)?;
-        Some(word * 64 + self.filled[word].trailing_zeros() as usize)
+        let word = (0..WORDS).map(|step| (from / 64 + 1 + step) % WORDS).find(|word| self.occupied[*word] != 0)?;
+        Some(word * 64 + self.occupied[word].trailing_zeros() as usize)
     }
 
     /// Returns the number of pending events.
     pub(super) fn len(&self) -> usize {
-        self.shelves.len() - self.empty.len()
+        self.slab.len() - self.free.len()
     }
 
     /// Returns the time of the next event.
     pub(super) fn next_at(&self) -> Option<SimTime> {
-        self.slots.get(self.soonest as usize).map(|slot| slot.place.at)
+        self.slots.get(self.head as usize).map(|slot| slot.position.at)
     }
 
     #[inline]
-    pub(super) fn pop(&mut self) -> Option<(Place, T)> {
-        let shelf = self.soonest;
-        let Slot { place, next } = *self.slots.get(shelf as usize)?;
+    pub(super) fn pop(&mut self) -> Option<(Position, T)> {
+        let entry = self.head;
+        let Slot { position, next } = *self.slots.get(entry as usize)?;
         if next == NONE {
-            self.beyond.pop();
+            self.overflow.pop();
         } else {
-            let bucket = bucket_of(place.tick());
-            self.unlink(bucket, self.tails[bucket], shelf);
+            let bucket = bucket_of(position.tick());
+            self.unlink(bucket, self.tails[bucket], entry);
         }
-        self.tick = self.tick.max(place.tick());
-        self.soonest = self.find_soonest();
-        self.empty.push(shelf);
-        let what = self.shelves[shelf as usize].take().expect("what is in line lies on its shelf");
-        Some((place, what))
+        self.tick = self.tick.max(position.tick());
+        self.head = self.find_head();
+        self.free.push(entry);
+        let what = self.slab[entry as usize].take().expect("what is in line lies on its shelf");
+        Some((position, what))
     }
 
     /// Cancels the event at this position.
-    pub(super) fn remove(&mut self, place: Place) {
-        let Some(shelf) = self.take_from_wheel(place).or_else(|| self.take_from_beyond(place)) else { return };
-        self.shelves[shelf as usize] = None;
-        self.empty.push(shelf);
-        if shelf == self.soonest {
-            self.soonest = self.find_soonest();
+    pub(super) fn remove(&mut self, position: Position) {
+        let Some(entry) = self.take_from_wheel(position).or_else(|| self.take_from_overflow(position)) else { return };
+        self.slab[entry as usize] = None;
+        self.free.push(entry);
+        if entry == self.head {
+            self.head = self.find_head();
         }
     }
 
-    fn take_from_wheel(&mut self, place: Place) -> Option<u32> {
-        let bucket = bucket_of(place.tick());
-        let tail = Some(self.tails[bucket]).filter(|tail| *tail != NONE && self.slot(*tail).place >= place)?;
-        let before = self.last_before(place, tail);
-        let shelf = Some(self.slot(before).next).filter(|shelf| self.slot(*shelf).place == place)?;
-        self.unlink(bucket, before, shelf);
-        Some(shelf)
+    fn take_from_wheel(&mut self, position: Position) -> Option<u32> {
+        let bucket = bucket_of(position.tick());
+        let tail = Some(self.tails[bucket]).filter(|tail| *tail != NONE && self.slot(*tail).position >= position)?;
+        let before = self.last_before(position, tail);
+        let entry = Some(self.slot(before).next).filter(|entry| self.slot(*entry).position == position)?;
+        self.unlink(bucket, before, entry);
+        Some(entry)
     }
 
-    fn take_from_beyond(&mut self, place: Place) -> Option<u32> {
-        let index = self.beyond.binary_search_by(|shelf| place.cmp(&self.slot(*shelf).place)).ok()?;
-        Some(self.beyond.remove(index))
+    fn take_from_overflow(&mut self, position: Position) -> Option<u32> {
+        let index = self.overflow.binary_search_by(|entry| position.cmp(&self.slot(*entry).position)).ok()?;
+        Some(self.overflow.remove(index))
     }
 
     /// Frees the capacity left over from peak load, without changing the pending events or their order.
     pub(super) fn shrink(&mut self) {
         let mut tight = Self { tick: self.tick, next_order: self.next_order, ..Self::new() };
-        while let Some((place, what)) = self.pop() {
-            tight.push_at(place, what);
+        while let Some((position, what)) = self.pop() {
+            tight.push_at(position, what);
         }
         *self = tight;
     }
 
     /// Iterates over pending events in no particular order. Use it for display only, never for decisions.
     pub(super) fn iter(&self) -> impl Iterator<Item = (SimTime, &T)> {
-        self.slots.iter().zip(&self.shelves).filter_map(|(slot, what)| Some((slot.place.at, what.as_ref()?)))
+        self.slots.iter().zip(&self.slab).filter_map(|(slot, what)| Some((slot.position.at, what.as_ref()?)))
     }
 }
 
@@ -258,7 +258,7 @@ mod tests {
     use crate::{Domain, Rng};
 
     #[test]
-    fn whatever_enters_and_is_taken_back_all_comes_up_as_from_a_sorted_set() {
+    fn random_pushes_and_removals_match_a_sorted_set() {
         let turn_us = BUCKET_US * BUCKETS as u64;
         for seed in 0..100 {
             let mut rng = Rng::keyed(seed, Domain::Timer, 0, 0);
@@ -267,36 +267,36 @@ mod tests {
             for _ in 0..2_000 {
                 match rng.below(100) {
                     0..50 => {
-                        // At once, in one bucket, on the wheel, around its end, and turns ahead.
+                        // Due now, in the same bucket, on the wheel, near its end, or several revolutions ahead.
                         let end = (turn_us - 2 * BUCKET_US, turn_us + BUCKET_US);
                         let ranges = [(0, 0), (0, BUCKET_US), (0, turn_us), end, (0, 5 * turn_us)];
                         let (lo, hi) = ranges[rng.below(5) as usize];
-                        let place = queue.reserve(now.after(rng.between(lo, hi)));
-                        queue.push_at(place, place);
-                        sorted.insert(place);
-                        ever.push(place);
+                        let position = queue.reserve(now.after(rng.between(lo, hi)));
+                        queue.push_at(position, position);
+                        sorted.insert(position);
+                        ever.push(position);
                     }
                     50..65 => {
-                        // Some have come up already, or were taken back before.
-                        let Some(place) = ever.iter().nth_back(rng.below(20) as usize) else { continue };
-                        queue.remove(*place);
-                        sorted.remove(place);
+                        // Some entries have already been popped or removed.
+                        let Some(position) = ever.iter().nth_back(rng.below(20) as usize) else { continue };
+                        queue.remove(*position);
+                        sorted.remove(position);
                     }
                     65 => queue.shrink(),
                     _ => {
                         let first = sorted.pop_first();
                         assert_eq!(queue.pop(), first.zip(first), "seed {seed}");
-                        now = first.map_or(now, |place| place.at);
+                        now = first.map_or(now, |position| position.at);
                     }
                 }
-                assert_eq!(queue.next_at(), sorted.first().map(|place| place.at), "seed {seed}");
+                assert_eq!(queue.next_at(), sorted.first().map(|position| position.at), "seed {seed}");
             }
-            assert_eq!(queue.iter().map(|(_, place)| *place).collect::<BTreeSet<_>>(), sorted, "seed {seed}");
+            assert_eq!(queue.iter().map(|(_, position)| *position).collect::<BTreeSet<_>>(), sorted, "seed {seed}");
         }
     }
 
     #[test]
-    fn equal_times_come_first_in_first_out() {
+    fn equal_times_are_first_in_first_out() {
         let mut queue = Queue::new();
         for (at, what) in [(5, 'b'), (1, 'a'), (5, 'c'), (5, 'd')] {
             queue.push(SimTime::from_us(at), what);
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rush_that_is_over_takes_no_room() {
+    fn shrink_frees_memory_after_a_burst() {
         let mut queue = Queue::new();
         for us in 0..1_000 {
             queue.push(SimTime::from_us(us), us);
@@ -316,7 +316,7 @@ mod tests {
         }
         let mut same = queue.clone();
         queue.shrink();
-        assert_eq!((same.shelves.len(), queue.shelves.len()), (1_000, 10));
+        assert_eq!((same.slab.len(), queue.slab.len()), (1_000, 10));
         for queue in [&mut queue, &mut same] {
             queue.push(SimTime::from_us(995), 0);
         }
@@ -325,14 +325,14 @@ mod tests {
     }
 
     #[test]
-    fn who_enters_late_still_has_the_place_that_was_reserved() {
+    fn a_late_push_keeps_its_reserved_position() {
         let mut queue = Queue::new();
         let at = SimTime::from_us;
-        let place = queue.reserve(at(5));
+        let position = queue.reserve(at(5));
         queue.push(at(5), 'b');
         queue.push(at(1), 'x');
         assert_eq!(queue.pop().map(|(_, what)| what), Some('x'));
-        queue.push_at(place, 'a');
+        queue.push_at(position, 'a');
         let order: String = std::iter::from_fn(|| queue.pop()).map(|(_, what)| what).collect();
         assert_eq!(order, "ab");
     }

@@ -32,7 +32,7 @@ pub enum Domain {
 
 /// A premixed key without its ordinal, shared by all generators of one owner and domain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Series(u64);
+pub(super) struct KeyPrefix(u64);
 
 /// A random number generator for one key.
 ///
@@ -53,7 +53,7 @@ const fn mix(word: u64) -> u64 {
     z ^ (z >> 31)
 }
 
-impl Series {
+impl KeyPrefix {
     /// Mixes the common prefix of the keys (`seed`, `domain`, `who`, …).
     #[inline]
     pub(super) const fn new(seed: u64, domain: Domain, who: u64) -> Self {
@@ -71,7 +71,7 @@ impl Rng {
     /// Returns the generator for the key (`seed`, `domain`, `who`, `ordinal`).
     #[inline]
     pub fn keyed(seed: u64, domain: Domain, who: u64, ordinal: u64) -> Self {
-        Series::new(seed, domain, who).rng(ordinal)
+        KeyPrefix::new(seed, domain, who).rng(ordinal)
     }
 
     /// 64 random bits.
@@ -118,14 +118,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dice_are_keyed_not_consumed() {
+    fn a_draw_depends_only_on_its_key() {
         let mut first = Rng::keyed(1, Domain::Message, 3, 9);
         let _other = Rng::keyed(1, Domain::Message, 3, 10).word();
         assert_eq!(first.word(), Rng::keyed(1, Domain::Message, 3, 9).word());
     }
 
     #[test]
-    fn dice_are_the_generator_of_the_library() {
+    fn output_matches_the_reference_split_mix_64() {
         use rand::{Rng as _, SeedableRng as _};
         let (mut ours, mut theirs) = (Rng(u64::MAX - 7), rand_xoshiro::SplitMix64::seed_from_u64(u64::MAX - 7));
         for _ in 0..100 {

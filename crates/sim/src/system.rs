@@ -180,14 +180,14 @@ pub struct Outbox<S: System> {
     items: Vec<Output<S>>,
     next_ticket: Ticket,
     /// The source location of this step's last state transition.
-    turned_at: Option<SourceLocation>,
+    last_transition: Option<SourceLocation>,
     /// The source location to record instead of the caller's.
-    speaks_for: Option<SourceLocation>,
+    location_override: Option<SourceLocation>,
 }
 
 impl<S: System> Outbox<S> {
     pub(super) fn new(items: Vec<Output<S>>, next_ticket: Ticket) -> Self {
-        Self { items, next_ticket, turned_at: None, speaks_for: None }
+        Self { items, next_ticket, last_transition: None, location_override: None }
     }
 
     /// Creates an outbox without a world, for testing a single process.
@@ -197,12 +197,12 @@ impl<S: System> Outbox<S> {
 
     /// Returns the source location of this step's last state transition, if any.
     pub fn turned_at(&self) -> Option<SourceLocation> {
-        self.turned_at
+        self.last_transition
     }
 
     /// Attributes later notes to `place` instead of the caller. Used to forward the notes of an embedded protocol core.
     pub fn speak_for(&mut self, place: Option<SourceLocation>) {
-        self.speaks_for = place;
+        self.location_override = place;
     }
 
     pub(super) fn into_parts(self) -> (Vec<Output<S>>, Ticket) {
@@ -306,7 +306,7 @@ impl<S: System> Outbox<S> {
     #[track_caller]
     pub fn note(&mut self, note: S::Note) {
         if S::is_turn(&note) {
-            self.turned_at = Some(self.speaks_for.unwrap_or(Location::caller()));
+            self.last_transition = Some(self.location_override.unwrap_or(Location::caller()));
         }
         self.put(|| Output::Note(0, note));
     }

@@ -3,18 +3,18 @@
 /// Returns the low and high words of the product.
 #[inline(always)]
 pub(super) fn product(a: u64, b: u64) -> (u64, u64) {
-    if cfg!(target_arch = "wasm32") { by_halves(a, b) } else { at_once(a, b) }
+    if cfg!(target_arch = "wasm32") { product_by_halves(a, b) } else { native_product(a, b) }
 }
 
 #[inline(always)]
-fn at_once(a: u64, b: u64) -> (u64, u64) {
+fn native_product(a: u64, b: u64) -> (u64, u64) {
     let product = u128::from(a) * u128::from(b);
     (product as u64, (product >> 64) as u64)
 }
 
 /// Multiplies in 32-bit halves. WebAssembly has no wide multiply, and `u128` compiles to a call that returns through memory.
 #[inline(always)]
-fn by_halves(a: u64, b: u64) -> (u64, u64) {
+fn product_by_halves(a: u64, b: u64) -> (u64, u64) {
     const LOW: u64 = 0xffff_ffff;
     // Nothing overflows. Wrapping operations avoid the overflow checks, which would make that same call.
     let times_plus = |x: u64, y: u64, carry: u64| x.wrapping_mul(y).wrapping_add(carry);
@@ -34,13 +34,13 @@ mod tests {
     use crate::{Domain, Rng};
 
     #[test]
-    fn by_halves_the_product_is_the_same() {
+    fn the_product_by_halves_matches_the_native_product() {
         let mut rng = Rng::keyed(1, Domain::Step, 0, 0);
         let mut words = vec![0, 1, u32::MAX.into(), 1 << 32, u64::MAX];
         words.extend((0..100).map(|_| rng.word()));
         for a in &words {
             for b in &words {
-                assert_eq!(by_halves(*a, *b), at_once(*a, *b), "{a} × {b}");
+                assert_eq!(product_by_halves(*a, *b), native_product(*a, *b), "{a} × {b}");
             }
         }
     }

@@ -7,11 +7,11 @@ mod machines;
 pub use fault::{Detail, Fault, Origin, Scope};
 use serde::Serialize;
 
-use super::connection::{CloseReason, Connections, End, Pair, Segment};
+use super::connection::{CloseReason, Connections, EndState, Pair, Segment};
 use super::limits;
-use super::machine::{ArmedTimer, Held, Machine, MachineSpec, Status, Waiting};
-use super::network::{Fate, LinkSpec, Network};
-use super::queue::{Place, Queue};
+use super::machine::{ArmedTimer, HeldEffects, InboxItem, Machine, MachineSpec, Status};
+use super::network::{Delivery, LinkSpec, Network};
+use super::queue::{Position, Queue};
 use super::system::{Input, MessageBrief, Outbox, Output, Process, System, Wire};
 use super::time::{Micros, SimTime};
 use super::trace::{Event, Loss, Sink};
@@ -53,7 +53,7 @@ pub struct WorldSpec<S: System> {
 
 /// A scheduled event.
 #[derive(Clone, Debug)]
-enum Due<S: System> {
+enum Scheduled<S: System> {
     Datagram {
         id: u64,
         from: MachineId,
@@ -67,7 +67,7 @@ enum Due<S: System> {
         segment: Segment<S>,
     },
     /// A message has spent its service time in parallel (see `System::weighs`).
-    Beside {
+    ParallelServiceEnds {
         from: MachineId,
         to: MachineId,
         life: u32,
@@ -76,33 +76,33 @@ enum Due<S: System> {
         cause: u64,
     },
     /// A connection request reaches its target.
-    Call {
+    Syn {
         connection: u64,
         from: MachineId,
         to: MachineId,
     },
     /// The handshake reply reaches the initiator.
-    Answer {
+    SynAck {
         connection: u64,
         from: MachineId,
         to: MachineId,
     },
     /// A close notification reaches `to`.
-    Hangup {
+    Close {
         connection: u64,
         peer: MachineId,
         to: MachineId,
         reason: CloseReason,
     },
     /// A lost close notification is retransmitted.
-    HangupAgain {
+    CloseRetransmit {
         connection: u64,
         from: MachineId,
         to: MachineId,
         reason: CloseReason,
     },
     /// A retransmission timeout expires.
-    Retry {
+    Retransmit {
         connection: u64,
         from: MachineId,
         to: MachineId,
@@ -149,15 +149,15 @@ pub struct World<S: System> {
     machines: Vec<Machine<S>>,
     network: Network,
     connections: Connections<S>,
-    queue: Queue<Due<S>>,
+    queue: Queue<Scheduled<S>>,
     connection_timeout_us: Micros,
     /// Number of the next trace event.
     order: u64,
     next_message: u64,
     next_connection: u64,
-    steps_now: u32,
+    steps_this_instant: u32,
     /// A pool of empty effect vectors for reuse.
-    spare: Vec<Vec<Output<S>>>,
+    effect_pool: Vec<Vec<Output<S>>>,
 }
 
 impl<S: System> World<S> {
@@ -188,8 +188,8 @@ impl<S: System> World<S> {
             order: 0,
             next_message: 0,
             next_connection: 0,
-            steps_now: 0,
-            spare: Vec::new(),
+            steps_this_instant: 0,
+            effect_pool: Vec::new(),
         }
     }
 
@@ -258,10 +258,10 @@ impl<S: System> World<S> {
     /// Returns the messages in flight, in no particular order.
     pub fn in_flight(&self) -> impl Iterator<Item = InFlight<S::Brief>> {
         self.queue.iter().filter_map(|(arrives, due)| match due {
-            Due::Datagram { id, from, to, body } => {
+            Scheduled::Datagram { id, from, to, body } => {
                 Some(InFlight { id: *id, from: *from, to: *to, arrives, brief: body.brief() })
             }
-            Due::Segment { from, to, segment, .. } => {
+            Scheduled::Segment { from, to, segment, .. } => {
                 Some(InFlight { id: segment.id, from: *from, to: *to, arrives, brief: segment.brief })
             }
             _ => None,
@@ -274,7 +274,7 @@ impl<S: System> World<S> {
             && self
                 .connections
                 .get(Pair::new(machine, peer))
-                .is_some_and(|connection| connection.ends[Pair::new(machine, peer).side(machine)] == End::Open)
+                .is_some_and(|connection| connection.ends[Pair::new(machine, peer).side(machine)] == EndState::Open)
     }
 
     /// Runs everything that happens up to and including `until`, and moves the time there.
@@ -284,7 +284,7 @@ impl<S: System> World<S> {
         }
         if self.now < until {
             self.now = until;
-            self.steps_now = 0;
+            self.steps_this_instant = 0;
         }
     }
 
@@ -295,41 +295,43 @@ impl<S: System> World<S> {
         let at = place.at;
         debug_assert!(at >= self.now, "time does not go back");
         if at > self.now {
-            self.steps_now = 0;
+            self.steps_this_instant = 0;
         }
-        self.steps_now += 1;
-        assert!(self.steps_now < limits::STEPS_PER_INSTANT, "livelock at {} µs", at.us());
+        self.steps_this_instant += 1;
+        assert!(self.steps_this_instant < limits::STEPS_PER_INSTANT, "livelock at {} µs", at.us());
         self.now = at;
         match due {
-            Due::Datagram { id, from, to, body } => self.datagram_arrives(id, from, to, body, sink),
-            Due::Segment { connection, from, to, segment } => {
+            Scheduled::Datagram { id, from, to, body } => self.datagram_arrives(id, from, to, body, sink),
+            Scheduled::Segment { connection, from, to, segment } => {
                 self.segment_arrives(connection, from, to, segment, sink);
             }
-            Due::Beside { from, to, life, body, cause } => self.beside_ends((from, to), life, body, cause, sink),
-            Due::Call { connection, from, to } => self.call_arrives(connection, from, to, sink),
-            Due::Answer { connection, from, to } => self.answer_arrives(connection, from, to, sink),
-            Due::Hangup { connection, peer, to, reason } => self.hang_up(connection, peer, to, reason, sink),
-            Due::HangupAgain { connection, from, to, reason } => {
+            Scheduled::ParallelServiceEnds { from, to, life: incarnation, body, cause } => {
+                self.parallel_service_ends((from, to), incarnation, body, cause, sink);
+            }
+            Scheduled::Syn { connection, from, to } => self.syn_arrives(connection, from, to, sink),
+            Scheduled::SynAck { connection, from, to } => self.syn_ack_arrives(connection, from, to, sink),
+            Scheduled::Close { connection, peer, to, reason } => self.close_end(connection, peer, to, reason, sink),
+            Scheduled::CloseRetransmit { connection, from, to, reason } => {
                 if self.connections.get(Pair::new(from, to)).is_some_and(|known| known.id == connection) {
-                    self.send_hangup(connection, from, to, reason);
+                    self.send_close(connection, from, to, reason);
                 }
             }
-            Due::Retry { connection, from, to } => self.retry(connection, from, to, sink),
-            Due::Timer { machine, timer } => self.timer_comes_up(machine, timer, place, sink),
-            Due::StepEnds { machine, life } => self.step_ends(machine, life, sink),
-            Due::SyncEnds { machine, life } => self.sync_ends(machine, life, sink),
-            Due::Starts { machine, life } => self.start_goes_on(machine, life, sink),
+            Scheduled::Retransmit { connection, from, to } => self.retransmit(connection, from, to, sink),
+            Scheduled::Timer { machine, timer } => self.timer_expires(machine, timer, place, sink),
+            Scheduled::StepEnds { machine, life: incarnation } => self.step_ends(machine, incarnation, sink),
+            Scheduled::SyncEnds { machine, life: incarnation } => self.sync_ends(machine, incarnation, sink),
+            Scheduled::Starts { machine, life: incarnation } => self.finish_start(machine, incarnation, sink),
         }
         true
     }
 
     fn emit(&mut self, sink: &mut impl Sink<S>, event: Event<S>) {
-        self.emit_here(sink, event);
+        self.emit_inline(sink, event);
     }
 
     /// Emits inline. Used for message events, the most frequent kind, so that the sink's match on the event is optimised away.
     #[inline(always)]
-    fn emit_here(&mut self, sink: &mut impl Sink<S>, event: Event<S>) {
+    fn emit_inline(&mut self, sink: &mut impl Sink<S>, event: Event<S>) {
         sink.event(self.now, self.order, &event);
         self.order += 1;
     }
@@ -337,8 +339,8 @@ impl<S: System> World<S> {
     // ---- steps -------------------------------------------------------------------------------------
 
     /// Delivers an input caused by the last event, or queues it if the machine is busy.
-    fn put(&mut self, id: MachineId, input: Input<S>, sink: &mut impl Sink<S>) {
-        self.put_because(id, input, self.last_event(), sink);
+    fn deliver(&mut self, id: MachineId, input: Input<S>, sink: &mut impl Sink<S>) {
+        self.deliver_with_cause(id, input, self.last_event(), sink);
     }
 
     /// Returns the number of the last emitted event.
@@ -346,31 +348,31 @@ impl<S: System> World<S> {
         self.order - 1
     }
 
-    /// Like `put`, for an input caused by event number `cause`.
-    fn put_because(&mut self, id: MachineId, input: Input<S>, cause: u64, sink: &mut impl Sink<S>) {
+    /// Like `deliver`, for an input caused by event number `cause`.
+    fn deliver_with_cause(&mut self, id: MachineId, input: Input<S>, cause: u64, sink: &mut impl Sink<S>) {
         let machine = &mut self.machines[id.index()];
-        if machine.is_free() && machine.inbox.is_empty() {
+        if machine.is_idle() && machine.inbox.is_empty() {
             self.step(id, input, cause, sink);
         } else {
-            machine.inbox.push_back(Waiting::Input(input, cause));
+            machine.inbox.push_back(InboxItem::Input(input, cause));
         }
         if !self.machines[id.index()].inbox.is_empty() {
-            self.work(id, sink);
+            self.run_steps(id, sink);
         }
     }
 
     /// Runs a machine's steps until one takes time or the inbox is empty.
-    fn work(&mut self, id: MachineId, sink: &mut impl Sink<S>) {
-        while self.machines[id.index()].is_free() {
+    fn run_steps(&mut self, id: MachineId, sink: &mut impl Sink<S>) {
+        while self.machines[id.index()].is_idle() {
             let Some(what) = self.machines[id.index()].inbox.pop_front() else { return };
             self.take(id, what, sink);
         }
     }
 
-    fn take(&mut self, id: MachineId, what: Waiting<S>, sink: &mut impl Sink<S>) {
+    fn take(&mut self, id: MachineId, what: InboxItem<S>, sink: &mut impl Sink<S>) {
         match what {
-            Waiting::Input(input, cause) => self.step(id, input, cause, sink),
-            Waiting::Timer(timer, generation) => {
+            InboxItem::Input(input, cause) => self.step(id, input, cause, sink),
+            InboxItem::Timer(timer, generation) => {
                 let machine = &mut self.machines[id.index()];
                 let armed = machine.timers.iter().position(|t| t.timer == timer && t.generation == generation);
                 let Some(position) = armed else { return };
@@ -382,7 +384,7 @@ impl<S: System> World<S> {
     }
 
     fn step(&mut self, id: MachineId, input: Input<S>, cause: u64, sink: &mut impl Sink<S>) {
-        let items = self.spare.pop().unwrap_or_default();
+        let items = self.effect_pool.pop().unwrap_or_default();
         let machine = &mut self.machines[id.index()];
         let weighs = !matches!(&input, Input::Message { wire: Wire::Connection, body, .. } if !S::weighs(body));
         let cost = if weighs { machine.cost_us(&input) } else { 0 };
@@ -391,32 +393,32 @@ impl<S: System> World<S> {
         machine.steps += 1;
         let mut out = Outbox::new(items, machine.next_ticket);
         process.step(machine.clock.local(self.now), input, &mut rng, &mut out);
-        machine.turned_at = out.turned_at().or(machine.turned_at);
+        machine.last_transition = out.turned_at().or(machine.last_transition);
         let (items, next_ticket) = out.into_parts();
         machine.next_ticket = next_ticket;
         if cost == 0 {
-            self.release(id, items, cause, sink);
+            self.apply_effects(id, items, cause, sink);
         } else {
             let ends = self.now.after(cost);
-            let life = machine.life;
-            machine.held = Some(Held { ends, cause, effects: items });
-            self.queue.push(ends, Due::StepEnds { machine: id, life });
+            let incarnation = machine.incarnation;
+            machine.held = Some(HeldEffects { ends, cause, effects: items });
+            self.queue.push(ends, Scheduled::StepEnds { machine: id, life: incarnation });
         }
     }
 
-    fn step_ends(&mut self, id: MachineId, life: u32, sink: &mut impl Sink<S>) {
+    fn step_ends(&mut self, id: MachineId, incarnation: u32, sink: &mut impl Sink<S>) {
         let machine = &mut self.machines[id.index()];
-        if machine.life != life || machine.status != Status::Up {
+        if machine.incarnation != incarnation || machine.status != Status::Up {
             return; // a frozen machine's effects wait for the thaw
         }
-        if let Some(Held { cause, effects, .. }) = machine.held.take_if(|held| held.ends <= self.now) {
-            self.release(id, effects, cause, sink);
-            self.work(id, sink);
+        if let Some(HeldEffects { cause, effects, .. }) = machine.held.take_if(|held| held.ends <= self.now) {
+            self.apply_effects(id, effects, cause, sink);
+            self.run_steps(id, sink);
         }
     }
 
     /// Applies, in order, the effects of the step caused by event number `cause`.
-    fn release(&mut self, id: MachineId, mut items: Vec<Output<S>>, cause: u64, sink: &mut impl Sink<S>) {
+    fn apply_effects(&mut self, id: MachineId, mut items: Vec<Output<S>>, cause: u64, sink: &mut impl Sink<S>) {
         sink.answer(id, cause, &items);
         for item in items.drain(..) {
             match item {
@@ -433,7 +435,7 @@ impl<S: System> World<S> {
                     if self.machines[id.index()].disk.accept(ticket, write) {
                         self.begin_sync(id);
                     } else {
-                        self.machines[id.index()].inbox.push_back(Waiting::Input(Input::WriteFailed(ticket), cause));
+                        self.machines[id.index()].inbox.push_back(InboxItem::Input(Input::WriteFailed(ticket), cause));
                     }
                 }
                 Output::PowerOff(target) => {
@@ -455,8 +457,8 @@ impl<S: System> World<S> {
                 Output::Note(lane, note) => self.emit(sink, Event::Note { machine: id, lane, note }),
             }
         }
-        if self.spare.len() < limits::MACHINES {
-            self.spare.push(items);
+        if self.effect_pool.len() < limits::MACHINES {
+            self.effect_pool.push(items);
         }
     }
 
@@ -479,7 +481,7 @@ impl<S: System> World<S> {
             None => machine.timers.push(armed),
         }
         if entry.is_none() {
-            self.queue.push_at(due, Due::Timer { machine: id, timer });
+            self.queue.push_at(due, Scheduled::Timer { machine: id, timer });
         }
     }
 
@@ -491,17 +493,17 @@ impl<S: System> World<S> {
         }
     }
 
-    fn timer_comes_up(&mut self, id: MachineId, timer: S::Timer, place: Place, sink: &mut impl Sink<S>) {
+    fn timer_expires(&mut self, id: MachineId, timer: S::Timer, place: Position, sink: &mut impl Sink<S>) {
         let mut timers = self.machines[id.index()].timers.iter_mut();
         let Some(armed) = timers.find(|armed| armed.timer == timer && armed.entry == Some(place)) else { return };
         if armed.due > place {
             armed.entry = Some(armed.due);
-            return self.queue.push_at(armed.due, Due::Timer { machine: id, timer });
+            return self.queue.push_at(armed.due, Scheduled::Timer { machine: id, timer });
         }
         armed.entry = None;
         let generation = armed.generation;
-        self.machines[id.index()].inbox.push_back(Waiting::Timer(timer, generation));
-        self.work(id, sink);
+        self.machines[id.index()].inbox.push_back(InboxItem::Timer(timer, generation));
+        self.run_steps(id, sink);
     }
 
     /// Requeues a machine's timers after its clock has jumped or changed rate.
@@ -512,24 +514,24 @@ impl<S: System> World<S> {
             machine.timers_set += 1;
             armed.due = self.queue.reserve(machine.clock.sim(armed.deadline).max(self.now));
             armed.entry = Some(armed.due);
-            self.queue.push_at(armed.due, Due::Timer { machine: id, timer: armed.timer });
+            self.queue.push_at(armed.due, Scheduled::Timer { machine: id, timer: armed.timer });
         }
     }
 
     fn begin_sync(&mut self, id: MachineId) {
         let machine = &mut self.machines[id.index()];
         if let Some(takes) = machine.disk.begin_sync() {
-            self.queue.push(self.now.after(takes), Due::SyncEnds { machine: id, life: machine.life });
+            self.queue.push(self.now.after(takes), Scheduled::SyncEnds { machine: id, life: machine.incarnation });
         }
     }
 
-    fn sync_ends(&mut self, id: MachineId, life: u32, sink: &mut impl Sink<S>) {
-        if self.machines[id.index()].life != life {
+    fn sync_ends(&mut self, id: MachineId, incarnation: u32, sink: &mut impl Sink<S>) {
+        if self.machines[id.index()].incarnation != incarnation {
             return;
         }
         if let Some(ticket) = self.machines[id.index()].disk.end_sync() {
             self.emit(sink, Event::Synced { machine: id, ticket });
-            self.put(id, Input::Synced(ticket), sink);
+            self.deliver(id, Input::Synced(ticket), sink);
         }
         self.begin_sync(id);
     }
@@ -541,8 +543,8 @@ impl<S: System> World<S> {
         self.next_message += 1;
         let passes = self.network.passes(from, to);
         let (arrives, lost) = match self.network.draw(from, to) {
-            Fate::Arrives(latency) => (self.now.after(latency), false),
-            Fate::Lost => (self.now, true),
+            Delivery::Arrives(latency) => (self.now.after(latency), false),
+            Delivery::Lost => (self.now, true),
         };
         self.emit(sink, Event::Sent { id, from, to, wire: Wire::Datagram, arrives, brief: body.brief() });
         if !passes {
@@ -550,7 +552,7 @@ impl<S: System> World<S> {
         } else if lost {
             self.emit(sink, Event::Lost { id, from, to, why: Loss::Random });
         } else {
-            self.queue.push(arrives, Due::Datagram { id, from, to, body });
+            self.queue.push(arrives, Scheduled::Datagram { id, from, to, body });
         }
     }
 
@@ -565,7 +567,7 @@ impl<S: System> World<S> {
         } else {
             self.emit(sink, Event::Arrived { id, from, to, brief: body.brief() });
             let input = Input::Message { from, wire: Wire::Datagram, body };
-            return self.put(to, input, sink);
+            return self.deliver(to, input, sink);
         };
         self.emit(sink, Event::Lost { id, from, to, why });
         if why == Loss::Down

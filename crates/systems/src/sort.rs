@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lists_are_sorted_as_the_standard_library_does() {
+    fn sorting_matches_the_standard_library() {
         let mut rng = Rng::keyed(1, Domain::Step, 0, 0);
         for length in 0..200 {
             let list: Vec<(u64, usize)> = (0..length).map(|place| (rng.below(20), place)).collect();

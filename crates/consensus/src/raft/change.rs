@@ -30,14 +30,14 @@ impl<C: Command> Raft<C> {
         if index > self.commit || leader.catch_up.is_some() {
             return out.refuse(Busy::ChangePending);
         }
-        if !self.has_committed() {
+        if !self.has_committed_in_term() {
             return out.refuse(Busy::NothingCommitted);
         }
         let Some(next) = members.after(change) else {
             return out.refuse(Busy::NoSuchChange);
         };
         if let (Change::AddVoter(server), true) = (change, self.config.learner_first) {
-            self.begin_round(CatchUp { server, round: 1, goal: 0, late: 0 }, out);
+            self.begin_catch_up_round(CatchUp { server, round: 1, goal: 0, late: 0 }, out);
         } else {
             self.append_members(next, out);
         }
@@ -46,17 +46,17 @@ impl<C: Command> Raft<C> {
     fn append_members(&mut self, members: Members, out: &mut Outbox<C>) {
         let pos = self.append(Payload::Members(members), out);
         out.push(Effect::Proposed(pos));
-        self.follow_members(out);
+        self.update_replication_targets(out);
         self.send_entries_to_all(out);
     }
 
     /// Sets the replication targets to the members and any server that is catching up.
-    fn follow_members(&mut self, out: &mut Outbox<C>) {
+    fn update_replication_targets(&mut self, out: &mut Outbox<C>) {
         let (me, next, members) = (self.me, self.log.last_index().max(1), self.members());
         let Role::Leader(leader) = &mut self.role else { return };
         let catching_up = leader.catch_up.map(|catch_up| catch_up.server);
         let also = catching_up.filter(|server| !members.contains(*server));
-        leader.progress.are(members.everyone().chain(also).filter(|server| *server != me), |server| {
+        leader.progress.set_members(members.everyone().chain(also).filter(|server| *server != me), |server| {
             // Count a new follower as heard, because it has had no time to respond (§6.2).
             leader.heard |= bit(server);
             Progress::probing(next)
@@ -67,20 +67,20 @@ impl<C: Command> Raft<C> {
         }
     }
 
-    fn begin_round(&mut self, catch_up: CatchUp, out: &mut Outbox<C>) {
+    fn begin_catch_up_round(&mut self, catch_up: CatchUp, out: &mut Outbox<C>) {
         let CatchUp { server, round, .. } = catch_up;
         let goal = self.log.last_index();
         let Role::Leader(leader) = &mut self.role else { return };
         leader.catch_up = Some(CatchUp { goal, late: 0, ..catch_up });
         out.note(Note::CatchingUp { server, round, goal });
         self.arm_catch_up(out);
-        self.follow_members(out);
+        self.update_replication_targets(out);
         self.send_append(server, true, out);
-        self.learner_has(server, out);
+        self.on_learner_progress(server, out);
     }
 
     /// Ends the catch-up round if `follower` is catching up and has reached the round's goal.
-    pub(super) fn learner_has(&mut self, follower: MachineId, out: &mut Outbox<C>) {
+    pub(super) fn on_learner_progress(&mut self, follower: MachineId, out: &mut Outbox<C>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(catch_up) = leader.catch_up.filter(|catch_up| catch_up.server == follower) else { return };
         if leader.progress.get(follower).is_none_or(|progress| progress.matched < catch_up.goal) {
@@ -93,9 +93,9 @@ impl<C: Command> Raft<C> {
                 self.append_members(members, out);
             }
         } else if catch_up.round < limits::CATCH_UP_ROUNDS {
-            self.begin_round(CatchUp { round: catch_up.round + 1, ..catch_up }, out);
+            self.begin_catch_up_round(CatchUp { round: catch_up.round + 1, ..catch_up }, out);
         } else {
-            self.give_up_on(follower, out);
+            self.abort_catch_up(follower, out);
         }
     }
 
@@ -108,17 +108,17 @@ impl<C: Command> Raft<C> {
         if catch_up.late < limits::CATCH_UP_ROUNDS {
             self.arm_catch_up(out);
         } else {
-            self.give_up_on(server, out);
+            self.abort_catch_up(server, out);
         }
     }
 
-    fn give_up_on(&mut self, server: MachineId, out: &mut Outbox<C>) {
+    fn abort_catch_up(&mut self, server: MachineId, out: &mut Outbox<C>) {
         if let Role::Leader(leader) = &mut self.role {
             leader.catch_up = None;
         }
         out.note(Note::CatchUpFailed { server });
         out.cancel_timer(Timer::CatchUp);
-        self.follow_members(out);
+        self.update_replication_targets(out);
     }
 
     fn arm_catch_up(&self, out: &mut Outbox<C>) {

@@ -94,7 +94,7 @@ mod tests {
 
     /// If the write that replaces a conflicting suffix fails, the next write must not be appended to that suffix.
     #[test]
-    fn a_write_that_rests_on_a_failed_one_does_nothing() {
+    fn a_write_that_depends_on_a_failed_write_is_ignored() {
         let mut disk = Durable::<Nothing>::new(Members::default());
         let start = Pos::default();
         disk.apply(Write::Entries { after: start, entries: entries(1) });

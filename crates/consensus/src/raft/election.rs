@@ -19,7 +19,7 @@ use super::{Raft, Timing, members};
 
 /// A vote request.
 #[derive(Clone, Copy)]
-pub(super) struct Ask {
+pub(super) struct VoteRequest {
     pub(super) term: u32,
     pub(super) last: Pos,
     pub(super) pre: bool,
@@ -39,17 +39,17 @@ impl<C: Command> Raft<C> {
     }
 
     /// Handles `Hello` from a server that has started or is replying to this one.
-    pub(super) fn greeted(&mut self, from: MachineId, answer: bool, out: &mut Outbox<C>) {
+    pub(super) fn on_hello(&mut self, from: MachineId, answer: bool, out: &mut Outbox<C>) {
         if !answer {
             out.send(from, Message::Hello { term: self.term, answer: true });
         }
-        self.greeted |= bit(from);
-        out.push(Effect::Reaches(self.greeted.count_ones()));
+        self.reached_peers |= bit(from);
+        out.push(Effect::Reaches(self.reached_peers.count_ones()));
     }
 
     /// Makes this server the leader at the start of the run, without an election. Every server's disk, including its own, must
     /// record a vote for it in this term.
-    pub(super) fn take_office(&mut self, out: &mut Outbox<C>) {
+    pub(super) fn bootstrap_as_leader(&mut self, out: &mut Outbox<C>) {
         assert!(self.vote == Some(self.me) && self.members().is_voter(self.me), "nobody voted for it");
         self.become_leader(out);
     }
@@ -90,8 +90,11 @@ impl<C: Command> Raft<C> {
         self.role = Role::PreCandidate(Ballots { granted: bit(self.me), ..Ballots::default() });
         out.note(Note::BecamePreCandidate { term: self.term, why });
         self.arm_election(out);
-        self.ask(Ask { term: self.term + 1, last: self.log.last(), pre: true, transfer: false }, out);
-        self.tally(out);
+        self.send_vote_requests(
+            VoteRequest { term: self.term + 1, last: self.log.last(), pre: true, transfer: false },
+            out,
+        );
+        self.tally_votes(out);
     }
 
     /// §3.4: increments the term and votes for itself. Vote requests are sent only after this is on disk; otherwise the server
@@ -103,29 +106,29 @@ impl<C: Command> Raft<C> {
         self.role = Role::Candidate(Ballots { transfer, ..Ballots::default() });
         out.note(Note::BecameCandidate { term: self.term, why });
         self.arm_election(out);
-        self.canvass_when_safe(out);
+        self.request_votes_after_sync(out);
     }
 
     /// Requests votes once the server's own vote in `term` is durable.
-    pub(super) fn canvass(&mut self, term: u32, out: &mut Outbox<C>) {
+    pub(super) fn request_votes(&mut self, term: u32, out: &mut Outbox<C>) {
         if let (Role::Candidate(ballots), true) = (&mut self.role, self.term == term) {
             ballots.granted |= bit(self.me);
             let transfer = ballots.transfer;
-            self.ask(Ask { term: self.term, last: self.log.last(), pre: false, transfer }, out);
-            self.tally(out);
+            self.send_vote_requests(VoteRequest { term: self.term, last: self.log.last(), pre: false, transfer }, out);
+            self.tally_votes(out);
         }
     }
 
-    fn ask(&self, ask: Ask, out: &mut Outbox<C>) {
-        let Ask { term, last, pre, transfer } = ask;
+    fn send_vote_requests(&self, request: VoteRequest, out: &mut Outbox<C>) {
+        let VoteRequest { term, last, pre, transfer } = request;
         for voter in self.members().voters().filter(|voter| *voter != self.me) {
             out.send(voter, Message::RequestVote { term, last, pre, transfer });
         }
     }
 
     /// Handles a vote request, whether or not the candidate is in this server's configuration (§4.1).
-    pub(super) fn request_vote(&mut self, from: MachineId, ask: Ask, out: &mut Outbox<C>) {
-        let Ask { term, last, pre, transfer } = ask;
+    pub(super) fn on_request_vote(&mut self, from: MachineId, request: VoteRequest, out: &mut Outbox<C>) {
+        let VoteRequest { term, last, pre, transfer } = request;
         let protects = self.protects_leader_from(from) && !transfer && term > self.term;
         if term > self.term && !pre && !protects {
             self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
@@ -148,13 +151,13 @@ impl<C: Command> Raft<C> {
             out.note(Note::VoteGranted { candidate: from, term, pre });
             if !pre {
                 self.vote = Some(from);
-                self.promises.term_changed();
+                self.persister.term_changed();
                 self.arm_election(out);
             }
-            return self.promise(from, Message::Vote { term, pre, granted: true }, out);
+            return self.send_after_sync(from, Message::Vote { term, pre, granted: true }, out);
         };
         out.note(Note::VoteRefused { candidate: from, term, pre, why });
-        self.promise(from, Message::Vote { term: self.term, pre, granted: false }, out);
+        self.send_after_sync(from, Message::Vote { term: self.term, pre, granted: false }, out);
     }
 
     /// Whether this server believes that its leader is alive, and so refuses the candidate (§4.2.3).
@@ -162,7 +165,7 @@ impl<C: Command> Raft<C> {
         if self.keeps_leader_until_timeout() {
             return self.leader.is_some_and(|leader| leader != candidate);
         }
-        self.config.check_quorum && (self.is_leader() || (self.leader.is_some() && self.hears_leader))
+        self.config.check_quorum && (self.is_leader() || (self.leader.is_some() && self.in_leader_lease))
     }
 
     /// Whether a follower protects its leader until its own election timeout, and not only for the shortest one
@@ -172,7 +175,14 @@ impl<C: Command> Raft<C> {
     }
 
     /// Handles a vote response.
-    pub(super) fn count_vote(&mut self, from: MachineId, term: u32, pre: bool, granted: bool, out: &mut Outbox<C>) {
+    pub(super) fn on_vote_response(
+        &mut self,
+        from: MachineId,
+        term: u32,
+        pre: bool,
+        granted: bool,
+        out: &mut Outbox<C>,
+    ) {
         // A granted pre-vote carries the requested term, not the voter's.
         if term > self.term && !(pre && granted) {
             return self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
@@ -187,11 +197,11 @@ impl<C: Command> Raft<C> {
         } else {
             ballots.refused |= bit(from);
         }
-        self.tally(out);
+        self.tally_votes(out);
     }
 
     /// Ends the campaign if a majority has granted or refused its vote.
-    fn tally(&mut self, out: &mut Outbox<C>) {
+    fn tally_votes(&mut self, out: &mut Outbox<C>) {
         let members = self.members();
         match &self.role {
             Role::PreCandidate(ballots) if members.is_quorum(ballots.granted) => {
@@ -210,7 +220,7 @@ impl<C: Command> Raft<C> {
         let last = self.log.last();
         let mut leader = Box::new(Leader::default());
         let others = self.members().everyone().filter(|other| *other != self.me);
-        leader.progress.are(others, |_| Progress::probing(last.index + 1));
+        leader.progress.set_members(others, |_| Progress::probing(last.index + 1));
         self.role = Role::Leader(leader);
         self.leader = Some(self.me);
         out.note(Note::BecameLeader { term: self.term, last });
@@ -241,7 +251,7 @@ impl<C: Command> Raft<C> {
         if let Role::Leader(mut old) = std::mem::replace(&mut self.role, Role::Follower) {
             out.note(Note::SteppedDown { term: self.term, why });
             end_transfer(old.transfer.take(), why, out);
-            self.end_reads(&mut old, out);
+            self.fail_pending_reads(&mut old, out);
             for timer in [Timer::Heartbeat, Timer::Quorum, Timer::CatchUp] {
                 out.cancel_timer(timer);
             }
@@ -249,19 +259,19 @@ impl<C: Command> Raft<C> {
         if term > self.term {
             self.term = term;
             self.vote = None;
-            self.promises.term_changed();
+            self.persister.term_changed();
         }
         self.leader = leader;
         out.note(Note::BecameFollower { term: self.term, leader, why });
         // In the dissertation, only hearing from a leader or granting a vote resets the election timer (figure 3.1):
         // candidates that cannot win delay no one. etcd resets it on every newer term, and
         // hashicorp/raft when a newer term ends a campaign.
-        let counts_anew = match self.config.timing {
+        let resets_timer = match self.config.timing {
             Timing::Continuous { .. } => false,
             Timing::Ticks { .. } => true,
             Timing::Hashicorp { .. } => !followed && why == RoleChangeReason::NewerTerm,
         };
-        if led || leader.is_some() || counts_anew || why == RoleChangeReason::Started {
+        if led || leader.is_some() || resets_timer || why == RoleChangeReason::Started {
             self.arm_election(out);
         }
     }
@@ -269,12 +279,12 @@ impl<C: Command> Raft<C> {
     /// Clears the known leader and fails the forwarded reads that it has not answered.
     fn forget_leader(&mut self, out: &mut Outbox<C>) {
         self.leader = None;
-        if self.hears_leader {
-            self.hears_leader = false;
+        if self.in_leader_lease {
+            self.in_leader_lease = false;
             out.cancel_timer(Timer::Lease);
         }
-        let (safe, lost) = self.forwarded.iter().partition(|(_, index)| index.is_some());
-        self.forwarded = safe;
+        let (safe, lost) = self.forwarded_reads.iter().partition(|(_, index)| index.is_some());
+        self.forwarded_reads = safe;
         let lost: Vec<_> = lost;
         for (ctx, _) in lost {
             out.push(Effect::ReadRefused { ctx, hint: None });
@@ -282,9 +292,9 @@ impl<C: Command> Raft<C> {
     }
 
     /// Handles the term of a leader's message. Returns false, and tells the sender, if the term is stale (§3.3).
-    pub(super) fn hear_leader(&mut self, from: MachineId, term: u32, out: &mut Outbox<C>) -> bool {
+    pub(super) fn check_leader_term(&mut self, from: MachineId, term: u32, out: &mut Outbox<C>) -> bool {
         if term < self.term {
-            self.promise(from, Message::AppendRefused { term: self.term, prev: 0, hint: Pos::default() }, out);
+            self.send_after_sync(from, Message::AppendRefused { term: self.term, prev: 0, hint: Pos::default() }, out);
             return false;
         }
         assert!(term > self.term || !self.is_leader(), "two leaders in term {term}");
@@ -296,7 +306,7 @@ impl<C: Command> Raft<C> {
             self.arm_election(out);
         }
         if self.config.check_quorum && !self.keeps_leader_until_timeout() {
-            self.hears_leader = true;
+            self.in_leader_lease = true;
             out.set_timer(Timer::Lease, self.config.timing.lease_us());
         }
         true

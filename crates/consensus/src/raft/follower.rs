@@ -22,12 +22,12 @@ impl<C: Command> Raft<C> {
         let term = self.term;
         if prev.index < self.commit {
             // A stale message. Committed entries are the same in both logs.
-            return self.promise(from, Message::Appended { term, matched: self.commit }, out);
+            return self.send_after_sync(from, Message::Appended { term, matched: self.commit }, out);
         }
         if !self.log.has(prev) {
             let index = self.log.last_up_to(prev.index, prev.term);
             let hint = self.log.pos(index).unwrap_or_default();
-            return self.promise(from, Message::AppendRefused { term, prev: prev.index, hint }, out);
+            return self.send_after_sync(from, Message::AppendRefused { term, prev: prev.index, hint }, out);
         }
         // Truncate only on a real conflict: the message may be old, and later entries may already be acknowledged.
         let place =
@@ -36,10 +36,10 @@ impl<C: Command> Raft<C> {
         let matched = prev.index + entries.len() as u32;
         if known < entries.len() {
             let new = if known == 0 { entries } else { entries[known..].into() };
-            self.append_behind(prev.index + known as u32, new, out);
+            self.append_after(prev.index + known as u32, new, out);
         }
         self.commit_to(commit.min(matched), out);
-        self.promise(from, Message::Appended { term, matched }, out);
+        self.send_after_sync(from, Message::Appended { term, matched }, out);
     }
 
     /// Handles a heartbeat. Its commit index covers only entries that this server has acknowledged.

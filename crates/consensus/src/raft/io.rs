@@ -111,19 +111,19 @@ pub enum Effect<C: Command> {
 pub struct Outbox<C: Command> {
     effects: Vec<Effect<C>>,
     /// The source locations of the key-event notes (`Note::is_story`), in order.
-    places: Vec<SourceLocation>,
+    locations: Vec<SourceLocation>,
 }
 
 impl<C: Command> Default for Outbox<C> {
     fn default() -> Self {
-        Self { effects: Vec::new(), places: Vec::new() }
+        Self { effects: Vec::new(), locations: Vec::new() }
     }
 }
 
 impl<C: Command> Outbox<C> {
     /// Carries out all effects in order, including those that `carry_out` adds.
     pub fn each(&mut self, mut carry_out: impl FnMut(Effect<C>, &mut Self)) {
-        self.places.clear();
+        self.locations.clear();
         while !self.effects.is_empty() {
             let mut oldest = std::mem::take(&mut self.effects);
             for effect in oldest.drain(..) {
@@ -137,13 +137,13 @@ impl<C: Command> Outbox<C> {
 
     /// Removes and returns all effects, oldest first.
     pub fn drain(&mut self) -> impl Iterator<Item = Effect<C>> {
-        self.places.clear();
+        self.locations.clear();
         self.effects.drain(..)
     }
 
     /// Takes the source locations of the key-event notes, in order.
     pub fn take_places(&mut self) -> Vec<SourceLocation> {
-        std::mem::take(&mut self.places)
+        std::mem::take(&mut self.locations)
     }
 
     /// Returns the pending effects.
@@ -189,7 +189,7 @@ impl<C: Command> Outbox<C> {
     #[track_caller]
     pub(super) fn note(&mut self, note: Note) {
         if note.is_story() {
-            self.places.push(Location::caller());
+            self.locations.push(Location::caller());
         }
         self.put(|| Effect::Note(note));
     }
@@ -235,7 +235,7 @@ mod tests {
         }
         assert_eq!(under_way.synced(tickets[1]), Some(WriteId(2)));
         assert_eq!(under_way.synced(tickets[1]), None);
-        assert_eq!(under_way.failed(tickets[3]), None, "somebody else's");
+        assert_eq!(under_way.failed(tickets[3]), None, "not a write of this server");
         assert_eq!(under_way.failed(tickets[2]), Some(WriteId(3)));
         assert_eq!(under_way, InFlight::default());
     }

@@ -212,7 +212,7 @@ mod tests {
 
     /// A compacted log equals one started from the snapshot, and a truncated log uses its last remaining configuration.
     #[test]
-    fn a_log_knows_its_members_wherever_it_begins_and_ends() {
+    fn membership_survives_compaction_and_truncation() {
         let m = MachineId::from_index;
         let mut in_force = vec![Members::of([m(0), m(1)])];
         let first = Snapshot { pos: Pos::default(), members: in_force[0], state: () };
@@ -226,15 +226,15 @@ mod tests {
         for base in 0..=12 {
             let mut folded = log.clone();
             folded.compact(base, ());
-            let pos = log.pos(base).expect("it is there");
+            let pos = log.pos(base).expect("the entry exists");
             let snapshot = Snapshot { pos, members: in_force[base as usize], state: () };
             let mut begun = Log::from_snapshot(Rc::new(snapshot));
             log.entries().filter(|(index, _)| *index > base).for_each(|(_, entry)| _ = begun.push(entry.clone()));
-            assert_eq!(folded, begun, "folded up to {base}");
+            assert_eq!(folded, begun, "compacted up to {base}");
             for end in base..=12 {
                 let mut cut = folded.clone();
                 cut.truncate(end);
-                assert_eq!(cut.members().1, in_force[end as usize], "folded up to {base}, cut behind {end}");
+                assert_eq!(cut.members().1, in_force[end as usize], "compacted up to {base}, truncated after {end}");
             }
         }
     }

@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_voter_stays() {
+    fn the_last_voter_cannot_be_removed() {
         let one = Members::of([m(3)]);
         assert_eq!(one.after(Change::Remove(m(3))), None);
         assert_eq!(one.after(Change::AddVoter(m(3))), None);

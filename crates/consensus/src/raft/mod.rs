@@ -20,7 +20,7 @@
 //! - a committed entry is in the log of every later leader;
 //! - no two servers apply different entries at the same index.
 //!
-//! **State is persisted before it is acknowledged** (`promise`): votes and append responses are sent only after their writes are
+//! **State is persisted before it is acknowledged** (`persist`): votes and append responses are sent only after their writes are
 //! synced.
 //!
 //! The server is a pure state machine without a clock. It sets timers as ranges, from which the embedder draws.
@@ -35,7 +35,7 @@
 //!     type State = u32;
 //! }
 //!
-//! // An ensemble of one: it elects itself, and what it writes is committed as soon as its disk has it.
+//! // A single server elects itself, and commits an entry as soon as it is on disk.
 //! let me = MachineId::from_index(0);
 //! let mut disk = Durable::<Add>::new(Members::of([me]));
 //! let mut server = Raft::new(Config::paper(), me, &disk);
@@ -66,7 +66,7 @@ mod log;
 mod members;
 mod message;
 mod note;
-mod promise;
+mod persist;
 mod read;
 mod replication;
 mod role;
@@ -105,14 +105,14 @@ pub struct Raft<C: Command> {
     /// The leader of this term, if known.
     leader: Option<MachineId>,
     /// Whether the leader was heard within the minimum election timeout (§4.2.3).
-    hears_leader: bool,
+    in_leader_lease: bool,
     /// The peers reached since startup: bit *i* is machine *i*.
-    greeted: u32,
+    reached_peers: u32,
     /// Reads forwarded to the leader, each with its read index once known.
-    forwarded: Vec<(u64, Option<u32>)>,
-    promises: promise::Promises<C>,
+    forwarded_reads: Vec<(u64, Option<u32>)>,
+    persister: persist::Persister<C>,
     /// A shared empty entry list. Most appends only probe or announce the commit index, and this saves their allocation.
-    nothing: Rc<[Entry<C>]>,
+    no_entries: Rc<[Entry<C>]>,
 }
 
 impl<C: Command> Raft<C> {
@@ -129,11 +129,11 @@ impl<C: Command> Raft<C> {
             commit: durable.log.base(),
             role: Role::Follower,
             leader: None,
-            hears_leader: false,
-            greeted: 0,
-            forwarded: Vec::new(),
-            promises: promise::Promises::new(durable.log.last_index()),
-            nothing: Rc::new([]),
+            in_leader_lease: false,
+            reached_peers: 0,
+            forwarded_reads: Vec::new(),
+            persister: persist::Persister::new(durable.log.last_index()),
+            no_entries: Rc::new([]),
         }
     }
 
@@ -142,8 +142,8 @@ impl<C: Command> Raft<C> {
         match input {
             Input::Synced(write) => self.synced(write, out),
             Input::WriteFailed(write) => self.write_failed(write, out),
-            Input::Timer(Timer::Disk) => self.write_everything(out),
-            _ if self.promises.is_stuck() => self.refuse(&input, out),
+            Input::Timer(Timer::Disk) => self.rewrite_state(out),
+            _ if self.persister.has_failed() => self.refuse(&input, out),
             Input::Start => self.start(out),
             Input::Message { from, body } => self.message(from, body, out),
             Input::Timer(timer) => self.timer(timer, out),
@@ -151,7 +151,7 @@ impl<C: Command> Raft<C> {
             Input::ReadIndex(ctx) => self.read_index(ctx, out),
             Input::Transfer(to) => self.transfer(to, out),
             Input::Change(change) => self.change(change, out),
-            Input::TakeOffice => self.take_office(out),
+            Input::TakeOffice => self.bootstrap_as_leader(out),
             Input::Campaign => self.campaign(RoleChangeReason::Told, out),
             Input::Compact { index, state } => self.compact(index, state, out),
         }
@@ -161,7 +161,7 @@ impl<C: Command> Raft<C> {
     fn timer(&mut self, timer: Timer, out: &mut Outbox<C>) {
         match timer {
             Timer::Election => self.election_timeout(out),
-            Timer::Lease => self.hears_leader = false,
+            Timer::Lease => self.in_leader_lease = false,
             Timer::Heartbeat => self.heartbeat_timer(out),
             Timer::Quorum => self.check_quorum(out),
             Timer::Transfer => self.transfer_timeout(out),
@@ -173,49 +173,49 @@ impl<C: Command> Raft<C> {
     fn message(&mut self, from: MachineId, body: Message<C>, out: &mut Outbox<C>) {
         match body {
             Message::RequestVote { term, last, pre, transfer } => {
-                self.request_vote(from, election::Ask { term, last, pre, transfer }, out);
+                self.on_request_vote(from, election::VoteRequest { term, last, pre, transfer }, out);
             }
-            Message::Vote { term, pre, granted } => self.count_vote(from, term, pre, granted, out),
+            Message::Vote { term, pre, granted } => self.on_vote_response(from, term, pre, granted, out),
             Message::Append { term, prev, entries, commit } => {
-                if self.hear_leader(from, term, out) {
+                if self.check_leader_term(from, term, out) {
                     self.append_entries(from, prev, entries, commit, out);
                 }
             }
             Message::Heartbeat { term, commit, round } => {
-                if self.hear_leader(from, term, out) {
+                if self.check_leader_term(from, term, out) {
                     self.heartbeat(from, commit, round, out);
                 }
             }
             Message::InstallSnapshot { term, snapshot } => {
-                if self.hear_leader(from, term, out) {
+                if self.check_leader_term(from, term, out) {
                     self.install_snapshot(from, snapshot, out);
                 }
             }
             Message::Appended { term, matched } => {
-                if self.is_answer(from, term, out) {
-                    self.appended(from, matched, out);
+                if self.accepts_response(from, term, out) {
+                    self.on_append_accepted(from, matched, out);
                 }
             }
             Message::AppendRefused { term, prev, hint } => {
-                if self.is_answer(from, term, out) {
-                    self.append_refused(from, prev, hint, out);
+                if self.accepts_response(from, term, out) {
+                    self.on_append_rejected(from, prev, hint, out);
                 }
             }
             Message::HeartbeatReply { term, round } => {
-                if self.is_answer(from, term, out) {
+                if self.accepts_response(from, term, out) {
                     self.heartbeat_reply(from, round, out);
                 }
             }
             Message::TimeoutNow { term } => self.timeout_now(term, out),
-            Message::ReadIndex { term, ctx } => self.follower_asks(from, term, ctx, out),
-            Message::ReadIndexReply { ctx, index, .. } => self.leader_says(ctx, index, out),
-            Message::Hello { answer, .. } => self.greeted(from, answer, out),
+            Message::ReadIndex { term, ctx } => self.on_read_index_request(from, term, ctx, out),
+            Message::ReadIndexReply { ctx, index, .. } => self.on_read_index_response(ctx, index, out),
+            Message::Hello { answer, .. } => self.on_hello(from, answer, out),
             Message::Propose { command, .. } => self.propose(command, out),
         }
     }
 
     /// Whether this server is the leader of the response's term. A newer term makes it step down (§3.3).
-    fn is_answer(&mut self, from: MachineId, term: u32, out: &mut Outbox<C>) -> bool {
+    fn accepts_response(&mut self, from: MachineId, term: u32, out: &mut Outbox<C>) -> bool {
         if term > self.term {
             self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
         }

@@ -18,9 +18,9 @@ impl<C: Command> Raft<C> {
     /// Handles a read from a local client.
     pub(super) fn read_index(&mut self, ctx: u64, out: &mut Outbox<C>) {
         match self.leader {
-            _ if self.is_leader() => self.take_read(None, ctx, out),
-            Some(leader) if self.forwarded.len() < limits::READS => {
-                self.forwarded.push((ctx, None));
+            _ if self.is_leader() => self.enqueue_read(None, ctx, out),
+            Some(leader) if self.forwarded_reads.len() < limits::READS => {
+                self.forwarded_reads.push((ctx, None));
                 out.send(leader, Message::ReadIndex { term: self.term, ctx });
             }
             _ => self.refuse_read(ctx, out),
@@ -28,18 +28,18 @@ impl<C: Command> Raft<C> {
     }
 
     /// Handles a follower's request for a read index.
-    pub(super) fn follower_asks(&mut self, from: MachineId, term: u32, ctx: u64, out: &mut Outbox<C>) {
+    pub(super) fn on_read_index_request(&mut self, from: MachineId, term: u32, ctx: u64, out: &mut Outbox<C>) {
         if term > self.term {
             self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
         }
         if self.is_leader() {
-            self.take_read(Some(from), ctx, out);
+            self.enqueue_read(Some(from), ctx, out);
         } else {
             out.send(from, Message::ReadIndexReply { term: self.term, ctx, index: None });
         }
     }
 
-    fn take_read(&mut self, from: Option<MachineId>, ctx: u64, out: &mut Outbox<C>) {
+    fn enqueue_read(&mut self, from: Option<MachineId>, ctx: u64, out: &mut Outbox<C>) {
         if self.config.read_index_without_quorum {
             return self.answer_read(from, ctx, Some(self.commit), out);
         }
@@ -55,7 +55,7 @@ impl<C: Command> Raft<C> {
     pub(super) fn begin_reads(&mut self, out: &mut Outbox<C>) {
         let waits = |read: &Read| read.asked.is_none();
         if !matches!(&self.role, Role::Leader(leader) if leader.reads.back().is_some_and(waits))
-            || !self.has_committed()
+            || !self.has_committed_in_term()
         {
             return;
         }
@@ -94,22 +94,22 @@ impl<C: Command> Raft<C> {
     }
 
     /// Refuses all pending reads when the leader steps down.
-    pub(super) fn end_reads(&mut self, old: &mut Leader, out: &mut Outbox<C>) {
+    pub(super) fn fail_pending_reads(&mut self, old: &mut Leader, out: &mut Outbox<C>) {
         for read in old.reads.drain(..) {
             self.answer_read(read.from, read.ctx, None, out);
         }
     }
 
     /// Handles the leader's reply to a forwarded read.
-    pub(super) fn leader_says(&mut self, ctx: u64, index: Option<u32>, out: &mut Outbox<C>) {
-        let Some(at) = self.forwarded.iter().position(|(asked, known)| *asked == ctx && known.is_none()) else {
+    pub(super) fn on_read_index_response(&mut self, ctx: u64, index: Option<u32>, out: &mut Outbox<C>) {
+        let Some(at) = self.forwarded_reads.iter().position(|(asked, known)| *asked == ctx && known.is_none()) else {
             return;
         };
         if index.is_some() {
-            self.forwarded[at].1 = index;
+            self.forwarded_reads[at].1 = index;
             self.release_reads(out);
         } else {
-            self.forwarded.remove(at);
+            self.forwarded_reads.remove(at);
             self.refuse_read(ctx, out);
         }
     }
@@ -117,7 +117,7 @@ impl<C: Command> Raft<C> {
     /// Releases the forwarded reads whose index has been applied.
     pub(super) fn release_reads(&mut self, out: &mut Outbox<C>) {
         let commit = self.commit;
-        self.forwarded.retain(|(ctx, index)| match index {
+        self.forwarded_reads.retain(|(ctx, index)| match index {
             Some(index) if *index <= commit => {
                 out.push(Effect::ReadReady { ctx: *ctx, index: *index });
                 false

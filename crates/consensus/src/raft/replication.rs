@@ -38,7 +38,7 @@ impl<C: Command> Raft<C> {
     /// majority only after its write is synced.
     pub(super) fn append(&mut self, payload: Payload<C>, out: &mut Outbox<C>) -> Pos {
         let entry = Entry { term: self.term, payload };
-        self.append_behind(self.log.last_index(), [entry].into(), out);
+        self.append_after(self.log.last_index(), [entry].into(), out);
         self.log.last()
     }
 
@@ -75,7 +75,7 @@ impl<C: Command> Raft<C> {
         let entries = match out.last_append() {
             // Most followers are at the same position, so they share one entry list.
             Some((place, entries)) if place == prev => Rc::clone(entries),
-            _ if prev.index == self.log.last_index() => Rc::clone(&self.nothing),
+            _ if prev.index == self.log.last_index() => Rc::clone(&self.no_entries),
             _ => self.log.after(prev.index, self.config.append_entries()),
         };
         match &mut progress.flow {
@@ -92,23 +92,23 @@ impl<C: Command> Raft<C> {
     }
 
     /// Handles a follower's acknowledgement up to `matched`.
-    pub(super) fn appended(&mut self, from: MachineId, matched: u32, out: &mut Outbox<C>) {
+    pub(super) fn on_append_accepted(&mut self, from: MachineId, matched: u32, out: &mut Outbox<C>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(progress) = leader.progress.get_mut(from) else { return };
         // An index past the leader's log belongs to another history, which means that a disk lost synced writes.
         let matched = matched.min(self.log.last_index());
         progress.accepted(matched);
         if matched > self.commit {
-            self.commit_what_a_majority_has(out);
+            self.advance_commit(out);
         }
         self.send_entries(from, out);
-        self.successor_has(from, out);
-        self.learner_has(from, out);
+        self.on_successor_progress(from, out);
+        self.on_learner_progress(from, out);
     }
 
     /// Handles a log mismatch at `prev`. The hint bounds where the logs can match, and the leader's log may rule out more (§3.5),
     /// so repair takes one round trip per conflicting term rather than per entry.
-    pub(super) fn append_refused(&mut self, from: MachineId, prev: u32, hint: Pos, out: &mut Outbox<C>) {
+    pub(super) fn on_append_rejected(&mut self, from: MachineId, prev: u32, hint: Pos, out: &mut Outbox<C>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(progress) = leader.progress.get_mut(from) else { return };
         if progress.refused(prev, self.log.last_up_to(hint.index, hint.term)) {
@@ -137,7 +137,7 @@ impl<C: Command> Raft<C> {
     pub(super) fn heartbeat_reply(&mut self, from: MachineId, round: u32, out: &mut Outbox<C>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(progress) = leader.progress.get_mut(from) else { return };
-        progress.beat(round, self.config.inflight(), limits::SNAPSHOT_BEATS);
+        progress.on_heartbeat_reply(round, self.config.inflight(), limits::SNAPSHOT_BEATS);
         // Earlier appends may be lost, so send another, which is empty if all entries are in flight.
         if progress.matched < self.log.last_index() {
             self.send_append(from, true, out);
@@ -147,16 +147,16 @@ impl<C: Command> Raft<C> {
 
     /// Rechecks the commit index after the leader's own disk sync.
     pub(super) fn own_log_synced(&mut self, out: &mut Outbox<C>) {
-        self.commit_what_a_majority_has(out);
+        self.advance_commit(out);
     }
 
     /// §3.6.2: commits the highest entry that a majority has, and all before it, if it is from the leader's own term. An entry
     /// from an earlier term can still be overwritten even if a majority has it (figure 3.7).
-    pub(super) fn commit_what_a_majority_has(&mut self, out: &mut Outbox<C>) {
+    pub(super) fn advance_commit(&mut self, out: &mut Outbox<C>) {
         let Role::Leader(leader) = &self.role else { return };
         let members = self.members();
         let has = |voter: MachineId| match leader.progress.get(voter) {
-            _ if voter == self.me => self.promises.synced(),
+            _ if voter == self.me => self.persister.synced(),
             Some(progress) => progress.matched,
             None => 0,
         };
@@ -197,7 +197,7 @@ impl<C: Command> Raft<C> {
     }
 
     /// Whether an entry of the leader's own term is committed.
-    pub(super) fn has_committed(&self) -> bool {
+    pub(super) fn has_committed_in_term(&self) -> bool {
         self.log.pos(self.commit).is_some_and(|pos| pos.term == self.term)
     }
 

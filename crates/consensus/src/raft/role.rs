@@ -72,7 +72,11 @@ impl Followers {
     }
 
     /// Sets the followers to `wanted`. Existing ones keep their progress; `new` initialises the others.
-    pub(super) fn are(&mut self, wanted: impl Iterator<Item = MachineId>, mut new: impl FnMut(MachineId) -> Progress) {
+    pub(super) fn set_members(
+        &mut self,
+        wanted: impl Iterator<Item = MachineId>,
+        mut new: impl FnMut(MachineId) -> Progress,
+    ) {
         let mut before = std::mem::take(&mut self.0);
         self.0 = wanted
             .map(|machine| {
@@ -159,10 +163,10 @@ impl Progress {
     }
 
     /// Whether sending to this follower is paused.
-    pub(super) fn is_paused(&self, most_inflight: usize) -> bool {
+    pub(super) fn is_paused(&self, max_inflight: usize) -> bool {
         match &self.flow {
             Flow::Probe { waits } => *waits,
-            Flow::Replicate { inflight } => inflight.len() >= most_inflight,
+            Flow::Replicate { inflight } => inflight.len() >= max_inflight,
             Flow::Snapshot { .. } => true,
         }
     }
@@ -201,18 +205,18 @@ impl Progress {
     }
 
     /// Records a heartbeat reply and unblocks sending, because earlier messages may be lost.
-    pub(super) fn beat(&mut self, round: u32, most_inflight: usize, most_beats: u8) {
+    pub(super) fn on_heartbeat_reply(&mut self, round: u32, max_inflight: usize, max_beats: u8) {
         self.acked_round = self.acked_round.max(round);
         match &mut self.flow {
             Flow::Probe { waits } => *waits = false,
             Flow::Replicate { inflight } => {
-                if inflight.len() >= most_inflight {
+                if inflight.len() >= max_inflight {
                     inflight.pop_front();
                 }
             }
             Flow::Snapshot { beats, .. } => {
                 *beats += 1;
-                if *beats >= most_beats {
+                if *beats >= max_beats {
                     self.next = self.matched + 1;
                     self.flow = Flow::Probe { waits: false };
                 }

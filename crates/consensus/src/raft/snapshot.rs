@@ -38,6 +38,6 @@ impl<C: Command> Raft<C> {
                 self.release_reads(out);
             }
         }
-        self.promise(from, Message::Appended { term: self.term, matched: self.commit }, out);
+        self.send_after_sync(from, Message::Appended { term: self.term, matched: self.commit }, out);
     }
 }

@@ -26,12 +26,12 @@ impl<C: Command> Raft<C> {
         out.note(Note::TransferBegan { to });
         let us = self.config.timing.base_us();
         out.set_timer(Timer::Transfer, (us, us));
-        self.successor_has(to, out);
+        self.on_successor_progress(to, out);
         self.send_append(to, true, out);
     }
 
     /// Sends `TimeoutNow` if `follower` is the successor and has the whole log.
-    pub(super) fn successor_has(&mut self, follower: MachineId, out: &mut Outbox<C>) {
+    pub(super) fn on_successor_progress(&mut self, follower: MachineId, out: &mut Outbox<C>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let complete = leader.progress.get(follower).is_some_and(|p| p.matched == self.log.last_index());
         if let Some(transfer) = &mut leader.transfer
@@ -67,8 +67,8 @@ impl<C: Command> Raft<C> {
 /// Records the outcome of a transfer when the leader steps down.
 pub(super) fn end_transfer<C: Command>(transfer: Option<Transfer>, why: RoleChangeReason, out: &mut Outbox<C>) {
     if let Some(Transfer { to, told }) = transfer {
-        let made_way = told && why == RoleChangeReason::NewerTerm;
-        out.note(if made_way { Note::TransferDone { to } } else { Note::TransferFailed { to } });
+        let stepped_aside = told && why == RoleChangeReason::NewerTerm;
+        out.note(if stepped_aside { Note::TransferDone { to } } else { Note::TransferFailed { to } });
         out.cancel_timer(Timer::Transfer);
     }
 }

@@ -68,7 +68,7 @@ impl<C: Command> Raft<C> {
 
     /// Returns the last log index on disk.
     pub fn synced_index(&self) -> u32 {
-        self.promises.synced()
+        self.persister.synced()
     }
 
     /// Returns the latest configuration in the log and its index.
@@ -92,11 +92,11 @@ impl<C: Command> Raft<C> {
 
     /// Returns the number of pending reads, both as leader and forwarded.
     pub fn pending_reads(&self) -> usize {
-        self.forwarded.len() + self.as_leader().map_or(0, |leader| leader.reads.len())
+        self.forwarded_reads.len() + self.as_leader().map_or(0, |leader| leader.reads.len())
     }
 
     /// Whether the disk has failed, so that the server does not participate until its state is rewritten.
     pub fn is_stuck(&self) -> bool {
-        self.promises.is_stuck()
+        self.persister.has_failed()
     }
 }

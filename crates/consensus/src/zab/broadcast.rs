@@ -19,7 +19,7 @@ use super::members::Members;
 use super::message::Message;
 use super::note::{DropReason, Note};
 use super::zxid::Zxid;
-use super::{Core, Next, Service, limits};
+use super::{Core, Service, Transition, limits};
 
 impl Leading {
     /// Returns the zxid of the next proposal, or `None` if the epoch's counter is exhausted.
@@ -35,12 +35,12 @@ impl Leading {
         counter(core.storage.history().last()) - counter(core.delivered)
     }
 
-    pub(super) fn propose<A: Service>(&mut self, core: &mut Core<A>, txn: A::Txn, out: &mut Outbox<A>) -> Next {
+    pub(super) fn propose<A: Service>(&mut self, core: &mut Core<A>, txn: A::Txn, out: &mut Outbox<A>) -> Transition {
         let why = if !self.serves() {
             Refusal::NotServing
         } else if self.outstanding(core) >= limits::OUTSTANDING {
             Refusal::Busy
-        } else if let Some(why) = A::members(&txn).and_then(|members| self.objection(core, members)) {
+        } else if let Some(why) = A::members(&txn).and_then(|members| self.reconfig_refusal(core, members)) {
             out.note(Note::ReconfigRefused { why });
             why
         } else if let Some(zxid) = self.next_zxid(core) {
@@ -51,12 +51,12 @@ impl Leading {
                 out.send(*id, Message::Propose(record.clone()));
             }
             core.storage.write(Write::Append { after, records: [record].into() }, out);
-            return Next::Stay;
+            return Transition::Stay;
         } else {
             Refusal::Rollover
         };
         out.push(Effect::ProposalRefused { txn, why });
-        if why == Refusal::Rollover { Next::Look(LookingReason::Rollover) } else { Next::Stay }
+        if why == Refusal::Rollover { Transition::Look(LookingReason::Rollover) } else { Transition::Stay }
     }
 
     pub(super) fn on_request<A: Service>(
@@ -65,12 +65,16 @@ impl Leading {
         from: MachineId,
         txn: A::Txn,
         out: &mut Outbox<A>,
-    ) -> Next {
+    ) -> Transition {
         if self.serves() && self.outstanding(core) < limits::OUTSTANDING && self.next_zxid(core).is_some() {
             return self.propose(core, txn, out);
         }
         out.note(Note::RequestDropped { follower: from });
-        if self.serves() && self.next_zxid(core).is_none() { Next::Look(LookingReason::Rollover) } else { Next::Stay }
+        if self.serves() && self.next_zxid(core).is_none() {
+            Transition::Look(LookingReason::Rollover)
+        } else {
+            Transition::Stay
+        }
     }
 
     pub(super) fn on_ack<A: Service>(
@@ -79,20 +83,20 @@ impl Leading {
         from: MachineId,
         zxid: Zxid,
         out: &mut Outbox<A>,
-    ) -> Next {
+    ) -> Transition {
         match self.learners.get_mut(&from) {
             Some(learner) if learner.counts() => {
                 learner.acked = learner.acked.max(zxid);
                 self.advance_commit(core, out)
             }
-            _ => Next::Stay,
+            _ => Transition::Stay,
         }
     }
 
     /// Commits what a quorum has on the disk.
-    pub(super) fn advance_commit<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) -> Next {
+    pub(super) fn advance_commit<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) -> Transition {
         if !self.serves() {
-            return Next::Stay;
+            return Transition::Stay;
         }
         let on_disk = |id: MachineId| match self.learners.get(&id) {
             Some(learner) if learner.counts() => learner.acked,
@@ -102,7 +106,7 @@ impl Leading {
         let voters = core.voters();
         let committed = voters.agreed(on_disk);
         if committed <= core.delivered {
-            return Next::Stay;
+            return Transition::Stay;
         }
         for (id, _) in self.learners.iter().filter(|(_, learner)| learner.is_forwarded_to()) {
             out.send(*id, Message::Commit(committed));
@@ -112,11 +116,11 @@ impl Leading {
             answer(asked_by, ctx, out);
         }
         if core.voters().now == voters.now {
-            return Next::Stay;
+            return Transition::Stay;
         }
         // A quorum of the new configuration alone may allow further commits.
         match self.hand_over(core, out) {
-            Next::Stay => self.advance_commit(core, out),
+            Transition::Stay => self.advance_commit(core, out),
             next => next,
         }
     }
@@ -139,22 +143,22 @@ impl Leading {
     }
 
     /// Runs every half tick: drops unresponsive followers, checks the quorum and sends pings.
-    pub(super) fn half_tick<A: Service>(&mut self, core: &Core<A>, out: &mut Outbox<A>) -> Next {
+    pub(super) fn half_tick<A: Service>(&mut self, core: &Core<A>, out: &mut Outbox<A>) -> Transition {
         out.set_timer(Timer::HalfTick, core.config.tick_us / 2);
         let (init_limit, sync_limit) = (2 * core.config.init_limit, 2 * core.config.sync_limit);
         let proposed = core.storage.history().last();
         let mut lost = Vec::new();
         for (id, learner) in &mut self.learners {
             learner.silent_half_ticks += 1;
-            if !learner.counts() || learner.acked >= learner.owes {
-                (learner.owes, learner.owed_half_ticks) = (proposed, 0);
+            if !learner.counts() || learner.acked >= learner.awaited_ack {
+                (learner.awaited_ack, learner.awaited_half_ticks) = (proposed, 0);
             } else {
-                learner.owed_half_ticks += 1;
+                learner.awaited_half_ticks += 1;
             }
             let limit = if learner.counts() { sync_limit } else { init_limit };
             if learner.silent_half_ticks >= limit {
                 lost.push((*id, DropReason::Silent));
-            } else if learner.owed_half_ticks >= sync_limit {
+            } else if learner.awaited_half_ticks >= sync_limit {
                 lost.push((*id, DropReason::Slow));
             }
         }
@@ -164,14 +168,14 @@ impl Leading {
         let full = self.second_half;
         self.second_half = !full;
         if full && !core.voters().have_quorum(Members::of(self.learners.keys().copied().chain([core.me]))) {
-            return Next::Look(LookingReason::QuorumLost);
+            return Transition::Look(LookingReason::QuorumLost);
         }
         for (id, learner) in &self.learners {
             if learner.phase == LearnerPhase::Serving {
                 out.send(*id, Message::Ping);
             }
         }
-        Next::Stay
+        Transition::Stay
     }
 }
 

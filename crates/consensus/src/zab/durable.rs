@@ -102,7 +102,7 @@ pub struct Storage<A: Service> {
     /// Writes that are not synced yet.
     pending: VecDeque<(Ticket, Write<A>)>,
     /// The state with all pending writes applied. The member works with this.
-    ahead: Durable<A>,
+    latest: Durable<A>,
     /// A leader's history being received by SNAP. It replaces the log in one write once complete; otherwise a crash halfway would
     /// lose acknowledged transactions and the membership.
     incoming: Option<TxnLog<A>>,
@@ -110,7 +110,7 @@ pub struct Storage<A: Service> {
 
 impl<A: Service> Storage<A> {
     pub(super) fn new(durable: &Durable<A>) -> Self {
-        Self { stable: durable.clone(), pending: VecDeque::new(), ahead: durable.clone(), incoming: None }
+        Self { stable: durable.clone(), pending: VecDeque::new(), latest: durable.clone(), incoming: None }
     }
 
     /// Returns the synced state. Only this may be acknowledged to others.
@@ -120,12 +120,12 @@ impl<A: Service> Storage<A> {
 
     /// Returns the state with all pending writes applied.
     pub fn ahead(&self) -> &Durable<A> {
-        &self.ahead
+        &self.latest
     }
 
     /// Returns the log that the member works with, including pending writes.
     pub fn history(&self) -> &TxnLog<A> {
-        self.incoming.as_ref().unwrap_or(&self.ahead.log)
+        self.incoming.as_ref().unwrap_or(&self.latest.log)
     }
 
     /// Starts receiving a history that will replace the log.
@@ -137,7 +137,7 @@ impl<A: Service> Storage<A> {
         if let Some(log) = &mut self.incoming {
             records.iter().for_each(|record| log.push(record.clone()));
         } else {
-            self.write(Write::Append { after: self.ahead.log.last(), records }, out);
+            self.write(Write::Append { after: self.latest.log.last(), records }, out);
         }
     }
 
@@ -154,11 +154,11 @@ impl<A: Service> Storage<A> {
 
     pub(super) fn share_log(&mut self, other: &TxnLog<A>) {
         self.stable.log.share(other);
-        self.ahead.log.share(other);
+        self.latest.log.share(other);
     }
 
     pub(super) fn write(&mut self, write: Write<A>, out: &mut Outbox<A>) -> Ticket {
-        self.ahead.apply(write.clone());
+        self.latest.apply(write.clone());
         let ticket = out.persist(write.clone());
         self.pending.push_back((ticket, write));
         ticket
@@ -184,9 +184,9 @@ impl<A: Service> Storage<A> {
 
     /// Rebuilds `ahead` from the synced state and the remaining writes after a write failure.
     pub(super) fn recover(&mut self) {
-        self.ahead = self.stable.clone();
+        self.latest = self.stable.clone();
         for (_, write) in &self.pending {
-            self.ahead.apply(write.clone());
+            self.latest.apply(write.clone());
         }
     }
 }

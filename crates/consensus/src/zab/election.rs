@@ -22,7 +22,7 @@ use super::members::{Configuration, Members};
 use super::message::Message;
 use super::note::{LeaderDiscovery, Note};
 use super::zxid::Zxid;
-use super::{Core, Next, Service};
+use super::{Core, Service, Transition};
 
 /// Why a member looks for a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -155,9 +155,9 @@ impl Looking {
         from: MachineId,
         heard: Notification,
         out: &mut Outbox<A>,
-    ) -> Next {
-        if core.hear(heard.configuration) {
-            return Next::Look(LookingReason::NewMembers);
+    ) -> Transition {
+        if core.learn_configuration(heard.configuration) {
+            return Transition::Look(LookingReason::NewMembers);
         }
         let looking = heard.state == PeerState::Looking;
         if looking && heard.vote.round < core.vote.round {
@@ -167,7 +167,7 @@ impl Looking {
             // As in ZooKeeper, only a better vote matters during `finalizeWait`. Unlike there, other votes do not extend the
             // wait, or a member that keeps sending could stop this one from ever finishing.
             if !heard.vote.beats(&core.vote) {
-                return Next::Stay;
+                return Transition::Stay;
             }
             self.finalizing = false;
             out.cancel_timer(Timer::Finalize);
@@ -183,9 +183,9 @@ impl Looking {
         from: MachineId,
         heard: Notification,
         out: &mut Outbox<A>,
-    ) -> Next {
+    ) -> Transition {
         if heard.vote.round < core.vote.round {
-            return Next::Stay;
+            return Transition::Stay;
         }
         if heard.vote.round > core.vote.round {
             self.received.clear();
@@ -200,22 +200,22 @@ impl Looking {
             out.send(from, core.notification(PeerState::Looking));
         }
         self.await_finalize(core, out);
-        Next::Stay
+        Transition::Stay
     }
 
     /// Handles a notification from a member that already has a leader.
-    fn on_settled<A: Service>(&mut self, core: &mut Core<A>, from: MachineId, heard: Notification) -> Next {
+    fn on_settled<A: Service>(&mut self, core: &mut Core<A>, from: MachineId, heard: Notification) -> Transition {
         let mut joins = false;
         if heard.vote.round == core.vote.round {
             self.received.insert(from, heard);
-            joins = names_leader(core, &self.received, &heard);
+            joins = confirms_leader(core, &self.received, &heard);
         }
         self.settled.insert(from, heard);
-        if joins || names_leader(core, &self.settled, &heard) {
+        if joins || confirms_leader(core, &self.settled, &heard) {
             core.vote = heard.vote;
             return core.elected(LeaderDiscovery::Joined);
         }
-        Next::Stay
+        Transition::Stay
     }
 
     /// Resends the vote after a connection reset, which may have lost the last message (`SendWorker`).
@@ -225,21 +225,21 @@ impl Looking {
         }
     }
 
-    pub(super) fn on_timer<A: Service>(&mut self, core: &Core<A>, timer: Timer, out: &mut Outbox<A>) -> Next {
+    pub(super) fn on_timer<A: Service>(&mut self, core: &Core<A>, timer: Timer, out: &mut Outbox<A>) -> Transition {
         match timer {
             Timer::Restart => {
-                self.tell(core, out);
+                self.send_vote(core, out);
                 self.await_finalize(core, out);
-                Next::Stay
+                Transition::Stay
             }
             Timer::Finalize if self.finalizing => core.elected(LeaderDiscovery::Voted),
             Timer::Notify if !self.finalizing => {
                 self.notify(core, out);
                 self.notify_us = self.notify_us.saturating_mul(2).min(core.config.notify_max_us);
                 out.set_timer(Timer::Notify, self.notify_us);
-                Next::Stay
+                Transition::Stay
             }
-            _ => Next::Stay,
+            _ => Transition::Stay,
         }
     }
 
@@ -247,14 +247,14 @@ impl Looking {
     fn vote<A: Service>(&mut self, core: &mut Core<A>, vote: Vote, out: &mut Outbox<A>) {
         core.vote = vote;
         out.note(Note::Voted { leader: vote.leader, zxid: vote.zxid, peer_epoch: vote.peer_epoch });
-        if !out.work(core.config.work.vote_us, core.config.work.vote_us / 2) {
-            self.tell(core, out);
+        if !out.start_delay(core.config.work.vote_us, core.config.work.vote_us / 2) {
+            self.send_vote(core, out);
         }
         out.set_timer(Timer::Notify, self.notify_us);
     }
 
     /// Sends the vote. The member's own vote counts only from this point, like any received vote.
-    fn tell<A: Service>(&mut self, core: &Core<A>, out: &mut Outbox<A>) {
+    fn send_vote<A: Service>(&mut self, core: &Core<A>, out: &mut Outbox<A>) {
         self.received.insert(core.me, core.ballot(PeerState::Looking));
         self.notify(core, out);
     }
@@ -286,7 +286,7 @@ fn supporters(ballots: &Ballots, what: &Notification) -> Members {
 
 /// Whether a quorum names this leader and the leader itself confirms (`checkLeader`). A pending reconfiguration that only this
 /// member knows of is ignored, because the others have moved on without it.
-fn names_leader<A: Service>(core: &Core<A>, ballots: &Ballots, heard: &Notification) -> bool {
+fn confirms_leader<A: Service>(core: &Core<A>, ballots: &Ballots, heard: &Notification) -> bool {
     let leader = heard.vote.leader;
     let leads = if leader == core.me {
         // The others name this member as leader. That holds unless it was elected before its last restart.
@@ -319,8 +319,8 @@ impl<A: Service> Core<A> {
     }
 
     /// Returns the transition after an election: lead or follow.
-    pub(super) fn elected(&self, how: LeaderDiscovery) -> Next {
-        if self.vote.leader == self.me { Next::Lead(how) } else { Next::Follow(how) }
+    pub(super) fn elected(&self, how: LeaderDiscovery) -> Transition {
+        if self.vote.leader == self.me { Transition::Lead(how) } else { Transition::Follow(how) }
     }
 }
 

@@ -25,7 +25,7 @@ use super::log::Record;
 use super::message::Message;
 use super::note::Note;
 use super::zxid::Zxid;
-use super::{Core, Next, Service, limits};
+use super::{Core, Service, Transition, limits};
 
 /// The protocol phase of a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -126,20 +126,25 @@ impl Following {
         out.send(self.leader, Message::FollowerInfo { accepted_epoch });
     }
 
-    pub(super) fn on_message<A: Service>(&mut self, core: &mut Core<A>, body: Message<A>, out: &mut Outbox<A>) -> Next {
+    pub(super) fn on_message<A: Service>(
+        &mut self,
+        core: &mut Core<A>,
+        body: Message<A>,
+        out: &mut Outbox<A>,
+    ) -> Transition {
         self.await_leader(core, out);
         match (self.phase, body) {
-            (P::Connecting { .. }, Message::Refused) => self.try_again(core, LookingReason::LeaderRefused, out),
+            (P::Connecting { .. }, Message::Refused) => self.retry_connect(core, LookingReason::LeaderRefused, out),
             (P::Connecting { .. }, Message::LeaderInfo { epoch }) => self.on_leader_info(core, epoch, out),
             (P::AwaitingHistory, Message::Diff { upto }) => {
-                self.begin(upto);
-                Next::Stay
+                self.begin_synchronisation(upto);
+                Transition::Stay
             }
             (P::AwaitingHistory, Message::Trunc { upto }) => self.on_trunc(core, upto, out),
             (P::AwaitingHistory, Message::Snap { snapshot, upto }) => {
-                self.begin(upto);
+                self.begin_synchronisation(upto);
                 core.storage.receive(snapshot);
-                Next::Stay
+                Transition::Stay
             }
             (P::Synchronising, Message::History(records)) => Self::append(core, records, out),
             (P::Synchronising, Message::NewLeader { .. }) => {
@@ -150,22 +155,22 @@ impl Following {
                 let write = Write::CurrentEpoch { epoch: self.epoch, last: core.storage.history().last() };
                 self.phase = P::AcceptingHistory { ticket: core.storage.write(write, out) };
                 out.cancel_timer(Timer::Silence);
-                Next::Stay
+                Transition::Stay
             }
             (P::AwaitingQuorum, Message::UpToDate) => {
                 self.become_up_to_date(core, out);
-                Next::Stay
+                Transition::Stay
             }
             (P::Synchronising | P::AcceptingHistory { .. } | P::AwaitingQuorum | P::Broadcasting, body) => {
                 self.on_broadcast(core, body, out)
             }
             // Ignore messages left over from an older connection or unexpected in this phase.
-            _ => Next::Stay,
+            _ => Transition::Stay,
         }
     }
 
     /// Handles proposals and commits, which can arrive before synchronisation ends.
-    fn on_broadcast<A: Service>(&mut self, core: &mut Core<A>, body: Message<A>, out: &mut Outbox<A>) -> Next {
+    fn on_broadcast<A: Service>(&mut self, core: &mut Core<A>, body: Message<A>, out: &mut Outbox<A>) -> Transition {
         match body {
             Message::Propose(record) => return Self::append(core, Rc::from([record]), out),
             Message::Commit(zxid) => {
@@ -185,35 +190,35 @@ impl Following {
             }
             _ => {}
         }
-        Next::Stay
+        Transition::Stay
     }
 
     /// Handles a closed connection to the leader. While connecting, this counts as a failed attempt.
-    pub(super) fn on_closed<A: Service>(&mut self, core: &Core<A>, out: &mut Outbox<A>) -> Next {
+    pub(super) fn on_closed<A: Service>(&mut self, core: &Core<A>, out: &mut Outbox<A>) -> Transition {
         match self.phase {
-            P::Connecting { .. } => self.try_again(core, LookingReason::LeaderRefused, out),
-            _ => Next::Look(LookingReason::LeaderClosed),
+            P::Connecting { .. } => self.retry_connect(core, LookingReason::LeaderRefused, out),
+            _ => Transition::Look(LookingReason::LeaderClosed),
         }
     }
 
     /// Retries a limited number of times when the leader is not leading yet or leads an older epoch.
-    fn try_again<A: Service>(&mut self, core: &Core<A>, why: LookingReason, out: &mut Outbox<A>) -> Next {
-        let P::Connecting { tries } = &mut self.phase else { return Next::Look(why) };
+    fn retry_connect<A: Service>(&mut self, core: &Core<A>, why: LookingReason, out: &mut Outbox<A>) -> Transition {
+        let P::Connecting { tries } = &mut self.phase else { return Transition::Look(why) };
         *tries = tries.saturating_sub(1);
         if *tries == 0 {
-            return Next::Look(why);
+            return Transition::Look(why);
         }
         out.set_timer(Timer::Connect, core.config.connect_retry_us);
-        Next::Stay
+        Transition::Stay
     }
 
-    fn on_leader_info<A: Service>(&mut self, core: &mut Core<A>, epoch: u32, out: &mut Outbox<A>) -> Next {
+    fn on_leader_info<A: Service>(&mut self, core: &mut Core<A>, epoch: u32, out: &mut Outbox<A>) -> Transition {
         let ahead = core.storage.ahead();
         let (accepted_epoch, current_epoch) = (ahead.accepted_epoch, ahead.current_epoch);
         if epoch < accepted_epoch {
             // This member accepted an epoch that was never established, so it cannot join until the next one. ZooKeeper restarts
             // the election at once, finds the same leader, and loops as fast as the network allows.
-            return self.try_again(core, LookingReason::OldEpoch, out);
+            return self.retry_connect(core, LookingReason::OldEpoch, out);
         }
         self.epoch = epoch;
         if epoch > accepted_epoch {
@@ -223,7 +228,7 @@ impl Following {
             // The epoch may have been promised to another leader that proposed the same number. It must not count for both.
             self.ack_epoch(core, None, out);
         }
-        Next::Stay
+        Transition::Stay
     }
 
     fn ack_epoch<A: Service>(&mut self, core: &Core<A>, current_epoch: Option<u32>, out: &mut Outbox<A>) {
@@ -232,39 +237,39 @@ impl Following {
     }
 
     /// Enters synchronisation after DIFF, TRUNC or SNAP.
-    fn begin(&mut self, upto: Zxid) {
+    fn begin_synchronisation(&mut self, upto: Zxid) {
         self.phase = FollowerPhase::Synchronising;
         self.upto = upto;
         self.committed = upto;
         self.acked = upto;
     }
 
-    fn on_trunc<A: Service>(&mut self, core: &mut Core<A>, upto: Zxid, out: &mut Outbox<A>) -> Next {
-        self.begin(upto);
+    fn on_trunc<A: Service>(&mut self, core: &mut Core<A>, upto: Zxid, out: &mut Outbox<A>) -> Transition {
+        self.begin_synchronisation(upto);
         let before = core.storage.history().len();
         if upto < core.storage.history().snapshot().zxid {
             // The log cannot be truncated to before its snapshot; ZooKeeper exits here. This can only happen if a member lost its
             // disk and still voted.
-            return Next::Halt;
+            return Transition::Halt;
         }
         core.storage.write(Write::Truncate(upto), out);
         out.note(Note::Truncated { to: upto, dropped: before - core.storage.history().len() });
         if core.delivered > upto {
             core.install_snapshot(out);
         }
-        Next::Stay
+        Transition::Stay
     }
 
-    fn append<A: Service>(core: &mut Core<A>, records: Rc<[Record<A>]>, out: &mut Outbox<A>) -> Next {
+    fn append<A: Service>(core: &mut Core<A>, records: Rc<[Record<A>]>, out: &mut Outbox<A>) -> Transition {
         let mut before = core.storage.history().last();
         for record in records.iter() {
             if !record.zxid.follows(before) {
-                return Next::Look(LookingReason::OutOfOrder);
+                return Transition::Look(LookingReason::OutOfOrder);
             }
             before = record.zxid;
         }
         core.storage.append(records, out);
-        Next::Stay
+        Transition::Stay
     }
 
     fn become_up_to_date<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) {
@@ -281,7 +286,7 @@ impl Following {
         match self.phase {
             FollowerPhase::AcceptingEpoch { ticket, current_epoch } if synced >= ticket => {
                 out.note(Note::EpochAccepted { epoch: self.epoch });
-                self.ack_epoch(core, core.may_promise().then_some(current_epoch), out);
+                self.ack_epoch(core, core.may_ack_epoch().then_some(current_epoch), out);
             }
             FollowerPhase::AcceptingHistory { ticket } if synced >= ticket => {
                 self.phase = FollowerPhase::AwaitingQuorum;
@@ -302,13 +307,13 @@ impl Following {
         }
     }
 
-    pub(super) fn on_timer<A: Service>(&self, core: &Core<A>, timer: Timer, out: &mut Outbox<A>) -> Next {
+    pub(super) fn on_timer<A: Service>(&self, core: &Core<A>, timer: Timer, out: &mut Outbox<A>) -> Transition {
         match timer {
-            Timer::Silence => return Next::Look(LookingReason::LeaderSilent),
+            Timer::Silence => return Transition::Look(LookingReason::LeaderSilent),
             Timer::Connect if matches!(self.phase, FollowerPhase::Connecting { .. }) => self.register(core, out),
             _ => {}
         }
-        Next::Stay
+        Transition::Stay
     }
 
     pub(super) fn propose<A: Service>(&self, txn: A::Txn, out: &mut Outbox<A>) {

@@ -168,7 +168,7 @@ pub enum Timer {
     Stage = 5,
     /// Leading: half a tick.
     HalfTick = 6,
-    /// Halted: the supervisor's restart delay. Other roles: a processing delay ([`Work`](super::ProcessingDelays)).
+    /// Halted: the supervisor's restart delay. Other roles: a processing delay ([`ProcessingDelays`](super::ProcessingDelays)).
     Restart = 7,
 }
 
@@ -190,14 +190,14 @@ pub struct Outbox<A: Service> {
     items: Vec<Effect<A>>,
     next_ticket: Ticket,
     /// The source locations of the key-event notes (`Note::is_story`), in order.
-    places: Vec<SourceLocation>,
+    locations: Vec<SourceLocation>,
 }
 
 impl<A: Service> Outbox<A> {
     /// Creates an empty outbox. Writes get consecutive tickets starting at `next`. Given
     /// [`next_ticket`](ha_lab_sim::Outbox::next_ticket), these are the tickets that the simulator will give them.
     pub fn new(next: Ticket) -> Self {
-        Self { items: Vec::new(), next_ticket: next, places: Vec::new() }
+        Self { items: Vec::new(), next_ticket: next, locations: Vec::new() }
     }
 
     /// The effects so far.
@@ -207,7 +207,7 @@ impl<A: Service> Outbox<A> {
 
     /// Takes the source locations of the key-event notes, in order.
     pub fn take_places(&mut self) -> Vec<SourceLocation> {
-        std::mem::take(&mut self.places)
+        std::mem::take(&mut self.locations)
     }
 
     /// The effects, and the ticket of the next write.
@@ -232,7 +232,7 @@ impl<A: Service> Outbox<A> {
     }
 
     /// Starts a processing delay; a member has at most one at a time. Returns false if the delay is zero.
-    pub(super) fn work(&mut self, takes_us: Micros, spread_us: Micros) -> bool {
+    pub(super) fn start_delay(&mut self, takes_us: Micros, spread_us: Micros) -> bool {
         if takes_us > 0 {
             self.push(Effect::SetTimer(Timer::Restart, takes_us - spread_us, takes_us + spread_us));
         }
@@ -253,7 +253,7 @@ impl<A: Service> Outbox<A> {
     #[track_caller]
     pub(super) fn note(&mut self, note: Note) {
         if note.is_story() {
-            self.places.push(Location::caller());
+            self.locations.push(Location::caller());
         }
         self.push(Effect::Note(note));
     }

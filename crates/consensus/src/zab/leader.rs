@@ -22,7 +22,7 @@ use super::io::{Effect, Outbox, Timer};
 use super::message::Message;
 use super::note::{DropReason, Note};
 use super::zxid::Zxid;
-use super::{Core, Members, Next, Service};
+use super::{Core, Members, Service, Transition};
 
 /// The protocol phase of a leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -70,9 +70,9 @@ pub struct Learner {
     /// Half ticks since the follower's last message.
     pub silent_half_ticks: u32,
     /// The proposal whose acknowledgement is being timed: the newest one when timing began.
-    pub(super) owes: Zxid,
-    /// Half ticks for which `owes` has been unacknowledged.
-    pub(super) owed_half_ticks: u32,
+    pub(super) awaited_ack: Zxid,
+    /// Half ticks for which `awaited_ack` has been unacknowledged.
+    pub(super) awaited_half_ticks: u32,
 }
 
 impl Learner {
@@ -94,9 +94,9 @@ pub struct Leading {
     /// The leader's epoch; until it is chosen, the highest accepted epoch reported so far.
     pub(super) epoch: u32,
     /// The members that have reported their epoch, including the leader (`connectingFollowers`).
-    came: Members,
+    connecting: Members,
     /// The members that have accepted the new epoch (`electingFollowers`).
-    promised: Members,
+    electing: Members,
     /// The connected followers.
     pub(super) learners: LiteMap<MachineId, Learner>,
     /// Whether the next half tick completes a tick.
@@ -107,12 +107,12 @@ pub struct Leading {
 
 impl Leading {
     pub(super) fn start<A: Service>(core: &mut Core<A>, out: &mut Outbox<A>) -> Self {
-        let prepares = out.work(core.config.work.listen_us, core.config.work.listen_us / 2);
+        let prepares = out.start_delay(core.config.work.listen_us, core.config.work.listen_us / 2);
         let mut leading = Self {
             phase: if prepares { LeaderPhase::Preparing } else { LeaderPhase::Gathering },
             epoch: core.storage.ahead().accepted_epoch,
-            came: Members::of([core.me]),
-            promised: Members::default(),
+            connecting: Members::of([core.me]),
+            electing: Members::default(),
             learners: LiteMap::new(),
             second_half: false,
             syncs: VecDeque::new(),
@@ -127,14 +127,19 @@ impl Leading {
     /// Creates a leader that is established at the start of the run, with all followers synchronised.
     pub(super) fn established<A: Service>(core: &mut Core<A>, epoch: u32, out: &mut Outbox<A>) -> Self {
         let upto = core.storage.history().last();
-        let learner =
-            Learner { phase: LearnerPhase::Serving, acked: upto, silent_half_ticks: 0, owes: upto, owed_half_ticks: 0 };
+        let learner = Learner {
+            phase: LearnerPhase::Serving,
+            acked: upto,
+            silent_half_ticks: 0,
+            awaited_ack: upto,
+            awaited_half_ticks: 0,
+        };
         let members = core.voters().now.members;
         let leading = Self {
             phase: LeaderPhase::Broadcasting,
             epoch,
-            came: members,
-            promised: members,
+            connecting: members,
+            electing: members,
             learners: members.iter().filter(|id| *id != core.me).map(|other| (other, learner)).collect(),
             second_half: false,
             syncs: VecDeque::new(),
@@ -160,12 +165,12 @@ impl Leading {
         from: MachineId,
         body: Message<A>,
         out: &mut Outbox<A>,
-    ) -> Next {
+    ) -> Transition {
         if let Message::FollowerInfo { accepted_epoch } = body {
             self.on_follower_info(core, from, accepted_epoch, out);
-            return Next::Stay;
+            return Transition::Stay;
         }
-        let Some(learner) = self.learners.get_mut(&from) else { return Next::Stay };
+        let Some(learner) = self.learners.get_mut(&from) else { return Transition::Stay };
         learner.silent_half_ticks = 0;
         match body {
             Message::AckEpoch { current_epoch, last } => self.on_ack_epoch(core, from, current_epoch, last, out),
@@ -176,7 +181,7 @@ impl Leading {
             Message::SyncRequest(ctx) => self.sync(core, Some(from), ctx, out),
             _ => {}
         }
-        Next::Stay
+        Transition::Stay
     }
 
     fn on_follower_info<A: Service>(
@@ -193,13 +198,13 @@ impl Leading {
             phase: LearnerPhase::Registered,
             acked: Zxid::ZERO,
             silent_half_ticks: 0,
-            owes: Zxid::ZERO,
-            owed_half_ticks: 0,
+            awaited_ack: Zxid::ZERO,
+            awaited_half_ticks: 0,
         };
         self.learners.insert(from, learner);
         match self.phase {
             LeaderPhase::Gathering => {
-                self.came.insert(from);
+                self.connecting.insert(from);
                 self.epoch = self.epoch.max(accepted_epoch);
                 self.propose_epoch(core, out);
             }
@@ -210,7 +215,7 @@ impl Leading {
 
     /// Chooses the new epoch once a quorum has reported, and persists it before announcing it.
     fn propose_epoch<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) {
-        if core.voters().have_quorum(self.came) {
+        if core.voters().have_quorum(self.connecting) {
             self.epoch = self.epoch.checked_add(1).expect("no ensemble has four billion leaders");
             out.note(Note::EpochProposed { epoch: self.epoch });
             let ticket = core.storage.write(Write::AcceptedEpoch(self.epoch), out);
@@ -246,7 +251,7 @@ impl Leading {
                 if (current_epoch, last) > (ahead.current_epoch, ahead.log.last()) {
                     return self.drop_follower(from, DropReason::Ahead, out);
                 }
-                self.promised.insert(from);
+                self.electing.insert(from);
                 self.begin_synchronisation(core, out);
             }
             LeaderPhase::Synchronising(_) | LeaderPhase::Starting | LeaderPhase::Broadcasting => {
@@ -258,7 +263,7 @@ impl Leading {
 
     /// Starts synchronisation once a quorum has accepted the epoch. No older leader can commit after that.
     fn begin_synchronisation<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) {
-        if !core.voters().have_quorum(self.promised) {
+        if !core.voters().have_quorum(self.electing) {
             return;
         }
         let write = Write::CurrentEpoch { epoch: self.epoch, last: core.storage.history().last() };
@@ -272,21 +277,21 @@ impl Leading {
         }
     }
 
-    fn on_ack_history<A: Service>(&mut self, core: &mut Core<A>, from: MachineId, out: &mut Outbox<A>) -> Next {
-        let Some(learner) = self.learners.get_mut(&from) else { return Next::Stay };
+    fn on_ack_history<A: Service>(&mut self, core: &mut Core<A>, from: MachineId, out: &mut Outbox<A>) -> Transition {
+        let Some(learner) = self.learners.get_mut(&from) else { return Transition::Stay };
         if learner.phase != LearnerPhase::Synchronising {
-            return Next::Stay;
+            return Transition::Stay;
         }
         learner.phase = LearnerPhase::Synchronised;
         if self.serves() {
-            self.let_serve(from, out);
-            Next::Stay
+            self.send_up_to_date(from, out);
+            Transition::Stay
         } else {
             self.establish(core, out)
         }
     }
 
-    fn let_serve<A: Service>(&mut self, id: MachineId, out: &mut Outbox<A>) {
+    fn send_up_to_date<A: Service>(&mut self, id: MachineId, out: &mut Outbox<A>) {
         if let Some(learner) = self.learners.get_mut(&id) {
             learner.phase = LearnerPhase::Serving;
             out.send(id, Message::UpToDate);
@@ -294,22 +299,22 @@ impl Leading {
     }
 
     /// Starts the server once a quorum has the history on disk.
-    fn establish<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) -> Next {
-        let LeaderPhase::Synchronising(own) = self.phase else { return Next::Stay };
-        if !core.storage.is_synced(own) || !core.voters().have_quorum(self.in_step(core)) {
-            return Next::Stay;
+    fn establish<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) -> Transition {
+        let LeaderPhase::Synchronising(own) = self.phase else { return Transition::Stay };
+        if !core.storage.is_synced(own) || !core.voters().have_quorum(self.synced_members(core)) {
+            return Transition::Stay;
         }
         out.cancel_timer(Timer::Stage);
-        if out.work(core.config.work.serve_us, core.config.work.serve_us / 2) {
+        if out.start_delay(core.config.work.serve_us, core.config.work.serve_us / 2) {
             self.phase = LeaderPhase::Starting;
-            return Next::Stay;
+            return Transition::Stay;
         }
         self.serve(core, out)
     }
 
     /// Commits the whole history and starts serving as the established leader.
-    fn serve<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) -> Next {
-        let ready = self.in_step(core);
+    fn serve<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) -> Transition {
+        let ready = self.synced_members(core);
         self.phase = LeaderPhase::Broadcasting;
         core.vote.peer_epoch = self.epoch;
         out.set_timer(Timer::HalfTick, core.config.tick_us / 2);
@@ -317,7 +322,7 @@ impl Leading {
         out.note(Note::Established { epoch: self.epoch, leading: true, upto });
         core.deliver(upto, out);
         for id in ready.iter() {
-            self.let_serve(id, out);
+            self.send_up_to_date(id, out);
         }
         for (_, learner) in &mut self.learners {
             learner.silent_half_ticks = 0;
@@ -327,18 +332,23 @@ impl Leading {
     }
 
     /// Returns the leader and its synchronised followers.
-    pub(super) fn in_step<A: Service>(&self, core: &Core<A>) -> Members {
+    pub(super) fn synced_members<A: Service>(&self, core: &Core<A>) -> Members {
         let followers = self.learners.iter().filter(|(_, learner)| learner.counts()).map(|(id, _)| *id);
         Members::of(followers.chain([core.me]))
     }
 
-    pub(super) fn on_synced<A: Service>(&mut self, core: &mut Core<A>, synced: Ticket, out: &mut Outbox<A>) -> Next {
+    pub(super) fn on_synced<A: Service>(
+        &mut self,
+        core: &mut Core<A>,
+        synced: Ticket,
+        out: &mut Outbox<A>,
+    ) -> Transition {
         match self.phase {
             LeaderPhase::AcceptingEpoch(ticket) if synced >= ticket => {
                 out.note(Note::EpochAccepted { epoch: self.epoch });
                 self.phase = LeaderPhase::AwaitingEpochs;
-                if core.may_promise() {
-                    self.promised.insert(core.me);
+                if core.may_ack_epoch() {
+                    self.electing.insert(core.me);
                 }
                 out.set_timer(Timer::Stage, core.config.init_us());
                 let waiting: Vec<_> = self.learners.keys().copied().collect();
@@ -346,11 +356,11 @@ impl Leading {
                     self.send_epoch(id, out);
                 }
                 self.begin_synchronisation(core, out);
-                Next::Stay
+                Transition::Stay
             }
             LeaderPhase::Synchronising(_) => self.establish(core, out),
             LeaderPhase::Broadcasting => self.advance_commit(core, out),
-            _ => Next::Stay,
+            _ => Transition::Stay,
         }
     }
 
@@ -367,17 +377,17 @@ impl Leading {
         }
     }
 
-    pub(super) fn on_timer<A: Service>(&mut self, core: &mut Core<A>, timer: Timer, out: &mut Outbox<A>) -> Next {
+    pub(super) fn on_timer<A: Service>(&mut self, core: &mut Core<A>, timer: Timer, out: &mut Outbox<A>) -> Transition {
         match timer {
             Timer::Restart if self.phase == LeaderPhase::Preparing => {
                 self.phase = LeaderPhase::Gathering;
                 self.propose_epoch(core, out);
-                Next::Stay
+                Transition::Stay
             }
             Timer::Restart if self.phase == LeaderPhase::Starting => self.serve(core, out),
-            Timer::Stage if !self.serves() => Next::Look(LookingReason::NoQuorum),
+            Timer::Stage if !self.serves() => Transition::Look(LookingReason::NoQuorum),
             Timer::HalfTick if self.serves() => self.half_tick(core, out),
-            _ => Next::Stay,
+            _ => Transition::Stay,
         }
     }
 

@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn a_place_is_found_wherever_it_is() {
+    fn a_zxid_is_found_anywhere_in_the_log() {
         let log = log(&[100, 0, 50]);
         assert_eq!((log.len(), log.last()), (150, Zxid::new(3, 50)));
         for behind in [Zxid::ZERO, Zxid::new(1, 31), Zxid::new(1, 32), Zxid::new(1, 33), Zxid::new(1, 100)] {
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn places_count_what_is_kept_and_equal_chunks_are_shared() {
+    fn positions_count_retained_transactions_and_equal_chunks_are_shared() {
         let (mut one, other) = (log(&[40, 0, 60]), log(&[40, 0, 60]));
         let all: Vec<_> = one.after(Zxid::ZERO).map(|record| record.zxid).collect();
         assert!(all.iter().zip(0..).all(|(zxid, place)| one.get(place).is_some_and(|record| record.zxid == *zxid)));
@@ -263,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_is_the_same_whichever_way_it_got_there() {
+    fn logs_with_the_same_contents_are_equal() {
         for keep in [0, 1, 31, 32, 33, 64, 99] {
             let mut long = log(&[100]);
             assert_eq!(long.truncate(Zxid::new(1, keep)), 100 - keep);
@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_in_the_snapshot_is_never_forgotten() {
+    fn transactions_after_the_snapshot_are_never_dropped() {
         let mut log = log(&[200]);
         log.checkpoint(snapshot(1, 100), 10);
         assert_eq!((log.floor(), log.len()), (Zxid::new(1, 96), 104), "whole chunks of {CHUNK}");
@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_of_another_history_is_not_taken() {
+    fn a_snapshot_of_another_history_is_rejected() {
         let mut log = log(&[20]);
         for other in [snapshot(1, 21), snapshot(2, 1)] {
             log.checkpoint(other, 0);
@@ -290,6 +290,6 @@ mod tests {
         }
         log.checkpoint(snapshot(1, 20), 0);
         log.checkpoint(snapshot(1, 10), 0);
-        assert_eq!(log.snapshot().zxid, Zxid::new(1, 20), "nor an older one");
+        assert_eq!(log.snapshot().zxid, Zxid::new(1, 20), "an older snapshot is rejected too");
     }
 }

@@ -143,19 +143,22 @@ mod tests {
     }
 
     #[test]
-    fn while_a_change_is_under_way_both_majorities_are_needed() {
+    fn a_pending_reconfiguration_needs_both_majorities() {
         let (three, growing) = (voters(&[0, 1, 2], None), voters(&[0, 1, 2], Some(&[0, 1, 2, 3, 4])));
-        assert!(three.have_quorum(members(&[0, 1])) && !three.have_quorum(members(&[0, 3, 4])), "others do not count");
+        assert!(
+            three.have_quorum(members(&[0, 1])) && !three.have_quorum(members(&[0, 3, 4])),
+            "non-members don't count"
+        );
         assert!(!growing.have_quorum(members(&[0, 1])), "two of five are too few");
-        assert!(!growing.have_quorum(members(&[0, 3, 4])), "and so is one of three");
+        assert!(!growing.have_quorum(members(&[0, 3, 4])), "one of three is too few");
         assert!(growing.have_quorum(members(&[0, 1, 4])));
     }
 
     #[test]
-    fn what_is_agreed_is_what_both_majorities_have_reached() {
+    fn the_agreed_zxid_is_the_one_both_majorities_have_reached() {
         let reached = |machine: MachineId| [9, 7, 5, 3, 1][machine.index()];
         assert_eq!(voters(&[0, 1, 2], None).agreed(reached), 7);
         assert_eq!(voters(&[0, 1, 2], Some(&[0, 1, 2, 3, 4])).agreed(reached), 5);
-        assert_eq!(voters(&[0, 1, 2], Some(&[1, 2])).agreed(reached), 5, "of two, both");
+        assert_eq!(voters(&[0, 1, 2], Some(&[1, 2])).agreed(reached), 5, "a majority of two is both");
     }
 }

@@ -180,7 +180,7 @@ impl<A: Service> MessageBrief<Brief> for Message<A> {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn a_brief_is_brief() {
+    fn a_brief_stays_within_its_size_limit() {
         assert!(size_of::<super::Brief>() <= 24, "{} bytes", size_of::<super::Brief>());
     }
 }

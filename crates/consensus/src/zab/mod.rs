@@ -39,7 +39,7 @@
 //!     type Touched = ();
 //! }
 //!
-//! // An ensemble of one: it elects itself, and each of its promises waits for the disk.
+//! // A single member elects itself, and waits for the disk before each acknowledgement.
 //! let me = MachineId::from_index(0);
 //! let mut durable = Durable::<Sum>::default();
 //! let mut zab = Zab::new(Config::zookeeper(Members::of([me])), me, &durable);
@@ -159,12 +159,12 @@ pub(crate) struct Core<A: Service> {
     /// What the embedder has gathered for the next ping.
     touched: A::Touched,
     /// A committed configuration learned from a peer and not yet known from the local log.
-    heard: Option<Configuration>,
+    learned_configuration: Option<Configuration>,
 }
 
 /// A role transition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Next {
+pub(crate) enum Transition {
     Stay,
     Look(LookingReason),
     Lead(LeaderDiscovery),
@@ -200,7 +200,7 @@ impl<A: Service> Core<A> {
         }
         if self.delivered > before {
             out.note(Note::Delivered { upto: self.delivered });
-            self.bring_in_force(out);
+            self.activate_configuration(out);
         }
     }
 
@@ -226,7 +226,7 @@ impl<A: Service> Zab<A> {
             since_snapshot: 0,
             vote: Vote { leader: me, zxid: Zxid::ZERO, peer_epoch: 0, round: 0, stands: true },
             touched: A::Touched::default(),
-            heard: None,
+            learned_configuration: None,
         };
         Self { core, role: Role::Halted }
     }
@@ -241,10 +241,10 @@ impl<A: Service> Zab<A> {
             Input::Synced(ticket) => self.on_synced(ticket, out),
             Input::WriteFailed(ticket) => {
                 let failed = self.core.storage.failed(ticket);
-                if failed && self.role != Role::Halted { Next::Halt } else { Next::Stay }
+                if failed && self.role != Role::Halted { Transition::Halt } else { Transition::Stay }
             }
             // Nothing to do: the end that opened the connection sends first.
-            Input::Opened { .. } => Next::Stay,
+            Input::Opened { .. } => Transition::Stay,
             Input::Closed { peer, reason } => self.on_closed(peer, reason, out),
             Input::Propose(txn) => self.propose(txn, out),
             Input::Sync(ctx) => self.sync(ctx, out),
@@ -254,10 +254,10 @@ impl<A: Service> Zab<A> {
                 let configuration = self.core.storage.ahead().log.configuration_at(zxid);
                 let snapshot = Snapshot { zxid, configuration, state };
                 self.core.storage.write(Write::Checkpoint { snapshot, keep }, out);
-                Next::Stay
+                Transition::Stay
             }
         };
-        self.go(next, out);
+        self.transition(next, out);
     }
 
     /// Starts the member, or restarts it after a halt.
@@ -281,13 +281,13 @@ impl<A: Service> Zab<A> {
         };
     }
 
-    fn on_message(&mut self, from: MachineId, body: Message<A>, out: &mut Outbox<A>) -> Next {
+    fn on_message(&mut self, from: MachineId, body: Message<A>, out: &mut Outbox<A>) -> Transition {
         if from == self.core.me {
-            return Next::Stay;
+            return Transition::Stay;
         }
         if self.role == Role::Halted {
             out.close(from);
-            return Next::Stay;
+            return Transition::Stay;
         }
         match (&mut self.role, body) {
             (Role::Looking(looking), Message::Notification(heard)) => {
@@ -297,66 +297,66 @@ impl<A: Service> Zab<A> {
                 if heard.state == PeerState::Looking {
                     out.send(from, self.core.notification(self.peer_state()));
                 }
-                Next::Stay
+                Transition::Stay
             }
             (Role::Leading(leading), body) => leading.on_message(&mut self.core, from, body, out),
             (_, Message::FollowerInfo { .. }) => {
                 out.send(from, Message::Refused);
-                Next::Stay
+                Transition::Stay
             }
             (Role::Following(following), body) if following.leader == from => {
                 following.on_message(&mut self.core, body, out)
             }
-            _ => Next::Stay,
+            _ => Transition::Stay,
         }
     }
 
-    fn on_timer(&mut self, timer: Timer, out: &mut Outbox<A>) -> Next {
+    fn on_timer(&mut self, timer: Timer, out: &mut Outbox<A>) -> Transition {
         match &mut self.role {
             Role::Looking(looking) => looking.on_timer(&self.core, timer, out),
             Role::Following(following) => following.on_timer(&self.core, timer, out),
             Role::Leading(leading) => leading.on_timer(&mut self.core, timer, out),
             Role::Stopping(why) if timer == Timer::Restart => {
                 let why = *why;
-                self.look(why, out);
-                Next::Stay
+                self.start_election(why, out);
+                Transition::Stay
             }
-            Role::Stopping(_) => Next::Stay,
+            Role::Stopping(_) => Transition::Stay,
             Role::Halted => {
                 if timer == Timer::Restart {
                     self.start(out);
                 }
-                Next::Stay
+                Transition::Stay
             }
         }
     }
 
-    fn on_synced(&mut self, ticket: Ticket, out: &mut Outbox<A>) -> Next {
+    fn on_synced(&mut self, ticket: Ticket, out: &mut Outbox<A>) -> Transition {
         self.core.storage.synced(ticket);
         match &mut self.role {
             Role::Following(following) => following.on_synced(&self.core, ticket, out),
             Role::Leading(leading) => return leading.on_synced(&mut self.core, ticket, out),
             Role::Stopping(_) | Role::Looking(_) | Role::Halted => {}
         }
-        Next::Stay
+        Transition::Stay
     }
 
-    fn on_closed(&mut self, peer: MachineId, reason: CloseReason, out: &mut Outbox<A>) -> Next {
+    fn on_closed(&mut self, peer: MachineId, reason: CloseReason, out: &mut Outbox<A>) -> Transition {
         match &mut self.role {
             Role::Following(following) if following.leader == peer => following.on_closed(&self.core, out),
             Role::Leading(leading) => {
                 leading.on_closed(peer, out);
-                Next::Stay
+                Transition::Stay
             }
             Role::Looking(looking) if reason == CloseReason::Reset => {
                 looking.on_reset(&self.core, peer, out);
-                Next::Stay
+                Transition::Stay
             }
-            _ => Next::Stay,
+            _ => Transition::Stay,
         }
     }
 
-    fn propose(&mut self, txn: A::Txn, out: &mut Outbox<A>) -> Next {
+    fn propose(&mut self, txn: A::Txn, out: &mut Outbox<A>) -> Transition {
         match &mut self.role {
             Role::Leading(leading) => return leading.propose(&mut self.core, txn, out),
             Role::Following(following) => following.propose(txn, out),
@@ -364,25 +364,25 @@ impl<A: Service> Zab<A> {
                 out.push(Effect::ProposalRefused { txn, why: Refusal::NotServing });
             }
         }
-        Next::Stay
+        Transition::Stay
     }
 
-    fn sync(&mut self, ctx: u64, out: &mut Outbox<A>) -> Next {
+    fn sync(&mut self, ctx: u64, out: &mut Outbox<A>) -> Transition {
         match &mut self.role {
             Role::Leading(leading) => leading.sync(&self.core, None, ctx, out),
             Role::Following(following) => following.sync(ctx, out),
             Role::Stopping(_) | Role::Looking(_) | Role::Halted => out.push(Effect::SyncDropped(ctx)),
         }
-        Next::Stay
+        Transition::Stay
     }
 
-    fn go(&mut self, next: Next, out: &mut Outbox<A>) {
+    fn transition(&mut self, next: Transition, out: &mut Outbox<A>) {
         match next {
-            Next::Stay => {}
-            Next::Look(why) => self.become_looking(why, out),
-            Next::Lead(how) => self.become_leader(how, out),
-            Next::Follow(how) => self.become_follower(how, out),
-            Next::Halt => self.halt(out),
+            Transition::Stay => {}
+            Transition::Look(why) => self.become_looking(why, out),
+            Transition::Lead(how) => self.become_leader(how, out),
+            Transition::Follow(how) => self.become_follower(how, out),
+            Transition::Halt => self.halt(out),
         }
     }
 
@@ -403,17 +403,17 @@ impl<A: Service> Zab<A> {
     fn become_looking(&mut self, why: LookingReason, out: &mut Outbox<A>) {
         // Most of the delay is the leader's process exiting, which is the same for all members.
         let (served, stop_us) = (self.serves(), self.core.config.work.stop_us);
-        let heir = self.core.voters().all().iter().filter(|member| *member != self.core.vote.leader).max();
-        let cold_us = if heir == Some(self.core.me) { self.core.config.work.cold_us } else { 0 };
+        let successor = self.core.voters().all().iter().filter(|member| *member != self.core.vote.leader).max();
+        let cold_us = if successor == Some(self.core.me) { self.core.config.work.cold_us } else { 0 };
         self.leave(why, out);
-        if served && out.work(stop_us + cold_us, stop_us / 4 + cold_us / 2) {
+        if served && out.start_delay(stop_us + cold_us, stop_us / 4 + cold_us / 2) {
             self.role = Role::Stopping(why);
         } else {
-            self.look(why, out);
+            self.start_election(why, out);
         }
     }
 
-    fn look(&mut self, why: LookingReason, out: &mut Outbox<A>) {
+    fn start_election(&mut self, why: LookingReason, out: &mut Outbox<A>) {
         out.note(Note::Looking { round: self.core.vote.round.saturating_add(1), why });
         self.role = Role::Looking(Looking::start(&mut self.core, out));
     }

@@ -203,7 +203,7 @@ impl StableHash for Note {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn a_note_is_small() {
+    fn a_note_stays_within_its_size_limit() {
         assert!(size_of::<super::Note>() <= 32, "{} bytes", size_of::<super::Note>());
     }
 }

@@ -17,7 +17,7 @@ use super::members::{Configuration, Members, Voters};
 use super::message::Message;
 use super::note::{LeaderDiscovery, Note};
 use super::zxid::Zxid;
-use super::{Core, Next, Service};
+use super::{Core, Service, Transition};
 
 /// A smaller ensemble has no member to take over. ZooKeeper also refuses it, unless `standaloneEnabled` is off.
 const MIN_MEMBERS: u32 = 2;
@@ -31,21 +31,21 @@ impl<A: Service> Core<A> {
         let newest = newest.unwrap_or(first);
         let is_committed = newest.version <= ahead.in_force.max(ahead.log.snapshot().zxid);
         let known = if is_committed { newest } else { before.unwrap_or(first) };
-        let now = self.heard.filter(|heard| heard.version > known.version).unwrap_or(known);
+        let now = self.learned_configuration.filter(|heard| heard.version > known.version).unwrap_or(known);
         Voters { now, next: (newest.version > now.version).then_some(newest) }
     }
 
     /// Records a committed configuration reported by a peer. Returns whether it is newer.
-    pub(super) fn hear(&mut self, of: Configuration) -> bool {
+    pub(super) fn learn_configuration(&mut self, of: Configuration) -> bool {
         let is_newer = of.version > self.voters().now.version;
         if is_newer {
-            self.heard = Some(of);
+            self.learned_configuration = Some(of);
         }
         is_newer
     }
 
     /// Activates a reconfiguration that has just been delivered, if any.
-    pub(super) fn bring_in_force(&mut self, out: &mut Outbox<A>) {
+    pub(super) fn activate_configuration(&mut self, out: &mut Outbox<A>) {
         let ahead = self.storage.ahead();
         let known = ahead.in_force.max(ahead.log.snapshot().zxid);
         let Some(now) = ahead.log.configuration_at(self.delivered).filter(|now| now.version > known) else { return };
@@ -55,14 +55,14 @@ impl<A: Service> Core<A> {
 
     /// Whether this member's epoch acknowledgement may count for a leader that is not established yet. A server that was added
     /// later and has never synchronised may have lost earlier promises with a previous disk.
-    pub(super) fn may_promise(&self) -> bool {
+    pub(super) fn may_ack_epoch(&self) -> bool {
         let ahead = self.storage.ahead();
         let began = ahead.log.snapshot().configuration.map_or(self.config.members, |first| first.members);
         ahead.current_epoch > 0 || began.contains(self.me)
     }
 
     /// Switches to the successor that the old leader designated.
-    pub(super) fn follow_designated(&mut self, leader: MachineId) -> Next {
+    pub(super) fn follow_designated(&mut self, leader: MachineId) -> Transition {
         self.vote = Vote { leader, zxid: self.storage.history().last(), stands: true, ..self.vote };
         self.elected(LeaderDiscovery::Designated)
     }
@@ -70,13 +70,13 @@ impl<A: Service> Core<A> {
 
 impl Leading {
     /// Returns the reason to refuse a reconfiguration to `members`, if any.
-    pub(super) fn objection<A: Service>(&self, core: &Core<A>, members: Members) -> Option<Refusal> {
+    pub(super) fn reconfig_refusal<A: Service>(&self, core: &Core<A>, members: Members) -> Option<Refusal> {
         let voters = core.voters();
         if voters.next.is_some() {
             Some(Refusal::ReconfigInProgress)
         } else if members == voters.now.members || members.len() < MIN_MEMBERS {
             Some(Refusal::BadMembers)
-        } else if !members.has_quorum(self.in_step(core)) {
+        } else if !members.has_quorum(self.synced_members(core)) {
             Some(Refusal::NewConfigNoQuorum)
         } else {
             None
@@ -84,10 +84,10 @@ impl Leading {
     }
 
     /// If the leader was removed, hands over to the member that has acknowledged the most of its log.
-    pub(super) fn hand_over<A: Service>(&self, core: &mut Core<A>, out: &mut Outbox<A>) -> Next {
+    pub(super) fn hand_over<A: Service>(&self, core: &mut Core<A>, out: &mut Outbox<A>) -> Transition {
         let members = core.voters().now.members;
         if members.contains(core.me) {
-            return Next::Stay;
+            return Transition::Stay;
         }
         let able = self.learners.iter().filter(|(id, learner)| members.contains(**id) && learner.counts());
         let (successor, _) =

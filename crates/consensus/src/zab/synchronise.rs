@@ -62,7 +62,7 @@ impl Leading {
         out.send(id, Message::NewLeader { epoch: self.epoch });
         learner.phase = LearnerPhase::Synchronising;
         learner.acked = upto;
-        learner.owes = log.last();
+        learner.awaited_ack = log.last();
     }
 }
 

@@ -63,7 +63,7 @@ mod tests {
     use super::Zxid;
 
     #[test]
-    fn epochs_come_before_counters() {
+    fn zxids_are_ordered_by_epoch_then_counter() {
         assert!(Zxid::new(2, 1) > Zxid::new(1, u32::MAX));
         assert_eq!((Zxid::new(7, 9).epoch(), Zxid::new(7, 9).counter()), (7, 9));
     }

@@ -465,7 +465,8 @@ fn nothing_breaks_before_anything_is_done() {
     for preset in scenario::presets() {
         let lesson = lesson(preset.name);
         let done = lesson.story.iter().find(|(_, event)| matches!(event, Event::Fault { .. })).map(|(at, _)| *at);
-        let hurt = lesson.ledger.ribbon().iter().find(|stretch| stretch.state != State::Up).map(|stretch| stretch.from);
+        let hurt =
+            lesson.ledger.timeline().iter().find(|stretch| stretch.state != State::Up).map(|stretch| stretch.from);
         lesson
             .holds(hurt.is_none() || done.is_some_and(|done| hurt >= Some(done)), "an outage begins behind its cause");
     }

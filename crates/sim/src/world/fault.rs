@@ -97,7 +97,7 @@ pub enum Detail<S: System> {
 
 impl<S: System> Fault<S> {
     /// Returns the fault's tag in the trace hash, its name, its scope and its parameters.
-    fn told(&self) -> (u64, &'static str, Scope, Detail<S>) {
+    fn describe(&self) -> (u64, &'static str, Scope, Detail<S>) {
         use Scope::{Link, Machine, Network, Way};
         match *self {
             Self::ProcessCrash(m) => (1, "process_crash", Machine(m), Detail::None),
@@ -126,17 +126,17 @@ impl<S: System> Fault<S> {
 
     /// Returns the fault's name in scenario files.
     pub fn name(&self) -> &'static str {
-        self.told().1
+        self.describe().1
     }
 
     /// Returns the fault's target.
     pub fn scope(&self) -> Scope {
-        self.told().2
+        self.describe().2
     }
 
     /// Returns the fault's parameters.
     pub fn detail(&self) -> Detail<S> {
-        self.told().3
+        self.describe().3
     }
 
     /// Returns the target machine, if the target is a single machine.
@@ -169,7 +169,7 @@ impl<S: System> Fault<S> {
 
 impl<S: System> StableHash for Fault<S> {
     fn words(&self, sink: &mut impl FnMut(u64)) {
-        let (tag, _, scope, detail) = self.told();
+        let (tag, _, scope, detail) = self.describe();
         let who = match scope {
             Scope::Machine(m) => u64::from(m.number()),
             Scope::Way(a, b) | Scope::Link(a, b) => u64::from(a.number()) << 8 | u64::from(b.number()),
@@ -200,8 +200,8 @@ impl<S: System> World<S> {
             Fault::ClockRate(m, ppb) => machine(m).clock.rate_ppb() != ppb,
             Fault::Cut(from, to) => !self.network.link(from, to).cut,
             Fault::Mend(from, to) => self.network.link(from, to).cut,
-            Fault::Partition(groups) => !self.network.is_parted_into(groups),
-            Fault::Heal => !self.network.is_whole(),
+            Fault::Partition(groups) => !self.network.is_partitioned_into(groups),
+            Fault::Heal => !self.network.is_fully_connected(),
             Fault::Loss(a, b, ppm) => self.network.link(a, b).extra_loss_ppm != ppm,
             Fault::Delay(a, b, latency_us, jitter_us) => {
                 let link = self.network.link(a, b);
@@ -268,7 +268,7 @@ impl<S: System> World<S> {
             }
             Fault::Command(m, command) => {
                 if self.machines[m.index()].status.has_process() {
-                    self.put(m, Input::Command(command), sink);
+                    self.deliver(m, Input::Command(command), sink);
                 } else {
                     S::command_offline(self.machines[m.index()].disk.image_mut(), &command);
                 }

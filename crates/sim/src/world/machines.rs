@@ -1,6 +1,6 @@
 //! The world's machines: starting, crashing, freezing.
 
-use super::{Due, Origin, World};
+use super::{Origin, Scheduled, World};
 use crate::MachineId;
 use crate::connection::{CloseReason, Pair};
 use crate::machine::{Machine, Status};
@@ -18,19 +18,19 @@ impl<S: System> World<S> {
         let machine = &mut self.machines[id.index()];
         machine.process = Some(S::boot(&self.config, id, machine.disk.image(), first));
         self.set_status(id, Status::Up, 0, sink);
-        self.put(id, Input::Start, sink);
+        self.deliver(id, Input::Start, sink);
     }
 
-    pub(super) fn start_goes_on(&mut self, id: MachineId, life: u32, sink: &mut impl Sink<S>) {
+    pub(super) fn finish_start(&mut self, id: MachineId, incarnation: u32, sink: &mut impl Sink<S>) {
         let machine = &self.machines[id.index()];
-        if machine.life != life {
+        if machine.incarnation != incarnation {
             return;
         }
         let start_us = machine.spec.start_us;
         match machine.status {
             Status::Booting if start_us > 0 => {
                 self.set_status(id, Status::Starting, 0, sink);
-                self.queue.push(self.now.after(start_us), Due::Starts { machine: id, life });
+                self.queue.push(self.now.after(start_us), Scheduled::Starts { machine: id, life: incarnation });
             }
             Status::Booting | Status::Starting => self.start_process(id, false, sink),
             _ => {}
@@ -39,7 +39,7 @@ impl<S: System> World<S> {
 
     pub(super) fn restart(&mut self, id: MachineId, sink: &mut impl Sink<S>) {
         let machine = &self.machines[id.index()];
-        let life = machine.life;
+        let incarnation = machine.incarnation;
         let (status, wait) = match machine.status {
             Status::Crashed => (Status::Starting, machine.spec.start_us),
             Status::Down => (Status::Booting, machine.spec.boot_us),
@@ -47,9 +47,9 @@ impl<S: System> World<S> {
         };
         self.set_status(id, status, 0, sink);
         if wait == 0 {
-            self.start_goes_on(id, life, sink);
+            self.finish_start(id, incarnation, sink);
         } else {
-            self.queue.push(self.now.after(wait), Due::Starts { machine: id, life });
+            self.queue.push(self.now.after(wait), Scheduled::Starts { machine: id, life: incarnation });
         }
     }
 
@@ -69,12 +69,12 @@ impl<S: System> World<S> {
             return;
         }
         for (pair, connection) in self.connections_of(id) {
-            self.send_hangup(connection, id, pair.other(id), CloseReason::Reset);
-            self.end_gone(pair, pair.side(id), sink);
+            self.send_close(connection, id, pair.other(id), CloseReason::Reset);
+            self.discard_end(pair, pair.side(id), sink);
         }
         let machine = &mut self.machines[id.index()];
         machine.disk.flush();
-        machine.lose_memory();
+        machine.clear_volatile_state();
         self.set_status(id, Status::Crashed, 0, sink);
     }
 
@@ -89,11 +89,11 @@ impl<S: System> World<S> {
             return;
         }
         for (pair, _) in self.connections_of(id) {
-            self.end_gone(pair, pair.side(id), sink);
+            self.discard_end(pair, pair.side(id), sink);
         }
         let machine = &mut self.machines[id.index()];
         let lost = lose(machine);
-        machine.lose_memory();
+        machine.clear_volatile_state();
         self.set_status(id, Status::Down, lost, sink);
     }
 
@@ -102,12 +102,12 @@ impl<S: System> World<S> {
             return;
         }
         self.set_status(id, Status::Up, 0, sink);
-        let life = self.machines[id.index()].life;
+        let incarnation = self.machines[id.index()].incarnation;
         match &self.machines[id.index()].held {
             // The machine froze in mid-step, so that step's effects are applied now.
-            Some(held) if held.ends <= self.now => self.step_ends(id, life, sink),
+            Some(held) if held.ends <= self.now => self.step_ends(id, incarnation, sink),
             Some(_) => {}
-            None => self.work(id, sink),
+            None => self.run_steps(id, sink),
         }
     }
 }

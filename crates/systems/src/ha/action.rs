@@ -346,20 +346,20 @@ impl<'a> TargetsMut<'a> {
     }
 }
 
-fn dial(fault: Fault<Ha>, normal: Action, whom: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Dial, fault: Some(fault), undo: Some(normal), whom }
+fn adjustable(fault: Fault<Ha>, normal: Action, targets: TargetsMut<'_>) -> Row<'_> {
+    Row { kind: Kind::Dial, fault: Some(fault), undo: Some(normal), whom: targets }
 }
 
-fn stroke(fault: Fault<Ha>, undo: impl Into<Option<Action>>, whom: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Stroke, fault: Some(fault), undo: undo.into(), whom }
+fn one_shot(fault: Fault<Ha>, undo: impl Into<Option<Action>>, targets: TargetsMut<'_>) -> Row<'_> {
+    Row { kind: Kind::Stroke, fault: Some(fault), undo: undo.into(), whom: targets }
 }
 
-fn repair(fault: Fault<Ha>, whom: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Repair, fault: Some(fault), undo: None, whom }
+fn repair(fault: Fault<Ha>, targets: TargetsMut<'_>) -> Row<'_> {
+    Row { kind: Kind::Repair, fault: Some(fault), undo: None, whom: targets }
 }
 
-fn order(undo: impl Into<Option<Action>>, whom: TargetsMut<'_>) -> Row<'_> {
-    Row { kind: Kind::Order, fault: None, undo: undo.into(), whom }
+fn order(undo: impl Into<Option<Action>>, targets: TargetsMut<'_>) -> Row<'_> {
+    Row { kind: Kind::Order, fault: None, undo: undo.into(), whom: targets }
 }
 
 impl Action {
@@ -370,60 +370,64 @@ impl Action {
         };
         let tell = |command| Fault::Command(m, command);
         match self {
-            Self::ProcessCrash { on } => stroke(Fault::ProcessCrash(m), Self::Restart { on: *on }, Machine(on)),
-            Self::MachineCrash { on } => stroke(Fault::MachineCrash(m), Self::Restart { on: *on }, Machine(on)),
-            Self::PowerLoss { on } => stroke(Fault::PowerLoss(m), Self::Restart { on: *on }, Machine(on)),
-            Self::WipeDisk { on } => stroke(Fault::WipeDisk(m), Self::Restart { on: *on }, Machine(on)),
-            Self::Stop { on } => stroke(tell(Command::Stop), Self::Restart { on: *on }, Machine(on)),
-            Self::DatabaseCrash { on } => stroke(tell(Command::DatabaseCrash), Self::Restart { on: *on }, Node(on)),
+            Self::ProcessCrash { on } => one_shot(Fault::ProcessCrash(m), Self::Restart { on: *on }, Machine(on)),
+            Self::MachineCrash { on } => one_shot(Fault::MachineCrash(m), Self::Restart { on: *on }, Machine(on)),
+            Self::PowerLoss { on } => one_shot(Fault::PowerLoss(m), Self::Restart { on: *on }, Machine(on)),
+            Self::WipeDisk { on } => one_shot(Fault::WipeDisk(m), Self::Restart { on: *on }, Machine(on)),
+            Self::Stop { on } => one_shot(tell(Command::Stop), Self::Restart { on: *on }, Machine(on)),
+            Self::DatabaseCrash { on } => one_shot(tell(Command::DatabaseCrash), Self::Restart { on: *on }, Node(on)),
             Self::Restart { on } => repair(Fault::Restart(m), Machine(on)),
-            Self::Freeze { on } => stroke(Fault::Freeze(m), Self::Thaw { on: *on }, Machine(on)),
+            Self::Freeze { on } => one_shot(Fault::Freeze(m), Self::Thaw { on: *on }, Machine(on)),
             Self::Thaw { on } => repair(Fault::Thaw(m), Machine(on)),
             Self::Slow { on, permille } => {
-                dial(Fault::Slow(m, *permille), Self::Slow { on: *on, permille: USUAL }, Machine(on))
+                adjustable(Fault::Slow(m, *permille), Self::Slow { on: *on, permille: USUAL }, Machine(on))
             }
             Self::SlowDisk { on, permille } => {
-                dial(Fault::SlowDisk(m, *permille), Self::SlowDisk { on: *on, permille: USUAL }, Machine(on))
+                adjustable(Fault::SlowDisk(m, *permille), Self::SlowDisk { on: *on, permille: USUAL }, Machine(on))
             }
             Self::DiskFull { on, full: true } => {
-                dial(Fault::DiskFull(m, true), Self::DiskFull { on: *on, full: false }, Machine(on))
+                adjustable(Fault::DiskFull(m, true), Self::DiskFull { on: *on, full: false }, Machine(on))
             }
             Self::DiskFull { on, full: false } => repair(Fault::DiskFull(m, false), Machine(on)),
             Self::Cut { from, to, both_ways } => {
-                let mend = Self::Mend { from: *from, to: *to, both_ways: *both_ways };
-                stroke(Fault::Cut(m, n), mend, Way(from, to, *both_ways))
+                let repair_action = Self::Mend { from: *from, to: *to, both_ways: *both_ways };
+                one_shot(Fault::Cut(m, n), repair_action, Way(from, to, *both_ways))
             }
             Self::Mend { from, to, both_ways } => repair(Fault::Mend(m, n), Way(from, to, *both_ways)),
             // The actual groups are only known at run time.
-            Self::Partition { groups } => stroke(Fault::Partition(1), Self::Heal, Groups(groups)),
+            Self::Partition { groups } => one_shot(Fault::Partition(1), Self::Heal, Groups(groups)),
             Self::Heal => repair(Fault::Heal, Network),
             Self::Loss { between, ppm } => {
-                dial(Fault::Loss(m, n, *ppm), Self::Loss { between: *between, ppm: 0 }, Link(between))
+                adjustable(Fault::Loss(m, n, *ppm), Self::Loss { between: *between, ppm: 0 }, Link(between))
             }
             Self::Delay { between, latency_us, jitter_us } => {
                 let normal = Self::Delay { between: *between, latency_us: 0, jitter_us: 0 };
-                dial(Fault::Delay(m, n, *latency_us, *jitter_us), normal, Link(between))
+                adjustable(Fault::Delay(m, n, *latency_us, *jitter_us), normal, Link(between))
             }
-            Self::ZoneDown { zone } => stroke(Fault::PowerLoss(m), Self::ZoneUp { zone: *zone }, Zone(*zone)),
+            Self::ZoneDown { zone } => one_shot(Fault::PowerLoss(m), Self::ZoneUp { zone: *zone }, Zone(*zone)),
             Self::ZoneUp { zone } => repair(Fault::Restart(m), Zone(*zone)),
             Self::ClockJump { on, by_us } => {
                 let back = by_us.checked_neg().map(|by_us| Self::ClockJump { on: *on, by_us });
-                stroke(Fault::ClockJump(m, *by_us), back, Machine(on))
+                one_shot(Fault::ClockJump(m, *by_us), back, Machine(on))
             }
             Self::ClockRate { on, ppb } => {
-                dial(Fault::ClockRate(m, *ppb), Self::ClockRate { on: *on, ppb: 0 }, Machine(on))
+                adjustable(Fault::ClockRate(m, *ppb), Self::ClockRate { on: *on, ppb: 0 }, Machine(on))
             }
-            Self::Gray { on, hang } => stroke(tell(Command::Gray { hang: *hang }), Self::Recover { on: *on }, Node(on)),
+            Self::Gray { on, hang } => {
+                one_shot(tell(Command::Gray { hang: *hang }), Self::Recover { on: *on }, Node(on))
+            }
             Self::Recover { on } => repair(tell(Command::Recover), Node(on)),
-            Self::BadRelease => stroke(tell(Command::BadRelease), Self::RollBack, Nodes),
+            Self::BadRelease => one_shot(tell(Command::BadRelease), Self::RollBack, Nodes),
             Self::RollBack => repair(tell(Command::Recover), Nodes),
             Self::ManagerFull { full: true } => {
-                dial(tell(Command::NoSpace(true)), Self::ManagerFull { full: false }, Manager)
+                adjustable(tell(Command::NoSpace(true)), Self::ManagerFull { full: false }, Manager)
             }
             Self::ManagerFull { full: false } => repair(tell(Command::NoSpace(false)), Manager),
-            Self::PoisonWrite => stroke(tell(Command::SendPoison), None, Client),
+            Self::PoisonWrite => one_shot(tell(Command::SendPoison), None, Client),
             Self::RestoreBackup { on } => repair(tell(Command::Restore), Node(on)),
-            Self::Load { permille } => dial(tell(Command::Load(*permille)), Self::Load { permille: USUAL }, Clients),
+            Self::Load { permille } => {
+                adjustable(tell(Command::Load(*permille)), Self::Load { permille: USUAL }, Clients)
+            }
             Self::Promote { on } | Self::Ready { on } | Self::Join { on } => order(None, Node(on)),
             Self::Switchover { to } => order(None, Heir(to)),
             Self::Drain { on } => order(Self::Ready { on: *on }, Node(on)),
@@ -490,7 +494,7 @@ impl Menu {
 impl Action {
     /// Returns every action with its useful parameter values, the default first.
     pub fn listed(menu: Menu) -> Vec<(Group, Vec<Self>)> {
-        let Menu { on, other, node, server, heir, zones, shards } = menu;
+        let Menu { on, other, node, server, heir: successor, zones, shards } = menu;
         let between = (on, other);
         let ways = [(on, other, true), (on, other, false), (other, on, false)];
         vec![
@@ -533,7 +537,7 @@ impl Action {
             (Group::Service, [true, false].map(|full| Self::ManagerFull { full }).into()),
             (Group::Orders, vec![Self::RestoreBackup { on: node }]),
             (Group::Orders, vec![Self::Promote { on: node }]),
-            (Group::Orders, vec![Self::Switchover { to: heir }]),
+            (Group::Orders, vec![Self::Switchover { to: successor }]),
             (Group::Orders, vec![Self::Drain { on: node }]),
             (Group::Orders, vec![Self::Ready { on: node }]),
             (Group::Orders, vec![Self::Join { on: node }]),
@@ -559,17 +563,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_undoes_is_not_undone() {
+    fn a_repair_has_no_undo() {
         let on = Target::Node(1);
         let cut = Action::Cut { from: on, to: Target::Master, both_ways: false };
-        let mend = Action::Mend { from: on, to: Target::Master, both_ways: false };
-        assert_eq!((cut.undo(), mend.undo()), (Some(mend), None));
+        let repair_action = Action::Mend { from: on, to: Target::Master, both_ways: false };
+        assert_eq!((cut.undo(), repair_action.undo()), (Some(repair_action), None));
         assert_eq!(Action::WipeDisk { on }.undo(), Some(Action::Restart { on }));
         assert_eq!(Action::ClockJump { on, by_us: i64::MIN }.undo(), None, "there is no such jump back");
     }
 
     #[test]
-    fn an_action_reads_like_a_sentence() {
+    fn actions_have_a_readable_json_form() {
         let read = |text: &str| serde_json::from_str::<Action>(text).unwrap();
         assert_eq!(read(r#"{"process_crash": {"on": "master"}}"#), Action::ProcessCrash { on: Target::Master });
         assert_eq!(read(r#""heal""#), Action::Heal);

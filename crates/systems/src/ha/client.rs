@@ -29,24 +29,24 @@ pub struct Client {
     config: Rc<Config>,
     site: u8,
     next_request: u32,
-    next_canary: u32,
+    next_probe: u32,
     slots: Vec<Option<Pending>>,
     /// The node to which writes go. `None` with proxies.
     route: Option<MachineId>,
     /// The last confirmed route: where a write last succeeded, or the master that was last announced.
-    settled: Option<MachineId>,
+    confirmed_route: Option<MachineId>,
     /// The newest epoch seen. It stays 0 behind a virtual IP, which carries no epoch.
     newest_epoch: u32,
     /// The proxy, balancer or Sentinel in use, by index.
     proxy: usize,
     /// Whether a DNS query, Sentinel query or ARP request is unanswered.
-    asking: bool,
+    lookup_pending: bool,
     load_permille: u32,
     poison_next: bool,
     /// The round-robin position for reads that may go to any node.
-    turn: u32,
+    round_robin: u32,
     /// Members of an ensemble at which a write timed out.
-    doubted: LiteMap<MachineId, Doubt>,
+    avoided: LiteMap<MachineId, Avoidance>,
     /// The state of each connection.
     links: LiteMap<MachineId, Link>,
     /// The retry budget, if there is one.
@@ -55,7 +55,7 @@ pub struct Client {
 
 /// Why a client avoids a member of an ensemble.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Doubt {
+struct Avoidance {
     /// Until this time, the client ignores redirects of writes to the member.
     until: LocalTime,
     /// The member is trusted again if it leads in a newer term than this.
@@ -88,17 +88,17 @@ impl Client {
             config,
             site,
             next_request: 0,
-            next_canary: 0,
+            next_probe: 0,
             slots: Vec::new(),
             route: None,
-            settled: None,
+            confirmed_route: None,
             newest_epoch: 0,
             proxy: usize::from(site),
-            asking: false,
+            lookup_pending: false,
             load_permille: 1000,
             poison_next: false,
-            turn: 0,
-            doubted: LiteMap::new(),
+            round_robin: 0,
+            avoided: LiteMap::new(),
             links: LiteMap::new(),
         }
     }
@@ -133,22 +133,22 @@ impl Client {
                 if !first {
                     // The counters were lost in the restart, and request IDs must stay unique.
                     let unused = (now.us() / RENUMBER_US) as u32;
-                    let canaries = now.us() * u64::from(self.config.shards()) / RENUMBER_US;
-                    (self.next_request, self.next_canary) = (unused, canaries as u32);
+                    let probes = now.us() * u64::from(self.config.shards()) / RENUMBER_US;
+                    (self.next_request, self.next_probe) = (unused, probes as u32);
                 }
                 self.start(first, out);
             }
             Input::Timer(Timer::Arrival) => self.arrive(out),
-            Input::Timer(Timer::Canary) => self.send_canaries(out),
+            Input::Timer(Timer::Canary) => self.send_probes(out),
             Input::Timer(Timer::Request(slot)) => self.timed_out(now, usize::from(slot), out),
             Input::Timer(Timer::Retry(slot)) => self.send(usize::from(slot), out),
             Input::Timer(Timer::Ttl) => self.expire(out),
             Input::Message { from, body, .. } => match body {
                 Message::Response { id, attempt, answer, epoch } => {
                     self.links.entry(from).or_default().responded();
-                    self.doubted.retain(|_, doubt| doubt.until > now);
-                    if let Some(doubt) = self.doubted.get_mut(&from) {
-                        doubt.silent = false;
+                    self.avoided.retain(|_, avoidance| avoidance.until > now);
+                    if let Some(avoidance) = self.avoided.get_mut(&from) {
+                        avoidance.silent = false;
                     }
                     self.answered(id, attempt, answer, epoch, out);
                 }
@@ -185,7 +185,7 @@ impl Client {
         }
         self.schedule_arrival(out);
         if self.config.clients.canary_us.is_some() {
-            self.send_canaries(out);
+            self.send_probes(out);
         }
     }
 
@@ -193,8 +193,8 @@ impl Client {
 
     fn set_route(&mut self, to: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
         self.newest_epoch = self.newest_epoch.max(epoch);
-        if self.route != Some(to) || self.settled != Some(to) {
-            (self.route, self.settled) = (Some(to), Some(to));
+        if self.route != Some(to) || self.confirmed_route != Some(to) {
+            (self.route, self.confirmed_route) = (Some(to), Some(to));
             out.note(Note::Routed { to, epoch });
         }
     }
@@ -202,13 +202,13 @@ impl Client {
     /// Handles an announcement of the virtual IP. The latest one wins, except for a late reply to a request that is
     /// already resolved, whose sender was frozen.
     fn announced(&mut self, from: MachineId, asked: bool, out: &mut Outbox<Ha>) {
-        if std::mem::take(&mut self.asking) || !asked {
+        if std::mem::take(&mut self.lookup_pending) || !asked {
             self.set_route(from, 0, out);
         }
     }
 
     fn resolved(&mut self, node: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
-        self.asking = false;
+        self.lookup_pending = false;
         self.set_route(node, epoch, out);
         let Router::Dns(Dns { ttl_us }) = self.config.router else { return out.cancel_timer(Timer::Ttl) };
         out.set_timer(Timer::Ttl, ttl_us, ttl_us);
@@ -221,7 +221,7 @@ impl Client {
 
     /// Asks a Sentinel for the master, unless a query is already pending.
     fn ask_sentinels(&mut self, out: &mut Outbox<Ha>) {
-        if !self.asking {
+        if !self.lookup_pending {
             self.expire(out);
         }
     }
@@ -229,15 +229,15 @@ impl Client {
     /// Refreshes an expired or missing cache entry. The old one stays in use until the answer arrives.
     fn expire(&mut self, out: &mut Outbox<Ha>) {
         let sentinels = &self.config.layout.sentinels;
-        if self.asking && !sentinels.is_empty() {
+        if self.lookup_pending && !sentinels.is_empty() {
             self.proxy += 1; // this Sentinel doesn't answer, so try the next
         }
         let sentinel = sentinels.get(self.proxy % sentinels.len().max(1));
         let Some(dns) = self.config.layout.dns.or(sentinel.copied()) else { return };
-        self.asking = true;
+        self.lookup_pending = true;
         out.datagram(dns, Message::DnsQuery);
-        let patience = self.config.clients.timeout_us;
-        out.set_timer(Timer::Ttl, patience, patience);
+        let timeout_us = self.config.clients.timeout_us;
+        out.set_timer(Timer::Ttl, timeout_us, timeout_us);
     }
 
     /// Returns the machine to send a request to.
@@ -248,17 +248,17 @@ impl Client {
             && !matches!(self.config.router, Router::Proxy { .. } | Router::Balancer);
         if anywhere {
             let data = &self.config.layout.data;
-            let first = self.turn as usize + 1 + usize::from(self.site);
-            let answers = |node: &MachineId| self.doubted.get(node).is_none_or(|doubt| !doubt.silent);
+            let first = self.round_robin as usize + 1 + usize::from(self.site);
+            let answers = |node: &MachineId| self.avoided.get(node).is_none_or(|avoidance| !avoidance.silent);
             let steps = (0..data.len()).find(|step| answers(&data[(first + step) % data.len()]));
-            self.turn = self.turn.wrapping_add(1 + steps.unwrap_or(0) as u32);
+            self.round_robin = self.round_robin.wrapping_add(1 + steps.unwrap_or(0) as u32);
             return Some(data[(first + steps.unwrap_or(0)) % data.len()]);
         }
         self.next_hop()
     }
 
     /// Changes the route after a failure: tries the next proxy or node, or looks up the virtual IP again.
-    fn try_elsewhere(&mut self, failed: MachineId, hint: Option<MachineId>, out: &mut Outbox<Ha>) {
+    fn reroute(&mut self, failed: MachineId, hint: Option<MachineId>, out: &mut Outbox<Ha>) {
         match self.config.router {
             Router::Proxy { .. } | Router::Balancer if self.next_hop() == Some(failed) => self.proxy += 1,
             // Sentinels are more reliable than the nodes' hints.
@@ -272,7 +272,7 @@ impl Client {
                 }
             }
             Router::Vip if self.route == Some(failed) => {
-                self.asking = true;
+                self.lookup_pending = true;
                 for node in &self.config.layout.data {
                     out.datagram(*node, Message::WhoHas);
                 }
@@ -281,17 +281,17 @@ impl Client {
         }
     }
 
-    fn is_of_ensemble(&self) -> bool {
+    fn targets_ensemble(&self) -> bool {
         matches!(self.config.system, SystemKind::Ensemble(_))
     }
 
     /// Avoids a member of an ensemble that doesn't respond. Its followers keep redirecting to it until their election
     /// timeouts, and twice the client timeout covers most of those.
-    fn leave_alone(&mut self, now: LocalTime, node: MachineId, silent: bool) {
-        if self.is_of_ensemble() {
+    fn avoid_member(&mut self, now: LocalTime, node: MachineId, silent: bool) {
+        if self.targets_ensemble() {
             let until = now.after(2 * self.config.clients.timeout_us);
-            let silent = silent || self.doubted.get(&node).is_some_and(|doubt| doubt.silent);
-            self.doubted.insert(node, Doubt { until, epoch: self.newest_epoch, silent });
+            let silent = silent || self.avoided.get(&node).is_some_and(|avoidance| avoidance.silent);
+            self.avoided.insert(node, Avoidance { until, epoch: self.newest_epoch, silent });
         }
     }
 
@@ -299,15 +299,16 @@ impl Client {
     /// others still name it as master, and the client then stays where it is.
     fn next_node(&self, failed: MachineId, hint: Option<MachineId>) -> Option<MachineId> {
         let data = &self.config.layout.data;
-        let is_well = |node: &MachineId| !self.doubted.contains_key(node);
+        let is_healthy = |node: &MachineId| !self.avoided.contains_key(node);
         if let Some(hint) = hint {
-            let is_new = |node: &MachineId| self.doubted.get(node).is_none_or(|doubt| doubt.epoch < self.newest_epoch);
+            let is_new =
+                |node: &MachineId| self.avoided.get(node).is_none_or(|avoidance| avoidance.epoch < self.newest_epoch);
             return Some(hint).filter(is_new);
         }
         let index = self.config.layout.data_index(failed).unwrap_or(0);
         let others = || (1..data.len()).map(|step| data[(index + step) % data.len()]);
-        let answers = |node: &MachineId| self.doubted.get(node).is_some_and(|doubt| !doubt.silent);
-        others().find(is_well).or_else(|| others().find(answers)).or_else(|| others().next())
+        let answers = |node: &MachineId| self.avoided.get(node).is_some_and(|avoidance| !avoidance.silent);
+        others().find(is_healthy).or_else(|| others().find(answers)).or_else(|| others().next())
     }
 
     // ---- requests ------------------------------------------------------------------------------------
@@ -329,7 +330,7 @@ impl Client {
         let mut rng = self.rng(ordinal);
         rng.word(); // the first draw was the arrival gap
         let read = rng.chance_ppm(self.config.clients.read_permille * 1000);
-        let key = rng.below(u64::from(self.first_canary_key())) as u8;
+        let key = rng.below(u64::from(self.first_probe_key())) as u8;
         let kind = if std::mem::take(&mut self.poison_next) {
             OpKind::Poison
         } else if read {
@@ -343,16 +344,16 @@ impl Client {
     }
 
     /// Returns the first probe key. The last keys, one per shard, are reserved for probes.
-    fn first_canary_key(&self) -> u8 {
+    fn first_probe_key(&self) -> u8 {
         KEYS as u8 - self.config.shards()
     }
 
     /// Sends one write probe and one read probe to every shard.
-    fn send_canaries(&mut self, out: &mut Outbox<Ha>) {
-        for key in (self.first_canary_key()..KEYS as u8).rev() {
+    fn send_probes(&mut self, out: &mut Outbox<Ha>) {
+        for key in (self.first_probe_key()..KEYS as u8).rev() {
             for kind in [OpKind::Write, OpKind::Read] {
-                let id = RequestId { site: self.site, ordinal: self.next_canary, canary: true };
-                self.next_canary += 1;
+                let id = RequestId { site: self.site, ordinal: self.next_probe, canary: true };
+                self.next_probe += 1;
                 self.issue(id, Op { kind, key }, out);
             }
         }
@@ -399,7 +400,7 @@ impl Client {
         if let Some(target) = target {
             let Pending { id, op, attempt, .. } = pending;
             out.stream(target, Message::Request { id, attempt, op, epoch: self.newest_epoch });
-        } else if !self.asking && matches!(self.config.router, Router::Dns { .. }) {
+        } else if !self.lookup_pending && matches!(self.config.router, Router::Dns { .. }) {
             self.expire(out);
         }
     }
@@ -415,7 +416,7 @@ impl Client {
             Answer::Done(version) => {
                 let wrote = self.slots[slot].filter(|pending| pending.op.kind != OpKind::Read);
                 if let Some(target) = wrote.and_then(|pending| pending.target) {
-                    self.doubted.remove(&target);
+                    self.avoided.remove(&target);
                     if self.route == Some(target) {
                         self.set_route(target, self.newest_epoch, out);
                     }
@@ -425,7 +426,7 @@ impl Client {
             Answer::NotMaster(_) | Answer::Refused => {
                 let hint = if let Answer::NotMaster(hint) = answer { hint } else { None };
                 if let Some(target) = target {
-                    self.try_elsewhere(target, hint, out);
+                    self.reroute(target, hint, out);
                 }
                 self.failed(slot, false, out);
             }
@@ -439,13 +440,13 @@ impl Client {
         if let Some(target) = pending.target {
             let read_anywhere = self.config.clients.reads_anywhere && pending.op.kind == OpKind::Read;
             // Such a read says nothing about where writes should go.
-            let of_no_account = self.is_of_ensemble() && read_anywhere;
+            let of_no_account = self.targets_ensemble() && read_anywhere;
             if !of_no_account {
-                self.leave_alone(now, target, false);
+                self.avoid_member(now, target, false);
             }
-            self.doubt(now, target, pending.link, out);
+            self.on_silence(now, target, pending.link, out);
             if !of_no_account {
-                self.try_elsewhere(target, None, out);
+                self.reroute(target, None, out);
             }
         }
         self.failed(slot, pending.target.is_some(), out);
@@ -453,12 +454,12 @@ impl Client {
 
     /// Handles a timeout. If nothing has arrived on the connection since the request was sent, the peer may be dead, so
     /// later requests use a new connection.
-    fn doubt(&mut self, now: LocalTime, target: MachineId, sent_on: Link, out: &mut Outbox<Ha>) {
+    fn on_silence(&mut self, now: LocalTime, target: MachineId, sent_on: Link, out: &mut Outbox<Ha>) {
         let link = self.links.entry(target).or_default();
         if link.is_silent_since(sent_on) {
             link.closed();
             out.close(target);
-            self.leave_alone(now, target, true);
+            self.avoid_member(now, target, true);
         }
     }
 
@@ -467,8 +468,8 @@ impl Client {
         let link = self.links.entry(peer).or_default();
         let before = *link;
         link.closed();
-        self.leave_alone(now, peer, true);
-        self.try_elsewhere(peer, None, out);
+        self.avoid_member(now, peer, true);
+        self.reroute(peer, None, out);
         for slot in 0..self.slots.len() {
             if let Some(pending) = self.slots[slot].filter(|pending| pending.target == Some(peer)) {
                 self.failed(slot, !(refused && before.refusal_covers(pending.link)), out);

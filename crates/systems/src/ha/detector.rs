@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn phi_learns_that_heartbeats_come_irregularly() {
+    fn phi_adapts_to_irregular_heartbeats() {
         let detection = phi(8_000);
         let (mut steady, mut shaky) = (Detector::default(), Detector::default());
         let mut now = 0;

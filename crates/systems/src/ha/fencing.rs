@@ -13,7 +13,7 @@ use super::durable::{Durable, Write};
 use super::message::{InSync, Message, Pos, Timer};
 use super::note::Note;
 use super::system::Ha;
-use super::voter::{Safe, Unsafe};
+use super::voter::{AfterSync, PendingWrites};
 
 /// A device that can cut a node's power (STONITH).
 ///
@@ -25,13 +25,13 @@ pub struct Fencer {
     /// Pending requests for each data node: the requester, its epoch, and the request number.
     orders: Vec<Vec<(MachineId, u32, u32)>>,
     /// The number of fencing attempts so far, which keys the random number generator.
-    done: u32,
+    attempts: u32,
 }
 
 impl Fencer {
     pub(super) fn new(config: Rc<Config>, me: MachineId) -> Self {
         let orders = vec![Vec::new(); config.layout.data.len()];
-        Self { config, me, orders, done: 0 }
+        Self { config, me, orders, attempts: 0 }
     }
 
     /// Whether the power of data node `index` is about to be cut.
@@ -51,8 +51,9 @@ impl Fencer {
             }
             Input::Timer(Timer::FenceDone(index)) => {
                 let target = self.config.layout.data[usize::from(index)];
-                let mut rng = Rng::keyed(self.config.seed, Domain::Fence, self.me.number().into(), self.done.into());
-                self.done += 1;
+                let mut rng =
+                    Rng::keyed(self.config.seed, Domain::Fence, self.me.number().into(), self.attempts.into());
+                self.attempts += 1;
                 let confirmed = rng.chance_ppm(stonith.success_ppm);
                 if confirmed {
                     out.power_off(target);
@@ -79,29 +80,29 @@ pub struct Operator {
     /// The newest in-sync set recorded.
     in_sync: InSync,
     /// Masters of this epoch and older are considered lost, and their in-sync sets are no longer recorded.
-    given_up: u32,
-    /// The value of `given_up` before the last promotion order, restored if that order is declined.
-    given_up_before: u32,
+    lost_epoch: u32,
+    /// The value of `lost_epoch` before the last promotion order, restored if that order is declined.
+    previous_lost_epoch: u32,
     /// The last node chosen, and the earliest epoch that it will start. The next choice starts a newer epoch; otherwise
     /// a successor could have an older epoch than the master it replaces.
     chosen: Option<(MachineId, u32)>,
     /// The number of promotion orders given.
     orders: u32,
-    work: Work,
+    activity: Activity,
     /// Pages not yet handled.
     calls: Vec<Call>,
-    pending: Unsafe,
+    pending: PendingWrites,
 }
 
 /// What the operator is doing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Work {
+enum Activity {
     /// Idle.
-    Nothing,
+    Idle,
     /// Responding to a page.
-    Coming,
+    Responding,
     /// Checking which nodes are still paging, since a master that was only briefly silent needs no replacement.
-    Looking,
+    Investigating,
 }
 
 /// A page sent to the operator.
@@ -126,13 +127,13 @@ impl Operator {
         Self {
             config,
             in_sync,
-            given_up,
-            given_up_before: given_up,
+            lost_epoch: given_up,
+            previous_lost_epoch: given_up,
             chosen: durable.name,
             orders: 0,
-            work: Work::Nothing,
+            activity: Activity::Idle,
             calls: Vec::new(),
-            pending: Unsafe::default(),
+            pending: PendingWrites::default(),
         }
     }
 
@@ -145,17 +146,17 @@ impl Operator {
         match *input {
             Input::Message { from, ref body, .. } => match *body {
                 Message::Page { epoch, newest, last, targets } => {
-                    self.called(Call { node: from, epoch, newest, last, targets }, out);
+                    self.on_page(Call { node: from, epoch, newest, last, targets }, out);
                 }
                 Message::Decline { order } => self.declined(order, out),
                 Message::SetInSync { epoch, set } => self.record(from, epoch, set, out),
                 _ => {}
             },
-            Input::Timer(Timer::Operator) if self.work == Work::Coming => self.look(out),
+            Input::Timer(Timer::Operator) if self.activity == Activity::Responding => self.investigate(out),
             Input::Timer(Timer::Operator) => self.act(out),
             Input::Synced(ticket) => {
                 while let Some(safe) = self.pending.synced(ticket) {
-                    if let Safe::Stream(to, message) = safe {
+                    if let AfterSync::Stream(to, message) = safe {
                         out.stream(to, message);
                     }
                 }
@@ -167,12 +168,12 @@ impl Operator {
 
     /// Records an in-sync set for a master that isn't considered lost, and confirms once it is on disk.
     fn record(&mut self, master: MachineId, epoch: u32, set: InSync, out: &mut Outbox<Ha>) {
-        if epoch <= self.given_up {
-            let refusal = Message::AppendRefused { epoch: self.given_up + 1, last: Pos::default(), base: 0 };
+        if epoch <= self.lost_epoch {
+            let refusal = Message::AppendRefused { epoch: self.lost_epoch + 1, last: Pos::default(), base: 0 };
             out.datagram(master, refusal);
         } else if set >= self.in_sync {
             self.in_sync = set;
-            let answer = Safe::Stream(master, Message::InSyncRecorded { epoch, set });
+            let answer = AfterSync::Stream(master, Message::InSyncRecorded { epoch, set });
             self.pending.persist(Write::InSync(set), answer, out);
         }
     }
@@ -191,9 +192,9 @@ impl Operator {
         (lo, hi, lo.min(self.config.nodes.detection.heartbeat_us * 5 / 2))
     }
 
-    fn called(&mut self, call: Call, out: &mut Outbox<Ha>) {
-        if self.work == Work::Nothing {
-            self.work = Work::Coming;
+    fn on_page(&mut self, call: Call, out: &mut Outbox<Ha>) {
+        if self.activity == Activity::Idle {
+            self.activity = Activity::Responding;
             let (lo, hi, look) = self.reaction_us();
             out.note(Note::OperatorCalled { by: call.node, fencing: call.targets != 0 });
             out.set_timer(Timer::Operator, lo - look, hi - look);
@@ -202,9 +203,9 @@ impl Operator {
         self.calls.push(call);
     }
 
-    fn look(&mut self, out: &mut Outbox<Ha>) {
+    fn investigate(&mut self, out: &mut Outbox<Ha>) {
         let (_, _, look) = self.reaction_us();
-        self.work = Work::Looking;
+        self.activity = Activity::Investigating;
         if look > 0 {
             self.calls.clear();
         }
@@ -212,7 +213,7 @@ impl Operator {
     }
 
     fn act(&mut self, out: &mut Outbox<Ha>) {
-        self.work = Work::Nothing;
+        self.activity = Activity::Idle;
         let calls = std::mem::take(&mut self.calls);
         for call in calls.iter().filter(|call| call.targets != 0) {
             for (index, node) in self.config.layout.data.iter().enumerate() {
@@ -236,31 +237,31 @@ impl Operator {
         if let Some(call) = best {
             // From now on the lost master must not record a set that excludes the chosen node.
             let lost = self.in_sync.epoch.max(call.epoch).max(self.chosen.map_or(0, |(_, epoch)| epoch));
-            self.given_up_before = self.given_up;
-            self.given_up = self.given_up.max(lost);
+            self.previous_lost_epoch = self.lost_epoch;
+            self.lost_epoch = self.lost_epoch.max(lost);
             self.orders += 1;
-            let newest = calls.iter().map(|call| call.newest).max().unwrap_or(0).max(self.given_up);
+            let newest = calls.iter().map(|call| call.newest).max().unwrap_or(0).max(self.lost_epoch);
             let index = self.config.layout.data_index(call.node).expect("only data nodes may be chosen");
             let begins = self.config.layout.epoch_after(newest, index);
             self.chosen = Some((call.node, begins));
             out.note(Note::OperatorActs { node: call.node, epoch: call.epoch });
             out.persist(Write::Name(call.node, begins));
-            let order = Message::Promote { epoch: self.given_up, order: self.orders, fenced: false, may_be_master };
-            let order = Safe::Stream(call.node, order);
-            self.pending.persist(self.promise(), order, out);
+            let order = Message::Promote { epoch: self.lost_epoch, order: self.orders, fenced: false, may_be_master };
+            let order = AfterSync::Stream(call.node, order);
+            self.pending.persist(self.decision_write(), order, out);
         }
     }
 
-    fn promise(&self) -> Write {
-        Write::Promise { epoch: self.given_up, voted_for: self.chosen.map(|(node, _)| node) }
+    fn decision_write(&self) -> Write {
+        Write::Promise { epoch: self.lost_epoch, voted_for: self.chosen.map(|(node, _)| node) }
     }
 
     /// Handles a declined promotion: the chosen node hears a master again. That master's sets are recorded as before;
     /// otherwise it would needlessly step down on its next proposal.
     fn declined(&mut self, order: u32, out: &mut Outbox<Ha>) {
         if order == self.orders {
-            self.given_up = self.given_up_before;
-            self.pending.persist(self.promise(), Safe::Log(0), out);
+            self.lost_epoch = self.previous_lost_epoch;
+            self.pending.persist(self.decision_write(), AfterSync::Log(0), out);
         }
     }
 }

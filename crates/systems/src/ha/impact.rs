@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_adds_a_member_breaks_nothing() {
+    fn adding_a_member_is_not_a_fault() {
         let [leader, new] = [0, 3].map(MachineId::from_index);
         let added = Fault::Command(leader, Command::AddMember(new));
         assert_eq!((Impact::of(&added), about(&added)), (Impact::Order, Some(new)));
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dial_at_its_normal_value_breaks_nothing() {
+    fn a_setting_at_its_normal_value_is_not_a_fault() {
         let [m, n] = [0, 3].map(MachineId::from_index);
         let load = |permille| Impact::of(&Fault::Command(m, Command::Load(permille)));
         assert_eq!(
@@ -111,17 +111,17 @@ mod tests {
         assert_eq!(
             [load(500), load(1000), load(2000)],
             [Impact::Order, Impact::Repair, Impact::Harm],
-            "less load is no fault"
+            "less load is not a fault"
         );
     }
 
     #[test]
-    fn what_has_one_remedy_is_one_trouble() {
+    fn faults_with_the_same_remedy_are_alike() {
         let [m, n] = [0, 3].map(MachineId::from_index);
         let tell = |command| remedy(&Fault::Command(m, command));
         assert_eq!(remedy(&Fault::Delay(n, m, 5, 1)), remedy(&Fault::Delay(m, n, 0, 0)));
         assert_eq!(tell(Command::Gray { hang: true }), tell(Command::BadRelease));
         assert_ne!(remedy(&Fault::Cut(m, n)), remedy(&Fault::Cut(n, m)));
-        assert_eq!(remedy(&Fault::ClockJump(m, 5)), None, "another jump does not put a clock right");
+        assert_eq!(remedy(&Fault::ClockJump(m, 5)), None, "a second jump does not repair a clock");
     }
 }

@@ -196,7 +196,7 @@ impl Node {
     /// Lets a member share the memory of its disk's log, where the two are equal.
     pub fn share(&mut self, disk: &MemberDisk) {
         if let NodeKind::Member(member) = &mut self.kind {
-            member.share(disk);
+            member.share_log(disk);
         }
     }
 

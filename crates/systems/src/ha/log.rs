@@ -90,7 +90,7 @@ impl Log {
             for (index, entry) in self.entries.iter().take(CHUNK as usize) {
                 let pos = Pos { epoch: entry.epoch, index };
                 self.base.pos = pos;
-                fold(&mut self.base, pos, entry);
+                apply(&mut self.base, pos, entry);
             }
             self.entries.drop_through(until);
         }
@@ -113,7 +113,7 @@ impl Log {
         let mut snapshot = self.base.clone();
         for (pos, entry) in self.entries().take_while(|(pos, _)| pos.index <= index) {
             snapshot.pos = pos;
-            fold(&mut snapshot, pos, entry);
+            apply(&mut snapshot, pos, entry);
         }
         snapshot
     }
@@ -141,7 +141,7 @@ impl Log {
 }
 
 /// Applies one entry to the data.
-fn fold(snapshot: &mut Snapshot, pos: Pos, entry: &Entry) {
+fn apply(snapshot: &mut Snapshot, pos: Pos, entry: &Entry) {
     if entry.request.is_some() {
         snapshot.versions[usize::from(entry.op.key)] = pos;
     }
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn folding_changes_nothing_that_can_be_read() {
+    fn compaction_does_not_change_reads() {
         let mut log = Log::default();
         let end = 3 * limits::LOG_TAIL as u32 + 5;
         for i in 0..end {
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn a_log_is_the_same_whichever_way_it_got_its_entries() {
+    fn logs_with_the_same_entries_are_equal() {
         let (mut once, mut twice) = (Log::default(), Log::default());
         for i in 0..300_u32 {
             once.push(write(1, (i % 5) as u8));
@@ -186,16 +186,16 @@ mod tests {
                     twice.push(write(2, 9));
                 }
                 assert_eq!(twice.truncate(i + 1), 70);
-                assert_eq!(twice, shared, "what is thrown away leaves no trace");
+                assert_eq!(twice, shared, "truncated entries don't affect equality");
             }
         }
         assert_eq!(once, twice);
-        assert_eq!(once.batch_after(250).expect("all there").len(), 50);
+        assert_eq!(once.batch_after(250).expect("the entries are retained").len(), 50);
         assert!(once.batch_after(301).is_none());
     }
 
     #[test]
-    fn equal_chunks_are_kept_once_and_nothing_else_changes() {
+    fn sharing_chunks_does_not_change_the_contents() {
         let (mut ahead, mut behind) = (Log::default(), Log::default());
         let end = limits::LOG_TAIL as u32 + 200;
         for i in 0..end {
@@ -208,11 +208,11 @@ mod tests {
         assert_eq!(behind, before);
         let shared = behind.entries.shared_with(&ahead.entries);
         let whole_and_equal = (end - 100) / CHUNK - ahead.base_index() / CHUNK;
-        assert_eq!(shared, whole_and_equal as usize, "all that both keep and that are equal");
+        assert_eq!(shared, whole_and_equal as usize, "all equal chunks are shared");
     }
 
     #[test]
-    fn throwing_away_the_tail_brings_the_old_versions_back() {
+    fn truncation_restores_older_versions() {
         let mut log = Log::default();
         log.push(write(1, 3));
         let kept = log.last();

@@ -544,6 +544,7 @@ impl Note {
 }
 
 impl StableHash for Note {
+    #[expect(clippy::too_many_lines, reason = "a table with one short arm per variant")]
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let id = |m: MachineId| u64::from(m.number());
         let at = |p: Pos| u64::from(p.epoch) << 32 | u64::from(p.index);

@@ -13,7 +13,7 @@ use super::durable::{Durable, Write};
 use super::link::confirm_refusal;
 use super::message::{Answer, Message, Op, OpKind, RequestId, Timer};
 use super::note::{Note, Stale};
-use super::pool::{attempt_rng, turns};
+use super::pool::{attempt_rng, crosses_threshold};
 use super::system::Ha;
 
 /// A proxy: checks the nodes' health and forwards requests to the master.
@@ -28,7 +28,7 @@ pub struct Proxy {
     /// The last response that was logged as rejected: its sender and epoch.
     refused: Option<(MachineId, u32)>,
     /// The round-robin position for reads that may go to any node.
-    turn: u32,
+    round_robin: u32,
 }
 
 /// What a proxy knows of one node.
@@ -57,7 +57,15 @@ pub struct Backend {
 impl Proxy {
     pub(super) fn new(config: Rc<Config>) -> Self {
         let backends = vec![Backend::default(); config.layout.data.len()];
-        Self { config, backends, target: None, newest_epoch: 0, forwarded: LiteMap::new(), refused: None, turn: 0 }
+        Self {
+            config,
+            backends,
+            target: None,
+            newest_epoch: 0,
+            forwarded: LiteMap::new(),
+            refused: None,
+            round_robin: 0,
+        }
     }
 
     /// Returns the state of each node.
@@ -84,7 +92,7 @@ impl Proxy {
         match input {
             Input::Start => self.start(now, first, out),
             Input::Timer(Timer::Check(index)) => self.check(usize::from(index), out),
-            Input::Timer(Timer::CheckTimeout(index)) => self.unanswered(now, usize::from(index), out),
+            Input::Timer(Timer::CheckTimeout(index)) => self.check_timed_out(now, usize::from(index), out),
             Input::Message { from, body, .. } => match body {
                 Message::CheckReply { round, master, epoch, well } => {
                     self.checked(now, from, round, master, epoch, well, out);
@@ -160,37 +168,37 @@ impl Proxy {
         } else {
             self.newest_epoch = self.newest_epoch.max(epoch);
         }
-        self.judge(index, well, master, out);
-        self.check_again(index, Micros::MAX, out);
+        self.record_check(index, well, master, out);
+        self.schedule_check(index, Micros::MAX, out);
     }
 
     /// Handles the timeout of a health check.
-    fn unanswered(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
+    fn check_timed_out(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
         let Router::Proxy(Options { node_grace_us, .. }) = self.config.router else { return };
         let backend = &mut self.backends[index];
         backend.answered = true; // ignore a late reply
         let silent_us = now.since(backend.heard_at);
         match node_grace_us.map(|grace| grace.saturating_sub(silent_us)) {
             None => {
-                self.judge(index, false, false, out);
-                self.check_again(index, Micros::MAX, out);
+                self.record_check(index, false, false, out);
+                self.schedule_check(index, Micros::MAX, out);
             }
             Some(0) => {
                 (backend.against, backend.master) = (0, false);
                 if std::mem::take(&mut backend.up) {
-                    self.turned(index, false, out);
+                    self.health_changed(index, false, out);
                 }
                 self.choose(out);
-                self.check_again(index, Micros::MAX, out);
+                self.schedule_check(index, Micros::MAX, out);
             }
             // A dead node can't report itself unhealthy. Schedule the last check for the end of its grace period.
-            Some(left) => self.check_again(index, left, out),
+            Some(left) => self.schedule_check(index, left, out),
         }
     }
 
     /// Schedules the next check a full interval after the last one ended, as in HAProxy. The timeout may be longer than
     /// the interval.
-    fn check_again(&self, index: usize, at_most_us: Micros, out: &mut Outbox<Ha>) {
+    fn schedule_check(&self, index: usize, at_most_us: Micros, out: &mut Outbox<Ha>) {
         let Router::Proxy(Options { check_us, .. }) = self.config.router else { return };
         let pause = check_us.min(at_most_us);
         out.set_timer(Timer::Check(index as u8), pause, pause);
@@ -198,18 +206,18 @@ impl Proxy {
 
     /// Counts one check, and marks the node up or down after enough consecutive results. Each check also reports
     /// whether the node is master, which changes by the same thresholds.
-    fn judge(&mut self, index: usize, well: bool, master: bool, out: &mut Outbox<Ha>) {
+    fn record_check(&mut self, index: usize, well: bool, master: bool, out: &mut Outbox<Ha>) {
         let Router::Proxy(Options { fall, rise, .. }) = self.config.router else { return };
         let backend = &mut self.backends[index];
-        turns(&mut backend.master, &mut backend.role_against, well && master, fall, rise);
-        if turns(&mut backend.up, &mut backend.against, well, fall, rise) {
-            self.turned(index, well, out);
+        crosses_threshold(&mut backend.master, &mut backend.role_against, well && master, fall, rise);
+        if crosses_threshold(&mut backend.up, &mut backend.against, well, fall, rise) {
+            self.health_changed(index, well, out);
         }
         self.choose(out);
     }
 
     /// Marks a node down, or up again.
-    fn turned(&mut self, index: usize, up: bool, out: &mut Outbox<Ha>) {
+    fn health_changed(&mut self, index: usize, up: bool, out: &mut Outbox<Ha>) {
         let Router::Proxy(Options { shutdown_sessions, .. }) = self.config.router else { return };
         let node = self.config.layout.data[index];
         out.note(Note::Health { node, up });
@@ -218,7 +226,7 @@ impl Proxy {
         // connection, which would only be noticed on its next use.
         let is_lost = if up { silent } else { shutdown_sessions };
         if is_lost {
-            self.give_up(index, Answer::Unknown, out);
+            self.fail_forwarded(index, Answer::Unknown, out);
             out.close(node);
         }
     }
@@ -273,8 +281,8 @@ impl Proxy {
 
     fn next_reader(&mut self) -> Option<usize> {
         let up: Vec<usize> = (0..self.backends.len()).filter(|index| self.backends[*index].up).collect();
-        self.turn = self.turn.wrapping_add(1);
-        (!up.is_empty()).then(|| up[self.turn as usize % up.len()])
+        self.round_robin = self.round_robin.wrapping_add(1);
+        (!up.is_empty()).then(|| up[self.round_robin as usize % up.len()])
     }
 
     fn response(
@@ -312,14 +320,14 @@ impl Proxy {
         match self.config.layout.data_index(peer) {
             Some(index) => {
                 let answer = if confirm_refusal(peer, reason, out) { Answer::Failed } else { Answer::Unknown };
-                self.give_up(index, answer, out);
+                self.fail_forwarded(index, answer, out);
             }
             None => self.forwarded.retain(|_, (client, _)| *client != peer),
         }
     }
 
     /// Fails the requests forwarded to this node, like a 502.
-    fn give_up(&mut self, index: usize, answer: Answer, out: &mut Outbox<Ha>) {
+    fn fail_forwarded(&mut self, index: usize, answer: Answer, out: &mut Outbox<Ha>) {
         let epoch = self.newest_epoch;
         let lost: Vec<_> =
             self.forwarded.iter().filter(|(_, (_, node))| *node == index).map(|(key, value)| (*key, value.0)).collect();

@@ -31,7 +31,7 @@ use super::log::Log;
 use super::message::{Entry, Message, Pos, Timer};
 use super::note::{Note, Stale};
 use super::system::Ha;
-use super::voter::{Safe, Unsafe};
+use super::voter::{AfterSync, PendingWrites};
 
 /// A volume that all data nodes share.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -47,7 +47,7 @@ pub struct Storage {
     reserved: u32,
     /// Whether the disk is rejecting writes.
     full: bool,
-    pending: Unsafe,
+    pending: PendingWrites,
     /// The last rejection that was logged: sender and epoch.
     refused: Option<(MachineId, u32)>,
     /// The last writer whose entries were logged as unreadable.
@@ -63,7 +63,7 @@ impl Storage {
             committed: log.base_index(),
             reserved: durable.epoch,
             full: false,
-            pending: Unsafe::default(),
+            pending: PendingWrites::default(),
             refused: None,
             unreadable: None,
             log,
@@ -99,8 +99,8 @@ impl Storage {
             Input::Synced(ticket) => {
                 while let Some(safe) = self.pending.synced(ticket) {
                     match safe {
-                        Safe::Log(upto) => self.log_synced(upto),
-                        Safe::Recovered(upto) => {
+                        AfterSync::Log(upto) => self.log_synced(upto),
+                        AfterSync::Recovered(upto) => {
                             self.log_synced(upto);
                             self.full = false;
                             if self.synced < self.log.last_index() {
@@ -108,8 +108,11 @@ impl Storage {
                                 self.retry_disk(out);
                             }
                         }
-                        Safe::Stream(to, message) => out.stream(to, message),
-                        Safe::Datagram(..) | Safe::OwnVote(_) | Safe::OwnRecord(_) | Safe::Remembers => {}
+                        AfterSync::Stream(to, message) => out.stream(to, message),
+                        AfterSync::Datagram(..)
+                        | AfterSync::OwnVote(_)
+                        | AfterSync::OwnRecord(_)
+                        | AfterSync::Remembers => {}
                     }
                 }
             }
@@ -133,7 +136,7 @@ impl Storage {
     }
 
     /// Rejects a superseded node and tells it so, if epoch fencing is on. Returns whether it did.
-    fn refuses(&mut self, from: MachineId, epoch: u32, out: &mut Outbox<Ha>) -> bool {
+    fn rejects_stale_epoch(&mut self, from: MachineId, epoch: u32, out: &mut Outbox<Ha>) -> bool {
         let newest = self.reserved;
         if !self.config.nodes.fencing.epochs || epoch >= newest {
             return false;
@@ -147,7 +150,7 @@ impl Storage {
 
     /// Reserves the storage for a node being promoted, and returns the log once the reservation is on disk.
     fn mount(&mut self, from: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
-        if self.refuses(from, epoch, out) {
+        if self.rejects_stale_epoch(from, epoch, out) {
             return;
         }
         let answer = Message::Mounted { epoch, log: Rc::new(self.log.clone()) };
@@ -159,7 +162,7 @@ impl Storage {
             out.note(Note::Reserved { node: from, epoch });
         }
         let promise = Write::Promise { epoch, voted_for: Some(from) };
-        self.pending.persist(promise, Safe::Stream(from, answer), out);
+        self.pending.persist(promise, AfterSync::Stream(from, answer), out);
     }
 
     /// Handles a write from a node that believes it is master.
@@ -172,7 +175,7 @@ impl Storage {
         committed: u32,
         out: &mut Outbox<Ha>,
     ) {
-        if self.refuses(from, epoch, out) {
+        if self.rejects_stale_epoch(from, epoch, out) {
             return;
         }
         let upto = before.index + entries.len() as u32;
@@ -186,7 +189,7 @@ impl Storage {
             self.committed = self.committed.max(committed.min(self.log.last_index()));
         } else if before.index >= self.log.base_index() {
             // The write destroys the old entries, and the new ones don't follow from their predecessor.
-            self.cut(from, epoch, before.index, out);
+            self.truncate(from, epoch, before.index, out);
             if self.unreadable.replace((from, epoch)) != Some((from, epoch)) {
                 out.note(Note::Unreadable { from, end: self.log.last() });
             }
@@ -197,7 +200,7 @@ impl Storage {
             Durability::Synced if self.full => {} // the writer will retry
             Durability::Synced => {
                 let reply = Message::AppendReply { epoch, received: upto, synced: upto };
-                if let Some(Safe::Stream(to, message)) = self.pending.after_last(Safe::Stream(from, reply)) {
+                if let Some(AfterSync::Stream(to, message)) = self.pending.after_last(AfterSync::Stream(from, reply)) {
                     out.stream(to, message);
                 }
             }
@@ -212,12 +215,12 @@ impl Storage {
         if known == entries.len() {
             return; // already written; only the reply was lost
         }
-        self.cut(from, epoch, before.index + known as u32, out);
+        self.truncate(from, epoch, before.index + known as u32, out);
         self.append(if known == 0 { Rc::clone(entries) } else { entries[known..].into() }, out);
     }
 
     /// Drops the entries that follow `after`, which have become unreadable.
-    fn cut(&mut self, by: MachineId, epoch: u32, after: u32, out: &mut Outbox<Ha>) {
+    fn truncate(&mut self, by: MachineId, epoch: u32, after: u32, out: &mut Outbox<Ha>) {
         let dropped = self.log.truncate(after);
         if dropped > 0 {
             self.synced = self.synced.min(after);
@@ -236,17 +239,17 @@ impl Storage {
         }
         if !self.full {
             let write = Write::Entries { after, entries, committed: self.committed.min(self.synced) };
-            self.pending.persist(write, Safe::Log(self.log.last_index()), out);
+            self.pending.persist(write, AfterSync::Log(self.log.last_index()), out);
         }
     }
 
     /// Rewrites everything that may not have reached the disk.
     fn retry_disk(&mut self, out: &mut Outbox<Ha>) {
         let promise = Write::Promise { epoch: self.reserved, voted_for: None };
-        self.pending.persist(promise, Safe::Log(0), out);
+        self.pending.persist(promise, AfterSync::Log(0), out);
         let after = self.log.pos(self.synced).expect("what is on the disk is not folded behind");
         let entries = self.log.entries().filter(|(pos, _)| pos.index > after.index).map(|(_, entry)| *entry).collect();
         let write = Write::Entries { after, entries, committed: self.committed.min(self.synced) };
-        self.pending.persist(write, Safe::Recovered(self.log.last_index()), out);
+        self.pending.persist(write, AfterSync::Recovered(self.log.last_index()), out);
     }
 }

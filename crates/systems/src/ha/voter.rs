@@ -67,10 +67,11 @@ impl Voter {
     }
 
     /// Decides whether to grant a candidate's vote request.
-    pub fn consider(&self, config: &Config, candidate: MachineId, ask: VoteRequest, me: Respondent) -> Refusal {
+    pub fn consider(&self, config: &Config, candidate: MachineId, request: VoteRequest, me: Respondent) -> Refusal {
         let member = config.layout.data_index(candidate).is_some_and(|index| self.in_sync.has(index));
         // The current master has returned as a candidate, or has handed over to this candidate.
-        let gave_up = self.master == Some(candidate) || (ask.handover != 0 && ask.handover == self.master_epoch);
+        let gave_up =
+            self.master == Some(candidate) || (request.handover != 0 && request.handover == self.master_epoch);
         if !self.remembers {
             Refusal::Amnesia
         } else if me.busy {
@@ -79,11 +80,11 @@ impl Voter {
             Refusal::HearsMaster
         } else if self.chosen.is_some_and(|chosen| chosen != candidate) {
             Refusal::Waits
-        } else if ask.epoch < self.epoch
-            || (ask.epoch == self.epoch && self.voted_for.is_some_and(|voted| voted != candidate))
+        } else if request.epoch < self.epoch
+            || (request.epoch == self.epoch && self.voted_for.is_some_and(|voted| voted != candidate))
         {
             Refusal::AlreadyVoted
-        } else if !me.yields && me.last.is_some_and(|mine| mine > ask.last) {
+        } else if !me.yields && me.last.is_some_and(|mine| mine > request.last) {
             Refusal::BehindMe
         } else if config.agrees_in_sync() && !member {
             Refusal::NotInSync
@@ -161,7 +162,7 @@ impl Config {
 
 /// What to do once a write is durable.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Safe {
+pub enum AfterSync {
     /// Mark the log as on disk up to this index.
     Log(u32),
     /// Send this on the connection with the machine.
@@ -180,17 +181,17 @@ pub enum Safe {
 
 /// Disk writes in flight, each with the action that waits for it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Unsafe(VecDeque<(Ticket, Safe)>);
+pub struct PendingWrites(VecDeque<(Ticket, AfterSync)>);
 
-impl Unsafe {
+impl PendingWrites {
     /// Starts a write, and schedules `then` for when it is durable.
-    pub fn persist(&mut self, write: Write, then: Safe, out: &mut Outbox<Ha>) {
+    pub fn persist(&mut self, write: Write, then: AfterSync, out: &mut Outbox<Ha>) {
         let ticket = out.persist(write);
         self.0.push_back((ticket, then));
     }
 
     /// Schedules `then` for when the last write is durable. Returns it for immediate use if no write is in flight.
-    pub fn after_last(&mut self, then: Safe) -> Option<Safe> {
+    pub fn after_last(&mut self, then: AfterSync) -> Option<AfterSync> {
         match self.0.back() {
             Some(&(ticket, _)) => {
                 self.0.push_back((ticket, then));
@@ -201,7 +202,7 @@ impl Unsafe {
     }
 
     /// Removes and returns the next action that waited for a write up to `ticket`.
-    pub fn synced(&mut self, ticket: Ticket) -> Option<Safe> {
+    pub fn synced(&mut self, ticket: Ticket) -> Option<AfterSync> {
         self.0.pop_front_if(|(waiting, _)| *waiting <= ticket).map(|(_, then)| then)
     }
 
@@ -213,7 +214,7 @@ impl Unsafe {
     /// Limits the writes in flight to `index`, after the log was truncated or a write failed.
     pub fn truncate_log(&mut self, index: u32) {
         for (_, then) in &mut self.0 {
-            if let Safe::Log(upto) | Safe::Recovered(upto) = then {
+            if let AfterSync::Log(upto) | AfterSync::Recovered(upto) = then {
                 *upto = (*upto).min(index);
             }
         }
@@ -228,7 +229,7 @@ impl Voter {
         now: LocalTime,
         master: MachineId,
         epoch: u32,
-        pending: &mut Unsafe,
+        pending: &mut PendingWrites,
         out: &mut Outbox<Ha>,
     ) -> bool {
         let new = self.master != Some(master) || self.master_epoch != epoch;
@@ -252,7 +253,7 @@ impl Voter {
         if epoch > self.epoch {
             self.epoch = epoch;
             self.voted_for = Some(master);
-            pending.persist(Write::Promise { epoch, voted_for: Some(master) }, Safe::Log(0), out);
+            pending.persist(Write::Promise { epoch, voted_for: Some(master) }, AfterSync::Log(0), out);
         }
         let limit = self.detector.limit_us(&config.nodes.detection);
         out.set_timer(Timer::Silence, limit, limit);
@@ -315,18 +316,18 @@ impl Voter {
         config: &Config,
         now: LocalTime,
         candidate: MachineId,
-        ask: VoteRequest,
+        request: VoteRequest,
         me: Respondent,
-        pending: &mut Unsafe,
+        pending: &mut PendingWrites,
         out: &mut Outbox<Ha>,
     ) {
-        let why = self.consider(config, candidate, ask, me);
-        if !ask.pre {
-            out.note(Note::Voted { candidate, epoch: ask.epoch, why });
+        let why = self.consider(config, candidate, request, me);
+        if !request.pre {
+            out.note(Note::Voted { candidate, epoch: request.epoch, why });
         }
         let ballot = |voter: &Self| Message::Ballot {
-            epoch: ask.epoch,
-            pre: ask.pre,
+            epoch: request.epoch,
+            pre: request.pre,
             why,
             promised: voter.epoch,
             last: me.last,
@@ -334,17 +335,17 @@ impl Voter {
             in_sync: voter.in_sync,
             may_be_master: voter.may_be_master,
         };
-        if why == Refusal::None && !ask.pre {
-            if ask.handover != 0 && ask.handover == self.granted_epoch {
+        if why == Refusal::None && !request.pre {
+            if request.handover != 0 && request.handover == self.granted_epoch {
                 self.granted_until = LocalTime::default(); // the holder has released the lease
             }
             if let Some(index) = config.layout.data_index(candidate) {
                 self.may_be_master |= 1 << index;
             }
-            self.epoch = ask.epoch;
+            self.epoch = request.epoch;
             self.voted_for = Some(candidate);
-            let promise = Write::Promise { epoch: ask.epoch, voted_for: Some(candidate) };
-            let answer = Safe::Datagram(candidate, ballot(self));
+            let promise = Write::Promise { epoch: request.epoch, voted_for: Some(candidate) };
+            let answer = AfterSync::Datagram(candidate, ballot(self));
             pending.persist(promise, answer, out);
             self.give_time(config, candidate, out);
         } else {
@@ -353,13 +354,20 @@ impl Voter {
     }
 
     /// Records an in-sync set for the master, and confirms once it is on disk.
-    pub fn record(&mut self, master: MachineId, epoch: u32, set: InSync, pending: &mut Unsafe, out: &mut Outbox<Ha>) {
+    pub fn record(
+        &mut self,
+        master: MachineId,
+        epoch: u32,
+        set: InSync,
+        pending: &mut PendingWrites,
+        out: &mut Outbox<Ha>,
+    ) {
         // Write a known set again: the reply may have been lost, or the set may not be on this disk.
         if epoch >= self.epoch && set >= self.in_sync {
             self.in_sync = set;
             // A voter that lost its disk learns the set, but its confirmation doesn't count yet.
-            let counts = Safe::Stream(master, Message::InSyncRecorded { epoch, set });
-            let then = if self.remembers { counts } else { Safe::Log(0) };
+            let counts = AfterSync::Stream(master, Message::InSyncRecorded { epoch, set });
+            let then = if self.remembers { counts } else { AfterSync::Log(0) };
             pending.persist(Write::InSync(set), then, out);
         }
     }

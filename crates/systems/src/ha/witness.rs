@@ -9,21 +9,21 @@ use super::durable::Durable;
 use super::message::{Message, Pos, Timer};
 use super::note::{Note, Stale};
 use super::system::Ha;
-use super::voter::{Refusal, Respondent, Safe, Unsafe, VoteRequest, Voter};
+use super::voter::{AfterSync, PendingWrites, Refusal, Respondent, VoteRequest, Voter};
 
 /// A voter without data.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Witness {
     config: Rc<Config>,
     voter: Voter,
-    pending: Unsafe,
+    pending: PendingWrites,
     /// The last rejection that was logged: sender and epoch.
     refused: Option<(MachineId, u32)>,
 }
 
 impl Witness {
     pub(super) fn new(config: Rc<Config>, durable: &Durable) -> Self {
-        Self { config, voter: Voter::new(durable), pending: Unsafe::default(), refused: None }
+        Self { config, voter: Voter::new(durable), pending: PendingWrites::default(), refused: None }
     }
 
     /// Returns the witness's view of the master, and its votes.
@@ -49,10 +49,13 @@ impl Witness {
             Input::Synced(ticket) => {
                 while let Some(safe) = self.pending.synced(ticket) {
                     match safe {
-                        Safe::Stream(to, message) => out.stream(to, message),
-                        Safe::Datagram(to, message) => out.datagram(to, message),
-                        Safe::Log(_) | Safe::OwnVote(_) | Safe::OwnRecord(_) | Safe::Remembers | Safe::Recovered(_) => {
-                        }
+                        AfterSync::Stream(to, message) => out.stream(to, message),
+                        AfterSync::Datagram(to, message) => out.datagram(to, message),
+                        AfterSync::Log(_)
+                        | AfterSync::OwnVote(_)
+                        | AfterSync::OwnRecord(_)
+                        | AfterSync::Remembers
+                        | AfterSync::Recovered(_) => {}
                     }
                 }
             }

@@ -8,36 +8,36 @@ use std::rc::Rc;
 pub(super) struct Capped<T> {
     items: Rc<Vec<T>>,
     /// The number of items dropped.
-    gone: usize,
+    dropped: usize,
     limit: usize,
 }
 
 /// Items in one chunk of an archived list.
-const PIECE: usize = 64;
+const CHUNK: usize = 64;
 
 /// An archived list, in chunks that its versions share.
 #[derive(Clone, Debug)]
-pub(super) struct Pieces<T> {
-    gone: usize,
-    pieces: Vec<Rc<[T]>>,
+pub(super) struct Archive<T> {
+    dropped: usize,
+    chunks: Vec<Rc<[T]>>,
 }
 
 impl<T: Clone> Capped<T> {
     /// Creates a list. A quarter of `limit` must be a whole number of chunks.
     pub(super) fn new(limit: usize) -> Self {
-        assert!((limit / 4).is_multiple_of(PIECE), "items go by whole pieces");
-        Self { items: Rc::default(), gone: 0, limit }
+        assert!((limit / 4).is_multiple_of(CHUNK), "items go by whole pieces");
+        Self { items: Rc::default(), dropped: 0, limit }
     }
 
     /// Appends an item, and returns how many old ones were dropped. A quarter is dropped at a time, so that a full list
     /// isn't shifted for every new item.
     pub(super) fn push(&mut self, item: T) -> usize {
         let items = Rc::make_mut(&mut self.items);
-        let gone = if items.len() < self.limit { 0 } else { self.limit / 4 };
-        items.drain(..gone);
+        let dropped = if items.len() < self.limit { 0 } else { self.limit / 4 };
+        items.drain(..dropped);
         items.push(item);
-        self.gone += gone;
-        gone
+        self.dropped += dropped;
+        dropped
     }
 
     pub(super) fn items_mut(&mut self) -> &mut [T] {
@@ -55,26 +55,26 @@ impl<T: Clone> Capped<T> {
     }
 
     /// Moves all items into an archive, sharing equal chunks with an earlier version.
-    pub(super) fn put_away(&mut self, earlier: Option<&Pieces<T>>) -> Pieces<T>
+    pub(super) fn archive(&mut self, earlier: Option<&Archive<T>>) -> Archive<T>
     where
         T: PartialEq,
     {
         let items = std::mem::take(&mut self.items);
         let known = |place: usize| -> Option<&Rc<[T]>> {
             let earlier = earlier?;
-            earlier.pieces.get((self.gone / PIECE + place).checked_sub(earlier.gone / PIECE)?)
+            earlier.chunks.get((self.dropped / CHUNK + place).checked_sub(earlier.dropped / CHUNK)?)
         };
-        let piece = |(place, items): (usize, &[T])| match known(place) {
+        let chunk = |(place, items): (usize, &[T])| match known(place) {
             Some(known) if **known == *items => Rc::clone(known),
             _ => items.into(),
         };
-        Pieces { gone: self.gone, pieces: items.chunks(PIECE).enumerate().map(piece).collect() }
+        Archive { dropped: self.dropped, chunks: items.chunks(CHUNK).enumerate().map(chunk).collect() }
     }
 
     /// Restores the items from an archive.
-    pub(super) fn take_back(&mut self, pieces: &Pieces<T>) {
-        self.items = Rc::new(pieces.pieces.iter().flat_map(|piece| piece.iter().cloned()).collect());
-        self.gone = pieces.gone;
+    pub(super) fn restore(&mut self, chunks: &Archive<T>) {
+        self.items = Rc::new(chunks.chunks.iter().flat_map(|chunk| chunk.iter().cloned()).collect());
+        self.dropped = chunks.dropped;
     }
 }
 
@@ -91,27 +91,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn versions_that_are_put_away_keep_what_they_have_in_common_once() {
-        let mut list = Capped::new(4 * PIECE);
-        let mut versions: Vec<(Capped<usize>, Pieces<usize>)> = Vec::new();
-        for item in 0..20 * PIECE {
+    fn archived_versions_share_equal_chunks() {
+        let mut list = Capped::new(4 * CHUNK);
+        let mut versions: Vec<(Capped<usize>, Archive<usize>)> = Vec::new();
+        for item in 0..20 * CHUNK {
             list.push(item);
             if item % 7 == 0 {
-                let earlier = versions.last().map(|(_, pieces)| pieces);
-                let pieces = list.clone().put_away(earlier);
-                versions.push((list.clone(), pieces));
+                let earlier = versions.last().map(|(_, chunks)| chunks);
+                let chunks = list.clone().archive(earlier);
+                versions.push((list.clone(), chunks));
             }
         }
-        for (as_it_was, pieces) in &versions {
+        for (as_it_was, chunks) in &versions {
             let mut again = list.clone();
-            again.take_back(pieces);
+            again.restore(chunks);
             assert_eq!(again, *as_it_was);
         }
-        // Only the last piece of a version differs from the version before.
-        let all = versions.iter().flat_map(|(_, pieces)| &pieces.pieces);
-        let mut memory: Vec<*const usize> = all.map(|piece| piece.as_ptr()).collect();
+        // Only the last chunk of a version differs from the previous version.
+        let all = versions.iter().flat_map(|(_, chunks)| &chunks.chunks);
+        let mut memory: Vec<*const usize> = all.map(|chunk| chunk.as_ptr()).collect();
         memory.sort_unstable();
         memory.dedup();
-        assert!(memory.len() <= versions.len() + 20, "{} pieces for {} versions", memory.len(), versions.len());
+        assert!(memory.len() <= versions.len() + 20, "{} chunks for {} versions", memory.len(), versions.len());
     }
 }

@@ -40,13 +40,13 @@ pub struct Elections {
     members: Vec<MachineId>,
     leader: Option<MachineId>,
     /// When the leader was lost.
-    open: Option<SimTime>,
+    leaderless_since: Option<SimTime>,
     /// When a node first suspected the leader.
-    missed: Option<SimTime>,
+    suspected_at: Option<SimTime>,
     /// The terms that have had a candidate since then.
-    stood: Vec<u32>,
+    contested_terms: Vec<u32>,
     /// Whether the winner of the last recorded election has not started serving yet.
-    in_waiting: bool,
+    winner_pending: bool,
     /// Whether the leader is frozen.
     frozen: bool,
 }
@@ -60,10 +60,10 @@ impl Elections {
             list: Capped::new(limits::ELECTIONS),
             leader: members.first().or(config.layout.data.first()).copied().filter(|_| !config.cold_start),
             members,
-            open: config.cold_start.then_some(SimTime::ZERO),
-            missed: None,
-            stood: Vec::new(),
-            in_waiting: false,
+            leaderless_since: config.cold_start.then_some(SimTime::ZERO),
+            suspected_at: None,
+            contested_terms: Vec::new(),
+            winner_pending: false,
             frozen: false,
         }
     }
@@ -76,25 +76,25 @@ impl Elections {
     fn note(&mut self, at: SimTime, machine: MachineId, note: &Note) {
         match *note {
             Note::Suspected { .. } | Note::NoMaster { .. } => {
-                self.missed.get_or_insert(at);
+                self.suspected_at.get_or_insert(at);
             }
-            Note::Trusted { .. } if self.open.is_none() => self.end(),
+            Note::Trusted { .. } if self.leaderless_since.is_none() => self.end(),
             Note::Canvassing { epoch, .. } => {
-                self.missed.get_or_insert(at);
-                if !self.stood.contains(&epoch) && self.stood.len() < limits::TERMS {
-                    self.stood.push(epoch);
+                self.suspected_at.get_or_insert(at);
+                if !self.contested_terms.contains(&epoch) && self.contested_terms.len() < limits::TERMS {
+                    self.contested_terms.push(epoch);
                 }
             }
             Note::Decided { .. } => self.elected(at, machine),
             Note::SteppedDown { .. } if self.leader == Some(machine) => {
-                self.open.get_or_insert(at);
+                self.leaderless_since.get_or_insert(at);
             }
             Note::BecameMaster { .. } => {
                 // A master that needed no election, because it returned before the others replaced it.
-                if !self.in_waiting && self.leader != Some(machine) {
+                if !self.winner_pending && self.leader != Some(machine) {
                     self.elected(at, machine);
                 }
-                (self.leader, self.open, self.in_waiting) = (Some(machine), None, false);
+                (self.leader, self.leaderless_since, self.winner_pending) = (Some(machine), None, false);
                 self.end();
             }
             _ => {}
@@ -102,21 +102,21 @@ impl Elections {
     }
 
     fn elected(&mut self, at: SimTime, machine: MachineId) {
-        let mut started = self.open.or(self.missed).unwrap_or(at);
-        let mut terms = self.stood.len().max(1) as u32;
-        if self.in_waiting
+        let mut started = self.leaderless_since.or(self.suspected_at).unwrap_or(at);
+        let mut terms = self.contested_terms.len().max(1) as u32;
+        if self.winner_pending
             && let Some(before) = self.list.pop()
         {
             (started, terms) = (before.started, before.terms + terms);
         }
         self.list.push(Election { started, elected: at, terms, leader: machine });
-        (self.leader, self.open, self.in_waiting) = (Some(machine), None, true);
+        (self.leader, self.leaderless_since, self.winner_pending) = (Some(machine), None, true);
         self.end();
     }
 
     fn end(&mut self) {
-        self.missed = None;
-        self.stood.clear();
+        self.suspected_at = None;
+        self.contested_terms.clear();
     }
 }
 
@@ -127,10 +127,10 @@ impl Sink<Ha> for Elections {
             Event::Note { machine, note, .. } => self.note(at, *machine, note),
             Event::Machine { machine, status, .. } if self.leader == Some(*machine) => match status {
                 // A thawed leader continues, unless another was elected meanwhile.
-                Status::Up if self.frozen => (self.open, self.frozen) = (None, false),
+                Status::Up if self.frozen => (self.leaderless_since, self.frozen) = (None, false),
                 Status::Frozen | Status::Crashed | Status::Down => {
                     self.frozen = *status == Status::Frozen;
-                    self.open.get_or_insert(at);
+                    self.leaderless_since.get_or_insert(at);
                 }
                 Status::Up | Status::Starting | Status::Booting => {}
             },
@@ -159,7 +159,7 @@ mod tests {
 
     /// Three nodes, of which the first is the initial leader unless `cold`.
     fn elections(cold: bool) -> Elections {
-        let mut config = crate::measure::tests::tale::config(3);
+        let mut config = crate::measure::tests::trace_builder::config(3);
         config.cold_start = cold;
         Elections::new(&config)
     }
@@ -181,10 +181,10 @@ mod tests {
     }
 
     #[test]
-    fn it_takes_from_the_crash_to_the_decision_and_counts_the_terms() {
+    fn an_election_lasts_from_the_crash_to_the_decision_and_counts_its_terms() {
         let mut elections = elections(false);
         tell(&mut elections, 0, 0, leads(1));
-        assert!(elections.list().is_empty(), "nobody elected the first leader of a warm start");
+        assert!(elections.list().is_empty(), "a warm start has no first election");
         status(&mut elections, 100, 0, Status::Down);
         tell(&mut elections, 400, 1, stands(2));
         tell(&mut elections, 401, 2, stands(2));
@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_is_cut_off_is_missed_and_one_that_is_heard_again_is_not_replaced() {
+    fn a_partitioned_leader_counts_as_lost_only_if_it_is_replaced() {
         let mut elections = elections(false);
         tell(&mut elections, 0, 0, leads(1));
         tell(&mut elections, 50, 1, Note::Suspected { master: machine(0), silent_us: 50_000 });
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_wakes_up_in_time_still_leads() {
+    fn a_leader_that_resumes_in_time_still_leads() {
         let mut elections = elections(false);
         tell(&mut elections, 0, 0, leads(1));
         status(&mut elections, 10, 0, Status::Frozen);

@@ -44,14 +44,14 @@ pub struct Lost {
 #[derive(Clone, Debug, Default)]
 pub struct Flights {
     /// The oldest usually arrive first, so removal from the front must be cheap.
-    flying: VecDeque<Flight>,
+    in_flight: VecDeque<Flight>,
     lost: VecDeque<Lost>,
 }
 
 impl Flights {
     /// Returns the messages in flight, ordered by ID.
     pub fn flying(&self) -> &VecDeque<Flight> {
-        &self.flying
+        &self.in_flight
     }
 
     /// Returns the recently lost messages, oldest first.
@@ -60,15 +60,15 @@ impl Flights {
     }
 
     fn find(&self, id: u64) -> Option<usize> {
-        self.flying.binary_search_by_key(&id, |flight| flight.id).ok()
+        self.in_flight.binary_search_by_key(&id, |flight| flight.id).ok()
     }
 
     /// Records an event. Returns whether it concerns a probe's message.
     pub fn event(&mut self, at: SimTime, event: &Event<Ha>) -> bool {
         match *event {
             Event::Sent { id, from, to, wire, arrives, brief } => {
-                if self.flying.len() < limits::FLIGHTS {
-                    self.flying.push_back(Flight { id, from, to, wire, sent: at, arrives, held: false, brief });
+                if self.in_flight.len() < limits::FLIGHTS {
+                    self.in_flight.push_back(Flight { id, from, to, wire, sent: at, arrives, held: false, brief });
                 }
                 brief.canary
             }
@@ -82,11 +82,11 @@ impl Flights {
                 flight.arrives = arrives;
             }),
             Event::Arrived { id, brief, .. } => {
-                self.find(id).and_then(|index| self.flying.remove(index));
+                self.find(id).and_then(|index| self.in_flight.remove(index));
                 brief.canary
             }
             Event::Lost { id, why, .. } => {
-                let Some(flight) = self.find(id).and_then(|index| self.flying.remove(index)) else { return false };
+                let Some(flight) = self.find(id).and_then(|index| self.in_flight.remove(index)) else { return false };
                 if self.lost.len() == limits::LOSSES {
                     self.lost.pop_front();
                 }
@@ -99,7 +99,7 @@ impl Flights {
 
     fn change(&mut self, id: u64, change: impl FnOnce(&mut Flight)) -> bool {
         let Some(index) = self.find(id) else { return false };
-        change(&mut self.flying[index]);
-        self.flying[index].brief.canary
+        change(&mut self.in_flight[index]);
+        self.in_flight[index].brief.canary
     }
 }

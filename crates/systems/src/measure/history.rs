@@ -69,14 +69,14 @@ impl Page {
 
 /// The writes of one branch, by log index.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Places {
+struct WriteSet {
     /// The pages, in order.
     pages: Vec<Rc<Page>>,
     /// The number of writes before the first page, whose indexes are no longer kept.
     old: u64,
 }
 
-impl Places {
+impl WriteSet {
     /// Sets an index's bit. Returns whether it was clear, and whether a page was added.
     fn set(&mut self, index: u32) -> (bool, bool) {
         let first = index / limits::PAGE_PLACES * limits::PAGE_PLACES;
@@ -97,7 +97,7 @@ impl Places {
     }
 
     /// Replaces up to `most` pages with a count of their writes up to `last`. Returns the number of pages removed.
-    fn thin(&mut self, most: usize, last: u32) -> usize {
+    fn compact(&mut self, most: usize, last: u32) -> usize {
         let gone = most.min(self.pages.len());
         self.old += self.pages.drain(..gone).map(|page| u64::from(page.upto(last))).sum::<u64>();
         gone
@@ -114,9 +114,9 @@ struct Branch {
     /// The branch on which `base` lies.
     parent: Option<u32>,
     /// Acknowledged writes.
-    written: Places,
+    written: WriteSet,
     /// The writes that were acknowledged while another node was also master.
-    beside: Places,
+    during_dual_master: WriteSet,
 }
 
 /// An acknowledgement sent by a master.
@@ -125,14 +125,14 @@ struct Acknowledgement {
     pos: Pos,
     branch: u32,
     /// Whether another node was also master.
-    beside: bool,
+    during_dual_master: bool,
     /// Whether the master no longer owned the shard, according to the manager.
     by_stale_holder: bool,
 }
 
 /// A request in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct UnderWay {
+struct PendingRequest {
     issued: SimTime,
     /// The newest acknowledged version of its key when it was issued.
     newest: Pos,
@@ -154,7 +154,7 @@ pub(super) struct History {
     conflicting: u64,
     /// Newest acknowledged version of each key.
     newest: [Pos; KEYS],
-    under_way: LiteMap<RequestId, UnderWay>,
+    pending: LiteMap<RequestId, PendingRequest>,
 }
 
 impl History {
@@ -219,23 +219,23 @@ impl History {
         followed: Option<MachineId>,
         by_epoch: bool,
     ) -> Option<u64> {
-        let number = self.begun(master, epoch, base, followed);
+        let number = self.start_branch(master, epoch, base, followed);
         let counts = !by_epoch || self.leader().is_none_or(|(_, newest)| epoch >= newest);
-        if counts { self.goes_on_with(Some(number)) } else { None }
+        if counts { self.switch_branch(Some(number)) } else { None }
     }
 
     /// Makes an earlier master's log the surviving one. Returns how many acknowledged writes that loses, or `None` if
     /// it already was.
-    pub(super) fn left_to(&mut self, master: MachineId, epoch: u32) -> Option<u64> {
-        self.goes_on_with(self.find(epoch, Some(master)))
+    pub(super) fn revert_to(&mut self, master: MachineId, epoch: u32) -> Option<u64> {
+        self.switch_branch(self.find(epoch, Some(master)))
     }
 
     /// Records that no copy of the data is left. Returns how many acknowledged writes that loses.
     pub(super) fn wiped(&mut self) -> Option<u64> {
-        self.goes_on_with(None)
+        self.switch_branch(None)
     }
 
-    fn goes_on_with(&mut self, newest: Option<u32>) -> Option<u64> {
+    fn switch_branch(&mut self, newest: Option<u32>) -> Option<u64> {
         if newest == self.current {
             return None;
         }
@@ -246,7 +246,7 @@ impl History {
             let [was, is] = [before, after].map(|last| branch.written.upto(branch.base.index, last));
             lost += was.saturating_sub(is);
             self.lost = self.lost + was - is;
-            let [was, is] = [before, after].map(|last| branch.beside.upto(branch.base.index, last));
+            let [was, is] = [before, after].map(|last| branch.during_dual_master.upto(branch.base.index, last));
             self.conflicting = self.conflicting + was - is;
         }
         Some(lost)
@@ -254,44 +254,50 @@ impl History {
 
     /// Starts a leader's branch and returns its number. This happens before it can acknowledge anything, because others
     /// may inherit its entries even if it never does.
-    pub(super) fn begun(&mut self, master: MachineId, epoch: u32, base: Pos, followed: Option<MachineId>) -> u32 {
+    pub(super) fn start_branch(
+        &mut self,
+        master: MachineId,
+        epoch: u32,
+        base: Pos,
+        followed: Option<MachineId>,
+    ) -> u32 {
         let last = (self.first + self.branches.len() as u32).wrapping_sub(1);
         let has_begun = |branch: &Rc<Branch>| {
             let is_same = (branch.master, branch.epoch, branch.base) == (master, epoch, base);
-            is_same && branch.written == Places::default()
+            is_same && branch.written == WriteSet::default()
         };
         if self.branches.last().is_some_and(has_begun) {
             return last;
         }
         if self.branches.len() == limits::BRANCHES {
             let gone = limits::BRANCHES / 4;
-            let pages = |branch: Rc<Branch>| branch.written.pages.len() + branch.beside.pages.len();
+            let pages = |branch: Rc<Branch>| branch.written.pages.len() + branch.during_dual_master.pages.len();
             self.pages -= self.branches.drain(..gone).map(pages).sum::<usize>();
             self.first += gone as u32;
         }
         let number = self.first + self.branches.len() as u32;
         let parent = self.find(base.epoch, followed);
-        let (written, beside) = (Places::default(), Places::default());
-        self.branches.push(Rc::new(Branch { epoch, master, base, parent, written, beside }));
+        let (written, during_dual_master) = (WriteSet::default(), WriteSet::default());
+        self.branches.push(Rc::new(Branch { epoch, master, base, parent, written, during_dual_master }));
         number
     }
 
     pub(super) fn issued(&mut self, at: SimTime, id: RequestId, key: u8) {
-        if self.under_way.len() == limits::REQUESTS {
-            crate::ha::limits::drop_first(&mut self.under_way);
+        if self.pending.len() == limits::REQUESTS {
+            crate::ha::limits::drop_first(&mut self.pending);
         }
         let newest = self.newest[usize::from(key)];
-        self.under_way.insert(id, UnderWay { issued: at, newest, acknowledged: Vec::new() });
+        self.pending.insert(id, PendingRequest { issued: at, newest, acknowledged: Vec::new() });
     }
 
     /// Returns when a request in flight was issued.
     pub(super) fn issued_at(&self, id: RequestId) -> Option<SimTime> {
-        self.under_way.get(&id).map(|request| request.issued)
+        self.pending.get(&id).map(|request| request.issued)
     }
 
     /// Drops the requests of a client group whose machine has stopped, since they will never finish.
-    pub(super) fn blind(&mut self, site: u8) {
-        self.under_way.retain(|id, _| id.site != site);
+    pub(super) fn drop_requests_of(&mut self, site: u8) {
+        self.pending.retain(|id, _| id.site != site);
     }
 
     /// Records that a master sent a write's acknowledgement, and whether another node was also master or it no longer
@@ -301,30 +307,30 @@ impl History {
         master: MachineId,
         id: RequestId,
         pos: Pos,
-        (beside, by_stale_holder): (bool, bool),
+        (during_dual_master, by_stale_holder): (bool, bool),
     ) {
         let Some(branch) = self.find(pos.epoch, Some(master)) else { return };
-        let Some(under_way) = self.under_way.get_mut(&id) else { return };
-        if under_way.acknowledged.len() == limits::ACKNOWLEDGEMENTS {
-            under_way.acknowledged.remove(0);
+        let Some(pending) = self.pending.get_mut(&id) else { return };
+        if pending.acknowledged.len() == limits::ACKNOWLEDGEMENTS {
+            pending.acknowledged.remove(0);
         }
-        under_way.acknowledged.push(Acknowledgement { pos, branch, beside, by_stale_holder });
+        pending.acknowledged.push(Acknowledgement { pos, branch, during_dual_master, by_stale_holder });
     }
 
     /// Records a successful read of `version`. Returns whether it was stale.
     pub(super) fn read(&mut self, id: RequestId, version: Pos) -> bool {
-        self.under_way.remove(&id).is_some_and(|request| request.newest > version)
+        self.pending.remove(&id).is_some_and(|request| request.newest > version)
     }
 
     /// Drops a request that failed or has an unknown outcome.
     pub(super) fn forget(&mut self, id: RequestId) {
-        self.under_way.remove(&id);
+        self.pending.remove(&id);
     }
 
     /// Whether a stale holder acknowledged this write in flight.
     pub(super) fn is_by_stale_holder(&self, id: RequestId, version: Pos) -> bool {
         let acknowledged =
-            self.under_way.get(&id).and_then(|one| one.acknowledged.iter().rfind(|ack| ack.pos == version));
+            self.pending.get(&id).and_then(|one| one.acknowledged.iter().rfind(|ack| ack.pos == version));
         acknowledged.is_some_and(|ack| ack.by_stale_holder)
     }
 
@@ -333,35 +339,35 @@ impl History {
     pub(super) fn written(&mut self, id: RequestId, key: u8, version: Pos) -> bool {
         let newest = &mut self.newest[usize::from(key)];
         *newest = version.max(*newest);
-        let request = self.under_way.remove(&id).unwrap_or_default();
+        let request = self.pending.remove(&id).unwrap_or_default();
         let acknowledged = request.acknowledged.iter().rfind(|ack| ack.pos == version);
         let Some(number) = acknowledged.map(|ack| ack.branch).or_else(|| self.find(version.epoch, None)) else {
             return false;
         };
-        let beside = acknowledged.is_some_and(|ack| ack.beside);
+        let during_dual_master = acknowledged.is_some_and(|ack| ack.during_dual_master);
         let lost = !self.is_kept(number, version.index);
         let Some(place) = number.checked_sub(self.first) else { return false };
         let branch = Rc::make_mut(&mut self.branches[place as usize]);
         let (is_new, page) = branch.written.set(version.index);
-        let more = beside && branch.beside.set(version.index).1;
+        let more = during_dual_master && branch.during_dual_master.set(version.index).1;
         self.pages += usize::from(page) + usize::from(more);
         self.lost += u64::from(is_new && lost);
-        self.conflicting += u64::from(is_new && lost && beside);
+        self.conflicting += u64::from(is_new && lost && during_dual_master);
         if self.pages > limits::PAGES {
-            self.thin();
+            self.compact();
         }
         is_new && lost
     }
 
     /// Reduces the older half of the pages to counts. Writes that are lost at this point stay lost.
-    fn thin(&mut self) {
+    fn compact(&mut self) {
         let kept = self.kept(self.current);
         let mut left = self.pages / 2;
         for (branch, last) in self.branches.iter_mut().zip(kept) {
             if left > 0 && !branch.written.pages.is_empty() {
                 let branch = Rc::make_mut(branch);
-                for places in [&mut branch.written, &mut branch.beside] {
-                    let gone = places.thin(left, last);
+                for places in [&mut branch.written, &mut branch.during_dual_master] {
+                    let gone = places.compact(left, last);
                     self.pages -= gone;
                     left -= gone;
                 }
@@ -384,18 +390,18 @@ mod tests {
             let id = RequestId { site: 0, ordinal: index, canary: false };
             assert!(!history.written(id, 0, Pos { epoch: 1, index }));
         }
-        history.thin();
+        history.compact();
         history
     }
 
     #[test]
-    fn what_is_only_a_number_any_more_is_lost_all_or_not_at_all() {
-        // The promoted log ends among the writes whose places are still known,
+    fn compacted_writes_are_either_all_lost_or_all_kept() {
+        // The promoted log ends among the writes whose indexes are still known,
         let mut history = long_history();
         let mut promoted = |epoch, index| history.promoted((A, epoch), Pos { epoch: 1, index }, Some(A), true);
         assert_eq!(promoted(2, WRITES - 7), Some(7));
-        // among those whose places are not,
-        let old = 3 * u64::from(limits::PAGE_PLACES) - 1; // place 0 holds nothing
+        // among the compacted ones,
+        let old = 3 * u64::from(limits::PAGE_PLACES) - 1; // index 0 is unused
         assert_eq!(promoted(3, 1_000), Some(u64::from(WRITES - 7) - old));
         // and before all of them.
         assert_eq!(promoted(4, 0), Some(old));
@@ -403,18 +409,18 @@ mod tests {
     }
 
     #[test]
-    fn what_was_lost_is_back_with_the_log_that_has_it() {
+    fn lost_writes_return_with_a_log_that_has_them() {
         let b = MachineId::from_index(1);
         let mut history = long_history();
         assert_eq!(history.promoted((b, 2), Pos { epoch: 1, index: WRITES - 7 }, Some(A), false), Some(7));
-        assert_eq!(history.left_to(A, 1), Some(0));
+        assert_eq!(history.revert_to(A, 1), Some(0));
         assert_eq!(history.lost(), (0, 0));
         assert_eq!(history.wiped(), Some(u64::from(WRITES)));
     }
 
-    /// Checkpoints hold a thousand copies: a promotion that copied the pages of all branches made them a megabyte each.
+    /// Checkpoints hold a thousand clones. Copying all branches' pages at a promotion would cost a megabyte per clone.
     #[test]
-    fn a_promotion_copies_nothing_of_the_past() {
+    fn a_promotion_does_not_copy_older_branches() {
         let mut history = long_history();
         for epoch in 2..50 {
             let before = history.clone();
@@ -427,7 +433,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clone_shares_what_does_not_change() {
+    fn a_clone_shares_unchanged_pages() {
         let history = long_history();
         let mut clone = history.clone();
         let id = RequestId { site: 0, ordinal: 0, canary: false };

@@ -17,7 +17,7 @@ use ha_lab_sim::{Event, Fault, MachineId, SimTime, World};
 
 use super::{MetricsRecorder, limits};
 use crate::ha::cluster::Member;
-use crate::ha::cluster::registry::Note as Said;
+use crate::ha::cluster::registry::Note as RegistryNote;
 use crate::ha::config::ReplicationMode;
 use crate::ha::message::Command;
 use crate::ha::note::Note;
@@ -94,12 +94,12 @@ pub struct InvariantChecker {
     /// Whether every acknowledged write is on all nodes that may become master.
     keeps_writes: bool,
     /// Recent leaders, newest last, with shard and epoch. An ensemble's leaders have no shard.
-    reigns: VecDeque<(Option<u8>, u32, MachineId)>,
+    leaders: VecDeque<(Option<u8>, u32, MachineId)>,
     lost: u64,
     /// Bit *s*: the operator has accepted that shard *s* has lost data.
-    given_up: u8,
+    loss_accepted: u8,
     assumption: Option<Assumption>,
-    breach: Option<Violation>,
+    violation: Option<Violation>,
 }
 
 impl InvariantChecker {
@@ -112,17 +112,17 @@ impl InvariantChecker {
             parts: config.layout.parts().into_iter().map(|(_, part)| part).collect(),
             is_ensemble,
             keeps_writes,
-            reigns: VecDeque::new(),
+            leaders: VecDeque::new(),
             lost: 0,
-            given_up: 0,
+            loss_accepted: 0,
             assumption: None,
-            breach: None,
+            violation: None,
         }
     }
 
     /// Returns the first violation.
     pub fn violation(&self) -> Option<Violation> {
-        self.breach
+        self.violation
     }
 
     #[doc(hidden)]
@@ -132,25 +132,27 @@ impl InvariantChecker {
     }
 
     /// Checks an event that the metrics recorder has already processed.
-    pub fn event(&mut self, at: SimTime, event: &Event<Ha>, ledger: &MetricsRecorder) {
+    pub fn event(&mut self, at: SimTime, event: &Event<Ha>, recorder: &MetricsRecorder) {
         match *event {
-            Event::Fault { fault: Fault::Command(_, Command::ForceNewCluster), .. } => self.given_up |= 1,
+            Event::Fault { fault: Fault::Command(_, Command::ForceNewCluster), .. } => self.loss_accepted |= 1,
             Event::Fault { fault, .. } => self.assumption = self.assumption.or(broken_by(&fault)),
-            Event::Note { note: Note::Registry(Said::LossAccepted { shard, .. }), .. } => self.given_up |= 1 << shard,
+            Event::Note { note: Note::Registry(RegistryNote::LossAccepted { shard, .. }), .. } => {
+                self.loss_accepted |= 1 << shard;
+            }
             Event::Note { machine, lane, note: Note::BecameMaster { epoch, .. } } => {
                 let shard = match self.parts[machine.index()] {
                     Part::Member(_) => None,
                     _ if self.is_ensemble => None,
                     _ => Some(lane),
                 };
-                self.reigns(at, shard, epoch, machine);
-                let lost = ledger.lost();
+                self.record_leader(at, shard, epoch, machine);
+                let lost = recorder.lost();
                 if self.keeps_writes && lost > self.lost {
-                    let promise = Invariant::NothingLost { writes: lost - self.lost };
+                    let invariant = Invariant::NothingLost { writes: lost - self.lost };
                     // Accepted data loss explains the violation, whatever happened before.
-                    let given_up = self.given_up >> lane & 1 == 1;
-                    let because = if given_up { Some(Assumption::NothingGivenUp(lane)) } else { self.assumption };
-                    self.breach.get_or_insert(Violation { at, promise, because });
+                    let loss_accepted = self.loss_accepted >> lane & 1 == 1;
+                    let because = if loss_accepted { Some(Assumption::NothingGivenUp(lane)) } else { self.assumption };
+                    self.violation.get_or_insert(Violation { at, promise: invariant, because });
                 }
                 self.lost = lost;
             }
@@ -160,35 +162,35 @@ impl InvariantChecker {
 
     /// Compares the members' applied states. Occasional checks are enough, because a divergence persists.
     pub fn audit(&mut self, at: SimTime, world: &World<Ha>) {
-        if self.breach.is_none()
-            && let Some(promise) = audit(world)
+        if self.violation.is_none()
+            && let Some(invariant) = audit(world)
         {
-            self.broken(at, promise);
+            self.record_violation(at, invariant);
         }
     }
 
-    fn reigns(&mut self, at: SimTime, shard: Option<u8>, epoch: u32, who: MachineId) {
-        let other = self.reigns.iter().find(|(of, known, first)| (*of, *known) == (shard, epoch) && *first != who);
+    fn record_leader(&mut self, at: SimTime, shard: Option<u8>, epoch: u32, who: MachineId) {
+        let other = self.leaders.iter().find(|(of, known, first)| (*of, *known) == (shard, epoch) && *first != who);
         match (other, shard) {
             (Some((_, _, first)), None) => {
                 let first = *first;
-                self.broken(at, Invariant::OneLeader { epoch, first, second: who });
+                self.record_violation(at, Invariant::OneLeader { epoch, first, second: who });
             }
             (Some((_, _, first)), Some(shard)) => {
                 let first = *first;
-                self.broken(at, Invariant::OneOwner { shard, token: epoch, first, second: who });
+                self.record_violation(at, Invariant::OneOwner { shard, token: epoch, first, second: who });
             }
             (None, _) => {
-                if self.reigns.len() == limits::REIGNS {
-                    self.reigns.pop_front();
+                if self.leaders.len() == limits::REIGNS {
+                    self.leaders.pop_front();
                 }
-                self.reigns.push_back((shard, epoch, who));
+                self.leaders.push_back((shard, epoch, who));
             }
         }
     }
 
-    fn broken(&mut self, at: SimTime, promise: Invariant) {
-        self.breach.get_or_insert(Violation { at, promise, because: self.assumption });
+    fn record_violation(&mut self, at: SimTime, invariant: Invariant) {
+        self.violation.get_or_insert(Violation { at, promise: invariant, because: self.assumption });
     }
 }
 
@@ -231,7 +233,7 @@ pub fn audit(world: &World<Ha>) -> Option<Invariant> {
 mod tests {
     use ha_lab_sim::Origin;
 
-    use super::super::tests::tale::cluster;
+    use super::super::tests::trace_builder::cluster;
     use super::*;
     use crate::ha::message::Pos;
 
@@ -242,43 +244,50 @@ mod tests {
     }
 
     /// Checks these events in a cluster, one millisecond apart.
-    fn told(events: &[Event<Ha>]) -> Option<Violation> {
+    fn check(events: &[Event<Ha>]) -> Option<Violation> {
         let config = cluster(1, 2);
-        let (mut promises, ledger) = (InvariantChecker::new(&config), MetricsRecorder::new(&config));
+        let (mut checker, recorder) = (InvariantChecker::new(&config), MetricsRecorder::new(&config));
         for (at, event) in (1..).zip(events) {
-            promises.event(SimTime::from_us(at * MS), event, &ledger);
+            checker.event(SimTime::from_us(at * MS), event, &recorder);
         }
-        promises.violation()
+        checker.violation()
     }
 
-    fn reigns(machine: MachineId, lane: u8, epoch: u32) -> Event<Ha> {
+    fn became_master(machine: MachineId, lane: u8, epoch: u32) -> Event<Ha> {
         Event::Note { machine, lane, note: Note::BecameMaster { epoch, base: Pos::default(), logs_read: 2 } }
     }
 
     #[test]
-    fn two_leaders_in_one_term_are_the_labs_own_fault() {
-        let leads = |who: usize, term: u32| reigns(member(who), 0, term);
-        assert_eq!(told(&[leads(0, 1), leads(1, 2), leads(0, 3), leads(0, 3)]), None, "the same one may say so twice");
-        let promise = Invariant::OneLeader { epoch: 1, first: member(0), second: member(2) };
-        let breach = Violation { at: SimTime::from_us(3 * MS), promise, because: None };
-        assert_eq!(told(&[leads(0, 1), leads(1, 2), leads(2, 1)]), Some(breach));
+    fn two_leaders_in_one_term_violate_election_safety() {
+        let leads = |who: usize, term: u32| became_master(member(who), 0, term);
+        assert_eq!(
+            check(&[leads(0, 1), leads(1, 2), leads(0, 3), leads(0, 3)]),
+            None,
+            "a leader may announce itself twice"
+        );
+        let invariant = Invariant::OneLeader { epoch: 1, first: member(0), second: member(2) };
+        let violation = Violation { at: SimTime::from_us(3 * MS), promise: invariant, because: None };
+        assert_eq!(check(&[leads(0, 1), leads(1, 2), leads(2, 1)]), Some(violation));
     }
 
     #[test]
     fn a_token_belongs_to_one_worker_and_one_shard() {
         let (a, b) = (MachineId::from_index(0), MachineId::from_index(1));
-        assert_eq!(told(&[reigns(a, 0, 4), reigns(b, 1, 4)]), None, "another shard is another matter");
-        let promise = Invariant::OneOwner { shard: 1, token: 4, first: a, second: b };
-        assert_eq!(told(&[reigns(a, 1, 4), reigns(b, 1, 4)]).map(|breach| breach.promise), Some(promise));
+        assert_eq!(check(&[became_master(a, 0, 4), became_master(b, 1, 4)]), None, "tokens are per shard");
+        let invariant = Invariant::OneOwner { shard: 1, token: 4, first: a, second: b };
+        assert_eq!(
+            check(&[became_master(a, 1, 4), became_master(b, 1, 4)]).map(|violation| violation.promise),
+            Some(invariant)
+        );
     }
 
     #[test]
-    fn what_an_action_has_broken_before_is_named() {
-        let two = [reigns(member(0), 0, 1), reigns(member(2), 0, 1)];
+    fn a_violation_names_an_assumption_broken_earlier() {
+        let two = [became_master(member(0), 0, 1), became_master(member(2), 0, 1)];
         let fault = Event::Fault { origin: Origin::Hand, fault: Fault::WipeDisk(member(1)) };
-        let breach = told(&[fault, two[0], two[1]]).expect("two leaders");
-        assert_eq!(breach.because, Some(Assumption::DiskKeeps(member(1))));
-        let late = told(&[two[0], two[1], fault]).expect("two leaders");
-        assert_eq!(late.because, None, "it came too late to be the reason");
+        let violation = check(&[fault, two[0], two[1]]).expect("two leaders");
+        assert_eq!(violation.because, Some(Assumption::DiskKeeps(member(1))));
+        let late = check(&[two[0], two[1], fault]).expect("two leaders");
+        assert_eq!(late.because, None, "a later fault is not the cause");
     }
 }

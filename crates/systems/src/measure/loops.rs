@@ -17,8 +17,8 @@ pub fn recorded(world: &mut World<Ha>, recorder: &mut Watch<'_, TraceRecorder>) 
 }
 
 /// Advances the world for studies.
-pub fn counted(world: &mut World<Ha>, ledger: &mut Watch<'_, MetricsRecorder>) -> bool {
-    world.advance(ledger)
+pub fn counted(world: &mut World<Ha>, recorder: &mut Watch<'_, MetricsRecorder>) -> bool {
+    world.advance(recorder)
 }
 
 /// Advances the world for any other sink, with dynamic dispatch.

@@ -1,6 +1,6 @@
 //! The metrics recorder: passes each trace event to the shards that it concerns, and aggregates their metrics.
 //!
-//! There is one `Account` per shard. A system that is not a cluster has one shard.
+//! There is one `ShardRecorder` per shard. A system that is not a cluster has one shard.
 //!
 //! 1. Machine events and faults go to every account. A process's note goes to one: a client's by the shard of the
 //!    request's key, and a worker's or balancer's by its lane. From the members of a cluster's manager, only registry
@@ -14,19 +14,19 @@ use std::rc::Rc;
 
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink};
 
-use super::account::Account;
-use super::books::{self, Books, Failover};
 use super::budget::Budget;
-use super::capped::Pieces;
+use super::capped::Archive;
 use super::incident::Incident;
 use super::metrics::{Availability, MeansByRemedy, Metrics, Reads, Share, Writes, mean};
 use super::nodes::NodeTally;
+use super::overall::{AffectedShards, Overall};
 use super::phases::Phases;
 use super::probe::Health;
+use super::records::{self, Failover, Records};
 use super::responses::Responses;
 use super::service::{READS, Service, StateChange, WRITES};
+use super::shard::ShardRecorder;
 use super::split_brain::{self, SplitBrain};
-use super::whole::{Standing, Whole};
 use crate::ha::cluster::registry;
 use crate::ha::limits::KEYS;
 use crate::ha::message::Kind;
@@ -46,16 +46,16 @@ pub struct MetricsRecorder {
     now: SimTime,
     nodes: Vec<NodeTally>,
     /// One for each shard.
-    accounts: Vec<Account>,
-    books: Books,
-    whole: Whole,
+    shards: Vec<ShardRecorder>,
+    records: Records,
+    overall: Overall,
 }
 
 /// The archived lists of a metrics recorder. Archives of the same run share their common parts.
 #[derive(Clone, Debug)]
 pub struct ArchivedLists {
-    books: books::Shelved,
-    ribbon: Pieces<StateChange>,
+    records: records::ArchivedRecords,
+    timeline: Archive<StateChange>,
 }
 
 impl MetricsRecorder {
@@ -63,15 +63,15 @@ impl MetricsRecorder {
     /// cheap to keep. Until they are restored, it reports no outages, failovers or split brains.
     pub fn put_away(&mut self, earlier: Option<&ArchivedLists>) -> ArchivedLists {
         ArchivedLists {
-            books: self.books.put_away(earlier.map(|earlier| &earlier.books)),
-            ribbon: self.whole.ribbon.put_away(earlier.map(|earlier| &earlier.ribbon)),
+            records: self.records.archive(earlier.map(|earlier| &earlier.records)),
+            timeline: self.overall.timeline.archive(earlier.map(|earlier| &earlier.timeline)),
         }
     }
 
     /// Restores the lists from an archive.
     pub fn take_back(&mut self, lists: &ArchivedLists) {
-        self.books.take_back(&lists.books);
-        self.whole.ribbon.take_back(&lists.ribbon);
+        self.records.restore(&lists.records);
+        self.overall.timeline.restore(&lists.timeline);
     }
 
     /// Creates the recorder before a run.
@@ -85,61 +85,61 @@ impl MetricsRecorder {
             lead,
             now: SimTime::ZERO,
             nodes: vec![NodeTally::default(); parts.len()],
-            accounts: (0..shards).map(|shard| Account::new(config, &parts, shard, lead)).collect(),
-            books: Books::new(),
-            whole: Whole::new(shards.into(), lead),
+            shards: (0..shards).map(|shard| ShardRecorder::new(config, &parts, shard, lead)).collect(),
+            records: Records::new(),
+            overall: Overall::new(shards.into(), lead),
             parts,
         }
     }
 
     /// Returns the number of acknowledged writes lost so far.
     pub fn lost(&self) -> u64 {
-        self.accounts.iter().map(|account| account.writes().lost).sum()
+        self.shards.iter().map(|recorder| recorder.writes().lost).sum()
     }
 
     // ---- input ---------------------------------------------------------------------------------------
 
     fn note(&mut self, at: SimTime, machine: MachineId, lane: u8, note: &Note) {
         let shard = match (self.parts[machine.index()], note) {
-            (Part::Member(_), Note::Registry(note)) => return self.registry_says(at, machine, note),
+            (Part::Member(_), Note::Registry(note)) => return self.on_registry_note(at, machine, note),
             (Part::Member(_), _) => return,
-            (Part::Sentinel(_), note) => return self.sentinel_says(at, machine, note),
+            (Part::Sentinel(_), note) => return self.on_sentinel_note(at, machine, note),
             (Part::Client(_), Note::Issued { key, .. } | Note::Finished { key, .. }) => {
                 self.shard_of[usize::from(*key)]
             }
             _ => lane,
         };
-        if let Some(account) = self.accounts.get_mut(usize::from(shard)) {
-            account.note(at, machine, note, &mut self.books);
-            account.book_split(&mut self.books);
+        if let Some(recorder) = self.shards.get_mut(usize::from(shard)) {
+            recorder.note(at, machine, note, &mut self.records);
+            recorder.record_split_brain(&mut self.records);
         }
     }
 
     /// Handles a registry note. Notes about leases concern every shard.
-    fn registry_says(&mut self, at: SimTime, member: MachineId, note: &registry::Note) {
+    fn on_registry_note(&mut self, at: SimTime, member: MachineId, note: &registry::Note) {
         match *note {
             registry::Note::Expired { worker, .. } => {
-                for account in &mut self.accounts {
-                    account.lease_expired(at, member, worker, &mut self.books);
+                for recorder in &mut self.shards {
+                    recorder.lease_expired(at, member, worker, &mut self.records);
                 }
             }
             registry::Note::Revoked { worker, .. } => {
-                self.accounts.iter_mut().for_each(|account| account.lease_revoked(worker));
+                self.shards.iter_mut().for_each(|recorder| recorder.lease_revoked(worker));
             }
             registry::Note::Assigned { shard, worker: to, token }
             | registry::Note::HandedOver { shard, to, token, .. } => {
-                if let Some(account) = self.accounts.get_mut(usize::from(shard)) {
-                    account.assigned(to, token);
+                if let Some(recorder) = self.shards.get_mut(usize::from(shard)) {
+                    recorder.assigned(to, token);
                 }
             }
             registry::Note::Spared { shard, worker, token } => {
-                if let Some(account) = self.accounts.get_mut(usize::from(shard)) {
-                    account.spared(worker, token);
+                if let Some(recorder) = self.shards.get_mut(usize::from(shard)) {
+                    recorder.kept_without_lease(worker, token);
                 }
             }
             registry::Note::Placed { shard, holders } => {
-                if let Some(account) = self.accounts.get_mut(usize::from(shard)) {
-                    account.placed(holders);
+                if let Some(recorder) = self.shards.get_mut(usize::from(shard)) {
+                    recorder.placed(holders);
                 }
             }
             _ => {}
@@ -147,11 +147,11 @@ impl MetricsRecorder {
     }
 
     /// Handles a Sentinel finding the master down, or up again.
-    fn sentinel_says(&mut self, at: SimTime, sentinel: MachineId, note: &Note) {
-        for account in &mut self.accounts {
+    fn on_sentinel_note(&mut self, at: SimTime, sentinel: MachineId, note: &Note) {
+        for recorder in &mut self.shards {
             match *note {
-                Note::Suspected { master, .. } => account.missed(at, sentinel, master, &mut self.books),
-                Note::Trusted { master } => account.found_again(master),
+                Note::Suspected { master, .. } => recorder.master_suspected(at, sentinel, master, &mut self.records),
+                Note::Trusted { master } => recorder.suspicion_cleared(master),
                 _ => {}
             }
         }
@@ -159,28 +159,28 @@ impl MetricsRecorder {
 
     /// Finalizes, in time order, every state change of a client group that no earlier one can still precede.
     fn settle(&mut self) {
-        if self.accounts.iter().all(|account| account.sites.next_turn_at().is_none()) {
+        if self.shards.iter().all(|recorder| recorder.groups.next_settlement().is_none()) {
             return;
         }
         let soon = self.now.after(1);
-        let horizon = self.accounts.iter().map(|account| account.sites.horizon(soon)).fold(soon, SimTime::min);
+        let horizon = self.shards.iter().map(|recorder| recorder.groups.horizon(soon)).fold(soon, SimTime::min);
         loop {
-            let waiting = self.accounts.iter().enumerate();
-            let next = waiting.filter_map(|(shard, account)| Some((account.sites.next_turn_at()?, shard))).min();
+            let waiting = self.shards.iter().enumerate();
+            let next = waiting.filter_map(|(shard, recorder)| Some((recorder.groups.next_settlement()?, shard))).min();
             let Some(((at, ..), shard)) = next else { return };
-            if at >= horizon && !self.accounts.iter().any(|account| account.sites.is_overfull()) {
+            if at >= horizon && !self.shards.iter().any(|recorder| recorder.groups.is_overfull()) {
                 return;
             }
-            self.accounts[shard].settle_next(self.now, &mut self.books);
-            self.whole.turn(at, [WRITES, READS].map(|kind| self.standing(kind)));
+            self.shards[shard].settle_next(self.now, &mut self.records);
+            self.overall.record(at, [WRITES, READS].map(|kind| self.affected_shards(kind)));
         }
     }
 
-    fn standing(&self, kind: usize) -> Standing {
-        let each = self.accounts.iter().map(|account| account.sites.stands(kind));
-        each.fold(Standing::default(), |all, (down, hurt)| Standing {
+    fn affected_shards(&self, kind: usize) -> AffectedShards {
+        let each = self.shards.iter().map(|recorder| recorder.groups.down_state(kind));
+        each.fold(AffectedShards::default(), |all, (down, degraded)| AffectedShards {
             down: all.down + usize::from(down),
-            hurt: all.hurt + usize::from(hurt),
+            degraded: all.degraded + usize::from(degraded),
         })
     }
 
@@ -188,37 +188,37 @@ impl MetricsRecorder {
 
     /// Returns the number of shards, which is 1 unless the system is a cluster.
     pub fn shards(&self) -> u8 {
-        self.accounts.len() as u8
+        self.shards.len() as u8
     }
 
     /// Returns every outage of a shard, including those in progress, ordered by start time.
     pub fn incidents(&self) -> &[Rc<Incident>] {
-        &self.books.incidents
+        &self.records.incidents
     }
 
     /// Returns an outage's breakdown, up to `now` if it still lasts.
     pub fn phases(&self, incident: &Incident, now: SimTime) -> Phases {
-        if incident.open() { self.accounts[usize::from(incident.shard)].phases_so_far(now) } else { incident.phases }
+        if incident.open() { self.shards[usize::from(incident.shard)].phases_so_far(now) } else { incident.phases }
     }
 
     /// Returns every change of a shard's master, oldest first.
     pub fn failovers(&self) -> &[Failover] {
-        &self.books.failovers
+        &self.records.failovers
     }
 
     /// Returns every period in which two nodes could acknowledge conflicting writes, oldest first.
     pub fn split_brains(&self) -> &[SplitBrain] {
-        self.books.splits.list()
+        self.records.split_brains.list()
     }
 
     /// Whether two running nodes currently both believe that they are master of the same shard.
     pub fn dual_master(&self) -> bool {
-        self.accounts.iter().any(|account| account.seats.is_dual())
+        self.shards.iter().any(|recorder| recorder.nodes.is_dual())
     }
 
     /// Returns the state of the service at `now`, which must not be before the last event.
     pub fn service(&self, now: SimTime) -> Service {
-        let shards: Vec<Service> = self.accounts.iter().map(|account| account.sites.live(now)).collect();
+        let shards: Vec<Service> = self.shards.iter().map(|recorder| recorder.groups.health(now)).collect();
         Service {
             writes: Health::of_all(shards.iter().map(|shard| shard.writes)),
             reads: Health::of_all(shards.iter().map(|shard| shard.reads)),
@@ -228,73 +228,85 @@ impl MetricsRecorder {
     /// Whether the metrics don't reflect the latest fault yet: no later probe has returned, or not enough to tell when
     /// the outage began.
     pub fn is_unsure(&self) -> bool {
-        self.probes && self.accounts.iter().any(Account::is_unsure)
+        self.probes && self.shards.iter().any(ShardRecorder::awaits_probe)
     }
 
     /// Returns the time up to which a live display should count an outage at `now`. An outage's end is recorded with a
     /// delay, so a counter that ran up to `now` would have to go backwards.
     pub fn counted_until(&self, incident: &Incident, now: SimTime) -> SimTime {
-        let sites = &self.accounts[usize::from(incident.shard)].sites;
+        let sites = &self.shards[usize::from(incident.shard)].groups;
         incident.ended.unwrap_or_else(|| sites.surely_down_until(now).max(incident.started))
     }
 
     /// Returns the downtime, counted in the same way.
     pub fn counted_downtime_us(&self, now: SimTime) -> Micros {
-        self.sum(|one| one.sites.down_us(self.lead, one.sites.surely_down_until(now))) / u64::from(self.shards())
+        self.sum(|one| one.groups.down_us(self.lead, one.groups.surely_down_until(now))) / u64::from(self.shards())
     }
 
     /// Returns the timeline of the service's state, as far as it is final.
+    pub fn timeline(&self) -> &[StateChange] {
+        self.overall.timeline()
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "use `timeline`"]
     pub fn ribbon(&self) -> &[StateChange] {
-        self.whole.ribbon()
+        self.timeline()
     }
 
     /// Returns the timeline with split brains overlaid, which shows correctness as well as availability.
+    pub fn timeline_with_splits(&self) -> Vec<StateChange> {
+        split_brain::overlay_on(self.timeline(), self.split_brains())
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "use `timeline_with_splits`"]
     pub fn ribbon_with_splits(&self) -> Vec<StateChange> {
-        split_brain::over(self.ribbon(), self.split_brains())
+        self.timeline_with_splits()
     }
 
     /// Returns the current split brain, if there is one.
     pub fn split_brain_now(&self) -> Option<SplitBrain> {
-        self.accounts.iter().find_map(|account| account.seats.open())
+        self.shards.iter().find_map(|recorder| recorder.nodes.open())
     }
 
     /// Returns an objective's error budget for a window that ends at `now`.
     pub fn budget(&self, now: SimTime, objective_ppm: u32, window_us: Micros) -> Budget {
-        Budget::of(&self.books.incidents, self.shards(), now, objective_ppm, window_us)
+        Budget::of(&self.records.incidents, self.shards(), now, objective_ppm, window_us)
     }
 
     /// Returns the response times of successful writes and reads.
     pub fn responses(&self) -> [Responses; 2] {
         [WRITES, READS].map(|kind| {
-            self.accounts.iter().map(|account| &account.responses[kind]).fold(Responses::default(), Responses::plus)
+            self.shards.iter().map(|recorder| &recorder.responses[kind]).fold(Responses::default(), Responses::plus)
         })
     }
 
     /// Sums a value over all shards.
-    fn sum(&self, of: impl Fn(&Account) -> u64) -> u64 {
-        self.accounts.iter().map(of).sum()
+    fn sum(&self, of: impl Fn(&ShardRecorder) -> u64) -> u64 {
+        self.shards.iter().map(of).sum()
     }
 
     /// Returns all metrics at `now`, which must not be before the last event.
     pub fn metrics(&self, now: SimTime) -> Metrics {
         let shards = u64::from(self.shards());
         let all_us = now.us() * shards;
-        let [down_us, down_reads_us] = [self.lead, READS].map(|kind| self.sum(|one| one.sites.down_us(kind, now)));
-        let (any_down_us, partial_us) = self.whole.until(now);
-        let outages = self.sum(Account::outages);
+        let [down_us, down_reads_us] = [self.lead, READS].map(|kind| self.sum(|one| one.groups.down_us(kind, now)));
+        let (any_down_us, partial_us) = self.overall.until(now);
+        let outages = self.sum(ShardRecorder::outages);
         let time = |down_us: Micros| Share::of(all_us.saturating_sub(down_us), all_us).filter(|_| self.probes);
-        let writes = self.accounts.iter().map(Account::writes).fold(Writes::default(), Writes::plus);
-        let reads = self.accounts.iter().map(|one| one.reads).fold(Reads::default(), Reads::plus);
+        let writes = self.shards.iter().map(ShardRecorder::writes).fold(Writes::default(), Writes::plus);
+        let reads = self.shards.iter().map(|one| one.reads).fold(Reads::default(), Reads::plus);
         let Writes { acked, failed, unknown, .. } = writes;
         let Reads { served, failed: unserved, .. } = reads;
-        let longest_us = self.accounts.iter().map(|one| one.longest_us(now)).max();
+        let longest_us = self.shards.iter().map(|one| one.longest_us(now)).max();
         let ended_by = [0, 1, 2].map(|remedy: usize| {
-            let of = |one: &Account| one.closed.ended_by[remedy];
+            let of = |one: &ShardRecorder| one.closed.ended_by[remedy];
             (self.sum(|one| of(one).0), self.sum(|one| of(one).1))
         });
         let [failover_us, planned_us, repair_us] = ended_by.map(|(count, us)| mean(us, count));
         let [write_response, read_response] = self.responses().map(|all| all.figures());
-        let stale_holders = self.accounts.iter().filter_map(|one| one.tenure).map(|tenure| tenure.episodes());
+        let stale_holders = self.shards.iter().filter_map(|one| one.ownership).map(|ownership| ownership.episodes());
         Metrics {
             availability: Availability {
                 time: time(down_us),
@@ -312,17 +324,17 @@ impl MetricsRecorder {
             mttr_us: mean(ended_by.iter().map(|(_, us)| us).sum(), ended_by.iter().map(|(count, _)| count).sum()),
             mttr_by: MeansByRemedy { failover_us, planned_us, repair_us },
             mttd_us: mean(self.sum(|one| one.closed.detect_us), self.sum(|one| one.closed.detected)),
-            failovers: self.books.failover_count,
-            switchovers: self.books.switchover_count,
-            split_brains: self.books.splits.count(),
-            split_brain_us: self.books.splits.split_us(now),
+            failovers: self.records.failover_count,
+            switchovers: self.records.switchover_count,
+            split_brains: self.records.split_brains.count(),
+            split_brain_us: self.records.split_brains.split_us(now),
             stale_holders: stale_holders.sum(),
             writes,
             reads,
             write_response,
             read_response,
             achieved_recovery_us: longest_us.filter(|_| outages > 0),
-            achieved_loss: self.accounts.iter().map(Account::loss).max().unwrap_or(0),
+            achieved_loss: self.shards.iter().map(ShardRecorder::loss).max().unwrap_or(0),
             per_node: self.nodes.iter().map(|node| node.metrics(now)).collect(),
         }
     }
@@ -341,22 +353,22 @@ impl Sink<Ha> for MetricsRecorder {
         match event {
             Event::Note { machine, lane, note } => self.note(at, *machine, *lane, note),
             Event::Sent { from, brief, .. } if brief.kind == Kind::Heartbeat => {
-                if let Some(account) = self.accounts.get_mut(usize::from(brief.lane)) {
-                    account.acts_as_master(at, *from);
-                    account.book_split(&mut self.books);
+                if let Some(recorder) = self.shards.get_mut(usize::from(brief.lane)) {
+                    recorder.acts_as_master(at, *from);
+                    recorder.record_split_brain(&mut self.records);
                 }
             }
             Event::Machine { machine, status, .. } => {
-                self.nodes[machine.index()].turn(at, *status);
-                for account in &mut self.accounts {
-                    account.machine(at, *machine, *status);
-                    account.book_split(&mut self.books);
+                self.nodes[machine.index()].record_status(at, *status);
+                for recorder in &mut self.shards {
+                    recorder.machine(at, *machine, *status);
+                    recorder.record_split_brain(&mut self.records);
                 }
             }
             Event::Fault { origin, fault } => {
-                for account in &mut self.accounts {
-                    account.fault(at, *origin, fault, &mut self.books);
-                    account.book_split(&mut self.books);
+                for recorder in &mut self.shards {
+                    recorder.fault(at, *origin, fault, &mut self.records);
+                    recorder.record_split_brain(&mut self.records);
                 }
             }
             _ => return,

@@ -51,29 +51,27 @@
 //! #     },
 //! #     cold_start: false,
 //! # };
-//! // One machine with data and one client, whose canary writes go every 50 ms. The 3rd to the 6th fail.
+//! // One data node and one client, which sends a write probe every 50 ms. The 3rd to the 6th fail.
 //! let client = config.layout.clients[0];
-//! let mut ledger = MetricsRecorder::new(&config);
+//! let mut recorder = MetricsRecorder::new(&config);
 //! for n in 0..20 {
 //!     let id = RequestId { site: 0, ordinal: 2 * n, canary: true };
 //!     let outcome = if (2..6).contains(&n) { Outcome::Failed } else { Outcome::Done };
 //!     let issued = SimTime::from_us(50_000 * u64::from(n));
 //!     let note = Note::Issued { id, kind: OpKind::Write, key: 0 };
-//!     ledger.event(issued, 0, &Event::Note { machine: client, lane: 0, note });
+//!     recorder.event(issued, 0, &Event::Note { machine: client, lane: 0, note });
 //!     let note = Note::Finished { id, kind: OpKind::Write, key: 0, outcome, version: Pos::default() };
-//!     ledger.event(issued.after(2_000), 0, &Event::Note { machine: client, lane: 0, note });
+//!     recorder.event(issued.after(2_000), 0, &Event::Note { machine: client, lane: 0, note });
 //! }
 //!
-//! let outage = &ledger.incidents()[0];
-//! assert_eq!(outage.started.us(), 100_000); // the first failed canary leaves
-//! assert_eq!(outage.ended.unwrap().us(), 302_000); // the first good one is back
-//! let figures = ledger.metrics(SimTime::from_us(1_000_000));
-//! assert_eq!(figures.downtime_us, 202_000);
-//! assert_eq!(figures.availability.time.unwrap().fraction(), 0.798);
+//! let outage = &recorder.incidents()[0];
+//! assert_eq!(outage.started.us(), 100_000); // the first failed probe is sent
+//! assert_eq!(outage.ended.unwrap().us(), 302_000); // the first successful one returns
+//! let metrics = recorder.metrics(SimTime::from_us(1_000_000));
+//! assert_eq!(metrics.downtime_us, 202_000);
+//! assert_eq!(metrics.availability.time.unwrap().fraction(), 0.798);
 //! ```
 
-mod account;
-mod books;
 mod budget;
 mod capped;
 mod elections;
@@ -88,19 +86,20 @@ mod metrics;
 mod metrics_recorder;
 mod nodes;
 mod objective;
+mod overall;
+mod ownership;
 mod phases;
 mod probe;
 mod promotions;
 pub mod recorder;
+mod records;
 mod responses;
 mod service;
+mod shard;
 mod split_brain;
-mod tenure;
 #[cfg(test)]
 mod tests;
-mod whole;
 
-pub use books::Failover;
 pub use budget::Budget;
 pub use elections::{Election, Elections};
 pub use faults::FaultRef;
@@ -113,6 +112,7 @@ pub use nodes::NodeMetrics;
 pub use objective::{Attainment, Attainments};
 pub use phases::Phases;
 pub use probe::Health;
+pub use records::Failover;
 pub use responses::{Response, Responses};
 pub use service::{Service, State, StateChange};
 pub use split_brain::SplitBrain;

@@ -34,7 +34,7 @@ pub struct NodeMetrics {
 
 impl NodeTally {
     /// Records a change of status. A frozen machine counts as down, because it answers nothing.
-    pub(super) fn turn(&mut self, at: SimTime, status: Status) {
+    pub(super) fn record_status(&mut self, at: SimTime, status: Status) {
         let up = status == Status::Up;
         if up == self.up {
             return;

@@ -1,4 +1,4 @@
-//! Derives from a client group's probes (`Canary`) whether it is up or down, separately for writes and reads.
+//! Derives from a client group's probes whether it is up or down, separately for writes and reads.
 //!
 //! A client group is down from the issue of the first of two consecutive failed probes until the completion of the
 //! first of two consecutive successful ones. "Consecutive" refers to issue order. Responses can arrive in another
@@ -13,16 +13,16 @@ use super::limits;
 
 /// A probe whose result, or that of an earlier probe, is not known yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Canary {
+struct Probe {
     ordinal: u32,
     issued: SimTime,
     /// The node that acknowledged the probe, if it was a successful write.
     by: Option<MachineId>,
-    verdict: Option<Verdict>,
+    result: Option<ProbeResult>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Verdict {
+struct ProbeResult {
     good: bool,
     at: SimTime,
 }
@@ -46,7 +46,7 @@ pub(super) struct Success {
 
 /// A state change: a client group went down or came up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Turn {
+pub(super) enum Transition {
     Down(Failure),
     Up(Success),
 }
@@ -98,7 +98,7 @@ pub(super) struct Detector {
     /// Whether probes take different routes, so that a success says nothing about earlier ones.
     spread: bool,
     /// The pending probes in issue order. The first has no result, unless the queue is about to be processed.
-    waiting: VecDeque<Canary>,
+    waiting: VecDeque<Probe>,
 }
 
 impl Detector {
@@ -110,28 +110,28 @@ impl Detector {
         if self.waiting.len() == limits::CANARIES {
             self.waiting.pop_front();
         }
-        self.waiting.push_back(Canary { ordinal, issued: at, by: None, verdict: None });
+        self.waiting.push_back(Probe { ordinal, issued: at, by: None, result: None });
     }
 
-    fn find(&mut self, ordinal: u32) -> Option<&mut Canary> {
-        let place = self.waiting.binary_search_by_key(&ordinal, |canary| canary.ordinal).ok()?;
+    fn find(&mut self, ordinal: u32) -> Option<&mut Probe> {
+        let place = self.waiting.binary_search_by_key(&ordinal, |probe| probe.ordinal).ok()?;
         self.waiting.get_mut(place)
     }
 
     pub(super) fn acknowledged(&mut self, ordinal: u32, by: MachineId) {
-        if let Some(canary) = self.find(ordinal) {
-            canary.by = Some(by);
+        if let Some(probe) = self.find(ordinal) {
+            probe.by = Some(by);
         }
     }
 
     pub(super) fn finished(&mut self, at: SimTime, ordinal: u32, good: bool) {
-        if let Some(canary) = self.find(ordinal) {
-            canary.verdict = Some(Verdict { good, at });
+        if let Some(probe) = self.find(ordinal) {
+            probe.result = Some(ProbeResult { good, at });
         }
     }
 
     /// Drops the pending probes when the client group's machine stops, since they say nothing about the service.
-    pub(super) fn blind(&mut self) {
+    pub(super) fn drop_pending(&mut self) {
         self.waiting.clear();
         if let State::Failing(_) = self.state {
             self.state = State::Up;
@@ -139,15 +139,15 @@ impl Detector {
     }
 
     /// Processes known results up to the next state change.
-    pub(super) fn next_turn(&mut self) -> Option<Turn> {
+    pub(super) fn next_transition(&mut self) -> Option<Transition> {
         if self.state == State::Down {
-            return self.comes_up();
+            return self.find_recovery();
         }
-        while let Some(Canary { issued, verdict: Some(verdict), .. }) = self.waiting.front().copied() {
+        while let Some(Probe { issued, result: Some(result), .. }) = self.waiting.front().copied() {
             self.waiting.pop_front();
             self.state = match self.state {
-                _ if verdict.good => {
-                    self.served(issued, verdict);
+                _ if result.good => {
+                    self.served(issued, result);
                     State::Up
                 }
                 State::Failing(mut first) => {
@@ -156,18 +156,18 @@ impl Detector {
                         first.completed = self.earliest_good(first.completed);
                     }
                     self.state = State::Down;
-                    return Some(Turn::Down(first));
+                    return Some(Transition::Down(first));
                 }
-                _ => State::Failing(Failure { last_good: self.last_good, issued, completed: verdict.at }),
+                _ => State::Failing(Failure { last_good: self.last_good, issued, completed: result.at }),
             };
         }
         None
     }
 
     /// Looks for two consecutive successful probes, which end the outage. Earlier probes that still hang are ignored.
-    fn comes_up(&mut self) -> Option<Turn> {
-        let good = |canary: &Canary| canary.verdict.filter(|verdict| verdict.good);
-        let failed = |canary: &Canary| canary.verdict.is_some_and(|verdict| !verdict.good);
+    fn find_recovery(&mut self) -> Option<Transition> {
+        let good = |probe: &Probe| probe.result.filter(|result| result.good);
+        let failed = |probe: &Probe| probe.result.is_some_and(|result| !result.good);
         let pairs = self.waiting.iter().zip(self.waiting.iter().skip(1));
         let found =
             pairs.enumerate().find_map(|(place, (one, next))| Some((place, *one, *next, good(one)?, good(next)?)));
@@ -176,9 +176,9 @@ impl Detector {
             self.served(one.issued, first);
             self.served(next.issued, second);
             self.state = State::Up;
-            return Some(Turn::Up(Success { completed: first.at, by: one.by }));
+            return Some(Transition::Up(Success { completed: first.at, by: one.by }));
         }
-        let is_over = |waiting: &VecDeque<Canary>| match waiting.front() {
+        let is_over = |waiting: &VecDeque<Probe>| match waiting.front() {
             Some(first) => failed(first) || good(first).is_some() && waiting.get(1).is_some_and(failed),
             None => false,
         };
@@ -188,15 +188,15 @@ impl Detector {
         None
     }
 
-    fn served(&mut self, issued: SimTime, verdict: Verdict) {
+    fn served(&mut self, issued: SimTime, result: ProbeResult) {
         self.last_good = issued;
-        self.usual_us = verdict.at.since(issued).max(self.usual_us - self.usual_us / 8);
+        self.usual_us = result.at.since(issued).max(self.usual_us - self.usual_us / 8);
     }
 
     /// Returns the earliest time at which a state change can still be found. `soon` is just after now.
     pub(super) fn horizon(&self, soon: SimTime) -> SimTime {
         match self.state {
-            State::Up => self.waiting.front().map_or(soon, |canary| canary.issued),
+            State::Up => self.waiting.front().map_or(soon, |probe| probe.issued),
             State::Failing(first) => first.issued,
             State::Down => self.earliest_good(soon),
         }
@@ -204,19 +204,19 @@ impl Detector {
 
     /// Returns the earliest success among the pending probes, or `limit` if that is earlier.
     fn earliest_good(&self, limit: SimTime) -> SimTime {
-        let known = self.waiting.iter().filter_map(|canary| canary.verdict);
-        known.filter(|verdict| verdict.good).map(|verdict| verdict.at).fold(limit, SimTime::min)
+        let known = self.waiting.iter().filter_map(|probe| probe.result);
+        known.filter(|result| result.good).map(|result| result.at).fold(limit, SimTime::min)
     }
 
     /// Returns the send time of the oldest probe that has gone unanswered for 1.5 times the usual duration. A single
     /// hanging probe doesn't count while later ones are answered.
     fn overdue(&self, now: SimTime) -> Option<SimTime> {
-        let is_good = |canary: &Canary| canary.verdict.is_some_and(|verdict| verdict.good);
+        let is_good = |probe: &Probe| probe.result.is_some_and(|result| result.good);
         let behind = self.waiting.iter().rposition(is_good).map_or(0, |place| place + 1);
-        let patience_us = self.usual_us + self.usual_us / 2;
+        let timeout_us = self.usual_us + self.usual_us / 2;
         let is_late = |place: &usize| {
-            let canary = self.waiting.get(*place);
-            canary.is_some_and(|canary| canary.verdict.is_none() && now.since(canary.issued) > patience_us)
+            let probe = self.waiting.get(*place);
+            probe.is_some_and(|probe| probe.result.is_none() && now.since(probe.issued) > timeout_us)
         };
         let hangs = |place: &usize| is_late(place) && (*place >= behind || is_late(&(place + 1)));
         let oldest = (0..self.waiting.len()).filter(|_| self.usual_us > 0).find(hangs)?;
@@ -224,13 +224,13 @@ impl Detector {
     }
 
     /// Whether any probe sent at `from` or later has a result.
-    pub(super) fn knows_since(&self, from: SimTime) -> bool {
-        let tells = |canary: &Canary| canary.issued >= from && canary.verdict.is_some();
+    pub(super) fn has_result_since(&self, from: SimTime) -> bool {
+        let tells = |probe: &Probe| probe.issued >= from && probe.result.is_some();
         self.state != State::Up || self.last_good >= from || self.waiting.iter().any(tells)
     }
 
-    pub(super) fn live(&self, now: SimTime) -> Health {
-        let failed = |canary: &Canary| canary.verdict.is_some_and(|verdict| !verdict.good);
+    pub(super) fn health(&self, now: SimTime) -> Health {
+        let failed = |probe: &Probe| probe.result.is_some_and(|result| !result.good);
         match self.state {
             State::Down => Health::Down,
             State::Failing(_) => Health::Failing,

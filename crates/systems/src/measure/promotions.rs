@@ -55,13 +55,13 @@ pub(super) struct Promotions {
     /// Each client group's route.
     routes: [Option<MachineId>; SITES],
     /// Each balancer's route.
-    led_to: [Option<MachineId>; BALANCERS],
+    balancer_routes: [Option<MachineId>; BALANCERS],
     /// When the manager found this master's lease expired, and whether that was a false alarm.
     expired: Option<(SimTime, MachineId, bool)>,
     /// The target of a handover in progress.
     handing_over: Option<MachineId>,
     /// The times of requested changes of master: manual promotions and switchovers.
-    asked_for: VecDeque<SimTime>,
+    requested: VecDeque<SimTime>,
 }
 
 impl Promotions {
@@ -76,7 +76,7 @@ impl Promotions {
             attempt.suspected = Some(at);
             attempt.false_alarm = false_alarm;
         }
-        self.noticed(at);
+        self.problem_detected(at);
     }
 
     /// Records that the master's lease expired at the manager, which counts as the detection for the next promotion.
@@ -84,21 +84,21 @@ impl Promotions {
         if self.expired.is_none_or(|(_, whose, _)| whose != master) {
             self.expired = Some((at, master, false_alarm));
         }
-        self.noticed(at);
+        self.problem_detected(at);
     }
 
     /// Records that a suspected master is responding again.
-    pub(super) fn found_again(&mut self, master: MachineId) {
+    pub(super) fn suspicion_cleared(&mut self, master: MachineId) {
         self.expired = self.expired.filter(|(_, whose, _)| *whose != master);
     }
 
     /// Records that the master continues without a lease, so a later promotion isn't caused by its expiry.
-    pub(super) fn spared(&mut self) {
+    pub(super) fn kept_without_lease(&mut self) {
         self.expired = None;
     }
 
     /// Records that a node has detected a problem.
-    pub(super) fn noticed(&mut self, at: SimTime) {
+    pub(super) fn problem_detected(&mut self, at: SimTime) {
         if self.suspicions.len() == limits::SUSPICIONS {
             self.suspicions.pop_front();
         }
@@ -106,7 +106,7 @@ impl Promotions {
     }
 
     /// Discards a node's milestones, because it hears a master again.
-    pub(super) fn given_up(&mut self, node: usize) {
+    pub(super) fn reset_attempt(&mut self, node: usize) {
         let up = self.attempts[node].up;
         self.attempts[node] = Attempt { up, ..Attempt::default() };
     }
@@ -141,15 +141,15 @@ impl Promotions {
         self.newest = Some((master, epoch));
     }
 
-    pub(super) fn asked_for(&mut self, at: SimTime) {
-        if self.asked_for.len() == limits::ORDERS {
-            self.asked_for.pop_front();
+    pub(super) fn record_request(&mut self, at: SimTime) {
+        if self.requested.len() == limits::ORDERS {
+            self.requested.pop_front();
         }
-        self.asked_for.push_back(at);
+        self.requested.push_back(at);
     }
 
     pub(super) fn switchover(&mut self, at: SimTime, to: MachineId) {
-        self.asked_for(at);
+        self.record_request(at);
         self.handing_over = Some(to);
     }
 
@@ -167,12 +167,12 @@ impl Promotions {
         sites: u32,
     ) -> Promotion {
         let attempt = self.attempts[node];
-        self.given_up(node);
+        self.reset_attempt(node);
         let from = self.newest.map(|(master, _)| master);
         let planned = attempt.handed_over || self.handing_over == Some(to);
         self.handing_over = None;
         self.expired = None;
-        let is_led_to = self.led_to.contains(&Some(to));
+        let is_routed_to = self.balancer_routes.contains(&Some(to));
         // Clients that discover the master may have been sending to this node before its promotion.
         let there = (0..SITES).filter(|site| self.routes[*site] == Some(to)).fold(0, |there, site| there | 1 << site);
         let promotion = Promotion {
@@ -184,7 +184,7 @@ impl Promotions {
             false_alarm: attempt.false_alarm,
             decided: attempt.decided,
             fenced: attempt.fenced,
-            routed: (is_led_to || is_half(there, sites)).then_some(at),
+            routed: (is_routed_to || is_half(there, sites)).then_some(at),
             planned,
             up: attempt.up,
             sites: there,
@@ -212,12 +212,12 @@ impl Promotions {
 
     /// Records that a balancer now routes to `to`. It may learn of the manager's decision before `to` does.
     pub(super) fn routed_by_balancer(&mut self, at: SimTime, to: MachineId, balancer: u8) {
-        self.led_to[usize::from(balancer)] = Some(to);
+        self.balancer_routes[usize::from(balancer)] = Some(to);
         self.routed_by_proxy(at, to);
     }
 
     /// Records that a client group now routes to `to`. Redirection is complete once half of the groups do.
-    pub(super) fn routed_by_site(&mut self, at: SimTime, to: MachineId, site: u8, sites: u32) {
+    pub(super) fn routed_by_client(&mut self, at: SimTime, to: MachineId, site: u8, sites: u32) {
         self.routes[usize::from(site)] = Some(to);
         if let Some(promotion) = self.latest_of(to) {
             promotion.sites |= 1 << site;
@@ -228,25 +228,25 @@ impl Promotions {
     }
 
     /// Returns the last promotion in a time span, if it was of the node that served at the end.
-    pub(super) fn that_ended(&self, from: SimTime, to: SimTime, served_by: Option<MachineId>) -> Option<Promotion> {
+    pub(super) fn ending_outage(&self, from: SimTime, to: SimTime, served_by: Option<MachineId>) -> Option<Promotion> {
         let within = |promotion: &&Promotion| from <= promotion.at && promotion.at <= to;
         let serves = |promotion: &&Promotion| served_by.is_none_or(|by| by == promotion.to);
         self.recent.iter().filter(within).rfind(serves).copied()
     }
 
     /// Whether a time span contains a planned or manual change of master.
-    pub(super) fn any_asked_for(&self, from: SimTime, to: SimTime) -> bool {
-        self.asked_for.iter().any(|at| from <= *at && *at <= to)
+    pub(super) fn any_requested(&self, from: SimTime, to: SimTime) -> bool {
+        self.requested.iter().any(|at| from <= *at && *at <= to)
             || self.recent.iter().any(|promotion| promotion.planned && from <= promotion.at && promotion.at <= to)
     }
 
     /// Returns the first order between the issue of the last successful probe and the completion of the failed one.
     pub(super) fn order_between(&self, last_good: SimTime, completed: SimTime) -> Option<SimTime> {
-        self.asked_for.iter().copied().find(|at| last_good < *at && *at <= completed)
+        self.requested.iter().copied().find(|at| last_good < *at && *at <= completed)
     }
 
     /// Returns the promotion in progress since `since`, with its missing milestones set to `now`.
-    pub(super) fn under_way(
+    pub(super) fn in_progress(
         &self,
         since: SimTime,
         now: SimTime,

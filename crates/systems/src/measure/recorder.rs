@@ -44,8 +44,8 @@ pub struct EventLog {
     ring: VecDeque<RecordedEvent>,
     /// The number of the next event to add to the ring.
     ring_next: u64,
-    story: Vec<RecordedEvent>,
-    story_next: u64,
+    key_events: Vec<RecordedEvent>,
+    key_events_next: u64,
     /// Whether old summary events have been dropped.
     pub story_cut: bool,
 }
@@ -81,8 +81,13 @@ impl TraceRecorder {
             hash: TraceHash::new(seed),
             flights: Flights::default(),
         };
-        let memory =
-            EventLog { ring: VecDeque::new(), ring_next: 0, story: Vec::new(), story_next: 0, story_cut: false };
+        let memory = EventLog {
+            ring: VecDeque::new(),
+            ring_next: 0,
+            key_events: Vec::new(),
+            key_events_next: 0,
+            story_cut: false,
+        };
         Self { instant, memory, heard: SeenEvents::default() }
     }
 }
@@ -95,27 +100,27 @@ impl Sink<Ha> for TraceRecorder {
         let is_probe = self.instant.flights.event(at, event);
         let is_story = event.tier() == Retention::Story;
         self.heard.story |= is_story;
-        self.heard.event |= is_story || !is_probe && is_worth_a_stop(event);
-        self.heard.trouble |= is_trouble(event);
-        self.memory.hear(RecordedEvent { at, order, event: *event }, is_story);
+        self.heard.event |= is_story || !is_probe && is_step_boundary(event);
+        self.heard.trouble |= is_failure(event);
+        self.memory.record(RecordedEvent { at, order, event: *event }, is_story);
     }
 }
 
 /// Whether single-stepping stops at this event.
-fn is_worth_a_stop(event: &Event<Ha>) -> bool {
+fn is_step_boundary(event: &Event<Ha>) -> bool {
     match event {
         Event::Fired { timer, .. } => !matches!(timer, Timer::Canary | Timer::Request(_)),
-        Event::Note { note, .. } => !is_canary(note),
+        Event::Note { note, .. } => !is_probe_note(note),
         Event::Synced { .. } => false,
         _ => true,
     }
 }
 
-fn is_canary(note: &Note) -> bool {
+fn is_probe_note(note: &Note) -> bool {
     matches!(note, Note::Issued { id, .. } | Note::Finished { id, .. } | Note::Acknowledged { id, .. } if id.canary)
 }
 
-fn is_trouble(event: &Event<Ha>) -> bool {
+fn is_failure(event: &Event<Ha>) -> bool {
     match event {
         Event::Fault { origin, .. } => !matches!(origin, Origin::Hand),
         Event::Note { note, .. } => {
@@ -126,22 +131,22 @@ fn is_trouble(event: &Event<Ha>) -> bool {
 }
 
 impl EventLog {
-    fn hear(&mut self, told: RecordedEvent, is_story: bool) {
-        if told.order == self.ring_next {
+    fn record(&mut self, recorded: RecordedEvent, is_story: bool) {
+        if recorded.order == self.ring_next {
             if self.ring.len() == limits::RING {
                 self.ring.pop_front();
             }
-            self.ring.push_back(told);
+            self.ring.push_back(recorded);
             self.ring_next += 1;
         }
-        if told.order >= self.story_next {
-            self.story_next = told.order + 1;
+        if recorded.order >= self.key_events_next {
+            self.key_events_next = recorded.order + 1;
             if is_story {
-                if self.story.len() == limits::STORY {
-                    self.story.drain(..limits::STORY / 4);
+                if self.key_events.len() == limits::STORY {
+                    self.key_events.drain(..limits::STORY / 4);
                     self.story_cut = true;
                 }
-                self.story.push(told);
+                self.key_events.push(recorded);
             }
         }
     }
@@ -161,20 +166,20 @@ impl EventLog {
 
     /// Discards the events from number `order` on, because the run will differ from there.
     pub fn forget_from(&mut self, order: u64) {
-        self.ring.truncate(self.ring.partition_point(|told| told.order < order));
+        self.ring.truncate(self.ring.partition_point(|recorded| recorded.order < order));
         self.ring_next = self.ring_next.min(order);
-        self.story.truncate(self.story.partition_point(|told| told.order < order));
-        self.story_next = self.story_next.min(order);
+        self.key_events.truncate(self.key_events.partition_point(|recorded| recorded.order < order));
+        self.key_events_next = self.key_events_next.min(order);
     }
 
     /// Returns the number of the first event in the ring.
     fn ring_begin(&self) -> u64 {
-        self.ring.front().map_or(self.ring_next, |told| told.order)
+        self.ring.front().map_or(self.ring_next, |recorded| recorded.order)
     }
 
     /// Returns the events in the ring before number `order`, oldest first.
     pub fn ring(&self, order: u64) -> impl DoubleEndedIterator<Item = &RecordedEvent> + ExactSizeIterator {
-        self.ring.range(..self.ring.partition_point(|told| told.order < order))
+        self.ring.range(..self.ring.partition_point(|recorded| recorded.order < order))
     }
 
     /// Returns all events in the ring, including those after the playhead, oldest first.
@@ -184,7 +189,7 @@ impl EventLog {
 
     /// Returns the summary events, and how many of them are before event number `order`.
     pub fn story(&self, order: u64) -> (&[RecordedEvent], usize) {
-        (&self.story, self.story.partition_point(|told| told.order < order))
+        (&self.key_events, self.key_events.partition_point(|recorded| recorded.order < order))
     }
 }
 

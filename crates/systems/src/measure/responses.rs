@@ -6,7 +6,7 @@
 use ha_lab_sim::Micros;
 
 /// Buckets per doubling.
-const CLASSES: u64 = 128;
+const BUCKETS_PER_DOUBLING: u64 = 128;
 
 /// A histogram of response times.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,38 +24,38 @@ pub struct Response {
     pub p99_us: Micros,
 }
 
-fn class(us: Micros) -> u16 {
-    let doublings = (us / CLASSES).checked_ilog2().map_or(0, |log| u64::from(log) + 1);
+fn bucket_of(us: Micros) -> u16 {
+    let doublings = (us / BUCKETS_PER_DOUBLING).checked_ilog2().map_or(0, |log| u64::from(log) + 1);
     let step = doublings.saturating_sub(1);
-    (doublings * CLASSES + (us >> step) % CLASSES) as u16
+    (doublings * BUCKETS_PER_DOUBLING + (us >> step) % BUCKETS_PER_DOUBLING) as u16
 }
 
 /// Returns the midpoint of a bucket.
-fn middle(class: u16) -> Micros {
-    let (doublings, place) = (u64::from(class) / CLASSES, u64::from(class) % CLASSES);
+fn midpoint(bucket: u16) -> Micros {
+    let (doublings, place) = (u64::from(bucket) / BUCKETS_PER_DOUBLING, u64::from(bucket) % BUCKETS_PER_DOUBLING);
     if doublings == 0 {
         return place;
     }
     let step = doublings - 1;
-    ((CLASSES + place) << step) + (1 << step) / 2
+    ((BUCKETS_PER_DOUBLING + place) << step) + (1 << step) / 2
 }
 
 impl Responses {
     pub(super) fn add(&mut self, us: Micros) {
-        let class = class(us);
-        match self.counts.binary_search_by_key(&class, |(class, _)| *class) {
+        let bucket = bucket_of(us);
+        match self.counts.binary_search_by_key(&bucket, |(bucket, _)| *bucket) {
             Ok(place) => self.counts[place].1 = self.counts[place].1.saturating_add(1),
-            Err(place) => self.counts.insert(place, (class, 1)),
+            Err(place) => self.counts.insert(place, (bucket, 1)),
         }
     }
 
     /// Merges two histograms.
     #[must_use]
     pub fn plus(mut self, other: &Self) -> Self {
-        for (class, count) in &other.counts {
-            match self.counts.binary_search_by_key(class, |(class, _)| *class) {
+        for (bucket, count) in &other.counts {
+            match self.counts.binary_search_by_key(bucket, |(bucket, _)| *bucket) {
                 Ok(place) => self.counts[place].1 = self.counts[place].1.saturating_add(*count),
-                Err(place) => self.counts.insert(place, (*class, *count)),
+                Err(place) => self.counts.insert(place, (*bucket, *count)),
             }
         }
         self
@@ -67,11 +67,11 @@ impl Responses {
         let quantile = |percent: u64| {
             let wanted = (all * percent).div_ceil(100);
             let mut seen = 0;
-            let class = self.counts.iter().find(|(_, count)| {
+            let bucket = self.counts.iter().find(|(_, count)| {
                 seen += u64::from(*count);
                 seen >= wanted
             });
-            class.map(|(class, _)| middle(*class))
+            bucket.map(|(bucket, _)| midpoint(*bucket))
         };
         if all == 0 { None } else { Some(Response { median_us: quantile(50)?, p99_us: quantile(99)? }) }
     }
@@ -82,27 +82,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_time_is_within_half_a_percent_of_the_middle_of_its_class() {
+    fn every_time_is_within_half_a_percent_of_its_bucket_midpoint() {
         let mut last = 0;
         for us in (0..100_000).chain((17..47).map(|log| (1 << log) - 1)).chain((17..47).map(|log| 1 << log)) {
-            let there = middle(class(us));
+            let there = midpoint(bucket_of(us));
             assert!(there.abs_diff(us) * 250 <= us, "{us} counts as {there}");
             if us < 100_000 {
-                assert!(class(us) >= last, "{us}");
-                last = class(us);
+                assert!(bucket_of(us) >= last, "{us}");
+                last = bucket_of(us);
             }
         }
     }
 
     #[test]
-    fn the_slowest_hundredth_stands_apart() {
+    fn the_99th_percentile_shows_the_slow_tail() {
         let mut responses = Responses::default();
         assert_eq!(responses.figures(), None);
         (0..98).for_each(|_| responses.add(4_000));
         (0..2).for_each(|_| responses.add(3_000_000));
-        let figures = responses.figures().expect("there were some");
-        assert!(figures.median_us.abs_diff(4_000) < 20, "{figures:?}");
-        assert!(figures.p99_us.abs_diff(3_000_000) < 15_000, "{figures:?}");
+        let metrics = responses.figures().expect("there are samples");
+        assert!(metrics.median_us.abs_diff(4_000) < 20, "{metrics:?}");
+        assert!(metrics.p99_us.abs_diff(3_000_000) < 15_000, "{metrics:?}");
         let both = responses.clone().plus(&responses);
         assert_eq!(both.figures(), responses.figures());
     }

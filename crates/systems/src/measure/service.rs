@@ -8,7 +8,7 @@ use ha_lab_sim::{MachineId, Micros, SimTime};
 
 use super::faults::FaultRef;
 use super::limits;
-use super::probe::{Detector, Failure, Health, Success, Turn};
+use super::probe::{Detector, Failure, Health, Success, Transition};
 use crate::ha::limits::SITES;
 
 /// The kind of probe, as an index into pairs.
@@ -52,54 +52,54 @@ pub struct StateChange {
 
 /// A state change of one client group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Edge {
+struct GroupTransition {
     at: SimTime,
     site: usize,
     kind: usize,
-    what: What,
+    direction: Direction,
 }
 
-impl Edge {
+impl GroupTransition {
     /// Returns the sort key. At the same instant, a group that comes up precedes one that goes down.
     fn order(&self) -> (SimTime, bool, usize) {
-        (self.at, matches!(self.what, What::Down(_)), self.site)
+        (self.at, matches!(self.direction, Direction::Down(_)), self.site)
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum What {
-    Down(Opening),
+enum Direction {
+    Down(Onset),
     Up(Option<MachineId>),
 }
 
 /// What is known of an outage when it begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Opening {
+pub(super) struct Onset {
     pub(super) last_good: SimTime,
     /// The fault whose timing explains the outage.
-    pub(super) fresh: Option<FaultRef>,
+    pub(super) trigger: Option<FaultRef>,
     /// Without such a fault: the time of the order that explains it.
     pub(super) ordered: Option<SimTime>,
 }
 
 /// A state change of the service as a whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Change {
-    WentDown(SimTime, Opening),
+pub(super) enum ServiceTransition {
+    WentDown(SimTime, Onset),
     CameUp(SimTime, Option<MachineId>),
 }
 
 /// Totals for one kind of probe.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Tally {
-    sites_down: u32,
+    groups_down: u32,
     since: SimTime,
     down_us: Micros,
 }
 
 impl Tally {
     fn is_down(self, sites: u32) -> bool {
-        self.sites_down > 0 && 2 * self.sites_down >= sites
+        self.groups_down > 0 && 2 * self.groups_down >= sites
     }
 
     fn move_to(&mut self, at: SimTime, sites: u32) {
@@ -113,25 +113,25 @@ impl Tally {
 
 /// The detectors of all client groups, and the service state derived from them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Sites {
+pub(super) struct ClientGroups {
     count: usize,
     detectors: Vec<[Detector; 2]>,
     /// Each detector's last state change, which keeps its changes in order.
-    turned: [[SimTime; 2]; SITES],
-    edges: Vec<Edge>,
+    last_transition: [[SimTime; 2]; SITES],
+    transitions: Vec<GroupTransition>,
     tallies: [Tally; 2],
     /// The kind of probe that decides whether the service is down.
     lead: usize,
 }
 
-impl Sites {
+impl ClientGroups {
     /// Creates the detectors. `spread` says whether reads may go to any node.
     pub(super) fn new(count: usize, lead: usize, spread: bool) -> Self {
         Self {
             count,
             detectors: vec![[Detector::new(false), Detector::new(spread)]; count],
-            turned: [[SimTime::ZERO; 2]; SITES],
-            edges: Vec::new(),
+            last_transition: [[SimTime::ZERO; 2]; SITES],
+            transitions: Vec::new(),
             tallies: [Tally::default(); 2],
             lead,
         }
@@ -142,9 +142,9 @@ impl Sites {
     }
 
     /// Drops the pending probes of a client group whose machine has stopped.
-    pub(super) fn blind(&mut self, site: u8) {
+    pub(super) fn drop_pending(&mut self, site: u8) {
         for detector in &mut self.detectors[usize::from(site)] {
-            detector.blind();
+            detector.drop_pending();
         }
     }
 
@@ -153,8 +153,8 @@ impl Sites {
     }
 
     /// Returns the next state change that a detector has found.
-    pub(super) fn next_turn(&mut self, site: u8, kind: usize) -> Option<Turn> {
-        self.detector(site, kind).next_turn()
+    pub(super) fn next_transition(&mut self, site: u8, kind: usize) -> Option<Transition> {
+        self.detector(site, kind).next_transition()
     }
 
     /// Queues a state change, with the fault or order whose timing explains it.
@@ -162,76 +162,78 @@ impl Sites {
         &mut self,
         site: u8,
         kind: usize,
-        turn: Turn,
+        turn: Transition,
         (fresh, ordered): (Option<FaultRef>, Option<SimTime>),
     ) {
-        let (at, what) = match turn {
-            Turn::Down(Failure { last_good, issued, .. }) => {
+        let (at, direction) = match turn {
+            Transition::Down(Failure { last_good, issued, .. }) => {
                 let at = fresh.map(|fault| fault.at).or(ordered).map_or(issued, |at| issued.max(at));
-                (at, What::Down(Opening { last_good, fresh, ordered }))
+                (at, Direction::Down(Onset { last_good, trigger: fresh, ordered }))
             }
-            Turn::Up(Success { completed, by }) => (completed, What::Up(by)),
+            Transition::Up(Success { completed, by }) => (completed, Direction::Up(by)),
         };
         let site = usize::from(site);
-        let turned = &mut self.turned[site][kind];
+        let turned = &mut self.last_transition[site][kind];
         *turned = at.max(*turned);
-        let edge = Edge { at: *turned, site, kind, what };
+        let transition = GroupTransition { at: *turned, site, kind, direction };
         // Slow responses and fast rejections overtake each other, so drop a state that lasted no time.
-        let same = |known: &Edge| (known.at, known.site, known.kind) == (edge.at, site, kind);
-        if let Some(before) = self.edges.iter().rposition(same) {
-            self.edges.remove(before);
+        let same = |known: &GroupTransition| (known.at, known.site, known.kind) == (transition.at, site, kind);
+        if let Some(before) = self.transitions.iter().rposition(same) {
+            self.transitions.remove(before);
         } else {
-            let place = self.edges.partition_point(|known| known.order() <= edge.order());
-            self.edges.insert(place, edge);
+            let place = self.transitions.partition_point(|known| known.order() <= transition.order());
+            self.transitions.insert(place, transition);
         }
     }
 
     /// Returns the sort key of the next state change that waits to be finalized.
-    pub(super) fn next_turn_at(&self) -> Option<(SimTime, bool, usize)> {
-        self.edges.first().map(Edge::order)
+    pub(super) fn next_settlement(&self) -> Option<(SimTime, bool, usize)> {
+        self.transitions.first().map(GroupTransition::order)
     }
 
     /// Whether more state changes are waiting than the limit allows.
     pub(super) fn is_overfull(&self) -> bool {
-        self.edges.len() > limits::TURNS
+        self.transitions.len() > limits::TURNS
     }
 
     /// Finalizes a client group's next state change, which may change the service's state.
-    pub(super) fn turn_next(&mut self) -> Option<Change> {
-        let edge = self.edges.remove(0);
-        self.turn(edge)
+    pub(super) fn settle_next(&mut self) -> Option<ServiceTransition> {
+        let transition = self.transitions.remove(0);
+        self.apply(transition)
     }
 
     /// Returns the earliest time at which any client group can still report a change. It never decreases.
     pub(super) fn horizon(&self, soon: SimTime) -> SimTime {
-        let pairs = self.detectors.iter().zip(&self.turned);
+        let pairs = self.detectors.iter().zip(&self.last_transition);
         let each = pairs.flat_map(|(detectors, turned)| detectors.iter().zip(turned));
         each.map(|(detector, turned)| detector.horizon(soon).max(*turned)).fold(soon, SimTime::min)
     }
 
-    fn turn(&mut self, edge: Edge) -> Option<Change> {
+    fn apply(&mut self, transition: GroupTransition) -> Option<ServiceTransition> {
         let sites = self.count();
-        let tally = &mut self.tallies[edge.kind];
-        tally.move_to(edge.at, sites);
+        let tally = &mut self.tallies[transition.kind];
+        tally.move_to(transition.at, sites);
         let was_down = tally.is_down(sites);
-        match edge.what {
-            What::Down(_) => tally.sites_down += 1,
-            What::Up(_) => tally.sites_down -= 1,
+        match transition.direction {
+            Direction::Down(_) => tally.groups_down += 1,
+            Direction::Up(_) => tally.groups_down -= 1,
         }
         let is_down = tally.is_down(sites);
-        match edge.what {
-            What::Down(opening) if edge.kind == self.lead && is_down && !was_down => {
-                Some(Change::WentDown(edge.at, opening))
+        match transition.direction {
+            Direction::Down(opening) if transition.kind == self.lead && is_down && !was_down => {
+                Some(ServiceTransition::WentDown(transition.at, opening))
             }
-            What::Up(by) if edge.kind == self.lead && was_down && !is_down => Some(Change::CameUp(edge.at, by)),
+            Direction::Up(by) if transition.kind == self.lead && was_down && !is_down => {
+                Some(ServiceTransition::CameUp(transition.at, by))
+            }
             _ => None,
         }
     }
 
     /// Returns whether the service is down, and whether any client group is, for one kind of probe.
-    pub(super) fn stands(&self, kind: usize) -> (bool, bool) {
+    pub(super) fn down_state(&self, kind: usize) -> (bool, bool) {
         let tally = self.tallies[kind];
-        (tally.is_down(self.count()), tally.sites_down > 0)
+        (tally.is_down(self.count()), tally.groups_down > 0)
     }
 
     /// Returns the downtime up to `now`, for one kind of probe.
@@ -245,9 +247,9 @@ impl Sites {
     pub(super) fn surely_down_until(&self, now: SimTime) -> SimTime {
         let of_site = |site: usize| {
             let detector = &self.detectors[site][self.lead];
-            match self.edges.iter().find(|edge| (edge.site, edge.kind) == (site, self.lead)) {
-                Some(Edge { at, what: What::Up(_), .. }) => *at,
-                None if detector.live(now) == Health::Down => detector.horizon(now),
+            match self.transitions.iter().find(|transition| (transition.site, transition.kind) == (site, self.lead)) {
+                Some(GroupTransition { at, direction: Direction::Up(_), .. }) => *at,
+                None if detector.health(now) == Health::Down => detector.horizon(now),
                 _ => SimTime::ZERO,
             }
         };
@@ -257,25 +259,25 @@ impl Sites {
     }
 
     /// Whether any client group has a probe result from `from` or later.
-    pub(super) fn know_since(&self, from: SimTime) -> bool {
-        self.detectors.iter().any(|pair| pair[self.lead].knows_since(from))
+    pub(super) fn has_result_since(&self, from: SimTime) -> bool {
+        self.detectors.iter().any(|pair| pair[self.lead].has_result_since(from))
     }
 
     /// Returns the current state according to the deciding kind of probe.
-    pub(super) fn looks(&self, now: SimTime) -> Health {
-        let Service { writes, reads } = self.live(now);
+    pub(super) fn current_health(&self, now: SimTime) -> Health {
+        let Service { writes, reads } = self.health(now);
         if self.lead == WRITES { writes } else { reads }
     }
 
-    pub(super) fn live(&self, now: SimTime) -> Service {
+    pub(super) fn health(&self, now: SimTime) -> Service {
         // Take the state of the median client group, with the worst sorted first.
-        let live = |kind: usize| {
-            let mut sites: Vec<Health> = self.detectors.iter().map(|pair| pair[kind].live(now)).collect();
+        let health = |kind: usize| {
+            let mut sites: Vec<Health> = self.detectors.iter().map(|pair| pair[kind].health(now)).collect();
             sites.sort_unstable_by(|a, b| b.cmp(a));
             let half = sites.get(self.count.div_ceil(2).saturating_sub(1)).copied().unwrap_or(Health::Up);
             // If fewer than half are down, the service is only partly down.
             if sites.first() == Some(&Health::Down) && half != Health::Down { Health::PartlyDown } else { half }
         };
-        Service { writes: live(WRITES), reads: live(READS) }
+        Service { writes: health(WRITES), reads: health(READS) }
     }
 }

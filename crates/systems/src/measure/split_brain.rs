@@ -31,19 +31,19 @@ pub struct SplitBrain {
 }
 
 /// Overlays split brains on a timeline. A split brain outranks every other state except a complete outage.
-pub(super) fn over(ribbon: &[StateChange], splits: &[SplitBrain]) -> Vec<StateChange> {
+pub(super) fn overlay_on(timeline: &[StateChange], splits: &[SplitBrain]) -> Vec<StateChange> {
     let lasts = SimTime::from_us(u64::MAX);
     let ends = splits.iter().map(|split| split.until.unwrap_or(lasts));
-    let mut turns: Vec<SimTime> = ribbon.iter().map(|stretch| stretch.from).collect();
+    let mut turns: Vec<SimTime> = timeline.iter().map(|change| change.from).collect();
     turns.extend(splits.iter().map(|split| split.from).chain(ends.clone().filter(|end| *end != lasts)));
     sort::by_key(&mut turns, |one| *one);
-    let mut stretches = ribbon.iter().copied().peekable();
+    let mut changes = timeline.iter().copied().peekable();
     let mut splits = splits.iter().zip(ends).peekable();
     let (mut service, mut split_until) = (State::Up, SimTime::ZERO);
-    let mut all: Vec<StateChange> = Vec::with_capacity(ribbon.len());
+    let mut all: Vec<StateChange> = Vec::with_capacity(timeline.len());
     for at in turns {
-        while let Some(stretch) = stretches.next_if(|stretch| stretch.from <= at) {
-            service = stretch.state;
+        while let Some(change) = changes.next_if(|change| change.from <= at) {
+            service = change.state;
         }
         while let Some((_, end)) = splits.next_if(|(split, _)| split.from <= at) {
             split_until = split_until.max(end);
@@ -115,7 +115,7 @@ impl SplitBrains {
 
 /// A period in which a node believes that it is master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Reign {
+struct Mastership {
     epoch: u32,
     takes_writes: bool,
     /// Whether too few standbys are connected for it to accept writes (`min-replicas-to-write`).
@@ -130,15 +130,15 @@ struct Reign {
 
 /// What the metrics recorder knows of a data node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Seat {
+struct NodeView {
     running: bool,
-    reign: Option<Reign>,
+    mastership: Option<Mastership>,
     /// The last master that the node followed, and its epoch.
     followed: Option<(MachineId, u32)>,
     /// Whether the node still accepts that master's entries.
     follows: bool,
     /// Whether the node is in a full resync, and so confirms nothing.
-    copies: bool,
+    resyncing: bool,
     /// The source of the node's log: the last master that it followed or was.
     log_of: Option<MachineId>,
     /// Whether the node's disk has data of the shard.
@@ -158,7 +158,7 @@ struct Volume {
 
 /// Tracks which nodes believe that they are master, and which follow them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Seats {
+pub(super) struct NodeViews {
     shard: u8,
     data: Vec<MachineId>,
     /// The first N nodes may be promoted, and writes wait only for them.
@@ -168,18 +168,18 @@ pub(super) struct Seats {
     leased: bool,
     /// Whether a node that has promised a newer epoch rejects masters of older ones.
     epochs: bool,
-    all: [Seat; SEATS],
+    all: [NodeView; SEATS],
     /// The shared storage, if there is one.
     volume: Option<Volume>,
     /// The newest in-sync set that any master has had recorded.
     in_sync: InSync,
     /// The number of promotions so far.
-    reigns: u32,
+    promotions: u32,
     /// The current split brain.
     open: Option<SplitBrain>,
 }
 
-impl Seats {
+impl NodeViews {
     pub(super) fn new(config: &Config, shard: u8) -> Self {
         let data = config.layout.data.clone();
         let all = config.first_holders(shard);
@@ -192,32 +192,32 @@ impl Seats {
             degrades: matches!(config.nodes.replication.fallback, Fallback::Degrade { .. }),
             leased: config.nodes.fencing.lease.is_some() || config.checks_claims(),
             epochs: config.nodes.fencing.epochs,
-            all: [Seat::default(); SEATS],
+            all: [NodeView::default(); SEATS],
             volume: config.layout.storage.map(|_| Volume::default()),
             in_sync: InSync { epoch: 0, version: 0, members: all },
-            reigns: 0,
+            promotions: 0,
             open: None,
         }
     }
 
     pub(super) fn status(&mut self, at: SimTime, node: usize, status: Status) {
-        let seat = &mut self.all[node];
-        seat.running = status == Status::Up;
-        if let (Status::Frozen, Some(reign), true) = (status, &mut seat.reign, self.leased) {
-            reign.unproven = true;
+        let view = &mut self.all[node];
+        view.running = status == Status::Up;
+        if let (Status::Frozen, Some(mastership), true) = (status, &mut view.mastership, self.leased) {
+            mastership.unproven = true;
         }
         if !status.has_process() {
-            seat.reign = None;
-            (seat.follows, seat.copies) = (false, false);
+            view.mastership = None;
+            (view.follows, view.resyncing) = (false, false);
         }
-        self.look(at);
+        self.update(at);
     }
 
     pub(super) fn storage_status(&mut self, at: SimTime, status: Status) {
         if let Some(volume) = &mut self.volume {
             volume.running = status == Status::Up;
         }
-        self.look(at);
+        self.update(at);
     }
 
     /// Records that the shared storage now rejects older epochs.
@@ -225,7 +225,7 @@ impl Seats {
         if let Some(volume) = &mut self.volume {
             volume.reserved = volume.reserved.max(epoch);
         }
-        self.look(at);
+        self.update(at);
     }
 
     /// Records which data nodes (a bit set) cannot reach the shared storage.
@@ -233,122 +233,122 @@ impl Seats {
         if let Some(volume) = &mut self.volume {
             volume.cut_off = nodes;
         }
-        self.look(at);
+        self.update(at);
     }
 
     /// Records a heartbeat or acknowledgement, which shows that the node considers its lease valid.
     pub(super) fn acts_as_master(&mut self, at: SimTime, node: usize) {
-        if let Some(reign) = &mut self.all[node].reign
-            && std::mem::take(&mut reign.unproven)
+        if let Some(mastership) = &mut self.all[node].mastership
+            && std::mem::take(&mut mastership.unproven)
         {
-            self.look(at);
+            self.update(at);
         }
     }
 
     pub(super) fn became_master(&mut self, at: SimTime, node: usize, epoch: u32) {
-        self.reigns += 1;
-        let seat = &mut self.all[node];
-        seat.reign = Some(Reign {
+        self.promotions += 1;
+        let view = &mut self.all[node];
+        view.mastership = Some(Mastership {
             epoch,
             takes_writes: true,
             short_of_standbys: false,
             degraded: false,
             unproven: false,
-            number: self.reigns,
+            number: self.promotions,
         });
-        (seat.follows, seat.has_data) = (false, true);
-        seat.log_of = Some(self.data[node]);
-        self.look(at);
+        (view.follows, view.has_data) = (false, true);
+        view.log_of = Some(self.data[node]);
+        self.update(at);
     }
 
     pub(super) fn stepped_down(&mut self, at: SimTime, node: usize) {
-        self.all[node].reign = None;
-        self.look(at);
+        self.all[node].mastership = None;
+        self.update(at);
     }
 
     /// Records that the master stops accepting writes for a switchover, or resumes.
     pub(super) fn takes_writes(&mut self, at: SimTime, node: usize, takes: bool) {
-        if let Some(reign) = &mut self.all[node].reign {
-            reign.takes_writes = takes;
+        if let Some(mastership) = &mut self.all[node].mastership {
+            mastership.takes_writes = takes;
         }
-        self.look(at);
+        self.update(at);
     }
 
     pub(super) fn short_of_standbys(&mut self, at: SimTime, node: usize, on: bool) {
-        if let Some(reign) = &mut self.all[node].reign {
-            reign.short_of_standbys = on;
+        if let Some(mastership) = &mut self.all[node].mastership {
+            mastership.short_of_standbys = on;
         }
-        self.look(at);
+        self.update(at);
     }
 
     pub(super) fn degraded(&mut self, at: SimTime, node: usize, on: bool) {
-        if let Some(reign) = &mut self.all[node].reign {
-            reign.degraded = on;
+        if let Some(mastership) = &mut self.all[node].mastership {
+            mastership.degraded = on;
         }
-        self.look(at);
+        self.update(at);
     }
 
     pub(super) fn in_sync(&mut self, at: SimTime, node: usize, set: InSync) {
         self.all[node].in_sync = Some(set);
         self.in_sync = self.in_sync.max(set);
-        self.look(at);
+        self.update(at);
     }
 
     pub(super) fn follows(&mut self, at: SimTime, node: usize, master: MachineId, epoch: u32) {
-        let seat = &mut self.all[node];
-        seat.followed = Some((master, epoch));
-        seat.follows = true;
-        seat.log_of = Some(master);
-        seat.reign = None;
-        self.look(at);
+        let view = &mut self.all[node];
+        view.followed = Some((master, epoch));
+        view.follows = true;
+        view.log_of = Some(master);
+        view.mastership = None;
+        self.update(at);
     }
 
     /// Records that a node hears its master again. With epoch fencing, that can only be one that it hasn't rejected.
     pub(super) fn trusts(&mut self, at: SimTime, node: usize, master: MachineId) {
-        let seat = &mut self.all[node];
-        seat.follows |= seat.reign.is_none() && seat.followed.is_some_and(|(followed, _)| followed == master);
-        self.look(at);
+        let view = &mut self.all[node];
+        view.follows |= view.mastership.is_none() && view.followed.is_some_and(|(followed, _)| followed == master);
+        self.update(at);
     }
 
     /// Records a node's vote, for a candidate or for itself. With epoch fencing, it then rejects masters of older
     /// epochs.
-    pub(super) fn promised(&mut self, at: SimTime, node: usize, epoch: u32) {
-        let seat = &mut self.all[node];
-        if self.epochs && seat.followed.is_some_and(|(_, followed)| followed < epoch) {
-            seat.follows = false;
+    pub(super) fn voted(&mut self, at: SimTime, node: usize, epoch: u32) {
+        let view = &mut self.all[node];
+        if self.epochs && view.followed.is_some_and(|(_, followed)| followed < epoch) {
+            view.follows = false;
         }
-        self.look(at);
+        self.update(at);
     }
 
     /// Records that a node accepts no entries, because it is being promoted or restores a backup.
-    pub(super) fn turns_away(&mut self, at: SimTime, node: usize) {
+    pub(super) fn rejects_entries(&mut self, at: SimTime, node: usize) {
         self.all[node].follows = false;
-        self.look(at);
+        self.update(at);
     }
 
     pub(super) fn is_master(&self, node: usize) -> bool {
-        self.all[node].reign.is_some()
+        self.all[node].mastership.is_some()
     }
 
     /// Returns the node on whose behalf this one answers clients: itself if it is master, or else its leader, which
     /// committed what it acknowledges.
     pub(super) fn serves_for(&self, node: usize) -> MachineId {
-        let seat = &self.all[node];
-        let leader = seat.followed.filter(|_| seat.reign.is_none() && seat.follows).map(|(leader, _)| leader);
+        let view = &self.all[node];
+        let leader = view.followed.filter(|_| view.mastership.is_none() && view.follows).map(|(leader, _)| leader);
         leader.unwrap_or(self.data[node])
     }
 
     /// Returns the most recently promoted of the running nodes that believe they are master, with its epoch.
-    pub(super) fn ruler(&self) -> Option<(MachineId, u32)> {
-        let reigns = self.all.iter().zip(&self.data).filter(|(seat, _)| seat.running);
+    pub(super) fn newest_master(&self) -> Option<(MachineId, u32)> {
+        let running = self.all.iter().zip(&self.data).filter(|(view, _)| view.running);
         let newest =
-            reigns.filter_map(|(seat, machine)| Some((seat.reign?, *machine))).max_by_key(|(r, _)| r.number)?;
+            running.filter_map(|(view, machine)| Some((view.mastership?, *machine))).max_by_key(|(r, _)| r.number)?;
         Some((newest.1, newest.0.epoch))
     }
 
     /// Whether another node, running or frozen, also believes that it is master.
-    pub(super) fn is_beside(&self, node: usize) -> bool {
-        self.all.iter().enumerate().any(|(other, seat)| other != node && seat.reign.is_some())
+    pub(super) fn has_other_master(&self, node: usize) -> bool {
+        self.all.iter().enumerate().any(|(other, view)| other != node && view.mastership.is_some())
     }
 
     /// Records whether a node has data.
@@ -357,15 +357,15 @@ impl Seats {
     }
 
     /// Records the start or end of a node's full resync.
-    pub(super) fn copies(&mut self, at: SimTime, node: usize, on: bool) {
-        if std::mem::replace(&mut self.all[node].copies, on) != on {
-            self.look(at);
+    pub(super) fn set_resyncing(&mut self, at: SimTime, node: usize, on: bool) {
+        if std::mem::replace(&mut self.all[node].resyncing, on) != on {
+            self.update(at);
         }
     }
 
     /// Whether any disk has data of the shard.
     pub(super) fn any_data(&self) -> bool {
-        self.all.iter().any(|seat| seat.has_data)
+        self.all.iter().any(|view| view.has_data)
     }
 
     /// Returns the last master whose log a node has had.
@@ -374,26 +374,29 @@ impl Seats {
     }
 
     /// Whether the master has the followers that its replication mode needs, or the shared storage accepts its writes.
-    fn has_enough(&self, node: usize, reign: Reign) -> bool {
+    fn has_write_quorum(&self, node: usize, mastership: Mastership) -> bool {
         if let Some(volume) = self.volume {
-            let refused = self.epochs && volume.reserved > reign.epoch;
+            let refused = self.epochs && volume.reserved > mastership.epoch;
             return volume.running && !refused && volume.cut_off >> node & 1 == 0;
         }
         let follows = |other: &usize| {
-            let seat = &self.all[*other];
-            seat.running && seat.follows && !seat.copies && seat.followed == Some((self.data[node], reign.epoch))
+            let view = &self.all[*other];
+            view.running
+                && view.follows
+                && !view.resyncing
+                && view.followed == Some((self.data[node], mastership.epoch))
         };
         let others = || (0..self.data.len()).filter(|other| *other != node);
         match self.mode {
-            _ if reign.short_of_standbys => false,
-            _ if reign.degraded => true,
+            _ if mastership.short_of_standbys => false,
+            _ if mastership.degraded => true,
             ReplicationMode::Async | ReplicationMode::SharedStorage => true,
             ReplicationMode::SemiSync { standbys: needed } => {
                 let confirm = others().filter(|other| *other < self.candidates && follows(other));
                 confirm.count() >= usize::from(needed)
             }
             ReplicationMode::Sync => {
-                let own = self.all[node].in_sync.filter(|set| set.epoch == reign.epoch);
+                let own = self.all[node].in_sync.filter(|set| set.epoch == mastership.epoch);
                 let set = own.unwrap_or(self.in_sync);
                 let mut members = others().filter(|other| set.has(*other)).peekable();
                 if members.peek().is_none() { self.degrades } else { members.all(|other| follows(&other)) }
@@ -402,27 +405,28 @@ impl Seats {
     }
 
     /// Returns the nodes that are able to acknowledge writes, with their epochs.
-    fn able(&self) -> impl Iterator<Item = (u32, usize)> {
+    fn writable_masters(&self) -> impl Iterator<Item = (u32, usize)> {
         (0..self.data.len()).filter_map(|node| {
-            let seat = self.all[node];
-            let reign = seat.reign.filter(|reign| reign.takes_writes && !reign.unproven && seat.running)?;
-            self.has_enough(node, reign).then_some((reign.epoch, node))
+            let view = self.all[node];
+            let mastership =
+                view.mastership.filter(|mastership| mastership.takes_writes && !mastership.unproven && view.running)?;
+            self.has_write_quorum(node, mastership).then_some((mastership.epoch, node))
         })
     }
 
     /// Returns the two such nodes with the newest epochs, the older one first.
-    fn pair(&self) -> Option<[(u32, usize); 2]> {
-        let mut able: Vec<_> = self.able().collect();
+    fn conflicting_pair(&self) -> Option<[(u32, usize); 2]> {
+        let mut able: Vec<_> = self.writable_masters().collect();
         sort::by_key(&mut able, |one| *one);
         able.last_chunk().copied()
     }
 
-    fn look(&mut self, at: SimTime) {
-        let believers = self.all.iter().filter(|seat| seat.reign.is_some()).count();
-        if believers < 2 && self.open.is_none() {
+    fn update(&mut self, at: SimTime) {
+        let masters = self.all.iter().filter(|view| view.mastership.is_some()).count();
+        if masters < 2 && self.open.is_none() {
             return;
         }
-        let pair = self.pair();
+        let pair = self.conflicting_pair();
         let nodes = pair.map(|pair| pair.map(|(_, node)| self.data[node]));
         let epochs = pair.map(|pair| pair.map(|(epoch, _)| epoch));
         if self.open.is_some_and(|open| Some(open.nodes) == nodes && Some(open.epochs) == epochs) {
@@ -439,6 +443,6 @@ impl Seats {
 
     /// Whether two running nodes both believe that they are master.
     pub(super) fn is_dual(&self) -> bool {
-        self.all.iter().filter(|seat| seat.running && seat.reign.is_some()).count() >= 2
+        self.all.iter().filter(|view| view.running && view.mastership.is_some()).count() >= 2
     }
 }

@@ -96,7 +96,7 @@ impl<'a> Renderer<'a> {
     /// Shades the periods in which the service was down or degraded.
     fn outages(&self, painter: &mut impl Painter, labels: &mut Labels) {
         let (it, explored) = (self.it, self.player.explored());
-        let stretches = self.player.explored_metrics_recorder().ribbon_with_splits();
+        let stretches = self.player.explored_metrics_recorder().timeline_with_splits();
         let pieces = match it.axis.spacing {
             Spacing::Time => {
                 let end_us = (it.axis.per_px * it.axis.height) as u64;

@@ -1,15 +1,15 @@
 //! Zab's tests: one member against scripted peers, protocol tests in a small network, random schedules with an invariant checker,
 //! and an ensemble in the lab's simulator.
 
-mod by_hand;
 mod chaos;
-mod judge;
-mod lessons;
+mod checker;
+mod connections;
 mod net;
+mod protocol;
 mod reconfig;
 mod sessions;
+mod single_member;
 mod synchronisation;
-mod wires;
 mod world;
 
 pub use net::Lab;

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use ha_lab_sim::{CloseReason, Domain, MachineId, Rng, Ticket};
 
-use super::judge::{Applied, Judge};
-use super::wires::Wire;
+use super::checker::{Applied, Checker};
+use super::connections::Connection;
 pub use crate::zab::Config;
 use crate::zab::{Durable, Effect, Input, Members, Note, Outbox, Service, State, Timer, Voters, Write, Zab};
 
@@ -22,7 +22,7 @@ impl Service for Lab {
     type State = Vec<Applied>;
     type Touched = BTreeSet<u32>;
 
-    /// The numbers from [`CHANGE`] on make those machines the members whose bits are in the lowest byte.
+    /// A number from [`CHANGE`] up is a reconfiguration. Its lowest byte is the new set of members.
     fn members(txn: &u32) -> Option<Members> {
         (*txn >= CHANGE).then(|| Members::of((0..8).filter(|machine| txn >> machine & 1 == 1).map(id)))
     }
@@ -35,13 +35,13 @@ const CHANGE: u32 = 1 << 31;
 pub struct Node {
     pub zab: Option<Zab<Lab>>,
     pub disk: Durable<Lab>,
-    /// Written, but not on the disk.
+    /// Writes that are not synced yet.
     pub unsynced: VecDeque<(Ticket, Write<Lab>)>,
     pub sync_us: (u64, u64),
     pub disk_full: bool,
     pub frozen: bool,
     inbox: VecDeque<Input<Lab>>,
-    /// What the process has applied.
+    /// The transactions that the process has applied.
     pub applied: Vec<Applied>,
     pub notes: Vec<(u64, Note)>,
     pub synced: Vec<u64>,
@@ -53,7 +53,7 @@ pub struct Node {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub enum Due {
+pub enum Scheduled {
     Timer { node: usize, timer: Timer, version: u64 },
     Pump { from: usize, to: usize },
     Hangup { from: usize, to: usize, id: u64, reason: CloseReason },
@@ -66,14 +66,14 @@ pub struct Net {
     pub now: u64,
     pub config: Config,
     pub nodes: Vec<Node>,
-    pub judge: Judge,
+    pub checker: Checker,
     /// One-way latency.
     pub latency_us: (u64, u64),
-    /// After how long a sender gives up a connection on which nothing passes.
-    pub give_up_us: u64,
+    /// How long a sender waits before it closes a blocked connection.
+    pub connection_timeout_us: u64,
     pub cut: BTreeSet<(usize, usize)>,
-    pub wires: BTreeMap<(usize, usize), Wire>,
-    queue: BTreeMap<(u64, u64), Due>,
+    pub connections: BTreeMap<(usize, usize), Connection>,
+    queue: BTreeMap<(u64, u64), Scheduled>,
     pub ordinal: u64,
     seed: u64,
     next_value: u32,
@@ -124,11 +124,11 @@ impl Net {
             now: 0,
             nodes: vec![node; config.members.len() as usize + spares],
             config,
-            judge: Judge::new(config.members),
+            checker: Checker::new(config.members),
             latency_us: (MS, 3 * MS),
-            give_up_us: 20 * S,
+            connection_timeout_us: 20 * S,
             cut: BTreeSet::new(),
-            wires: BTreeMap::new(),
+            connections: BTreeMap::new(),
             queue: BTreeMap::new(),
             ordinal: 0,
             seed,
@@ -140,7 +140,7 @@ impl Net {
     pub fn established(members: usize) -> Self {
         let mut net = Self::new(config(members), 1);
         net.start_all();
-        assert!(net.run_until(10 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.tell());
+        assert!(net.run_until(10 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.format_notes());
         net
     }
 
@@ -149,27 +149,27 @@ impl Net {
         Rng::keyed(self.seed, Domain::Message, 0, self.ordinal).between(lo, hi)
     }
 
-    pub fn schedule(&mut self, after_us: u64, due: Due) {
+    pub fn schedule(&mut self, after_us: u64, due: Scheduled) {
         self.ordinal += 1;
         self.queue.insert((self.now + after_us, self.ordinal), due);
     }
 
     // ---- running --------------------------------------------------------------------------------------------
 
-    /// Lets time pass.
+    /// Advances the simulation.
     pub fn run(&mut self, us: u64) {
         self.run_until(us, |_| false);
     }
 
-    /// Lets time pass until something holds; false if it does not within `us`.
+    /// Runs until the condition holds. Returns false if it doesn't within `us`.
     pub fn run_until(&mut self, us: u64, mut done: impl FnMut(&Self) -> bool) -> bool {
         let end = self.now + us;
         while !done(self) {
             match self.queue.first_key_value() {
                 Some(((at, _), _)) if *at <= end => {
-                    let ((at, _), due) = self.queue.pop_first().expect("just seen");
+                    let ((at, _), due) = self.queue.pop_first().expect("checked above");
                     self.now = at;
-                    self.happen(due);
+                    self.handle(due);
                 }
                 _ => {
                     self.now = end;
@@ -180,36 +180,37 @@ impl Net {
         true
     }
 
-    fn happen(&mut self, due: Due) {
+    fn handle(&mut self, due: Scheduled) {
         match due {
-            Due::Timer { node, timer, version } => {
+            Scheduled::Timer { node, timer, version } => {
                 if self.nodes[node].timers.get(&timer) == Some(&version) {
                     self.nodes[node].timers.remove(&timer);
-                    self.give(node, Input::Timer(timer));
+                    self.deliver(node, Input::Timer(timer));
                 }
             }
-            Due::Pump { from, to } => self.pump(from, to),
-            Due::Hangup { from, to, id, reason } => {
-                let (wire, side) = self.wire(to, from);
-                if wire.ends[side] == Some(id) && (reason == CloseReason::TimedOut || self.passes(from, to)) {
-                    self.end_gone(to, from);
-                    self.give(to, Input::Closed { peer: MachineId::from_index(from), reason });
+            Scheduled::Pump { from, to } => self.pump(from, to),
+            Scheduled::Hangup { from, to, id, reason } => {
+                let (connection, side) = self.connection(to, from);
+                if connection.ends[side] == Some(id) && (reason == CloseReason::TimedOut || self.is_passable(from, to))
+                {
+                    self.discard_end(to, from);
+                    self.deliver(to, Input::Closed { peer: MachineId::from_index(from), reason });
                 }
             }
-            Due::WriteFailed { node, ticket } => self.give(node, Input::WriteFailed(ticket)),
-            Due::Synced { node, version, upto } => {
+            Scheduled::WriteFailed { node, ticket } => self.deliver(node, Input::WriteFailed(ticket)),
+            Scheduled::Synced { node, version, upto } => {
                 if self.nodes[node].syncing == Some(version) {
                     self.nodes[node].syncing = None;
                     self.flush(node, upto);
                     self.begin_sync(node);
-                    self.give(node, Input::Synced(upto));
+                    self.deliver(node, Input::Synced(upto));
                 }
             }
         }
     }
 
-    /// An input for a process, which waits if that is frozen.
-    pub fn give(&mut self, node: usize, input: Input<Lab>) {
+    /// Delivers an input to a process, or queues it if the process is frozen.
+    pub fn deliver(&mut self, node: usize, input: Input<Lab>) {
         if self.nodes[node].zab.is_some() {
             self.nodes[node].inbox.push_back(input);
             self.drain_inbox(node);
@@ -226,15 +227,15 @@ impl Net {
 
     fn step(&mut self, node: usize, input: Input<Lab>) {
         let mut out = Outbox::new(self.nodes[node].next_ticket);
-        self.nodes[node].zab.as_mut().expect("it runs").step(input, &mut out);
+        self.nodes[node].zab.as_mut().expect("the process is running").step(input, &mut out);
         let (effects, next_ticket) = out.into_parts();
         self.nodes[node].next_ticket = next_ticket;
         for effect in effects {
-            self.carry_out(node, effect);
+            self.apply_effect(node, effect);
         }
     }
 
-    fn carry_out(&mut self, node: usize, effect: Effect<Lab>) {
+    fn apply_effect(&mut self, node: usize, effect: Effect<Lab>) {
         match effect {
             Effect::Send(to, body) => self.send(node, to.index(), body),
             Effect::Close(peer) => self.close(node, peer.index()),
@@ -242,29 +243,29 @@ impl Net {
                 let after_us = self.draw((lo, hi));
                 let version = self.ordinal;
                 self.nodes[node].timers.insert(timer, version);
-                self.schedule(after_us, Due::Timer { node, timer, version });
+                self.schedule(after_us, Scheduled::Timer { node, timer, version });
             }
             Effect::CancelTimer(timer) => {
                 self.nodes[node].timers.remove(&timer);
             }
-            // Some of what comes at once with it may still fit: a hole in the history is what must not be.
+            // Later writes of the same step may still fit. That must not leave a gap in the history.
             Effect::Persist(ticket, _) if self.nodes[node].disk_full && self.draw((0, 1)) == 0 => {
                 let after_us = self.draw((0, MS / 2));
-                self.schedule(after_us, Due::WriteFailed { node, ticket });
+                self.schedule(after_us, Scheduled::WriteFailed { node, ticket });
             }
             Effect::Persist(ticket, write) => {
                 self.nodes[node].unsynced.push_back((ticket, write));
                 self.begin_sync(node);
             }
-            Effect::Proposed { zxid, txn } => self.judge.on_proposed(zxid, txn),
+            Effect::Proposed { zxid, txn } => self.checker.on_proposed(zxid, txn),
             Effect::ProposalRefused { txn, .. } => self.nodes[node].refused.push(txn),
             Effect::InstallSnapshot(snapshot) => {
-                self.judge.on_installed(node, &snapshot.state);
+                self.checker.on_installed(node, &snapshot.state);
                 self.nodes[node].applied = Vec::clone(&snapshot.state);
             }
             Effect::Delivered { zxid, txn } => {
                 let disks: Vec<_> = self.nodes.iter().map(|node| &node.disk).collect();
-                self.judge.on_delivered(node, self.nodes[node].applied.len(), (zxid, txn), &disks);
+                self.checker.on_delivered(node, self.nodes[node].applied.len(), (zxid, txn), &disks);
                 self.nodes[node].applied.push((zxid, txn));
             }
             Effect::CheckpointDue { zxid } => {
@@ -273,7 +274,7 @@ impl Net {
             }
             Effect::ServiceStarted { epoch, leading: true } => {
                 let disks: Vec<_> = self.nodes.iter().map(|node| &node.disk).collect();
-                self.judge.on_established(node, epoch, self.nodes[node].applied.len(), &disks);
+                self.checker.on_established(node, epoch, self.nodes[node].applied.len(), &disks);
             }
             Effect::ServiceStarted { .. } | Effect::ServiceStopped | Effect::SyncDropped(_) => {}
             Effect::SyncDone(ctx) => self.nodes[node].synced.push(ctx),
@@ -291,7 +292,7 @@ impl Net {
             let takes_us = self.draw(machine.sync_us);
             let version = self.ordinal;
             self.nodes[node].syncing = Some(version);
-            self.schedule(takes_us, Due::Synced { node, version, upto });
+            self.schedule(takes_us, Scheduled::Synced { node, version, upto });
         }
     }
 
@@ -306,14 +307,14 @@ impl Net {
 
     pub fn is_machine_up(&self, node: usize) -> bool {
         // A machine that is down is cut off from itself.
-        self.passes(node, node)
+        self.is_passable(node, node)
     }
 
     pub fn start(&mut self, node: usize) {
         self.cut.remove(&(node, node));
         if self.nodes[node].zab.is_none() {
             self.nodes[node].zab = Some(Zab::new(self.config, id(node), &self.nodes[node].disk));
-            self.give(node, Input::Start);
+            self.deliver(node, Input::Start);
         }
     }
 
@@ -353,9 +354,9 @@ impl Net {
         self.process_gone(node);
         self.cut.insert((node, node));
         for peer in (0..self.nodes.len()).filter(|peer| *peer != node) {
-            self.end_gone(node, peer);
-            let (wire, side) = self.wire(node, peer);
-            wire.lanes[side].waiting.clear();
+            self.discard_end(node, peer);
+            let (connection, side) = self.connection(node, peer);
+            connection.directions[side].waiting.clear();
         }
         let machine = &mut self.nodes[node];
         machine.unsynced.truncate(kept);
@@ -380,7 +381,7 @@ impl Net {
         self.cut.insert((from, to));
     }
 
-    /// Members of `group` and the others do not hear each other.
+    /// Partitions `group` from the other members.
     pub fn partition(&mut self, group: &[usize]) {
         for a in 0..self.nodes.len() {
             for b in 0..self.nodes.len() {
@@ -391,43 +392,43 @@ impl Net {
         }
     }
 
-    /// All links pass again.
+    /// Restores all links.
     pub fn heal(&mut self) {
         self.cut.retain(|(from, to)| from == to);
     }
 
-    // ---- asking ---------------------------------------------------------------------------------------------
+    // ---- requests and accessors -----------------------------------------------------------------------------
 
-    /// Broadcasts a new value at a member; gives the value.
+    /// Proposes a new value at a member, and returns it.
     pub fn propose(&mut self, node: usize) -> u32 {
         self.next_value += 1;
         let value = self.next_value;
         if self.nodes[node].zab.is_some() {
-            self.judge.on_broadcast(value);
-            self.give(node, Input::Propose(value));
+            self.checker.on_broadcast(value);
+            self.deliver(node, Input::Propose(value));
         }
         value
     }
 
-    /// Has the leader, if there is one, propose other members.
+    /// Proposes a reconfiguration at the leader, if there is one.
     pub fn change(&mut self, change: impl Fn(&mut Members)) -> Option<u32> {
         let leader = self.leader()?;
         let mut members = self.voters(leader).newest();
         change(&mut members);
         self.next_value += 1;
         let value = CHANGE | self.next_value << 8 | members.bits();
-        self.judge.on_broadcast(value);
-        self.give(leader, Input::Propose(value));
+        self.checker.on_broadcast(value);
+        self.deliver(leader, Input::Propose(value));
         Some(value)
     }
 
     /// Returns the voters in the view of a running member.
     pub fn voters(&self, node: usize) -> Voters {
-        self.nodes[node].zab.as_ref().expect("it runs").voters()
+        self.nodes[node].zab.as_ref().expect("the process is running").voters()
     }
 
     pub fn sync(&mut self, node: usize, ctx: u64) {
-        self.give(node, Input::Sync(ctx));
+        self.deliver(node, Input::Sync(ctx));
     }
 
     /// The established leader of the newest epoch.
@@ -445,7 +446,7 @@ impl Net {
     }
 
     /// Returns all notes, for a failure message.
-    pub fn tell(&self) -> String {
+    pub fn format_notes(&self) -> String {
         let mut lines: Vec<_> = Vec::new();
         for (index, node) in self.nodes.iter().enumerate() {
             lines.extend(node.notes.iter().map(|(at, note)| (*at, index, format!("{note:?}"))));
@@ -454,7 +455,7 @@ impl Net {
         let line = |(at, node, note): &(u64, usize, String)| format!("{at:>10} us  member {node}  {note}\n");
         let notes: String = lines.iter().map(line).collect();
         let states: Vec<_> = self.nodes.iter().map(Node::state).collect();
-        format!("{notes}{states:?}\n{:?}", self.judge.wrong)
+        format!("{notes}{states:?}\n{:?}", self.checker.violation)
     }
 }
 
@@ -468,7 +469,7 @@ impl Node {
     }
 
     /// Returns the time of the member's first note since `since` that matches `which`.
-    pub fn said(&self, since: u64, which: impl Fn(&Note) -> bool) -> Option<u64> {
+    pub fn first_note(&self, since: u64, which: impl Fn(&Note) -> bool) -> Option<u64> {
         self.notes.iter().find(|(at, note)| *at >= since && which(note)).map(|(at, _)| *at)
     }
 }

@@ -15,21 +15,21 @@ const MEMBERS: usize = 3;
 const KEYS: u32 = 4;
 const OPERATIONS: usize = 100;
 const CLIENTS: usize = 4;
-const PATIENCE_US: u64 = S;
+const TIMEOUT_US: u64 = S;
 
 /// How a client makes sure that a read is fresh.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Reads {
-    /// `sync`, then the member's own state.
+    /// Calls `sync`, then reads the member's state.
     Sync,
-    /// A write, and when it is delivered the member's own state.
+    /// Writes, then reads the member's state once the write is delivered.
     Write,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Waits {
+enum Awaiting {
     Nothing,
-    Word(u32, bool),
+    Write(u32, bool),
     Sync(u64),
 }
 
@@ -39,15 +39,15 @@ struct Client {
     member: usize,
     key: u32,
     since_us: u64,
-    waits: Waits,
+    awaiting: Awaiting,
 }
 
-fn key_of(word: u32) -> u32 {
-    word % KEYS
+fn key_of(write: u32) -> u32 {
+    write % KEYS
 }
 
 fn value(net: &Net, member: usize, key: u32) -> u32 {
-    net.nodes[member].applied.iter().rev().map(|(_, word)| *word).find(|word| key_of(*word) == key).unwrap_or(0)
+    net.nodes[member].applied.iter().rev().map(|(_, write)| *write).find(|write| key_of(*write) == key).unwrap_or(0)
 }
 
 fn fault(net: &mut Net, rng: &mut Rng) {
@@ -56,13 +56,13 @@ fn fault(net: &mut Net, rng: &mut Rng) {
         0 => net.crash_process(member),
         1 => net.crash_machine(member, rng.below(3) as usize),
         2 | 3 => {
-            // A leader alone, which does not know it yet.
+            // Isolate the leader. It doesn't notice at once.
             let leader = net.leader().unwrap_or(member);
             net.partition(&[leader]);
         }
         4 => net.heal(),
         5 => {
-            // It sleeps through its own replacement, and wakes up believing that it leads.
+            // Freeze the leader until it has been replaced, so that it resumes as a stale leader.
             let leader = net.leader().unwrap_or(member);
             net.freeze(leader);
         }
@@ -72,13 +72,13 @@ fn fault(net: &mut Net, rng: &mut Rng) {
 }
 
 /// Runs a random schedule with clients. Returns their history and the number of leaders.
-fn seen_by_clients(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
+fn client_history(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
     let rng = &mut Rng::keyed(seed, Domain::Schedule, 3, 0);
     let mut net = Net::new(config(MEMBERS), seed);
     net.start_all();
     net.run_until(10 * S, |net| net.leader().is_some());
     net.latency_us = (MS, [3, 20][rng.below(2) as usize] * MS);
-    let client = |name| Client { name, member: 0, key: 0, since_us: 0, waits: Waits::Nothing };
+    let client = |name| Client { name, member: 0, key: 0, since_us: 0, awaiting: Awaiting::Nothing };
     let mut clients: Vec<_> = (0..CLIENTS).map(client).collect();
     let (mut events, mut calls, mut next_name, mut ctx) = (Vec::new(), 0, CLIENTS, 0);
     let end_us = net.now + 10 * S;
@@ -89,32 +89,32 @@ fn seen_by_clients(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
             let Client { name, member, key, .. } = *client;
             let at_us = net.now;
             let mut say = |key, what| events.push(Event { at_us, client: name, server: member, key, what });
-            // A member that has died answers nobody any more, even if it is up again.
-            let late = at_us > client.since_us + PATIENCE_US || net.nodes[member].zab.is_none();
-            match client.waits {
-                Waits::Word(word, reads) if net.nodes[member].applied.iter().any(|(_, w)| *w == word) => {
-                    say(key_of(word), What::Written);
+            // A crashed member never answers its pending requests, even after a restart.
+            let late = at_us > client.since_us + TIMEOUT_US || net.nodes[member].zab.is_none();
+            match client.awaiting {
+                Awaiting::Write(write, reads) if net.nodes[member].applied.iter().any(|(_, w)| *w == write) => {
+                    say(key_of(write), What::Written);
                     if reads {
                         say(key, What::Read(value(&net, member, key)));
                     }
-                    client.waits = Waits::Nothing;
+                    client.awaiting = Awaiting::Nothing;
                 }
-                Waits::Sync(ctx) if net.nodes[member].zab.is_some() && net.nodes[member].synced.contains(&ctx) => {
+                Awaiting::Sync(ctx) if net.nodes[member].zab.is_some() && net.nodes[member].synced.contains(&ctx) => {
                     say(key, What::Read(value(&net, member, key)));
-                    client.waits = Waits::Nothing;
+                    client.awaiting = Awaiting::Nothing;
                 }
-                Waits::Word(word, reads) if late => {
-                    say(key_of(word), What::GaveUp);
+                Awaiting::Write(write, reads) if late => {
+                    say(key_of(write), What::GaveUp);
                     if reads {
                         say(key, What::GaveUp);
                     }
-                    (client.waits, client.name, next_name) = (Waits::Nothing, next_name, next_name + 1);
+                    (client.awaiting, client.name, next_name) = (Awaiting::Nothing, next_name, next_name + 1);
                 }
-                Waits::Sync(_) if late => {
+                Awaiting::Sync(_) if late => {
                     say(key, What::GaveUp);
-                    (client.waits, client.name, next_name) = (Waits::Nothing, next_name, next_name + 1);
+                    (client.awaiting, client.name, next_name) = (Awaiting::Nothing, next_name, next_name + 1);
                 }
-                Waits::Nothing if calls < OPERATIONS && rng.below(6) == 0 => {
+                Awaiting::Nothing if calls < OPERATIONS && rng.below(6) == 0 => {
                     let member = rng.below(MEMBERS as u64) as usize;
                     if !net.nodes[member].serves() {
                         continue;
@@ -129,15 +129,15 @@ fn seen_by_clients(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
                         client.key = rng.below(KEYS.into()) as u32;
                         call(client.key, Op::Read);
                         net.sync(member, ctx);
-                        client.waits = Waits::Sync(ctx);
+                        client.awaiting = Awaiting::Sync(ctx);
                     } else {
-                        let word = net.propose(member);
-                        call(key_of(word), Op::Write(word));
-                        client.key = key_of(word + 1);
+                        let write = net.propose(member);
+                        call(key_of(write), Op::Write(write));
+                        client.key = key_of(write + 1);
                         if reads {
                             call(client.key, Op::Read);
                         }
-                        client.waits = Waits::Word(word, reads);
+                        client.awaiting = Awaiting::Write(write, reads);
                     }
                 }
                 _ => {}
@@ -148,23 +148,23 @@ fn seen_by_clients(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
         }
     }
     for client in &clients {
-        let Client { name, member, key, waits, .. } = *client;
+        let Client { name, member, key, awaiting, .. } = *client;
         let mut gave_up = |key| {
             events.push(Event { at_us: end_us, client: name, server: member, key, what: What::GaveUp });
         };
-        match waits {
-            Waits::Nothing => {}
-            Waits::Sync(_) => gave_up(key),
-            Waits::Word(word, reads) => {
-                gave_up(key_of(word));
+        match awaiting {
+            Awaiting::Nothing => {}
+            Awaiting::Sync(_) => gave_up(key),
+            Awaiting::Write(write, reads) => {
+                gave_up(key_of(write));
                 if reads {
                     gave_up(key);
                 }
             }
         }
     }
-    assert_eq!(net.judge.wrong, None, "seed {seed}");
-    (events, net.judge.epochs())
+    assert_eq!(net.checker.violation, None, "seed {seed}");
+    (events, net.checker.epochs())
 }
 
 fn first_fault(events: &[Event]) -> Option<(u32, Vec<Event>)> {
@@ -172,10 +172,10 @@ fn first_fault(events: &[Event]) -> Option<(u32, Vec<Event>)> {
 }
 
 #[test]
-fn writes_and_reads_behind_a_write_are_linearizable() {
+fn writes_and_reads_after_a_write_are_linearizable() {
     let (mut reads, mut epochs) = (0, 0);
     for seed in seeds(150) {
-        let (events, leaders) = seen_by_clients(seed, Reads::Write, true);
+        let (events, leaders) = client_history(seed, Reads::Write, true);
         if let Some((key, events)) = first_fault(&events) {
             panic!("seed {seed}, key {key}: not linearizable\n{}", tell(&events));
         }
@@ -186,10 +186,10 @@ fn writes_and_reads_behind_a_write_are_linearizable() {
 }
 
 #[test]
-fn sync_and_read_is_linearizable_as_long_as_one_leader_stays() {
+fn sync_then_read_is_linearizable_without_a_leader_change() {
     let mut reads = 0;
     for seed in seeds(150) {
-        let (events, leaders) = seen_by_clients(seed, Reads::Sync, false);
+        let (events, leaders) = client_history(seed, Reads::Sync, false);
         assert_eq!(leaders, 1, "seed {seed}");
         if let Some((key, events)) = first_fault(&events) {
             panic!("seed {seed}, key {key}: not linearizable\n{}", tell(&events));
@@ -202,43 +202,43 @@ fn sync_and_read_is_linearizable_as_long_as_one_leader_stays() {
 /// `sync` is not linearizable once another leader is established, as in real ZooKeeper. Random schedules rarely hit the window
 /// between a leader resuming and its next quorum check.
 #[test]
-fn a_leader_that_slept_through_its_replacement_answers_a_sync() {
+fn a_stale_leader_answers_a_sync() {
     let mut net = Net::established(MEMBERS);
-    let old = net.leader().expect("it is established");
+    let old = net.leader().expect("a new leader is established");
     net.freeze(old);
     net.partition(&[old]);
-    assert!(net.run_until(20 * S, |net| net.leader().is_some_and(|leader| leader != old)), "{}", net.tell());
-    let new = net.leader().expect("just seen");
+    assert!(net.run_until(20 * S, |net| net.leader().is_some_and(|leader| leader != old)), "{}", net.format_notes());
+    let new = net.leader().expect("checked above");
     let event = |at_us, client, server, key, what| Event { at_us, client, server, key, what };
     let begun = net.now;
-    let word = net.propose(new);
-    let key = key_of(word);
-    assert!(net.run_until(S, |net| net.values(new).contains(&word)));
+    let write = net.propose(new);
+    let key = key_of(write);
+    assert!(net.run_until(S, |net| net.values(new).contains(&write)));
     let written = net.now;
     net.run(MS);
     net.thaw(old);
     let asked = net.now;
     net.sync(old, 1);
-    assert_eq!(net.nodes[old].synced, [1], "it asks nobody");
+    assert_eq!(net.nodes[old].synced, [1], "the stale leader answers without a quorum");
     let read = value(&net, old, key);
     let events = [
-        event(begun, 0, new, key, What::Call(Op::Write(word))),
+        event(begun, 0, new, key, What::Call(Op::Write(write))),
         event(written, 0, new, key, What::Written),
         event(asked, 1, old, key, What::Call(Op::Read)),
         event(net.now, 1, old, key, What::Read(read)),
     ];
     assert!(!is_linearizable(&events), "{}", tell(&events));
     net.run(S);
-    assert!(!net.nodes[old].serves(), "it soon notices");
+    assert!(!net.nodes[old].serves(), "the stale leader soon steps down");
 }
 
 /// Returns a value's position in the history; 0 is before the first.
-fn place(net: &Net, word: u32) -> usize {
-    net.judge.history.iter().position(|(_, known)| *known == word).map_or(0, |at| at + 1)
+fn position_of(net: &Net, write: u32) -> usize {
+    net.checker.history.iter().position(|(_, known)| *known == write).map_or(0, |at| at + 1)
 }
 
 #[test]
-fn a_session_that_stays_with_one_member_never_goes_back() {
+fn a_session_on_one_member_has_monotonic_reads() {
     let (mut own, mut roaming_back) = (0, 0);
     for seed in seeds(100) {
         let rng = &mut Rng::keyed(seed, Domain::Schedule, 4, 0);
@@ -253,22 +253,22 @@ fn a_session_that_stays_with_one_member_never_goes_back() {
             net.run(pause_us);
             for member in 0..MEMBERS {
                 if !net.nodes[member].serves() {
-                    // The connection of the session is gone with the service.
+                    // The session's connection closes when the member stops serving.
                     (seen[member], written[member]) = ([0; KEYS as usize], None);
                     continue;
                 }
-                let applied = |word: &u32| net.nodes[member].applied.iter().any(|(_, known)| known == word);
-                if let Some(word) = written[member].filter(applied) {
-                    let key = key_of(word) as usize;
-                    seen[member][key] = seen[member][key].max(place(&net, word));
+                let applied = |write: &u32| net.nodes[member].applied.iter().any(|(_, known)| known == write);
+                if let Some(write) = written[member].filter(applied) {
+                    let key = key_of(write) as usize;
+                    seen[member][key] = seen[member][key].max(position_of(&net, write));
                     (written[member], own) = (None, own + 1);
                 } else if written[member].is_none() && rng.below(6) == 0 {
                     written[member] = Some(net.propose(member));
                 }
                 let key = rng.below(KEYS.into()) as u32;
-                let at = place(&net, value(&net, member, key));
+                let at = position_of(&net, value(&net, member, key));
                 let key = key as usize;
-                assert!(at >= seen[member][key], "seed {seed}: a session at member {member} goes back");
+                assert!(at >= seen[member][key], "seed {seed}: a session at member {member} read older data");
                 roaming_back += usize::from(at < roaming[key]);
                 (seen[member][key], roaming[key]) = (at, at);
             }

@@ -22,7 +22,7 @@ fn propose(net: &mut Net, node: usize, values: u32) {
 }
 
 fn all_serve(net: &mut Net) -> u64 {
-    assert!(net.run_until(20 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.tell());
+    assert!(net.run_until(20 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.format_notes());
     let since = net.now;
     net.run(100 * MS);
     since
@@ -30,12 +30,12 @@ fn all_serve(net: &mut Net) -> u64 {
 
 fn all_agree(net: &Net) {
     for node in &net.nodes {
-        assert_eq!(node.applied, net.judge.history, "{}", net.tell());
+        assert_eq!(node.applied, net.checker.history, "{}", net.format_notes());
     }
 }
 
 #[test]
-fn who_missed_a_little_is_sent_the_difference() {
+fn a_follower_that_is_slightly_behind_gets_a_diff() {
     let mut net = Net::established(3);
     propose(&mut net, 2, 5);
     net.crash_process(0);
@@ -43,32 +43,32 @@ fn who_missed_a_little_is_sent_the_difference() {
     let since = net.now;
     net.start(0);
     all_serve(&mut net);
-    assert_eq!(mode(&net, 0, since), [(SyncMode::Diff, Zxid::new(1, 5))], "{}", net.tell());
+    assert_eq!(mode(&net, 0, since), [(SyncMode::Diff, Zxid::new(1, 5))], "{}", net.format_notes());
     all_agree(&net);
 }
 
 #[test]
-fn who_missed_more_than_is_kept_is_sent_a_snapshot() {
+fn a_follower_behind_the_retained_log_gets_a_snapshot() {
     let mut net = Net::established(3);
     net.crash_process(0);
-    // Of 300, the newest 40 and what is behind the last snapshot are kept, in whole chunks.
+    // Of 300 transactions, the newest 40 and those after the last snapshot are retained, in whole chunks.
     propose(&mut net, 2, 300);
-    let log = net.nodes[2].zab.as_ref().expect("it runs").storage().history();
+    let log = net.nodes[2].zab.as_ref().expect("the process is running").storage().history();
     assert!((40..120).contains(&log.len()) && log.floor() > Zxid::ZERO, "{} kept", log.len());
     let since = net.now;
     net.start(0);
     all_serve(&mut net);
-    assert_eq!(mode(&net, 0, since), [(SyncMode::Snap, Zxid::ZERO)], "{}", net.tell());
+    assert_eq!(mode(&net, 0, since), [(SyncMode::Snap, Zxid::ZERO)], "{}", net.format_notes());
     all_agree(&net);
-    // And it survives a restart of all of them.
+    // The data survives a restart of all members.
     (0..3).for_each(|node| net.crash_process(node));
     net.start_all();
     all_serve(&mut net);
     all_agree(&net);
 }
 
-/// Member 2 leads, and has a proposal on its disk that nobody else has received, when its machine dies.
-fn with_a_proposal_of_its_own() -> Net {
+/// Crashes the leader, member 2, with a proposal on its disk that no other member has received.
+fn with_unreplicated_proposal() -> Net {
     let mut net = Net::established(3);
     propose(&mut net, 2, 3);
     net.partition(&[2]);
@@ -76,32 +76,32 @@ fn with_a_proposal_of_its_own() -> Net {
     assert_eq!(net.nodes[2].disk.log.last(), Zxid::new(1, 4));
     net.crash_machine(2, 0);
     net.heal();
-    assert!(net.run_until(10 * S, |net| net.leader() == Some(1)), "{}", net.tell());
+    assert!(net.run_until(10 * S, |net| net.leader() == Some(1)), "{}", net.format_notes());
     net
 }
 
 #[test]
-fn the_proposal_of_a_dead_leader_that_nobody_else_has_is_truncated() {
-    let mut net = with_a_proposal_of_its_own();
+fn a_crashed_leaders_unreplicated_proposal_is_truncated() {
+    let mut net = with_unreplicated_proposal();
     let since = net.now;
     net.start(2);
     all_serve(&mut net);
-    assert_eq!(mode(&net, 2, since), [(SyncMode::Trunc, Zxid::new(1, 4))], "{}", net.tell());
+    assert_eq!(mode(&net, 2, since), [(SyncMode::Trunc, Zxid::new(1, 4))], "{}", net.format_notes());
     let truncated = |note: &Note| *note == Note::Truncated { to: Zxid::new(1, 3), dropped: 1 };
-    assert!(net.nodes[2].said(since, truncated).is_some());
+    assert!(net.nodes[2].first_note(since, truncated).is_some());
     assert_eq!(net.nodes[2].disk.log.last(), Zxid::new(1, 3));
     all_agree(&net);
 }
 
 #[test]
-fn what_is_under_way_follows_a_truncation() {
-    let mut net = with_a_proposal_of_its_own();
+fn outstanding_proposals_are_sent_after_trunc() {
+    let mut net = with_unreplicated_proposal();
     net.nodes[0].sync_us = (400 * MS, 400 * MS);
     let value = net.propose(1);
     net.run(10 * MS);
     let since = net.now;
     net.start(2);
-    assert!(net.run_until(300 * MS, |net| net.values(2).contains(&value)), "{}", net.tell());
+    assert!(net.run_until(300 * MS, |net| net.values(2).contains(&value)), "{}", net.format_notes());
     assert_eq!(mode(&net, 2, since), [(SyncMode::Trunc, Zxid::new(1, 4))]);
     assert!(!net.values(0).contains(&value) || net.now - since < 400 * MS, "its acknowledgement made the quorum");
     net.run(S);
@@ -109,22 +109,22 @@ fn what_is_under_way_follows_a_truncation() {
 }
 
 #[test]
-fn a_history_is_not_truncated_across_the_border_of_an_epoch() {
-    let mut net = with_a_proposal_of_its_own();
+fn a_history_is_not_truncated_across_epochs() {
+    let mut net = with_unreplicated_proposal();
     propose(&mut net, 1, 2);
     let since = net.now;
     net.start(2);
     all_serve(&mut net);
-    // 1.4 is not what the others have behind 1.3, and they have gone on with 2.1.
-    assert_eq!(mode(&net, 2, since), [(SyncMode::Snap, Zxid::new(1, 4))], "{}", net.tell());
+    // The others don't have 1.4: in their history, 2.1 follows 1.3.
+    assert_eq!(mode(&net, 2, since), [(SyncMode::Snap, Zxid::new(1, 4))], "{}", net.format_notes());
     all_agree(&net);
 }
 
 #[test]
-fn the_proposal_of_a_dead_leader_that_its_successor_has_is_kept() {
+fn a_crashed_leaders_proposal_is_kept_if_its_successor_has_it() {
     let mut net = Net::established(3);
     propose(&mut net, 2, 3);
-    // Only member 0 receives it, and nobody learns that it did.
+    // Only member 0 receives the proposal, and its acknowledgement is lost.
     net.cut(2, 1);
     net.cut(0, 2);
     let value = net.propose(2);
@@ -132,22 +132,22 @@ fn the_proposal_of_a_dead_leader_that_its_successor_has_is_kept() {
     assert!((0..3).all(|node| !net.values(node).contains(&value)), "it is not committed");
     net.crash_machine(2, 0);
     net.heal();
-    assert!(net.run_until(10 * S, |net| net.leader().is_some()), "{}", net.tell());
+    assert!(net.run_until(10 * S, |net| net.leader().is_some()), "{}", net.format_notes());
     assert_eq!(net.leader(), Some(0), "the longer history wins over the higher member");
     net.run(100 * MS);
-    assert!(net.values(0).contains(&value) && net.values(1).contains(&value), "{}", net.tell());
+    assert!(net.values(0).contains(&value) && net.values(1).contains(&value), "{}", net.format_notes());
     net.start(2);
     all_serve(&mut net);
     all_agree(&net);
 }
 
 #[test]
-fn who_is_synchronised_under_load_misses_nothing() {
+fn a_follower_synchronised_under_load_misses_nothing() {
     let mut net = Net::established(3);
     propose(&mut net, 2, 5);
     net.crash_process(0);
     net.run(100 * MS);
-    // Everything that member 0 is to learn takes 20 ms, and every 2 ms there is more.
+    // Messages to member 0 take 20 ms, and there is a new proposal every 2 ms.
     net.latency_us = (20 * MS, 20 * MS);
     let since = net.now;
     net.start(0);
@@ -156,8 +156,8 @@ fn who_is_synchronised_under_load_misses_nothing() {
         net.run(2 * MS);
     }
     net.run(S);
-    assert_eq!(mode(&net, 0, since).len(), 1, "the first attempt is enough\n{}", net.tell());
-    assert_eq!(net.judge.history.len(), 205);
+    assert_eq!(mode(&net, 0, since).len(), 1, "the first attempt is enough\n{}", net.format_notes());
+    assert_eq!(net.checker.history.len(), 205);
     all_agree(&net);
 }
 
@@ -166,13 +166,13 @@ fn a_leader_that_dies_before_it_is_established_leaves_its_epoch_unused() {
     let mut net = Net::established(3);
     net.crash_process(2);
     let proposed = |note: &Note| matches!(note, Note::EpochAccepted { epoch: 2 });
-    assert!(net.run_until(S, |net| net.nodes[0].said(0, proposed).is_some()), "{}", net.tell());
+    assert!(net.run_until(S, |net| net.nodes[0].first_note(0, proposed).is_some()), "{}", net.format_notes());
     net.crash_machine(1, 9);
     assert!(!net.nodes[1].serves() && net.nodes[0].disk.accepted_epoch == 2 && net.nodes[0].disk.current_epoch == 1);
     net.start(2);
-    assert!(net.run_until(20 * S, |net| net.leader().is_some()), "{}", net.tell());
+    assert!(net.run_until(20 * S, |net| net.leader().is_some()), "{}", net.format_notes());
     let leader = net.leader().expect("there is one");
-    assert_eq!(net.nodes[leader].disk.current_epoch, 3, "{}", net.tell());
+    assert_eq!(net.nodes[leader].disk.current_epoch, 3, "{}", net.format_notes());
     net.start(1);
     all_serve(&mut net);
     all_agree(&net);

@@ -10,11 +10,11 @@ use ha_lab_sim::{
 };
 use ha_lab_test_support::sampling::seeds;
 
-use super::judge::Applied;
+use super::checker::Applied;
 use super::net::{Lab, MS, S, config, id};
 use crate::zab::{self, Brief, Config, Durable, Effect, LookingReason, Message, Note, Timer, Write, Zab};
 
-/// A system of nothing but members.
+/// A system that consists only of members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Ensemble;
 
@@ -24,7 +24,7 @@ struct Member {
     applied: Vec<Applied>,
 }
 
-/// Broadcast this.
+/// A command to broadcast a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Propose(u32);
 
@@ -151,7 +151,7 @@ impl Run {
         self.world.apply(Origin::Hand, fault, &mut self.notes);
     }
 
-    /// All deliver prefixes of one history, and no epoch has two leaders.
+    /// Checks that all members deliver prefixes of one history, and that no epoch has two leaders.
     fn check(&mut self) {
         let seed = self.seed;
         for (machine, member) in self.world.machines() {
@@ -181,13 +181,13 @@ impl Run {
         members.filter(leads).map(|(id, _)| id).next()
     }
 
-    fn said(&self, since: u64, which: impl Fn(&Note) -> bool) -> Option<u64> {
+    fn first_note(&self, since: u64, which: impl Fn(&Note) -> bool) -> Option<u64> {
         self.notes.0.iter().find(|(at, _, note)| *at >= since && which(note)).map(|(at, ..)| at - since)
     }
 }
 
 #[test]
-fn in_the_lab_a_dead_process_is_missed_at_once_and_a_dead_machine_after_sync_limit() {
+fn a_process_crash_is_detected_at_once_and_a_machine_crash_after_sync_limit() {
     let lost = |note: &Note| matches!(note, Note::LostLeader { .. });
     let established = |note: &Note| matches!(note, Note::Established { leading: true, .. });
     let outage = |fault: fn(MachineId) -> Fault<Ensemble>| {
@@ -196,8 +196,8 @@ fn in_the_lab_a_dead_process_is_missed_at_once_and_a_dead_machine_after_sync_lim
         assert_eq!(run.leader(), Some(id(2)), "{:?}", run.notes.0);
         run.apply(&fault(id(2)));
         run.run(10 * S);
-        let missed = run.said(5 * S, lost).expect("the leader is lost");
-        (missed, run.said(5 * S, established).expect("another is established"))
+        let missed = run.first_note(5 * S, lost).expect("the leader is lost");
+        (missed, run.first_note(5 * S, established).expect("a new leader is established"))
     };
     let (process_missed, process_back) = outage(Fault::ProcessCrash);
     let (machine_missed, machine_back) = outage(Fault::MachineCrash);
@@ -207,7 +207,7 @@ fn in_the_lab_a_dead_process_is_missed_at_once_and_a_dead_machine_after_sync_lim
 }
 
 #[test]
-fn in_the_lab_all_deliver_one_history_and_what_was_broken_heals() {
+fn random_faults_keep_one_history_and_the_ensemble_recovers() {
     for seed in seeds(300) {
         let rng = &mut Rng::keyed(seed, Domain::Schedule, 1, 0);
         let members = [3, 5, 4, 1][rng.below(4) as usize];
@@ -242,7 +242,7 @@ fn in_the_lab_all_deliver_one_history_and_what_was_broken_heals() {
         run.run(40 * S);
         let leader = if members == 1 { Some(id(0)) } else { run.leader() };
         let replay = format!("HALAB_SEED={seed} cargo test --locked --profile checked --lib zab::tests::world");
-        let leader = leader.unwrap_or_else(|| panic!("seed {seed}: nobody leads; replay: {replay}\n{:?}", run.notes.0));
+        let leader = leader.unwrap_or_else(|| panic!("seed {seed}: no leader; replay: {replay}\n{:?}", run.notes.0));
         run.apply(&Fault::Command(leader, Propose(LAST)));
         run.run(2 * S);
         assert_eq!(run.history.last().map(|(_, value)| *value), Some(LAST), "seed {seed}; replay: {replay}");
@@ -250,12 +250,12 @@ fn in_the_lab_all_deliver_one_history_and_what_was_broken_heals() {
 }
 
 #[test]
-fn the_simulator_names_why_a_leader_was_lost() {
+fn the_trace_records_why_a_leader_was_lost() {
     let mut run = Run::new(3, 3);
     run.run(5 * S);
     run.apply(&Fault::partition(3, |machine| u8::from(machine == id(2))));
     run.run(5 * S);
     let stepped_down = |note: &Note| matches!(note, Note::SteppedDown { why: LookingReason::QuorumLost, .. });
     let silent = |note: &Note| matches!(note, Note::LostLeader { why: LookingReason::LeaderSilent, .. });
-    assert!(run.said(5 * S, stepped_down).is_some() && run.said(5 * S, silent).is_some());
+    assert!(run.first_note(5 * S, stepped_down).is_some() && run.first_note(5 * S, silent).is_some());
 }

@@ -8,7 +8,7 @@ use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, Unit, count, flag, ms
 use crate::ha::pool::RetryBudget;
 
 const MEAN_GAP_US: Micros = 800_000;
-const CANARY_US: Micros = 50_000;
+const PROBE_INTERVAL_US: Micros = 50_000;
 
 /// The clients and their workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -45,7 +45,7 @@ impl Default for ClientConfig {
             timeout_us: 2_500_000,
             attempts: 2,
             backoff_us: 500_000,
-            canary_us: Some(CANARY_US),
+            canary_us: Some(PROBE_INTERVAL_US),
             retry_budget: None,
         }
     }
@@ -60,7 +60,7 @@ impl HasOptions for ClientConfig {
         ms("timeout_us", MS, HOUR),
         count("attempts", 1, 20),
         ms("backoff_us", 0, HOUR),
-        ms("canary_us", MS, HOUR).or_none(CANARY_US),
+        ms("canary_us", MS, HOUR).or_none(PROBE_INTERVAL_US),
         part::<RetryBudget>("retry_budget"),
     ];
 }

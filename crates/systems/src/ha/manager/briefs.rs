@@ -12,7 +12,7 @@ use super::{raft, tree, zab};
 use crate::ha::brief::{Brief, Kind};
 use crate::ha::message::Refusal;
 
-fn is_probes(cmd: &Cmd) -> bool {
+fn is_probe(cmd: &Cmd) -> bool {
     cmd.request().is_some_and(|id| id.canary)
 }
 
@@ -25,7 +25,7 @@ pub(in crate::ha) fn raft_brief(message: &raft::Message<Cmd>) -> Brief {
         M::Vote { granted: false, pre, .. } => of(Kind::VoteRefused, Refusal::None as u32, u32::from(*pre)),
         M::Append { prev, entries, .. } => {
             let probes = |entry: &raft::Entry<Cmd>| match &entry.payload {
-                raft::Payload::Command(cmd) => is_probes(cmd),
+                raft::Payload::Command(cmd) => is_probe(cmd),
                 raft::Payload::Noop | raft::Payload::Members(_) => false,
             };
             let canary = !entries.is_empty() && entries.iter().all(probes);
@@ -39,7 +39,7 @@ pub(in crate::ha) fn raft_brief(message: &raft::Message<Cmd>) -> Brief {
         M::TimeoutNow { .. } => of(Kind::Handover, 0, 0),
         M::ReadIndex { ctx, .. } => of(Kind::ReadIndex, *ctx as u32, 0),
         M::Hello { answer, .. } => of(if *answer { Kind::CheckReply } else { Kind::Check }, 0, 0),
-        M::Propose { command, .. } => Brief { canary: is_probes(command), ..of(Kind::Forward, 0, 0) },
+        M::Propose { command, .. } => Brief { canary: is_probe(command), ..of(Kind::Forward, 0, 0) },
         M::ReadIndexReply { index, .. } => of(Kind::ReadIndexReply, index.unwrap_or(0), u32::from(index.is_some())),
     }
 }
@@ -49,12 +49,12 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
     let short = message.brief();
     let of = |kind| Brief { kind, canary: false, epoch: short.epoch, number: short.zxid.counter(), count: 0, lane: 0 };
     match message {
-        M::Notification(said) => Brief {
+        M::Notification(notification) => Brief {
             kind: Kind::Notification,
             canary: false,
-            epoch: said.vote.peer_epoch,
-            number: said.vote.leader.number().into(),
-            count: said.state as u32 | said.vote.round << 8,
+            epoch: notification.vote.peer_epoch,
+            number: notification.vote.leader.number().into(),
+            count: notification.state as u32 | notification.vote.round << 8,
             lane: 0,
         },
         M::FollowerInfo { .. } => of(Kind::FollowerInfo),
@@ -67,13 +67,13 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
         M::History(records) => Brief { count: records.len() as u32, ..of(Kind::History) },
         M::NewLeader { .. } => of(Kind::NewLeader),
         M::UpToDate => of(Kind::UpToDate),
-        M::Propose(record) => Brief { canary: is_probes(&record.txn), ..of(Kind::Propose) },
+        M::Propose(record) => Brief { canary: is_probe(&record.txn), ..of(Kind::Propose) },
         M::Ack(_) => of(Kind::Ack),
         M::Commit(_) => of(Kind::Commit),
         M::Designate(leader) => Brief { number: leader.number().into(), ..of(Kind::Designate) },
         M::Ping => of(Kind::Heartbeat),
         M::Pong(_) => of(Kind::HeartbeatReply),
-        M::Request(cmd) => Brief { canary: is_probes(cmd), ..of(Kind::Forward) },
+        M::Request(cmd) => Brief { canary: is_probe(cmd), ..of(Kind::Forward) },
         M::SyncRequest(ctx) => Brief { number: *ctx as u32, ..of(Kind::SyncRequest) },
         M::SyncReply(ctx) => Brief { number: *ctx as u32, ..of(Kind::SyncReply) },
     }
@@ -91,7 +91,7 @@ pub(in crate::ha) fn registry_brief(message: &registry::Message) -> Brief {
         M::Kept { round } | M::ForwardKept { round, kept: true, .. } => of(Kind::Kept, *round, 0),
         M::ForwardKept { claim, kept: false, .. } => of(Kind::ClaimGone, claim.1, 0),
         M::Gone { lease } => of(Kind::ClaimGone, *lease, 0),
-        M::Order { order, .. } | M::ForwardOrder { order, .. } => order_brief(*order),
+        M::Order { order, .. } | M::ForwardOrder { order, .. } => command_brief(*order),
         M::Ordered { outcome: Outcome::Done(revision), .. } => of(Kind::Ordered, *revision, 1),
         M::Ordered { outcome: Outcome::Refused, .. } => of(Kind::Ordered, 0, 0),
         M::Look { path, watch, .. } => of(Kind::Look, path.number().map_or(0, |number| number + 1), u32::from(*watch)),
@@ -105,7 +105,7 @@ pub(in crate::ha) fn registry_brief(message: &registry::Message) -> Brief {
 }
 
 /// Summarizes a registry command: its token, its worker or shard, and its kind.
-fn order_brief(order: RegistryCommand) -> Brief {
+fn command_brief(order: RegistryCommand) -> Brief {
     let (epoch, number, count) = match order {
         RegistryCommand::Grant { worker, .. } => (0, worker, 1),
         RegistryCommand::Revoke { worker, lease } => (lease, worker, 2),

@@ -44,7 +44,7 @@ impl<'a> LogRef<'a> {
     pub fn last(self) -> Pos {
         match self {
             Self::Data(log) => log.last(),
-            Self::Raft(log) => place(log.last()),
+            Self::Raft(log) => to_pos(log.last()),
             Self::Zab(log) => Pos { epoch: log.last().epoch(), index: self.last_index() },
         }
     }
@@ -53,7 +53,7 @@ impl<'a> LogRef<'a> {
     pub fn pos(self, index: u32) -> Option<Pos> {
         match self {
             Self::Data(log) => log.pos(index),
-            Self::Raft(log) => log.pos(index).map(place),
+            Self::Raft(log) => log.pos(index).map(to_pos),
             Self::Zab(log) if index == zab_base(log) => Some(Pos { epoch: log.floor().epoch(), index }),
             Self::Zab(_) => self.get(index).map(|entry| Pos { epoch: entry.epoch, index }),
         }
@@ -64,12 +64,12 @@ impl<'a> LogRef<'a> {
         match self {
             Self::Data(log) => log.get(index).copied(),
             Self::Raft(log) => log.get(index).map(|entry| match &entry.payload {
-                raft::Payload::Command(cmd) => said(entry.term, cmd),
-                raft::Payload::Noop | raft::Payload::Members(_) => said(entry.term, &OPENS),
+                raft::Payload::Command(cmd) => to_entry(entry.term, cmd),
+                raft::Payload::Noop | raft::Payload::Members(_) => to_entry(entry.term, &TERM_START),
             }),
             Self::Zab(log) => {
                 let record = log.get(index.checked_sub(zab_base(log) + 1)?)?;
-                Some(said(record.zxid.epoch(), &record.txn))
+                Some(to_entry(record.zxid.epoch(), &record.txn))
             }
         }
     }
@@ -92,7 +92,7 @@ impl<'a> LogRef<'a> {
             },
             Self::Zab(log) => &log.get(index.checked_sub(zab_base(log) + 1)?)?.txn,
         };
-        if let Cmd::Order(decree) = cmd { Some(decree.order) } else { None }
+        if let Cmd::Order(logged) = cmd { Some(logged.order) } else { None }
     }
 
     /// Returns the transaction with this zxid, if this is a Zab log that contains it.
@@ -100,25 +100,25 @@ impl<'a> LogRef<'a> {
         let Self::Zab(log) = self else { return None };
         let zxid = zab::Zxid::new(epoch, counter);
         let record = log.get(log.place_behind(zxid).checked_sub(1)?)?;
-        (record.zxid == zxid).then(|| said(epoch, &record.txn))
+        (record.zxid == zxid).then(|| to_entry(epoch, &record.txn))
     }
 }
 
 /// The no-op with which a leader opens its term.
-const OPENS: Cmd = Cmd::Write { request: None, op: NOTHING };
+const TERM_START: Cmd = Cmd::Write { request: None, op: NO_OP };
 
 /// The operation of an entry that no client requested. For registry commands, see [`LogRef::order`].
-const NOTHING: Op = Op { kind: OpKind::Read, key: 0 };
+const NO_OP: Op = Op { kind: OpKind::Read, key: 0 };
 
-fn said(epoch: u32, cmd: &Cmd) -> Entry {
+fn to_entry(epoch: u32, cmd: &Cmd) -> Entry {
     match *cmd {
         Cmd::Write { request, op } => Entry { epoch, request, op },
-        Cmd::Order(_) | Cmd::Members(_) => Entry { epoch, request: None, op: NOTHING },
+        Cmd::Order(_) | Cmd::Members(_) => Entry { epoch, request: None, op: NO_OP },
     }
 }
 
 /// Converts a Raft log position to the metrics recorder's form.
-pub(super) fn place(pos: raft::Pos) -> Pos {
+pub(super) fn to_pos(pos: raft::Pos) -> Pos {
     Pos { epoch: pos.term, index: pos.index }
 }
 

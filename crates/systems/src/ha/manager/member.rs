@@ -1,7 +1,7 @@
 //! One member of the ensemble: a protocol core, the replicated state machine, and the waiting clients.
 //!
 //! 1. A client's write goes to the leader, which proposes it (`raft`), or to any member, which forwards it to the
-//!    leader (`zab`, and `passed` as in etcd). Once committed, the write is applied, and the client gets its log
+//!    leader (`zab`, and `forwarding` as in etcd). Once committed, the write is applied, and the client gets its log
 //!    position.
 //! 2. A local read is answered from the applied state. A linearizable read first asks the core: the Raft leader
 //!    confirms that it still leads (Ongaro §6.4), and a Zab member waits for a `sync`.
@@ -22,26 +22,26 @@
 //! again as a new server (Ongaro §4; ZooKeeper's `reconfig`).
 
 mod checks;
-mod inside;
-mod passed;
+mod forwarding;
 mod peers;
 mod raft;
 mod registry;
 mod session;
 mod stall;
 mod ticks;
+mod view;
 mod zab;
 
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use forwarding::ForwardedWrite;
 use ha_lab_sim::{Input, LocalTime, MachineId, Outbox, Ticket};
-pub use inside::CoreRef;
 use litemap::LiteMap;
-use passed::Passed;
 use raft::RaftCore;
-use registry::Desk;
+use registry::RegistryServer;
 use session::Session;
+pub use view::CoreRef;
 use zab::ZabCore;
 
 use super::config::{EnsembleConfig, Protocol, Reads};
@@ -65,16 +65,16 @@ pub struct Member {
     /// The state machine, with all committed entries applied.
     state: Rc<State>,
     /// Writes that wait for their commit, oldest first.
-    writes: VecDeque<Waiting>,
+    writes: VecDeque<PendingWrite>,
     /// Raft: writes that wait for a leader or were forwarded to one, oldest first.
-    passed: VecDeque<Passed>,
+    forwarded: VecDeque<ForwardedWrite>,
     /// Reads that wait for the core, oldest first, each with its number.
-    reads: VecDeque<(u64, Asked)>,
+    reads: VecDeque<(u64, ClientRequest)>,
     next_read: u64,
     /// This member's leadership, if it is leader.
-    reign: Option<Reign>,
+    leadership: Option<Leadership>,
     /// On a Zab leader: a membership change that waits for the new member to synchronize.
-    wish: Option<Change>,
+    pending_change: Option<Change>,
     /// The last leader followed, and its term or epoch.
     followed: Option<(MachineId, u32)>,
     /// The newest term or epoch in which this member led or followed.
@@ -93,7 +93,7 @@ pub struct Member {
     /// ZooKeeper: the clients with an open or pending session on this member.
     sessions: LiteMap<MachineId, Session>,
     /// In a cluster's manager: the state of the workers and balancers that this member serves.
-    desk: Desk,
+    registry_server: RegistryServer,
 }
 
 /// The protocol.
@@ -105,7 +105,7 @@ enum Core {
 
 /// The state of a member's leadership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Reign {
+struct Leadership {
     /// Term or epoch.
     epoch: u32,
     /// The end of the inherited log.
@@ -118,7 +118,7 @@ struct Reign {
 
 /// A request, and whom to answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Asked {
+struct ClientRequest {
     from: MachineId,
     id: RequestId,
     attempt: u8,
@@ -128,8 +128,8 @@ struct Asked {
 
 /// A write that waits for its commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Waiting {
-    asked: Asked,
+struct PendingWrite {
+    request: ClientRequest,
     /// The write's log position, if this member knows it.
     at: Option<Pos>,
 }
@@ -156,11 +156,11 @@ impl Member {
             core,
             state,
             writes: VecDeque::new(),
-            passed: VecDeque::new(),
+            forwarded: VecDeque::new(),
             reads: VecDeque::new(),
             next_read: 0,
-            reign: None,
-            wish: None,
+            leadership: None,
+            pending_change: None,
             followed: None,
             epoch: 0,
             heard_at: LocalTime::default(),
@@ -170,7 +170,7 @@ impl Member {
             stopping: false,
             admission: None,
             sessions: LiteMap::new(),
-            desk: Desk::default(),
+            registry_server: RegistryServer::default(),
             config,
         }
     }
@@ -191,7 +191,7 @@ impl Member {
             Input::Start => self.start(now, first, out),
             // This is the most frequent input, so avoid moving it around.
             Input::Message { from, body: Message::Raft(body), .. } if !self.outside => {
-                self.raft(now, super::raft::Input::Message { from, body }, None, out);
+                self.step_raft(now, super::raft::Input::Message { from, body }, None, out);
             }
             Input::Message { from, body, .. } => self.message(now, from, body, out),
             Input::Command(command) => self.command(now, command, out),
@@ -201,7 +201,7 @@ impl Member {
             }
             _ if self.outside => {}
             Input::Timer(Timer::Registry(timer)) => self.registry_timer(now, timer, out),
-            Input::Timer(Timer::Passed) => self.passed_is_late(now, out),
+            Input::Timer(Timer::Passed) => self.expire_forwarded(now, out),
             Input::Timer(Timer::Session(client)) => {
                 self.session_opened(now, MachineId::from_index(client.into()), out);
             }
@@ -210,25 +210,25 @@ impl Member {
                     self.client_closed(peer);
                     self.sessions.remove(&peer);
                 }
-                self.hand_on(now, &input, out);
+                self.step_core(now, &input, out);
             }
         }
     }
 
     /// Passes any other input to the core.
-    fn hand_on(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) {
+    fn step_core(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) {
         match &mut self.core {
             Core::Raft(core) => {
                 if let Input::Closed { peer, .. } = input {
                     core.peers.closed(*peer);
                 }
                 if let Some(input) = core.input(input) {
-                    self.raft(now, input, None, out);
+                    self.step_raft(now, input, None, out);
                 }
             }
             Core::Zab(_) => {
                 if let Some(input) = ZabCore::input(input) {
-                    self.zab(now, input, None, out);
+                    self.step_zab(now, input, None, out);
                 }
             }
         }
@@ -243,9 +243,11 @@ impl Member {
         let warm = first && !self.config.cold_start;
         let leader = self.config.members()[0];
         match &self.core {
-            Core::Raft(_) if warm && self.me == leader => self.raft(now, super::raft::Input::TakeOffice, None, out),
+            Core::Raft(_) if warm && self.me == leader => {
+                self.step_raft(now, super::raft::Input::TakeOffice, None, out);
+            }
             Core::Zab(core) if warm && core.zab.voters().all().contains(self.me) => {
-                self.zab(now, super::zab::Input::Established { leader, epoch: 1 }, None, out);
+                self.step_zab(now, super::zab::Input::Established { leader, epoch: 1 }, None, out);
             }
             _ => self.begin(now, out),
         }
@@ -254,8 +256,8 @@ impl Member {
     /// Starts the core without a known leader.
     fn begin(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         match &self.core {
-            Core::Raft(_) => self.raft(now, super::raft::Input::Start, None, out),
-            Core::Zab(_) => self.zab(now, super::zab::Input::Start, None, out),
+            Core::Raft(_) => self.step_raft(now, super::raft::Input::Start, None, out),
+            Core::Zab(_) => self.step_zab(now, super::zab::Input::Start, None, out),
         }
     }
 
@@ -269,7 +271,7 @@ impl Member {
             // Even a member that takes no part replies. A client that waited for it would miss changes when it rejoins.
             Message::Registry(body) => self.registry_message(now, from, &body, out),
             _ if self.outside => {}
-            Message::Zab(body) => self.zab(now, super::zab::Input::Message { from, body }, None, out),
+            Message::Zab(body) => self.step_zab(now, super::zab::Input::Message { from, body }, None, out),
             _ => {}
         }
     }
@@ -277,10 +279,10 @@ impl Member {
     fn command(&mut self, now: LocalTime, command: Command, out: &mut Outbox<Ha>) {
         match command {
             Command::AddMember(who) => self.change(now, Change::AddVoter(who), out),
-            Command::BeAdded(standing) => self.come_in(standing, out),
+            Command::BeAdded(standing) => self.rejoin_empty(standing, out),
             Command::RemoveMember(who) => self.change(now, Change::Remove(who), out),
             Command::NoSpace(full) => self.quota_reached(full, out),
-            Command::ForceNewCluster => self.go_on_alone(out),
+            Command::ForceNewCluster => self.force_new_cluster(out),
             Command::Promote => self.campaign(now, out),
             Command::Switchover(to) => self.hand_over(now, to, out),
             Command::AcceptLoss(shard) => self.accept_loss(now, shard, out),
@@ -293,14 +295,14 @@ impl Member {
     /// ensemble.
     fn campaign(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         if matches!(self.core, Core::Raft(_)) && !self.outside {
-            self.raft(now, super::raft::Input::Campaign, None, out);
+            self.step_raft(now, super::raft::Input::Campaign, None, out);
         }
     }
 
     /// Prepares a member whose disk was wiped to be added as a new server, with an empty disk.
-    fn come_in(&mut self, standing: EnsembleStatus, out: &mut Outbox<Ha>) {
+    fn rejoin_empty(&mut self, standing: EnsembleStatus, out: &mut Outbox<Ha>) {
         if self.outside {
-            self.start_again(MemberDisk::to_be_added(&self.config, self.me, standing), out);
+            self.restart_with(MemberDisk::to_be_added(&self.config, self.me, standing), out);
         }
     }
 
@@ -313,17 +315,17 @@ impl Member {
     }
 
     /// Restarts as a single-member ensemble (etcd: `--force-new-cluster`).
-    fn go_on_alone(&mut self, out: &mut Outbox<Ha>) {
+    fn force_new_cluster(&mut self, out: &mut Outbox<Ha>) {
         let Core::Raft(core) = &self.core else { return };
         if !self.outside {
             let disk = MemberDisk::alone(&core.raft);
-            self.close(StepDown::NoQuorum, out);
+            self.stop_leading(StepDown::NoQuorum, out);
             self.outside = true;
-            self.start_again(disk, out);
+            self.restart_with(disk, out);
         }
     }
 
-    fn start_again(&mut self, disk: MemberDisk, out: &mut Outbox<Ha>) {
+    fn restart_with(&mut self, disk: MemberDisk, out: &mut Outbox<Ha>) {
         self.admission = Some((out.persist(Write::NewMember(Box::new(disk.clone()))), Rc::new(disk)));
     }
 
@@ -340,13 +342,13 @@ impl Member {
     fn change(&mut self, now: LocalTime, change: Change, out: &mut Outbox<Ha>) {
         match &self.core {
             _ if self.outside => {}
-            Core::Raft(core) => match core.objection(now, self.me, change) {
+            Core::Raft(core) => match core.change_refusal(now, self.me, change) {
                 Some(why) => out.note(Note::Raft(super::raft::Note::Refused { why })),
-                None => self.raft(now, super::raft::Input::Change(change), None, out),
+                None => self.step_raft(now, super::raft::Input::Change(change), None, out),
             },
             Core::Zab(_) => {
-                self.wish = self.reign.map(|_| change);
-                self.grant_wish(now, out);
+                self.pending_change = self.leadership.map(|_| change);
+                self.propose_pending_change(now, out);
             }
         }
     }
@@ -354,8 +356,8 @@ impl Member {
     /// Proposes the pending Zab membership change. A new member is added only once it is in sync, which Raft ensures by
     /// itself. Until then it cannot help to elect a leader, and one more failure could leave the ensemble without one
     /// for good.
-    fn grant_wish(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let (Core::Zab(core), Some(change)) = (&self.core, self.wish) else { return };
+    fn propose_pending_change(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        let (Core::Zab(core), Some(change)) = (&self.core, self.pending_change) else { return };
         let mut members = core.zab.voters().newest();
         if let Change::Remove(who) = change {
             members.remove(who);
@@ -366,15 +368,15 @@ impl Member {
             }
             members.insert(change.server());
         }
-        self.wish = None;
-        self.zab(now, super::zab::Input::Propose(Cmd::Members(members)), None, out);
+        self.pending_change = None;
+        self.step_zab(now, super::zab::Input::Propose(Cmd::Members(members)), None, out);
     }
 
     /// Starts a planned leadership transfer. ZooKeeper has none.
     fn hand_over(&mut self, now: LocalTime, to: Option<MachineId>, out: &mut Outbox<Ha>) {
         let Some(to) = to.or_else(|| self.successor()) else { return };
         match self.core {
-            Core::Raft(_) => self.raft(now, super::raft::Input::Transfer(to), None, out),
+            Core::Raft(_) => self.step_raft(now, super::raft::Input::Transfer(to), None, out),
             Core::Zab(_) => out.note(Note::SwitchoverFailed { to }),
         }
     }
@@ -382,14 +384,14 @@ impl Member {
     /// Shuts down gracefully. An etcd leader first transfers leadership and waits for its successor (`server.go`,
     /// `TransferLeadership`); a ZooKeeper leader doesn't.
     fn stop(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let successor = if let Core::Raft(core) = &self.core { core.living_successor(now, self.me) } else { None };
+        let successor = if let Core::Raft(core) = &self.core { core.connected_successor(now, self.me) } else { None };
         let Some(to) = successor else { return out.exit() };
         self.stopping = true;
-        self.raft(now, super::raft::Input::Transfer(to), None, out);
+        self.step_raft(now, super::raft::Input::Transfer(to), None, out);
     }
 
     /// Exits once another member leads.
-    fn end_when_replaced(&mut self, out: &mut Outbox<Ha>) {
+    fn exit_when_replaced(&mut self, out: &mut Outbox<Ha>) {
         if self.stopping && self.hint().is_some() {
             out.exit();
         }
@@ -398,7 +400,7 @@ impl Member {
     // ---- clients -------------------------------------------------------------------------------------
 
     fn request(&mut self, now: LocalTime, from: MachineId, id: RequestId, attempt: u8, op: Op, out: &mut Outbox<Ha>) {
-        let asked = Asked { from, id, attempt, kind: op.kind, key: op.key };
+        let asked = ClientRequest { from, id, attempt, kind: op.kind, key: op.key };
         match self.gray.trouble {
             GrayFailure::Hangs => return,
             GrayFailure::Fails => return self.answer(asked, Answer::Failed, out),
@@ -418,13 +420,13 @@ impl Member {
         } else {
             let cmd = Cmd::Write { request: Some(id), op };
             match self.core {
-                Core::Raft(_) => self.raft(now, super::raft::Input::Propose(cmd), Some(asked), out),
-                Core::Zab(_) => self.zab(now, super::zab::Input::Propose(cmd), Some(asked), out),
+                Core::Raft(_) => self.step_raft(now, super::raft::Input::Propose(cmd), Some(asked), out),
+                Core::Zab(_) => self.step_zab(now, super::zab::Input::Propose(cmd), Some(asked), out),
             }
         }
     }
 
-    fn read(&mut self, now: LocalTime, asked: Asked, out: &mut Outbox<Ha>) {
+    fn read(&mut self, now: LocalTime, asked: ClientRequest, out: &mut Outbox<Ha>) {
         if self.options().reads == Reads::Local {
             return if self.may_read() {
                 self.answer(asked, Answer::Done(self.state.version(asked.key)), out);
@@ -439,8 +441,8 @@ impl Member {
         self.next_read += 1;
         self.reads.push_back((number, asked));
         match self.core {
-            Core::Raft(_) => self.raft(now, super::raft::Input::ReadIndex(number), None, out),
-            Core::Zab(_) => self.zab(now, super::zab::Input::Sync(number), None, out),
+            Core::Raft(_) => self.step_raft(now, super::raft::Input::ReadIndex(number), None, out),
+            Core::Zab(_) => self.step_zab(now, super::zab::Input::Sync(number), None, out),
         }
     }
 
@@ -458,8 +460,8 @@ impl Member {
         self.answer(asked, answer, out);
     }
 
-    fn answer(&self, asked: Asked, answer: Answer, out: &mut Outbox<Ha>) {
-        let Asked { from, id, attempt, .. } = asked;
+    fn answer(&self, asked: ClientRequest, answer: Answer, out: &mut Outbox<Ha>) {
+        let ClientRequest { from, id, attempt, .. } = asked;
         out.stream(from, Message::Response { id, attempt, answer, epoch: self.epoch });
     }
 
@@ -471,8 +473,8 @@ impl Member {
                 Rc::make_mut(&mut self.state).skip(pos);
                 return pos;
             }
-            Cmd::Order(ref decree) => {
-                self.carry_out(now, pos, **decree, out);
+            Cmd::Order(ref logged) => {
+                self.apply_command(now, pos, **logged, out);
                 return pos;
             }
         };
@@ -482,7 +484,7 @@ impl Member {
         if self.state.poisoned && !poisoned {
             out.note(Note::Poisoned { pos });
         }
-        if let (Some(first), Some(id), true) = (applied.before, request, self.reign.is_some()) {
+        if let (Some(first), Some(id), true) = (applied.before, request, self.leadership.is_some()) {
             let twice = applied.version == pos;
             out.note(Note::Repeated { id, first, pos, twice });
         }
@@ -490,28 +492,28 @@ impl Member {
     }
 
     /// Acknowledges a committed write to its client.
-    fn acknowledge(&self, asked: Asked, at: Pos, version: Pos, out: &mut Outbox<Ha>) {
-        out.note(Note::Acknowledged { id: asked.id, pos: version, standbys: self.copies_of(at) });
+    fn acknowledge(&self, asked: ClientRequest, at: Pos, version: Pos, out: &mut Outbox<Ha>) {
+        out.note(Note::Acknowledged { id: asked.id, pos: version, standbys: self.replicas_of(at) });
         self.answer(asked, Answer::Done(version), out);
     }
 
     /// Reports the outcome of all pending writes as unknown.
-    fn give_up_writes(&mut self, out: &mut Outbox<Ha>) {
+    fn fail_pending_writes(&mut self, out: &mut Outbox<Ha>) {
         for write in std::mem::take(&mut self.writes) {
-            self.answer(write.asked, Answer::Unknown, out);
+            self.answer(write.request, Answer::Unknown, out);
         }
     }
 
     // ---- leading -------------------------------------------------------------------------------------
 
     /// Starts serving as leader, now that this member can commit.
-    fn open(&mut self, now: LocalTime, epoch: u32, base: Pos, out: &mut Outbox<Ha>) {
+    fn start_serving(&mut self, now: LocalTime, epoch: u32, base: Pos, out: &mut Outbox<Ha>) {
         self.epoch = epoch;
-        self.reign = Some(Reign { epoch, base, serves: true, handing_to: None });
+        self.leadership = Some(Leadership { epoch, base, serves: true, handing_to: None });
         let logs_read = self.quorum();
         out.note(Note::BecameMaster { epoch, base, logs_read });
         if self.config.cluster().is_some() {
-            return self.count_claims(now, out);
+            return self.restart_lease_timers(now, out);
         }
         match self.config.router {
             Router::Vip => {
@@ -529,15 +531,15 @@ impl Member {
     }
 
     /// Gives up leadership and answers the pending writes. Returns whether the leader had been serving.
-    fn close(&mut self, why: StepDown, out: &mut Outbox<Ha>) -> bool {
-        let Some(reign) = self.reign.take() else { return false };
-        self.wish = None;
-        if reign.serves {
-            out.note(Note::SteppedDown { epoch: reign.epoch, why });
+    fn stop_leading(&mut self, why: StepDown, out: &mut Outbox<Ha>) -> bool {
+        let Some(leadership) = self.leadership.take() else { return false };
+        self.pending_change = None;
+        if leadership.serves {
+            out.note(Note::SteppedDown { epoch: leadership.epoch, why });
         }
-        self.give_up_writes(out);
-        self.forget_claims(out);
-        reign.serves
+        self.fail_pending_writes(out);
+        self.stop_lease_timers(out);
+        leadership.serves
     }
 
     /// Records that this member follows `leader`, whether new or heard again.
@@ -551,7 +553,7 @@ impl Member {
     }
 
     /// Logs that the leader, or any leader, has been silent for too long.
-    fn miss(&self, now: LocalTime, leader: Option<MachineId>, out: &mut Outbox<Ha>) {
+    fn note_leader_timeout(&self, now: LocalTime, leader: Option<MachineId>, out: &mut Outbox<Ha>) {
         let silent_us = now.since(self.heard_at);
         out.note(match leader {
             Some(master) => Note::Suspected { master, silent_us },
@@ -573,10 +575,10 @@ impl Member {
         if deep && self.gray.trouble == GrayFailure::Hangs {
             return; // a deep check hangs like a request
         }
-        let well = !deep
+        let healthy = !deep
             || (self.gray.trouble == GrayFailure::None && !self.state.poisoned && !self.no_space && self.may_read());
         let master = self.serves_as_leader().is_some();
-        out.datagram(from, Message::CheckReply { round, master, epoch: self.epoch, well });
+        out.datagram(from, Message::CheckReply { round, master, epoch: self.epoch, well: healthy });
     }
 }
 

@@ -106,12 +106,12 @@ impl State {
     }
 
     /// Applies the registry command at `pos`.
-    pub fn carry_out(&mut self, pos: Pos, decree: LoggedCommand) -> Outcome {
+    pub fn carry_out(&mut self, pos: Pos, logged: LoggedCommand) -> Outcome {
         self.applied = pos.index;
-        if let RegistryCommand::Tree { by, op } = decree.order {
+        if let RegistryCommand::Tree { by, op } = logged.order {
             return self.change_tree(pos, by, op);
         }
-        let outcome = Rc::make_mut(&mut self.registry).apply_asked(decree.ask, decree.order, decree.ahead);
+        let outcome = Rc::make_mut(&mut self.registry).apply_asked(logged.ask, logged.order, logged.ahead);
         let registry = &self.registry;
         let lives = |(worker, lease): Session| registry.has_lease(worker, lease);
         if self.tree.has_orphans(lives) {
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_that_comes_again_is_applied_once_or_twice() {
+    fn a_retried_request_is_applied_twice_unless_it_is_idempotent() {
         for once in [true, false] {
             let mut state = State::default();
             assert_eq!(write(&mut state, 1, (7, 3), once), Applied { version: at(1), before: None });
@@ -201,6 +201,6 @@ mod tests {
             write(&mut state, 1 + ordinal, (ordinal, 0), true);
         }
         assert_eq!(write(&mut state, 900, (1, 0), true).before, Some(at(2)));
-        assert_eq!(write(&mut state, 901, (0, 0), true).before, None, "so long nobody asks again");
+        assert_eq!(write(&mut state, 901, (0, 0), true).before, None, "the oldest request is forgotten");
     }
 }

@@ -14,7 +14,7 @@ use crate::ha::config::Router;
 /// How many times a new master announces the virtual IP, one heartbeat apart, since announcements can be lost.
 const ANNOUNCEMENTS: u8 = 3;
 /// Heartbeats between two updates of the DNS server, in case it missed one.
-const NAME_AGAIN_BEATS: u32 = 10;
+const DNS_UPDATE_BEATS: u32 = 10;
 
 impl DataNode {
     /// Returns how many times this node must announce the virtual IP when it becomes master.
@@ -36,7 +36,7 @@ impl DataNode {
                     out.datagram(*client, Message::Announce { asked: false });
                 }
             }
-            Router::Dns { .. } if master.round % NAME_AGAIN_BEATS == 0 => {
+            Router::Dns { .. } if master.round % DNS_UPDATE_BEATS == 0 => {
                 if let Some(dns) = self.config.layout.dns {
                     out.stream(dns, Message::DnsUpdate { epoch });
                 }
@@ -46,7 +46,7 @@ impl DataNode {
     }
 
     /// Answers a lookup of the virtual IP. Every node that believes it is master replies.
-    pub(super) fn who_has(&self, from: MachineId, out: &mut Outbox<Ha>) {
+    pub(super) fn on_arp_request(&self, from: MachineId, out: &mut Outbox<Ha>) {
         if self.as_master().is_some() {
             out.datagram(from, Message::Announce { asked: true });
         }

@@ -9,7 +9,7 @@ use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
 use super::super::message::{InSync, Message, Pos, Refusal, Timer};
 use super::super::note::Note;
 use super::super::system::Ha;
-use super::super::voter::{Respondent, Safe, VoteRequest};
+use super::super::voter::{AfterSync, Respondent, VoteRequest};
 use super::promotion::Stage;
 use super::{DataNode, Decided, State};
 use crate::ha::config::Decision;
@@ -38,7 +38,7 @@ pub struct Candidate {
 
 /// A voter's reply.
 #[derive(Clone, Copy)]
-pub(super) struct Ballot {
+pub(super) struct VoteReply {
     pub(super) epoch: u32,
     pub(super) pre: bool,
     pub(super) why: Refusal,
@@ -50,12 +50,12 @@ pub(super) struct Ballot {
 
 impl DataNode {
     /// Starts an election, or ends a round whose time is up.
-    pub(super) fn canvass_timer(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    pub(super) fn election_timer(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         match (&self.state, &self.config.nodes.decision) {
             (State::Standby, Decision::Operator { .. }) | (State::Fencing(_), _) => self.page_operator(out),
-            (State::Standby, Decision::Majority) if self.voter.suspects => self.ask(now, true, 0, out),
+            (State::Standby, Decision::Majority) if self.voter.suspects => self.request_votes(now, true, 0, out),
             (State::Standby, Decision::Alone { .. }) if self.voter.suspects => {
-                self.ask(now, self.waits_for_all, 0, out);
+                self.request_votes(now, self.waits_for_all, 0, out);
             }
             (State::Candidate(candidate), Decision::Alone { .. }) if candidate.pre => {
                 let everybody = (1 << self.config.layout.data.len()) - 1;
@@ -69,12 +69,12 @@ impl DataNode {
                 let decided = Decided { lease_left_us: candidate.lease_left_us, ..Decided::default() };
                 self.decided(now, candidate.epoch, 1, 1, decided, out);
             }
-            (State::Candidate(_), _) => self.canvass_failed(out),
+            (State::Candidate(_), _) => self.election_failed(out),
             _ => {}
         }
     }
 
-    fn canvass_failed(&mut self, out: &mut Outbox<Ha>) {
+    fn election_failed(&mut self, out: &mut Outbox<Ha>) {
         let State::Candidate(candidate) = std::mem::replace(&mut self.state, State::Standby) else { return };
         let needed = if self.config.votes() { self.config.layout.majority() as u8 } else { 1 };
         let votes = candidate.votes.count_ones() as u8;
@@ -85,7 +85,7 @@ impl DataNode {
     }
 
     /// Sends a vote request to every voter.
-    pub(super) fn ask(&mut self, now: LocalTime, pre: bool, handover: u32, out: &mut Outbox<Ha>) {
+    pub(super) fn request_votes(&mut self, now: LocalTime, pre: bool, handover: u32, out: &mut Outbox<Ha>) {
         let epoch = self.next_epoch();
         let last = self.log.last();
         let lease_left_us = if handover == 0 { self.voter.lease_left_us(now) } else { 0 };
@@ -102,7 +102,7 @@ impl DataNode {
         });
         if !pre {
             out.note(Note::Canvassing { epoch, last });
-            self.promise(epoch, out);
+            self.vote_for_self(epoch, out);
         }
         for voter in self.other_voters() {
             out.datagram(voter, Message::Canvass { epoch, last, handover, pre });
@@ -115,12 +115,12 @@ impl DataNode {
             }
         };
         out.set_timer(Timer::Canvass, lo, hi);
-        self.end_canvass_if_complete(out);
+        self.end_election_if_complete(out);
     }
 
     /// Nodes that fence each other track membership, and don't wait for one that has left (Corosync forms a new membership
     /// at once). Without fencing the whole wait applies, as the skew time does in VRRP.
-    fn end_canvass_if_complete(&self, out: &mut Outbox<Ha>) {
+    fn end_election_if_complete(&self, out: &mut Outbox<Ha>) {
         let State::Candidate(candidate) = &self.state else { return };
         let everybody = (1 << self.config.layout.data.len()) - 1;
         if self.config.duels()
@@ -132,11 +132,11 @@ impl DataNode {
     }
 
     /// Votes for this node. The vote counts once it is on disk.
-    pub(super) fn promise(&mut self, epoch: u32, out: &mut Outbox<Ha>) {
+    pub(super) fn vote_for_self(&mut self, epoch: u32, out: &mut Outbox<Ha>) {
         self.voter.epoch = epoch;
         self.voter.voted_for = Some(self.me);
         let promise = Write::Promise { epoch, voted_for: Some(self.me) };
-        self.pending.persist(promise, Safe::OwnVote(epoch), out);
+        self.pending.persist(promise, AfterSync::OwnVote(epoch), out);
     }
 
     pub(super) fn own_vote(&mut self, now: LocalTime, epoch: u32, out: &mut Outbox<Ha>) {
@@ -170,7 +170,7 @@ impl DataNode {
     }
 
     /// Handles a vote request.
-    pub(super) fn canvass(&mut self, now: LocalTime, from: MachineId, ask: VoteRequest, out: &mut Outbox<Ha>) {
+    pub(super) fn on_vote_request(&mut self, now: LocalTime, from: MachineId, ask: VoteRequest, out: &mut Outbox<Ha>) {
         self.newest_epoch = self.newest_epoch.max(ask.epoch);
         if let Some(index) = self.config.layout.data_index(from) {
             self.absent &= !(1 << index);
@@ -182,7 +182,7 @@ impl DataNode {
         }
     }
 
-    pub(super) fn ballot(&mut self, now: LocalTime, from: MachineId, ballot: Ballot, out: &mut Outbox<Ha>) {
+    pub(super) fn on_vote_reply(&mut self, now: LocalTime, from: MachineId, ballot: VoteReply, out: &mut Outbox<Ha>) {
         let mine = self.log.last();
         let State::Candidate(candidate) = &mut self.state else { return };
         if candidate.epoch != ballot.epoch || candidate.pre != ballot.pre {
@@ -206,7 +206,7 @@ impl DataNode {
             Refusal::AlreadyVoted | Refusal::NotInSync => candidate.better = true,
             Refusal::HearsMaster | Refusal::Leads | Refusal::Waits | Refusal::BehindMe | Refusal::Amnesia => {}
         }
-        self.end_canvass_if_complete(out);
+        self.end_election_if_complete(out);
         self.count_votes(now, out);
     }
 
@@ -220,7 +220,7 @@ impl DataNode {
             return;
         }
         if candidate.pre {
-            return self.ask(now, false, 0, out);
+            return self.request_votes(now, false, 0, out);
         }
         let decided =
             Decided { handover: candidate.handover != 0, lease_left_us: candidate.lease_left_us, ..Decided::default() };
@@ -240,7 +240,7 @@ impl DataNode {
     }
 
     /// Handles the operator's response to a page.
-    pub(super) fn ordered(
+    pub(super) fn on_operator_order(
         &mut self,
         now: LocalTime,
         (operator, order): (MachineId, u32),
@@ -250,9 +250,9 @@ impl DataNode {
         out: &mut Outbox<Ha>,
     ) {
         self.newest_epoch = self.newest_epoch.max(epoch);
-        let well_again = self.state == State::Standby && !self.voter.suspects;
-        if self.voter.remembers && !well_again {
-            self.promoted_by_hand(
+        let recovered = self.state == State::Standby && !self.voter.suspects;
+        if self.voter.remembers && !recovered {
+            self.promote_manually(
                 now,
                 Decided { fenced, may_be_master: Some(may_be_master), ..Decided::default() },
                 out,
@@ -263,7 +263,7 @@ impl DataNode {
     }
 
     /// Handles a manual promotion, regardless of whether this node suspects the master.
-    pub(super) fn promoted_by_hand(&mut self, now: LocalTime, decided: Decided, out: &mut Outbox<Ha>) {
+    pub(super) fn promote_manually(&mut self, now: LocalTime, decided: Decided, out: &mut Outbox<Ha>) {
         match &self.state {
             State::Standby | State::Candidate(_) => {
                 let lease_left_us = self.voter.lease_left_us(now);
@@ -276,14 +276,14 @@ impl DataNode {
     }
 
     /// Handles a handover: the master has stepped down and asks this node to take over.
-    pub(super) fn handover(&mut self, now: LocalTime, from: MachineId, epoch: u32, last: Pos, out: &mut Outbox<Ha>) {
+    pub(super) fn on_handover(&mut self, now: LocalTime, from: MachineId, epoch: u32, last: Pos, out: &mut Outbox<Ha>) {
         let follows = self.voter.master == Some(from) && epoch == self.voter.master_epoch;
         let complete = self.storage().is_some() || self.log.last() == last;
         if !follows || self.state != State::Standby || !self.voter.remembers || !complete {
             return;
         }
         if self.config.votes() {
-            self.ask(now, false, epoch, out);
+            self.request_votes(now, false, epoch, out);
         } else {
             let decided = Decided { handover: true, ..Decided::default() };
             self.decided(now, self.next_epoch(), 1, 1, decided, out);

@@ -1,9 +1,9 @@
 //! A data node under a cluster manager: the registry chooses each shard's master, and there are no elections.
 //!
-//! 1. The worker passes on the shard's registry record ([`DataNode::told`]). A new owner becomes master with the
+//! 1. The worker passes on the shard's registry record ([`DataNode::apply_shard_record`]). A new owner becomes master with the
 //!    owner's fencing token as its epoch. The manager has already waited for the previous owner's lease to expire.
 //! 2. If leases are enforced, the master accepts writes only while its worker's lease is valid ([`DataNode::renewed`]).
-//! 3. The worker polls [`DataNode::wish`] for updates to send to the manager: record a new in-sync set, or transfer the
+//! 3. The worker polls [`DataNode::pending_update`] for updates to send to the manager: record a new in-sync set, or transfer the
 //!    shard after a handover.
 //! 4. In failsafe mode, all other replicas also grant the master a lease with every heartbeat. The master then keeps
 //!    serving while the manager is unreachable, and keeps the shard when the manager returns, because the manager
@@ -27,7 +27,7 @@ use crate::ha::system::Ha;
 
 /// An update that a data node asks the manager to make.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(in crate::ha) enum Wish {
+pub(in crate::ha) enum ManagerUpdate {
     /// Record this in-sync set.
     Record(InSync),
     /// Transfer the shard from the master of this epoch, which has stepped down, to this data node.
@@ -36,7 +36,7 @@ pub(in crate::ha) enum Wish {
 
 /// Whether the registry holds a different in-sync set for this master that is at least as new as its proposal. That is
 /// either the proposal itself, or the set without a member that the manager removed.
-fn is_news(master: &Master, recorded: InSync) -> bool {
+fn has_newer_in_sync(master: &Master, recorded: InSync) -> bool {
     let newest = master.proposed.map_or(master.in_sync, |(set, _)| set).version;
     recorded.epoch == master.epoch && recorded.version >= newest && recorded != master.in_sync
 }
@@ -58,20 +58,20 @@ impl DataNode {
     }
 
     /// Performs a warm start: the shard's owner is already master, with its fencing token as the epoch.
-    pub(in crate::ha) fn begin(&mut self, now: LocalTime, shard: &Shard, out: &mut Outbox<Ha>) {
+    pub(in crate::ha) fn warm_start(&mut self, now: LocalTime, shard: &Shard, out: &mut Outbox<Ha>) {
         self.holders = shard.holders;
         let Some(owner) = shard.owner.map(usize::from) else { return };
         if owner == self.index {
             self.become_master(now, shard.token, 0, out);
         } else {
-            self.hear(now, self.config.layout.data[owner], shard.token, out);
+            self.heard_from_master(now, self.config.layout.data[owner], shard.token, out);
             self.voter.grant_lease(&self.config, now, shard.token);
         }
     }
 
     /// Applies the shard's current registry record. `handed` means that the previous owner is alive and handed the
     /// shard over. Bit *i* of `emptied` means that data node *i* has lost its disk since the last call.
-    pub(in crate::ha) fn told(
+    pub(in crate::ha) fn apply_shard_record(
         &mut self,
         now: LocalTime,
         shard: &Shard,
@@ -96,29 +96,29 @@ impl DataNode {
         if self.handed_over.is_some_and(|(epoch, _)| epoch < shard.token) {
             self.handed_over = None;
         }
-        self.take_back(shard);
-        if self.as_master().is_some_and(|master| is_news(master, shard.in_sync)) {
-            self.set_recorded(now, shard.in_sync, out);
+        self.cancel_handover(shard);
+        if self.as_master().is_some_and(|master| has_newer_in_sync(master, shard.in_sync)) {
+            self.apply_in_sync(now, shard.in_sync, out);
         }
-        self.have_lost(now, emptied & !shard.in_sync.members, out);
-        let reigns = self.reigns();
+        self.on_replicas_wiped(now, emptied & !shard.in_sync.members, out);
+        let master_epoch = self.epoch_as_master();
         if shard.owner != Some(self.index as u8) {
-            if reigns.is_some() {
-                self.unseat(now, shard, out);
+            if master_epoch.is_some() {
+                self.lose_ownership(now, shard, out);
             }
-        } else if reigns == Some(shard.token) {
-            self.manage(now, shard, out);
-        } else if self.has_given_up(shard.token) {
+        } else if master_epoch == Some(shard.token) {
+            self.update_as_owner(now, shard, out);
+        } else if self.has_resigned(shard.token) {
             // This node kept the shard through failsafe leases and has since lost them. It must not reuse a token under
             // which it may have written, so it hands over to itself to get a new one.
             self.handed_over = Some((shard.token, self.index as u8));
-        } else if self.may_take_over(now) && reigns.is_none_or(|epoch| epoch < shard.token) {
+        } else if self.may_take_over(now) && master_epoch.is_none_or(|epoch| epoch < shard.token) {
             self.take_over(now, shard.token, handed, out);
         }
     }
 
     /// Returns the epoch in which this node is master or is being promoted.
-    pub(in crate::ha) fn reigns(&self) -> Option<u32> {
+    pub(in crate::ha) fn epoch_as_master(&self) -> Option<u32> {
         match &self.state {
             State::Master(master) => Some(master.epoch),
             State::Fencing(fencing) => Some(fencing.epoch),
@@ -129,7 +129,7 @@ impl DataNode {
 
     /// Cancels a handover whose target is no longer eligible because it died or fell behind. The shard returns to this
     /// node under a new token; otherwise it would never have a master again.
-    fn take_back(&mut self, shard: &Shard) {
+    fn cancel_handover(&mut self, shard: &Shard) {
         let me = self.index as u8;
         let Some((epoch, to)) = self.handed_over else { return };
         let whole = self.config.agrees_in_sync() && shard.is_held_by(to) && shard.in_sync.has(to.into());
@@ -140,7 +140,7 @@ impl DataNode {
 
     /// Handles replicas (a bit set) that lost their disks and registered again. Their earlier progress no longer
     /// counts, and the registry has removed them from the in-sync set. They rejoin it like new replicas.
-    fn have_lost(&mut self, now: LocalTime, others: u8, out: &mut Outbox<Ha>) {
+    fn on_replicas_wiped(&mut self, now: LocalTime, others: u8, out: &mut Outbox<Ha>) {
         let others = others & !(1 << self.index);
         let State::Master(master) = &mut self.state else { return };
         for (index, peer) in master.peers.iter_mut().enumerate() {
@@ -152,19 +152,19 @@ impl DataNode {
         if let Some((set, _)) = master.proposed
             && set.members & others != 0
         {
-            self.propose(now, set.members & !others, out);
+            self.propose_in_sync(now, set.members & !others, out);
         }
     }
 
     /// Whether this node may become master: it has not handed over, and its worker holds a lease.
     fn may_take_over(&self, now: LocalTime) -> bool {
-        let claimed = self.claimed_until.is_some_and(|until| now < until || !self.config.checks_claims());
-        claimed && self.handed_over.is_none()
+        let has_lease = self.lease_until.is_some_and(|until| now < until || !self.config.checks_claims());
+        has_lease && self.handed_over.is_none()
     }
 
     /// Whether this node was master under `token` and stepped down without losing the shard: in failsafe mode, or
     /// because its database crashed.
-    fn has_given_up(&self, token: u32) -> bool {
+    fn has_resigned(&self, token: u32) -> bool {
         (self.is_failsafe() || self.config.agent().is_some())
             && self.state == State::Standby
             && (self.voter.master_epoch == token || self.config.agent().is_some() && self.voter.epoch == token)
@@ -173,18 +173,18 @@ impl DataNode {
 
     /// Starts the promotion of this node, which now owns the shard.
     fn take_over(&mut self, now: LocalTime, token: u32, handover: bool, out: &mut Outbox<Ha>) {
-        let goes_on = self.goes_on(now);
+        let continues = self.continues_in_failsafe(now);
         self.step_down(now, StepDown::NewerEpoch, out);
-        if goes_on {
+        if continues {
             // This node was master until now, so there is no lease to wait for and no log to replay.
-            return self.reopen_in(now, token, true, out);
+            return self.renew_epoch_as(now, token, true, out);
         }
         let lease_left_us = if self.is_failsafe() { self.voter.lease_left_us(now) } else { 0 };
         self.decided(now, token, 0, 0, Decided { handover, lease_left_us, ..Decided::default() }, out);
     }
 
     /// Steps down or abandons the promotion, because this node no longer owns the shard.
-    fn unseat(&mut self, now: LocalTime, shard: &Shard, out: &mut Outbox<Ha>) {
+    fn lose_ownership(&mut self, now: LocalTime, shard: &Shard, out: &mut Outbox<Ha>) {
         let why = if shard.owner.is_some() { StepDown::NewerEpoch } else { StepDown::LeaseLost };
         match &self.state {
             // The manager expired the worker's lease, but the failsafe leases from the other replicas are still valid.
@@ -200,12 +200,12 @@ impl DataNode {
     }
 
     /// Applies changes while this node remains the owner: a new set of replicas, or a successor to hand over to.
-    fn manage(&mut self, now: LocalTime, shard: &Shard, out: &mut Outbox<Ha>) {
+    fn update_as_owner(&mut self, now: LocalTime, shard: &Shard, out: &mut Outbox<Ha>) {
         let Some(master) = self.as_master() else { return };
         let members = master.in_sync.members & shard.holders | 1 << self.index;
         let (switching_to, proposed) = (master.switching_to, master.proposed.is_some());
         if self.config.agrees_in_sync() && members != master.in_sync.members && !proposed {
-            self.propose(now, members, out);
+            self.propose_in_sync(now, members, out);
         }
         let successor = shard.successor.map(|index| self.config.layout.data[usize::from(index)]);
         if successor.is_some() && switching_to.is_none() {
@@ -215,17 +215,17 @@ impl DataNode {
 
     /// Records that the worker's lease is valid until `until`.
     pub(in crate::ha) fn renewed(&mut self, now: LocalTime, until: LocalTime, out: &mut Outbox<Ha>) {
-        self.claimed_until = Some(until);
+        self.lease_until = Some(until);
         let heeds = self.config.checks_claims();
         let State::Master(master) = &mut self.state else { return };
         if heeds && master.lease_until.is_none_or(|old| until > old) {
             master.lease_until = Some(until);
-            self.watch_claim(now, out);
+            self.arm_lease_expiry(now, out);
             self.commit(now, out);
         }
     }
 
-    pub(super) fn watch_claim(&self, now: LocalTime, out: &mut Outbox<Ha>) {
+    pub(super) fn arm_lease_expiry(&self, now: LocalTime, out: &mut Outbox<Ha>) {
         if let (true, State::Master(master)) = (self.config.checks_claims(), &self.state) {
             let left = master.lease_until.map_or(0, |until| until.since(now));
             out.set_timer(Timer::Lease, left, left);
@@ -233,8 +233,8 @@ impl DataNode {
     }
 
     /// Handles the loss of the worker's lease, as reported by the manager or by the worker's own clock.
-    pub(in crate::ha) fn claim_lost(&mut self, now: LocalTime, why: StepDown, out: &mut Outbox<Ha>) {
-        self.claimed_until = None;
+    pub(in crate::ha) fn lease_lost(&mut self, now: LocalTime, why: StepDown, out: &mut Outbox<Ha>) {
+        self.lease_until = None;
         self.check_standbys(now, out);
         if self.is_failsafe() && self.holds_lease(now) {
             let epoch = self.voter.epoch;
@@ -246,7 +246,7 @@ impl DataNode {
     /// Failsafe mode with a retry timeout: a master without a lease steps down as soon as a standby doesn't answer, instead
     /// of when that standby's grant expires (Patroni: `check_failsafe_topology`, once in every loop).
     pub(in crate::ha) fn check_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let applies = self.is_failsafe() && self.config.retry_timeout_us().is_some() && self.claimed_until.is_none();
+        let applies = self.is_failsafe() && self.config.retry_timeout_us().is_some() && self.lease_until.is_none();
         let Some(master) = self.as_master().filter(|_| applies) else { return };
         let mut standbys =
             (0..master.peers.len()).filter(|index| self.holders >> index & 1 == 1 && *index != self.index);
@@ -259,7 +259,7 @@ impl DataNode {
     pub(in crate::ha) fn crash(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         self.step_down(now, StepDown::DatabaseCrashed, out);
         self.state = State::Standby;
-        self.interrupt_rebuild();
+        self.abort_resync();
         (self.voter.master, self.voter.suspects, self.linked) = (None, true, false);
         for timer in [Timer::Silence, Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat, Timer::Restore]
         {
@@ -272,12 +272,12 @@ impl DataNode {
 
     /// Whether this node is a master in failsafe mode with leases from all other replicas, and so doesn't depend on its
     /// worker's lease.
-    pub(in crate::ha) fn goes_on(&self, now: LocalTime) -> bool {
+    pub(in crate::ha) fn continues_in_failsafe(&self, now: LocalTime) -> bool {
         self.is_failsafe() && self.holds_lease(now)
     }
 
     /// Returns the epoch of the master from which this standby is receiving heartbeats, or 0 if there is none.
-    pub(in crate::ha) fn hears(&self, now: LocalTime) -> u32 {
+    pub(in crate::ha) fn heard_epoch(&self, now: LocalTime) -> u32 {
         let silent_us = now.since(self.voter.detector.heard_at());
         let hears = self.state == State::Standby && self.voter.master.is_some() && silent_us <= self.silence_limit_us();
         if hears { self.voter.master_epoch } else { 0 }
@@ -314,7 +314,13 @@ impl DataNode {
     /// Handles a client's retry. With idempotency keys, a write that is already in the log is not appended again:
     /// returns true, and answers now or when the entry commits. An entry that a new master inherited is not committed
     /// yet, because the next master may lack it until this master's first entry is sufficiently replicated.
-    pub(super) fn asked_again(&mut self, from: MachineId, id: RequestId, attempt: u8, out: &mut Outbox<Ha>) -> bool {
+    pub(super) fn on_client_retry(
+        &mut self,
+        from: MachineId,
+        id: RequestId,
+        attempt: u8,
+        out: &mut Outbox<Ha>,
+    ) -> bool {
         let is_it = |(_, entry): &(Pos, &Entry)| entry.request == Some(id);
         let Some(first) = self.log.entries().rev().find(is_it).map(|(pos, _)| pos) else { return false };
         let is_idempotent = self.config.ensemble().is_some_and(|ensemble| ensemble.idempotence);
@@ -338,11 +344,11 @@ impl DataNode {
     }
 
     /// Returns the update that this node wants the manager to make.
-    pub(in crate::ha) fn wish(&self) -> Option<Wish> {
+    pub(in crate::ha) fn pending_update(&self) -> Option<ManagerUpdate> {
         if let Some((epoch, to)) = self.handed_over {
-            return Some(Wish::HandOver(epoch, to));
+            return Some(ManagerUpdate::HandOver(epoch, to));
         }
         let (set, _) = self.as_master()?.proposed?;
-        Some(Wish::Record(set))
+        Some(ManagerUpdate::Record(set))
     }
 }

@@ -9,15 +9,15 @@ use super::super::limits::LEASE_ROUNDS;
 use super::super::message::{Answer, Entry, InSync, Message, Op, OpKind, Timer};
 use super::super::note::{Note, StepDown};
 use super::super::system::Ha;
-use super::super::voter::Safe;
+use super::super::voter::AfterSync;
 use super::replication::{Waiting, WaitingRead};
-use super::shared::Stored;
+use super::shared_storage::Stored;
 use super::{DataNode, State};
 use crate::ha::config::{Decision, Fallback, ReplicationMode};
 use crate::ha::{Detector, ReplicationTimeout};
 
 /// Heartbeats between two attempts to have an in-sync set recorded.
-const PROPOSE_AGAIN_BEATS: u32 = 3;
+const PROPOSAL_RETRY_BEATS: u32 = 3;
 
 /// The state that only a master keeps.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -134,7 +134,7 @@ impl DataNode {
             behind_us: None,
             probed: None,
         };
-        let shot = if let State::Promoting(promotion) = &self.state { promotion.shot } else { 0 };
+        let fenced = if let State::Promoting(promotion) = &self.state { promotion.shot } else { 0 };
         let announcements = if first_epoch { 0 } else { self.announcements_due() };
         self.voter.epoch = epoch;
         self.voter.voted_for = Some(self.me);
@@ -146,9 +146,9 @@ impl DataNode {
         self.was_last_owner = true;
         if !self.voter.remembers {
             self.voter.remembers = true;
-            self.pending.persist(Write::Provisioned, Safe::Remembers, out);
+            self.pending.persist(Write::Provisioned, AfterSync::Remembers, out);
         }
-        self.end_rebuild(out);
+        self.end_resync(out);
         self.matched = base.index;
         self.waits_for_all = false;
         let lease = self.config.nodes.fencing.lease;
@@ -160,7 +160,7 @@ impl DataNode {
             waiting: VecDeque::new(),
             reads: Vec::new(),
             // A warm start begins with a lease that was just granted.
-            lease_until: lease.filter(|_| first_epoch).map(|lease| now.after(lease.length_us)).or(self.claimed_until),
+            lease_until: lease.filter(|_| first_epoch).map(|lease| now.after(lease.length_us)).or(self.lease_until),
             rounds: VecDeque::new(),
             round: 0,
             degraded: false,
@@ -169,7 +169,7 @@ impl DataNode {
             joining: 0,
             switching_to: None,
             announcements,
-            shot,
+            shot: fenced,
             failback_armed: false,
             short_of_standbys: false,
         }));
@@ -182,14 +182,14 @@ impl DataNode {
             out.set_timer(Timer::Lease, length, length);
         }
         if self.is_managed() {
-            self.watch_claim(now, out);
+            self.arm_lease_expiry(now, out);
         }
         if !first_epoch {
             // Append a no-op to open the epoch, so that logs of older epochs differ from here on.
             let open = Op { kind: OpKind::Read, key: 0 };
             self.write_log(base.index, [Entry { epoch, request: None, op: open }].into(), out);
             self.store(out);
-            self.shrink_inherited_set(now, out);
+            self.propose_initial_in_sync(now, out);
             self.exclude_absent(now, out);
         }
         self.announce(out);
@@ -198,19 +198,19 @@ impl DataNode {
             let beat = self.config.nodes.detection.heartbeat_us;
             out.set_timer(Timer::Heartbeat, 1, beat / 8);
         } else {
-            self.beat(now, out);
+            self.heartbeat_timer(now, out);
         }
         self.commit(now, out);
     }
 
     /// Sends a heartbeat and runs the master's periodic checks.
-    pub(super) fn beat(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let duels = self.config.duels();
+    pub(super) fn heartbeat_timer(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        let fence_each_other = self.config.duels();
         let leased = self.config.nodes.fencing.lease.is_some();
         let round = match &mut self.state {
             State::Master(master) => &mut master.round,
             State::Restoring(_, round) => round,
-            _ => return self.ask_for_patience(out),
+            _ => return self.announce_promotion(out),
         };
         *round += 1;
         let round = *round - 1;
@@ -230,12 +230,12 @@ impl DataNode {
         if round > 0 {
             self.announce(out);
         }
-        if duels {
+        if fence_each_other {
             self.watch_standbys(now, out);
         }
         self.count_standbys(now, out);
-        self.propose_again(out);
-        self.store_again(out);
+        self.resend_in_sync(out);
+        self.retry_store(out);
         self.count_grant(now, self.me, round, out); // enough by itself if there is no other voter
     }
 
@@ -307,7 +307,7 @@ impl DataNode {
     pub(super) fn step_down(&mut self, now: LocalTime, why: StepDown, out: &mut Outbox<Ha>) {
         let State::Master(master) = std::mem::replace(&mut self.state, State::Standby) else { return };
         out.note(Note::SteppedDown { epoch: master.epoch, why });
-        self.let_go();
+        self.unmount();
         for Waiting { id, attempt, from, .. } in master.waiting {
             let epoch = master.epoch;
             out.stream(from, Message::Response { id, attempt, answer: Answer::Unknown, epoch });
@@ -331,7 +331,7 @@ impl DataNode {
     // ---- the in-sync set -----------------------------------------------------------------------------
 
     /// Proposes the in-sync set for a new master's epoch: the inherited members and this node.
-    fn shrink_inherited_set(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    fn propose_initial_in_sync(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         if !self.config.agrees_in_sync() {
             return;
         }
@@ -339,7 +339,7 @@ impl DataNode {
         let members = master.in_sync.members | 1 << self.index;
         let set = InSync { epoch: master.epoch, version: 0, members };
         master.in_sync = set;
-        self.propose(now, members, out);
+        self.propose_in_sync(now, members, out);
     }
 
     /// Returns the machines that must record a new in-sync set: those that decide on promotions.
@@ -355,10 +355,10 @@ impl DataNode {
 
     /// Resends the proposal every few heartbeats to recorders that haven't answered, since the proposal or its reply
     /// may have been lost with a connection.
-    fn propose_again(&self, out: &mut Outbox<Ha>) {
+    fn resend_in_sync(&self, out: &mut Outbox<Ha>) {
         let State::Master(master) = &self.state else { return };
         let Some((set, who)) = master.proposed else { return };
-        if master.round % PROPOSE_AGAIN_BEATS == 0 {
+        if master.round % PROPOSAL_RETRY_BEATS == 0 {
             for recorder in self.recorders().into_iter().filter(|recorder| who >> recorder.index() & 1 == 0) {
                 out.stream(recorder, Message::SetInSync { epoch: set.epoch, set });
             }
@@ -366,7 +366,7 @@ impl DataNode {
     }
 
     /// Proposes a new in-sync set to the machines that decide on promotions.
-    pub(super) fn propose(&mut self, now: LocalTime, members: u8, out: &mut Outbox<Ha>) {
+    pub(super) fn propose_in_sync(&mut self, now: LocalTime, members: u8, out: &mut Outbox<Ha>) {
         let State::Master(master) = &mut self.state else { return };
         let version = master.proposed.map_or(master.in_sync.version, |(set, _)| set.version) + 1;
         let set = InSync { epoch: master.epoch, version, members };
@@ -375,7 +375,7 @@ impl DataNode {
             out.stream(recorder, Message::SetInSync { epoch: set.epoch, set });
         }
         self.voter.in_sync = self.voter.in_sync.max(set);
-        self.pending.persist(Write::InSync(set), Safe::OwnRecord(set), out);
+        self.pending.persist(Write::InSync(set), AfterSync::OwnRecord(set), out);
         self.commit(now, out);
     }
 
@@ -403,12 +403,12 @@ impl DataNode {
             Decision::Manager(_) => false,
         };
         if enough {
-            self.set_recorded(now, set, out);
+            self.apply_in_sync(now, set, out);
         }
     }
 
     /// Puts the proposed in-sync set into effect, now that it is recorded.
-    pub(super) fn set_recorded(&mut self, now: LocalTime, set: InSync, out: &mut Outbox<Ha>) {
+    pub(super) fn apply_in_sync(&mut self, now: LocalTime, set: InSync, out: &mut Outbox<Ha>) {
         if let State::Master(master) = &mut self.state {
             master.in_sync = set;
             master.proposed = None;
@@ -453,7 +453,7 @@ impl DataNode {
                 // every acknowledged write and should stay eligible.
                 let enough = self.config.write_quorum().accepts_in_sync_set(kept);
                 if kept != members && enough && master.proposed.is_none_or(|(set, _)| set.members != kept) {
-                    self.propose(now, kept, out);
+                    self.propose_in_sync(now, kept, out);
                 } else {
                     self.commit(now, out);
                 }
@@ -566,7 +566,7 @@ impl DataNode {
             .fold(0, |set, index| set | 1 << index)
     }
 
-    pub(super) fn shoot_silent_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    pub(super) fn fence_silent_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let limit = self.silence_limit_us();
         let Some(fencer) = self.config.layout.fencer else { return };
         let State::Master(master) = &self.state else { return };

@@ -12,10 +12,10 @@
 //! - `promotion`: fences the old master, replays the log, and starts serving.
 //! - `master`: heartbeats, lease, in-sync set, switchover.
 //! - `replication`: sends the log, tracks each standby's progress, and acknowledges writes.
-//! - `rebuilding`: full resync of a standby whose data is unusable.
+//! - `resync`: full resync of a standby whose data is unusable.
 //! - `address`: how clients find the master.
 //! - `serve`: client requests, health checks, backups, gray failures, and poison writes.
-//! - `shared`: shared storage, which replaces replication.
+//! - `shared_storage`: shared storage, which replaces replication.
 //! - `managed`: a cluster manager chooses the master, which replaces elections.
 //! - `sentinels`: Redis Sentinels choose the master, and the node obeys them.
 //! - `monitor`: the rules by which an external monitor holds a failover back.
@@ -30,11 +30,11 @@ mod managed;
 mod master;
 mod monitor;
 mod promotion;
-mod rebuilding;
 mod replication;
+mod resync;
 mod sentinels;
 mod serve;
-mod shared;
+mod shared_storage;
 mod shutdown;
 mod standby;
 
@@ -42,11 +42,11 @@ use std::rc::Rc;
 
 pub use candidate::Candidate;
 use ha_lab_sim::{CloseReason, Input, LocalTime, MachineId, Micros, Outbox, Ticket};
-pub(in crate::ha) use managed::Wish;
+pub(in crate::ha) use managed::ManagerUpdate;
 pub use master::{Master, Peer};
 pub use promotion::{Fencing, Promotion, Stage};
-pub use rebuilding::Rebuild;
-pub use shared::Stored;
+pub use resync::Rebuild;
+pub use shared_storage::Stored;
 
 use super::config::Config;
 use super::detector::Detector;
@@ -58,7 +58,7 @@ use super::message::{Command, Message, Pos, Snapshot, Timer};
 use super::note::{Note, Stale};
 use super::shape::{Decider, Masters, Shape};
 use super::system::Ha;
-use super::voter::{Safe, Unsafe, Voter};
+use super::voter::{AfterSync, PendingWrites, Voter};
 
 /// Returns the shape of a master with standbys, or of a single node if nothing decides on a failover.
 pub const fn shape(decider: Decider) -> Shape {
@@ -104,7 +104,7 @@ pub struct DataNode {
     /// Whether the replication connection from the master is open or has been requested.
     linked: bool,
     /// Under Sentinels: when the replication connection was lost.
-    cut_off_at: Option<LocalTime>,
+    link_lost_at: Option<LocalTime>,
     caught_up: bool,
     rebuild: Rebuild,
     /// Whether this node has just booted, and must hear from all others before it decides alone.
@@ -116,13 +116,13 @@ pub struct DataNode {
     poisoned: bool,
     /// Whether the disk is rejecting writes.
     read_only: bool,
-    pending: Unsafe,
+    pending: PendingWrites,
     /// The last stale message that was logged as rejected: sender, epoch and kind.
     refused: Option<(MachineId, u32, Stale)>,
     /// Bit *i*: data node *i* holds a replica of this data. All do, unless a manager places replicas.
     holders: u8,
     /// When the worker's lease expires, by the local clock.
-    claimed_until: Option<LocalTime>,
+    lease_until: Option<LocalTime>,
     /// A handover that the manager has not recorded yet: the old epoch and the target data node.
     handed_over: Option<(u32, u8)>,
     /// Whether this node is shutting down gracefully and rejecting writes.
@@ -154,7 +154,7 @@ impl DataNode {
             committed: log.base_index(),
             matched: log.base_index(),
             linked: false,
-            cut_off_at: None,
+            link_lost_at: None,
             caught_up: false,
             rebuild: if durable.outdated { Rebuild::Needed } else { Rebuild::None },
             waits_for_all: false,
@@ -163,10 +163,10 @@ impl DataNode {
             gray: Gray::new(durable),
             poisoned: log.poison(last.index).is_some(),
             read_only: false,
-            pending: Unsafe::default(),
+            pending: PendingWrites::default(),
             refused: None,
             holders: all,
-            claimed_until: None,
+            lease_until: None,
             handed_over: None,
             stopping: false,
             absent: 0,
@@ -203,8 +203,8 @@ impl DataNode {
         if self.is_managed() {
             return; // wait for the manager's assignment
         }
-        if self.is_watched() && (!first || self.config.cold_start) {
-            return self.start_watched(now, first, out);
+        if self.has_sentinels() && (!first || self.config.cold_start) {
+            return self.start_under_sentinels(now, first, out);
         }
         if first && !self.config.cold_start {
             // A warm start: the first data node has been master all along, in epoch 1.
@@ -212,7 +212,7 @@ impl DataNode {
                 self.become_master(now, self.voter.epoch, 0, out);
             } else {
                 let master = self.config.layout.data[0];
-                self.hear(now, master, self.voter.epoch, out);
+                self.heard_from_master(now, master, self.voter.epoch, out);
                 self.voter.grant_lease(&self.config, now, self.voter.epoch);
             }
             return;
@@ -230,11 +230,11 @@ impl DataNode {
     }
 
     fn message(&mut self, now: LocalTime, from: MachineId, body: Message, out: &mut Outbox<Ha>) {
-        if self.is_deaf_to(from, &body) {
+        if self.ignores_message(from, &body) {
             return;
         }
         match body {
-            Message::Sentinel(message) => self.sentinel_says(now, from, message, out),
+            Message::Sentinel(message) => self.on_sentinel_message(now, from, message, out),
             Message::Request { id, attempt, op, epoch } => self.request(now, from, id, attempt, op, epoch, out),
             Message::Check { round, deep } => self.check(from, round, deep, out),
             Message::Stopping { epoch } => self.peer_stops(now, from, epoch, out),
@@ -259,22 +259,22 @@ impl DataNode {
             Message::Copy { epoch, snapshot, committed } => self.copy(now, from, epoch, &snapshot, committed, out),
             Message::Mounted { epoch, log } => self.mounted(now, epoch, &log, out),
             Message::Canvass { epoch, last, handover, pre } => {
-                self.canvass(now, from, super::voter::VoteRequest { epoch, last, handover, pre }, out);
+                self.on_vote_request(now, from, super::voter::VoteRequest { epoch, last, handover, pre }, out);
             }
             Message::Ballot { epoch, pre, why, promised, last, lease_left_us, in_sync, may_be_master } => {
                 self.newest_epoch = self.newest_epoch.max(promised);
-                let ballot = candidate::Ballot { epoch, pre, why, last, lease_left_us, in_sync, may_be_master };
-                self.ballot(now, from, ballot, out);
+                let ballot = candidate::VoteReply { epoch, pre, why, last, lease_left_us, in_sync, may_be_master };
+                self.on_vote_reply(now, from, ballot, out);
             }
             Message::SetInSync { epoch, set } => self.voter.record(from, epoch, set, &mut self.pending, out),
             Message::InSyncRecorded { epoch, set } => self.in_sync_recorded(now, from, epoch, set, out),
-            Message::Handover { epoch, last } => self.handover(now, from, epoch, last, out),
+            Message::Handover { epoch, last } => self.on_handover(now, from, epoch, last, out),
             Message::FenceReply { target, epoch, order, confirmed } => {
                 self.fence_reply(now, target, epoch, order, confirmed, out);
             }
-            Message::WhoHas => self.who_has(from, out),
+            Message::WhoHas => self.on_arp_request(from, out),
             Message::Promote { epoch, order, fenced, may_be_master } => {
-                self.ordered(now, (from, order), epoch, fenced, may_be_master, out);
+                self.on_operator_order(now, (from, order), epoch, fenced, may_be_master, out);
             }
             Message::Response { .. }
             | Message::CheckReply { .. }
@@ -295,9 +295,9 @@ impl DataNode {
 
     fn timer(&mut self, now: LocalTime, timer: Timer, out: &mut Outbox<Ha>) {
         match timer {
-            Timer::Heartbeat => self.beat(now, out),
-            Timer::Silence => self.silence(now, out),
-            Timer::Canvass => self.canvass_timer(now, out),
+            Timer::Heartbeat => self.heartbeat_timer(now, out),
+            Timer::Silence => self.on_master_timeout(now, out),
+            Timer::Canvass => self.election_timer(now, out),
             Timer::Lease => self.lease_timer(now, out),
             Timer::LeaseWait => self.lease_waited(now, out),
             Timer::Fence => self.fence_timer(now, out),
@@ -306,7 +306,7 @@ impl DataNode {
             Timer::Failback => self.failback(now, out),
             Timer::Switchover => self.switchover_failed(now, out),
             Timer::Backup => self.take_backup(out),
-            Timer::Restore if self.state == State::Standby => self.rebuilt(out),
+            Timer::Restore if self.state == State::Standby => self.resync_copied(out),
             Timer::Restore => self.restored(now, out),
             Timer::DiskRetry => self.retry_disk(out),
             Timer::Operator
@@ -337,7 +337,7 @@ impl DataNode {
     fn command(&mut self, now: LocalTime, command: Command, out: &mut Outbox<Ha>) {
         match command {
             Command::Promote if self.is_managed() => {}
-            Command::Promote => self.promoted_by_hand(now, Decided::default(), out),
+            Command::Promote => self.promote_manually(now, Decided::default(), out),
             Command::Switchover(to) => self.switchover(now, to, out),
             Command::Restore => self.restore(now, out),
             Command::Stop if self.stopping => {}
@@ -346,15 +346,15 @@ impl DataNode {
                 let limit = self.silence_limit_us();
                 out.set_timer(Timer::Shutdown, limit, limit);
             }
-            _ => self.gray.command(command, out, |write, out| self.pending.persist(write, Safe::Log(0), out)),
+            _ => self.gray.command(command, out, |write, out| self.pending.persist(write, AfterSync::Log(0), out)),
         }
     }
 
     fn synced(&mut self, now: LocalTime, ticket: Ticket, out: &mut Outbox<Ha>) {
         while let Some(safe) = self.pending.synced(ticket) {
             match safe {
-                Safe::Log(upto) => self.log_synced(now, upto, out),
-                Safe::Recovered(upto) => {
+                AfterSync::Log(upto) => self.log_synced(now, upto, out),
+                AfterSync::Recovered(upto) => {
                     self.log_synced(now, upto, out);
                     self.read_only = false;
                     if self.storage().is_none() && self.synced < self.log.last_index() {
@@ -362,30 +362,30 @@ impl DataNode {
                         self.retry_disk(out);
                     }
                 }
-                Safe::Stream(to, message) => self.stream_when_safe(to, message, out),
-                Safe::Datagram(to, message) => out.datagram(to, message),
-                Safe::OwnVote(epoch) => self.own_vote(now, epoch, out),
-                Safe::OwnRecord(set) => self.in_sync_recorded(now, self.me, set.epoch, set, out),
-                Safe::Remembers => self.voter.remembers = true,
+                AfterSync::Stream(to, message) => self.reply_after_sync(to, message, out),
+                AfterSync::Datagram(to, message) => out.datagram(to, message),
+                AfterSync::OwnVote(epoch) => self.own_vote(now, epoch, out),
+                AfterSync::OwnRecord(set) => self.in_sync_recorded(now, self.me, set.epoch, set, out),
+                AfterSync::Remembers => self.voter.remembers = true,
             }
         }
     }
 
     fn log_synced(&mut self, now: LocalTime, upto: u32, out: &mut Outbox<Ha>) {
         self.synced = self.synced.max(upto);
-        self.log.compact(self.foldable());
+        self.log.compact(self.compactable());
         self.commit(now, out);
     }
 
     /// Returns the last index that may be compacted: committed, on disk, and matching the master's log.
-    fn foldable(&self) -> u32 {
+    fn compactable(&self) -> u32 {
         let safe = self.committed.min(self.synced);
         if self.as_master().is_some() { safe } else { safe.min(self.matched) }
     }
 
     /// Sends a reply that was waiting for the disk. The log may since have been truncated, or a write may have failed,
     /// so the reply confirms only what is still there. A reply to a former master is dropped.
-    fn stream_when_safe(&self, to: MachineId, message: Message, out: &mut Outbox<Ha>) {
+    fn reply_after_sync(&self, to: MachineId, message: Message, out: &mut Outbox<Ha>) {
         match message {
             Message::AppendReply { epoch, .. } if epoch != self.voter.master_epoch => {}
             Message::AppendReply { epoch, received, synced } => {
@@ -412,32 +412,32 @@ impl DataNode {
     /// Rewrites everything that may not have reached the disk.
     fn retry_disk(&mut self, out: &mut Outbox<Ha>) {
         let Voter { epoch, voted_for, in_sync, .. } = self.voter;
-        let vote = if voted_for == Some(self.me) { Safe::OwnVote(epoch) } else { Safe::Log(0) };
+        let vote = if voted_for == Some(self.me) { AfterSync::OwnVote(epoch) } else { AfterSync::Log(0) };
         self.pending.persist(Write::Promise { epoch, voted_for }, vote, out);
-        self.pending.persist(Write::InSync(in_sync), Safe::Log(0), out);
+        self.pending.persist(Write::InSync(in_sync), AfterSync::Log(0), out);
         if self.storage().is_some() {
             // With shared storage, the local disk holds only the voting state.
-            self.pending.persist(Write::InSync(in_sync), Safe::Recovered(self.synced), out);
+            self.pending.persist(Write::InSync(in_sync), AfterSync::Recovered(self.synced), out);
         } else {
-            self.write_log_again(out);
+            self.rewrite_log(out);
         }
         if self.is_outdated() {
-            self.pending.persist(Write::Outdated(true), Safe::Log(0), out);
+            self.pending.persist(Write::Outdated(true), AfterSync::Log(0), out);
         }
         if !self.voter.remembers && self.caught_up {
-            self.pending.persist(Write::Provisioned, Safe::Remembers, out);
+            self.pending.persist(Write::Provisioned, AfterSync::Remembers, out);
         }
     }
 
-    fn write_log_again(&mut self, out: &mut Outbox<Ha>) {
+    fn rewrite_log(&mut self, out: &mut Outbox<Ha>) {
         let base = self.log.base_index();
         if self.synced < base {
-            self.pending.persist(Write::Replace(Rc::new(self.log.snapshot(base))), Safe::Log(base), out);
+            self.pending.persist(Write::Replace(Rc::new(self.log.snapshot(base))), AfterSync::Log(base), out);
         }
         let after = self.log.pos(self.synced.max(base)).expect("it is kept from its base on");
         let entries = self.log.entries().filter(|(pos, _)| pos.index > after.index).map(|(_, entry)| *entry).collect();
-        let write = Write::Entries { after, entries, committed: self.foldable() };
-        self.pending.persist(write, Safe::Recovered(self.log.last_index()), out);
+        let write = Write::Entries { after, entries, committed: self.compactable() };
+        self.pending.persist(write, AfterSync::Recovered(self.log.last_index()), out);
     }
 
     fn closed(&mut self, now: LocalTime, peer: MachineId, reason: CloseReason, out: &mut Outbox<Ha>) {
@@ -450,8 +450,8 @@ impl DataNode {
             master.joining &= !(1 << index);
             master.failback_armed &= index != 0;
         } else if self.voter.master == Some(peer) {
-            self.interrupt_rebuild();
-            if self.is_watched() {
+            self.abort_resync();
+            if self.has_sentinels() {
                 return self.link_lost(now);
             }
             self.linked = false;
@@ -508,8 +508,8 @@ impl DataNode {
             }
         }
         if !self.read_only && self.storage().is_none() {
-            let write = Write::Entries { after, entries, committed: self.foldable() };
-            self.pending.persist(write, Safe::Log(self.log.last_index()), out);
+            let write = Write::Entries { after, entries, committed: self.compactable() };
+            self.pending.persist(write, AfterSync::Log(self.log.last_index()), out);
         }
     }
 

@@ -10,7 +10,7 @@ use crate::ha::durable::Write;
 use crate::ha::message::{Message, Timer};
 use crate::ha::note::{Deferral, Note};
 use crate::ha::system::Ha;
-use crate::ha::voter::Safe;
+use crate::ha::voter::AfterSync;
 
 impl DataNode {
     /// Returns what keeps this standby from starting a failover that is otherwise due, and for how much longer.
@@ -52,7 +52,7 @@ impl DataNode {
 
     pub(super) fn block_failover(&mut self, until: LocalTime, out: &mut Outbox<Ha>) {
         self.cooldown_until = until;
-        self.pending.persist(Write::Cooldown(until), Safe::Log(0), out);
+        self.pending.persist(Write::Cooldown(until), AfterSync::Log(0), out);
     }
 
     /// Tells a standby that has just connected about the cooldown.

@@ -78,7 +78,7 @@ impl DataNode {
         decided.logs_read = if self.storage().is_some() { 0 } else { answered.count_ones() as u8 };
         out.note(Note::Decided { epoch, votes, needed, logs_read: decided.logs_read });
         if self.voter.epoch < epoch {
-            self.promise(epoch, out);
+            self.vote_for_self(epoch, out);
         }
         out.cancel_timer(Timer::Canvass);
         out.cancel_timer(Timer::Silence);
@@ -95,7 +95,7 @@ impl DataNode {
         let targets = rivals.filter(|_| self.config.votes()).or(by_operator).unwrap_or(last_heard & !left);
         let needs_fencing = fencing.stonith.is_some() && targets != 0 || decided.lease_left_us > 0;
         self.state = State::Fencing(Fencing { epoch, decided, targets, shot: left, order: 0, waiting: false });
-        self.ask_for_patience(out);
+        self.announce_promotion(out);
         if self.is_alone() {
             self.fenced(now, FencedBy::Nothing, out);
         } else if decided.handover || self.voter.master_has_stopped() && !needs_fencing {
@@ -118,7 +118,7 @@ impl DataNode {
     }
 
     /// Tells the voters not to elect another node, since fencing and log replay can take a long time.
-    pub(super) fn ask_for_patience(&mut self, out: &mut Outbox<Ha>) {
+    pub(super) fn announce_promotion(&mut self, out: &mut Outbox<Ha>) {
         let (State::Fencing(Fencing { epoch, .. }) | State::Promoting(Promotion { epoch, .. })) = self.state else {
             return;
         };
@@ -128,13 +128,13 @@ impl DataNode {
         }
         let beat = self.config.nodes.detection.heartbeat_us;
         out.set_timer(Timer::Heartbeat, beat, beat);
-        self.mount_again(out);
+        self.retry_mount(out);
     }
 
     /// Sends a fencing request, or retries one that timed out.
     pub(super) fn fence_timer(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         if let State::Master(_) = self.state {
-            return self.shoot_silent_standbys(now, out);
+            return self.fence_silent_standbys(now, out);
         }
         let (Some(stonith), Some(fencer)) = (self.config.nodes.fencing.stonith, self.config.layout.fencer) else {
             return;
@@ -156,8 +156,8 @@ impl DataNode {
             out.note(Note::FenceOrdered { target, order: fencing.order });
             out.stream(fencer, Message::Fence { target, epoch: fencing.epoch, order: fencing.order });
         }
-        let patience = stonith.delay_us + 4 * self.config.nodes.detection.heartbeat_us;
-        out.set_timer(Timer::Fence, patience, patience);
+        let timeout_us = stonith.delay_us + 4 * self.config.nodes.detection.heartbeat_us;
+        out.set_timer(Timer::Fence, timeout_us, timeout_us);
     }
 
     pub(super) fn fence_reply(
@@ -250,13 +250,13 @@ impl DataNode {
 
     /// Becomes master in a new epoch without an election, as soon as its own vote is on disk. `has_address` says
     /// whether the node already holds the virtual IP.
-    pub(super) fn reopen(&mut self, now: LocalTime, has_address: bool, out: &mut Outbox<Ha>) {
-        self.reopen_in(now, self.next_epoch(), has_address, out);
+    pub(super) fn renew_epoch(&mut self, now: LocalTime, has_address: bool, out: &mut Outbox<Ha>) {
+        self.renew_epoch_as(now, self.next_epoch(), has_address, out);
     }
 
-    /// Like `reopen`, but in the given epoch.
-    pub(super) fn reopen_in(&mut self, now: LocalTime, epoch: u32, has_address: bool, out: &mut Outbox<Ha>) {
-        self.promise(epoch, out);
+    /// Like `renew_epoch`, but in the given epoch.
+    pub(super) fn renew_epoch_as(&mut self, now: LocalTime, epoch: u32, has_address: bool, out: &mut Outbox<Ha>) {
+        self.vote_for_self(epoch, out);
         let stage = if self.storage().is_some() { Stage::Starting } else { Stage::Replayed };
         self.state = State::Promoting(Promotion { epoch, logs_read: 0, stage, shot: 0, has_address });
         self.recovered(now, out);

@@ -191,7 +191,7 @@ impl DataNode {
             if self.config.nodes.fencing.epochs || self.is_managed() {
                 self.step_down(now, StepDown::NewerEpoch, out);
             } else if self.owner(epoch) > self.index {
-                self.hold_rank(now, epoch, out);
+                self.resolve_by_priority(now, epoch, out);
             } else {
                 self.step_down(now, StepDown::Outranked, out);
             }
@@ -232,12 +232,12 @@ impl DataNode {
             self.consider_failback(out); // it catches up fully during the switchover
         }
         self.commit(now, out);
-        self.welcome(now, index, out);
+        self.readmit_standby(now, index, out);
         self.try_handover(now, out);
     }
 
     /// Counts a standby toward acknowledgements again once it keeps up.
-    fn welcome(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
+    fn readmit_standby(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
         let acknowledged = self.acknowledged();
         let replication = self.config.nodes.replication;
         let State::Master(master) = &mut self.state else { return };
@@ -258,7 +258,7 @@ impl DataNode {
                 } else if lag == 0 && master.proposed.is_none() {
                     let members = master.in_sync.members | 1 << index;
                     master.joining &= !(1 << index);
-                    self.propose(now, members, out);
+                    self.propose_in_sync(now, members, out);
                 }
             }
             _ => {}
@@ -290,7 +290,7 @@ impl DataNode {
         }
         self.committed = upto;
         self.acknowledge(out);
-        self.log.compact(self.foldable());
+        self.log.compact(self.compactable());
     }
 
     /// Returns the last index that may have been acknowledged. A new master doesn't know which inherited entries were.
@@ -302,9 +302,9 @@ impl DataNode {
     /// Redis does it once a second.
     pub(super) fn count_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let Some(MinReplicas { to_write: least, max_lag_us }) = self.config.min_replicas() else { return };
-        let is_watched = self.is_watched();
+        let has_sentinels = self.has_sentinels();
         let State::Master(master) = &mut self.state else { return };
-        if master.epoch == 1 && master.round == 1 && !is_watched {
+        if master.epoch == 1 && master.round == 1 && !has_sentinels {
             return; // warm start: the standbys are still connecting
         }
         // A standby in a full resync doesn't count yet.

@@ -12,7 +12,7 @@ use crate::ha::message::{Message, Timer};
 use crate::ha::note::StepDown;
 use crate::ha::sentinel::{self, Report};
 use crate::ha::system::Ha;
-use crate::ha::voter::Safe;
+use crate::ha::voter::AfterSync;
 
 /// `repl-diskless-sync-delay`: how long the master waits for more replicas before the first full sync.
 const FIRST_SYNC_US: Micros = 5_000_000;
@@ -20,12 +20,12 @@ const SECOND_US: Micros = 1_000_000;
 
 impl DataNode {
     /// Whether Sentinels choose the master.
-    pub(super) fn is_watched(&self) -> bool {
+    pub(super) fn has_sentinels(&self) -> bool {
         matches!(self.config.nodes.decision, Decision::Sentinels(_))
     }
 
     /// Starts the node for the first time, or in its previous role.
-    pub(super) fn start_watched(&mut self, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
+    pub(super) fn start_under_sentinels(&mut self, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
         if first && self.index == 0 {
             self.become_master(now, 1, 0, out);
         } else if first {
@@ -40,33 +40,33 @@ impl DataNode {
     }
 
     /// Whether to ignore a message because it comes from a master that this node doesn't follow.
-    pub(super) fn is_deaf_to(&self, from: MachineId, body: &Message) -> bool {
-        self.is_watched()
+    pub(super) fn ignores_message(&self, from: MachineId, body: &Message) -> bool {
+        self.has_sentinels()
             && self.voter.master != Some(from)
             && matches!(body, Message::Heartbeat { .. } | Message::Append { .. } | Message::Copy { .. })
     }
 
     /// Handles a Sentinel's query or command.
-    pub(super) fn sentinel_says(
+    pub(super) fn on_sentinel_message(
         &mut self,
         now: LocalTime,
         from: MachineId,
         message: sentinel::Message,
         out: &mut Outbox<Ha>,
     ) {
-        use sentinel::Message as Said;
+        use sentinel::Message as SentinelMessage;
         match message {
-            Said::Ping => out.stream(from, Message::Sentinel(Said::Pong)),
-            Said::Info => out.stream(from, Message::Sentinel(Said::Report(self.report(now)))),
-            Said::ReplicaOf { master: Some(master), epoch } if master != self.me => {
+            SentinelMessage::Ping => out.stream(from, Message::Sentinel(SentinelMessage::Pong)),
+            SentinelMessage::Info => out.stream(from, Message::Sentinel(SentinelMessage::Report(self.report(now)))),
+            SentinelMessage::ReplicaOf { master: Some(master), epoch } if master != self.me => {
                 self.replicate(now, master, epoch, out);
             }
             // It is already carrying out an earlier order.
-            Said::ReplicaOf { master: None, .. }
+            SentinelMessage::ReplicaOf { master: None, .. }
                 if matches!(self.state, State::Promoting(_)) && self.voter.master.is_some() => {}
             // Sentinels may choose an old master that has restarted and was never made a replica. Redis has nothing to do
             // then, but the lab orders logs by epoch, so it needs one newer than that of the master it replaces.
-            Said::ReplicaOf { master: None, epoch } => {
+            SentinelMessage::ReplicaOf { master: None, epoch } => {
                 self.step_down(now, StepDown::NewerEpoch, out);
                 self.newest_epoch = self.newest_epoch.max(epoch);
                 self.decided(now, self.next_epoch(), 1, 1, Decided::default(), out);
@@ -78,7 +78,7 @@ impl DataNode {
     /// Returns the reply to `INFO`.
     fn report(&self, now: LocalTime) -> Report {
         let master = self.as_master();
-        let down_s = match self.cut_off_at {
+        let down_s = match self.link_lost_at {
             _ if master.is_some() || self.linked => 0,
             // Redis counts whole seconds of its clock, which may have been set back.
             Some(at) => i32::try_from((now.us() / SECOND_US).saturating_sub(at.us() / SECOND_US)).unwrap_or(i32::MAX),
@@ -103,14 +103,14 @@ impl DataNode {
         let epoch_promised = self.newest_epoch.max(self.voter.epoch);
         (self.voter.epoch, self.voter.voted_for) = (epoch_promised, Some(master));
         let promise = Write::Promise { epoch: epoch_promised, voted_for: Some(master) };
-        self.pending.persist(promise, Safe::Log(0), out);
-        self.hear(now, master, epoch, out);
+        self.pending.persist(promise, AfterSync::Log(0), out);
+        self.heard_from_master(now, master, epoch, out);
     }
 
     /// Handles a replication link that closed or timed out (`repl-timeout`), or starts the first sync.
     pub(super) fn link_lost(&mut self, now: LocalTime) {
         if std::mem::take(&mut self.linked) {
-            self.cut_off_at = Some(now);
+            self.link_lost_at = Some(now);
         } else if self.voter.master.is_none() && self.state == State::Standby {
             self.voter.master = self.config.layout.data.first().copied();
         }

@@ -9,7 +9,7 @@ use super::super::limits::UNACKNOWLEDGED;
 use super::super::message::{Answer, Message, Op, OpKind, RequestId, Timer};
 use super::super::note::{Note, StepDown};
 use super::super::system::Ha;
-use super::super::voter::Safe;
+use super::super::voter::AfterSync;
 use super::replication::WaitingRead;
 use super::{DataNode, State};
 use crate::ha::GrayFailure;
@@ -82,7 +82,7 @@ impl DataNode {
         if self.cannot_write() || master.short_of_standbys || master.waiting.len() >= UNACKNOWLEDGED {
             return Some(Answer::Failed);
         }
-        if attempt > 0 && self.is_managed() && self.asked_again(from, id, attempt, out) {
+        if attempt > 0 && self.is_managed() && self.on_client_retry(from, id, attempt, out) {
             return None;
         }
         self.propose_write(now, from, id, attempt, op, out);
@@ -94,10 +94,10 @@ impl DataNode {
     /// in Raft (Ongaro §6.4). Asynchronous replication gives no such guarantee, so the master returns what it has.
     fn read(&mut self, read: WaitingRead) -> Option<Answer> {
         let version = self.log.version(read.key, self.acknowledged());
-        let promises = self.config.nodes.replication.mode != ReplicationMode::Async && self.storage().is_none();
+        let is_synchronous = self.config.nodes.replication.mode != ReplicationMode::Async && self.storage().is_none();
         let committed = self.committed;
         match &mut self.state {
-            State::Master(master) if promises && !master.degraded && version.index > committed => {
+            State::Master(master) if is_synchronous && !master.degraded && version.index > committed => {
                 if master.reads.len() >= UNACKNOWLEDGED {
                     return Some(Answer::Failed);
                 }
@@ -129,7 +129,7 @@ impl DataNode {
     }
 
     /// Whether a request would succeed now.
-    fn is_well(&self) -> bool {
+    fn is_healthy(&self) -> bool {
         self.gray.trouble == GrayFailure::None && !self.poisoned && !self.cannot_write()
     }
 
@@ -138,7 +138,7 @@ impl DataNode {
             return; // a deep check hangs like a request
         }
         let master = matches!(&self.state, State::Master(master) if master.switching_to.is_none());
-        let well = !deep || self.is_well();
+        let well = !deep || self.is_healthy();
         let epoch = self.master_epoch();
         out.datagram(from, Message::CheckReply { round, master, epoch, well });
     }
@@ -158,7 +158,7 @@ impl DataNode {
             let snapshot = Rc::new(self.log.snapshot(upto));
             self.backup = Some(Rc::clone(&snapshot));
             out.note(Note::BackedUp { pos: snapshot.pos });
-            self.pending.persist(Write::Backup(snapshot), Safe::Log(0), out);
+            self.pending.persist(Write::Backup(snapshot), AfterSync::Log(0), out);
         }
     }
 
@@ -189,7 +189,7 @@ impl DataNode {
         // Writes after the backup are gone and no longer committed. The new log starts at the backup.
         self.committed = self.log.last_index();
         self.poisoned = false;
-        self.pending.persist(Write::Replace(snapshot), Safe::Log(self.log.last_index()), out);
-        self.reopen(now, has_address, out);
+        self.pending.persist(Write::Replace(snapshot), AfterSync::Log(self.log.last_index()), out);
+        self.renew_epoch(now, has_address, out);
     }
 }

@@ -29,13 +29,13 @@ impl DataNode {
 
     /// Steps down if this node is master, and tells the nodes that would otherwise wait for it.
     pub(in crate::ha) fn announce_stop(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let reign = self.as_master().map(|master| (master.epoch, master.peers.clone()));
+        let mastership = self.as_master().map(|master| (master.epoch, master.peers.clone()));
         self.step_down(now, StepDown::Stopped, out);
         // Sentinels and external monitors have no such message. They only see their checks fail.
-        if self.is_watched() || self.config.monitor().is_some() {
+        if self.has_sentinels() || self.config.monitor().is_some() {
             return;
         }
-        if let Some((epoch, peers)) = reign {
+        if let Some((epoch, peers)) = mastership {
             for voter in self.other_voters() {
                 // On the replication connection it arrives after the last entry.
                 if self.config.layout.data_index(voter).is_some_and(|index| peers[index].linked) {
@@ -62,7 +62,7 @@ impl DataNode {
             }
             State::Standby if self.voter.master_stops(&self.config, from, epoch, out) => {
                 self.absent |= 1 << index;
-                self.interrupt_rebuild();
+                self.abort_resync();
                 self.start_failover(now, out);
             }
             _ => {}
@@ -96,7 +96,7 @@ impl DataNode {
                 let members = master.proposed.map_or(master.in_sync, |(set, _)| set).members;
                 let kept = members & !absent;
                 if kept != members && self.config.write_quorum().accepts_in_sync_set(kept) {
-                    self.propose(now, kept, out);
+                    self.propose_in_sync(now, kept, out);
                 }
             }
             _ => {}

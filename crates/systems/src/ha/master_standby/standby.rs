@@ -8,7 +8,7 @@ use super::super::durable::Write;
 use super::super::message::{Entry, Message, Pos, Snapshot, Timer};
 use super::super::note::{Deferral, Note, Stale, StepDown};
 use super::super::system::Ha;
-use super::super::voter::{Safe, Voter};
+use super::super::voter::{AfterSync, Voter};
 use super::{DataNode, Rebuild, State};
 use crate::ha::config::{Decision, Durability};
 use crate::ha::log::Log;
@@ -29,11 +29,11 @@ impl DataNode {
         out: &mut Outbox<Ha>,
     ) {
         self.newest_epoch = self.newest_epoch.max(epoch);
-        if self.refuses(from, epoch, Stale::Heartbeat, out) {
+        if self.rejects_stale_epoch(from, epoch, Stale::Heartbeat, out) {
             return;
         }
         match &self.state {
-            State::Master(_) => return self.meet_master(now, from, epoch, out),
+            State::Master(_) => return self.resolve_dual_master(now, from, epoch, out),
             // Only a newer master cancels a promotion that has been decided.
             State::Fencing(_) | State::Promoting(_) if epoch < self.voter.epoch => return,
             State::Candidate(candidate) if !candidate.pre && epoch < candidate.epoch => return,
@@ -45,13 +45,13 @@ impl DataNode {
             }
             _ => {}
         }
-        self.hear(now, from, epoch, out);
-        if self.config.answers_heartbeats() && (epoch >= self.voter.epoch || self.is_watched()) {
+        self.heard_from_master(now, from, epoch, out);
+        if self.config.answers_heartbeats() && (epoch >= self.voter.epoch || self.has_sentinels()) {
             let granted = self.voter.grant_lease(&self.config, now, epoch);
             out.datagram(from, Message::HeartbeatReply { epoch, round, granted });
         }
         if self.storage().is_some() {
-            return self.remember_again(out); // there is nothing to catch up with
+            return self.mark_caught_up(out); // there is nothing to catch up with
         }
         self.committed = self.committed.max(committed.min(self.matched));
         self.notice_caught_up(last, out);
@@ -79,7 +79,7 @@ impl DataNode {
             return; // the current master is still alive
         }
         self.state = State::Standby;
-        self.let_go();
+        self.unmount();
         for timer in [Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat] {
             out.cancel_timer(timer);
         }
@@ -90,21 +90,27 @@ impl DataNode {
         if !self.caught_up && !self.is_outdated() && self.matched >= last.index && self.voter.may_remember(&self.config)
         {
             out.note(Note::CaughtUp { pos: self.log.last() });
-            self.remember_again(out);
+            self.mark_caught_up(out);
         }
     }
 
     /// Marks this node as caught up. If its disk was wiped, it can vote again from here on.
-    fn remember_again(&mut self, out: &mut Outbox<Ha>) {
+    fn mark_caught_up(&mut self, out: &mut Outbox<Ha>) {
         if !std::mem::replace(&mut self.caught_up, true) && !self.voter.remembers {
             let Voter { epoch, voted_for, .. } = self.voter;
-            self.pending.persist(Write::Promise { epoch, voted_for }, Safe::Log(0), out);
-            self.pending.persist(Write::Provisioned, Safe::Remembers, out);
+            self.pending.persist(Write::Promise { epoch, voted_for }, AfterSync::Log(0), out);
+            self.pending.persist(Write::Provisioned, AfterSync::Remembers, out);
         }
     }
 
     /// Rejects a message from a stale epoch and tells the sender, if epoch fencing is on. Returns whether it did.
-    pub(super) fn refuses(&mut self, from: MachineId, epoch: u32, what: Stale, out: &mut Outbox<Ha>) -> bool {
+    pub(super) fn rejects_stale_epoch(
+        &mut self,
+        from: MachineId,
+        epoch: u32,
+        what: Stale,
+        out: &mut Outbox<Ha>,
+    ) -> bool {
         let newest = self.voter.epoch;
         if !self.config.nodes.fencing.epochs || epoch >= newest {
             return false;
@@ -117,16 +123,16 @@ impl DataNode {
     }
 
     /// Follows `master`, which has just been heard from.
-    pub(super) fn hear(&mut self, now: LocalTime, master: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
+    pub(super) fn heard_from_master(&mut self, now: LocalTime, master: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
         self.state = State::Standby;
         self.waits_for_all = false; // a serving master has already heard from all nodes
-        self.let_go();
+        self.unmount();
         for timer in [Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat] {
             out.cancel_timer(timer);
         }
         let new = self.voter.hear(&self.config, now, master, epoch, &mut self.pending, out);
         if new {
-            self.interrupt_rebuild();
+            self.abort_resync();
             self.absent = 0; // only the master sees which nodes return
             self.linked = false;
             self.caught_up = false;
@@ -141,9 +147,9 @@ impl DataNode {
     }
 
     /// Handles the failure detector's timeout.
-    pub(super) fn silence(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        self.interrupt_rebuild();
-        if self.is_watched() {
+    pub(super) fn on_master_timeout(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        self.abort_resync();
+        if self.has_sentinels() {
             return self.link_lost(now);
         }
         if self.state != State::Standby || self.is_managed() {
@@ -191,7 +197,7 @@ impl DataNode {
         out: &mut Outbox<Ha>,
     ) {
         self.newest_epoch = self.newest_epoch.max(epoch);
-        if self.refuses(from, epoch, Stale::Append, out) || !self.may_follow(now, from, epoch, out) {
+        if self.rejects_stale_epoch(from, epoch, Stale::Append, out) || !self.may_follow(now, from, epoch, out) {
             return;
         }
         self.starved_beats = 0;
@@ -206,7 +212,7 @@ impl DataNode {
             entries.get((base.index - before.index - 1) as usize).is_none_or(|entry| entry.epoch == base.epoch)
         };
         if !agrees {
-            let last = self.where_to_look(before);
+            let last = self.conflict_hint(before);
             return out.stream(from, Message::AppendRefused { epoch, last, base: base.index });
         }
         let known = entries
@@ -219,9 +225,9 @@ impl DataNode {
             .count();
         let upto = before.index + entries.len() as u32;
         let is_empty = self.log.last_index() == 0 && !self.voter.remembers;
-        let has_parted = self.log.last_index() > before.index + known as u32;
-        let is_needed = known < entries.len() && (is_empty || has_parted);
-        if (is_needed || self.is_outdated()) && self.rebuilds(from, out) {
+        let has_diverged = self.log.last_index() > before.index + known as u32;
+        let is_needed = known < entries.len() && (is_empty || has_diverged);
+        if (is_needed || self.is_outdated()) && self.resync_if_needed(from, out) {
             return;
         }
         if known < entries.len() {
@@ -230,7 +236,7 @@ impl DataNode {
         }
         if self.is_outdated() {
             out.note(Note::Copied { pos: self.log.last() });
-            self.end_rebuild(out);
+            self.end_resync(out);
         }
         self.matched = self.matched.max(upto).min(self.log.last_index());
         self.committed = self.committed.max(committed.min(self.matched));
@@ -238,9 +244,9 @@ impl DataNode {
         match self.config.nodes.replication.durability {
             Durability::Received => out.stream(from, reply(self.matched, self.synced.min(self.matched))),
             Durability::Synced => {
-                let answer = Safe::Stream(from, reply(self.matched, self.matched));
-                if let Some(Safe::Stream(to, message)) = self.pending.after_last(answer) {
-                    self.stream_when_safe(to, message, out);
+                let answer = AfterSync::Stream(from, reply(self.matched, self.matched));
+                if let Some(AfterSync::Stream(to, message)) = self.pending.after_last(answer) {
+                    self.reply_after_sync(to, message, out);
                 }
             }
         }
@@ -248,7 +254,7 @@ impl DataNode {
 
     /// Returns where the master should retry when `before` doesn't match this log: at the end of the log, or before the
     /// whole epoch in which the logs differ (the fast back-up of Ongaro §5.3).
-    fn where_to_look(&self, before: Pos) -> Pos {
+    fn conflict_hint(&self, before: Pos) -> Pos {
         match self.log.pos(before.index) {
             None => self.log.last(),
             Some(mine) if mine.epoch <= before.epoch => mine,
@@ -269,7 +275,7 @@ impl DataNode {
             return true;
         }
         if epoch > self.voter.master_epoch && epoch >= self.voter.epoch {
-            self.hear(now, from, epoch, out);
+            self.heard_from_master(now, from, epoch, out);
         }
         false
     }
@@ -283,13 +289,13 @@ impl DataNode {
         committed: u32,
         out: &mut Outbox<Ha>,
     ) {
-        if self.refuses(from, epoch, Stale::Append, out) || !self.may_follow(now, from, epoch, out) {
+        if self.rejects_stale_epoch(from, epoch, Stale::Append, out) || !self.may_follow(now, from, epoch, out) {
             return;
         }
-        if self.rebuilds(from, out) {
+        if self.resync_if_needed(from, out) {
             return;
         }
-        self.end_rebuild(out);
+        self.end_resync(out);
         self.log = Log::from_snapshot((**snapshot).clone());
         let upto = self.log.last_index();
         self.synced = 0;
@@ -298,32 +304,32 @@ impl DataNode {
         self.committed = committed.min(upto);
         self.poisoned = snapshot.poisoned;
         out.note(Note::Copied { pos: self.log.last() });
-        self.pending.persist(Write::Replace(Rc::clone(snapshot)), Safe::Log(upto), out);
-        let reply = Safe::Stream(from, Message::AppendReply { epoch, received: upto, synced: upto });
-        if let Some(Safe::Stream(to, message)) = self.pending.after_last(reply) {
-            self.stream_when_safe(to, message, out);
+        self.pending.persist(Write::Replace(Rc::clone(snapshot)), AfterSync::Log(upto), out);
+        let reply = AfterSync::Stream(from, Message::AppendReply { epoch, received: upto, synced: upto });
+        if let Some(AfterSync::Stream(to, message)) = self.pending.after_last(reply) {
+            self.reply_after_sync(to, message, out);
         }
     }
 
     /// Resolves a conflict between two masters.
-    fn meet_master(&mut self, now: LocalTime, other: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
+    fn resolve_dual_master(&mut self, now: LocalTime, other: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
         // The epoch decides if a majority has voted for it. Rank decides only if there is no such vote.
         if self.config.nodes.fencing.epochs
             || matches!(self.config.nodes.decision, Decision::Majority | Decision::Manager(_))
         {
             if epoch > self.voter.epoch {
                 self.step_down(now, StepDown::NewerEpoch, out);
-                self.hear(now, other, epoch, out);
+                self.heard_from_master(now, other, epoch, out);
             }
             return;
         }
         let other_index = self.config.layout.data_index(other).expect("only data nodes are masters");
         let mine = self.voter.epoch;
         if other_index > self.index {
-            self.hold_rank(now, epoch, out);
+            self.resolve_by_priority(now, epoch, out);
         } else if epoch > mine {
             self.step_down(now, StepDown::Outranked, out);
-            self.hear(now, other, epoch, out);
+            self.heard_from_master(now, other, epoch, out);
         } else {
             // The other master wins, but must start an epoch newer than this node's, or no other node would follow it.
             out.datagram(other, Message::AppendRefused { epoch: mine, last: self.log.last(), base: 0 });
@@ -333,10 +339,10 @@ impl DataNode {
 
     /// Keeps the master role by rank, as in VRRP, when there is no epoch fencing. The higher-ranked master moves to an
     /// epoch newer than the other's, and its log becomes authoritative.
-    pub(super) fn hold_rank(&mut self, now: LocalTime, other_epoch: u32, out: &mut Outbox<Ha>) {
+    pub(super) fn resolve_by_priority(&mut self, now: LocalTime, other_epoch: u32, out: &mut Outbox<Ha>) {
         if other_epoch > self.voter.epoch {
             self.step_down(now, StepDown::Outranked, out);
-            self.reopen(now, true, out);
+            self.renew_epoch(now, true, out);
         }
     }
 }

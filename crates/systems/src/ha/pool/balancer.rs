@@ -26,9 +26,9 @@ use crate::ha::system::Ha;
 /// The load is measured over this many seconds.
 pub const WINDOW: usize = 5;
 /// The interval at which the load is sampled.
-const TALLY_US: Micros = 1_000_000;
+const LOAD_SAMPLE_US: Micros = 1_000_000;
 /// A worker's minimum weight in slow start, in thousandths of its own (Envoy's `min_weight_percent` is 10%).
-const LEAST_PERMILLE: u64 = 100;
+const MIN_WEIGHT_PERMILLE: u64 = 100;
 
 /// A balancer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -45,9 +45,9 @@ pub struct Balancer {
     /// Retries since the start.
     retries: u32,
     /// Whether no worker has been available since a request last found none.
-    helpless: bool,
+    no_worker_available: bool,
     /// Whether the balancer is in panic mode: so few workers are healthy that it uses all of them.
-    panics: bool,
+    panic_mode: bool,
 }
 
 /// What a balancer knows of one worker.
@@ -101,14 +101,14 @@ impl Backend {
     }
 
     /// Whether the worker gets new requests. In panic mode, only draining excludes it.
-    fn gets(&self, panics: bool) -> bool {
+    fn takes_requests(&self, panics: bool) -> bool {
         self.is_in() || panics && !self.draining
     }
 
     /// Returns the worker's current share of its full weight, in thousandths. It is below 1000 during slow start.
     pub fn share_permille(&self, now: LocalTime, slow_start_us: Micros) -> u32 {
         let Some(since) = self.warming_since else { return 1_000 };
-        (now.since(since) * 1_000 / slow_start_us.max(1)).clamp(LEAST_PERMILLE, 1_000) as u32
+        (now.since(since) * 1_000 / slow_start_us.max(1)).clamp(MIN_WEIGHT_PERMILLE, 1_000) as u32
     }
 }
 
@@ -125,8 +125,8 @@ impl Balancer {
             sent: [0; WINDOW],
             sending: 0,
             retries: 0,
-            helpless: false,
-            panics: false,
+            no_worker_available: false,
+            panic_mode: false,
             config,
         }
     }
@@ -138,12 +138,12 @@ impl Balancer {
 
     /// Whether the balancer is in panic mode, and sends requests to unhealthy workers too.
     pub fn panics(&self) -> bool {
-        self.panics
+        self.panic_mode
     }
 
     /// Whether a worker gets new requests.
     pub fn sends_to(&self, backend: &Backend) -> bool {
-        backend.gets(self.panics)
+        backend.takes_requests(self.panic_mode)
     }
 
     /// Returns the retry budget, if there is one.
@@ -172,7 +172,7 @@ impl Balancer {
                 for index in 0..self.backends.len() {
                     self.check(index, out);
                 }
-                out.set_timer(Timer::Tally, TALLY_US, TALLY_US);
+                out.set_timer(Timer::Tally, LOAD_SAMPLE_US, LOAD_SAMPLE_US);
             }
             Input::Timer(Timer::Check(index)) => self.check(usize::from(index), out),
             Input::Timer(Timer::CheckTimeout(index)) => {
@@ -181,7 +181,7 @@ impl Balancer {
                 }
             }
             Input::Timer(Timer::Ejection(index)) => self.ejection_over(now, usize::from(index), out),
-            Input::Timer(Timer::Tally) => self.tally(out),
+            Input::Timer(Timer::Tally) => self.sample_load(out),
             Input::Timer(Timer::Upstream(slot)) => self.timed_out(now, usize::from(slot), out),
             Input::Timer(Timer::Retry(slot)) => self.retry_after_delay(now, usize::from(slot), out),
             Input::Message { from, ref body, .. } => self.message(now, from, body, out),
@@ -208,7 +208,7 @@ impl Balancer {
                 };
                 // A response that arrives after its timeout is dropped.
                 if let Some(slot) = self.slots.iter().position(is_it) {
-                    self.ended(now, slot, answer, out);
+                    self.attempt_ended(now, slot, answer, out);
                 }
             }
             Message::CheckReply { round, well, .. } => {
@@ -226,7 +226,7 @@ impl Balancer {
 
     fn check(&mut self, index: usize, out: &mut Outbox<Ha>) {
         let Some(check) = options(&self.config).check else { return };
-        let round = self.backends[index].checks.ask();
+        let round = self.backends[index].checks.begin();
         out.datagram(self.config.layout.data[index], Message::Check { round, deep: check.deep });
         out.set_timer(Timer::CheckTimeout(index as u8), check.timeout_us, check.timeout_us);
     }
@@ -235,45 +235,45 @@ impl Balancer {
     fn checked(&mut self, now: LocalTime, index: usize, well: bool, out: &mut Outbox<Ha>) {
         let Some(check) = options(&self.config).check else { return };
         out.set_timer(Timer::Check(index as u8), check.interval_us, check.interval_us);
-        if self.backends[index].checks.judge(well, check) {
+        if self.backends[index].checks.record(well, check) {
             out.note(Note::Health { node: self.config.layout.data[index], up: well });
             if well {
-                self.comes_back(now, index);
+                self.begin_slow_start(now, index);
             }
-            self.look_whether_to_panic(out);
+            self.update_panic_mode(out);
         }
     }
 
     /// Enters or leaves panic mode. With most workers out, the rest would collapse under the whole load, and with all
     /// out, the checks themselves may be at fault.
-    fn look_whether_to_panic(&mut self, out: &mut Outbox<Ha>) {
+    fn update_panic_mode(&mut self, out: &mut Outbox<Ha>) {
         let threshold = options(&self.config).panic_permille as usize;
         let there = || self.backends.iter().filter(|backend| !backend.draining);
         let panics = there().filter(|backend| backend.is_in()).count() * 1_000 < there().count() * threshold;
-        if std::mem::replace(&mut self.panics, panics) != panics {
+        if std::mem::replace(&mut self.panic_mode, panics) != panics {
             out.note(Note::Panics { on: panics });
         }
     }
 
     /// Records the result of a user request. Enough consecutive failures eject the worker, within the limit on
     /// ejections.
-    fn judge_by_answer(&mut self, index: usize, done: bool, out: &mut Outbox<Ha>) {
+    fn record_result(&mut self, index: usize, done: bool, out: &mut Outbox<Ha>) {
         let Some(ejection) = options(&self.config).ejection else { return };
         let out_already = self.backends.iter().filter(|backend| backend.outlier.is_out()).count();
         let has_room = out_already < most_ejected(self.backends.len(), ejection);
-        if let Some((failures, for_us)) = self.backends[index].outlier.judge(done, has_room, ejection) {
+        if let Some((failures, for_us)) = self.backends[index].outlier.record(done, has_room, ejection) {
             out.note(Note::Ejected { node: self.config.layout.data[index], failures, for_us });
             out.set_timer(Timer::Ejection(index as u8), for_us, for_us);
-            self.look_whether_to_panic(out);
+            self.update_panic_mode(out);
         }
     }
 
     fn ejection_over(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
         let Some(ejection) = options(&self.config).ejection else { return };
-        if self.backends[index].outlier.time_is_up() {
+        if self.backends[index].outlier.period_ended() {
             out.note(Note::Reinstated { node: self.config.layout.data[index] });
-            self.comes_back(now, index);
-            self.look_whether_to_panic(out);
+            self.begin_slow_start(now, index);
+            self.update_panic_mode(out);
         }
         let probation = self.backends[index].outlier.pause_us(ejection);
         if probation > 0 {
@@ -282,7 +282,7 @@ impl Balancer {
     }
 
     /// Begins a returning worker's slow start.
-    fn comes_back(&mut self, now: LocalTime, index: usize) {
+    fn begin_slow_start(&mut self, now: LocalTime, index: usize) {
         self.backends[index].warming_since = (options(&self.config).slow_start_us > 0).then_some(now);
     }
 
@@ -290,8 +290,8 @@ impl Balancer {
         let Some(index) = self.config.layout.data_index(node) else { return };
         if !std::mem::replace(&mut self.backends[index].draining, true) {
             out.note(Note::Draining { node });
-            self.look_whether_to_panic(out);
-            self.look_whether_drained(index, out);
+            self.update_panic_mode(out);
+            self.check_drained(index, out);
         }
     }
 
@@ -299,21 +299,21 @@ impl Balancer {
         let Some(index) = self.config.layout.data_index(node) else { return };
         if std::mem::take(&mut self.backends[index].draining) {
             out.note(Note::Ready { node });
-            self.look_whether_to_panic(out);
-            self.comes_back(now, index);
+            self.update_panic_mode(out);
+            self.begin_slow_start(now, index);
         }
     }
 
-    fn look_whether_drained(&self, index: usize, out: &mut Outbox<Ha>) {
+    fn check_drained(&self, index: usize, out: &mut Outbox<Ha>) {
         if self.backends[index].draining && self.backends[index].active == [0, 0] {
             out.note(Note::Drained { node: self.config.layout.data[index] });
         }
     }
 
-    fn tally(&mut self, out: &mut Outbox<Ha>) {
+    fn sample_load(&mut self, out: &mut Outbox<Ha>) {
         self.sent.rotate_right(1);
         self.sent[0] = std::mem::take(&mut self.sending);
-        out.set_timer(Timer::Tally, TALLY_US, TALLY_US);
+        out.set_timer(Timer::Tally, LOAD_SAMPLE_US, LOAD_SAMPLE_US);
     }
 
     // ---- requests ------------------------------------------------------------------------------------
@@ -350,7 +350,7 @@ impl Balancer {
             if share == 1_000 {
                 backend.warming_since = None;
             }
-            if backend.gets(self.panics) && one.tried >> index & 1 == 0 {
+            if backend.takes_requests(self.panic_mode) && one.tried >> index & 1 == 0 {
                 let own = if *strategy == Strategy::Weighted { weights.get(usize::from(index)) } else { None };
                 let weight_milli = own.map_or(share, |own| own.saturating_mul(share)).max(1);
                 candidates.push(Candidate { index, weight_milli, active: backend.active[0] });
@@ -366,12 +366,12 @@ impl Balancer {
         let Some(one) = &mut self.slots[slot] else { return };
         let Some(to) = to else {
             // No worker is available, so fail at once, as HAProxy does with a 503.
-            if !std::mem::replace(&mut self.helpless, true) {
+            if !std::mem::replace(&mut self.no_worker_available, true) {
                 out.note(Note::NobodyIn);
             }
             return self.answer(slot, Answer::Failed, out);
         };
-        self.helpless = false;
+        self.no_worker_available = false;
         let index = usize::from(to);
         (one.at, one.delayed) = (to, false);
         one.tries += 1;
@@ -381,8 +381,8 @@ impl Balancer {
         self.backends[index].active[usize::from(id.canary)] += 1;
         self.sending += u32::from(!id.canary);
         out.stream(self.config.layout.data[index], Message::Request { id, attempt, op, epoch: 0 });
-        let patience = options(&self.config).timeout_us;
-        out.set_timer(Timer::Upstream(slot as u16), patience, patience);
+        let timeout_us = options(&self.config).timeout_us;
+        out.set_timer(Timer::Upstream(slot as u16), timeout_us, timeout_us);
     }
 
     fn timed_out(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
@@ -397,7 +397,7 @@ impl Balancer {
         // Only a balancer that retries by the kind of failure tells a connect timeout from a response timeout.
         let by_kind = options(&self.config).retries.is_some_and(|retries| retries.only_failed_connections);
         let answer = if by_kind && link.never_connected(one.link) { Answer::Refused } else { Answer::Unknown };
-        self.ended(now, slot, answer, out);
+        self.attempt_ended(now, slot, answer, out);
     }
 
     fn closed(&mut self, now: LocalTime, peer: MachineId, reason: CloseReason, out: &mut Outbox<Ha>) {
@@ -411,13 +411,13 @@ impl Balancer {
         for slot in 0..self.slots.len() {
             if let Some(one) = self.slots[slot].filter(|one| one.is_at(index)) {
                 let answer = if refused && link.refusal_covers(one.link) { Answer::Refused } else { Answer::Unknown };
-                self.ended(now, slot, answer, out);
+                self.attempt_ended(now, slot, answer, out);
             }
         }
     }
 
     /// Finishes an attempt by answering the client or retrying. [`Answer::Refused`] means any failed connection.
-    fn ended(&mut self, now: LocalTime, slot: usize, answer: Answer, out: &mut Outbox<Ha>) {
+    fn attempt_ended(&mut self, now: LocalTime, slot: usize, answer: Answer, out: &mut Outbox<Ha>) {
         let Some(one) = &mut self.slots[slot] else { return };
         let done = matches!(answer, Answer::Done(_));
         one.unknown |= answer == Answer::Unknown && one.op.kind != OpKind::Read;
@@ -426,10 +426,10 @@ impl Balancer {
         let active = &mut self.backends[index].active[usize::from(one.id.canary)];
         *active = active.saturating_sub(1);
         if !one.id.canary {
-            self.judge_by_answer(index, done, out);
+            self.record_result(index, done, out);
         }
-        self.look_whether_drained(index, out);
-        match if done { None } else { self.another_try(now, &one, answer, out) } {
+        self.check_drained(index, out);
+        match if done { None } else { self.retry_target(now, &one, answer, out) } {
             Some(to) => self.retry(slot, to, out),
             None => self.answer(slot, answer, out),
         }
@@ -454,7 +454,7 @@ impl Balancer {
     }
 
     /// Returns the worker on which to retry a failed request, if it is retried.
-    fn another_try(&mut self, now: LocalTime, one: &Forwarded, failure: Answer, out: &mut Outbox<Ha>) -> Option<u8> {
+    fn retry_target(&mut self, now: LocalTime, one: &Forwarded, failure: Answer, out: &mut Outbox<Ha>) -> Option<u8> {
         let Retries { most, writes, only_failed_connections, same_worker_after_us, .. } =
             options(&self.config).retries?;
         if one.tries > most || one.unknown && !writes || only_failed_connections && failure != Answer::Refused {

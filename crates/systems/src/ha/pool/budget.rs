@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_bucket_is_news_once_until_it_is_half_full_again() {
+    fn exhaustion_is_reported_once_until_the_bucket_is_half_full() {
         let mut tokens = RetryTokens::new(RetryBudget { share_permille: 500, burst: 2 });
         assert_eq!([0; 4].map(|_| tokens.withdraw()), [Grant::Given, Grant::Given, Grant::RunOut, Grant::Refused]);
         assert!(!tokens.deposit(), "half a token");

@@ -13,16 +13,16 @@ use crate::ha::limits::EJECTIONS;
 pub struct Checks {
     up: bool,
     /// Consecutive checks that contradicted `up`.
-    against: u8,
+    contrary_results: u8,
     round: u32,
     /// Whether a check is outstanding.
-    open: bool,
+    outstanding: bool,
 }
 
 impl Default for Checks {
     /// A worker counts as healthy until checks say otherwise, as in HAProxy.
     fn default() -> Self {
-        Self { up: true, against: 0, round: 0, open: false }
+        Self { up: true, contrary_results: 0, round: 0, outstanding: false }
     }
 }
 
@@ -34,40 +34,46 @@ impl Checks {
 
     /// Returns the number of consecutive checks that contradicted the current state.
     pub fn against(self) -> u8 {
-        self.against
+        self.contrary_results
     }
 
     /// Starts the next check and returns its number.
-    pub(super) fn ask(&mut self) -> u32 {
+    pub(super) fn begin(&mut self) -> u32 {
         self.round += 1;
-        self.open = true;
+        self.outstanding = true;
         self.round
     }
 
     /// Records a reply. Returns false if it is late or a duplicate.
     pub(super) fn answered(&mut self, round: u32) -> bool {
-        self.round == round && std::mem::take(&mut self.open)
+        self.round == round && std::mem::take(&mut self.outstanding)
     }
 
     /// Times out the outstanding check. Returns false if it was already answered.
     pub(super) fn missed(&mut self) -> bool {
-        std::mem::take(&mut self.open)
+        std::mem::take(&mut self.outstanding)
     }
 
     /// Counts one check. Returns true if the worker's state changes.
-    pub(super) fn judge(&mut self, well: bool, check: Check) -> bool {
-        turns(&mut self.up, &mut self.against, well, check.fall, check.rise)
+    pub(super) fn record(&mut self, well: bool, check: Check) -> bool {
+        crosses_threshold(&mut self.up, &mut self.contrary_results, well, check.fall, check.rise)
     }
 }
 
 /// Counts one check for or against a state. Returns true if enough consecutive checks have flipped it.
-pub(in crate::ha) fn turns(state: &mut bool, against: &mut u8, says: bool, fall: u8, rise: u8) -> bool {
-    *against = if says == *state { 0 } else { against.saturating_add(1) };
-    let turns = *against >= if says { rise } else { fall }.max(1);
-    if turns {
-        (*state, *against) = (says, 0);
+pub(in crate::ha) fn crosses_threshold(
+    state: &mut bool,
+    contrary_results: &mut u8,
+    result: bool,
+    fall: u8,
+    rise: u8,
+) -> bool {
+    *contrary_results = if result == *state { 0 } else { contrary_results.saturating_add(1) };
+    let changes = *contrary_results >= if result { rise } else { fall }.max(1);
+    if changes {
+        (*state, *contrary_results) = (result, 0);
     }
-    turns
+    changes
 }
 
 /// A worker's outlier detection state, based on its responses.
@@ -77,13 +83,13 @@ pub struct Outlier {
     failures: u8,
     /// The number of ejections, reduced by one for each probation that the worker passes.
     ejections: u8,
-    out: bool,
+    ejected: bool,
 }
 
 impl Outlier {
     /// Whether the worker is ejected.
     pub fn is_out(self) -> bool {
-        self.out
+        self.ejected
     }
 
     /// Returns the number of recent ejections.
@@ -98,7 +104,7 @@ impl Outlier {
 
     /// Counts one request, and ejects the worker after too many consecutive failures if `has_room`. Returns the number
     /// of failures and the ejection time in that case.
-    pub(in crate::ha) fn judge(&mut self, done: bool, has_room: bool, ejection: Ejection) -> Option<(u8, Micros)> {
+    pub(in crate::ha) fn record(&mut self, done: bool, has_room: bool, ejection: Ejection) -> Option<(u8, Micros)> {
         (self.count(done, ejection) && has_room).then(|| {
             let failures = self.failures;
             (failures, self.eject(ejection))
@@ -108,20 +114,20 @@ impl Outlier {
     /// Counts one request. Returns true if the worker has too many consecutive failures.
     fn count(&mut self, done: bool, ejection: Ejection) -> bool {
         self.failures = if done { 0 } else { self.failures.saturating_add(1) };
-        !self.out && self.failures >= ejection.failures
+        !self.ejected && self.failures >= ejection.failures
     }
 
     /// Ejects the worker, and returns for how long.
     fn eject(&mut self, ejection: Ejection) -> Micros {
-        self.out = true;
+        self.ejected = true;
         self.failures = 0;
         self.ejections = (self.ejections + 1).min(EJECTIONS);
         self.pause_us(ejection)
     }
 
     /// Ends an ejection, or the probation after it. Returns true if the worker comes back now.
-    pub(in crate::ha) fn time_is_up(&mut self) -> bool {
-        if std::mem::take(&mut self.out) {
+    pub(in crate::ha) fn period_ended(&mut self) -> bool {
+        if std::mem::take(&mut self.ejected) {
             return true;
         }
         self.ejections = self.ejections.saturating_sub(1);
@@ -147,44 +153,44 @@ mod tests {
     const EJECTION: Ejection = Ejection { failures: 5, base_us: 30, share_permille: 100 };
 
     #[test]
-    fn three_bad_checks_in_a_row_take_a_worker_out_and_two_good_ones_in_again() {
+    fn three_failed_checks_mark_a_worker_down_and_two_good_ones_mark_it_up() {
         let mut checks = Checks::default();
-        let turns = [false, false, true, false, false, false, true, false, true, true].map(|well| {
-            checks.ask();
-            checks.judge(well, CHECK)
+        let changes = [false, false, true, false, false, false, true, false, true, true].map(|well| {
+            checks.begin();
+            checks.record(well, CHECK)
         });
         let expected = [false, false, false, false, false, true, false, false, false, true];
-        assert_eq!(turns, expected);
+        assert_eq!(changes, expected);
         assert!(checks.is_up());
     }
 
     #[test]
     fn a_late_answer_does_not_count() {
         let mut checks = Checks::default();
-        let first = checks.ask();
+        let first = checks.begin();
         assert!(checks.missed());
-        assert!(!checks.answered(first), "it was given up");
-        let second = checks.ask();
+        assert!(!checks.answered(first), "the check has timed out");
+        let second = checks.begin();
         assert!(!checks.answered(first) && checks.answered(second) && !checks.answered(second));
     }
 
     #[test]
-    fn each_ejection_lasts_longer_and_doing_well_is_forgiven() {
+    fn ejections_get_longer_and_shorten_again_after_probation() {
         let mut outlier = Outlier::default();
         for _ in 0..4 {
             assert!(!outlier.count(false, EJECTION));
         }
         assert!(outlier.count(false, EJECTION));
         assert_eq!(outlier.eject(EJECTION), 30);
-        assert!(!outlier.count(false, EJECTION), "what was under way does not count twice");
-        assert!(outlier.time_is_up());
+        assert!(!outlier.count(false, EJECTION), "requests in flight don't cause a second ejection");
+        assert!(outlier.period_ended());
         assert_eq!(outlier.eject(EJECTION), 60);
-        assert!(outlier.time_is_up() && !outlier.time_is_up() && !outlier.time_is_up());
+        assert!(outlier.period_ended() && !outlier.period_ended() && !outlier.period_ended());
         assert_eq!(outlier.pause_us(EJECTION), 0, "forgiven");
     }
 
     #[test]
-    fn a_tenth_of_a_small_pool_is_one() {
+    fn a_small_pool_can_still_eject_one_worker() {
         assert_eq!([1, 3, 8, 10, 29].map(|workers| most_ejected(workers, EJECTION)), [1, 1, 1, 1, 2]);
     }
 }

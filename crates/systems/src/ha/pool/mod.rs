@@ -27,7 +27,7 @@ pub use balancer::{Backend, Balancer, WINDOW};
 pub use budget::{Grant, RetryBudget, RetryTokens};
 pub use config::{BalancerConfig, Check, Ejection, PoolConfig, Retries, Service, Strategy, WarmUp, WorkerConfig};
 pub use health::Outlier;
-pub(in crate::ha) use health::{most_ejected, turns};
+pub(in crate::ha) use health::{crosses_threshold, most_ejected};
 pub(in crate::ha) use strategy::attempt_rng;
 pub use strategy::{Candidate, Picker};
 pub use worker::Worker;

@@ -75,11 +75,11 @@ impl Picker {
     pub fn pick(&mut self, candidates: &[Candidate], key: u64, rng: &mut Rng) -> Option<u8> {
         let picked = match self.strategy {
             _ if candidates.len() < 2 => candidates.first()?.index,
-            Strategy::RoundRobin | Strategy::Weighted => self.next_in_turn(candidates),
-            Strategy::Random => drawn(candidates, rng).index,
-            Strategy::LeastConnections => self.least(candidates),
+            Strategy::RoundRobin | Strategy::Weighted => self.round_robin(candidates),
+            Strategy::Random => weighted_random(candidates, rng).index,
+            Strategy::LeastConnections => self.least_loaded(candidates),
             Strategy::TwoChoices => two_choices(candidates, rng),
-            Strategy::ConsistentHash => self.on_the_ring(candidates, key),
+            Strategy::ConsistentHash => self.consistent_hash(candidates, key),
         };
         self.last = picked;
         Some(picked)
@@ -87,20 +87,20 @@ impl Picker {
 
     /// Adds each candidate's weight to its credit, picks the highest credit, and subtracts the total weight from it.
     /// Equal weights give plain round robin, and weights 5, 1, 1 give the order a a b a c a a.
-    fn next_in_turn(&mut self, candidates: &[Candidate]) -> u8 {
+    fn round_robin(&mut self, candidates: &[Candidate]) -> u8 {
         let mut sum = 0;
         for candidate in candidates {
             self.credit[usize::from(candidate.index)] += i64::from(candidate.weight_milli);
             sum += i64::from(candidate.weight_milli);
         }
-        let richest = |candidate: &&Candidate| (self.credit[usize::from(candidate.index)], u8::MAX - candidate.index);
-        let picked = candidates.iter().max_by_key(richest).expect("there is a candidate").index;
+        let best = |candidate: &&Candidate| (self.credit[usize::from(candidate.index)], u8::MAX - candidate.index);
+        let picked = candidates.iter().max_by_key(best).expect("there is a candidate").index;
         self.credit[usize::from(picked)] -= sum;
         picked
     }
 
     /// Picks the least loaded candidate, breaking ties round-robin.
-    fn least(&self, candidates: &[Candidate]) -> u8 {
+    fn least_loaded(&self, candidates: &[Candidate]) -> u8 {
         let is_least = |one: &&Candidate| candidates.iter().all(|other| one.is_no_busier_than(*other));
         let least = || candidates.iter().filter(is_least).map(|candidate| candidate.index);
         least().find(|index| *index > self.last).or_else(|| least().next()).unwrap_or(candidates[0].index)
@@ -108,7 +108,7 @@ impl Picker {
 
     /// Picks the first candidate at or after the key's position on the ring, so that removing a worker moves only its
     /// keys.
-    fn on_the_ring(&self, candidates: &[Candidate], key: u64) -> u8 {
+    fn consistent_hash(&self, candidates: &[Candidate], key: u64) -> u8 {
         let place = hash(key ^ 0x6b65_7973_6b65_7973); // hash keys differently from ring points
         let from = self.ring.partition_point(|(point, _)| *point < place);
         let around = self.ring[from..].iter().chain(&self.ring[..from]);
@@ -118,7 +118,10 @@ impl Picker {
 }
 
 /// Draws a random candidate, in proportion to its weight.
-fn drawn<'a>(candidates: impl IntoIterator<Item = &'a Candidate, IntoIter: Clone>, rng: &mut Rng) -> Candidate {
+fn weighted_random<'a>(
+    candidates: impl IntoIterator<Item = &'a Candidate, IntoIter: Clone>,
+    rng: &mut Rng,
+) -> Candidate {
     let candidates = candidates.into_iter();
     let sum = candidates.clone().map(|candidate| u64::from(candidate.weight_milli)).sum::<u64>().max(1);
     let mut left = rng.below(sum);
@@ -132,8 +135,8 @@ fn drawn<'a>(candidates: impl IntoIterator<Item = &'a Candidate, IntoIter: Clone
 }
 
 fn two_choices(candidates: &[Candidate], rng: &mut Rng) -> u8 {
-    let one = drawn(candidates, rng);
-    let other = drawn(candidates.iter().filter(|candidate| candidate.index != one.index), rng);
+    let one = weighted_random(candidates, rng);
+    let other = weighted_random(candidates.iter().filter(|candidate| candidate.index != one.index), rng);
     if one.is_no_busier_than(other) { one.index } else { other.index }
 }
 
@@ -159,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn every_strategy_is_fair_over_many_requests_that_end_at_once() {
+    fn every_strategy_is_fair_with_instant_requests() {
         for strategy in ALL {
             let mut picker = Picker::new(strategy, 4);
             let mut got = [0_u32; 4];
@@ -179,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn weights_are_kept_and_well_mixed() {
+    fn weighted_round_robin_is_exact_and_smooth() {
         let mut picker = Picker::new(Strategy::Weighted, 3);
         let order: Vec<u8> =
             (0..7).map(|turn| picker.pick(&candidates(&[5_000, 1_000, 1_000]), 0, &mut rng(turn)).unwrap()).collect();
@@ -187,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn the_busy_are_spared() {
+    fn load_aware_strategies_avoid_busy_workers() {
         let mut pool = candidates(&[1_000; 3]);
         pool[0].active = 4;
         pool[1].active = 2;
@@ -218,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn who_weighs_less_gets_less_whatever_the_strategy() {
+    fn every_strategy_respects_weights() {
         for strategy in [Strategy::RoundRobin, Strategy::Random, Strategy::LeastConnections, Strategy::TwoChoices] {
             let mut picker = Picker::new(strategy, 3);
             let mut pool = candidates(&[1_000, 1_000, 100]);
@@ -239,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn when_one_goes_only_its_keys_move() {
+    fn removing_a_worker_moves_only_its_keys() {
         let pool = candidates(&[1_000; 5]);
         let without: Vec<_> = pool.iter().copied().filter(|candidate| candidate.index != 2).collect();
         let mut ring = Picker::new(Strategy::ConsistentHash, 5);

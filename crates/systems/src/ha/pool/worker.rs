@@ -42,11 +42,11 @@ pub struct Worker {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Job {
     from: MachineId,
-    what: What,
+    kind: JobKind,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum What {
+enum JobKind {
     Request(RequestId, u8),
     /// A deep check: does what a request does.
     Check(u32),
@@ -54,17 +54,17 @@ enum What {
 
 impl Job {
     /// Whether the job occupies a queue slot and a server.
-    fn weighs(self) -> bool {
-        matches!(self.what, What::Request(id, _) if !id.canary)
+    fn uses_capacity(self) -> bool {
+        matches!(self.kind, JobKind::Request(id, _) if !id.canary)
     }
 
     fn answer(self, done: bool, out: &mut Outbox<Ha>) {
-        match self.what {
-            What::Request(id, attempt) => {
+        match self.kind {
+            JobKind::Request(id, attempt) => {
                 let answer = if done { Answer::Done(Pos::default()) } else { Answer::Failed };
                 out.stream(self.from, Message::Response { id, attempt, answer, epoch: 0 });
             }
-            What::Check(round) => {
+            JobKind::Check(round) => {
                 out.datagram(self.from, Message::CheckReply { round, master: false, epoch: 0, well: done });
             }
         }
@@ -133,14 +133,14 @@ impl Worker {
                 self.gray.start(out);
             }
             Input::Message { from, body: Message::Request { id, attempt, .. }, .. } => {
-                self.arrive(now, Job { from, what: What::Request(id, attempt) }, out);
+                self.arrive(now, Job { from, kind: JobKind::Request(id, attempt) }, out);
             }
             Input::Message { from, body: Message::Check { round, deep: true }, .. } => {
-                self.arrive(now, Job { from, what: What::Check(round) }, out);
+                self.arrive(now, Job { from, kind: JobKind::Check(round) }, out);
             }
             // A shallow check only tests that the process runs.
             Input::Message { from, body: Message::Check { round, deep: false }, .. } => {
-                Job { from, what: What::Check(round) }.answer(true, out);
+                Job { from, kind: JobKind::Check(round) }.answer(true, out);
             }
             Input::Timer(Timer::Work(slot)) => self.served(now, usize::from(slot), out),
             Input::Command(command) => self.gray.command(command, out, |write, out| _ = out.persist(write)),
@@ -155,14 +155,14 @@ impl Worker {
             GrayFailure::None => {}
         }
         let full = self.busy >= self.options().servers && self.queued >= self.options().queue;
-        let canaries = self.waiting.len() - usize::from(self.queued);
-        if full || !job.weighs() && canaries >= CANARIES_WAITING {
+        let probes = self.waiting.len() - usize::from(self.queued);
+        if full || !job.uses_capacity() && probes >= CANARIES_WAITING {
             if !std::mem::replace(&mut self.overflows, true) {
                 out.note(Note::QueueFull { waiting: self.queued });
             }
             return job.answer(false, out);
         }
-        self.queued += u16::from(job.weighs());
+        self.queued += u16::from(job.uses_capacity());
         self.waiting.push_back(job);
         self.serve(now, out);
     }
@@ -172,11 +172,11 @@ impl Worker {
         while self.busy < self.options().servers {
             let Some(slot) = self.free_slot() else { return };
             let Some(job) = self.waiting.pop_front() else { return };
-            if job.weighs() {
+            if job.uses_capacity() {
                 self.queued -= 1;
                 self.busy += 1;
             }
-            let takes_us = self.takes_us(now, job);
+            let takes_us = self.service_time_us(now, job);
             self.running[slot] = Some(job);
             out.work(Timer::Work(slot as u16), takes_us);
         }
@@ -193,15 +193,15 @@ impl Worker {
         })
     }
 
-    fn takes_us(&mut self, now: LocalTime, job: Job) -> Micros {
+    fn service_time_us(&mut self, now: LocalTime, job: Job) -> Micros {
         let WorkerConfig { service_us, service, .. } = *self.options();
-        let drawn = match (service, job.what) {
+        let drawn = match (service, job.kind) {
             // The service time belongs to the request, whichever worker serves it and however often it is retried.
-            (Service::Exponential, What::Request(id, _)) => {
+            (Service::Exponential, JobKind::Request(id, _)) => {
                 let who = u64::from(id.site) | 1 << 16 | u64::from(id.canary) << 17;
                 Rng::keyed(self.config.seed, Domain::Request, who, id.ordinal.into()).exponential(service_us)
             }
-            (Service::Fixed, _) | (_, What::Check(_)) => service_us,
+            (Service::Fixed, _) | (_, JobKind::Check(_)) => service_us,
         };
         let cold = self.cold_permille(now);
         if cold == 1_000 {
@@ -212,7 +212,7 @@ impl Worker {
 
     fn served(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
         let Some(job) = self.running.get_mut(slot).and_then(Option::take) else { return };
-        self.busy -= u8::from(job.weighs());
+        self.busy -= u8::from(job.uses_capacity());
         match self.gray.trouble {
             GrayFailure::None => job.answer(true, out),
             GrayFailure::Fails => job.answer(false, out),

@@ -4,19 +4,19 @@ use std::cmp::Reverse;
 
 use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox, Rng};
 
+use super::instance::{INFO_US, Instance, PING_US, ReconfigState};
 use super::message::{Abort, Message, Note, Report};
-use super::watched::{INFO_US, Instance, PING_US, ReconfigState};
-use super::{HELLO_US, Said, Sentinel};
+use super::{HELLO_US, HaNote, Sentinel};
 use crate::ha::system::Ha;
 
 /// `sentinel_ask_period`.
-const ASK_US: Micros = 1_000_000;
+const ASK_PERIOD_US: Micros = 1_000_000;
 /// `SENTINEL_MAX_DESYNC`, in milliseconds.
 const DESYNC_MS: u64 = 1_000;
 /// `sentinel_election_timeout`.
-const ELECTION_US: Micros = 10_000_000;
+const ELECTION_TIMEOUT_US: Micros = 10_000_000;
 /// `sentinel_slave_reconf_timeout`.
-const MOVE_US: Micros = 10_000_000;
+const RECONF_TIMEOUT_US: Micros = 10_000_000;
 
 /// A failover in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -50,10 +50,10 @@ pub enum Phase {
 
 impl Sentinel {
     /// Runs the failover logic after each check of the master.
-    pub(super) fn act(&mut self, now: LocalTime, rng: &mut Rng, out: &mut Outbox<Ha>) {
-        self.count_agreement(out);
-        if self.may_begin(now, out) {
-            self.begin(now, rng, false, out);
+    pub(super) fn handle_failover(&mut self, now: LocalTime, rng: &mut Rng, out: &mut Outbox<Ha>) {
+        self.check_objectively_down(out);
+        if self.may_start_failover(now, out) {
+            self.start_failover(now, rng, false, out);
             self.ask_others(now, true, out);
         }
         self.advance(now, out);
@@ -61,75 +61,72 @@ impl Sentinel {
     }
 
     /// `sentinelCheckObjectivelyDown`.
-    fn count_agreement(&mut self, out: &mut Outbox<Ha>) {
-        let master = self.memory.master;
+    fn check_objectively_down(&mut self, out: &mut Outbox<Ha>) {
+        let master = self.saved.master;
         let quorum = self.options().quorum;
         let agree = 1 + self.others.iter().filter(|other| other.agrees).count() as u8;
         let is_down = self.node(master).is_down && agree >= quorum;
-        if is_down && !self.is_objective {
-            out.note(Said::Sentinel(Note::ObjectivelyDown { master, agree, quorum }));
+        if is_down && !self.objectively_down {
+            out.note(HaNote::Sentinel(Note::ObjectivelyDown { master, agree, quorum }));
         }
-        self.is_objective = is_down;
+        self.objectively_down = is_down;
     }
 
     /// `sentinelStartFailoverIfNeeded`: no failover starts while one is in progress, or soon after an attempt.
-    fn may_begin(&mut self, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
-        if !self.is_objective || self.failover.is_some() {
+    fn may_start_failover(&mut self, now: LocalTime, out: &mut Outbox<Ha>) -> bool {
+        if !self.objectively_down || self.failover.is_some() {
             return false;
         }
         let pause_us = 2 * self.options().failover_timeout_us;
-        let Some(tried_at) = self.tried_at.filter(|at| now.since(*at) < pause_us) else { return true };
-        if !std::mem::replace(&mut self.has_said, true) {
-            out.note(Said::Sentinel(Note::Waits { for_us: tried_at.after(pause_us).since(now) }));
+        let Some(tried_at) = self.failover_started_at.filter(|at| now.since(*at) < pause_us) else { return true };
+        if !std::mem::replace(&mut self.delay_logged, true) {
+            out.note(HaNote::Sentinel(Note::Waits { for_us: tried_at.after(pause_us).since(now) }));
         }
         false
     }
 
     /// `sentinelStartFailover`. The Sentinel votes for itself, since no other can have requested a vote in a new epoch.
-    fn begin(&mut self, now: LocalTime, rng: &mut Rng, forced: bool, out: &mut Outbox<Ha>) {
-        self.memory.epoch += 1;
-        let epoch = self.memory.epoch;
-        out.note(Said::Sentinel(Note::TriesFailover { epoch }));
+    fn start_failover(&mut self, now: LocalTime, rng: &mut Rng, forced: bool, out: &mut Outbox<Ha>) {
+        self.saved.epoch += 1;
+        let epoch = self.saved.epoch;
+        out.note(HaNote::Sentinel(Note::TriesFailover { epoch }));
         self.failover = Some(Failover { epoch, phase: Phase::WaitStart, since: now, forced });
-        self.tried(now, rng);
+        self.record_attempt(now, rng);
         if !forced {
             self.vote(now, self.me, epoch, rng, out);
         }
     }
 
     /// Records an attempt with a random delay, so that two Sentinels that failed together don't retry together.
-    fn tried(&mut self, now: LocalTime, rng: &mut Rng) {
-        self.tried_at = Some(now.after(rng.below(DESYNC_MS) * 1_000));
-        self.has_said = false;
+    fn record_attempt(&mut self, now: LocalTime, rng: &mut Rng) {
+        self.failover_started_at = Some(now.after(rng.below(DESYNC_MS) * 1_000));
+        self.delay_logged = false;
     }
 
     /// `SENTINEL FAILOVER`: forces a failover, even if the master is healthy.
     pub(super) fn force(&mut self, now: LocalTime, rng: &mut Rng, out: &mut Outbox<Ha>) {
-        if self.failover.is_none() && self.select(now).is_some() {
-            self.begin(now, rng, true, out);
+        if self.failover.is_none() && self.select_replica(now).is_some() {
+            self.start_failover(now, rng, true, out);
         }
     }
 
     /// `sentinelAskMasterStateToOtherSentinels`: asks the others whether the master is down, and for their votes.
     fn ask_others(&mut self, now: LocalTime, at_once: bool, out: &mut Outbox<Ha>) {
-        let is_down = self.node(self.memory.master).is_down;
-        let ask = Message::IsMasterDown {
-            master: self.memory.master,
-            epoch: self.memory.epoch,
-            vote: self.failover.is_some(),
-        };
+        let is_down = self.node(self.saved.master).is_down;
+        let ask =
+            Message::IsMasterDown { master: self.saved.master, epoch: self.saved.epoch, vote: self.failover.is_some() };
         let mut asked = Vec::new();
         for other in &mut self.others {
             let elapsed = now.since(other.replied_at);
-            if elapsed > 5 * ASK_US {
+            if elapsed > 5 * ASK_PERIOD_US {
                 (other.agrees, other.vote) = (false, None);
             }
-            if is_down && other.connected && (at_once || elapsed >= ASK_US) {
+            if is_down && other.connected && (at_once || elapsed >= ASK_PERIOD_US) {
                 asked.push(other.machine);
             }
         }
         for other in asked {
-            self.say(other, ask, out);
+            self.send_after_save(other, ask, out);
         }
     }
 
@@ -142,25 +139,25 @@ impl Sentinel {
         rng: &mut Rng,
         out: &mut Outbox<Ha>,
     ) -> Option<(MachineId, u32)> {
-        let before = self.memory;
-        self.memory.epoch = epoch.max(before.epoch);
-        if before.vote.is_none_or(|(_, voted)| voted < epoch) && self.memory.epoch == epoch {
-            self.memory.vote = Some((candidate, epoch));
-            out.note(Said::Voted { candidate, epoch, why: crate::ha::message::Refusal::None });
+        let before = self.saved;
+        self.saved.epoch = epoch.max(before.epoch);
+        if before.vote.is_none_or(|(_, voted)| voted < epoch) && self.saved.epoch == epoch {
+            self.saved.vote = Some((candidate, epoch));
+            out.note(HaNote::Voted { candidate, epoch, why: crate::ha::message::Refusal::None });
             if candidate != self.me {
-                self.tried(now, rng);
+                self.record_attempt(now, rng);
             }
         }
-        if self.memory != before || candidate == self.me {
+        if self.saved != before || candidate == self.me {
             self.save(out);
         }
-        self.memory.vote
+        self.saved.vote
     }
 
     /// Counts this Sentinel's votes in `epoch` (`sentinelGetLeader`).
     fn votes(&self, epoch: u32) -> usize {
-        let others = self.others.iter().filter(|other| other.vote == Some((self.me, self.memory.epoch))).count();
-        others + usize::from(self.memory.vote == Some((self.me, epoch)))
+        let others = self.others.iter().filter(|other| other.vote == Some((self.me, self.saved.epoch))).count();
+        others + usize::from(self.saved.vote == Some((self.me, epoch)))
     }
 
     /// `sentinelFailoverStateMachine`.
@@ -174,15 +171,16 @@ impl Sentinel {
                 let votes = self.votes(failover.epoch);
                 if votes >= needed || failover.forced {
                     let (votes, needed) = if failover.forced { (0, 0) } else { (votes as u8, needed as u8) };
-                    out.note(Said::Sentinel(Note::Elected { epoch: failover.epoch, votes, needed }));
+                    out.note(HaNote::Sentinel(Note::Elected { epoch: failover.epoch, votes, needed }));
                     self.enter(now, Phase::Select);
-                } else if self.tried_at.is_some_and(|at| now.since(at) > ELECTION_US.min(timeout_us)) {
+                } else if self.failover_started_at.is_some_and(|at| now.since(at) > ELECTION_TIMEOUT_US.min(timeout_us))
+                {
                     self.abort(Abort::NotElected, out);
                 }
             }
-            Phase::Select => match self.select(now) {
+            Phase::Select => match self.select_replica(now) {
                 Some(node) => {
-                    out.note(Said::Sentinel(Note::Selected { node: self.nodes[node].machine }));
+                    out.note(HaNote::Sentinel(Note::Selected { node: self.nodes[node].machine }));
                     self.enter(now, Phase::Promote(node));
                 }
                 None => self.abort(Abort::NoGoodReplica, out),
@@ -195,7 +193,7 @@ impl Sentinel {
                 self.enter(now, Phase::WaitPromotion(node));
             }
             Phase::Promote(_) | Phase::WaitPromotion(_) if late => self.abort(Abort::ReplicaTimeout, out),
-            Phase::Move(node) => self.move_replicas(now, node, late, out),
+            Phase::Move(node) => self.reconfigure_replicas(now, node, late, out),
             Phase::Promote(_) | Phase::WaitPromotion(_) | Phase::Update(_) => {}
         }
     }
@@ -208,13 +206,13 @@ impl Sentinel {
 
     fn abort(&mut self, why: Abort, out: &mut Outbox<Ha>) {
         self.failover = None;
-        out.note(Said::Sentinel(Note::Aborted { why }));
+        out.note(HaNote::Sentinel(Note::Aborted { why }));
     }
 
     /// `sentinelSelectSlave`: picks the replica with the highest offset among those that respond and haven't been
     /// disconnected from their master for long.
-    fn select(&self, now: LocalTime) -> Option<usize> {
-        let master = self.node(self.memory.master);
+    fn select_replica(&self, now: LocalTime) -> Option<usize> {
+        let master = self.node(self.saved.master);
         let down_us = master.down_at.filter(|_| master.is_down).map_or(0, |at| now.since(at));
         let longest_us = down_us + 10 * self.options().down_after_us;
         let informed_us = if master.is_down { 5 * PING_US } else { 3 * INFO_US };
@@ -224,7 +222,7 @@ impl Sentinel {
                 && !node.is_down
                 && node.connected
                 && now.since(node.answered_at) <= 5 * PING_US
-                && node.informed_at.is_some_and(|at| now.since(at) <= informed_us)
+                && node.info_at.is_some_and(|at| now.since(at) <= informed_us)
                 && u64::from(node.report.down_s.max(0).unsigned_abs()) * 1_000_000 <= longest_us
         };
         let good = self.nodes.iter().enumerate().filter(|(_, node)| is_good(node));
@@ -232,9 +230,9 @@ impl Sentinel {
     }
 
     /// Handles a node's `INFO` reply (`sentinelRefreshInstanceInfo`).
-    pub(super) fn informed(&mut self, now: LocalTime, index: usize, report: Report, out: &mut Outbox<Ha>) {
-        self.nodes[index].informed(now, report);
-        if self.tilted_at.is_some() || self.nodes[index].machine == self.memory.master {
+    pub(super) fn on_info(&mut self, now: LocalTime, index: usize, report: Report, out: &mut Outbox<Ha>) {
+        self.nodes[index].on_info(now, report);
+        if self.tilted_at.is_some() || self.nodes[index].machine == self.saved.master {
             return;
         }
         let promoted = match self.failover.map(|failover| failover.phase) {
@@ -243,88 +241,88 @@ impl Sentinel {
             }
             _ => None,
         };
-        let patience_us = if report.is_master { 4 * HELLO_US } else { self.options().failover_timeout_us };
+        let grace_us = if report.is_master { 4 * HELLO_US } else { self.options().failover_timeout_us };
         let node = &self.nodes[index];
         let strays_since = if report.is_master { node.role_at } else { node.master_at };
-        let strays = report.is_master || report.follows != Some(self.memory.master);
+        let strays = report.is_master || report.follows != Some(self.saved.master);
         if report.is_master && promoted == Some(index) {
             if let Some(Failover { phase: Phase::WaitPromotion(_), epoch, .. }) = self.failover {
                 self.promoted(now, index, epoch, out);
             }
         } else if strays
-            && self.is_sane(now)
-            && node.is_well_for(now, patience_us)
-            && now.since(strays_since) > patience_us
+            && self.master_looks_sane(now)
+            && node.not_down_for(now, grace_us)
+            && now.since(strays_since) > grace_us
         {
-            self.make_replica(index, self.memory.master, out);
+            self.make_replica(index, self.saved.master, out);
         }
         let follows = promoted.map(|node| self.nodes[node].machine);
         let node = &mut self.nodes[index];
-        if matches!(node.moves, ReconfigState::Told(_)) && !report.is_master && report.follows == follows {
-            node.moves = ReconfigState::Begun;
+        if matches!(node.reconfig, ReconfigState::Told(_)) && !report.is_master && report.follows == follows {
+            node.reconfig = ReconfigState::Begun;
         }
-        if node.moves == ReconfigState::Begun && report.linked {
-            node.moves = ReconfigState::Done;
+        if node.reconfig == ReconfigState::Begun && report.linked {
+            node.reconfig = ReconfigState::Done;
         }
     }
 
     /// Records that the replica has become master, which is reported to clients and other Sentinels from now on.
     fn promoted(&mut self, now: LocalTime, node: usize, epoch: u32, out: &mut Outbox<Ha>) {
-        out.note(Said::Sentinel(Note::Promoted { node: self.nodes[node].machine }));
-        self.memory.since = epoch;
+        out.note(HaNote::Sentinel(Note::Promoted { node: self.nodes[node].machine }));
+        self.saved.since = epoch;
         self.save(out);
         self.enter(now, Phase::Move(node));
         for node in &mut self.nodes {
-            node.moves = ReconfigState::None;
+            node.reconfig = ReconfigState::None;
         }
         for other in &mut self.others {
-            other.greet_soon();
+            other.force_hello();
         }
     }
 
     /// Whether the master responds and reports itself as master (`sentinelMasterLooksSane`).
-    fn is_sane(&self, now: LocalTime) -> bool {
-        let master = self.node(self.memory.master);
-        let informed = master.informed_at.is_some_and(|at| now.since(at) < 2 * INFO_US);
-        master.report.is_master && !master.is_down && !self.is_objective && informed
+    fn master_looks_sane(&self, now: LocalTime) -> bool {
+        let master = self.node(self.saved.master);
+        let informed = master.info_at.is_some_and(|at| now.since(at) < 2 * INFO_US);
+        master.report.is_master && !master.is_down && !self.objectively_down && informed
     }
 
     fn make_replica(&mut self, index: usize, of: MachineId, out: &mut Outbox<Ha>) {
         let node = &self.nodes[index];
-        out.note(Said::Sentinel(Note::MadeReplica { node: node.machine, of }));
+        out.note(HaNote::Sentinel(Note::MadeReplica { node: node.machine, of }));
         node.send(Message::ReplicaOf { master: Some(of), epoch: self.node(of).report.epoch }, out);
     }
 
     /// `sentinelFailoverReconfNextSlave` and `sentinelFailoverDetectEnd`: `parallel-syncs` at a time.
-    fn move_replicas(&mut self, now: LocalTime, promoted: usize, late: bool, out: &mut Outbox<Ha>) {
-        let old = self.index(self.memory.master);
+    fn reconfigure_replicas(&mut self, now: LocalTime, promoted: usize, late: bool, out: &mut Outbox<Ha>) {
+        let old = self.index(self.saved.master);
         let parallel = usize::from(self.options().parallel_syncs);
-        let is_moving = |node: &Instance| matches!(node.moves, ReconfigState::Told(_) | ReconfigState::Begun);
+        let is_moving = |node: &Instance| matches!(node.reconfig, ReconfigState::Told(_) | ReconfigState::Begun);
         let mut moving = self.nodes.iter().filter(|node| is_moving(node)).count();
         let replicas = |index: &usize| *index != promoted && *index != old;
         for index in (0..self.nodes.len()).filter(replicas) {
             let node = &mut self.nodes[index];
-            if matches!(node.moves, ReconfigState::Told(at) if now.since(at) > MOVE_US) {
-                node.moves = ReconfigState::Done; // a replica with the wrong master is corrected later
+            if matches!(node.reconfig, ReconfigState::Told(at) if now.since(at) > RECONF_TIMEOUT_US) {
+                node.reconfig = ReconfigState::Done; // a replica with the wrong master is corrected later
             }
-            if node.moves == ReconfigState::None && node.connected && (moving < parallel || late) {
-                node.moves = ReconfigState::Told(now);
+            if node.reconfig == ReconfigState::None && node.connected && (moving < parallel || late) {
+                node.reconfig = ReconfigState::Told(now);
                 moving += 1;
                 self.make_replica(index, self.nodes[promoted].machine, out);
             }
         }
-        let is_done = |index: usize| self.nodes[index].moves == ReconfigState::Done || self.nodes[index].is_down;
+        let is_done = |index: usize| self.nodes[index].reconfig == ReconfigState::Done || self.nodes[index].is_down;
         if !self.nodes[promoted].is_down && (late || (0..self.nodes.len()).filter(replicas).all(is_done)) {
             self.enter(now, Phase::Update(promoted));
         }
     }
 
     /// `sentinelResetMasterAndChangeAddress`: switches to a new master, and resets the state of all nodes.
-    pub(super) fn switch(&mut self, now: LocalTime, to: MachineId, out: &mut Outbox<Ha>) {
-        out.note(Said::Sentinel(Note::Switched { to, epoch: self.memory.since }));
-        self.memory.master = to;
+    pub(super) fn switch_master(&mut self, now: LocalTime, to: MachineId, out: &mut Outbox<Ha>) {
+        out.note(HaNote::Sentinel(Note::Switched { to, epoch: self.saved.since }));
+        self.saved.master = to;
         self.save(out);
-        (self.failover, self.tried_at, self.is_objective) = (None, None, false);
+        (self.failover, self.failover_started_at, self.objectively_down) = (None, None, false);
         for node in &mut self.nodes {
             let Report { epoch, newest, .. } = node.report;
             let report = Report { is_master: node.machine == to, epoch, newest, ..Report::default() };

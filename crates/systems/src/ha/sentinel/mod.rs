@@ -24,24 +24,24 @@
 //! Sentinels send hello messages only directly, and not through the nodes' channels.
 
 mod failover;
+mod instance;
 mod message;
 mod options;
-mod watched;
 
 use std::rc::Rc;
 
 pub use failover::{Failover, Phase};
 use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Rng, Ticket};
+pub use instance::{Instance, ReconfigState};
 pub(in crate::ha) use message::brief;
 pub use message::{Abort, Message, Note, Report};
 pub use options::{MinReplicas, Sentinels};
-pub use watched::{Instance, ReconfigState};
 
-use self::watched::{HELLO_US, INFO_US, PING_US};
+use self::instance::{HELLO_US, INFO_US, PING_US};
 use super::config::{Config, Decision};
 use super::durable::{Durable, Write};
-use super::message::{Command, Message as Any, Timer};
-use super::note::Note as Said;
+use super::message::{Command, Message as HaMessage, Timer};
+use super::note::Note as HaNote;
 use super::system::Ha;
 
 /// `CONFIG_DEFAULT_HZ`: the timer fires at least this often per second, and less than twice as often.
@@ -49,7 +49,7 @@ const HZ: u64 = 10;
 /// `sentinel_tilt_trigger` and `sentinel_tilt_period`.
 const TILT_US: (Micros, Micros) = (2_000_000, 30_000_000);
 /// A Sentinel's uptime when the simulation starts, which is at least as long as any of its periods.
-const LIFE_US: Micros = 20_000_000;
+const INITIAL_UPTIME_US: Micros = 20_000_000;
 
 /// What a Sentinel keeps in its configuration file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -69,23 +69,23 @@ pub struct SavedConfig {
 pub struct Sentinel {
     config: Rc<Config>,
     me: MachineId,
-    memory: SavedConfig,
+    saved: SavedConfig,
     /// The data nodes, by index.
     nodes: Vec<Instance>,
     /// The other Sentinels.
     others: Vec<Instance>,
     /// Whether a quorum considers the master down (objectively down).
-    is_objective: bool,
+    objectively_down: bool,
     failover: Option<Failover>,
     /// When this Sentinel, or one that it voted for, last attempted a failover (`failover_start_time`).
-    tried_at: Option<LocalTime>,
+    failover_started_at: Option<LocalTime>,
     /// Whether the wait after that attempt has been logged.
-    has_said: bool,
-    looked_at: LocalTime,
+    delay_logged: bool,
+    last_tick: LocalTime,
     tilted_at: Option<LocalTime>,
-    /// The pending disk write. The messages in `unsaid` wait for it.
+    /// The pending disk write. The messages in `held_messages` wait for it.
     unsaved: Option<Ticket>,
-    unsaid: Vec<(MachineId, Message)>,
+    held_messages: Vec<(MachineId, Message)>,
 }
 
 impl Sentinel {
@@ -93,30 +93,32 @@ impl Sentinel {
         let first = SavedConfig { epoch: 0, vote: None, master: config.layout.data[0], since: 0 };
         Self {
             me,
-            memory: durable.sentinel.unwrap_or(first),
+            saved: durable.sentinel.unwrap_or(first),
             nodes: Vec::new(),
             others: Vec::new(),
-            is_objective: false,
+            objectively_down: false,
             failover: None,
-            tried_at: None,
-            has_said: false,
-            looked_at: LocalTime::default(),
+            failover_started_at: None,
+            delay_logged: false,
+            last_tick: LocalTime::default(),
             tilted_at: None,
             unsaved: None,
-            unsaid: Vec::new(),
+            held_messages: Vec::new(),
             config,
         }
     }
 
     pub(super) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, rng: &mut Rng, out: &mut Outbox<Ha>) {
-        let now = now.after(LIFE_US);
+        let now = now.after(INITIAL_UPTIME_US);
         match *input {
             Input::Start => self.start(now, first, rng, out),
-            Input::Timer(Timer::Sentinel) => self.look_around(now, rng, out),
-            Input::Message { from, body: Any::Sentinel(message), .. } => self.hear(now, from, message, rng, out),
-            Input::Message { from, body: Any::DnsQuery, .. } => {
+            Input::Timer(Timer::Sentinel) => self.tick(now, rng, out),
+            Input::Message { from, body: HaMessage::Sentinel(message), .. } => {
+                self.on_message(now, from, message, rng, out);
+            }
+            Input::Message { from, body: HaMessage::DnsQuery, .. } => {
                 let node = self.master();
-                out.datagram(from, Any::DnsAnswer { node, epoch: self.node(node).report.epoch });
+                out.datagram(from, HaMessage::DnsAnswer { node, epoch: self.node(node).report.epoch });
             }
             Input::Closed { peer, .. } => {
                 if let Some(watched) = self.find(peer) {
@@ -126,8 +128,8 @@ impl Sentinel {
             // If the disk fails, Redis logs that and continues.
             Input::Synced(ticket) | Input::WriteFailed(ticket) if Some(ticket) >= self.unsaved => {
                 self.unsaved = None;
-                for (to, message) in std::mem::take(&mut self.unsaid) {
-                    out.stream(to, Any::Sentinel(message));
+                for (to, message) in std::mem::take(&mut self.held_messages) {
+                    out.stream(to, HaMessage::Sentinel(message));
                 }
             }
             Input::Command(Command::Switchover(_)) => self.force(now, rng, out),
@@ -137,12 +139,12 @@ impl Sentinel {
 
     fn start(&mut self, now: LocalTime, first: bool, rng: &mut Rng, out: &mut Outbox<Ha>) {
         let layout = &self.config.layout;
-        let master = self.memory.master;
+        let master = self.saved.master;
         let warm = first && !self.config.cold_start;
         let info_us = self.options().info_us;
         let mut watch = |machine, report| {
             if warm {
-                Instance::familiar(machine, now, report, info_us, rng)
+                Instance::already_monitored(machine, now, report, info_us, rng)
             } else {
                 Instance::new(machine, now, report)
             }
@@ -154,84 +156,84 @@ impl Sentinel {
         self.nodes = layout.data.iter().map(|id| watch(*id, if *id == master { is_master } else { replica })).collect();
         let others = layout.sentinels.iter().filter(|id| **id != self.me);
         self.others = others.map(|id| watch(*id, Report::default())).collect();
-        self.looked_at = now;
+        self.last_tick = now;
         out.set_timer(Timer::Sentinel, 1, 1_000_000 / HZ);
     }
 
     /// The timer (`sentinelTimer`): the master first, then its replicas, then the other Sentinels.
-    fn look_around(&mut self, now: LocalTime, rng: &mut Rng, out: &mut Outbox<Ha>) {
-        if now.since(self.looked_at) > TILT_US.0 && self.tilted_at.replace(now).is_none() {
-            out.note(Said::Sentinel(Note::Tilt { on: true }));
+    fn tick(&mut self, now: LocalTime, rng: &mut Rng, out: &mut Outbox<Ha>) {
+        if now.since(self.last_tick) > TILT_US.0 && self.tilted_at.replace(now).is_none() {
+            out.note(HaNote::Sentinel(Note::Tilt { on: true }));
         } else if self.tilted_at.is_some_and(|at| now.since(at) >= TILT_US.1) {
             self.tilted_at = None;
-            out.note(Said::Sentinel(Note::Tilt { on: false }));
+            out.note(HaNote::Sentinel(Note::Tilt { on: false }));
         }
-        self.looked_at = now;
-        let master = self.index(self.memory.master);
-        self.visit(now, master, out);
+        self.last_tick = now;
+        let master = self.index(self.saved.master);
+        self.check_node(now, master, out);
         if self.tilted_at.is_none() {
-            self.act(now, rng, out);
+            self.handle_failover(now, rng, out);
         }
         for index in (0..self.nodes.len()).filter(|index| *index != master) {
-            self.visit(now, index, out);
+            self.check_node(now, index, out);
         }
         let limit_us = self.options().down_after_us;
-        let hello = Message::Hello { epoch: self.memory.epoch, master: self.master(), since: self.memory.since };
+        let hello = Message::Hello { epoch: self.saved.epoch, master: self.master(), since: self.saved.since };
         for other in &mut self.others {
-            other.talk(now, limit_us.min(PING_US), None, out);
-            other.greet(now, hello, out);
+            other.send_periodic(now, limit_us.min(PING_US), None, out);
+            other.send_hello(now, hello, out);
             if self.tilted_at.is_none() {
-                let silent_us = other.look(now, limit_us, out);
+                let silent_us = other.check_link(now, limit_us, out);
                 other.set_down(now, silent_us > limit_us);
             }
         }
         if let Some(Failover { phase: Phase::Update(node), .. }) = self.failover {
-            self.switch(now, self.nodes[node].machine, out);
+            self.switch_master(now, self.nodes[node].machine, out);
         }
         let pause = 1_000 / (HZ + rng.below(HZ)) * 1_000;
         out.set_timer(Timer::Sentinel, pause, pause);
     }
 
     /// Checks one node.
-    fn visit(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
+    fn check_node(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
         let Sentinels { down_after_us: limit_us, info_us: calm_us, .. } = self.options();
-        let in_trouble = self.is_objective || self.failover.is_some();
+        let in_trouble = self.objectively_down || self.failover.is_some();
         let tilted = self.tilted_at.is_some();
         let node = &mut self.nodes[index];
         let master = node.machine;
-        let is_master = master == self.memory.master;
+        let is_master = master == self.saved.master;
         let info_us = match is_master {
             true => INFO_US,
             false if in_trouble || node.report.down_s != 0 => PING_US,
             false => calm_us,
         };
-        node.talk(now, limit_us.min(PING_US), Some(info_us), out);
+        node.send_periodic(now, limit_us.min(PING_US), Some(info_us), out);
         if tilted {
             return;
         }
-        let silent_us = node.look(now, limit_us, out);
+        let silent_us = node.check_link(now, limit_us, out);
         // A master that reports itself as a replica counts as down.
         let deserted = is_master && !node.report.is_master && now.since(node.role_at) > limit_us + 2 * INFO_US;
         let is_down = silent_us > limit_us || deserted;
         if node.set_down(now, is_down) && is_master {
-            out.note(if is_down { Said::Suspected { master, silent_us } } else { Said::Trusted { master } });
+            out.note(if is_down { HaNote::Suspected { master, silent_us } } else { HaNote::Trusted { master } });
         }
     }
 
-    fn hear(&mut self, now: LocalTime, from: MachineId, message: Message, rng: &mut Rng, out: &mut Outbox<Ha>) {
+    fn on_message(&mut self, now: LocalTime, from: MachineId, message: Message, rng: &mut Rng, out: &mut Outbox<Ha>) {
         match message {
-            Message::Ping => out.stream(from, Any::Sentinel(Message::Pong)),
+            Message::Ping => out.stream(from, HaMessage::Sentinel(Message::Pong)),
             Message::Pong => {
                 if let Some(watched) = self.find(from) {
-                    watched.answered(now);
+                    watched.on_pong(now);
                 }
             }
-            Message::Report(report) => self.informed(now, self.index(from), report, out),
+            Message::Report(report) => self.on_info(now, self.index(from), report, out),
             Message::IsMasterDown { master, epoch, vote } => {
-                let known = master == self.memory.master;
+                let known = master == self.saved.master;
                 let down = known && self.tilted_at.is_none() && self.node(master).is_down;
                 let vote = if known && vote { self.vote(now, from, epoch, rng, out) } else { None };
-                self.say(from, Message::MasterDown { down, vote }, out);
+                self.send_after_save(from, Message::MasterDown { down, vote }, out);
             }
             Message::MasterDown { down, vote } => {
                 if let Some(other) = self.find(from) {
@@ -240,13 +242,13 @@ impl Sentinel {
                 }
             }
             Message::Hello { epoch, master, since } => {
-                if epoch > self.memory.epoch {
-                    self.memory.epoch = epoch;
+                if epoch > self.saved.epoch {
+                    self.saved.epoch = epoch;
                     self.save(out);
                 }
-                if since > self.memory.since {
-                    self.memory.since = since;
-                    if master == self.memory.master { self.save(out) } else { self.switch(now, master, out) }
+                if since > self.saved.since {
+                    self.saved.since = since;
+                    if master == self.saved.master { self.save(out) } else { self.switch_master(now, master, out) }
                 }
             }
             Message::Info | Message::ReplicaOf { .. } => {}
@@ -255,15 +257,15 @@ impl Sentinel {
 
     /// Writes the configuration file.
     fn save(&mut self, out: &mut Outbox<Ha>) {
-        self.unsaved = Some(out.persist(Write::Sentinel(self.memory)));
+        self.unsaved = Some(out.persist(Write::Sentinel(self.saved)));
     }
 
     /// Sends a message once any pending vote is on disk.
-    fn say(&mut self, to: MachineId, message: Message, out: &mut Outbox<Ha>) {
+    fn send_after_save(&mut self, to: MachineId, message: Message, out: &mut Outbox<Ha>) {
         if self.unsaved.is_some() {
-            self.unsaid.push((to, message));
+            self.held_messages.push((to, message));
         } else {
-            out.stream(to, Any::Sentinel(message));
+            out.stream(to, HaMessage::Sentinel(message));
         }
     }
 
@@ -292,18 +294,18 @@ impl Sentinel {
     pub fn master(&self) -> MachineId {
         match self.failover {
             Some(Failover { phase: Phase::Move(node) | Phase::Update(node), .. }) => self.nodes[node].machine,
-            _ => self.memory.master,
+            _ => self.saved.master,
         }
     }
 
     /// Returns the persistent configuration.
     pub fn memory(&self) -> SavedConfig {
-        self.memory
+        self.saved
     }
 
     /// Returns whether the master is subjectively down, and whether it is objectively down.
     pub fn finds_down(&self) -> (bool, bool) {
-        (self.nodes.get(self.index(self.memory.master)).is_some_and(|node| node.is_down), self.is_objective)
+        (self.nodes.get(self.index(self.saved.master)).is_some_and(|node| node.is_down), self.objectively_down)
     }
 
     /// Returns the failover that this Sentinel has started.

@@ -91,7 +91,7 @@ impl Agent {
     pub(super) fn excess_lag(&self, node: &DataNode, map: &Registry) -> Option<u32> {
         let limit = self.options.maximum_lag_on_failover;
         let behind = map.position().saturating_sub(node.log_end().index);
-        (limit > 0 && behind > limit && node.reigns().is_none()).then_some(behind)
+        (limit > 0 && behind > limit && node.epoch_as_master().is_none()).then_some(behind)
     }
 
     /// Whether the database may be, or become, master. One that is down keeps the role only if it already had it.

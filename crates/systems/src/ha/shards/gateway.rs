@@ -16,7 +16,7 @@ use std::rc::Rc;
 use ha_lab_sim::{Input, Lane, LocalTime, MachineId, Micros, Outbox};
 use litemap::LiteMap;
 
-use super::spread::Readers;
+use super::read_balancing::Readers;
 use crate::ha::config::Config;
 use crate::ha::limits::{REQUESTS, SITES};
 use crate::ha::link::confirm_refusal;
@@ -119,7 +119,7 @@ impl Gateway {
         let waits_for = self.deadlines.front().copied();
         let news = self.registrar.step(now, input, first, out);
         if news.map || matches!(input, Input::Start) && first && !self.config.cold_start {
-            self.follow(out);
+            self.update_routes(out);
         }
         match *input {
             Input::Message { from, body: Message::Request { id, attempt, op, .. }, .. } => {
@@ -130,21 +130,21 @@ impl Gateway {
             }
             Input::Closed { peer, reason } => {
                 while let Some(key) = self.find(|forwarded| forwarded.client == peer) {
-                    self.take_off(key);
+                    self.remove_forwarded(key);
                 }
                 let refused = self.config.layout.data_index(peer).is_some() && confirm_refusal(peer, reason, out);
                 let answer = if refused { Answer::Failed } else { Answer::Unknown };
-                self.give_up(|forwarded| forwarded.worker == peer, answer, out);
+                self.fail_forwarded(|forwarded| forwarded.worker == peer, answer, out);
             }
-            Input::Timer(Timer::Ejection(worker)) => self.readers.time_is_up(&self.config, usize::from(worker), out),
-            Input::Timer(Timer::Upstream(_)) => self.wait_no_longer(out),
+            Input::Timer(Timer::Ejection(worker)) => self.readers.period_ended(&self.config, usize::from(worker), out),
+            Input::Timer(Timer::Upstream(_)) => self.expire_requests(out),
             _ => {}
         }
-        self.watch_clock(waits_for, out);
+        self.arm_deadline(waits_for, out);
     }
 
     /// Sets the timer for the oldest request in flight.
-    fn watch_clock(&mut self, before: Option<(LocalTime, (RequestId, u8))>, out: &mut Outbox<Ha>) {
+    fn arm_deadline(&mut self, before: Option<(LocalTime, (RequestId, u8))>, out: &mut Outbox<Ha>) {
         while self.deadlines.front().is_some_and(|(_, key)| !self.forwarded.contains_key(key)) {
             self.deadlines.pop_front();
         }
@@ -159,17 +159,17 @@ impl Gateway {
     }
 
     /// Fails the requests that have timed out.
-    fn wait_no_longer(&mut self, out: &mut Outbox<Ha>) {
+    fn expire_requests(&mut self, out: &mut Outbox<Ha>) {
         while let Some((_, key)) = self.deadlines.front().copied().filter(|(until, _)| *until <= self.now) {
             self.deadlines.pop_front();
             if let Some(forwarded) = self.forwarded.get(&key).copied() {
-                self.give_up_one(key, forwarded, Answer::Unknown, out);
+                self.fail_request(key, forwarded, Answer::Unknown, out);
             }
         }
     }
 
     /// Updates the routes from the registry.
-    fn follow(&mut self, out: &mut Outbox<Ha>) {
+    fn update_routes(&mut self, out: &mut Outbox<Ha>) {
         let map = Rc::clone(self.registrar.map());
         for (number, shard) in (0..).zip(map.shards()) {
             let place = usize::from(number);
@@ -185,7 +185,11 @@ impl Gateway {
             let owner = map.shards().get(usize::from(forwarded.shard)).and_then(|shard| shard.owner);
             owner.is_some_and(|owner| config.layout.data[usize::from(owner)] == forwarded.worker)
         };
-        self.give_up(|forwarded| is_gone(&config, &map, forwarded.worker) && !owns(forwarded), Answer::Unknown, out);
+        self.fail_forwarded(
+            |forwarded| is_gone(&config, &map, forwarded.worker) && !owns(forwarded),
+            Answer::Unknown,
+            out,
+        );
     }
 
     fn request(&mut self, from: MachineId, id: RequestId, attempt: u8, op: Op, out: &mut Outbox<Ha>) {
@@ -194,19 +198,19 @@ impl Gateway {
         let anywhere =
             op.kind == OpKind::Read && self.config.clients.reads_anywhere && self.config.nodes.standby.serves_reads;
         if anywhere {
-            self.asked_again(id, attempt, out);
+            self.on_client_retry(id, attempt, out);
         }
-        let target = if anywhere { self.some_holder(shard, id, attempt, op) } else { self.route(shard) };
+        let target = if anywhere { self.pick_replica(shard, id, attempt, op) } else { self.route(shard) };
         let Some(worker) = target else {
             return out.stream(from, Message::Response { id, attempt, answer: Answer::Failed, epoch: token });
         };
-        self.take_off((id, attempt));
+        self.remove_forwarded((id, attempt));
         self.forwarded.insert((id, attempt), Forwarded { client: from, worker, shard, spread: anywhere });
         self.deadlines.push_back((self.now.after(self.timeout_us()), (id, attempt)));
         self.readers.sent(self.index(worker), id.canary);
         while self.forwarded.len() > REQUESTS * SITES {
             let oldest = self.find(|_| true);
-            oldest.and_then(|key| self.take_off(key));
+            oldest.and_then(|key| self.remove_forwarded(key));
         }
         out.stream(worker, Message::Request { id, attempt, op, epoch: token });
     }
@@ -224,30 +228,30 @@ impl Gateway {
     }
 
     /// Removes a request from those in flight.
-    fn take_off(&mut self, key: (RequestId, u8)) -> Option<Forwarded> {
+    fn remove_forwarded(&mut self, key: (RequestId, u8)) -> Option<Forwarded> {
         let forwarded = self.forwarded.remove(&key)?;
         self.readers.ended(self.index(forwarded.worker), key.0.canary);
         Some(forwarded)
     }
 
     /// Reports a load-balanced read's result to outlier detection.
-    fn judge(&mut self, (id, forwarded): (RequestId, Forwarded), done: bool, out: &mut Outbox<Ha>) {
+    fn record_result(&mut self, (id, forwarded): (RequestId, Forwarded), done: bool, out: &mut Outbox<Ha>) {
         if forwarded.spread && !id.canary {
-            self.readers.judge(&self.config, self.index(forwarded.worker), done, out);
+            self.readers.record_result(&self.config, self.index(forwarded.worker), done, out);
         }
     }
 
     /// Counts the previous attempt as a failed read, since a client that retries got no response to it.
-    fn asked_again(&mut self, id: RequestId, attempt: u8, out: &mut Outbox<Ha>) {
+    fn on_client_retry(&mut self, id: RequestId, attempt: u8, out: &mut Outbox<Ha>) {
         let Some(before) = attempt.checked_sub(1) else { return };
         let Some(forwarded) = self.forwarded.get_mut(&(id, before)) else { return };
         let failed = *forwarded;
         forwarded.spread = false;
-        self.judge((id, failed), false, out);
+        self.record_result((id, failed), false, out);
     }
 
     /// Picks a live worker that holds a replica of the shard.
-    fn some_holder(&mut self, shard: u8, id: RequestId, attempt: u8, op: Op) -> Option<MachineId> {
+    fn pick_replica(&mut self, shard: u8, id: RequestId, attempt: u8, op: Op) -> Option<MachineId> {
         let map = self.registrar.map();
         let holders = map.shards().get(usize::from(shard))?.holders;
         let lives = |index: &u8| holders >> index & 1 == 1 && map.worker(*index).is_some();
@@ -265,8 +269,8 @@ impl Gateway {
         epoch: u32,
         out: &mut Outbox<Ha>,
     ) {
-        let Some(forwarded) = self.take_off((id, attempt)) else { return };
-        self.judge((id, forwarded), matches!(answer, Answer::Done(_)), out);
+        let Some(forwarded) = self.remove_forwarded((id, attempt)) else { return };
+        self.record_result((id, forwarded), matches!(answer, Answer::Done(_)), out);
         let Forwarded { client, shard, .. } = forwarded;
         let (_, newest) = self.routes[usize::from(shard)];
         let superseded = self.config.nodes.fencing.epochs && epoch < newest;
@@ -286,22 +290,22 @@ impl Gateway {
     }
 
     /// Abandons the matching requests, and replies to their clients with `answer`.
-    fn give_up(&mut self, which: impl Fn(&Forwarded) -> bool, answer: Answer, out: &mut Outbox<Ha>) {
+    fn fail_forwarded(&mut self, which: impl Fn(&Forwarded) -> bool, answer: Answer, out: &mut Outbox<Ha>) {
         let lost: Vec<_> = self.forwarded.iter().filter(|(_, f)| which(f)).map(|(key, f)| (*key, *f)).collect();
         for (key, forwarded) in lost {
-            self.give_up_one(key, forwarded, answer, out);
+            self.fail_request(key, forwarded, answer, out);
         }
     }
 
-    fn give_up_one(
+    fn fail_request(
         &mut self,
         (id, attempt): (RequestId, u8),
         forwarded: Forwarded,
         answer: Answer,
         out: &mut Outbox<Ha>,
     ) {
-        self.take_off((id, attempt));
-        self.judge((id, forwarded), false, out);
+        self.remove_forwarded((id, attempt));
+        self.record_result((id, forwarded), false, out);
         let Forwarded { client, shard, .. } = forwarded;
         let (_, epoch) = self.routes[usize::from(shard)];
         out.stream(client, Message::Response { id, attempt, answer, epoch });

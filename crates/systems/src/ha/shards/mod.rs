@@ -4,7 +4,7 @@
 
 mod agent;
 mod gateway;
-mod spread;
+mod read_balancing;
 mod worker;
 
 pub use agent::Database;

@@ -2,7 +2,7 @@
 //!
 //! 1. The registrar renews the lease and watches the registry.
 //! 2. Each shard's registry record is passed to its data node, which becomes master, steps down, or follows
-//!    ([`DataNode::told`]). For a newly assigned replica, the worker starts an empty node.
+//!    ([`DataNode::apply_shard_record`]). For a newly assigned replica, the worker starts an empty node.
 //! 3. A request goes to the node of its key's shard.
 //! 4. A node's updates for the manager are retried until the registry shows them.
 //!
@@ -26,7 +26,7 @@ use crate::ha::manager::registry::{
     self, Registrar, RegistrarUpdate, Registry, RegistryCommand, Shard, ShardReport, ShardReports,
 };
 use crate::ha::manager::tree::Contender;
-use crate::ha::master_standby::{DataNode, Wish};
+use crate::ha::master_standby::{DataNode, ManagerUpdate};
 use crate::ha::message::{Answer, Command, Message, NodeTimer, Pos, Timer};
 use crate::ha::note::StepDown;
 use crate::ha::system::Ha;
@@ -43,14 +43,14 @@ pub struct Worker {
     /// The data nodes by shard, or `None` for a shard that the worker doesn't hold.
     nodes: Vec<Option<Box<DataNode>>>,
     /// The update last sent to the manager for each shard.
-    asked: Vec<Option<Wish>>,
+    sent_updates: Vec<Option<ManagerUpdate>>,
     /// The registry last passed to the nodes.
     known: Rc<Registry>,
     /// The disk contents at boot, for shards that the worker may hold later.
     disks: Vec<Durable>,
-    /// With polling: the shards waiting to be discovered, and (in `looks`) the times of recent polls.
+    /// With polling: the shards waiting to be discovered, and (in `polls`) the times of recent polls.
     offers: Vec<Offer>,
-    looks: VecDeque<LocalTime>,
+    polls: VecDeque<LocalTime>,
     agent: Option<Agent>,
     /// The phase of an orderly stop, once it has begun.
     shutdown: Option<Shutdown>,
@@ -122,7 +122,7 @@ impl Worker {
         let election = config.cluster().and_then(|cluster| cluster.workers.election.recipe());
         let contender = election.map(|recipe| Box::new(Contender::new(recipe, index)));
         let offers = vec![Offer::default(); shards];
-        let (asked, looks) = (vec![None; shards], VecDeque::new());
+        let (asked, polls) = (vec![None; shards], VecDeque::new());
         let agent = config.agent().map(|options| Agent::new(options, index));
         Self {
             config,
@@ -131,11 +131,11 @@ impl Worker {
             registrar,
             contender,
             nodes,
-            asked,
+            sent_updates: asked,
             known,
             disks,
             offers,
-            looks,
+            polls,
             agent,
             shutdown: None,
         }
@@ -173,14 +173,14 @@ impl Worker {
 
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         self.registrar.has_lost(self.lost());
-        self.registrar.reigns(self.reigns(now));
+        self.registrar.reigns(self.failsafe_shards(now));
         let is_keep_alive = matches!(input, Input::Timer(Timer::Registry(registry::Timer::KeepAlive)));
         if is_keep_alive {
-            self.registrar.has_logs(self.logs(now));
+            self.registrar.has_logs(self.shard_reports(now));
         }
-        let news = self.registrar.step(now, &input, first, out);
+        let changes = self.registrar.step(now, &input, first, out);
         if let Some(contender) = &mut self.contender {
-            contender.step(&input, news, &mut self.registrar, out);
+            contender.step(&input, changes, &mut self.registrar, out);
         }
         if self.has_left() {
             return self.finish_stop(&input, out);
@@ -194,12 +194,12 @@ impl Worker {
                 // replica.
                 Message::Shard(shard, _) if self.has_lost(shard) && self.registrar.claim().is_none() => {}
                 Message::Shard(shard, body) => {
-                    self.within(shard, now, Input::Message { from, wire, body: *body }, out);
+                    self.step_shard(shard, now, Input::Message { from, wire, body: *body }, out);
                 }
                 Message::Request { id, attempt, op, .. } => {
                     let shard = self.config.shard_of(op.key);
                     if self.node(shard).is_some() {
-                        self.within(shard, now, Input::Message { from, wire, body }, out);
+                        self.step_shard(shard, now, Input::Message { from, wire, body }, out);
                     } else {
                         let answer = Answer::NotMaster(None);
                         out.stream(from, Message::Response { id, attempt, answer, epoch: 0 });
@@ -207,27 +207,27 @@ impl Worker {
                 }
                 // When the master holds a manager's lease, proxies and clients query the node directly.
                 Message::Check { .. } | Message::WhoHas => {
-                    self.within(0, now, Input::Message { from, wire, body }, out);
+                    self.step_shard(0, now, Input::Message { from, wire, body }, out);
                 }
                 _ => {}
             },
-            Input::Timer(Timer::Registry(registry::Timer::Look)) => self.look(now, out),
-            Input::Timer(Timer::Shard(shard, timer)) => self.within(shard, now, Input::Timer(timer.plain()), out),
-            Input::Synced(ticket) => self.for_all(now, || Input::Synced(ticket), out),
+            Input::Timer(Timer::Registry(registry::Timer::Look)) => self.poll(now, out),
+            Input::Timer(Timer::Shard(shard, timer)) => self.step_shard(shard, now, Input::Timer(timer.plain()), out),
+            Input::Synced(ticket) => self.for_each_node(now, || Input::Synced(ticket), out),
             // The nodes share the disk, so a failed write affects all of them.
             Input::WriteFailed(ticket) => self.failed(now, ticket, out),
-            Input::Closed { peer, reason } => self.for_all(now, || Input::Closed { peer, reason }, out),
+            Input::Closed { peer, reason } => self.for_each_node(now, || Input::Closed { peer, reason }, out),
             Input::Command(command) => self.command(now, command, out),
             Input::Timer(_) | Input::Opened { .. } => {}
         }
-        self.heed(now, news, out);
+        self.apply_registrar_update(now, changes, out);
         if is_keep_alive {
             for shard in 0..self.config.shards() {
-                self.with(shard, out, |node, out| node.check_standbys(now, out));
+                self.with_node(shard, out, |node, out| node.check_standbys(now, out));
             }
         }
         self.supervise(now, is_keep_alive, out);
-        self.ask(news.renewed, out);
+        self.send_updates(changes.renewed, out);
         self.continue_stop(now, stop_timed_out, out);
     }
 
@@ -238,17 +238,17 @@ impl Worker {
         !self.node(shard).map_or_else(on_disk, |node| node.voter().remembers)
     }
 
-    fn logs(&self, now: LocalTime) -> ShardReports {
+    fn shard_reports(&self, now: LocalTime) -> ShardReports {
         // A replica that needs a full resync should be chosen last.
         let end = |node: &DataNode| if node.is_outdated() { Pos::default() } else { node.log_end() };
-        let of = |node: &DataNode| ShardReport { end: end(node), hears: node.hears(now) };
+        let of = |node: &DataNode| ShardReport { end: end(node), hears: node.heard_epoch(now) };
         (0..self.config.shards()).map(|shard| self.node(shard).map(of).unwrap_or_default()).collect()
     }
 
     /// Returns the shards (a bit set) of which this worker is master through failsafe leases.
-    fn reigns(&self, now: LocalTime) -> u8 {
-        let reigns = |shard: &u8| self.node(*shard).is_some_and(|node| node.goes_on(now));
-        (0..self.config.shards()).filter(reigns).fold(0, |bits, shard| bits | 1 << shard)
+    fn failsafe_shards(&self, now: LocalTime) -> u8 {
+        let is_master = |shard: &u8| self.node(*shard).is_some_and(|node| node.continues_in_failsafe(now));
+        (0..self.config.shards()).filter(is_master).fold(0, |bits, shard| bits | 1 << shard)
     }
 
     fn lost(&self) -> u8 {
@@ -256,45 +256,45 @@ impl Worker {
     }
 
     /// Passes an input to a shard's node.
-    fn within(&mut self, shard: u8, now: LocalTime, input: Input<Ha>, out: &mut Outbox<Ha>) {
-        self.with(shard, out, |node, out| node.step(now, input, false, out));
+    fn step_shard(&mut self, shard: u8, now: LocalTime, input: Input<Ha>, out: &mut Outbox<Ha>) {
+        self.with_node(shard, out, |node, out| node.step(now, input, false, out));
     }
 
-    fn with(&mut self, shard: u8, out: &mut Outbox<Ha>, act: impl FnOnce(&mut DataNode, &mut Outbox<Ha>)) {
+    fn with_node(&mut self, shard: u8, out: &mut Outbox<Ha>, act: impl FnOnce(&mut DataNode, &mut Outbox<Ha>)) {
         let Some(Some(node)) = self.nodes.get_mut(usize::from(shard)) else { return };
         out.within(&OfShard { shard, config: &self.config }, |out| act(node, out));
     }
 
-    fn for_all(&mut self, now: LocalTime, input: impl Fn() -> Input<Ha>, out: &mut Outbox<Ha>) {
+    fn for_each_node(&mut self, now: LocalTime, input: impl Fn() -> Input<Ha>, out: &mut Outbox<Ha>) {
         for shard in 0..self.config.shards() {
-            self.within(shard, now, input(), out);
+            self.step_shard(shard, now, input(), out);
         }
     }
 
     fn failed(&mut self, now: LocalTime, ticket: Ticket, out: &mut Outbox<Ha>) {
-        self.for_all(now, || Input::WriteFailed(ticket), out);
+        self.for_each_node(now, || Input::WriteFailed(ticket), out);
     }
 
     fn start(&mut self, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
-        self.for_all(now, || Input::Start, out);
-        self.look(now, out);
+        self.for_each_node(now, || Input::Start, out);
+        self.poll(now, out);
         if first && !self.config.cold_start {
             let claim = self.registrar.claim();
             let map = Rc::clone(self.registrar.map());
             for (number, shard) in (0..).zip(map.shards()) {
-                self.hold(number, shard.holders);
-                self.with(number, out, |node, out| {
+                self.update_replica(number, shard.holders);
+                self.with_node(number, out, |node, out| {
                     if let Some((_, until)) = claim {
                         node.renewed(now, until, out);
                     }
-                    node.begin(now, shard, out);
+                    node.warm_start(now, shard, out);
                 });
             }
         }
     }
 
     /// Starts a node for a newly assigned replica, or drops the node of one that was removed.
-    fn hold(&mut self, number: u8, holders: u8) {
+    fn update_replica(&mut self, number: u8, holders: u8) {
         let (place, holds) = (usize::from(number), holders >> self.index & 1 == 1);
         let node = &mut self.nodes[place];
         if !holds {
@@ -308,11 +308,11 @@ impl Worker {
     }
 
     /// Passes lease and registry changes on to the nodes.
-    fn heed(&mut self, now: LocalTime, news: RegistrarUpdate, out: &mut Outbox<Ha>) {
-        if news.lost {
-            let why = if news.gave_up { StepDown::RenewalFailed } else { StepDown::LeaseLost };
+    fn apply_registrar_update(&mut self, now: LocalTime, changes: RegistrarUpdate, out: &mut Outbox<Ha>) {
+        if changes.lost {
+            let why = if changes.gave_up { StepDown::RenewalFailed } else { StepDown::LeaseLost };
             for shard in 0..self.config.shards() {
-                self.with(shard, out, |node, out| node.claim_lost(now, why, out));
+                self.with_node(shard, out, |node, out| node.lease_lost(now, why, out));
             }
         }
         // Ignore a registry older than the lease: a restarted worker is shown old revisions, and members can lag. It
@@ -320,35 +320,35 @@ impl Worker {
         // reassigned to it.
         let fresh = |(lease, _): &(u32, LocalTime)| *lease <= self.registrar.map().revision();
         let claim = self.registrar.claim().filter(fresh);
-        let until = claim.filter(|_| news.renewed || news.map).map(|(_, until)| until);
+        let until = claim.filter(|_| changes.renewed || changes.map).map(|(_, until)| until);
         if let Some(until) = until {
             for shard in 0..self.config.shards() {
-                self.with(shard, out, |node, out| node.renewed(now, until, out));
+                self.with_node(shard, out, |node, out| node.renewed(now, until, out));
             }
         }
-        if news.map || until.is_some() {
+        if changes.map || until.is_some() {
             let map = Rc::clone(self.registrar.map());
             let known = std::mem::replace(&mut self.known, Rc::clone(&map));
             for (number, shard) in (0..).zip(map.shards()) {
                 let handed = was_handed_over(&known, &map, number);
                 let emptied = were_emptied(&known, &map);
                 if claim.is_some() || self.node(number).is_some_and(|node| node.log_end().index == 0) {
-                    self.drop_if_told(now, number, shard.holders, out);
+                    self.drop_if_unassigned(now, number, shard.holders, out);
                 }
-                let shard = self.as_it_seems(now, number, *shard, handed);
-                self.with(number, out, |node, out| node.told(now, &shard, (handed, emptied), out));
+                let shard = self.visible_record(now, number, *shard, handed);
+                self.with_node(number, out, |node, out| node.apply_shard_record(now, &shard, (handed, emptied), out));
             }
         }
     }
 
     /// Returns the shard's record as this worker sees it. With polling, a new ownership is hidden until a poll finds
     /// it.
-    fn as_it_seems(&mut self, now: LocalTime, number: u8, shard: Shard, handed: bool) -> Shard {
+    fn visible_record(&mut self, now: LocalTime, number: u8, shard: Shard, handed: bool) -> Shard {
         if shard.owner == Some(self.index) && !self.may_take_over() {
             return Shard { owner: None, ..shard };
         }
-        let reigns = self.node(number).and_then(DataNode::reigns);
-        if self.poll_us().is_none() || shard.owner != Some(self.index) || reigns == Some(shard.token) {
+        let master_epoch = self.node(number).and_then(DataNode::epoch_as_master);
+        if self.poll_us().is_none() || shard.owner != Some(self.index) || master_epoch == Some(shard.token) {
             return shard;
         }
         let offer = &mut self.offers[usize::from(number)];
@@ -365,50 +365,54 @@ impl Worker {
     /// Polls whether the worker may take over, like client-go's leader election: it counts the TTL from the poll that
     /// observed the last renewal, and takes over at the first poll after that. The poll interval has a jitter factor of
     /// 1.2.
-    fn look(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    fn poll(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let (Some(pause), Some(cluster)) = (self.poll_us(), self.config.cluster()) else { return };
         out.set_timer(Timer::Registry(registry::Timer::Look), pause, pause * 22 / 10);
         let ttl_us = cluster.workers.claim.ttl_us;
-        self.looks.retain(|look| look.after(2 * ttl_us) >= now);
-        self.looks.push_back(now);
+        self.polls.retain(|look| look.after(2 * ttl_us) >= now);
+        self.polls.push_back(now);
         let map = Rc::clone(&self.known);
         for (number, shard) in (0..).zip(map.shards()) {
             let offer = self.offers[usize::from(number)];
-            let renewal_seen = self.looks.iter().find(|look| look.after(ttl_us) >= offer.since);
+            let renewal_seen = self.polls.iter().find(|look| look.after(ttl_us) >= offer.since);
             let was_released = offer.handed || self.node(number).is_some_and(|node| node.voter().master_has_stopped());
             let is_over = was_released || renewal_seen.is_some_and(|seen| now >= seen.after(ttl_us));
             if is_over && self.may_take_over() && offer.token == shard.token && shard.owner == Some(self.index) {
-                self.with(number, out, |node, out| node.told(now, shard, (offer.handed, 0), out));
+                self.with_node(number, out, |node, out| node.apply_shard_record(now, shard, (offer.handed, 0), out));
             }
         }
     }
 
     /// Discards a replica that is no longer assigned to this worker. A master steps down first.
-    fn drop_if_told(&mut self, now: LocalTime, number: u8, holders: u8, out: &mut Outbox<Ha>) {
+    fn drop_if_unassigned(&mut self, now: LocalTime, number: u8, holders: u8, out: &mut Outbox<Ha>) {
         let holds = holders >> self.index & 1 == 1;
         if !holds && self.node(number).is_some() {
-            self.with(number, out, |node, out| node.discard(now, out));
+            self.with_node(number, out, |node, out| node.discard(now, out));
         }
-        self.hold(number, holders);
+        self.update_replica(number, holders);
     }
 
     /// Sends the nodes' updates to the manager: once, and again with every renewal until the registry shows them.
-    fn ask(&mut self, again: bool, out: &mut Outbox<Ha>) {
+    fn send_updates(&mut self, again: bool, out: &mut Outbox<Ha>) {
         for shard in 0..self.config.shards() {
             let place = usize::from(shard);
-            let wish = self.nodes[place].as_ref().and_then(|node| node.wish());
-            let before = std::mem::replace(&mut self.asked[place], wish);
-            match wish {
-                Some(wish) if again || before != Some(wish) => self.registrar.ask(self.order(shard, wish), out),
+            let update = self.nodes[place].as_ref().and_then(|node| node.pending_update());
+            let before = std::mem::replace(&mut self.sent_updates[place], update);
+            match update {
+                Some(update) if again || before != Some(update) => {
+                    self.registrar.ask(self.command_for(shard, update), out);
+                }
                 _ => {}
             }
         }
     }
 
-    fn order(&self, shard: u8, wish: Wish) -> RegistryCommand {
-        match wish {
-            Wish::Record(set) => RegistryCommand::Record { shard, token: set.epoch, set, seen: self.known.revision() },
-            Wish::HandOver(token, to) => RegistryCommand::HandOver { shard, token, to },
+    fn command_for(&self, shard: u8, update: ManagerUpdate) -> RegistryCommand {
+        match update {
+            ManagerUpdate::Record(set) => {
+                RegistryCommand::Record { shard, token: set.epoch, set, seen: self.known.revision() }
+            }
+            ManagerUpdate::HandOver(token, to) => RegistryCommand::HandOver { shard, token, to },
         }
     }
 
@@ -419,13 +423,13 @@ impl Worker {
             Command::Join => self.registrar.join(out),
             Command::Stop => self.begin_stop(out),
             Command::Leave => {
-                let claimed = self.registrar.claim().is_some();
+                let has_lease = self.registrar.claim().is_some();
                 self.registrar.leave(out);
-                for shard in (0..self.config.shards()).filter(|_| !claimed) {
-                    self.with(shard, out, |node, out| node.resign(now, out));
+                for shard in (0..self.config.shards()).filter(|_| !has_lease) {
+                    self.with_node(shard, out, |node, out| node.resign(now, out));
                 }
             }
-            command => self.for_all(now, || Input::Command(command), out),
+            command => self.for_each_node(now, || Input::Command(command), out),
         }
     }
 }
@@ -435,8 +439,8 @@ fn was_handed_over(before: &Registry, after: &Registry, shard: u8) -> bool {
     let of = |map: &Registry| map.shards().get(usize::from(shard)).copied().unwrap_or_default();
     let lease = |map: &Registry, worker: u8| map.worker(worker).map(|worker| worker.lease);
     let (old, new) = (of(before), of(after));
-    let keeps_claim = |owner: u8| lease(before, owner).is_some_and(|claim| lease(after, owner) == Some(claim));
-    let given = |owner: u8| new.owner != Some(owner) && keeps_claim(owner);
+    let keeps_lease = |owner: u8| lease(before, owner).is_some_and(|claim| lease(after, owner) == Some(claim));
+    let given = |owner: u8| new.owner != Some(owner) && keeps_lease(owner);
     new.token > old.token && old.owner.is_some_and(given)
 }
 

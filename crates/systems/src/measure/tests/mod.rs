@@ -3,7 +3,7 @@
 mod data;
 mod outages;
 mod random;
-mod recount;
+mod reference;
 mod roles;
 mod shards;
-pub(super) mod tale;
+pub(super) mod trace_builder;

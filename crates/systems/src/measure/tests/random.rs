@@ -7,8 +7,8 @@ use ha_lab_sim::{
 };
 use ha_lab_test_support::sampling::seeds;
 
-use super::recount::System;
-use super::tale::{Tale, cluster, config};
+use super::reference::System;
+use super::trace_builder::{TraceBuilder, cluster, config};
 use crate::ha::cluster::registry;
 use crate::ha::config::{Decision, Fallback, Fencing, Lease, Proxy, ReplicationMode, Router, SystemKind};
 use crate::ha::message::{Brief, InSync, Kind, OpKind, Pos, Refusal, RequestId};
@@ -18,54 +18,54 @@ use crate::measure::{MeansByRemedy, MetricsRecorder, Phases, Remedy};
 
 /// Computes the metrics both ways after some of the events, and compares them.
 fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: usize) {
-    let mut ledger = MetricsRecorder::new(config);
+    let mut recorder = MetricsRecorder::new(config);
     let every = (events.len() / checks).max(1);
     for (place, (at, event)) in events.iter().enumerate() {
-        ledger.event(*at, place as u64, event);
+        recorder.event(*at, place as u64, event);
         let last = place + 1 == events.len();
         if !last && (place % every != every - 1 || events[place + 1].0 == *at) {
             continue;
         }
-        let recount = System::new(config, &events[..=place], *at);
-        let mut figures = ledger.metrics(*at);
-        (figures.mttd_us, figures.mttr_by) = (None, MeansByRemedy::default());
-        figures.failovers += std::mem::take(&mut figures.switchovers); // who asked for what is not counted again
-        assert_eq!(figures, recount.figures(), "seed {seed}, after {place} events, at {} µs", at.us());
-        assert!(ledger.incidents().is_sorted_by_key(|incident| incident.started), "seed {seed}");
-        let mut incidents: Vec<_> = ledger.incidents().iter().map(|i| (i.started, i.shard, i.ended)).collect();
+        let reference = System::new(config, &events[..=place], *at);
+        let mut metrics = recorder.metrics(*at);
+        (metrics.mttd_us, metrics.mttr_by) = (None, MeansByRemedy::default());
+        metrics.failovers += std::mem::take(&mut metrics.switchovers); // the reference doesn't track which changes were requested
+        assert_eq!(metrics, reference.metrics(), "seed {seed}, after {place} events, at {} µs", at.us());
+        assert!(recorder.incidents().is_sorted_by_key(|incident| incident.started), "seed {seed}");
+        let mut incidents: Vec<_> = recorder.incidents().iter().map(|i| (i.started, i.shard, i.ended)).collect();
         incidents.sort();
-        assert_eq!(incidents, recount.outages(), "seed {seed}");
-        check_sums(&ledger, *at, seed);
+        assert_eq!(incidents, reference.outages(), "seed {seed}");
+        check_sums(&recorder, *at, seed);
     }
 }
 
 /// Checks the invariants of the metrics recorder.
-fn check_sums(ledger: &MetricsRecorder, now: SimTime, seed: u64) {
-    let figures = ledger.metrics(now);
-    let outages: u64 = ledger.incidents().iter().map(|incident| incident.outage_us(now)).sum();
-    let shards = u64::from(ledger.shards());
-    assert_eq!(outages / shards, figures.downtime_us, "seed {seed}: the outages are the downtime");
-    assert!(figures.downtime_us <= figures.any_down_us, "seed {seed}: a mean is no more than the whole");
-    for incident in ledger.incidents() {
+fn check_sums(recorder: &MetricsRecorder, now: SimTime, seed: u64) {
+    let metrics = recorder.metrics(now);
+    let outages: u64 = recorder.incidents().iter().map(|incident| incident.outage_us(now)).sum();
+    let shards = u64::from(recorder.shards());
+    assert_eq!(outages / shards, metrics.downtime_us, "seed {seed}: the outages add up to the downtime");
+    assert!(metrics.downtime_us <= metrics.any_down_us, "seed {seed}: a mean does not exceed the total");
+    for incident in recorder.incidents() {
         let whole = if incident.open() { 0 } else { incident.outage_us(now) };
-        assert_eq!(incident.phases.sum_us(), whole, "seed {seed}: the phases are the outage: {incident:?}");
+        assert_eq!(incident.phases.sum_us(), whole, "seed {seed}: the phases add up to the outage: {incident:?}");
         if incident.open() {
             assert_eq!(incident.phases, Phases::default());
         }
     }
-    let by = figures.mttr_by;
+    let by = metrics.mttr_by;
     for (remedy, mean) in Remedy::ALL.into_iter().zip([by.failover_us, by.planned_us, by.repair_us]) {
-        let like = ledger.incidents().iter().filter(|incident| incident.remedy == Some(remedy));
+        let like = recorder.incidents().iter().filter(|incident| incident.remedy == Some(remedy));
         let lengths: Vec<u64> = like.map(|incident| incident.outage_us(now)).collect();
         assert_eq!(mean, lengths.iter().sum::<u64>().checked_div(lengths.len() as u64), "seed {seed}: {remedy:?}");
     }
-    let splits = ledger.split_brains().iter().map(|split| split.until.unwrap_or(now).since(split.from)).sum::<u64>();
-    assert_eq!(splits, figures.split_brain_us, "seed {seed}");
+    let splits = recorder.split_brains().iter().map(|split| split.until.unwrap_or(now).since(split.from)).sum::<u64>();
+    assert_eq!(splits, metrics.split_brain_us, "seed {seed}");
     assert_eq!(
-        ledger.failovers().iter().map(|failover| failover.lost).max().unwrap_or(0).max(figures.achieved_loss),
-        figures.achieved_loss
+        recorder.failovers().iter().map(|failover| failover.lost).max().unwrap_or(0).max(metrics.achieved_loss),
+        metrics.achieved_loss
     );
-    assert!(ledger.ribbon().is_sorted_by(|a, b| a.from < b.from && a.state != b.state), "seed {seed}");
+    assert!(recorder.timeline().is_sorted_by(|a, b| a.from < b.from && a.state != b.state), "seed {seed}");
 }
 
 type Events = Vec<(SimTime, Event<Ha>)>;
@@ -74,7 +74,7 @@ type Events = Vec<(SimTime, Event<Ha>)>;
 const LENGTH_US: u64 = 20_000_000;
 
 /// Generates a trace of arbitrary events on all machines, whether or not they make sense.
-fn random_tale(seed: u64, shards: u8) -> (Config, Events) {
+fn random_trace(seed: u64, shards: u8) -> (Config, Events) {
     let mut rng = Rng::keyed(seed, Domain::Schedule, 1, u64::from(shards));
     let sites = 1 + rng.below(3) as usize;
     let mut config = if shards == 0 { config(sites) } else { cluster(sites, shards) };
@@ -90,8 +90,8 @@ fn random_tale(seed: u64, shards: u8) -> (Config, Events) {
         cluster.workers.copies = 2 + rng.below(2) as u8;
         cluster.workers.claim.checked = rng.below(2) == 0;
     }
-    let mut events = Tale::new(config.clone()).events();
-    add_canaries(&mut rng, &config, &mut events);
+    let mut events = TraceBuilder::new(config.clone()).events();
+    add_probes(&mut rng, &config, &mut events);
     for shard in 0..config.shards() {
         add_roles_and_requests(&mut rng, &config, shard, &mut events);
     }
@@ -103,7 +103,7 @@ fn random_tale(seed: u64, shards: u8) -> (Config, Events) {
 }
 
 /// Adds probes. Each client group alternates between good and bad periods, separately for each shard.
-fn add_canaries(rng: &mut Rng, config: &Config, events: &mut Events) {
+fn add_probes(rng: &mut Rng, config: &Config, events: &mut Events) {
     let shards = config.shards();
     let mut add = |at: u64, event: Event<Ha>| events.push((SimTime::from_us(at), event));
     for site in 0..config.layout.clients.len() as u8 {
@@ -201,7 +201,7 @@ fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut
         add(at, Event::Note { machine, lane, note });
     }
 
-    // Requests. Who acknowledges what is left to chance.
+    // Requests, each acknowledged by a random node.
     let promoted: Vec<(u64, u32)> = events
         .iter()
         .filter_map(|(at, event)| match event {
@@ -220,7 +220,7 @@ fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut
         let known: Vec<u32> = promoted.iter().filter(|(when, _)| *when < at).map(|(_, epoch)| *epoch).collect();
         let place = known.len() - 1 - (rng.below(3) as usize).min(known.len() - 1);
         let (epoch, node) = epochs[epochs.iter().position(|(epoch, _)| *epoch == known[place]).unwrap()];
-        let version = Pos { epoch, index: 1 + ordinal * 97 % 150 }; // each place once
+        let version = Pos { epoch, index: 1 + ordinal * 97 % 150 }; // each log index once
         let kind = if rng.below(3) == 0 { OpKind::Read } else { OpKind::Write };
         let outcome =
             [Outcome::Done, Outcome::Done, Outcome::Done, Outcome::Failed, Outcome::Unknown][rng.below(5) as usize];
@@ -361,13 +361,13 @@ fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
 }
 
 #[test]
-fn a_second_count_of_real_runs_comes_to_the_same() {
+fn real_runs_match_the_reference() {
     count_real_runs(10, 30);
 }
 
 #[test]
 #[ignore = "minutes: ./dev prove"]
-fn a_second_count_of_many_real_runs_comes_to_the_same() {
+fn many_real_runs_match_the_reference() {
     count_real_runs(300, 60);
 }
 
@@ -380,7 +380,7 @@ fn count_real_runs(all: u64, seconds: u64) {
 }
 
 #[test]
-fn a_checkpoint_of_a_real_run_goes_on_as_the_run_does() {
+fn a_checkpoint_continues_like_the_original_run() {
     for seed in seeds(6) {
         let (config, events) = real_run(seed, 30);
         let mut straight = MetricsRecorder::new(&config);
@@ -398,18 +398,18 @@ fn a_checkpoint_of_a_real_run_goes_on_as_the_run_does() {
 }
 
 #[test]
-fn a_second_count_of_random_traces_comes_to_the_same() {
+fn random_traces_match_the_reference() {
     for seed in seeds(20) {
-        let (config, events) = random_tale(seed, 0);
+        let (config, events) = random_trace(seed, 0);
         println!("HALAB_SEED={seed} cargo test --lib random_traces: {} events", events.len());
         compare(&config, &events, seed, 4);
     }
 }
 
 #[test]
-fn a_second_count_of_random_clusters_comes_to_the_same() {
+fn random_clusters_match_the_reference() {
     for seed in seeds(20) {
-        let (config, events) = random_tale(seed, 1 + (seed % 4) as u8);
+        let (config, events) = random_trace(seed, 1 + (seed % 4) as u8);
         println!("HALAB_SEED={seed} cargo test --lib random_clusters: {} events", events.len());
         compare(&config, &events, seed, 3);
     }

@@ -17,83 +17,84 @@ pub(super) struct Peers(Vec<Peer>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Peer {
-    who: MachineId,
+    machine: MachineId,
     /// When the peer was last heard from.
-    heard: LocalTime,
+    heard_at: LocalTime,
     /// Whether the connection was closed, with nothing received since.
     closed: bool,
     /// When the connection was last restored.
-    back: Option<LocalTime>,
+    restored_at: Option<LocalTime>,
 }
 
 impl Peer {
-    fn is_active(&self, now: LocalTime, patience_us: Micros) -> bool {
-        !self.closed && now.since(self.heard) <= patience_us
+    fn is_active(&self, now: LocalTime, read_timeout_us: Micros) -> bool {
+        !self.closed && now.since(self.heard_at) <= read_timeout_us
     }
 
-    fn is_well(&self, now: LocalTime, patience_us: Micros) -> bool {
-        self.is_active(now, patience_us) && self.back.is_none_or(|back| now.since(back) >= HEALTH_US)
+    fn is_healthy(&self, now: LocalTime, read_timeout_us: Micros) -> bool {
+        self.is_active(now, read_timeout_us) && self.restored_at.is_none_or(|back| now.since(back) >= HEALTH_US)
     }
 }
 
 /// Returns the read timeout. etcd's connections send three keep-alives per timeout; heartbeats take their place here.
-fn patience_us(heartbeat_us: Micros) -> Micros {
+fn read_timeout_us(heartbeat_us: Micros) -> Micros {
     READ_TIMEOUT_US.max(3 * heartbeat_us)
 }
 
 impl Peers {
     /// Records a message from a peer.
     pub(super) fn heard(&mut self, now: LocalTime, who: MachineId, heartbeat_us: Micros) {
-        match self.0.iter_mut().find(|peer| peer.who == who) {
+        match self.0.iter_mut().find(|peer| peer.machine == who) {
             Some(peer) => {
-                if !peer.is_active(now, patience_us(heartbeat_us)) {
-                    (peer.closed, peer.back) = (false, Some(now));
+                if !peer.is_active(now, read_timeout_us(heartbeat_us)) {
+                    (peer.closed, peer.restored_at) = (false, Some(now));
                 }
-                peer.heard = now;
+                peer.heard_at = now;
             }
-            None => self.0.push(Peer { who, heard: now, closed: false, back: None }),
+            None => self.0.push(Peer { machine: who, heard_at: now, closed: false, restored_at: None }),
         }
     }
 
     /// Records that the connection to a peer was closed.
     pub(super) fn closed(&mut self, who: MachineId) {
-        if let Some(peer) = self.0.iter_mut().find(|peer| peer.who == who) {
+        if let Some(peer) = self.0.iter_mut().find(|peer| peer.machine == who) {
             peer.closed = true;
         }
     }
 
     /// Starts tracking all voters when this member becomes leader.
-    pub(super) fn expect(&mut self, now: LocalTime, members: Members) {
+    pub(super) fn track_voters(&mut self, now: LocalTime, members: Members) {
         for who in members.voters() {
-            if !self.0.iter().any(|peer| peer.who == who) {
-                self.0.push(Peer { who, heard: now, closed: false, back: None });
+            if !self.0.iter().any(|peer| peer.machine == who) {
+                self.0.push(Peer { machine: who, heard_at: now, closed: false, restored_at: None });
             }
         }
     }
 
     /// Whether the connection to a peer is up.
-    pub(super) fn reaches(&self, now: LocalTime, who: MachineId, heartbeat_us: Micros) -> bool {
-        self.0.iter().any(|peer| peer.who == who && peer.is_active(now, patience_us(heartbeat_us)))
+    pub(super) fn is_connected(&self, now: LocalTime, who: MachineId, heartbeat_us: Micros) -> bool {
+        self.0.iter().any(|peer| peer.machine == who && peer.is_active(now, read_timeout_us(heartbeat_us)))
     }
 
     /// Returns why the change must wait for more healthy members, if it must. A dead member or a learner can always be
     /// removed.
-    pub(super) fn objection(
+    pub(super) fn change_refusal(
         &self,
         now: LocalTime,
         (me, members): (MachineId, Members),
         change: Change,
         heartbeat_us: Micros,
     ) -> Option<Busy> {
-        let patience_us = patience_us(heartbeat_us);
-        let peer = |who: MachineId| self.0.iter().find(|peer| peer.who == who);
-        let is_well = |who: &MachineId| *who == me || peer(*who).is_none_or(|peer| peer.is_well(now, patience_us));
+        let read_timeout_us = read_timeout_us(heartbeat_us);
+        let peer = |who: MachineId| self.0.iter().find(|peer| peer.machine == who);
+        let is_well =
+            |who: &MachineId| *who == me || peer(*who).is_none_or(|peer| peer.is_healthy(now, read_timeout_us));
         let voters = members.voters().count();
         let well = members.voters().filter(is_well).count();
         let allowed = match change {
             Change::AddVoter(_) | Change::AddLearner(_) => well == voters,
             Change::Remove(who) => {
-                let is_down = who != me && peer(who).is_some_and(|peer| !peer.is_active(now, patience_us));
+                let is_down = who != me && peer(who).is_some_and(|peer| !peer.is_active(now, read_timeout_us));
                 !members.is_voter(who) || is_down || well > 1 + (voters - 1) / 2
             }
         };
@@ -114,35 +115,35 @@ mod tests {
 
     /// Checks a change on the first of three members, which leads and hasn't heard from those in `silent` for six
     /// seconds.
-    fn objection(silent: &[usize], change: Change) -> Option<Busy> {
+    fn change_refusal(silent: &[usize], change: Change) -> Option<Busy> {
         let members = Members::of((0..3).map(m));
         let mut peers = Peers::default();
-        peers.expect(LocalTime::from_us(S), members);
+        peers.track_voters(LocalTime::from_us(S), members);
         for second in 1..=20 {
             for other in [1, 2].into_iter().filter(|other| second <= 14 || !silent.contains(other)) {
                 peers.heard(LocalTime::from_us(second * S), m(other), HEARTBEAT_US);
             }
         }
-        peers.objection(LocalTime::from_us(20 * S), (m(0), members), change, HEARTBEAT_US)
+        peers.change_refusal(LocalTime::from_us(20 * S), (m(0), members), change, HEARTBEAT_US)
     }
 
     #[test]
-    fn nobody_is_added_while_a_voter_is_down_not_even_a_learner() {
+    fn no_member_or_learner_is_added_while_a_voter_is_down() {
         for add in [Change::AddVoter(m(3)), Change::AddLearner(m(3))] {
-            assert_eq!(objection(&[], add), None);
-            assert_eq!(objection(&[2], add), Some(Busy::Unhealthy));
+            assert_eq!(change_refusal(&[], add), None);
+            assert_eq!(change_refusal(&[2], add), Some(Busy::Unhealthy));
         }
     }
 
     #[test]
-    fn the_dead_one_may_be_removed_and_one_that_a_majority_needs_may_not() {
-        assert_eq!(objection(&[2], Change::Remove(m(2))), None);
-        assert_eq!(objection(&[2], Change::Remove(m(1))), Some(Busy::Unhealthy));
-        assert_eq!(objection(&[], Change::Remove(m(1))), None);
+    fn a_dead_member_may_be_removed_but_not_one_that_the_quorum_needs() {
+        assert_eq!(change_refusal(&[2], Change::Remove(m(2))), None);
+        assert_eq!(change_refusal(&[2], Change::Remove(m(1))), Some(Busy::Unhealthy));
+        assert_eq!(change_refusal(&[], Change::Remove(m(1))), None);
     }
 
     #[test]
-    fn who_comes_back_counts_after_five_seconds() {
+    fn a_reconnected_member_is_healthy_after_five_seconds() {
         let members = Members::of((0..3).map(m));
         let mut peers = Peers::default();
         let at = |second: Micros| LocalTime::from_us(second * S);
@@ -150,7 +151,7 @@ mod tests {
         peers.closed(m(1));
         for second in 10..=16 {
             peers.heard(at(second), m(1), HEARTBEAT_US);
-            let objection = peers.objection(at(second), (m(0), members), Change::AddVoter(m(3)), HEARTBEAT_US);
+            let objection = peers.change_refusal(at(second), (m(0), members), Change::AddVoter(m(3)), HEARTBEAT_US);
             assert_eq!(objection.is_none(), second >= 15, "second {second}");
         }
     }

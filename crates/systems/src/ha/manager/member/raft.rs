@@ -6,17 +6,17 @@ use std::rc::Rc;
 use ha_lab_sim::{self as sim, LocalTime, MachineId, Micros, Outbox};
 
 use super::super::config::Wire;
-use super::super::entries::place;
+use super::super::entries::to_pos;
 use super::super::raft::{
-    Busy, Change, Config, Durable, Effect, InFlight, Input, Members, Message as Word, Note as Said, Outbox as Effects,
-    Payload, Raft, Refusal as No, Role, RoleChangeReason, Timer as RaftTimer, Timing,
+    Busy, Change, Config, Durable, Effect, InFlight, Input, Members, Message as RaftMessage, Note as RaftNote,
+    Outbox as Effects, Payload, Raft, Refusal as RaftRefusal, Role, RoleChangeReason, Timer as RaftTimer, Timing,
 };
 use super::super::service::{Cmd, State};
 use super::checks::Checks;
 use super::peers::Peers;
 use super::stall::{self, Stall};
 use super::ticks::Ticker;
-use super::{Asked, Core, Member, Reign, Waiting};
+use super::{ClientRequest, Core, Leadership, Member, PendingWrite};
 use crate::ha::durable::Write;
 use crate::ha::limits::FOLD_EVERY;
 use crate::ha::message::{Answer, Message, Pos, Refusal, Timer};
@@ -31,7 +31,7 @@ pub(super) struct RaftCore {
     /// Empty between steps, and kept to reuse its allocation.
     effects: Effects<Cmd>,
     /// The state at an earlier index. Compacting the log up to there still leaves a tail of entries.
-    kept: Rc<State>,
+    saved_state: Rc<State>,
     ticker: Ticker,
     checks: Checks,
     stall: Stall,
@@ -40,7 +40,7 @@ pub(super) struct RaftCore {
 
 /// The server's state before a step.
 #[derive(Clone, Copy)]
-struct Before {
+struct StateBeforeStep {
     stage: Stage,
     term: u32,
     leader: Option<MachineId>,
@@ -66,7 +66,7 @@ impl RaftCore {
             raft,
             in_flight: InFlight::default(),
             effects: Effects::default(),
-            kept: Rc::clone(&state),
+            saved_state: Rc::clone(&state),
             ticker: Ticker::default(),
             checks: Checks::default(),
             stall: Stall::default(),
@@ -91,27 +91,27 @@ impl RaftCore {
     }
 
     /// Returns why this membership change must be rejected now, if it must.
-    pub(super) fn objection(&self, now: LocalTime, me: MachineId, change: Change) -> Option<Busy> {
+    pub(super) fn change_refusal(&self, now: LocalTime, me: MachineId, change: Change) -> Option<Busy> {
         let config = self.raft.config();
         let members = self.raft.configuration().1;
         let checks = config.strict_reconfig_check && self.raft.is_leader();
-        checks.then(|| self.peers.objection(now, (me, members), change, config.timing.heartbeat_us())).flatten()
+        checks.then(|| self.peers.change_refusal(now, (me, members), change, config.timing.heartbeat_us())).flatten()
     }
 
     /// On a leader: returns the most up-to-date connected voter, to transfer leadership to.
-    pub(super) fn living_successor(&self, now: LocalTime, me: MachineId) -> Option<MachineId> {
+    pub(super) fn connected_successor(&self, now: LocalTime, me: MachineId) -> Option<MachineId> {
         let progress = &self.raft.as_leader()?.progress;
         let heartbeat_us = self.raft.config().timing.heartbeat_us();
         let members = self.raft.configuration().1;
-        let others = members.voters().filter(|who| *who != me && self.peers.reaches(now, *who, heartbeat_us));
+        let others = members.voters().filter(|who| *who != me && self.peers.is_connected(now, *who, heartbeat_us));
         others.max_by_key(|who| (progress.get(*who).map(|progress| progress.matched), std::cmp::Reverse(*who)))
     }
 
     /// Whether a message comes from the former leader of what is now a single-member ensemble. It may still have been
     /// in flight, and is ignored, as etcd ignores removed members. A leader that has just removed itself is still
     /// accepted.
-    fn is_of_old_leader(&self, from: MachineId, body: &Word<Cmd>) -> bool {
-        matches!(body, Word::Append { .. } | Word::Heartbeat { .. } | Word::InstallSnapshot { .. })
+    fn is_from_old_leader(&self, from: MachineId, body: &RaftMessage<Cmd>) -> bool {
+        matches!(body, RaftMessage::Append { .. } | RaftMessage::Heartbeat { .. } | RaftMessage::InstallSnapshot { .. })
             && self.raft.leader() != Some(from)
             && self.raft.configuration().1 == Members::of([self.raft.me()])
     }
@@ -138,7 +138,7 @@ impl RaftCore {
         out.set_timer(Timer::Raft(timer), lo, hi);
     }
 
-    fn before(&self) -> Before {
+    fn before(&self) -> StateBeforeStep {
         let (stage, votes, handed_over) = match self.raft.role() {
             Role::Follower => (Stage::Follower, 0, false),
             Role::PreCandidate(ballots) => (Stage::PreCandidate, ballots.granted, false),
@@ -146,20 +146,26 @@ impl RaftCore {
             Role::Leader(leader) => (Stage::Leader, 0, leader.transfer.is_some_and(|transfer| transfer.told)),
         };
         let (term, leader) = (self.raft.term(), self.raft.leader());
-        Before { stage, term, leader, votes, handed_over }
+        StateBeforeStep { stage, term, leader, votes, handed_over }
     }
 }
 
 impl Member {
     /// Runs one step of the core and carries out its effects. `asked` is the write being proposed, if any.
-    pub(super) fn raft(&mut self, now: LocalTime, input: Input<Cmd>, asked: Option<Asked>, out: &mut Outbox<Ha>) {
+    pub(super) fn step_raft(
+        &mut self,
+        now: LocalTime,
+        input: Input<Cmd>,
+        asked: Option<ClientRequest>,
+        out: &mut Outbox<Ha>,
+    ) {
         let Core::Raft(core) = &mut self.core else { return };
         let from = match &input {
             Input::Timer(timer) if core.stall.blocks(now, core.raft.config()) => {
                 let range = stall::restart_us(*timer, core.raft.config().timing);
                 return core.set_timer(now, self.config.seed, *timer, range, out);
             }
-            Input::Message { from, body } if core.is_of_old_leader(*from, body) => return,
+            Input::Message { from, body } if core.is_from_old_leader(*from, body) => return,
             Input::Message { from, .. } => Some(*from),
             _ => None,
         };
@@ -187,25 +193,25 @@ impl Member {
         for (to, message) in released {
             self.send_raft(now, to, message, out);
         }
-        let mut places = effects.take_places().into_iter();
+        let mut locations = effects.take_places().into_iter();
         for effect in effects.drain() {
-            if let Effect::Note(said) = &effect {
-                out.speak_for(if said.is_story() { places.next() } else { None });
+            if let Effect::Note(note) = &effect {
+                out.speak_for(if note.is_story() { locations.next() } else { None });
             }
             self.raft_effect(now, effect, &before, asked, out);
             out.speak_for(None);
         }
         let Core::Raft(core) = &mut self.core else { return };
         core.effects = effects;
-        if self.state.applied >= core.kept.applied + FOLD_EVERY && !core.raft.is_stuck() {
-            self.fold(now, out);
+        if self.state.applied >= core.saved_state.applied + FOLD_EVERY && !core.raft.is_stuck() {
+            self.compact_log(now, out);
         }
-        self.send_what_waits(now, out);
-        self.end_when_replaced(out);
+        self.forward_queued(now, out);
+        self.exit_when_replaced(out);
     }
 
     /// Sends a message of the core, or holds it back while the disk is stalled.
-    fn send_raft(&mut self, now: LocalTime, to: MachineId, message: Word<Cmd>, out: &mut Outbox<Ha>) {
+    fn send_raft(&mut self, now: LocalTime, to: MachineId, message: RaftMessage<Cmd>, out: &mut Outbox<Ha>) {
         if let Core::Raft(core) = &mut self.core
             && core.stall.blocks(now, core.raft.config())
         {
@@ -221,8 +227,8 @@ impl Member {
         &mut self,
         now: LocalTime,
         effect: Effect<Cmd>,
-        before: &Before,
-        asked: Option<Asked>,
+        before: &StateBeforeStep,
+        asked: Option<ClientRequest>,
         out: &mut Outbox<Ha>,
     ) {
         match effect {
@@ -239,29 +245,29 @@ impl Member {
                     core.stall.wrote(now);
                 }
             }
-            Effect::Committed(pos, payload) => self.entry_committed(now, place(pos), &payload, out),
+            Effect::Committed(pos, payload) => self.entry_committed(now, to_pos(pos), &payload, out),
             Effect::Restore(snapshot) => {
                 self.state = Rc::clone(&snapshot.state);
                 if let Core::Raft(core) = &mut self.core {
-                    core.kept = Rc::clone(&snapshot.state);
+                    core.saved_state = Rc::clone(&snapshot.state);
                 }
                 self.registry_changed(out);
             }
             Effect::Proposed(pos) => {
                 if let Some(asked) = asked {
-                    self.writes.push_back(Waiting { asked, at: Some(place(pos)) });
+                    self.writes.push_back(PendingWrite { request: asked, at: Some(to_pos(pos)) });
                 }
             }
-            Effect::Reaches(reached) => self.reaches(now, reached, out),
+            Effect::Reaches(reached) => self.advance_election_ticks(now, reached, out),
             Effect::Forwarded => {
                 if let Some(asked) = asked {
-                    self.pass_on(now, asked, true, out);
+                    self.track_forwarded(now, asked, true, out);
                 }
             }
             Effect::NotLeader { hint } => {
                 let Some(asked) = asked else { return };
                 if self.raft_config().forwards {
-                    self.pass_on(now, asked, false, out);
+                    self.track_forwarded(now, asked, false, out);
                 } else {
                     self.answer(asked, Answer::NotMaster(hint), out);
                 }
@@ -274,19 +280,19 @@ impl Member {
             }
             Effect::ReadReady { ctx, .. } => self.read_ready(ctx, true, out),
             Effect::ReadRefused { ctx, .. } => self.read_ready(ctx, false, out),
-            Effect::Note(said) => {
-                if let (Core::Raft(core), Said::BecameFollower { .. } | Said::BecameCandidate { .. }) =
-                    (&mut self.core, said)
+            Effect::Note(note) => {
+                if let (Core::Raft(core), RaftNote::BecameFollower { .. } | RaftNote::BecameCandidate { .. }) =
+                    (&mut self.core, note)
                 {
-                    core.ticker.takes_a_role();
+                    core.ticker.on_role_change();
                 }
-                self.raft_says(now, said, before, out);
+                self.translate_raft_note(now, note, before, out);
             }
         }
     }
 
     /// Shortens the first election timeout if the member has just started and reaches enough peers.
-    fn reaches(&mut self, now: LocalTime, reached: u32, out: &mut Outbox<Ha>) {
+    fn advance_election_ticks(&mut self, now: LocalTime, reached: u32, out: &mut Outbox<Ha>) {
         let Core::Raft(core) = &mut self.core else { return };
         if core.raft.is_leader() {
             return;
@@ -301,7 +307,7 @@ impl Member {
         let version = match payload {
             Payload::Command(cmd) => {
                 let version = self.apply(now, pos, cmd, out);
-                self.passed_is_done(cmd, pos, version, out);
+                self.acknowledge_forwarded(cmd, pos, version, out);
                 version
             }
             Payload::Noop | Payload::Members(_) => {
@@ -310,12 +316,12 @@ impl Member {
             }
         };
         // Committing the first entry of its own term commits everything that the leader inherited (Ongaro §3.6.2).
-        if let Some(Reign { epoch, base, serves: false, .. }) = self.reign
+        if let Some(Leadership { epoch, base, serves: false, .. }) = self.leadership
             && epoch == pos.epoch
         {
-            self.open(now, epoch, base, out);
+            self.start_serving(now, epoch, base, out);
         }
-        while let Some(Waiting { asked, at: Some(at) }) = self.writes.front().copied()
+        while let Some(PendingWrite { request: asked, at: Some(at) }) = self.writes.front().copied()
             && at.index <= pos.index
         {
             self.writes.pop_front();
@@ -329,46 +335,46 @@ impl Member {
     }
 
     /// Compacts the log up to the previously saved state, and saves the current one.
-    fn fold(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    fn compact_log(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let Core::Raft(core) = &mut self.core else { return };
-        let state = std::mem::replace(&mut core.kept, Rc::clone(&self.state));
+        let state = std::mem::replace(&mut core.saved_state, Rc::clone(&self.state));
         if state.applied > 0 {
-            self.raft(now, Input::Compact { index: state.applied, state }, None, out);
+            self.step_raft(now, Input::Compact { index: state.applied, state }, None, out);
         }
     }
 
     /// Translates an event of the core to the common trace notes where they exist.
-    fn raft_says(&mut self, now: LocalTime, said: Said, before: &Before, out: &mut Outbox<Ha>) {
-        match said {
-            Said::BecamePreCandidate { why, .. } => {
-                self.stands(now, why, before, out);
-                out.note(Note::Raft(said));
+    fn translate_raft_note(&mut self, now: LocalTime, note: RaftNote, before: &StateBeforeStep, out: &mut Outbox<Ha>) {
+        match note {
+            RaftNote::BecamePreCandidate { why, .. } => {
+                self.note_campaign(now, why, before, out);
+                out.note(Note::Raft(note));
             }
-            Said::BecameCandidate { term, why } => {
+            RaftNote::BecameCandidate { term, why } => {
                 if why != RoleChangeReason::PreVoteWon {
-                    self.stands(now, why, before, out);
+                    self.note_campaign(now, why, before, out);
                 }
                 let last = self.log().last();
                 out.note(Note::Canvassing { epoch: term, last });
             }
-            Said::BecameFollower { term, leader: Some(leader), .. } => self.follow(now, leader, term, out),
-            Said::BecameFollower { why: RoleChangeReason::Refused, .. } if before.stage == Stage::Candidate => {
-                self.canvass_failed(before, out);
+            RaftNote::BecameFollower { term, leader: Some(leader), .. } => self.follow(now, leader, term, out),
+            RaftNote::BecameFollower { why: RoleChangeReason::Refused, .. } if before.stage == Stage::Candidate => {
+                self.note_election_failed(before, out);
             }
-            Said::BecameLeader { term, last } => {
-                let base = place(last);
-                self.reign = Some(Reign { epoch: term, base, serves: false, handing_to: None });
+            RaftNote::BecameLeader { term, last } => {
+                let base = to_pos(last);
+                self.leadership = Some(Leadership { epoch: term, base, serves: false, handing_to: None });
                 self.epoch = term;
                 if let Core::Raft(core) = &mut self.core {
-                    core.peers.expect(now, core.raft.configuration().1);
+                    core.peers.track_voters(now, core.raft.configuration().1);
                 }
                 let needed = self.quorum();
                 if before.stage != Stage::Follower {
                     out.note(Note::Decided { epoch: term, votes: needed, needed, logs_read: needed });
                 }
-                out.note(Note::Raft(said));
+                out.note(Note::Raft(note));
             }
-            Said::SteppedDown { why, .. } => {
+            RaftNote::SteppedDown { why, .. } => {
                 self.heard_at = now;
                 let reason = match why {
                     RoleChangeReason::NewerTerm if before.handed_over => StepDown::Handover,
@@ -377,68 +383,68 @@ impl Member {
                     RoleChangeReason::Removed => StepDown::Removed,
                     _ => StepDown::NewerEpoch,
                 };
-                if !self.close(reason, out) {
-                    out.note(Note::Raft(said));
+                if !self.stop_leading(reason, out) {
+                    out.note(Note::Raft(note));
                 }
             }
-            Said::VoteGranted { candidate, term, pre: false } => {
+            RaftNote::VoteGranted { candidate, term, pre: false } => {
                 out.note(Note::Voted { candidate, epoch: term, why: Refusal::None });
             }
-            Said::VoteRefused { candidate, term, pre: false, why } => {
+            RaftNote::VoteRefused { candidate, term, pre: false, why } => {
                 let why = match why {
-                    No::OlderTerm | No::AlreadyVoted => Refusal::AlreadyVoted,
-                    No::HasLeader | No::HearsLeader => Refusal::HearsMaster,
-                    No::BehindMe => Refusal::BehindMe,
+                    RaftRefusal::OlderTerm | RaftRefusal::AlreadyVoted => Refusal::AlreadyVoted,
+                    RaftRefusal::HasLeader | RaftRefusal::HearsLeader => Refusal::HearsMaster,
+                    RaftRefusal::BehindMe => Refusal::BehindMe,
                 };
                 out.note(Note::Voted { candidate, epoch: term, why });
             }
-            Said::ConflictRepaired { after, dropped } => out.note(Note::Rewound { to: place(after), dropped }),
-            Said::SnapshotInstalled { pos } => out.note(Note::Copied { pos: place(pos) }),
-            Said::TransferBegan { to } => {
-                if let Some(reign) = &mut self.reign {
-                    reign.handing_to = Some(to);
+            RaftNote::ConflictRepaired { after, dropped } => out.note(Note::Rewound { to: to_pos(after), dropped }),
+            RaftNote::SnapshotInstalled { pos } => out.note(Note::Copied { pos: to_pos(pos) }),
+            RaftNote::TransferBegan { to } => {
+                if let Some(leadership) = &mut self.leadership {
+                    leadership.handing_to = Some(to);
                 }
                 out.note(Note::SwitchoverBegan { to });
             }
-            Said::TransferFailed { to } => {
+            RaftNote::TransferFailed { to } => {
                 if self.stopping {
                     out.exit();
                 }
-                if let Some(reign) = &mut self.reign {
-                    reign.handing_to = None;
+                if let Some(leadership) = &mut self.leadership {
+                    leadership.handing_to = None;
                 }
                 out.note(Note::SwitchoverFailed { to });
             }
-            Said::DiskFailed => out.note(Note::DiskFailed),
+            RaftNote::DiskFailed => out.note(Note::DiskFailed),
             // These are too frequent to log, and their effects are visible anyway.
-            Said::CommittedTo { .. }
-            | Said::SnapshotTaken { .. }
-            | Said::TransferDone { .. }
-            | Said::ReadRefused { .. } => {}
-            Said::BecameFollower { .. }
-            | Said::VoteGranted { .. }
-            | Said::VoteRefused { .. }
-            | Said::MembersAppended { .. }
-            | Said::MembersCommitted { .. }
-            | Said::MembersUndone { .. }
-            | Said::CatchingUp { .. }
-            | Said::CatchUpFailed { .. }
-            | Said::SnapshotSent { .. }
-            | Said::Refused { .. }
-            | Said::DiskRecovered => out.note(Note::Raft(said)),
+            RaftNote::CommittedTo { .. }
+            | RaftNote::SnapshotTaken { .. }
+            | RaftNote::TransferDone { .. }
+            | RaftNote::ReadRefused { .. } => {}
+            RaftNote::BecameFollower { .. }
+            | RaftNote::VoteGranted { .. }
+            | RaftNote::VoteRefused { .. }
+            | RaftNote::MembersAppended { .. }
+            | RaftNote::MembersCommitted { .. }
+            | RaftNote::MembersUndone { .. }
+            | RaftNote::CatchingUp { .. }
+            | RaftNote::CatchUpFailed { .. }
+            | RaftNote::SnapshotSent { .. }
+            | RaftNote::Refused { .. }
+            | RaftNote::DiskRecovered => out.note(Note::Raft(note)),
         }
     }
 
     /// Logs why the member starts campaigning: the leader timed out, or the last election failed.
-    fn stands(&self, now: LocalTime, why: RoleChangeReason, before: &Before, out: &mut Outbox<Ha>) {
+    fn note_campaign(&self, now: LocalTime, why: RoleChangeReason, before: &StateBeforeStep, out: &mut Outbox<Ha>) {
         if before.stage == Stage::Candidate {
-            self.canvass_failed(before, out);
+            self.note_election_failed(before, out);
         } else if why == RoleChangeReason::Timeout && before.stage == Stage::Follower {
-            self.miss(now, before.leader, out);
+            self.note_leader_timeout(now, before.leader, out);
         }
     }
 
-    fn canvass_failed(&self, before: &Before, out: &mut Outbox<Ha>) {
+    fn note_election_failed(&self, before: &StateBeforeStep, out: &mut Outbox<Ha>) {
         let votes = before.votes.count_ones() as u8;
         out.note(Note::CanvassFailed { epoch: before.term, votes, needed: self.quorum() });
     }

@@ -34,20 +34,20 @@ use super::super::service::{Cmd, LoggedCommand};
 use super::super::tree::{Path, ReadKind, Tree, Watches};
 use super::{Core, Member};
 use crate::ha::limits::{ORDERS, WATCH_HISTORY};
-use crate::ha::message::{self, Message as Any, Pos};
+use crate::ha::message::{self, Message as HaMessage, Pos};
 use crate::ha::system::Ha;
 use crate::ha::{GrayFailure, note};
 
 /// How often etcd's lessor checks for expired leases (`lease/lessor.go`: 500 ms). A lease can expire at any time
 /// between two checks, so one random delay in this range is equivalent to simulating them.
-const LOOK_US: Micros = 500_000;
+const EXPIRY_CHECK_US: Micros = 500_000;
 
 /// How long etcd waits before it retries revoking an expired lease (`defaultExpiredleaseRetryInterval`).
-const REVOKE_AGAIN_US: Micros = 3_000_000;
+const REVOKE_RETRY_US: Micros = 3_000_000;
 
 /// A member's state for its registry clients.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Desk {
+pub(super) struct RegistryServer {
     /// The connected clients, and whether each has a watch set.
     clients: LiteMap<MachineId, bool>,
     /// ZooKeeper: the sessions that this member may renew by itself, by client.
@@ -55,18 +55,18 @@ pub(super) struct Desk {
     /// Watches on nodes of the tree.
     watches: Watches,
     /// Commands received by this member and not yet applied, oldest first.
-    asks: VecDeque<CommandId>,
+    pending: VecDeque<CommandId>,
     /// Recent revisions of the registry, oldest first, from which a watch stream can resume.
     recent: VecDeque<Rc<Registry>>,
     /// On the leader: the leases being timed, by worker.
-    claims: LiteMap<u8, Counted>,
+    leases: LiteMap<u8, LeaseTimer>,
     /// On the leader: each worker's last reported log positions.
-    logs: LiteMap<u8, ShardReports>,
+    reports: LiteMap<u8, ShardReports>,
 }
 
 /// A lease or session being timed by the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Counted {
+struct LeaseTimer {
     lease: Revision,
     heard_at: LocalTime,
     /// The remaining ticks (ZooKeeper). etcd's leases use timers.
@@ -74,7 +74,7 @@ struct Counted {
     /// Whether the lease has expired and must be revoked.
     expired: bool,
     /// Whether the revocation is delayed because all possible successors are silent.
-    waits: bool,
+    deferred: bool,
 }
 
 impl Member {
@@ -85,17 +85,17 @@ impl Member {
 
     /// On the leader: returns the worker and ID of each lease being timed.
     pub fn claims(&self) -> impl Iterator<Item = (u8, Revision)> {
-        self.desk.claims.iter().map(|(worker, counted)| (*worker, counted.lease))
+        self.registry_server.leases.iter().map(|(worker, timed)| (*worker, timed.lease))
     }
 
     /// On a ZooKeeper leader: returns the ticks until this worker's session expires without a keep-alive.
     pub fn ticks_left(&self, worker: u8) -> Option<u32> {
-        self.desk.claims.get(&worker).filter(|_| self.is_zab()).map(|counted| counted.ticks)
+        self.registry_server.leases.get(&worker).filter(|_| self.is_zab()).map(|timed| timed.ticks)
     }
 
     /// Returns the workers and balancers connected to this member.
     pub fn registry_clients(&self) -> impl Iterator<Item = MachineId> {
-        self.desk.clients.keys().copied()
+        self.registry_server.clients.keys().copied()
     }
 
     /// Whether this member has a leader, and so can serve clients.
@@ -119,43 +119,43 @@ impl Member {
                 return;
             }
             if self.gray.trouble == GrayFailure::Fails || !self.has_leader() {
-                return tell(from, Message::Unavailable, out);
+                return send_registry(from, Message::Unavailable, out);
             }
-            self.desk.clients.entry(from).or_insert(false);
+            self.registry_server.clients.entry(from).or_insert(false);
         }
         match *body {
             Message::Watch { has, seen } => self.watch(from, has, seen, out),
             // A client that has seen a newer revision was already rejected when it connected.
-            Message::KeepAlive { round, claim, seen, ref logs } if !self.is_behind(seen) => {
-                self.kept_alive(now, from, round, claim.map(|claim| (claim, logs)), out);
+            Message::KeepAlive { round, claim: lease_config, seen, ref logs } if !self.is_behind(seen) => {
+                self.on_keep_alive(now, from, round, lease_config.map(|lease_config| (lease_config, logs)), out);
                 if !self.is_zab() {
                     self.free_unheard(now, out); // ZooKeeper's leader checks on every tick
                 }
             }
             Message::Order { number, seen, order } => {
-                self.ordered(now, CommandId { client: from, number, seen }, order, out);
+                self.on_command(now, CommandId { client: from, number, seen }, order, out);
             }
             Message::Look { number, applied, path, what, watch } if self.is_zab() => {
-                self.looked_at(from, (number, applied), (path, what), watch, out);
+                self.read_znode(from, (number, applied), (path, what), watch, out);
             }
             Message::ForwardOrder { ask, order } => {
                 if matches!(&self.core, Core::Raft(core) if core.raft.is_leader()) {
                     self.propose(now, Some(ask), order, out);
                 }
             }
-            Message::ForwardKeepAlive { client, round, claim, ref logs } => {
-                if let Some(kept) = self.renew(now, claim, logs, out) {
-                    self.pass(from, Message::ForwardKept { client, round, claim, kept }, out);
+            Message::ForwardKeepAlive { client, round, claim: lease_config, ref logs } => {
+                if let Some(kept) = self.renew(now, lease_config, logs, out) {
+                    self.relay(from, Message::ForwardKept { client, round, claim: lease_config, kept }, out);
                 }
                 self.free_unheard(now, out);
             }
             Message::ForwardKept { client, round, claim: (_, lease), kept }
-                if self.desk.clients.contains_key(&client) =>
+                if self.registry_server.clients.contains_key(&client) =>
             {
                 if kept && self.is_zab() {
-                    self.desk.sessions.insert(client, lease);
+                    self.registry_server.sessions.insert(client, lease);
                 }
-                tell(client, if kept { Message::Kept { round } } else { Message::Gone { lease } }, out);
+                send_registry(client, if kept { Message::Kept { round } } else { Message::Gone { lease } }, out);
             }
             _ => {}
         }
@@ -171,34 +171,34 @@ impl Member {
 
     /// Drops a disconnected client's watches and pending commands. Its lease remains until it expires or is revoked.
     pub(super) fn client_closed(&mut self, peer: MachineId) {
-        self.desk.clients.remove(&peer);
-        self.desk.sessions.remove(&peer);
-        self.desk.watches.forget(peer);
-        self.desk.asks.retain(|ask| ask.client != peer);
+        self.registry_server.clients.remove(&peer);
+        self.registry_server.sessions.remove(&peer);
+        self.registry_server.watches.forget(peer);
+        self.registry_server.pending.retain(|ask| ask.client != peer);
     }
 
     /// Disconnects all clients because the member has stopped serving, as ZooKeeper does.
     pub(super) fn close_clients(&mut self, out: &mut Outbox<Ha>) {
-        for client in std::mem::take(&mut self.desk.clients).into_iter().map(|(client, _)| client) {
+        for client in std::mem::take(&mut self.registry_server.clients).into_iter().map(|(client, _)| client) {
             out.close(client);
         }
-        self.desk.sessions.clear();
-        self.desk.watches = Watches::default();
-        self.desk.asks.clear();
+        self.registry_server.sessions.clear();
+        self.registry_server.watches = Watches::default();
+        self.registry_server.pending.clear();
     }
 
     // ---- commands ------------------------------------------------------------------------------------
 
-    fn ordered(&mut self, now: LocalTime, ask: CommandId, order: RegistryCommand, out: &mut Outbox<Ha>) {
-        if !self.desk.asks.contains(&ask) {
-            self.desk.asks.push_back(ask);
+    fn on_command(&mut self, now: LocalTime, ask: CommandId, order: RegistryCommand, out: &mut Outbox<Ha>) {
+        if !self.registry_server.pending.contains(&ask) {
+            self.registry_server.pending.push_back(ask);
         }
-        if self.desk.asks.len() > ORDERS {
-            self.desk.asks.pop_front();
+        if self.registry_server.pending.len() > ORDERS {
+            self.registry_server.pending.pop_front();
         }
         match (&self.core, self.hint()) {
             (Core::Raft(core), Some(leader)) if !core.raft.is_leader() => {
-                self.pass(leader, Message::ForwardOrder { ask, order }, out);
+                self.relay(leader, Message::ForwardOrder { ask, order }, out);
             }
             _ => self.propose(now, Some(ask), order, out),
         }
@@ -208,24 +208,25 @@ impl Member {
         if self.no_space {
             return; // the client will retry
         }
-        let cmd = Cmd::Order(Rc::new(LoggedCommand { ask, order, ahead: self.ahead() }));
+        let cmd = Cmd::Order(Rc::new(LoggedCommand { ask, order, ahead: self.most_up_to_date() }));
         match self.core {
-            Core::Raft(_) => self.raft(now, super::super::raft::Input::Propose(cmd), None, out),
-            Core::Zab(_) => self.zab(now, super::super::zab::Input::Propose(cmd), None, out),
+            Core::Raft(_) => self.step_raft(now, super::super::raft::Input::Propose(cmd), None, out),
+            Core::Zab(_) => self.step_zab(now, super::super::zab::Input::Propose(cmd), None, out),
         }
     }
 
     /// Returns each shard's most up-to-date live replicas, according to their keep-alives. Only a leader receives them
     /// all, and a new leader knows nothing until the next ones arrive.
-    fn ahead(&self) -> MostUpToDate {
+    fn most_up_to_date(&self) -> MostUpToDate {
         let mut ahead = UNHEARD;
         if self.serves_as_leader().is_none() {
             return ahead;
         }
         for (place, shard) in self.state.registry.shards().iter().enumerate() {
-            let lives = |worker: u8| self.desk.claims.get(&worker).is_some_and(|counted| !counted.expired);
-            let held = self.desk.logs.iter().filter(|(worker, _)| shard.is_held_by(**worker) && lives(**worker));
-            let ends = held.filter_map(|(worker, logs)| Some((*worker, logs.get(place)?.end)));
+            let lives = |worker: u8| self.registry_server.leases.get(&worker).is_some_and(|timed| !timed.expired);
+            let report =
+                self.registry_server.reports.iter().filter(|(worker, _)| shard.is_held_by(**worker) && lives(**worker));
+            let ends = report.filter_map(|(worker, logs)| Some((*worker, logs.get(place)?.end)));
             let most = ends.clone().map(|(_, end)| end).max();
             ahead[place] = ends.filter(|(_, end)| Some(*end) == most).fold(0, |bits, (worker, _)| bits | 1 << worker);
         }
@@ -234,11 +235,11 @@ impl Member {
 
     /// Failsafe mode: returns the shards (a bit set) whose other live replicas all report hearing this worker as
     /// master. Patroni's replicas don't race for the lock either while they hear the leader.
-    fn heard(&self, worker: u8) -> u8 {
-        let lives = |other: &u8| self.desk.claims.get(other).is_some_and(|counted| !counted.expired);
+    fn heard_shards(&self, worker: u8) -> u8 {
+        let lives = |other: &u8| self.registry_server.leases.get(other).is_some_and(|timed| !timed.expired);
         let hears = |other: &u8, place: usize, token: Revision| {
-            let said = self.desk.logs.get(other).and_then(|logs| logs.get(place));
-            said.is_none_or(|held| held.hears == token) // a new leader hasn't heard from every worker yet
+            let report = self.registry_server.reports.get(other).and_then(|logs| logs.get(place));
+            report.is_none_or(|report| report.hears == token) // a new leader hasn't heard from every worker yet
         };
         let owned = self.state.registry.shards().iter().enumerate().filter(|(_, shard)| shard.owner == Some(worker));
         let heard = owned.filter(|(place, shard)| {
@@ -261,7 +262,7 @@ impl Member {
             if owned == 0 {
                 continue;
             }
-            let heard = self.heard(worker);
+            let heard = self.heard_shards(worker);
             if owned & !heard != 0 {
                 self.propose(now, None, RegistryCommand::Lapse { worker, lease: 0, heard }, out);
             }
@@ -271,14 +272,15 @@ impl Member {
     /// Whether this worker owns a shard whose possible successors have all been silent for two keep-alives. Its lease
     /// is then revoked only once one of them is heard, or together with theirs. Otherwise a dead worker would become
     /// the owner, and the old owner's disk would no longer count, although nothing was acknowledged since.
-    fn waits_for_heirs(&self, now: LocalTime, worker: u8) -> bool {
+    fn waits_for_successors(&self, now: LocalTime, worker: u8) -> bool {
         let Some(cluster) = self.config.cluster() else { return false };
         let tick_us = if let Protocol::Zab(zab) = cluster.manager.protocol { zab.tick_us } else { 0 };
         let limit_us = 2 * cluster.workers.claim.keep_alive_us + tick_us;
-        let claim = |other: u8| self.desk.claims.get(&other).filter(|counted| !counted.expired);
+        let lease_config = |other: u8| self.registry_server.leases.get(&other).filter(|timed| !timed.expired);
         self.state.registry.shards().iter().filter(|shard| shard.owner == Some(worker)).any(|shard| {
-            let heirs = (0..u8::BITS as u8).filter(|other| *other != worker && shard.in_sync.has((*other).into()));
-            let mut silent = heirs.filter_map(claim).map(|counted| now.since(counted.heard_at) > limit_us).peekable();
+            let successors = (0..u8::BITS as u8).filter(|other| *other != worker && shard.in_sync.has((*other).into()));
+            let mut silent =
+                successors.filter_map(lease_config).map(|timed| now.since(timed.heard_at) > limit_us).peekable();
             silent.peek().is_some() && silent.all(|silent| silent)
         })
     }
@@ -295,34 +297,34 @@ impl Member {
     }
 
     /// Forwards a client's message to another member, or sends the reply back.
-    fn pass(&self, to: MachineId, body: Message, out: &mut Outbox<Ha>) {
+    fn relay(&self, to: MachineId, body: Message, out: &mut Outbox<Ha>) {
         match self.options().wire {
-            Wire::Connection => out.stream(to, Any::Registry(Box::new(body))),
-            Wire::Datagram => out.datagram(to, Any::Registry(Box::new(body))),
+            Wire::Connection => out.stream(to, HaMessage::Registry(Box::new(body))),
+            Wire::Datagram => out.datagram(to, HaMessage::Registry(Box::new(body))),
         }
     }
 
     /// Applies a committed registry command, and notifies its sender and all watchers.
-    pub(super) fn carry_out(&mut self, now: LocalTime, pos: Pos, decree: LoggedCommand, out: &mut Outbox<Ha>) {
-        let LoggedCommand { ask, order, .. } = decree;
+    pub(super) fn apply_command(&mut self, now: LocalTime, pos: Pos, logged: LoggedCommand, out: &mut Outbox<Ha>) {
+        let LoggedCommand { ask, order, .. } = logged;
         let (before, tree) = (Rc::clone(&self.state.registry), Rc::clone(&self.state.tree));
-        let outcome = Rc::make_mut(&mut self.state).carry_out(pos, decree);
-        if self.reign.is_some() {
-            for said in registry::changes(&before, &self.state.registry, order) {
-                out.note(note::Note::Registry(said));
+        let outcome = Rc::make_mut(&mut self.state).carry_out(pos, logged);
+        if self.leadership.is_some() {
+            for note in registry::changes(&before, &self.state.registry, order) {
+                out.note(note::Note::Registry(note));
             }
         }
-        if let Some(at) = self.desk.asks.iter().position(|waiting| Some(*waiting) == ask)
-            && let Some(CommandId { client, number, .. }) = self.desk.asks.remove(at)
+        if let Some(at) = self.registry_server.pending.iter().position(|waiting| Some(*waiting) == ask)
+            && let Some(CommandId { client, number, .. }) = self.registry_server.pending.remove(at)
         {
             if let (RegistryCommand::Grant { .. }, Outcome::Done(lease), true) = (order, outcome, self.is_zab()) {
-                self.desk.sessions.insert(client, lease);
+                self.registry_server.sessions.insert(client, lease);
             }
-            tell(client, Message::Ordered { number, outcome }, out);
+            send_registry(client, Message::Ordered { number, outcome }, out);
         }
         self.registry_changed(out);
         self.tree_changed(&tree, out);
-        self.count_new_claims(now, 0, out);
+        self.sync_lease_timers(now, 0, out);
     }
 
     // ---- watches -------------------------------------------------------------------------------------
@@ -331,17 +333,17 @@ impl Member {
         if self.is_behind(seen) {
             let mine = self.state.registry.revision();
             out.note(note::Note::Registry(Note::TooNew { client: from, seen, mine }));
-            return tell(from, Message::TooNew, out);
+            return send_registry(from, Message::TooNew, out);
         }
-        self.desk.clients.insert(from, true);
+        self.registry_server.clients.insert(from, true);
         if self.is_zab() {
-            return tell(from, Message::Map(Rc::clone(&self.state.registry)), out);
+            return send_registry(from, Message::Map(Rc::clone(&self.state.registry)), out);
         }
-        if self.desk.recent.is_empty() {
-            self.desk.recent.push_back(Rc::clone(&self.state.registry));
+        if self.registry_server.recent.is_empty() {
+            self.registry_server.recent.push_back(Rc::clone(&self.state.registry));
         }
-        for map in self.desk.recent.iter().filter(|map| map.revision() > has) {
-            tell(from, Message::Map(Rc::clone(map)), out);
+        for map in self.registry_server.recent.iter().filter(|map| map.revision() > has) {
+            send_registry(from, Message::Map(Rc::clone(map)), out);
         }
     }
 
@@ -355,20 +357,24 @@ impl Member {
     pub(super) fn registry_changed(&mut self, out: &mut Outbox<Ha>) {
         let map = Rc::clone(&self.state.registry);
         let revision = map.revision();
-        if self.desk.recent.back().is_some_and(|newest| newest.revision() == revision) {
+        if self.registry_server.recent.back().is_some_and(|newest| newest.revision() == revision) {
             return;
         }
-        self.desk.recent.push_back(Rc::clone(&map));
-        if self.desk.recent.len() > WATCH_HISTORY {
-            self.desk.recent.pop_front();
+        self.registry_server.recent.push_back(Rc::clone(&map));
+        if self.registry_server.recent.len() > WATCH_HISTORY {
+            self.registry_server.recent.pop_front();
         }
         if self.gray.trouble != GrayFailure::None {
             return;
         }
         let is_one_shot = self.is_zab();
-        for (client, watches) in self.desk.clients.iter_mut().filter(|(_, watches)| **watches) {
+        for (client, watches) in self.registry_server.clients.iter_mut().filter(|(_, watches)| **watches) {
             *watches = !is_one_shot;
-            tell(*client, if is_one_shot { Message::Fired { revision } } else { Message::Map(Rc::clone(&map)) }, out);
+            send_registry(
+                *client,
+                if is_one_shot { Message::Fired { revision } } else { Message::Map(Rc::clone(&map)) },
+                out,
+            );
         }
     }
 
@@ -376,11 +382,11 @@ impl Member {
 
     /// Returns the number of watches on a znode at this member.
     pub fn watches_on(&self, path: Path) -> usize {
-        self.desk.watches.on(path)
+        self.registry_server.watches.on(path)
     }
 
     /// Answers a client's read of a znode from the applied state, unless the client has seen a newer state.
-    fn looked_at(
+    fn read_znode(
         &mut self,
         from: MachineId,
         (number, applied): (u32, u32),
@@ -389,13 +395,13 @@ impl Member {
         out: &mut Outbox<Ha>,
     ) {
         if applied > self.state.applied {
-            return tell(from, Message::TooNew, out);
+            return send_registry(from, Message::TooNew, out);
         }
         if watch {
-            self.desk.watches.set(from, path, what);
+            self.registry_server.watches.set(from, path, what);
         }
-        let found = Rc::new(self.state.tree.look(path, what, self.state.applied));
-        tell(from, Message::Found { number, found }, out);
+        let found = Rc::new(self.state.tree.read(path, what, self.state.applied));
+        send_registry(from, Message::Found { number, found }, out);
     }
 
     /// Fires the watches after a command or a snapshot has changed the tree.
@@ -403,48 +409,52 @@ impl Member {
         if Rc::ptr_eq(before, &self.state.tree) {
             return;
         }
-        if self.reign.is_some() {
+        if self.leadership.is_some() {
             for (path, change) in self.state.tree.changes_since(before) {
                 out.note(note::Note::Registry(Note::Znode { path, change }));
             }
         }
-        for (client, path, event) in self.desk.watches.fire(before, &self.state.tree) {
+        for (client, path, event) in self.registry_server.watches.fire(before, &self.state.tree) {
             if self.gray.trouble == GrayFailure::None {
-                tell(client, Message::NodeFired { path, event }, out);
+                send_registry(client, Message::NodeFired { path, event }, out);
             }
         }
     }
 
     // ---- leases --------------------------------------------------------------------------------------
 
-    fn kept_alive(
+    fn on_keep_alive(
         &mut self,
         now: LocalTime,
         from: MachineId,
         round: u32,
-        claim: Option<((u8, Revision), &ShardReports)>,
+        lease_config: Option<((u8, Revision), &ShardReports)>,
         out: &mut Outbox<Ha>,
     ) {
-        let Some((claim, logs)) = claim else { return tell(from, Message::Kept { round }, out) };
+        let Some((lease_config, logs)) = lease_config else { return send_registry(from, Message::Kept { round }, out) };
         let leader = self.hint();
-        let known = self.state.registry.has_lease(claim.0, claim.1);
-        let is_mine = self.desk.sessions.get(&from) == Some(&claim.1);
+        let known = self.state.registry.has_lease(lease_config.0, lease_config.1);
+        let is_mine = self.registry_server.sessions.get(&from) == Some(&lease_config.1);
         let kept = match (&mut self.core, leader) {
             (Core::Zab(core), Some(_)) if is_mine => {
                 if known {
-                    core.zab.touched().insert(claim, Rc::clone(logs));
+                    core.zab.touched().insert(lease_config, Rc::clone(logs));
                 }
                 Some(known)
             }
             (Core::Raft(_) | Core::Zab(_), Some(leader)) => {
                 let logs = Rc::clone(logs);
-                return self.pass(leader, Message::ForwardKeepAlive { client: from, round, claim, logs }, out);
+                return self.relay(
+                    leader,
+                    Message::ForwardKeepAlive { client: from, round, claim: lease_config, logs },
+                    out,
+                );
             }
-            (Core::Raft(_) | Core::Zab(_), None) => self.renew(now, claim, logs, out),
+            (Core::Raft(_) | Core::Zab(_), None) => self.renew(now, lease_config, logs, out),
         };
         match kept {
-            Some(true) => tell(from, Message::Kept { round }, out),
-            Some(false) => tell(from, Message::Gone { lease: claim.1 }, out),
+            Some(true) => send_registry(from, Message::Kept { round }, out),
+            Some(false) => send_registry(from, Message::Gone { lease: lease_config.1 }, out),
             None => {}
         }
     }
@@ -462,11 +472,11 @@ impl Member {
         if self.no_space && self.config.cluster().is_some_and(|cluster| cluster.workers.claim.poll_us.is_some()) {
             return None; // such a lease is renewed by a write
         }
-        match self.desk.claims.get(&worker) {
-            Some(counted) if counted.lease == lease && counted.expired => None,
-            Some(counted) if counted.lease == lease => {
-                self.count_claim(now, worker, lease, 0, out);
-                self.desk.logs.insert(worker, Rc::clone(logs));
+        match self.registry_server.leases.get(&worker) {
+            Some(timed) if timed.lease == lease && timed.expired => None,
+            Some(timed) if timed.lease == lease => {
+                self.start_lease_timer(now, worker, lease, 0, out);
+                self.registry_server.reports.insert(worker, Rc::clone(logs));
                 Some(true)
             }
             _ => Some(false),
@@ -474,7 +484,7 @@ impl Member {
     }
 
     /// Restarts the timers of all leases when this member starts serving as leader.
-    pub(super) fn count_claims(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    pub(super) fn restart_lease_timers(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let Some(cluster) = self.config.cluster() else { return };
         let extra_us = match cluster.manager.protocol {
             Protocol::Raft(raft) => raft.timing.base_us(),
@@ -483,17 +493,19 @@ impl Member {
                 0
             }
         };
-        self.count_new_claims(now, extra_us, out);
+        self.sync_lease_timers(now, extra_us, out);
     }
 
     /// Stops timing leases when this member is no longer leader.
-    pub(super) fn forget_claims(&mut self, out: &mut Outbox<Ha>) {
+    pub(super) fn stop_lease_timers(&mut self, out: &mut Outbox<Ha>) {
         if self.config.cluster().is_none() {
             return;
         }
         let raft = !self.is_zab();
-        self.desk.logs.clear();
-        for worker in std::mem::take(&mut self.desk.claims).into_iter().map(|(worker, _)| worker).filter(|_| raft) {
+        self.registry_server.reports.clear();
+        for worker in
+            std::mem::take(&mut self.registry_server.leases).into_iter().map(|(worker, _)| worker).filter(|_| raft)
+        {
             out.cancel_timer(timer(Timer::Lease(worker)));
         }
         if !raft {
@@ -502,39 +514,48 @@ impl Member {
     }
 
     /// Starts and stops lease timers to match the registry.
-    fn count_new_claims(&mut self, now: LocalTime, extra_us: Micros, out: &mut Outbox<Ha>) {
-        if !self.reign.is_some_and(|reign| reign.serves) {
+    fn sync_lease_timers(&mut self, now: LocalTime, extra_us: Micros, out: &mut Outbox<Ha>) {
+        if !self.leadership.is_some_and(|leadership| leadership.serves) {
             return;
         }
         let registry = Rc::clone(&self.state.registry);
-        let is_gone = |(worker, counted): &(&u8, &Counted)| !registry.has_lease(**worker, counted.lease);
-        let gone: Vec<u8> = self.desk.claims.iter().filter(is_gone).map(|(worker, _)| *worker).collect();
+        let is_gone = |(worker, timed): &(&u8, &LeaseTimer)| !registry.has_lease(**worker, timed.lease);
+        let gone: Vec<u8> = self.registry_server.leases.iter().filter(is_gone).map(|(worker, _)| *worker).collect();
         for worker in gone {
-            self.desk.claims.remove(&worker);
-            self.desk.logs.remove(&worker);
+            self.registry_server.leases.remove(&worker);
+            self.registry_server.reports.remove(&worker);
             if !self.is_zab() {
                 out.cancel_timer(timer(Timer::Lease(worker)));
             }
         }
         for (worker, known) in registry.workers() {
-            if !self.desk.claims.contains_key(&worker) {
-                self.count_claim(now, worker, known.lease, extra_us, out);
+            if !self.registry_server.leases.contains_key(&worker) {
+                self.start_lease_timer(now, worker, known.lease, extra_us, out);
             }
         }
     }
 
-    fn count_claim(&mut self, now: LocalTime, worker: u8, lease: Revision, extra_us: Micros, out: &mut Outbox<Ha>) {
+    fn start_lease_timer(
+        &mut self,
+        now: LocalTime,
+        worker: u8,
+        lease: Revision,
+        extra_us: Micros,
+        out: &mut Outbox<Ha>,
+    ) {
         let ttl_us = ttl_us(&self.config);
         let ticks = match self.options().protocol {
             Protocol::Raft(_) => {
                 let least_us = ttl_us + extra_us;
-                out.set_timer(timer(Timer::Lease(worker)), least_us, least_us + LOOK_US);
+                out.set_timer(timer(Timer::Lease(worker)), least_us, least_us + EXPIRY_CHECK_US);
                 0
             }
             // The next tick may come at once.
             Protocol::Zab(zab) => ttl_us.div_ceil(zab.tick_us) as u32 + 1,
         };
-        self.desk.claims.insert(worker, Counted { lease, heard_at: now, ticks, expired: false, waits: false });
+        self.registry_server
+            .leases
+            .insert(worker, LeaseTimer { lease, heard_at: now, ticks, expired: false, deferred: false });
     }
 
     /// ZooKeeper: counts all sessions down by one tick.
@@ -542,10 +563,10 @@ impl Member {
         let Protocol::Zab(zab) = self.options().protocol else { return };
         out.set_timer(timer(Timer::Tick), zab.tick_us, zab.tick_us);
         let mut over = Vec::new();
-        for (worker, counted) in &mut self.desk.claims {
-            counted.ticks = counted.ticks.saturating_sub(1);
-            if counted.ticks == 0 {
-                counted.ticks = zab.sync_limit.max(1);
+        for (worker, timed) in &mut self.registry_server.leases {
+            timed.ticks = timed.ticks.saturating_sub(1);
+            if timed.ticks == 0 {
+                timed.ticks = zab.sync_limit.max(1);
                 over.push(*worker);
             }
         }
@@ -558,15 +579,15 @@ impl Member {
     /// Proposes to revoke an expired lease, and retries until it is gone.
     fn expire(&mut self, now: LocalTime, worker: u8, out: &mut Outbox<Ha>) {
         let raft = !self.is_zab();
-        let Some(counted) = self.desk.claims.get_mut(&worker) else { return };
-        let Counted { lease, heard_at, .. } = *counted;
-        if !std::mem::replace(&mut counted.expired, true) {
+        let Some(timed) = self.registry_server.leases.get_mut(&worker) else { return };
+        let LeaseTimer { lease, heard_at, .. } = *timed;
+        if !std::mem::replace(&mut timed.expired, true) {
             out.note(note::Note::Registry(Note::Expired { worker, lease, silent_us: now.since(heard_at) }));
         }
-        if self.waits_for_heirs(now, worker) {
+        if self.waits_for_successors(now, worker) {
             let pause_us = self.config.cluster().map_or(0, |cluster| cluster.workers.claim.keep_alive_us);
-            if let Some(counted) = self.desk.claims.get_mut(&worker) {
-                (counted.waits, counted.ticks) = (true, 1);
+            if let Some(timed) = self.registry_server.leases.get_mut(&worker) {
+                (timed.deferred, timed.ticks) = (true, 1);
             }
             if raft {
                 out.set_timer(timer(Timer::Lease(worker)), pause_us, pause_us);
@@ -574,16 +595,16 @@ impl Member {
             return;
         }
         if raft {
-            out.set_timer(timer(Timer::Lease(worker)), REVOKE_AGAIN_US, REVOKE_AGAIN_US);
+            out.set_timer(timer(Timer::Lease(worker)), REVOKE_RETRY_US, REVOKE_RETRY_US);
         }
         // Leases whose revocation waited for this worker are revoked with it.
-        let waiting = self.desk.claims.iter().filter(|(other, counted)| **other != worker && counted.waits);
-        let waiting = waiting.map(|(other, _)| *other).filter(|other| !self.waits_for_heirs(now, *other));
+        let waiting = self.registry_server.leases.iter().filter(|(other, timed)| **other != worker && timed.deferred);
+        let waiting = waiting.map(|(other, _)| *other).filter(|other| !self.waits_for_successors(now, *other));
         let waiting = waiting.fold(0, |bits, other| bits | 1 << other);
         let order = if waiting != 0 {
             RegistryCommand::RevokeAll { workers: waiting | 1 << worker, upto: self.state.registry.revision() }
         } else if self.is_failsafe() {
-            RegistryCommand::Lapse { worker, lease, heard: self.heard(worker) }
+            RegistryCommand::Lapse { worker, lease, heard: self.heard_shards(worker) }
         } else {
             RegistryCommand::Revoke { worker, lease }
         };
@@ -592,8 +613,8 @@ impl Member {
     }
 }
 
-fn tell(client: MachineId, body: Message, out: &mut Outbox<Ha>) {
-    out.stream(client, Any::Registry(Box::new(body)));
+fn send_registry(client: MachineId, body: Message, out: &mut Outbox<Ha>) {
+    out.stream(client, HaMessage::Registry(Box::new(body)));
 }
 
 fn timer(timer: Timer) -> message::Timer {

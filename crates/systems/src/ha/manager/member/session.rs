@@ -5,25 +5,25 @@
 
 use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
-use super::{Asked, Core, Member};
+use super::{ClientRequest, Core, Member};
 use crate::ha::message::{Answer, Op, RequestId, Timer};
 use crate::ha::system::Ha;
 
 /// A request's ID, attempt number and operation.
-pub(super) type Arrived = (RequestId, u8, Op);
+pub(super) type QueuedRequest = (RequestId, u8, Op);
 
 /// The session of one client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Session {
     /// The session is being opened, and these requests wait for it.
-    Opening(Vec<Arrived>),
+    Opening(Vec<QueuedRequest>),
     /// The session is open.
     Open,
 }
 
 impl Member {
     /// Whether a request has to wait for its client's session.
-    pub(super) fn awaits_session(&mut self, from: MachineId, arrived: Arrived, out: &mut Outbox<Ha>) -> bool {
+    pub(super) fn awaits_session(&mut self, from: MachineId, arrived: QueuedRequest, out: &mut Outbox<Ha>) -> bool {
         let takes_us = self.options().session_us;
         if takes_us == 0 || !matches!(&self.core, Core::Zab(core) if core.zab.serves()) {
             return false;
@@ -53,7 +53,11 @@ impl Member {
         for (from, session) in std::mem::take(&mut self.sessions) {
             let Session::Opening(waiting) = session else { continue };
             for (id, attempt, op) in waiting {
-                self.answer(Asked { from, id, attempt, key: op.key, kind: op.kind }, Answer::NotMaster(None), out);
+                self.answer(
+                    ClientRequest { from, id, attempt, key: op.key, kind: op.kind },
+                    Answer::NotMaster(None),
+                    out,
+                );
             }
         }
     }

@@ -17,9 +17,9 @@ const CONNECTS_WITHIN_US: Micros = 5_000_000;
 pub(super) struct Ticker {
     began: LocalTime,
     /// The number of role changes since the start.
-    roles: u32,
+    role_changes: u32,
     /// When the election timeout expires.
-    patient_until: LocalTime,
+    election_deadline: LocalTime,
     /// Whether the election timeout has been shortened, which happens once per start.
     advanced: bool,
 }
@@ -31,8 +31,8 @@ impl Ticker {
     }
 
     /// Records a role change, which draws a new election timeout.
-    pub(super) fn takes_a_role(&mut self) {
-        self.roles += 1;
+    pub(super) fn on_role_change(&mut self) {
+        self.role_changes += 1;
     }
 
     /// Returns the shortened remainder of the election timeout, if the member reaches enough peers soon after its start
@@ -47,7 +47,7 @@ impl Ticker {
         if std::mem::replace(&mut self.advanced, true) {
             return None;
         }
-        Some(self.patient_until.since(now).saturating_sub(Micros::from(skipped) * tick_us))
+        Some(self.election_deadline.since(now).saturating_sub(Micros::from(skipped) * tick_us))
     }
 
     /// Returns the range of a timer that is set now. With ticks, both ends are the same tick.
@@ -60,21 +60,21 @@ impl Ticker {
     ) -> (Micros, Micros) {
         let Timing::Ticks { tick_us, election_ticks, heartbeat_ticks } = timing else { return (lo_us, hi_us) };
         let rng = |roles: u32| {
-            let life = self.began.us() << 16 | u64::from(roles & 0xffff);
-            Rng::keyed(seed, Domain::Tick, me.number().into(), life)
+            let incarnation = self.began.us() << 16 | u64::from(roles & 0xffff);
+            Rng::keyed(seed, Domain::Tick, me.number().into(), incarnation)
         };
         let election_ticks = election_ticks.max(1);
         let ticks = match timer {
             Timer::Disk => return (lo_us, hi_us),
             Timer::Heartbeat => heartbeat_ticks.max(1),
-            Timer::Election => election_ticks + rng(self.roles).below(election_ticks.into()) as u32,
+            Timer::Election => election_ticks + rng(self.role_changes).below(election_ticks.into()) as u32,
             Timer::Lease | Timer::Quorum | Timer::Transfer | Timer::CatchUp => election_ticks,
         };
         // Real processes don't start in the same microsecond, even if the simulated ones do.
         let since_tick_us = (now.since(self.began) + rng(0).below(tick_us)) % tick_us;
         let us = Micros::from(ticks) * tick_us - since_tick_us;
         if timer == Timer::Election {
-            self.patient_until = now.after(us);
+            self.election_deadline = now.after(us);
         }
         (us, us)
     }
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn all_counts_of_a_member_end_on_its_ticks_and_those_of_others_elsewhere() {
+    fn timers_align_to_the_members_own_ticks() {
         let mut ticker = Ticker::default();
         ticker.start(LocalTime::from_us(5));
         let mut phase = |at_us, me, timer| (at_us + range(&mut ticker, at_us, me, timer)) % TICK_US;
@@ -108,11 +108,11 @@ mod tests {
     }
 
     #[test]
-    fn how_long_it_waits_for_a_leader_is_drawn_once_for_each_role() {
+    fn the_election_timeout_is_drawn_once_per_role() {
         let mut ticker = Ticker::default();
         let mut seen = std::collections::BTreeSet::new();
         for _ in 0..200 {
-            ticker.takes_a_role();
+            ticker.on_role_change();
             let waits = range(&mut ticker, 0, 0, Timer::Election);
             assert_eq!(waits, range(&mut ticker, 3 * TICK_US, 0, Timer::Election));
             seen.insert(waits / TICK_US);
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn who_starts_among_others_waits_eight_ticks_less_once() {
+    fn initial_tick_advance_skips_eight_ticks_once() {
         let timing = Timing::Ticks { tick_us: TICK_US, election_ticks: 10, heartbeat_ticks: 1 };
         let mut ticker = Ticker::default();
         let (waits, now) = (range(&mut ticker, 0, 0, Timer::Election), LocalTime::from_us(2_000));

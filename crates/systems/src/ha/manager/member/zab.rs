@@ -7,9 +7,9 @@ use ha_lab_sim::{self as sim, LocalTime, MachineId, Outbox};
 
 use super::super::service::{Cmd, Ensemble, State};
 use super::super::zab::{
-    Config, Durable, Effect, Input, LookingReason, Note as Said, Outbox as Effects, Refusal, Zab, Zxid,
+    Config, Durable, Effect, Input, LookingReason, Note as ZabNote, Outbox as Effects, Refusal, Zab, Zxid,
 };
-use super::{Asked, Core, Member, Reign, Waiting};
+use super::{ClientRequest, Core, Leadership, Member, PendingWrite};
 use crate::ha::durable::Write;
 use crate::ha::message::{Answer, Message, Pos, Timer};
 use crate::ha::note::{Note, StepDown};
@@ -42,10 +42,16 @@ impl ZabCore {
 
 impl Member {
     /// Runs one step of the core and carries out its effects. `asked` is the write being proposed, if any.
-    pub(super) fn zab(&mut self, now: LocalTime, input: Input<Ensemble>, asked: Option<Asked>, out: &mut Outbox<Ha>) {
+    pub(super) fn step_zab(
+        &mut self,
+        now: LocalTime,
+        input: Input<Ensemble>,
+        asked: Option<ClientRequest>,
+        out: &mut Outbox<Ha>,
+    ) {
         let from = if let Input::Message { from, .. } = &input { Some(*from) } else { None };
         // The write counts as pending unless the core rejects it.
-        self.writes.extend(asked.map(|asked| Waiting { asked, at: None }));
+        self.writes.extend(asked.map(|asked| PendingWrite { request: asked, at: None }));
         let mut next = Some(input);
         while let Some(input) = next.take() {
             let Core::Zab(core) = &mut self.core else { return };
@@ -57,8 +63,8 @@ impl Member {
             }
             let mut places = effects.take_places().into_iter();
             for effect in effects.into_parts().0 {
-                if let Effect::Note(said) = &effect {
-                    out.speak_for(if said.is_story() { places.next() } else { None });
+                if let Effect::Note(note) = &effect {
+                    out.speak_for(if note.is_story() { places.next() } else { None });
                 }
                 if let Effect::CheckpointDue { zxid } = effect {
                     next = Some(Input::Checkpoint { zxid, state: Rc::clone(&self.state) });
@@ -68,7 +74,7 @@ impl Member {
                 out.speak_for(None);
             }
         }
-        self.grant_wish(now, out);
+        self.propose_pending_change(now, out);
     }
 
     fn zab_effect(&mut self, now: LocalTime, effect: Effect<Ensemble>, served: bool, out: &mut Outbox<Ha>) {
@@ -94,13 +100,13 @@ impl Member {
                 }
             }
             Effect::ServiceStopped => {
-                self.give_up_writes(out);
+                self.fail_pending_writes(out);
                 self.close_sessions(out);
                 self.close_clients(out);
             }
             Effect::SyncDone(ctx) => self.read_ready(ctx, true, out),
             Effect::SyncDropped(ctx) => self.read_ready(ctx, false, out),
-            Effect::Note(said) => self.zab_says(now, said, served, out),
+            Effect::Note(note) => self.translate_zab_note(now, note, served, out),
             Effect::Touched { touched, .. } => {
                 for (session, logs) in touched.iter() {
                     self.renew(now, *session, logs, out);
@@ -119,33 +125,35 @@ impl Member {
     }
 
     /// Removes and returns the pending write for this transaction, if there is one.
-    fn take_write(&mut self, cmd: &Cmd) -> Option<Asked> {
-        let at = self.writes.iter().position(|write| Some(write.asked.id) == cmd.request())?;
-        self.writes.remove(at).map(|write| write.asked)
+    fn take_write(&mut self, cmd: &Cmd) -> Option<ClientRequest> {
+        let at = self.writes.iter().position(|write| Some(write.request.id) == cmd.request())?;
+        self.writes.remove(at).map(|write| write.request)
     }
 
     /// Translates an event of the core to the common trace notes where they exist.
-    fn zab_says(&mut self, now: LocalTime, said: Said, served: bool, out: &mut Outbox<Ha>) {
-        match said {
-            Said::EpochProposed { epoch } => {
+    fn translate_zab_note(&mut self, now: LocalTime, note: ZabNote, served: bool, out: &mut Outbox<Ha>) {
+        match note {
+            ZabNote::EpochProposed { epoch } => {
                 let needed = self.quorum();
                 out.note(Note::Decided { epoch, votes: needed, needed, logs_read: needed });
-                self.reign = Some(Reign { epoch, base: self.log().last(), serves: false, handing_to: None });
+                self.leadership = Some(Leadership { epoch, base: self.log().last(), serves: false, handing_to: None });
             }
-            Said::Established { epoch, leading: true, .. } => {
+            ZabNote::Established { epoch, leading: true, .. } => {
                 // The whole log is inherited, since nothing can be proposed before this point.
                 let base = self.log().last();
-                self.open(now, epoch, base, out);
+                self.start_serving(now, epoch, base, out);
             }
-            Said::Established { epoch, leading: false, .. } => {
+            ZabNote::Established { epoch, leading: false, .. } => {
                 if let Some(leader) = self.hint() {
                     self.follow(now, leader, epoch, out);
                 }
             }
-            Said::LostLeader { leader, why: LookingReason::LeaderSilent | LookingReason::LeaderClosed } if served => {
-                self.miss(now, Some(leader), out);
+            ZabNote::LostLeader { leader, why: LookingReason::LeaderSilent | LookingReason::LeaderClosed }
+                if served =>
+            {
+                self.note_leader_timeout(now, Some(leader), out);
             }
-            Said::SteppedDown { why, .. } => {
+            ZabNote::SteppedDown { why, .. } => {
                 self.heard_at = now;
                 let reason = match why {
                     LookingReason::DiskFailed => StepDown::DiskFailed,
@@ -153,25 +161,25 @@ impl Member {
                     LookingReason::Removed => StepDown::Removed,
                     _ => StepDown::NoQuorum,
                 };
-                if !self.close(reason, out) {
-                    out.note(Note::Zab(said));
+                if !self.stop_leading(reason, out) {
+                    out.note(Note::Zab(note));
                 }
             }
-            Said::Truncated { dropped, .. } => out.note(Note::Rewound { to: self.log().last(), dropped }),
-            Said::Halted => out.note(Note::DiskFailed),
+            ZabNote::Truncated { dropped, .. } => out.note(Note::Rewound { to: self.log().last(), dropped }),
+            ZabNote::Halted => out.note(Note::DiskFailed),
             // Too frequent to log.
-            Said::Delivered { .. } => {}
-            Said::SnapshotTaken { .. }
-            | Said::Looking { .. }
-            | Said::Voted { .. }
-            | Said::Elected { .. }
-            | Said::EpochAccepted { .. }
-            | Said::Synchronising { .. }
-            | Said::LostLeader { .. }
-            | Said::FollowerDropped { .. }
-            | Said::RequestDropped { .. }
-            | Said::Reconfigured { .. }
-            | Said::ReconfigRefused { .. } => out.note(Note::Zab(said)),
+            ZabNote::Delivered { .. } => {}
+            ZabNote::SnapshotTaken { .. }
+            | ZabNote::Looking { .. }
+            | ZabNote::Voted { .. }
+            | ZabNote::Elected { .. }
+            | ZabNote::EpochAccepted { .. }
+            | ZabNote::Synchronising { .. }
+            | ZabNote::LostLeader { .. }
+            | ZabNote::FollowerDropped { .. }
+            | ZabNote::RequestDropped { .. }
+            | ZabNote::Reconfigured { .. }
+            | ZabNote::ReconfigRefused { .. } => out.note(Note::Zab(note)),
         }
     }
 }

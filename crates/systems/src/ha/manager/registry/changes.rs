@@ -23,7 +23,7 @@ pub fn changes(before: &Registry, after: &Registry, order: RegistryCommand) -> V
         }
     }
     for (shard, (was, is)) in (0..).zip(before.shards.iter().zip(&after.shards)) {
-        let lapsed = |worker: &u8| before.lives(*worker) && !after.lives(*worker);
+        let lapsed = |worker: &u8| before.is_registered(*worker) && !after.is_registered(*worker);
         if let Some(worker) = is.owner.filter(lapsed) {
             notes.push(Note::Spared { shard, worker, token: is.token });
         }

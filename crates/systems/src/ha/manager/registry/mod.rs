@@ -21,7 +21,7 @@
 //! replication the owner is always in sync. The owner is also registered, unless all other replicas hear it (failsafe
 //! mode).
 //!
-//! `order` applies a command, `placement` reassigns shards as a result, [`Registrar`] is the client in workers and
+//! `apply` applies a command, `placement` reassigns shards as a result, [`Registrar`] is the client in workers and
 //! balancers, and the member's `registry` module is the server.
 //!
 //! ```
@@ -31,16 +31,16 @@
 //! let mut registry = Registry::of(3, 0, 3, 2, true).started(3);
 //! assert_eq!(registry.shard(0).unwrap().owner, Some(0));
 //!
-//! // The first one's lease runs out: who has all of its data gets its shard, under a new token.
+//! // The first worker's lease expires. An in-sync replica gets its shard, under a new token.
 //! assert_eq!(registry.apply(RegistryCommand::Revoke { worker: 0, lease: 1 }), Outcome::Done(2));
 //! let shard = registry.shard(0).unwrap();
 //! assert_eq!((shard.owner, shard.token), (Some(1), 2));
 //! ```
 
+mod apply;
 mod changes;
 mod message;
 mod note;
-mod order;
 mod placement;
 mod registrar;
 #[cfg(test)]
@@ -49,10 +49,10 @@ mod ttl;
 
 use std::rc::Rc;
 
+pub use apply::Outcome;
 pub use changes::changes;
 pub use message::{CommandId, Message, Timer};
 pub use note::Note;
-pub use order::Outcome;
 pub use registrar::{Registrar, RegistrarUpdate};
 pub use ttl::ttl_us;
 
@@ -101,7 +101,7 @@ pub struct Registry {
     /// Bit *i*: worker *i* is being drained, whether or not it is registered.
     leaving: u8,
     /// Bit *i*: worker *i* may own a shard only through a handover.
-    barred: u8,
+    no_failover: u8,
     /// The request that created each worker's lease, if any.
     granted: Vec<Option<CommandId>>,
     /// The revision at which each worker last registered after losing data on its disk, or 0 if it never did.
@@ -275,7 +275,7 @@ impl Registry {
         let barred = (0..config.layout.data.len()).filter(|index| !config.is_candidate(*index));
         let barred = barred.fold(0, |bits, index| bits | bit(index as u8));
         let keeps_owner = config.agent().is_some_and(|agent| agent.primary_start_timeout_us > 0);
-        let registry = Self { durable, strict, barred, keeps_owner, ..registry };
+        let registry = Self { durable, strict, no_failover: barred, keeps_owner, ..registry };
         if matches!(cluster.manager.protocol, Protocol::Zab(_)) { registry.with_sequences() } else { registry }
     }
 
@@ -308,7 +308,7 @@ impl Registry {
             durable: true,
             strict: false,
             leaving: 0,
-            barred: 0,
+            no_failover: 0,
             granted,
             emptied,
             next_sequence,

@@ -37,7 +37,7 @@ impl Registry {
             self.assign(ahead);
             let added = self.add_missing();
             self.choose_successors();
-            if !(added || self.spread() || self.trim()) {
+            if !(added || self.add_balancing_replica() || self.trim()) {
                 return;
             }
         }
@@ -45,12 +45,12 @@ impl Registry {
     }
 
     /// Whether a worker is registered.
-    pub(super) fn lives(&self, worker: u8) -> bool {
+    pub(super) fn is_registered(&self, worker: u8) -> bool {
         self.worker(worker).is_some()
     }
 
     /// Whether a worker is registered and not draining.
-    pub(super) fn is_in(&self, worker: u8) -> bool {
+    pub(super) fn is_active(&self, worker: u8) -> bool {
         self.worker(worker).is_some_and(|known| !known.draining)
     }
 
@@ -61,7 +61,7 @@ impl Registry {
 
     /// Whether a worker is alive and the manager may choose it.
     fn may_be_chosen(&self, worker: u8) -> bool {
-        self.lives(worker) && self.barred & bit(worker) == 0 && self.is_fit(worker)
+        self.is_registered(worker) && self.no_failover & bit(worker) == 0 && self.is_fit(worker)
     }
 
     /// Whether another worker could take this shard over from its owner.
@@ -72,7 +72,7 @@ impl Registry {
     /// Whether an owner may hand over to a worker. Without in-sync sets, only the owner knows which replicas are caught
     /// up.
     pub(super) fn may_follow(&self, shard: &Shard, worker: u8) -> bool {
-        shard.is_held_by(worker) && self.lives(worker) && (!self.sync || shard.in_sync.has(worker.into()))
+        shard.is_held_by(worker) && self.is_registered(worker) && (!self.sync || shard.in_sync.has(worker.into()))
     }
 
     pub(super) fn indexes(&self) -> impl Iterator<Item = u8> + use<> {
@@ -88,7 +88,7 @@ impl Registry {
     /// number (or index, if the manager has no sequential nodes).
     pub(super) fn rank(&self, worker: u8) -> (bool, usize, Option<u32>, u8) {
         let sequence = self.worker(worker).and_then(|known| known.sequence);
-        (!self.is_in(worker), self.owned_by(worker), sequence, worker)
+        (!self.is_active(worker), self.owned_by(worker), sequence, worker)
     }
 
     fn assign(&mut self, ahead: MostUpToDate) {
@@ -117,7 +117,7 @@ impl Registry {
     }
 
     /// Counts the replicas on workers that aren't draining, dead or alive.
-    fn staying(&self, shard: &Shard) -> u8 {
+    fn remaining_replicas(&self, shard: &Shard) -> u8 {
         (shard.holders & !self.leaving).count_ones() as u8
     }
 
@@ -125,12 +125,12 @@ impl Registry {
         let mut added = false;
         for index in 0..self.shards.len() {
             let shard = self.shards[index];
-            if self.staying(&shard) >= self.copies {
+            if self.remaining_replicas(&shard) >= self.copies {
                 continue;
             }
             let newcomer = self
                 .indexes()
-                .filter(|worker| self.is_in(*worker) && !shard.is_held_by(*worker))
+                .filter(|worker| self.is_active(*worker) && !shard.is_held_by(*worker))
                 .min_by_key(|worker| (self.held_by(*worker), *worker));
             if let Some(worker) = newcomer {
                 self.shards[index].holders |= bit(worker);
@@ -148,29 +148,29 @@ impl Registry {
         for index in 0..self.shards.len() {
             let shard = self.shards[index];
             let Some(owner) = shard.owner else { continue };
-            if self.is_in(owner) || !self.lives(owner) {
+            if self.is_active(owner) || !self.is_registered(owner) {
                 continue; // an unregistered owner can't be told to hand over
             }
-            let follows = |worker: &u8| self.is_in(*worker) && self.may_follow(&shard, *worker);
+            let follows = |worker: &u8| self.is_active(*worker) && self.may_follow(&shard, *worker);
             let best = self.indexes().filter(|worker| self.may_be_chosen(*worker) && follows(worker));
             self.shards[index].successor = best.min_by_key(|worker| {
                 let behind = !shard.in_sync.has((*worker).into());
                 (behind, self.planned(*worker), *worker)
             });
         }
-        while let Some((index, to)) = self.evening() {
+        while let Some((index, to)) = self.balancing_move() {
             self.shards[index].successor = Some(to);
         }
     }
 
     /// Returns the move that best balances ownership, if there is one.
-    fn evening(&self) -> Option<(usize, u8)> {
+    fn balancing_move(&self) -> Option<(usize, u8)> {
         let mut best: Option<(usize, usize, u8)> = None;
         for (index, shard) in self.shards.iter().enumerate() {
-            let Some(from) = shard.owner.filter(|owner| self.is_in(*owner) && shard.successor.is_none()) else {
+            let Some(from) = shard.owner.filter(|owner| self.is_active(*owner) && shard.successor.is_none()) else {
                 continue;
             };
-            for to in self.indexes().filter(|to| self.is_in(*to) && self.may_follow(shard, *to)) {
+            for to in self.indexes().filter(|to| self.is_active(*to) && self.may_follow(shard, *to)) {
                 let gain = self.planned(from).saturating_sub(self.planned(to));
                 if gain > best.map_or(1, |(gain, ..)| gain) {
                     best = Some((gain, index, to));
@@ -181,13 +181,13 @@ impl Registry {
     }
 
     /// Adds a replica for rebalancing. Only one is added at a time, because copying is expensive.
-    fn spread(&mut self) -> bool {
+    fn add_balancing_replica(&mut self) -> bool {
         let waits = |shard: &Shard| shard.owner.is_none() && !shard.is_lost();
-        let moving = self.shards.iter().any(|shard| self.staying(shard) > self.copies || waits(shard));
+        let moving = self.shards.iter().any(|shard| self.remaining_replicas(shard) > self.copies || waits(shard));
         if moving {
             return false;
         }
-        let place = self.for_owners().or_else(|| self.for_newcomer());
+        let place = self.copy_for_ownership().or_else(|| self.copy_for_new_worker());
         let Some((index, to)) = place else { return false };
         self.shards[index].holders |= bit(to);
         true
@@ -195,8 +195,8 @@ impl Registry {
 
     /// Finds a shard to copy to the worker that owns the fewest, if it can't take over any from the worker that owns
     /// the most.
-    fn for_owners(&self) -> Option<(usize, u8)> {
-        let owners = || self.indexes().filter(|worker| self.is_in(*worker));
+    fn copy_for_ownership(&self) -> Option<(usize, u8)> {
+        let owners = || self.indexes().filter(|worker| self.is_active(*worker));
         let to = owners().min_by_key(|worker| (self.planned(*worker), *worker))?;
         let from = owners().max_by_key(|worker| (self.planned(*worker), std::cmp::Reverse(*worker)))?;
         let mut shards = self.shards.iter().enumerate().filter(|(_, shard)| shard.owner == Some(from));
@@ -210,16 +210,17 @@ impl Registry {
 
     /// Finds a replica to move from a worker that holds several to one that joined later and holds none. This needs
     /// in-sync sets, to tell when the new replica is complete and the old one can be removed.
-    fn for_newcomer(&self) -> Option<(usize, u8)> {
+    fn copy_for_new_worker(&self) -> Option<(usize, u8)> {
         if !self.sync {
             return None;
         }
         let joined = |worker: &u8| self.worker(*worker).is_some_and(|known| known.lease > 1);
-        let to = self.indexes().find(|worker| self.is_in(*worker) && joined(worker) && self.held_by(*worker) == 0)?;
-        let is_rich = |worker: u8| self.is_in(worker) && self.held_by(worker) > 1;
+        let to =
+            self.indexes().find(|worker| self.is_active(*worker) && joined(worker) && self.held_by(*worker) == 0)?;
+        let is_overloaded = |worker: u8| self.is_active(worker) && self.held_by(worker) > 1;
         let gives = |shard: &Shard| {
             let mut holders = self.indexes().filter(|worker| shard.is_held_by(*worker));
-            holders.any(|worker| shard.owner != Some(worker) && is_rich(worker))
+            holders.any(|worker| shard.owner != Some(worker) && is_overloaded(worker))
         };
         self.shards.iter().position(gives).map(|index| (index, to))
     }
@@ -227,7 +228,7 @@ impl Registry {
     /// Removes one surplus replica.
     fn trim(&mut self) -> bool {
         for index in 0..self.shards.len() {
-            if let Some(worker) = self.superfluous(&self.shards[index]) {
+            if let Some(worker) = self.surplus_replica(&self.shards[index]) {
                 let shard = &mut self.shards[index];
                 shard.holders &= !bit(worker);
                 // Shrinking the set is always safe: the remaining members still have every write.
@@ -239,24 +240,24 @@ impl Registry {
         false
     }
 
-    fn superfluous(&self, shard: &Shard) -> Option<u8> {
+    fn surplus_replica(&self, shard: &Shard) -> Option<u8> {
         shard.owner?;
         let free =
             |worker: &u8| shard.is_held_by(*worker) && shard.owner != Some(*worker) && shard.successor != Some(*worker);
-        let whole = self.indexes().filter(|worker| self.is_in(*worker) && self.may_follow(shard, *worker)).count();
-        let possible = self.indexes().filter(|worker| self.is_in(*worker)).count();
+        let whole = self.indexes().filter(|worker| self.is_active(*worker) && self.may_follow(shard, *worker)).count();
+        let possible = self.indexes().filter(|worker| self.is_active(*worker)).count();
         let copies = usize::from(self.copies);
         let leaving = self.indexes().find(|worker| free(worker) && self.is_leaving(*worker));
         if leaving.is_some() && whole >= copies.min(possible) && whole > 0 {
             return leaving;
         }
-        if self.staying(shard) <= self.copies || shard.successor.is_some() || whole <= copies {
+        if self.remaining_replicas(shard) <= self.copies || shard.successor.is_some() || whole <= copies {
             return None;
         }
-        let spare = |worker: &u8| free(worker) && (!self.lives(*worker) || self.may_follow(shard, *worker));
+        let spare = |worker: &u8| free(worker) && (!self.is_registered(*worker) || self.may_follow(shard, *worker));
         self.indexes().filter(spare).max_by_key(|worker| {
             let behind = !shard.in_sync.has((*worker).into());
-            (!self.lives(*worker), behind, self.held_by(*worker), *worker)
+            (!self.is_registered(*worker), behind, self.held_by(*worker), *worker)
         })
     }
 }

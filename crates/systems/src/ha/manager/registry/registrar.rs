@@ -1,4 +1,4 @@
-//! The manager's client inside a worker or balancer: registers, renews the lease (`Claim`), and watches the registry.
+//! The manager's client inside a worker or balancer: registers, renews the lease, and watches the registry.
 //!
 //! The client talks to one member of the ensemble at a time. It moves to the next when that member misses two
 //! keep-alives, closes the connection, or cannot serve it. Its life cycle:
@@ -29,12 +29,12 @@ use super::{Message, Note, Outcome, Registry, RegistryCommand, Revision, ShardRe
 use crate::ha::config::Config;
 use crate::ha::limits::LEASE_ROUNDS;
 use crate::ha::manager::tree::{Path, ReadKind};
-use crate::ha::message::{self, Message as Any};
+use crate::ha::message::{self, Message as HaMessage};
 use crate::ha::note;
 use crate::ha::system::Ha;
 
 /// Unanswered keep-alives after which the client switches to another member.
-const SILENT: u8 = 2;
+const MAX_UNANSWERED: u8 = 2;
 
 /// Attempts within one retry timeout, unless the ensemble has more members than that.
 const ATTEMPTS: u64 = 3;
@@ -47,13 +47,13 @@ pub struct Registrar {
     map: Rc<Registry>,
     /// The newest known revision, which may be newer than `map`.
     seen: Revision,
-    claim: Claim,
+    lease_state: LeaseState,
     /// Bit *s*: the worker's disk has lost shard *s*.
     lost: u8,
     /// Bit *s*: the worker is master of shard *s*, with or without a lease (failsafe mode).
-    reigns: u8,
+    master_of: u8,
     /// The worker's most recently reported log positions.
-    logs: ShardReports,
+    reports: ShardReports,
     session: Session,
     /// Outstanding keep-alives: sequence number, lease, and send time.
     rounds: VecDeque<(u32, Option<Revision>, LocalTime)>,
@@ -66,13 +66,13 @@ pub struct Registrar {
 
 /// The state of a worker's lease or session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Claim {
+enum LeaseState {
     /// Not part of the cluster: a spare, or a client that only watches.
     Outside,
     /// The worker was told to leave.
     Left,
     /// The worker needs to register, and may have sent the request.
-    Wanted(Option<Asked>),
+    Registering(Option<PendingRegistration>),
     /// The lease is granted, but has too little time left to be used before the first renewal.
     Granted(Revision),
     /// The worker holds the lease.
@@ -81,7 +81,7 @@ enum Claim {
 
 /// A pending registration request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Asked {
+struct PendingRegistration {
     number: u32,
     /// The newest revision known when the request was sent.
     seen: Revision,
@@ -127,10 +127,10 @@ impl Registrar {
             worker,
             map: Rc::new(Registry::provision(&config)),
             seen: 0,
-            claim: Claim::Outside,
+            lease_state: LeaseState::Outside,
             lost: 0,
-            reigns: 0,
-            logs: Rc::new([]),
+            master_of: 0,
+            reports: Rc::new([]),
             session: Session { member, silent: 0, failed: 0, moved: false, unwatched: false },
             rounds: VecDeque::new(),
             next_round: 1,
@@ -144,21 +144,21 @@ impl Registrar {
     /// Processes one input. Pass it every input of the machine; it ignores those that aren't its own.
     pub fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) -> RegistrarUpdate {
         self.now = now;
-        let mut news = RegistrarUpdate::default();
-        if let Some(lease) = self.has_run_out() {
-            self.lose(lease, false, &mut news, out);
+        let mut update = RegistrarUpdate::default();
+        if let Some(lease) = self.expired_lease() {
+            self.lose_lease(lease, false, &mut update, out);
         }
         match input {
             Input::Start => self.start(first, out),
-            Input::Message { from, body: Any::Registry(body), .. } if *from == self.member() => {
-                self.hear(body, &mut news, out);
+            Input::Message { from, body: HaMessage::Registry(body), .. } if *from == self.member() => {
+                self.on_message(body, &mut update, out);
             }
-            Input::Timer(message::Timer::Registry(Timer::KeepAlive)) => self.beat(out),
-            Input::Timer(message::Timer::Registry(Timer::Retry)) => self.retry(&mut news, out),
-            Input::Closed { peer, .. } if *peer == self.member() => self.give_up_member(out),
+            Input::Timer(message::Timer::Registry(Timer::KeepAlive)) => self.on_keep_alive_timer(out),
+            Input::Timer(message::Timer::Registry(Timer::Retry)) => self.retry(&mut update, out),
+            Input::Closed { peer, .. } if *peer == self.member() => self.abandon_member(out),
             _ => {}
         }
-        news
+        update
     }
 
     /// Sends a command to the manager. It may be lost, so the caller must retry until the registry shows the change.
@@ -188,18 +188,18 @@ impl Registrar {
     /// Sets the shards (a bit set) of which the worker is master through failsafe leases. The next registration reports
     /// them, so that the worker keeps them.
     pub fn reigns(&mut self, shards: u8) {
-        self.reigns = shards;
+        self.master_of = shards;
     }
 
     /// Sets each shard's log position and current master, to be reported with the next keep-alive.
     pub fn has_logs(&mut self, logs: ShardReports) {
-        self.logs = logs;
+        self.reports = logs;
     }
 
     /// Adds a spare, or a worker that has left, to the cluster.
     pub fn join(&mut self, out: &mut Outbox<Ha>) {
-        if self.worker.is_some() && matches!(self.claim, Claim::Outside | Claim::Left) {
-            self.claim = Claim::Wanted(None);
+        if self.worker.is_some() && matches!(self.lease_state, LeaseState::Outside | LeaseState::Left) {
+            self.lease_state = LeaseState::Registering(None);
             self.register(out);
         }
     }
@@ -207,7 +207,9 @@ impl Registrar {
     /// Releases the lease and leaves the cluster. If the request is lost, the lease expires by itself.
     pub fn leave(&mut self, out: &mut Outbox<Ha>) {
         let Some(worker) = self.worker else { return };
-        if let Claim::Held { lease, .. } | Claim::Granted(lease) = std::mem::replace(&mut self.claim, Claim::Left) {
+        if let LeaseState::Held { lease, .. } | LeaseState::Granted(lease) =
+            std::mem::replace(&mut self.lease_state, LeaseState::Left)
+        {
             out.cancel_timer(message::Timer::Registry(Timer::Claim));
             self.ask(RegistryCommand::Revoke { worker, lease }, out);
         }
@@ -220,23 +222,23 @@ impl Registrar {
 
     /// Returns the worker's lease and its expiry time by the local clock.
     pub fn claim(&self) -> Option<(Revision, LocalTime)> {
-        match self.claim {
-            Claim::Held { lease, until } => Some((lease, until)),
-            Claim::Outside | Claim::Left | Claim::Wanted(_) | Claim::Granted(_) => None,
+        match self.lease_state {
+            LeaseState::Held { lease, until } => Some((lease, until)),
+            LeaseState::Outside | LeaseState::Left | LeaseState::Registering(_) | LeaseState::Granted(_) => None,
         }
     }
 
     /// Returns the lease being renewed, whether or not it is usable yet.
     fn lease(&self) -> Option<Revision> {
-        match self.claim {
-            Claim::Held { lease, .. } | Claim::Granted(lease) => Some(lease),
-            Claim::Outside | Claim::Left | Claim::Wanted(_) => None,
+        match self.lease_state {
+            LeaseState::Held { lease, .. } | LeaseState::Granted(lease) => Some(lease),
+            LeaseState::Outside | LeaseState::Left | LeaseState::Registering(_) => None,
         }
     }
 
     /// Whether the worker is part of the cluster or is joining it.
     pub fn has_joined(&self) -> bool {
-        matches!(self.claim, Claim::Held { .. } | Claim::Granted(_) | Claim::Wanted(_))
+        matches!(self.lease_state, LeaseState::Held { .. } | LeaseState::Granted(_) | LeaseState::Registering(_))
     }
 
     /// Returns the member that the client is connected to.
@@ -245,11 +247,11 @@ impl Registrar {
     }
 
     fn send(&self, body: Message, out: &mut Outbox<Ha>) {
-        out.stream(self.member(), Any::Registry(Box::new(body)));
+        out.stream(self.member(), HaMessage::Registry(Box::new(body)));
     }
 
-    fn note(said: Note, out: &mut Outbox<Ha>) {
-        out.note(note::Note::Registry(said));
+    fn note(note: Note, out: &mut Outbox<Ha>) {
+        out.note(note::Note::Registry(note));
     }
 
     fn take_number(&mut self) -> u32 {
@@ -272,16 +274,16 @@ impl Registrar {
     fn start(&mut self, first: bool, out: &mut Outbox<Ha>) {
         self.next_number = self.now.us() as u32;
         let warm = first && !self.config.cold_start;
-        self.claim = match (self.is_spare(), warm) {
-            (true, _) => Claim::Outside,
-            (false, true) => Claim::Held { lease: 1, until: self.now.after(ttl_us(&self.config)) },
-            (false, false) => Claim::Wanted(None),
+        self.lease_state = match (self.is_spare(), warm) {
+            (true, _) => LeaseState::Outside,
+            (false, true) => LeaseState::Held { lease: 1, until: self.now.after(ttl_us(&self.config)) },
+            (false, false) => LeaseState::Registering(None),
         };
         if !warm {
             self.map = Rc::new(Registry::cold(&self.config));
         }
         self.seen = self.map.revision();
-        self.watch_clock(out);
+        self.arm_expiry(out);
         if warm {
             // Warm start: delay the watch until the first keep-alive, by which time the members know their leader.
             self.session.unwatched = true;
@@ -313,7 +315,7 @@ impl Registrar {
             self.rounds.pop_front();
         }
         self.session.silent = self.session.silent.saturating_add(1);
-        self.send(Message::KeepAlive { round, claim, seen: self.seen, logs: Rc::clone(&self.logs) }, out);
+        self.send(Message::KeepAlive { round, claim, seen: self.seen, logs: Rc::clone(&self.reports) }, out);
         if self.claim().is_some() && self.config.retry_timeout_us().is_some() && self.renewing_since.is_none() {
             self.renewing_since = Some(self.now);
             self.schedule_retry(out);
@@ -333,7 +335,7 @@ impl Registrar {
         out.set_timer(message::Timer::Registry(Timer::Retry), pause_us, pause_us);
     }
 
-    fn retry(&mut self, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
+    fn retry(&mut self, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         let (Some((lease, _)), Some((left_us, tried_us))) = (self.claim(), self.retry_budget_us()) else { return };
         if left_us > 0 {
             self.session.failed = 0;
@@ -343,34 +345,34 @@ impl Registrar {
         self.renewing_since = None;
         if self.worker.is_some_and(|worker| self.map.owned_by(worker) > 0) {
             Self::note(Note::RenewalFailed { lease, tried_us }, out);
-            news.gave_up = true;
-            self.drop_claim(news, out);
+            update.gave_up = true;
+            self.drop_lease(update, out);
         }
     }
 
     /// Requests a lease if one is needed. Retries reuse the request number as long as the resulting lease would still
     /// be valid.
     fn register(&mut self, out: &mut Outbox<Ha>) {
-        let (Claim::Wanted(asked), Some(worker)) = (self.claim, self.worker) else { return };
+        let (LeaseState::Registering(asked), Some(worker)) = (self.lease_state, self.worker) else { return };
         let fresh = asked.filter(|asked| self.now < asked.sent.after(ttl_us(&self.config)));
         let (seen, sent) = (self.seen, self.now);
-        let asked = fresh.unwrap_or_else(|| Asked { number: self.take_number(), seen, sent });
-        self.claim = Claim::Wanted(Some(asked));
-        let Asked { number, seen, .. } = asked;
+        let asked = fresh.unwrap_or_else(|| PendingRegistration { number: self.take_number(), seen, sent });
+        self.lease_state = LeaseState::Registering(Some(asked));
+        let PendingRegistration { number, seen, .. } = asked;
         let lost = self.lost;
-        let order = match self.reigns {
+        let order = match self.master_of {
             0 => RegistryCommand::Grant { worker, lost },
-            reigns => RegistryCommand::Resume { worker, lost, reigns },
+            master_of => RegistryCommand::Resume { worker, lost, reigns: master_of },
         };
         self.send(Message::Order { number, seen, order }, out);
     }
 
-    fn beat(&mut self, out: &mut Outbox<Ha>) {
+    fn on_keep_alive_timer(&mut self, out: &mut Outbox<Ha>) {
         let pause_us = self.keep_alive_us();
         out.set_timer(message::Timer::Registry(Timer::KeepAlive), pause_us, pause_us);
         let all = self.config.members().len();
-        let helpless = usize::from(self.session.failed) >= all;
-        if helpless || self.session.silent >= SILENT {
+        let all_failed = usize::from(self.session.failed) >= all;
+        if all_failed || self.session.silent >= MAX_UNANSWERED {
             self.session.failed = 0;
             self.next_member(out);
         } else {
@@ -380,7 +382,7 @@ impl Registrar {
     }
 
     /// Switches to the next member because this one cannot serve, unless all have failed.
-    fn give_up_member(&mut self, out: &mut Outbox<Ha>) {
+    fn abandon_member(&mut self, out: &mut Outbox<Ha>) {
         self.session.failed = self.session.failed.saturating_add(1);
         if usize::from(self.session.failed) < self.config.members().len() {
             self.next_member(out);
@@ -397,9 +399,9 @@ impl Registrar {
         self.hello(out);
     }
 
-    fn hear(&mut self, body: &Message, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
+    fn on_message(&mut self, body: &Message, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         if matches!(body, Message::Unavailable | Message::TooNew) {
-            return self.give_up_member(out);
+            return self.abandon_member(out);
         }
         (self.session.silent, self.session.failed) = (0, 0);
         if std::mem::take(&mut self.session.unwatched) {
@@ -409,14 +411,14 @@ impl Registrar {
             Self::note(Note::SessionMoved { member: self.member() }, out);
         }
         match body {
-            Message::Kept { round } => self.kept(*round, news, out),
+            Message::Kept { round } => self.on_keep_alive_reply(*round, update, out),
             Message::Gone { lease } if self.lease() == Some(*lease) => {
-                self.lose(*lease, true, news, out);
+                self.lose_lease(*lease, true, update, out);
             }
-            Message::Ordered { number, outcome } => self.ordered(*number, *outcome, news, out),
-            Message::Map(map) => self.read(map, news, out),
+            Message::Ordered { number, outcome } => self.on_command_result(*number, *outcome, update, out),
+            Message::Map(map) => self.read(map, update, out),
             Message::Fired { revision } => {
-                self.fires(*revision, out);
+                self.note_watch_fired(*revision, out);
                 self.watch(out);
             }
             _ => {}
@@ -424,30 +426,30 @@ impl Registrar {
     }
 
     /// Logs a fired watch, but only for clients that aren't workers. A worker's data nodes log the effects themselves.
-    fn fires(&self, revision: Revision, out: &mut Outbox<Ha>) {
+    fn note_watch_fired(&self, revision: Revision, out: &mut Outbox<Ha>) {
         if self.worker.is_none() {
             Self::note(Note::WatchFired { revision }, out);
         }
     }
 
-    fn read(&mut self, map: &Rc<Registry>, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
+    fn read(&mut self, map: &Rc<Registry>, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         if map.revision() <= self.map.revision() {
             return;
         }
         (self.map, self.seen) = (Rc::clone(map), self.seen.max(map.revision()));
-        news.map = true;
+        update.map = true;
         if self.config.cluster().is_some_and(|cluster| cluster.manager.watches_stream()) {
-            self.fires(map.revision(), out);
+            self.note_watch_fired(map.revision(), out);
         }
         let Some(worker) = self.worker else { return };
-        match self.claim {
-            Claim::Held { lease, .. } | Claim::Granted(lease)
+        match self.lease_state {
+            LeaseState::Held { lease, .. } | LeaseState::Granted(lease)
                 if lease <= map.revision() && !map.has_lease(worker, lease) =>
             {
-                self.lose(lease, true, news, out);
+                self.lose_lease(lease, true, update, out);
             }
             // A spare that joined before its last restart is part of the cluster.
-            Claim::Outside if map.held_by(worker) > 0 => self.join(out),
+            LeaseState::Outside if map.held_by(worker) > 0 => self.join(out),
             _ => {}
         }
     }
@@ -455,45 +457,45 @@ impl Registrar {
     // ---- the lease -----------------------------------------------------------------------------------
 
     /// Returns the lease if it has expired by the local clock and leases are enforced.
-    fn has_run_out(&self) -> Option<Revision> {
+    fn expired_lease(&self) -> Option<Revision> {
         let (lease, until) = self.claim()?;
         (self.config.checks_claims() && self.now >= until).then_some(lease)
     }
 
     /// Sets the timer for the lease's expiry.
-    fn watch_clock(&self, out: &mut Outbox<Ha>) {
+    fn arm_expiry(&self, out: &mut Outbox<Ha>) {
         if let (Some((_, until)), true) = (self.claim(), self.config.checks_claims()) {
             let left_us = until.since(self.now);
             out.set_timer(message::Timer::Registry(Timer::Claim), left_us, left_us);
         }
     }
 
-    fn ordered(&mut self, number: u32, outcome: Outcome, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
-        let Claim::Wanted(Some(asked)) = self.claim else { return };
+    fn on_command_result(&mut self, number: u32, outcome: Outcome, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
+        let LeaseState::Registering(Some(asked)) = self.lease_state else { return };
         if asked.number != number {
             return;
         }
         match outcome {
             Outcome::Done(lease) => {
                 self.seen = self.seen.max(lease);
-                self.claim = Claim::Held { lease, until: asked.sent.after(ttl_us(&self.config)) };
-                if self.has_run_out().is_some() {
+                self.lease_state = LeaseState::Held { lease, until: asked.sent.after(ttl_us(&self.config)) };
+                if self.expired_lease().is_some() {
                     // The lease expired before the reply arrived.
-                    self.claim = Claim::Wanted(None);
+                    self.lease_state = LeaseState::Registering(None);
                     return self.register(out);
                 }
                 // The lease counts from the first attempt, so after a long outage it could expire before the next keep-alive.
                 let (age_us, pause_us) = (self.now.since(asked.sent), self.keep_alive_us());
                 if self.config.checks_claims() && age_us >= pause_us && age_us + pause_us >= ttl_us(&self.config) {
-                    self.claim = Claim::Granted(lease);
+                    self.lease_state = LeaseState::Granted(lease);
                     return self.keep_alive(out);
                 }
-                news.renewed = true;
-                self.watch_clock(out);
+                update.renewed = true;
+                self.arm_expiry(out);
             }
             Outcome::Refused => {
                 // The manager has a newer lease, from before a restart or from a delayed request.
-                self.claim = Claim::Wanted(None);
+                self.lease_state = LeaseState::Registering(None);
                 if self.seen > asked.seen {
                     self.register(out);
                 }
@@ -501,14 +503,14 @@ impl Registrar {
         }
     }
 
-    fn kept(&mut self, round: u32, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
+    fn on_keep_alive_reply(&mut self, round: u32, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         let heard = self.rounds.iter().find(|(sent, ..)| *sent == round).copied();
         let (Some(lease), Some((_, claim, sent))) = (self.lease(), heard) else { return };
         let until = self.claim().map_or(sent, |(_, until)| until);
         if claim == Some(lease) {
-            self.claim = Claim::Held { lease, until: until.max(sent.after(ttl_us(&self.config))) };
-            news.renewed = true;
-            self.watch_clock(out);
+            self.lease_state = LeaseState::Held { lease, until: until.max(sent.after(ttl_us(&self.config))) };
+            update.renewed = true;
+            self.arm_expiry(out);
             if self.renewing_since.take().is_some() {
                 out.cancel_timer(message::Timer::Registry(Timer::Retry));
             }
@@ -516,16 +518,16 @@ impl Registrar {
     }
 
     /// Drops the lease for good. The worker's shards will be reassigned.
-    fn lose(&mut self, lease: Revision, told: bool, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
+    fn lose_lease(&mut self, lease: Revision, told: bool, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         Self::note(Note::ClaimLost { lease, told }, out);
-        self.drop_claim(news, out);
+        self.drop_lease(update, out);
     }
 
-    fn drop_claim(&mut self, news: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
+    fn drop_lease(&mut self, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
         self.renewing_since = None;
         out.cancel_timer(message::Timer::Registry(Timer::Claim));
-        news.lost = true;
-        self.claim = Claim::Wanted(None);
+        update.lost = true;
+        self.lease_state = LeaseState::Registering(None);
         self.register(out);
     }
 }

@@ -25,7 +25,7 @@
 //! tree.apply(at, (0, 1), create(Path::ELECTION, Mode::Persistent)).unwrap();
 //! let mine = tree.apply(at, (0, 1), create(Path::CANDIDATE, Mode::EphemeralSequential)).unwrap();
 //! assert_eq!(mine.number(), Some(0));
-//! // Worker 0's session is over, and its node with it.
+//! // Worker 0's session ends, which deletes its ephemeral node.
 //! tree.close_sessions(|_| false);
 //! assert_eq!((tree.get(mine), tree.get(Path::ELECTION).unwrap().children), (None, 0));
 //! ```
@@ -248,12 +248,12 @@ impl Tree {
         match op {
             Op::Create { path, mode, data } => self.create(at, path, (mode, data), by),
             Op::Set { path, data, version } => {
-                let node = self.fit(path, version)?;
+                let node = self.node_at_version(path, version)?;
                 (node.data, node.modified, node.version) = (data, at, node.version + 1);
                 Ok(path)
             }
             Op::Delete { path, version } => {
-                if self.fit(path, version)?.children > 0 {
+                if self.node_at_version(path, version)?.children > 0 {
                     return Err(Error::NotEmpty);
                 }
                 self.remove(path);
@@ -284,7 +284,7 @@ impl Tree {
     }
 
     /// Returns the node, if it has the required version.
-    fn fit(&mut self, path: Path, version: Option<u32>) -> Result<&mut Znode, Error> {
+    fn node_at_version(&mut self, path: Path, version: Option<u32>) -> Result<&mut Znode, Error> {
         let node = self.nodes.get_mut(&path).ok_or(Error::NoNode)?;
         if version.is_some_and(|version| version != node.version) { Err(Error::BadVersion) } else { Ok(node) }
     }
@@ -324,7 +324,7 @@ impl Tree {
     }
 
     /// Reads a node.
-    pub(super) fn look(&self, path: Path, what: ReadKind, applied: u32) -> ReadResult {
+    pub(super) fn read(&self, path: Path, what: ReadKind, applied: u32) -> ReadResult {
         let children = self.nodes().filter(|(child, _)| what == ReadKind::Children && child.parent() == Some(path));
         let children = children.map(|(child, node)| (child, node.owner)).collect();
         ReadResult { applied, node: self.get(path).copied(), children }

@@ -20,13 +20,13 @@ pub enum PathComponent {
 /// ZooKeeper a persistent one may.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Path {
-    words: [Option<PathComponent>; ZNODE_DEPTH],
+    components: [Option<PathComponent>; ZNODE_DEPTH],
     number: Option<u32>,
 }
 
 impl Path {
     /// `/`.
-    pub const ROOT: Self = Self { words: [None; ZNODE_DEPTH], number: None };
+    pub const ROOT: Self = Self { components: [None; ZNODE_DEPTH], number: None };
     /// `/election`.
     pub const ELECTION: Self = Self::ROOT.under(PathComponent::Election);
     /// `/election/n_`, to which the parent adds a number.
@@ -37,13 +37,13 @@ impl Path {
     /// # Panics
     /// If the path would be too deep, or this one has a number.
     #[must_use]
-    pub const fn under(mut self, word: PathComponent) -> Self {
+    pub const fn under(mut self, component: PathComponent) -> Self {
         assert!(self.number.is_none());
         let mut depth = 0;
-        while self.words[depth].is_some() {
+        while self.components[depth].is_some() {
             depth += 1;
         }
-        self.words[depth] = Some(word);
+        self.components[depth] = Some(component);
         self
     }
 
@@ -55,15 +55,15 @@ impl Path {
 
     /// Returns the parent's path, or `None` for the root.
     pub fn parent(self) -> Option<Self> {
-        let last = self.words.iter().rposition(Option::is_some)?;
-        let mut words = self.words;
-        words[last] = None;
-        Some(Self { words, number: None })
+        let last = self.components.iter().rposition(Option::is_some)?;
+        let mut components = self.components;
+        components[last] = None;
+        Some(Self { components, number: None })
     }
 
     /// Returns the components, starting at the root.
     pub fn words(self) -> impl Iterator<Item = PathComponent> {
-        self.words.into_iter().flatten()
+        self.components.into_iter().flatten()
     }
 
     /// Returns the sequence number, if there is one.
@@ -73,16 +73,19 @@ impl Path {
 
     /// Encodes the path as one number, for the trace.
     pub(in crate::ha::manager) fn code(self) -> u64 {
-        let words = self.words.iter().fold(0, |code, word| code << 4 | word.map_or(0, |word| word as u64 + 1));
-        words << 33 | self.number.map_or(0, |number| u64::from(number) + 1)
+        let components = self
+            .components
+            .iter()
+            .fold(0, |code, component| code << 4 | component.map_or(0, |component| component as u64 + 1));
+        components << 33 | self.number.map_or(0, |number| u64::from(number) + 1)
     }
 }
 
 /// Formats the path like ZooKeeper, with a ten-digit sequence number.
 impl fmt::Display for Path {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for word in self.words() {
-            f.write_str(match word {
+        for component in self.words() {
+            f.write_str(match component {
                 PathComponent::Election => "/election",
                 PathComponent::Candidate => "/n_",
             })?;

@@ -18,12 +18,12 @@ use ha_lab_sim::{Input, MachineId, Outbox};
 
 use super::super::registry::{Message, Note, Outcome, Registrar, RegistrarUpdate, RegistryCommand, Timer};
 use super::{Event, Mode, Op, Path, ReadKind, ReadResult, Session};
-use crate::ha::message::{self, Message as Any};
+use crate::ha::message::{self, Message as HaMessage};
 use crate::ha::note;
 use crate::ha::system::Ha;
 
 /// Keep-alives without a reply after which a request is retried.
-const PATIENCE: u8 = 2;
+const RETRY_AFTER_KEEP_ALIVES: u8 = 2;
 
 /// What the candidates watch while they wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -43,7 +43,7 @@ pub struct Contender {
     /// The candidate's node, as last seen.
     node: Option<Path>,
     /// The session and the member to which the current step belongs.
-    with: Option<(Session, MachineId)>,
+    session: Option<(Session, MachineId)>,
     /// The newest log index that the candidate has seen applied.
     applied: u32,
     /// Keep-alives since the last request.
@@ -54,37 +54,37 @@ pub struct Contender {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Step {
     /// No session, or a request was rejected. The next keep-alive starts over.
-    Out,
+    Idle,
     /// Waiting for the reply to the request with this number.
-    Asked(u32, Wants),
+    Requested(u32, Purpose),
     /// Waiting for a watch on this node to fire.
-    Waits(Path),
+    Watching(Path),
     /// Acting as coordinator.
-    Leads,
+    Leading,
 }
 
 /// The purpose of a pending request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Wants {
+enum Purpose {
     /// List the children of `/election`.
-    Children,
+    ListChildren,
     /// Create `/election`, or the candidate's own node.
-    Node,
+    CreateNode,
     /// Check and watch the preceding node.
-    Before(Path),
+    WatchPredecessor(Path),
     /// Record this candidate as coordinator.
-    Office,
+    RecordLeader,
 }
 
 impl Contender {
     /// Creates a candidate that has not started yet.
     pub fn new(recipe: Recipe, worker: u8) -> Self {
-        Self { recipe, worker, step: Step::Out, node: None, with: None, applied: 0, waited: 0 }
+        Self { recipe, worker, step: Step::Idle, node: None, session: None, applied: 0, waited: 0 }
     }
 
     /// Whether this candidate believes that it is the coordinator.
     pub fn leads(&self) -> bool {
-        self.step == Step::Leads
+        self.step == Step::Leading
     }
 
     /// Returns the candidate's node.
@@ -94,34 +94,34 @@ impl Contender {
 
     /// Returns the node that the candidate is watching.
     pub fn waits_for(&self) -> Option<Path> {
-        if let Step::Waits(path) = self.step { Some(path) } else { None }
+        if let Step::Watching(path) = self.step { Some(path) } else { None }
     }
 
     /// Processes an input, after the worker's registrar has done so.
     pub fn step(&mut self, input: &Input<Ha>, news: RegistrarUpdate, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
         let with = registrar.claim().map(|(lease, _)| ((self.worker, lease), registrar.member()));
         let session = |with: Option<(Session, MachineId)>| with.map(|(session, _)| session);
-        if news.lost || session(with) != session(self.with) {
+        if news.lost || session(with) != session(self.session) {
             self.withdraw(out);
         }
-        if with != self.with {
-            self.with = with;
+        if with != self.session {
+            self.session = with;
             if self.node.is_some() {
                 // The member has changed, and the watches stayed with the old one.
-                return self.look_again(registrar, out);
+                return self.list_children_again(registrar, out);
             }
         }
         match input {
-            Input::Message { from, body: Any::Registry(body), .. } if *from == registrar.member() => {
-                self.hear(body, registrar, out);
+            Input::Message { from, body: HaMessage::Registry(body), .. } if *from == registrar.member() => {
+                self.on_message(body, registrar, out);
             }
-            Input::Timer(message::Timer::Registry(Timer::KeepAlive)) => self.beat(registrar, out),
+            Input::Timer(message::Timer::Registry(Timer::KeepAlive)) => self.on_keep_alive(registrar, out),
             _ => {}
         }
     }
 
-    fn note(said: Note, out: &mut Outbox<Ha>) {
-        out.note(note::Note::Registry(said));
+    fn note(note: Note, out: &mut Outbox<Ha>) {
+        out.note(note::Note::Registry(note));
     }
 
     /// Leaves the election, because the session and its node are gone.
@@ -129,120 +129,128 @@ impl Contender {
         if let (true, Some(node)) = (self.leads(), self.node) {
             Self::note(Note::Coordinates { node, on: false }, out);
         }
-        (self.step, self.node) = (Step::Out, None);
+        (self.step, self.node) = (Step::Idle, None);
     }
 
-    fn beat(&mut self, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+    fn on_keep_alive(&mut self, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
         match self.step {
-            Step::Out => self.ask_children(registrar, out),
-            Step::Asked(..) => {
+            Step::Idle => self.list_children(registrar, out),
+            Step::Requested(..) => {
                 self.waited += 1;
-                if self.waited >= PATIENCE {
-                    self.ask_children(registrar, out);
+                if self.waited >= RETRY_AFTER_KEEP_ALIVES {
+                    self.list_children(registrar, out);
                 }
             }
-            Step::Waits(_) | Step::Leads => {}
+            Step::Watching(_) | Step::Leading => {}
         }
     }
 
-    fn asked(&mut self, number: u32, wants: Wants) {
-        (self.step, self.waited) = (Step::Asked(number, wants), 0);
+    fn asked(&mut self, number: u32, purpose: Purpose) {
+        (self.step, self.waited) = (Step::Requested(number, purpose), 0);
     }
 
-    fn ask_children(&mut self, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
-        if self.with.is_none() {
-            self.step = Step::Out;
+    fn list_children(&mut self, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+        if self.session.is_none() {
+            self.step = Step::Idle;
             return;
         }
         let watch = self.recipe == Recipe::WatchAll;
         let number = registrar.look((Path::ELECTION, ReadKind::Children), watch, self.applied, out);
-        self.asked(number, Wants::Children);
+        self.asked(number, Purpose::ListChildren);
     }
 
     /// Lists the children again, which also renews the naive recipe's watch. A coordinator stays one, whatever the
     /// reply.
-    fn look_again(&mut self, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+    fn list_children_again(&mut self, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
         let leads = self.leads();
-        self.ask_children(registrar, out);
+        self.list_children(registrar, out);
         if leads {
-            self.step = Step::Leads;
+            self.step = Step::Leading;
         }
     }
 
     fn order(&self, op: Op, registrar: &mut Registrar, out: &mut Outbox<Ha>) -> Option<u32> {
-        let (by, _) = self.with?;
+        let (by, _) = self.session?;
         Some(registrar.order(RegistryCommand::Tree { by, op }, out))
     }
 
     /// Sends an operation and waits for its result.
-    fn ask(&mut self, op: Op, wants: Wants, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+    fn ask(&mut self, op: Op, purpose: Purpose, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
         if let Some(number) = self.order(op, registrar, out) {
-            self.asked(number, wants);
+            self.asked(number, purpose);
         }
     }
 
-    fn hear(&mut self, body: &Message, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+    fn on_message(&mut self, body: &Message, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
         match (body, self.step) {
             (Message::Found { number, found }, step) => {
                 self.applied = self.applied.max(found.applied);
                 match step {
-                    Step::Asked(asked, Wants::Children) if asked == *number => self.sees(found, registrar, out),
-                    Step::Asked(asked, Wants::Before(before)) if asked == *number => match found.node {
+                    Step::Requested(asked, Purpose::ListChildren) if asked == *number => {
+                        self.on_children(found, registrar, out);
+                    }
+                    Step::Requested(asked, Purpose::WatchPredecessor(before)) if asked == *number => match found.node {
                         Some(_) => self.wait(before, out),
-                        None => self.ask_children(registrar, out),
+                        None => self.list_children(registrar, out),
                     },
                     _ => {}
                 }
             }
-            (Message::Ordered { number, outcome }, Step::Asked(asked, wants)) if asked == *number => {
-                self.ordered(*outcome, wants, registrar, out);
+            (Message::Ordered { number, outcome }, Step::Requested(asked, purpose)) if asked == *number => {
+                self.on_command_result(*outcome, purpose, registrar, out);
             }
-            (Message::NodeFired { path, event }, _) => self.fired(*path, *event, registrar, out),
+            (Message::NodeFired { path, event }, _) => self.on_watch(*path, *event, registrar, out),
             _ => {}
         }
     }
 
-    fn ordered(&mut self, outcome: Outcome, wants: Wants, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
-        match (outcome, wants, self.node) {
-            (Outcome::Done(applied), Wants::Office, Some(node)) => {
+    fn on_command_result(
+        &mut self,
+        outcome: Outcome,
+        purpose: Purpose,
+        registrar: &mut Registrar,
+        out: &mut Outbox<Ha>,
+    ) {
+        match (outcome, purpose, self.node) {
+            (Outcome::Done(applied), Purpose::RecordLeader, Some(node)) => {
                 self.applied = self.applied.max(applied);
-                self.step = Step::Leads;
+                self.step = Step::Leading;
                 Self::note(Note::Coordinates { node, on: true }, out);
             }
             (Outcome::Done(applied), ..) => {
                 self.applied = self.applied.max(applied);
-                self.ask_children(registrar, out);
+                self.list_children(registrar, out);
             }
             // Another worker was faster, or the session has ended. Retry with the next keep-alive.
-            (Outcome::Refused, ..) => self.step = Step::Out,
+            (Outcome::Refused, ..) => self.step = Step::Idle,
         }
     }
 
     /// Handles a fired watch. In the naive recipe the coordinator wakes too.
-    fn fired(&mut self, path: Path, event: Event, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
-        if self.with.is_none() {
+    fn on_watch(&mut self, path: Path, event: Event, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+        if self.session.is_none() {
             return;
         }
         Self::note(Note::NodeFired { path, event }, out);
         // ZooKeeper orders a client's reads after its writes. Here the candidate reads only once its writes are
         // answered.
-        if !matches!(self.step, Step::Asked(_, Wants::Node | Wants::Office)) {
-            self.look_again(registrar, out);
+        if !matches!(self.step, Step::Requested(_, Purpose::CreateNode | Purpose::RecordLeader)) {
+            self.list_children_again(registrar, out);
         }
     }
 
     /// Decides the next step from the children of `/election`.
-    fn sees(&mut self, found: &ReadResult, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
-        let Some((session, _)) = self.with else { return };
+    fn on_children(&mut self, found: &ReadResult, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+        let Some((session, _)) = self.session else { return };
         let Some(parent) = found.node else {
             let op = Op::Create { path: Path::ELECTION, mode: Mode::Persistent, data: 0 };
-            return self.ask(op, Wants::Node, registrar, out);
+            return self.ask(op, Purpose::CreateNode, registrar, out);
         };
         // The children are sorted by sequence number.
         let mut mine = found.children.iter().filter(|(_, owner)| *owner == Some(session)).map(|(path, _)| *path);
         let Some(node) = mine.next() else {
             let op = Op::Create { path: Path::CANDIDATE, mode: Mode::EphemeralSequential, data: 0 };
-            return self.ask(op, Wants::Node, registrar, out);
+            return self.ask(op, Purpose::CreateNode, registrar, out);
         };
         self.node = Some(node);
         for path in mine {
@@ -252,18 +260,18 @@ impl Contender {
             None => {
                 let data = u32::from(self.worker) + 1;
                 let op = Op::Set { path: Path::ELECTION, data, version: Some(parent.version) };
-                self.ask(op, Wants::Office, registrar, out);
+                self.ask(op, Purpose::RecordLeader, registrar, out);
             }
             Some(_) if self.recipe == Recipe::WatchAll => self.wait(Path::ELECTION, out),
             Some(before) => {
                 let number = registrar.look((before, ReadKind::Exists), true, self.applied, out);
-                self.asked(number, Wants::Before(before));
+                self.asked(number, Purpose::WatchPredecessor(before));
             }
         }
     }
 
     fn wait(&mut self, on: Path, out: &mut Outbox<Ha>) {
-        self.step = Step::Waits(on);
+        self.step = Step::Watching(on);
         Self::note(Note::Waits { on }, out);
     }
 }

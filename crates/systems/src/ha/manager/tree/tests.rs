@@ -29,7 +29,7 @@ fn candidates(count: u8) -> (Tree, Vec<Path>) {
 }
 
 #[test]
-fn a_node_needs_its_parent_and_is_made_once() {
+fn create_needs_a_parent_and_an_unused_path() {
     let mut tree = Tree::default();
     assert_eq!(tree.apply(at(1), A, create(Path::CANDIDATE, Mode::Persistent)), Err(Error::NoNode));
     assert_eq!(tree.apply(at(2), A, create(Path::ELECTION, Mode::Persistent)), Ok(Path::ELECTION));
@@ -37,14 +37,14 @@ fn a_node_needs_its_parent_and_is_made_once() {
     assert_eq!(tree.apply(at(4), B, create(Path::ROOT, Mode::Persistent)), Err(Error::NodeExists));
     assert_eq!(tree.apply(at(5), A, create(Path::CANDIDATE, Mode::Persistent)), Ok(Path::CANDIDATE));
     let delete = Op::Delete { path: Path::ELECTION, version: None };
-    assert_eq!(tree.apply(at(6), A, delete), Err(Error::NotEmpty), "first its children");
+    assert_eq!(tree.apply(at(6), A, delete), Err(Error::NotEmpty), "a node with children cannot be deleted");
     tree.apply(at(7), A, Op::Delete { path: Path::CANDIDATE, version: None }).unwrap();
     tree.apply(at(8), A, delete).unwrap();
     assert_eq!(tree, Tree { nodes: [(Path::ROOT, super::Znode { ever: 1, ..Default::default() })].into() });
 }
 
 #[test]
-fn who_insists_on_a_version_does_not_overwrite_what_it_has_not_seen() {
+fn a_conditional_write_fails_on_a_version_mismatch() {
     let mut tree = Tree::default();
     tree.apply(at(1), A, create(Path::ELECTION, Mode::Persistent)).unwrap();
     let set = |data, version| Op::Set { path: Path::ELECTION, data, version };
@@ -59,7 +59,7 @@ fn who_insists_on_a_version_does_not_overwrite_what_it_has_not_seen() {
 }
 
 #[test]
-fn a_sequence_number_never_comes_again_and_an_ephemeral_node_goes_with_its_session() {
+fn sequence_numbers_are_unique_and_an_ephemeral_node_ends_with_its_session() {
     let (mut tree, made) = candidates(3);
     let numbers = |paths: &[Path]| paths.iter().map(|path| path.number().unwrap()).collect::<Vec<_>>();
     assert_eq!(numbers(&made), [0, 1, 2]);
@@ -68,11 +68,11 @@ fn a_sequence_number_never_comes_again_and_an_ephemeral_node_goes_with_its_sessi
     tree.close_sessions(|session| session != (2, 1));
     assert_eq!(tree.changes_since(&before), [(made[2], Change::Deleted)]);
     let again = tree.apply(at(10), (2, 9), create(Path::CANDIDATE, Mode::EphemeralSequential)).unwrap();
-    assert_eq!(again.number(), Some(3), "the parent goes on counting");
+    assert_eq!(again.number(), Some(3), "the parent's counter is not reset");
     let parent = tree.get(Path::ELECTION).unwrap();
-    // Four came and one went.
+    // Four children were created and one was deleted.
     assert_eq!((parent.children, parent.child_version()), (3, 5));
-    // A persistent one stays.
+    // A persistent node outlives its session.
     tree.close_sessions(|_| false);
     assert_eq!(tree.nodes().map(|(path, _)| path).collect::<Vec<_>>(), [Path::ELECTION]);
 }
@@ -86,7 +86,7 @@ fn an_ephemeral_node_has_no_children() {
 }
 
 #[test]
-fn there_are_not_more_nodes_than_the_limit() {
+fn the_number_of_nodes_is_limited() {
     let (mut tree, _) = candidates(0);
     let more = || create(Path::CANDIDATE, Mode::PersistentSequential);
     let made = (0..).map_while(|index| tree.apply(at(index), A, more()).ok()).count();
@@ -105,7 +105,7 @@ fn a_watch_fires_once() {
     let before = tree.clone();
     tree.apply(at(9), A, Op::Set { path: Path::ELECTION, data: 1, version: None }).unwrap();
     assert_eq!(watches.fire(&before, &tree), [(client, Path::ELECTION, Event::Changed)], "its children are the same");
-    assert_eq!(watches.fire(&before, &tree), [], "and it is gone");
+    assert_eq!(watches.fire(&before, &tree), [], "the watch is removed once it has fired");
     let before = tree.clone();
     tree.close_sessions(|session| session == A);
     let fired = [(client, made[1], Event::Deleted), (client, Path::ELECTION, Event::Children)];
@@ -115,7 +115,7 @@ fn a_watch_fires_once() {
 
 /// The herd effect: a deletion wakes all workers that watch the parent, but only one if each watches its predecessor.
 #[test]
-fn a_death_wakes_the_next_in_line_or_the_whole_herd() {
+fn a_deletion_wakes_only_the_next_candidate_or_all_of_them() {
     let (tree, made) = candidates(8);
     for dead in 0..8_u8 {
         let mut after = tree.clone();
@@ -128,11 +128,11 @@ fn a_death_wakes_the_next_in_line_or_the_whole_herd() {
                 line.set(client, made[usize::from(before)], ReadKind::Exists);
             }
         }
-        assert_eq!(herd.fire(&tree, &after).len(), 7, "the {dead}th");
+        assert_eq!(herd.fire(&tree, &after).len(), 7, "candidate {dead}");
         assert_eq!(
             line.fire(&tree, &after).len(),
             usize::from(dead < 7),
-            "the {dead}th: nobody stands behind the last"
+            "candidate {dead}: the last one has no watcher"
         );
     }
 }

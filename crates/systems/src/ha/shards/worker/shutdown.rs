@@ -38,7 +38,7 @@ impl Worker {
             return;
         }
         for shard in 0..self.config.shards() {
-            self.with(shard, out, |node, out| node.announce_stop(now, out));
+            self.with_node(shard, out, |node, out| node.announce_stop(now, out));
         }
         let Some((lease, _)) = self.registrar.claim() else { return out.exit() };
         self.registrar.leave(out);

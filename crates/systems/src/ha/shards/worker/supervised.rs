@@ -33,11 +33,11 @@ impl Worker {
         match *input {
             Input::Command(Command::DatabaseCrash) => {
                 agent.database_crashed(out);
-                self.with(0, out, |node, out| node.crash(now, out));
+                self.with_node(0, out, |node, out| node.crash(now, out));
             }
             Input::Timer(Timer::DatabaseStart) => {
                 agent.database_started(out);
-                self.heed(now, RegistrarUpdate { map: true, ..RegistrarUpdate::default() }, out);
+                self.apply_registrar_update(now, RegistrarUpdate { map: true, ..RegistrarUpdate::default() }, out);
             }
             // Patroni's `/primary` reports who holds the lock, whatever the state of the database (`api.py`: `do_GET`).
             Input::Message { from, body: Message::Check { round, .. }, .. } => {

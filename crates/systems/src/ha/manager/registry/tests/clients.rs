@@ -2,137 +2,159 @@
 
 use ha_lab_sim::Fault;
 
-use super::stand::{Lab, Like, MS, S, config};
+use super::harness::{Flavor, Harness, MS, S, config};
 use crate::ha::manager::registry::{Note, Revision};
 use crate::ha::message::Command;
 
-const BOTH: [Like; 2] = [Like::Etcd, Like::Zookeeper];
+const BOTH: [Flavor; 2] = [Flavor::Etcd, Flavor::Zookeeper];
 
 #[test]
-fn as_long_as_all_is_well_nothing_changes_and_claims_are_renewed() {
-    for like in BOTH {
-        let mut lab = Lab::new(like, 1);
-        lab.run(20 * S);
-        assert_eq!(lab.registry().revision(), 1, "{like:?}\n{}", lab.tell());
-        assert_eq!(lab.said().count(), 0, "{like:?}\n{}", lab.tell());
+fn a_healthy_cluster_renews_its_leases_and_changes_nothing() {
+    for flavor in BOTH {
+        let mut harness = Harness::new(flavor, 1);
+        harness.run(20 * S);
+        assert_eq!(harness.registry().revision(), 1, "{flavor:?}\n{}", harness.format_events());
+        assert_eq!(harness.notes().count(), 0, "{flavor:?}\n{}", harness.format_events());
         for worker in 0..3 {
-            let client = lab.client(lab.worker(worker)).expect("it runs");
-            assert!((18..=22).contains(&client.renewed), "{like:?}: {}", client.renewed);
-            let (lease, until) = client.registrar.claim().expect("it has one");
+            let client = harness.client(harness.worker(worker)).expect("the process is running");
+            assert!((18..=22).contains(&client.renewed), "{flavor:?}: {}", client.renewed);
+            let (lease, until) = client.registrar.claim().expect("the worker has a lease");
             assert!(lease == 1 && until.us() > 21 * S);
         }
-        let leader = lab.leader().and_then(|leader| lab.member(leader)).expect("it runs");
-        assert_eq!(leader.claims().collect::<Vec<_>>(), [(0, 1), (1, 1), (2, 1)], "{like:?}");
+        let leader = harness.leader().and_then(|leader| harness.member(leader)).expect("the process is running");
+        assert_eq!(leader.claims().collect::<Vec<_>>(), [(0, 1), (1, 1), (2, 1)], "{flavor:?}");
     }
 }
 
 #[test]
-fn a_silent_worker_loses_its_shards_when_its_claim_has_run_out() {
-    for like in BOTH {
-        let mut lab = Lab::new(like, 2);
-        lab.run(5 * S);
-        lab.apply(Fault::MachineCrash(lab.worker(0)));
-        let crashed = lab.world.now();
-        lab.until("its shard is somebody else's", |lab| lab.registry().shard(0).is_some_and(|shard| shard.token > 1));
-        let took = lab.world.now().since(crashed);
-        assert!((2 * S..4 * S).contains(&took), "{like:?}: {took} µs");
-        lab.run(S);
-        let said: Vec<_> = lab.said().map(|(_, _, said)| said).collect();
-        let is_told = |what: &Note| said.iter().filter(|said| *said == what).count() == 1;
-        assert!(is_told(&Note::Revoked { worker: 0, lease: 1 }), "{said:?}");
-        assert!(is_told(&Note::Assigned { shard: 0, worker: 1, token: 2 }), "{said:?}");
-        assert!(is_told(&Note::WatchFired { revision: 2 }), "the balancer hears of it: {said:?}");
-        let expired = said.iter().find_map(|said| match said {
+fn a_silent_worker_loses_its_shards_when_its_lease_expires() {
+    for flavor in BOTH {
+        let mut harness = Harness::new(flavor, 2);
+        harness.run(5 * S);
+        harness.apply(Fault::MachineCrash(harness.worker(0)));
+        let crashed = harness.world.now();
+        harness.until("the shard is reassigned", |harness| {
+            harness.registry().shard(0).is_some_and(|shard| shard.token > 1)
+        });
+        let took = harness.world.now().since(crashed);
+        assert!((2 * S..4 * S).contains(&took), "{flavor:?}: {took} µs");
+        harness.run(S);
+        let notes: Vec<_> = harness.notes().map(|(_, _, notes)| notes).collect();
+        let occurs_once = |what: &Note| notes.iter().filter(|note| *note == what).count() == 1;
+        assert!(occurs_once(&Note::Revoked { worker: 0, lease: 1 }), "{notes:?}");
+        assert!(occurs_once(&Note::Assigned { shard: 0, worker: 1, token: 2 }), "{notes:?}");
+        assert!(occurs_once(&Note::WatchFired { revision: 2 }), "the balancer is notified: {notes:?}");
+        let expired = notes.iter().find_map(|notes| match notes {
             Note::Expired { worker: 0, lease: 1, silent_us } => Some(*silent_us),
             _ => None,
         });
-        assert!(expired.is_some_and(|silent_us| silent_us >= 3 * S), "{said:?}");
-        for client in [lab.worker(1), lab.worker(2), lab.balancer()] {
-            let map = lab.client(client).expect("it runs").registrar.map();
-            assert_eq!(map.shard(0).and_then(|shard| shard.owner), Some(1), "{like:?}: everybody knows");
+        assert!(expired.is_some_and(|silent_us| silent_us >= 3 * S), "{notes:?}");
+        for client in [harness.worker(1), harness.worker(2), harness.balancer()] {
+            let map = harness.client(client).expect("the process is running").registrar.map();
+            assert_eq!(
+                map.shard(0).and_then(|shard| shard.owner),
+                Some(1),
+                "{flavor:?}: all clients have the new registry"
+            );
         }
     }
 }
 
 #[test]
-fn a_worker_that_restarts_registers_anew_and_owns_nothing_under_its_old_token() {
-    for like in BOTH {
-        let mut lab = Lab::new(like, 3);
-        lab.run(5 * S);
-        lab.apply(Fault::ProcessCrash(lab.worker(0)));
-        lab.run(100 * MS);
-        lab.apply(Fault::Restart(lab.worker(0)));
-        lab.until("it is back", |lab| lab.client(lab.worker(0)).is_some_and(|c| c.registrar.claim().is_some()));
-        lab.run(S);
-        let registry = lab.registry();
-        assert_eq!(registry.worker(0).map(|known| known.lease), Some(2), "{like:?}: long before the old one ran out");
+fn a_restarted_worker_registers_again_and_loses_its_old_tokens() {
+    for flavor in BOTH {
+        let mut harness = Harness::new(flavor, 3);
+        harness.run(5 * S);
+        harness.apply(Fault::ProcessCrash(harness.worker(0)));
+        harness.run(100 * MS);
+        harness.apply(Fault::Restart(harness.worker(0)));
+        harness.until("the worker has registered again", |harness| {
+            harness.client(harness.worker(0)).is_some_and(|c| c.registrar.claim().is_some())
+        });
+        harness.run(S);
+        let registry = harness.registry();
+        assert_eq!(
+            registry.worker(0).map(|known| known.lease),
+            Some(2),
+            "{flavor:?}: well before the old lease expires"
+        );
         assert_eq!(registry.shard(0).map(|shard| (shard.owner, shard.token)), Some((Some(0), 2)));
-        assert_eq!(lab.client(lab.worker(0)).map(|client| client.registrar.map().revision()), Some(2));
+        assert_eq!(harness.client(harness.worker(0)).map(|client| client.registrar.map().revision()), Some(2));
     }
 }
 
 #[test]
-fn a_spare_joins_when_it_is_told_and_leaves_when_it_is_told() {
-    for like in BOTH {
-        let mut lab = Lab::of(config(like, 4, 1, 3), 4, (MS, 5 * MS));
-        lab.run(5 * S);
-        let spare = lab.worker(3);
-        assert_eq!(lab.registry().worker(3), None);
-        lab.apply(Fault::Command(spare, Command::Ready(spare)));
-        lab.until("it is registered", |lab| lab.registry().worker(3).is_some());
-        lab.run(10 * S);
-        assert_eq!(lab.registry().worker(3).map(|known| known.lease), Some(2), "{like:?}: it keeps its claim");
-        lab.apply(Fault::Command(spare, Command::Recover));
-        lab.run(S);
-        assert_eq!(lab.registry().worker(3), None, "{like:?}: nobody waits for its claim to run out");
-        assert_eq!(lab.when(|said| matches!(said, Note::Expired { .. })), None);
+fn a_spare_joins_and_leaves_on_command() {
+    for flavor in BOTH {
+        let mut harness = Harness::of(config(flavor, 4, 1, 3), 4, (MS, 5 * MS));
+        harness.run(5 * S);
+        let spare = harness.worker(3);
+        assert_eq!(harness.registry().worker(3), None);
+        harness.apply(Fault::Command(spare, Command::Ready(spare)));
+        harness.until("it is registered", |harness| harness.registry().worker(3).is_some());
+        harness.run(10 * S);
+        assert_eq!(
+            harness.registry().worker(3).map(|known| known.lease),
+            Some(2),
+            "{flavor:?}: the spare keeps its lease"
+        );
+        harness.apply(Fault::Command(spare, Command::Recover));
+        harness.run(S);
+        assert_eq!(
+            harness.registry().worker(3),
+            None,
+            "{flavor:?}: the lease is revoked without waiting for its expiry"
+        );
+        assert_eq!(harness.when(|notes| matches!(notes, Note::Expired { .. })), None);
     }
 }
 
 #[test]
-fn an_order_may_be_given_to_any_member() {
-    for like in BOTH {
+fn any_member_accepts_a_command() {
+    for flavor in BOTH {
         for asker in 0..3 {
-            let mut lab = Lab::new(like, 5);
-            lab.run(S);
-            let (who, leaver) = (lab.worker(asker), lab.worker(2));
-            lab.apply(Fault::Command(who, Command::Drain(leaver)));
-            lab.run(S);
-            assert!(lab.registry().is_leaving(2), "{like:?}, asked by {asker}");
-            let successor = lab.registry().shard(2).and_then(|shard| shard.successor);
-            assert_eq!(successor, Some(0), "{like:?}: the other holder is to take over");
+            let mut harness = Harness::new(flavor, 5);
+            harness.run(S);
+            let (who, leaver) = (harness.worker(asker), harness.worker(2));
+            harness.apply(Fault::Command(who, Command::Drain(leaver)));
+            harness.run(S);
+            assert!(harness.registry().is_leaving(2), "{flavor:?}, asked by {asker}");
+            let successor = harness.registry().shard(2).and_then(|shard| shard.successor);
+            assert_eq!(successor, Some(0), "{flavor:?}: the other replica is the successor");
         }
     }
 }
 
 #[test]
-fn a_cold_start_begins_with_nobody() {
-    for like in BOTH {
-        let mut cold = config(like, 3, 0, 3);
+fn a_cold_start_begins_with_an_empty_registry() {
+    for flavor in BOTH {
+        let mut cold = config(flavor, 3, 0, 3);
         cold.cold_start = true;
-        let mut lab = Lab::of(cold, 6, (MS, 5 * MS));
-        assert_eq!(lab.registry().revision(), 0);
-        lab.until("all shards are owned", |lab| lab.registry().shards().iter().all(|shard| shard.owner.is_some()));
-        lab.run(2 * S);
-        assert_eq!(lab.registry().workers().count(), 3, "{like:?}");
+        let mut harness = Harness::of(cold, 6, (MS, 5 * MS));
+        assert_eq!(harness.registry().revision(), 0);
+        harness.until("all shards are owned", |harness| {
+            harness.registry().shards().iter().all(|shard| shard.owner.is_some())
+        });
+        harness.run(2 * S);
+        assert_eq!(harness.registry().workers().count(), 3, "{flavor:?}");
     }
 }
 
 /// With two simultaneous changes, a watch stream shows both, and a one-shot watch only the last.
 #[test]
-fn a_stream_shows_every_state_and_a_watch_that_fires_once_misses_some() {
-    let shown = |like| -> Vec<Revision> {
-        let mut lab = Lab::of(config(like, 3, 0, 3), 7, (10 * MS, 10 * MS));
-        lab.run(5 * S);
+fn a_watch_stream_shows_every_revision_and_a_one_shot_watch_skips_some() {
+    let shown = |flavor| -> Vec<Revision> {
+        let mut harness = Harness::of(config(flavor, 3, 0, 3), 7, (10 * MS, 10 * MS));
+        harness.run(5 * S);
         for worker in 0..3 {
-            let who = lab.worker(worker);
-            lab.apply(Fault::Command(who, Command::Drain(who)));
+            let who = harness.worker(worker);
+            harness.apply(Fault::Command(who, Command::Drain(who)));
         }
-        lab.run(S);
-        assert_eq!(lab.registry().revision(), 4);
-        lab.client(lab.balancer()).expect("it runs").shown.clone()
+        harness.run(S);
+        assert_eq!(harness.registry().revision(), 4);
+        harness.client(harness.balancer()).expect("the process is running").shown.clone()
     };
-    assert_eq!(shown(Like::Etcd), [2, 3, 4]);
-    let seen = shown(Like::Zookeeper);
+    assert_eq!(shown(Flavor::Etcd), [2, 3, 4]);
+    let seen = shown(Flavor::Zookeeper);
     assert!(seen.len() < 3 && seen.last() == Some(&4), "{seen:?}");
 }

@@ -2,6 +2,6 @@
 
 mod clients;
 mod faults;
-mod lessons;
+mod harness;
+mod protocol;
 mod random;
-mod stand;

@@ -6,17 +6,17 @@ use ha_lab_test_support::sampling::seeds;
 use crate::ha::entry::InSync;
 use crate::ha::manager::registry::{Outcome, Registry, RegistryCommand, UNHEARD};
 
-const ORDERS: usize = 400;
+const COMMANDS: usize = 400;
 
 fn workers(registry: &Registry) -> u8 {
     registry.workers.len() as u8
 }
 
-fn some_order(registry: &Registry, rng: &mut Rng) -> RegistryCommand {
+fn random_command(registry: &Registry, rng: &mut Rng) -> RegistryCommand {
     let worker = rng.below(workers(registry).into()) as u8;
     let shard = rng.below(registry.shards().len() as u64) as u8;
     let known = *registry.shard(shard).expect("there is one");
-    // Some come late.
+    // Some commands are delayed.
     let token = if rng.below(8) == 0 { known.token.saturating_sub(1) } else { known.token };
     match rng.below(16) {
         0 => RegistryCommand::Grant { worker, lost: 0 },
@@ -57,27 +57,27 @@ fn some_order(registry: &Registry, rng: &mut Rng) -> RegistryCommand {
 }
 
 /// Returns the invariant that a command violated, if any.
-fn fault(before: &Registry, after: &Registry, order: RegistryCommand, outcome: Outcome) -> Option<String> {
+fn violation(before: &Registry, after: &Registry, command: RegistryCommand, outcome: Outcome) -> Option<String> {
     let changed = before != after;
-    let wrong = |what: &str| Some(format!("{what}: {order:?} gives {outcome:?}\nbefore {before:?}\nafter {after:?}"));
+    let wrong = |what: &str| Some(format!("{what}: {command:?} gives {outcome:?}\nbefore {before:?}\nafter {after:?}"));
     if after.revision() != before.revision() + u32::from(changed) || (changed && outcome == Outcome::Refused) {
-        return wrong("a change is a revision, and a refusal none");
+        return wrong("a change increments the revision, and a refusal doesn't");
     }
     let mut again = after.clone();
     again.settle(UNHEARD);
     if outcome != Outcome::Refused && again != *after {
-        return wrong("what is settled is settled");
+        return wrong("placement is idempotent");
     }
     let given_up =
-        |shard: usize| matches!(order, RegistryCommand::AcceptLoss { shard: of } if usize::from(of) == shard);
-    let grants = matches!(order, RegistryCommand::Grant { .. } | RegistryCommand::Resume { .. });
+        |shard: usize| matches!(command, RegistryCommand::AcceptLoss { shard: of } if usize::from(of) == shard);
+    let grants = matches!(command, RegistryCommand::Grant { .. } | RegistryCommand::Resume { .. });
     let granted = u32::from(grants && outcome != Outcome::Refused);
     if after.next_sequence != before.next_sequence.map(|next| next + granted) {
         return wrong("every registration takes one number, and nothing else does");
     }
     for (shard, (was, is)) in before.shards().iter().zip(after.shards()).enumerate() {
         if given_up(shard) && changed && was.owner.is_some() {
-            return wrong("who has an owner is not given up");
+            return wrong("data loss is not accepted for a shard with an owner");
         }
         let has = |worker: u8| after.worker(worker).is_some();
         let may_own = |worker: u8| has(worker) && is.is_held_by(worker) && is.in_sync.has(worker.into());
@@ -87,41 +87,42 @@ fn fault(before: &Registry, after: &Registry, order: RegistryCommand, outcome: O
         if let (
             RegistryCommand::Record { token, shard: at, .. } | RegistryCommand::HandOver { token, shard: at, .. },
             true,
-        ) = (order, changed)
+        ) = (command, changed)
             && usize::from(at) == shard
             && token != was.token
         {
             return wrong("an old token changes nothing");
         }
         if let Some(owner) = is.owner {
-            // Failsafe mode: who has lost its claim keeps what others hear it serve.
-            let spared = was.owner == is.owner && was.token == is.token && (!has(owner) || !before.lives(owner));
+            // Failsafe mode: an owner without a lease keeps the shards whose replicas hear it.
+            let spared =
+                was.owner == is.owner && was.token == is.token && (!has(owner) || !before.is_registered(owner));
             if !(may_own(owner) || spared && is.is_held_by(owner) && is.in_sync.has(owner.into())) {
-                return wrong("an owner lives, and has everything");
+                return wrong("an owner is alive and in sync");
             }
             let had = (was.in_sync.members | was.eligible) >> owner & 1 == 1;
             if was.owner != is.owner && after.sync && !had && !given_up(shard) {
-                return wrong("a new owner had everything before");
+                return wrong("a new owner was in sync before");
             }
         } else if (0..workers(after)).any(may_own) {
-            return wrong("nobody owns what somebody could");
+            return wrong("a shard with an eligible replica has an owner");
         }
-        let wiped = matches!(order, RegistryCommand::Grant { lost, .. } | RegistryCommand::Resume { lost, .. } if lost >> shard & 1 == 1);
+        let wiped = matches!(command, RegistryCommand::Grant { lost, .. } | RegistryCommand::Resume { lost, .. } if lost >> shard & 1 == 1);
         if is.eligible & (is.in_sync.members | !is.holders) != 0 {
-            return wrong("who is eligible holds the shard, and is not in sync");
+            return wrong("an eligible worker holds a replica and is not in the in-sync set");
         }
         if is.in_sync.members & !is.holders != 0 || is.is_lost() && !was.is_lost() && !wiped {
-            return wrong("somebody has everything, and holds it, unless disks are lost");
+            return wrong("some replica has all writes, unless disks are lost");
         }
-        if let (RegistryCommand::Grant { worker, .. } | RegistryCommand::Resume { worker, .. }, true) = (order, wiped)
+        if let (RegistryCommand::Grant { worker, .. } | RegistryCommand::Resume { worker, .. }, true) = (command, wiped)
             && (is.in_sync.members | is.eligible) >> worker & 1 == 1
         {
-            return wrong("who has lost its disk has not everything");
+            return wrong("a worker that lost its disk is not in sync");
         }
-        if let (RegistryCommand::Record { seen, set, .. }, true) = (order, is.in_sync != was.in_sync)
+        if let (RegistryCommand::Record { seen, set, .. }, true) = (command, is.in_sync != was.in_sync)
             && (0..workers(after)).any(|worker| set.has(worker.into()) && after.emptied(worker) > seen)
         {
-            return wrong("a set that was asked for before a disk was lost is refused");
+            return wrong("a set requested before a disk was lost is refused");
         }
         if let Some(to) = is.successor
             && (!(may_own(to) || !after.sync && is.is_held_by(to) && has(to))
@@ -132,14 +133,14 @@ fn fault(before: &Registry, after: &Registry, order: RegistryCommand, outcome: O
         }
         let new = is.holders & !was.holders;
         if (0..8).any(|worker| new >> worker & 1 == 1 && (!has(worker) || after.is_leaving(worker))) {
-            return wrong("only who lives, and is to stay, gets a new copy");
+            return wrong("only a live worker that isn't draining gets a new replica");
         }
     }
     None
 }
 
 /// Lets the owners carry out the registry's requests until there are no more.
-fn come_to_rest(registry: &mut Registry) -> bool {
+fn converge(registry: &mut Registry) -> bool {
     for _ in 0..200 {
         let before = registry.clone();
         for shard in 0..registry.shards().len() as u8 {
@@ -168,7 +169,7 @@ fn spread(counts: impl Iterator<Item = usize> + Clone) -> usize {
     counts.clone().max().unwrap_or(0) - counts.min().unwrap_or(0)
 }
 
-fn play(seed: u64) -> Result<(usize, usize), String> {
+fn run(seed: u64) -> Result<(usize, usize), String> {
     let rng = &mut Rng::keyed(seed, Domain::Schedule, 7, 0);
     let count = rng.between(1, 8) as u8;
     let spares = rng.below(count.into()) as u8;
@@ -184,54 +185,54 @@ fn play(seed: u64) -> Result<(usize, usize), String> {
         registry = registry.started(count - spares);
     }
     let (mut refused, mut owners) = (0, 0);
-    for _ in 0..ORDERS {
+    for _ in 0..COMMANDS {
         let before = registry.clone();
-        let order = some_order(&registry, rng);
+        let command = random_command(&registry, rng);
         let mut ahead = UNHEARD;
         ahead.fill_with(|| rng.word() as u8 & rng.word() as u8);
-        let outcome = registry.apply_knowing(order, ahead);
+        let outcome = registry.apply_knowing(command, ahead);
         refused += usize::from(outcome == Outcome::Refused);
         owners += registry.shards().iter().zip(before.shards()).filter(|(is, was)| is.token != was.token).count();
-        if let Some(fault) = fault(&before, &registry, order, outcome) {
+        if let Some(fault) = violation(&before, &registry, command, outcome) {
             return Err(fault);
         }
     }
-    // Everybody lives again, and is to stay.
+    // Register all workers again, and stop draining.
     for worker in 0..count {
         registry.apply(RegistryCommand::Drain { worker, on: false });
         if registry.worker(worker).is_none() {
             registry.apply(RegistryCommand::Grant { worker, lost: 0 });
         }
     }
-    if !come_to_rest(&mut registry) {
-        return Err(format!("it never comes to rest: {registry:?}"));
+    if !converge(&mut registry) {
+        return Err(format!("placement does not converge: {registry:?}"));
     }
     let owned = (0..count).map(|worker| registry.owned_by(worker));
     let lost = registry.shards().iter().any(super::super::Shard::is_lost);
     let vacant = registry.shards().iter().any(|shard| shard.owner.is_none() && !shard.is_lost());
     let copied = registry.shards().iter().all(|shard| shard.holders.count_ones() >= registry.copies.into());
     if vacant || (spread(owned) > 1 || !copied) && !lost {
-        return Err(format!("shards are not dealt out evenly: {registry:?}"));
+        return Err(format!("shards are not balanced: {registry:?}"));
     }
-    // One of them goes, and nobody misses it.
+    // Drain one worker.
     let leaver = rng.below(count.into()) as u8;
     registry.apply(RegistryCommand::Drain { worker: leaver, on: true });
-    if !come_to_rest(&mut registry) || (count > 1 && !lost && !registry.is_drained(leaver)) {
+    if !converge(&mut registry) || (count > 1 && !lost && !registry.is_drained(leaver)) {
         return Err(format!("{leaver} is not empty: {registry:?}"));
     }
     Ok((refused, owners))
 }
 
 #[test]
-fn whatever_is_ordered_an_owner_has_everything_and_tokens_grow() {
+fn random_commands_keep_owners_in_sync_and_tokens_increasing() {
     let (mut refused, mut owners) = (0, 0);
     for seed in seeds(1_500) {
-        match play(seed) {
+        match run(seed) {
             Ok(seen) => (refused, owners) = (refused + seen.0, owners + seen.1),
             Err(fault) => panic!(
                 "seed {seed}: {fault}\nreplay: HALAB_SEED={seed} cargo test --profile checked --lib registry::tests::random"
             ),
         }
     }
-    assert!(refused > 100 && owners > 100, "the schedules are too tame: {refused} {owners}");
+    assert!(refused > 100 && owners > 100, "the schedules exercise too little: {refused} {owners}");
 }

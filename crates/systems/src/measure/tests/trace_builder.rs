@@ -20,7 +20,7 @@ pub const B: MachineId = MachineId::from_index(1);
 pub const C: MachineId = MachineId::from_index(2);
 
 /// The interval between two probes of one client group.
-pub const CANARY_MS: u64 = 50;
+pub const PROBE_MS: u64 = 50;
 
 /// Three data nodes and some client groups.
 pub fn config(sites: usize) -> Config {
@@ -52,7 +52,7 @@ pub fn config(sites: usize) -> Config {
             timeout_us: 1_000_000,
             attempts: 1,
             backoff_us: 0,
-            canary_us: Some(CANARY_MS * 1000),
+            canary_us: Some(PROBE_MS * 1000),
             ..ClientConfig::default()
         },
         cold_start: false,
@@ -91,30 +91,30 @@ pub fn ms(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1000)
 }
 
-pub struct Tale {
+pub struct TraceBuilder {
     pub config: Config,
     /// The shard to which new events belong.
     pub shard: u8,
     events: Vec<(SimTime, Event<Ha>)>,
 }
 
-impl Tale {
-    /// A is master of epoch 1, B and C follow; of the next shard B is, and so on. Nothing has happened yet.
+impl TraceBuilder {
+    /// Starts a trace in which A is master of epoch 1 and B and C follow. B is master of the next shard, and so on.
     pub fn new(config: Config) -> Self {
-        let mut tale = Self { config, shard: 0, events: Vec::new() };
-        for (machine, _) in tale.config.layout.parts() {
-            tale.status(0, machine, Status::Up);
+        let mut trace = Self { config, shard: 0, events: Vec::new() };
+        for (machine, _) in trace.config.layout.parts() {
+            trace.status(0, machine, Status::Up);
         }
-        for shard in 0..tale.config.shards() {
-            tale.shard = shard;
+        for shard in 0..trace.config.shards() {
+            trace.shard = shard;
             let [owner, others @ ..] = [0, 1, 2].map(|next| [A, B, C][(usize::from(shard) + next) % 3]);
-            tale.note(0, owner, Note::BecameMaster { epoch: 1, base: Pos::default(), logs_read: 3 });
+            trace.note(0, owner, Note::BecameMaster { epoch: 1, base: Pos::default(), logs_read: 3 });
             for other in others {
-                tale.note(0, other, Note::Follows { master: owner, epoch: 1 });
+                trace.note(0, other, Note::Follows { master: owner, epoch: 1 });
             }
         }
-        tale.shard = 0;
-        tale
+        trace.shard = 0;
+        trace
     }
 
     /// Makes the following events belong to this shard.
@@ -154,8 +154,8 @@ impl Tale {
         self.status(at, machine, Status::Up);
     }
 
-    /// One request, from its issue to its end.
-    #[expect(clippy::too_many_arguments, reason = "a request has so many sides")]
+    /// Adds one request, from issue to completion.
+    #[expect(clippy::too_many_arguments, reason = "a request has many attributes")]
     pub fn request(
         &mut self,
         at: u64,
@@ -172,28 +172,28 @@ impl Tale {
     }
 
     /// Adds a write probe and a read probe.
-    pub fn canary(&mut self, site: u8, at: u64, takes: u64, outcome: Outcome) {
-        self.canary_of(site, OpKind::Write, at, takes, outcome);
-        self.canary_of(site, OpKind::Read, at, takes, outcome);
+    pub fn probe(&mut self, site: u8, at: u64, takes: u64, outcome: Outcome) {
+        self.probe_of(site, OpKind::Write, at, takes, outcome);
+        self.probe_of(site, OpKind::Read, at, takes, outcome);
     }
 
-    pub fn canary_of(&mut self, site: u8, kind: OpKind, at: u64, takes: u64, outcome: Outcome) {
+    pub fn probe_of(&mut self, site: u8, kind: OpKind, at: u64, takes: u64, outcome: Outcome) {
         let shards = u32::from(self.config.shards());
-        let pair = (at / CANARY_MS) as u32 * shards + u32::from(self.shard);
+        let pair = (at / PROBE_MS) as u32 * shards + u32::from(self.shard);
         let id = RequestId { site, ordinal: 2 * pair + u32::from(kind == OpKind::Read), canary: true };
         self.request(at, takes, id, kind, self.shard, outcome, Pos::default());
     }
 
     /// Adds a client group's probes from `from` until just before `to`. Successes take 2 ms, failures 3 ms, and
     /// timeouts 1 s.
-    pub fn canaries(&mut self, site: u8, from: u64, to: u64, outcome: Outcome) {
+    pub fn probes(&mut self, site: u8, from: u64, to: u64, outcome: Outcome) {
         let takes = match outcome {
             Outcome::Done => 2,
             Outcome::Failed => 3,
             Outcome::Unknown => 1000,
         };
-        for n in from.div_ceil(CANARY_MS)..to.div_ceil(CANARY_MS) {
-            self.canary(site, n * CANARY_MS, takes, outcome);
+        for n in from.div_ceil(PROBE_MS)..to.div_ceil(PROBE_MS) {
+            self.probe(site, n * PROBE_MS, takes, outcome);
         }
     }
 
@@ -203,34 +203,34 @@ impl Tale {
         self.event(at, Event::Note { machine: member, lane: 0, note: Note::Registry(note) });
     }
 
-    /// The manager finds that a worker's lease has run out, and takes it away.
+    /// Adds the expiry and revocation of a worker's lease.
     pub fn lease_expired(&mut self, at: u64, worker: u8) {
         self.registry(at, registry::Note::Expired { worker, lease: 1, silent_us: 1_000_000 });
         self.registry(at, registry::Note::Revoked { worker, lease: 1 });
     }
 
-    /// The balancer routes the shard's requests to a worker.
-    pub fn led(&mut self, at: u64, to: MachineId, epoch: u32) {
+    /// Adds the balancer's switch of the shard to a worker.
+    pub fn balancer_routes(&mut self, at: u64, to: MachineId, epoch: u32) {
         let balancer = self.config.layout.balancers[0];
         self.note(at, balancer, Note::Routed { to, epoch });
     }
 
-    /// The master sends a heartbeat.
-    pub fn beats(&mut self, at: u64, master: MachineId, epoch: u32) {
+    /// Adds a heartbeat from the master.
+    pub fn heartbeat(&mut self, at: u64, master: MachineId, epoch: u32) {
         let brief = Brief { kind: Kind::Heartbeat, canary: false, epoch, number: 0, count: 0, lane: self.shard };
         let event = Event::Sent { id: 0, from: master, to: C, arrives: ms(at + 1), wire: sim::Wire::Datagram, brief };
         self.event(at, event);
     }
 
-    /// Client group 0 is served from 0 to `until`, except in the given spans.
-    pub fn served_but(&mut self, until: u64, spans: &[(u64, u64)]) {
+    /// Adds probes of client group 0 that succeed from 0 to `until`, except in the given spans.
+    pub fn served_except(&mut self, until: u64, spans: &[(u64, u64)]) {
         let mut from = 0;
         for (start, end) in spans {
-            self.canaries(0, from, *start, Outcome::Done);
-            self.canaries(0, *start, *end, Outcome::Failed);
+            self.probes(0, from, *start, Outcome::Done);
+            self.probes(0, *start, *end, Outcome::Failed);
             from = *end;
         }
-        self.canaries(0, from, until, Outcome::Done);
+        self.probes(0, from, until, Outcome::Done);
     }
 
     /// A write of a client at `at`, acknowledged by `master` 1 ms later and known to the client after 2 ms.
@@ -238,7 +238,7 @@ impl Tale {
         self.write_slowly(at, 1, 2, ordinal, key, master, version);
     }
 
-    #[expect(clippy::too_many_arguments, reason = "a request has so many sides")]
+    #[expect(clippy::too_many_arguments, reason = "a request has many attributes")]
     pub fn write_slowly(
         &mut self,
         at: u64,
@@ -296,16 +296,16 @@ impl Tale {
     }
 
     /// Returns the metrics recorder after all events up to `until`.
-    pub fn ledger_at(&self, until: u64) -> MetricsRecorder {
-        let mut ledger = MetricsRecorder::new(&self.config);
+    pub fn recorder_at(&self, until: u64) -> MetricsRecorder {
+        let mut recorder = MetricsRecorder::new(&self.config);
         for (order, (at, event)) in self.events().iter().enumerate().take_while(|(_, (at, _))| *at <= ms(until)) {
-            ledger.event(*at, order as u64, event);
+            recorder.event(*at, order as u64, event);
         }
-        ledger
+        recorder
     }
 
     /// Returns the metrics recorder after all events.
-    pub fn metrics_recorder(&self) -> MetricsRecorder {
-        self.ledger_at(u64::MAX / 1000)
+    pub fn recorder(&self) -> MetricsRecorder {
+        self.recorder_at(u64::MAX / 1000)
     }
 }

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{Event, SimTime};
 
-use super::{Recount, Span, concerns, covers, cuts};
+use super::{Reference, Span, boundaries, concerns, covers};
 use crate::ha::message::OpKind;
 use crate::ha::note::Outcome;
 use crate::ha::{Config, Ha};
@@ -10,7 +10,7 @@ use crate::measure::responses::Responses;
 use crate::measure::{Availability, MeansByRemedy, Metrics, Reads, Response, Share, Writes};
 
 /// Rounds a time to its bucket in the recorder's histogram.
-fn class_of(us: u64) -> u64 {
+fn bucket_of(us: u64) -> u64 {
     let mut alone = Responses::default();
     alone.add(us);
     alone.figures().expect("there is one").median_us
@@ -30,8 +30,8 @@ impl<'a> System<'a> {
         Self { config, now, events: (0..config.shards()).map(of).collect() }
     }
 
-    fn shards(&self) -> Vec<Recount<'_>> {
-        (0..).zip(&self.events).map(|(shard, events)| Recount::new(self.config, shard, events, self.now)).collect()
+    fn shards(&self) -> Vec<Reference<'_>> {
+        (0..).zip(&self.events).map(|(shard, events)| Reference::new(self.config, shard, events, self.now)).collect()
     }
 
     fn leads(&self) -> bool {
@@ -39,7 +39,7 @@ impl<'a> System<'a> {
     }
 
     fn horizon(&self) -> SimTime {
-        self.shards().iter().map(Recount::horizon).min().unwrap()
+        self.shards().iter().map(Reference::horizon).min().unwrap()
     }
 
     /// Returns all outages with their shards, ordered by start time.
@@ -60,7 +60,7 @@ impl<'a> System<'a> {
         let sites: Vec<Span> = shards.iter().flat_map(|one| one.sites_down(self.leads(), horizon)).collect();
         let outages: Vec<Vec<Span>> = shards.iter().map(|one| one.outages(self.leads(), horizon)).collect();
         let (mut any_us, mut partial_us) = (0, 0);
-        for pair in cuts(sites.iter().chain(outages.iter().flatten()), self.now).windows(2) {
+        for pair in boundaries(sites.iter().chain(outages.iter().flatten()), self.now).windows(2) {
             let down = outages.iter().filter(|spans| spans.iter().any(|span| covers(span, pair))).count();
             let hurt = sites.iter().any(|span| covers(span, pair));
             let passed = pair[1].since(pair[0]);
@@ -71,7 +71,7 @@ impl<'a> System<'a> {
     }
 
     /// Returns all metrics except the mean time to detect.
-    pub fn figures(&self) -> Metrics {
+    pub fn metrics(&self) -> Metrics {
         let shards = self.shards();
         let horizon = self.horizon();
         let (count, now) = (shards.len() as u64, self.now);
@@ -81,23 +81,23 @@ impl<'a> System<'a> {
         let down_reads_us: u64 = shards.iter().flat_map(|one| one.outages(false, horizon)).map(|span| us(&span)).sum();
         let closed: Vec<u64> = outages.iter().filter(|(_, to)| to.is_some()).map(us).collect();
         let failures = outages.len() as u64;
-        let finished: Vec<_> = shards.iter().flat_map(Recount::finished).collect();
+        let finished: Vec<_> = shards.iter().flat_map(Reference::finished).collect();
         let share = |of: &dyn Fn(OpKind) -> bool| {
             let all = finished.iter().filter(|(_, _, kind, ..)| of(*kind));
             let good = all.clone().filter(|(_, _, _, _, outcome, _)| *outcome == Outcome::Done).count();
             Share::of(good as u64, all.count() as u64)
         };
         let (any_down_us, partial_us) = self.any_and_partial_us();
-        let splits: Vec<(u32, u64)> = shards.iter().map(Recount::split_brains).collect();
-        let written: Vec<(Writes, u64)> = shards.iter().map(Recount::writes).collect();
-        let read: Vec<Reads> = shards.iter().map(Recount::reads).collect();
+        let splits: Vec<(u32, u64)> = shards.iter().map(Reference::split_brains).collect();
+        let written: Vec<(Writes, u64)> = shards.iter().map(Reference::writes).collect();
+        let read: Vec<Reads> = shards.iter().map(Reference::reads).collect();
         let writes = |of: fn(&Writes) -> u64| written.iter().map(|(writes, _)| of(writes)).sum();
         let reads = |of: fn(&Reads) -> u64| read.iter().map(of).sum();
         let response = |reads: bool| {
             let mut all: Vec<u64> = shards.iter().flat_map(|one| one.responses(reads)).collect();
             all.sort_unstable();
             let within =
-                |percent: usize| all.get((all.len() * percent).div_ceil(100).max(1) - 1).map(|us| class_of(*us));
+                |percent: usize| all.get((all.len() * percent).div_ceil(100).max(1) - 1).map(|us| bucket_of(*us));
             Some(Response { median_us: within(50)?, p99_us: within(99)? })
         };
         Metrics {
@@ -117,7 +117,7 @@ impl<'a> System<'a> {
             mttr_us: (!closed.is_empty()).then(|| closed.iter().sum::<u64>() / closed.len() as u64),
             mttr_by: MeansByRemedy::default(),
             mttd_us: None,
-            failovers: shards.iter().map(Recount::failovers).sum(),
+            failovers: shards.iter().map(Reference::failovers).sum(),
             switchovers: 0,
             split_brains: splits.iter().map(|(count, _)| count).sum(),
             split_brain_us: splits.iter().map(|(_, us)| us).sum(),

@@ -11,7 +11,7 @@ use crate::ha::durable::Write;
 use crate::ha::message::{Message, Timer};
 use crate::ha::note::Note;
 use crate::ha::system::Ha;
-use crate::ha::voter::Safe;
+use crate::ha::voter::AfterSync;
 
 /// The progress of a full resync.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -30,13 +30,13 @@ pub enum Rebuild {
 impl DataNode {
     /// Starts a full resync if necessary. Returns true while it is in progress, when other data from the master is
     /// useless.
-    pub(super) fn rebuilds(&mut self, master: MachineId, out: &mut Outbox<Ha>) -> bool {
+    pub(super) fn resync_if_needed(&mut self, master: MachineId, out: &mut Outbox<Ha>) -> bool {
         let takes_us = self.config.nodes.copy_us;
         if takes_us == 0 || self.rebuild == Rebuild::Done {
             return false;
         }
         if self.rebuild == Rebuild::None {
-            self.pending.persist(Write::Outdated(true), Safe::Log(0), out);
+            self.pending.persist(Write::Outdated(true), AfterSync::Log(0), out);
         }
         if self.rebuild != Rebuild::UnderWay {
             self.rebuild = Rebuild::UnderWay;
@@ -47,7 +47,7 @@ impl DataNode {
     }
 
     /// Finishes copying the data as of the start of the resync. Normal replication sends the rest.
-    pub(super) fn rebuilt(&mut self, out: &mut Outbox<Ha>) {
+    pub(super) fn resync_copied(&mut self, out: &mut Outbox<Ha>) {
         if let (Rebuild::UnderWay, State::Standby, Some(master)) = (self.rebuild, &self.state, self.voter.master) {
             self.rebuild = Rebuild::Done;
             let epoch = self.voter.master_epoch;
@@ -56,16 +56,16 @@ impl DataNode {
     }
 
     /// Aborts the resync because its source has failed or is no longer master.
-    pub(super) fn interrupt_rebuild(&mut self) {
+    pub(super) fn abort_resync(&mut self) {
         if self.rebuild != Rebuild::None {
             self.rebuild = Rebuild::Needed;
         }
     }
 
     /// Marks the data as usable: it was copied from the master, or this node is master now.
-    pub(super) fn end_rebuild(&mut self, out: &mut Outbox<Ha>) {
+    pub(super) fn end_resync(&mut self, out: &mut Outbox<Ha>) {
         if std::mem::take(&mut self.rebuild) != Rebuild::None {
-            self.pending.persist(Write::Outdated(false), Safe::Log(0), out);
+            self.pending.persist(Write::Outdated(false), AfterSync::Log(0), out);
         }
     }
 

@@ -26,7 +26,7 @@ impl Registry {
     pub fn apply_knowing(&mut self, order: RegistryCommand, ahead: MostUpToDate) -> Outcome {
         let mut next = self.clone();
         next.revision = self.revision.checked_add(1).expect("nobody waits for four billion changes");
-        if next.carry_out(order, ahead).is_none() {
+        if next.execute(order, ahead).is_none() {
             return Outcome::Refused;
         }
         next.settle(ahead);
@@ -60,14 +60,16 @@ impl Registry {
     }
 
     /// Returns `None` if the command must be rejected.
-    fn carry_out(&mut self, order: RegistryCommand, ahead: MostUpToDate) -> Option<()> {
+    fn execute(&mut self, order: RegistryCommand, ahead: MostUpToDate) -> Option<()> {
         match order {
             RegistryCommand::Grant { worker, lost } => self.grant(worker, lost, 0),
-            RegistryCommand::Resume { worker, lost, reigns } => self.grant(worker, lost, reigns & !lost),
+            RegistryCommand::Resume { worker, lost, reigns: still_master } => {
+                self.grant(worker, lost, still_master & !lost)
+            }
             RegistryCommand::Lapse { worker, lease, heard } => {
-                if self.has_lease(worker, lease) || !self.lives(worker) {
+                if self.has_lease(worker, lease) || !self.is_registered(worker) {
                     self.release(worker, heard);
-                    self.leave_behind(worker);
+                    self.remove_from_in_sync(worker);
                     *self.workers.get_mut(usize::from(worker))? = None;
                 }
                 Some(())
@@ -76,7 +78,7 @@ impl Registry {
                 // If the worker has another lease or none, this one is already revoked.
                 if self.has_lease(worker, lease) {
                     self.release(worker, 0);
-                    self.leave_behind(worker);
+                    self.remove_from_in_sync(worker);
                     self.workers[usize::from(worker)] = None;
                 }
                 Some(())
@@ -90,7 +92,7 @@ impl Registry {
                     self.workers[usize::from(*worker)] = None;
                 }
                 for worker in all {
-                    self.leave_behind(worker);
+                    self.remove_from_in_sync(worker);
                 }
                 Some(())
             }
@@ -123,17 +125,17 @@ impl Registry {
     }
 
     /// Registers a worker as a new incarnation. Shards that the old one owned are reassigned under new tokens, except
-    /// those in `reigns` (a bit set), of which it has been master without interruption.
+    /// those in `still_master` (a bit set), of which it has been master without interruption.
     ///
     /// The worker no longer counts as having the shards that its disk lost, whatever was recorded. If no other worker
     /// had all the data, the shard stays without an owner: the manager must not present an empty shard to clients as
     /// complete.
-    fn grant(&mut self, worker: u8, lost: u8, reigns: u8) -> Option<()> {
+    fn grant(&mut self, worker: u8, lost: u8, still_master: u8) -> Option<()> {
         self.workers.get(usize::from(worker))?;
         let kept = if self.keeps_owner { !lost } else { 0 };
-        self.release(worker, reigns | kept);
+        self.release(worker, still_master | kept);
         for (number, shard) in (0..).zip(&mut self.shards) {
-            if shard.owner == Some(worker) && reigns & bit(number) == 0 {
+            if shard.owner == Some(worker) && still_master & bit(number) == 0 {
                 shard.token = self.revision;
             }
             if lost & bit(number) != 0 && shard.is_held_by(worker) {
@@ -151,10 +153,10 @@ impl Registry {
         Some(())
     }
 
-    /// Takes away the worker's ownership of all shards except those in `but` (a bit set).
-    fn release(&mut self, worker: u8, but: u8) {
+    /// Takes away the worker's ownership of all shards except those in `except` (a bit set).
+    fn release(&mut self, worker: u8, except: u8) {
         for (number, shard) in (0..).zip(&mut self.shards) {
-            if shard.owner == Some(worker) && but & bit(number) == 0 {
+            if shard.owner == Some(worker) && except & bit(number) == 0 {
                 (shard.owner, shard.successor) = (None, None);
             }
         }
@@ -162,7 +164,7 @@ impl Registry {
 
     /// Removes a worker that is considered dead from the in-sync sets, unless it is the last member, so that writes
     /// don't wait for it. The owner adds it again once it has caught up.
-    fn leave_behind(&mut self, worker: u8) {
+    fn remove_from_in_sync(&mut self, worker: u8) {
         if self.sync {
             for index in 0..self.shards.len() {
                 let Shard { owner, in_sync, .. } = self.shards[index];
@@ -178,16 +180,16 @@ impl Registry {
     /// unclean election. The chosen worker becomes the only in-sync replica. Other replicas that return discard their
     /// extra entries when they follow it.
     fn accept_loss(&mut self, shard: u8, ahead: MostUpToDate) -> Option<()> {
-        let heir = self.heir(shard, ahead)?;
-        let lagged = std::mem::take(&mut self.position) > 0 && !self.is_fit(heir);
+        let successor = self.heir(shard, ahead)?;
+        let lagged = std::mem::take(&mut self.position) > 0 && !self.is_fit(successor);
         let shard = self.shards.get_mut(usize::from(shard))?;
-        if lagged && shard.in_sync.has(heir.into()) {
+        if lagged && shard.in_sync.has(successor.into()) {
             // Only the lag limit kept it from being promoted. The other standbys stay candidates for later failovers.
-            self.unfit &= !bit(heir);
+            self.unfit &= !bit(successor);
             return Some(());
         }
-        let set = InSync { version: shard.in_sync.version + 1, members: bit(heir), ..shard.in_sync };
-        *shard = Shard { holders: shard.holders | bit(heir), in_sync: set, eligible: 0, ..*shard };
+        let set = InSync { version: shard.in_sync.version + 1, members: bit(successor), ..shard.in_sync };
+        *shard = Shard { holders: shard.holders | bit(successor), in_sync: set, eligible: 0, ..*shard };
         Some(())
     }
 
@@ -196,7 +198,7 @@ impl Registry {
     pub fn heir(&self, shard: u8, ahead: MostUpToDate) -> Option<u8> {
         let place = usize::from(shard);
         let known = self.shards.get(place).filter(|shard| shard.owner.is_none())?;
-        let may = |worker: &u8| self.is_in(*worker) || self.lives(*worker) && known.is_held_by(*worker);
+        let may = |worker: &u8| self.is_active(*worker) || self.is_registered(*worker) && known.is_held_by(*worker);
         self.indexes()
             .filter(may)
             .min_by_key(|worker| (!known.is_held_by(*worker), ahead[place] & bit(*worker) == 0, self.rank(*worker)))
@@ -221,7 +223,7 @@ impl Registry {
         let known = *self.shards.get(usize::from(shard))?;
         let owner = known.owner.filter(|_| known.token == token)?;
         // An owner hands over to itself when the intended successor is no longer eligible.
-        if !self.lives(to) || owner != to && !self.may_follow(&known, to) {
+        if !self.is_registered(to) || owner != to && !self.may_follow(&known, to) {
             return None;
         }
         let (sync, revision) = (self.sync, self.revision);

@@ -1,7 +1,7 @@
 //! Protocol tests for elections, broadcast and failure detection time.
 
-use super::by_hand::disk;
 use super::net::{Config, MS, Net, Node, S, config};
+use super::single_member::disk;
 use crate::zab::{DropReason, LeaderDiscovery, LookingReason, Note, State, Vote, Zab, Zxid};
 
 /// Builds a test network whose members have these histories. A first delivery registers them with the checker.
@@ -27,14 +27,14 @@ impl Node {
     }
 
     fn vote(&self) -> Vote {
-        self.zab.as_ref().expect("it runs").vote()
+        self.zab.as_ref().expect("the process is running").vote()
     }
 }
 
 // ---- election -----------------------------------------------------------------------------------------------
 
 #[test]
-fn among_equals_the_highest_member_leads() {
+fn the_highest_id_wins_a_tie() {
     assert_eq!(elected(&mut with_disks(&[&[], &[], &[], &[], &[]])), Some(4));
 }
 
@@ -50,13 +50,13 @@ fn a_newer_epoch_beats_a_longer_history() {
 }
 
 #[test]
-fn half_of_an_even_ensemble_elects_nobody() {
+fn half_of_an_even_ensemble_cannot_elect_a_leader() {
     let mut net = Net::established(4);
     net.partition(&[0, 1]);
     net.run(20 * S);
-    assert_eq!(net.leader(), None, "{}", net.tell());
+    assert_eq!(net.leader(), None, "{}", net.format_notes());
     net.heal();
-    assert!(net.run_until(30 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.tell());
+    assert!(net.run_until(30 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.format_notes());
 }
 
 #[test]
@@ -75,57 +75,61 @@ fn a_late_joiner_finds_the_established_leader() {
     net.run(S);
     let (before, leader) = (net.now, net.leader());
     net.start(0);
-    assert!(net.run_until(S, |net| net.nodes[0].serves()), "{}", net.tell());
-    assert!(net.now - before < 50 * MS, "it need not wait for anything but answers: {} us", net.now - before);
+    assert!(net.run_until(S, |net| net.nodes[0].serves()), "{}", net.format_notes());
+    assert!(net.now - before < 50 * MS, "joining takes only a round trip: {} us", net.now - before);
     assert_eq!(net.leader(), leader);
     let joined = |note: &Note| matches!(note, Note::Elected { how: LeaderDiscovery::Joined, .. });
-    assert!(net.nodes[0].said(before, joined).is_some(), "{}", net.tell());
-    // All of an ensemble name the same leader, epoch and round.
+    assert!(net.nodes[0].first_note(before, joined).is_some(), "{}", net.format_notes());
+    // All members report the same leader, epoch and round.
     assert!(net.nodes.iter().all(|node| node.vote().peer_epoch == 1 && node.vote().leader.index() == 2));
 }
 
 #[test]
-fn a_leader_that_was_restarted_does_not_lead_by_what_others_remember() {
+fn a_restarted_leader_does_not_resume_on_stale_notifications() {
     let mut net = Net::established(3);
     net.crash_machine(2, 0);
     net.start(2);
     let started = net.now;
-    // The others still follow what they believe to be a living leader; its new process looks for one.
+    // The others still follow the old leader, whose new process is looking.
     net.run(100 * MS);
-    assert_eq!(net.nodes[2].state(), Some(State::Looking), "{}", net.tell());
-    assert!(net.run_until(10 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.tell());
-    assert!(net.nodes[0].disk.current_epoch == 2 && net.now - started < 5 * S, "{}", net.tell());
+    assert_eq!(net.nodes[2].state(), Some(State::Looking), "{}", net.format_notes());
+    assert!(net.run_until(10 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.format_notes());
+    assert!(net.nodes[0].disk.current_epoch == 2 && net.now - started < 5 * S, "{}", net.format_notes());
 }
 
-// ---- how long it takes to miss somebody ---------------------------------------------------------------------
+// ---- failure detection --------------------------------------------------------------------------------------
 
 #[test]
-fn a_leader_whose_process_dies_is_missed_at_once() {
+fn a_leader_process_crash_is_detected_at_once() {
     let mut net = Net::established(3);
     let died = net.now;
     net.crash_process(2);
-    assert!(net.run_until(S, |net| net.leader().is_some()), "{}", net.tell());
+    assert!(net.run_until(S, |net| net.leader().is_some()), "{}", net.format_notes());
     let closed = |note: &Note| matches!(note, Note::LostLeader { why: LookingReason::LeaderClosed, .. });
-    assert!(net.nodes[0].said(died, closed).expect("it lost its leader") - died < 5 * MS, "{}", net.tell());
-    // What it costs is the election: 200 ms of waiting for a better vote, at worst 200 ms more because one notified the
-    // other while that still followed, and one more try to connect, because a follower is through before its leader.
-    assert!((200 * MS..600 * MS).contains(&(net.now - died)), "{} us\n{}", net.now - died, net.tell());
+    assert!(
+        net.nodes[0].first_note(died, closed).expect("the follower detects the failure") - died < 5 * MS,
+        "{}",
+        net.format_notes()
+    );
+    // The election takes the time: 200 ms of `finalizeWait`, up to 200 ms more if one member notified the other while
+    // that was still following, and one connection retry, because a follower finishes before its leader.
+    assert!((200 * MS..600 * MS).contains(&(net.now - died)), "{} us\n{}", net.now - died, net.format_notes());
 }
 
 #[test]
-fn a_leader_whose_machine_dies_is_missed_after_sync_limit() {
+fn a_leader_machine_crash_is_detected_after_sync_limit() {
     let mut net = Net::established(3);
     let died = net.now;
     net.crash_machine(2, 0);
-    assert!(net.run_until(10 * S, |net| net.leader().is_some()), "{}", net.tell());
+    assert!(net.run_until(10 * S, |net| net.leader().is_some()), "{}", net.format_notes());
     let silent = |note: &Note| matches!(note, Note::LostLeader { why: LookingReason::LeaderSilent, .. });
-    let missed_us = net.nodes[0].said(died, silent).expect("it lost its leader") - died;
+    let missed_us = net.nodes[0].first_note(died, silent).expect("the follower detects the failure") - died;
     let limit_us = net.config.sync_us();
-    assert!((limit_us - 200 * MS..=limit_us).contains(&missed_us), "{missed_us} us\n{}", net.tell());
+    assert!((limit_us - 200 * MS..=limit_us).contains(&missed_us), "{missed_us} us\n{}", net.format_notes());
 }
 
 #[test]
-fn a_follower_whose_machine_dies_is_dropped_after_sync_limit_and_one_whose_process_dies_at_once() {
+fn a_follower_is_dropped_after_sync_limit_or_at_once_if_its_process_crashes() {
     for machine in [true, false] {
         let mut net = Net::established(3);
         let died = net.now;
@@ -136,7 +140,7 @@ fn a_follower_whose_machine_dies_is_dropped_after_sync_limit_and_one_whose_proce
         }
         net.run(5 * S);
         let dropped = |note: &Note| matches!(note, Note::FollowerDropped { .. });
-        let missed_us = net.nodes[2].said(died, dropped).expect("it is dropped") - died;
+        let missed_us = net.nodes[2].first_note(died, dropped).expect("the leader drops the follower") - died;
         let why = if machine { DropReason::Silent } else { DropReason::Closed };
         assert!(
             net.nodes[2]
@@ -146,54 +150,54 @@ fn a_follower_whose_machine_dies_is_dropped_after_sync_limit_and_one_whose_proce
         );
         let limit_us = net.config.sync_us();
         let expected = if machine { limit_us - 200 * MS..limit_us + 200 * MS } else { 0..5 * MS };
-        assert!(expected.contains(&missed_us), "{missed_us} us\n{}", net.tell());
-        assert!(net.nodes[2].serves(), "two of three go on");
+        assert!(expected.contains(&missed_us), "{missed_us} us\n{}", net.format_notes());
+        assert!(net.nodes[2].serves(), "two of three are a quorum");
     }
 }
 
 #[test]
-fn a_leader_that_is_cut_off_steps_down_by_itself() {
+fn a_partitioned_leader_steps_down() {
     let mut net = Net::established(5);
     net.partition(&[4]);
     let cut = net.now;
     let value = net.propose(4);
-    assert!(net.run_until(10 * S, |net| !net.nodes[4].serves()), "{}", net.tell());
-    assert!(net.now - cut <= net.config.sync_us() + 2 * net.config.tick_us, "{}", net.tell());
+    assert!(net.run_until(10 * S, |net| !net.nodes[4].serves()), "{}", net.format_notes());
+    assert!(net.now - cut <= net.config.sync_us() + 2 * net.config.tick_us, "{}", net.format_notes());
     let lost = |note: &Note| matches!(note, Note::SteppedDown { epoch: 1, why: LookingReason::QuorumLost });
-    assert!(net.nodes[4].said(cut, lost).is_some());
-    assert!(net.run_until(10 * S, |net| net.leader() == Some(3)), "{}", net.tell());
-    assert!(!net.values(4).contains(&value), "nobody else has it");
+    assert!(net.nodes[4].first_note(cut, lost).is_some());
+    assert!(net.run_until(10 * S, |net| net.leader() == Some(3)), "{}", net.format_notes());
+    assert!(!net.values(4).contains(&value), "no other member has the proposal");
 }
 
 #[test]
-fn a_frozen_leader_wakes_up_and_cannot_commit() {
+fn a_resumed_leader_cannot_commit() {
     let mut net = Net::established(3);
     net.freeze(2);
     let stale = net.propose(2);
-    assert!(net.run_until(10 * S, |net| net.leader() == Some(1)), "{}", net.tell());
+    assert!(net.run_until(10 * S, |net| net.leader() == Some(1)), "{}", net.format_notes());
     let value = net.propose(1);
     net.run(100 * MS);
-    // It still believes to lead, takes what has waited for it, and finds its followers gone.
+    // The old leader handles its queued inputs as leader, then finds that its followers have left.
     net.thaw(2);
     assert!(net.nodes[2].serves());
     net.run(5 * S);
-    assert!(net.nodes.iter().all(Node::serves) && net.leader() == Some(1), "{}", net.tell());
+    assert!(net.nodes.iter().all(Node::serves) && net.leader() == Some(1), "{}", net.format_notes());
     for node in 0..3 {
-        assert_eq!(net.values(node), [value], "{stale} was lost\n{}", net.tell());
+        assert_eq!(net.values(node), [value], "{stale} was lost\n{}", net.format_notes());
     }
 }
 
 #[test]
-fn a_follower_that_does_not_get_its_log_to_the_disk_is_dropped() {
+fn a_follower_with_a_stalled_disk_is_dropped() {
     let mut net = Net::established(3);
     net.nodes[0].sync_us = (60 * S, 60 * S);
     let began = net.now;
     net.propose(2);
     net.run(3 * S);
     let slow = |note: &Note| matches!(note, Note::FollowerDropped { why: DropReason::Slow, .. });
-    let dropped_us = net.nodes[2].said(began, slow).expect("it answers pings, but acknowledges nothing") - began;
+    let dropped_us = net.nodes[2].first_note(began, slow).expect("it answers pings, but acknowledges nothing") - began;
     assert!(dropped_us <= net.config.sync_us() + 2 * net.config.tick_us, "{dropped_us} us");
-    assert!(net.nodes[2].serves(), "{}", net.tell());
+    assert!(net.nodes[2].serves(), "{}", net.format_notes());
 }
 
 // ---- broadcast ----------------------------------------------------------------------------------------------
@@ -209,7 +213,7 @@ fn a_proposal_is_committed_when_a_quorum_has_it_on_the_disk() {
     assert_eq!(net.nodes[0].zab.as_ref().map(Zab::last), Some(Zxid::new(1, 1)), "both have received it");
     assert!(net.values(2).is_empty(), "only the leader has it on the disk");
     net.run(30 * MS);
-    assert!((0..3).all(|node| net.values(node) == [value]), "{}", net.tell());
+    assert!((0..3).all(|node| net.values(node) == [value]), "{}", net.format_notes());
 }
 
 #[test]
@@ -224,7 +228,7 @@ fn a_follower_forwards_to_its_leader() {
 }
 
 #[test]
-fn a_member_without_a_leader_takes_nothing() {
+fn a_member_without_a_leader_refuses_proposals() {
     let mut net = Net::established(3);
     net.partition(&[0]);
     net.run(3 * S);
@@ -233,7 +237,7 @@ fn a_member_without_a_leader_takes_nothing() {
 }
 
 #[test]
-fn sync_waits_for_what_is_under_way() {
+fn sync_waits_for_outstanding_proposals() {
     let mut net = Net::established(3);
     net.nodes[1].sync_us = (100 * MS, 100 * MS);
     net.nodes[2].sync_us = (100 * MS, 100 * MS);
@@ -245,7 +249,7 @@ fn sync_waits_for_what_is_under_way() {
     assert!(net.nodes[0].synced.is_empty() && net.values(0).is_empty());
     net.run_until(S, |net| !net.nodes[0].synced.is_empty());
     assert_eq!((net.nodes[0].synced.as_slice(), net.values(0)), (&[77][..], vec![value]));
-    // With nothing under way it takes one round trip.
+    // With no outstanding proposals, it takes one round trip.
     let asked = net.now;
     net.sync(0, 78);
     net.run_until(S, |net| net.nodes[0].synced.len() == 2);
@@ -253,52 +257,55 @@ fn sync_waits_for_what_is_under_way() {
 }
 
 #[test]
-fn what_a_follower_was_touched_by_travels_with_its_answer_to_a_ping() {
+fn touched_sessions_are_sent_with_the_ping_reply() {
     let mut net = Net::established(3);
-    net.nodes[0].zab.as_mut().expect("it runs").touched().extend([3, 5]);
+    net.nodes[0].zab.as_mut().expect("the process is running").touched().extend([3, 5]);
     net.run(net.config.tick_us);
     assert!(net.nodes[2].touched.iter().eq(&[3, 5]), "within a tick");
-    assert!(net.nodes[0].zab.as_mut().expect("it runs").touched().is_empty(), "it is told once");
+    assert!(
+        net.nodes[0].zab.as_mut().expect("the process is running").touched().is_empty(),
+        "the sessions are reported once"
+    );
 }
 
 #[test]
-fn an_epoch_that_has_used_up_its_counters_makes_room_for_another() {
+fn counter_overflow_starts_a_new_epoch() {
     let mut net = Net::new(Config { last_counter: 3, ..config(3) }, 1);
     net.start_all();
-    assert!(net.run_until(10 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.tell());
+    assert!(net.run_until(10 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.format_notes());
     for _ in 0..3 {
         net.propose(2);
     }
     net.run(100 * MS);
     let refused = net.propose(2);
     assert_eq!(net.nodes[2].refused, [refused]);
-    assert!(net.run_until(10 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.tell());
+    assert!(net.run_until(10 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.format_notes());
     let value = net.propose(2);
     net.run(100 * MS);
-    assert_eq!(net.nodes[0].applied.last(), Some(&(Zxid::new(2, 1), value)), "{}", net.tell());
+    assert_eq!(net.nodes[0].applied.last(), Some(&(Zxid::new(2, 1), value)), "{}", net.format_notes());
 }
 
 // ---- disks --------------------------------------------------------------------------------------------------
 
 #[test]
-fn a_member_whose_disk_is_full_gives_up_and_comes_back_when_it_is_not() {
+fn a_member_halts_on_a_full_disk_and_rejoins_when_space_is_freed() {
     let mut net = Net::established(3);
     net.nodes[2].disk_full = true;
     for _ in 0..8 {
         net.propose(2);
     }
     net.run(20 * MS);
-    assert_eq!(net.nodes[2].state(), Some(State::Halted), "{}", net.tell());
-    assert!(net.run_until(10 * S, |net| net.leader() == Some(1)), "{}", net.tell());
+    assert_eq!(net.nodes[2].state(), Some(State::Halted), "{}", net.format_notes());
+    assert!(net.run_until(10 * S, |net| net.leader() == Some(1)), "{}", net.format_notes());
     net.nodes[2].disk_full = false;
-    assert!(net.run_until(20 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.tell());
+    assert!(net.run_until(20 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.format_notes());
     let value = net.propose(2);
     net.run(S);
-    assert!((0..3).all(|node| net.values(node).last() == Some(&value)), "{}", net.tell());
+    assert!((0..3).all(|node| net.values(node).last() == Some(&value)), "{}", net.format_notes());
 }
 
 #[test]
-fn what_was_acknowledged_survives_the_loss_of_all_power() {
+fn acknowledged_writes_survive_a_total_power_loss() {
     let mut net = Net::established(5);
     let first: Vec<_> = (0..50).map(|_| net.propose(4)).collect();
     net.run(S);
@@ -309,6 +316,6 @@ fn what_was_acknowledged_survives_the_loss_of_all_power() {
     }
     net.run(S);
     net.start_all();
-    assert!(net.run_until(20 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.tell());
-    assert!((0..5).all(|node| net.values(node).starts_with(&first)), "{}", net.tell());
+    assert!(net.run_until(20 * S, |net| net.nodes.iter().all(Node::serves)), "{}", net.format_notes());
+    assert!((0..5).all(|node| net.values(node).starts_with(&first)), "{}", net.format_notes());
 }

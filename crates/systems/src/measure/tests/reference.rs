@@ -15,8 +15,8 @@ use crate::ha::note::{Note, Outcome};
 use crate::ha::{Config, Ha, Part};
 use crate::measure::{NodeMetrics, Reads, Writes};
 
-/// Everything that has happened to one shard, in order.
-struct Recount<'a> {
+/// All events of one shard, in order.
+struct Reference<'a> {
     config: &'a Config,
     shard: u8,
     events: &'a [(SimTime, Event<Ha>)],
@@ -32,7 +32,7 @@ struct Recount<'a> {
 
 /// One probe, with the indexes of its two events.
 #[derive(Clone, Copy, Debug)]
-struct Canary {
+struct Probe {
     issued: (usize, SimTime),
     finished: Option<(usize, SimTime, bool)>,
 }
@@ -55,27 +55,29 @@ fn concerns(config: &Config, shard: u8, event: &Event<Ha>) -> bool {
     }
 }
 
-impl<'a> Recount<'a> {
+impl<'a> Reference<'a> {
     fn new(config: &'a Config, shard: u8, events: &'a [(SimTime, Event<Ha>)], now: SimTime) -> Self {
         let machines = config.layout.machines();
         let (statuses, acts) = (vec![Vec::new(); machines], vec![Vec::new(); machines]);
         let (promotions, logs) = (Vec::new(), Vec::new());
-        let mut recount = Self { config, shard, events, now, promotions, logs, statuses, acts };
+        let mut reference = Self { config, shard, events, now, promotions, logs, statuses, acts };
         for (place, (at, event)) in events.iter().enumerate() {
             match *event {
-                Event::Machine { machine, status, .. } => recount.statuses[machine.index()].push((place, *at, status)),
+                Event::Machine { machine, status, .. } => {
+                    reference.statuses[machine.index()].push((place, *at, status));
+                }
                 Event::Sent { from: node, brief: Brief { kind: Kind::Heartbeat, .. }, .. }
                 | Event::Note { machine: node, note: Note::Acknowledged { .. }, .. } => {
-                    recount.acts[node.index()].push(place);
+                    reference.acts[node.index()].push(place);
                 }
                 Event::Note { machine: node, note: Note::BecameMaster { epoch, base, .. }, .. } => {
-                    recount.promotions.push(Promotion { place, node, epoch, base });
+                    reference.promotions.push(Promotion { place, node, epoch, base });
                 }
                 _ => {}
             }
         }
-        recount.logs = recount.find_logs();
-        recount
+        reference.logs = reference.find_logs();
+        reference
     }
 
     fn notes(&self) -> impl Iterator<Item = (usize, SimTime, MachineId, Note)> {
@@ -96,31 +98,31 @@ impl<'a> Recount<'a> {
     // ---- outages -----------------------------------------------------------------------------------
 
     /// Returns the probes of one client group and kind, grouped by the periods in which its machine ran.
-    fn canaries(&self, site: usize, write: bool) -> Vec<Vec<Canary>> {
+    fn probes(&self, site: usize, write: bool) -> Vec<Vec<Probe>> {
         let client = self.config.layout.clients[site];
         let stops = self.statuses(client).filter(|(_, _, status)| *status != Status::Up).map(|(place, ..)| place);
         let mut from = 0;
         let mut lives = Vec::new();
         for stop in stops.chain([usize::MAX]) {
-            let mut life: Vec<(RequestId, Canary)> = Vec::new();
+            let mut life: Vec<(RequestId, Probe)> = Vec::new();
             for (place, at, machine, note) in self.notes().filter(|(place, ..)| from <= *place && *place < stop) {
                 match note {
                     Note::Issued { id, kind, .. }
                         if machine == client && id.canary && (kind == OpKind::Write) == write =>
                     {
-                        life.push((id, Canary { issued: (place, at), finished: None }));
+                        life.push((id, Probe { issued: (place, at), finished: None }));
                     }
                     Note::Finished { id, kind, outcome, .. }
                         if machine == client && id.canary && (kind == OpKind::Write) == write =>
                     {
-                        if let Some((_, canary)) = life.iter_mut().find(|(known, _)| *known == id) {
-                            canary.finished = Some((place, at, outcome == Outcome::Done));
+                        if let Some((_, probe)) = life.iter_mut().find(|(known, _)| *known == id) {
+                            probe.finished = Some((place, at, outcome == Outcome::Done));
                         }
                     }
                     _ => {}
                 }
             }
-            lives.push(life.into_iter().map(|(_, canary)| canary).collect());
+            lives.push(life.into_iter().map(|(_, probe)| probe).collect());
             from = stop;
         }
         lives
@@ -128,47 +130,49 @@ impl<'a> Recount<'a> {
 
     /// Returns when one client group was down, and the time up to which that is final.
     fn site_down(&self, site: usize, write: bool) -> (Vec<Span>, SimTime) {
-        let lives = self.canaries(site, write);
+        let lives = self.probes(site, write);
         let mut spans: Vec<Span> = Vec::new();
         let mut last_edge = SimTime::ZERO;
         let mut last_good = SimTime::ZERO;
         let mut horizon = self.now.after(1);
         let count = lives.len();
-        for (life, canaries) in lives.into_iter().enumerate() {
-            let verdict = |place: usize| canaries.get(place).and_then(|canary| canary.finished);
-            let is = |place: usize, wanted: bool| verdict(place).is_some_and(|(_, _, good)| good == wanted);
+        for (life, probes) in lives.into_iter().enumerate() {
+            let result = |place: usize| probes.get(place).and_then(|probe| probe.finished);
+            let is = |place: usize, wanted: bool| result(place).is_some_and(|(_, _, good)| good == wanted);
             let mut failed: Option<usize> = None;
             let mut at = 0;
-            let mut told = 0; // from here on in the trace all is known that led to the present state
+            let mut known_from = 0; // the event index from which the current state is known
             loop {
                 if spans.last().is_some_and(|span| span.1.is_none()) {
-                    // Up again with the two good ones in a row that are known first, whatever hangs since before them.
-                    let known = |place: &usize| [*place, place + 1].map(|p| verdict(p).unwrap().0).into_iter().max();
-                    let pairs = (at..canaries.len()).filter(|place| is(*place, true) && is(place + 1, true));
-                    let Some(first) = pairs.min_by_key(|place| (known(place).max(Some(told)), *place)) else { break };
-                    told = known(&first).unwrap().max(told);
-                    last_edge = verdict(first).unwrap().1.max(last_edge);
+                    // The group is up again at the first two consecutive successes to be known, even if earlier probes still hang.
+                    let known = |place: &usize| [*place, place + 1].map(|p| result(p).unwrap().0).into_iter().max();
+                    let pairs = (at..probes.len()).filter(|place| is(*place, true) && is(place + 1, true));
+                    let Some(first) = pairs.min_by_key(|place| (known(place).max(Some(known_from)), *place)) else {
+                        break;
+                    };
+                    known_from = known(&first).unwrap().max(known_from);
+                    last_edge = result(first).unwrap().1.max(last_edge);
                     spans.last_mut().unwrap().1 = Some(last_edge);
-                    last_good = canaries[first + 1].issued.1;
+                    last_good = probes[first + 1].issued.1;
                     at = first + 2;
                     continue;
                 }
-                let Some((place, _, good)) = verdict(at) else { break };
-                // All verdicts up to this one had to be known for it to count.
-                told = told.max(place);
+                let Some((place, _, good)) = result(at) else { break };
+                // A result counts only once all earlier results are known.
+                known_from = known_from.max(place);
                 match failed {
-                    _ if good => (failed, last_good) = (None, canaries[at].issued.1),
+                    _ if good => (failed, last_good) = (None, probes[at].issued.1),
                     None => failed = Some(at),
                     Some(first) => {
-                        let (_, issued) = canaries[first].issued;
-                        // A good one behind it shows that what broke the service had come before.
-                        let behind = canaries[at + 1..].iter().filter_map(|canary| canary.finished);
-                        let good = behind.filter(|(p, _, good)| *p < told && *good).map(|(_, at, _)| at);
-                        // Unless each goes another way.
+                        let (_, issued) = probes[first].issued;
+                        // A later success shows that the cause came before it.
+                        let behind = probes[at + 1..].iter().filter_map(|probe| probe.finished);
+                        let good = behind.filter(|(p, _, good)| *p < known_from && *good).map(|(_, at, _)| at);
+                        // That doesn't hold if probes take different routes.
                         let is_witness = write || !self.config.clients.reads_anywhere;
-                        let completed = good.filter(|_| is_witness).fold(verdict(first).unwrap().1, SimTime::min);
-                        let fault = self.fresh_fault(last_good, issued, completed, told);
-                        let fault = fault.or_else(|| self.order(last_good, completed, told));
+                        let completed = good.filter(|_| is_witness).fold(result(first).unwrap().1, SimTime::min);
+                        let fault = self.trigger(last_good, issued, completed, known_from);
+                        let fault = fault.or_else(|| self.order(last_good, completed, known_from));
                         last_edge = fault.map_or(issued, |at| at.max(issued)).max(last_edge);
                         match spans.last_mut().filter(|(_, to)| *to == Some(last_edge)) {
                             Some(last) => last.1 = None, // it was never up in between
@@ -181,13 +185,13 @@ impl<'a> Recount<'a> {
             }
             if life + 1 == count {
                 if spans.last().is_some_and(|span| span.1.is_none()) {
-                    // What has failed is over, and so is a good one before it, unless something hangs ahead of them.
+                    // A failed probe is final, and so is a success before it, unless an earlier probe still hangs.
                     while is(at, false) || is(at, true) && is(at + 1, false) {
                         at += 1;
                     }
-                    let good = canaries[at.min(canaries.len())..].iter().filter_map(|canary| canary.finished);
+                    let good = probes[at.min(probes.len())..].iter().filter_map(|probe| probe.finished);
                     horizon = good.filter(|(_, _, good)| *good).map(|(_, at, _)| at).fold(horizon, SimTime::min);
-                } else if let Some(first) = failed.or(Some(at)).and_then(|place| canaries.get(place)) {
+                } else if let Some(first) = failed.or(Some(at)).and_then(|place| probes.get(place)) {
                     horizon = first.issued.1;
                 }
                 horizon = horizon.max(last_edge);
@@ -217,7 +221,7 @@ impl<'a> Recount<'a> {
                 continue;
             }
             let master = self.promotions.iter().filter(|p| p.place < place).max_by_key(|p| p.epoch).map(|p| p.node);
-            let hurts = match fault.machine().map(|machine| (machine, self.config.layout.part(machine))) {
+            let harmful = match fault.machine().map(|machine| (machine, self.config.layout.part(machine))) {
                 Some((machine, Part::Data(_))) => {
                     master.is_none_or(|master| master == machine)
                         || self.config.nodes.replication.mode != ReplicationMode::Async
@@ -225,24 +229,26 @@ impl<'a> Recount<'a> {
                 Some((_, Part::Witness | Part::Fencer | Part::Operator | Part::Member(_))) => false,
                 _ => true,
             };
-            faults.push((place, *at, hurts));
+            faults.push((place, *at, harmful));
         }
         faults
     }
 
-    fn fresh_fault(&self, last_good: SimTime, issued: SimTime, completed: SimTime, told: usize) -> Option<SimTime> {
-        let faults: Vec<_> = self.faults().into_iter().filter(|(place, ..)| *place < told).collect();
+    fn trigger(&self, last_good: SimTime, issued: SimTime, completed: SimTime, known_from: usize) -> Option<SimTime> {
+        let faults: Vec<_> = self.faults().into_iter().filter(|(place, ..)| *place < known_from).collect();
         let between: Vec<_> = faults.iter().filter(|(_, at, _)| last_good < *at && *at <= issued).collect();
-        let found = between.iter().rev().find(|(_, _, hurts)| *hurts).copied();
+        let found = between.iter().rev().find(|(_, _, harmful)| *harmful).copied();
         let found = found.or(between.last().copied());
-        found.or(faults.iter().find(|(_, at, hurts)| issued < *at && *at <= completed && *hurts)).map(|(_, at, _)| *at)
+        found
+            .or(faults.iter().find(|(_, at, harmful)| issued < *at && *at <= completed && *harmful))
+            .map(|(_, at, _)| *at)
     }
 
-    /// The first switchover that began, which an outage cannot come before.
-    fn order(&self, last_good: SimTime, completed: SimTime, told: usize) -> Option<SimTime> {
+    /// Returns the start of the first switchover, before which its outage cannot begin.
+    fn order(&self, last_good: SimTime, completed: SimTime, known_from: usize) -> Option<SimTime> {
         let is_data = |machine: MachineId| matches!(self.config.layout.part(machine), Part::Data(_));
         let began = |(place, at, machine, note): (usize, SimTime, MachineId, Note)| {
-            (place < told && is_data(machine) && matches!(note, Note::SwitchoverBegan { .. })).then_some(at)
+            (place < known_from && is_data(machine) && matches!(note, Note::SwitchoverBegan { .. })).then_some(at)
         };
         self.notes().filter_map(began).find(|at| last_good < *at && *at <= completed)
     }
@@ -263,14 +269,14 @@ impl<'a> Recount<'a> {
             .collect()
     }
 
-    /// Outages of the service.
+    /// Returns the outages of the service.
     fn outages(&self, write: bool, horizon: SimTime) -> Vec<Span> {
         let sites = self.config.layout.clients.len();
         let spans = self.sites_down(write, horizon);
         let mut outages = Vec::<Span>::new();
-        for pair in cuts(&spans, self.now).windows(2) {
+        for pair in boundaries(&spans, self.now).windows(2) {
             let down = spans.iter().filter(|span| covers(span, pair)).count();
-            // One outage goes on into the next span of time only if enough sites stay down in between.
+            // An outage continues into the next interval only if enough client groups stay down in between.
             let stays = |(from, to): &&Span| *from < pair[0] && to.is_none_or(|to| to > pair[0]);
             let stay = spans.iter().filter(stays).count();
             if down > 0 && 2 * down >= sites {
@@ -281,7 +287,7 @@ impl<'a> Recount<'a> {
                 }
             }
         }
-        // What lasts until now is open if enough sites have not come up.
+        // An outage that reaches the present is ongoing unless enough client groups have come up.
         let still = spans.iter().filter(|(_, to)| to.is_none()).count();
         if still > 0 && 2 * still >= sites {
             match outages.last_mut().filter(|(_, to)| *to == Some(self.now)) {
@@ -361,11 +367,11 @@ impl<'a> Recount<'a> {
                 })
                 .last();
             writes.by_stale_holders += u64::from(acknowledged.is_some_and(|(p, ..)| stale.contains(&p)));
-            let beside = acknowledged.is_some_and(|(p, _, by, _)| self.reigns(p).iter().any(|other| other.node != by));
+            let beside = acknowledged.is_some_and(|(p, _, by, _)| self.masters(p).iter().any(|other| other.node != by));
             let lost = !self.contains(version, self.events.len());
             writes.lost += u64::from(lost);
             writes.conflicting += u64::from(lost && beside);
-            // By which change of the log: one before the answer came, or a later one.
+            // Find the change of log that lost the write: before its acknowledgement arrived, or later.
             let changes = self.logs.iter().map(|(from, _)| *from);
             let before = changes.clone().filter(|from| *from < place).count();
             lost_by[before] += u64::from(!self.contains(version, place));
@@ -417,38 +423,46 @@ impl<'a> Recount<'a> {
     }
 
     /// Computes from scratch which nodes can acknowledge writes after some of the events.
-    fn able(&self, events: &[(usize, MachineId, Note)], place: usize) -> Vec<(u32, MachineId)> {
+    fn writable_masters(&self, events: &[(usize, MachineId, Note)], place: usize) -> Vec<(u32, MachineId)> {
         let data = &self.config.layout.data;
         let up = |node: MachineId| self.status_before(node, place + 1) == Some(Status::Up);
         let born = |node: MachineId| {
             let stopped = self.statuses(node).filter(|(p, _, status)| *p <= place && !status.has_process());
             stopped.last().map_or(0, |(p, ..)| p)
         };
-        let said = |node: MachineId| {
+        let notes_of = |node: MachineId| {
             let from = born(node);
             events.iter().filter(move |(p, m, _)| *m == node && from <= *p && *p <= place)
         };
-        let reign = |node: MachineId| {
-            let mut reign = None;
-            for (_, _, note) in said(node) {
+        let mastership = |node: MachineId| {
+            let mut mastership = None;
+            for (_, _, note) in notes_of(node) {
                 match note {
-                    Note::BecameMaster { epoch, .. } => reign = Some((*epoch, [true; 2], false)),
-                    Note::SteppedDown { .. } | Note::Follows { .. } => reign = None,
-                    Note::SwitchoverBegan { .. } => reign = reign.map(|(e, [_, near], d)| (e, [false, near], d)),
-                    Note::SwitchoverFailed { .. } => reign = reign.map(|(e, [_, near], d)| (e, [true, near], d)),
-                    Note::ShortOfStandbys { on } => reign = reign.map(|(e, [takes, _], d)| (e, [takes, !on], d)),
-                    Note::Degraded { on, .. } => reign = reign.map(|(e, w, _)| (e, w, *on)),
+                    Note::BecameMaster { epoch, .. } => mastership = Some((*epoch, [true; 2], false)),
+                    Note::SteppedDown { .. } | Note::Follows { .. } => mastership = None,
+                    Note::SwitchoverBegan { .. } => {
+                        mastership = mastership.map(|(e, [_, near], d)| (e, [false, near], d));
+                    }
+                    Note::SwitchoverFailed { .. } => {
+                        mastership = mastership.map(|(e, [_, near], d)| (e, [true, near], d));
+                    }
+                    Note::ShortOfStandbys { on } => {
+                        mastership = mastership.map(|(e, [takes, _], d)| (e, [takes, !on], d));
+                    }
+                    Note::Degraded { on, .. } => mastership = mastership.map(|(e, w, _)| (e, w, *on)),
                     _ => {}
                 }
             }
-            reign
+            mastership
         };
         let follows = |node: MachineId| {
             let (mut whom, mut still) = (None, false);
-            for (_, _, note) in said(node) {
+            for (_, _, note) in notes_of(node) {
                 match note {
                     Note::Follows { master, epoch } => (whom, still) = (Some((*master, *epoch)), true),
-                    Note::Trusted { master } if whom.is_some_and(|(m, _)| m == *master) && reign(node).is_none() => {
+                    Note::Trusted { master }
+                        if whom.is_some_and(|(m, _)| m == *master) && mastership(node).is_none() =>
+                    {
                         still = true;
                     }
                     Note::BecameMaster { .. } | Note::Decided { .. } | Note::Restoring { .. } => still = false,
@@ -471,7 +485,7 @@ impl<'a> Recount<'a> {
         let mut able = Vec::new();
         for node in data {
             let fit = up(*node) && self.has_proved(*node, place);
-            let Some((epoch, [true, true], degraded)) = reign(*node).filter(|_| fit) else { continue };
+            let Some((epoch, [true, true], degraded)) = mastership(*node).filter(|_| fit) else { continue };
             let followers: Vec<_> =
                 data.iter().filter(|other| *other != node && follows(**other) == Some((*node, epoch))).collect();
             let enough = match self.config.nodes.replication.mode {
@@ -517,13 +531,13 @@ impl<'a> Recount<'a> {
             Event::Machine { .. } => true,
             _ => proves(place),
         });
-        // Who was able, from which instant on.
+        // The nodes that could acknowledge writes, from each instant on.
         let mut states: Vec<(SimTime, Vec<(u32, MachineId)>)> = Vec::new();
         for (place, (at, _)) in moments {
-            let able = self.able(&notes, place);
+            let able = self.writable_masters(&notes, place);
             let pair = if able.len() < 2 { Vec::new() } else { able[able.len() - 2..].to_vec() };
             if states.last().is_none_or(|(_, last)| *last != pair) {
-                // States that lasted no time are forgotten, but they part what is before and behind them.
+                // A state of zero length is dropped, but still separates the states before and after it.
                 states.push((*at, pair));
             }
         }
@@ -536,27 +550,27 @@ impl<'a> Recount<'a> {
     }
 
     fn node(&self, machine: MachineId) -> NodeMetrics {
-        let mut figures = NodeMetrics::default();
+        let mut metrics = NodeMetrics::default();
         let changes: Vec<_> = self.statuses(machine).map(|(_, at, status)| (at, status == Status::Up)).collect();
         let ends = changes.iter().skip(1).map(|(at, _)| *at).chain([self.now]);
         let born = changes.iter().position(|(_, up)| *up).unwrap_or(changes.len());
         let (mut repairs, mut repaired_us, mut failing) = (0, 0, 0);
         for ((from, up), to) in changes.iter().zip(ends).skip(born) {
             if *up {
-                figures.up_us += to.since(*from);
+                metrics.up_us += to.since(*from);
                 repaired_us += std::mem::take(&mut failing);
             } else {
-                figures.down_us += to.since(*from);
+                metrics.down_us += to.since(*from);
                 failing += to.since(*from);
             }
         }
         for pair in changes[born..].windows(2) {
-            figures.failures += u32::from(pair[0].1 && !pair[1].1);
+            metrics.failures += u32::from(pair[0].1 && !pair[1].1);
             repairs += u64::from(!pair[0].1 && pair[1].1);
         }
-        figures.mttf_us = (figures.failures > 0).then(|| figures.up_us / u64::from(figures.failures));
-        figures.mttr_us = (repairs > 0).then(|| repaired_us / repairs);
-        figures
+        metrics.mttf_us = (metrics.failures > 0).then(|| metrics.up_us / u64::from(metrics.failures));
+        metrics.mttr_us = (repairs > 0).then(|| repaired_us / repairs);
+        metrics
     }
 }
 
@@ -564,16 +578,16 @@ fn is_leased(config: &Config) -> bool {
     config.nodes.fencing.lease.is_some() || config.cluster().is_some_and(|cluster| cluster.workers.claim.checked)
 }
 
-/// All instants at which a span begins or ends, and now.
-fn cuts<'a>(spans: impl IntoIterator<Item = &'a Span>, now: SimTime) -> Vec<SimTime> {
-    let mut cuts: Vec<SimTime> = spans.into_iter().flat_map(|(from, to)| [*from, to.unwrap_or(now)]).collect();
-    cuts.push(now);
-    cuts.sort();
-    cuts.dedup();
-    cuts
+/// Returns all instants at which a span begins or ends, and the present.
+fn boundaries<'a>(spans: impl IntoIterator<Item = &'a Span>, now: SimTime) -> Vec<SimTime> {
+    let mut boundaries: Vec<SimTime> = spans.into_iter().flat_map(|(from, to)| [*from, to.unwrap_or(now)]).collect();
+    boundaries.push(now);
+    boundaries.sort();
+    boundaries.dedup();
+    boundaries
 }
 
-/// Whether a span of time covers what lies between two cuts.
+/// Whether a span covers the interval between two boundaries.
 fn covers((from, to): &Span, between: &[SimTime]) -> bool {
     *from <= between[0] && to.is_none_or(|to| to >= between[1])
 }

@@ -1,8 +1,8 @@
 //! The metrics of one shard: a replicated log, its masters, and the clients of its keys.
 //!
-//! Each shard is measured as a separate service. Its `Account` sees all machines and faults, the notes of the shard's
+//! Each shard is measured as a separate service. Its `ShardRecorder` sees all machines and faults, the notes of the shard's
 //! replicas, client requests for its keys, and the balancers' routes to it. A system that is not a cluster has one
-//! shard. Lists of events go into the [`Books`] that all shards share.
+//! shard. Lists of events go into the [`Records`] that all shards share.
 
 mod notes;
 mod outages;
@@ -11,26 +11,26 @@ use std::rc::Rc;
 
 use ha_lab_sim::{Micros, SimTime, Status};
 
-use super::books::Books;
 use super::faults::Faults;
 use super::history::History;
 use super::incident::Incident;
 #[cfg(doc)]
 use super::incident::Remedy;
 use super::metrics::{Reads, Writes};
+use super::ownership::Ownership;
 use super::probe::Health;
 use super::promotions::Promotions;
+use super::records::Records;
 use super::responses::Responses;
-use super::service::{Opening, Sites};
-use super::split_brain::Seats;
-use super::tenure::Tenure;
+use super::service::{ClientGroups, Onset};
+use super::split_brain::NodeViews;
 use crate::ha::config::ReplicationMode;
 use crate::ha::shape::Decider;
 use crate::ha::{Config, Part};
 
 /// Totals of the outages that have ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Closed {
+pub(super) struct OutageTotals {
     /// Count and total duration by what ended the outage, in the order of [`Remedy::ALL`].
     pub(super) ended_by: [(u64, Micros); 3],
     pub(super) longest_us: Micros,
@@ -41,17 +41,17 @@ pub(super) struct Closed {
 
 /// The outage in progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Open {
+pub(super) struct OpenOutage {
     /// How the outage began.
-    opening: Opening,
-    /// The outage's record in `Books`. `number` is its number there.
+    onset: Onset,
+    /// The outage's record in `Records`. `number` is its number there.
     pub(super) incident: Rc<Incident>,
     number: u64,
 }
 
 /// Records the metrics of one shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Account {
+pub(super) struct ShardRecorder {
     shard: u8,
     parts: Rc<[Part]>,
     mode: ReplicationMode,
@@ -62,14 +62,14 @@ pub(super) struct Account {
     now: SimTime,
     statuses: Vec<Option<Status>>,
     faults: Faults,
-    pub(super) sites: Sites,
+    pub(super) groups: ClientGroups,
     promotions: Promotions,
-    pub(super) seats: Seats,
+    pub(super) nodes: NodeViews,
     /// The shard's owner according to the manager. `None` without a manager.
-    pub(super) tenure: Option<Tenure>,
+    pub(super) ownership: Option<Ownership>,
     history: History,
-    pub(super) open: Option<Open>,
-    pub(super) closed: Closed,
+    pub(super) open: Option<OpenOutage>,
+    pub(super) closed: OutageTotals,
     /// The write counts, except for lost writes, which `history` counts.
     writes: Writes,
     pub(super) reads: Reads,
@@ -82,7 +82,7 @@ pub(super) struct Account {
     worst_loss: u64,
 }
 
-impl Account {
+impl ShardRecorder {
     /// Creates the account of a shard before the run. `lead` is the kind of probe that decides whether it is down.
     pub(super) fn new(config: &Config, parts: &Rc<[Part]>, shard: u8, lead: usize) -> Self {
         let shape = config.shape();
@@ -95,16 +95,16 @@ impl Account {
             now: SimTime::ZERO,
             statuses: vec![None; parts.len()],
             faults: Faults::default(),
-            sites: Sites::new(config.layout.clients.len(), lead, config.clients.reads_anywhere),
+            groups: ClientGroups::new(config.layout.clients.len(), lead, config.clients.reads_anywhere),
             promotions: Promotions::default(),
-            seats: Seats::new(config, shard),
-            tenure: shape.is_managed().then(Tenure::default),
+            nodes: NodeViews::new(config, shard),
+            ownership: shape.is_managed().then(Ownership::default),
             history: History::default(),
             by_epoch: config.nodes.fencing.epochs
                 || !matches!(shape.decider, Decider::Standby | Decider::Operator)
                 || config.layout.storage.is_some(),
             open: None,
-            closed: Closed::default(),
+            closed: OutageTotals::default(),
             writes: Writes::default(),
             reads: Reads::default(),
             responses: Default::default(),
@@ -119,10 +119,10 @@ impl Account {
     }
 
     /// Whether a fault has been injected, and no probe has shown its effect yet.
-    pub(super) fn is_unsure(&self) -> bool {
-        let is_unknown = self.faults.newest().is_some_and(|fault| !self.sites.know_since(fault.at));
+    pub(super) fn awaits_probe(&self) -> bool {
+        let is_unknown = self.faults.newest().is_some_and(|fault| !self.groups.has_result_since(fault.at));
         // The shard is down, but an outage is recorded only when all client groups agree on its start.
-        is_unknown || self.open.is_none() && self.sites.looks(self.now) == Health::Down
+        is_unknown || self.open.is_none() && self.groups.current_health(self.now) == Health::Down
     }
 
     /// Returns the length of the longest outage up to `now`.
@@ -142,7 +142,7 @@ impl Account {
     }
 
     /// Records the shard's current split brain, if any.
-    pub(super) fn book_split(&self, books: &mut Books) {
-        books.splits.follow(self.now, self.shard, self.seats.open());
+    pub(super) fn record_split_brain(&self, records: &mut Records) {
+        records.split_brains.follow(self.now, self.shard, self.nodes.open());
     }
 }

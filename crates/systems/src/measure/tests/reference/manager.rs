@@ -2,11 +2,11 @@
 
 use ha_lab_sim::Event;
 
-use super::Recount;
+use super::Reference;
 use crate::ha::cluster::registry;
 use crate::ha::note::Note;
 
-impl Recount<'_> {
+impl Reference<'_> {
     /// Returns the shard's initial replicas.
     pub(super) fn first_holders(&self) -> u8 {
         let data = self.config.layout.data.len();

@@ -25,7 +25,7 @@ pub const MS: Micros = 1_000;
 pub const S: Micros = 1_000 * MS;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Stand;
+pub struct TestSystem;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Actor {
@@ -49,7 +49,7 @@ pub struct Client {
     pub renewed: u32,
 }
 
-impl System for Stand {
+impl System for TestSystem {
     type Config = Rc<Config>;
     type Process = Actor;
     type Message = Message;
@@ -96,9 +96,9 @@ impl System for Stand {
     }
 }
 
-impl Process<Stand> for Actor {
-    fn step(&mut self, now: LocalTime, input: Input<Stand>, _: &mut Rng, out: &mut Outbox<Stand>) {
-        // The processes belong to another family: an outbox of theirs goes on where this one's tickets stand.
+impl Process<TestSystem> for Actor {
+    fn step(&mut self, now: LocalTime, input: Input<TestSystem>, _: &mut Rng, out: &mut Outbox<TestSystem>) {
+        // The processes belong to another `System`, so they need their own outbox, which continues this one's tickets.
         let mut inner = Outbox::<Ha>::detached();
         while inner.next_ticket() < out.next_ticket() {
             inner.persist(Write::Provisioned);
@@ -126,7 +126,7 @@ impl Process<Stand> for Actor {
     }
 }
 
-fn translated(input: Input<Stand>) -> Input<Ha> {
+fn translated(input: Input<TestSystem>) -> Input<Ha> {
     match input {
         Input::Start => Input::Start,
         Input::Message { from, wire, body } => Input::Message { from, wire, body },
@@ -141,10 +141,10 @@ fn translated(input: Input<Stand>) -> Input<Ha> {
 
 impl Client {
     fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
-        let news = self.registrar.step(now, input, first, out);
-        self.lost += u32::from(news.lost);
-        self.renewed += u32::from(news.renewed);
-        if news.map {
+        let update = self.registrar.step(now, input, first, out);
+        self.lost += u32::from(update.lost);
+        self.renewed += u32::from(update.renewed);
+        if update.map {
             self.shown.push(self.registrar.map().revision());
         }
         match input {
@@ -160,31 +160,31 @@ impl Client {
 
 /// The kind of manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Like {
+pub enum Flavor {
     Etcd,
     Zookeeper,
 }
 
 /// A running test harness.
-pub struct Lab {
-    pub world: World<Stand>,
-    pub events: Vec<(SimTime, Event<Stand>)>,
+pub struct Harness {
+    pub world: World<TestSystem>,
+    pub events: Vec<(SimTime, Event<TestSystem>)>,
     pub workers: usize,
     pub members: usize,
 }
 
 /// Returns a configuration with a 3 s TTL, a keep-alive every second, 200 ms ticks, and an election timeout of about 1
 /// s.
-pub fn config(like: Like, workers: usize, spares: u8, members: usize) -> Config {
+pub fn config(flavor: Flavor, workers: usize, spares: u8, members: usize) -> Config {
     let layout = Layout::new(workers, false, 0, false, false, false, 0).with_balancers(1).with_members(members);
-    let protocol = match like {
-        Like::Etcd => Protocol::Raft(raft::Config::etcd()),
-        Like::Zookeeper => {
+    let protocol = match flavor {
+        Flavor::Etcd => Protocol::Raft(raft::Config::etcd()),
+        Flavor::Zookeeper => {
             let all = zab::Members::of(layout.members.iter().copied());
             Protocol::Zab(zab::Config { tick_us: 200 * MS, ..zab::Config::zookeeper(all) })
         }
     };
-    let wire = if like == Like::Etcd { Wire::Datagram } else { Wire::Connection };
+    let wire = if flavor == Flavor::Etcd { Wire::Datagram } else { Wire::Connection };
     let manager = EnsembleConfig {
         protocol,
         wire,
@@ -230,10 +230,10 @@ pub fn config(like: Like, workers: usize, spares: u8, members: usize) -> Config 
     }
 }
 
-impl Lab {
+impl Harness {
     /// Three workers, one balancer, three members.
-    pub fn new(like: Like, seed: u64) -> Self {
-        Self::of(config(like, 3, 0, 3), seed, (MS, 5 * MS))
+    pub fn new(flavor: Flavor, seed: u64) -> Self {
+        Self::of(config(flavor, 3, 0, 3), seed, (MS, 5 * MS))
     }
 
     pub fn of(config: Config, seed: u64, (latency_lo_us, latency_hi_us): (Micros, Micros)) -> Self {
@@ -258,12 +258,12 @@ impl Lab {
     pub fn until(&mut self, what: &str, holds: impl Fn(&Self) -> bool) {
         let end = self.world.now().after(30 * S);
         while !holds(self) {
-            assert!(self.world.now() < end, "{what}: never\n{}", self.tell());
+            assert!(self.world.now() < end, "{what}: never\n{}", self.format_events());
             self.run(MS);
         }
     }
 
-    pub fn apply(&mut self, fault: Fault<Stand>) {
+    pub fn apply(&mut self, fault: Fault<TestSystem>) {
         self.world.apply(Origin::Hand, &fault, &mut self.events);
     }
 
@@ -308,24 +308,24 @@ impl Lab {
 
     /// Like `newest`, but panics if no member is alive.
     pub fn registry(&self) -> Rc<Registry> {
-        self.newest().expect("somebody lives")
+        self.newest().expect("a member is running")
     }
 
     /// Returns the registry's trace notes, with time and machine.
-    pub fn said(&self) -> impl Iterator<Item = (SimTime, MachineId, Note)> {
+    pub fn notes(&self) -> impl Iterator<Item = (SimTime, MachineId, Note)> {
         self.events.iter().filter_map(|(at, event)| match event {
-            Event::Note { machine, note: note::Note::Registry(said), .. } => Some((*at, *machine, *said)),
+            Event::Note { machine, note: note::Note::Registry(note), .. } => Some((*at, *machine, *note)),
             _ => None,
         })
     }
 
     /// Returns the time of the first matching note.
     pub fn when(&self, is: impl Fn(&Note) -> bool) -> Option<SimTime> {
-        self.said().find(|(_, _, said)| is(said)).map(|(at, ..)| at)
+        self.notes().find(|(_, _, note)| is(note)).map(|(at, ..)| at)
     }
 
     /// Formats all events except messages, for a test failure.
-    pub fn tell(&self) -> String {
+    pub fn format_events(&self) -> String {
         let notes = self.events.iter().filter(|(_, event)| matches!(event, Event::Note { .. } | Event::Machine { .. }));
         notes.map(|(at, event)| format!("{:>9} {event:?}", at.us())).collect::<Vec<_>>().join("\n")
     }

@@ -2,60 +2,60 @@
 
 use ha_lab_sim::{MachineId, SimTime, Status};
 
-use super::super::books::{Books, Failover};
 use super::super::promotions::Promotion;
+use super::super::records::{Failover, Records};
 use super::super::service::{READS, WRITES};
-use super::Account;
+use super::ShardRecorder;
 use crate::ha::Part;
 use crate::ha::cluster::{raft, zab};
 use crate::ha::limits::SEATS;
 use crate::ha::message::{OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{AgentNote, Note, Outcome, StepDown};
 
-impl Account {
-    pub(in super::super) fn note(&mut self, at: SimTime, machine: MachineId, note: &Note, books: &mut Books) {
+impl ShardRecorder {
+    pub(in super::super) fn note(&mut self, at: SimTime, machine: MachineId, note: &Note, records: &mut Records) {
         self.now = at;
         match *note {
             Note::Issued { id, kind, key } => self.issued(at, id, kind, key),
             Note::Finished { id, kind, key, outcome, version } => {
                 if id.canary {
-                    let kind = canary(kind);
-                    self.sites.detector(id.site, kind).finished(at, id.ordinal, outcome == Outcome::Done);
-                    self.collect(id.site, kind);
+                    let kind = probe_index(kind);
+                    self.groups.detector(id.site, kind).finished(at, id.ordinal, outcome == Outcome::Done);
+                    self.collect_transitions(id.site, kind);
                 } else if kind == OpKind::Read {
                     self.read_finished(id, outcome, version);
                 } else {
-                    self.write_finished(id, kind, key, outcome, version, books);
+                    self.write_finished(id, kind, key, outcome, version, records);
                 }
             }
             Note::Acknowledged { id, .. } if id.canary => {
                 self.acts_as_master(at, machine);
-                let by = self.data_index(machine).map_or(machine, |node| self.seats.serves_for(node));
-                self.sites.detector(id.site, WRITES).acknowledged(id.ordinal, by);
+                let by = self.data_index(machine).map_or(machine, |node| self.nodes.serves_for(node));
+                self.groups.detector(id.site, WRITES).acknowledged(id.ordinal, by);
             }
             Note::Acknowledged { id, pos, .. } => {
                 let stale = self.acts_as_master(at, machine);
-                let beside = self.data_index(machine).is_some_and(|node| self.seats.is_beside(node));
-                self.history.acknowledged(machine, id, pos, (beside, stale));
+                let dual_master = self.data_index(machine).is_some_and(|node| self.nodes.has_other_master(node));
+                self.history.acknowledged(machine, id, pos, (dual_master, stale));
             }
             Note::Routed { to, .. } | Note::Tries { node: to } => match self.parts[machine.index()] {
                 Part::Proxy(_) => self.promotions.routed_by_proxy(at, to),
                 Part::Balancer(balancer) => self.promotions.routed_by_balancer(at, to, balancer),
-                Part::Client(site) => self.promotions.routed_by_site(at, to, site, self.sites.count()),
+                Part::Client(site) => self.promotions.routed_by_client(at, to, site, self.groups.count()),
                 _ => {}
             },
             // A pool has no failover, so detection is when the balancer takes a worker out.
             Note::Health { up: false, .. } | Note::Ejected { .. }
                 if matches!(self.parts[machine.index()], Part::Balancer(_)) =>
             {
-                self.promotions.noticed(at);
-                self.noticed(at, books);
+                self.promotions.problem_detected(at);
+                self.outage_detected(at, records);
             }
             _ => {
                 if let Some(node) = self.data_index(machine) {
-                    self.data_note(at, machine, node, note, books);
+                    self.data_note(at, machine, node, note, records);
                 } else if let Note::Reserved { epoch, .. } = *note {
-                    self.seats.reserved(at, epoch);
+                    self.nodes.reserved(at, epoch);
                 }
             }
         }
@@ -65,89 +65,95 @@ impl Account {
     pub(in super::super) fn acts_as_master(&mut self, at: SimTime, machine: MachineId) -> bool {
         self.now = at;
         let Some(node) = self.data_index(machine) else { return false };
-        self.seats.acts_as_master(at, node);
-        self.tenure.as_mut().is_some_and(|tenure| tenure.acts(node))
+        self.nodes.acts_as_master(at, node);
+        self.ownership.as_mut().is_some_and(|ownership| ownership.acts(node))
     }
 
     /// Records that the manager found a worker's lease expired. If the worker was master, this is the detection of its
     /// failure.
-    pub(in super::super) fn lease_expired(&mut self, at: SimTime, by: MachineId, worker: u8, books: &mut Books) {
+    pub(in super::super) fn lease_expired(&mut self, at: SimTime, by: MachineId, worker: u8, records: &mut Records) {
         if let Some(machine) = self.machine_of(worker) {
-            self.missed(at, by, machine, books);
+            self.master_suspected(at, by, machine, records);
         }
     }
 
     /// Records that the manager or a Sentinel suspects the master of the client data.
-    pub(in super::super) fn missed(&mut self, at: SimTime, by: MachineId, machine: MachineId, books: &mut Books) {
+    pub(in super::super) fn master_suspected(
+        &mut self,
+        at: SimTime,
+        by: MachineId,
+        machine: MachineId,
+        records: &mut Records,
+    ) {
         self.now = at;
         if self.promotions.newest().is_some_and(|(master, _)| master == machine) {
             let runs = self.statuses[machine.index()] == Some(Status::Up);
-            self.promotions.lease_expired(at, machine, runs && self.faults.is_well(by, machine));
-            self.noticed(at, books);
+            self.promotions.lease_expired(at, machine, runs && self.faults.is_unaffected(by, machine));
+            self.outage_detected(at, records);
         }
     }
 
     /// Records that a suspected master is responding again, so that the suspicion causes no promotion.
-    pub(in super::super) fn found_again(&mut self, machine: MachineId) {
-        self.promotions.found_again(machine);
+    pub(in super::super) fn suspicion_cleared(&mut self, machine: MachineId) {
+        self.promotions.suspicion_cleared(machine);
     }
 
     /// Records that a worker's lease, and with it its ownership, has been revoked.
     pub(in super::super) fn lease_revoked(&mut self, worker: u8) {
-        if let Some(tenure) = &mut self.tenure {
-            tenure.revoked(worker.into());
+        if let Some(ownership) = &mut self.ownership {
+            ownership.revoked(worker.into());
         }
     }
 
     /// Records that the manager has assigned the shard to a worker.
     pub(in super::super) fn assigned(&mut self, worker: u8, token: u32) {
-        if let Some(tenure) = &mut self.tenure {
-            tenure.assigned(worker.into(), token);
+        if let Some(ownership) = &mut self.ownership {
+            ownership.assigned(worker.into(), token);
         }
     }
 
     /// Records that a worker keeps the shard without a lease, which is not a detected failure.
-    pub(in super::super) fn spared(&mut self, worker: u8, token: u32) {
+    pub(in super::super) fn kept_without_lease(&mut self, worker: u8, token: u32) {
         self.assigned(worker, token);
-        self.promotions.spared();
+        self.promotions.kept_without_lease();
     }
 
     /// Records that a node of the system has detected the outage.
-    fn noticed(&mut self, at: SimTime, books: &mut Books) {
-        self.amend(books, |incident| {
+    fn outage_detected(&mut self, at: SimTime, records: &mut Records) {
+        self.update_outage(records, |incident| {
             incident.noticed.get_or_insert(at);
         });
     }
 
     /// Updates the shard's ownership from a note, if a manager assigns it.
-    fn follow_tenure(&mut self, node: usize, note: &Note) {
-        let Some(tenure) = &mut self.tenure else { return };
+    fn update_ownership(&mut self, node: usize, note: &Note) {
+        let Some(ownership) = &mut self.ownership else { return };
         match *note {
-            Note::Decided { epoch, .. } | Note::BecameMaster { epoch, .. } => tenure.taken_up(node, epoch),
-            Note::SteppedDown { .. } | Note::Follows { .. } => tenure.stopped(node),
+            Note::Decided { epoch, .. } | Note::BecameMaster { epoch, .. } => ownership.taken_over(node, epoch),
+            Note::SteppedDown { .. } | Note::Follows { .. } => ownership.stopped(node),
             _ => {}
         }
     }
 
-    fn data_note(&mut self, at: SimTime, machine: MachineId, node: usize, note: &Note, books: &mut Books) {
-        self.follow_tenure(node, note);
+    fn data_note(&mut self, at: SimTime, machine: MachineId, node: usize, note: &Note, records: &mut Records) {
+        self.update_ownership(node, note);
         match *note {
             // A master that suspects and fences a standby is not starting a promotion.
-            Note::Suspected { .. } if self.seats.is_master(node) => {}
+            Note::Suspected { .. } if self.nodes.is_master(node) => {}
             // Under a manager, a node's own suspicion leads to no promotion.
-            Note::Suspected { .. } | Note::NoMaster { .. } if self.tenure.is_some() => {}
+            Note::Suspected { .. } | Note::NoMaster { .. } if self.ownership.is_some() => {}
             Note::MasterStopped { .. } => {
                 self.promotions.suspected(at, node, false);
-                self.noticed(at, books);
+                self.outage_detected(at, records);
             }
             Note::Agent(AgentNote::Crashed) => {
-                self.promotions.given_up(node);
-                self.seats.turns_away(at, node);
+                self.promotions.reset_attempt(node);
+                self.nodes.rejects_entries(at, node);
             }
             // A restart in place counts as repair. A failover begins only when the agent gives the restart up.
             Note::Agent(AgentNote::ReleasesLock) => {
                 self.promotions.lease_expired(at, machine, false);
-                self.noticed(at, books);
+                self.outage_detected(at, records);
             }
             Note::Agent(AgentNote::Started) => {
                 self.faults.machine_up(at, machine, false);
@@ -155,62 +161,62 @@ impl Account {
             }
             Note::Suspected { master, .. } => {
                 let runs = self.statuses[master.index()] == Some(Status::Up);
-                self.promotions.suspected(at, node, runs && self.faults.is_well(machine, master));
-                self.noticed(at, books);
+                self.promotions.suspected(at, node, runs && self.faults.is_unaffected(machine, master));
+                self.outage_detected(at, records);
             }
             Note::NoMaster { .. } => self.promotions.suspected(at, node, false),
             Note::Trusted { master } => {
-                self.promotions.given_up(node);
-                self.seats.trusts(at, node, master);
+                self.promotions.reset_attempt(node);
+                self.nodes.trusts(at, node, master);
             }
             Note::Canvassing { epoch, .. } | Note::Voted { epoch, why: Refusal::None, .. } => {
-                self.seats.promised(at, node, epoch);
+                self.nodes.voted(at, node, epoch);
             }
             Note::Decided { .. } => {
                 self.promotions.decided(at, node);
-                self.seats.turns_away(at, node);
+                self.nodes.rejects_entries(at, node);
             }
             Note::Fenced { by, .. } => self.promotions.fenced(at, node, by),
-            Note::BecameMaster { epoch, base, .. } => self.became_master(at, machine, (node, epoch, base), books),
+            Note::BecameMaster { epoch, base, .. } => self.became_master(at, machine, (node, epoch, base), records),
             Note::SteppedDown { why, .. } => {
-                self.seats.stepped_down(at, node);
+                self.nodes.stepped_down(at, node);
                 if !matches!(why, StepDown::Outranked | StepDown::Restore) {
-                    self.look_for_log(); // otherwise it may become master again at once
+                    self.choose_surviving_log(); // otherwise it may become master again at once
                 }
             }
             Note::Follows { master, epoch } => {
                 if self.has_sentinels {
-                    self.undo_failover(at, machine, (master, epoch), books);
+                    self.undo_failover(at, machine, (master, epoch), records);
                 }
-                self.promotions.given_up(node);
-                self.seats.follows(at, node, master, epoch);
+                self.promotions.reset_attempt(node);
+                self.nodes.follows(at, node, master, epoch);
                 if !self.fences {
-                    self.seats.has_data(node, true); // members of an ensemble get data as they follow
+                    self.nodes.has_data(node, true); // members of an ensemble get data as they follow
                 }
-                self.look_for_log();
+                self.choose_surviving_log();
             }
-            Note::Copying { .. } => self.seats.copies(at, node, true),
+            Note::Copying { .. } => self.nodes.set_resyncing(at, node, true),
             Note::CaughtUp { .. } | Note::Copied { .. } => {
-                self.seats.has_data(node, true);
-                self.seats.copies(at, node, false);
+                self.nodes.has_data(node, true);
+                self.nodes.set_resyncing(at, node, false);
             }
             Note::Raft(raft::Note::BecameLeader { term, last }) => {
                 let base = Pos { epoch: last.term, index: last.index };
-                self.history.begun(machine, term, base, self.seats.log_of(node));
+                self.history.start_branch(machine, term, base, self.nodes.log_of(node));
             }
-            Note::Zab(zab::Note::EpochAccepted { epoch }) => self.seats.promised(at, node, epoch),
+            Note::Zab(zab::Note::EpochAccepted { epoch }) => self.nodes.voted(at, node, epoch),
             Note::Repeated { twice, .. } => self.writes.repeated += u64::from(twice),
-            Note::InSyncSet { set } => self.seats.in_sync(at, node, set),
-            Note::Degraded { on, .. } => self.seats.degraded(at, node, on),
-            Note::ShortOfStandbys { on } => self.seats.short_of_standbys(at, node, on),
-            Note::Restoring { .. } => self.seats.turns_away(at, node),
+            Note::InSyncSet { set } => self.nodes.in_sync(at, node, set),
+            Note::Degraded { on, .. } => self.nodes.degraded(at, node, on),
+            Note::ShortOfStandbys { on } => self.nodes.short_of_standbys(at, node, on),
+            Note::Restoring { .. } => self.nodes.rejects_entries(at, node),
             Note::SwitchoverBegan { to } => {
                 self.promotions.switchover(at, to);
-                self.seats.takes_writes(at, node, false);
+                self.nodes.takes_writes(at, node, false);
             }
             Note::SwitchoverFailed { .. } => {
                 self.promotions.switchover_failed();
-                self.seats.takes_writes(at, node, true);
+                self.nodes.takes_writes(at, node, true);
             }
             _ => {}
         }
@@ -221,56 +227,56 @@ impl Account {
         at: SimTime,
         machine: MachineId,
         (node, epoch, base): (usize, u32, Pos),
-        books: &mut Books,
+        records: &mut Records,
     ) {
-        let inherited = self.seats.log_of(node);
+        let inherited = self.nodes.log_of(node);
         let replaced = self.promotions.newest().is_some_and(|(master, _)| master != machine);
         if self.has_sentinels && replaced && self.promotions.decided_at_start(node) {
             // Redis restarts in the role that it had. That makes a second master, but is no failover.
-            self.promotions.given_up(node);
-            self.history.begun(machine, epoch, base, inherited);
-            return self.seats.became_master(at, node, epoch);
+            self.promotions.reset_attempt(node);
+            self.history.start_branch(machine, epoch, base, inherited);
+            return self.nodes.became_master(at, node, epoch);
         }
-        let promotion = self.promotions.became_master(at, node, machine, epoch, self.sites.count());
+        let promotion = self.promotions.became_master(at, node, machine, epoch, self.groups.count());
         if self.has_sentinels {
             self.promotions.set_newest(machine, epoch);
         }
         let lost = self.history.promoted((machine, epoch), base, inherited, self.by_epoch && !self.has_sentinels);
-        self.seats.became_master(at, node, epoch);
-        let lost = self.has_lost(lost);
+        self.nodes.became_master(at, node, epoch);
+        let lost = self.record_loss(lost);
         if epoch > 1 {
-            self.record_failover(&promotion, lost, books);
+            self.record_failover(&promotion, lost, records);
         }
     }
 
     /// Handles a Sentinel turning the current master into a replica of an older one that is still running. This happens
     /// when the Sentinel that led a failover dies before it has told the others.
-    fn undo_failover(&mut self, at: SimTime, demoted: MachineId, (to, epoch): (MachineId, u32), books: &mut Books) {
+    fn undo_failover(&mut self, at: SimTime, demoted: MachineId, (to, epoch): (MachineId, u32), records: &mut Records) {
         let was_current = self.promotions.newest().is_some_and(|(master, _)| master == demoted);
-        let Some(node) = self.data_index(to).filter(|node| was_current && self.seats.is_master(*node)) else { return };
-        let promotion = self.promotions.became_master(at, node, to, epoch, self.sites.count());
+        let Some(node) = self.data_index(to).filter(|node| was_current && self.nodes.is_master(*node)) else { return };
+        let promotion = self.promotions.became_master(at, node, to, epoch, self.groups.count());
         self.promotions.set_newest(to, epoch);
-        let lost = self.history.left_to(to, epoch);
-        let lost = self.has_lost(lost);
-        self.record_failover(&promotion, lost, books);
+        let lost = self.history.revert_to(to, epoch);
+        let lost = self.record_loss(lost);
+        self.record_failover(&promotion, lost, records);
     }
 
     /// Records a promotion as a failover, unless the same node was master before.
-    fn record_failover(&self, promotion: &Promotion, lost: u64, books: &mut Books) {
+    fn record_failover(&self, promotion: &Promotion, lost: u64, records: &mut Records) {
         let Promotion { at, epoch, from, to, planned, .. } = *promotion;
         if from.is_none_or(|from| from == to) {
             return;
         }
         let shard = self.shard;
-        books.failed_over(Failover { shard, at, epoch, from, to, planned, outage: None, lost });
+        records.record_failover(Failover { shard, at, epoch, from, to, planned, outage: None, lost });
         if let Some(open) = &self.open {
             let since = self.related_since(open.incident.fault_at, open.incident.started);
-            books.link_failovers(shard, open.number, since, at);
+            records.link_failovers(shard, open.number, since, at);
         }
     }
 
     /// Records the writes lost by a change of the surviving log, if there was one, and returns their number.
-    pub(super) fn has_lost(&mut self, by_another_log: Option<u64>) -> u64 {
+    pub(super) fn record_loss(&mut self, by_another_log: Option<u64>) -> u64 {
         if let Some(lost) = by_another_log {
             self.worst_loss = self.worst_loss.max(self.lost_now);
             self.lost_now = lost;
@@ -279,23 +285,23 @@ impl Account {
     }
 
     /// Switches to the remaining master's log when one of two masters has stopped.
-    pub(super) fn look_for_log(&mut self) {
-        if let (false, Some((master, epoch))) = (self.by_epoch, self.seats.ruler()) {
-            let lost = self.history.left_to(master, epoch);
-            self.has_lost(lost);
+    pub(super) fn choose_surviving_log(&mut self) {
+        if let (false, Some((master, epoch))) = (self.by_epoch, self.nodes.newest_master()) {
+            let lost = self.history.revert_to(master, epoch);
+            self.record_loss(lost);
         }
     }
 
     /// Records which data nodes (a bit set) hold the shard from now on.
     pub(in super::super) fn placed(&mut self, holders: u8) {
         for node in (0..SEATS).filter(|node| holders >> node & 1 == 0) {
-            self.seats.has_data(node, false);
+            self.nodes.has_data(node, false);
         }
     }
 
     fn issued(&mut self, at: SimTime, id: RequestId, kind: OpKind, key: u8) {
         if id.canary {
-            self.sites.detector(id.site, canary(kind)).issued(at, id.ordinal);
+            self.groups.detector(id.site, probe_index(kind)).issued(at, id.ordinal);
         } else if kind != OpKind::Poison {
             self.history.issued(at, id, key);
         }
@@ -325,7 +331,7 @@ impl Account {
         key: u8,
         outcome: Outcome,
         version: Pos,
-        books: &mut Books,
+        records: &mut Records,
     ) {
         match outcome {
             Outcome::Done => self.writes.acked += 1,
@@ -341,12 +347,12 @@ impl Account {
         self.writes.by_stale_holders += u64::from(self.history.is_by_stale_holder(id, version));
         if self.history.written(id, key, version) {
             self.lost_now += 1;
-            books.lost_by(self.shard, self.history.leader());
+            records.attribute_loss(self.shard, self.history.leader());
         }
     }
 }
 
 /// Returns the index of a kind of probe.
-fn canary(kind: OpKind) -> usize {
+fn probe_index(kind: OpKind) -> usize {
     if kind == OpKind::Read { READS } else { WRITES }
 }

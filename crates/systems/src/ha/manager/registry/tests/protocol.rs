@@ -23,12 +23,12 @@ fn record(registry: &mut Registry, shard: u8, members: u8) -> Outcome {
 
 fn hand_over(registry: &mut Registry, shard: u8) -> Revision {
     let known = *registry.shard(shard).expect("there is one");
-    let to = known.successor.expect("somebody is to take over");
+    let to = known.successor.expect("the shard has a successor");
     done(registry, RegistryCommand::HandOver { shard, token: known.token, to })
 }
 
 #[test]
-fn a_warm_cluster_has_its_shards_dealt_out() {
+fn a_warm_cluster_starts_with_its_shards_assigned() {
     let registry = Registry::of(4, 1, 3, 2, true).started(3);
     assert_eq!((registry.revision(), owners(&registry)), (1, vec![Some(0), Some(1), Some(2)]));
     let holders: Vec<_> = registry.shards().iter().map(|shard| shard.holders).collect();
@@ -39,64 +39,64 @@ fn a_warm_cluster_has_its_shards_dealt_out() {
 }
 
 #[test]
-fn a_cold_cluster_gives_shards_to_those_who_come() {
+fn a_cold_cluster_assigns_shards_as_workers_register() {
     let mut registry = Registry::of(3, 0, 3, 2, true);
     assert_eq!(owners(&registry), [None; 3]);
     assert_eq!(done(&mut registry, RegistryCommand::Grant { worker: 1, lost: 0 }), 1);
-    assert_eq!(owners(&registry), [Some(1), Some(1), None], "what nobody holds who lives has to wait");
+    assert_eq!(owners(&registry), [Some(1), Some(1), None], "a shard without a live replica has no owner");
     done(&mut registry, RegistryCommand::Grant { worker: 2, lost: 0 });
     assert_eq!(owners(&registry), [Some(1), Some(1), Some(2)]);
     let moves: Vec<_> = registry.shards().iter().map(|shard| shard.successor).collect();
-    assert_eq!(moves, [None; 3], "two and one is even enough");
+    assert_eq!(moves, [None; 3], "two and one is balanced");
 }
 
 #[test]
-fn a_dead_owner_is_followed_by_one_who_has_everything_under_a_new_token() {
+fn an_in_sync_replica_replaces_a_dead_owner_under_a_new_token() {
     let mut registry = Registry::of(3, 0, 3, 2, true).started(3);
     assert_eq!(done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 }), 2);
     assert_eq!(owners(&registry), [Some(1), Some(1), Some(2)]);
     let shard = registry.shard(0).expect("there is one");
-    assert_eq!((shard.token, shard.holders), (2, 0b011), "the dead one stays a holder: it may be back soon");
+    assert_eq!((shard.token, shard.holders), (2, 0b011), "the dead worker keeps its replica, since it may return soon");
 }
 
 #[test]
-fn who_has_not_everything_never_becomes_owner() {
+fn an_out_of_sync_replica_never_becomes_owner() {
     let mut registry = Registry::of(3, 0, 1, 2, true).started(3);
     assert_ne!(record(&mut registry, 0, 0b001), Outcome::Refused, "the other holder has fallen behind");
     let before = registry.clone();
     done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
-    assert_eq!(owners(&registry), [None], "nobody else has all acknowledged writes");
-    let said = changes(&before, &registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
-    assert!(said.contains(&Note::Vacant { shard: 0, token: 1 }), "{said:?}");
+    assert_eq!(owners(&registry), [None], "no other replica has all acknowledged writes");
+    let notes = changes(&before, &registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
+    assert!(notes.contains(&Note::Vacant { shard: 0, token: 1 }), "{notes:?}");
     done(&mut registry, RegistryCommand::Grant { worker: 2, lost: 0 });
     assert_eq!(owners(&registry), [None]);
     let lease = done(&mut registry, RegistryCommand::Grant { worker: 0, lost: 0 });
     let shard = registry.shard(0).expect("there is one");
-    assert_eq!((shard.owner, shard.token), (Some(0), lease), "it waited for the one that has");
+    assert_eq!((shard.owner, shard.token), (Some(0), lease), "the shard waited for its in-sync replica");
 }
 
 #[test]
-fn without_in_sync_sets_who_takes_over_may_lack_something() {
+fn without_in_sync_sets_a_lagging_replica_may_take_over() {
     let mut registry = Registry::of(3, 0, 1, 2, false).started(3);
     done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
     assert_eq!(owners(&registry), [Some(1)], "however far behind it was");
 }
 
 #[test]
-fn an_empty_newcomer_takes_over_only_from_an_owner_that_says_so() {
+fn an_empty_new_replica_takes_over_only_by_handover() {
     let mut registry = Registry::of(2, 0, 1, 1, false).started(2);
     done(&mut registry, RegistryCommand::Drain { worker: 0, on: true });
     assert_eq!(registry.shard(0).map(|shard| (shard.holders, shard.successor)), Some((0b11, Some(1))));
     let mut dies = registry.clone();
     done(&mut dies, RegistryCommand::Revoke { worker: 0, lease: 1 });
-    assert_eq!(owners(&dies), [None], "the other one may have nothing at all");
+    assert_eq!(owners(&dies), [None], "the new replica may be empty");
     hand_over(&mut registry, 0);
-    assert_eq!(owners(&registry), [Some(1)], "now it surely has everything");
+    assert_eq!(owners(&registry), [Some(1)], "after a handover it has all writes");
     assert!(registry.is_drained(0));
 }
 
 #[test]
-fn what_an_earlier_owner_asks_for_is_refused() {
+fn commands_of_a_previous_owner_are_refused() {
     let mut registry = Registry::of(3, 0, 1, 3, true).started(3);
     done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
     done(&mut registry, RegistryCommand::Grant { worker: 0, lost: 0 });
@@ -113,18 +113,18 @@ fn what_an_earlier_owner_asks_for_is_refused() {
 }
 
 #[test]
-fn a_set_that_comes_late_is_refused() {
+fn a_delayed_in_sync_set_is_refused() {
     let mut registry = Registry::of(3, 0, 1, 3, true).started(3);
     record(&mut registry, 0, 0b011);
     let late = InSync { epoch: 1, version: 0, members: 0b111 };
     assert_eq!(registry.apply(RegistryCommand::Record { shard: 0, token: 1, set: late, seen: 9 }), Outcome::Refused);
     for unsound in [0b110, 0b000, 0b1001] {
-        assert_eq!(record(&mut registry, 0, unsound), Outcome::Refused, "the owner is in it, and holders only");
+        assert_eq!(record(&mut registry, 0, unsound), Outcome::Refused, "a set contains the owner, and only replicas");
     }
 }
 
 #[test]
-fn what_is_repeated_changes_nothing() {
+fn repeated_commands_change_nothing() {
     let mut registry = Registry::of(3, 0, 1, 3, true).started(3);
     let first = done(&mut registry, RegistryCommand::Drain { worker: 2, on: true });
     let before = registry.clone();
@@ -133,7 +133,7 @@ fn what_is_repeated_changes_nothing() {
 }
 
 #[test]
-fn a_worker_that_registers_anew_owns_nothing_under_its_old_tokens() {
+fn a_worker_that_registers_again_loses_its_old_tokens() {
     let mut registry = Registry::of(3, 0, 3, 2, true).started(3);
     let lease = done(&mut registry, RegistryCommand::Grant { worker: 0, lost: 0 });
     let shard = registry.shard(0).expect("there is one");
@@ -141,7 +141,7 @@ fn a_worker_that_registers_anew_owns_nothing_under_its_old_tokens() {
 }
 
 #[test]
-fn a_worker_that_is_back_gets_its_share_by_being_handed_it() {
+fn a_returning_worker_gets_its_share_by_handover() {
     let mut registry = Registry::of(3, 0, 3, 3, true).started(3);
     done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
     for (shard, members) in [(0, 0b110), (1, 0b110), (2, 0b110)] {
@@ -169,31 +169,31 @@ fn a_spare_that_joins_is_given_data_first_and_then_a_shard() {
     assert_eq!(registry.shard(0).and_then(|shard| shard.successor), Some(2));
     hand_over(&mut registry, 0);
     let shard = registry.shard(0).expect("there is one");
-    assert_eq!((shard.owner, shard.holders.count_ones()), (Some(2), 2), "one copy too many is gone");
+    assert_eq!((shard.owner, shard.holders.count_ones()), (Some(2), 2), "the surplus replica is removed");
 }
 
 #[test]
-fn a_drained_worker_goes_without_a_trace_and_copies_stay_enough() {
+fn draining_a_worker_keeps_the_replication_factor() {
     let mut registry = Registry::of(3, 0, 1, 2, true).started(3);
     done(&mut registry, RegistryCommand::Drain { worker: 0, on: true });
     let shard = *registry.shard(0).expect("there is one");
     assert_eq!((shard.owner, shard.holders, shard.successor), (Some(0), 0b111, Some(1)));
     hand_over(&mut registry, 0);
-    assert!(!registry.is_drained(0), "the newcomer has not everything yet, and two copies are wanted");
+    assert!(!registry.is_drained(0), "the new replica is not in sync yet, and the replication factor is two");
     record(&mut registry, 0, 0b111);
     let shard = *registry.shard(0).expect("there is one");
     assert_eq!((shard.owner, shard.holders), (Some(1), 0b110));
     assert!(registry.is_drained(0));
     done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
-    assert_eq!(owners(&registry), [Some(1)], "nobody has noticed");
+    assert_eq!(owners(&registry), [Some(1)], "removing the drained worker affects no shard");
 }
 
 #[test]
-fn a_drained_worker_that_alone_has_everything_keeps_its_shard() {
+fn a_draining_worker_keeps_a_shard_that_has_no_other_in_sync_replica() {
     let mut registry = Registry::of(2, 0, 1, 1, true).started(2);
     done(&mut registry, RegistryCommand::Revoke { worker: 1, lease: 1 });
     done(&mut registry, RegistryCommand::Drain { worker: 0, on: true });
-    assert_eq!(owners(&registry), [Some(0)], "there is nobody to take over");
+    assert_eq!(owners(&registry), [Some(0)], "there is no successor");
     assert!(!registry.is_drained(0));
     done(&mut registry, RegistryCommand::Grant { worker: 1, lost: 0 });
     record(&mut registry, 0, 0b11);
@@ -202,7 +202,7 @@ fn a_drained_worker_that_alone_has_everything_keeps_its_shard() {
 }
 
 #[test]
-fn who_is_dead_for_good_is_replaced_when_it_is_drained() {
+fn draining_a_dead_worker_replaces_its_replicas() {
     let mut registry = Registry::of(3, 0, 1, 2, true).started(3);
     done(&mut registry, RegistryCommand::Revoke { worker: 1, lease: 1 });
     record(&mut registry, 0, 0b001);
@@ -215,36 +215,39 @@ fn who_is_dead_for_good_is_replaced_when_it_is_drained() {
 }
 
 #[test]
-fn who_registers_with_an_empty_disk_counts_for_nothing_until_it_is_recorded_again() {
+fn a_wiped_worker_is_out_of_sync_until_it_is_recorded_again() {
     let mut registry = Registry::of(2, 0, 1, 2, true).started(2);
     let before = registry.clone();
     let order = RegistryCommand::Grant { worker: 1, lost: 0b1 };
     let lease = done(&mut registry, order);
     assert_eq!(registry.shard(0).map(|shard| shard.in_sync.members), Some(0b01));
     assert!(changes(&before, &registry, order).contains(&Note::Emptied { worker: 1 }));
-    // The owner had asked for a set with it before it knew.
+    // The owner requested this set before it learned of the wiped disk.
     let set = InSync { epoch: 1, version: 7, members: 0b11 };
     assert_eq!(registry.apply(RegistryCommand::Record { shard: 0, token: 1, set, seen: lease - 1 }), Outcome::Refused);
     assert_ne!(registry.apply(RegistryCommand::Record { shard: 0, token: 1, set, seen: lease }), Outcome::Refused);
 }
 
 #[test]
-fn when_the_last_disk_with_everything_is_lost_the_shard_stays_without_owner() {
+fn a_shard_has_no_owner_after_its_last_in_sync_disk_is_lost() {
     let mut registry = Registry::of(2, 0, 2, 2, true).started(2);
     assert_ne!(record(&mut registry, 0, 0b01), Outcome::Refused, "the other holder has fallen behind");
     let before = registry.clone();
     let order = RegistryCommand::Grant { worker: 0, lost: 0b11 };
     done(&mut registry, order);
-    assert_eq!(owners(&registry), [None, Some(1)], "the other shard has a whole copy");
+    assert_eq!(owners(&registry), [None, Some(1)], "the other shard has an in-sync replica");
     assert!(registry.shards()[0].is_lost());
-    let said = changes(&before, &registry, order);
-    assert!(said.contains(&Note::Lost { shard: 0 }) && said.contains(&Note::Vacant { shard: 0, token: 1 }), "{said:?}");
+    let notes = changes(&before, &registry, order);
+    assert!(
+        notes.contains(&Note::Lost { shard: 0 }) && notes.contains(&Note::Vacant { shard: 0, token: 1 }),
+        "{notes:?}"
+    );
     done(&mut registry, RegistryCommand::Grant { worker: 1, lost: 0 });
-    assert_eq!(owners(&registry), [None, Some(1)], "nobody else becomes its owner by living longer");
+    assert_eq!(owners(&registry), [None, Some(1)], "an out-of-sync replica doesn't become owner by surviving");
 }
 
 #[test]
-fn where_an_owner_alone_acknowledges_nothing_the_old_one_still_has_everything() {
+fn in_strict_mode_the_previous_owner_stays_eligible() {
     for strict in [false, true] {
         let mut registry = Registry::of(2, 0, 1, 2, true).started(2);
         if strict {
@@ -252,16 +255,16 @@ fn where_an_owner_alone_acknowledges_nothing_the_old_one_still_has_everything() 
         }
         done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
         record(&mut registry, 0, 0b10);
-        assert_eq!(owners(&registry), [Some(1)], "it goes on alone, or waits for another");
+        assert_eq!(owners(&registry), [Some(1)], "the new owner continues alone, or waits for a standby");
         done(&mut registry, RegistryCommand::Grant { worker: 1, lost: 0b1 });
         assert_eq!(registry.shards()[0].is_lost(), !strict);
         done(&mut registry, RegistryCommand::Grant { worker: 0, lost: 0 });
-        assert_eq!(owners(&registry), [strict.then_some(0)], "nobody has to accept a loss where there is none");
+        assert_eq!(owners(&registry), [strict.then_some(0)], "no data is lost, so no loss has to be accepted");
     }
 }
 
 #[test]
-fn who_is_left_behind_while_others_go_on_is_not_eligible() {
+fn a_replica_that_misses_acknowledged_writes_is_not_eligible() {
     let mut registry = Registry::of(3, 0, 1, 3, true).strict().started(3);
     record(&mut registry, 0, 0b011);
     done(&mut registry, RegistryCommand::Revoke { worker: 1, lease: 1 });
@@ -272,28 +275,28 @@ fn who_is_left_behind_while_others_go_on_is_not_eligible() {
 }
 
 #[test]
-fn in_failsafe_mode_an_owner_keeps_what_the_others_hear_it_serve() {
+fn in_failsafe_mode_an_owner_keeps_shards_whose_replicas_hear_it() {
     let mut registry = Registry::of(3, 0, 3, 2, true).started(3);
     done(&mut registry, RegistryCommand::HandOver { shard: 2, token: 1, to: 0 });
     let before = registry.clone();
     let lapse = RegistryCommand::Lapse { worker: 0, lease: 1, heard: 0b001 };
     done(&mut registry, lapse);
     assert_eq!(owners(&registry), [Some(0), Some(1), Some(2)], "shard 2 has a new owner, shard 0 has not");
-    let said = changes(&before, &registry, lapse);
-    assert!(said.contains(&Note::Spared { shard: 0, worker: 0, token: 1 }), "{said:?}");
-    // It is back, and has been master all along: nothing changes for its clients.
+    let notes = changes(&before, &registry, lapse);
+    assert!(notes.contains(&Note::Spared { shard: 0, worker: 0, token: 1 }), "{notes:?}");
+    // The worker returns, having been master throughout, so nothing changes for its clients.
     let mut back = registry.clone();
     done(&mut back, RegistryCommand::Resume { worker: 0, lost: 0, reigns: 0b001 });
     assert_eq!(back.shard(0).map(|shard| (shard.owner, shard.token)), Some((Some(0), 1)));
-    // Or the others do not hear it any more.
+    // In the other case, the replicas stop hearing it.
     done(&mut registry, RegistryCommand::Lapse { worker: 0, lease: 0, heard: 0 });
     assert_eq!(owners(&registry), [Some(1), Some(1), Some(2)]);
     done(&mut registry, RegistryCommand::Resume { worker: 0, lost: 0, reigns: 0b001 });
-    assert_eq!(owners(&registry), [Some(1), Some(1), Some(2)], "what it has lost in the meantime it does not get back");
+    assert_eq!(owners(&registry), [Some(1), Some(1), Some(2)], "a shard that was reassigned is not returned");
 }
 
 #[test]
-fn who_has_stopped_for_a_successor_that_dies_takes_the_shard_back_under_a_new_token() {
+fn an_owner_resumes_under_a_new_token_if_its_successor_dies() {
     let mut registry = Registry::of(2, 0, 1, 2, true).started(2);
     done(&mut registry, RegistryCommand::Drain { worker: 0, on: true });
     done(&mut registry, RegistryCommand::Revoke { worker: 1, lease: 1 });
@@ -303,25 +306,25 @@ fn who_has_stopped_for_a_successor_that_dies_takes_the_shard_back_under_a_new_to
     assert_eq!(
         registry.apply(RegistryCommand::HandOver { shard: 0, token: 1, to: 1 }),
         Outcome::Refused,
-        "that came late"
+        "the handover arrived too late"
     );
 }
 
 #[test]
-fn without_in_sync_sets_the_one_that_is_known_to_have_most_takes_over() {
-    // Worker 2 is ahead of worker 1, as the leader has heard.
+fn without_in_sync_sets_the_most_up_to_date_replica_takes_over() {
+    // The keep-alives show that worker 2 is ahead of worker 1.
     let ahead = [0b100, 0, 0, 0];
     let mut registry = Registry::of(3, 0, 1, 3, false).started(3);
     registry.apply_knowing(RegistryCommand::Revoke { worker: 0, lease: 1 }, ahead);
     assert_eq!(owners(&registry), [Some(2)]);
-    // In sync is in sync: there it does not matter who is said to be ahead.
+    // With in-sync sets, the reported positions don't matter.
     let mut registry = Registry::of(3, 0, 1, 3, true).started(3);
     registry.apply_knowing(RegistryCommand::Revoke { worker: 0, lease: 1 }, ahead);
     assert_eq!(owners(&registry), [Some(1)]);
 }
 
 #[test]
-fn an_operator_may_have_a_lost_shard_begin_anew() {
+fn accepting_data_loss_gives_a_lost_shard_an_owner() {
     let mut registry = Registry::of(3, 0, 1, 2, true).started(3);
     let accept = RegistryCommand::AcceptLoss { shard: 0 };
     assert_eq!(registry.apply(accept), Outcome::Refused, "it has an owner");
@@ -332,21 +335,21 @@ fn an_operator_may_have_a_lost_shard_begin_anew() {
     let before = registry.clone();
     let token = match registry.apply_knowing(accept, [0b010, 0, 0, 0]) {
         Outcome::Done(token) => token,
-        Outcome::Refused => panic!("nobody owns it"),
+        Outcome::Refused => panic!("the shard has no owner"),
     };
     let shard = *registry.shard(0).expect("there is one");
     assert_eq!(
         (shard.owner, shard.token, shard.in_sync.members),
         (Some(1), token, 0b010),
-        "it has most of what is left"
+        "the most up-to-date replica is chosen"
     );
-    let said = changes(&before, &registry, accept);
-    assert!(said.contains(&Note::LossAccepted { shard: 0, worker: 1 }), "{said:?}");
-    assert!(said.contains(&Note::Assigned { shard: 0, worker: 1, token }), "{said:?}");
+    let notes = changes(&before, &registry, accept);
+    assert!(notes.contains(&Note::LossAccepted { shard: 0, worker: 1 }), "{notes:?}");
+    assert!(notes.contains(&Note::Assigned { shard: 0, worker: 1, token }), "{notes:?}");
 }
 
 #[test]
-fn where_no_holder_lives_a_lost_shard_begins_anew_with_nothing() {
+fn accepting_data_loss_without_a_live_replica_starts_an_empty_shard() {
     let mut registry = Registry::of(3, 0, 1, 1, true).started(3);
     done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
     assert_eq!(owners(&registry), [None], "it may come back");
@@ -354,26 +357,30 @@ fn where_no_holder_lives_a_lost_shard_begins_anew_with_nothing() {
     let shard = *registry.shard(0).expect("there is one");
     assert_eq!((shard.owner, shard.in_sync.members), (Some(1), 0b010));
     done(&mut registry, RegistryCommand::Grant { worker: 0, lost: 0 });
-    assert_eq!(owners(&registry), [Some(1)], "what comes back has been given up");
+    assert_eq!(owners(&registry), [Some(1)], "the returning replica is discarded");
     let mut nobody = Registry::of(3, 0, 1, 1, true);
     assert_eq!(nobody.heir(0, UNHEARD), None);
     assert_eq!(nobody.apply(RegistryCommand::AcceptLoss { shard: 0 }), Outcome::Refused);
 }
 
 #[test]
-fn a_sequence_number_is_never_given_twice_and_whoever_registers_anew_stands_at_the_end() {
+fn sequence_numbers_are_unique_and_a_new_registration_goes_last() {
     let mut registry = Registry::of(3, 0, 1, 3, true).with_sequences().started(3);
     let line = |registry: &Registry| -> Vec<_> { registry.workers().map(|(_, known)| known.sequence).collect() };
     assert_eq!(line(&registry), [Some(0), Some(1), Some(2)]);
     done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
     assert_eq!(owners(&registry), [Some(1)], "the lowest number that is left");
     done(&mut registry, RegistryCommand::Grant { worker: 0, lost: 0 });
-    assert_eq!(line(&registry), [Some(3), Some(1), Some(2)], "its node went with its session, and the counter goes on");
-    // All have everything again. With indexes worker 0 would be next; it is at the end of the line.
+    assert_eq!(
+        line(&registry),
+        [Some(3), Some(1), Some(2)],
+        "the znode is deleted with its session, and the counter is not reset"
+    );
+    // All replicas are in sync again. Worker 0 has the lowest index, but the highest sequence number.
     record(&mut registry, 0, 0b111);
     done(&mut registry, RegistryCommand::Revoke { worker: 1, lease: 1 });
     assert_eq!(owners(&registry), [Some(2)]);
-    // An order that is refused makes no node.
+    // A refused command creates no znode.
     let late = RegistryCommand::Record { shard: 0, token: 1, set: InSync::default(), seen: 0 };
     assert_eq!(registry.apply(late), Outcome::Refused);
     done(&mut registry, RegistryCommand::Grant { worker: 1, lost: 0 });

@@ -2,18 +2,18 @@
 
 use ha_lab_sim::{Event, MachineId, Status};
 
-use super::{Promotion, Recount};
+use super::{Promotion, Reference};
 use crate::ha::config::Decision;
 use crate::ha::note::{Note, StepDown};
 
-impl Recount<'_> {
+impl Reference<'_> {
     /// Returns the newest promotion before an event index.
     pub(super) fn newest(&self, place: usize) -> Option<Promotion> {
         self.promotions.iter().copied().filter(|p| p.place < place).max_by_key(|p| p.epoch)
     }
 
     /// Returns the nodes that believed they were master before an event index, in order of promotion.
-    pub(super) fn reigns(&self, place: usize) -> Vec<Promotion> {
+    pub(super) fn masters(&self, place: usize) -> Vec<Promotion> {
         let ends = |p: &Promotion| {
             let stops = self.notes().any(|(at, _, node, note)| {
                 let ends = matches!(note, Note::SteppedDown { .. } | Note::Follows { .. } | Note::BecameMaster { .. });
@@ -43,8 +43,8 @@ impl Recount<'_> {
                 Event::Note {
                     note: Note::BecameMaster { .. } | Note::SteppedDown { .. } | Note::Follows { .. },
                     ..
-                } => self.ruler(place + 1),
-                Event::Machine { machine, .. } if is_data(machine) => self.ruler(place + 1),
+                } => self.newest_master(place + 1),
+                Event::Machine { machine, .. } if is_data(machine) => self.newest_master(place + 1),
                 _ => None,
             };
             if let Some(now) = now.filter(|now| logs.last().is_none_or(|(_, last)| last.place != now.place)) {
@@ -54,7 +54,7 @@ impl Recount<'_> {
         logs
     }
 
-    fn ruler(&self, place: usize) -> Option<Promotion> {
-        self.reigns(place).into_iter().rfind(|p| self.status_before(p.node, place) == Some(Status::Up))
+    fn newest_master(&self, place: usize) -> Option<Promotion> {
+        self.masters(place).into_iter().rfind(|p| self.status_before(p.node, place) == Some(Status::Up))
     }
 }

@@ -5,7 +5,7 @@
 use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox, Rng};
 
 use super::message::{Message, Report};
-use crate::ha::message::Message as Any;
+use crate::ha::message::Message as HaMessage;
 use crate::ha::system::Ha;
 
 /// `SENTINEL_PING_PERIOD`.
@@ -15,7 +15,7 @@ pub(super) const INFO_US: Micros = 10_000_000;
 /// `sentinel_publish_period`.
 pub(super) const HELLO_US: Micros = 2_000_000;
 /// `sentinel_min_link_reconnect_period`.
-const CALL_AGAIN_US: Micros = 15_000_000;
+const RECONNECT_US: Micros = 15_000_000;
 
 /// The progress of reconfiguring a replica for its new master.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -38,12 +38,12 @@ pub struct Instance {
     pub machine: MachineId,
     /// Whether a connection is open or being opened.
     pub connected: bool,
-    called_at: LocalTime,
+    connected_at: LocalTime,
     /// When the oldest unanswered ping was sent (`act_ping_time`).
-    waits_since: Option<LocalTime>,
+    ping_pending_since: Option<LocalTime>,
     pinged_at: LocalTime,
     pub(super) answered_at: LocalTime,
-    greeted_at: Option<LocalTime>,
+    hello_at: Option<LocalTime>,
     /// Subjectively down.
     pub is_down: bool,
     /// When it was last found to be down.
@@ -51,12 +51,12 @@ pub struct Instance {
 
     /// For a node: its last `INFO` reply.
     pub report: Report,
-    pub(super) informed_at: Option<LocalTime>,
+    pub(super) info_at: Option<LocalTime>,
     /// When its reported role last changed. `master_at` is the same for its master.
     pub(super) role_at: LocalTime,
     pub(super) master_at: LocalTime,
     /// For a replica in a failover: the progress of its reconfiguration.
-    pub(super) moves: ReconfigState,
+    pub(super) reconfig: ReconfigState,
 
     /// For a Sentinel: whether it agrees that the master is down.
     pub agrees: bool,
@@ -71,18 +71,18 @@ impl Instance {
         Self {
             machine,
             connected: false,
-            called_at: LocalTime::default(),
-            waits_since: Some(now),
+            connected_at: LocalTime::default(),
+            ping_pending_since: Some(now),
             pinged_at: LocalTime::default(),
             answered_at: now,
-            greeted_at: Some(now),
+            hello_at: Some(now),
             is_down: false,
             down_at: None,
             report,
-            informed_at: None,
+            info_at: None,
             role_at: now,
             master_at: now,
-            moves: ReconfigState::None,
+            reconfig: ReconfigState::None,
             agrees: false,
             replied_at: now,
             vote: None,
@@ -90,14 +90,20 @@ impl Instance {
     }
 
     /// Creates an instance that has long been monitored, with each periodic task at a random point in its period.
-    pub(super) fn familiar(machine: MachineId, now: LocalTime, report: Report, info_us: Micros, rng: &mut Rng) -> Self {
+    pub(super) fn already_monitored(
+        machine: MachineId,
+        now: LocalTime,
+        report: Report,
+        info_us: Micros,
+        rng: &mut Rng,
+    ) -> Self {
         let mut ago = |period_us: Micros| LocalTime::from_us(now.us() - rng.below(period_us));
         Self {
             connected: true,
-            waits_since: None,
+            ping_pending_since: None,
             answered_at: ago(PING_US),
-            greeted_at: Some(ago(HELLO_US)),
-            informed_at: Some(ago(info_us)),
+            hello_at: Some(ago(HELLO_US)),
+            info_at: Some(ago(info_us)),
             role_at: LocalTime::default(),
             master_at: LocalTime::default(),
             replied_at: LocalTime::default(),
@@ -106,19 +112,25 @@ impl Instance {
     }
 
     pub(super) fn send(&self, message: Message, out: &mut Outbox<Ha>) {
-        out.stream(self.machine, Any::Sentinel(message));
+        out.stream(self.machine, HaMessage::Sentinel(message));
     }
 
     /// Keeps the connection up and the answers fresh (`sentinelReconnectInstance`, `sentinelSendPeriodicCommands`).
-    pub(super) fn talk(&mut self, now: LocalTime, ping_us: Micros, info_us: Option<Micros>, out: &mut Outbox<Ha>) {
+    pub(super) fn send_periodic(
+        &mut self,
+        now: LocalTime,
+        ping_us: Micros,
+        info_us: Option<Micros>,
+        out: &mut Outbox<Ha>,
+    ) {
         if !self.connected {
-            if now.since(self.called_at) < PING_US {
+            if now.since(self.connected_at) < PING_US {
                 return;
             }
-            (self.connected, self.called_at) = (true, now);
+            (self.connected, self.connected_at) = (true, now);
             self.ping(now, out);
         }
-        if info_us.is_some_and(|period| self.informed_at.is_none_or(|at| now.since(at) > period)) {
+        if info_us.is_some_and(|period| self.info_at.is_none_or(|at| now.since(at) > period)) {
             self.send(Message::Info, out);
         }
         if now.since(self.answered_at) > ping_us && now.since(self.pinged_at) > ping_us / 2 {
@@ -129,32 +141,32 @@ impl Instance {
     fn ping(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         self.send(Message::Ping, out);
         self.pinged_at = now;
-        self.waits_since.get_or_insert(now);
+        self.ping_pending_since.get_or_insert(now);
     }
 
     /// Sends another Sentinel a hello message, if one is due.
-    pub(super) fn greet(&mut self, now: LocalTime, hello: Message, out: &mut Outbox<Ha>) {
-        if self.connected && self.greeted_at.is_none_or(|at| now.since(at) > HELLO_US) {
-            self.greeted_at = Some(now);
+    pub(super) fn send_hello(&mut self, now: LocalTime, hello: Message, out: &mut Outbox<Ha>) {
+        if self.connected && self.hello_at.is_none_or(|at| now.since(at) > HELLO_US) {
+            self.hello_at = Some(now);
             self.send(hello, out);
         }
     }
 
     /// Makes the next hello message due immediately.
-    pub(super) fn greet_soon(&mut self) {
-        self.greeted_at = None;
+    pub(super) fn force_hello(&mut self) {
+        self.hello_at = None;
     }
 
     /// Returns how long a reply has been outstanding, and closes a stuck connection (`sentinelCheckSubjectivelyDown`).
-    pub(super) fn look(&mut self, now: LocalTime, limit_us: Micros, out: &mut Outbox<Ha>) -> Micros {
-        let silent_us = match self.waits_since {
+    pub(super) fn check_link(&mut self, now: LocalTime, limit_us: Micros, out: &mut Outbox<Ha>) -> Micros {
+        let silent_us = match self.ping_pending_since {
             Some(since) => now.since(since),
             None if !self.connected => now.since(self.answered_at),
             None => 0,
         };
         let stuck =
-            self.waits_since.is_some() && silent_us > limit_us / 2 && now.since(self.answered_at) > limit_us / 2;
-        if self.connected && stuck && now.since(self.called_at) > CALL_AGAIN_US {
+            self.ping_pending_since.is_some() && silent_us > limit_us / 2 && now.since(self.answered_at) > limit_us / 2;
+        if self.connected && stuck && now.since(self.connected_at) > RECONNECT_US {
             out.close(self.machine);
             self.connected = false;
         }
@@ -170,23 +182,23 @@ impl Instance {
     }
 
     /// Records the reply to a ping.
-    pub(super) fn answered(&mut self, now: LocalTime) {
-        (self.answered_at, self.waits_since) = (now, None);
+    pub(super) fn on_pong(&mut self, now: LocalTime) {
+        (self.answered_at, self.ping_pending_since) = (now, None);
     }
 
     /// Records the reply to `INFO`.
-    pub(super) fn informed(&mut self, now: LocalTime, report: Report) {
+    pub(super) fn on_info(&mut self, now: LocalTime, report: Report) {
         if report.is_master != self.report.is_master {
             self.role_at = now;
         }
         if report.follows != self.report.follows || !report.is_master && self.report.is_master {
             self.master_at = now;
         }
-        (self.report, self.informed_at) = (report, Some(now));
+        (self.report, self.info_at) = (report, Some(now));
     }
 
     /// Whether the instance has not been found down within the last `us` (`sentinelRedisInstanceNoDownFor`).
-    pub(super) fn is_well_for(&self, now: LocalTime, us: Micros) -> bool {
+    pub(super) fn not_down_for(&self, now: LocalTime, us: Micros) -> bool {
         self.down_at.is_none_or(|at| now.since(at) > us)
     }
 }

@@ -16,7 +16,7 @@ use super::{DataNode, State};
 use crate::ha::log::Log;
 
 /// Heartbeats between two retries of writes that the storage has not confirmed.
-const STORE_AGAIN_BEATS: u32 = 3;
+const STORE_RETRY_BEATS: u32 = 3;
 
 /// The shared storage's progress, as tracked by the master.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -39,7 +39,7 @@ impl DataNode {
     }
 
     /// Drops the data read from shared storage, because this node is no longer master or being promoted.
-    pub(super) fn let_go(&mut self) {
+    pub(super) fn unmount(&mut self) {
         if self.storage().is_some() {
             self.log = Log::default();
             (self.synced, self.committed, self.matched) = (0, 0, 0);
@@ -59,7 +59,7 @@ impl DataNode {
     }
 
     /// Retries an unanswered mount, since the storage may be down or the connection lost.
-    pub(super) fn mount_again(&mut self, out: &mut Outbox<Ha>) {
+    pub(super) fn retry_mount(&mut self, out: &mut Outbox<Ha>) {
         if matches!(&self.state, State::Promoting(Promotion { stage: Stage::Reading, .. })) {
             self.mount(out);
         }
@@ -93,7 +93,7 @@ impl DataNode {
         self.newest_epoch = self.newest_epoch.max(epoch);
         if matches!(&self.state, State::Promoting(promotion) if promotion.epoch < epoch) {
             self.state = State::Standby;
-            self.let_go();
+            self.unmount();
             out.cancel_timer(Timer::Recovery);
             out.cancel_timer(Timer::Heartbeat);
             let limit = self.silence_limit_us();
@@ -121,9 +121,9 @@ impl DataNode {
 
     /// Resends unconfirmed writes every few heartbeats, since a write or its confirmation may have been lost with a
     /// connection.
-    pub(super) fn store_again(&mut self, out: &mut Outbox<Ha>) {
+    pub(super) fn retry_store(&mut self, out: &mut Outbox<Ha>) {
         if let State::Master(master) = &mut self.state
-            && master.round % STORE_AGAIN_BEATS == 0
+            && master.round % STORE_RETRY_BEATS == 0
         {
             master.stored.next = master.stored.has + 1;
             self.store(out);

@@ -1,13 +1,13 @@
 //! The chronological lists of outages, failovers and split brains of all shards.
 //!
-//! Every entry names its shard. A shard's results wait for those of the others (see [`Ledger`](super::MetricsRecorder)), so
+//! Every entry names its shard. A shard's results wait for those of the others (see [`MetricsRecorder`](super::MetricsRecorder)), so
 //! entries are appended in order and keep their indexes.
 
 use std::rc::Rc;
 
 use ha_lab_sim::{MachineId, SimTime};
 
-use super::capped::{Capped, Pieces};
+use super::capped::{Archive, Capped};
 use super::incident::Incident;
 use super::limits;
 use super::split_brain::{SplitBrain, SplitBrains};
@@ -35,39 +35,39 @@ pub struct Failover {
 
 /// The lists that all accounts write into.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Books {
+pub(super) struct Records {
     pub(super) incidents: Capped<Rc<Incident>>,
     /// Number of the first incident that is kept.
     first: u64,
     pub(super) failovers: Capped<Failover>,
     pub(super) failover_count: u32,
     pub(super) switchover_count: u32,
-    pub(super) splits: SplitBrains,
+    pub(super) split_brains: SplitBrains,
 }
 
 /// The lists in archived form.
 #[derive(Clone, Debug)]
-pub(super) struct Shelved {
-    incidents: Pieces<Rc<Incident>>,
-    failovers: Pieces<Failover>,
-    splits: Pieces<SplitBrain>,
+pub(super) struct ArchivedRecords {
+    incidents: Archive<Rc<Incident>>,
+    failovers: Archive<Failover>,
+    split_brains: Archive<SplitBrain>,
 }
 
-impl Books {
+impl Records {
     /// Moves the lists into an archive that shares memory with an earlier one.
-    pub(super) fn put_away(&mut self, earlier: Option<&Shelved>) -> Shelved {
-        Shelved {
-            incidents: self.incidents.put_away(earlier.map(|earlier| &earlier.incidents)),
-            failovers: self.failovers.put_away(earlier.map(|earlier| &earlier.failovers)),
-            splits: self.splits.list.put_away(earlier.map(|earlier| &earlier.splits)),
+    pub(super) fn archive(&mut self, earlier: Option<&ArchivedRecords>) -> ArchivedRecords {
+        ArchivedRecords {
+            incidents: self.incidents.archive(earlier.map(|earlier| &earlier.incidents)),
+            failovers: self.failovers.archive(earlier.map(|earlier| &earlier.failovers)),
+            split_brains: self.split_brains.list.archive(earlier.map(|earlier| &earlier.split_brains)),
         }
     }
 
     /// Restores the lists from an archive.
-    pub(super) fn take_back(&mut self, shelved: &Shelved) {
-        self.incidents.take_back(&shelved.incidents);
-        self.failovers.take_back(&shelved.failovers);
-        self.splits.list.take_back(&shelved.splits);
+    pub(super) fn restore(&mut self, archived: &ArchivedRecords) {
+        self.incidents.restore(&archived.incidents);
+        self.failovers.restore(&archived.failovers);
+        self.split_brains.list.restore(&archived.split_brains);
     }
 
     pub(super) fn new() -> Self {
@@ -77,36 +77,36 @@ impl Books {
             failovers: Capped::new(limits::FAILOVERS),
             failover_count: 0,
             switchover_count: 0,
-            splits: SplitBrains::new(),
+            split_brains: SplitBrains::new(),
         }
     }
 
     /// Records the start of an outage, and returns its number.
-    pub(super) fn open(&mut self, incident: &Rc<Incident>) -> u64 {
-        let gone = self.incidents.push(Rc::clone(incident));
-        if gone > 0 {
-            self.first += gone as u64;
+    pub(super) fn open_outage(&mut self, incident: &Rc<Incident>) -> u64 {
+        let dropped = self.incidents.push(Rc::clone(incident));
+        if dropped > 0 {
+            self.first += dropped as u64;
             for failover in self.failovers.items_mut() {
-                failover.outage = failover.outage.and_then(|outage| outage.checked_sub(gone));
+                failover.outage = failover.outage.and_then(|outage| outage.checked_sub(dropped));
             }
         }
         self.first + self.incidents.len() as u64 - 1
     }
 
     /// Returns an outage's index, unless it has been dropped.
-    fn place(&self, number: u64) -> Option<usize> {
+    fn index_of(&self, number: u64) -> Option<usize> {
         number.checked_sub(self.first).map(|place| place as usize)
     }
 
     /// Updates the record of an outage.
-    pub(super) fn amend(&mut self, number: u64, incident: &Rc<Incident>) {
-        if let Some(place) = self.place(number) {
+    pub(super) fn update_outage(&mut self, number: u64, incident: &Rc<Incident>) {
+        if let Some(place) = self.index_of(number) {
             self.incidents.items_mut()[place] = Rc::clone(incident);
         }
     }
 
     /// Records a failover.
-    pub(super) fn failed_over(&mut self, failover: Failover) {
+    pub(super) fn record_failover(&mut self, failover: Failover) {
         self.failovers.push(failover);
         if failover.planned {
             self.switchover_count += 1;
@@ -117,7 +117,7 @@ impl Books {
 
     /// Links a shard's failovers in a time span to this outage.
     pub(super) fn link_failovers(&mut self, shard: u8, number: u64, from: SimTime, to: SimTime) {
-        let Some(outage) = self.place(number) else { return };
+        let Some(outage) = self.index_of(number) else { return };
         if self.failovers.last().is_some_and(|last| last.at >= from) {
             self.failovers
                 .items_mut()
@@ -132,7 +132,7 @@ impl Books {
     }
 
     /// Attributes a lost write to a shard's latest failover, if that produced this master and epoch.
-    pub(super) fn lost_by(&mut self, shard: u8, newest: Option<(MachineId, u32)>) {
+    pub(super) fn attribute_loss(&mut self, shard: u8, newest: Option<(MachineId, u32)>) {
         if let Some(last) = self.failovers.items_mut().iter_mut().rfind(|failover| failover.shard == shard) {
             last.lost += u64::from(newest == Some((last.to, last.epoch)));
         }

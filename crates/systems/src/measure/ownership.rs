@@ -10,7 +10,7 @@ use crate::ha::limits::SEATS;
 
 /// A shard's ownership, according to the trace.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Tenure {
+pub(super) struct Ownership {
     owner: Option<usize>,
     /// The token of the current or last owner.
     token: u32,
@@ -19,7 +19,7 @@ pub(super) struct Tenure {
     episodes: u32,
 }
 
-impl Tenure {
+impl Ownership {
     /// Records an assignment by the manager. A new leader may repeat its predecessor's notes.
     pub(super) fn assigned(&mut self, node: usize, token: u32) {
         if token >= self.token {
@@ -29,7 +29,7 @@ impl Tenure {
     }
 
     /// Records that a node takes over the shard. A new token implies an assignment by the manager.
-    pub(super) fn taken_up(&mut self, node: usize, token: u32) {
+    pub(super) fn taken_over(&mut self, node: usize, token: u32) {
         if token > self.token {
             self.assigned(node, token);
         }

@@ -92,12 +92,14 @@ impl Member {
 
     /// Returns the term or epoch in which this member accepts writes as leader.
     pub fn serves_as_leader(&self) -> Option<u32> {
-        self.reign.filter(|reign| reign.serves && reign.handing_to.is_none()).map(|reign| reign.epoch)
+        self.leadership
+            .filter(|leadership| leadership.serves && leadership.handing_to.is_none())
+            .map(|leadership| leadership.epoch)
     }
 
     /// Returns the target of a leadership transfer in progress.
     pub fn handing_to(&self) -> Option<MachineId> {
-        self.reign.and_then(|reign| reign.handing_to)
+        self.leadership.and_then(|leadership| leadership.handing_to)
     }
 
     /// Whether the member can serve reads. With Zab, only an established leader or follower can.
@@ -123,7 +125,7 @@ impl Member {
 
     /// Returns the number of client writes that wait for their commit.
     pub fn waiting_writes(&self) -> usize {
-        self.writes.len() + self.passed.len()
+        self.writes.len() + self.forwarded.len()
     }
 
     /// Returns the number of reads that wait for the core.
@@ -147,7 +149,7 @@ impl Member {
     }
 
     /// Returns how many other members are known to have the entry at `at`.
-    pub(super) fn copies_of(&self, at: Pos) -> u8 {
+    pub(super) fn replicas_of(&self, at: Pos) -> u8 {
         let others = match &self.core {
             Core::Raft(core) => core
                 .raft
@@ -242,7 +244,7 @@ impl Member {
     }
 
     fn as_leader(&self) -> Role {
-        if self.reign.is_some_and(|reign| reign.serves) { Role::Leader } else { Role::Elected }
+        if self.leadership.is_some_and(|leadership| leadership.serves) { Role::Leader } else { Role::Elected }
     }
 
     /// Returns the timer for the next event that the member waits for.
@@ -262,7 +264,7 @@ impl Member {
     }
 
     /// Shares memory with the equal parts of the log on disk, without changing the contents.
-    pub(in crate::ha) fn share(&mut self, disk: &MemberDisk) {
+    pub(in crate::ha) fn share_log(&mut self, disk: &MemberDisk) {
         match (&mut self.core, disk) {
             (Core::Raft(core), MemberDisk::Raft(disk)) => core.raft.share_log(&disk.log),
             (Core::Zab(core), MemberDisk::Zab(disk)) => core.zab.share_log(&disk.log),

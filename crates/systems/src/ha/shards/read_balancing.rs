@@ -79,20 +79,20 @@ impl Readers {
 
     /// Records the result of a user's read. Enough consecutive failures eject the replica, within the limit on
     /// ejections.
-    pub(super) fn judge(&mut self, config: &Config, worker: usize, done: bool, out: &mut Outbox<Ha>) {
+    pub(super) fn record_result(&mut self, config: &Config, worker: usize, done: bool, out: &mut Outbox<Ha>) {
         let Some(ejection) = self.ejection else { return };
         let out_already = self.outliers.iter().filter(|outlier| outlier.is_out()).count();
         let has_room = out_already < most_ejected(self.outliers.len(), ejection);
-        if let Some((failures, for_us)) = self.outliers[worker].judge(done, has_room, ejection) {
+        if let Some((failures, for_us)) = self.outliers[worker].record(done, has_room, ejection) {
             out.note(Note::Ejected { node: config.layout.data[worker], failures, for_us });
             out.set_timer(Timer::Ejection(worker as u8), for_us, for_us);
         }
     }
 
     /// Handles the end of an ejection, or of the probation after it.
-    pub(super) fn time_is_up(&mut self, config: &Config, worker: usize, out: &mut Outbox<Ha>) {
+    pub(super) fn period_ended(&mut self, config: &Config, worker: usize, out: &mut Outbox<Ha>) {
         let Some(ejection) = self.ejection else { return };
-        if self.outliers[worker].time_is_up() {
+        if self.outliers[worker].period_ended() {
             out.note(Note::Reinstated { node: config.layout.data[worker] });
         }
         let probation_us = self.outliers[worker].pause_us(ejection);

@@ -20,7 +20,7 @@ pub type Applied = (Zxid, u32);
 
 /// The invariant checker, which observes all members.
 #[derive(Clone, Debug, Default)]
-pub struct Judge {
+pub struct Checker {
     /// The longest history that any member has delivered.
     pub history: Vec<Applied>,
     delivered: BTreeSet<u32>,
@@ -33,22 +33,22 @@ pub struct Judge {
     /// The number of reconfigurations.
     pub changes: u32,
     /// The first violation.
-    pub wrong: Option<String>,
+    pub violation: Option<String>,
 }
 
-impl Judge {
+impl Checker {
     /// Creates a checker for an ensemble with these members.
     pub fn new(members: Members) -> Self {
         Self { members, ..Self::default() }
     }
 
     fn check(&mut self, right: bool, what: impl FnOnce() -> String) {
-        if !right && self.wrong.is_none() {
-            self.wrong = Some(what());
+        if !right && self.violation.is_none() {
+            self.violation = Some(what());
         }
     }
 
-    /// How many leaders were established.
+    /// Returns the number of established leaders.
     pub fn epochs(&self) -> usize {
         self.established.len()
     }
@@ -65,7 +65,7 @@ impl Judge {
         self.check(right, || format!("{zxid:?} is not the next proposal of its epoch"));
     }
 
-    /// `node`, which has delivered `before` transactions, delivers one more.
+    /// Checks a delivery by `node`, which had delivered `before` transactions.
     pub fn on_delivered(&mut self, node: usize, before: usize, applied: Applied, disks: &[&Durable<Lab>]) {
         if let Some(known) = self.history.get(before).copied() {
             return self.check(known == applied, || {
@@ -75,13 +75,13 @@ impl Judge {
         let (zxid, value) = applied;
         self.check(before == self.history.len(), || format!("gap: member {node} delivers {applied:?}"));
         let last = self.history.last().map_or(Zxid::ZERO, |(zxid, _)| *zxid);
-        self.check(zxid > last, || format!("global primary order: {zxid:?} behind {last:?}"));
+        self.check(zxid > last, || format!("global primary order: {zxid:?} after {last:?}"));
         let was_broadcast = self.broadcast.contains(&value) && self.delivered.insert(value);
         self.check(was_broadcast, || format!("integrity: {applied:?} was not broadcast, or is delivered twice"));
         let first = if zxid.epoch() == last.epoch() { last.counter() + 1 } else { 1 };
         let proposed = self.proposals.get(&zxid.epoch()).and_then(|all| all.get(zxid.counter() as usize - 1)).copied();
         let in_order = zxid.counter() == first && proposed == Some(value);
-        self.check(in_order, || format!("local primary order: {applied:?} behind {last:?}, proposed {proposed:?}"));
+        self.check(in_order, || format!("local primary order: {applied:?} after {last:?}, proposed {proposed:?}"));
         let newer = self.established.range(zxid.epoch() + 1..).find(|(_, (_, upto))| *upto <= before);
         let newer = newer.map(|(epoch, _)| *epoch);
         self.check(newer.is_none(), || format!("primary integrity: {applied:?} is missed by the leader of {newer:?}"));
@@ -96,10 +96,10 @@ impl Judge {
 
     pub fn on_installed(&mut self, node: usize, state: &[Applied]) {
         let right = self.history.get(..state.len()) == Some(state);
-        self.check(right, || format!("prefix: member {node} installs a state that is no prefix of the history"));
+        self.check(right, || format!("prefix: member {node} installs a state that is not a prefix of the history"));
     }
 
-    /// `node`, which has delivered `upto` transactions, is established as the leader of `epoch`.
+    /// Checks the establishment of `node` as leader of `epoch`, after it delivered `upto` transactions.
     pub fn on_established(&mut self, node: usize, epoch: u32, upto: usize, disks: &[&Durable<Lab>]) {
         let other = self.established.insert(epoch, (node, upto));
         self.check(other.is_none(), || format!("one leader: {node} and {other:?} are established in epoch {epoch}"));
