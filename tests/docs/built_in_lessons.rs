@@ -1,4 +1,4 @@
-//! The lessons that come with the lab: whatever they say in one language they say in the other, and what they claim is so.
+//! The built-in lessons: their claims hold, and every text has both languages.
 
 use std::path::Path;
 
@@ -10,7 +10,7 @@ use serde_json::Value;
 
 const FOLDER: &str = "assets/lessons";
 
-/// Every lesson of the folder, by its path.
+/// Returns the path and text of every lesson.
 fn lessons() -> Vec<(String, String)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(FOLDER);
     let mut lessons: Vec<_> = std::fs::read_dir(folder)
@@ -27,7 +27,7 @@ fn lessons() -> Vec<(String, String)> {
 }
 
 #[test]
-fn every_claim_of_a_ready_lesson_holds() {
+fn every_claim_of_a_built_in_lesson_holds() {
     let mut wrong = Vec::new();
     for (path, text) in lessons() {
         let lesson = Lesson::parse(&text).unwrap_or_else(|problems| panic!("{path}:\n{problems}"));
@@ -48,7 +48,7 @@ fn every_claim_of_a_ready_lesson_holds() {
 }
 
 #[test]
-fn ready_lessons_speak_both_languages() {
+fn built_in_lessons_have_both_languages() {
     for (path, text) in lessons() {
         let lesson: Value = serde_json::from_str(&text).expect("JSON");
         let mut rest = vec![(path, &lesson)];

@@ -1,5 +1,4 @@
-//! The course and the famous outages: what a chapter says of a run is played, what it says in figures is computed, and whoever reads
-//! it in the other language reads the same.
+//! The course and the famous outages: claims about runs are simulated, numbers are computed, and both languages agree.
 
 mod programs;
 
@@ -23,20 +22,20 @@ fn chapter(name: &str) -> Lesson {
     lesson.unwrap_or_else(|problems| panic!("{name}: {problems}"))
 }
 
-/// The rows of a text's table, without the names of its columns.
+/// Returns the rows of a text's table, without the header.
 fn rows(text: &str) -> Vec<Vec<Vec<Span<'_>>>> {
     let table = lines(text).into_iter().find_map(|line| if let Line::Table(rows) = line { Some(rows) } else { None });
     table.expect("the step has a table").split_off(1)
 }
 
-/// The exit status of `halab check`, and what it says.
+/// Returns the exit status and output of `halab check`.
 fn check(path: &str) -> (Option<i32>, String) {
     let output = halab(&["check", path]);
     (output.status.code(), String::from_utf8([output.stdout, output.stderr].concat()).expect("UTF-8"))
 }
 
 #[test]
-fn claims_figures_links_and_translations_of_every_chapter_hold() {
+fn claims_numbers_links_and_translations_of_every_chapter_hold() {
     assert!(chapters().len() >= 12, "seven chapters and five outages");
     let mut computed = 0;
     for one in chapters() {
@@ -56,7 +55,7 @@ fn claims_figures_links_and_translations_of_every_chapter_hold() {
 }
 
 #[test]
-fn a_teacher_is_told_what_a_change_has_broken() {
+fn check_reports_what_a_change_has_broken() {
     const EN: &str = r#"# A year
 ## One machine
 ```lab
@@ -100,7 +99,7 @@ Down for 729 minutes. See [this](?scenario=crash&at=9s) and [that](?lesson=5-cod
     }
 }
 
-/// The contents of the article that the lab grew out of, a line for each of its six parts.
+/// The topics of the article that the course is based on, with one line for each of its six parts.
 const CONTENTS: [&str; 6] = [
     "Why high availability",
     "Availability, Redundancy, Failure detection, Recovery, Load balancing, Fault tolerance, Distributed systems",
@@ -125,7 +124,7 @@ fn every_topic_of_the_article_leads_to_a_step_with_a_run() {
     }
 }
 
-/// `halab check` holds the `log` block against the run; this holds the table against the block.
+/// `halab check` compares the `log` block with the run. This test compares the table with the block.
 #[test]
 fn the_time_axis_of_each_outage_has_the_times_of_its_run() {
     for outage in chapters().iter().filter(|chapter| chapter.name.starts_with("outage-")) {

@@ -58,12 +58,12 @@ impl Sample {
         self.0[(self.0.len() * percent).div_ceil(100).max(1) - 1]
     }
 
-    /// How many were over after this long.
+    /// Counts the outages that are at most this long.
     fn over_by(&self, time: f64) -> usize {
         self.0.partition_point(|one| *one <= time)
     }
 
-    /// In whole numbers, so that no rounding decides at the limit.
+    /// Returns the Kolmogorov-Smirnov distance. It uses integers, so that rounding can't decide a case at the limit.
     fn distance(&self, other: &Self) -> f64 {
         let (ours, theirs) = (self.0.len(), other.0.len());
         let apart = |time: &f64| (self.over_by(*time) * theirs).abs_diff(other.over_by(*time) * ours);
@@ -83,7 +83,7 @@ fn simulate(arguments: &[&str]) -> Sample {
     Sample::of(printed["runs"].as_array().expect("a list of runs").iter().map(outage_ms).collect())
 }
 
-/// One file beside its simulation.
+/// The measurements of one file, and their simulation.
 struct Row {
     real: Sample,
     lab: Sample,
@@ -114,7 +114,8 @@ impl Row {
     }
 }
 
-/// Simulates every file whose name has this prefix, and prints the rows of `docs/fidelity.md`.
+/// Simulates the files whose names have this prefix, and prints the rows of `docs/fidelity.md`. Takes only the first
+/// file unless tests run at full size.
 fn compare(prefix: &str, kind: Kind) -> Vec<Row> {
     compare_with_seeds(prefix, kind, |_| 1)
 }
@@ -127,6 +128,7 @@ fn compare_with_seeds(prefix: &str, kind: Kind, first_seed: fn(u64) -> u64) -> V
     files.sort();
     assert!(!files.is_empty(), "no measurements begin with {prefix}");
     let mut rows = Vec::new();
+    files.truncate(sampling::sample_or(1, files.len()));
     for (index, file) in (0..).zip(files) {
         let text = fs::read_to_string(&file).expect("a readable file");
         let Measured { system, version, flags, predicted, fitted, outages_ms, .. } =
@@ -244,6 +246,7 @@ fn consul_is_predicted() {
 
 /// The preset has the JVM times of another machine.
 #[test]
+#[ignore = "needs all four files: ./dev prove runs it"]
 fn zookeeper_is_predicted_too_short() {
     let error = pooled(compare("zookeeper-", Kind::Predicted)).median_error_percent();
     assert!((error + ZOOKEEPER_SHORT_BY).abs() < 1.0, "the median is off by {error:+.1} %: correct the README");
@@ -266,7 +269,9 @@ fn the_zookeeper_preset_is_fitted() {
     for row in &rows {
         row.assert_median_within(FITTED_WITHIN);
     }
-    pooled(rows).assert_same_distribution();
+    if sampling::is_full_size() {
+        pooled(rows).assert_same_distribution();
+    }
 }
 
 #[test]

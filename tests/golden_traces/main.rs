@@ -1,6 +1,6 @@
-//! The ready scenarios as stories: each trace is a text in `tests/golden`, reviewed as prose.
+//! Golden traces: each built-in scenario's trace is compared with a readable transcript in `tests/golden`.
 //!
-//! `UPDATE_GOLDEN=1 cargo test --test golden_traces` writes texts and hashes anew.
+//! `UPDATE_GOLDEN=1 cargo test --test golden_traces` rewrites the transcripts and the hashes.
 
 mod transcript;
 
@@ -10,13 +10,13 @@ use std::path::PathBuf;
 
 use ha_lab_engine::scenario::{Preset, Run, Scenario, parse, presets, trace_hash};
 use ha_lab_sim::SimTime;
-use transcript::Teller;
+use transcript::Transcript;
 
-/// How much of a scenario the hashes cover that every build and the browser have to reproduce.
+/// The simulated time covered by the hashes that every build must reproduce.
 const HASHED_US: u64 = 30_000_000;
 
-/// How much of a scenario is told: one that goes on for an hour repeats itself.
-const TOLD_US: u64 = 600_000_000;
+/// The longest simulated time in a transcript. Longer scenarios repeat themselves.
+const TRANSCRIBED_US: u64 = 600_000_000;
 
 fn golden(name: &str) -> PathBuf {
     PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden")).join(name)
@@ -30,15 +30,15 @@ fn scenario(preset: &Preset) -> Scenario {
     parse(preset.json).unwrap_or_else(|problems| panic!("{}:\n{problems}", preset.name))
 }
 
-/// What the scenario says, and what comes of it.
-fn story(preset: &Preset) -> String {
+/// Returns a scenario's configuration and the transcript of its run.
+fn render(preset: &Preset) -> String {
     let scenario = scenario(preset);
-    let until_us = scenario.until_us.min(TOLD_US);
+    let until_us = scenario.until_us.min(TRANSCRIBED_US);
     let mut run = Run::new(&scenario, scenario.seed);
-    let mut teller = Teller::new(run.layout(), scenario.seed);
-    run.start(&mut teller);
-    run.run_until(SimTime::from_us(until_us), &mut teller);
-    teller.flush();
+    let mut transcript = Transcript::new(run.layout(), scenario.seed);
+    run.start(&mut transcript);
+    run.run_until(SimTime::from_us(until_us), &mut transcript);
+    transcript.flush();
     let mut text = format!("# {}\n# {}\n#\n", preset.name, scenario.title.en);
     let _ = writeln!(text, "# system: {}", json(&scenario.system));
     if !run.layout().is_pool() {
@@ -49,8 +49,8 @@ fn story(preset: &Preset) -> String {
         let _ = writeln!(text, "# at {from}..{to} µs: {}", json(&scheduled.action));
     }
     let _ = writeln!(text, "# seed {}, until {until_us} µs\n", scenario.seed);
-    text.push_str(&teller.text);
-    let _ = writeln!(text, "\nhash {:016x}", teller.hash());
+    text.push_str(&transcript.text);
+    let _ = writeln!(text, "\nhash {:016x}", transcript.hash());
     text
 }
 
@@ -59,28 +59,28 @@ fn json(value: &impl serde::Serialize) -> String {
 }
 
 #[test]
-fn every_ready_scenario_tells_its_story() {
+fn every_built_in_scenario_matches_its_golden_trace() {
     let mut changed = Vec::new();
     for preset in presets() {
-        let (told, path) = (story(preset), golden(&format!("{}.txt", preset.name)));
-        let known = std::fs::read_to_string(&path).unwrap_or_default();
-        if told == known {
+        let (actual, path) = (render(preset), golden(&format!("{}.txt", preset.name)));
+        let expected = std::fs::read_to_string(&path).unwrap_or_default();
+        if actual == expected {
             continue;
         }
         if update() {
-            std::fs::write(&path, told).expect("writable");
+            std::fs::write(&path, actual).expect("writable");
             continue;
         }
-        let line = told.lines().zip(known.lines()).position(|(told, known)| told != known).unwrap_or(0);
+        let line = actual.lines().zip(expected.lines()).position(|(actual, expected)| actual != expected).unwrap_or(0);
         let at = |text: &str| text.lines().nth(line).unwrap_or("(nothing)").to_owned();
-        changed.push(format!("{} line {}:\n  was {}\n  is  {}", preset.name, line + 1, at(&known), at(&told)));
+        changed.push(format!("{} line {}:\n  was {}\n  is  {}", preset.name, line + 1, at(&expected), at(&actual)));
     }
-    assert!(changed.is_empty(), "UPDATE_GOLDEN=1 writes them anew\n{}", changed.join("\n"));
+    assert!(changed.is_empty(), "UPDATE_GOLDEN=1 rewrites them\n{}", changed.join("\n"));
 }
 
-/// The numbers that `crates/study/examples/determinism.rs` asserts in every build and in the browser.
+/// `crates/study/examples/determinism.rs` checks these hashes in every build and in the browser.
 #[test]
-fn the_hashes_for_every_build_are_in_step() {
+fn the_golden_hashes_are_up_to_date() {
     let hashes: BTreeMap<&str, String> = presets()
         .iter()
         .map(|preset| (preset, scenario(preset)))

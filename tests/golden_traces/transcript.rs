@@ -1,7 +1,5 @@
-//! A trace as a text that can be read: one line for each event of the story, in words that do not change when the
-//! interface does.
-
-#![allow(dead_code, missing_docs)]
+//! Formats a trace as text, with one line for each significant event. The wording is independent of the UI, and
+//! changing it changes the golden files.
 
 use std::fmt::Write;
 
@@ -10,21 +8,21 @@ use ha_lab_systems::ha::message::{Command, Pos, Refusal};
 use ha_lab_systems::ha::note::{FencedBy, Note, Stale, StepDown};
 use ha_lab_systems::ha::{Ha, Layout, inspect};
 
-/// Listens to a run and tells its story.
-pub struct Teller {
+/// A sink that writes the transcript and hashes the trace.
+pub struct Transcript {
     layout: Layout,
     hash: TraceHash,
     pub text: String,
-    /// Writes done, failed and unknown since the last line, canaries not counted.
+    /// The client requests that succeeded, failed or had an unknown outcome since the last line.
     requests: [u32; 3],
 }
 
-impl Teller {
+impl Transcript {
     pub fn new(layout: &Layout, seed: u64) -> Self {
         Self { layout: layout.clone(), hash: TraceHash::new(seed), text: String::new(), requests: [0; 3] }
     }
 
-    /// The hash of everything that was told, and of all the rest.
+    /// Returns the hash of all events, including those without a line.
     pub fn hash(&self) -> u64 {
         self.hash.value()
     }
@@ -39,7 +37,7 @@ impl Teller {
         let _ = writeln!(self.text, "{:>7}.{:06}  {who:<4} {what}", us / 1_000_000, us % 1_000_000);
     }
 
-    /// What became of the requests since the last line.
+    /// Writes the request counts since the last line.
     pub fn flush(&mut self) {
         let [done, failed, unknown] = std::mem::take(&mut self.requests);
         if done + failed + unknown > 0 {
@@ -53,7 +51,7 @@ fn at(pos: Pos) -> String {
     format!("{}.{}", pos.epoch, pos.index)
 }
 
-impl Sink<Ha> for Teller {
+impl Sink<Ha> for Transcript {
     fn event(&mut self, now: SimTime, order: u64, event: &Event<Ha>) {
         self.hash.event(now, order, event);
         if let Event::Note { note: Note::Finished { id, outcome, .. }, .. } = event
@@ -93,7 +91,7 @@ impl Sink<Ha> for Teller {
     }
 }
 
-impl Teller {
+impl Transcript {
     fn fault(&self, fault: &Fault<Ha>) -> String {
         let n = |m: MachineId| self.name(m);
         match *fault {
@@ -152,7 +150,7 @@ impl Teller {
         }
     }
 
-    /// Machines by their names: `MachineId(2)` is C.
+    /// Replaces machine IDs with names: `MachineId(2)` becomes C.
     fn by_name(&self, text: &str) -> String {
         let machines = self.layout.parts().into_iter().map(|(machine, _)| machine);
         machines.fold(text.to_owned(), |text, machine| text.replace(&format!("{machine:?}"), &self.name(machine)))

@@ -1,11 +1,13 @@
-//! Master-standby with fencing: who is able to acknowledge, in every order of messages, clock ticks and crashes?
+//! Model checking of master-standby with fencing: at most one node can acknowledge writes, in every order of messages,
+//! clock ticks and crashes.
 //!
-//! The processes are those of the lab. Time is made of ticks of a thousand microseconds. One machine's clock, the first
-//! master's, may lag behind the others', which tick together: the direction in which a lease is dangerous. Over any
-//! stretch of time the two kinds of clocks differ by no more than the bound says. What is due at a tick is done before
-//! the next one. Messages are taken before timers, in the order in which they were sent; each arrives, is lost, or is
-//! put off to the next tick, where the bounds allow that. Disks sync at once, and the connections hang from the start: nobody is told of
-//! writes, and able to acknowledge is who would get the answers that a write needs.
+//! The processes are the real ones. Time advances in ticks of 1 ms. The first master's clock may lag behind the others
+//! by a bounded number of ticks, which is the direction that endangers a lease. Everything due at a tick happens before
+//! the next one. Messages are handled before timers, in the order in which they were sent. Each is delivered, lost or,
+//! if the bounds allow it, delayed by one tick.
+//!
+//! Syncs are instant, and connections deliver nothing, so no write is replicated. A node *can acknowledge* if it would
+//! get the replies that a write needs.
 #![cfg(not(target_arch = "wasm32"))]
 
 use std::collections::{BTreeMap, VecDeque};
@@ -24,7 +26,7 @@ use stateright::{Model, Property};
 
 const TICK_US: u64 = 1_000;
 
-/// What is explored, and how far.
+/// The limits of a search.
 #[derive(Clone, Copy, Debug)]
 struct Bounds {
     data: usize,
@@ -32,7 +34,7 @@ struct Bounds {
     replication: ReplicationMode,
     lease: Option<Lease>,
     epochs: bool,
-    /// No clock shows more than this many ticks.
+    /// The number of ticks to explore.
     ticks: u64,
     /// How many ticks the first master's clock may be behind.
     lag: u64,
@@ -41,7 +43,7 @@ struct Bounds {
     crashes: u8,
 }
 
-/// The granter counts three ticks and a little where the holder counts two: clocks may differ by one.
+/// A lease of two ticks for the holder lasts just over three for the voter, so clocks may differ by one.
 const LEASE: Lease = Lease { length_us: 2 * TICK_US, drift_ppm: 500_000 };
 
 const LEASED: Bounds = Bounds {
@@ -99,30 +101,30 @@ impl Bounds {
 struct Machine {
     node: Node,
     disk: Durable,
-    /// When each timer may run out, and when it has to.
+    /// The earliest and latest expiry of each timer.
     timers: BTreeMap<Timer, (u64, u64)>,
     clock_us: u64,
-    /// Of all the above.
+    /// A hash of the other fields.
     digest: u64,
 }
 
-/// A message under way.
+/// A message in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Packet {
     from: usize,
     to: usize,
     body: Message,
-    /// It waits for the next tick.
-    off: bool,
-    /// It has waited for one.
-    was_off: bool,
+    /// It is delayed until the next tick.
+    delayed: bool,
+    /// It has already been delayed once.
+    was_delayed: bool,
 }
 
 #[derive(Clone, Debug)]
 struct World {
     config: Rc<Config>,
     machines: Vec<Rc<Machine>>,
-    /// Under way, in the order in which they were sent.
+    /// Messages in flight, in the order in which they were sent.
     packets: VecDeque<Packet>,
     crashes: u8,
 }
@@ -142,23 +144,21 @@ impl PartialEq for World {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum Act {
+enum Action {
     Begin,
-    /// The next message arrives.
     Deliver(Box<Packet>),
-    /// It does not.
     Lose(Box<Packet>),
-    /// It comes after the next tick.
-    PutOff(Box<Packet>),
+    /// Delays the next message until after the next tick.
+    Delay(Box<Packet>),
     Timer(usize, Timer),
-    /// The clocks of these machines go on: bit *i* is machine *i*.
+    /// Advances the clocks of these machines. Bit *i* is machine *i*.
     Tick(u8),
     CrashAndRestart(usize),
 }
 
-type Place = ha_lab_test_support::model::Place<World>;
+type SearchState = ha_lab_test_support::model::SearchState<World>;
 
-/// The next whole tick.
+/// Rounds up to a whole tick.
 fn whole(us: u64) -> u64 {
     us.div_ceil(TICK_US) * TICK_US
 }
@@ -177,7 +177,7 @@ impl World {
             let id = MachineId::from_index(index);
             let disk = Ha::provision(&config, id);
             let node = Ha::boot(&config, id, &disk, true);
-            // Clocks start away from 0, where "never" stands.
+            // Clocks don't start at 0, which means "never".
             let clock_us = 100 * TICK_US;
             world.machines.push(Rc::new(Machine { node, disk, timers: BTreeMap::new(), clock_us, digest: 0 }));
         }
@@ -197,7 +197,7 @@ impl World {
                 match effect {
                     Output::Datagram(to, body) => {
                         let to = to.index();
-                        self.packets.push_back(Packet { from: index, to, body, off: false, was_off: false });
+                        self.packets.push_back(Packet { from: index, to, body, delayed: false, was_delayed: false });
                     }
                     Output::SetTimer(timer, lo, hi) => {
                         let (lo, hi) = (whole(machine.clock_us + lo), whole(machine.clock_us + hi));
@@ -221,17 +221,17 @@ impl World {
         self.machines[index] = Rc::new(machine);
     }
 
-    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Act>) {
-        let quiet = self.packets.iter().all(|packet| packet.off);
-        if let Some(packet) = self.packets.iter().find(|packet| !packet.off) {
+    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Action>) {
+        let quiet = self.packets.iter().all(|packet| packet.delayed);
+        if let Some(packet) = self.packets.iter().find(|packet| !packet.delayed) {
             let packet = || Box::new(packet.clone());
-            acts.extend([Act::Deliver(packet()), Act::Lose(packet())]);
-            acts.extend((bounds.late && !packet().was_off).then(|| Act::PutOff(packet())));
+            acts.extend([Action::Deliver(packet()), Action::Lose(packet())]);
+            acts.extend((bounds.late && !packet().was_delayed).then(|| Action::Delay(packet())));
         }
         for (index, machine) in self.machines.iter().enumerate() {
             let due = machine.timers.iter().filter(|(_, (lo, _))| quiet && *lo <= machine.clock_us);
-            acts.extend(due.map(|(timer, _)| Act::Timer(index, *timer)));
-            acts.extend((self.crashes > 0).then_some(Act::CrashAndRestart(index)));
+            acts.extend(due.map(|(timer, _)| Action::Timer(index, *timer)));
+            acts.extend((self.crashes > 0).then_some(Action::CrashAndRestart(index)));
         }
         let all = (1 << self.machines.len()) - 1;
         let behind = (self.machines[1].clock_us - self.machines[0].clock_us) / TICK_US;
@@ -240,11 +240,11 @@ impl World {
             ticks
                 .iter()
                 .filter(|(who, may)| quiet && *may && self.may_tick(bounds, *who))
-                .map(|(who, _)| Act::Tick(*who)),
+                .map(|(who, _)| Action::Tick(*who)),
         );
     }
 
-    /// Not before everything is done that is due.
+    /// Clocks advance only when no timer is overdue.
     fn may_tick(&self, bounds: &Bounds, who: u8) -> bool {
         let end_us = (100 + bounds.ticks) * TICK_US;
         self.machines.iter().enumerate().filter(|(index, _)| who >> index & 1 == 1).all(|(_, machine)| {
@@ -252,37 +252,37 @@ impl World {
         })
     }
 
-    fn happen(&mut self, act: Act) {
+    fn apply(&mut self, act: Action) {
         let id = MachineId::from_index;
         match act {
-            Act::Begin => {}
-            Act::Deliver(packet) => {
+            Action::Begin => {}
+            Action::Deliver(packet) => {
                 self.take_out(&packet);
                 let Packet { from, to, body, .. } = *packet;
                 self.step(to, Input::Message { from: id(from), wire: Wire::Datagram, body });
             }
-            Act::Lose(packet) => self.take_out(&packet),
-            Act::PutOff(packet) => {
+            Action::Lose(packet) => self.take_out(&packet),
+            Action::Delay(packet) => {
                 let at = self.packets.iter().position(|other| *other == *packet).expect("it is under way");
-                self.packets[at].off = true;
+                self.packets[at].delayed = true;
             }
-            Act::Timer(index, timer) => {
+            Action::Timer(index, timer) => {
                 let mut machine = Machine::clone(&self.machines[index]);
                 machine.timers.remove(&timer);
                 self.machines[index] = Rc::new(machine);
                 self.step(index, Input::Timer(timer));
             }
-            Act::Tick(who) => {
+            Action::Tick(who) => {
                 for index in (0..self.machines.len()).filter(|index| who >> index & 1 == 1) {
                     let mut machine = Machine::clone(&self.machines[index]);
                     machine.clock_us += TICK_US;
                     self.seal(index, machine);
                 }
-                for packet in self.packets.iter_mut().filter(|packet| packet.off) {
-                    (packet.off, packet.was_off) = (false, true);
+                for packet in self.packets.iter_mut().filter(|packet| packet.delayed) {
+                    (packet.delayed, packet.was_delayed) = (false, true);
                 }
             }
-            Act::CrashAndRestart(index) => {
+            Action::CrashAndRestart(index) => {
                 self.crashes -= 1;
                 let mut machine = Machine::clone(&self.machines[index]);
                 machine.timers.clear();
@@ -298,10 +298,10 @@ impl World {
         self.packets.remove(at);
     }
 
-    // ---- what is asked ---------------------------------------------------------------------------------------
+    // Properties.
 
-    /// Whether a write that comes now would be acknowledged, as soon as the messages for that have arrived: it is
-    /// master, its lease runs by its own clock, and enough standbys would still take its log.
+    /// Whether this node could acknowledge a write now: it is master, its lease is valid by its own clock, and enough
+    /// standbys would accept its log.
     fn is_able(&self, bounds: &Bounds, index: usize) -> bool {
         let machine = &self.machines[index];
         let Some(master) = machine.node.data().and_then(|data| data.as_master()) else { return false };
@@ -328,62 +328,60 @@ impl World {
 }
 
 impl Model for Bounds {
-    type State = Place;
-    type Action = Act;
+    type State = SearchState;
+    type Action = Action;
 
-    fn init_states(&self) -> Vec<Place> {
-        vec![Place::Nowhere]
+    fn init_states(&self) -> Vec<SearchState> {
+        vec![SearchState::Initial]
     }
 
-    fn actions(&self, place: &Place, acts: &mut Vec<Act>) {
-        match place {
-            Place::Nowhere => acts.push(Act::Begin),
-            Place::At(world) => world.get().acts(self, acts),
+    fn actions(&self, state: &SearchState, acts: &mut Vec<Action>) {
+        match state {
+            SearchState::Initial => acts.push(Action::Begin),
+            SearchState::At(world) => world.get().acts(self, acts),
         }
     }
 
-    fn next_state(&self, place: &Place, act: Act) -> Option<Place> {
-        let Place::At(world) = place else { return Some(Place::At(Local::new(World::new(self)))) };
+    fn next_state(&self, state: &SearchState, act: Action) -> Option<SearchState> {
+        let SearchState::At(world) = state else { return Some(SearchState::At(Local::new(World::new(self)))) };
         let mut world = World::clone(&world.get());
-        world.happen(act);
-        Some(Place::At(Local::new(world)))
+        world.apply(act);
+        Some(SearchState::At(Local::new(world)))
     }
 
-    fn format_action(&self, act: &Act) -> String {
+    fn format_action(&self, act: &Action) -> String {
         let said = |packet: &Packet| {
             let text = format!("{:?}", packet.body);
             let kind = text.split(' ').next().unwrap_or_default();
             format!("{kind} from {} to {}", packet.from, packet.to)
         };
         match act {
-            Act::Begin => "machine 0 is master".to_owned(),
-            Act::Deliver(packet) => format!("{} arrives", said(packet)),
-            Act::Lose(packet) => format!("{} is lost", said(packet)),
-            Act::PutOff(packet) => format!("{} is late", said(packet)),
-            Act::Timer(index, timer) => format!("machine {index}: {timer:?} runs out"),
-            Act::Tick(who) => {
+            Action::Begin => "machine 0 is master".to_owned(),
+            Action::Deliver(packet) => format!("{} arrives", said(packet)),
+            Action::Lose(packet) => format!("{} is lost", said(packet)),
+            Action::Delay(packet) => format!("{} is late", said(packet)),
+            Action::Timer(index, timer) => format!("machine {index}: {timer:?} runs out"),
+            Action::Tick(who) => {
                 let who: Vec<_> = (0..8).filter(|index| who >> index & 1 == 1).collect();
                 format!("a tick on the clocks of {who:?}")
             }
-            Act::CrashAndRestart(index) => format!("machine {index} crashes and is started again"),
+            Action::CrashAndRestart(index) => format!("machine {index} crashes and is started again"),
         }
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
         vec![
-            Property::always("one node at most is able to acknowledge", |bounds: &Self, place| {
-                holds(place, |world: &World| world.able(bounds) <= 1, true)
+            Property::always("one node at most is able to acknowledge", |bounds: &Self, state| {
+                holds(state, |world: &World| world.able(bounds) <= 1, true)
             }),
-            Property::sometimes("a standby becomes master and is able to acknowledge", |bounds: &Self, place| {
-                holds(place, |world: &World| world.has_been_replaced() && world.able(bounds) == 1, false)
+            Property::sometimes("a standby becomes master and is able to acknowledge", |bounds: &Self, state| {
+                holds(state, |world: &World| world.has_been_replaced() && world.able(bounds) == 1, false)
             }),
         ]
     }
 }
 
-// ---- the searches ------------------------------------------------------------------------------------------------
-
-/// Three data nodes, and an answer of a standby for each write; no lease.
+/// Three data nodes with semi-synchronous replication and no lease.
 const CONFIRMED: Bounds = Bounds {
     data: 3,
     witness: false,
@@ -402,19 +400,19 @@ fn with_a_lease_and_clocks_within_their_bound_one_node_acknowledges() {
 }
 
 #[test]
-#[ignore = "half a minute: ./dev prove"]
+#[ignore = "a long search: ./dev prove runs it"]
 fn with_a_lease_one_node_acknowledges_for_longer() {
     prove("Lease, clocks within their bound, 5 ticks", Bounds { ticks: 5, ..LEASED });
 }
 
-/// The lease trusts clocks; here the master's falls three ticks behind, and its lease outlives the grant.
+/// The master's clock lags by three ticks, so it uses its lease after the grant has expired.
 #[test]
 fn clocks_beyond_their_bound_split_the_brain() {
     refute("Lease, a clock 3 ticks behind", Bounds { lag: 3, ..LEASED }, SPLIT_BRAIN);
 }
 
 #[test]
-fn epochs_alone_do_not_stop_a_master_that_asks_nobody() {
+fn epochs_alone_do_not_stop_an_asynchronous_master() {
     refute("No lease, writes from memory", Bounds { lease: None, ..LEASED }, SPLIT_BRAIN);
 }
 

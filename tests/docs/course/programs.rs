@@ -1,5 +1,5 @@
-//! The programs of the chapter on code: `node` and `python3` run them in the operator's place. Both decide alike at
-//! every look, and the run ends as the text says.
+//! Runs the programs of the chapter on code with `node` and `python3`. Both versions must make the same decisions, and
+//! the run must end as the text says.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdout, Command, Stdio};
@@ -16,7 +16,7 @@ use serde_json::json;
 
 const END_US: u64 = 24_000_000;
 
-/// What a Web Worker gives the page's script.
+/// The API that a Web Worker gives the script.
 const AS_A_WORKER: &str = "
 globalThis.postMessage = console.log;
 require('readline').createInterface({ input: process.stdin }).on('line', (data) => onmessage({ data }));
@@ -24,13 +24,13 @@ require('readline').createInterface({ input: process.stdin }).on('line', (data) 
 const AROUND_PYTHON: &str = "
 import json, sys
 for line in sys.stdin:
-    wishes = {'promote': [], 'kill': [], 'stop': []}
-    promote, kill, stop = (nodes.append for nodes in wishes.values())
+    actions = {'promote': [], 'kill': [], 'stop': []}
+    promote, kill, stop = (nodes.append for nodes in actions.values())
     look(**json.loads(line))
-    print(json.dumps(wishes), flush=True)
+    print(json.dumps(actions), flush=True)
 ";
 
-/// A program that answers each line with a line.
+/// A child process that answers each line of input with one line.
 struct Running(Child, BufReader<ChildStdout>);
 
 impl Running {
@@ -56,7 +56,7 @@ impl Drop for Running {
     }
 }
 
-/// Who is master in the end, and the figures.
+/// Returns the final master and the metrics.
 fn run(step: &Step) -> (String, Metrics) {
     let code = |text| lines(text).into_iter().filter(|line| matches!(line, Line::Code(_))).collect::<Vec<_>>();
     assert_eq!(code(&step.text.en), code(&step.text.zh));
@@ -74,7 +74,7 @@ fn run(step: &Step) -> (String, Metrics) {
             player.act(action).unwrap();
         }
     }
-    // Silences that this run does not come to.
+    // Also compare inputs that this run doesn't reach.
     for seconds in (0..=12).map(|halves| f64::from(halves) / 2.0) {
         for silence in [json!({ "B": seconds, "C": 9 }), json!({ "B": 9, "C": seconds }), json!({ "B": seconds })] {
             decide(&json!({ "silence": silence, "now": 30 }).to_string());

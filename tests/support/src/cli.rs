@@ -1,4 +1,4 @@
-//! The built program, run with real arguments.
+//! Runs the built `halab`. Only the integration tests of the `ha-lab` package can use this.
 
 use std::process::{Command, Output};
 
@@ -7,7 +7,7 @@ pub fn halab(arguments: &[&str]) -> Output {
     Command::new(program).args(arguments).output().expect("halab runs")
 }
 
-/// What it prints when all goes well.
+/// Asserts that `halab` succeeds, and returns its standard output.
 #[track_caller]
 pub fn prints(arguments: &[&str]) -> String {
     let output = halab(arguments);
@@ -16,7 +16,7 @@ pub fn prints(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).expect("UTF-8")
 }
 
-/// What it says when it refuses.
+/// Asserts that `halab` exits with 2 and no standard output, and returns its standard error.
 #[track_caller]
 pub fn refuses(arguments: &[&str]) -> String {
     let output = halab(arguments);

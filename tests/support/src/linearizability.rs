@@ -1,4 +1,4 @@
-//! Histories of clients, and the judge over them: `stateright`'s `LinearizabilityTester`, key by key.
+//! Checks client histories for linearizability, per key, with `stateright`'s `LinearizabilityTester`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -12,7 +12,7 @@ pub enum Op {
     Read,
 }
 
-/// One line of a history.
+/// An event in a history.
 #[derive(Clone, Copy, Debug)]
 pub struct Event {
     pub at_us: u64,
@@ -27,11 +27,11 @@ pub enum What {
     Call(Op),
     Written,
     Read(u32),
-    /// No answer, and there will be none.
+    /// The operation will never be answered.
     GaveUp,
 }
 
-/// The histories of the keys, each by itself: linearizability is local (Herlihy and Wing 1990).
+/// Splits a history by key. Linearizability is local, so each key can be checked alone (Herlihy and Wing 1990).
 pub fn by_key(events: &[Event]) -> BTreeMap<u32, Vec<Event>> {
     let mut keys = BTreeMap::<u32, Vec<Event>>::new();
     for event in events {
@@ -42,8 +42,8 @@ pub fn by_key(events: &[Event]) -> BTreeMap<u32, Vec<Event>> {
 
 /// Whether the history of one key is linearizable.
 pub fn is_linearizable(events: &[Event]) -> bool {
-    // A read without an answer says nothing. A write without one that nobody ever read is left out: as one that
-    // takes effect after everything else, it would fit any history; and the judge would try it everywhere.
+    // Unanswered reads are left out. So are unanswered writes whose value was never read: they could take effect after
+    // everything else, so they fit any history, and would only slow down the search.
     let seen: Vec<u32> =
         events.iter().filter_map(|e| if let What::Read(v) = e.what { Some(v) } else { None }).collect();
     let gave_up: Vec<usize> = events.iter().filter(|e| e.what == What::GaveUp).map(|e| e.client).collect();

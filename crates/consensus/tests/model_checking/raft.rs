@@ -1,10 +1,10 @@
-//! Raft: every order in which a small ensemble's messages, syncs, timers and crashes can happen.
+//! Model checking of Raft: every order of the messages, syncs, timers and crashes of a small ensemble.
 //!
-//! The servers are the core itself. The network delivers in any order; a message that is never delivered is a lost one,
-//! so loss needs no act of its own. A crash and the restart behind it are one act, too: a server that is down takes no
-//! steps, and one that is up may take none either. It loses any part of the unsynced writes, the newest first.
+//! The servers run the real implementation. The network delivers in any order, and a message that is never delivered
+//! counts as lost, so loss needs no separate action. A crash and its restart are one action, because a server that is
+//! down behaves like one that takes no steps. A crash can lose any suffix of the unsynced writes.
 //!
-//! Without leaving anything out, the first campaign is server 0's: servers differ in nothing but their names.
+//! Server 0 campaigns first. This loses no generality, because the servers are symmetric.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::hash::{Hash, Hasher};
@@ -19,31 +19,31 @@ use ha_lab_test_support::model::{Local, digest, holds, prove, refute};
 use stateright::{Model, Property};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Word(u8);
+struct Value(u8);
 
-impl Command for Word {
+impl Command for Value {
     type State = ();
 }
 
-/// What is explored, and how far.
+/// The limits of a search.
 #[derive(Clone, Copy, Debug)]
 struct Bounds {
     config: Config,
     servers: usize,
-    /// No server campaigns in a newer term.
+    /// The highest term in which a server may campaign.
     terms: u32,
-    /// Election timeouts, all servers together.
+    /// Election timeouts, summed over all servers.
     timeouts: u8,
     proposals: u8,
     reads: u8,
     crashes: u8,
-    /// Heartbeats that are due, beside those that a read asks for.
-    beats: u8,
-    /// Messages that arrive once more.
-    doubled: u8,
-    /// Writes take their time, and a crash can come before the sync.
+    /// Heartbeat timeouts, not counting the heartbeats that a read triggers.
+    heartbeats: u8,
+    /// Duplicated messages.
+    duplicates: u8,
+    /// Syncs are separate actions, so a crash can come before one.
     slow_disks: bool,
-    /// Broken on purpose: in a crash the disk forgets its newest entry and its vote, though they were synced.
+    /// A deliberate defect: a crash loses the newest entry and the vote, although they were synced.
     lying_disks: bool,
 }
 
@@ -57,8 +57,8 @@ const SMALL: Bounds = Bounds {
     proposals: 1,
     reads: 0,
     crashes: 0,
-    beats: 0,
-    doubled: 0,
+    heartbeats: 0,
+    duplicates: 0,
     slow_disks: false,
     lying_disks: false,
 };
@@ -66,11 +66,11 @@ const SMALL: Bounds = Bounds {
 /// One server, its disk and its timers.
 #[derive(Clone, Debug)]
 struct Server {
-    raft: Raft<Word>,
-    disk: Durable<Word>,
-    unsynced: VecDeque<(WriteId, Write<Word>)>,
+    raft: Raft<Value>,
+    disk: Durable<Value>,
+    unsynced: VecDeque<(WriteId, Write<Value>)>,
     timers: BTreeSet<Timer>,
-    /// Of all the above.
+    /// A hash of the other fields.
     digest: u64,
 }
 
@@ -78,22 +78,22 @@ struct Server {
 struct Packet {
     from: MachineId,
     to: MachineId,
-    message: Message<Word>,
+    message: Message<Value>,
     digest: u64,
 }
 
-/// What was seen on the way, as far as the properties ask for it.
+/// The history that the properties need.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Seen {
-    /// Bit *i* of place *t*: server *i* has led in term *t*.
+struct Observed {
+    /// Bit *i* of element *t* is set if server *i* has led term *t*.
     leaders: Vec<u8>,
-    /// What was applied anywhere, and the term in which that was first known.
-    applied: Vec<(Pos, Payload<Word>, u32)>,
-    /// Two servers applied different entries at one place.
+    /// The entries applied by any server, each with the term in which it was first applied.
+    applied: Vec<(Pos, Payload<Value>, u32)>,
+    /// Two servers applied different entries at the same index.
     forked: bool,
     /// A leader lost an entry.
     shortened: bool,
-    /// Reads under way, and what was committed when they came.
+    /// The commit index at the start of each read.
     reads: Vec<u32>,
     stale: bool,
     overwritten: bool,
@@ -103,21 +103,21 @@ struct Seen {
 #[derive(Clone, Debug)]
 pub struct World {
     servers: Vec<Rc<Server>>,
-    /// Under way, in the order of the digests.
+    /// Messages in flight, sorted by digest.
     packets: Vec<Rc<Packet>>,
-    left: Left,
-    seen: Rc<Seen>,
+    left: Budget,
+    seen: Rc<Observed>,
 }
 
-/// How much may still happen.
+/// The remaining budget for each kind of action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Left {
+struct Budget {
     timeouts: u8,
     proposals: u8,
     reads: u8,
     crashes: u8,
-    beats: u8,
-    doubled: u8,
+    heartbeats: u8,
+    duplicates: u8,
 }
 
 impl Hash for World {
@@ -136,21 +136,21 @@ impl PartialEq for World {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum Act {
+enum Action {
     Begin,
     Deliver(Rc<Packet>),
-    /// It arrives, and will arrive once more.
-    Double(Rc<Packet>),
+    /// Delivers a message and keeps it in flight.
+    Duplicate(Rc<Packet>),
     Timer(usize, Timer),
-    /// The oldest write that waits is on the disk.
+    /// Syncs the oldest unsynced write.
     Sync(usize),
-    /// The first so many unsynced writes survive.
+    /// The server, and how many of its unsynced writes survive.
     CrashAndRestart(usize, usize),
     Propose(usize),
     Read(usize),
 }
 
-type Place = ha_lab_test_support::model::Place<World>;
+type SearchState = ha_lab_test_support::model::SearchState<World>;
 
 impl Server {
     fn sealed(mut self) -> Rc<Self> {
@@ -162,12 +162,12 @@ impl Server {
 impl World {
     fn new(bounds: &Bounds) -> Self {
         let members = Members::of((0..bounds.servers).map(MachineId::from_index));
-        let Bounds { timeouts, proposals, reads, crashes, beats, doubled, .. } = *bounds;
-        let seen = Seen { leaders: vec![0; bounds.terms as usize + 1], ..Seen::default() };
+        let Bounds { timeouts, proposals, reads, crashes, heartbeats, duplicates, .. } = *bounds;
+        let seen = Observed { leaders: vec![0; bounds.terms as usize + 1], ..Observed::default() };
         let mut world = Self {
             servers: Vec::new(),
             packets: Vec::new(),
-            left: Left { timeouts, proposals, reads, crashes, beats, doubled },
+            left: Budget { timeouts, proposals, reads, crashes, heartbeats, duplicates },
             seen: Rc::new(seen),
         };
         for index in 0..bounds.servers {
@@ -180,8 +180,8 @@ impl World {
         world
     }
 
-    /// Gives whether anything came of it.
-    fn step(&mut self, bounds: &Bounds, index: usize, input: Input<Word>) -> bool {
+    /// Returns whether the input had any effect.
+    fn step(&mut self, bounds: &Bounds, index: usize, input: Input<Value>) -> bool {
         let mut server = Server::clone(&self.servers[index]);
         let before = (server.raft.is_leader(), server.raft.term(), server.raft.log().last());
         let mut out = Outbox::default();
@@ -225,13 +225,13 @@ impl World {
         !quiet
     }
 
-    fn send(&mut self, from: MachineId, to: MachineId, message: Message<Word>) {
+    fn send(&mut self, from: MachineId, to: MachineId, message: Message<Value>) {
         let digest = digest(&(from, to, &message));
         let at = self.packets.partition_point(|packet| packet.digest < digest);
         self.packets.insert(at, Rc::new(Packet { from, to, message, digest }));
     }
 
-    fn applied(&mut self, term: u32, pos: Pos, payload: Payload<Word>) {
+    fn applied(&mut self, term: u32, pos: Pos, payload: Payload<Value>) {
         let at = pos.index as usize - 1;
         match self.seen.applied.get(at) {
             Some((known, what, _)) if *known == pos && *what == payload => {}
@@ -261,16 +261,16 @@ impl World {
         self.left.timeouts > 0 && raft.term() < bounds.terms && (index == 0 || !first)
     }
 
-    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Act>) {
-        // Behind a failure the core's own assertions would end the search before it can tell.
+    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Action>) {
+        // After a violation, Raft's own assertions would panic before the checker reports it.
         if bounds.lying_disks && !(self.election_safety() && self.leader_completeness() && self.log_matching()) {
             return;
         }
         for (at, packet) in self.packets.iter().enumerate() {
             if at == 0 || self.packets[at - 1] != *packet {
-                acts.push(Act::Deliver(Rc::clone(packet)));
-                if self.left.doubled > 0 {
-                    acts.push(Act::Double(Rc::clone(packet)));
+                acts.push(Action::Deliver(Rc::clone(packet)));
+                if self.left.duplicates > 0 {
+                    acts.push(Action::Duplicate(Rc::clone(packet)));
                 }
             }
         }
@@ -278,62 +278,62 @@ impl World {
             for timer in &server.timers {
                 let may = match timer {
                     Timer::Election => self.can_time_out(bounds, index),
-                    Timer::Heartbeat => self.left.beats > 0,
+                    Timer::Heartbeat => self.left.heartbeats > 0,
                     _ => true,
                 };
-                acts.extend(may.then_some(Act::Timer(index, *timer)));
+                acts.extend(may.then_some(Action::Timer(index, *timer)));
             }
-            acts.extend((!server.unsynced.is_empty()).then_some(Act::Sync(index)));
+            acts.extend((!server.unsynced.is_empty()).then_some(Action::Sync(index)));
             if self.left.crashes > 0 {
-                acts.extend((0..=server.unsynced.len()).map(|kept| Act::CrashAndRestart(index, kept)));
+                acts.extend((0..=server.unsynced.len()).map(|kept| Action::CrashAndRestart(index, kept)));
             }
-            acts.extend((self.left.proposals > 0 && server.raft.is_leader()).then_some(Act::Propose(index)));
-            acts.extend((self.left.reads > 0 && server.raft.leader().is_some()).then_some(Act::Read(index)));
+            acts.extend((self.left.proposals > 0 && server.raft.is_leader()).then_some(Action::Propose(index)));
+            acts.extend((self.left.reads > 0 && server.raft.leader().is_some()).then_some(Action::Read(index)));
         }
     }
 
-    fn happen(&mut self, bounds: &Bounds, act: Act) -> bool {
+    fn apply(&mut self, bounds: &Bounds, act: Action) -> bool {
         match act {
-            Act::Begin => return false,
-            Act::Deliver(packet) => {
+            Action::Begin => return false,
+            Action::Deliver(packet) => {
                 let at = self.packets.iter().position(|other| *other == packet).expect("it is under way");
                 self.packets.remove(at);
                 let input = Input::Message { from: packet.from, body: packet.message.clone() };
                 return self.step(bounds, packet.to.index(), input);
             }
-            Act::Double(packet) => {
-                self.left.doubled -= 1;
+            Action::Duplicate(packet) => {
+                self.left.duplicates -= 1;
                 let input = Input::Message { from: packet.from, body: packet.message.clone() };
                 return self.step(bounds, packet.to.index(), input);
             }
-            Act::Timer(index, timer) => {
+            Action::Timer(index, timer) => {
                 let mut server = Server::clone(&self.servers[index]);
                 server.timers.remove(&timer);
                 self.servers[index] = Rc::new(server);
                 match timer {
                     Timer::Election => self.left.timeouts -= 1,
-                    Timer::Heartbeat => self.left.beats -= 1,
+                    Timer::Heartbeat => self.left.heartbeats -= 1,
                     _ => {}
                 }
                 self.step(bounds, index, Input::Timer(timer));
             }
-            Act::Sync(index) => {
+            Action::Sync(index) => {
                 let mut server = Server::clone(&self.servers[index]);
                 let (id, write) = server.unsynced.pop_front().expect("one waits");
                 server.disk.apply(write);
                 self.servers[index] = Rc::new(server);
                 self.step(bounds, index, Input::Synced(id));
             }
-            Act::CrashAndRestart(index, kept) => {
+            Action::CrashAndRestart(index, kept) => {
                 self.left.crashes -= 1;
                 self.crash_and_restart(bounds, index, kept);
             }
-            Act::Propose(index) => {
-                let word = Word(self.left.proposals);
+            Action::Propose(index) => {
+                let value = Value(self.left.proposals);
                 self.left.proposals -= 1;
-                self.step(bounds, index, Input::Propose(word));
+                self.step(bounds, index, Input::Propose(value));
             }
-            Act::Read(index) => {
+            Action::Read(index) => {
                 self.left.reads -= 1;
                 let seen = Rc::make_mut(&mut self.seen);
                 let ctx = seen.reads.len() as u64;
@@ -344,7 +344,7 @@ impl World {
         true
     }
 
-    // ---- figure 3.2 ------------------------------------------------------------------------------------------
+    // Safety properties (figure 3.2).
 
     fn election_safety(&self) -> bool {
         self.seen.leaders.iter().all(|who| who.count_ones() <= 1)
@@ -354,9 +354,9 @@ impl World {
         !self.seen.shortened
     }
 
-    /// If two logs have the same entry at one place, they are the same up to there.
+    /// If two logs have the same entry at an index, they are identical up to that index.
     fn log_matching(&self) -> bool {
-        let logs: Vec<&Log<Word>> =
+        let logs: Vec<&Log<Value>> =
             self.servers.iter().flat_map(|server| [server.raft.log(), &server.disk.log]).collect();
         logs.iter().enumerate().all(|(at, one)| logs[..at].iter().all(|other| match_up(one, other)))
     }
@@ -376,22 +376,21 @@ impl World {
         !self.seen.stale
     }
 
-    // ---- what has to be possible, or the exploration shows nothing ---------------------------------------------
+    // Reachability properties, which show that the search isn't vacuous.
 
-    fn a_word_is_applied_everywhere(&self) -> bool {
-        let word = self.seen.applied.iter().find(|(_, payload, _)| matches!(payload, Payload::Command(_)));
-        word.is_some_and(|(pos, ..)| self.servers.iter().all(|server| server.raft.commit() >= pos.index))
+    fn a_value_is_applied_everywhere(&self) -> bool {
+        let value = self.seen.applied.iter().find(|(_, payload, _)| matches!(payload, Payload::Command(_)));
+        value.is_some_and(|(pos, ..)| self.servers.iter().all(|server| server.raft.commit() >= pos.index))
     }
 
-    fn a_word_outlives_its_leader(&self) -> bool {
-        let word = self.seen.applied.iter().find(|(_, payload, _)| matches!(payload, Payload::Command(_)));
-        word.is_some_and(|(pos, ..)| self.seen.leaders.iter().skip(pos.term as usize + 1).any(|who| *who != 0))
+    fn a_value_outlives_its_leader(&self) -> bool {
+        let value = self.seen.applied.iter().find(|(_, payload, _)| matches!(payload, Payload::Command(_)));
+        value.is_some_and(|(pos, ..)| self.seen.leaders.iter().skip(pos.term as usize + 1).any(|who| *who != 0))
     }
 }
 
-/// An answer that can do nothing any more, whatever comes: its term is over, or its campaign. A term that is on the
-/// disk does not come back.
-fn is_dead(message: &Message<Word>, to: &Server) -> bool {
+/// Whether a reply can't have any effect, because its term or its campaign is over. A persisted term never decreases.
+fn is_dead(message: &Message<Value>, to: &Server) -> bool {
     let over = message.term() < to.disk.term;
     match message {
         Message::Vote { pre: false, term, .. } => {
@@ -402,37 +401,37 @@ fn is_dead(message: &Message<Word>, to: &Server) -> bool {
     }
 }
 
-fn match_up(one: &Log<Word>, other: &Log<Word>) -> bool {
+fn match_up(one: &Log<Value>, other: &Log<Value>) -> bool {
     let upto = one.last_index().min(other.last_index());
     let common = (1..=upto).rev().find(|index| one.pos(*index) == other.pos(*index));
     common.is_none_or(|common| (1..=common).all(|index| one.get(index) == other.get(index)))
 }
 
 impl Model for Bounds {
-    type State = Place;
-    type Action = Act;
+    type State = SearchState;
+    type Action = Action;
 
-    fn init_states(&self) -> Vec<Place> {
-        vec![Place::Nowhere]
+    fn init_states(&self) -> Vec<SearchState> {
+        vec![SearchState::Initial]
     }
 
-    fn actions(&self, place: &Place, acts: &mut Vec<Act>) {
-        match place {
-            Place::Nowhere => acts.push(Act::Begin),
-            Place::At(world) => world.get().acts(self, acts),
+    fn actions(&self, state: &SearchState, acts: &mut Vec<Action>) {
+        match state {
+            SearchState::Initial => acts.push(Action::Begin),
+            SearchState::At(world) => world.get().acts(self, acts),
         }
     }
 
-    fn next_state(&self, place: &Place, act: Act) -> Option<Place> {
-        let Place::At(world) = place else { return Some(Place::At(Local::new(World::new(self)))) };
+    fn next_state(&self, state: &SearchState, act: Action) -> Option<SearchState> {
+        let SearchState::At(world) = state else { return Some(SearchState::At(Local::new(World::new(self)))) };
         let mut world = World::clone(&world.get());
-        // Who only misses a message is not told apart from who got one that changes nothing.
-        world.happen(self, act).then(|| Place::At(Local::new(world)))
+        // Delivering a message that changes nothing is equivalent to losing it.
+        world.apply(self, act).then(|| SearchState::At(Local::new(world)))
     }
 
-    fn format_action(&self, act: &Act) -> String {
+    fn format_action(&self, act: &Action) -> String {
         match act {
-            Act::Deliver(packet) | Act::Double(packet) => {
+            Action::Deliver(packet) | Action::Duplicate(packet) => {
                 let Packet { from, to, message, .. } = &**packet;
                 format!("from {} to {}: {:?}", from.index(), to.index(), message.brief())
             }
@@ -442,40 +441,39 @@ impl Model for Bounds {
 
     fn properties(&self) -> Vec<Property<Self>> {
         let mut properties = vec![
-            Property::always("election safety", |_, place| holds(place, World::election_safety, true)),
-            Property::always("leader append-only", |_, place| holds(place, World::leader_append_only, true)),
-            Property::always("log matching", |_, place| holds(place, World::log_matching, true)),
-            Property::always("leader completeness", |_, place| holds(place, World::leader_completeness, true)),
-            Property::always("state machine safety", |_, place| holds(place, World::state_machine_safety, true)),
-            Property::always("reads are fresh", |_, place| holds(place, World::reads_are_fresh, true)),
+            Property::always("election safety", |_, state| holds(state, World::election_safety, true)),
+            Property::always("leader append-only", |_, state| holds(state, World::leader_append_only, true)),
+            Property::always("log matching", |_, state| holds(state, World::log_matching, true)),
+            Property::always("leader completeness", |_, state| holds(state, World::leader_completeness, true)),
+            Property::always("state machine safety", |_, state| holds(state, World::state_machine_safety, true)),
+            Property::always("reads are fresh", |_, state| holds(state, World::reads_are_fresh, true)),
         ];
         if self.proposals > 0 {
             properties.extend([
-                Property::sometimes("a word is applied everywhere", |_, place| {
-                    holds(place, World::a_word_is_applied_everywhere, false)
+                Property::sometimes("a value is applied everywhere", |_, state| {
+                    holds(state, World::a_value_is_applied_everywhere, false)
                 }),
-                Property::sometimes("a word outlives its leader", |_, place| {
-                    holds(place, World::a_word_outlives_its_leader, false)
+                Property::sometimes("a value outlives its leader", |_, state| {
+                    holds(state, World::a_value_outlives_its_leader, false)
                 }),
-                Property::sometimes("a log is repaired", |_, place| {
-                    holds(place, |w: &World| w.seen.overwritten, false)
+                Property::sometimes("a log is repaired", |_, state| {
+                    holds(state, |w: &World| w.seen.overwritten, false)
                 }),
             ]);
         }
         if self.reads > 0 {
-            properties.push(Property::sometimes("a read is answered", |_, place| {
-                holds(place, |world: &World| world.seen.answered, false)
+            properties.push(Property::sometimes("a read is answered", |_, state| {
+                holds(state, |world: &World| world.seen.answered, false)
             }));
         }
         properties
     }
 }
 
-// ---- the searches ------------------------------------------------------------------------------------------------
-
 #[test]
-fn two_terms_and_a_word() {
-    prove("Raft: 2 terms, 1 word", SMALL);
+#[ignore = "a long search: ./dev prove runs it"]
+fn two_terms_and_a_proposal() {
+    prove("Raft: 2 terms, 1 proposal", SMALL);
 }
 
 #[test]
@@ -484,41 +482,42 @@ fn two_terms_and_a_crash() {
 }
 
 #[test]
+#[ignore = "a long search: ./dev prove runs it"]
 fn two_terms_and_slow_disks() {
     prove("Raft: 2 terms, syncs take their time", Bounds { proposals: 0, slow_disks: true, ..SMALL });
 }
 
-/// §6.4: with the round of heartbeats no read misses what was acknowledged before it came.
+/// §6.4: with the heartbeat round, a read sees every write that was acknowledged before it began.
 #[test]
-#[ignore = "a minute or two: ./dev prove"]
+#[ignore = "a long search: ./dev prove runs it"]
 fn two_terms_and_a_read() {
     prove("Raft: 2 terms, 1 read", Bounds { proposals: 0, reads: 1, ..SMALL });
 }
 
 #[test]
-#[ignore = "half a minute: ./dev prove"]
+#[ignore = "a long search: ./dev prove runs it"]
 fn two_terms_slow_disks_and_a_crash() {
     prove("Raft: 2 terms, slow disks, 1 crash", Bounds { proposals: 0, crashes: 1, slow_disks: true, ..SMALL });
 }
 
 #[test]
-#[ignore = "half a minute: ./dev prove"]
+#[ignore = "a long search: ./dev prove runs it"]
 fn two_terms_and_a_heartbeat() {
-    prove("Raft: 2 terms, 1 heartbeat", Bounds { proposals: 0, beats: 1, ..SMALL });
+    prove("Raft: 2 terms, 1 heartbeat", Bounds { proposals: 0, heartbeats: 1, ..SMALL });
 }
 
-// ---- what the search must find, or it would find nothing -------------------------------------------------------------
+// Deliberate defects, which the search must find.
 
-/// §3.8: a vote or an entry that a disk forgets after it has promised to keep it.
+/// §3.8: a disk loses a vote or an entry after syncing it.
 #[test]
-fn a_lying_disk_is_found_out() {
+fn a_disk_that_loses_synced_writes_is_detected() {
     let lies = Bounds { proposals: 0, crashes: 1, lying_disks: true, ..SMALL };
     refute("Raft: a disk forgets what was synced", lies, &["election safety", "leader completeness", "log matching"]);
 }
 
 #[test]
-fn a_read_without_a_quorum_is_found_out() {
+fn a_read_without_a_quorum_is_detected() {
     let config = Config { read_index_without_quorum: true, ..PAPER };
-    let hasty = Bounds { config, proposals: 0, reads: 1, ..SMALL };
-    refute("Raft: a leader reads without asking", hasty, &["reads are fresh"]);
+    let bounds = Bounds { config, proposals: 0, reads: 1, ..SMALL };
+    refute("Raft: a leader reads without asking", bounds, &["reads are fresh"]);
 }

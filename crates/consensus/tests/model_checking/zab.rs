@@ -1,9 +1,8 @@
-//! Zab: every order in which the connections, disks, timers and crashes of a small ensemble can take turns.
+//! Model checking of Zab: every order of the messages, syncs, timers and crashes of a small ensemble.
 //!
-//! The members are the core itself. A connection keeps order and may break at any moment; its two ends learn of that at
-//! different times, and what is sent into a connection that is over is lost. A crash and the restart behind it are one
-//! act, as for Raft; the others are told of it when what was sent before has arrived, or not at all before they have
-//! lost patience.
+//! The members run the real implementation. A connection preserves order and can break at any time. Its two ends notice
+//! at different times, and messages sent on a broken connection are lost. A crash and its restart are one action. The
+//! other members notice the crash after the earlier messages have arrived, or when they time out.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::hash::{Hash, Hasher};
@@ -18,7 +17,7 @@ use stateright::{Model, Property};
 
 const MEMBERS: usize = 3;
 
-/// Transactions are numbers; the state is not looked at, because no snapshot is ever taken.
+/// A service whose transactions are numbers. It has no state, because the model takes no snapshots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Plain;
 
@@ -27,7 +26,7 @@ impl Service for Plain {
     type State = ();
     type Touched = ();
 
-    /// From [`CHANGE`] on, the lower bits are the members that are to be.
+    /// A transaction with the [`CHANGE`] bit is a reconfiguration, and its lower bits are the new members.
     fn members(txn: &u8) -> Option<Members> {
         (*txn >= CHANGE).then(|| members(*txn))
     }
@@ -35,42 +34,42 @@ impl Service for Plain {
 
 const CHANGE: u8 = 0x80;
 
-/// Bit *i*: member *i*.
+/// Converts a bit mask to a set of members.
 fn members(bits: u8) -> Members {
     Members::of((0..MEMBERS).filter(|member| bits >> member & 1 == 1).map(id))
 }
 
-/// What is explored, and how far.
+/// The limits of a search.
 #[derive(Clone, Copy, Debug)]
 struct Bounds {
-    /// The ensemble is established in epoch 1, under member 2; otherwise it has just been started.
+    /// Whether the search starts in epoch 1 with member 2 as leader, instead of at startup.
     established: bool,
-    /// Who votes at first, as bits; the others follow without a vote.
-    founders: u8,
-    /// Who is to vote then: the first proposal says so. None: they stay.
+    /// The initial voters, as a bit mask. The others follow without a vote.
+    initial_voters: u8,
+    /// The voters after the first proposal, if it is a reconfiguration.
     change: Option<u8>,
-    /// No member leads a newer epoch.
+    /// The highest epoch that a member may lead.
     epochs: u32,
-    /// No member's election clock goes further.
+    /// The highest election round.
     rounds: u32,
     proposals: u8,
     crashes: u8,
     /// Connections that break.
     breaks: u8,
-    /// Times that somebody loses patience: with the leader, or with a stage of discovery or synchronisation.
+    /// Timeouts, for the leader or for a stage of discovery or synchronisation.
     timeouts: u8,
     /// Half ticks of leaders.
     half_ticks: u8,
-    /// Notifications that are sent again.
+    /// Resent election notifications.
     notifies: u8,
     slow_disks: bool,
-    /// Broken on purpose: in a crash the disk forgets the newest transaction, though it was synced.
+    /// A deliberate defect: a crash loses the newest transaction, although it was synced.
     lying_disks: bool,
 }
 
 const CALM: Bounds = Bounds {
     established: true,
-    founders: 0b111,
+    initial_voters: 0b111,
     change: None,
     epochs: 2,
     rounds: 2,
@@ -91,42 +90,42 @@ struct Member {
     unsynced: VecDeque<(Ticket, Write<Plain>)>,
     next_ticket: Ticket,
     timers: BTreeSet<Timer>,
-    /// How many transactions it has delivered since it was started.
+    /// The number of transactions delivered since the last start.
     delivered: usize,
-    /// Of all the above.
+    /// A hash of the other fields.
     digest: u64,
 }
 
-/// What travels on a connection.
+/// An item in flight on a connection.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Item {
     Body(Message<Plain>),
-    /// The connection is over.
+    /// The end of the connection.
     Over,
 }
 
-/// One direction between two members.
+/// One direction of the connection between two members.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Lane {
+struct Direction {
     items: VecDeque<Rc<Item>>,
-    /// The sender holds a connection.
+    /// The sender has an open connection.
     open: bool,
-    /// It is over, and the sender does not know yet.
+    /// The connection is broken, but the sender hasn't noticed.
     dead: bool,
 }
 
-/// What was seen on the way, as far as the properties ask for it.
+/// The history that the properties need.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Seen {
-    /// What the member that has delivered most has delivered.
+struct Observed {
+    /// The longest sequence of transactions that any member has delivered.
     history: Vec<(Zxid, u8)>,
-    /// What leaders have proposed.
+    /// The transactions that leaders have proposed.
     proposed: Vec<(Zxid, u8)>,
-    /// Bit *i* of place *e*: member *i* was established as the leader of epoch *e*.
+    /// Bit *i* of element *e* is set if member *i* was the established leader of epoch *e*.
     leaders: Vec<u8>,
     forked: bool,
     invented: bool,
-    /// A leader was established without all that had been delivered.
+    /// A leader was established without a transaction that had been delivered.
     incomplete: bool,
     truncated: bool,
 }
@@ -134,15 +133,15 @@ struct Seen {
 #[derive(Clone, Debug)]
 pub struct World {
     members: Vec<Rc<Member>>,
-    /// From member *i* to member *j*: place `MEMBERS * i + j`.
-    lanes: Vec<Rc<Lane>>,
-    left: Left,
-    seen: Rc<Seen>,
+    /// The direction from member *i* to member *j* has the index `MEMBERS * i + j`.
+    directions: Vec<Rc<Direction>>,
+    left: Budget,
+    seen: Rc<Observed>,
 }
 
-/// How much may still happen.
+/// The remaining budget for each kind of action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Left {
+struct Budget {
     proposals: u8,
     crashes: u8,
     breaks: u8,
@@ -154,7 +153,7 @@ struct Left {
 impl Hash for World {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.members.iter().for_each(|member| member.digest.hash(hasher));
-        self.lanes.hash(hasher);
+        self.directions.hash(hasher);
         self.left.hash(hasher);
         self.seen.hash(hasher);
     }
@@ -167,26 +166,26 @@ impl PartialEq for World {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Act {
+enum Action {
     Begin,
-    /// The next of what one has sent to another.
+    /// Delivers the next item from one member to another.
     Deliver(usize, usize),
     Timer(usize, Timer),
     Sync(usize),
-    /// The first so many unsynced writes survive.
+    /// The member, and how many of its unsynced writes survive.
     CrashAndRestart(usize, usize),
     Break(usize, usize),
     Propose(usize),
 }
 
-type Place = ha_lab_test_support::model::Place<World>;
+type SearchState = ha_lab_test_support::model::SearchState<World>;
 
 fn id(index: usize) -> MachineId {
     MachineId::from_index(index)
 }
 
 fn config(bounds: &Bounds) -> Config {
-    Config { connect_tries: 2, sync_limit: 1, init_limit: 1, ..Config::zookeeper(members(bounds.founders)) }
+    Config { connect_tries: 2, sync_limit: 1, init_limit: 1, ..Config::zookeeper(members(bounds.initial_voters)) }
 }
 
 impl World {
@@ -203,9 +202,9 @@ impl World {
         };
         let mut world = Self {
             members: (0..MEMBERS).map(|index| Rc::new(member(index))).collect(),
-            lanes: vec![Rc::default(); MEMBERS * MEMBERS],
-            left: Left { proposals, crashes, breaks, timeouts, half_ticks, notifies },
-            seen: Rc::new(Seen { leaders: vec![0; bounds.epochs as usize + 2], ..Seen::default() }),
+            directions: vec![Rc::default(); MEMBERS * MEMBERS],
+            left: Budget { proposals, crashes, breaks, timeouts, half_ticks, notifies },
+            seen: Rc::new(Observed { leaders: vec![0; bounds.epochs as usize + 2], ..Observed::default() }),
         };
         (0..MEMBERS).for_each(|index| world.step(bounds, index, Input::Start));
         if bounds.established {
@@ -214,21 +213,21 @@ impl World {
         world
     }
 
-    /// Everything arrives, and whoever waits for better votes stops waiting when nothing arrives any more.
+    /// Runs until all members serve. A member ends its wait for better votes only when no message is in flight.
     fn establish(&mut self, bounds: &Bounds) {
         while !self.members.iter().all(|member| member.zab.serves()) {
             let mut acts = Vec::new();
             self.acts(bounds, &mut acts);
-            let urgent = |act: &&Act| matches!(act, Act::Deliver(..) | Act::Sync(_));
+            let urgent = |act: &&Action| matches!(act, Action::Deliver(..) | Action::Sync(_));
             let next = acts.iter().find(urgent);
-            // The leader first, so that nobody comes to it in vain.
-            let next = next.or_else(|| acts.iter().rfind(|act| matches!(act, Act::Timer(_, Timer::Finalize))));
-            self.happen(bounds, *next.expect("an ensemble in peace gets a leader"));
+            // The leader goes first, so that no follower connects too early.
+            let next = next.or_else(|| acts.iter().rfind(|act| matches!(act, Action::Timer(_, Timer::Finalize))));
+            self.apply(bounds, *next.expect("an ensemble without faults elects a leader"));
         }
     }
 
-    fn lane(&mut self, from: usize, to: usize) -> &mut Lane {
-        Rc::make_mut(&mut self.lanes[MEMBERS * from + to])
+    fn direction(&mut self, from: usize, to: usize) -> &mut Direction {
+        Rc::make_mut(&mut self.directions[MEMBERS * from + to])
     }
 
     fn step(&mut self, bounds: &Bounds, index: usize, input: Input<Plain>) {
@@ -286,64 +285,65 @@ impl World {
         }
     }
 
-    // ---- connections -----------------------------------------------------------------------------------------
+    // Connections.
 
     fn send(&mut self, from: usize, to: usize, body: Message<Plain>) {
-        if !self.lanes[MEMBERS * from + to].open {
-            // A new connection. What is left of one that the other has closed does not come any more.
+        if !self.directions[MEMBERS * from + to].open {
+            // Opening a new connection discards what is left of one that the peer has closed.
             self.forget_through_end(to, from);
-            let lane = self.lane(from, to);
-            (lane.open, lane.dead) = (true, false);
+            let direction = self.direction(from, to);
+            (direction.open, direction.dead) = (true, false);
         }
-        let lane = self.lane(from, to);
-        if !lane.dead {
-            lane.items.push_back(Rc::new(Item::Body(body)));
+        let direction = self.direction(from, to);
+        if !direction.dead {
+            direction.items.push_back(Rc::new(Item::Body(body)));
         }
     }
 
     fn forget_through_end(&mut self, from: usize, to: usize) {
-        let lane = self.lane(from, to);
-        if let Some(end) = lane.items.iter().rposition(|item| **item == Item::Over) {
-            lane.items.drain(..=end);
+        let direction = self.direction(from, to);
+        if let Some(end) = direction.items.iter().rposition(|item| **item == Item::Over) {
+            direction.items.drain(..=end);
         }
     }
 
     fn close(&mut self, me: usize, peer: usize) {
-        let lane = self.lane(me, peer);
-        let (open, dead) = (std::mem::take(&mut lane.open), std::mem::take(&mut lane.dead));
+        let direction = self.direction(me, peer);
+        let (open, dead) = (std::mem::take(&mut direction.open), std::mem::take(&mut direction.dead));
         if dead {
             self.forget_through_end(peer, me);
         } else if open {
-            lane.items.push_back(Rc::new(Item::Over));
-            let back = self.lane(peer, me);
+            direction.items.push_back(Rc::new(Item::Over));
+            let back = self.direction(peer, me);
             back.items.clear();
             back.dead = back.open;
         }
     }
 
-    /// Both ends will be told, each in its time.
+    /// Breaks a connection. Each end notices in a separate action.
     fn break_connection(&mut self, a: usize, b: usize) {
         for (from, to) in [(a, b), (b, a)] {
-            let lane = self.lane(from, to);
-            lane.items.clear();
-            lane.dead = lane.open;
+            let direction = self.direction(from, to);
+            direction.items.clear();
+            direction.dead = direction.open;
         }
         for (from, to) in [(a, b), (b, a)] {
-            if self.lanes[MEMBERS * to + from].dead {
-                self.lane(from, to).items.push_back(Rc::new(Item::Over));
+            if self.directions[MEMBERS * to + from].dead {
+                self.direction(from, to).items.push_back(Rc::new(Item::Over));
             }
         }
     }
 
     fn crash_and_restart(&mut self, bounds: &Bounds, index: usize, kept: usize) {
         for peer in (0..MEMBERS).filter(|peer| *peer != index) {
-            let lane = self.lane(index, peer);
-            (lane.open, lane.dead) = (false, false);
-            if self.lanes[MEMBERS * index + peer].items.is_empty() && !self.lanes[MEMBERS * peer + index].open {
+            let direction = self.direction(index, peer);
+            (direction.open, direction.dead) = (false, false);
+            if self.directions[MEMBERS * index + peer].items.is_empty() && !self.directions[MEMBERS * peer + index].open
+            {
                 continue;
             }
-            self.lane(index, peer).items.push_back(Rc::new(Item::Over));
-            let back = self.lane(peer, index);
+            self.direction(index, peer).items.push_back(Rc::new(Item::Over));
+            let back = self.direction(peer, index);
             back.items.clear();
             back.dead = back.open;
         }
@@ -362,11 +362,11 @@ impl World {
         self.step(bounds, index, Input::Start);
     }
 
-    // ---- acts ------------------------------------------------------------------------------------------------
+    // Actions.
 
-    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Act>) {
-        for (at, lane) in self.lanes.iter().enumerate() {
-            acts.extend((!lane.items.is_empty()).then_some(Act::Deliver(at / MEMBERS, at % MEMBERS)));
+    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Action>) {
+        for (at, direction) in self.directions.iter().enumerate() {
+            acts.extend((!direction.items.is_empty()).then_some(Action::Deliver(at / MEMBERS, at % MEMBERS)));
         }
         for (index, member) in self.members.iter().enumerate() {
             for timer in &member.timers {
@@ -376,22 +376,25 @@ impl World {
                     Timer::Silence | Timer::Stage => self.left.timeouts > 0,
                     Timer::HalfTick => self.left.half_ticks > 0,
                 };
-                acts.extend((may && self.may_go_on(bounds, index, *timer)).then_some(Act::Timer(index, *timer)));
+                acts.extend((may && self.may_go_on(bounds, index, *timer)).then_some(Action::Timer(index, *timer)));
             }
-            acts.extend((!member.unsynced.is_empty()).then_some(Act::Sync(index)));
+            acts.extend((!member.unsynced.is_empty()).then_some(Action::Sync(index)));
             if self.left.crashes > 0 {
-                acts.extend((0..=member.unsynced.len()).map(|kept| Act::CrashAndRestart(index, kept)));
+                acts.extend((0..=member.unsynced.len()).map(|kept| Action::CrashAndRestart(index, kept)));
             }
             let leads = member.zab.serves() && matches!(member.zab.state(), State::Leading { .. });
-            acts.extend((leads && self.left.proposals > 0).then_some(Act::Propose(index)));
+            acts.extend((leads && self.left.proposals > 0).then_some(Action::Propose(index)));
             for peer in (index + 1..MEMBERS).filter(|_| self.left.breaks > 0) {
-                let (there, back) = (&self.lanes[MEMBERS * index + peer], &self.lanes[MEMBERS * peer + index]);
-                acts.extend((there.open && back.open && !there.dead && !back.dead).then_some(Act::Break(index, peer)));
+                let (there, back) =
+                    (&self.directions[MEMBERS * index + peer], &self.directions[MEMBERS * peer + index]);
+                acts.extend(
+                    (there.open && back.open && !there.dead && !back.dead).then_some(Action::Break(index, peer)),
+                );
             }
         }
     }
 
-    /// Nobody begins to lead who would need an epoch beyond the bounds.
+    /// Whether the timer may fire. A member may not start leading if it would need an epoch beyond the bounds.
     fn may_go_on(&self, bounds: &Bounds, index: usize, timer: Timer) -> bool {
         let zab = &self.members[index].zab;
         timer != Timer::Finalize
@@ -399,12 +402,12 @@ impl World {
             || self.members.iter().all(|member| member.disk.accepted_epoch < bounds.epochs)
     }
 
-    fn happen(&mut self, bounds: &Bounds, act: Act) {
+    fn apply(&mut self, bounds: &Bounds, act: Action) {
         match act {
-            Act::Begin => {}
-            Act::Deliver(from, to) => {
-                let item = self.lane(from, to).items.pop_front().expect("something is under way");
-                let back = self.lane(to, from);
+            Action::Begin => {}
+            Action::Deliver(from, to) => {
+                let item = self.direction(from, to).items.pop_front().expect("something is under way");
+                let back = self.direction(to, from);
                 match &*item {
                     Item::Body(body) => {
                         back.open = true;
@@ -419,7 +422,7 @@ impl World {
                     }
                 }
             }
-            Act::Timer(index, timer) => {
+            Action::Timer(index, timer) => {
                 let mut member = Member::clone(&self.members[index]);
                 member.timers.remove(&timer);
                 self.members[index] = Rc::new(member);
@@ -431,22 +434,22 @@ impl World {
                 }
                 self.step(bounds, index, Input::Timer(timer));
             }
-            Act::Sync(index) => {
+            Action::Sync(index) => {
                 let mut member = Member::clone(&self.members[index]);
                 let (ticket, write) = member.unsynced.pop_front().expect("one waits");
                 member.disk.apply(write);
                 self.members[index] = Rc::new(member);
                 self.step(bounds, index, Input::Synced(ticket));
             }
-            Act::CrashAndRestart(index, kept) => {
+            Action::CrashAndRestart(index, kept) => {
                 self.left.crashes -= 1;
                 self.crash_and_restart(bounds, index, kept);
             }
-            Act::Break(a, b) => {
+            Action::Break(a, b) => {
                 self.left.breaks -= 1;
                 self.break_connection(a, b);
             }
-            Act::Propose(index) => {
+            Action::Propose(index) => {
                 let first = self.left.proposals == bounds.proposals;
                 let change = bounds.change.filter(|_| first).map(|members| CHANGE | members);
                 let txn = change.unwrap_or(self.left.proposals);
@@ -456,7 +459,7 @@ impl World {
         }
     }
 
-    // ---- what always holds -----------------------------------------------------------------------------------
+    // Safety properties.
 
     fn one_leader_in_an_epoch(&self) -> bool {
         self.seen.leaders.iter().all(|who| who.count_ones() <= 1)
@@ -474,10 +477,10 @@ impl World {
         !self.seen.incomplete
     }
 
-    /// What anybody has delivered stays on the disks of a quorum of those who vote by now.
+    /// Every delivered transaction stays on the disks of a quorum of the current voters.
     fn nothing_delivered_is_lost(&self, bounds: &Bounds) -> bool {
         let changed = self.seen.history.iter().rev().find_map(|(_, txn)| Plain::members(txn));
-        let voters = changed.unwrap_or(members(bounds.founders));
+        let voters = changed.unwrap_or(members(bounds.initial_voters));
         self.seen.history.iter().all(|(zxid, _)| {
             let has = |member: &usize| self.members[*member].disk.log.contains(*zxid);
             voters.has_quorum(Members::of((0..MEMBERS).filter(has).map(id)))
@@ -499,60 +502,58 @@ impl World {
 }
 
 impl Model for Bounds {
-    type State = Place;
-    type Action = Act;
+    type State = SearchState;
+    type Action = Action;
 
-    fn init_states(&self) -> Vec<Place> {
-        vec![Place::Nowhere]
+    fn init_states(&self) -> Vec<SearchState> {
+        vec![SearchState::Initial]
     }
 
-    fn actions(&self, place: &Place, acts: &mut Vec<Act>) {
-        match place {
-            Place::Nowhere => acts.push(Act::Begin),
-            Place::At(world) => world.get().acts(self, acts),
+    fn actions(&self, state: &SearchState, acts: &mut Vec<Action>) {
+        match state {
+            SearchState::Initial => acts.push(Action::Begin),
+            SearchState::At(world) => world.get().acts(self, acts),
         }
     }
 
-    fn next_state(&self, place: &Place, act: Act) -> Option<Place> {
-        let Place::At(world) = place else { return Some(Place::At(Local::new(World::new(self)))) };
+    fn next_state(&self, state: &SearchState, act: Action) -> Option<SearchState> {
+        let SearchState::At(world) = state else { return Some(SearchState::At(Local::new(World::new(self)))) };
         let mut world = World::clone(&world.get());
-        world.happen(self, act);
-        Some(Place::At(Local::new(world)))
+        world.apply(self, act);
+        Some(SearchState::At(Local::new(world)))
     }
 
-    fn within_boundary(&self, place: &Place) -> bool {
-        // Whom a removed leader names begins without an election.
+    fn within_boundary(&self, state: &SearchState) -> bool {
+        // The successor that a removed leader names starts without an election.
         let within =
             |member: &Rc<Member>| member.zab.round() <= self.rounds && member.disk.accepted_epoch <= self.epochs;
-        holds(place, |world: &World| world.members.iter().all(within), true)
+        holds(state, |world: &World| world.members.iter().all(within), true)
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
         let mut properties = vec![
-            Property::always("one leader in an epoch", |_, place| holds(place, World::one_leader_in_an_epoch, true)),
-            Property::always("total order", |_, place| holds(place, World::total_order, true)),
-            Property::always("integrity", |_, place| holds(place, World::integrity, true)),
-            Property::always("primary integrity", |_, place| holds(place, World::primary_integrity, true)),
-            Property::always("nothing delivered is lost", |bounds: &Self, place| {
-                holds(place, |world: &World| world.nothing_delivered_is_lost(bounds), true)
+            Property::always("one leader in an epoch", |_, state| holds(state, World::one_leader_in_an_epoch, true)),
+            Property::always("total order", |_, state| holds(state, World::total_order, true)),
+            Property::always("integrity", |_, state| holds(state, World::integrity, true)),
+            Property::always("primary integrity", |_, state| holds(state, World::primary_integrity, true)),
+            Property::always("nothing delivered is lost", |bounds: &Self, state| {
+                holds(state, |world: &World| world.nothing_delivered_is_lost(bounds), true)
             }),
-            Property::sometimes("the last epoch has a leader", |bounds: &Self, place| {
-                holds(place, |world: &World| world.led(bounds.epochs), false)
+            Property::sometimes("the last epoch has a leader", |bounds: &Self, state| {
+                holds(state, |world: &World| world.led(bounds.epochs), false)
             }),
         ];
         if self.proposals > 0 {
-            properties.push(Property::sometimes("delivered everywhere", |_, place| {
-                holds(place, World::delivered_everywhere, false)
+            properties.push(Property::sometimes("delivered everywhere", |_, state| {
+                holds(state, World::delivered_everywhere, false)
             }));
-            properties.push(Property::sometimes("outlives its leader", |_, place| {
-                holds(place, World::outlives_its_leader, false)
+            properties.push(Property::sometimes("outlives its leader", |_, state| {
+                holds(state, World::outlives_its_leader, false)
             }));
         }
         properties
     }
 }
-
-// ---- the searches ------------------------------------------------------------------------------------------------
 
 #[test]
 fn a_first_election() {
@@ -561,37 +562,40 @@ fn a_first_election() {
 }
 
 #[test]
+#[ignore = "a long search: ./dev prove runs it"]
 fn a_crash_around_a_transaction() {
     prove("Zab: epoch 2 after a crash, 1 transaction", Bounds { proposals: 1, crashes: 1, ..CALM });
 }
 
 #[test]
-fn lost_patience_around_a_transaction() {
-    prove("Zab: epoch 2 after lost patience, 1 transaction", Bounds { proposals: 1, timeouts: 2, ..CALM });
+fn timeouts_around_a_transaction() {
+    prove("Zab: epoch 2 after timeouts, 1 transaction", Bounds { proposals: 1, timeouts: 2, ..CALM });
 }
 
 #[test]
+#[ignore = "a long search: ./dev prove runs it"]
 fn a_crash_around_a_new_member() {
-    let bounds = Bounds { founders: 0b110, change: Some(0b111), proposals: 1, crashes: 1, ..CALM };
+    let bounds = Bounds { initial_voters: 0b110, change: Some(0b111), proposals: 1, crashes: 1, ..CALM };
     prove("Zab: epoch 2 after a crash, a member comes", bounds);
 }
 
 #[test]
+#[ignore = "a long search: ./dev prove runs it"]
 fn a_crash_around_the_removal_of_the_leader() {
     let bounds = Bounds { change: Some(0b011), proposals: 1, crashes: 1, ..CALM };
     prove("Zab: epoch 2 after a crash, the leader is removed", bounds);
 }
 
 #[test]
-#[ignore = "half a minute: ./dev prove"]
+#[ignore = "a long search: ./dev prove runs it"]
 fn a_first_election_in_two_rounds() {
     let bounds = Bounds { established: false, epochs: 1, ..CALM };
     prove("Zab: from the start to epoch 1, 2 rounds", bounds);
 }
 
-/// What the search must find, or it would find nothing.
+/// A deliberate defect, which the search must find.
 #[test]
-fn a_lying_disk_is_found_out() {
+fn a_disk_that_loses_synced_writes_is_detected() {
     let lies = Bounds { proposals: 1, crashes: 1, lying_disks: true, ..CALM };
     refute("Zab: a disk forgets what was synced", lies, &["nothing delivered is lost"]);
 }

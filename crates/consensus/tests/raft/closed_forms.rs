@@ -1,10 +1,10 @@
-//! Elections against their closed forms (Ongaro, chapter 9): fixed latency, timers set afresh at one moment, timeouts
-//! drawn evenly from a range, disks that take no time, no pre-vote.
+//! Compares election statistics with their closed forms (Ongaro, chapter 9). Latency is fixed, all timers start
+//! together, timeouts are uniformly distributed, syncs are instant, and pre-vote is off.
 //!
-//! Of `n` servers `s` are up. The first timeout is expected after `1/(s+1)` of the range. The vote is split when so many
-//! time out before the first request arrives that no majority is left for it: when `c = s - ⌊n/2⌋ + 1` servers do within
-//! the one-way latency, `l` of the range. The distance from the least to the `c`th of `s` even draws is distributed
-//! as the `(c-1)`th of `s`, which gives the sum below.
+//! `s` of `n` servers are up. The first timeout is expected after `1/(s+1)` of the range. The vote splits if
+//! `c = s - ⌊n/2⌋ + 1` servers time out within the one-way latency, which is the fraction `l` of the range: the first
+//! candidate then can't get a majority. The distance from the smallest to the `c`th smallest of `s` uniform draws is
+//! distributed like the `(c-1)`th smallest, which gives the sum in [`split_vote`].
 
 use ha_lab_consensus::raft::{Note, Timing};
 use ha_lab_test_support::sampling;
@@ -25,7 +25,7 @@ fn split_vote(n: u32, s: u32, l: f64) -> f64 {
     (c - 1..=s).map(|k| choose(s, k) * l.powi(k.cast_signed()) * (1.0 - l).powi((s - k).cast_signed())).sum()
 }
 
-/// When the first server campaigned, and whether the first term got a leader.
+/// Returns when the first server campaigned, and whether the first term elected a leader.
 fn election(seed: u64, n: usize, s: usize, latency_us: u64) -> (u64, bool) {
     let mut net = Net::new(seed, plain(), n, n);
     assert!(matches!(net.config.timing, Timing::Continuous { election_lo_us: LO_US, election_hi_us: 300_000, .. }));
@@ -35,13 +35,13 @@ fn election(seed: u64, n: usize, s: usize, latency_us: u64) -> (u64, bool) {
     let first = net.notes.iter().find(|(.., note)| matches!(note, Note::BecameCandidate { term: 1, .. }));
     let (at_us, ..) = *first.expect("within the range somebody times out");
     let elected = net.notes.iter().any(|(.., note)| matches!(note, Note::BecameLeader { term: 1, .. }));
-    assert_eq!(net.checks.wrong, None, "seed {seed}");
+    assert_eq!(net.checks.violation, None, "seed {seed}");
     (at_us, elected)
 }
 
-/// Within four and a half standard deviations: a correct core misses that once in 150,000 times.
+/// The tolerance is 4.5 standard deviations, which a correct implementation exceeds once in 150,000 times.
 #[test]
-fn split_votes_and_first_timeouts_are_as_often_and_as_late_as_computed() {
+fn split_votes_and_first_timeouts_match_their_closed_forms() {
     const DEVIATIONS: f64 = 4.5;
     let runs = sampling::times(4_000);
     println!("   n  s  latency   split: computed  counted   bound   first: computed  measured   bound");

@@ -1,18 +1,16 @@
-//! Our Raft beside another: the crate `raft` of `TiKV`, which follows etcd's.
+//! Differential test against `TiKV`'s `raft` crate, a port of etcd's Raft.
 //!
-//! Both get the same script of campaigns, proposals, heartbeats, cuts, crashes and restarts, over the same simple
-//! network, with disks that sync at once. After each operation everything is delivered, and the leaders send
-//! heartbeats twice; then each server of the one must be where its twin is: leader, term, end of the log, what is
-//! committed, and its payload.
+//! Both implementations run the same script of campaigns, proposals, heartbeats, cuts, crashes and restarts, with
+//! instant syncs. After each action, all messages are delivered and the leaders send two rounds of heartbeats. Each
+//! server must then match its counterpart in leader, term, last entry, commit index and committed payloads.
 //!
-//! Timers never run out: the script campaigns. Three things that the crate does otherwise are evened out in
-//! [`Theirs`], and nowhere else:
+//! Timers never expire; the script starts the elections. [`Theirs`] compensates for three differences of the crate:
 //!
-//! - It puts what is committed into requests for votes and refusals, and servers commit by that. Neither the
-//!   dissertation nor etcd does.
-//! - It keeps what is committed on the disk. In the dissertation (figure 3.1) a server that restarts has to be told.
-//! - Without pre-vote and check-quorum it does not answer a leader of an older term, and it never answers a candidate
-//!   of one. Figure 3.1 wants an answer: "currentTerm, for leader (candidate) to update itself".
+//! - It sends the commit index in vote requests and rejections, and servers commit by it. Neither the dissertation nor
+//!   etcd does.
+//! - It persists the commit index. In the dissertation (figure 3.1), a restarted server learns it from the leader.
+//! - Without pre-vote and check-quorum, it doesn't reply to a leader of an older term, and it never replies to a
+//!   candidate of one. Figure 3.1 requires a reply: "currentTerm, for leader (candidate) to update itself".
 
 use std::collections::VecDeque;
 use std::fmt::Debug;
@@ -22,57 +20,56 @@ use ha_lab_consensus::raft::{
 };
 use ha_lab_sim::{Domain, MachineId, Rng};
 use ha_lab_test_support::sampling;
-use raft::eraftpb::{Entry, Message as Letter, MessageType};
+use ha_lab_test_support::sampling::sample_or;
+use raft::eraftpb::{Entry, Message as TheirMessage, MessageType};
 use raft::storage::MemStorage;
 use raft::{RawNode, StateRole};
 
-/// What can be seen of a server, in either of the two.
+/// The observable state of a server.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Seen {
+struct Observed {
     leads: bool,
     leader: Option<usize>,
     term: u64,
     last: (u64, u64),
     commit: u64,
-    /// The payloads of what is committed; nothing for the entry that opens a term.
-    words: Vec<Option<u32>>,
+    /// The committed payloads. The entry that opens a term has none.
+    values: Vec<Option<u32>>,
 }
 
-/// A server of one kind.
+/// A server of either implementation.
 trait Server: Sized {
     type Message;
     fn new(me: usize, servers: usize, pre_vote: bool) -> Self;
     fn crash(&mut self);
     fn restart(&mut self);
-    fn seen(&self) -> Option<Seen>;
+    fn seen(&self) -> Option<Observed>;
     fn campaign(&mut self) -> Mail<Self::Message>;
-    fn propose(&mut self, word: u32) -> Mail<Self::Message>;
-    fn beat(&mut self) -> Mail<Self::Message>;
+    fn propose(&mut self, value: u32) -> Mail<Self::Message>;
+    fn heartbeat(&mut self) -> Mail<Self::Message>;
     fn receive(&mut self, from: usize, message: Self::Message) -> Mail<Self::Message>;
 }
 
-/// Messages, and to whom they go.
+/// Messages with their recipients.
 type Mail<M> = Vec<(usize, M)>;
 
-// ---- ours ----------------------------------------------------------------------------------------------
-
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Word(u32);
+struct Value(u32);
 
-impl Command for Word {
+impl Command for Value {
     type State = ();
 }
 
 struct Ours {
     me: MachineId,
     config: Config,
-    disk: Durable<Word>,
-    server: Option<Raft<Word>>,
-    words: Vec<Option<u32>>,
+    disk: Durable<Value>,
+    server: Option<Raft<Value>>,
+    values: Vec<Option<u32>>,
 }
 
 impl Ours {
-    fn step(&mut self, input: Input<Word>) -> Mail<Message<Word>> {
+    fn step(&mut self, input: Input<Value>) -> Mail<Message<Value>> {
         let (mut out, mut mail) = (Outbox::default(), Vec::new());
         let Some(server) = &mut self.server else { return mail };
         server.step(input, &mut out);
@@ -82,8 +79,8 @@ impl Ours {
                 self.disk.apply(write);
                 server.step(Input::Synced(id), out);
             }
-            Effect::Committed(_, Payload::Command(Word(word))) => self.words.push(Some(word)),
-            Effect::Committed(..) => self.words.push(None),
+            Effect::Committed(_, Payload::Command(Value(value))) => self.values.push(Some(value)),
+            Effect::Committed(..) => self.values.push(None),
             _ => {}
         });
         mail
@@ -91,14 +88,14 @@ impl Ours {
 }
 
 impl Server for Ours {
-    type Message = Message<Word>;
+    type Message = Message<Value>;
 
     fn new(me: usize, servers: usize, pre_vote: bool) -> Self {
         let never_us = 1_000_000_000_000;
         let timing = Timing::Continuous { election_lo_us: never_us, election_hi_us: never_us, heartbeat_us: never_us };
         let config = Config { timing, pre_vote, check_quorum: false, ..Config::paper() };
         let disk = Durable::new(Members::of((0..servers).map(MachineId::from_index)));
-        let mut new = Self { me: MachineId::from_index(me), config, disk, server: None, words: Vec::new() };
+        let mut new = Self { me: MachineId::from_index(me), config, disk, server: None, values: Vec::new() };
         new.restart();
         new
     }
@@ -109,22 +106,22 @@ impl Server for Ours {
 
     fn restart(&mut self) {
         if self.server.is_none() {
-            self.words.clear();
+            self.values.clear();
             self.server = Some(Raft::new(self.config, self.me, &self.disk));
             self.step(Input::Start);
         }
     }
 
-    fn seen(&self) -> Option<Seen> {
+    fn seen(&self) -> Option<Observed> {
         let server = self.server.as_ref()?;
         let last = server.log().last();
-        Some(Seen {
+        Some(Observed {
             leads: server.is_leader(),
             leader: server.leader().map(MachineId::index),
             term: server.term().into(),
             last: (last.term.into(), last.index.into()),
             commit: server.commit().into(),
-            words: self.words.clone(),
+            values: self.values.clone(),
         })
     }
 
@@ -132,11 +129,11 @@ impl Server for Ours {
         self.step(Input::Campaign)
     }
 
-    fn propose(&mut self, word: u32) -> Mail<Self::Message> {
-        self.step(Input::Propose(Word(word)))
+    fn propose(&mut self, value: u32) -> Mail<Self::Message> {
+        self.step(Input::Propose(Value(value)))
     }
 
-    fn beat(&mut self) -> Mail<Self::Message> {
+    fn heartbeat(&mut self) -> Mail<Self::Message> {
         self.step(Input::Timer(Timer::Heartbeat))
     }
 
@@ -145,25 +142,23 @@ impl Server for Ours {
     }
 }
 
-// ---- theirs --------------------------------------------------------------------------------------------
-
-/// The crate numbers its servers from 1.
+/// A server of the `raft` crate, whose IDs start at 1.
 struct Theirs {
     config: raft::Config,
     disk: MemStorage,
     server: Option<RawNode<MemStorage>>,
-    words: Vec<Option<u32>>,
+    values: Vec<Option<u32>>,
 }
 
 impl Theirs {
-    /// Carries out all that the server wants done.
-    fn work(&mut self) -> Mail<Letter> {
-        let mut mail: Vec<Letter> = Vec::new();
+    /// Processes all ready state, and returns the messages to send.
+    fn work(&mut self) -> Mail<TheirMessage> {
+        let mut mail: Vec<TheirMessage> = Vec::new();
         let Some(server) = &mut self.server else { return Vec::new() };
         while server.has_ready() {
             let mut ready = server.ready();
             mail.extend(ready.take_messages());
-            self.words.extend(ready.take_committed_entries().iter().map(word));
+            self.values.extend(ready.take_committed_entries().iter().map(value));
             self.disk.wl().append(ready.entries()).expect("entries follow on each other");
             if let Some(state) = ready.hs() {
                 self.disk.wl().set_hardstate(state.clone());
@@ -171,14 +166,14 @@ impl Theirs {
             mail.extend(ready.take_persisted_messages());
             let mut more = server.advance(ready);
             mail.extend(more.take_messages());
-            self.words.extend(more.take_committed_entries().iter().map(word));
+            self.values.extend(more.take_committed_entries().iter().map(value));
             server.advance_apply();
         }
-        mail.into_iter().map(|letter| (letter.to as usize - 1, without_commit(letter))).collect()
+        mail.into_iter().map(|message| (message.to as usize - 1, without_commit(message))).collect()
     }
 }
 
-fn word(entry: &Entry) -> Option<u32> {
+fn value(entry: &Entry) -> Option<u32> {
     <[u8; 4]>::try_from(&entry.data[..]).ok().map(u32::from_be_bytes)
 }
 
@@ -187,16 +182,16 @@ fn is_vote(kind: MessageType) -> bool {
     matches!(kind, MsgRequestVote | MsgRequestVoteResponse | MsgRequestPreVote | MsgRequestPreVoteResponse)
 }
 
-fn without_commit(mut letter: Letter) -> Letter {
-    if is_vote(letter.get_msg_type()) {
-        letter.commit = 0;
-        letter.commit_term = 0;
+fn without_commit(mut message: TheirMessage) -> TheirMessage {
+    if is_vote(message.get_msg_type()) {
+        message.commit = 0;
+        message.commit_term = 0;
     }
-    letter
+    message
 }
 
 impl Server for Theirs {
-    type Message = Letter;
+    type Message = TheirMessage;
 
     fn new(me: usize, servers: usize, pre_vote: bool) -> Self {
         let config = raft::Config {
@@ -211,7 +206,7 @@ impl Server for Theirs {
         };
         let voters: Vec<u64> = (1..=servers as u64).collect();
         let disk = MemStorage::new_with_conf_state((voters, Vec::new()));
-        let mut new = Self { config, disk, server: None, words: Vec::new() };
+        let mut new = Self { config, disk, server: None, values: Vec::new() };
         new.restart();
         new
     }
@@ -222,52 +217,52 @@ impl Server for Theirs {
 
     fn restart(&mut self) {
         if self.server.is_none() {
-            self.words.clear();
+            self.values.clear();
             self.disk.wl().mut_hard_state().commit = 0;
             let logger = slog::Logger::root(slog::Discard, slog::o!());
             self.server = Some(RawNode::new(&self.config, self.disk.clone(), &logger).expect("it starts"));
         }
     }
 
-    fn seen(&self) -> Option<Seen> {
+    fn seen(&self) -> Option<Observed> {
         let server = &self.server.as_ref()?.raft;
         let last = server.raft_log.last_index();
-        Some(Seen {
+        Some(Observed {
             leads: server.state == StateRole::Leader,
             leader: (server.leader_id as usize).checked_sub(1),
             term: server.term,
             last: (server.raft_log.term(last).expect("it is there"), last),
             commit: server.raft_log.committed,
-            words: self.words.clone(),
+            values: self.values.clone(),
         })
     }
 
-    fn campaign(&mut self) -> Mail<Letter> {
+    fn campaign(&mut self) -> Mail<TheirMessage> {
         if let Some(server) = &mut self.server {
             server.campaign().expect("it may");
         }
         self.work()
     }
 
-    fn propose(&mut self, word: u32) -> Mail<Letter> {
+    fn propose(&mut self, value: u32) -> Mail<TheirMessage> {
         if let Some(server) = &mut self.server {
-            server.propose(Vec::new(), word.to_be_bytes().to_vec()).expect("a leader takes it");
+            server.propose(Vec::new(), value.to_be_bytes().to_vec()).expect("a leader takes it");
         }
         self.work()
     }
 
-    fn beat(&mut self) -> Mail<Letter> {
+    fn heartbeat(&mut self) -> Mail<TheirMessage> {
         if let Some(server) = &mut self.server {
             server.ping();
         }
         self.work()
     }
 
-    fn receive(&mut self, from: usize, letter: Letter) -> Mail<Letter> {
+    fn receive(&mut self, from: usize, message: TheirMessage) -> Mail<TheirMessage> {
         let Some(server) = &mut self.server else { return Vec::new() };
-        let kind = letter.get_msg_type();
-        let is_old = letter.term != 0 && letter.term < server.raft.term;
-        let mut answer = Letter::default();
+        let kind = message.get_msg_type();
+        let is_old = message.term != 0 && message.term < server.raft.term;
+        let mut answer = TheirMessage::default();
         answer.set_msg_type(match kind {
             MessageType::MsgRequestVote => MessageType::MsgRequestVoteResponse,
             _ => MessageType::MsgAppendResponse,
@@ -276,7 +271,7 @@ impl Server for Theirs {
         answer.to = from as u64 + 1;
         answer.term = server.raft.term;
         answer.reject = true;
-        server.step(letter).expect("it understands");
+        server.step(message).expect("it understands");
         let mut mail = self.work();
         let left_out = match kind {
             MessageType::MsgRequestVote => true,
@@ -290,20 +285,17 @@ impl Server for Theirs {
     }
 }
 
-// ---- a network and a script -----------------------------------------------------------------------------
-
-/// One thing that the script does.
+/// An action of the script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Act {
+enum Action {
     Campaign(usize),
-    /// At this server, if it leads.
+    /// Proposes at this server, if it is the leader.
     Propose(usize),
     Beat,
-    /// Both ways.
+    /// Cuts a link in both directions.
     Cut(usize, usize),
-    /// One way.
     CutOneWay(usize, usize),
-    /// Bit *i*: server *i* is on this side.
+    /// Bit *i* selects the side of server *i*.
     Partition(u32),
     Heal,
     Crash(usize),
@@ -322,49 +314,49 @@ impl<S: Server> Ensemble<S> {
         Self { servers: all, cut: vec![0; servers], next_word: 0 }
     }
 
-    fn act(&mut self, act: Act) {
+    fn act(&mut self, act: Action) {
         match act {
-            Act::Campaign(who) => self.deliver(who, S::campaign),
-            Act::Propose(who) => {
+            Action::Campaign(who) => self.deliver(who, S::campaign),
+            Action::Propose(who) => {
                 self.next_word += 1;
-                let word = self.next_word;
+                let value = self.next_word;
                 if self.servers[who].seen().is_some_and(|seen| seen.leads) {
-                    self.deliver(who, |server| server.propose(word));
+                    self.deliver(who, |server| server.propose(value));
                 }
             }
-            Act::Beat => self.beat(),
-            Act::Cut(a, b) => {
+            Action::Beat => self.heartbeat(),
+            Action::Cut(a, b) => {
                 self.cut[a] |= 1 << b;
                 self.cut[b] |= 1 << a;
             }
-            Act::CutOneWay(from, to) => self.cut[from] |= 1 << to,
-            Act::Partition(side) => {
+            Action::CutOneWay(from, to) => self.cut[from] |= 1 << to,
+            Action::Partition(side) => {
                 for (from, cut) in self.cut.iter_mut().enumerate() {
                     *cut |= if side >> from & 1 == 1 { !side } else { side };
                 }
             }
-            Act::Heal => self.cut.fill(0),
-            Act::Crash(who) => self.servers[who].crash(),
-            Act::Restart(who) => self.servers[who].restart(),
+            Action::Heal => self.cut.fill(0),
+            Action::Crash(who) => self.servers[who].crash(),
+            Action::Restart(who) => self.servers[who].restart(),
         }
-        self.beat();
-        self.beat();
+        self.heartbeat();
+        self.heartbeat();
     }
 
     /// Every leader sends heartbeats.
-    fn beat(&mut self) {
+    fn heartbeat(&mut self) {
         for who in 0..self.servers.len() {
             if self.servers[who].seen().is_some_and(|seen| seen.leads) {
-                self.deliver(who, S::beat);
+                self.deliver(who, S::heartbeat);
             }
         }
     }
 
-    /// One server does something; what comes of it is delivered in order, until nothing is under way.
+    /// Applies `first` to one server, and delivers the resulting messages in order until none is in flight.
     fn deliver(&mut self, who: usize, first: impl FnOnce(&mut S) -> Mail<S::Message>) {
         let mut under_way: VecDeque<(usize, usize, S::Message)> = VecDeque::new();
         let post = |from: usize, mut mail: Mail<S::Message>, under_way: &mut VecDeque<_>| {
-            // The crate goes through its followers in the order of a hash map.
+            // The crate iterates over its followers in hash map order.
             mail.sort_by_key(|(to, _)| *to);
             under_way.extend(mail.into_iter().map(|(to, message)| (from, to, message)));
         };
@@ -377,13 +369,13 @@ impl<S: Server> Ensemble<S> {
         }
     }
 
-    fn seen(&self) -> Vec<Option<Seen>> {
+    fn seen(&self) -> Vec<Option<Observed>> {
         self.servers.iter().map(S::seen).collect()
     }
 }
 
-/// Where the two part, if they do: after which act, and what is seen of each.
-fn part(servers: usize, pre_vote: bool, script: &[Act]) -> Option<String> {
+/// Describes the first divergence of the two implementations, if there is one.
+fn divergence(servers: usize, pre_vote: bool, script: &[Action]) -> Option<String> {
     let (mut ours, mut theirs) = (Ensemble::<Ours>::new(servers, pre_vote), Ensemble::<Theirs>::new(servers, pre_vote));
     for (number, act) in script.iter().enumerate() {
         ours.act(*act);
@@ -397,7 +389,7 @@ fn part(servers: usize, pre_vote: bool, script: &[Act]) -> Option<String> {
     None
 }
 
-fn script(seed: u64) -> (usize, bool, Vec<Act>) {
+fn script(seed: u64) -> (usize, bool, Vec<Action>) {
     let mut rng = Rng::keyed(seed, Domain::Schedule, 0, 0);
     let servers = [3, 5, 4, 2, 1][[0, 0, 0, 0, 1, 1, 1, 2, 3, 4][rng.below(10) as usize]];
     let pre_vote = rng.below(2) == 0;
@@ -406,29 +398,29 @@ fn script(seed: u64) -> (usize, bool, Vec<Act>) {
         .map(|_| {
             let (a, b) = (rng.below(servers as u64) as usize, rng.below(servers as u64) as usize);
             match rng.below(20) {
-                0..=4 => Act::Campaign(a),
-                5..=10 => Act::Propose(a),
-                11 => Act::Beat,
-                12 if a != b => Act::Cut(a, b),
-                13 if a != b => Act::CutOneWay(a, b),
-                14 => Act::Partition(rng.below(1 << servers) as u32),
-                15 | 16 => Act::Heal,
-                17 => Act::Crash(a),
-                18 | 19 => Act::Restart(a),
-                _ => Act::Propose(b),
+                0..=4 => Action::Campaign(a),
+                5..=10 => Action::Propose(a),
+                11 => Action::Beat,
+                12 if a != b => Action::Cut(a, b),
+                13 if a != b => Action::CutOneWay(a, b),
+                14 => Action::Partition(rng.below(1 << servers) as u32),
+                15 | 16 => Action::Heal,
+                17 => Action::Crash(a),
+                18 | 19 => Action::Restart(a),
+                _ => Action::Propose(b),
             }
         })
         .collect();
     (servers, pre_vote, script)
 }
 
-/// Leaves out whatever is not needed for the two to part.
-fn shrink(servers: usize, pre_vote: bool, mut script: Vec<Act>) -> Vec<Act> {
+/// Removes the actions that the divergence doesn't need.
+fn shrink(servers: usize, pre_vote: bool, mut script: Vec<Action>) -> Vec<Action> {
     let mut at = 0;
     while at < script.len() {
         let mut shorter = script.clone();
         shorter.remove(at);
-        if part(servers, pre_vote, &shorter).is_some() {
+        if divergence(servers, pre_vote, &shorter).is_some() {
             script = shorter;
             at = 0;
         } else {
@@ -439,17 +431,17 @@ fn shrink(servers: usize, pre_vote: bool, mut script: Vec<Act>) -> Vec<Act> {
 }
 
 #[test]
-fn ours_and_theirs_do_the_same() {
-    let seeds = sampling::seeds(3_000);
+fn both_implementations_agree_on_random_scripts() {
+    let seeds = sampling::seeds(sample_or(500, 3_000));
     let alone = seeds.end - seeds.start == 1;
     let mut committed = 0;
     for seed in seeds {
         let (servers, pre_vote, acts) = script(seed);
-        if part(servers, pre_vote, &acts).is_some() {
+        if divergence(servers, pre_vote, &acts).is_some() {
             let acts = shrink(servers, pre_vote, acts);
-            let how = part(servers, pre_vote, &acts).unwrap_or_default();
+            let how = divergence(servers, pre_vote, &acts).unwrap_or_default();
             panic!(
-                "seed {seed}: {servers} servers, pre-vote {pre_vote}, these acts are enough:\n  {acts:?}\n{how}\n\
+                "seed {seed}: {servers} servers, pre-vote {pre_vote}, these actions reproduce it:\n  {acts:?}\n{how}\n\
                  replay: HALAB_SEED={seed} cargo test --profile checked --test raft differential"
             );
         }
@@ -464,26 +456,26 @@ fn ours_and_theirs_do_the_same() {
     assert!(alone || committed > 300, "the scripts do something: {committed} entries in a hundred of them");
 }
 
-/// Figure 3.7, in both: what a majority has is not committed by counting.
+/// Figure 3.7: an entry of an earlier term is not committed by counting replicas.
 #[test]
-fn both_fall_into_no_commit_trap() {
+fn both_implementations_agree_on_figure_3_7() {
     let script = [
-        Act::Campaign(0),
-        Act::Partition(0b00011),
-        Act::Propose(0),
-        Act::Crash(0),
-        Act::Heal,
-        Act::Partition(0b11100),
-        Act::Campaign(4),
-        Act::Propose(4),
-        Act::Crash(4),
-        Act::Restart(0),
-        Act::Heal,
-        Act::Campaign(0),
-        Act::Campaign(0),
-        Act::Restart(4),
+        Action::Campaign(0),
+        Action::Partition(0b00011),
+        Action::Propose(0),
+        Action::Crash(0),
+        Action::Heal,
+        Action::Partition(0b11100),
+        Action::Campaign(4),
+        Action::Propose(4),
+        Action::Crash(4),
+        Action::Restart(0),
+        Action::Heal,
+        Action::Campaign(0),
+        Action::Campaign(0),
+        Action::Restart(4),
     ];
     for pre_vote in [false, true] {
-        assert_eq!(part(5, pre_vote, &script), None);
+        assert_eq!(divergence(5, pre_vote, &script), None);
     }
 }

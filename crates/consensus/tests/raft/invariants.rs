@@ -1,36 +1,34 @@
-//! What always holds in Raft (figure 3.2 of Ongaro's dissertation), checked at every step of every server.
-
-#![allow(dead_code, missing_docs)]
+//! Raft's safety properties (figure 3.2 of Ongaro's dissertation), checked at every step of every server.
 
 use std::collections::BTreeMap;
 
 use ha_lab_consensus::raft::{Durable, Effect, Message, Note, Payload, Pos, Raft, Write};
 use ha_lab_sim::MachineId;
 
-use crate::net::Word;
+use crate::net::Value;
 
 #[derive(Default)]
 pub struct Checks {
-    /// What went wrong first.
-    pub wrong: Option<String>,
-    /// Who led in each term.
+    /// The first violation.
+    pub violation: Option<String>,
+    /// The leader of each term.
     leaders: BTreeMap<u32, MachineId>,
-    /// For whom each server voted in each term, crashes or not.
+    /// Each server's vote in each term, across crashes.
     votes: BTreeMap<(MachineId, u32), MachineId>,
-    /// Every entry that was ever in a log, and the place before it.
-    entries: BTreeMap<Pos, (Pos, Payload<Word>)>,
-    /// What is committed, from index 1 on, and in which term that was first known.
-    pub committed: Vec<(Pos, Payload<Word>, u32)>,
-    /// What was committed when each read came.
+    /// Every entry that was ever in a log, with the position of its predecessor.
+    entries: BTreeMap<Pos, (Pos, Payload<Value>)>,
+    /// The committed entries from index 1, each with the term in which it was first applied.
+    pub committed: Vec<(Pos, Payload<Value>, u32)>,
+    /// The commit index at the start of each read.
     reads: BTreeMap<u64, u32>,
-    /// The term and the end of the log of the leader that takes a step.
+    /// The term and last entry before the current step, if the server was the leader.
     leader_before: Option<(u32, Pos)>,
 }
 
 impl Checks {
     fn expect(&mut self, holds: bool, what: impl FnOnce() -> String) {
-        if !holds && self.wrong.is_none() {
-            self.wrong = Some(what());
+        if !holds && self.violation.is_none() {
+            self.violation = Some(what());
         }
     }
 
@@ -38,12 +36,12 @@ impl Checks {
         self.reads.insert(ctx, self.committed.len() as u32);
     }
 
-    pub fn before(&mut self, server: &Raft<Word>) {
+    pub fn before(&mut self, server: &Raft<Value>) {
         self.leader_before = server.is_leader().then(|| (server.term(), server.log().last()));
     }
 
     /// Leader append-only: a leader never overwrites or deletes entries of its log.
-    pub fn after(&mut self, server: &Raft<Word>) {
+    pub fn after(&mut self, server: &Raft<Value>) {
         if let Some((term, last)) = self.leader_before.take()
             && server.is_leader()
             && server.term() == term
@@ -53,7 +51,7 @@ impl Checks {
         }
     }
 
-    pub fn effect(&mut self, server: &Raft<Word>, effect: &Effect<Word>) {
+    pub fn effect(&mut self, server: &Raft<Value>, effect: &Effect<Value>) {
         let me = server.me();
         match effect {
             Effect::Note(Note::BecameLeader { term, last }) => self.elected(me, *term, *last, server),
@@ -75,8 +73,8 @@ impl Checks {
             Effect::Restore(snapshot) => {
                 let upto = snapshot.pos.index as usize;
                 let last = self.committed.get(upto - 1).map(|(pos, ..)| *pos);
-                let words = self.words(upto);
-                let same = last == Some(snapshot.pos) && *snapshot.state == words;
+                let values = self.values(upto);
+                let same = last == Some(snapshot.pos) && *snapshot.state == values;
                 self.expect(same, || format!("{me:?} restores a state that never was, at {:?}", snapshot.pos));
             }
             Effect::ReadReady { ctx, index } => {
@@ -89,8 +87,8 @@ impl Checks {
         }
     }
 
-    /// What a server finds on its disk is a log that somebody had, and no newer than its term.
-    pub fn restarts(&mut self, me: MachineId, disk: &Durable<Word>) {
+    /// Checks that a restarted server finds a log that once existed, and that the log is not newer than the term.
+    pub fn restarts(&mut self, me: MachineId, disk: &Durable<Value>) {
         let mut before = disk.log.snapshot().pos;
         for (index, entry) in disk.log.entries() {
             let pos = Pos { term: entry.term, index };
@@ -101,8 +99,9 @@ impl Checks {
         self.expect(before.term <= disk.term, || format!("{me:?} finds {before:?} on its disk in term {}", disk.term));
     }
 
-    /// Election safety: at most one leader in a term. Leader completeness: it has all that was committed before.
-    fn elected(&mut self, me: MachineId, term: u32, last: Pos, server: &Raft<Word>) {
+    /// Election safety: at most one leader per term. Leader completeness: it has all entries committed in earlier
+    /// terms.
+    fn elected(&mut self, me: MachineId, term: u32, last: Pos, server: &Raft<Value>) {
         let first = *self.leaders.entry(term).or_insert(me);
         self.expect(first == me, || format!("election safety: {first:?} and {me:?} lead in term {term}"));
         if let Some(pos) = self.committed.iter().rev().find(|(.., by)| *by < term).map(|(pos, ..)| *pos) {
@@ -111,8 +110,8 @@ impl Checks {
         }
     }
 
-    /// State machine safety: nobody applies another entry at the same index, or leaves one out.
-    fn applied(&mut self, me: MachineId, pos: Pos, payload: &Payload<Word>, term: u32) {
+    /// State machine safety: no server applies a different entry at an index, or skips one.
+    fn applied(&mut self, me: MachineId, pos: Pos, payload: &Payload<Value>, term: u32) {
         let at = pos.index as usize - 1;
         if at == self.committed.len() {
             self.committed.push((pos, payload.clone(), term));
@@ -122,12 +121,12 @@ impl Checks {
         self.expect(same, || format!("state machine safety: {me:?} applies {pos:?} where {known:?} was applied"));
     }
 
-    /// The words among what is committed up to an index.
-    pub fn words(&self, upto: usize) -> Vec<u32> {
-        let word = |payload: &Payload<Word>| match payload {
-            Payload::Command(Word(word)) => Some(*word),
+    /// Returns the committed values up to an index.
+    pub fn values(&self, upto: usize) -> Vec<u32> {
+        let value = |payload: &Payload<Value>| match payload {
+            Payload::Command(Value(value)) => Some(*value),
             _ => None,
         };
-        self.committed.iter().take(upto).filter_map(|(_, payload, _)| word(payload)).collect()
+        self.committed.iter().take(upto).filter_map(|(_, payload, _)| value(payload)).collect()
     }
 }

@@ -1,9 +1,8 @@
-//! What clients of a Raft ensemble see, key by key: writes and reads of the newest look as if each happened in one
-//! instant between its call and its answer; local reads never go back within a session.
+//! Consistency for the clients of a Raft ensemble, per key. Writes and read-index reads are linearizable, and local
+//! reads are monotonic within a session.
 //!
-//! Commands are what the test network carries: numbers. Here a number says which key is written and is itself the
-//! value. A write whose answer never came may have happened at any time since, or never. The judge is `stateright`'s
-//! `LinearizabilityTester`.
+//! A command is a number, which is both the value and, modulo [`KEYS`], the key. An unanswered write may take effect at
+//! any later time, or never.
 
 use std::collections::BTreeMap;
 
@@ -17,41 +16,41 @@ use crate::net::{Lost, Net};
 const MS: u64 = 1_000;
 const SERVERS: usize = 3;
 const KEYS: u32 = 4;
-/// Operations of one history, all keys together.
+/// Operations per history, over all keys.
 const OPERATIONS: usize = 100;
-const PATIENCE_US: u64 = 300 * MS;
-/// A client that has given up a write is a new one to the judge from then on.
+const TIMEOUT_US: u64 = 300 * MS;
+/// A client that gives up on an operation continues under a new name.
 const CLIENTS: usize = 4;
 
 /// What a client is waiting for.
 #[derive(Clone, Copy)]
-enum Waits {
+enum Pending {
     Nothing,
-    /// For this word to be applied where it was proposed.
-    Word(u32),
-    /// For this read to be answered.
+    /// The value to be applied at the server where it was proposed.
+    Value(u32),
+    /// The answer to this read.
     Ticket(u64),
 }
 
 struct Client {
-    /// Its name for the judge.
+    /// The client's ID in the history.
     name: usize,
     server: usize,
     key: u32,
     since_us: u64,
-    waits: Waits,
+    waits: Pending,
 }
 
-fn key_of(word: u32) -> u32 {
-    word % KEYS
+fn key_of(number: u32) -> u32 {
+    number % KEYS
 }
 
 /// The newest value of a key at a server.
 fn value(net: &Net, server: usize, key: u32) -> u32 {
-    net.words(server).iter().rev().copied().find(|word| key_of(*word) == key).unwrap_or(0)
+    net.values(server).iter().rev().copied().find(|number| key_of(*number) == key).unwrap_or(0)
 }
 
-/// A random schedule of faults, with clients at work; gives what they saw.
+/// Runs clients through a random fault schedule, and returns their history.
 fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
     let mut rng = Rng::keyed(seed, Domain::Schedule, 1, 0);
     let mut net = Net::new(seed, config, SERVERS, SERVERS);
@@ -60,7 +59,7 @@ fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
     net.run(700 * MS);
     let mut events = Vec::new();
     let mut calls = 0;
-    let client = |name| Client { name, server: 0, key: 0, since_us: 0, waits: Waits::Nothing };
+    let client = |name| Client { name, server: 0, key: 0, since_us: 0, waits: Pending::Nothing };
     let mut clients: Vec<_> = (0..CLIENTS).map(client).collect();
     let mut next_name = CLIENTS;
     let end_us = net.now_us + 6_000 * MS;
@@ -68,7 +67,7 @@ fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
         net.run(rng.between(MS, 10 * MS));
         for client in &mut clients {
             answers(&net, client, &mut next_name, &mut events);
-            if matches!(client.waits, Waits::Nothing) && calls < OPERATIONS && rng.below(6) == 0 {
+            if matches!(client.waits, Pending::Nothing) && calls < OPERATIONS && rng.below(6) == 0 {
                 calls += usize::from(call(&mut net, client, &mut rng, &mut events));
             }
         }
@@ -76,15 +75,20 @@ fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
             fault(&mut net, &mut rng);
         }
     }
-    for client in clients.iter().filter(|client| !matches!(client.waits, Waits::Nothing)) {
+    for client in clients.iter().filter(|client| !matches!(client.waits, Pending::Nothing)) {
         let Client { name, server, key, .. } = *client;
         events.push(Event { at_us: net.now_us, client: name, server, key, what: What::GaveUp });
     }
-    assert_eq!(net.checks.wrong.as_deref().filter(|wrong| !wrong.starts_with("stale read")), None, "seed {seed}");
+    assert_eq!(
+        net.checks.violation.as_deref().filter(|violation| !violation.starts_with("stale read")),
+        None,
+        "seed {seed}"
+    );
     events
 }
 
-/// Asks a server, if it is up; for a write, one that holds itself to be the leader.
+/// Starts an operation at a random server, and returns whether it started. Writes go only to a server that acts as
+/// leader.
 fn call(net: &mut Net, client: &mut Client, rng: &mut Rng, events: &mut Vec<Event>) -> bool {
     let up = |net: &Net, server: usize| net.nodes[server].server.is_some();
     let leads = |net: &Net, server: usize| net.nodes[server].server.as_ref().is_some_and(Raft::is_leader);
@@ -96,8 +100,8 @@ fn call(net: &mut Net, client: &mut Client, rng: &mut Rng, events: &mut Vec<Even
     let (op, key, waits);
     if writes {
         let at_us = net.now_us;
-        let word = net.propose(server);
-        (op, key, waits) = (Op::Write(word), key_of(word), Waits::Word(word));
+        let number = net.propose(server);
+        (op, key, waits) = (Op::Write(number), key_of(number), Pending::Value(number));
         debug_assert_eq!(at_us, net.now_us);
     } else {
         key = rng.below(KEYS.into()) as u32;
@@ -106,7 +110,7 @@ fn call(net: &mut Net, client: &mut Client, rng: &mut Rng, events: &mut Vec<Even
         if net.reads.len() > already && net.reads[already].2.is_none() {
             return false; // it knows no leader, and says so at once
         }
-        (op, waits) = (Op::Read, Waits::Ticket(ticket));
+        (op, waits) = (Op::Read, Pending::Ticket(ticket));
     }
     (client.server, client.key, client.since_us, client.waits) = (server, key, net.now_us, waits);
     events.push(Event { at_us: net.now_us, client: client.name, server, key, what: What::Call(op) });
@@ -116,31 +120,31 @@ fn call(net: &mut Net, client: &mut Client, rng: &mut Rng, events: &mut Vec<Even
 fn answers(net: &Net, client: &mut Client, next_name: &mut usize, events: &mut Vec<Event>) {
     let Client { name, server, key, .. } = *client;
     let mut tell = |what| events.push(Event { at_us: net.now_us, client: name, server, key, what });
-    let late = net.now_us > client.since_us + PATIENCE_US;
+    let late = net.now_us > client.since_us + TIMEOUT_US;
     match client.waits {
-        Waits::Word(word) if net.nodes[server].server.is_some() && net.words(server).contains(&word) => {
+        Pending::Value(number) if net.nodes[server].server.is_some() && net.values(server).contains(&number) => {
             tell(What::Written);
-            client.waits = Waits::Nothing;
+            client.waits = Pending::Nothing;
         }
-        Waits::Ticket(ticket) => match net.reads.iter().find(|(_, read, _)| *read == ticket) {
-            // The answer is formed here, from what is applied now; it may be newer than the read needs.
+        Pending::Ticket(ticket) => match net.reads.iter().find(|(_, read, _)| *read == ticket) {
+            // The value comes from the state applied by now, which may be newer than the read requires.
             Some((_, _, Some(_))) if net.nodes[server].server.is_some() => {
                 tell(What::Read(value(net, server, key)));
-                client.waits = Waits::Nothing;
+                client.waits = Pending::Nothing;
             }
             None if !late => {}
             _ => {
                 tell(What::GaveUp);
-                client.waits = Waits::Nothing;
+                client.waits = Pending::Nothing;
                 (client.name, *next_name) = (*next_name, *next_name + 1);
             }
         },
-        Waits::Word(_) if late => {
+        Pending::Value(_) if late => {
             tell(What::GaveUp);
-            client.waits = Waits::Nothing;
+            client.waits = Pending::Nothing;
             (client.name, *next_name) = (*next_name, *next_name + 1);
         }
-        Waits::Nothing | Waits::Word(_) => {}
+        Pending::Nothing | Pending::Value(_) => {}
     }
 }
 
@@ -160,14 +164,14 @@ fn fault(net: &mut Net, rng: &mut Rng) {
     }
 }
 
-/// Configurations with and without the protections around elections.
+/// Alternates between configurations with and without pre-vote and check-quorum.
 fn config(seed: u64) -> Config {
     let guarded = seed.is_multiple_of(2);
     Config { pre_vote: guarded, check_quorum: guarded, ..Config::paper() }
 }
 
 #[test]
-fn writes_and_reads_of_the_newest_are_linearizable() {
+fn writes_and_read_index_reads_are_linearizable() {
     let seeds = seeds(400);
     let (mut operations, mut answered, mut open) = (0, 0, 0);
     for seed in seeds.clone() {
@@ -188,7 +192,7 @@ fn writes_and_reads_of_the_newest_are_linearizable() {
     assert!(seeds.end - seeds.start == 1 || (operations > 20_000 && answered > 5_000 && open > 500));
 }
 
-/// The same judge, and a leader that answers without asking whether it still leads (§6.4): it is found out.
+/// §6.4: the checker catches a leader that answers reads without confirming its leadership.
 #[test]
 fn a_read_index_without_a_quorum_is_caught() {
     let found = (0..2_000).find_map(|seed| {
@@ -202,11 +206,11 @@ fn a_read_index_without_a_quorum_is_caught() {
     assert!(intact.iter().all(|events| is_linearizable(events)), "the same schedule with the round of heartbeats");
 }
 
-/// The judge itself: it knows a stale read from one that may be either, because a write was under way.
+/// Tests the checker: a read that overlaps a write may return either value, but a later read may not.
 #[test]
-fn the_judge_tells_stale_from_concurrent() {
+fn the_checker_tells_stale_reads_from_concurrent_ones() {
     let event = |at_us, client, what| Event { at_us, client, server: 0, key: 0, what };
-    let write = |word| What::Call(Op::Write(word));
+    let write = |number| What::Call(Op::Write(number));
     let read = What::Call(Op::Read);
     let stale = [event(0, 0, write(4)), event(1, 0, What::Written), event(2, 1, read), event(3, 1, What::Read(0))];
     assert!(!is_linearizable(&stale));
@@ -230,29 +234,28 @@ fn the_judge_tells_stale_from_concurrent() {
     assert!(!is_linearizable(&back), "but not that it is undone");
 }
 
-/// What a session has seen of a key: it must not see less later.
+/// The newest values that a session has read.
 #[derive(Default)]
 struct Session {
-    /// By key: how many words of the log the answer stood on.
+    /// The log position of the last value read, for each key.
     seen: BTreeMap<u32, usize>,
 }
 
-/// How far in the one history of all words a value stands; 0: before the first.
-fn place(net: &Net, word: u32) -> usize {
-    net.checks.words(usize::MAX).iter().position(|known| *known == word).map_or(0, |at| at + 1)
+/// Returns the position of a value among all committed values, or 0 for the initial value.
+fn place(net: &Net, number: u32) -> usize {
+    net.checks.values(usize::MAX).iter().position(|known| *known == number).map_or(0, |at| at + 1)
 }
 
 impl Session {
-    /// Whether this answer is at least as new as what the session has seen.
+    /// Records a read, and returns whether it is at least as new as the previous one.
     fn sees(&mut self, key: u32, place: usize) -> bool {
         let before = self.seen.insert(key, place).unwrap_or(0);
         place >= before
     }
 }
 
-/// Reads that a server answers from what it has applied, without asking anybody: of a session that stays with one
-/// server, as long as that one lives, they are monotonic, and see the session's own writes. Of one that changes
-/// servers, they are not.
+/// A local read returns the server's applied state. A session that stays on one running server gets monotonic reads and
+/// read-your-writes. A session that changes servers doesn't.
 #[test]
 fn local_reads_of_a_session_never_go_back_unless_it_changes_servers() {
     let (mut reads, mut own, mut back) = (0, 0, 0);
@@ -271,9 +274,9 @@ fn local_reads_of_a_session_never_go_back_unless_it_changes_servers() {
                     (staying[server], written[server]) = (Session::default(), None);
                     continue;
                 }
-                if let Some(word) = written[server].filter(|word| net.words(server).contains(word)) {
-                    // Acknowledged: from now on the session has seen it.
-                    let (key, at) = (key_of(word), place(&net, word));
+                if let Some(number) = written[server].filter(|number| net.values(server).contains(number)) {
+                    // The write is acknowledged, so later reads of the session must see it.
+                    let (key, at) = (key_of(number), place(&net, number));
                     let seen = staying[server].seen.entry(key).or_insert(0);
                     *seen = at.max(*seen);
                     written[server] = None;
@@ -294,5 +297,5 @@ fn local_reads_of_a_session_never_go_back_unless_it_changes_servers() {
         }
     }
     println!("{reads} local reads, {own} own writes seen; roaming sessions went back {back} times");
-    assert!(own > 500 && back > 500, "the schedules are worth it: {own} {back}");
+    assert!(own > 500 && back > 500, "the schedules exercise both cases: {own} {back}");
 }

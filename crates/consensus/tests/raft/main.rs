@@ -1,4 +1,4 @@
-//! Raft, rule by rule, and under thousands of random faults. Sections (§) are those of Ongaro's dissertation (2014).
+//! Tests of Raft: one for each rule, and random fault schedules. Sections (§) refer to Ongaro's dissertation (2014).
 #![cfg(not(target_arch = "wasm32"))]
 
 mod closed_forms;
@@ -18,34 +18,36 @@ mod snapshots;
 use ha_lab_consensus::raft::{Config, Timing};
 use net::Net;
 
-/// Neither questions before an election nor checks for a quorum: the protocol of the paper.
+/// The protocol of the paper, without pre-vote and check-quorum.
 fn plain() -> Config {
     Config { pre_vote: false, check_quorum: false, ..Config::paper() }
 }
 
-/// As etcd is delivered, with times of the paper.
+/// Pre-vote and check-quorum as in etcd, with the paper's timeouts.
 fn guarded() -> Config {
     Config::paper()
 }
 
-/// An ensemble whose first server leads and has committed the entry that opens its term.
-fn led(config: Config, machines: usize, voters: usize) -> Net {
+/// Returns an ensemble in which server 0 leads and has committed the first entry of its term.
+fn with_leader(config: Config, machines: usize, voters: usize) -> Net {
     let mut net = Net::new(1, config, machines, voters);
     net.campaign(0);
     net.settle();
-    net.beat();
+    net.heartbeat();
     assert!(net.server(0).is_leader());
     assert_eq!(net.server(voters - 1).commit(), 1);
     net
 }
 
-/// Nothing that must always hold was broken on the way.
-fn fine(net: &Net) {
-    assert_eq!(net.checks.wrong, None);
+/// Asserts that no safety property was violated.
+fn assert_safe(net: &Net) {
+    assert_eq!(net.checks.violation, None);
 }
 
-/// The election timeout that no server of the lesson's ensemble exceeds, and some time to settle.
-fn an_election_us(config: &Config) -> u64 {
-    let Timing::Continuous { election_hi_us, .. } = config.timing else { unreachable!("the lessons use the paper's") };
+/// Twice the longest election timeout, which leaves time for the election to finish.
+fn election_time_us(config: &Config) -> u64 {
+    let Timing::Continuous { election_hi_us, .. } = config.timing else {
+        unreachable!("the tests use the paper's timing")
+    };
     2 * election_hi_us
 }

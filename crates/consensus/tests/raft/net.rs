@@ -1,9 +1,7 @@
-//! A small deterministic network for servers of Raft: delays, losses, partitions, disks that sync late, and crashes.
-//! The [`Checks`] look at every effect.
+//! A deterministic test network for Raft servers, with delays, losses, partitions, slow syncs and crashes. [`Checks`]
+//! sees every effect.
 //!
-//! Every draw has a key of its own, so that a schedule with one fault less is the same otherwise.
-
-#![allow(dead_code, missing_docs)]
+//! Each random draw has its own key, so removing a fault from a schedule changes nothing else.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
@@ -16,11 +14,11 @@ use ha_lab_sim::{Domain, MachineId, Rng};
 
 use crate::invariants::Checks;
 
-/// A command: a number. The state is the list of them.
+/// The command of the test state machine, whose state is the list of applied values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Word(pub u32);
+pub struct Value(pub u32);
 
-impl Command for Word {
+impl Command for Value {
     type State = Rc<Vec<u32>>;
 }
 
@@ -28,41 +26,41 @@ pub fn m(index: usize) -> MachineId {
     MachineId::from_index(index)
 }
 
-/// Whether a message from one server to another is lost.
-pub type Swallow = fn(usize, usize, &Message<Word>) -> bool;
+/// Decides whether a message from one server to another is dropped.
+pub type DropFilter = fn(usize, usize, &Message<Value>) -> bool;
 
-/// What is lost in a crash.
+/// The writes that a crash loses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lost {
-    /// The process alone: the operating system writes out everything.
+    /// Only the process crashes, and the operating system syncs all writes.
     Nothing,
-    /// All but this many of the writes that are not synced.
+    /// All unsynced writes except the first N.
     AllBut(usize),
 }
 
 #[derive(Clone, Debug)]
 enum Event {
-    Deliver { from: usize, to: usize, message: Message<Word> },
-    Synced { node: usize, life: u32, write: WriteId },
-    Failed { node: usize, life: u32, write: WriteId },
-    Timer { node: usize, life: u32, timer: Timer, set: u64 },
+    Deliver { from: usize, to: usize, message: Message<Value> },
+    Synced { node: usize, incarnation: u32, write: WriteId },
+    Failed { node: usize, incarnation: u32, write: WriteId },
+    Timer { node: usize, incarnation: u32, timer: Timer, set: u64 },
 }
 
 #[derive(Clone, Debug)]
 pub struct Node {
-    pub server: Option<Raft<Word>>,
-    pub disk: Durable<Word>,
-    pub unsynced: VecDeque<(WriteId, Write<Word>)>,
-    /// Its disk refuses writes.
+    pub server: Option<Raft<Value>>,
+    pub disk: Durable<Value>,
+    pub unsynced: VecDeque<(WriteId, Write<Value>)>,
+    /// The disk rejects writes.
     pub full: bool,
-    /// Its disk takes writes, and syncs none of them.
+    /// The disk accepts writes, but doesn't sync them.
     pub stalled: bool,
-    /// What its state machine holds.
-    pub words: Rc<Vec<u32>>,
-    /// Up to here.
+    /// The state machine.
+    pub values: Rc<Vec<u32>>,
+    /// The index of the last applied entry.
     pub applied: u32,
     timers: BTreeMap<Timer, u64>,
-    life: u32,
+    incarnation: u32,
     disk_busy_until: u64,
 }
 
@@ -71,20 +69,20 @@ pub struct Net {
     pub config: Config,
     pub now_us: u64,
     pub nodes: Vec<Node>,
-    /// What the servers said, with the time.
+    /// The servers' notes, with time and server.
     pub notes: Vec<(u64, usize, Note)>,
-    /// Answers to reads: the server, the read, and the index if it was answered.
+    /// Finished reads: the server, the read's ID, and the read index unless the read was refused.
     pub reads: Vec<(usize, u64, Option<u32>)>,
     pub latency_us: (u64, u64),
     pub sync_us: (u64, u64),
     pub loss_ppm: u32,
-    pub doubled_ppm: u32,
-    /// Messages for which it says yes are lost.
-    pub swallow: Option<Swallow>,
+    pub duplicate_ppm: u32,
+    /// Drops the messages for which it returns true.
+    pub drop_filter: Option<DropFilter>,
     /// How many messages of each kind were sent.
     pub kinds: BTreeMap<Kind, u32>,
     pub checks: Checks,
-    /// Bit `to` of entry `from`: nothing gets through.
+    /// Bit `to` of element `from` is set if that direction is cut.
     cut: Vec<u32>,
     queue: BTreeMap<(u64, u64), Event>,
     order: u64,
@@ -94,7 +92,7 @@ pub struct Net {
 }
 
 impl Net {
-    /// `machines` servers, the first `voters` of which are the ensemble; all started.
+    /// Starts `machines` servers, of which the first `voters` form the ensemble.
     pub fn new(seed: u64, config: Config, machines: usize, voters: usize) -> Self {
         let members = Members::of((0..voters).map(m));
         let node = |index| Node {
@@ -103,10 +101,10 @@ impl Net {
             unsynced: VecDeque::new(),
             full: false,
             stalled: false,
-            words: Rc::default(),
+            values: Rc::default(),
             applied: 0,
             timers: BTreeMap::new(),
-            life: 0,
+            incarnation: 0,
             disk_busy_until: 0,
         };
         let mut net = Self {
@@ -119,8 +117,8 @@ impl Net {
             latency_us: (1_000, 1_000),
             sync_us: (1_000, 1_000),
             loss_ppm: 0,
-            doubled_ppm: 0,
-            swallow: None,
+            duplicate_ppm: 0,
+            drop_filter: None,
             kinds: BTreeMap::new(),
             checks: Checks::default(),
             cut: vec![0; machines],
@@ -134,9 +132,9 @@ impl Net {
         net
     }
 
-    // ---- what a test looks at ----
+    // Observers.
 
-    pub fn server(&self, node: usize) -> &Raft<Word> {
+    pub fn server(&self, node: usize) -> &Raft<Value> {
         self.nodes[node].server.as_ref().expect("it is up")
     }
 
@@ -150,20 +148,20 @@ impl Net {
         self.notes.iter().any(|(_, who, note)| *who == node && says(note))
     }
 
-    pub fn words(&self, node: usize) -> &[u32] {
-        &self.nodes[node].words
+    pub fn values(&self, node: usize) -> &[u32] {
+        &self.nodes[node].values
     }
 
-    // ---- what a test does ----
+    // Actions.
 
     pub fn campaign(&mut self, node: usize) {
         self.step(node, Input::Campaign);
     }
 
-    /// A new word, for this server to put into the log.
+    /// Proposes a new value at this server, and returns it.
     pub fn propose(&mut self, node: usize) -> u32 {
         self.next_word += 1;
-        self.step(node, Input::Propose(Word(self.next_word)));
+        self.step(node, Input::Propose(Value(self.next_word)));
         self.next_word
     }
 
@@ -179,11 +177,11 @@ impl Net {
     }
 
     pub fn compact(&mut self, node: usize) {
-        let Node { applied: index, words: state, .. } = self.nodes[node].clone();
+        let Node { applied: index, values: state, .. } = self.nodes[node].clone();
         self.step(node, Input::Compact { index, state });
     }
 
-    /// This timer of this server runs out now.
+    /// Fires a timer now.
     pub fn fire(&mut self, node: usize, timer: Timer) {
         self.step(node, Input::Timer(timer));
     }
@@ -196,7 +194,7 @@ impl Net {
                 it.disk.apply(write);
             }
             it.timers.clear();
-            it.life += 1;
+            it.incarnation += 1;
         }
     }
 
@@ -205,18 +203,18 @@ impl Net {
         if it.server.is_none() {
             self.checks.restarts(m(node), &it.disk);
             it.server = Some(Raft::new(self.config, m(node), &it.disk));
-            it.words = Rc::clone(&it.disk.log.snapshot().state);
+            it.values = Rc::clone(&it.disk.log.snapshot().state);
             it.applied = it.disk.log.base();
             self.step(node, Input::Start);
         }
     }
 
-    /// Nothing gets through in this direction.
+    /// Cuts one direction of a link.
     pub fn cut(&mut self, from: usize, to: usize) {
         self.cut[from] |= 1 << to;
     }
 
-    /// Only those in the same group hear each other; bit *i* of `side`: server *i* is on this side.
+    /// Splits the servers into two groups. Bit *i* of `side` selects the group of server *i*.
     pub fn partition(&mut self, side: u32) {
         for (from, cut) in self.cut.iter_mut().enumerate() {
             *cut = if side >> from & 1 == 1 { !side } else { side };
@@ -231,7 +229,7 @@ impl Net {
         self.cut.fill(0);
     }
 
-    /// Whether anything gets through from one to the other.
+    /// Whether this direction of a link is intact.
     pub fn connected(&self, from: usize, to: usize) -> bool {
         self.cut[from] >> to & 1 == 0
     }
@@ -246,7 +244,7 @@ impl Net {
         }
     }
 
-    /// A stalled disk syncs one write.
+    /// Syncs one write of a stalled disk.
     pub fn sync_one(&mut self, node: usize) {
         if let Some((write, _)) = self.nodes[node].unsynced.front() {
             self.sync_later(node, *write);
@@ -254,17 +252,17 @@ impl Net {
         self.settle();
     }
 
-    /// Everything that is under way arrives, and what comes of it; no timer runs out.
+    /// Processes messages and syncs until none is pending. No timer fires.
     pub fn settle(&mut self) {
         while let Some(at) =
             self.queue.iter().find(|(_, event)| !matches!(event, Event::Timer { .. })).map(|(at, _)| *at)
         {
-            self.happen(at);
+            self.apply(at);
         }
     }
 
-    /// The leader sends heartbeats, and what comes of it.
-    pub fn beat(&mut self) {
+    /// Makes every leader send heartbeats, and settles.
+    pub fn heartbeat(&mut self) {
         for node in 0..self.nodes.len() {
             if self.nodes[node].server.as_ref().is_some_and(Raft::is_leader) {
                 self.fire(node, Timer::Heartbeat);
@@ -273,18 +271,18 @@ impl Net {
         self.settle();
     }
 
-    /// Time passes.
+    /// Advances time.
     pub fn run(&mut self, us: u64) {
         let end = self.now_us + us;
         while let Some((at, _)) =
             self.queue.first_key_value().map(|(at, event)| (*at, event)).filter(|(at, _)| at.0 <= end)
         {
-            self.happen(at);
+            self.apply(at);
         }
         self.now_us = end;
     }
 
-    pub fn step(&mut self, node: usize, input: Input<Word>) {
+    pub fn step(&mut self, node: usize, input: Input<Value>) {
         let Some(mut server) = self.nodes[node].server.take() else { return };
         self.checks.before(&server);
         let mut out = Outbox::default();
@@ -292,25 +290,28 @@ impl Net {
         self.checks.after(&server);
         out.each(|effect, _| {
             self.checks.effect(&server, &effect);
-            self.carry_out(node, effect);
+            self.execute(node, effect);
         });
         self.nodes[node].server = Some(server);
     }
 
-    fn carry_out(&mut self, node: usize, effect: Effect<Word>) {
+    fn execute(&mut self, node: usize, effect: Effect<Value>) {
         match effect {
             Effect::Send(to, message) => self.send(node, to.index(), &message),
             Effect::SetTimer(timer, lo, hi) => {
                 self.order += 1;
                 let due = self.now_us + self.draw(Domain::Timer, node as u64).between(lo, hi);
                 self.nodes[node].timers.insert(timer, self.order);
-                self.later(due, Event::Timer { node, life: self.nodes[node].life, timer, set: self.order });
+                self.later(
+                    due,
+                    Event::Timer { node, incarnation: self.nodes[node].incarnation, timer, set: self.order },
+                );
             }
             Effect::CancelTimer(timer) => {
                 self.nodes[node].timers.remove(&timer);
             }
             Effect::Persist(write, _) if self.nodes[node].full => {
-                self.later(self.now_us, Event::Failed { node, life: self.nodes[node].life, write });
+                self.later(self.now_us, Event::Failed { node, incarnation: self.nodes[node].incarnation, write });
             }
             Effect::Persist(id, write) => {
                 self.nodes[node].unsynced.push_back((id, write));
@@ -320,13 +321,13 @@ impl Net {
             }
             Effect::Committed(pos, payload) => {
                 self.nodes[node].applied = pos.index;
-                if let Payload::Command(Word(word)) = payload {
-                    Rc::make_mut(&mut self.nodes[node].words).push(word);
+                if let Payload::Command(Value(value)) = payload {
+                    Rc::make_mut(&mut self.nodes[node].values).push(value);
                 }
             }
             Effect::Restore(snapshot) => {
                 self.nodes[node].applied = snapshot.pos.index;
-                self.nodes[node].words = Rc::clone(&snapshot.state);
+                self.nodes[node].values = Rc::clone(&snapshot.state);
             }
             Effect::ReadReady { ctx, index } => self.reads.push((node, ctx, Some(index))),
             Effect::ReadRefused { ctx, .. } => self.reads.push((node, ctx, None)),
@@ -339,14 +340,14 @@ impl Net {
         }
     }
 
-    fn send(&mut self, from: usize, to: usize, message: &Message<Word>) {
+    fn send(&mut self, from: usize, to: usize, message: &Message<Value>) {
         *self.kinds.entry(message.brief().kind).or_default() += 1;
-        let swallowed = self.swallow.is_some_and(|swallow| swallow(from, to, message));
+        let dropped = self.drop_filter.is_some_and(|drop_filter| drop_filter(from, to, message));
         let mut rng = self.draw(Domain::Message, (from * 32 + to) as u64);
-        let copies = 1 + u32::from(rng.chance_ppm(self.doubled_ppm));
+        let copies = 1 + u32::from(rng.chance_ppm(self.duplicate_ppm));
         for _ in 0..copies {
             let arrives = self.now_us + rng.between(self.latency_us.0, self.latency_us.1);
-            if !swallowed && self.connected(from, to) && !rng.chance_ppm(self.loss_ppm) {
+            if !dropped && self.connected(from, to) && !rng.chance_ppm(self.loss_ppm) {
                 self.later(arrives, Event::Deliver { from, to, message: message.clone() });
             }
         }
@@ -356,7 +357,7 @@ impl Net {
         let takes = self.draw(Domain::Step, node as u64).between(self.sync_us.0, self.sync_us.1);
         let done = self.nodes[node].disk_busy_until.max(self.now_us) + takes;
         self.nodes[node].disk_busy_until = done;
-        self.later(done, Event::Synced { node, life: self.nodes[node].life, write });
+        self.later(done, Event::Synced { node, incarnation: self.nodes[node].incarnation, write });
     }
 
     fn draw(&mut self, domain: Domain, who: u64) -> Rng {
@@ -370,7 +371,7 @@ impl Net {
         self.queue.insert((at, self.order), event);
     }
 
-    fn happen(&mut self, at: (u64, u64)) {
+    fn apply(&mut self, at: (u64, u64)) {
         let Some(event) = self.queue.remove(&at) else { return };
         self.now_us = self.now_us.max(at.0);
         match event {
@@ -378,16 +379,16 @@ impl Net {
                 self.step(to, Input::Message { from: m(from), body: message });
             }
             Event::Deliver { .. } => {}
-            Event::Timer { node, life, timer, set } => {
+            Event::Timer { node, incarnation, timer, set } => {
                 let it = &mut self.nodes[node];
-                if it.life == life && it.timers.get(&timer) == Some(&set) {
+                if it.incarnation == incarnation && it.timers.get(&timer) == Some(&set) {
                     it.timers.remove(&timer);
                     self.step(node, Input::Timer(timer));
                 }
             }
-            Event::Synced { node, life, write } => {
+            Event::Synced { node, incarnation, write } => {
                 let it = &mut self.nodes[node];
-                if it.life == life && it.unsynced.front().is_some_and(|(next, _)| *next <= write) {
+                if it.incarnation == incarnation && it.unsynced.front().is_some_and(|(next, _)| *next <= write) {
                     while it.unsynced.front().is_some_and(|(next, _)| *next <= write) {
                         let (_, write) = it.unsynced.pop_front().expect("there is one");
                         it.disk.apply(write);
@@ -395,8 +396,8 @@ impl Net {
                     self.step(node, Input::Synced(write));
                 }
             }
-            Event::Failed { node, life, write } => {
-                if self.nodes[node].life == life {
+            Event::Failed { node, incarnation, write } => {
+                if self.nodes[node].incarnation == incarnation {
                     self.step(node, Input::WriteFailed(write));
                 }
             }

@@ -1,39 +1,39 @@
-//! Thousands of random schedules of faults, with everything going on that Raft has: losses, delays, doubled messages,
-//! partitions, crashes that lose what was not synced, full disks, changes of members, transfers, snapshots and reads.
+//! Random fault schedules that exercise all of Raft: lost, delayed and duplicated messages, partitions, crashes that
+//! lose unsynced writes, full disks, membership changes, transfers, snapshots and reads.
 //!
-//! The checks of figure 3.2 look at every step. In the end everything is healed, and the ensemble must work: it elects
-//! a leader, commits a new word, and everybody has the same words, among them all that were ever committed.
+//! The properties of figure 3.2 are checked at every step. After all faults are repaired, the ensemble must elect a
+//! leader and commit a new value, and every member must have all committed values.
 
 use std::fmt::Write;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use ha_lab_consensus::raft::{Change, Config, Input, Note, Raft, Timing};
 use ha_lab_sim::{Domain, Rng};
-use ha_lab_test_support::sampling::seeds;
+use ha_lab_test_support::sampling::{sample_or, seeds};
 
 use super::net::{Lost, Net, m};
 
 const MS: u64 = 1_000;
 const HEALED_US: u64 = 6_000 * MS;
 
-/// One thing that happens.
+/// An action of a schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Act {
-    /// At every server that holds itself to be leader.
+enum Action {
+    /// Proposes at every server that acts as leader.
     Propose,
     Read(usize),
     Crash(usize, Lost),
-    /// Whoever leads.
+    /// Crashes every server that acts as leader.
     CrashLeader(Lost),
     Start(usize),
     CutOneWay(usize, usize),
     Partition(u32),
-    /// The leader alone, or with one other.
+    /// Isolates the leader, optionally with one other server.
     CutOffLeader(Option<usize>),
     Heal,
-    /// Messages lost and doubled, in a million; slowest message.
-    Weather(u32, u32, u64),
-    /// Slowest sync of all disks.
+    /// Sets the loss and duplication rates in ppm, and the highest latency.
+    Network(u32, u32, u64),
+    /// Sets the longest sync time of all disks.
     Disks(u64),
     Full(usize, bool),
     Transfer(usize),
@@ -42,14 +42,14 @@ enum Act {
     Campaign(usize),
 }
 
-/// All that a schedule consists of.
+/// An ensemble, and the actions to apply to it.
 #[derive(Clone, Debug)]
 struct Schedule {
     seed: u64,
     config: Config,
     machines: usize,
     voters: usize,
-    acts: Vec<(u64, Act)>,
+    acts: Vec<(u64, Action)>,
 }
 
 fn schedule(seed: u64) -> Schedule {
@@ -69,7 +69,7 @@ fn schedule(seed: u64) -> Schedule {
     };
     let voters = [3, 3, 3, 5, 4, 2, 1][rng.below(7) as usize];
     let machines = voters + rng.below(3) as usize;
-    // Some schedules leave the ensemble in peace but for one kind of trouble.
+    // Some schedules use only a few kinds of action.
     let kinds: Vec<u64> = (0..5).map(|_| rng.below(20)).collect();
     let varied = rng.below(3) > 0;
     let acts = 20 + rng.below(120);
@@ -84,37 +84,37 @@ fn schedule(seed: u64) -> Schedule {
     Schedule { seed, config, machines, voters, acts }
 }
 
-fn act(kind: u64, machines: usize, rng: &mut Rng) -> Act {
+fn act(kind: u64, machines: usize, rng: &mut Rng) -> Action {
     let server = rng.below(machines as u64) as usize;
     let other = rng.below(machines as u64) as usize;
     let lost = if rng.below(3) == 0 { Lost::Nothing } else { Lost::AllBut(rng.below(3) as usize) };
     match kind {
-        0..=5 => Act::Propose,
-        6 if rng.below(2) == 0 => Act::Read(server),
-        6 => Act::Crash(server, lost),
-        7 => Act::CrashLeader(lost),
-        8 | 9 => Act::Start(server),
-        10 if server != other => Act::CutOneWay(server, other),
-        11 => Act::Partition(rng.below(1 << machines) as u32),
-        12 => Act::CutOffLeader((rng.below(2) == 0).then_some(server)),
-        10 | 13 => Act::Heal,
-        14 => Act::Weather(
+        0..=5 => Action::Propose,
+        6 if rng.below(2) == 0 => Action::Read(server),
+        6 => Action::Crash(server, lost),
+        7 => Action::CrashLeader(lost),
+        8 | 9 => Action::Start(server),
+        10 if server != other => Action::CutOneWay(server, other),
+        11 => Action::Partition(rng.below(1 << machines) as u32),
+        12 => Action::CutOffLeader((rng.below(2) == 0).then_some(server)),
+        10 | 13 => Action::Heal,
+        14 => Action::Network(
             [0, 0, 50_000, 300_000][rng.below(4) as usize],
             [0, 100_000][rng.below(2) as usize],
             [2, 20, 120, 500][rng.below(4) as usize] * MS,
         ),
         15 => match rng.below(3) {
-            0 => Act::Disks([2, 30, 150][rng.below(3) as usize] * MS),
-            state => Act::Full(server, state == 1),
+            0 => Action::Disks([2, 30, 150][rng.below(3) as usize] * MS),
+            state => Action::Full(server, state == 1),
         },
-        16 => Act::Transfer(server),
-        17 => Act::Change(match rng.below(4) {
+        16 => Action::Transfer(server),
+        17 => Action::Change(match rng.below(4) {
             0 => Change::AddLearner(m(server)),
             1 => Change::Remove(m(server)),
             _ => Change::AddVoter(m(server)),
         }),
-        18 => Act::Compact(server),
-        _ => Act::Campaign(server),
+        18 => Action::Compact(server),
+        _ => Action::Campaign(server),
     }
 }
 
@@ -123,59 +123,59 @@ fn leaders(net: &Net) -> Vec<usize> {
     (0..net.nodes.len()).filter(leads).collect()
 }
 
-fn carry_out(net: &mut Net, act: Act) {
+fn execute(net: &mut Net, act: Action) {
     match act {
-        Act::Propose => leaders(net).into_iter().for_each(|leader| _ = net.propose(leader)),
-        Act::Read(server) => _ = net.read(server),
-        Act::Crash(server, lost) => net.crash(server, lost),
-        Act::CrashLeader(lost) => leaders(net).into_iter().for_each(|leader| net.crash(leader, lost)),
-        Act::Start(server) => net.start(server),
-        Act::CutOneWay(from, to) => net.cut(from, to),
-        Act::Partition(side) => net.partition(side),
-        Act::CutOffLeader(with) => {
+        Action::Propose => leaders(net).into_iter().for_each(|leader| _ = net.propose(leader)),
+        Action::Read(server) => _ = net.read(server),
+        Action::Crash(server, lost) => net.crash(server, lost),
+        Action::CrashLeader(lost) => leaders(net).into_iter().for_each(|leader| net.crash(leader, lost)),
+        Action::Start(server) => net.start(server),
+        Action::CutOneWay(from, to) => net.cut(from, to),
+        Action::Partition(side) => net.partition(side),
+        Action::CutOffLeader(with) => {
             if let Some(leader) = net.leader() {
                 net.partition(1 << leader | with.map_or(0, |with| 1 << with));
             }
         }
-        Act::Heal => net.heal(),
-        Act::Weather(loss, doubled, slowest) => {
-            (net.loss_ppm, net.doubled_ppm, net.latency_us) = (loss, doubled, (500, slowest));
+        Action::Heal => net.heal(),
+        Action::Network(loss, doubled, slowest) => {
+            (net.loss_ppm, net.duplicate_ppm, net.latency_us) = (loss, doubled, (500, slowest));
         }
-        Act::Disks(slowest) => net.sync_us = (100, slowest),
-        Act::Full(server, full) => net.nodes[server].full = full,
-        Act::Transfer(to) => leaders(net).into_iter().for_each(|leader| net.step(leader, Input::Transfer(m(to)))),
-        Act::Change(change) => leaders(net).into_iter().for_each(|leader| net.change(leader, change)),
-        Act::Compact(server) => {
+        Action::Disks(slowest) => net.sync_us = (100, slowest),
+        Action::Full(server, full) => net.nodes[server].full = full,
+        Action::Transfer(to) => leaders(net).into_iter().for_each(|leader| net.step(leader, Input::Transfer(m(to)))),
+        Action::Change(change) => leaders(net).into_iter().for_each(|leader| net.change(leader, change)),
+        Action::Compact(server) => {
             if net.nodes[server].server.is_some() {
                 net.compact(server);
             }
         }
-        Act::Campaign(server) => net.campaign(server),
+        Action::Campaign(server) => net.campaign(server),
     }
 }
 
-/// Runs it; gives what went wrong, or what it was good for.
+/// Runs a schedule, and returns its event counts or the first violation.
 fn run(schedule: &Schedule) -> Result<Tally, String> {
     let mut net = Net::new(schedule.seed, schedule.config, schedule.machines, schedule.voters);
     for (at, act) in &schedule.acts {
         net.run(at - net.now_us);
-        carry_out(&mut net, *act);
-        if let Some(wrong) = &net.checks.wrong {
-            return Err(format!("{wrong}, at {at} µs, with or before {act:?}"));
+        execute(&mut net, *act);
+        if let Some(violation) = &net.checks.violation {
+            return Err(format!("{violation}, at {at} µs, with or before {act:?}"));
         }
     }
     net.run(HEALED_US - net.now_us);
     net.heal();
-    (net.loss_ppm, net.doubled_ppm, net.latency_us, net.sync_us) = (0, 0, (500, 1_500), (200, 1_000));
+    (net.loss_ppm, net.duplicate_ppm, net.latency_us, net.sync_us) = (0, 0, (500, 1_500), (200, 1_000));
     for server in 0..schedule.machines {
         net.nodes[server].full = false;
         net.start(server);
     }
-    comes_back(&mut net)?;
-    net.checks.wrong.take().map_or_else(|| Ok(Tally::of(&net)), Err)
+    check_recovery(&mut net)?;
+    net.checks.violation.take().map_or_else(|| Ok(Tally::of(&net)), Err)
 }
 
-/// How often the things happened that the schedules are for.
+/// Counts of the events that the schedules are meant to provoke.
 #[derive(Clone, Copy, Debug, Default)]
 struct Tally {
     committed: usize,
@@ -215,27 +215,27 @@ impl Tally {
     }
 }
 
-/// Once healed, the ensemble works: a word that is proposed is committed, and all members have all words.
-fn comes_back(net: &mut Net) -> Result<(), String> {
+/// Checks liveness after the repair: a new value is committed, and all members have all values.
+fn check_recovery(net: &mut Net) -> Result<(), String> {
     for _ in 0..40 {
         net.run(200 * MS);
         let Some(leader) = net.leader() else { continue };
-        let word = net.propose(leader);
+        let value = net.propose(leader);
         net.run(400 * MS);
-        if net.checks.wrong.is_some() {
+        if net.checks.violation.is_some() {
             return Ok(());
         }
-        let words = net.checks.words(usize::MAX);
+        let values = net.checks.values(usize::MAX);
         let (_, members) = net.server(leader).configuration();
-        let has_all = |node: usize| *net.words(node) == words;
-        if words.contains(&word) && members.everyone().all(|member| has_all(member.index())) {
+        let has_all = |node: usize| *net.values(node) == values;
+        if values.contains(&value) && members.everyone().all(|member| has_all(member.index())) {
             return Ok(());
         }
     }
     Err("healed, and nothing is committed everywhere".to_owned())
 }
 
-/// What went wrong, be it a check of the test or an assertion inside of the protocol.
+/// Returns the violation, or the message of a failed assertion inside Raft.
 fn fails(schedule: &Schedule) -> Option<String> {
     match catch_unwind(AssertUnwindSafe(|| run(schedule))) {
         Ok(result) => result.err(),
@@ -246,7 +246,7 @@ fn fails(schedule: &Schedule) -> Option<String> {
     }
 }
 
-/// Leaves out whatever is not needed for it to fail.
+/// Removes the actions that the failure doesn't need.
 fn shrink(schedule: &Schedule) -> Schedule {
     let mut small = schedule.clone();
     let mut step = small.acts.len().div_ceil(2).max(1);
@@ -278,14 +278,14 @@ fn report(schedule: &Schedule) -> ! {
     }
     let Schedule { seed, config, machines, voters, .. } = small;
     panic!(
-        "{what}\nseed {seed}, {machines} machines, {voters} voters, {config:?}; these acts are enough:\n{acts}\
+        "{what}\nseed {seed}, {machines} machines, {voters} voters, {config:?}; these actions reproduce it:\n{acts}\
          replay: HALAB_SEED={seed} cargo test --profile checked --test raft random::"
     );
 }
 
 #[test]
-fn whatever_happens_what_is_committed_stays_and_the_ensemble_comes_back() {
-    let seeds = seeds(10_000);
+fn random_faults_lose_no_committed_entry_and_the_ensemble_recovers() {
+    let seeds = seeds(sample_or(2_000, 10_000));
     let tried = (seeds.end - seeds.start) as usize;
     let mut tally = Tally::default();
     for seed in seeds {

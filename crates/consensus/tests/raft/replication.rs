@@ -1,53 +1,52 @@
-//! Logs: the leader's counts, and what is committed stays (§3.5, §3.6).
+//! Log replication and commitment (§3.5, §3.6).
 
 use ha_lab_consensus::raft::{Config, Entry, Input, Kind, Message, Note, Pos};
 
-use super::net::{Lost, Net, Word, m};
-use super::{fine, guarded, led, plain};
+use super::net::{Lost, Net, Value, m};
+use super::{assert_safe, guarded, plain, with_leader};
 
 /// Whether it is an append with an entry of a newer term.
-fn carries_newer(message: &Message<Word>, term: u32) -> bool {
+fn carries_newer(message: &Message<Value>, term: u32) -> bool {
     matches!(message, Message::Append { entries, .. } if entries.iter().any(|entry| entry.term > term))
 }
 
 #[test]
-fn what_a_majority_has_is_committed_and_applied_everywhere() {
-    let mut net = led(guarded(), 5, 5);
+fn an_entry_on_a_majority_is_committed_and_applied_everywhere() {
+    let mut net = with_leader(guarded(), 5, 5);
     net.partition(0b00111);
-    let words = [net.propose(0), net.propose(0)];
+    let values = [net.propose(0), net.propose(0)];
     net.settle();
-    assert_eq!(net.words(0), words);
-    assert_eq!(net.words(2), words, "the commit is told at once");
-    assert_eq!(net.words(4), [0; 0]);
+    assert_eq!(net.values(0), values);
+    assert_eq!(net.values(2), values, "the commit is told at once");
+    assert_eq!(net.values(4), [0; 0]);
     net.heal();
-    net.beat();
-    net.beat();
-    assert_eq!(net.words(4), words);
-    fine(&net);
+    net.heartbeat();
+    net.heartbeat();
+    assert_eq!(net.values(4), values);
+    assert_safe(&net);
 }
 
-/// Figure 3.7 (§3.6.2): an entry of an earlier term on a majority of the disks is not committed, for it can still be
-/// overwritten. Only an entry of the leader's own term decides, and takes the older ones with it.
+/// Figure 3.7 (§3.6.2): an entry of an earlier term is not committed just because a majority has it, since it can still
+/// be overwritten. It is committed together with an entry of the leader's own term.
 #[test]
 fn an_old_entry_on_a_majority_is_not_committed_by_counting() {
-    let mut net = led(plain(), 5, 5);
+    let mut net = with_leader(plain(), 5, 5);
     // (a) S1 leads and has an entry that only S2 gets.
     net.partition(0b00011);
     net.propose(0);
     net.settle();
-    // (b) S1 crashes; S5 is elected by S3 and S4 and makes another entry at the same place, for itself only.
+    // (b) S1 crashes. S5 is elected by S3 and S4, and appends a different entry at the same index to its own log only.
     net.crash(0, Lost::Nothing);
     net.partition(0b11100);
-    net.swallow = Some(|from, _, message| from == 4 && matches!(message, Message::Append { .. }));
+    net.drop_filter = Some(|from, _, message| from == 4 && matches!(message, Message::Append { .. }));
     net.campaign(4);
     net.settle();
     assert!(net.server(4).is_leader());
-    // (c) S5 crashes, S1 is elected again and brings its old entry to S3: three of five have it now. Its own term's
-    // entries do not get through yet.
+    // (c) S5 crashes. S1 is elected again and replicates its old entry to a majority, but no entry of its new term.
     net.crash(4, Lost::Nothing);
     net.start(0);
     net.heal();
-    net.swallow = Some(|_, _, message| carries_newer(message, 1));
+    net.drop_filter = Some(|_, _, message| carries_newer(message, 1));
     net.campaign(0);
     net.settle();
     net.campaign(0);
@@ -67,31 +66,31 @@ fn an_old_entry_on_a_majority_is_not_committed_by_counting() {
         0,
         "and it is not committed; since its crash it does not know of anything that is"
     );
-    // (d) It could be overwritten: S5's entry is newer, and S5 can be elected. Here (e): an entry of S1's own term gets
-    // through, and then both are committed.
-    net.swallow = None;
-    net.beat();
-    net.beat();
+    // In (d), S5 would be elected and overwrite it. This is (e): S1 replicates an entry of its own term, which commits
+    // both.
+    net.drop_filter = None;
+    net.heartbeat();
+    net.heartbeat();
     assert!(net.server(0).commit() > 2);
-    fine(&net);
+    assert_safe(&net);
 }
 
-/// The other end of figure 3.7, (d): the old entry is overwritten, though a majority had it.
+/// Figure 3.7 (d): the old entry is overwritten although a majority had it.
 #[test]
 fn an_old_entry_on_a_majority_can_be_overwritten() {
-    let mut net = led(plain(), 3, 3);
+    let mut net = with_leader(plain(), 3, 3);
     net.isolate(0);
     net.propose(0);
     net.settle();
     net.crash(0, Lost::Nothing);
     net.heal();
-    net.swallow = Some(|from, _, message| from == 2 && matches!(message, Message::Append { .. }));
+    net.drop_filter = Some(|from, _, message| from == 2 && matches!(message, Message::Append { .. }));
     net.campaign(2);
     net.settle();
     assert!(net.server(2).is_leader(), "it leads in term 2, and its entry is on its own disk only");
     net.isolate(2);
     net.start(0);
-    net.swallow = Some(|_, _, message| carries_newer(message, 2));
+    net.drop_filter = Some(|_, _, message| carries_newer(message, 2));
     net.campaign(0);
     net.settle();
     net.campaign(0);
@@ -102,22 +101,22 @@ fn an_old_entry_on_a_majority_can_be_overwritten() {
     net.settle();
     assert!(net.server(1).log().has(Pos { term: 1, index: 2 }), "two of three have the old entry");
     net.crash(0, Lost::Nothing);
-    net.swallow = None;
+    net.drop_filter = None;
     net.heal();
-    net.beat();
+    net.heartbeat();
     assert!(!net.server(2).is_leader(), "it learns of the newer term, and asks in the next one");
     net.campaign(2);
     net.settle();
     assert!(net.server(2).is_leader());
     assert!(net.server(1).log().has(Pos { term: 2, index: 2 }), "the newer one wins");
     assert!(net.noted(1, |note| matches!(note, Note::ConflictRepaired { .. })));
-    fine(&net);
+    assert_safe(&net);
 }
 
-/// §3.5: a long wrong tail costs one question for each term in it, not one for each entry.
+/// §3.5: a long conflicting tail costs one round trip per term, not one per entry.
 #[test]
 fn conflicts_are_found_in_one_step_for_each_term() {
-    let mut net = led(Config { append_entries: 500, ..plain() }, 3, 3);
+    let mut net = with_leader(Config { append_entries: 500, ..plain() }, 3, 3);
     net.isolate(0);
     (0..400).for_each(|_| _ = net.propose(0));
     net.campaign(1);
@@ -128,21 +127,21 @@ fn conflicts_are_found_in_one_step_for_each_term() {
     net.settle();
     net.heal();
     net.kinds.clear();
-    net.beat();
-    net.beat();
+    net.heartbeat();
+    net.heartbeat();
     assert_eq!(net.server(0).log(), net.server(2).log());
     let refused = net.kinds[&Kind::AppendRefused];
-    assert!(refused <= 3, "one for the old term, one for the place, one for luck: {refused}");
+    assert!(refused <= 3, "one for the old term, one for the place, one spare: {refused}");
     let repaired = |note: &Note| matches!(note, Note::ConflictRepaired { dropped: 400, .. });
     assert!(net.noted(0, repaired), "all of the wrong tail goes at once");
-    assert_eq!(net.words(0), net.words(2));
-    fine(&net);
+    assert_eq!(net.values(0), net.values(2));
+    assert_safe(&net);
 }
 
-/// The same where the follower's wrong tail is the newer one: it rules out itself what the leader cannot know.
+/// If the follower's conflicting tail has newer terms, the follower skips them itself.
 #[test]
 fn a_follower_with_many_newer_terms_is_repaired_as_fast() {
-    let mut net = led(plain(), 3, 3);
+    let mut net = with_leader(plain(), 3, 3);
     net.partition(0b011);
     (0..100).for_each(|_| _ = net.propose(0));
     net.settle();
@@ -151,26 +150,26 @@ fn a_follower_with_many_newer_terms_is_repaired_as_fast() {
     let append = Message::Append { term: 5, prev: Pos { term: 1, index: 1 }, entries, commit: 1 };
     net.step(2, Input::Message { from: m(1), body: append });
     net.heal();
-    net.beat();
+    net.heartbeat();
     net.campaign(0);
     net.kinds.clear();
     net.settle();
-    net.beat();
+    net.heartbeat();
     assert_eq!(net.server(2).log(), net.server(0).log());
     assert!(net.kinds[&Kind::AppendRefused] <= 3, "{:?}", net.kinds);
-    fine(&net);
+    assert_safe(&net);
 }
 
-/// A late append must not cut off what came after it and was acknowledged.
+/// A delayed append must not truncate later entries, which may have been acknowledged.
 #[test]
 fn a_message_that_comes_late_or_twice_changes_nothing() {
-    let mut net = led(plain(), 3, 3);
+    let mut net = with_leader(plain(), 3, 3);
     let old = {
         let log = net.server(0).log();
         Message::Append { term: 1, prev: Pos { term: 0, index: 0 }, entries: log.after(0, 1), commit: 0 }
     };
     net.crash(2, Lost::Nothing);
-    net.swallow = Some(|_, _, message| matches!(message, Message::Append { entries, .. } if entries.is_empty()));
+    net.drop_filter = Some(|_, _, message| matches!(message, Message::Append { entries, .. } if entries.is_empty()));
     net.propose(0);
     net.propose(0);
     net.settle();
@@ -179,14 +178,13 @@ fn a_message_that_comes_late_or_twice_changes_nothing() {
     net.step(1, Input::Message { from: m(0), body: old });
     net.settle();
     assert_eq!(*net.server(1).log(), before);
-    fine(&net);
+    assert_safe(&net);
 }
 
-/// An append says up to where the logs are the same, and only that far may the follower believe the commit index: its
-/// own tail behind it may be wrong.
+/// A follower may commit only up to the last entry that the append verified, because its log may conflict after that.
 #[test]
-fn a_follower_commits_only_what_surely_matches() {
-    let mut net = led(plain(), 3, 3);
+fn a_follower_commits_only_verified_entries() {
+    let mut net = with_leader(plain(), 3, 3);
     let prev = Pos { term: 1, index: 1 };
     let entry = net.server(0).log().after(0, 1)[0].clone();
     let append = |term, entries, commit| Message::Append { term, prev, entries, commit };
@@ -196,15 +194,15 @@ fn a_follower_commits_only_what_surely_matches() {
     assert_eq!(net.server(2).commit(), 1, "the next append would show that the tail is wrong");
 }
 
-/// What a follower had in an earlier term it may have thrown away since.
+/// The follower may have truncated its log since that term.
 #[test]
-fn an_answer_of_an_earlier_term_counts_for_nothing() {
-    let mut net = led(plain(), 3, 3);
+fn a_reply_from_an_earlier_term_is_ignored() {
+    let mut net = with_leader(plain(), 3, 3);
     net.isolate(0);
     net.campaign(1);
     net.settle();
     net.heal();
-    net.beat();
+    net.heartbeat();
     net.isolate(0);
     net.campaign(0);
     net.heal();
@@ -222,10 +220,10 @@ fn an_answer_of_an_earlier_term_counts_for_nothing() {
     assert_eq!(net.server(0).commit(), last);
 }
 
-/// Flow control: no more under way than allowed, no more in one message than allowed; and nothing is left behind.
+/// Flow control limits the appends in flight and the entries per append, and all entries still arrive.
 #[test]
 fn a_follower_is_not_flooded() {
-    let mut net = led(Config { append_entries: 4, inflight: 3, ..guarded() }, 3, 3);
+    let mut net = with_leader(Config { append_entries: 4, inflight: 3, ..guarded() }, 3, 3);
     let (mut most, mut under_way) = (0, 0);
     net.stall_disk(1, true);
     for _ in 0..100 {
@@ -241,54 +239,53 @@ fn a_follower_is_not_flooded() {
     net.stall_disk(1, false);
     net.settle();
     for _ in 0..3 {
-        net.beat();
+        net.heartbeat();
     }
-    assert_eq!(net.words(1).len(), 100);
-    assert_eq!(net.words(1), net.words(0));
-    fine(&net);
+    assert_eq!(net.values(1).len(), 100);
+    assert_eq!(net.values(1), net.values(0));
+    assert_safe(&net);
 }
 
-/// A lost append is noticed at the next heartbeat, whoever speaks next.
+/// The next heartbeat reveals the loss.
 #[test]
 fn a_lost_append_is_sent_again() {
-    let mut net = led(guarded(), 3, 3);
-    net.swallow = Some(|_, to, message| to == 1 && matches!(message, Message::Append { .. }));
-    let word = net.propose(0);
+    let mut net = with_leader(guarded(), 3, 3);
+    net.drop_filter = Some(|_, to, message| to == 1 && matches!(message, Message::Append { .. }));
+    let value = net.propose(0);
     net.settle();
-    net.swallow = None;
-    net.beat();
-    net.beat();
-    assert_eq!(net.words(1), [word]);
-    fine(&net);
+    net.drop_filter = None;
+    net.heartbeat();
+    net.heartbeat();
+    assert_eq!(net.values(1), [value]);
+    assert_safe(&net);
 }
 
-/// The commit index is not on the disk: a server that starts again learns it from the leader.
+/// The commit index is not persisted, so a restarted server learns it from the leader.
 #[test]
-fn an_ensemble_that_was_switched_off_comes_back_with_all_that_was_committed() {
-    let mut net = led(plain(), 3, 3);
-    let words: Vec<u32> = (0..5).map(|_| net.propose(0)).collect();
+fn an_ensemble_keeps_its_committed_entries_through_a_power_loss() {
+    let mut net = with_leader(plain(), 3, 3);
+    let values: Vec<u32> = (0..5).map(|_| net.propose(0)).collect();
     net.settle();
     (0..3).for_each(|server| net.crash(server, Lost::AllBut(0)));
     (0..3).for_each(|server| net.start(server));
-    assert_eq!(net.words(1), [0; 0]);
+    assert_eq!(net.values(1), [0; 0]);
     net.campaign(1);
     net.settle();
-    net.beat();
-    assert!((0..3).all(|server| net.words(server) == words));
-    fine(&net);
+    net.heartbeat();
+    assert!((0..3).all(|server| net.values(server) == values));
+    assert_safe(&net);
 }
 
-/// One server is an ensemble as well.
 #[test]
 fn an_ensemble_of_one_needs_only_its_disk() {
     let mut net = Net::new(1, guarded(), 1, 1);
     net.run(1_000_000);
     net.stall_disk(0, true);
-    let word = net.propose(0);
+    let value = net.propose(0);
     net.settle();
-    assert_eq!(net.words(0), [0; 0]);
+    assert_eq!(net.values(0), [0; 0]);
     net.stall_disk(0, false);
     net.settle();
-    assert_eq!(net.words(0), [word]);
-    fine(&net);
+    assert_eq!(net.values(0), [value]);
+    assert_safe(&net);
 }

@@ -1,4 +1,4 @@
-//! Each ready scenario teaches its lesson, not only on paper.
+//! Each built-in scenario shows the behaviour that its description claims.
 
 use std::rc::Rc;
 
@@ -10,23 +10,23 @@ use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::{FencedBy, Note, Outcome, Stale, StepDown};
 use ha_lab_systems::measure::{Cause, Health, Incident, Metrics, MetricsRecorder, Phases, State};
 
-/// A ready scenario, run to its end with its own seed.
-struct Lesson {
+/// A finished run of a built-in scenario.
+struct Observed {
     name: &'static str,
     seed: u64,
     until: SimTime,
     ledger: MetricsRecorder,
-    story: Vec<(SimTime, Event<Ha>)>,
+    trace: Vec<(SimTime, Event<Ha>)>,
 }
 
-fn lesson(name: &'static str) -> Lesson {
+fn built_in_run(name: &'static str) -> Observed {
     let preset = scenario::preset(name).unwrap_or_else(|| panic!("there is no scenario {name}"));
     let scenario = scenario::parse(preset.json).unwrap_or_else(|problems| panic!("{name}:\n{problems}"));
     run(name, &scenario)
 }
 
-fn run(name: &'static str, scenario: &Scenario) -> Lesson {
-    // With another seed, HALAB_SEED=7 cargo test --test protocols built_in_scenarios, most lessons hold as well.
+fn run(name: &'static str, scenario: &Scenario) -> Observed {
+    // Most tests also pass with other seeds: `HALAB_SEED=7 cargo test --test protocols built_in_scenarios`.
     let other = std::env::var("HALAB_SEED").ok().and_then(|seed| seed.parse().ok());
     let (seed, until) = (other.unwrap_or(scenario.seed), SimTime::from_us(scenario.until_us));
     let mut run = Run::new(scenario, seed);
@@ -34,17 +34,17 @@ fn run(name: &'static str, scenario: &Scenario) -> Lesson {
     run.start(&mut sinks);
     run.run_until(until, &mut sinks);
     assert_eq!(run.skipped(), [], "{name}: all that is planned can be done");
-    let (ledger, story) = sinks;
-    let lesson = Lesson { name, seed, until, ledger, story };
-    for incident in lesson.ledger.incidents().iter().filter(|incident| !incident.open()) {
+    let (ledger, trace) = sinks;
+    let observed = Observed { name, seed, until, ledger, trace };
+    for incident in observed.ledger.incidents().iter().filter(|incident| !incident.open()) {
         let sum = incident.phases.sum_us();
-        assert_eq!(sum, incident.outage_us(until), "{}: the phases add up", lesson.replay());
+        assert_eq!(sum, incident.outage_us(until), "{}: the phases add up", observed.replay());
     }
-    lesson
+    observed
 }
 
-impl Lesson {
-    /// What replays it.
+impl Observed {
+    /// Returns the command that replays the run.
     fn replay(&self) -> String {
         format!("halab run {} --seed {}", self.name, self.seed)
     }
@@ -57,7 +57,7 @@ impl Lesson {
         self.ledger.incidents()
     }
 
-    /// The one outage that there is.
+    /// Returns the only outage.
     fn outage(&self) -> &Incident {
         match self.incidents() {
             [incident] => incident,
@@ -66,7 +66,7 @@ impl Lesson {
     }
 
     fn notes(&self) -> impl Iterator<Item = (SimTime, MachineId, Note)> + '_ {
-        self.story.iter().filter_map(|(at, event)| match event {
+        self.trace.iter().filter_map(|(at, event)| match event {
             Event::Note { machine, note, .. } => Some((*at, *machine, *note)),
             _ => None,
         })
@@ -77,14 +77,14 @@ impl Lesson {
     }
 
     #[track_caller]
-    fn holds(&self, what: bool, lesson: &str) {
-        assert!(what, "{lesson}\n{}\n{:#?}\n{:#?}", self.replay(), self.figures(), self.incidents());
+    fn holds(&self, what: bool, expectation: &str) {
+        assert!(what, "{expectation}\n{}\n{:#?}\n{:#?}", self.replay(), self.figures(), self.incidents());
     }
 }
 
 const SECOND: Micros = 1_000_000;
 
-/// The phases by name, longest first.
+/// Returns the name of the longest phase.
 fn longest(phases: Phases) -> &'static str {
     let all = [
         (phases.detect_us, "detect"),
@@ -100,10 +100,10 @@ fn longest(phases: Phases) -> &'static str {
 
 #[test]
 fn a_crash_costs_seconds_and_no_acknowledged_write() {
-    let crash = lesson("crash");
+    let crash = built_in_run("crash");
     let figures = crash.figures();
     crash.holds(crash.ledger.failovers().len() == 1, "one failover");
-    crash.holds(figures.writes.lost == 0 && figures.split_brains == 0, "nothing lost, nobody twice");
+    crash.holds(figures.writes.lost == 0 && figures.split_brains == 0, "no lost write and no split brain");
     let outage = crash.outage();
     crash.holds(outage.cause == Cause::Fault && !outage.open(), "the crash caused it, and it is over");
     crash.holds((2 * SECOND..10 * SECOND).contains(&outage.outage_us(crash.until)), "it took seconds");
@@ -111,16 +111,16 @@ fn a_crash_costs_seconds_and_no_acknowledged_write() {
 }
 
 #[test]
-fn the_textbook_example_takes_over_without_a_call_from_the_dead() {
-    let example = lesson("article-example");
+fn in_the_textbook_example_the_standby_detects_the_failure_and_takes_over() {
+    let example = built_in_run("article-example");
     example.holds(example.outage().fault_at == Some(SimTime::from_us(5 * SECOND)), "the master fails at 5 s");
     example.holds(example.ledger.failovers().len() == 1, "the standby finds out by itself");
 }
 
 #[test]
 fn a_planned_switchover_detects_nothing_and_loses_nothing() {
-    let planned = lesson("planned-switchover");
-    let crash = lesson("crash");
+    let planned = built_in_run("planned-switchover");
+    let crash = built_in_run("crash");
     planned.holds(planned.ledger.failovers().iter().all(|failover| failover.planned), "all was planned");
     planned.holds(planned.ledger.failovers().len() == 2, "there and back");
     planned.holds(planned.figures().writes.lost == 0, "nothing is lost");
@@ -133,22 +133,22 @@ fn a_planned_switchover_detects_nothing_and_loses_nothing() {
 
 #[test]
 fn asynchronous_replication_loses_acknowledged_writes() {
-    let lost = lesson("async-loss");
+    let lost = built_in_run("async-loss");
     lost.holds(lost.figures().writes.lost > 0, "acknowledged, and gone");
-    lost.holds(lost.figures().split_brains == 0, "though nobody was master twice");
+    lost.holds(lost.figures().split_brains == 0, "though there was no split brain");
     lost.holds(lost.count(|note| matches!(note, Note::Rewound { dropped: 1.., .. })) > 0, "the old master drops them");
 }
 
 #[test]
-fn a_silent_fallback_loses_what_semi_synchronous_replication_promised_to_keep() {
-    let silent = lesson("silent-fallback");
+fn a_silent_fallback_to_asynchronous_replication_loses_writes() {
+    let silent = built_in_run("silent-fallback");
     silent.holds(silent.count(|note| matches!(note, Note::Degraded { on: true, .. })) > 0, "it went on alone");
     silent.holds(silent.figures().writes.lost > 0, "and that was lost");
 }
 
 #[test]
-fn a_standby_that_decides_alone_splits_the_brain() {
-    let split = lesson("split-brain");
+fn a_standby_that_decides_alone_causes_split_brain() {
+    let split = built_in_run("split-brain");
     split.holds(split.figures().split_brains == 1, "two acknowledge at one time");
     split.holds(split.figures().split_brain_us > 5 * SECOND, "for long");
     split.holds(split.figures().writes.conflicting > 0, "and contradict each other");
@@ -156,7 +156,7 @@ fn a_standby_that_decides_alone_splits_the_brain() {
 
 #[test]
 fn a_majority_and_a_lease_prevent_the_split_brain() {
-    let prevented = lesson("split-brain-prevented");
+    let prevented = built_in_run("split-brain-prevented");
     prevented.holds(prevented.figures().split_brains == 0, "never two");
     prevented.holds(prevented.figures().writes.conflicting == 0, "no contradiction");
     prevented.holds(prevented.ledger.failovers().len() == 1, "the majority has a master all the same");
@@ -168,7 +168,7 @@ fn a_majority_and_a_lease_prevent_the_split_brain() {
 
 #[test]
 fn without_a_majority_there_is_no_failover() {
-    let stuck = lesson("no-failover-without-majority");
+    let stuck = built_in_run("no-failover-without-majority");
     let back = SimTime::from_us(35 * SECOND);
     stuck.holds(stuck.ledger.failovers().iter().all(|failover| failover.at > back), "nobody takes over alone");
     stuck.holds(stuck.outage().outage_us(stuck.until) > 23 * SECOND, "until the old master is back");
@@ -177,8 +177,8 @@ fn without_a_majority_there_is_no_failover() {
 }
 
 #[test]
-fn a_frozen_master_wakes_up_and_finds_its_lease_run_out() {
-    let frozen = lesson("frozen-lease");
+fn a_frozen_master_wakes_up_with_an_expired_lease() {
+    let frozen = built_in_run("frozen-lease");
     let by_lease = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::LeaseLost, .. });
     let stepped = frozen.notes().find(|(_, _, note)| by_lease(note)).map(|(at, _, _)| at.us());
     let thaw = 22 * SECOND;
@@ -191,7 +191,7 @@ fn a_frozen_master_wakes_up_and_finds_its_lease_run_out() {
 
 #[test]
 fn a_frozen_master_wakes_up_and_is_fenced_by_its_epoch() {
-    let frozen = lesson("frozen-epoch");
+    let frozen = built_in_run("frozen-epoch");
     for what in [Stale::Append, Stale::Response] {
         let refused = |note: &Note| matches!(note, Note::StaleRefused { what: refused, .. } if *refused == what);
         frozen.holds(frozen.count(refused) > 0, "what it sends is refused");
@@ -203,11 +203,11 @@ fn a_frozen_master_wakes_up_and_is_fenced_by_its_epoch() {
 }
 
 #[test]
-fn a_late_write_is_refused_by_the_shared_storage_and_without_epochs_costs_what_came_after_it() {
+fn shared_storage_rejects_a_late_write_only_with_epochs() {
     let stale = |note: &Note| matches!(note, Note::StaleRefused { what: Stale::Storage, .. });
     let over = |note: &Note| matches!(note, Note::Overwritten { .. });
     let by_lease = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::LeaseLost, .. });
-    let fenced = lesson("shared-storage");
+    let fenced = built_in_run("shared-storage");
     fenced.holds(fenced.count(by_lease) == 1, "the old master's lease ran out while it was frozen");
     fenced.holds(fenced.count(stale) == 1, "its write left all the same, and the storage refused it");
     fenced.holds(fenced.count(over) == 0, "nothing was written over");
@@ -227,12 +227,12 @@ fn a_late_write_is_refused_by_the_shared_storage_and_without_epochs_costs_what_c
 }
 
 #[test]
-fn two_that_shoot_each_other_are_worse_off_than_with_a_broken_cable() {
-    let race = lesson("fence-race");
+fn a_fence_race_causes_more_downtime_than_the_cut_link() {
+    let race = built_in_run("fence-race");
     let shots = |(_, event): &&(SimTime, Event<Ha>)| {
         matches!(event, Event::Fault { origin: Origin::Process, fault: Fault::PowerLoss(_) })
     };
-    let shots = race.story.iter().filter(shots).count();
+    let shots = race.trace.iter().filter(shots).count();
     race.holds(shots >= 6, "again and again");
     race.holds(race.figures().downtime_us > 30 * SECOND, "hardly any service");
     race.holds(race.incidents().iter().all(|incident| !incident.open()), "until the cable is mended");
@@ -241,30 +241,33 @@ fn two_that_shoot_each_other_are_worse_off_than_with_a_broken_cable() {
 
 #[test]
 fn a_cold_standby_needs_time_to_start() {
-    let cold = lesson("cold-standby");
-    cold.holds(longest(cold.outage().phases) == "promote", "promotion towers over the rest");
+    let cold = built_in_run("cold-standby");
+    cold.holds(longest(cold.outage().phases) == "promote", "promotion takes longest");
     cold.holds(cold.outage().phases.promote_us > 15 * SECOND, "the start-up time is in it");
 }
 
 #[test]
-fn at_night_the_decision_is_the_outage() {
-    let night = lesson("operator-at-night");
+fn at_night_the_operators_decision_dominates_the_outage() {
+    let night = built_in_run("operator-at-night");
     night.holds(longest(night.outage().phases) == "decide", "the human takes longest");
     night.holds(night.outage().phases.decide_us > 40 * SECOND, "and longer than any machine");
 }
 
 #[test]
-fn clients_ask_the_dead_until_their_cached_name_expires() {
-    let dns = lesson("dns-long-ttl");
+fn clients_use_the_dead_master_until_their_dns_entry_expires() {
+    let dns = built_in_run("dns-long-ttl");
     let Phases { redirect_us, resume_us, .. } = dns.outage().phases;
     let way = redirect_us + resume_us;
     dns.holds(way > dns.outage().outage_us(dns.until) / 2, "the way to the new master is what takes long");
-    dns.holds(dns.outage().outage_us(dns.until) > lesson("crash").outage().outage_us(dns.until), "longer than a crash");
+    dns.holds(
+        dns.outage().outage_us(dns.until) > built_in_run("crash").outage().outage_us(dns.until),
+        "longer than a crash",
+    );
 }
 
 #[test]
 fn connections_hang_though_the_address_has_moved() {
-    let hanging = lesson("vip-hanging-connections");
+    let hanging = built_in_run("vip-hanging-connections");
     let back = hanging.outage().ended.expect("the outage is over");
     let late = hanging.notes().filter(|(at, _, note)| {
         let hung = matches!(note, Note::Finished { id, outcome: Outcome::Unknown | Outcome::Failed, .. } if !id.canary);
@@ -275,8 +278,8 @@ fn connections_hang_though_the_address_has_moved() {
 }
 
 #[test]
-fn a_gray_failure_is_seen_by_users_and_by_nobody_else() {
-    let gray = lesson("gray-failure");
+fn a_gray_failure_affects_clients_but_is_not_detected() {
+    let gray = built_in_run("gray-failure");
     gray.holds(gray.count(|note| matches!(note, Note::Suspected { .. })) == 0, "no one suspects anything");
     gray.holds(gray.count(|note| matches!(note, Note::Health { up: false, .. })) == 0, "the health checks are green");
     gray.holds(gray.ledger.failovers().is_empty(), "no failover");
@@ -284,8 +287,8 @@ fn a_gray_failure_is_seen_by_users_and_by_nobody_else() {
 }
 
 #[test]
-fn redundancy_is_no_backup() {
-    let poison = lesson("poison-write");
+fn redundancy_does_not_replace_backups() {
+    let poison = built_in_run("poison-write");
     let nodes = poison.notes().filter(|(_, _, note)| matches!(note, Note::Poisoned { .. }));
     let nodes: std::collections::BTreeSet<_> = nodes.map(|(_, machine, _)| machine).collect();
     poison.holds(nodes.len() == 3, "every copy has the bad data");
@@ -295,8 +298,8 @@ fn redundancy_is_no_backup() {
 }
 
 #[test]
-fn a_single_node_is_down_until_somebody_repairs_it() {
-    let single = lesson("single-node");
+fn a_single_node_is_down_until_it_is_repaired() {
+    let single = built_in_run("single-node");
     single.holds(
         single.outage().phases.detect_us == 0 && longest(single.outage().phases) == "repair",
         "nothing else helps",
@@ -307,17 +310,17 @@ fn a_single_node_is_down_until_somebody_repairs_it() {
 
 #[test]
 fn availability_settles_near_its_formula() {
-    let random = lesson("random-failures");
+    let random = built_in_run("random-failures");
     let up = random.figures().availability.time.expect("there is a probe").fraction();
-    // Booting, replaying and the way back of the clients come on top of the 7 s.
+    // Booting, log replay and reconnecting add to the repair time of 7 s.
     let formula = 60.0 / (60.0 + 12.7);
-    random.holds(random.incidents().len() >= 30, "enough to tell");
-    random.holds((up - formula).abs() < 0.05, "and what they tell is the formula");
+    random.holds(random.incidents().len() >= 30, "enough outages for a mean");
+    random.holds((up - formula).abs() < 0.05, "availability matches the formula");
 }
 
 #[test]
-fn with_two_proxies_no_request_is_lost_with_one() {
-    let proxies = lesson("two-proxies");
+fn losing_one_of_two_proxies_fails_no_request() {
+    let proxies = built_in_run("two-proxies");
     let figures = proxies.figures();
     proxies
         .holds(figures.writes.failed + figures.writes.unknown + figures.reads.failed == 0, "the second try succeeds");
@@ -325,16 +328,16 @@ fn with_two_proxies_no_request_is_lost_with_one() {
 }
 
 #[test]
-fn a_deep_check_sees_what_only_a_human_acts_upon() {
-    let deep = lesson("deep-checks");
+fn a_deep_health_check_detects_the_failure_but_starts_no_failover() {
+    let deep = built_in_run("deep-checks");
     deep.holds(deep.count(|note| matches!(note, Note::Health { up: false, .. })) == 1, "the proxy takes the node out");
     deep.holds(deep.count(|note| matches!(note, Note::Suspected { .. })) == 0, "the standbys see nothing");
     deep.holds(deep.ledger.failovers()[0].at > SimTime::from_us(20 * SECOND), "until somebody promotes one");
 }
 
 #[test]
-fn what_was_only_received_goes_with_the_power() {
-    let received = lesson("power-loss");
+fn a_power_loss_loses_unsynced_writes() {
+    let received = built_in_run("power-loss");
     received.holds(received.figures().writes.lost > 0, "acknowledged, and on no disk");
     let mut synced =
         scenario::parse(scenario::preset("power-loss").expect("it was run above").json).expect("it was run");
@@ -345,8 +348,8 @@ fn what_was_only_received_goes_with_the_power() {
 }
 
 #[test]
-fn an_empty_disk_does_not_take_over() {
-    let lost = lesson("lost-disk");
+fn a_node_with_an_empty_disk_does_not_take_over() {
+    let lost = built_in_run("lost-disk");
     let amnesia = |note: &Note| matches!(note, Note::Voted { why: Refusal::Amnesia, .. });
     lost.holds(lost.count(amnesia) > 0, "it does not remember what it had promised");
     lost.holds(lost.figures().writes.lost == 0, "so nothing is lost");
@@ -354,39 +357,39 @@ fn an_empty_disk_does_not_take_over() {
 }
 
 #[test]
-fn standbys_give_old_answers_and_nobody_notices() {
-    let reads = lesson("standby-reads");
-    reads.holds(reads.figures().reads.stale > 0, "what is behind answers from behind");
+fn standby_reads_are_stale_without_any_error() {
+    let reads = built_in_run("standby-reads");
+    reads.holds(reads.figures().reads.stale > 0, "lagging standbys return stale data");
     reads.holds(reads.incidents().is_empty() && reads.figures().reads.failed == 0, "and nothing looks wrong");
 }
 
 #[test]
 fn phi_accrual_learns_that_heartbeats_get_lost_and_waits_longer() {
-    let suspicions = |lesson: &Lesson| {
+    let suspicions = |observed: &Observed| {
         let dies = SimTime::from_us(60 * SECOND);
-        lesson.notes().filter(|(at, _, note)| *at < dies && matches!(note, Note::Suspected { .. })).count()
+        observed.notes().filter(|(at, _, note)| *at < dies && matches!(note, Note::Suspected { .. })).count()
     };
-    let (counts, learns) = (lesson("lost-heartbeats"), lesson("phi-accrual"));
+    let (counts, learns) = (built_in_run("lost-heartbeats"), built_in_run("phi-accrual"));
     counts.holds(suspicions(&counts) > 2 * suspicions(&learns), "fewer false alarms");
-    let detect_us = |lesson: &Lesson| lesson.outage().phases.detect_us;
+    let detect_us = |observed: &Observed| observed.outage().phases.detect_us;
     learns.holds(detect_us(&learns) > detect_us(&counts), "at the price of a later true one");
-    for lesson in [counts, learns] {
-        lesson.holds(lesson.ledger.failovers().len() == 1, "no false alarm finds a majority");
+    for observed in [counts, learns] {
+        observed.holds(observed.ledger.failovers().len() == 1, "no false alarm finds a majority");
     }
 }
 
 #[test]
 fn a_master_that_is_too_slow_is_replaced() {
-    let slow = lesson("slow-machine");
+    let slow = built_in_run("slow-machine");
     slow.holds(slow.ledger.failovers().len() == 1 && slow.figures().writes.lost == 0, "as if it had died");
     let refused = |note: &Note| matches!(note, Note::StaleRefused { .. });
     slow.holds(slow.count(refused) > 0, "what it still sends is refused");
 }
 
 #[test]
-fn the_masters_disk_stops_writes_and_nobody_takes_over() {
+fn a_disk_failure_on_the_master_stops_writes_without_a_failover() {
     for name in ["slow-disk", "full-disk"] {
-        let disk = lesson(name);
+        let disk = built_in_run(name);
         let fault = disk.outage().fault_at.expect("the disk is to blame");
         disk.holds(disk.ledger.failovers().is_empty(), "its heartbeats are fine");
         disk.holds(disk.figures().reads.failed == 0, "reads go on");
@@ -397,7 +400,7 @@ fn the_masters_disk_stops_writes_and_nobody_takes_over() {
 
 #[test]
 fn a_clock_that_runs_slow_makes_a_lease_last_too_long() {
-    let drift = lesson("clock-drift");
+    let drift = built_in_run("clock-drift");
     drift.holds(
         drift.figures().split_brains == 1 && drift.figures().writes.lost > 0,
         "two masters, in spite of the lease",
@@ -405,19 +408,19 @@ fn a_clock_that_runs_slow_makes_a_lease_last_too_long() {
 }
 
 #[test]
-fn what_is_wrong_everywhere_is_not_cured_by_a_standby() {
-    let release = lesson("bad-release");
+fn a_standby_does_not_help_against_a_bad_release_or_overload() {
+    let release = built_in_run("bad-release");
     release.holds(release.ledger.failovers().is_empty(), "nobody has failed");
     release.holds(release.outage().outage_us(release.until) > 15 * SECOND, "until it is taken back");
-    let overload = lesson("overload");
+    let overload = built_in_run("overload");
     let outages = overload.ledger.incidents();
     let by_load = outages.iter().all(|outage| outage.cause == Cause::Overload && !outage.open());
     overload.holds(!outages.is_empty() && by_load, "until the rush is over");
 }
 
 #[test]
-fn a_node_that_comes_and_goes_passes_its_checks_and_is_caught_by_its_requests() {
-    let flapping = lesson("flapping");
+fn a_flapping_node_passes_health_checks_but_is_ejected_by_failed_requests() {
+    let flapping = built_in_run("flapping");
     flapping.holds(flapping.count(|note| matches!(note, Note::Health { .. })) == 0, "never three bad checks in a row");
     let mut watched =
         scenario::parse(scenario::preset("flapping").expect("it was run above").json).expect("it was run");
@@ -429,24 +432,23 @@ fn a_node_that_comes_and_goes_passes_its_checks_and_is_caught_by_its_requests() 
 }
 
 #[test]
-fn a_closed_connection_tells_at_once_that_the_leader_is_gone() {
-    let (process, machine) = (lesson("process-crash"), lesson("leader-crash-zookeeper"));
-    process.holds(process.outage().phases.detect_us < SECOND, "nobody has to grow suspicious");
-    let outage_us = |lesson: &Lesson| lesson.outage().outage_us(lesson.until);
+fn a_closed_connection_reveals_a_crashed_leader_at_once() {
+    let (process, machine) = (built_in_run("process-crash"), built_in_run("leader-crash-zookeeper"));
+    process.holds(process.outage().phases.detect_us < SECOND, "detection needs no timeout");
+    let outage_us = |observed: &Observed| observed.outage().outage_us(observed.until);
     process.holds(2 * outage_us(&process) < outage_us(&machine), "which is half of the outage");
 }
 
 #[test]
 fn the_same_scenario_and_seed_give_the_same_run() {
-    let (first, second) = (lesson("crash"), lesson("crash"));
-    assert!(first.story == second.story, "two runs of {} differ", first.replay());
+    let (first, second) = (built_in_run("crash"), built_in_run("crash"));
+    assert!(first.trace == second.trace, "two runs of {} differ", first.replay());
 }
 
-/// Election safety, one owner a token, nothing lost, equal states: while a scenario is played, somebody watches. Nothing
-/// that the ready ones do is beyond what the protocols promise, but for those in which somebody accepts a loss: there the page
-/// says what broke the promise.
+/// The safety monitor finds no violation, except in the scenarios where the operator accepts data loss. There it must
+/// name the action that caused the violation.
 #[test]
-fn every_ready_scenario_keeps_its_promises() {
+fn every_built_in_scenario_keeps_its_invariants() {
     for preset in scenario::presets() {
         let scenario = scenario::parse(preset.json).expect("it is valid");
         let until = SimTime::from_us(scenario.until_us.min(60_000_000));
@@ -461,31 +463,31 @@ fn every_ready_scenario_keeps_its_promises() {
 }
 
 #[test]
-fn nothing_breaks_before_anything_is_done() {
+fn no_outage_precedes_the_first_fault() {
     for preset in scenario::presets() {
-        let lesson = lesson(preset.name);
-        let done = lesson.story.iter().find(|(_, event)| matches!(event, Event::Fault { .. })).map(|(at, _)| *at);
+        let observed = built_in_run(preset.name);
+        let done = observed.trace.iter().find(|(_, event)| matches!(event, Event::Fault { .. })).map(|(at, _)| *at);
         let hurt =
-            lesson.ledger.timeline().iter().find(|stretch| stretch.state != State::Up).map(|stretch| stretch.from);
-        lesson
+            observed.ledger.timeline().iter().find(|stretch| stretch.state != State::Up).map(|stretch| stretch.from);
+        observed
             .holds(hurt.is_none() || done.is_some_and(|done| hurt >= Some(done)), "an outage begins behind its cause");
     }
 }
 
 #[test]
 fn a_switchover_is_not_counted_as_a_failover() {
-    let figures = lesson("planned-switchover").figures();
+    let figures = built_in_run("planned-switchover").figures();
     assert_eq!((figures.failovers, figures.switchovers), (0, 2));
 }
 
 #[test]
-fn an_open_outage_is_taken_apart_like_the_finished_one() {
+fn the_breakdown_of_an_open_outage_is_consistent_with_the_final_one() {
     let alone = r#"{ "version": 1, "system": { "single_node": {} }, "faults": { "scheduled": [
         { "at_us": 4000000, "do": { "machine_crash": { "on": "master" } } },
         { "at_us": 9500000, "do": { "restart": { "on": { "node": 0 } } } } ] } }"#;
-    let ready = ["crash", "gray-failure", "leader-crash", "worker-crash", "planned-switchover"];
-    let ready = ready.map(|name| scenario::preset(name).expect("it is ready").json);
-    for json in ready.into_iter().chain([alone]) {
+    let built_in = ["crash", "gray-failure", "leader-crash", "worker-crash", "planned-switchover"];
+    let built_in = built_in.map(|name| scenario::preset(name).expect("it is built in").json);
+    for json in built_in.into_iter().chain([alone]) {
         let mut player = Player::new(scenario::parse(json).expect("it is valid"));
         player.seek(SimTime::from_us(40 * SECOND));
         let whole = player.metrics_recorder().incidents()[0].clone();
@@ -493,7 +495,7 @@ fn an_open_outage_is_taken_apart_like_the_finished_one() {
             let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us } = phases;
             [detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us]
         };
-        let mut seen = 0;
+        let mut observed = 0;
         for at in (whole.started.us()..whole.ended.expect("it is over").us()).step_by(250_000) {
             player.seek(SimTime::from_us(at));
             let Some(open) = player.metrics_recorder().incidents().first().filter(|incident| incident.open()).cloned()
@@ -504,14 +506,14 @@ fn an_open_outage_is_taken_apart_like_the_finished_one() {
             assert_eq!(so_far.sum_us(), open.outage_us(player.now()), "they add up");
             let grown = parts(so_far).into_iter().zip(parts(whole.phases)).all(|(now, then)| now <= then);
             assert!(grown, "{} at {at}: {so_far:?} of {:?}", player.scenario().title.en, whole.phases);
-            seen += 1;
+            observed += 1;
         }
-        assert!(seen > 0, "somebody looks while it lasts");
+        assert!(observed > 0, "somebody looks while it lasts");
     }
 }
 
 #[test]
-fn what_hangs_on_an_old_connection_does_not_hide_who_serves() {
+fn requests_that_hang_on_an_old_connection_are_shown_as_unanswered() {
     let mut player = Player::new(scenario::parse(scenario::preset("vip-hanging-connections").unwrap().json).unwrap());
     let whole = {
         player.seek(SimTime::from_us(40 * SECOND));
@@ -529,7 +531,7 @@ fn what_hangs_on_an_old_connection_does_not_hide_who_serves() {
 }
 
 #[test]
-fn a_site_that_is_cut_off_is_not_shown_as_served() {
+fn an_isolated_client_group_is_not_shown_as_served() {
     let mut player = Player::new(scenario::parse(scenario::preset("no-stale-reads").unwrap().json).unwrap());
     player.seek(SimTime::from_us(31 * SECOND));
     let service = player.metrics_recorder().service(player.now());
@@ -537,10 +539,10 @@ fn a_site_that_is_cut_off_is_not_shown_as_served() {
 }
 
 #[test]
-fn the_preferred_master_gets_its_role_back_and_that_costs_a_second_pause() {
-    let lesson = lesson("failback");
-    let figures = lesson.figures();
-    assert_eq!((figures.failovers, figures.switchovers), (1, 1), "{}", lesson.replay());
-    assert_eq!(figures.writes.lost, 0, "{}", lesson.replay());
-    assert_eq!(lesson.incidents().len(), 2, "{}", lesson.replay());
+fn failback_to_the_preferred_master_costs_a_second_pause() {
+    let observed = built_in_run("failback");
+    let figures = observed.figures();
+    assert_eq!((figures.failovers, figures.switchovers), (1, 1), "{}", observed.replay());
+    assert_eq!(figures.writes.lost, 0, "{}", observed.replay());
+    assert_eq!(observed.incidents().len(), 2, "{}", observed.replay());
 }

@@ -1,8 +1,8 @@
-//! Whatever comes in from strangers ends in a document that can be played, or in a clear message: never in a panic, never in a
-//! wait, never in a message that is itself a trick.
+//! Fuzz tests of links and lessons. Any input yields either a runnable document or a short, printable error, and never
+//! a panic.
 //!
-//! Each seed is a thousand inputs: random bytes, words and texts of good links and lessons with a few changes, and what is well
-//! packed but large. `./dev prove` tries ten million.
+//! Each seed generates a thousand inputs: random bytes, and valid links and lessons with a few mutations. `./dev prove`
+//! tries ten million.
 
 use std::fmt::Display;
 
@@ -10,15 +10,16 @@ use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::scenario::{parse, presets};
 use ha_lab_engine::snapshot::{MAX_TIME_US, Snapshot};
 use ha_lab_sim::{Domain, Rng};
-use ha_lab_test_support::sampling::{on_all_cores, seeds};
+use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 
-/// Inputs of one seed.
+/// Inputs per seed.
 const INPUTS: u64 = 1_000;
-/// Longest message, in bytes: fifty problems with what was found and all names of ready scenarios.
+/// The longest error message, in bytes: fifty problems, each with the found value and the names of all built-in
+/// scenarios.
 const LONGEST: usize = 100_000;
 
-/// What people and programs get wrong, and what others do on purpose.
-const PIECES: [&str; 28] = [
+/// Fragments to splice into valid input.
+const FRAGMENTS: [&str; 28] = [
     "{",
     "}",
     "[",
@@ -49,27 +50,27 @@ const PIECES: [&str; 28] = [
     "\"until\": \"9999999h\",",
 ];
 
-fn pick<'a, T: ?Sized>(dice: &mut Rng, all: &[&'a T]) -> &'a T {
-    all[dice.below(all.len() as u64) as usize]
+fn pick<'a, T: ?Sized>(rng: &mut Rng, all: &[&'a T]) -> &'a T {
+    all[rng.below(all.len() as u64) as usize]
 }
 
-/// Changes a text in one to four places.
-fn spoil(dice: &mut Rng, text: &str) -> String {
+/// Mutates a text in one to five places.
+fn mutate(rng: &mut Rng, text: &str) -> String {
     let mut letters: Vec<char> = text.chars().collect();
-    for _ in 0..=dice.below(4) {
-        let from = dice.below(letters.len() as u64 + 1) as usize;
-        let to = (from + dice.below(12) as usize).min(letters.len());
-        match dice.below(5) {
+    for _ in 0..=rng.below(4) {
+        let from = rng.below(letters.len() as u64 + 1) as usize;
+        let to = (from + rng.below(12) as usize).min(letters.len());
+        match rng.below(5) {
             0 => drop(letters.drain(from..to)),
-            1 => drop(letters.splice(from..to, pick(dice, &PIECES).chars())),
-            2 => drop(letters.splice(from..from, pick(dice, &PIECES).chars())),
+            1 => drop(letters.splice(from..to, pick(rng, &FRAGMENTS).chars())),
+            2 => drop(letters.splice(from..from, pick(rng, &FRAGMENTS).chars())),
             3 => {
                 let again = letters[from..to].to_vec();
                 letters.splice(from..from, again);
             }
             _ => {
                 if let Some(letter) = letters.get_mut(from) {
-                    *letter = char::from(dice.below(128) as u8);
+                    *letter = char::from(rng.below(128) as u8);
                 }
             }
         }
@@ -77,12 +78,12 @@ fn spoil(dice: &mut Rng, text: &str) -> String {
     letters.into_iter().collect()
 }
 
-fn random_text(dice: &mut Rng) -> String {
-    let bytes: Vec<u8> = (0..dice.below(200)).map(|_| dice.below(256) as u8).collect();
+fn random_text(rng: &mut Rng) -> String {
+    let bytes: Vec<u8> = (0..rng.below(200)).map(|_| rng.below(256) as u8).collect();
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-/// A message is short, and says nothing to a terminal.
+/// Asserts that a message is short and has no control characters.
 fn is_clear(said: &impl Display, input: &str) {
     let said = said.to_string();
     assert!(!said.is_empty() && said.len() < LONGEST, "{} bytes for {input:?}", said.len());
@@ -110,46 +111,45 @@ fn lesson(text: &str) {
 }
 
 #[test]
-fn whatever_comes_in_ends_in_a_moment_or_a_clear_message() {
+fn any_input_yields_a_document_or_a_clear_error() {
     let good = Snapshot::from_link(include_str!("../../../../tests/data/link.txt")).expect("a link");
     let (word, text) = (good.to_link(), good.to_text());
     let a_lesson = r#"{"lesson": 1, "title": {"en": "x"}, "steps": [{"moment": {"scenario": "crash", "at": "12s"},
         "question": {"ask": {"en": "?"}, "choices": [{"text": {"en": "a"}, "right": true}, {"text": {"en": "b"}}]},
         "claim": {"until": "30s", "master": "A", "failovers": {"at_least": 1}, "availability": {"at_most": "99%"}}}]}"#;
-    on_all_cores(seeds(250), |seed| {
-        let mut dice = Rng::keyed(seed, Domain::Schedule, 0x1e55, 0);
+    on_all_cores(seeds(sample_or(25, 250)), |seed| {
+        let mut rng = Rng::keyed(seed, Domain::Schedule, 0x1e55, 0);
         for _ in 0..INPUTS {
-            match dice.below(100) {
+            match rng.below(100) {
                 0..40 => {
-                    let bytes = random_text(&mut dice);
+                    let bytes = random_text(&mut rng);
                     moment(Snapshot::from_link(&bytes), &bytes);
                     moment(Snapshot::from_text(&bytes), &bytes);
                     lesson(&bytes);
                 }
                 40..75 => {
-                    let changed = spoil(&mut dice, &word);
+                    let changed = mutate(&mut rng, &word);
                     moment(Snapshot::from_link(&changed), &changed);
                 }
                 75..90 => {
-                    let changed = spoil(&mut dice, &text);
+                    let changed = mutate(&mut rng, &text);
                     moment(Snapshot::from_text(&changed), &changed);
                 }
-                _ => lesson(&spoil(&mut dice, a_lesson)),
+                _ => lesson(&mutate(&mut rng, a_lesson)),
             }
         }
     });
 }
 
-/// What could be read can be played: a world is made of it without a panic.
 #[test]
-fn what_is_accepted_can_be_played() {
-    on_all_cores(seeds(40), |seed| {
-        let mut dice = Rng::keyed(seed, Domain::Schedule, 0x1e56, 0);
-        let preset = &presets()[dice.below(presets().len() as u64) as usize];
+fn every_accepted_document_runs_without_a_panic() {
+    on_all_cores(seeds(sample_or(10, 40)), |seed| {
+        let mut rng = Rng::keyed(seed, Domain::Schedule, 0x1e56, 0);
+        let preset = &presets()[rng.below(presets().len() as u64) as usize];
         let player = ha_lab_engine::player::Player::new(parse(preset.json).expect("valid"));
         let text = Snapshot::of(&player).to_text().replacen('{', r#"{"but": {"clients": {"sites": [2]}},"#, 1);
         for _ in 0..50 {
-            let changed = spoil(&mut dice, &text);
+            let changed = mutate(&mut rng, &text);
             if let Ok(moment) = Snapshot::from_text(&changed) {
                 let (mut player, _) = moment.session.resume();
                 player.seek(ha_lab_sim::SimTime::from_us(300_000));

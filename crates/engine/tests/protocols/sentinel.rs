@@ -1,4 +1,4 @@
-//! Redis Sentinel: who decides, what it takes, and what is lost.
+//! Redis Sentinel: quorums, failover, and the writes that it loses.
 
 use ha_lab_engine::scenario::{Action, Run, Scenario, Scheduled, Target, parse};
 use ha_lab_sim::{Event, MachineId, SimTime, Sink};
@@ -10,8 +10,8 @@ use ha_lab_systems::measure::{MetricsRecorder, Remedy};
 
 const S: u64 = 1_000_000;
 
-/// A master and two replicas, three Sentinels that wait a second, and one site that writes twenty times a second; the other
-/// options in `more`.
+/// A master, two replicas, three Sentinels with a timeout of one second, and 20 writes per second. `more` maps JSON
+/// pointers to other values.
 fn redis(more: &str) -> Scenario {
     let text = r#"{
             "version": 1, "until_us": 600000000,
@@ -32,14 +32,14 @@ fn redis(more: &str) -> Scenario {
     parse(&document.to_string()).unwrap_or_else(|problems| panic!("{problems}"))
 }
 
-/// What was seen of a run.
-struct Seen {
+/// A finished run.
+struct Observed {
     run: Run,
     ledger: MetricsRecorder,
     notes: Vec<(u64, MachineId, Note)>,
 }
 
-impl Sink<Ha> for Seen {
+impl Sink<Ha> for Observed {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         self.ledger.event(at, order, event);
         if let Event::Note { machine, note, .. } = *event {
@@ -48,20 +48,21 @@ impl Sink<Ha> for Seen {
     }
 }
 
-/// Runs it with these actions, each at a second.
-fn run(mut scenario: Scenario, until_s: u64, actions: &[(u64, Action)]) -> Seen {
+/// Runs the scenario with these actions, whose times are in seconds.
+fn run(mut scenario: Scenario, until_s: u64, actions: &[(u64, Action)]) -> Observed {
     let scheduled = actions.iter().map(|(at_s, action)| Scheduled::at(at_s * S, action.clone()));
     scenario.faults.scheduled.extend(scheduled);
     let mut run = Run::new(&scenario, scenario.seed);
-    let mut seen = Seen { ledger: MetricsRecorder::new(run.world().config()), run: run.clone(), notes: Vec::new() };
-    run.start(&mut seen);
-    run.run_until(SimTime::from_us(until_s * S), &mut seen);
-    seen.run = run;
-    seen
+    let mut observed =
+        Observed { ledger: MetricsRecorder::new(run.world().config()), run: run.clone(), notes: Vec::new() };
+    run.start(&mut observed);
+    run.run_until(SimTime::from_us(until_s * S), &mut observed);
+    observed.run = run;
+    observed
 }
 
-impl Seen {
-    /// When Sentinels said this, in seconds.
+impl Observed {
+    /// Returns the times of the matching Sentinel notes, in seconds.
     fn said(&self, what: impl Fn(&Said) -> bool) -> Vec<f64> {
         let is_it = |note: &Note| matches!(note, Note::Sentinel(said) if what(said));
         self.notes.iter().filter(|(.., note)| is_it(note)).map(|(at, ..)| *at as f64 / 1e6).collect()
@@ -82,113 +83,113 @@ fn crash(on: Target) -> Action {
     Action::ProcessCrash { on }
 }
 
-/// These on one side, everybody else on the other.
+/// Partitions these machines from all others.
 fn apart(side: &[Target]) -> Action {
     Action::Partition { groups: vec![vec![Target::Node(2)], side.to_vec()] }
 }
 
 #[test]
 fn three_sentinels_replace_a_master_that_died() {
-    let seen = run(redis("{}"), 30, &[(10, crash(Target::Master))]);
-    let down = seen.said(|said| matches!(said, Said::ObjectivelyDown { .. }));
+    let observed = run(redis("{}"), 30, &[(10, crash(Target::Master))]);
+    let down = observed.said(|said| matches!(said, Said::ObjectivelyDown { .. }));
     assert!((11.0..11.4).contains(&down[0]), "it is down after a second without an answer: {down:?}");
-    let [(0, old), (11..=12, new)] = seen.masters()[..] else { panic!("{:?}", seen.masters()) };
+    let [(0, old), (11..=12, new)] = observed.masters()[..] else { panic!("{:?}", observed.masters()) };
     assert_ne!(old, new);
-    let switched = seen.said(|said| matches!(said, Said::Switched { to, epoch: 1 } if *to == new));
+    let switched = observed.said(|said| matches!(said, Said::Switched { to, epoch: 1 } if *to == new));
     assert_eq!(switched.len(), 3, "all Sentinels come to the same master");
-    assert_eq!(seen.ledger.incidents().len(), 1, "clients ask the Sentinels, and find it");
+    assert_eq!(observed.ledger.incidents().len(), 1, "clients ask the Sentinels, and find it");
 }
 
-/// A replica tells the Sentinels for how long its master has been gone, by its own clock.
+/// A replica reports how long its master has been down, by its own clock.
 #[test]
 fn replicas_whose_clocks_are_set_back_can_still_take_over() {
     let [one, other] = [1, 2].map(|node| (11, Action::ClockJump { on: Target::Node(node), by_us: -5_000_000 }));
-    let seen = run(redis("{}"), 30, &[(10, crash(Target::Master)), one, other]);
-    assert_eq!(seen.masters().len(), 2, "{:?}", seen.masters());
+    let observed = run(redis("{}"), 30, &[(10, crash(Target::Master)), one, other]);
+    assert_eq!(observed.masters().len(), 2, "{:?}", observed.masters());
 }
 
 #[test]
 fn a_quorum_finds_the_master_down_and_a_majority_replaces_it() {
-    // One is enough to say that it is down. To replace it takes the votes of two.
+    // One Sentinel is a quorum here, but a failover needs the votes of two.
     let lone = redis(r#"{ "/system/master_standby/decision/sentinels/quorum": 1 }"#);
     let others = [(5, crash(Target::Sentinel(1))), (5, crash(Target::Sentinel(2))), (10, crash(Target::Master))];
-    let seen = run(lone, 60, &others);
-    assert_eq!(seen.said(|said| matches!(said, Said::ObjectivelyDown { agree: 1, quorum: 1, .. })).len(), 1);
-    assert!(seen.said(|said| matches!(said, Said::Elected { .. })).is_empty());
-    assert_eq!(seen.masters().len(), 1, "nobody takes over");
+    let observed = run(lone, 60, &others);
+    assert_eq!(observed.said(|said| matches!(said, Said::ObjectivelyDown { agree: 1, quorum: 1, .. })).len(), 1);
+    assert!(observed.said(|said| matches!(said, Said::Elected { .. })).is_empty());
+    assert_eq!(observed.masters().len(), 1, "nobody takes over");
     // With a quorum of two it does not even try.
-    let seen = run(redis("{}"), 60, &others);
-    assert!(seen.said(|said| matches!(said, Said::ObjectivelyDown { .. } | Said::TriesFailover { .. })).is_empty());
+    let observed = run(redis("{}"), 60, &others);
+    assert!(observed.said(|said| matches!(said, Said::ObjectivelyDown { .. } | Said::TriesFailover { .. })).is_empty());
 }
 
 #[test]
-fn after_a_failover_that_came_to_nothing_they_wait_for_twice_its_timeout() {
+fn after_a_failed_failover_sentinels_wait_twice_the_failover_timeout() {
     let lone = || redis(r#"{ "/system/master_standby/decision/sentinels/quorum": 1 }"#);
     let mut actions =
         vec![(5, crash(Target::Sentinel(1))), (5, crash(Target::Sentinel(2))), (10, crash(Target::Master))];
-    let tries = |seen: &Seen| seen.said(|said| matches!(said, Said::TriesFailover { .. }));
-    let seen = run(lone(), 90, &actions);
-    let aborted = seen.said(|said| *said == Said::Aborted { why: Abort::NotElected });
+    let tries = |observed: &Observed| observed.said(|said| matches!(said, Said::TriesFailover { .. }));
+    let observed = run(lone(), 90, &actions);
+    let aborted = observed.said(|said| *said == Said::Aborted { why: Abort::NotElected });
     assert!((21.0..22.5).contains(&aborted[0]), "an election has ten seconds: {aborted:?}");
-    let pause = tries(&seen)[1] - tries(&seen)[0];
+    let pause = tries(&observed)[1] - tries(&observed)[0];
     assert!((39.9..41.2).contains(&pause), "{pause}");
-    assert!(!seen.said(|said| matches!(said, Said::Waits { .. })).is_empty(), "and it says so");
-    // Who was not there remembers no attempt, and need not wait.
+    assert!(!observed.said(|said| matches!(said, Said::Waits { .. })).is_empty(), "and it says so");
+    // A Sentinel that was down during the attempt doesn't have to wait.
     actions.extend([1, 2].map(|sentinel| (25, Action::Restart { on: Target::Sentinel(sentinel) })));
-    let seen = run(lone(), 90, &actions);
-    assert!((26.0..32.0).contains(&tries(&seen)[1]), "{:?}", tries(&seen));
-    assert_eq!(seen.masters().len(), 2);
+    let observed = run(lone(), 90, &actions);
+    assert!((26.0..32.0).contains(&tries(&observed)[1]), "{:?}", tries(&observed));
+    assert_eq!(observed.masters().len(), 2);
 }
 
-/// The master and the clients are cut off from everybody else for half a minute.
-fn cut_off(scenario: Scenario) -> Seen {
+/// The master and the clients are partitioned from all other machines for 30 s.
+fn cut_off(scenario: Scenario) -> Observed {
     let side = [Target::Node(0), Target::Site(0)];
     run(scenario, 90, &[(10, apart(&side)), (40, Action::Heal)])
 }
 
 #[test]
-fn the_old_master_becomes_a_replica_and_what_it_has_taken_is_lost() {
-    let seen = cut_off(redis("{}"));
-    assert_eq!(seen.role(0), Some(Role::Standby), "it obeys");
+fn the_old_master_becomes_a_replica_and_its_writes_are_lost() {
+    let observed = cut_off(redis("{}"));
+    assert_eq!(observed.role(0), Some(Role::Standby), "it obeys");
     let replaced = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::Replaced, .. });
-    let at = seen.notes.iter().find(|(.., note)| replaced(note)).expect("a Sentinel told it").0;
+    let at = observed.notes.iter().find(|(.., note)| replaced(note)).expect("a Sentinel told it").0;
     assert!((48 * S..65 * S).contains(&at), "not before it has been seen as a master for eight seconds: {at}");
-    let data = seen.ledger.metrics(SimTime::from_us(90 * S)).writes;
+    let data = observed.ledger.metrics(SimTime::from_us(90 * S)).writes;
     assert!(data.lost > 500, "it took twenty writes a second all that time: {data:?}");
 }
 
 #[test]
-fn a_master_that_needs_company_loses_no_more_than_it_takes_before_it_notices() {
+fn min_replicas_to_write_bounds_the_lost_writes() {
     let bounded = redis(
         r#"{ "/system/master_standby/decision/sentinels/min_replicas": { "to_write": 1, "max_lag_us": 5000000 } }"#,
     );
-    let seen = cut_off(bounded);
-    let data = seen.ledger.metrics(SimTime::from_us(90 * S)).writes;
+    let observed = cut_off(bounded);
+    let data = observed.ledger.metrics(SimTime::from_us(90 * S)).writes;
     let lost = data.lost;
     assert!((60..160).contains(&lost), "five to seven seconds of twenty writes each: {lost}");
-    assert!(seen.notes.iter().any(|(.., note)| matches!(note, Note::ShortOfStandbys { on: true })));
+    assert!(observed.notes.iter().any(|(.., note)| matches!(note, Note::ShortOfStandbys { on: true })));
 }
 
 #[test]
-fn a_sentinel_that_was_frozen_only_watches_for_a_while() {
+fn a_sentinel_that_was_frozen_enters_tilt_mode() {
     let frozen = Target::Sentinel(0);
-    let seen = run(redis("{}"), 60, &[(10, Action::Freeze { on: frozen }), (15, Action::Thaw { on: frozen })]);
-    let tilt = |on| seen.said(|said| *said == Said::Tilt { on });
+    let observed = run(redis("{}"), 60, &[(10, Action::Freeze { on: frozen }), (15, Action::Thaw { on: frozen })]);
+    let tilt = |on| observed.said(|said| *said == Said::Tilt { on });
     assert!((14.9..15.2).contains(&tilt(true)[0]) && (44.9..45.3).contains(&tilt(false)[0]));
-    assert_eq!(seen.masters().len(), 1, "it does not take the others for dead");
+    assert_eq!(observed.masters().len(), 1, "it does not take the others for dead");
 }
 
 #[test]
-fn a_failover_by_order_needs_no_votes() {
-    let seen = run(redis("{}"), 60, &[(10, Action::Switchover { to: None })]);
-    assert_eq!(seen.said(|said| matches!(said, Said::Elected { needed: 0, .. })).len(), 1);
-    assert_eq!((seen.masters().len(), seen.role(0)), (2, Some(Role::Standby)));
+fn a_manual_failover_needs_no_votes() {
+    let observed = run(redis("{}"), 60, &[(10, Action::Switchover { to: None })]);
+    assert_eq!(observed.said(|said| matches!(said, Said::Elected { needed: 0, .. })).len(), 1);
+    assert_eq!((observed.masters().len(), observed.role(0)), (2, Some(Role::Standby)));
 }
 
 #[test]
-fn what_nodes_were_they_are_when_they_come_back() {
-    // A replica that was away goes on; a master that is back before anybody missed it goes on, too.
-    let seen = run(
+fn restarted_nodes_keep_their_roles() {
+    // The master restarts before the Sentinels mark it down.
+    let observed = run(
         redis(r#"{ "/system/master_standby/decision/sentinels/down_after_us": 30000000 }"#),
         40,
         &[
@@ -198,14 +199,17 @@ fn what_nodes_were_they_are_when_they_come_back() {
             (12, Action::Restart { on: Target::Node(0) }),
         ],
     );
-    assert_eq!([0, 1, 2].map(|node| seen.role(node)), [Some(Role::Master), Some(Role::Standby), Some(Role::Standby)]);
+    assert_eq!(
+        [0, 1, 2].map(|node| observed.role(node)),
+        [Some(Role::Master), Some(Role::Standby), Some(Role::Standby)]
+    );
 }
 
 /// Acknowledged writes, not counting probes, that this data node confirmed.
-fn acknowledged_by(seen: &Seen, node: usize) -> u64 {
-    let machine = seen.run.layout().data[node];
+fn acknowledged_by(observed: &Observed, node: usize) -> u64 {
+    let machine = observed.run.layout().data[node];
     let is_write = |note: &Note| matches!(note, Note::Acknowledged { id, .. } if !id.canary);
-    seen.notes.iter().filter(|(_, by, note)| *by == machine && is_write(note)).count() as u64
+    observed.notes.iter().filter(|(_, by, note)| *by == machine && is_write(note)).count() as u64
 }
 
 fn restart(node: u8) -> Action {
@@ -218,27 +222,27 @@ fn an_old_master_that_restarts_is_a_second_master_but_no_failover() {
     // Each restart takes a new epoch, so the second one overtakes that of the real master.
     let twice = [once.clone(), vec![(24, crash(Target::Node(0))), (25, restart(0))]].concat();
     for actions in [once, twice] {
-        let seen = run(redis("{}"), 60, &actions);
-        let metrics = seen.ledger.metrics(SimTime::from_us(60 * S));
-        assert_eq!(metrics.failovers, 1, "{:?}", seen.ledger.failovers());
-        assert_eq!(metrics.writes.lost, seen.ledger.failovers()[0].lost);
+        let observed = run(redis("{}"), 60, &actions);
+        let metrics = observed.ledger.metrics(SimTime::from_us(60 * S));
+        assert_eq!(metrics.failovers, 1, "{:?}", observed.ledger.failovers());
+        assert_eq!(metrics.writes.lost, observed.ledger.failovers()[0].lost);
         assert!(metrics.split_brains > 0);
-        assert_eq!(seen.role(0), Some(Role::Standby));
+        assert_eq!(observed.role(0), Some(Role::Standby));
     }
 }
 
 #[test]
 fn promoting_a_stale_old_master_is_a_failover_that_loses_the_writes_of_its_successor() {
     let pair = redis(r#"{ "/system/master_standby/standbys": 1, "/clients/read_permille": 500 }"#);
-    let seen = run(pair, 100, &[(10, crash(Target::Node(0))), (30, crash(Target::Node(1))), (40, restart(0))]);
-    let [first, second] = seen.ledger.failovers() else { panic!("{:?}", seen.ledger.failovers()) };
-    assert_eq!((second.from, second.to), (Some(first.to), seen.run.layout().data[0]));
+    let observed = run(pair, 100, &[(10, crash(Target::Node(0))), (30, crash(Target::Node(1))), (40, restart(0))]);
+    let [first, second] = observed.ledger.failovers() else { panic!("{:?}", observed.ledger.failovers()) };
+    assert_eq!((second.from, second.to), (Some(first.to), observed.run.layout().data[0]));
     // The attempt at 31 s finds no replica, and the next one comes twice the failover timeout later.
     assert!((70 * S..74 * S).contains(&second.at.us()) && second.epoch > first.epoch, "{second:?}");
-    let metrics = seen.ledger.metrics(SimTime::from_us(100 * S));
+    let metrics = observed.ledger.metrics(SimTime::from_us(100 * S));
     assert!(second.lost > 100);
-    assert_eq!([second.lost, metrics.writes.lost - first.lost], [acknowledged_by(&seen, 1); 2]);
-    let outage = &seen.ledger.incidents()[second.outage.expect("clients noticed")];
+    assert_eq!([second.lost, metrics.writes.lost - first.lost], [acknowledged_by(&observed, 1); 2]);
+    let outage = &observed.ledger.incidents()[second.outage.expect("clients noticed")];
     assert_eq!(outage.remedy, Some(Remedy::Failover));
     assert!(outage.phases.detect_us < 2 * S && outage.phases.decide_us > 39 * S, "{:?}", outage.phases);
 }
@@ -251,8 +255,11 @@ fn a_failover_that_the_other_sentinels_undo_does_not_lose_the_later_writes() {
     // The Sentinel that leads the failover dies before it learns that the promotion worked.
     let mut scenario = redis("{}");
     scenario.faults.scheduled.push(Scheduled::at(promoted_us, crash(Target::Sentinel(0))));
-    let seen = run(scenario, 60, &ordered);
-    assert_eq!([0, 1, 2].map(|node| seen.role(node)), [Some(Role::Master), Some(Role::Standby), Some(Role::Standby)]);
-    assert_eq!(seen.ledger.failovers().last().map(|failover| failover.to), Some(seen.run.layout().data[0]));
-    assert_eq!(seen.ledger.lost(), 0);
+    let observed = run(scenario, 60, &ordered);
+    assert_eq!(
+        [0, 1, 2].map(|node| observed.role(node)),
+        [Some(Role::Master), Some(Role::Standby), Some(Role::Standby)]
+    );
+    assert_eq!(observed.ledger.failovers().last().map(|failover| failover.to), Some(observed.run.layout().data[0]));
+    assert_eq!(observed.ledger.lost(), 0);
 }

@@ -1,13 +1,12 @@
-//! When a random schedule fails: the fewest of its actions with which it still does, and how to run that again.
+//! Shrinks a failing fault schedule, and reports how to replay it.
 //!
-//! Actions from `healed_us` on repair all faults, and are always kept.
+//! Actions from `healed_us` on repair the faults, and are always kept.
 
 use std::fmt::Write;
 
 use ha_lab_engine::scenario::Scenario;
 
-/// The fewest of its planned actions with which a scenario still fails (delta debugging, Zeller 2002). The healing
-/// at the end stays.
+/// Returns the scenario with as few faults as still make it fail (delta debugging, Zeller 2002).
 pub fn shrink(scenario: &Scenario, healed_us: u64, fails: &dyn Fn(&Scenario) -> bool) -> Scenario {
     let mut best = scenario.clone();
     let faults = |scenario: &Scenario| scenario.faults.scheduled.iter().filter(|s| s.span_us().0 < healed_us).count();
@@ -33,7 +32,7 @@ pub fn shrink(scenario: &Scenario, healed_us: u64, fails: &dyn Fn(&Scenario) -> 
     }
 }
 
-/// Shrinks a failing scenario, writes it where it can be run again, and fails with how to do that.
+/// Shrinks a failing scenario, writes it to a file, and panics with the command that replays it.
 pub fn report(what: &str, scenario: &Scenario, healed_us: u64, fails: &dyn Fn(&Scenario) -> bool) -> ! {
     let small = shrink(scenario, healed_us, fails);
     let name = format!("failing-{}.json", scenario.seed);

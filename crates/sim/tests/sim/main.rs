@@ -11,8 +11,8 @@ mod steps;
 mod trace;
 
 use ha_lab_sim::MachineId;
-use scripted::Said;
+use scripted::Note;
 
-fn heard(from: MachineId, number: u32) -> Said {
-    Said::Heard { from, number }
+fn received(from: MachineId, number: u32) -> Note {
+    Note::Received { from, number }
 }

@@ -1,6 +1,4 @@
-//! A system for testing the simulator: every machine does what it is told and says what it learns.
-
-#![allow(dead_code, missing_docs)]
+//! A scripted system for testing the simulator: each process executes commands, and traces its inputs as notes.
 
 use ha_lab_sim::{
     CloseReason, Event, Fault, Input, LinkSpec, LocalTime, MachineId, MachineSpec, MessageBrief, Micros, Origin,
@@ -8,17 +6,17 @@ use ha_lab_sim::{
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Parrots;
+pub struct Scripted;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Parrot;
+pub struct ScriptedProcess;
 
-/// An order, and how long it takes to carry it out.
+/// A command, and the time that its step takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Order(pub Do, pub Micros);
+pub struct Command(pub Op, pub Micros);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Do {
+pub enum Op {
     Nothing,
     Datagram {
         to: MachineId,
@@ -28,7 +26,7 @@ pub enum Do {
         to: MachineId,
         number: u32,
     },
-    /// Numbers from 0 on.
+    /// Sends the numbers from 0 to `count - 1`.
     Streams {
         to: MachineId,
         count: u32,
@@ -52,11 +50,11 @@ pub enum Do {
     },
 }
 
-/// What a parrot says.
+/// A trace note of a scripted process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Said {
-    Did(Do),
-    Heard { from: MachineId, number: u32 },
+pub enum Note {
+    Did(Op),
+    Received { from: MachineId, number: u32 },
     Fired { id: u32, local_us: u64 },
     Synced { ticket: u64 },
     Failed { ticket: u64 },
@@ -79,14 +77,14 @@ impl MessageBrief<Self> for Number {
     }
 }
 
-impl StableHash for Order {
+impl StableHash for Command {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         self.0.words(sink);
         sink(self.1);
     }
 }
 
-impl StableHash for Do {
+impl StableHash for Op {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let to = |m: MachineId| u64::from(m.number());
         let (tag, a, b) = match *self {
@@ -104,7 +102,7 @@ impl StableHash for Do {
     }
 }
 
-impl StableHash for Said {
+impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let to = |m: MachineId| u64::from(m.number());
         let (tag, a, b) = match *self {
@@ -112,7 +110,7 @@ impl StableHash for Said {
                 sink(2);
                 return what.words(sink);
             }
-            Self::Heard { from, number } => (3, to(from), number.into()),
+            Self::Received { from, number } => (3, to(from), number.into()),
             Self::Fired { id, local_us } => (4, id.into(), local_us),
             Self::Synced { ticket } => (5, ticket, 0),
             Self::Failed { ticket } => (6, ticket, 0),
@@ -123,19 +121,19 @@ impl StableHash for Said {
     }
 }
 
-impl System for Parrots {
+impl System for Scripted {
     type Config = ();
-    type Process = Parrot;
+    type Process = ScriptedProcess;
     type Message = Number;
     type Brief = Number;
     type Timer = Number;
-    type Command = Order;
+    type Command = Command;
     type Durable = u32;
     type Write = u32;
-    type Note = Said;
+    type Note = Note;
 
-    fn boot((): &(), _: MachineId, _: &u32, _: bool) -> Parrot {
-        Parrot
+    fn boot((): &(), _: MachineId, _: &u32, _: bool) -> ScriptedProcess {
+        ScriptedProcess
     }
 
     fn provision((): &(), _: MachineId) -> u32 {
@@ -150,57 +148,57 @@ impl System for Parrots {
         *durable = write;
     }
 
-    fn cost_us(_: &Parrot, input: &Input<Self>) -> Micros {
-        if let Input::Command(Order(_, cost)) = input { *cost } else { 0 }
+    fn cost_us(_: &ScriptedProcess, input: &Input<Self>) -> Micros {
+        if let Input::Command(Command(_, cost)) = input { *cost } else { 0 }
     }
 
-    fn is_story(_: &Said) -> bool {
+    fn is_story(_: &Note) -> bool {
         true
     }
 }
 
-impl Process<Parrots> for Parrot {
-    fn step(&mut self, now: LocalTime, input: Input<Parrots>, _: &mut Rng, out: &mut Outbox<Parrots>) {
+impl Process<Scripted> for ScriptedProcess {
+    fn step(&mut self, now: LocalTime, input: Input<Scripted>, _: &mut Rng, out: &mut Outbox<Scripted>) {
         match input {
             Input::Start => {}
-            Input::Message { from, body, .. } => out.note(Said::Heard { from, number: body.0 }),
-            Input::Timer(Number(id)) => out.note(Said::Fired { id, local_us: now.us() }),
-            Input::Synced(ticket) => out.note(Said::Synced { ticket: ticket.number() }),
-            Input::WriteFailed(ticket) => out.note(Said::Failed { ticket: ticket.number() }),
-            Input::Opened { peer } => out.note(Said::Opened { peer }),
-            Input::Closed { peer, reason } => out.note(Said::Closed { peer, reason }),
-            Input::Command(Order(what, _)) => {
+            Input::Message { from, body, .. } => out.note(Note::Received { from, number: body.0 }),
+            Input::Timer(Number(id)) => out.note(Note::Fired { id, local_us: now.us() }),
+            Input::Synced(ticket) => out.note(Note::Synced { ticket: ticket.number() }),
+            Input::WriteFailed(ticket) => out.note(Note::Failed { ticket: ticket.number() }),
+            Input::Opened { peer } => out.note(Note::Opened { peer }),
+            Input::Closed { peer, reason } => out.note(Note::Closed { peer, reason }),
+            Input::Command(Command(what, _)) => {
                 match what {
-                    Do::Nothing => {}
-                    Do::Datagram { to, number } => out.datagram(to, Number(number)),
-                    Do::Stream { to, number } => out.stream(to, Number(number)),
-                    Do::Streams { to, count } => (0..count).for_each(|number| out.stream(to, Number(number))),
-                    Do::Close { to } => out.close(to),
-                    Do::Persist { number } => {
+                    Op::Nothing => {}
+                    Op::Datagram { to, number } => out.datagram(to, Number(number)),
+                    Op::Stream { to, number } => out.stream(to, Number(number)),
+                    Op::Streams { to, count } => (0..count).for_each(|number| out.stream(to, Number(number))),
+                    Op::Close { to } => out.close(to),
+                    Op::Persist { number } => {
                         out.persist(number);
                     }
-                    Do::Timer { id, lo, hi } => out.set_timer(Number(id), lo.into(), hi.into()),
-                    Do::Cancel { id } => out.cancel_timer(Number(id)),
-                    Do::PowerOff { target } => out.power_off(target),
+                    Op::Timer { id, lo, hi } => out.set_timer(Number(id), lo.into(), hi.into()),
+                    Op::Cancel { id } => out.cancel_timer(Number(id)),
+                    Op::PowerOff { target } => out.power_off(target),
                 }
-                out.note(Said::Did(what));
+                out.note(Note::Did(what));
             }
         }
     }
 }
 
-/// A world of parrots, its trace and its hash.
+/// A world of scripted processes, with its trace and hash.
 #[derive(Clone, Debug)]
-pub struct Aviary {
-    pub world: World<Parrots>,
-    pub trace: Vec<(SimTime, Event<Parrots>)>,
+pub struct Harness {
+    pub world: World<Scripted>,
+    pub trace: Vec<(SimTime, Event<Scripted>)>,
     pub hash: TraceHash,
 }
 
-pub struct Both<'a>(&'a mut Vec<(SimTime, Event<Parrots>)>, &'a mut TraceHash);
+pub struct Both<'a>(&'a mut Vec<(SimTime, Event<Scripted>)>, &'a mut TraceHash);
 
-impl Sink<Parrots> for Both<'_> {
-    fn event(&mut self, at: SimTime, order: u64, event: &Event<Parrots>) {
+impl Sink<Scripted> for Both<'_> {
+    fn event(&mut self, at: SimTime, order: u64, event: &Event<Scripted>) {
         self.0.push((at, *event));
         self.1.event(at, order, event);
     }
@@ -213,8 +211,8 @@ pub const C: MachineId = MachineId::from_index(2);
 /// One millisecond.
 pub const MS: u64 = 1_000;
 
-impl Aviary {
-    /// `count` parrots, `lo` to `hi` ms apart, with disks of 2 ms and a patience of 5 s.
+impl Harness {
+    /// `count` machines with latencies of `lo` to `hi` ms, syncs of 2 ms, and a connection timeout of 5 s.
     pub fn new(seed: u64, count: usize, lo: u64, hi: u64) -> Self {
         Self::with(
             seed,
@@ -231,12 +229,12 @@ impl Aviary {
             links: vec![link; count * count],
             connection_timeout_us: 5_000 * MS,
         };
-        let mut aviary = Self { world: World::new(seed, spec), trace: Vec::new(), hash: TraceHash::new(seed) };
-        aviary.world.start(&mut Both(&mut aviary.trace, &mut aviary.hash));
-        aviary
+        let mut harness = Self { world: World::new(seed, spec), trace: Vec::new(), hash: TraceHash::new(seed) };
+        harness.world.start(&mut Both(&mut harness.trace, &mut harness.hash));
+        harness
     }
 
-    /// Lets everything happen up to `ms`.
+    /// Runs until `ms`.
     pub fn until(&mut self, ms: u64) -> &mut Self {
         self.until_us(ms * MS)
     }
@@ -246,22 +244,22 @@ impl Aviary {
         self
     }
 
-    pub fn fault(&mut self, fault: Fault<Parrots>) -> &mut Self {
+    pub fn fault(&mut self, fault: Fault<Scripted>) -> &mut Self {
         self.world.apply(Origin::Hand, &fault, &mut Both(&mut self.trace, &mut self.hash));
         self
     }
 
-    pub fn order(&mut self, on: MachineId, what: Do) -> &mut Self {
-        self.fault(Fault::Command(on, Order(what, 0)))
+    pub fn command(&mut self, on: MachineId, what: Op) -> &mut Self {
+        self.fault(Fault::Command(on, Command(what, 0)))
     }
 
-    /// An order that takes its time.
-    pub fn slow_order(&mut self, on: MachineId, what: Do, cost_us: u64) -> &mut Self {
-        self.fault(Fault::Command(on, Order(what, cost_us)))
+    /// Gives a command whose step takes `cost_us`.
+    pub fn slow_command(&mut self, on: MachineId, what: Op, cost_us: u64) -> &mut Self {
+        self.fault(Fault::Command(on, Command(what, cost_us)))
     }
 
-    /// What a machine has said so far, with the time in microseconds.
-    pub fn said(&self, by: MachineId) -> Vec<(u64, Said)> {
+    /// Returns a machine's notes, with times in microseconds.
+    pub fn notes(&self, by: MachineId) -> Vec<(u64, Note)> {
         self.trace
             .iter()
             .filter_map(|(at, event)| match *event {
@@ -271,20 +269,20 @@ impl Aviary {
             .collect()
     }
 
-    /// The numbers that a machine has heard, in order.
-    pub fn heard(&self, by: MachineId) -> Vec<u32> {
-        let heard = |(_, said)| if let Said::Heard { number, .. } = said { Some(number) } else { None };
-        self.said(by).into_iter().filter_map(heard).collect()
+    /// Returns the numbers that a machine has received, in order.
+    pub fn received(&self, by: MachineId) -> Vec<u32> {
+        let received = |(_, note)| if let Note::Received { number, .. } = note { Some(number) } else { None };
+        self.notes(by).into_iter().filter_map(received).collect()
     }
 
-    /// When a machine said it first, in microseconds.
-    pub fn when(&self, by: MachineId, what: Said) -> Option<u64> {
-        self.said(by).into_iter().find(|(_, said)| *said == what).map(|(at, _)| at)
+    /// Returns the time of a machine's first such note, in microseconds.
+    pub fn when(&self, by: MachineId, what: Note) -> Option<u64> {
+        self.notes(by).into_iter().find(|(_, note)| *note == what).map(|(at, _)| at)
     }
 
-    /// How its connections ended, as a machine sees it.
+    /// Returns when and why a machine's connections were closed.
     pub fn closed(&self, by: MachineId) -> Vec<(u64, CloseReason)> {
-        let closed = |(at, said)| if let Said::Closed { reason, .. } = said { Some((at, reason)) } else { None };
-        self.said(by).into_iter().filter_map(closed).collect()
+        let closed = |(at, note)| if let Note::Closed { reason, .. } = note { Some((at, reason)) } else { None };
+        self.notes(by).into_iter().filter_map(closed).collect()
     }
 }

@@ -1,9 +1,9 @@
-//! The trace and its hash: equal hashes, equal runs.
+//! The trace hash: equal runs have equal hashes, and any difference changes it.
 
 use ha_lab_sim::echo::{self, Echo, EchoConfig};
 use ha_lab_sim::{Fault, SimTime, TraceHash, World};
 
-use crate::scripted::{A, Aviary, B, C, Do};
+use crate::scripted::{A, B, C, Harness, Op};
 
 fn greet(seed: u64, us: u64) -> (World<Echo>, TraceHash) {
     let config = EchoConfig { period_us: 50_000, cost_us: 300, connected: seed.is_multiple_of(2) };
@@ -30,19 +30,19 @@ fn the_hash_covers_the_seed() {
 #[test]
 fn the_hash_covers_every_event() {
     use ha_lab_sim::Sink;
-    let mut aviary = Aviary::new(1, 3, 1, 20);
-    aviary.order(A, Do::Streams { to: B, count: 3 }).order(B, Do::Datagram { to: C, number: 4 });
-    aviary.order(C, Do::Persist { number: 1 }).until(500).fault(Fault::MachineCrash(B)).until(1_000);
+    let mut harness = Harness::new(1, 3, 1, 20);
+    harness.command(A, Op::Streams { to: B, count: 3 }).command(B, Op::Datagram { to: C, number: 4 });
+    harness.command(C, Op::Persist { number: 1 }).until(500).fault(Fault::MachineCrash(B)).until(1_000);
     let hash_without = |skip: usize| {
         let mut hash = TraceHash::new(1);
-        for (order, (at, event)) in aviary.trace.iter().enumerate().filter(|(order, _)| *order != skip) {
+        for (order, (at, event)) in harness.trace.iter().enumerate().filter(|(order, _)| *order != skip) {
             hash.event(*at, order as u64, event);
         }
         hash
     };
-    assert_eq!(hash_without(usize::MAX), aviary.hash);
-    for skip in 0..aviary.trace.len() {
-        assert_ne!(hash_without(skip), aviary.hash, "event {skip}");
+    assert_eq!(hash_without(usize::MAX), harness.hash);
+    for skip in 0..harness.trace.len() {
+        assert_ne!(hash_without(skip), harness.hash, "event {skip}");
     }
 }
 

@@ -1,18 +1,15 @@
-//! The lab against theory: what a run of a thousand outages shows, and what `study::predict` says of the same scenario without
-//! simulating anything.
+//! Compares simulated runs with the predictions of `study::predict`, in two ways:
 //!
-//! It is held against two things.
+//! - *Runs with random failures.* Times to failure are scaled down to minutes, so that a run soon has many outages,
+//!   including failures during failovers and repairs. The longest repairs dominate such a run, so its interval is wide.
+//! - *The cost of one failover.* The master or leader of a steady system crashes at a random time, in thousands of
+//!   runs. That gives the mean to about 1.5%, so a prediction that is 3% off in either direction is detected.
 //!
-//! - *Runs with failures by chance.* Times to failure are scaled down to minutes, so that a run has a thousand outages soon,
-//!   and failures during failovers and repairs count too. How long the longest repairs were rules what such a run comes to, so
-//!   its interval is wide.
-//! - *What one failover costs.* Thousands of steady systems whose master or leader crashes at a random moment. That tells the mean to
-//!   about a per cent and a half: a prediction that is 3 % wrong is found out, to either side.
+//! All confidence intervals are 99.9%. Where an assumption is broken, the results must disagree, and the prediction
+//! must name the broken premise.
 //!
-//! All intervals are of 99.9 %: of those here hardly ever one misses. Where an assumption is broken, the two must part, and the
-//! premise that is broken has to be named.
-//!
-//! `AGREEMENT=1 cargo test --profile checked --test study agreement:: -- --nocapture` prints the phases of both, side by side.
+//! `AGREEMENT=1 cargo test --profile checked --test study agreement:: -- --nocapture` prints the predicted and measured
+//! phases.
 
 use ha_lab_engine::scenario::{
     Cluster, DataPath, Decision, Distribution, Dns, Fallback, Fencing, Lease, Manager, ManagerLease, MasterStandby,
@@ -23,29 +20,35 @@ use ha_lab_sim::SimTime;
 use ha_lab_study::failover::measure_all;
 use ha_lab_study::predict::{Assumption, Model, Observed, Prediction, Rates, Verdict, Violation};
 use ha_lab_systems::measure::{Incident, MetricsRecorder};
+use ha_lab_test_support::sampling::{is_full_size, sample_or};
 use ha_lab_theory::SteadyState;
 use ha_lab_theory::models::Succession;
 
-/// Standard errors of an interval of 99.9 %.
-const ERRORS: f64 = 3.29;
-/// Outages of each run.
+/// The half-width of a 99.9% confidence interval, in standard errors.
+const STANDARD_ERRORS: f64 = 3.29;
+/// Outages per run, at full size.
 const OUTAGES: u64 = 1_000;
-/// Crashes whose mean tells what a failover costs.
+/// Crashes for measuring the cost of a failover, at full size.
 const CRASHES: u64 = 1_200;
-/// And what a race costs, whose length scatters more.
+/// The same for Raft, whose elections vary more.
 const RACES: u64 = 5_000;
-/// A prediction that is so much wrong must be found out.
-const FOUND_OUT: f64 = 0.03;
-/// What the derivation may leave out: latencies that scatter, of which it takes the mean.
+/// At full size, a prediction with this relative error must fail.
+const DETECTABLE_ERROR: f64 = 0.03;
+/// The relative error allowed for the derivation, which uses mean latencies.
 const SLACK: f64 = 0.005;
-/// Simulated time between two looks at how many there are.
+/// The simulated time between two counts of the outages.
 const STRIDE_US: u64 = 2_000 * SECOND_US;
 
 const SECOND_US: u64 = 1_000_000;
 
+/// Returns `full` at full size, and otherwise an eighth of it. The confidence intervals widen accordingly.
+fn sample_size(full: u64) -> u64 {
+    sample_or(full / 8, full)
+}
+
 fn scenario(system: Setup, router: Router) -> Scenario {
     let mut scenario = Scenario { system, router, ..Scenario::default() };
-    // Nobody but the probe, and that at leisure: half a second is little beside outages of five.
+    // Only the probe runs. An interval of 0.5 s is short compared with outages of 5 s.
     scenario.clients.mean_gap_us = None;
     scenario.clients.canary_us = Some(500_000);
     scenario.clients.sites = 1;
@@ -55,25 +58,25 @@ fn scenario(system: Setup, router: Router) -> Scenario {
 }
 
 /// Runs until there are enough outages.
-fn watch(scenario: &Scenario, seed: u64) -> (Observed, MetricsRecorder) {
+fn observe(scenario: &Scenario, seed: u64) -> (Observed, MetricsRecorder) {
     let mut run = Run::new(scenario, seed);
     let mut ledger = MetricsRecorder::new(run.world().config());
     run.start(&mut ledger);
     loop {
         let until = SimTime::from_us(run.now().us() + STRIDE_US);
         run.run_until(until, &mut ledger);
-        if ledger.metrics(until).outages >= OUTAGES {
+        if ledger.metrics(until).outages >= sample_size(OUTAGES) {
             return (Observed::of(&ledger, until), ledger);
         }
     }
 }
 
-/// How long some part of an outage lasted.
+/// Returns the length of one phase of an outage.
 type Length = fn(&Incident) -> u64;
 
-/// Both, side by side, with the phases of failovers.
+/// Formats the prediction and the observation, with the phases of a failover.
 fn side_by_side(seed: u64, prediction: &Prediction, observed: &Observed, ledger: &MetricsRecorder) -> String {
-    let (low, high) = observed.interval(ERRORS).unwrap_or_default();
+    let (low, high) = observed.interval(STANDARD_ERRORS).unwrap_or_default();
     let down = prediction.availability.down;
     let year_us = 365.0 * 86_400e6;
     let over: Vec<&Incident> =
@@ -118,18 +121,18 @@ fn agrees(scenario: &Scenario, seeds: impl IntoIterator<Item = u64>) {
 
 #[track_caller]
 fn agrees_once(scenario: &Scenario, prediction: &Prediction, seed: u64) -> Observed {
-    let (observed, ledger) = watch(scenario, seed);
+    let (observed, ledger) = observe(scenario, seed);
     let both = side_by_side(seed, prediction, &observed, &ledger);
     if std::env::var_os("AGREEMENT").is_some() {
         println!("{both}");
     }
-    assert!(observed.outages >= OUTAGES);
-    assert_eq!(observed.verdict(prediction, ERRORS), Verdict::Agrees, "{both}\n{scenario:?}");
+    assert!(observed.outages >= sample_size(OUTAGES));
+    assert_eq!(observed.verdict(prediction, STANDARD_ERRORS), Verdict::Agrees, "{both}\n{scenario:?}");
     observed
 }
 
-/// Everything starts at once, and what has a pace of half a second or a whole one would keep step with the heartbeats for
-/// ever. In a long run failures bring that out of order; here the paces have to do it.
+/// All timers start together, so intervals of 0.5 s or 1 s would stay in phase with the heartbeats. In a long run,
+/// failures break that up; short runs need odd intervals.
 fn out_of_step(mut scenario: Scenario) -> Scenario {
     scenario.clients.canary_us = scenario.clients.canary_us.map(|us| us.min(470_000));
     if let Router::Proxy(proxy) = &mut scenario.router {
@@ -138,10 +141,10 @@ fn out_of_step(mut scenario: Scenario) -> Scenario {
     scenario
 }
 
-/// The mean of many failovers is as predicted, and would not be if the prediction were 3 % more or less.
+/// Asserts that the mean failover time is as predicted, and at full size that a prediction 3% off would fail.
 #[track_caller]
 fn costs_as_predicted(scenario: &Scenario, crashes: u64) {
-    let scenario = &out_of_step(scenario.clone());
+    let (scenario, crashes) = (&out_of_step(scenario.clone()), sample_size(crashes));
     let prediction = Prediction::of(scenario, Rates::NEVER);
     let predicted = prediction.failover_us().expect("somebody takes over") - prediction.unseen_us;
     let runs = measure_all(scenario, 1..1 + crashes, 2);
@@ -150,7 +153,7 @@ fn costs_as_predicted(scenario: &Scenario, crashes: u64) {
     let n = costs.len() as f64;
     let mean = costs.iter().sum::<f64>() / n;
     let variance = costs.iter().map(|cost| (cost - mean) * (cost - mean)).sum::<f64>() / (n - 1.0);
-    let half = ERRORS * (variance / n).sqrt();
+    let half = STANDARD_ERRORS * (variance / n).sqrt();
     let steps: Vec<_> = prediction.failover.iter().map(|step| (step.phase, step.us() / 1e6)).collect();
     let both = format!(
         "{crashes} crashes: a failover costs {:.4} s, predicted; {:.4} ± {:.4} s, observed ({:+.2} %)\n  {steps:?}",
@@ -164,18 +167,21 @@ fn costs_as_predicted(scenario: &Scenario, crashes: u64) {
     }
     let inside = |us: f64| (us - mean).abs() <= half + SLACK * mean;
     assert!(inside(predicted), "{both}\n{scenario:?}");
-    for wrong in [1.0 - FOUND_OUT, 1.0 + FOUND_OUT] {
+    if !is_full_size() {
+        return;
+    }
+    for wrong in [1.0 - DETECTABLE_ERROR, 1.0 + DETECTABLE_ERROR] {
         assert!(!inside(wrong * predicted), "{wrong} times as much would pass too: {both}");
     }
 }
 
-/// The two part, and this is named as the reason.
+/// Asserts that the run disagrees with the prediction, and that the prediction names this broken premise.
 #[track_caller]
-fn parts_by(scenario: &Scenario, seed: u64, reason: Assumption) {
+fn disagrees(scenario: &Scenario, seed: u64, reason: Assumption) {
     let prediction = Prediction::of(scenario, Rates::NEVER);
-    let (observed, ledger) = watch(scenario, seed);
+    let (observed, ledger) = observe(scenario, seed);
     let both = side_by_side(seed, &prediction, &observed, &ledger);
-    assert_eq!(observed.verdict(&prediction, ERRORS), Verdict::Parts, "{both}");
+    assert_eq!(observed.verdict(&prediction, STANDARD_ERRORS), Verdict::Parts, "{both}");
     let premises = prediction.premises_after(ledger.incidents().iter().map(|one| &**one));
     let broken: Vec<_> = premises.iter().filter(|premise| premise.broken.is_some()).collect();
     assert!(broken.iter().any(|premise| premise.assumption == reason), "{broken:?}\n{both}");
@@ -201,7 +207,7 @@ fn leased(pair: &mut MasterStandby) {
     pair.fencing = Fencing { lease: Some(lease), ..Fencing::default() };
 }
 
-fn shooting(pair: &mut MasterStandby) {
+fn with_stonith(pair: &mut MasterStandby) {
     pair.fencing = Fencing { stonith: Some(Stonith::default()), ..Fencing::default() };
 }
 
@@ -214,7 +220,7 @@ fn synchronous(pair: &mut MasterStandby) {
     };
 }
 
-/// Half as long down as up: then all copies are down often enough.
+/// Repairs take half as long as the time to failure, so that all copies are often down together.
 fn with_long_repairs(mut scenario: Scenario) -> Scenario {
     scenario.faults.random[0].mttf_us = 600 * SECOND_US;
     scenario.faults.random[0].mttr_us = 300 * SECOND_US;
@@ -249,34 +255,37 @@ fn a_pair_with_a_witness_and_a_lease_behind_a_proxy() {
 }
 
 #[test]
-fn a_pair_that_cuts_the_power_behind_a_proxy() {
-    agrees(&scenario(pair(shooting), proxy()), 6..=6);
-    costs_as_predicted(&scenario(pair(shooting), proxy()), CRASHES);
+fn a_pair_with_stonith_behind_a_proxy() {
+    agrees(&scenario(pair(with_stonith), proxy()), 6..=6);
+    costs_as_predicted(&scenario(pair(with_stonith), proxy()), CRASHES);
 }
 
 #[test]
-fn a_pair_that_is_found_by_name_with_a_short_time_to_live() {
+fn a_pair_behind_dns_with_a_short_ttl() {
     let name = Router::Dns(Dns { ttl_us: SECOND_US });
     agrees(&scenario(pair(|_| ()), name), 8..=8);
 }
 
 #[test]
-fn a_master_with_two_standbys_of_which_one_has_every_write() {
+fn a_master_with_two_semi_synchronous_standbys() {
     agrees(&scenario(Setup::MasterStandby(MasterStandby::default()), proxy()), 9..=9);
     costs_as_predicted(&scenario(Setup::MasterStandby(MasterStandby::default()), proxy()), CRASHES);
 }
 
-/// When both holders of a shard are down, it is back when the one is that served last: the other lacks what was written since.
-/// If whoever is back first could serve, that would be found out.
+/// When both holders are down, the shard needs the one that served last, because the other lacks the newest writes. A
+/// model in which either holder suffices must fail, at full size.
 #[test]
 fn shards_that_wait_for_the_copy_that_served_last() {
     let workers = Cluster { data: DataPath::Workers(Workers::default()), ..Cluster::default() };
     let shards = with_long_repairs(scenario(Setup::Cluster(workers), proxy()));
     let mut either = Prediction::of(&shards, Rates::NEVER);
     let observed = agrees_once(&shards, &either, 1);
+    if !is_full_size() {
+        return;
+    }
     let Model::Shards { holders, .. } = &either.model else { panic!("{:?}", either.model) };
     either.availability = SteadyState::of(&Succession { in_sync: false, ..holders.clone() }.chain()).availability();
-    assert_eq!(observed.verdict(&either, ERRORS), Verdict::Parts, "{observed:?} {:?}", either.availability);
+    assert_eq!(observed.verdict(&either, STANDARD_ERRORS), Verdict::Parts, "{observed:?} {:?}", either.availability);
 }
 
 #[test]
@@ -290,7 +299,7 @@ fn a_synchronous_pair_that_waits_for_the_copy_that_served_last() {
 }
 
 #[test]
-fn of_three_synchronous_nodes_two_must_be_up_to_record_who_is_in_sync() {
+fn three_synchronous_nodes_need_a_majority_to_record_the_in_sync_set() {
     let three = |pair: &mut MasterStandby| {
         synchronous(pair);
         pair.standbys = 2;
@@ -299,30 +308,31 @@ fn of_three_synchronous_nodes_two_must_be_up_to_record_who_is_in_sync() {
 }
 
 #[test]
-fn members_that_elect_their_leader() {
+fn a_raft_ensemble() {
     agrees(&scenario(raft(3), Router::Vip), 1..=1);
     agrees(&scenario(raft(3), proxy()), 3..=3);
     agrees(&scenario(raft(5), Router::Vip), 4..=4);
 }
 
 #[test]
-fn an_election_of_raft_costs_what_its_race_does() {
+fn a_raft_election_takes_as_long_as_predicted() {
     for members in [3, 5, 7] {
         costs_as_predicted(&scenario(raft(members), Router::Vip), RACES);
     }
 }
 
 #[test]
-fn members_that_look_for_their_leader() {
+fn a_zab_ensemble() {
     agrees(&scenario(zab(3), Router::Vip), 1..=1);
     agrees(&scenario(zab(5), Router::Vip), 2..=2);
 }
 
 #[test]
-fn an_election_of_zab_costs_what_crossing_calls_do() {
+fn a_zab_election_takes_as_long_as_predicted() {
     for members in [3, 5] {
         let mut scenario = scenario(zab(members), Router::Vip);
-        // Proposals are words of the leader, so the silence begins with a canary: coarse ones would keep step with its end.
+        // Proposals also count as heartbeats, so the timeout starts at a probe. A coarse probe would stay in phase with
+        // its end.
         scenario.clients.canary_us = Some(100_000);
         costs_as_predicted(&scenario, CRASHES);
     }
@@ -333,19 +343,19 @@ fn a_pool_of_one_worker_is_down_until_it_has_passed_its_checks() {
     agrees(&scenario(Setup::Pool(Pool { nodes: 1, ..Pool::default() }), proxy()), 1..=1);
 }
 
-/// Turn by turn, all writes of the probe go to one of the two: until its checks have failed, that is an outage, which no
-/// chain of machines that are up or down can know.
+/// With round robin, all probe writes go to one of the two workers. Its crash is then an outage until its checks fail,
+/// which a chain of up and down machines can't express.
 #[test]
-fn of_two_workers_a_dead_one_costs_more_than_single_requests() {
-    parts_by(&scenario(Setup::Pool(Pool { nodes: 2, ..Pool::default() }), proxy()), 1, Assumption::SingleRequests);
+fn a_dead_worker_of_two_breaks_the_single_request_premise() {
+    disagrees(&scenario(Setup::Pool(Pool { nodes: 2, ..Pool::default() }), proxy()), 1, Assumption::SingleRequests);
 }
 
 #[test]
-fn machines_that_fail_in_step_are_no_pair() {
+fn machines_that_fail_in_step_break_the_independence_premise() {
     let mut together = scenario(pair(alone), Router::Vip);
     together.faults.random[0].distribution = Distribution::Fixed;
     let prediction = Prediction::of(&together, Rates::NEVER);
     let broken = |premise: &&ha_lab_study::predict::CheckedAssumption| premise.broken == Some(Violation::Configured);
     assert!(prediction.premises.iter().filter(broken).any(|premise| premise.assumption == Assumption::Independent));
-    parts_by(&together, 1, Assumption::Independent);
+    disagrees(&together, 1, Assumption::Independent);
 }

@@ -1,11 +1,13 @@
-//! The challenges of the course: each fails as it stands, one right solution keeps its goal in a hundred worlds, a tempting one does
-//! not, and nobody solves them all with one system. The solutions stand in `tests/data/challenges.json`.
+//! The challenges of the course. Each fails as given, has a right solution that meets its goal in 100 runs, and has a
+//! tempting one that doesn't. No single system solves more than three. The solutions are in
+//! `tests/data/challenges.json`.
 
 use std::collections::BTreeMap;
 
 use ha_lab_engine::lesson::{Lesson, Step};
 use ha_lab_engine::scenario::{Scenario, parse};
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
+use ha_lab_test_support::sampling::sample_or;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -13,7 +15,7 @@ use serde_json::Value;
 struct Solved {
     /// The heading of the challenge.
     challenge: String,
-    /// Fields that are set to these values; the rest stays.
+    /// The fields to change, by path.
     right: BTreeMap<String, Value>,
     tempting: BTreeMap<String, Value>,
 }
@@ -50,12 +52,12 @@ fn with(step: &Step, fields: &BTreeMap<String, Value>) -> Scenario {
     parse(&document.to_string()).unwrap_or_else(|problems| panic!("{fields:?}: {problems}"))
 }
 
-/// In how many worlds a solution is tried: a hundred take minutes here, and `./dev prove` has those.
+/// The number of runs that a solution must pass.
 fn worlds() -> u64 {
-    if std::env::var_os("HALAB_TIMES").is_some() { RUNS } else { 20 }
+    sample_or(10, RUNS)
 }
 
-/// The first of so many worlds in which a solution fails.
+/// Returns the first run that misses the goal.
 fn failure(trial: &Submission, worlds: u64) -> Option<GradedRun> {
     (0..worlds).map(|world| trial.world(world)).find(|world| !world.holds())
 }
@@ -64,7 +66,7 @@ fn failure(trial: &Submission, worlds: u64) -> Option<GradedRun> {
 fn each_has_a_right_solution_and_a_tempting_one_that_fails() {
     for (step, Solved { challenge, right, tempting }) in challenges() {
         match Submission::new(&step, &step.moment.session.scenario) {
-            Ok(trial) => assert!(failure(&trial, RUNS).is_some(), "{challenge}: there is something to mend"),
+            Ok(trial) => assert!(failure(&trial, RUNS).is_some(), "{challenge}: it must fail as given"),
             Err(why) => assert!(matches!(why, InvalidSolution::Machines { .. }), "{challenge}: {why:?}"),
         }
         let trial = Submission::new(&step, &with(&step, &right)).expect("the right solution is allowed");

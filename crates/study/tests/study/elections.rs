@@ -1,8 +1,9 @@
-//! How long elections take: as it was measured and simulated by others.
+//! Compares election times with published results.
 //!
-//! Figures: D. Ongaro, "Consensus: Bridging Theory and Practice" (2014), chapter 9, read off the drawn curves, in milliseconds.
-//! LAN (§9.3): five real servers, the leader crashed at a random moment of its heartbeat interval, two of the four others
-//! eligible. WAN (§9.4): simulated, timeouts 300 to 600 ms, one-way latency 30 to 40 ms.
+//! The reference values are in milliseconds, read off the curves in D. Ongaro, "Consensus: Bridging Theory and
+//! Practice" (2014), chapter 9. LAN (§9.3): five real servers; the leader crashes at a random time in its heartbeat
+//! interval, and two of the other four are eligible. WAN (§9.4): simulated, with timeouts of 300 to 600 ms and a
+//! one-way latency of 30 to 40 ms.
 //!
 //! To repeat one: `halab study elections-lan-150-300 --runs 5000`.
 
@@ -15,7 +16,7 @@ use ha_lab_systems::measure::Election;
 use ha_lab_test_support::sampling;
 
 fn elections(name: &str) -> Summary {
-    let scenario = parse(preset(name).expect("a ready scenario").json).expect("a valid one");
+    let scenario = parse(preset(name).expect("a built-in scenario").json).expect("a valid one");
     let runs = sampling::times(2_000);
     let study = Study { seed: 1, runs, until: SimTime::from_us(scenario.until_us) };
     let results = study.run(&scenario, thread::available_parallelism().map_or(1, usize::from));
@@ -32,7 +33,7 @@ fn is_near(name: &str, measured_us: f64, published_ms: f64, percent: f64) {
 }
 
 #[test]
-fn medians_in_a_lan_are_those_that_were_measured() {
+fn lan_medians_match_the_published_measurements() {
     for (name, published_ms) in [
         ("elections-lan-150-155", 287.3),
         ("elections-lan-150-200", 146.5),
@@ -44,7 +45,7 @@ fn medians_in_a_lan_are_those_that_were_measured() {
 }
 
 #[test]
-fn means_over_long_distances_are_those_that_were_simulated() {
+fn wan_means_match_the_published_simulations() {
     for (name, published_ms) in [("elections-wan-5-of-5", 430.0), ("elections-wan-3-of-5", 631.6)] {
         is_near(name, elections(name).mean_us, published_ms, 4.0);
     }

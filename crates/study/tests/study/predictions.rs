@@ -5,8 +5,8 @@
 //! the premise can cause, and the miss goes away when the premise is restored. Scenarios that can't be measured are listed in
 //! [`SKIPPED`].
 //!
-//! `cargo test --profile checked --test study predictions:: -- --nocapture` prints one line for each scenario. Set `PREDICTIONS` to
-//! comma-separated parts of names to check only those.
+//! `HALAB_TIMES=1 cargo test --profile checked --test study predictions:: -- --nocapture` prints one line for each scenario.
+//! Without `HALAB_TIMES`, every sixth scenario is checked. Set `PREDICTIONS` to comma-separated parts of names to check only those.
 
 use std::fmt;
 
@@ -17,9 +17,9 @@ use ha_lab_engine::scenario::{
 use ha_lab_sim::SimTime;
 use ha_lab_study::choose::{Design, InjectedFault, Requirements};
 use ha_lab_study::failover::{measure_all, victim};
-use ha_lab_study::predict::Observed;
-use ha_lab_study::predict::{Assumption, Model, Prediction, Rates};
+use ha_lab_study::predict::{Assumption, Model, Observed, Prediction, Rates};
 use ha_lab_systems::measure::MetricsRecorder;
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
 /// Crashes are simulated in batches of this size until the mean is known to [`PRECISION`].
@@ -193,7 +193,8 @@ fn explanation(scenario: &Scenario, comparison: Comparison) -> Option<Assumption
 fn every_failover_is_as_predicted_or_a_broken_premise_explains_the_miss() {
     let (mut checked, mut wrong) = (Vec::<(String, Scenario)>::new(), Vec::new());
     let only = std::env::var("PREDICTIONS").unwrap_or_default();
-    for (name, scenario) in subjects().filter(|(name, _)| only.split(',').any(|part| name.contains(part))) {
+    let selected = subjects().filter(|(name, _)| only.split(',').any(|part| name.contains(part)));
+    for (name, scenario) in sample_every(if only.is_empty() { 6 } else { 1 }, selected) {
         if let Some(reason) = skip(&scenario) {
             println!("{name:34} skipped: {reason:?}");
         } else if let Some((same, _)) = checked.iter().find(|(_, other)| *other == scenario) {

@@ -1,5 +1,5 @@
-//! Years simulated at component level, held against theory: for every reference model that both can express, the intervals
-//! cover the exact value as often as they claim.
+//! Compares simulated years with theory. For every reference model that both can express, the confidence intervals
+//! cover the exact value at their nominal rate.
 
 use ha_lab_study::years::{
     Cause, Dependency, DependencyKind, Distribution, Estimate, EventKind, Failback, FailoverConfig, ModelError,
@@ -11,14 +11,14 @@ use serde_json::{Value as Json, json};
 
 const HOUR_US: f64 = 3.6e9;
 
-/// Seeds of each model.
+/// Seeds per model.
 const SEEDS: u64 = 1_000;
 
 fn exponential(mean_us: f64) -> Distribution {
     Distribution::Exponential { mean_us: mean_us.round() as u64 }
 }
 
-/// The plant that a reference model describes, if it is one.
+/// Converts a reference model to a system model, if it can be expressed.
 fn plant(params: &Json) -> Option<SystemModel> {
     let number = |name: &str| params[name].as_f64();
     let hours = |name: &str| number(name).map(|hours| exponential(hours * HOUR_US));
@@ -84,7 +84,7 @@ fn plant(params: &Json) -> Option<SystemModel> {
     };
     let each: Vec<NodeDistributions> = match (&params["components"], &params["node_availability"]) {
         (Json::Array(parts), _) => parts.iter().map(node).collect(),
-        // Down for ten hours, and up for as long as that share asks for.
+        // Repairs take ten hours, and the time to failure follows from the availability.
         (_, Json::Array(shares)) => {
             let up = |up: &Json| up.as_f64().map(|up| exponential(10.0 * HOUR_US * up / (1.0 - up)));
             let ten_hours = Some(exponential(10.0 * HOUR_US));
@@ -127,7 +127,7 @@ fn plant(params: &Json) -> Option<SystemModel> {
     .map(|plant| SystemModel { each, supports: manager().into_iter().collect(), ..plant })
 }
 
-/// Models that are rare in the reference, with nodes that fail every four days. What theory says of them is exact as well.
+/// More cases for the models whose outages are rare in the reference. Their nodes fail every four days.
 fn more_cases() -> Vec<Json> {
     let case = |family: &str, model: &str, params: Json| {
         let mut case = json!({"id": format!("{model}, often"), "family": family, "params": params});
@@ -181,38 +181,38 @@ fn more_cases() -> Vec<Json> {
     ]
 }
 
-/// How often something that happens with this chance may happen in [`SEEDS`] tries: five standard deviations.
+/// The plausible number of successes with this probability: the mean ± 5 standard deviations.
 fn plausible(chance: f64) -> std::ops::RangeInclusive<u64> {
     let (mean, deviation) = (SEEDS as f64 * chance, (SEEDS as f64 * chance * (1.0 - chance)).sqrt());
     (mean - 5.0 * deviation).max(0.0) as u64..=(mean + 5.0 * deviation).ceil() as u64
 }
 
-/// A seven-node ensemble loses its majority once in 350,000 years, and is then down for hours: four hundredths of all its time
-/// down that no thousand years show. What is that rare is for the solver.
+/// A seven-node ensemble loses its majority once in 350,000 years, and is then down for hours. That is 4% of its
+/// downtime, but no feasible simulation sees it.
 const TOO_RARE: &str = "quorum-leader-5";
 
-/// Its failbacks last a microsecond on average: four of ten are rounded to none, and are no outages.
+/// Its failbacks last a microsecond on average, so four in ten round to zero and don't count as outages.
 const TOO_SHORT: &str = "failback-3";
 
 #[test]
-fn intervals_cover_the_exact_value_as_often_as_they_claim() {
+fn intervals_cover_the_exact_value_at_their_nominal_rate() {
     let mut cases: Vec<Json> =
         serde_json::from_str(include_str!("../../../../tests/oracles/availability.json")).expect("JSON");
     cases.extend(more_cases());
     let models = std::thread::scope(|scope| {
         let cases: Vec<_> = cases.iter().map(|case| scope.spawn(|| agrees(case))).collect();
-        // A failed thread has said why.
+        // A failed thread has printed its message.
         cases.into_iter().map(|case| usize::from(case.join().expect("agreement"))).sum::<usize>()
     });
     assert!(models >= 28, "only {models} models were compared");
 }
 
-/// Most failures of nodes that a seed may take. `HALAB_TIMES`, as `./dev prove` sets it, takes in rarer models, and minutes.
+/// The most node failures that one seed may simulate. `HALAB_TIMES` raises it, which includes rarer models.
 fn most_failures() -> u64 {
     sampling::times(60_000).min(500_000)
 }
 
-/// Holds the years of a reference model against its exact value. Not if it cannot be expressed, or is too rare.
+/// Compares a reference model with its simulation. Returns false if it can't be expressed or its outages are too rare.
 fn agrees(case: &Json) -> bool {
     let id = case["id"].as_str().unwrap();
     let comparable = id != TOO_RARE && case["family"] != "transient";
@@ -226,7 +226,8 @@ fn agrees(case: &Json) -> bool {
     };
     let exact = exact_of("availability").unwrap();
     let run = |seed, years| Study { plant: &plant, seed, years }.run(1).unwrap_or_else(|wrong| panic!("{id}: {wrong}"));
-    // As many years as outages that matter ask for. A mixture of many short ones and a few long ones is skewed, and needs more.
+    // Simulate enough years for a fixed number of effective outages. A mix of many short and a few long outages is
+    // skewed, and needs more.
     let pilot = run(SEEDS, 2_000);
     let in_a_year = Estimate::of(&plant, &pilot).unwrap().effective_outages / 2_000.0;
     let wanted = if plant.serving == Serving::Everybody { 400.0 } else { 1_200.0 };
@@ -270,7 +271,6 @@ fn pair(failover_mean_us: u64) -> SystemModel {
     SystemModel::of(2, 1, exponential(1_000.0 * HOUR_US), exponential(10.0 * HOUR_US), Serving::Leader(failover))
 }
 
-/// However the chunks are cut up and in which order they come back.
 #[test]
 fn any_sharding_gives_the_same_bytes() {
     let plant = pair(30_000_000);
@@ -288,9 +288,9 @@ fn any_sharding_gives_the_same_bytes() {
     assert_ne!(Study { seed: 6, ..study }.run(2).unwrap(), whole);
 }
 
-/// The longest outage wins, wherever it was found, and of equally long ones the first. How it came about is told again.
+/// The longest outage of all chunks is reported, and the first one in a tie.
 #[test]
-fn the_longest_outage_is_found_again_with_what_led_to_it() {
+fn the_longest_outage_is_replayed_with_its_causes() {
     let plant = pair(30_000_000);
     let study = Study { plant: &plant, seed: 9, years: 25_000 };
     let tallies: Vec<Tally> = (0..study.chunks()).map(|number| study.chunk(number).unwrap()).collect();
@@ -304,7 +304,7 @@ fn the_longest_outage_is_found_again_with_what_led_to_it() {
     println!("seed 9: {history:?}");
     assert_eq!(history.outage, longest);
     assert!(history.events.is_sorted_by_key(|event| event.at_us) && history.events.len() <= 16, "{history:?}");
-    // Two failures began it, and a repair ended it: who came back leads.
+    // Two failures began it. A repair ended it, and the repaired node leads.
     let mut down = history.down_before.clone();
     for event in &history.events {
         match event.what {
@@ -318,7 +318,7 @@ fn the_longest_outage_is_found_again_with_what_led_to_it() {
     assert_eq!((last.at_us, last.what, history.left_out), (end_us, EventKind::Leads, 0));
     assert!(history.events.iter().any(|event| event.at_us == longest.from_us && event.what == EventKind::Failed));
 
-    // A node that is always up for a hundred hours and down for as many: all outages are the same, and the first is told.
+    // A node that is always up for 100 hours and down for 100: all outages tie, so the first is reported.
     let hundred_hours_us = 360_000_000_000;
     let times = Distribution::Constant { us: hundred_hours_us };
     let clockwork =
@@ -330,9 +330,9 @@ fn the_longest_outage_is_found_again_with_what_led_to_it() {
     }
 }
 
-/// What a worker sends is a text of whole numbers; a study may be shorter than a chunk.
+/// A worker sends only integers, and a study may be shorter than a chunk.
 #[test]
-fn a_tally_goes_to_and_fro_as_text() {
+fn a_tally_survives_a_json_round_trip() {
     let plant = pair(30_000_000);
     let study = Study { plant: &plant, seed: 2, years: 1_000 };
     assert_eq!((study.chunks(), study.years_of(0), study.years_of(1)), (1, 1_000, 0));
@@ -348,7 +348,7 @@ fn a_tally_goes_to_and_fro_as_text() {
     assert!(study.report([&tally]).unwrap().interval().is_some());
 }
 
-/// Every microsecond of downtime has one cause, one year and one outage.
+/// Every microsecond of downtime belongs to exactly one cause, year and outage.
 #[test]
 fn nothing_is_counted_twice() {
     let mut plant = pair(3_600_000_000);
@@ -366,7 +366,7 @@ fn nothing_is_counted_twice() {
             .map(down_us);
         assert!(of_nodes.iter().all(|down_us| *down_us > 0), "seed {seed}: every cause: {:?}", tally.down_us);
         assert_eq!(of_nodes.iter().sum::<u128>(), tally.down_in_all_us(), "seed {seed}: and there is no other");
-        // Cycles leave out what is after the last of them, and no more.
+        // Cycles omit only the time after the last complete one.
         let (in_all, in_cycles) = (tally.down_in_all_us(), tally.cycles.down_us);
         assert!(
             in_cycles <= in_all && in_all - in_cycles < u128::from(YEAR_US),
@@ -378,7 +378,7 @@ fn nothing_is_counted_twice() {
     }
 }
 
-/// An hour-long outage every hour, in a plant that is almost never up: the years still add up.
+/// The system is almost never up, and its outages span several years.
 #[test]
 fn outages_that_last_for_years_are_spread_over_them() {
     let plant = SystemModel::of(
@@ -397,21 +397,21 @@ fn outages_that_last_for_years_are_spread_over_them() {
 }
 
 #[test]
-fn a_cause_that_all_share_makes_redundancy_useless() {
+fn a_common_cause_defeats_redundancy() {
     let without = pair(30_000_000);
     let with = SystemModel { common_cause: Some(exponential(10_000.0 * HOUR_US)), ..without.clone() };
     let down = |plant: &SystemModel| {
         let tally = Study { plant, seed: 1, years: 20_000 }.run(2).unwrap();
         Estimate::of(plant, &tally).unwrap().unavailability
     };
-    // Both are gone every 10,000 hours, and the first of them is back after 5.
+    // Both nodes fail every 10,000 hours, and the first is repaired after 5.
     let more = down(&with) - down(&without);
     assert!((more / (5.0 / 10_000.0) - 1.0).abs() < 0.05, "{more}");
 }
 
-/// Old nodes fail together: a pair whose nodes age does not forget its past, and says so by the interval of its years.
+/// With non-exponential times, the interval comes from the variation between years.
 #[test]
-fn nodes_that_age_are_as_available_as_their_means_say() {
+fn the_availability_of_an_ageing_node_depends_only_on_its_means() {
     let plant = SystemModel::of(
         1,
         1,
@@ -429,7 +429,7 @@ fn nodes_that_age_are_as_available_as_their_means_say() {
 }
 
 #[test]
-fn a_few_outages_are_too_few_to_tell() {
+fn too_few_outages_give_no_interval() {
     let plant = pair(30_000_000);
     let tally = Study { plant: &plant, seed: 1, years: 2 }.run(1).unwrap();
     assert!(tally.outages > 5 && tally.outages < 30);
@@ -439,7 +439,7 @@ fn a_few_outages_are_too_few_to_tell() {
 }
 
 #[test]
-fn what_cannot_be_simulated_is_refused() {
+fn invalid_models_are_refused() {
     let good = pair(30_000_000);
     let refused = |plant: SystemModel| Study { plant: &plant, seed: 1, years: 1 }.run(1).unwrap_err();
     assert_eq!(refused(SystemModel { nodes: 17, ..good.clone() }), ModelError::Nodes);

@@ -1,5 +1,5 @@
-//! Years of plants that theory has no name for, held against chains that are written by hand here: zones, maintenance, nodes
-//! that differ, more than one cause of failure. And rare states, which are sampled more often and weighed.
+//! Compares simulated years with Markov chains written for these tests, for features without a theory model: zones,
+//! maintenance, unequal nodes and several failure causes. Also tests importance sampling.
 
 use std::collections::BTreeMap;
 
@@ -21,12 +21,13 @@ fn nodes(count: u8, needed: u8, serving: Serving) -> SystemModel {
     SystemModel::of(count, needed, hours(100.0), hours(10.0), serving)
 }
 
-/// Takes half an hour.
+/// A failover that takes half an hour.
 fn failover() -> FailoverConfig {
     FailoverConfig::lasting(hours(0.5))
 }
 
-/// Years of a plant against its exact unavailability and, if given, outages per year: within four and a half standard errors.
+/// Asserts that the simulation is within 4.5 standard errors of the exact unavailability and, if given, outages per
+/// year.
 #[track_caller]
 fn agrees(plant: &SystemModel, unavailability: f64, outages_per_year: Option<f64>) {
     const SEED: u64 = 4;
@@ -37,16 +38,16 @@ fn agrees(plant: &SystemModel, unavailability: f64, outages_per_year: Option<f64
     let off = (seen - unavailability) / standard_error.unwrap();
     println!("seed {SEED}: {seen} seen, {unavailability} exactly, {off:.2} errors off; {outages} outages a year");
     assert!(off.abs() < 4.5, "seed {SEED}: {seen} is {off:.1} errors off {unavailability}");
-    assert!(standard_error.unwrap() < 0.02 * seen, "seed {SEED}: too vague to tell: {standard_error:?}");
+    assert!(standard_error.unwrap() < 0.02 * seen, "seed {SEED}: the standard error is too large: {standard_error:?}");
     if let Some(exact) = outages_per_year {
         let off = (outages - exact) / outages_error.unwrap();
         assert!(off.abs() < 4.5, "seed {SEED}: {outages} outages are {off:.1} errors off {exact}");
     }
 }
 
-/// When all that had everything are down, those who have come back meanwhile wait for one of them.
+/// When all up-to-date copies are down, the repaired stale copies wait for one of them.
 #[test]
-fn stale_copies_wait_for_one_that_has_everything() {
+fn stale_copies_wait_for_an_up_to_date_one() {
     for count in [2, 3, 4] {
         let takeover =
             FailoverConfig { restart: Some(hours(0.5)), repaired_serves: false, in_sync: true, ..failover() };
@@ -77,15 +78,15 @@ fn stale_copies_wait_for_one_that_has_everything() {
     }
 }
 
-/// What a node does in the chains below.
+/// The state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Is {
+enum NodeState {
     Up,
     Down,
     Maintained,
 }
 
-/// Whose turn maintenance is.
+/// The progress of rolling maintenance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Turn {
     Nobody,
@@ -94,24 +95,24 @@ enum Turn {
     Runs(usize),
 }
 
-/// A state of a plant with a leader: all that matters.
+/// A state of the chain.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct State {
-    nodes: Vec<Is>,
+    nodes: Vec<NodeState>,
     dark: Vec<bool>,
     leader: Option<usize>,
     turn: Turn,
 }
 
-/// The rules, as rates per hour.
+/// The transition rates, per hour.
 struct Rules {
     fails: Vec<f64>,
     repaired: Vec<f64>,
-    /// How much less often standbys fail.
+    /// The failure rate of a standby, relative to the leader's.
     dormancy: f64,
-    /// Which nodes are in each zone, how often it fails and comes back.
+    /// Each zone's nodes, failure rate and repair rate.
     zones: Vec<(Vec<usize>, f64, f64)>,
-    /// How often windows come, how often one is over; and a switchover.
+    /// The rates at which a maintenance window starts, a node's maintenance ends, and a switchover ends.
     maintenance: Option<(f64, f64, f64)>,
     takeover: f64,
 }
@@ -124,21 +125,21 @@ impl Rules {
 
     fn serves(&self, state: &State, node: usize) -> bool {
         let dark = self.zones.iter().zip(&state.dark).any(|((nodes, ..), dark)| *dark && nodes.contains(&node));
-        state.nodes[node] == Is::Up && !dark
+        state.nodes[node] == NodeState::Up && !dark
     }
 
     fn up(&self, state: &State) -> Vec<usize> {
         (0..state.nodes.len()).filter(|node| self.serves(state, *node)).collect()
     }
 
-    /// What follows at once from a change: who leads, and whose turn it is.
+    /// Applies the immediate consequences of a change, to the leader and to maintenance.
     fn settled(&self, before: &State, mut state: State) -> State {
         let (was, up) = (self.up(before), self.up(&state));
         let handing_over = matches!(state.turn, Turn::HandsOver(_));
         if state.leader.is_some_and(|leader| !up.contains(&leader)) {
             state.leader = None;
         }
-        // Who comes back while nobody leads does, unless a switchover runs that others can end.
+        // A node that returns while there is no leader takes over, unless other nodes can finish a running switchover.
         let back = up.iter().find(|node| !was.contains(node));
         if state.leader.is_none()
             && let Some(back) = back
@@ -159,7 +160,7 @@ impl Rules {
                 state.leader = None;
                 state.turn = Turn::HandsOver(node);
             } else {
-                state.nodes[node] = Is::Maintained;
+                state.nodes[node] = NodeState::Maintained;
                 state.turn = Turn::Runs(node);
             }
         }
@@ -177,9 +178,9 @@ impl Rules {
             let handing_over = state.turn == Turn::HandsOver(node) && state.leader.is_none();
             let pace = if state.leader == Some(node) || handing_over { 1.0 } else { self.dormancy };
             match state.nodes[node] {
-                Is::Up => change(self.fails[node] * pace, &|next| next.nodes[node] = Is::Down),
-                Is::Down => change(self.repaired[node], &|next| next.nodes[node] = Is::Up),
-                Is::Maintained => {}
+                NodeState::Up => change(self.fails[node] * pace, &|next| next.nodes[node] = NodeState::Down),
+                NodeState::Down => change(self.repaired[node], &|next| next.nodes[node] = NodeState::Up),
+                NodeState::Maintained => {}
             }
         }
         for (zone, (_, fails, back)) in self.zones.iter().enumerate() {
@@ -190,7 +191,7 @@ impl Rules {
             match state.turn {
                 Turn::Nobody => change(every, &|next| next.turn = Turn::Waits(0)),
                 Turn::Runs(node) => change(takes, &|next| {
-                    next.nodes[node] = Is::Up;
+                    next.nodes[node] = NodeState::Up;
                     let last = node + 1 == next.nodes.len();
                     next.turn = if last { Turn::Nobody } else { Turn::Waits(node + 1) };
                 }),
@@ -206,11 +207,11 @@ impl Rules {
         moves
     }
 
-    /// Unavailability, and outages per year.
+    /// Returns the exact unavailability and outages per year.
     fn exact(&self) -> (f64, f64) {
         let count = self.fails.len();
         let zones = vec![false; self.zones.len()];
-        let first = State { nodes: vec![Is::Up; count], dark: zones, leader: Some(0), turn: Turn::Nobody };
+        let first = State { nodes: vec![NodeState::Up; count], dark: zones, leader: Some(0), turn: Turn::Nobody };
         let (mut known, mut states) = (BTreeMap::from([(first.clone(), 0)]), vec![first]);
         let mut arcs = Vec::new();
         let mut at = 0;
@@ -236,7 +237,7 @@ impl Rules {
     }
 }
 
-/// A zone and what is in it fail apart from each other, so that their availabilities multiply.
+/// A zone and its nodes fail independently, so their availabilities multiply.
 #[test]
 fn a_zone_takes_its_nodes_with_it() {
     let zone = |nodes: &[u8]| Zone { nodes: nodes.to_vec(), up: hours(1_000.0), repair: hours(5.0) };
@@ -249,13 +250,13 @@ fn a_zone_takes_its_nodes_with_it() {
     let uneven = SystemModel { zones: vec![zone(&[0, 1]), zone(&[2]), zone(&[0])], ..nodes(3, 2, Serving::Everybody) };
     let (with, without) = (node, node * zone_up);
     let two_of = |a: f64, b: f64, c: f64| a * b + a * c + b * c - 2.0 * a * b * c;
-    // By whether the zone of nodes 0 and 1 is up; without it there are never two.
+    // Without the zone of nodes 0 and 1, there are never two nodes.
     agrees(&uneven, 1.0 - zone_up * two_of(node * zone_up, with, without), None);
     let causes = Study { plant: &uneven, seed: 1, years: 100 }.run(1).unwrap();
     assert!(causes.down_us.iter().filter(|us| **us > 0).count() == 2, "zones and too few: {:?}", causes.down_us);
 }
 
-/// Three nodes in two zones: a zone that fails with the leader in it is failed over like the leader alone.
+/// Three nodes in two zones. Losing the leader's zone causes a failover, like losing only the leader.
 #[test]
 fn a_leader_is_lost_with_its_zone() {
     let zone = |nodes: &[u8]| Zone { nodes: nodes.to_vec(), up: hours(500.0), repair: hours(4.0) };
@@ -266,7 +267,7 @@ fn a_leader_is_lost_with_its_zone() {
     agrees(&plant, down, Some(outages));
 }
 
-/// Warm standbys, in zones of their own.
+/// Each node has its own zone.
 #[test]
 fn a_warm_standby_fails_less_often_until_it_leads() {
     let zone = |node: u8| Zone { nodes: vec![node], up: hours(300.0), repair: hours(6.0) };
@@ -277,7 +278,7 @@ fn a_warm_standby_fails_less_often_until_it_leads() {
     agrees(&plant, down, Some(outages));
 }
 
-/// A good master and a poor one: who leads depends on who failed last.
+/// One reliable node and one unreliable one. The leader depends on which failed last.
 #[test]
 fn nodes_may_differ() {
     let poor = NodeDistributions { up: Some(hours(20.0)), repair: Some(hours(2.0)) };
@@ -288,7 +289,8 @@ fn nodes_may_differ() {
     agrees(&plant, down, Some(outages));
 }
 
-/// Node by node, when all is well: the leader hands over, and what that costs has a cause of its own.
+/// Nodes are maintained one at a time, while all are up. The leader hands over first, and that downtime has its own
+/// cause.
 #[test]
 fn rolling_maintenance_costs_switchovers() {
     let maintenance = Maintenance { every: hours(50.0), takes: hours(2.0), at_once: false, switchover: hours(0.25) };
@@ -303,7 +305,7 @@ fn rolling_maintenance_costs_switchovers() {
             agrees(&plant, down, Some(outages));
         }
     }
-    // Everybody is needed: each turn is an outage, and all of it is planned.
+    // All nodes are needed, so each node's maintenance is a planned outage.
     let calm = SystemModel { up: hours(1e6), maintenance: Some(maintenance), ..nodes(2, 2, Serving::Everybody) };
     let study = Study { plant: &calm, seed: 1, years: 1_000 };
     let causes = Report::of(study, study.run(1).unwrap()).unwrap().causes();
@@ -312,7 +314,8 @@ fn rolling_maintenance_costs_switchovers() {
     agrees(&SystemModel { up: hours(8e7), ..calm }, 4.0 / 54.0, None);
 }
 
-/// All at once, whatever else goes on: a repair goes on meanwhile, and who is repaired waits for the others.
+/// Maintenance starts regardless of failures. Repairs continue meanwhile, and a repaired node waits for the window to
+/// end.
 #[test]
 fn maintenance_of_all_at_once_is_an_outage() {
     let maintenance = Maintenance { every: hours(40.0), takes: hours(3.0), at_once: true, switchover: hours(1.0) };
@@ -329,21 +332,21 @@ fn maintenance_of_all_at_once_is_an_outage() {
     }
     let steady = SteadyState::of(&chain);
     agrees(&plant, steady.availability().down, Some(steady.outages_per_hour() * 8_760.0));
-    // With a leader it is the same: the service is back with its node.
+    // A leader changes nothing: the service returns with its only node.
     let led = SystemModel { serving: Serving::Leader(failover()), ..plant };
     agrees(&led, steady.availability().down, Some(steady.outages_per_hour() * 8_760.0));
 }
 
-/// A disk that fails often and is soon replaced, a board that fails seldom and is not.
+/// A disk fails often and is replaced quickly. A board fails rarely and is replaced slowly.
 #[test]
-fn a_node_fails_of_what_comes_first() {
+fn a_node_fails_of_whichever_cause_comes_first() {
     let board = Failure { up: hours(400.0), repair: hours(50.0) };
     let plant = SystemModel { other_causes: vec![board], ..nodes(1, 1, Serving::Everybody) };
     let (fails, down) = (0.01 + 0.0025, 0.01 * 10.0 + 0.0025 * 50.0);
     agrees(&plant, down / (1.0 + down), Some(8_760.0 * fails / (1.0 + down)));
 }
 
-/// What theory says of a question.
+/// Returns a request's system model, with its exact unavailability and outages per year.
 fn exactly(params: &serde_json::Value, family: &str) -> (SystemModel, f64, f64) {
     let request = Request::read(&json!({"family": family, "params": params})).expect("a good question");
     let outputs = request.answer().expect("an answer");
@@ -355,10 +358,10 @@ fn exactly(params: &serde_json::Value, family: &str) -> (SystemModel, f64, f64) 
     (plant, number("unavailability"), number("outages_per_year_365d"))
 }
 
-/// Seven nines to thirteen, where no thousand years show an outage that matters: over a thousand seeds the intervals cover
-/// the exact value as often as they claim.
+/// From seven to thirteen nines, plain sampling sees no relevant outage. The intervals of importance sampling must
+/// still cover the exact value at their nominal rate.
 #[test]
-fn rare_states_are_told_by_importance_sampling() {
+fn importance_sampling_estimates_rare_outages() {
     const SEEDS: u64 = 1_000;
     let node = |n: u32, k: u32, mttf: f64| {
         let params = json!({"model": "k-of-n", "n": n, "k": k, "mttf_hours": mttf, "mttr_hours": 24, "crews": n});
@@ -400,9 +403,9 @@ fn rare_states_are_told_by_importance_sampling() {
     }
 }
 
-/// Zones, maintenance and failover at once: what importance sampling says is what the chain says.
+/// Zones, maintenance and failover together.
 #[test]
-fn rare_states_of_zones_and_maintenance_are_weighed_rightly() {
+fn importance_sampling_matches_the_chain_with_zones_and_maintenance() {
     let zone = |node: u8| Zone { nodes: vec![node], up: hours(5_000.0), repair: hours(4.0) };
     let maintenance = Maintenance { every: hours(700.0), takes: hours(2.0), at_once: false, switchover: hours(0.001) };
     let warm = FailoverConfig { dormancy_factor: 0.5, ..FailoverConfig::lasting(hours(0.01)) };
@@ -426,7 +429,7 @@ fn rare_states_of_zones_and_maintenance_are_weighed_rightly() {
     assert!(off.abs() < 4.0, "seed 2: {off} errors off {outages} outages: {found:?}");
 }
 
-/// Weights are floats, but their sums are exact: cut as one likes, the bytes are the same.
+/// Weights are floats, but their sums are exact, so the order of the chunks doesn't matter.
 #[test]
 fn rare_chunks_come_to_the_same_in_any_order() {
     let (plant, ..) = exactly(
@@ -451,7 +454,7 @@ fn rare_chunks_come_to_the_same_in_any_order() {
     assert_eq!(serde_json::from_str::<RareTally>(&text).unwrap(), whole);
 }
 
-/// Importance sampling needs exponential times, and a plant that is well now and then.
+/// Importance sampling needs exponential times, and a system that regularly has all nodes up.
 #[test]
 fn importance_sampling_says_where_it_does_not_apply() {
     let constant = SystemModel { repair: Distribution::Constant { us: 1 }, ..nodes(2, 1, Serving::Everybody) };
@@ -461,7 +464,7 @@ fn importance_sampling_says_where_it_does_not_apply() {
     assert_eq!(Study { plant: &often, ..study }.is_rare(), Ok(false), "plain sampling sees enough");
     let seldom = SystemModel { up: hours(1e6), ..often };
     assert_eq!(Study { plant: &seldom, ..study }.is_rare(), Ok(true));
-    // Sixteen nodes that are up half of the time are all up once in 65,536.
+    // Sixteen nodes with very long repairs are practically never all up again.
     let never = SystemModel { up: hours(10.0), repair: hours(1e4), ..nodes(16, 1, Serving::Everybody) };
     let tally = Study { plant: &never, seed: 1, years: 1 }.rare_chunk(0).unwrap();
     assert_eq!((tally.unfinished, tally.estimate()), (1, None));

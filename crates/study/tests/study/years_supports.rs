@@ -1,5 +1,5 @@
-//! Years of plants that lean on something: a manager without which nobody takes over, a router in series. Held against a chain
-//! that is written by hand here.
+//! Compares simulated years with a Markov chain written for these tests, for systems that depend on a manager or a
+//! router.
 
 use std::collections::BTreeMap;
 
@@ -45,7 +45,7 @@ fn manager() -> Dependency {
     }
 }
 
-/// A pair whose takeovers and restarts need whatever it leans on.
+/// A pair whose failovers and restarts depend on these supports.
 fn pair(supports: Vec<Dependency>) -> SystemModel {
     let takeover = FailoverConfig {
         restart: Some(hours(1.0 / RESTART)),
@@ -56,13 +56,13 @@ fn pair(supports: Vec<Dependency>) -> SystemModel {
     SystemModel { supports, ..plant }
 }
 
-/// What the service does.
+/// The state of the service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Does {
+enum ServiceState {
     Leads,
     TakesOver,
     Restarts,
-    /// A takeover, or a restart, is done but for the manager's word.
+    /// A failover or restart is finished, except for the manager's approval.
     WaitsToTakeOver,
     WaitsToRestart,
     TooFew,
@@ -71,20 +71,20 @@ enum Does {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct State {
     up: u32,
-    does: Does,
+    does: ServiceState,
     members: u32,
     is_there: bool,
 }
 
-/// How the members of the manager fail, come back and elect: 2 of 3.
+/// The transitions of a manager that needs two of three members: failures, repairs and elections.
 fn manager_moves(state: State) -> Vec<(State, f64)> {
     let State { members, is_there, .. } = state;
     let mut moves = Vec::new();
     let mut to = |members: u32, is_there: bool, rate: f64| {
         let back = is_there && !state.is_there;
         let does = match state.does {
-            Does::WaitsToTakeOver if back => Does::TakesOver,
-            Does::WaitsToRestart if back => Does::Restarts,
+            ServiceState::WaitsToTakeOver if back => ServiceState::TakesOver,
+            ServiceState::WaitsToRestart if back => ServiceState::Restarts,
             does => does,
         };
         moves.push((State { does, members, is_there, ..state }, rate));
@@ -104,9 +104,9 @@ fn manager_moves(state: State) -> Vec<(State, f64)> {
 }
 
 fn moves(state: State) -> Vec<(State, f64)> {
-    use Does::{Leads, Restarts, TakesOver, TooFew, WaitsToRestart, WaitsToTakeOver};
+    use ServiceState::{Leads, Restarts, TakesOver, TooFew, WaitsToRestart, WaitsToTakeOver};
     let mut moves = manager_moves(state);
-    let mut to = |up: u32, does: Does, rate: f64| {
+    let mut to = |up: u32, does: ServiceState, rate: f64| {
         let does = if up == 0 { TooFew } else { does };
         moves.push((State { up, does, ..state }, rate));
     };
@@ -120,7 +120,7 @@ fn moves(state: State) -> Vec<(State, f64)> {
     } else if up > 0 {
         to(up - 1, does, f64::from(up) * FAILS);
     }
-    let asks = |there: Does, away: Does| if state.is_there { there } else { away };
+    let asks = |there: ServiceState, away: ServiceState| if state.is_there { there } else { away };
     match does {
         TakesOver => to(up, asks(Leads, WaitsToTakeOver), TAKEOVER),
         Restarts => to(up, asks(Leads, WaitsToRestart), RESTART),
@@ -133,9 +133,9 @@ fn moves(state: State) -> Vec<(State, f64)> {
     moves
 }
 
-/// Exactly how much of the time it is down, and how often.
+/// Returns the exact unavailability and outages per year.
 fn exactly() -> (f64, f64) {
-    let first = State { up: 2, does: Does::Leads, members: 3, is_there: true };
+    let first = State { up: 2, does: ServiceState::Leads, members: 3, is_there: true };
     let mut chain = Chain::new();
     let mut known = BTreeMap::new();
     let mut open = vec![first];
@@ -146,7 +146,7 @@ fn exactly() -> (f64, f64) {
             let from = known[&state];
             let to = *known.entry(next).or_insert_with(|| {
                 open.push(next);
-                chain.state(format!("{next:?}").into(), next.does == Does::Leads)
+                chain.state(format!("{next:?}").into(), next.does == ServiceState::Leads)
             });
             arcs.push((from, to, rate));
         }
@@ -163,7 +163,7 @@ fn report(plant: &SystemModel) -> Report<'_> {
     Report::of(study, study.run(2).unwrap()).unwrap()
 }
 
-/// Within four and a half standard errors, and these are small.
+/// Asserts that the simulation is within 4.5 standard errors, and that the standard error is small.
 #[track_caller]
 fn agrees(plant: &SystemModel, unavailability: f64, outages_per_year: f64) {
     let Estimate { unavailability: seen, standard_error, outages_per_year: outages, outages_error, .. } =
@@ -171,19 +171,19 @@ fn agrees(plant: &SystemModel, unavailability: f64, outages_per_year: f64) {
     let off = (seen - unavailability) / standard_error.unwrap();
     println!("seed {SEED}: {seen} seen, {unavailability} exactly, {off:.2} errors off; {outages} outages a year");
     assert!(off.abs() < 4.5, "seed {SEED}: {seen} is {off:.1} errors off {unavailability}");
-    assert!(standard_error.unwrap() < 0.02 * seen, "seed {SEED}: too vague to tell: {standard_error:?}");
+    assert!(standard_error.unwrap() < 0.02 * seen, "seed {SEED}: the standard error is too large: {standard_error:?}");
     let off = (outages - outages_per_year) / outages_error.unwrap();
     assert!(off.abs() < 4.5, "seed {SEED}: {outages} outages are {off:.1} errors off {outages_per_year}");
 }
 
 #[test]
-fn without_its_manager_a_service_goes_on_and_nobody_takes_over() {
+fn without_its_manager_a_service_continues_but_cannot_fail_over() {
     let (down, outages) = exactly();
     agrees(&pair(vec![manager()]), down, outages);
 }
 
 #[test]
-fn a_router_stands_in_series() {
+fn a_router_is_in_series() {
     let (down, outages) = exactly();
     let router = REPAIRED / (FAILS + REPAIRED);
     let all_up = (1.0 - down) * router;
@@ -192,7 +192,7 @@ fn a_router_stands_in_series() {
 }
 
 #[test]
-fn each_cause_is_told() {
+fn each_cause_is_reported() {
     let plant = pair(vec![manager(), support(DependencyKind::Router, 1, 1), support(DependencyKind::Storage, 1, 1)]);
     let report = report(&plant);
     let causes: Vec<_> = report.causes().into_iter().map(|(cause, _)| cause).collect();
@@ -202,18 +202,18 @@ fn each_cause_is_told() {
     assert!(report.theory.is_none(), "no model of theory has a manager");
 }
 
-/// Who goes on for ever without the manager is hurt by its absence only when somebody should take over.
+/// If the lease never expires, losing the manager only matters during a failover.
 #[test]
-fn a_claim_that_outlasts_the_manager_costs_less() {
-    let patient = Dependency { goes_on: Some(Distribution::Constant { us: 1_000_000_000_000_000 }), ..manager() };
-    let hasty = Dependency { goes_on: Some(Distribution::Constant { us: 0 }), ..manager() };
-    let [none, patient, some, hasty] = [vec![], vec![patient], vec![manager()], vec![hasty]]
+fn a_longer_lease_makes_manager_outages_cheaper() {
+    let long_lease = Dependency { goes_on: Some(Distribution::Constant { us: 1_000_000_000_000_000 }), ..manager() };
+    let short_lease = Dependency { goes_on: Some(Distribution::Constant { us: 0 }), ..manager() };
+    let [none, long_lease, some, short_lease] = [vec![], vec![long_lease], vec![manager()], vec![short_lease]]
         .map(|supports| report(&pair(supports)).estimate.unavailability);
-    assert!(none < patient && patient < some && some < hasty, "{none} {patient} {some} {hasty}");
+    assert!(none < long_lease && long_lease < some && some < short_lease, "{none} {long_lease} {some} {short_lease}");
 }
 
 #[test]
-fn a_cause_that_all_members_share_takes_the_manager_away() {
+fn a_common_cause_among_the_members_lowers_the_availability() {
     let shared = Dependency { common_cause: Some(hours(1_000.0)), ..manager() };
     let [alone, shared] = [vec![manager()], vec![shared]].map(|it| report(&pair(it)).estimate.unavailability);
     assert!(shared > 1.02 * alone, "{shared} {alone}");
@@ -234,7 +234,7 @@ fn any_sharding_gives_the_same_bytes() {
 }
 
 #[test]
-fn the_longest_outage_tells_what_was_away() {
+fn the_longest_outage_names_the_failed_support() {
     let rare = Dependency { repair: hours(500.0), ..support(DependencyKind::Router, 1, 1) };
     let plant = pair(vec![rare]);
     let study = Study { plant: &plant, seed: SEED, years: 100 };
@@ -244,7 +244,7 @@ fn the_longest_outage_tells_what_was_away() {
 }
 
 #[test]
-fn what_nobody_can_lean_on_is_refused() {
+fn invalid_supports_are_refused() {
     let plant = pair(vec![support(DependencyKind::Manager, 3, 4)]);
     assert_eq!(plant.check(), Err(ModelError::Supports));
     let nobody_leads = SystemModel { serving: Serving::Everybody, ..pair(vec![manager()]) };
@@ -252,7 +252,7 @@ fn what_nobody_can_lean_on_is_refused() {
     let five = pair(vec![support(DependencyKind::Router, 1, 1); 5]);
     assert_eq!(five.check(), Err(ModelError::Supports));
     assert!(!pair(vec![manager()]).is_markovian());
-    // As a document, too.
+    // The same holds for a JSON document.
     let text = serde_json::to_string(&pair(vec![manager()])).unwrap();
     assert_eq!(read_system_model(&text).unwrap(), pair(vec![manager()]));
     let wrong = text.replace(r#""needed":2"#, r#""needed":4"#);

@@ -1,5 +1,4 @@
-//! Block diagrams: held against all states of all parts, against what is known of rows and of parts side by side, and
-//! against each other turned inside out.
+//! Block diagrams, compared with an enumeration of all states, with the series and k-of-n models, and with their duals.
 
 use ha_lab_test_support::sampling::seeds;
 use ha_lab_theory::blocks::{Answer, Block, Kind, KnownPart, to_request};
@@ -9,45 +8,45 @@ use rand::{RngExt as _, SeedableRng as _};
 use rand_xoshiro::SplitMix64;
 use serde_json::{Value as Json, json};
 
-/// A random diagram of at most ten parts, some of them nearly never up.
+/// Returns a random diagram of at most ten parts, some of which are rarely up.
 fn random(seed: u64) -> Block {
-    let mut dice = SplitMix64::seed_from_u64(seed);
-    let parts = dice.random_range(1..=10);
-    grow(&mut dice, parts, &mut 0)
+    let mut rng = SplitMix64::seed_from_u64(seed);
+    let parts = rng.random_range(1..=10);
+    grow(&mut rng, parts, &mut 0)
 }
 
-fn grow(dice: &mut SplitMix64, parts: usize, named: &mut u32) -> Block {
+fn grow(rng: &mut SplitMix64, parts: usize, named: &mut u32) -> Block {
     if parts == 1 {
         *named += 1;
-        let hours = |dice: &mut SplitMix64| f64::from(dice.random_range(1..=1_000_u32));
+        let hours = |rng: &mut SplitMix64| f64::from(rng.random_range(1..=1_000_u32));
         let name = format!("part {named}");
-        if dice.random_range(0..4) == 0 {
-            let availability = Share::of_times(hours(dice), hours(dice));
-            return Block { name, kind: Kind::Known(KnownPart { availability, mttr_hours: hours(dice) }) };
+        if rng.random_range(0..4) == 0 {
+            let availability = Share::of_times(hours(rng), hours(rng));
+            return Block { name, kind: Kind::Known(KnownPart { availability, mttr_hours: hours(rng) }) };
         }
-        return Block::part(&name, hours(dice), hours(dice));
+        return Block::part(&name, hours(rng), hours(rng));
     }
     let mut left = parts;
     let mut blocks = Vec::new();
     while left > 0 {
-        // Never all in one, so that it ends.
-        let some = dice.random_range(1..=left.min(parts - 1));
-        blocks.push(grow(dice, some, named));
+        // No child gets all parts, so the recursion ends.
+        let some = rng.random_range(1..=left.min(parts - 1));
+        blocks.push(grow(rng, some, named));
         left -= some;
     }
-    let needed = dice.random_range(1..=blocks.len() as u32);
-    match dice.random_range(0..2) {
+    let needed = rng.random_range(1..=blocks.len() as u32);
+    match rng.random_range(0..2) {
         0 => Block::series("row", blocks),
         _ => Block::parallel("side by side", needed, blocks),
     }
 }
 
-/// The parts of a diagram, in the order of the drawing.
+/// Returns the parts of a diagram, in drawing order.
 fn parts(block: &Block) -> Vec<&Block> {
     if block.is_group() { block.blocks().iter().flat_map(parts).collect() } else { vec![block] }
 }
 
-/// A part's availability and how often it fails per hour, by their definitions.
+/// Returns a part's availability and its failures per hour.
 fn facts(part: &Block) -> (f64, f64) {
     match &part.kind {
         Kind::Part(part) => {
@@ -55,34 +54,34 @@ fn facts(part: &Block) -> (f64, f64) {
             (part.mttf_hours / cycle, 1.0 / cycle)
         }
         Kind::Known(known) => (known.availability.up, known.availability.down / known.mttr_hours),
-        other => panic!("{other:?} is no part"),
+        other => panic!("{other:?} is not a part"),
     }
 }
 
-/// Whether a diagram is up if these parts are: by walking through it.
+/// Whether a diagram is up, given the states of its parts.
 fn is_up(block: &Block, up: &mut impl Iterator<Item = bool>) -> bool {
     if !block.is_group() {
         return up.next().expect("a state for each part");
     }
-    // All are asked, so that each takes its own states.
+    // No short circuit: each block has to consume its own states.
     let states: Vec<_> = block.blocks().iter().map(|block| is_up(block, up)).collect();
     states.iter().filter(|up| **up).count() >= block.needed()
 }
 
-/// A diagram by all states of its parts.
-struct ByHand {
+/// The results of enumerating all states of the parts.
+struct Enumerated {
     up: f64,
     down: f64,
     per_hour: f64,
-    /// For each part: the chance that all hangs on it, and how likely the whole is down if this part never is.
-    hangs: Vec<f64>,
+    /// For each part, the probability that it is critical, and the unavailability if it never fails.
+    critical: Vec<f64>,
     without: Vec<f64>,
 }
 
-fn by_hand(block: &Block) -> ByHand {
+fn enumerate_states(block: &Block) -> Enumerated {
     let facts: Vec<_> = parts(block).into_iter().map(facts).collect();
     let n = facts.len();
-    let mut found = ByHand { up: 0.0, down: 0.0, per_hour: 0.0, hangs: vec![0.0; n], without: vec![0.0; n] };
+    let mut found = Enumerated { up: 0.0, down: 0.0, per_hour: 0.0, critical: vec![0.0; n], without: vec![0.0; n] };
     for states in 0..1_u32 << n {
         let has = |part: usize| states >> part & 1 == 1;
         let works = |states: u32| is_up(block, &mut (0..n).map(|part| states >> part & 1 == 1));
@@ -96,7 +95,7 @@ fn by_hand(block: &Block) -> ByHand {
         for part in (0..n).filter(|part| has(*part)) {
             let (with, without) = (works(states), works(states & !(1 << part)));
             if with && !without {
-                found.hangs[part] += chance(part);
+                found.critical[part] += chance(part);
                 found.per_hour += chance(part) * facts[part].1;
             }
             if !with {
@@ -117,10 +116,10 @@ fn answered(block: &Block) -> Answer {
 }
 
 #[test]
-fn every_figure_is_that_of_all_states_added_up() {
+fn every_result_matches_the_enumeration_of_all_states() {
     for seed in seeds(300) {
         let block = random(seed);
-        let (found, right) = (answered(&block), by_hand(&block));
+        let (found, right) = (answered(&block), enumerate_states(&block));
         let what =
             |figure: &str| format!("{figure}, HALAB_SEED={seed} cargo test --test theory blocks::\n{block:#?}\n");
         assert_near(&what("availability"), found.availability.up, right.up);
@@ -129,9 +128,9 @@ fn every_figure_is_that_of_all_states_added_up() {
         let leaves = found.blocks.iter().filter(|one| !block.at(&one.spot).expect("it is there").is_group());
         for (index, one) in leaves.enumerate() {
             assert_eq!(one.name, parts(&block)[index].name);
-            assert_near(&what("importance"), one.importance, right.hangs[index]);
+            assert_near(&what("importance"), one.importance, right.critical[index]);
             assert_near(&what("without"), one.without.down, right.without[index]);
-            // What vanishes if the part never fails is exactly its share of the downtime.
+            // A part's share of the downtime is what disappears if it never fails.
             let gone = one.of_downtime * found.availability.down;
             assert_near(&what("share of the downtime"), one.without.down + gone, found.availability.down);
         }
@@ -149,7 +148,7 @@ fn the_outages_are_shared_out_among_the_parts() {
     }
 }
 
-/// Up and down exchanged, and k of n with n − k + 1 of n.
+/// Returns the dual diagram: up and down are swapped, and k of n becomes n − k + 1 of n.
 fn dual(block: &Block) -> Block {
     let kind = match &block.kind {
         Kind::Part(part) => {
@@ -158,7 +157,7 @@ fn dual(block: &Block) -> Block {
         }
         Kind::Known(known) => {
             let Share { up, down } = known.availability;
-            // As often down as up: what was the mean down time is the mean up time.
+            // The mean down time becomes the mean up time.
             Kind::Known(KnownPart {
                 availability: Share { up: down, down: up },
                 mttr_hours: known.mttr_hours * up / down,
@@ -174,7 +173,7 @@ fn dual(block: &Block) -> Block {
 }
 
 #[test]
-fn turned_inside_out_up_is_down_and_as_often() {
+fn the_dual_diagram_swaps_up_and_down() {
     for seed in seeds(300) {
         let block = random(seed);
         let (one, other) = (answered(&block), answered(&dual(&block)));
@@ -185,7 +184,7 @@ fn turned_inside_out_up_is_down_and_as_often() {
 }
 
 #[test]
-fn a_row_and_a_group_are_the_models_of_their_own() {
+fn series_and_parallel_blocks_match_their_models() {
     let parts = [(1_000.0, 10.0), (2_000.0, 4.0), (50.0, 1.0)];
     let blocks: Vec<_> = parts.iter().map(|(up, down)| Block::part("", *up, *down)).collect();
     let components: Vec<_> = parts.iter().map(|(up, down)| json!({"mttf_hours": up, "mttr_hours": down})).collect();
@@ -224,7 +223,8 @@ fn an_architecture_in_a_diagram_is_as_good_as_alone() {
 
 #[test]
 fn no_digit_of_a_tiny_unavailability_is_lost() {
-    // Six parts side by side: u⁶ = (10⁻⁶)⁶, thirty-six nines; one never down of two in a row leaves exactly the other.
+    // Six parallel parts: u⁶ = (10⁻⁶)⁶. In a series of two, making one perfect must leave exactly the other's
+    // unavailability.
     let part = Block::part("", 999_999.0, 1.0);
     let six = answered(&Block::parallel("", 1, vec![part.clone(); 6]));
     assert!((six.availability.down / 1e-36 - 1.0).abs() < 1e-12, "{:e}", six.availability.down);
@@ -235,7 +235,7 @@ fn no_digit_of_a_tiny_unavailability_is_lost() {
 }
 
 #[test]
-fn the_weakest_is_a_group_where_its_blocks_stand_in_for_each_other() {
+fn the_weakest_block_can_be_a_redundant_group() {
     let node = |name: &str| Block::part(name, 100.0, 10.0);
     let pair = Block::parallel("pair", 1, vec![node("a"), node("b")]);
     let all = |pair: Block, up: f64| {
@@ -273,9 +273,8 @@ fn a_diagram_is_read_as_it_was_written() {
     assert_eq!(told["outputs"]["blocks"][2]["block"], "应用 / #2");
 }
 
-/// A provider promises 99.95 %, and says nothing of how long its outages last.
 #[test]
-fn an_sla_alone_tells_the_downtime_and_no_outages() {
+fn an_sla_alone_gives_the_downtime_but_not_the_outages() {
     let own = json!({"name": "own", "mttf_hours": 1000, "mttr_hours": 1});
     let of = |cloud: Json| {
         let question = json!({"family": "composite", "params": {"model": "blocks", "block": {"series": [own, cloud]}}});
@@ -304,7 +303,7 @@ fn problems(block: &Json) -> Vec<String> {
 }
 
 #[test]
-fn what_is_wrong_is_told_of_the_field_of_the_block() {
+fn errors_name_the_field_of_the_block() {
     let part = json!({"mttf_hours": 1000, "mttr_hours": 10});
     let cases = [
         (json!({"series": []}), "params.block.series: found 0 items; expected from 1 to 100"),
@@ -354,7 +353,7 @@ fn too_many_blocks_and_too_deep_ones_are_refused() {
     assert_eq!(problems(&json!({"series": [group, group]})), ["params.block: found 123 items; expected from 1 to 100"]);
     let deep = (0..limits::BLOCK_DEPTH).fold(part, |inner, _| json!({"series": [inner]}));
     assert_eq!(problems(&deep), ["params.block: found 11 blocks within each other; expected at most 10"]);
-    // A thousand levels end in the reader of JSON, not in our stack.
+    // The JSON reader must reject a thousand levels before they overflow the stack.
     let text = format!("{}1{}", "{\"series\":[".repeat(1_000), "]}".repeat(1_000));
     let text = format!("{{\"family\":\"composite\",\"params\":{{\"model\":\"blocks\",\"block\":{text}}}}}");
     assert!(answer(&text).is_err());

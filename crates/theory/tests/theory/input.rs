@@ -1,4 +1,4 @@
-//! What theory refuses: each wrong field is named, with what stands there and what would be right.
+//! Input validation: each error names the field, the value found and the value expected.
 
 use ha_lab_theory::models::{KOfN, Pair, Single, Standby};
 use ha_lab_theory::{Model, Problem, Request, answer, limits};
@@ -13,13 +13,13 @@ fn problems(question: &Json) -> Vec<Problem> {
     answered.err().unwrap_or_else(|| panic!("{question} should have been refused"))
 }
 
-/// All that is wrong with the parameters, in words.
+/// Returns all errors in the parameters, as text.
 fn said(family: &str, params: &Json) -> String {
     let all: Vec<_> = problems(&json!({"family": family, "params": params})).iter().map(Problem::to_string).collect();
     all.join("\n")
 }
 
-/// Where the numbers of a document stand, as JSON pointers.
+/// Collects the JSON pointers of all numbers in a document.
 fn numbers(json: &Json, at: &str, found: &mut Vec<String>) {
     match json {
         Json::Number(_) => found.push(at.to_owned()),
@@ -31,7 +31,7 @@ fn numbers(json: &Json, at: &str, found: &mut Vec<String>) {
     }
 }
 
-/// A pointer as our messages name it: `/components/0/mttf_hours` is `params.components[0].mttf_hours`.
+/// Converts a JSON pointer to a field path: `/components/0/mttf_hours` becomes `params.components[0].mttf_hours`.
 fn field(pointer: &str) -> String {
     let parts = pointer.split('/').skip(1).map(|part| match part.parse::<usize>() {
         Ok(index) => format!("[{index}]"),
@@ -40,7 +40,7 @@ fn field(pointer: &str) -> String {
     format!("params{}", parts.collect::<String>())
 }
 
-/// Every number of every model, replaced by what cannot be: the message names that field, and no other.
+/// Replaces each number of each model with invalid values. The error must name that field.
 #[test]
 fn every_number_of_every_model_has_its_limits() {
     let wrong = [json!(-1), json!(-0.001), json!(1e300), json!("1000"), json!(null), json!([1]), json!({})];
@@ -66,7 +66,7 @@ fn every_number_of_every_model_has_its_limits() {
 }
 
 #[test]
-fn zero_is_no_time_and_no_count() {
+fn zero_is_not_a_valid_time_or_count() {
     for case in cases() {
         let mut pointers = Vec::new();
         numbers(&case["params"], "", &mut pointers);
@@ -84,7 +84,7 @@ fn zero_is_no_time_and_no_count() {
 }
 
 #[test]
-fn what_is_missing_is_named() {
+fn missing_fields_are_named() {
     let optional = [
         "coverage",
         "dormancy_factor",
@@ -109,7 +109,7 @@ fn what_is_missing_is_named() {
                 continue;
             }
             let Err(problems) = read else { panic!("{}: {name} has to be there", case["id"]) };
-            // Without its list, it is the other k of n that misses its fields.
+            // Without its list, the request is read as the other form of k-of-n, whose fields are then missing.
             let named = problems[0].field == format!("params.{name}") || name == "node_availability";
             assert!(named, "{}: {name}: {problems:?}", case["id"]);
         }
@@ -133,7 +133,7 @@ fn mtbf_is_not_taken_for_mttf() {
 }
 
 #[test]
-fn messages_say_what_would_be_right() {
+fn messages_give_the_expected_value() {
     let hours = |n: u32| json!({"model": "k-of-n", "n": n, "k": 2, "mttf_hours": 100, "mttr_hours": 1, "crews": 1});
     for (family, params, expected) in [
         ("k_of_n", hours(102), "params.n: found 102; expected from 1 to 101"),
@@ -196,7 +196,7 @@ fn messages_say_what_would_be_right() {
 }
 
 #[test]
-fn what_a_slider_sets_is_checked_like_what_a_file_says() {
+fn models_built_in_code_are_validated_like_files() {
     let mut node = Model::Single(Single { mttf_hours: f64::NAN, mttr_hours: f64::INFINITY });
     let problems = node.solve().unwrap_err();
     let fields: Vec<_> = problems.iter().map(|problem| problem.field.as_str()).collect();
@@ -206,13 +206,13 @@ fn what_a_slider_sets_is_checked_like_what_a_file_says() {
     assert!(Model::KOfN(KOfN::default()).solve().is_err());
 }
 
-/// A figure that has run out of digits is not shown: a hundred nodes of which one is enough are down less than 10⁻³⁰⁰.
+/// One of 101 nodes has an unavailability below 10⁻³⁰⁰, which underflows.
 #[test]
-fn a_result_beyond_all_digits_is_refused() {
+fn a_result_that_underflows_is_refused() {
     let params = |mttf_hours: f64| json!({"model": "k-of-n", "n": 101, "k": 1, "mttf_hours": mttf_hours, "mttr_hours": 1, "crews": 101});
     assert!(said("k_of_n", &params(1e6)).contains("take fewer nodes or less extreme times"));
     assert!(answer(&json!({"family": "k_of_n", "params": params(100.0)}).to_string()).is_ok());
-    // Hardly ever up is no problem, as long as it is not too hardly.
+    // A tiny availability is fine as long as it doesn't underflow.
     let never_up = Request::read(&json!({"family": "k_of_n", "params": {"model": "k-of-n", "n": 101, "k": 101,
         "mttf_hours": 1, "mttr_hours": 100, "crews": 101}}));
     let outputs = never_up.and_then(|request| request.answer()).unwrap();
@@ -235,7 +235,7 @@ fn several_questions_are_answered_together_or_not_at_all() {
 }
 
 #[test]
-fn what_is_no_json_is_refused_at_its_place() {
+fn invalid_json_is_refused_with_its_position() {
     let node = |mttf: &str| format!(r#"{{"family": "single", "params": {{"model": "single", "mttf_hours": {mttf}}}}}"#);
     for wrong in ["1e999", "Infinity", "NaN", "-Infinity", "1.", "01"] {
         let problems = answer(&node(wrong)).unwrap_err();
@@ -245,9 +245,9 @@ fn what_is_no_json_is_refused_at_its_place() {
     assert!(answer(&" ".repeat(limits::REQUEST_BYTES + 1)).unwrap_err()[0].to_string().contains("longer than"));
 }
 
-/// The usual reader would take the last of the two, and nobody would know.
+/// `serde_json` would silently use the last value.
 #[test]
-fn a_field_that_stands_twice_is_refused() {
+fn a_duplicate_field_is_refused() {
     let said = |text: &str| answer(text).unwrap_err().iter().map(Problem::to_string).collect::<Vec<_>>().join("\n");
     let once = "found more than one; expected this field once";
     let single =
@@ -262,7 +262,7 @@ fn a_field_that_stands_twice_is_refused() {
         {"mttf_hours": 1, "mttr_hours": 1, "mttr_hours": 1}]}}"#;
     assert_eq!(said(parts), format!("params.components[1].mttr_hours: {once}"));
     assert!(Request::parse(single).is_err());
-    // In another object, or in a list, the same name is another field.
+    // The same name in another object is not a duplicate.
     let twice = r#"[{"family": "single", "params": {"model": "single", "mttf_hours": 9, "mttr_hours": 1}},
         {"family": "single", "params": {"model": "single", "mttf_hours": 9, "mttr_hours": 1}}]"#;
     assert!(answer(twice).is_ok());

@@ -1,4 +1,4 @@
-//! What holds for every model and every chain, whatever its numbers: laws rather than values.
+//! Property tests: laws that hold for every model and chain, with random parameters.
 
 use std::iter::zip;
 
@@ -13,7 +13,7 @@ use ha_lab_theory::{
     Chain, Model, Outputs, Share, SteadyState, TransientState, Value, mean_hours_to_failure, reliability,
 };
 
-/// Numbers that look random and are the same each time (`SplitMix64`).
+/// A deterministic random number generator (`SplitMix64`).
 struct Draw {
     seed: u64,
     state: u64,
@@ -36,14 +36,14 @@ impl Draw {
         self.bits() % end
     }
 
-    /// Between two powers of ten, each decade as likely.
+    /// Returns a log-uniform number between two powers of ten.
     fn decades(&mut self, from: f64, to: f64) -> f64 {
         let share = self.bits() as f64 / u64::MAX as f64;
         libm::pow(10.0, from + share * (to - from))
     }
 }
 
-/// Runs a law for many draws. `HALAB_SEED=n` runs one alone.
+/// Checks a law for many seeds.
 fn for_each_seed(count: u64, law: impl Fn(&mut Draw)) {
     for seed in sampling::seeds(count) {
         law(&mut Draw::new(seed));
@@ -74,7 +74,7 @@ fn unavailability(model: Model) -> f64 {
     number(&outputs, "availability")
 }
 
-/// A determinant in whole numbers, by the first row.
+/// Returns an integer determinant, by expansion along the first row.
 fn determinant(rows: &[Vec<i128>]) -> i128 {
     let Some((first, others)) = rows.split_first() else { return 1 };
     let without = |at: usize| others.iter().map(|row| [&row[..at], &row[at + 1..]].concat()).collect::<Vec<_>>();
@@ -82,8 +82,8 @@ fn determinant(rows: &[Vec<i128>]) -> i128 {
     terms.map(|(at, entry)| if at % 2 == 0 { *entry } else { -*entry } * determinant(&without(at))).sum()
 }
 
-/// By the Markov chain tree theorem, a state weighs what the determinant of the rates without it is. Whole numbers have no
-/// rounding, so this says what is right to the last digit, in chains whose rates are a millionfold apart.
+/// By the Markov chain tree theorem, a state's weight is the determinant of the rate matrix without it. Integer
+/// arithmetic makes this an exact reference, even for rates that differ by a factor of a million.
 #[test]
 fn any_small_chain_is_solved_as_by_exact_arithmetic() {
     for_each_seed(500, |draw| {
@@ -91,7 +91,7 @@ fn any_small_chain_is_solved_as_by_exact_arithmetic() {
         let mut rates = vec![vec![0_i128; states]; states];
         for (from, row) in rates.iter_mut().enumerate() {
             for (to, rate) in row.iter_mut().enumerate().filter(|(to, _)| *to != from) {
-                // A ring, so that everything leads everywhere, and half of the others.
+                // A ring keeps the chain irreducible. Half of the other transitions exist too.
                 if to == (from + 1) % states || draw.below(2) == 0 {
                     *rate = draw.decades(0.0, 6.0) as i128;
                 }
@@ -124,7 +124,7 @@ fn any_small_chain_is_solved_as_by_exact_arithmetic() {
 }
 
 #[test]
-fn a_pair_is_what_its_closed_form_says() {
+fn a_pair_matches_its_closed_form() {
     for_each_seed(300, |draw| {
         let (mttf_hours, mttr_hours) = (draw.decades(0.0, 6.0), draw.decades(-3.0, 3.0));
         let r = mttr_hours / mttf_hours;
@@ -144,9 +144,8 @@ fn a_pair_is_what_its_closed_form_says() {
     });
 }
 
-/// The unit of time is nobody's business: everything a thousand times as slow is as available.
 #[test]
-fn an_availability_has_no_unit() {
+fn scaling_all_times_does_not_change_the_availability() {
     for_each_seed(200, |draw| {
         let (mttf_hours, mttr_hours) = (draw.decades(1.0, 4.0), draw.decades(-2.0, 2.0));
         let (failover_mean_seconds, manual_failover_mean_seconds) = (draw.decades(-2.0, 3.0), draw.decades(2.0, 4.0));
@@ -213,8 +212,7 @@ fn more_nodes_do_not_make_elections_rarer() {
     assert!((8.75..8.78).contains(&five) && (8.75..8.78).contains(&seven), "one leader, one MTTF: {five}, {seven}");
 }
 
-/// Nodes that do not care for each other are at every moment as likely up together as each alone says: known in closed form,
-/// from a millisecond, when an outage of both is all but impossible, to a century.
+/// The transient availability of independent nodes has a closed form. It is checked from a millisecond to a century.
 #[test]
 fn at_any_moment_a_chain_of_independent_nodes_is_their_product() {
     for_each_seed(200, |draw| {
@@ -237,7 +235,7 @@ fn at_any_moment_a_chain_of_independent_nodes_is_their_product() {
 }
 
 #[test]
-fn the_interval_of_a_single_node_is_what_the_integral_says() {
+fn the_interval_availability_of_a_single_node_matches_its_integral() {
     for_each_seed(200, |draw| {
         let node = Single { mttf_hours: draw.decades(0.0, 5.0), mttr_hours: draw.decades(-3.0, 2.0) };
         let x = draw.decades(-0.2, 7.0);
@@ -248,9 +246,9 @@ fn the_interval_of_a_single_node_is_what_the_integral_says() {
     });
 }
 
-/// Failovers of a nanosecond beside nodes that live for a century: seventy squarings, and no digit lost.
+/// Failovers of a nanosecond and lifetimes of a century need seventy squarings, which must lose no digits.
 #[test]
-fn after_a_long_time_even_a_stiff_chain_is_where_it_stays() {
+fn a_stiff_chain_converges_to_its_steady_state() {
     for_each_seed(50, |draw| {
         let pair = Failover {
             mttf_hours: draw.decades(2.0, 6.0),
@@ -267,7 +265,7 @@ fn after_a_long_time_even_a_stiff_chain_is_where_it_stays() {
 }
 
 #[test]
-fn mean_times_to_failure_are_those_of_the_books() {
+fn mean_times_to_failure_match_the_textbook_formulas() {
     for_each_seed(300, |draw| {
         let (mttf_hours, mttr_hours) = (draw.decades(0.0, 6.0), draw.decades(-4.0, 2.0));
         let (l, m) = (1.0 / mttf_hours, 1.0 / mttr_hours);
@@ -298,10 +296,10 @@ fn a_node_that_is_not_repaired_lasts_exponentially() {
     });
 }
 
-/// In a short run a node fails once or not at all, so what is seen is all chance: a failure somewhere in the run, and down for
-/// the rest of it. Where the series for short runs ends, the closed form for long ones must go on.
+/// In a short run, a node fails at most once and stays down. The series for short runs must meet the closed form for
+/// long ones without a jump.
 #[test]
-fn a_short_run_is_all_chance_and_a_long_one_forgets_how_it_began() {
+fn the_deviation_of_a_run_matches_its_short_and_long_limits() {
     let run = |x: f64| Run { mttf_hours: 100.0, mttr_hours: 10.0, run_hours: x / (1.0 / 100.0 + 1.0 / 10.0) };
     for x in [1e-9, 1e-6] {
         let short = run(x);
@@ -333,7 +331,7 @@ fn only_the_mean_of_a_short_failover_matters() {
             (unavailability(Model::PairConstant(constant(seconds))), unavailability(exponential(seconds)));
         assert!((fixed / random - 1.0).abs() < 1e-4, "{seconds} s: {fixed} and {random}");
     }
-    // With hours against hours of repair, what varies is interrupted more often.
+    // If a failover takes as long as a repair, a variable one is cut short by the repair more often.
     let (fixed, random) =
         (unavailability(Model::PairConstant(constant(36_000.0))), unavailability(exponential(36_000.0)));
     assert!(fixed > 1.1 * random);
@@ -348,7 +346,7 @@ fn a_heartbeat_of_no_period_is_noticed_after_its_timeout() {
 }
 
 #[test]
-fn a_standby_that_nobody_tests_costs_more_than_every_failover() {
+fn an_untested_standby_costs_more_than_all_failovers() {
     let minutes = |standby_test_mean_hours| {
         let pair = LatentFailure {
             mttf_hours: 1000.0,
@@ -363,7 +361,7 @@ fn a_standby_that_nobody_tests_costs_more_than_every_failover() {
 }
 
 #[test]
-fn a_better_standby_makes_the_articles_figure_fall_and_the_real_one_rise() {
+fn a_better_standby_lowers_the_articles_result_but_raises_the_real_availability() {
     let rows = [1.0, 10.0, 100.0, 1e3, 1e4, 1e5, 1e6];
     let rows = rows.map(|mtbf_slave_hours| Row { mtbf_master_hours: 1000.0, mtbf_slave_hours, mttr_hours: 1.0 });
     for (worse, better) in zip(&rows, &rows[1..]) {
@@ -393,21 +391,21 @@ fn one_node_with_one_cold_spare_is_a_cold_pair_and_more_spares_are_better() {
         let pair = Pair { mttf_hours, mttr_hours, crews, ..Pair::with(Standby::Cold) };
         same(draw, "a pair", spares(1, None), unavailability(Model::PairCold(pair)), 1e-12);
         assert!(spares(2, None) < spares(1, None), "HALAB_SEED={}", draw.seed);
-        // A start that is short costs its own length at each failure, and hardly anything else.
+        // A short start adds about its own length to each failure.
         let start = spares(3, Some(1.0)) - spares(3, None);
         same(draw, "a start", start, 1.0 / 3_600.0 / mttf_hours, 2e-2);
     });
 }
 
 #[test]
-fn spares_that_nobody_repairs_are_used_up_one_by_one() {
+fn spares_without_repair_are_used_up_one_by_one() {
     for_each_seed(100, |draw| {
         let (k, spares) = (1 + draw.below(5) as u32, 1 + draw.below(5) as u32);
         let mttf_hours = draw.decades(0.0, 5.0);
         let nodes = Reliability { mttf_hours, ..Reliability::of(System::Spares { k, spares }) };
         let mean = f64::from(spares + 1) * mttf_hours / f64::from(k);
         same(draw, "mean", mean_hours_to_failure(&nodes.to_chain()), mean, 1e-12);
-        // After this many failures on average, at most `spares` happened (Poisson).
+        // The number of failures has a Poisson distribution, and the system survives up to `spares` of them.
         let failures = draw.decades(-1.0, 1.0);
         let (mut term, mut sum) = (libm::exp(-failures), 0.0);
         for count in 0..=spares {
@@ -419,12 +417,12 @@ fn spares_that_nobody_repairs_are_used_up_one_by_one() {
 }
 
 #[test]
-fn a_diagram_that_nobody_repairs_lasts_as_its_parts_do() {
+fn the_lifetime_of_a_diagram_without_repair_follows_from_its_parts() {
     let part = |life| LifetimeBlock { kind: LifetimeKind::Part(life), ..LifetimeBlock::default() };
     for_each_seed(60, |draw| {
         let scale_hours = draw.decades(-3.0, 6.0);
         let exponential = part(Distribution::Exponential(Mean { mean_hours: scale_hours }));
-        // So many of so many equal nodes are a chain as well.
+        // k of n equal nodes can also be solved as a chain.
         let n = 1 + draw.below(6) as u32;
         let k = 1 + draw.below(u64::from(n)) as u32;
         let kind = LifetimeKind::Parallel { needed: k, pieces: vec![exponential; n as usize] };
@@ -433,7 +431,7 @@ fn a_diagram_that_nobody_repairs_lasts_as_its_parts_do() {
         same(draw, "k of n", some.mean_hours(), mean_hours_to_failure(&chain), 1e-9);
         let hours = scale_hours * draw.decades(-3.0, 0.5);
         same(draw, "k of n, later", some.survives(hours).down, reliability(&chain, hours).down, 1e-9);
-        // The first of many Weibull lives ends as one with a shorter scale.
+        // The minimum of Weibull lifetimes is a Weibull lifetime with a smaller scale.
         let shape = draw.decades(-0.5, 1.5);
         let kind = LifetimeKind::Series(vec![part(Distribution::Weibull(Weibull { shape, scale_hours })); 5]);
         let first = Weibull { shape, scale_hours: scale_hours * libm::pow(5.0, -1.0 / shape) };

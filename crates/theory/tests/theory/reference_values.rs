@@ -1,12 +1,12 @@
-//! What theory answers, held against reference values of thirty digits that another program has calculated with exact
-//! rational arithmetic (`tests/oracles/availability.json`).
+//! Compares the models with 30-digit reference values, which another program computed with exact rational arithmetic
+//! (`tests/oracles/availability.json`).
 
 use std::collections::BTreeSet;
 
 use ha_lab_theory::{Model, Outputs, Request, Share, Value};
 use serde_json::Value as Json;
 
-/// What is asked of an unavailability, and with a wide margin of everything else.
+/// The relative tolerance.
 const TWELVE_DIGITS: f64 = 5e-13;
 
 fn oracles() -> Vec<Json> {
@@ -27,12 +27,12 @@ fn every_reference_value_is_met_to_twelve_digits() {
     assert_eq!(values, 867, "all values of the reference");
 }
 
-/// Compares all that a case has; nothing may be missing and nothing more. How many values there were.
+/// Compares all outputs of a case, with none missing or extra. Returns the number of values.
 fn compare(place: &str, expected: &Json, found: &Outputs) -> usize {
     let expected = expected.as_object().unwrap_or_else(|| panic!("{place} is no object"));
     let names: BTreeSet<_> = found.0.iter().map(|(name, _)| &**name).collect();
     let more = names.iter().filter(|name| !expected.contains_key(**name)).copied().collect::<Vec<_>>();
-    // Told for all of their kind; some cases of the reference do not ask for them.
+    // These outputs are always reported, but some reference cases omit them.
     let may_be_more: &[&str] = match place {
         "quorum-leader-onecrew" => &["leader_losses_per_year_365d"],
         "series-3-independent" | "hot2-asym-indep" => &[
@@ -83,7 +83,7 @@ fn compare_value(place: &str, expected: &Json, found: &Value) -> usize {
     }
 }
 
-/// An availability, and what is missing to 1, taken from all digits of the text.
+/// Compares an availability and its complement, which is computed from all digits of the text.
 fn compare_share(place: &str, expected: &str, share: Share) {
     let digits = expected.split_once('.').map_or(0, |(_, part)| part.len());
     let right: f64 = expected.parse().unwrap();
@@ -105,8 +105,8 @@ fn assert_near(place: &str, found: f64, right: f64, relative: f64) {
     );
 }
 
-/// How far a reference value may be off because it is written with few digits. Those with fewer than ten are exact, but for
-/// errors of approximations, which have four.
+/// Returns the rounding error of a reference value with few digits. Values with fewer than ten digits are exact, except
+/// for approximation errors, which have four.
 fn rounding(text: &str) -> f64 {
     let digits = text.split('e').next().unwrap().trim_start_matches(['0', '.']);
     match digits.bytes().filter(u8::is_ascii_digit).count() {
@@ -120,7 +120,7 @@ fn tenths(digits: usize) -> f64 {
     format!("1e-{digits}").parse().unwrap()
 }
 
-/// One minus a decimal number from 0 to 1, borrowed digit by digit.
+/// Subtracts a decimal number between 0 and 1 from 1, digit by digit.
 fn one_minus(text: &str) -> f64 {
     if text.contains('e') {
         return 1.0 - text.parse::<f64>().unwrap();
@@ -138,9 +138,9 @@ fn one_minus(text: &str) -> f64 {
     format!("{whole}.{}", String::from_utf8(rest).unwrap()).parse().unwrap()
 }
 
-/// What the reference has no values for: the closed forms say what other models say of the same parts.
+/// The reference lacks these outputs, so the closed forms are compared with other models of the same parts.
 #[test]
-fn parts_that_live_by_themselves_have_all_their_figures() {
+fn models_of_independent_parts_have_all_outputs() {
     let number = |outputs: &Outputs, name: &str| match outputs.get(name) {
         Some(Value::Number(number)) => *number,
         other => panic!("{name}: {other:?}"),
@@ -164,7 +164,7 @@ fn parts_that_live_by_themselves_have_all_their_figures() {
         ask("hot_standby_perfect", params)
     };
     same(&pair(Json::Null), &pair(2.into()));
-    // By hand: of 1.09 hours of a cycle's parts, 0.01 and 0.08 are down; something fails 0.03 times in an hour that is up.
+    // Per hour of uptime, the parts are down for 0.01 and 0.08 hours, and fail 0.03 times.
     let frozen = series("frozen");
     assert_near("frozen", number(&frozen, "unavailability"), 0.09 / 1.09, TWELVE_DIGITS);
     assert_near("frozen", number(&frozen, "outages_per_year_365d"), 0.03 / 1.09 * 8_760.0, TWELVE_DIGITS);
@@ -184,7 +184,7 @@ fn the_documents_explain_every_model() {
 }
 
 #[test]
-fn one_minus_is_what_it_says() {
+fn one_minus_is_exact() {
     let rests = ["0.9", "0.25", "0.990", "0.0"].map(|text| one_minus(text).to_string());
     assert_eq!(rests, ["0.1", "0.75", "0.01", "1"]);
 }

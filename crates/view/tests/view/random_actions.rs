@@ -8,7 +8,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Target, parse, presets};
 use ha_lab_sim::{Domain, Micros, Rng};
 use ha_lab_systems::ha::action::Menu;
-use ha_lab_test_support::sampling::{on_all_cores, seeds};
+use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 use ha_lab_text::Lang;
 use ha_lab_view::compare::alternatives;
 use ha_lab_view::summarize;
@@ -22,7 +22,7 @@ const AFTERWARDS_US: Micros = 12_000_000;
 
 #[test]
 fn no_sequence_of_actions_makes_the_engine_panic() {
-    on_all_cores(seeds(300), |seed| {
+    on_all_cores(seeds(sample_or(100, 300)), |seed| {
         let mut done = Vec::new();
         let survived = catch_unwind(AssertUnwindSafe(|| play(seed, &mut done))).is_ok();
         assert!(
@@ -33,22 +33,22 @@ fn no_sequence_of_actions_makes_the_engine_panic() {
     });
 }
 
-fn one_of<'a, T>(dice: &mut Rng, all: &'a [T]) -> Option<&'a T> {
-    all.get(dice.below(all.len().max(1) as u64) as usize)
+fn one_of<'a, T>(rng: &mut Rng, all: &'a [T]) -> Option<&'a T> {
+    all.get(rng.below(all.len().max(1) as u64) as usize)
 }
 
 /// Runs one seed. Each step is added to `done` before it runs, so that a panic can be reproduced.
 fn play(seed: u64, done: &mut Vec<String>) {
-    let mut dice = Rng::keyed(seed, Domain::Step, 0, 0);
+    let mut rng = Rng::keyed(seed, Domain::Step, 0, 0);
     let preset = &presets()[(seed % presets().len() as u64) as usize];
     let mut scenario = parse(preset.json).expect("built-in scenarios are valid");
-    let is_calm = dice.below(2) == 0;
+    let is_calm = rng.below(2) == 0;
     if is_calm {
         scenario.faults.scheduled.clear();
     }
     done.push(format!("{}{}", preset.name, if is_calm { ", without its own faults" } else { "" }));
-    for _ in 0..dice.below(MAX_CHANGES + 1) {
-        if let Some(offer) = one_of(&mut dice, &alternatives(&scenario, Lang::En)) {
+    for _ in 0..rng.below(MAX_CHANGES + 1) {
+        if let Some(offer) = one_of(&mut rng, &alternatives(&scenario, Lang::En)) {
             done.push(offer.name.clone());
             scenario = offer.scenario.clone();
         }
@@ -56,15 +56,15 @@ fn play(seed: u64, done: &mut Vec<String>) {
     let mut player = Player::new(scenario);
     let layout = player.world().config().layout.clone();
     let targets: Vec<Target> = layout.parts().into_iter().map(|(id, _)| Target::of(&layout, id)).collect();
-    for _ in 0..=dice.below(MAX_ACTIONS) {
-        let pause_us = *one_of(&mut dice, &PAUSES_US).expect("there are some");
-        player.seek(player.now().after(dice.below(pause_us)));
-        let [on, other, node, server] = [(); 4].map(|()| *one_of(&mut dice, &targets).expect("there are machines"));
+    for _ in 0..=rng.below(MAX_ACTIONS) {
+        let pause_us = *one_of(&mut rng, &PAUSES_US).expect("there are some");
+        player.seek(player.now().after(rng.below(pause_us)));
+        let [on, other, node, server] = [(); 4].map(|()| *one_of(&mut rng, &targets).expect("there are machines"));
         let menu = Action::listed(Menu { on, other, node, server, heir: Some(other), zones: 2, shards: 3 });
-        let (_, amounts) = one_of(&mut dice, &menu).expect("there is a menu");
+        let (_, amounts) = one_of(&mut rng, &menu).expect("there is a menu");
         // A hundred times the load takes a hundred times as long, and has its own tests.
         let is_quick = |action: &&Action| !matches!(action, Action::Load { permille: 10_001.. });
-        let Some(action) = one_of(&mut dice, amounts).filter(is_quick) else { continue };
+        let Some(action) = one_of(&mut rng, amounts).filter(is_quick) else { continue };
         done.push(format!("{} µs: {action:?}", player.now().us()));
         if player.act(action.clone()).is_err() {
             done.pop();

@@ -7,7 +7,7 @@ use ha_lab_engine::scenario::{Run, parse, presets};
 use ha_lab_sim::{Domain, Event, MachineId, Rng, SimTime, Sink};
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::{Ha, Part};
-use ha_lab_test_support::sampling::{on_all_cores, seeds, times};
+use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds, times};
 use ha_lab_text::{Dialect, Lang, Names};
 use ha_lab_view::{Diagram, State, actions, diagram, only_node, raft_diagram, zab_diagram};
 
@@ -60,8 +60,8 @@ fn drawn(dialect: Dialect) -> Diagram {
 
 /// Runs a built-in scenario with a random action every few seconds, and returns its nodes' transitions.
 fn transitions_of(seed: u64) -> Transitions {
-    let mut dice = Rng::keyed(seed, Domain::Schedule, 0x7e57, 9);
-    let preset = presets()[dice.below(presets().len() as u64) as usize];
+    let mut rng = Rng::keyed(seed, Domain::Schedule, 0x7e57, 9);
+    let preset = presets()[rng.below(presets().len() as u64) as usize];
     let scenario = parse(preset.json).expect("built-in scenarios are valid");
     let mut run = Run::new(&scenario, seed);
     let config = run.world().config().clone();
@@ -83,21 +83,21 @@ fn transitions_of(seed: u64) -> Transitions {
     let mut made = Transitions::new();
     let mut recorder = Recorder::default();
     run.start(&mut recorder);
-    let mut next = SimTime::from_us(dice.between(1_000_000, 10_000_000));
+    let mut next = SimTime::from_us(rng.between(1_000_000, 10_000_000));
     for _ in 0..if nodes.is_empty() { 0 } else { EVENTS } {
         if run.next_at().is_none_or(|at| at > next) {
             run.run_until(next, &mut recorder);
-            let mut machine = || parts[dice.below(parts.len() as u64) as usize].0;
+            let mut machine = || parts[rng.below(parts.len() as u64) as usize].0;
             let (on, to) = (machine(), machine());
-            let list = match dice.below(4) {
+            let list = match rng.below(4) {
                 0 if on != to => actions::between(&config.layout, on, to, &names, Lang::En),
                 1 => actions::on_system(&config.layout, scenario.network.zones.len(), &names, Lang::En),
                 _ => actions::on_machine(&config, on, Lang::En),
             };
-            let amounts = &list[dice.below(list.len() as u64) as usize].amounts;
+            let amounts = &list[rng.below(list.len() as u64) as usize].amounts;
             // Ignore actions that don't apply in the current state.
-            let _ = run.act(&amounts[dice.below(amounts.len() as u64) as usize].1, &mut recorder);
-            next = run.now().after(dice.between(10_000, 6_000_000));
+            let _ = run.act(&amounts[rng.below(amounts.len() as u64) as usize].1, &mut recorder);
+            next = run.now().after(rng.between(10_000, 6_000_000));
         } else {
             run.advance(&mut recorder);
         }
@@ -139,7 +139,7 @@ fn transitions_of(seed: u64) -> Transitions {
 #[test]
 fn the_diagrams_show_exactly_the_transitions_that_nodes_make() {
     let all: Mutex<Transitions> = Mutex::default();
-    on_all_cores(seeds(60), |seed| {
+    on_all_cores(seeds(sample_or(20, 60)), |seed| {
         let made = transitions_of(seed);
         let mut all = all.lock().expect("the lock is not poisoned");
         for (kind, transitions) in made {

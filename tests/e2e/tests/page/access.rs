@@ -1,9 +1,9 @@
-//! For everyone: the keyboard alone, screen readers, people who cannot bear motion.
+//! Accessibility: keyboard use, screen readers and reduced motion.
 
 use ha_lab_browser::{SETTLE, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
-/// Walks with Tab until the focus stands on the element. A hook that Tab cannot reach cannot be used without a mouse.
+/// Presses Tab until the element has the focus.
 fn tab_to(lab: &Lab, id: &str) {
     for _ in 0..200 {
         lab.browser.press(&[key::TAB]);
@@ -16,7 +16,7 @@ fn tab_to(lab: &Lab, id: &str) {
 }
 
 #[test]
-fn the_story_can_be_told_with_the_keyboard_alone() {
+fn a_failover_works_with_the_keyboard_alone() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     tab_to(&lab, &format!("kill-{master}"));
@@ -65,7 +65,8 @@ fn space_pauses_and_plays_after_a_click_and_presses_what_was_reached_by_tab() {
     lab.close();
 }
 
-/// After 16 ms of work Yew takes a break until its next timer. Here everything takes longer, and no timer gets its turn.
+/// After 16 ms of work, Yew yields until a timer fires. This test makes all work look slower than that, and lets no
+/// timer fire.
 #[test]
 fn on_a_slow_machine_a_dialog_opens_at_once_and_space_does_not_scroll() {
     let lab = Lab::open("?lang=en", DESKTOP);
@@ -103,7 +104,7 @@ fn help_opens_on_a_question_mark_and_closes_on_escape() {
 }
 
 #[test]
-fn a_live_region_tells_what_happens() {
+fn a_live_region_announces_events() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     lab.get(&format!("kill-{master}")).click();
@@ -114,7 +115,7 @@ fn a_live_region_tells_what_happens() {
 }
 
 #[test]
-fn reduced_motion_still_tells_the_story() {
+fn a_failover_works_with_reduced_motion() {
     let lab = Lab::start(DESKTOP);
     lab.browser.reduce_motion();
     lab.visit("?lang=en");
@@ -124,8 +125,8 @@ fn reduced_motion_still_tells_the_story() {
     lab.close();
 }
 
-/// Before the fault, and with the card that takes the outage apart.
-fn look_for_barriers(theme: &str, language: &str) {
+/// Runs axe-core before and after a failover, in the dialogs, and on a phone.
+fn check_accessibility(theme: &str, language: &str) {
     let lab = Lab::open(&format!("?lang={language}&theme={theme}"), DESKTOP);
     let master = lab.master();
     lab.assert_accessible(&format!("{theme}, {language}, at rest"));
@@ -147,23 +148,23 @@ fn look_for_barriers(theme: &str, language: &str) {
 }
 
 #[test]
-fn no_barriers_in_light_and_english() {
-    look_for_barriers("light", "en");
+fn accessible_in_light_and_english() {
+    check_accessibility("light", "en");
 }
 
 #[test]
 #[ignore = "./dev prove runs it: the other two have both themes and both languages"]
-fn no_barriers_in_light_and_chinese() {
-    look_for_barriers("light", "zh");
+fn accessible_in_light_and_chinese() {
+    check_accessibility("light", "zh");
 }
 
 #[test]
 #[ignore = "./dev prove runs it: the other two have both themes and both languages"]
-fn no_barriers_in_dark_and_english() {
-    look_for_barriers("dark", "en");
+fn accessible_in_dark_and_english() {
+    check_accessibility("dark", "en");
 }
 
 #[test]
-fn no_barriers_in_dark_and_chinese() {
-    look_for_barriers("dark", "zh");
+fn accessible_in_dark_and_chinese() {
+    check_accessibility("dark", "zh");
 }

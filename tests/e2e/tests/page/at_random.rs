@@ -1,8 +1,8 @@
-//! Somebody who clicks, types, drags, turns the window and changes their mind, without any plan. Whatever they do, the lab does
-//! not stop, nothing sticks out or is cut off, and what was typed stays.
+//! A monkey test: random clicks, keys, drags and resizes. The page must not crash, overflow, clip content or lose typed
+//! text.
 //!
-//! The page's clock is the test's, so a seed leads to the same place again: `HALAB_SEED=7 ./dev e2e at_random`. `./dev prove
-//! at_random` tries many more, and `HALAB_MINUTES=60` goes on from that seed for so long.
+//! The test controls the page's clock, so a seed is reproducible: `HALAB_SEED=7 ./dev e2e at_random`.
+//! `./dev prove at_random` tries many seeds, and `HALAB_MINUTES=60` continues from the given seed for an hour.
 
 use std::time::{Duration, Instant};
 
@@ -17,7 +17,7 @@ const SIZES: [(u32, u32); 9] = [
     (1280, 720),
     (1280, 720),
     (1920, 1080),
-    // 1280 × 720 enlarged to 125, 150 and 200 %, and a frame in somebody's page.
+    // 1280 × 720 at a zoom of 125, 150 and 200%, an embedded frame, and two phones.
     (1024, 576),
     (853, 480),
     (640, 360),
@@ -75,14 +75,14 @@ const TEXTS: [&str; 16] = [
     "<b>",
     "🙂",
 ];
-/// What can be pressed. Files are the browser's business, and links that save one.
+/// Clickable controls. File inputs and download links are left out.
 const BUTTONS: &str = "button, a[href^='#'], summary";
 const FIELDS: &str = "input[type='text']:not([readonly]), textarea";
 
-/// `SplitMix64`: this crate has no other use for dice.
-struct Dice(u64);
+/// A deterministic random number generator (`SplitMix64`).
+struct Rng(u64);
 
-impl Dice {
+impl Rng {
     fn below(&mut self, n: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.0;
@@ -101,7 +101,7 @@ fn number(name: &str) -> Option<u64> {
 }
 
 #[test]
-fn whatever_is_done_at_random_nothing_breaks_sticks_out_or_gets_lost() {
+fn random_input_causes_no_error_overflow_or_lost_text() {
     let end = number("HALAB_MINUTES").map(|minutes| Instant::now() + Duration::from_mins(minutes));
     let mut seeds = seeds(sample_or(1, 3));
     if end.is_some() {
@@ -116,20 +116,20 @@ fn whatever_is_done_at_random_nothing_breaks_sticks_out_or_gets_lost() {
     assert!(failed.is_empty(), "{}", failed.join("\n\n"));
 }
 
-/// One visit; if something is wrong, what, and what led there.
+/// Runs one random visit. An error describes the problem and the last steps.
 fn visit(seed: u64) -> Result<(), String> {
-    let mut dice = Dice(seed);
-    let (width, height) = dice.of(&SIZES);
+    let mut rng = Rng(seed);
+    let (width, height) = rng.of(&SIZES);
     let lab = Lab::start(Size { width, height });
     lab.before_each_page(include_str!("at_random.js"));
-    let (language, theme) = (dice.of(&["en", "zh"]), dice.of(&["light", "dark"]));
+    let (language, theme) = (rng.of(&["en", "zh"]), rng.of(&["light", "dark"]));
     lab.visit(&format!("?lang={language}&theme={theme}"));
     let mut done = vec![format!("{width} × {height}, {language}, {theme}")];
     play(&lab, 2, 16);
-    // From the beginning, however long it took to load.
+    // Restart the run, so that the load time doesn't matter.
     lab.browser.press(&["r"]);
     for _ in 0..STEPS {
-        let (what, typed) = step(&lab, &mut dice);
+        let (what, typed) = step(&lab, &mut rng);
         done.push(what);
         play(&lab, 8, 40);
         let mut wrong: Vec<String> = lab.browser.errors();
@@ -138,7 +138,7 @@ fn visit(seed: u64) -> Result<(), String> {
         if let Some(typed) = typed {
             let stands = lab.browser.eval("return document.activeElement.value ?? null");
             if stands != typed.as_str() {
-                wrong.push(format!("{typed:?} was typed, and {stands} stands there"));
+                wrong.push(format!("{typed:?} was typed, but the field has {stands}"));
             }
         }
         if !wrong.is_empty() {
@@ -160,12 +160,12 @@ fn play(lab: &Lab, frames: u32, ms: u32) {
     lab.browser.eval_async(&format!("await random.play({frames}, {ms})"));
 }
 
-/// Does something; says what, and what was typed.
-fn step(lab: &Lab, dice: &mut Dice) -> (String, Option<String>) {
-    let pick = dice.below(1 << 20);
+/// Does one random action. Returns its description and any typed text.
+fn step(lab: &Lab, rng: &mut Rng) -> (String, Option<String>) {
+    let pick = rng.below(1 << 20);
     let control = |css: &str| lab.browser.eval(&format!("return random.control({}, {pick})", json!(css)));
     let named = |what: &str, control: &Value| format!("{what} {}", control["name"].as_str().unwrap_or("nothing"));
-    match dice.below(20) {
+    match rng.below(20) {
         0..10 => {
             let button = control(BUTTONS);
             click(lab, &button);
@@ -173,7 +173,7 @@ fn step(lab: &Lab, dice: &mut Dice) -> (String, Option<String>) {
         }
         10 | 11 => {
             let list = control("select");
-            let place = dice.below(list["options"].as_u64().unwrap_or(1) as usize);
+            let place = rng.below(list["options"].as_u64().unwrap_or(1) as usize);
             click_in(
                 lab,
                 &list,
@@ -186,7 +186,7 @@ fn step(lab: &Lab, dice: &mut Dice) -> (String, Option<String>) {
             if field.is_null() {
                 return ("find nothing to type into".into(), None);
             }
-            let text = dice.of(&TEXTS);
+            let text = rng.of(&TEXTS);
             click(lab, &field);
             lab.browser.press(&[&format!("{}a", key::CONTROL), "\u{e017}"]);
             let letters: Vec<String> = text.chars().map(String::from).collect();
@@ -194,12 +194,12 @@ fn step(lab: &Lab, dice: &mut Dice) -> (String, Option<String>) {
             (named(&format!("type {text:?} into"), &field), Some(text.to_owned()))
         }
         15 | 16 => {
-            let pressed = dice.of(&KEYS);
+            let pressed = rng.of(&KEYS);
             lab.browser.press(&[pressed]);
             (format!("press {pressed:?}"), None)
         }
         17 => {
-            let share = dice.below(100) as f64 / 100.0;
+            let share = rng.below(100) as f64 / 100.0;
             if let Some(ribbon) =
                 lab.browser.find("dialog[open]").is_none().then(|| lab.browser.find("#ribbon")).flatten()
             {
@@ -208,13 +208,13 @@ fn step(lab: &Lab, dice: &mut Dice) -> (String, Option<String>) {
             (format!("drag the playhead to {share}"), None)
         }
         18 => {
-            let (width, height) = dice.of(&SIZES);
+            let (width, height) = rng.of(&SIZES);
             lab.browser.resize(width, height);
             lab.browser.eval_async("await random.fitted()");
             (format!("resize to {width} × {height}"), None)
         }
         _ => {
-            let seconds = 1 + dice.below(8) as u32;
+            let seconds = 1 + rng.below(8) as u32;
             play(lab, seconds * 10, 100);
             (format!("wait {seconds} s"), None)
         }
@@ -226,7 +226,7 @@ fn click(lab: &Lab, control: &Value) {
     lab.browser.click_at(x, y);
 }
 
-/// Lists open outside of the page: what is chosen there is told to it.
+/// A `<select>` opens outside the page, so the choice is made by script.
 fn click_in(lab: &Lab, control: &Value, code: &str) {
     let (Some(x), Some(y)) = (control["x"].as_f64(), control["y"].as_f64()) else { return };
     lab.browser.eval(&format!("const e = document.elementFromPoint({x}, {y}).closest('select'); if (e) {{ {code} }}"));

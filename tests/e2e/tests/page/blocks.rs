@@ -1,9 +1,9 @@
-//! Diagrams of blocks in the Numbers view: built by hand, and what happens when a value makes no sense.
+//! The calculator's block diagram editor.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use ha_lab_test_support::sampling::sample_every;
 
-/// Sets a field as a person would: its value, then the event.
+/// Sets a field's value and fires its events.
 fn set(lab: &Lab, id: &str, value: &str) {
     lab.get(id).wait();
     lab.browser.eval(&format!(
@@ -13,7 +13,7 @@ fn set(lab: &Lab, id: &str, value: &str) {
     ));
 }
 
-/// Opens the Numbers view and chooses the last of the architectures.
+/// Opens the calculator and selects the block diagram, which is the last architecture.
 fn open(query: &str) -> Lab {
     let lab = Lab::open(&format!("{query}#numbers"), DESKTOP);
     compose(&lab);
@@ -46,7 +46,7 @@ fn press(lab: &Lab, key: &str, then: &str) {
 #[test]
 fn a_diagram_is_built_with_the_keyboard_alone() {
     let lab = open("?lang=en");
-    // From the application, the weakest, to the network at the end.
+    // Move from the application, which is the weakest block, to the network at the end.
     lab.browser.eval("document.querySelector(\"[data-testid='b-1']\").focus()");
     press(&lab, "\u{e014}", "b-2");
     press(&lab, "\u{e014}", "b-3");
@@ -59,7 +59,7 @@ fn a_diagram_is_built_with_the_keyboard_alone() {
     lab.wait_until("the figure falls", || text(&lab, "n-availability") < before);
     lab.wait_until("the weakest is another", || text(&lab, "b-verdict").starts_with("WAN is the weakest"));
     press(&lab, "\u{e00c}", "b-3");
-    // One beside it: the group has two, of which one is needed.
+    // Add a parallel block, which makes a group that needs one of two.
     lab.browser.eval("document.querySelector(\"[data-testid='b-beside']\").focus()");
     lab.browser.press(&["\u{e007}"]);
     lab.get("b-3-1").wait();
@@ -74,7 +74,6 @@ fn a_diagram_is_built_with_the_keyboard_alone() {
     lab.close();
 }
 
-/// A provider promises an availability and says nothing of its outages.
 #[test]
 fn an_sla_alone_gives_the_downtime_and_leaves_the_rest_open() {
     let lab = open("?lang=en");
@@ -89,7 +88,7 @@ fn an_sla_alone_gives_the_downtime_and_leaves_the_rest_open() {
 }
 
 #[test]
-fn a_bad_value_is_said_at_its_field_and_the_last_good_result_stays() {
+fn an_invalid_value_is_reported_at_its_field_and_the_last_result_stays() {
     for (language, word, empty) in [("en", "not possible", "empty"), ("zh", "超出范围", "为空")] {
         let lab = open(&format!("?lang={language}"));
         lab.get("b-3").wait();
@@ -117,9 +116,8 @@ fn a_bad_value_is_said_at_its_field_and_the_last_good_result_stays() {
     }
 }
 
-/// What was typed and makes no sense stays with its block; the block says so, and so does the page.
 #[test]
-fn a_bad_value_waits_for_its_block_to_be_looked_at_again() {
+fn an_invalid_value_stays_with_its_block() {
     let lab = open("?lang=en");
     let look = |block: &str| {
         lab.browser.eval(&format!(
@@ -141,7 +139,7 @@ fn a_bad_value_waits_for_its_block_to_be_looked_at_again() {
     lab.close();
 }
 
-/// Years of a diagram stand beside theory: the whole, and on which blocks the downtime hung.
+/// The simulation also shows which blocks caused the downtime.
 #[test]
 fn years_of_a_diagram_are_simulated_beside_theory() {
     let lab = open("?lang=en");
@@ -157,7 +155,7 @@ fn years_of_a_diagram_are_simulated_beside_theory() {
 }
 
 #[test]
-fn a_diagram_is_kept_for_the_next_visit_and_speaks_the_page_s_language_until_then() {
+fn the_example_diagram_is_translated_and_an_edited_one_is_saved() {
     let lab = open("?lang=en");
     lab.get("lang").click();
     lab.wait_until("the example is Chinese", || text(&lab, "b-table").contains("负载均衡器"));
@@ -173,7 +171,7 @@ fn a_diagram_is_kept_for_the_next_visit_and_speaks_the_page_s_language_until_the
 }
 
 #[test]
-fn a_diagram_fits_a_projector_and_a_phone_without_barriers() {
+fn a_diagram_is_accessible_and_fits_a_projector_and_a_phone() {
     for (theme, language) in sample_every(2, [("dark", "zh"), ("light", "en")]) {
         let lab = open(&format!("?lang={language}&theme={theme}"));
         lab.assert_in_view(&[

@@ -1,13 +1,13 @@
-//! A cluster: workers own shards by the manager's word, and a manager survives its leader.
+//! Clusters: shards move between workers, and the manager survives the loss of its leader.
 
 use std::fs;
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
 use ha_lab_test_support::sampling::sample_every;
 
-/// Three members, three workers, three shards, in times for the eye.
+/// Three members, three workers and three shards.
 const CLUSTER: &str = r#"{ "version": 1, "system": { "cluster": { "data": { "workers": {} } } } }"#;
-/// As much as a stage has to hold.
+/// The largest cluster that the stage has to show.
 const LARGEST: &str = r#"{ "version": 1, "clients": { "sites": 2 }, "system": { "cluster": { "members": 5,
     "data": { "workers": { "count": 8, "shards": 4 } } } } }"#;
 
@@ -44,7 +44,7 @@ fn a_workers_shards_move_and_the_manager_survives_its_leader() {
     lab.wait_until("its shard has another owner", || {
         ["1", "2"].iter().any(|worker| owned(&lab, worker).contains(&"1".to_owned()))
     });
-    lab.wait_until("the outage is taken apart", || lab.get("incident-shard").text().contains("Shard"));
+    lab.wait_until("the outage breakdown is shown", || lab.get("incident-shard").text().contains("Shard"));
     lab.wait_until("the log says who owns it", || lab.get("log").text().contains("Shard 1: the manager has made"));
     lab.shot("cluster-worker-down");
     let first = leader(&lab).expect("the manager has a leader");
@@ -68,7 +68,7 @@ fn the_largest_cluster_fits_a_projector_and_a_phone() {
         lab.assert_fits_the_width();
         lab.get("kill-1").click();
         lab.get("restart-1").wait();
-        // What is cut off at the end of its box cannot be read.
+        // Find clipped text.
         let cut = lab.browser.eval(
             "return [...document.querySelectorAll('.worker .name span, .worker .badge span, .worker .ends span, .worker .acts, .member b, \
                .member .who > span')].filter(e => e.offsetWidth > 0 && e.scrollWidth > e.clientWidth + 1 && e.clientWidth > 0)
@@ -77,7 +77,7 @@ fn the_largest_cluster_fits_a_projector_and_a_phone() {
         assert_eq!(cut, "", "cut off, {language}, {size:?}");
         if size.width > 1000 {
             let high = lab.browser.eval("return document.documentElement.scrollHeight <= innerHeight");
-            assert_eq!(high, true, "everything stands on the projector");
+            assert_eq!(high, true, "everything fits the projector");
         }
         lab.shot(&format!("cluster-largest-{language}-{}", size.width));
         lab.close();
@@ -92,7 +92,7 @@ const WIPED: &str = r#"{ "version": 1, "system": { "cluster": { "data": { "worke
         { "at_us": 2200000, "do": { "restart": { "on": { "node": 0 } } } } ] } }"#;
 
 #[test]
-fn an_operator_accepts_the_loss_of_a_shard_that_nobody_owns() {
+fn an_operator_accepts_the_loss_of_a_shard_without_an_owner() {
     let lab = open("?lang=en", DESKTOP, WIPED);
     lab.wait_until("its card says that nobody owns the shard", || {
         lab.get("node-0").text().contains("no owner: shard 1")
@@ -104,7 +104,7 @@ fn an_operator_accepts_the_loss_of_a_shard_that_nobody_owns() {
     lab.shot("cluster-loss");
     lab.get("accept-0").click();
     lab.get("tab-log").click();
-    lab.wait_until("it begins anew", || owned(&lab, "0") == ["1"]);
+    lab.wait_until("it has an owner again", || owned(&lab, "0") == ["1"]);
     lab.wait_until("the log says what it cost", || lab.get("log").text().contains("begin anew with what A has"));
     lab.close();
 }

@@ -8,7 +8,7 @@ use crate::guide::explains;
 use crate::languages::in_both;
 use crate::settings::set;
 
-/// Plays a ready scenario beside itself with the offer that is called so.
+/// Starts a comparison with the alternative of this name.
 fn compare(lab: &Lab, name: &str) {
     lab.get("what-if").click();
     lab.get("offer-0").wait();
@@ -46,7 +46,7 @@ fn synchronous_replication_saves_what_asynchronous_loses() {
         compare(&lab, name);
         lab.get("parting").wait();
         assert!(lab.get("first-difference").text().contains("00:11."), "{}", lab.get("first-difference").text());
-        // Both have been played as far as the first one was.
+        // Both runs start at the first one's time.
         lab.get("to-end").click();
         let row = |nth: usize| lab.css(&format!("[data-testid='w-figures'] tbody tr:nth-child({nth})")).text();
         let lost = (1..9).map(row).find(|row| row.starts_with("Lost writes") || row.starts_with("丢失的写入"));
@@ -75,7 +75,7 @@ fn a_machine_that_is_killed_dies_in_both_runs() {
     lab.wait_until("it is undone in both", || {
         !is_down(&lab, 1, "0") && !is_down(&lab, 2, "0") && is_down(&lab, 2, "1")
     });
-    // Either of the two goes on alone.
+    // Keep only the second run.
     lab.get("keep-2").click();
     lab.get("run-2").wait_gone();
     lab.wait_until("it is the same run", || lab.machines("[data-testid='node-1'][data-state='down']").len() == 1);
@@ -109,7 +109,7 @@ fn a_reload_the_back_button_and_a_link_keep_the_comparison() {
 }
 
 #[test]
-fn a_hundred_worlds_are_played_in_the_background() {
+fn a_hundred_seeds_run_in_the_background() {
     let lab = Lab::open("?lang=en&scenario=async-loss&at=5s", DESKTOP);
     compare(&lab, "Replication: Synchronous");
     lab.get("worlds-start").click();
@@ -124,12 +124,12 @@ fn a_hundred_worlds_are_played_in_the_background() {
             assert!(said.to_lowercase().contains(what), "{measure}: {said}");
         }
     });
-    lab.assert_accessible("many worlds");
+    lab.assert_accessible("many seeds");
     lab.close();
 }
 
 #[test]
-fn on_a_phone_the_runs_stand_one_below_the_other() {
+fn on_a_phone_the_runs_are_stacked() {
     let lab = Lab::open("?lang=zh&scenario=async-loss&at=20s", PHONE);
     compare(&lab, "复制：同步");
     lab.assert_fits_the_width();
@@ -143,7 +143,7 @@ fn on_a_phone_the_runs_stand_one_below_the_other() {
 }
 
 #[test]
-fn outages_of_one_run_stand_under_one_another_with_their_phases_aligned() {
+fn the_outages_of_a_run_are_listed_with_aligned_phases() {
     let lab = Lab::open("?lang=en&scenario=failback&at=55s", DESKTOP);
     lab.get("compare-outages").click();
     lab.get("outages").wait();
@@ -168,7 +168,7 @@ fn outages_of_one_run_stand_under_one_another_with_their_phases_aligned() {
 }
 
 #[test]
-fn any_setting_and_any_ready_scenario_of_the_same_system_can_stand_beside_a_run() {
+fn a_run_can_be_compared_with_any_setting_or_built_in_scenario_of_its_system() {
     let lab = Lab::open("?lang=en&scenario=crash&at=2s", DESKTOP);
     let cards = |run: usize| lab.browser.find_all(&format!("[data-testid='run-{run}'] [data-role='standby']")).len();
     in_both(&lab, ["The master crashes", "主节点崩溃"], |title| {

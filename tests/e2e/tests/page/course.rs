@@ -1,15 +1,15 @@
-//! The course: chapters that are fetched, read, remembered, and decided by programs of the reader's own.
+//! The course: chapters, saved progress, readers' programs and challenges.
 
 use ha_lab_e2e::server::POLICY;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 use crate::settings::set;
 
-/// Its place among the speeds.
+/// The index of the 10× speed.
 const TENFOLD: usize = 12;
 
 #[test]
-fn a_chapter_asks_before_it_shows_and_is_remembered() {
+fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("course-open").click();
     lab.get("chapter-1-availability").click();
@@ -19,7 +19,7 @@ fn a_chapter_asks_before_it_shows_and_is_remembered() {
     assert!(lab.get("lesson-text").text().contains("One machine answers all requests."));
     lab.get("lesson-next").click();
     lab.get("lesson-next").click();
-    lab.wait_until("who has nothing to say plays on", || {
+    lab.wait_until("the question can be skipped", || {
         lab.get("lesson-text").text().contains("This time without service is an outage")
     });
     lab.get("lesson-next").click();
@@ -31,7 +31,7 @@ fn a_chapter_asks_before_it_shows_and_is_remembered() {
         lab.get("lesson-text").is_shown() && lab.get("lesson-text").text().contains("平均正常工作一分钟")
     });
     lab.get("course-open").click();
-    // The dialog is drawn before it opens, and what nobody sees yet has no text.
+    // The dialog is rendered before it opens, and hidden elements have no text.
     assert!(lab.get("chapter-1-availability").wait().text().contains("已读 3 / 10 节"));
     lab.assert_accessible("the chapters to choose from");
     lab.close();
@@ -50,7 +50,7 @@ fn a_famous_outage_fits_a_phone() {
 }
 
 #[test]
-fn etcd_and_zookeeper_stand_side_by_side_until_the_chapter_goes_on() {
+fn etcd_and_zookeeper_run_side_by_side_until_the_next_step() {
     let lab = Lab::open("?lang=en&lesson=3-clusters&step=4", DESKTOP);
     assert!(lab.get("run-2").wait().text().contains("ZooKeeper"));
     lab.assert_in_view(&["lesson-table", "lesson-next"]);
@@ -60,9 +60,9 @@ fn etcd_and_zookeeper_stand_side_by_side_until_the_chapter_goes_on() {
     lab.close();
 }
 
-/// Each version of the program repairs what the last run broke.
+/// Each version of the program fixes the failure of the previous one.
 #[test]
-fn programs_decide_who_is_master_and_are_changed() {
+fn programs_choose_the_master_and_can_be_edited() {
     let lab = Lab::open("?lang=en&lesson=5-code&step=2", DESKTOP);
     // Machines are numbered: 0 is A.
     let runs = |what: &str, master: &str| {
@@ -89,7 +89,7 @@ fn programs_decide_who_is_master_and_are_changed() {
 
     lab.visit("?lang=en&lesson=5-code&step=5");
     lab.wait_until("a cable will break", || lab.get("lesson-step").text().starts_with("Step 5"));
-    runs("who asks both standbys leaves it alone", "0");
+    runs("a program that asks both standbys leaves it alone", "0");
 
     lab.get("program-text").type_text("function look() { nobody.knows() }");
     lab.get("program-run").click();
@@ -141,9 +141,9 @@ fn programs_that_a_policy_blocks_name_the_missing_directive() {
     run_until_error(&lab, "worker-src 'self' data:");
 }
 
-/// One proxy is one door. Who is told so opens a second one, and the judge is content.
+/// A single proxy is a single point of failure, and a second one solves the challenge.
 #[test]
-fn a_challenge_is_judged_looked_at_mended_and_solved() {
+fn a_challenge_is_checked_inspected_fixed_and_solved() {
     let lab = Lab::open("?lang=en&lesson=8-challenges&step=4", DESKTOP);
     let judged = |what: &str| {
         lab.get("judge").wait();
@@ -152,7 +152,7 @@ fn a_challenge_is_judged_looked_at_mended_and_solved() {
     };
     judged("Not yet: it is missed in 100 of 100 runs.");
     lab.get("worst").click();
-    lab.wait_until("the worst run stands at its end", || lab.clock() > 50.0);
+    lab.wait_until("the worst run is at its end", || lab.clock() > 50.0);
     lab.get("change-system").click();
     lab.get("page-Router").click();
     set(&lab, "-router-proxy-proxies", "2");

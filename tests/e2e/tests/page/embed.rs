@@ -1,4 +1,4 @@
-//! The lab in other people's pages: small frames, `<ha-lab>`, strict policies, frames without an origin, files on a disk.
+//! Embedding: small frames, `<ha-lab>`, strict policies, sandboxed frames and `file:` URLs.
 
 use std::fs;
 
@@ -10,14 +10,14 @@ use ha_lab_serve::{Body, Server, folder};
 use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
-/// Somebody's page, with the lab of the same host in `lab/`.
+/// Serves a host page, with the lab in `lab/`.
 fn host(page: &str) -> Server {
     let (page, lab) = (page.to_owned(), folder(page_folder()));
     Server::start(0, move |request| match request.path {
         "index.html" => Some(Body { bytes: page.clone().into_bytes().into(), is_gzip: false }),
-        // Some hosts answer without the slash at the end of a folder.
+        // Some hosts serve a folder without its trailing slash.
         "lab" => lab(ha_lab_serve::Request { path: "index.html", ..request }),
-        // The same page, as a host with a strict policy has it.
+        // The lab under a strict content security policy.
         "lab/strict.html" => {
             let page = fs::read_to_string(page_folder().join("index.html")).ok()?;
             Some(Body { bytes: with_policy(POLICY, &page).into_bytes().into(), is_gzip: false })
@@ -38,7 +38,7 @@ fn visitor(server: &Server, size: Size) -> Browser {
     browser
 }
 
-/// Waits until an expression in the page is true, and gives it.
+/// Waits until a JavaScript expression is neither null nor false, and returns its value.
 fn until(browser: &Browser, what: &str, code: &str) -> Value {
     let start = std::time::Instant::now();
     while start.elapsed().as_secs() < 120 {
@@ -50,10 +50,10 @@ fn until(browser: &Browser, what: &str, code: &str) -> Value {
     }
     let picture = repository().join("target/failed-embed.png");
     fs::write(&picture, browser.screenshot()).expect("a picture");
-    panic!("waited in vain until {what}: {}\n{}", picture.display(), browser.errors().join("\n"));
+    panic!("timed out waiting until {what}: {}\n{}", picture.display(), browser.errors().join("\n"));
 }
 
-/// Goes into a frame; `frame` is an expression that finds it.
+/// Switches to the frame that the expression `frame` returns.
 fn enter(browser: &Browser, frame: &str) {
     let frame = browser.eval(&format!("return {frame}"));
     browser.command("POST", "/frame", &json!({ "id": frame })).expect("there is a frame");
@@ -64,10 +64,10 @@ fn leave(browser: &Browser) {
 }
 
 const READY: &str = "document.querySelector(\"html[data-ready='1']:not([data-part]) [data-testid='play']\") !== null";
-const CLOCK_STANDS: &str = "document.querySelector(\"[data-testid='play']\").getAttribute('aria-pressed') === 'false'";
+const IS_PAUSED: &str = "document.querySelector(\"[data-testid='play']\").getAttribute('aria-pressed') === 'false'";
 
 #[test]
-fn a_small_frame_shows_the_stage_one_figure_play_and_kill() {
+fn a_small_frame_shows_the_stage_the_availability_play_and_kill() {
     for (width, height) in sample_every(4, [(640, 400), (800, 450), (1280, 720), (375, 480), (320, 400)]) {
         let lab = Lab::open("?embed&lang=en", Size { width, height });
         let master = lab.master();
@@ -100,7 +100,7 @@ fn the_tab_key_leads_through_a_small_frame_in_a_few_steps() {
 }
 
 #[test]
-fn the_full_lab_goes_on_at_the_same_moment() {
+fn the_full_lab_continues_at_the_same_time() {
     let lab = Lab::open("?embed&lang=en&scenario=crash&start=3s", FRAME);
     lab.get("full").click();
     lab.wait_until("there is another tab", || {
@@ -116,7 +116,7 @@ fn the_full_lab_goes_on_at_the_same_moment() {
 }
 
 #[test]
-fn an_element_takes_orders_and_tells_what_happens() {
+fn an_element_takes_commands_and_emits_events() {
     let page = "<!doctype html><html lang=zh><title>t</title><script src=lab/ha-lab.js></script>
         <ha-lab id=a title='<b>\"x'></ha-lab><ha-lab id=b scenario='\"><img src=x onerror=window.bad=1>' theme=dark></ha-lab>
         <script>window.told = []; for (const event of ['ready', 'failover', 'outage', 'availability', 'end', 'refused'])
@@ -141,7 +141,7 @@ fn an_element_takes_orders_and_tells_what_happens() {
     );
     assert_eq!(browser.eval("return window.bad ?? null"), Value::Null, "what is typed stays text");
 
-    // A page that is not the one around is not heard.
+    // Messages from any window but the parent are ignored.
     enter(&browser, "a.shadowRoot.querySelector('iframe')");
     assert_eq!(
         browser.eval("const is = document.documentElement; return [is.lang, is.dataset.theme, is.dataset.frame]"),
@@ -150,11 +150,11 @@ fn an_element_takes_orders_and_tells_what_happens() {
     );
     browser.eval("window.postMessage({ 'ha-lab': 1, do: 'pause' }, '*')");
     std::thread::sleep(std::time::Duration::from_millis(500));
-    assert_eq!(browser.eval(&format!("return {CLOCK_STANDS}")), false, "it has obeyed a stranger");
+    assert_eq!(browser.eval(&format!("return {IS_PAUSED}")), false, "it has obeyed a stranger");
     leave(&browser);
     browser.eval("a.pause(); document.documentElement.lang = 'en'; document.body.style.color = '#eee'");
     enter(&browser, "a.shadowRoot.querySelector('iframe')");
-    until(&browser, "it stands still", CLOCK_STANDS);
+    until(&browser, "it stands still", IS_PAUSED);
     until(
         &browser,
         "it looks like the page",
@@ -184,7 +184,7 @@ fn a_strict_policy_changes_nothing() {
         until(&browser, "it is ready", READY);
         let placed = "new Set([...document.querySelectorAll('.node')].map(e => e.getBoundingClientRect().x)).size > 2";
         until(&browser, "the machines stand where they belong", placed);
-        // The one refused line only adds a slash where a host leaves it out.
+        // The policy blocks one inline script, which only adds a missing trailing slash.
         let complaints = browser.errors();
         assert!(complaints.len() <= 1, "{}", complaints.join("\n"));
     }
@@ -200,7 +200,7 @@ fn it_runs_without_an_origin_without_a_host_and_without_a_slash() {
     until(&browser, "it runs in a sandbox", READY);
     let index = page_folder().join("index.html").canonicalize().expect("the page is built");
     for address in [format!("file://{}?embed", index.display()), format!("{}lab?embed", server.url())] {
-        // If the browser does not show it, the page before it would still be there, and ready.
+        // If the navigation fails, the previous page must not pass for this one.
         browser.goto("about:blank");
         browser.goto(&address);
         until(&browser, &format!("{address} runs"), READY);
@@ -208,7 +208,7 @@ fn it_runs_without_an_origin_without_a_host_and_without_a_slash() {
 }
 
 #[test]
-fn nobody_misses_what_happens_out_of_sight() {
+fn a_frame_plays_only_while_it_is_visible() {
     let page = "<!doctype html><html lang=en><title>t</title><div style='height:3000px'>above</div>
         <iframe src='lab/?embed&autoplay&lang=en' width=640 height=400></iframe>";
     let server = host(page);
@@ -223,7 +223,7 @@ fn nobody_misses_what_happens_out_of_sight() {
     browser.eval("scrollTo(0, 3000)");
     until(&browser, "it plays once it is seen", &format!("{number} !== {before}"));
 
-    // The wheel turns the page, and after a click the keys are the page's again.
+    // The wheel scrolls the host page, which also gets the keys back after a click.
     browser.eval("window.keys = []; addEventListener('keydown', (e) => keys.push(e.key))");
     let top =
         browser.eval("return document.querySelector('iframe').getBoundingClientRect().top").as_f64().expect("a number");
@@ -256,7 +256,7 @@ fn an_element_plays_seeks_and_loads() {
     };
     assert_eq!(until(&browser, "it is ready", "told.ready[0]?.at_s"), 4.0);
     says(".transport .end", "77");
-    // Thirty years away: it still listens on its way there.
+    // The lab must keep answering during a seek of thirty years.
     browser.eval("a.seek(1e9); a.seek(-1)");
     until(&browser, "it answers", "told.refused.length === 1");
     browser.eval("a.load({ start: 1.125 }); a.seek(20); a.kill(); a.seek(30); a.pause()");
@@ -275,7 +275,7 @@ fn an_element_plays_seeks_and_loads() {
 }
 
 #[test]
-fn a_bare_clip_loops_and_paper_leads_to_its_moment() {
+fn a_bare_clip_loops_and_prints_as_a_link() {
     let server = element("scenario=crash start=2s end=2.2s controls=none autoplay loop");
     let browser = visitor(&server, DESKTOP);
     until(&browser, "it has ended twice", "told.end.length > 1");
@@ -311,7 +311,7 @@ fn the_script_has_at_most_5_kb() {
 }
 
 #[test]
-fn a_page_of_another_origin_than_was_named_is_neither_heard_nor_told() {
+fn only_the_named_origin_can_send_commands_and_receive_events() {
     let other = host("");
     let named = other.url().trim_end_matches('/').to_owned();
     let server = host(&format!(
@@ -320,7 +320,7 @@ fn a_page_of_another_origin_than_was_named_is_neither_heard_nor_told() {
     ));
     let browser = visitor(&server, DESKTOP);
     let bar = "a.contentDocument.querySelector('[data-ready]:not([data-part]) [data-testid=play]')";
-    // The lab's listener was there first, so it has had its turn when this one has.
+    // The lab's listener was added first, so it has run by the time this one does.
     let obeys = || {
         browser.eval_async(&format!(
             "const frame = a.contentWindow, drawn = () => new Promise(done => frame.requestAnimationFrame(done));
@@ -337,7 +337,7 @@ fn a_page_of_another_origin_than_was_named_is_neither_heard_nor_told() {
     browser.eval("a.src = 'lab/?embed&origin=' + location.origin");
     until(&browser, "the page that was named is told", "told > 0");
     assert_eq!(obeys(), "true");
-    // Browsers report the messages that they did not deliver.
+    // Discard the browser's reports of undelivered messages.
     browser.errors();
 }
 

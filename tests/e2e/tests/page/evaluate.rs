@@ -1,4 +1,4 @@
-//! A real system evaluated: from the list of its incidents to its figures, and into the lab.
+//! The Evaluate and Choose pages.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
@@ -12,7 +12,7 @@ fn write(lab: &Lab, list: &str) {
 }
 
 #[test]
-fn a_list_of_incidents_leads_to_figures_and_into_the_lab() {
+fn a_list_of_incidents_gives_metrics_and_links_to_the_lab() {
     for (language, minutes) in [("en", "min"), ("zh", "分钟")] {
         let lab = Lab::open(&format!("?lang={language}#numbers"), DESKTOP);
         lab.get("part-evaluate").click();
@@ -26,7 +26,7 @@ fn a_list_of_incidents_leads_to_figures_and_into_the_lab() {
         lab.browser.resize(PHONE.width, PHONE.height);
         lab.assert_fits_the_width();
         lab.browser.resize(DESKTOP.width, DESKTOP.height);
-        // The figures go on into the formulas, and a cause into the lab.
+        // The metrics link to the calculator, and a cause links to a scenario.
         lab.get("e-compute").click();
         lab.get("n-availability").wait();
         lab.get("part-evaluate").click();
@@ -38,9 +38,9 @@ fn a_list_of_incidents_leads_to_figures_and_into_the_lab() {
 }
 
 #[test]
-fn what_can_mean_two_days_is_asked_and_a_file_opens() {
+fn an_ambiguous_date_is_queried_and_a_file_opens() {
     let lab = Lab::open("?lang=en#evaluate", DESKTOP);
-    // Without a list, the objective alone has its budget and its alerts.
+    // The error budget and the alerts need only the objective.
     assert!(lab.get("e-allowed").wait().text().starts_with("43.2"));
     assert!(lab.get("e-alerts").text().contains("14.4"));
     write(&lab, "start,minutes\n05/03/2024,10\n");
@@ -48,7 +48,7 @@ fn what_can_mean_two_days_is_asked_and_a_file_opens() {
     assert_eq!(lab.get("e-order-0").text(), "2024-03-05");
     lab.get("e-order-0").click();
     lab.get("e-availability").wait();
-    // Western letters, titles above, semicolons.
+    // A file in Latin-1, with a title line and semicolons.
     let path = std::env::temp_dir().join(format!("ha-lab-{}-incidents.csv", std::process::id()));
     std::fs::write(&path, b"Ausf\xe4lle\nBegan;Resolved;Cause\n05.03.2024 10:00;05.03.2024 11:00;<b>K\xfchlung</b>\n")
         .expect("a file");
@@ -81,11 +81,11 @@ fn the_columns_in_use_are_shown_and_can_be_changed() {
 }
 
 #[test]
-fn designs_are_played_before_they_are_proposed() {
+fn designs_are_simulated_before_they_are_proposed() {
     let lab = Lab::open("?lang=zh#choose", DESKTOP);
     lab.css("[data-testid='c-backwards'] .term").wait();
     lab.get("c-play").click();
-    // On a busy machine all of them take longer than anybody waits for one thing.
+    // On a busy machine, all designs together would exceed the timeout of one wait.
     let played = || {
         let share = "const bar = document.querySelector('.c-result progress'); return bar ? bar.value / bar.max : 1";
         lab.browser.eval(share).as_f64().unwrap_or_default()

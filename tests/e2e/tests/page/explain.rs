@@ -1,4 +1,4 @@
-//! "What is going on?": a moment in words, and the code of a step.
+//! "What is going on?": the explanation of the current state, and the code of a step.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 
@@ -19,7 +19,7 @@ fn a_moment_is_explained_in_both_languages() {
 
         lab.visit(&format!("?scenario=crash&at=20s&lang={language}"));
         lab.get("tab-node").click();
-        // The lab is ready before it has played up to there.
+        // The lab is ready before it has reached that time.
         lab.wait_until("a standby has taken over", || lab.master_now().is_some_and(|now| now != "0"));
         let new = lab.master();
         lab.get(&format!("node-{new}")).click();
@@ -41,7 +41,7 @@ fn a_moment_is_explained_in_both_languages() {
 #[test]
 fn the_explanation_is_whole_on_a_crowded_stage() {
     let lab = Lab::start(DESKTOP);
-    // The second has an alarm too, the third a name server in the corner.
+    // The second scenario also shows an alarm, and the third a DNS server.
     for (moment, ends) in [
         ("worker-crash&at=13s", ["answered again", "恢复响应"]),
         ("majority-loss&at=25s", ["refuses", "认定"]),
@@ -61,7 +61,7 @@ fn the_explanation_is_whole_on_a_crowded_stage() {
 }
 
 #[test]
-fn a_members_state_machine_and_its_reasons_are_in_sight_once_the_tab_is_raised() {
+fn expanding_the_tab_shows_a_members_state_diagram_and_reasons() {
     let lab = Lab::open("?scenario=leader-crash&at=11s&lang=en", DESKTOP);
     lab.wait_until("it is there", || lab.clock() >= 11.0);
     lab.get("node-1").click();
@@ -81,7 +81,7 @@ fn a_members_state_machine_and_its_reasons_are_in_sight_once_the_tab_is_raised()
 }
 
 #[test]
-fn every_site_says_why_it_waits_and_a_step_names_its_condition() {
+fn every_client_group_says_why_it_waits_and_a_step_names_its_condition() {
     let lab = Lab::open("?scenario=crash&at=14s&lang=en", DESKTOP);
     let said = [["which is down", "suspects", "3 heartbeats missed"], ["已宕机", "怀疑", "错过 3 次心跳"]];
     lab.wait_until("it is there", || lab.clock() >= 14.0);

@@ -1,4 +1,4 @@
-//! Files that a person opens.
+//! Opening invalid scenario files.
 
 use std::fs;
 
@@ -35,7 +35,7 @@ fn a_wrong_field_is_named_by_its_path() {
 }
 
 #[test]
-fn a_file_that_is_no_text_is_refused() {
+fn a_binary_file_is_refused() {
     let lab = Lab::open("?lang=en", DESKTOP);
     open(&lab, "noise.json", "\u{0}\u{1}\u{fffd}");
     lab.get("error-box").wait();

@@ -1,4 +1,4 @@
-//! Words that explain themselves, scenarios that are found by what people ask, and the way on.
+//! The glossary, the scenario search and the suggestions.
 
 use std::cmp::Ordering;
 
@@ -8,10 +8,10 @@ use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 use crate::languages::in_both;
 
-/// A term on the panel; they come as soon as the page knows which ones there are.
+/// A glossary term on the panel. Terms appear once the glossary has loaded.
 const TERM: &str = ".tiles .term";
 
-/// The first term in this part of the page opens its card, which is closed again.
+/// Asserts that the first term in this part of the page opens its card, and closes the card.
 pub fn explains(lab: &Lab, part: &str) {
     lab.css(&format!("[data-testid='{part}'] .term")).click();
     lab.get("word").wait();
@@ -24,7 +24,7 @@ fn a_term_explains_itself_to_a_mouse_a_finger_and_the_keyboard() {
     for (size, query) in [(DESKTOP, "?lang=en"), (PHONE, "?lang=zh")] {
         let lab = Lab::open(query, size);
         lab.css(TERM).wait();
-        // On a phone the time may lie above it.
+        // On a phone, the playback controls may cover it.
         lab.browser.eval(&format!("document.querySelector('{TERM}').scrollIntoView({{ block: 'center' }})"));
         lab.css(TERM).click();
         lab.get("word").wait();
@@ -102,7 +102,7 @@ fn scenarios_are_found_by_a_symptom_in_the_other_language() {
         lab.get("preset-split-brain").click();
         lab.wait_until("it plays", || lab.css("h1").text().starts_with(title));
     });
-    // Whoever has watched it is told what comes next.
+    // The end of a scenario suggests the next one.
     lab.visit("?lang=en&scenario=split-brain&at=59s");
     lab.get("play").click();
     in_both(&lab, ["Split brain prevented", "防住脑裂"], |next| {
@@ -113,9 +113,9 @@ fn scenarios_are_found_by_a_symptom_in_the_other_language() {
     lab.close();
 }
 
-/// With the focus on the button that closes it, a space would close the dialog, and the letters after it break machines.
+/// If the close button had the focus, a space would close the dialog, and the next letters would inject faults.
 #[test]
-fn who_opens_a_search_can_type_at_once() {
+fn a_search_field_has_the_focus_when_it_opens() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let has_focus = |id: &str| lab.browser.eval("return document.activeElement.dataset.testid") == id;
     lab.get("scenario-open").click();
@@ -155,7 +155,7 @@ fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
     assert!(lab.get("lesson-text").text().contains("A is the master"));
     assert!(!lab.get("way-on").is_shown());
     let step = || number(&lab.get("lesson-step").text()).map_or(0, |step| step as usize);
-    // The step, how many masters its stage has, and what it says.
+    // The step, its number of masters, and its text.
     let stations = [
         (1, 1, ["A is the master", "A 是主节点"]),
         (5, 2, ["Split brain", "这就是脑裂"]),
@@ -164,7 +164,7 @@ fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
     ];
     for (station, masters, said) in stations {
         lab.wait_until("the path leads there", || {
-            // A step that plays may arrive by itself just before the key that was to cut it short.
+            // A playing step may end just before the key that was meant to skip it.
             match step().cmp(&station) {
                 Ordering::Less => lab.browser.press(&[key::PAGE_DOWN]),
                 Ordering::Equal if !lab.is_playing() => return true,

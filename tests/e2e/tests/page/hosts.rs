@@ -1,4 +1,4 @@
-//! The lab inside a real book, a real manual and a real talk, as `docs/embedding.md` says. `./dev e2e` builds them.
+//! The lab embedded in mdBook, Sphinx and reveal.js, as `docs/embedding.md` describes. `./dev e2e` builds the sites.
 
 use std::env;
 use std::path::PathBuf;
@@ -11,11 +11,11 @@ use ha_lab_serve::{Server, folder};
 
 const LAB: &str = "document.querySelector('ha-lab')";
 
-/// The policy of the page around. The nonce is for the scripts that mdBook and the deck have in their pages.
+/// The host page's content security policy. The nonce is for the inline scripts of mdBook and the slides.
 const AROUND: &str = "default-src 'none'; script-src 'self' 'nonce-host'; style-src 'self'; img-src 'self' data:; \
     font-src 'self' data:; frame-src 'self'";
 
-/// Opens what was built from `tests/hosts/NAME`; the host's pages and the lab's have their policies.
+/// Serves the site built from `tests/hosts/NAME`, with the host's policy and the lab's.
 fn open(name: &str) -> (Browser, Server) {
     let hosts =
         env::var_os("HA_LAB_HOSTS").map(PathBuf::from).expect("./dev e2e builds the hosts and says where they are");
@@ -48,10 +48,10 @@ fn until(browser: &Browser, what: &str, code: &str) {
         }
         ha_lab_browser::pace::poll_delay(browser, start);
     }
-    panic!("waited in vain until {what}\n{}", browser.errors().join("\n"));
+    panic!("timed out waiting until {what}\n{}", browser.errors().join("\n"));
 }
 
-/// Both policies are in force, and the element has its styles all the same.
+/// Asserts that both policies are in force, and that the element is still styled.
 fn assert_strict(browser: &Browser) {
     let found = browser.eval(&format!(
         "const frame = {LAB}.shadowRoot.querySelector('iframe');
@@ -105,13 +105,13 @@ fn in_a_manual_of_sphinx() {
 fn in_a_talk_with_reveal_js() {
     let (browser, server) = open("reveal");
     browser.goto(&server.url());
-    // Firefox gives each script of a test names of its own: what the next one wants to read belongs to the window.
+    // Firefox gives each test script its own scope, so shared values go on `window`.
     browser.eval(&format!(
         "for (const event of ['ready', 'availability']) {LAB}.addEventListener(event, (e) => {{ window.at = e.detail.at_s }})"
     ));
     until(&browser, "it is there before its slide", "window.at >= 0");
     std::thread::sleep(std::time::Duration::from_secs(5));
-    // Where it begins, messages are under way.
+    // The run starts at a time with messages in flight.
     assert_eq!(browser.eval("return window.at <= 2"), true, "it plays before its slide is shown");
     browser.press(&[key::RIGHT]);
     until(&browser, "it plays on its slide", "window.at > 2.5");

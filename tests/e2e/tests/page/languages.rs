@@ -1,4 +1,4 @@
-//! English and Chinese, at any time, remembered.
+//! Switching between English and Chinese.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 
@@ -6,7 +6,7 @@ fn has_chinese(text: &str) -> bool {
     text.chars().any(|letter| ('\u{4e00}'..='\u{9fff}').contains(&letter))
 }
 
-/// Checks an English page with the first of these, and the same page in Chinese with the second.
+/// Checks the English page with the first value, and then the Chinese page with the second.
 pub fn in_both<T>(lab: &Lab, [english, chinese]: [T; 2], check: impl Fn(T)) {
     check(english);
     lab.get("lang").click();
@@ -20,7 +20,7 @@ fn the_language_changes_everywhere_and_is_remembered() {
     lab.get("stage").wait();
     let language = || lab.css("html").attribute("lang").unwrap_or_default();
     assert!(language().starts_with("en"));
-    // The switch names the other language in its own letters, so it does not count.
+    // The language switch names the other language, so it is left out.
     let page = || {
         let code = "const copy = document.body.cloneNode(true);
             copy.querySelectorAll(\"[data-testid='lang'], [lang], script, noscript\").forEach(e => e.remove());

@@ -1,4 +1,4 @@
-//! A projector and a phone.
+//! The layout on projectors, phones and zoomed windows.
 
 use ha_lab_e2e::lab::number;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
@@ -28,10 +28,10 @@ fn a_projector_shows_everything_without_scrolling() {
 }
 
 #[test]
-fn an_enlarged_page_keeps_the_transport_and_the_figures_in_sight() {
+fn a_zoomed_page_keeps_the_controls_and_the_metrics_visible() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
-    // 1280 × 720 at 125, 150, 175 and 200 %, and a frame in somebody's page.
+    // 1280 × 720 at a zoom of 125, 150, 175 and 200%, and an embedded frame.
     for (width, height) in [(1024, 576), (853, 480), (731, 411), (640, 360), (800, 450)] {
         for _ in 0..2 {
             lab.browser.resize(width, height);
@@ -74,7 +74,7 @@ fn the_theme_can_be_switched_and_is_remembered() {
     lab.close();
 }
 
-/// Whether both ends of an element are in sight, and nothing lies on them.
+/// Whether the top and bottom of an element are visible and not covered.
 fn is_seen_whole(lab: &Lab, id: &str) -> bool {
     let code = format!(
         "const one = document.querySelector(\"[data-testid='{id}']\"), r = one.getBoundingClientRect();
@@ -104,7 +104,7 @@ fn a_phone_has_the_whole_legend_and_the_explanation_beside_the_machines() {
         lab.wait_until("the moment is explained", || lab.get("explain").text().contains(down));
         let dead = format!("node-{}", lab.machines("[data-state='down']")[0]);
         assert!(is_seen_whole(&lab, "explain") && is_seen_whole(&lab, &dead), "without scrolling");
-        // The manager's members stand lowest.
+        // The manager's members are at the bottom.
         lab.browser.eval("scrollTo(0, 150)");
         for machine in lab.machines("") {
             assert!(is_seen_whole(&lab, &format!("node-{machine}")), "machine {machine}");

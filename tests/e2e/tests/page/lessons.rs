@@ -1,4 +1,4 @@
-//! Lessons: played, made and saved, presented in two windows, and voted on.
+//! Lessons: playing, editing, saving, presenting in two windows, polls and printing.
 
 use std::fs;
 
@@ -48,7 +48,7 @@ fn a_lesson_fits_a_phone() {
 }
 
 #[test]
-fn moments_are_collected_saved_as_a_file_and_played_from_it() {
+fn snapshots_are_saved_as_a_lesson_file_and_played_from_it() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     lab.pause();
@@ -62,7 +62,7 @@ fn moments_are_collected_saved_as_a_file_and_played_from_it() {
     lab.get("maker-text-1-en").type_text("<b>A standby</b> has taken over.");
     lab.get("maker-title-en").type_text("A quiet night");
 
-    // What a browser would put into the folder for downloads.
+    // Capture the download.
     lab.browser.eval(
         "HTMLAnchorElement.prototype.click = function () {
            window.saved = [this.download, decodeURIComponent(this.href.slice(this.href.indexOf(',') + 1))];
@@ -118,7 +118,7 @@ fn two_windows_show_the_same_trace_after_a_kill_and_a_reload() {
     lab.get("speaker").wait();
     assert!(lab.get("notes").text().contains("two groups of clients"));
     assert!(lab.get("up-next").text().contains("What will node B do?"));
-    same("both stand at the first step");
+    same("both are at the first step");
     go_to(&speaker);
     lab.get(&format!("kill-{}", lab.master())).click();
     lab.get("play").click();
@@ -127,7 +127,7 @@ fn two_windows_show_the_same_trace_after_a_kill_and_a_reload() {
     same("both have seen the same kill");
     lab.visit("?lang=en");
     lab.get("hall").wait();
-    same("the hall has caught up after a reload");
+    same("the audience window has caught up after a reload");
 
     lab.browser.press(&[key::PAGE_DOWN]);
     lab.get("question").wait();
@@ -152,7 +152,7 @@ fn two_windows_show_the_same_trace_after_a_kill_and_a_reload() {
 }
 
 #[test]
-fn a_phone_shows_its_letter_without_the_program() {
+fn the_voting_page_loads_no_webassembly() {
     let lab = Lab::start(PHONE);
     lab.browser.goto(&format!("{}?vote", lab.url()));
     lab.css("nav a[href='#c']").click();
@@ -166,7 +166,7 @@ fn a_phone_shows_its_letter_without_the_program() {
 }
 
 #[test]
-fn paper_for_the_lecturer_has_what_the_runs_answer() {
+fn the_lecturers_handout_has_the_answers_of_the_runs() {
     let lab = Lab::open("?lang=en&lesson=3-clusters", DESKTOP);
     lab.get("lesson-print").click();
     let right = || lab.browser.eval("return document.querySelectorAll('.p-ask li.yes').length").as_u64();
@@ -180,7 +180,7 @@ fn paper_for_the_lecturer_has_what_the_runs_answer() {
 }
 
 #[test]
-fn paper_for_students_keeps_the_answers_to_itself() {
+fn the_students_handout_omits_the_answers() {
     let lab = Lab::open("?lang=en&lesson=who-may-write", DESKTOP);
     lab.get("lesson-print").click();
     let paper = || lab.get("hand-out").text();
@@ -194,7 +194,7 @@ fn paper_for_students_keeps_the_answers_to_itself() {
     lab.close();
 }
 
-/// The words on the stage that nobody in the last row can read: smaller than 24 pixels, or cut off.
+/// Lists the texts on the stage that are smaller than 24 pixels or clipped.
 const ILLEGIBLE: &str = "
     const picture = document.querySelector('.picture'), found = new Set();
     const scale = picture.getBoundingClientRect().width / picture.offsetWidth;
@@ -217,7 +217,7 @@ const ILLEGIBLE: &str = "
     return [...found].join(', ');";
 
 #[test]
-fn every_word_on_the_stage_of_a_hall_can_be_read_from_the_last_row() {
+fn all_text_in_the_audience_window_is_large_and_unclipped() {
     let lab = Lab::start(Size { width: 1920, height: 1080 });
     let scenarios = ["crash", "redis-sentinel", "worker-crash", "majority-loss", "shared-storage", "herd-effect"];
     let cases = scenarios.into_iter().flat_map(|scenario| [(scenario, "en"), (scenario, "zh")]);

@@ -1,4 +1,4 @@
-//! A link is a moment: the address bar holds it, and whoever opens it sees the same.
+//! Links: the address bar holds a snapshot of the run, and opening it restores that snapshot.
 
 use std::process::Command;
 use std::{env, fs};
@@ -9,7 +9,7 @@ use ha_lab_e2e::{DESKTOP, Lab};
 use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
-/// A moment as the end of an address.
+/// Encodes a snapshot as a URL fragment.
 pub fn packed(browser: &Browser, moment: &Value) -> String {
     let word = browser.eval_async(&format!(
         "const stream = new Blob([JSON.stringify({moment})]).stream().pipeThrough(new CompressionStream('deflate-raw'));
@@ -18,7 +18,7 @@ pub fn packed(browser: &Browser, moment: &Value) -> String {
     format!("#m=1.{}", word.as_str().expect("a word").replace('+', "-").replace('/', "_").replace('=', ""))
 }
 
-/// The moment in a link.
+/// Decodes the snapshot in a link.
 fn unpacked(lab: &Lab, link: &str) -> Value {
     let Some((_, word)) = link.split_once("#m=1.") else { return Value::Null };
     lab.browser.eval_async(&format!(
@@ -28,7 +28,7 @@ fn unpacked(lab: &Lab, link: &str) -> Value {
     ))
 }
 
-/// Follows a link that says nothing of what is shown; gives the moment that the page writes when it is there.
+/// Opens a link that has no view state, and returns the snapshot that the page then writes to the address bar.
 pub fn follow(lab: &Lab, link: &str) -> Value {
     lab.browser.eval(&format!("location.hash = '{link}'"));
     lab.wait_until("the page has written its own link", || !address(lab).ends_with(link));
@@ -46,7 +46,7 @@ fn address(lab: &Lab) -> String {
     lab.browser.eval("return location.search + location.hash").as_str().unwrap_or_default().to_owned()
 }
 
-/// The story so far, with the machines as they stand: what one sees of a run.
+/// Returns the seed, the log and the machines' states, as the page shows them.
 fn seen(lab: &Lab) -> String {
     let text = lab.browser.eval(
         "return document.querySelector('.transport .end').textContent + document.querySelector(\"[data-testid='log']\").textContent \
@@ -56,7 +56,7 @@ fn seen(lab: &Lab) -> String {
 }
 
 #[test]
-fn who_opens_the_address_elsewhere_is_at_the_same_moment() {
+fn a_link_restores_the_same_state_in_another_browser() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     lab.get(&format!("kill-{master}")).click();
@@ -97,9 +97,9 @@ fn back_leads_to_the_run_before() {
     lab.close();
 }
 
-/// A browser changes the address at once and says so later. On a busy machine the page saves its moment in between.
+/// A browser changes the address at once, but fires `hashchange` later. On a busy machine, the page saves in between.
 #[test]
-fn an_address_is_not_written_over_before_the_page_has_heard_of_it() {
+fn a_changed_address_is_not_overwritten_before_its_event() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page("addEventListener('hashchange', (news) => window.hears || news.stopImmediatePropagation())");
     lab.visit("?lang=en");
@@ -114,7 +114,7 @@ fn an_address_is_not_written_over_before_the_page_has_heard_of_it() {
 }
 
 #[test]
-fn the_address_holds_a_paused_moment_again_after_the_numbers() {
+fn the_address_holds_the_snapshot_again_after_leaving_the_calculator() {
     let lab = Lab::open("?scenario=crash&at=3s", DESKTOP);
     lab.wait_until("the address holds the moment", || address(&lab).contains("#m="));
     let before = address(&lab);
@@ -135,7 +135,7 @@ fn an_address_can_be_written_by_hand() {
 }
 
 #[test]
-fn a_link_that_leads_nowhere_says_why_and_the_lab_runs() {
+fn a_broken_link_is_explained_and_the_lab_runs() {
     for (query, words) in [("?lang=en#m=1.abc", "a part of it is missing"), ("?lang=en&scenario=nothing", "nothing")] {
         let lab = Lab::open(query, DESKTOP);
         lab.wait_until("it is said", || {
@@ -146,8 +146,8 @@ fn a_link_that_leads_nowhere_says_why_and_the_lab_runs() {
     }
 }
 
-/// By its golden story: just after its first fault has led to another master, or else five seconds after that fault.
-fn telling_s(name: &str) -> f64 {
+/// Returns a time from the golden trace: just after the first failover, or else five seconds after the first fault.
+fn interesting_time_s(name: &str) -> f64 {
     let story = fs::read_to_string(repository().join(format!("tests/golden/{name}.txt"))).expect("its story");
     let first = |words: &str, after: f64| {
         story.lines().filter(|line| line.contains(words)).filter_map(number).find(|at| *at > after)
@@ -156,7 +156,7 @@ fn telling_s(name: &str) -> f64 {
     first("IS MASTER", fault).map_or(fault + 5.0, |at| at + 0.5)
 }
 
-/// The page comes to the trace that the command line has promised, and its own link is short.
+/// Asserts that the page reproduces the command line's trace, and that its own link is short.
 fn assert_opens(lab: &Lab, name: &str, link: &str) {
     let (promised, found) = (unpacked(lab, link), follow(lab, link));
     assert!(promised["hash"].is_string(), "{name}");
@@ -167,20 +167,20 @@ fn assert_opens(lab: &Lab, name: &str, link: &str) {
 }
 
 #[test]
-fn the_link_of_every_ready_scenario_opens_to_its_trace() {
+fn the_link_of_every_built_in_scenario_opens_to_its_trace() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
     let files = repository().join("assets/scenarios").read_dir().expect("the built-in scenarios");
     let mut paths: Vec<_> = files.map(|file| file.expect("a file").path()).collect();
     paths.sort();
     for path in sample_every(8, paths) {
         let name = path.file_stem().and_then(|name| name.to_str()).expect("a name");
-        assert_opens(&lab, name, &halab(&["link", name, "--at", &format!("{:.2}s", telling_s(name))]));
+        assert_opens(&lab, name, &halab(&["link", name, "--at", &format!("{:.2}s", interesting_time_s(name))]));
     }
     lab.close();
 }
 
 #[test]
-fn thirty_actions_open_to_their_trace_and_another_trace_is_told() {
+fn thirty_actions_open_to_their_trace_and_a_wrong_hash_is_reported() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
     let action = |n: usize| {
         let what = ["machine_crash", "restart", "freeze", "thaw"][n % 4];
@@ -238,7 +238,7 @@ fn a_link_and_a_reload_show_what_was_shown() {
 }
 
 #[test]
-fn numbers_in_addresses_and_lessons_are_read_or_complained_of() {
+fn numbers_in_addresses_and_lessons_are_parsed_or_reported() {
     let lab = Lab::open("?lang=en&scenario=crash&seed=seven&at=1,500", DESKTOP);
     let said = lab.css(".notice").text();
     assert!(said.contains("“seven” is not a number") && said.contains("1500 or 1.5"), "{said}");

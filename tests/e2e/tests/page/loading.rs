@@ -1,24 +1,24 @@
-//! How the page arrives: in two parts, the second when the first already runs; and what it says if something is missing.
+//! Loading: the second part of the program arrives while the first runs, and failures are reported.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 use serde_json::json;
 
-/// How the second part was asked for: "fetch" after the first was ready, "xmlhttprequest" when it could not wait.
+/// Lists how the second part was requested: "fetch" in the background, or "xmlhttprequest" when it was needed at once.
 const ASKED: &str = "return performance.getEntriesByType('resource')
     .filter(e => e.name.endsWith('_more.wasm')).map(e => e.initiatorType)";
 
-/// Keeps the second part from arriving by itself.
+/// Makes the background fetch of the second part hang.
 const HELD: &str = "
     const real = window.fetch;
     window.fetch = (what, ...more) => String(what).endsWith('_more.wasm') ? new Promise(() => {}) : real(what, ...more);";
 
-/// The second part is nowhere to be had.
+/// Makes the synchronous request for the second part fail.
 const LOST: &str = "
     const open = XMLHttpRequest.prototype.open;
     XMLHttpRequest.prototype.open = function (how, what, ...more) { open.call(this, how, what + '.lost', ...more) };";
 
-/// Notes, at the moment at which the first machine is seen to be down, how the second part was asked for until then. What
-/// comes after it may need that part, and on a busy machine comes soon.
+/// Records the requests for the second part at the time when the first machine is shown as down. Later frames may need
+/// that part.
 const WATCH_FIRST_DOWN: &str = "
     const watch = new MutationObserver(() => {
       if (!document.querySelector('[data-state=down]')) return;
@@ -28,8 +28,8 @@ const WATCH_FIRST_DOWN: &str = "
     });
     watch.observe(document, {attributes: true, childList: true, subtree: true});";
 
-/// Kills the master soon after the page is ready. The first part lasts for some seconds, and on a busy machine a click from outside
-/// comes later than that.
+/// Kills the master soon after the page is ready. On a busy machine, a WebDriver click would come after the seconds
+/// that the first part covers.
 const KILL_SOON: &str = "
     new MutationObserver((_, ready) => {
       if (!document.documentElement?.dataset.ready) return;
@@ -46,13 +46,13 @@ const KILL_SOON: &str = "
 fn the_first_visit_does_not_wait_for_the_second_part() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.wait_until("the second part is asked for", || lab.browser.eval(ASKED) != json!([]));
-    // On a busy machine it may be needed while it is still on its way, and then is asked for once more.
+    // On a busy machine it may be needed while it is still loading, and is then requested again.
     assert_eq!(lab.browser.eval(ASKED)[0], "fetch", "something in the first part needed it before it was ready");
     lab.close();
 }
 
 #[test]
-fn who_is_quicker_than_the_second_part_gets_it_at_once() {
+fn the_second_part_is_loaded_at_once_when_it_is_needed() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(HELD);
     lab.before_each_page(WATCH_FIRST_DOWN);
@@ -70,11 +70,11 @@ fn who_is_quicker_than_the_second_part_gets_it_at_once() {
 }
 
 #[test]
-fn a_second_part_that_is_lost_is_said_in_plain_words() {
+fn a_missing_second_part_is_reported() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(HELD);
     lab.before_each_page(LOST);
-    // Sooner or later it is needed, with a failover sooner.
+    // A failover needs the second part sooner.
     lab.before_each_page(KILL_SOON);
     lab.browser.goto(&format!("{}?lang=en", lab.url()));
     lab.wait_until("the page says so", || lab.browser.find(".failure[role='alert']").is_some());
@@ -84,7 +84,7 @@ fn a_second_part_that_is_lost_is_said_in_plain_words() {
 }
 
 #[test]
-fn a_program_that_does_not_arrive_is_said_in_plain_words() {
+fn a_program_that_fails_to_load_is_reported() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(
         "WebAssembly.compileStreaming = WebAssembly.instantiateStreaming = () => Promise.reject(new TypeError('no way'));",
@@ -101,7 +101,7 @@ fn after_a_panic_the_seed_is_shown_and_a_restart_leads_to_just_before_it() {
     let master = lab.master();
     lab.get(&format!("kill-{master}")).click();
     lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
-    // A browser that refuses to build the page is more than the program can bear: a real panic.
+    // A failing DOM call causes a real panic.
     lab.browser.eval("Node.prototype.insertBefore = () => { throw new Error('a test') }");
     lab.browser.press(&["?"]);
     lab.wait_until("the page says so", || lab.browser.find(".failure[role='alert']").is_some());

@@ -1,4 +1,4 @@
-//! What a person does to machines.
+//! Killing and restarting machines, and cutting links.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 
@@ -32,7 +32,7 @@ fn killing_a_standby_costs_no_availability() {
 }
 
 #[test]
-fn a_cut_link_is_cut_and_mended() {
+fn a_link_is_cut_and_restored() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let link = lab.css("[data-testid^='link-']");
     let id = link.attribute("data-testid").expect("a link");

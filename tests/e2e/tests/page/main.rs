@@ -1,8 +1,10 @@
-//! HA Lab's page, used as a person uses it. `./dev e2e` runs all of it, `./dev e2e keyboard` what has that in its name.
+//! End-to-end tests of the page. `./dev e2e` runs all of them, and `./dev e2e keyboard` those with that word in their
+//! name.
 
 mod access;
 mod at_random;
 mod blocks;
+mod calculator;
 mod cluster;
 mod compare;
 mod course;
@@ -10,7 +12,7 @@ mod embed;
 mod evaluate;
 mod explain;
 mod files;
-mod foreseen;
+mod first_visit;
 mod guide;
 mod hosts;
 mod languages;
@@ -19,15 +21,14 @@ mod lessons;
 mod links;
 mod loading;
 mod machines;
-mod numbers;
 mod offline;
 mod pool;
+mod prediction_questions;
 mod security;
 mod session;
 mod settings;
 mod share;
 mod spacetime;
-mod story;
 mod styles;
 mod theory;
 mod time_travel;

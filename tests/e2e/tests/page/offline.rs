@@ -1,4 +1,4 @@
-//! The lab without a network: after a visit, from one build to the next, and as one file from a disk.
+//! Offline use: the service worker, updates between builds, and the single-file page.
 
 use std::collections::BTreeSet;
 use std::io::{self, BufRead as _, BufReader, Write as _};
@@ -13,7 +13,7 @@ use ha_lab_e2e::{DESKTOP, FRAME, Lab};
 use ha_lab_serve::{Request, Server, folder};
 use serde_json::{Value, json};
 
-/// The lab in a folder of a host, which can be given other files.
+/// A host that serves the lab in a subfolder. Its files can be replaced.
 struct Host {
     server: Server,
     files: Arc<Mutex<PathBuf>>,
@@ -79,7 +79,7 @@ impl Proxy {
     }
 }
 
-/// A folder that goes when the test is over.
+/// A temporary folder, which is removed on drop.
 struct Folder(PathBuf);
 
 impl Folder {
@@ -104,7 +104,7 @@ fn build(lab: &Lab) -> String {
     lab.browser.eval(BUILD).as_str().expect("it has a build").to_owned()
 }
 
-/// The next build: each checksum is another one, and nothing has its old name any more.
+/// Returns a copy of the page with every checksum changed, as in a new build.
 fn next_build() -> Folder {
     let next = Folder::new("next");
     let files: Vec<_> =
@@ -141,7 +141,7 @@ fn wait_until_kept(lab: &Lab) {
 fn kill_the_master(lab: &Lab) {
     let master = lab.master();
     lab.get(&format!("kill-{master}")).click();
-    // A moment that somebody has asked for stands still.
+    // A link to a snapshot opens paused.
     lab.browser.eval("document.querySelector(\"[data-testid='play'][aria-pressed='false']\")?.click()");
     lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
 }
@@ -176,10 +176,10 @@ fn after_a_visit_the_lab_needs_no_host() {
     }
     simulate_years(&lab);
     if lab.browser.is_firefox() {
-        // It runs no code before a page that comes from no host.
+        // Firefox can't inject a script into a page that the service worker serves.
         return;
     }
-    // Who is quicker than the second part gets it at once here, too.
+    // The synchronous load of the second part works offline too.
     let source = "const real = window.fetch;
          window.fetch = (what, ...more) => String(what).endsWith('_more.wasm') ? new Promise(() => {}) : real(what, ...more);";
     lab.browser.chromium("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": source }));
@@ -210,12 +210,12 @@ fn a_new_build_waits_until_it_is_wanted_and_is_never_mixed_with_the_old_one() {
     lab.wait_until("the new one is there", || {
         lab.browser.find("html[data-ready='1']:not([data-part]) [data-testid='clock']").is_some() && build(&lab) != old
     });
-    // A new lab would play.
+    // A fresh run would be playing.
     lab.wait_until("it goes on where the old one was", || !lab.is_playing() && (lab.clock() - before).abs() < 3.0);
     assert!(!lab.get("renewal").is_shown());
     simulate_years(&lab);
 
-    // What the other tab has not fetched yet is of its own build, and the host has that no more.
+    // The first tab still needs files of the old build, which the host no longer has.
     go_to_tab(&lab, &first);
     assert_eq!(build(&lab), old);
     simulate_years(&lab);
@@ -241,7 +241,7 @@ fn a_new_build_takes_over_once_no_page_is_open() {
 }
 
 #[test]
-fn what_else_comes_to_live_at_the_address_is_shown() {
+fn another_page_at_the_same_address_replaces_the_offline_copy() {
     let (lab, host, other) = (Lab::start(DESKTOP), Host::start(), Folder::new("other"));
     visit(&lab, &host.url());
     wait_until_kept(&lab);
@@ -271,7 +271,7 @@ fn an_http_error_keeps_the_offline_copy_unless_the_lab_is_gone() {
         assert!(title(temporary).contains("HA Lab"), "{temporary}");
         assert_eq!(lab.browser.eval_async(STORED), 2, "{temporary}");
     }
-    // A host that is late to answer gets the copy shown instead, so these may take several tries.
+    // The offline copy is shown if the host answers late, so these may take several tries.
     for challenge in [403, 202] {
         lab.wait_until("the host's page is shown", || title(challenge) == challenge.to_string());
         assert_eq!(lab.browser.eval_async(STORED), 2, "{challenge}");
@@ -281,7 +281,7 @@ fn an_http_error_keeps_the_offline_copy_unless_the_lab_is_gone() {
 }
 
 #[test]
-fn a_guest_asks_the_browser_for_nothing() {
+fn an_embedded_lab_registers_no_service_worker_or_manifest() {
     let (lab, host) = (Lab::start(FRAME), Host::start());
     visit(&lab, &format!("{}?embed", host.url()));
     thread::sleep(std::time::Duration::from_secs(1));
@@ -296,7 +296,7 @@ fn the_lab_can_be_installed() {
     visit(&lab, &host.url());
     wait_until_kept(&lab);
     if lab.browser.is_firefox() {
-        // On desktops it installs nothing.
+        // Desktop Firefox can't install web apps.
         return;
     }
     let manifest = lab.browser.chromium("Page.getAppManifest", &json!({}));
@@ -306,7 +306,7 @@ fn the_lab_can_be_installed() {
     lab.close();
 }
 
-/// The page as one file, on a disk, in a browser without a network.
+/// Opens the single-file page from a disk, without a network. `before` runs before the page's scripts.
 fn from_a_disk(before: &str) -> (Lab, Folder) {
     let file =
         env::var("HA_LAB_SINGLE").expect("HA_LAB_SINGLE is the page as one file: ./dev e2e makes it and says so");
@@ -342,7 +342,7 @@ fn one_file_on_a_disk_is_the_whole_lab() {
 }
 
 #[test]
-fn without_workers_the_page_itself_simulates_and_stays_awake() {
+fn without_workers_the_page_simulates_on_its_main_thread() {
     let refused = "window.Worker = function () { throw new DOMException('no workers here', 'SecurityError') };";
     let dead = "const real = Worker; window.Worker = function () { return new real('data:,nonsense(') };";
     for workers in [refused, dead] {

@@ -1,4 +1,4 @@
-//! A load-balanced pool: nobody is master, and overload is seen coming.
+//! The load-balanced pool: draining, crashes and the overload warning.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 

@@ -1,4 +1,4 @@
-//! What one has done is kept: through a reload, beside other tabs, and for as long as one likes.
+//! The session: reloads, separate tabs, storage failures and long runs.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 use ha_lab_test_support::sampling::sample_or;
@@ -8,7 +8,7 @@ fn is_down(lab: &Lab, node: &str) -> bool {
     lab.machines(&format!("[data-testid='node-{node}'][data-state='down']")).len() == 1
 }
 
-/// A run in which the first master was killed and somebody else has taken over; gives who was killed.
+/// Kills the master and waits for the failover. Returns the killed machine.
 fn failed_over(lab: &Lab) -> String {
     let master = lab.master();
     lab.get(&format!("kill-{master}")).click();
@@ -17,7 +17,7 @@ fn failed_over(lab: &Lab) -> String {
 }
 
 #[test]
-fn a_reload_goes_on_where_one_was() {
+fn a_reload_resumes_the_run() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let killed = failed_over(&lab);
     let before = lab.clock();
@@ -72,10 +72,10 @@ fn each_tab_has_a_session_of_its_own() {
 }
 
 #[test]
-fn a_session_that_an_older_page_has_kept_opens() {
+fn a_session_saved_by_an_older_release_opens() {
     let lab = Lab::start(DESKTOP);
     let old = include_str!("../../../data/session.json").trim();
-    // As these pages have kept it: one for all tabs.
+    // Older releases kept one session for all tabs.
     lab.before_each_page(&format!(
         "if (!localStorage.getItem('once')) {{
            localStorage.setItem('once', '1');
@@ -93,11 +93,11 @@ fn a_session_that_an_older_page_has_kept_opens() {
 }
 
 #[test]
-fn a_browser_that_keeps_nothing_is_named_once_and_no_page_claims_otherwise() {
+fn a_storage_failure_is_reported_once() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page("Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') };");
     lab.visit("?lang=en");
-    // A notice goes by itself after some seconds, so it may be gone between two commands.
+    // A notice disappears after a few seconds, possibly between two commands.
     let said =
         || lab.browser.eval("return document.querySelector('.notice')?.innerText.includes('keeps nothing')") == true;
     lab.wait_until("the page says so", said);
@@ -106,7 +106,7 @@ fn a_browser_that_keeps_nothing_is_named_once_and_no_page_claims_otherwise() {
     let clock = lab.clock();
     lab.wait_until("time for another try to save has passed", || lab.clock() > clock + 5.0);
     assert!(!said(), "once is enough");
-    // A browser that refuses to build the page is more than the program can bear: a real panic.
+    // A failing DOM call causes a real panic.
     lab.browser.eval("Node.prototype.insertBefore = () => { throw new Error('a test') }");
     lab.browser.press(&["?"]);
     lab.wait_until("the page says so", || lab.browser.find(".failure[role='alert']").is_some());
@@ -115,7 +115,7 @@ fn a_browser_that_keeps_nothing_is_named_once_and_no_page_claims_otherwise() {
 }
 
 #[test]
-fn other_seeds_are_found_after_days_and_with_a_coarse_clock() {
+fn new_seeds_differ_after_days_and_with_a_coarse_clock() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(
         "const now = performance.now.bind(performance);
@@ -135,10 +135,9 @@ fn other_seeds_are_found_after_days_and_with_a_coarse_clock() {
     lab.close();
 }
 
-/// The highest speed for a while; `HA_LAB_HOURS` simulated hours of `HA_LAB_SCENARIO` if they are given. What is counted
-/// levels off; the speed is printed.
+/// `HA_LAB_HOURS` and `HA_LAB_SCENARIO` set the simulated time and the scenario. The test also prints the speed.
 #[test]
-fn a_long_run_at_the_highest_speed_takes_no_more_and_more_elements_or_memory() {
+fn a_long_run_keeps_elements_and_memory_bounded() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(
         "for (const name of ['instantiate', 'instantiateStreaming']) {

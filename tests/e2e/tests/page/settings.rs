@@ -1,4 +1,4 @@
-//! The options of the system, changed by hand.
+//! The settings dialog.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
@@ -28,7 +28,7 @@ fn a_changed_option_starts_a_new_run_with_it() {
 }
 
 #[test]
-fn applied_settings_keep_what_was_done_by_hand_and_name_what_they_drop() {
+fn applied_settings_keep_manual_actions_and_list_the_dropped_ones() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     let other = lab.machines("").into_iter().rfind(|node| *node != master).expect("another one");
@@ -55,7 +55,7 @@ fn applied_settings_keep_what_was_done_by_hand_and_name_what_they_drop() {
 }
 
 #[test]
-fn a_wrong_value_is_said_at_its_field_and_the_lab_stays_as_it_is() {
+fn an_invalid_value_is_reported_at_its_field_and_not_applied() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("settings-open").click();
     lab.get("apply").wait();
@@ -82,7 +82,7 @@ fn choose(lab: &Lab, field: &str, name: &str) {
 }
 
 #[test]
-fn what_is_scheduled_by_hand_happens() {
+fn a_fault_added_to_the_schedule_happens() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("settings-open").click();
     lab.get("apply").wait();
@@ -109,7 +109,7 @@ fn what_is_scheduled_by_hand_happens() {
 }
 
 #[test]
-fn a_zone_is_made_and_goes_again() {
+fn a_zone_is_added_and_removed() {
     let lab = Lab::open("?lang=zh", PHONE);
     lab.get("settings-open").click();
     lab.get("apply").wait();
@@ -132,7 +132,7 @@ fn a_zone_is_made_and_goes_again() {
 }
 
 #[test]
-fn a_real_systems_timings_are_laid_over_the_settings() {
+fn a_preset_replaces_the_settings() {
     let lab = Lab::open("?lang=zh", DESKTOP);
     lab.get("settings-open").click();
     lab.get("apply").wait();

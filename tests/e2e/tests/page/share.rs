@@ -1,15 +1,14 @@
-//! What people take along of a moment: a code for their phones, figures for manuals, a sheet of paper. And machines that have
-//! the names of their owners.
+//! Sharing a snapshot as a link, QR code, figure, printout or file, and naming machines.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 use serde_json::json;
 
-/// What is saved instead of a file: the name and the address of each link that a script clicks.
+/// Captures downloads: the name and address of each link that a script clicks.
 const SAVED: &str =
     "window.saved = []; HTMLAnchorElement.prototype.click = function () { saved.push([this.download, this.href]) }";
 
 #[test]
-fn a_moment_is_taken_along_as_code_figure_and_sheet() {
+fn a_snapshot_is_shared_as_a_qr_code_a_figure_and_a_printout() {
     let lab = Lab::open("?scenario=crash&at=12s&lang=en", DESKTOP);
     lab.get("moment-open").click();
     lab.get("code").wait();
@@ -29,7 +28,7 @@ fn a_moment_is_taken_along_as_code_figure_and_sheet() {
                 return [saved[0][0], image.naturalWidth, image.naturalHeight]";
     assert_eq!(lab.browser.eval_async(size), json!(["ha-lab-crash-stage-12.000s.png", 1920, 1200]));
 
-    // On paper there is the sheet, and nothing that could be pressed.
+    // The printout has the sheet and no controls.
     lab.browser.emulate_print(true);
     lab.wait_until("the sheet is there", || lab.get("sheet").is_shown());
     let buttons =
@@ -41,7 +40,7 @@ fn a_moment_is_taken_along_as_code_figure_and_sheet() {
 }
 
 #[test]
-fn machines_are_called_as_their_owners_call_them() {
+fn machines_can_be_named() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("settings-open").click();
     lab.get("apply").wait();
@@ -64,7 +63,7 @@ fn machines_are_called_as_their_owners_call_them() {
 }
 
 #[test]
-fn a_long_moment_has_a_code_on_paper_and_travels_as_a_file() {
+fn a_long_snapshot_has_a_qr_code_on_paper_and_can_be_saved_as_a_file() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
     let action = |n: u64| json!([n * 40_000 + n.pow(3) % 39_989, "heal"]);
     let moment = json!({

@@ -1,4 +1,4 @@
-//! The space-time diagram: a lane for each machine, messages between them, and ways to find one.
+//! The space-time diagram: selecting, searching, zooming and exporting.
 
 use ha_lab_browser::{SETTLE, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::languages::in_both;
 
-/// The diagram of a failover: the master is killed there, with its lane selected.
+/// Opens the diagram, selects the master's lane and kills the master.
 fn fail_over(language: &str) -> Lab {
     let lab = Lab::open(&format!("?lang={language}"), DESKTOP);
     let master = lab.master();
@@ -17,18 +17,18 @@ fn fail_over(language: &str) -> Lab {
     lab
 }
 
-/// How many messages are in sight.
+/// Returns the number of visible messages.
 fn shown(lab: &Lab) -> u32 {
     lab.get("spacetime").attribute("data-shown").and_then(|count| count.parse().ok()).unwrap_or_default()
 }
 
-/// The stretch of time in sight, in microseconds.
+/// Returns the visible time range, in microseconds.
 fn in_sight(lab: &Lab) -> [f64; 2] {
     ["data-from", "data-until"]
         .map(|name| lab.get("spacetime").attribute(name).and_then(|us| us.parse().ok()).unwrap_or_default())
 }
 
-/// Moves the mouse to a place of the window, and reads what the diagram says there.
+/// Moves the mouse to a point of the window, and returns the tooltip.
 fn point_at(lab: &Lab, (x, y): (f64, f64)) -> String {
     let to = json!({"type": "pointerMove", "duration": 0, "origin": "viewport", "x": x as i64, "y": y as i64});
     let actions = json!({"actions": [{"type": "pointer", "id": "mouse", "actions": [to]}]});
@@ -36,12 +36,12 @@ fn point_at(lab: &Lab, (x, y): (f64, f64)) -> String {
     lab.css("#st-tip").text()
 }
 
-/// The first place, going down between two lanes or along one, at which the diagram says these words.
+/// Returns a point, between two lanes or on one, whose tooltip contains `words`.
 pub fn place_in_diagram(lab: &Lab, lanes: [&str; 2], words: &str) -> (f64, f64) {
     let search = format!(
         "// The diagram moves to the playhead when it is next drawn.
          for (const _ of [1, 2]) await new Promise(requestAnimationFrame);
-         // Each move must be answered before the next. Yew takes a break after 16 ms, so its clock stands still.
+         // Each move must render before the next. Yew yields after 16 ms, so its clock is frozen.
          const {{ Date }} = window, {{ now }} = Date, begun = now();
          Date.now = () => begun;
          {SETTLE}
@@ -59,7 +59,7 @@ pub fn place_in_diagram(lab: &Lab, lanes: [&str; 2], words: &str) -> (f64, f64) 
            if (!tip.hidden && tip.textContent.includes({words:?})) stretches.at(-1).push(y);
            else stretches.push([]);
          }}
-         // At its edge, a line that passes by is as near.
+         // Take the middle of the longest stretch, because other lines are as near at its edges.
          const [found] = stretches.sort((one, other) => other.length - one.length);
          await send('pointercancel', 0);
          Date.now = now;
@@ -74,7 +74,7 @@ pub fn place_in_diagram(lab: &Lab, lanes: [&str; 2], words: &str) -> (f64, f64) 
     place.expect("just found")
 }
 
-/// The diagram of a failover that is over.
+/// Opens the diagram of a finished failover.
 fn after_failover() -> Lab {
     let lab = Lab::open("?lang=en&scenario=crash&at=20s", DESKTOP);
     lab.wait_until("it is there", || lab.clock() >= 20.0);
@@ -87,7 +87,7 @@ fn after_failover() -> Lab {
 fn a_message_is_read_by_pointing_and_chosen_by_a_click_and_the_diagram_is_saved_as_png() {
     let lab = after_failover();
     in_both(&lab, ["vote “yes”", "投票“同意”"], |vote| {
-        // A notice that goes away gives the diagram more room: then the message is elsewhere.
+        // When a notice disappears, the diagram grows and the message moves.
         lab.wait_until("the message is read and chosen", || {
             let (x, y) = place_in_diagram(&lab, ["1", "2"], vote);
             let read = point_at(&lab, (x, y));
@@ -109,7 +109,7 @@ fn a_message_is_read_by_pointing_and_chosen_by_a_click_and_the_diagram_is_saved_
 }
 
 #[test]
-fn a_failover_is_found_read_and_taken_along_in_both_languages() {
+fn a_failover_is_searched_read_and_exported_in_both_languages() {
     let languages = [("en", "who became", "is master now"), ("zh", "谁成为了", "成为主节点")];
     for (language, question, sentence) in languages {
         let lab = fail_over(language);
@@ -118,7 +118,7 @@ fn a_failover_is_found_read_and_taken_along_in_both_languages() {
         lab.css("#st-list li").wait();
         lab.browser.press(&[key::ENTER]);
         lab.get("st-part").wait();
-        // The first master, and whoever took over from it.
+        // The first master and its successor.
         lab.wait_until("a standby is promoted", || lab.get("st-count").text().contains('2'));
         lab.pause();
         lab.get("st-next").click();

@@ -1,8 +1,8 @@
-//! Predicted beside observed, and one outage in a year.
+//! Predicted and observed failover times, and the projection to a year.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 
-/// Puts a value into a field, as typing or choosing does.
+/// Sets a field or selects an option, and fires its event.
 fn set(lab: &Lab, field: &str, value: &str) {
     lab.browser.eval(&format!(
         "const field = document.querySelector('[data-testid=\"{field}\"]');
@@ -17,7 +17,7 @@ fn set(lab: &Lab, field: &str, value: &str) {
 }
 
 #[test]
-fn a_failover_is_predicted_before_it_happens_and_stands_beside_the_measured_one() {
+fn a_failover_is_predicted_and_then_compared_with_the_measured_one() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("predict-row").wait();
     assert_eq!(lab.get("observed").text(), "–");
@@ -34,7 +34,7 @@ fn a_failover_is_predicted_before_it_happens_and_stands_beside_the_measured_one(
 }
 
 #[test]
-fn what_is_typed_wrongly_leaves_the_last_good_result() {
+fn invalid_input_leaves_the_last_result() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     lab.get(&format!("kill-{master}")).click();
@@ -48,7 +48,7 @@ fn what_is_typed_wrongly_leaves_the_last_good_result() {
     assert_eq!(lab.get("in-a-year").text(), good);
     set(&lab, "once-every", "12");
     set(&lab, "once-unit", "0");
-    lab.wait_until("it is reckoned anew", || lab.get("in-a-year").text() != good);
+    lab.wait_until("it is recalculated", || lab.get("in-a-year").text() != good);
     assert_eq!(lab.browser.eval("return localStorage.getItem('ha-lab.once')"), "0 12", "and remembered");
     lab.close();
 }

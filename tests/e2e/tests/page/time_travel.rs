@@ -1,9 +1,9 @@
-//! The past can be visited, changed, and left alone again.
+//! Seeking, stepping, undo and redo.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 
 #[test]
-fn the_ribbon_leads_back_before_the_fault_and_acting_there_forks() {
+fn the_timeline_seeks_to_before_the_fault_and_acting_there_forks() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let first = lab.master();
     lab.wait_until("there is some past", || lab.clock() > 3.0);
@@ -45,7 +45,7 @@ fn steps_go_forward_and_back_by_one_event() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.wait_until("there is some past", || lab.clock() > 1.0);
     lab.pause();
-    // Several events can share a millisecond, and the clock shows no less.
+    // Several events can share a millisecond, which is the clock's resolution.
     let step_until = |button: &str, what: &str, is_there: &dyn Fn(f64) -> bool| {
         lab.wait_until(what, || {
             lab.get(button).click();

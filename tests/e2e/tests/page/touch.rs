@@ -1,4 +1,4 @@
-//! With fingers alone: nothing needs a pointer that hovers, or a key.
+//! Touch and stylus input. Nothing may need hovering or a keyboard.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 

@@ -1,10 +1,10 @@
-//! What people type and open: nothing of it is lost, guessed or misread.
+//! Typed text and opened files: input is not lost, guessed or misread.
 
 use std::fs;
 
 use ha_lab_e2e::{DESKTOP, Lab};
 
-/// Types as a person does: the text, then what the browser says of it.
+/// Sets a field's text and fires its `input` event.
 fn put(lab: &Lab, css: &str, text: &str) {
     lab.css(css).wait();
     lab.browser.eval(&format!(
@@ -19,7 +19,7 @@ fn value(lab: &Lab, css: &str) -> String {
     value.as_str().unwrap_or_default().to_owned()
 }
 
-/// The lab runs on behind the settings and draws the page again and again.
+/// The lab keeps running behind the settings, and renders the page repeatedly.
 #[test]
 fn a_scenario_that_is_typed_stays_and_is_what_is_applied() {
     let lab = Lab::open("?lang=en", DESKTOP);
@@ -74,7 +74,7 @@ fn a_file_opens_in_the_encoding_in_which_it_was_saved() {
     let utf_16: Vec<u8> = scenario("双字节").encode_utf16().flat_map(u16::to_le_bytes).collect();
     open(&lab, "utf-16.json", &utf_16);
     is_open("双字节");
-    // 测试 as GBK has it.
+    // 测试 in GBK.
     let (before, behind) = (b"{\"version\": 1, \"title\": {\"en\": \"\", \"zh\": \"", b"\"}}");
     open(&lab, "gbk.json", &[&before[..], b"\xb2\xe2\xca\xd4", behind].concat());
     is_open("测试");

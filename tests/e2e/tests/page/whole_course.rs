@@ -1,4 +1,4 @@
-//! The whole course and every famous outage, taken as a student does it who answers everything, in both languages.
+//! Works through the course and the famous outages in both languages, and answers every question.
 
 use ha_lab_e2e::lab::number;
 use ha_lab_e2e::{DESKTOP, Lab};
@@ -9,11 +9,11 @@ fn has(lab: &Lab, id: &str) -> bool {
     lab.browser.find(&format!("[data-testid='{id}']")).is_some()
 }
 
-/// Answers what the step asks, and waits for what is said to that.
+/// Answers the step's question or submits its challenge, and waits for the feedback.
 fn answer(lab: &Lab, place: &str) {
     if has(lab, "judge") {
         lab.get("judge").click();
-        // The system of a challenge fails, or has too many machines: that is what it is for.
+        // An unchanged challenge must miss its goal, or have too many machines.
         lab.wait_until(&format!("{place}: the judge refuses it"), || has(lab, "worst") || has(lab, "unfit"));
     }
     if !has(lab, "question") {
@@ -35,15 +35,15 @@ fn answer(lab: &Lab, place: &str) {
     });
 }
 
-/// Goes on to the next step, and does not wait until the run is there.
-fn go_on(lab: &Lab, from: &str) {
+/// Advances to the next step, without waiting for the run to get there.
+fn advance(lab: &Lab, from: &str) {
     let step = || lab.get("lesson-step").text();
     let label = || lab.get("lesson-next").text();
     let before = label();
     lab.get("lesson-next").click();
     lab.wait_until(&format!("it goes on after {from}"), || step() != from || label() != before);
-    // Look and click in one go: if the run got there in between, the click would lead a step too far. Texts may lag a
-    // tenth of a second behind; a resize brings them up to date.
+    // Check and click in one script: if the run arrived in between, the click would skip a step. Texts may lag by 0.1
+    // s, and a resize updates them.
     lab.browser.eval_async(&format!(
         "const part = name => document.querySelector(`[data-testid='lesson-${{name}}']`);
          dispatchEvent(new Event('resize'));
@@ -77,7 +77,7 @@ fn take(lang: &str, sample: &str, which: impl Fn(&str) -> bool) {
             assert!(lab.get("lesson-text").text().chars().count() > 20, "{place}: it says something");
             answer(&lab, &place);
             if f64::from(at) < steps.expect("a number") {
-                go_on(&lab, &step);
+                advance(&lab, &step);
             }
         }
     }

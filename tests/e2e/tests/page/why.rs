@@ -1,4 +1,4 @@
-//! One event, several pictures: chosen in one, it is marked in all, and leads back to what caused it.
+//! Selecting an event highlights it in every view, and shows its causes.
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab};
@@ -36,7 +36,7 @@ fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
         lab.wait_until("the silence is named", || lab.get("because").text().contains(silence));
         assert!(is_in_sight(&lab, ".because li:nth-child(2)"), "the answer needs no scrolling");
         explains(&lab, "because");
-        // The notice about the past lies on the legend for some seconds, and whether it still does is chance.
+        // The notice about the past covers the legend for a few seconds, which would make the check flaky.
         lab.css(".notice").wait_gone();
         lab.assert_accessible("what led to an event");
         lab.css("[data-testid='because'] li:last-child button").click();
@@ -72,7 +72,7 @@ fn an_event_goes_from_the_log_to_the_diagram_and_back() {
             "the notice about the past takes room, and the picture follows"
         );
 
-        // The notice may go between aim and click, and the diagram grows.
+        // The notice may disappear between aiming and clicking, which moves the diagram.
         lab.wait_until("the crash is chosen", || {
             let (x, y) = place_in_diagram(&lab, ["0", "0"], "00:10.000");
             lab.browser.click_at(x, y);

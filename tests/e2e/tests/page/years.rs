@@ -1,4 +1,4 @@
-//! Years in Web Workers: the same bytes as the command line, stopped when one wants, and the way from the lab and back.
+//! Simulating years in Web Workers: identical results to the command line, stopping, and links to and from the lab.
 
 use std::process::Command;
 use std::{env, fs};
@@ -21,7 +21,7 @@ fn click(lab: &Lab, id: &str) {
     lab.browser.eval(&format!("document.querySelector(\"[data-testid='{id}']\").click()"));
 }
 
-/// The figures of the study that is shown, as the page gives them away.
+/// Returns the study's results, from its JSON download.
 fn figures(lab: &Lab) -> String {
     let file = lab.browser.eval(
         "return decodeURIComponent(document.querySelector(\"[data-testid='y-json']\").href.split(',').slice(1).join(','))",
@@ -29,7 +29,7 @@ fn figures(lab: &Lab) -> String {
     file.as_str().expect("a file").to_owned()
 }
 
-/// What the command line says of the same plant, years and seed.
+/// Returns the command line's results for the same system model, years and seed.
 fn on_the_command_line(figures: &str) -> String {
     let json: serde_json::Value = serde_json::from_str(figures).expect("figures are JSON");
     let plant = env::temp_dir().join(format!("ha-lab-plant-{}.json", std::process::id()));
@@ -79,7 +79,7 @@ fn the_workers_program_is_fetched_when_it_is_first_used() {
 }
 
 #[test]
-fn what_nodes_have_in_common_is_simulated_in_series_with_them() {
+fn a_common_cause_is_simulated_in_series_with_the_nodes() {
     let lab = Lab::open("?lang=en#numbers", DESKTOP);
     set(&lab, "n-common-cause", "10");
     click(&lab, "y-run");
@@ -90,7 +90,7 @@ fn what_nodes_have_in_common_is_simulated_in_series_with_them() {
 }
 
 #[test]
-fn a_study_is_stopped_and_keeps_what_it_has() {
+fn a_stopped_study_keeps_its_results() {
     let lab = Lab::open("?lang=en#numbers", DESKTOP);
     lab.choose("y-amount", 3);
     click(&lab, "y-run");
@@ -106,7 +106,7 @@ fn a_study_is_stopped_and_keeps_what_it_has() {
 }
 
 #[test]
-fn what_cannot_be_simulated_is_said_and_so_is_a_program_that_does_not_arrive() {
+fn an_unsupported_model_and_a_missing_worker_are_reported() {
     for (language, word) in [("en", "at most 16 nodes"), ("zh", "16 个节点")] {
         let lab = Lab::open(&format!("?lang={language}#numbers"), DESKTOP);
         lab.choose("n-architecture", 7);
@@ -153,7 +153,7 @@ fn a_cluster_of_workers_is_seen_from_one_of_its_shards() {
     lab.get("y-open").wait();
     click(&lab, "y-open");
     lab.wait_until("it is said", || lab.get("y-shard").text().contains("一个分片"));
-    // Its manager and its balancer fail as well, and failures can be shared.
+    // Its manager and balancer can fail too, and failures can have a common cause.
     assert!(
         lab.browser.find("[data-testid='y-all']").is_some() && lab.browser.find("[data-testid='y-shared']").is_some()
     );
@@ -163,7 +163,7 @@ fn a_cluster_of_workers_is_seen_from_one_of_its_shards() {
 }
 
 #[test]
-fn years_fit_a_phone_without_barriers() {
+fn years_are_accessible_and_fit_a_phone() {
     for (theme, language) in sample_every(2, [("dark", "en"), ("light", "zh")]) {
         let lab = Lab::open(&format!("?lang={language}&theme={theme}#numbers"), PHONE);
         lab.choose("y-amount", 2);

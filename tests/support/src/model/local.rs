@@ -1,7 +1,7 @@
-//! Lets the checker carry states that must not leave their thread.
+//! Thread-local storage for model states.
 //!
-//! Protocol states share memory through `Rc`, so that clones are cheap, and the checker wants states that could be
-//! sent to other threads. It is given a handle; the state itself stays with the one thread that does the checking.
+//! Protocol states share memory through `Rc`, which makes clones cheap, but `stateright` requires `Send` states. It
+//! therefore gets a handle, and the state stays on the one thread that runs the search.
 
 use std::any::Any;
 use std::cell::RefCell;
@@ -11,38 +11,38 @@ use std::marker::PhantomData;
 use std::rc::Rc;
 use std::thread::{self, ThreadId};
 
-/// Where a search is: before the first step, or in a world.
+/// A state of the search: the initial one, before the system exists, or a state of the system.
 #[derive(Clone, Debug, PartialEq, Hash)]
-pub enum Place<W: Clone + fmt::Debug + PartialEq + Hash + 'static> {
-    Nowhere,
+pub enum SearchState<W: Clone + fmt::Debug + PartialEq + Hash + 'static> {
+    Initial,
     At(Local<W>),
 }
 
-/// What a world is asked; before the first step the answer is `nowhere`.
-pub fn holds<W>(place: &Place<W>, what: impl FnOnce(&W) -> bool, nowhere: bool) -> bool
+/// Evaluates a predicate on the system. In the initial state, returns `initially`.
+pub fn holds<W>(state: &SearchState<W>, what: impl FnOnce(&W) -> bool, initially: bool) -> bool
 where
     W: Clone + fmt::Debug + PartialEq + Hash + 'static,
 {
-    match place {
-        Place::Nowhere => nowhere,
-        Place::At(world) => what(&world.get()),
+    match state {
+        SearchState::Initial => initially,
+        SearchState::At(world) => what(&world.get()),
     }
 }
 
 #[derive(Default)]
-struct Kept {
+struct Store {
     slots: Vec<Option<Rc<dyn Any>>>,
     free: Vec<usize>,
 }
 
 thread_local! {
-    static KEPT: RefCell<Kept> = RefCell::default();
+    static STORE: RefCell<Store> = RefCell::default();
 }
 
-/// A value that stays on the thread which made it. Only there can it be looked at.
+/// A handle to a value that only the creating thread can access.
 pub struct Local<T> {
     slot: usize,
-    home: ThreadId,
+    owner: ThreadId,
     of: PhantomData<fn() -> T>,
 }
 
@@ -52,34 +52,34 @@ impl<T: 'static> Local<T> {
     }
 
     fn keep(value: Rc<T>) -> Self {
-        let slot = KEPT.with_borrow_mut(|kept| {
-            let slot = kept.free.pop().unwrap_or_else(|| {
-                kept.slots.push(None);
-                kept.slots.len() - 1
+        let slot = STORE.with_borrow_mut(|store| {
+            let slot = store.free.pop().unwrap_or_else(|| {
+                store.slots.push(None);
+                store.slots.len() - 1
             });
-            kept.slots[slot] = Some(value);
+            store.slots[slot] = Some(value);
             slot
         });
-        Self { slot, home: thread::current().id(), of: PhantomData }
+        Self { slot, owner: thread::current().id(), of: PhantomData }
     }
 
     pub fn get(&self) -> Rc<T> {
-        assert_eq!(self.home, thread::current().id(), "a state is only looked at on its own thread");
-        let value = KEPT.with_borrow(|kept| kept.slots[self.slot].clone());
+        assert_eq!(self.owner, thread::current().id(), "a state is accessed only on its own thread");
+        let value = STORE.with_borrow(|store| store.slots[self.slot].clone());
         value.expect("it is kept").downcast().expect("it is what was kept")
     }
 }
 
 impl<T> Drop for Local<T> {
-    /// On another thread there is nothing to do: the value goes with its own thread.
+    /// On any other thread this does nothing, and the value is dropped when its own thread ends.
     fn drop(&mut self) {
-        if self.home == thread::current().id() {
-            // Taken out first: what it holds may itself be kept here. At the end of the thread all is gone anyway.
-            let _ = KEPT.try_with(|kept| {
-                let mut kept = kept.borrow_mut();
-                let value = kept.slots[self.slot].take();
-                kept.free.push(self.slot);
-                drop(kept);
+        if self.owner == thread::current().id() {
+            // Release the borrow before dropping the value, which may contain other handles.
+            let _ = STORE.try_with(|store| {
+                let mut store = store.borrow_mut();
+                let value = store.slots[self.slot].take();
+                store.free.push(self.slot);
+                drop(store);
                 drop(value);
             });
         }

@@ -1,18 +1,18 @@
-//! Every order of events in small systems, tried one by one with `stateright` on the processes themselves.
+//! Runs `stateright` searches over the real protocol implementations.
 
 mod local;
 
 use std::fmt::Debug;
 use std::hash::{Hash, Hasher};
 
-pub use local::{Local, Place, holds};
+pub use local::{Local, SearchState, holds};
 use stateright::{Checker, HasDiscoveries, Model};
 
-/// A digest that is the same in every run, and quick: each word is folded in with one long multiplication.
+/// A fast deterministic hasher, with one wide multiplication for each word.
 #[derive(Default)]
-struct Folded(u64);
+struct FoldHasher(u64);
 
-impl Hasher for Folded {
+impl Hasher for FoldHasher {
     #[inline]
     fn write(&mut self, bytes: &[u8]) {
         for chunk in bytes.chunks(8) {
@@ -50,12 +50,12 @@ impl Hasher for Folded {
 
 /// Returns a 64-bit hash that is the same in every run.
 pub fn digest(value: &impl Hash) -> u64 {
-    let mut hasher = Folded::default();
+    let mut hasher = FoldHasher::default();
     value.hash(&mut hasher);
     hasher.finish()
 }
 
-/// Explores all states; every property holds, and what has to be possible is.
+/// Explores all states, and asserts that every `always` property holds and every `sometimes` property is reached.
 pub fn prove<M>(name: &str, model: M)
 where
     M: Model + Send + Sync + 'static,
@@ -72,7 +72,7 @@ where
     checker.assert_properties();
 }
 
-/// Explores until something is found that breaks one of these properties, and tells how it comes about.
+/// Asserts that the search finds a violation of one of these properties, and prints the actions that lead to it.
 pub fn refute<M>(name: &str, model: M, properties: &[&'static str])
 where
     M: Model + Send + Sync + 'static,
@@ -82,9 +82,9 @@ where
     let checker = model.checker().threads(1).finish_when(HasDiscoveries::AnyFailures).spawn_bfs().join();
     let found = properties.iter().find_map(|property| Some((property, checker.discovery(property)?)));
     let Some((property, path)) = found else {
-        panic!("{name}: among {} states no failure", checker.unique_state_count());
+        panic!("{name}: no violation in {} states", checker.unique_state_count());
     };
-    println!("{name}: not so among {} states: {property}", checker.unique_state_count());
+    println!("{name}: violated after {} states: {property}", checker.unique_state_count());
     for (step, act) in path.into_actions().iter().enumerate() {
         println!("  {step:>3}  {}", checker.model().format_action(act));
     }

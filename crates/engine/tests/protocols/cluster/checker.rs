@@ -1,4 +1,5 @@
-//! A judge of clusters who looks at nothing but trace, logs and registries; the ledger is heard as a second one.
+//! An independent safety checker for clusters. It reads only the trace, the logs and the registries, and runs the
+//! metrics recorder as a second opinion.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -14,36 +15,36 @@ use ha_lab_systems::measure::{Metrics, MetricsRecorder};
 use super::schedules::{MS, S};
 
 /// How often registries are compared.
-const LOOK_US: u64 = 100 * MS;
+const CHECK_INTERVAL_US: u64 = 100 * MS;
 
-/// A write that a client was told is done.
+/// A write whose success was reported to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Acked {
     pub id: RequestId,
     pub shard: u8,
     pub pos: Pos,
-    /// When its master said so.
-    pub said_at: SimTime,
+    /// When the master acknowledged it.
+    pub confirmed_at: SimTime,
 }
 
-/// What is to be remembered of a run.
+/// What the checker records about a run.
 pub struct Record {
     config: Rc<Config>,
     ledger: MetricsRecorder,
-    /// By shard and token: who became master, when, and on top of which log.
+    /// For each shard and token: the master, when it started, and the last position of its log at that time.
     masters: BTreeMap<(u8, u32), (MachineId, SimTime, Pos)>,
     said: BTreeMap<(RequestId, Pos), SimTime>,
     acked: Vec<Acked>,
-    /// Done canary writes: site and time.
-    canaries: Vec<(u8, SimTime)>,
-    /// By revision: what the registry was. All members have to agree.
+    /// Successful probe writes, with client group and time.
+    probes: Vec<(u8, SimTime)>,
+    /// The registry at each revision. All members must agree on it.
     registries: BTreeMap<u32, Rc<Registry>>,
-    /// By index: what a member had applied there.
+    /// The registry at each applied index.
     applied: BTreeMap<u32, Rc<Registry>>,
     /// When each shard was last seen with its owner as master.
     mastered: BTreeMap<u8, SimTime>,
-    /// What must never happen.
-    pub wrong: Vec<String>,
+    /// Safety violations.
+    pub violations: Vec<String>,
 }
 
 impl Sink<Ha> for Record {
@@ -53,18 +54,19 @@ impl Sink<Ha> for Record {
         match note {
             Note::BecameMaster { epoch, base, .. } if self.config.layout.data_index(machine).is_some() => {
                 if let Some(before) = self.masters.insert((lane, epoch), (machine, at, base)) {
-                    self.wrong.push(format!("token {epoch} of shard {lane}: {before:?}, then {machine:?} at {at:?}"));
+                    self.violations
+                        .push(format!("token {epoch} of shard {lane}: {before:?}, then {machine:?} at {at:?}"));
                 }
             }
             Note::Acknowledged { id, pos, .. } => {
                 self.said.entry((id, pos)).or_insert(at);
             }
             Note::Finished { id, kind, key, outcome: Outcome::Done, version } if kind != OpKind::Read => {
-                let (shard, said_at) = (self.config.shard_of(key), self.said.get(&(id, version)).copied());
-                // Who asks again may hear of a write that an earlier owner had not acknowledged yet.
-                self.acked.push(Acked { id, shard, pos: version, said_at: said_at.unwrap_or(at) });
+                let (shard, confirmed_at) = (self.config.shard_of(key), self.said.get(&(id, version)).copied());
+                // A retry can succeed for a write that an earlier owner hadn't acknowledged.
+                self.acked.push(Acked { id, shard, pos: version, confirmed_at: confirmed_at.unwrap_or(at) });
                 if id.canary {
-                    self.canaries.push((id.site, at));
+                    self.probes.push((id.site, at));
                 }
             }
             _ => {}
@@ -80,11 +82,11 @@ impl Record {
             masters: BTreeMap::new(),
             said: BTreeMap::new(),
             acked: Vec::new(),
-            canaries: Vec::new(),
+            probes: Vec::new(),
             registries: BTreeMap::new(),
             applied: BTreeMap::new(),
             mastered: BTreeMap::new(),
-            wrong: Vec::new(),
+            violations: Vec::new(),
         }
     }
 
@@ -92,7 +94,7 @@ impl Record {
         self.ledger.metrics(SimTime::from_us(at))
     }
 
-    /// Whether the log with which the master of `token` began, and what it wrote, holds `pos`.
+    /// Whether the log of the master with this token contains `pos`.
     fn holds(&self, shard: u8, mut token: u32, pos: Pos) -> bool {
         let mut upto = u32::MAX;
         while token > pos.epoch {
@@ -105,7 +107,7 @@ impl Record {
         token == pos.epoch && pos.index <= upto
     }
 
-    /// Acknowledged writes that some later owner began without.
+    /// Returns the acknowledged writes that a later owner started without.
     pub fn missing(&self) -> Vec<Acked> {
         let misses = |ack: &&Acked| {
             let later = self.masters.range((ack.shard, ack.pos.epoch + 1)..=(ack.shard, u32::MAX));
@@ -114,18 +116,19 @@ impl Record {
         self.acked.iter().filter(misses).copied().collect()
     }
 
-    /// Writes that a superseded owner acknowledged after its successor had opened, and that the successor lacks.
+    /// Returns the writes that a superseded owner acknowledged after its successor had started, and that the successor
+    /// lacks.
     pub fn conflicts(&self) -> Vec<Acked> {
         let conflict = |ack: &&Acked| {
             let later = self.masters.range((ack.shard, ack.pos.epoch + 1)..=(ack.shard, u32::MAX));
-            later
-                .into_iter()
-                .any(|((shard, token), (_, opened, _))| *opened < ack.said_at && !self.holds(*shard, *token, ack.pos))
+            later.into_iter().any(|((shard, token), (_, opened, _))| {
+                *opened < ack.confirmed_at && !self.holds(*shard, *token, ack.pos)
+            })
         };
         self.acked.iter().filter(conflict).copied().collect()
     }
 
-    /// All members have the same registry at the same place, and every revision has one meaning.
+    /// Checks that all processes agree on the registry at each index and at each revision.
     fn look(&mut self, run: &Run) {
         let newest = self.registries.values().next_back().map(Rc::clone);
         for (number, shard) in (0..).zip(newest.iter().flat_map(|newest| newest.shards())) {
@@ -153,28 +156,28 @@ impl Record {
         for (id, applied, registry) in found {
             let known = self.registries.entry(registry.revision()).or_insert_with(|| Rc::clone(&registry));
             let same = |known: &Registry| known.shards() == registry.shards() && known.workers().eq(registry.workers());
-            // A client that has seen nothing yet knows of nobody.
+            // A client that hasn't received a revision has an empty registry.
             if !same(known) && registry.revision() > 0 {
-                self.wrong.push(format!("{id:?} has another revision: {registry:?}\nthan {known:?}"));
+                self.violations.push(format!("{id:?} has another revision: {registry:?}\nthan {known:?}"));
             }
             if let Some(index) = applied {
                 let known = self.applied.entry(index).or_insert_with(|| Rc::clone(&registry));
                 if *known != registry {
-                    self.wrong.push(format!("{id:?} has applied {index} to {registry:?}\nnot {known:?}"));
+                    self.violations.push(format!("{id:?} has applied {index} to {registry:?}\nnot {known:?}"));
                 }
             }
         }
     }
 
-    /// Tokens only grow, from revision to revision, and who gets a shard gets a new one.
+    /// Checks that tokens never decrease, and that each new owner gets a new token.
     fn check_tokens(&mut self) {
-        let mut wrong = Vec::new();
+        let mut violations = Vec::new();
         let known: Vec<_> = self.registries.values().filter(|known| known.revision() > 0).collect();
         for pair in known.windows(2) {
             for (shard, (was, is)) in pair[0].shards().iter().zip(pair[1].shards()).enumerate() {
                 let given = is.owner.is_some() && is.owner != was.owner;
                 if is.token < was.token || given && is.token == was.token {
-                    wrong.push(format!("shard {shard}: {was:?}, then {is:?}"));
+                    violations.push(format!("shard {shard}: {was:?}, then {is:?}"));
                 }
             }
         }
@@ -186,13 +189,13 @@ impl Record {
             let owners: Vec<u8> = known.iter().filter_map(owner).collect();
             let index = self.config.layout.data_index(*machine);
             if owners.iter().any(|owner| Some(usize::from(*owner)) != index) {
-                wrong.push(format!("{machine:?} is master of shard {shard} with token {token} of {owners:?}"));
+                violations.push(format!("{machine:?} is master of shard {shard} with token {token} of {owners:?}"));
             }
         }
-        self.wrong.extend(wrong);
+        self.violations.extend(violations);
     }
 
-    /// Whether the last whole copy of a shard was gone at any time, with the disk on which it was.
+    /// Whether the last complete copy of a shard was ever wiped.
     pub fn has_lost_a_shard(&self) -> bool {
         let lost = ha_lab_systems::ha::cluster::registry::Shard::is_lost;
         self.registries.values().any(|registry| registry.shards().iter().any(lost))
@@ -201,11 +204,11 @@ impl Record {
     fn check_phases(&mut self, now: SimTime) {
         let ended = self.ledger.incidents().iter().filter(|incident| !incident.open());
         let odd = ended.filter(|incident| incident.phases.sum_us() != incident.outage_us(now));
-        self.wrong.extend(odd.map(|incident| format!("the phases do not add up: {incident:?}")));
+        self.violations.extend(odd.map(|incident| format!("the phases do not add up: {incident:?}")));
     }
 
-    /// Long after everything is healed every shard has its owner, and everybody is served; but for shards of which all
-    /// whole copies are gone.
+    /// Checks that, long after the repair, every shard has an owner and all clients are served. Shards without a
+    /// complete copy are exempt.
     fn check_liveness(&mut self, scenario: &Scenario) {
         let end = SimTime::from_us(scenario.until_us);
         let Some(newest) = self.registries.values().next_back().cloned() else { return };
@@ -214,30 +217,31 @@ impl Record {
             if shard.is_lost() {
                 continue;
             }
-            // On lossy wires a claim may be lost at any time; but not for long.
+            // On a lossy network a lease can expire at any time, but only briefly.
             if self.mastered.get(&number).is_none_or(|at| end.since(*at) > 2 * S) {
-                self.wrong.push(format!("shard {number} is without master: {newest:?}"));
+                self.violations.push(format!("shard {number} is without master: {newest:?}"));
             }
         }
         let workers = newest.workers().count();
         if workers != self.config.layout.data.len() {
-            self.wrong.push(format!("only {workers} workers are there: {newest:?}"));
+            self.violations.push(format!("only {workers} workers are there: {newest:?}"));
         }
         let owned: Vec<usize> = (0..workers as u8).map(|worker| newest.owned_by(worker)).collect();
         let uneven = owned.iter().max() > owned.iter().min().map(|least| least + 1).as_ref();
         if uneven && !lost && self.config.nodes.replication.mode == ha_lab_systems::ha::config::ReplicationMode::Sync {
-            self.wrong.push(format!("owners are uneven: {owned:?} {newest:?}"));
+            self.violations.push(format!("owners are uneven: {owned:?} {newest:?}"));
         }
         for site in 0..scenario.clients.sites {
-            let well = self.canaries.iter().filter(|(of, at)| *of == site && end.since(*at) < 3 * S).count();
+            let well = self.probes.iter().filter(|(of, at)| *of == site && end.since(*at) < 3 * S).count();
             if well < 5 && !lost {
-                self.wrong.push(format!("site {site} has {well} of 20 good canaries in the last three seconds"));
+                self.violations
+                    .push(format!("site {site} has {well} of 20 successful probes in the last three seconds"));
             }
         }
     }
 }
 
-/// Runs a scenario to its end and gives what there is to remember.
+/// Runs a scenario and checks its safety.
 pub fn observe(scenario: &Scenario) -> Record {
     let (mut record, run) = watch(scenario);
     record.check_tokens();
@@ -245,7 +249,7 @@ pub fn observe(scenario: &Scenario) -> Record {
     record
 }
 
-/// The same, and whether what was broken heals.
+/// Runs a scenario and checks its safety and liveness.
 pub fn observe_healing(scenario: &Scenario) -> Record {
     let (mut record, run) = watch(scenario);
     record.check_tokens();
@@ -260,10 +264,10 @@ fn watch(scenario: &Scenario) -> (Record, Run) {
     run.start(&mut record);
     let mut at = 0;
     while at < scenario.until_us {
-        at = (at + LOOK_US).min(scenario.until_us);
+        at = (at + CHECK_INTERVAL_US).min(scenario.until_us);
         run.run_until(SimTime::from_us(at), &mut record);
         record.look(&run);
-        if !record.wrong.is_empty() {
+        if !record.violations.is_empty() {
             break;
         }
     }

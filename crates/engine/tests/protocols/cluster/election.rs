@@ -1,4 +1,4 @@
-//! The workers elect one that coordinates them, on nodes of a ZooKeeper-like manager.
+//! Workers elect a coordinator with ephemeral sequential nodes in a ZooKeeper-like manager.
 
 use ha_lab_engine::scenario::{Action, Run, Scenario, Scheduled, Target};
 use ha_lab_sim::{MachineId, SimTime};
@@ -7,93 +7,93 @@ use ha_lab_systems::ha::cluster::tree::{Contender, Path};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::measure::MetricsRecorder;
 
-use super::fixture::{Seen, m, ready, see};
+use super::fixture::{Observed, built_in, m, simulate};
 use super::schedules::S;
 
-/// Who coordinates, by what it says, from one moment on.
-fn coordinators(seen: &Seen) -> Vec<(u64, MachineId, bool)> {
+/// Returns each change of a worker's role: the time in seconds, the worker, and whether it now coordinates.
+fn coordinators(observed: &Observed) -> Vec<(u64, MachineId, bool)> {
     let says = |(at, machine, _, note): (SimTime, MachineId, u8, Note)| match note {
         Note::Registry(Said::Coordinates { on, .. }) => Some((at.us() / S, machine, on)),
         _ => None,
     };
-    seen.notes().filter_map(says).collect()
+    observed.notes().filter_map(says).collect()
 }
 
-/// Watches on nodes that fire within a span of time, in seconds.
-fn woken(seen: &Seen, from_s: u64, to_s: u64) -> Vec<MachineId> {
-    let fired = seen.notes().filter(|(at, _, _, note)| {
+/// Returns the machines whose node watches fired in a time range, given in seconds.
+fn woken(observed: &Observed, from_s: u64, to_s: u64) -> Vec<MachineId> {
+    let fired = observed.notes().filter(|(at, _, _, note)| {
         (from_s * S..to_s * S).contains(&at.us()) && matches!(note, Note::Registry(Said::NodeFired { .. }))
     });
     fired.map(|(_, machine, ..)| machine).collect()
 }
 
 #[test]
-fn in_a_herd_one_death_wakes_all_and_in_a_line_the_next_one_only() {
+fn a_crash_wakes_the_whole_herd_but_only_the_next_in_a_queue() {
     for seed in 1..=5 {
-        let herd = see(&Scenario { seed, ..ready("herd-effect") });
+        let herd = simulate(&Scenario { seed, ..built_in("herd-effect") });
         let mut all = woken(&herd, 10, 35);
         all.sort_unstable();
         herd.holds(all == [1, 2, 3, 4, 5].map(m), "five others live, and all of them ask");
         herd.holds(woken(&herd, 35, 60).len() >= 5, "and once more when A is back, for nothing");
 
-        let line = see(&Scenario { seed, ..ready("no-herd") });
+        let line = simulate(&Scenario { seed, ..built_in("no-herd") });
         line.holds(woken(&line, 10, 25) == [m(1)], "A was first: B is next");
-        line.holds(woken(&line, 25, 60) == [m(4)], "D stood in the middle: E wakes, and waits again");
-        for seen in [&herd, &line] {
-            let who: Vec<_> = coordinators(seen).into_iter().map(|(_, who, on)| (who, on)).collect();
-            seen.holds(who == [(m(0), true), (m(1), true)], "A coordinates, then B, and A's return changes nothing");
+        line.holds(woken(&line, 25, 60) == [m(4)], "D was in the middle of the queue: E wakes, and waits again");
+        for observed in [&herd, &line] {
+            let who: Vec<_> = coordinators(observed).into_iter().map(|(_, who, on)| (who, on)).collect();
+            observed
+                .holds(who == [(m(0), true), (m(1), true)], "A coordinates, then B, and A's return changes nothing");
         }
     }
 }
 
 #[test]
-fn who_was_frozen_for_longer_than_its_session_resigns_when_it_wakes() {
-    let mut scenario = ready("no-herd");
+fn a_coordinator_that_was_frozen_past_its_session_resigns_when_it_wakes() {
+    let mut scenario = built_in("no-herd");
     let on = Target::Node(0);
     scenario.faults.scheduled =
         vec![Scheduled::at(10 * S, Action::Freeze { on }), Scheduled::at(30 * S, Action::Thaw { on })];
-    let seen = see(&scenario);
-    let told = coordinators(&seen);
-    seen.holds(told.len() == 3, "A, B, and A no more");
-    seen.holds(told[1].1 == m(1) && (20..26).contains(&told[1].0), "B is next when A's session is over");
-    seen.holds(told[2] == (30, m(0), false), "A looks at its clock first; until then there were two of them");
+    let observed = simulate(&scenario);
+    let told = coordinators(&observed);
+    observed.holds(told.len() == 3, "A, B, and A no more");
+    observed.holds(told[1].1 == m(1) && (20..26).contains(&told[1].0), "B is next when A's session is over");
+    observed.holds(told[2] == (30, m(0), false), "A looks at its clock first; until then there were two of them");
 }
 
 #[test]
-fn a_watch_is_set_anew_at_the_next_member() {
-    // B's watch is at the member that dies before A does.
+fn a_watch_is_set_again_at_the_next_member() {
+    // B's watch is at the member that crashes before A.
     for member in 1..3 {
-        let mut scenario = ready("no-herd");
+        let mut scenario = built_in("no-herd");
         let crash = |at, on| Scheduled::at(at * S, Action::MachineCrash { on });
         scenario.faults.scheduled = vec![crash(6, Target::Member(member)), crash(14, Target::Node(0))];
-        let seen = see(&scenario);
-        seen.holds(
-            coordinators(&seen).last().is_some_and(|(_, who, on)| *who == m(1) && *on),
+        let observed = simulate(&scenario);
+        observed.holds(
+            coordinators(&observed).last().is_some_and(|(_, who, on)| *who == m(1) && *on),
             "B is next all the same",
         );
     }
 }
 
 #[test]
-fn without_a_majority_of_the_manager_nobody_is_elected() {
-    let mut scenario = ready("no-herd");
+fn without_a_majority_of_the_manager_no_coordinator_is_elected() {
+    let mut scenario = built_in("no-herd");
     let crash = |at, on| Scheduled::at(at * S, Action::MachineCrash { on });
     scenario.faults.scheduled =
         vec![crash(8, Target::Member(0)), crash(8, Target::Member(1)), crash(10, Target::Node(0))];
-    let seen = see(&scenario);
-    let elected: Vec<_> = coordinators(&seen).into_iter().filter(|(_, _, on)| *on).collect();
-    seen.holds(
+    let observed = simulate(&scenario);
+    let elected: Vec<_> = coordinators(&observed).into_iter().filter(|(_, _, on)| *on).collect();
+    observed.holds(
         elected == [(2, m(0), true)] || elected == [(1, m(0), true)],
         "A's node is there as long as nobody can delete it",
     );
 }
 
-/// Whatever is cut, crashed or frozen: when all is well again there is one candidate for each worker, and one coordinates.
 #[test]
-fn after_every_storm_there_is_one_coordinator_and_one_node_for_each() {
+fn after_random_faults_there_is_one_coordinator_and_one_node_per_worker() {
     for name in ["herd-effect", "no-herd"] {
         for seed in 1..=12 {
-            let mut scenario = Scenario { seed, ..ready(name) };
+            let mut scenario = Scenario { seed, ..built_in(name) };
             let pick = |salt: u64, of: u64| (seed * 7 + salt * 13) % of;
             scenario.faults.scheduled = (0..8)
                 .flat_map(|step| {

@@ -1,4 +1,4 @@
-//! A scenario, run to its end, and what is asked of it.
+//! Runs a cluster scenario, and answers queries about its trace.
 
 use ha_lab_engine::scenario::{self, Action, Cluster, DataPath, Run, Scenario, Scheduled, Setup, Target, Workers};
 use ha_lab_sim::{Event, MachineId, SimTime};
@@ -10,14 +10,14 @@ use ha_lab_systems::measure::{Metrics, MetricsRecorder};
 
 use super::schedules::S;
 
-pub struct Seen {
+pub struct Observed {
     replay: String,
     until: SimTime,
     pub ledger: MetricsRecorder,
     events: Vec<(SimTime, Event<Ha>)>,
 }
 
-pub fn ready(name: &str) -> Scenario {
+pub fn built_in(name: &str) -> Scenario {
     let preset = scenario::preset(name).unwrap_or_else(|| panic!("there is no scenario {name}"));
     scenario::parse(preset.json).unwrap_or_else(|problems| panic!("{name}:\n{problems}"))
 }
@@ -36,7 +36,7 @@ pub fn workers(scenario: &mut Scenario) -> &mut Workers {
     }
 }
 
-pub fn see(scenario: &Scenario) -> Seen {
+pub fn simulate(scenario: &Scenario) -> Observed {
     let until = SimTime::from_us(scenario.until_us);
     let mut run = Run::new(scenario, scenario.seed);
     let mut sinks = (MetricsRecorder::new(run.world().config()), Vec::new());
@@ -44,10 +44,10 @@ pub fn see(scenario: &Scenario) -> Seen {
     run.run_until(until, &mut sinks);
     let (ledger, events) = sinks;
     let replay = format!("seed {}; halab run of\n{}", scenario.seed, scenario.to_json());
-    Seen { replay, until, ledger, events }
+    Observed { replay, until, ledger, events }
 }
 
-/// A data node loses the manager at 10 s, and nobody else does.
+/// Cuts one data node off from the manager at 10 s.
 pub fn without_manager(node: u8) -> Vec<Scheduled> {
     let cut = |member| Action::Cut { from: Target::Node(node), to: Target::Member(member), both_ways: true };
     (0..3).map(|member| Scheduled::at(10 * S, cut(member))).collect()
@@ -57,7 +57,7 @@ pub fn m(index: usize) -> MachineId {
     MachineId::from_index(index)
 }
 
-impl Seen {
+impl Observed {
     pub fn figures(&self) -> Metrics {
         self.ledger.metrics(self.until)
     }
@@ -69,7 +69,7 @@ impl Seen {
         })
     }
 
-    /// When the manager first said it.
+    /// Returns the time of the first matching registry note.
     pub fn said(&self, which: impl Fn(&registry::Note) -> bool) -> Option<SimTime> {
         let is = |note: &Note| matches!(note, Note::Registry(said) if which(said));
         self.notes().find(|(_, _, _, note)| is(note)).map(|(at, ..)| at)
@@ -79,7 +79,7 @@ impl Seen {
         self.notes().filter(|(_, _, _, note)| which(note)).count()
     }
 
-    /// Who acknowledged writes of a shard in a span of time, in seconds.
+    /// Returns the machines that acknowledged writes to a shard in a time range, given in seconds.
     pub fn acknowledged(&self, shard: u8, from_s: u64, to_s: u64) -> Vec<MachineId> {
         let within = |at: SimTime| (from_s * S..to_s * S).contains(&at.us());
         let acks = self
@@ -88,7 +88,7 @@ impl Seen {
         acks.map(|(_, machine, ..)| machine).collect()
     }
 
-    /// How often a balancer asked each worker for a read of a user.
+    /// Counts the client reads that balancers sent to each worker.
     pub fn reads_by_worker(&self) -> [u32; 3] {
         let mut asked = [0; 3];
         for (_, event) in &self.events {
@@ -104,8 +104,8 @@ impl Seen {
     }
 
     #[track_caller]
-    pub fn holds(&self, what: bool, lesson: &str) {
-        assert!(what, "{lesson}\n{:#?}\n{:#?}\n{}", self.figures(), self.ledger.incidents(), self.replay);
+    pub fn holds(&self, what: bool, expectation: &str) {
+        assert!(what, "{expectation}\n{:#?}\n{:#?}\n{}", self.figures(), self.ledger.incidents(), self.replay);
     }
 
     #[track_caller]

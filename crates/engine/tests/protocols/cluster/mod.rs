@@ -1,6 +1,6 @@
-//! Clusters of workers under a manager: what each rule is good for, and what holds whatever happens.
+//! Clusters of workers under a manager: protocol tests and random fault schedules.
 //!
-//! `HALAB_SEED=7 cargo test --profile checked --test protocols cluster::` repeats one random schedule.
+//! `HALAB_SEED=7 cargo test --profile checked --test protocols cluster::` replays one random schedule.
 
 mod checker;
 mod election;

@@ -1,59 +1,59 @@
-//! What holds whatever happens, and what does not hold any more when a safety mechanism is switched off.
+//! Safety and liveness under random faults, and the violations that appear when a safeguard is turned off.
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Decision, Scenario, Setup, Target, trace_hash};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::manager::{Agent, DataPath};
-use ha_lab_test_support::sampling::{on_all_cores, seeds};
+use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 
 use super::checker::{observe, observe_healing};
-use super::schedules::{SAFE, Safety, changing, report, stormy};
+use super::schedules::{SAFE, Safety, changing, report, with_random_faults};
 
-/// Seeds beyond the usual ones that have found something: a wiped holder that forgot its loss; a write that was asked for again
-/// and confirmed by a new master before any other had it.
-const FOUND: [u64; 2] = [4_921, 8_006];
+/// Regression seeds: a wiped holder that forgot its data loss, and a retried write that a new master confirmed before
+/// it was replicated.
+const REGRESSION_SEEDS: [u64; 2] = [4_921, 8_006];
 
-/// What is wrong with a run in which everything is on its guard.
+/// Returns the violations in a run that has all safeguards on.
 fn faults(scenario: &Scenario) -> Vec<String> {
     let record = observe_healing(scenario);
-    let mut wrong = record.wrong.clone();
+    let mut violations = record.violations.clone();
     let missing = record.missing();
     if !missing.is_empty() {
-        wrong.push(format!("acknowledged writes are missing: {missing:?}"));
+        violations.push(format!("acknowledged writes are missing: {missing:?}"));
     }
     let conflicts = record.conflicts();
     if !conflicts.is_empty() {
-        wrong.push(format!("two owners acknowledged: {conflicts:?}"));
+        violations.push(format!("two owners acknowledged: {conflicts:?}"));
     }
     let figures = record.metrics(scenario.until_us);
-    // What only one disk had is gone with it, and nothing could help.
+    // Data that was on only one disk can't survive that disk's loss.
     let lost = figures.writes.lost > 0 && !record.has_lost_a_shard();
     if lost || figures.writes.conflicting > 0 || figures.split_brains > 0 {
-        wrong.push(format!("the ledger counts {:?}, {} split brains", figures.writes, figures.split_brains));
+        violations.push(format!("the metrics count {:?}, {} split brains", figures.writes, figures.split_brains));
     }
-    wrong
+    violations
 }
 
-/// With synchronous replication, fencing tokens and checked claims nothing acknowledged is lost, no two owners are able to
-/// acknowledge at one instant, and everybody agrees on who owns what; and what was broken heals.
+/// With synchronous replication, fencing tokens and lease checks, no acknowledged write is lost, no two owners can
+/// acknowledge at the same time, all processes agree on ownership, and the cluster recovers.
 #[test]
-fn whatever_happens_nothing_is_lost_nobody_owns_twice_and_all_heals() {
-    on_all_cores(seeds(1_000), |seed| holds(&stormy(seed, SAFE)));
-}
-
-#[test]
-fn whoever_comes_and_goes_in_the_manager_nothing_is_lost_and_all_heals() {
-    on_all_cores(seeds(300), |seed| holds(&changing(seed)));
+fn faults_keep_the_cluster_safe_and_live() {
+    on_all_cores(seeds(sample_or(100, 1_000)), |seed| holds(&with_random_faults(seed, SAFE)));
 }
 
 #[test]
-fn with_orderly_stops_agents_and_retry_timeouts_nothing_is_lost_and_all_heals() {
-    on_all_cores(seeds(200), |seed| holds(&like_the_products(seed)));
+fn membership_changes_keep_the_cluster_safe_and_live() {
+    on_all_cores(seeds(sample_or(40, 300)), |seed| holds(&changing(seed)));
 }
 
-/// A random schedule in which processes stop in order or lose only their database, under the options of Patroni and Kafka.
-fn like_the_products(seed: u64) -> Scenario {
-    let mut scenario = stormy(seed, SAFE);
+#[test]
+fn orderly_stops_agents_and_retry_timeouts_keep_the_cluster_safe_and_live() {
+    on_all_cores(seeds(sample_or(30, 200)), |seed| holds(&with_product_options(seed)));
+}
+
+/// A random schedule with orderly stops and database crashes, under the options of Patroni and Kafka.
+fn with_product_options(seed: u64) -> Scenario {
+    let mut scenario = with_random_faults(seed, SAFE);
     let claim = match &mut scenario.system {
         Setup::MasterStandby(pair) => {
             let Decision::Manager(lease) = &mut pair.decision else { unreachable!("a manager decides") };
@@ -82,24 +82,24 @@ fn like_the_products(seed: u64) -> Scenario {
 }
 
 #[test]
-fn what_was_found_once_stays_mended() {
-    for seed in FOUND {
-        holds(&stormy(seed, SAFE));
+fn regression_seeds_pass() {
+    for seed in REGRESSION_SEEDS {
+        holds(&with_random_faults(seed, SAFE));
     }
 }
 
 fn holds(scenario: &Scenario) {
-    let wrong = faults(scenario);
-    if !wrong.is_empty() {
-        report(&format!("{wrong:#?}"), scenario, &|scenario| !faults(scenario).is_empty());
+    let violations = faults(scenario);
+    if !violations.is_empty() {
+        report(&format!("{violations:#?}"), scenario, &|scenario| !faults(scenario).is_empty());
     }
 }
 
-/// The same schedule gives the same trace, and going to a moment gives what playing to it does.
+/// The same schedule gives the same trace, and seeking to a time gives the same state as running to it.
 #[test]
 fn a_run_repeats_and_seeking_changes_nothing() {
     for seed in seeds(6).take(40) {
-        let scenario = stormy(seed, SAFE);
+        let scenario = with_random_faults(seed, SAFE);
         let end = SimTime::from_us(scenario.until_us);
         let hash = trace_hash(&scenario, seed, end);
         assert_eq!(trace_hash(&scenario, seed, end), hash, "seed {seed}");
@@ -114,10 +114,10 @@ fn a_run_repeats_and_seeking_changes_nothing() {
     }
 }
 
-/// Finds a schedule that breaks it; the first that was found is tried first.
+/// Asserts that the `known` seed shows a violation. If it doesn't, searches for one that does.
 #[track_caller]
 fn breaks(known: u64, safety: Safety, what: &str, is_broken: impl Fn(&Scenario) -> bool) {
-    let found = std::iter::once(known).chain(0..3_000).find(|seed| is_broken(&stormy(*seed, safety)));
+    let found = std::iter::once(known).chain(0..3_000).find(|seed| is_broken(&with_random_faults(*seed, safety)));
     match found {
         Some(seed) if seed == known => {}
         Some(seed) => panic!("seed {known} does not show any more that {what}; seed {seed} does"),
@@ -126,14 +126,14 @@ fn breaks(known: u64, safety: Safety, what: &str, is_broken: impl Fn(&Scenario) 
 }
 
 #[test]
-fn without_tokens_and_clocks_and_waiting_for_nobody_two_owners_acknowledge() {
+fn without_tokens_lease_checks_or_synchronous_replication_two_owners_acknowledge() {
     let safety = Safety { tokens: false, checked: false, sync: false };
     breaks(TWO_OWNERS, safety, "two owners acknowledge", |scenario| !observe(scenario).conflicts().is_empty());
 }
 
-/// Waiting for every in-sync holder is not enough, if an old owner may still have one of them believe it.
+/// Synchronous replication is not enough while holders still accept writes from an old owner.
 #[test]
-fn without_tokens_and_clocks_writes_are_lost_though_replication_is_synchronous() {
+fn without_tokens_or_lease_checks_synchronous_replication_loses_writes() {
     let safety = Safety { tokens: false, checked: false, sync: true };
     breaks(UNGUARDED, safety, "writes are lost", |scenario| !observe(scenario).missing().is_empty());
 }
@@ -144,7 +144,7 @@ fn with_asynchronous_replication_acknowledged_writes_are_lost() {
     breaks(LOST, safety, "writes are lost", |scenario| !observe(scenario).missing().is_empty());
 }
 
-/// Seeds that were found by search.
+/// Seeds that show each violation.
 const TWO_OWNERS: u64 = 39;
 const UNGUARDED: u64 = 276;
 const LOST: u64 = 39;

@@ -1,15 +1,15 @@
-//! Reads that any holder may answer: how the balancer spreads them, and what it does about a holder that fails them.
+//! Local reads: how the balancer spreads them over the holders of a shard, and ejects a holder that fails them.
 
 use ha_lab_engine::scenario::{Action, Ejection, ReadLevel, Scenario, Scheduled, Strategy, Target};
 use ha_lab_systems::ha::cluster::registry::Note as Said;
 use ha_lab_systems::ha::note::Note;
 
-use super::fixture::{cluster, m, ready, see, workers};
+use super::fixture::{built_in, cluster, m, simulate, workers};
 use super::schedules::S;
 
-/// Three copies of one shard, nearly only reads, each tried once.
+/// One shard with three copies, and 95% reads without retries.
 fn local(strategy: Strategy, ejection: Option<Ejection>) -> Scenario {
-    let mut scenario = ready("worker-crash");
+    let mut scenario = built_in("worker-crash");
     cluster(&mut scenario).reads = ReadLevel::Local;
     let workers = workers(&mut scenario);
     (workers.shards, workers.copies, workers.strategy, workers.ejection) = (1, 3, strategy, ejection);
@@ -21,7 +21,7 @@ fn local(strategy: Strategy, ejection: Option<Ejection>) -> Scenario {
 }
 
 #[test]
-fn every_strategy_spreads_them_over_all_holders() {
+fn every_strategy_spreads_reads_over_all_holders() {
     let strategies = [
         Strategy::RoundRobin,
         Strategy::Random,
@@ -30,24 +30,24 @@ fn every_strategy_spreads_them_over_all_holders() {
         Strategy::ConsistentHash,
     ];
     for strategy in strategies {
-        let seen = see(&local(strategy, None));
-        let asked = seen.reads_by_worker();
+        let observed = simulate(&local(strategy, None));
+        let asked = observed.reads_by_worker();
         let (least, most) = (asked.iter().min().unwrap_or(&0), asked.iter().max().unwrap_or(&0));
-        seen.holds(*least * 4 > *most, &format!("{strategy:?} asks all three: {asked:?}"));
-        seen.holds(seen.figures().reads.failed == 0, "and all answer");
+        observed.holds(*least * 4 > *most, &format!("{strategy:?} asks all three: {asked:?}"));
+        observed.holds(observed.figures().reads.failed == 0, "and all answer");
     }
 }
 
 #[test]
-fn what_any_holder_may_answer_does_not_wait_for_an_owner() {
+fn local_reads_do_not_wait_for_a_new_owner() {
     let mut scenario = local(Strategy::RoundRobin, Some(Ejection { base_us: 20 * S, ..Ejection::default() }));
-    // Its process dies, its claim goes on for ten seconds: closed connections say sooner that it is gone.
+    // The lease outlives the process by ten seconds, but the closed connections reveal the crash sooner.
     let crash = Action::ProcessCrash { on: Target::Node(0) };
     scenario.faults.scheduled = vec![Scheduled::at(10 * S, crash)];
-    let seen = see(&scenario);
-    let ejected = seen.notes().find(|(_, _, _, note)| matches!(note, Note::Ejected { node, .. } if *node == m(0)));
-    let revoked = seen.said(|said| matches!(said, Said::Revoked { worker: 0, .. }));
-    seen.holds(ejected.is_some_and(|(at, ..)| at.us() < 12 * S && Some(at) < revoked), "it bridges the claim");
+    let observed = simulate(&scenario);
+    let ejected = observed.notes().find(|(_, _, _, note)| matches!(note, Note::Ejected { node, .. } if *node == m(0)));
+    let revoked = observed.said(|said| matches!(said, Said::Revoked { worker: 0, .. }));
+    observed.holds(ejected.is_some_and(|(at, ..)| at.us() < 12 * S && Some(at) < revoked), "before the lease expires");
 }
 
 #[test]
@@ -57,10 +57,10 @@ fn a_holder_that_fails_reads_is_ejected_and_most_reads_are_spared() {
             let mut scenario = local(Strategy::RoundRobin, ejection);
             let gray = Action::Gray { on: Target::Node(2), hang };
             scenario.faults.scheduled = vec![Scheduled::at(10 * S, gray)];
-            let seen = see(&scenario);
-            let reads = seen.reads_by_worker();
-            let ejected = seen.count(|note| matches!(note, Note::Ejected { node, .. } if *node == m(2)));
-            (reads[2], ejected, seen.figures().reads.failed)
+            let observed = simulate(&scenario);
+            let reads = observed.reads_by_worker();
+            let ejected = observed.count(|note| matches!(note, Note::Ejected { node, .. } if *node == m(2)));
+            (reads[2], ejected, observed.figures().reads.failed)
         };
         let (asked, ejected, without) = failed(None);
         assert_eq!(ejected, 0);
@@ -70,20 +70,21 @@ fn a_holder_that_fails_reads_is_ejected_and_most_reads_are_spared() {
     }
 }
 
-/// Clients that ask once and never again: whether a holder hangs the balancer finds out by its own clock.
+/// Clients don't retry here, so only the balancer's own timeout can detect the hang.
 #[test]
-fn a_read_that_hangs_counts_against_its_holder_although_nobody_asks_again() {
+fn a_hanging_read_counts_against_its_holder_without_a_client_retry() {
     let ejected_at = |timeout_us| {
         let mut scenario = local(Strategy::RoundRobin, Some(Ejection { base_us: 20 * S, ..Ejection::default() }));
         workers(&mut scenario).timeout_us = timeout_us;
         let gray = Action::Gray { on: Target::Node(2), hang: true };
         scenario.faults.scheduled = vec![Scheduled::at(10 * S, gray)];
-        let seen = see(&scenario);
-        let first = seen.notes().find(|(_, _, _, note)| matches!(note, Note::Ejected { node, .. } if *node == m(2)));
+        let observed = simulate(&scenario);
+        let first =
+            observed.notes().find(|(_, _, _, note)| matches!(note, Note::Ejected { node, .. } if *node == m(2)));
         first.map(|(at, ..)| at.us())
     };
     let at = ejected_at(S).expect("it is ejected");
     assert!((11 * S..13 * S).contains(&at), "a second after the first reads that hang: {at}");
-    assert!(ejected_at(4 * S).expect("later") >= 14 * S, "who waits longer notices later");
-    assert_eq!(ejected_at(600 * S), None, "who waits for ever never notices");
+    assert!(ejected_at(4 * S).expect("later") >= 14 * S, "a longer timeout ejects later");
+    assert_eq!(ejected_at(600 * S), None, "without a timeout it is never ejected");
 }

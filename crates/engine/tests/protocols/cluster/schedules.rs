@@ -1,4 +1,4 @@
-//! Random fault schedules over clusters of every shape, and over pairs under a manager's lease.
+//! Random fault schedules for clusters of every shape, and for pairs under a manager's lease.
 
 use ha_lab_engine::scenario::{
     Action, Clients, Cluster, Continuous, DataPath, Decision, Detection, Durability, Ejection, Election, Etcd,
@@ -11,17 +11,17 @@ use ha_lab_sim::{Domain, Rng};
 pub const MS: u64 = 1_000;
 pub const S: u64 = 1_000_000;
 
-/// Faults happen up to here; then everything is healed and started again.
+/// The time at which all faults are repaired.
 pub const HEALED_US: u64 = 14 * S;
-/// Here the judge looks.
+/// The end of a run.
 pub const END_US: u64 = 34 * S;
 
-/// What keeps a cluster from losing writes, and what may be switched off.
+/// The safeguards against lost writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Safety {
-    /// Old tokens are refused.
+    /// Stale fencing tokens are rejected.
     pub tokens: bool,
-    /// A worker stops when its claim has run out on its own clock.
+    /// A worker stops when its lease expires on its own clock.
     pub checked: bool,
     /// Every in-sync holder has a write before it is acknowledged.
     pub sync: bool,
@@ -96,7 +96,7 @@ fn workers(draw: &mut Draw, reads: &mut Draw, safety: Safety) -> Setup {
     let copies = draw.of(&[2, 2, 3, 1]).min(count);
     let mut replication = replication(draw, safety);
     if copies == 1 {
-        // Strict means: never on one disk alone.
+        // Strict replication would never acknowledge with one copy.
         replication.fallback = Fallback::Degrade { after_us: 400 * MS };
     }
     let workers = Workers {
@@ -128,7 +128,7 @@ fn workers(draw: &mut Draw, reads: &mut Draw, safety: Safety) -> Setup {
     })
 }
 
-/// A master with its standbys under the manager's lease.
+/// A master and its standbys under the manager's lease.
 fn pair(draw: &mut Draw, safety: Safety) -> Setup {
     Setup::MasterStandby(MasterStandby {
         standbys: draw.of(&[1, 1, 2]),
@@ -148,8 +148,8 @@ fn pair(draw: &mut Draw, safety: Safety) -> Setup {
     })
 }
 
-/// A cluster, or a pair, in quick times; nothing goes wrong.
-pub fn calm(seed: u64, safety: Safety) -> Scenario {
+/// Returns a random cluster or pair with short timeouts and no faults.
+pub fn fault_free(seed: u64, safety: Safety) -> Scenario {
     let mut draw = Draw::new(seed, 1);
     let is_pair = draw.one_in(4);
     let system = if is_pair { pair(&mut draw, safety) } else { workers(&mut draw, &mut Draw::new(seed, 3), safety) };
@@ -195,8 +195,8 @@ pub fn calm(seed: u64, safety: Safety) -> Scenario {
     }
 }
 
-/// Who is there.
-struct Cast {
+/// The machines of a scenario.
+struct Topology {
     nodes: Vec<Target>,
     members: Vec<Target>,
     routers: Vec<Target>,
@@ -204,7 +204,7 @@ struct Cast {
     is_pair: bool,
 }
 
-impl Cast {
+impl Topology {
     fn of(scenario: &Scenario) -> Self {
         let (nodes, members, routers, is_pair) = match &scenario.system {
             Setup::Cluster(Cluster { data: DataPath::Workers(workers), members, .. }) => {
@@ -222,7 +222,7 @@ impl Cast {
         Self { nodes, members, routers, sites: [Target::Site(0), Target::Site(1)], is_pair }
     }
 
-    fn everybody(&self) -> Vec<Target> {
+    fn all_machines(&self) -> Vec<Target> {
         let targets = self.nodes.iter().chain(&self.members).chain(&self.routers).chain(&self.sites);
         targets.copied().collect()
     }
@@ -238,35 +238,35 @@ impl Cast {
     }
 }
 
-/// The same with a random schedule of faults, and everything healed at the end.
-pub fn stormy(seed: u64, safety: Safety) -> Scenario {
-    let mut scenario = calm(seed, safety);
+/// Returns a random cluster or pair with a random fault schedule, which ends by repairing everything.
+pub fn with_random_faults(seed: u64, safety: Safety) -> Scenario {
+    let mut scenario = fault_free(seed, safety);
     let mut draw = Draw::new(seed, 2);
-    let cast = Cast::of(&scenario);
-    let everybody = cast.everybody();
+    let topology = Topology::of(&scenario);
+    let all_machines = topology.all_machines();
     let mut plan: Vec<(u64, Action)> = Vec::new();
     for _ in 0..=draw.below(8) {
         let at = 500 * MS + draw.below(HEALED_US - 3 * S);
         let until = at + draw.of(&[60 * MS, 400 * MS, 900 * MS, 2 * S, 5 * S]) + draw.below(100 * MS);
-        let victim = cast.victim(&mut draw);
-        storm(&mut plan, &mut draw, &cast, victim, (at, until));
+        let victim = topology.victim(&mut draw);
+        inject(&mut plan, &mut draw, &topology, victim, (at, until));
     }
     plan.sort_by_key(|(at, _)| *at);
     scenario.faults.scheduled = plan.into_iter().map(|(at, action)| Scheduled::at(at, action)).collect();
-    heal(&mut scenario, &everybody, &cast);
+    heal(&mut scenario, &all_machines, &topology);
     scenario
 }
 
-/// The same, while members of the manager come and go: some that stand by, some with an empty disk.
+/// Adds random membership changes of the manager, with spare members or a wiped one.
 pub fn changing(seed: u64) -> Scenario {
-    let mut scenario = stormy(seed, SAFE);
+    let mut scenario = with_random_faults(seed, SAFE);
     let mut draw = Draw::new(seed, 4);
     let Setup::Cluster(cluster) = &mut scenario.system else { return scenario };
     cluster.spare_members = draw.below(3) as u8;
     let servers = u64::from(cluster.members + cluster.spare_members);
     let mut plan: Vec<(u64, Action)> = Vec::new();
     if draw.one_in(3) && cluster.members > 2 {
-        // A new machine takes the place of one that is gone for good. With a second loss a majority might be gone.
+        // Replaces a member that is lost for good. A second loss could destroy the majority.
         let (at, on) = (S + draw.below(HEALED_US), Target::Member(draw.below(servers) as u8));
         plan.extend([
             (at, Action::PowerLoss { on }),
@@ -292,34 +292,40 @@ pub fn changing(seed: u64) -> Scenario {
     scenario
 }
 
-/// Whoever is down is started again: the victim of a role cannot be named any more.
-fn all(plan: &mut Vec<(u64, Action)>, at: u64, everybody: &[Target], action: impl Fn(Target) -> Action) {
-    plan.extend(everybody.iter().map(|on| (at, action(*on))));
+/// Applies an action to every machine, because a role may have moved since its holder was hit.
+fn all(plan: &mut Vec<(u64, Action)>, at: u64, all_machines: &[Target], action: impl Fn(Target) -> Action) {
+    plan.extend(all_machines.iter().map(|on| (at, action(*on))));
 }
 
-fn storm(plan: &mut Vec<(u64, Action)>, draw: &mut Draw, cast: &Cast, victim: Target, (at, until): (u64, u64)) {
-    let everybody = cast.everybody();
+fn inject(
+    plan: &mut Vec<(u64, Action)>,
+    draw: &mut Draw,
+    topology: &Topology,
+    victim: Target,
+    (at, until): (u64, u64),
+) {
+    let all_machines = topology.all_machines();
     let restart = |on| Action::Restart { on };
-    let worker = draw.of(&cast.nodes);
+    let worker = draw.of(&topology.nodes);
     match draw.below(17) {
         0 | 1 => {
             plan.push((at, Action::ProcessCrash { on: victim }));
-            all(plan, until, &everybody, restart);
+            all(plan, until, &all_machines, restart);
         }
         2 => {
             plan.push((at, Action::MachineCrash { on: victim }));
-            all(plan, until, &everybody, restart);
+            all(plan, until, &all_machines, restart);
         }
         3 | 4 => {
             plan.push((at, Action::PowerLoss { on: victim }));
-            all(plan, until, &everybody, restart);
+            all(plan, until, &all_machines, restart);
         }
         5 | 6 => {
             plan.push((at, Action::Freeze { on: victim }));
-            all(plan, until, &everybody, |on| Action::Thaw { on });
+            all(plan, until, &all_machines, |on| Action::Thaw { on });
         }
         7 => {
-            let (from, to) = (draw.of(&everybody), draw.of(&everybody));
+            let (from, to) = (draw.of(&all_machines), draw.of(&all_machines));
             if from != to {
                 let both_ways = draw.one_in(2);
                 plan.push((at, Action::Cut { from, to, both_ways }));
@@ -329,7 +335,7 @@ fn storm(plan: &mut Vec<(u64, Action)>, draw: &mut Draw, cast: &Cast, victim: Ta
         8 | 9 => {
             let mut groups = vec![Vec::new(); draw.of(&[2, 2, 3])];
             let count = groups.len() as u64;
-            for target in &everybody {
+            for target in &all_machines {
                 groups[draw.below(count) as usize].push(*target);
             }
             groups.retain(|group| !group.is_empty());
@@ -339,13 +345,13 @@ fn storm(plan: &mut Vec<(u64, Action)>, draw: &mut Draw, cast: &Cast, victim: Ta
             }
         }
         10 => {
-            // One worker without the manager.
-            let (alone, rest) = (vec![worker], cast.members.clone());
+            // Cuts one worker off from the manager.
+            let (alone, rest) = (vec![worker], topology.members.clone());
             plan.push((at, Action::Partition { groups: vec![alone, rest] }));
             plan.push((until, Action::Heal));
         }
         11 => {
-            let between = (worker, draw.of(&everybody));
+            let between = (worker, draw.of(&all_machines));
             if between.0 != between.1 {
                 let (latency_us, jitter_us) = (draw.of(&[50_000, 400_000]), draw.of(&[0, 200_000]));
                 plan.push((at, Action::Delay { between, latency_us, jitter_us }));
@@ -353,12 +359,12 @@ fn storm(plan: &mut Vec<(u64, Action)>, draw: &mut Draw, cast: &Cast, victim: Ta
             }
         }
         12 => {
-            let on = draw_node(draw, cast);
+            let on = draw_node(draw, topology);
             let ppb = i64::try_from(draw.below(20_000_000)).expect("small") - 10_000_000;
             plan.push((at, Action::ClockRate { on, ppb }));
         }
         13 => {
-            let on = draw_node(draw, cast);
+            let on = draw_node(draw, topology);
             plan.push((at, Action::SlowDisk { on, permille: draw.of(&[5_000, 50_000]) }));
             plan.push((until, Action::SlowDisk { on, permille: 1_000 }));
         }
@@ -369,12 +375,12 @@ fn storm(plan: &mut Vec<(u64, Action)>, draw: &mut Draw, cast: &Cast, victim: Ta
         15 => {
             plan.push((at, Action::PowerLoss { on: worker }));
             plan.push((at + 1, Action::WipeDisk { on: worker }));
-            all(plan, until, &everybody, restart);
+            all(plan, until, &all_machines, restart);
         }
         _ => {
             let (begin, end) = match draw.below(4) {
                 0 => (Action::Drain { on: worker }, Action::Ready { on: worker }),
-                1 if !cast.is_pair => (Action::Leave { on: worker }, Action::Join { on: worker }),
+                1 if !topology.is_pair => (Action::Leave { on: worker }, Action::Join { on: worker }),
                 2 => (Action::Join { on: worker }, Action::Drain { on: worker }),
                 _ => (Action::Switchover { to: None }, Action::Ready { on: worker }),
             };
@@ -384,30 +390,30 @@ fn storm(plan: &mut Vec<(u64, Action)>, draw: &mut Draw, cast: &Cast, victim: Ta
     }
 }
 
-fn draw_node(draw: &mut Draw, cast: &Cast) -> Target {
-    if draw.one_in(2) { draw.of(&cast.nodes) } else { draw.of(&cast.members) }
+fn draw_node(draw: &mut Draw, topology: &Topology) -> Target {
+    if draw.one_in(2) { draw.of(&topology.nodes) } else { draw.of(&topology.members) }
 }
 
-/// Everything is undone.
-fn heal(scenario: &mut Scenario, everybody: &[Target], cast: &Cast) {
+/// Repairs all faults.
+fn heal(scenario: &mut Scenario, all_machines: &[Target], topology: &Topology) {
     let mut last = vec![Action::Heal];
-    for node in &cast.nodes {
-        for other in everybody.iter().filter(|other| *other != node) {
+    for node in &topology.nodes {
+        for other in all_machines.iter().filter(|other| *other != node) {
             last.push(Action::Delay { between: (*node, *other), latency_us: 0, jitter_us: 0 });
         }
     }
-    for on in cast.nodes.iter().chain(&cast.members) {
+    for on in topology.nodes.iter().chain(&topology.members) {
         last.push(Action::DiskFull { on: *on, full: false });
         last.push(Action::SlowDisk { on: *on, permille: 1_000 });
     }
-    for on in everybody {
+    for on in all_machines {
         last.push(Action::Thaw { on: *on });
         last.push(Action::Restart { on: *on });
     }
     scenario.faults.scheduled.extend(last.into_iter().map(|action| Scheduled::at(HEALED_US, action)));
-    // When they run again, every worker belongs to the cluster and may have shards.
+    // Once the workers run again, each rejoins the cluster and accepts shards.
     for again in [S, 4 * S] {
-        for on in &cast.nodes {
+        for on in &topology.nodes {
             for action in [Action::Join { on: *on }, Action::Ready { on: *on }] {
                 scenario.faults.scheduled.push(Scheduled::at(HEALED_US + again, action));
             }

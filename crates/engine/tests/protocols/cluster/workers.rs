@@ -1,4 +1,4 @@
-//! What becomes of workers, and of the shards that they own.
+//! Worker failures, and what happens to their shards.
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, ActionError, Replication, ReplicationMode, Scenario, Scheduled, Target};
@@ -7,129 +7,132 @@ use ha_lab_systems::ha::cluster::registry::Note as Said;
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::measure::{Assumption, Invariant};
 
-use super::fixture::{cluster, m, ready, see, without_manager, workers};
+use super::fixture::{built_in, cluster, m, simulate, without_manager, workers};
 use super::schedules::S;
 
 #[test]
-fn a_dead_workers_shard_goes_to_a_holder_when_its_claim_has_run_out_and_the_balancer_follows() {
+fn a_dead_workers_shard_moves_when_its_lease_expires_and_the_balancer_follows() {
     for name in ["worker-crash", "worker-crash-zookeeper"] {
         for seed in 1..=5 {
-            let seen = see(&Scenario { seed, ..ready(name) });
-            seen.loses_nothing();
-            let revoked = seen.said(|said| matches!(said, Said::Revoked { worker: 0, .. }));
-            let given = seen.said(|said| matches!(said, Said::Assigned { shard: 0, worker: 1, token: 2.. }));
-            seen.holds(revoked.is_some_and(|at| (13..22).contains(&(at.us() / S))), "nobody may know before that");
-            seen.holds(given.is_some() && given == revoked, "in the same step B gets it");
-            let routed = seen.notes().any(|(at, _, shard, note)| {
+            let observed = simulate(&Scenario { seed, ..built_in(name) });
+            observed.loses_nothing();
+            let revoked = observed.said(|said| matches!(said, Said::Revoked { worker: 0, .. }));
+            let given = observed.said(|said| matches!(said, Said::Assigned { shard: 0, worker: 1, token: 2.. }));
+            observed.holds(revoked.is_some_and(|at| (13..22).contains(&(at.us() / S))), "nobody may know before that");
+            observed.holds(given.is_some() && given == revoked, "in the same step B gets it");
+            let routed = observed.notes().any(|(at, _, shard, note)| {
                 shard == 0 && Some(at) > given && matches!(note, Note::Routed { to, epoch: 2.. } if to == m(1))
             });
-            seen.holds(routed, "and requests go there");
-            seen.holds(seen.acknowledged(0, 24, 34).iter().all(|by| *by == m(1)), "B serves");
-            seen.holds(!seen.acknowledged(1, 16, 30).is_empty(), "the other shards are served all along");
+            observed.holds(routed, "and requests go there");
+            observed.holds(observed.acknowledged(0, 24, 34).iter().all(|by| *by == m(1)), "B serves");
+            observed.holds(!observed.acknowledged(1, 16, 30).is_empty(), "the other shards are served all along");
         }
     }
 }
 
 #[test]
-fn a_worker_that_is_back_is_handed_its_share_and_nothing_waits_for_a_timeout() {
-    let seen = see(&ready("worker-crash"));
-    let handed = seen.said(|said| matches!(said, Said::HandedOver { to: 0, .. }));
-    seen.holds(handed.is_some_and(|at| at.us() > 35 * S), "by its owner, when it has everything");
-    seen.holds(!seen.acknowledged(0, 50, 60).is_empty(), "and it is well");
+fn a_returning_worker_gets_its_share_by_handover() {
+    let observed = simulate(&built_in("worker-crash"));
+    let handed = observed.said(|said| matches!(said, Said::HandedOver { to: 0, .. }));
+    observed.holds(handed.is_some_and(|at| at.us() > 35 * S), "by its owner, when it has everything");
+    observed.holds(!observed.acknowledged(0, 50, 60).is_empty(), "and it is well");
 }
 
 #[test]
-fn the_longer_the_lease_the_longer_the_outage_and_too_short_a_lease_fails_over_for_nothing() {
-    let longest = |name: &str| see(&ready(name)).figures().achieved_recovery_us.unwrap_or(0);
+fn a_long_lease_lengthens_the_outage_and_a_short_one_causes_false_failovers() {
+    let longest = |name: &str| simulate(&built_in(name)).figures().achieved_recovery_us.unwrap_or(0);
     let (short, long) = (longest("worker-crash"), longest("lease-too-long"));
     assert!(short < 14 * S && long > 25 * S, "{short} {long}");
-    let hasty = see(&ready("lease-too-short"));
-    hasty.loses_nothing();
-    hasty.holds(!hasty.ledger.failovers().is_empty(), "A was healthy all the time");
-    let mut scenario = ready("lease-too-short");
-    // And it has to be patient with a member that is slow to answer.
+    let short_lease = simulate(&built_in("lease-too-short"));
+    short_lease.loses_nothing();
+    short_lease.holds(!short_lease.ledger.failovers().is_empty(), "A was healthy all the time");
+    let mut scenario = built_in("lease-too-short");
+    // The keep-alive interval must also allow for a member that answers slowly.
     workers(&mut scenario).claim.ttl_us = 30 * S;
     workers(&mut scenario).claim.keep_alive_us = 6 * S;
-    let calm = see(&scenario);
+    let calm = simulate(&scenario);
     calm.holds(calm.ledger.failovers().is_empty(), "a long lease sits it out");
 }
 
 #[test]
-fn nothing_that_an_expired_owner_does_is_applied_where_tokens_are_looked_at() {
+fn fencing_tokens_stop_an_expired_owner() {
     for seed in 1..=5 {
-        let seen = see(&Scenario { seed, ..ready("expired-lease") });
-        seen.loses_nothing();
-        seen.holds(seen.figures().stale_holders > 0, "A acts on a claim that is gone");
-        seen.holds(seen.figures().writes.by_stale_holders == 0, "in vain");
+        let observed = simulate(&Scenario { seed, ..built_in("expired-lease") });
+        observed.loses_nothing();
+        observed.holds(observed.figures().stale_holders > 0, "A acts on an expired lease");
+        observed.holds(observed.figures().writes.by_stale_holders == 0, "in vain");
     }
 }
 
 #[test]
-fn without_tokens_an_expired_owner_acknowledges_what_is_thrown_away_later() {
-    let seen = see(&ready("expired-lease-no-token"));
-    let writes = seen.figures().writes;
-    seen.holds(
+fn without_tokens_an_expired_owner_acknowledges_writes_that_are_later_discarded() {
+    let observed = simulate(&built_in("expired-lease-no-token"));
+    let writes = observed.figures().writes;
+    observed.holds(
         writes.by_stale_holders > 0 && writes.lost + writes.conflicting > 0,
         "two histories, one is thrown away",
     );
-    let mut scenario = ready("expired-lease-no-token");
+    let mut scenario = built_in("expired-lease-no-token");
     workers(&mut scenario).claim.checked = true;
-    let seen = see(&scenario);
-    seen.holds(seen.figures().writes.by_stale_holders == 0, "who looks at its clock stops in time");
+    let observed = simulate(&scenario);
+    observed.holds(observed.figures().writes.by_stale_holders == 0, "an owner that checks its lease stops in time");
 }
 
 #[test]
-fn a_drained_worker_leaves_without_a_trace_and_a_spare_gets_its_share() {
+fn a_drained_worker_leaves_without_a_failover_and_a_spare_gets_its_share() {
     for seed in 1..=5 {
-        let seen = see(&Scenario { seed, ..ready("drain-and-join") });
-        seen.loses_nothing();
-        let drained = seen.said(|said| matches!(said, Said::Drained { worker: 0 }));
-        seen.holds(drained.is_some_and(|at| at.us() < 40 * S), "A is empty before it leaves");
-        let shards = seen.count(|note| matches!(note, Note::Registry(Said::HandedOver { to: 3, .. })));
-        seen.holds(shards == 1, "D gets one of three");
-        seen.holds(seen.ledger.failovers().iter().all(|failover| failover.planned), "nobody is taken for dead");
+        let observed = simulate(&Scenario { seed, ..built_in("drain-and-join") });
+        observed.loses_nothing();
+        let drained = observed.said(|said| matches!(said, Said::Drained { worker: 0 }));
+        observed.holds(drained.is_some_and(|at| at.us() < 40 * S), "A is empty before it leaves");
+        let shards = observed.count(|note| matches!(note, Note::Registry(Said::HandedOver { to: 3, .. })));
+        observed.holds(shards == 1, "D gets one of three");
+        observed.holds(observed.ledger.failovers().iter().all(|failover| failover.planned), "no unplanned failover");
     }
 }
 
 #[test]
-fn a_crashed_process_that_is_soon_back_is_not_missed_by_the_manager_but_registers_anew() {
-    let mut scenario = ready("worker-crash");
+fn a_process_that_restarts_quickly_registers_again_before_its_lease_expires() {
+    let mut scenario = built_in("worker-crash");
     let on = Target::Node(0);
     scenario.faults.scheduled =
         vec![Scheduled::at(10 * S, Action::ProcessCrash { on }), Scheduled::at(11 * S, Action::Restart { on })];
-    let seen = see(&scenario);
-    seen.loses_nothing();
-    seen.holds(seen.said(|said| matches!(said, Said::Expired { .. })).is_none(), "its lease did not run out");
-    let again = seen.said(|said| matches!(said, Said::Registered { worker: 0, lease: 2.., .. }));
-    seen.holds(again.is_some_and(|at| at.us() < 16 * S), "a new life has a new lease, and its shards new tokens");
+    let observed = simulate(&scenario);
+    observed.loses_nothing();
+    observed.holds(observed.said(|said| matches!(said, Said::Expired { .. })).is_none(), "its lease did not run out");
+    let again = observed.said(|said| matches!(said, Said::Registered { worker: 0, lease: 2.., .. }));
+    observed.holds(
+        again.is_some_and(|at| at.us() < 16 * S),
+        "a restarted process gets a new lease, and its shards new tokens",
+    );
 }
 
 #[test]
-fn a_write_that_is_asked_for_again_is_written_once_with_idempotence_keys() {
+fn a_retried_write_is_applied_once_with_idempotence_keys() {
     let mut repeated = (0, 0);
     for seed in 1..=6 {
-        let mut scenario = Scenario { seed, ..ready("worker-crash") };
+        let mut scenario = Scenario { seed, ..built_in("worker-crash") };
         scenario.clients.mean_gap_us = Some(100_000);
         scenario.clients.attempts = 6;
         scenario.faults.scheduled[0].action = Action::ProcessCrash { on: Target::Node(0) };
         cluster(&mut scenario).idempotence = false;
-        repeated.0 += see(&scenario).figures().writes.repeated;
+        repeated.0 += simulate(&scenario).figures().writes.repeated;
         cluster(&mut scenario).idempotence = true;
-        repeated.1 += see(&scenario).figures().writes.repeated;
+        repeated.1 += simulate(&scenario).figures().writes.repeated;
     }
     assert!(repeated.0 > 0 && repeated.1 == 0, "applied again without keys, and with keys: {repeated:?}");
 }
 
-/// A lone copy is lost with its disk: the shard stays without owner, and says why, until somebody decides.
+/// If the only copy is wiped, the shard stays without an owner until the operator accepts the loss.
 #[test]
-fn an_empty_disk_is_not_taken_for_a_copy() {
+fn an_empty_disk_does_not_count_as_a_copy() {
     let on = Target::Node(0);
     let wipe = [(10, Action::PowerLoss { on }), (12, Action::WipeDisk { on }), (12, Action::Restart { on })];
     let wiped = |copies: u8| {
-        let mut scenario = ready("worker-crash");
+        let mut scenario = built_in("worker-crash");
         workers(&mut scenario).copies = copies;
         scenario.faults.scheduled = wipe.iter().map(|(at, act)| Scheduled::at(at * S, act.clone())).collect();
-        see(&scenario)
+        simulate(&scenario)
     };
     let two = wiped(2);
     two.loses_nothing();
@@ -142,32 +145,32 @@ fn an_empty_disk_is_not_taken_for_a_copy() {
     one.holds(!one.acknowledged(1, 25, 60).is_empty(), "the other shards go on");
 }
 
-/// Whoever comes up is shown how the registry came about. Where it held nothing at first, an empty disk once forgot that it
-/// had lost something since: found by a random schedule.
+/// A starting worker replays the registry's history. An early revision in which it held nothing must not make it forget
+/// that it has lost data since.
 #[test]
-fn an_empty_disk_is_none_the_fuller_for_a_history_in_which_it_held_nothing() {
-    let mut scenario = ready("worker-crash");
+fn a_wiped_worker_reports_its_loss_after_replaying_the_registry() {
+    let mut scenario = built_in("worker-crash");
     cluster(&mut scenario).cold_start = true;
     let of = workers(&mut scenario);
     (of.count, of.shards) = (4, 2);
-    // Shard 1 comes to A and, as its copy, to D. A's claim runs out while D is away.
+    // A owns shard 1, and D has its copy. A's lease expires while D is down.
     let on = Target::Node(3);
     let dies = Action::MachineCrash { on: Target::Node(0) };
     let plan = [(10, dies), (19, Action::WipeDisk { on }), (21, Action::Restart { on })];
     scenario.faults.scheduled = plan.iter().map(|(at, act)| Scheduled::at(at * S, act.clone())).collect();
-    let seen = see(&scenario);
-    seen.loses_nothing();
-    seen.holds(seen.said(|said| matches!(said, Said::Emptied { worker: 3 })).is_some(), "the manager is told");
+    let observed = simulate(&scenario);
+    observed.loses_nothing();
+    observed.holds(observed.said(|said| matches!(said, Said::Emptied { worker: 3 })).is_some(), "the manager is told");
 }
 
-/// The last whole copy of a shard is wiped; at 30 s the operator accepts that.
+/// The last complete copy of a shard is wiped, and the operator accepts the loss at 30 s.
 fn given_up(manager: &str, copies: u8) -> Scenario {
-    let mut scenario = ready(manager);
+    let mut scenario = built_in(manager);
     workers(&mut scenario).copies = copies;
     let on = Target::Node(0);
     let mut plan = vec![(10, Action::PowerLoss { on }), (12, Action::WipeDisk { on }), (12, Action::Restart { on })];
     if copies > 1 {
-        // The other holder has been down for a while, and is not in sync any more when it comes back.
+        // The other holder is down for a while, and is out of sync when it returns.
         plan.insert(0, (2, Action::MachineCrash { on: Target::Node(1) }));
         plan.push((14, Action::Restart { on: Target::Node(1) }));
         workers(&mut scenario).claim.ttl_us = 4 * S;
@@ -179,23 +182,26 @@ fn given_up(manager: &str, copies: u8) -> Scenario {
 }
 
 #[test]
-fn a_lost_shard_begins_anew_when_an_operator_accepts_the_loss_and_not_before() {
+fn a_lost_shard_serves_again_only_after_the_operator_accepts_the_loss() {
     for (manager, copies) in [("worker-crash", 1), ("worker-crash-zookeeper", 1), ("worker-crash", 2)] {
         for seed in 1..=4 {
-            let seen = see(&Scenario { seed, ..given_up(manager, copies) });
-            seen.holds(seen.said(|said| matches!(said, Said::Lost { shard: 0 })).is_some(), "nobody has everything");
-            seen.holds(seen.acknowledged(0, 13, 30).is_empty(), "it stays down as long as nobody decides");
-            let accepted = seen.said(|said| matches!(said, Said::LossAccepted { shard: 0, .. }));
-            seen.holds(accepted.is_some_and(|at| (30..33).contains(&(at.us() / S))), "the operator decides");
-            seen.holds(!seen.acknowledged(0, 35, 60).is_empty(), "then it serves again");
-            seen.holds(seen.figures().writes.lost > 0, "without what was acknowledged and is gone");
-            seen.holds(seen.figures().split_brains == 0, "and nobody else writes it");
+            let observed = simulate(&Scenario { seed, ..given_up(manager, copies) });
+            observed.holds(
+                observed.said(|said| matches!(said, Said::Lost { shard: 0 })).is_some(),
+                "nobody has everything",
+            );
+            observed.holds(observed.acknowledged(0, 13, 30).is_empty(), "it stays down as long as nobody decides");
+            let accepted = observed.said(|said| matches!(said, Said::LossAccepted { shard: 0, .. }));
+            observed.holds(accepted.is_some_and(|at| (30..33).contains(&(at.us() / S))), "the operator decides");
+            observed.holds(!observed.acknowledged(0, 35, 60).is_empty(), "then it serves again");
+            observed.holds(observed.figures().writes.lost > 0, "without what was acknowledged and is gone");
+            observed.holds(observed.figures().split_brains == 0, "and nobody else writes it");
         }
     }
 }
 
 #[test]
-fn who_accepted_the_loss_has_broken_the_promise_that_nothing_is_lost() {
+fn accepting_a_loss_violates_the_durability_invariant() {
     let scenario = given_up("worker-crash", 1);
     let mut player = Player::new(scenario.clone());
     player.seek(SimTime::from_us(29 * S));
@@ -207,7 +213,7 @@ fn who_accepted_the_loss_has_broken_the_promise_that_nothing_is_lost() {
 }
 
 #[test]
-fn only_what_nobody_owns_can_be_given_up() {
+fn only_the_loss_of_a_shard_without_an_owner_can_be_accepted() {
     let mut player = Player::new(given_up("worker-crash", 1));
     player.seek(SimTime::from_us(5 * S));
     assert_eq!(player.act(Action::AcceptLoss { shard: 0 }), Err(ActionError::ShardHasOwner(0)));
@@ -220,55 +226,55 @@ fn only_what_nobody_owns_can_be_given_up() {
 fn asynchronous_replication_loses_what_only_the_dead_owner_had() {
     let mut lost = 0;
     for seed in 1..=10 {
-        let mut scenario = Scenario { seed, ..ready("worker-crash") };
+        let mut scenario = Scenario { seed, ..built_in("worker-crash") };
         scenario.clients.mean_gap_us = Some(50_000);
         workers(&mut scenario).replication = Replication { mode: ReplicationMode::Async, ..Replication::default() };
-        // The other holder cannot be reached in its last second.
+        // The other holder is unreachable during the owner's last second.
         let cut = Action::Cut { from: Target::Node(0), to: Target::Node(1), both_ways: true };
         scenario.faults.scheduled.insert(0, Scheduled::at(9 * S, cut));
-        lost += see(&scenario).figures().writes.lost;
+        lost += simulate(&scenario).figures().writes.lost;
     }
     assert!(lost > 0, "nobody waited for the other holder");
 }
 
-/// A's shard has three copies, asynchronous; B does not hear A in its last seconds, C does. With keep-alives the manager
-/// hears that C has more, and gives it the shard, though B comes first by index.
+/// A's shard has three asynchronous copies, and B misses A's last seconds. The keep-alives tell the manager that C has
+/// more, so C gets the shard although B has the lower index.
 #[test]
-fn of_asynchronous_copies_the_one_that_is_known_to_have_most_takes_over() {
+fn the_most_advanced_asynchronous_copy_takes_over() {
     let (mut lost, mut by_index) = (0, 0);
     for seed in 1..=20 {
         for manager in ["worker-crash", "worker-crash-zookeeper"] {
-            let mut scenario = Scenario { seed, ..ready(manager) };
+            let mut scenario = Scenario { seed, ..built_in(manager) };
             scenario.clients.mean_gap_us = Some(50_000);
             workers(&mut scenario).copies = 3;
             workers(&mut scenario).shards = 1;
             workers(&mut scenario).replication = Replication { mode: ReplicationMode::Async, ..Replication::default() };
             let cut = Action::Cut { from: Target::Node(0), to: Target::Node(1), both_ways: true };
             scenario.faults.scheduled.insert(0, Scheduled::at(6 * S, cut));
-            let seen = see(&scenario);
-            let heir = seen.said(|said| matches!(said, Said::Assigned { shard: 0, worker: 2, .. }));
-            seen.holds(heir.is_some(), "C has more than B");
-            lost += seen.figures().writes.lost;
-            // Where C is out of the way B is all there is: so much would have been lost with it.
+            let observed = simulate(&scenario);
+            let successor = observed.said(|said| matches!(said, Said::Assigned { shard: 0, worker: 2, .. }));
+            observed.holds(successor.is_some(), "C has more than B");
+            lost += observed.figures().writes.lost;
+            // For comparison, the writes that are lost if B is the only choice.
             scenario.faults.scheduled.insert(0, Scheduled::at(S, Action::Drain { on: Target::Node(2) }));
             workers(&mut scenario).copies = 2;
-            by_index += see(&scenario).figures().writes.lost;
+            by_index += simulate(&scenario).figures().writes.lost;
         }
     }
     assert!(lost * 10 < by_index, "{lost} writes lost, {by_index} with the other one");
 }
 
 #[test]
-fn an_owner_without_a_claim_steps_down_by_its_own_clock() {
-    let mut scenario = ready("worker-crash");
+fn an_owner_steps_down_when_its_lease_expires_on_its_own_clock() {
+    let mut scenario = built_in("worker-crash");
     scenario.faults.scheduled = without_manager(0);
     scenario.until_us = 24 * S;
-    let seen = see(&scenario);
-    seen.loses_nothing();
-    let stops = seen.notes().find_map(|(at, machine, _, note)| match note {
+    let observed = simulate(&scenario);
+    observed.loses_nothing();
+    let stops = observed.notes().find_map(|(at, machine, _, note)| match note {
         Note::SteppedDown { why: StepDown::LeaseLost, .. } if machine == m(0) => Some(at),
         _ => None,
     });
-    let given = seen.said(|said| matches!(said, Said::Assigned { shard: 0, worker: 1, .. }));
-    seen.holds(stops.is_some() && stops < given, "its claim counts from sending, the manager's from later");
+    let given = observed.said(|said| matches!(said, Said::Assigned { shard: 0, worker: 1, .. }));
+    observed.holds(stops.is_some() && stops < given, "its lease counts from sending, the manager's from later");
 }

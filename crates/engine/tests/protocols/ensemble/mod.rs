@@ -1,4 +1,4 @@
-//! Ensembles in the lab: what the ready scenarios teach, and what holds whatever happens to the members.
+//! Raft and Zab ensembles that hold the data: the built-in scenarios, and random fault schedules.
 
 mod products;
 mod recovery;
@@ -15,18 +15,19 @@ use ha_lab_systems::ha::cluster::raft::{Busy, Note as RaftNote};
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::measure::{Incident, Metrics, MetricsRecorder};
 use ha_lab_test_support::sampling;
+use ha_lab_test_support::sampling::sample_or;
 
 const SECOND: Micros = 1_000_000;
 
-/// A scenario, run to its end.
-struct Seen {
+/// A finished run.
+struct Observed {
     replay: String,
     until: SimTime,
     ledger: MetricsRecorder,
     events: Vec<(SimTime, Event<Ha>)>,
 }
 
-fn ready(name: &str) -> Scenario {
+fn built_in(name: &str) -> Scenario {
     let preset = scenario::preset(name).unwrap_or_else(|| panic!("there is no scenario {name}"));
     scenario::parse(preset.json).unwrap_or_else(|problems| panic!("{name}:\n{problems}"))
 }
@@ -45,16 +46,16 @@ fn etcd(scenario: &mut Scenario) -> &mut Etcd {
     }
 }
 
-fn see(scenario: &Scenario) -> Seen {
-    let seen = play(scenario);
-    // Whatever is taught: consensus loses nothing, and two leaders are never able to acknowledge.
-    let figures = seen.figures();
-    seen.holds(figures.writes.lost == 0 && figures.writes.conflicting == 0, "no acknowledged write is ever lost");
-    seen.holds(figures.split_brains == 0, "two leaders are no split brain");
-    seen
+fn simulate(scenario: &Scenario) -> Observed {
+    let observed = play(scenario);
+    // In every scenario, consensus loses no write, and no two leaders can acknowledge at the same time.
+    let figures = observed.figures();
+    observed.holds(figures.writes.lost == 0 && figures.writes.conflicting == 0, "no acknowledged write is ever lost");
+    observed.holds(figures.split_brains == 0, "no two leaders can acknowledge");
+    observed
 }
 
-fn play(scenario: &Scenario) -> Seen {
+fn play(scenario: &Scenario) -> Observed {
     let until = SimTime::from_us(scenario.until_us);
     let mut run = Run::new(scenario, scenario.seed);
     let mut sinks = (MetricsRecorder::new(run.world().config()), Vec::new());
@@ -62,14 +63,14 @@ fn play(scenario: &Scenario) -> Seen {
     run.run_until(until, &mut sinks);
     let (ledger, events) = sinks;
     let replay = format!("seed {}; halab run of\n{}", scenario.seed, scenario.to_json());
-    let seen = Seen { replay, until, ledger, events };
-    for incident in seen.ledger.incidents().iter().filter(|incident| !incident.open()) {
-        assert_eq!(incident.phases.sum_us(), incident.outage_us(until), "the phases add up; {}", seen.replay);
+    let observed = Observed { replay, until, ledger, events };
+    for incident in observed.ledger.incidents().iter().filter(|incident| !incident.open()) {
+        assert_eq!(incident.phases.sum_us(), incident.outage_us(until), "the phases add up; {}", observed.replay);
     }
-    seen
+    observed
 }
 
-impl Seen {
+impl Observed {
     fn figures(&self) -> Metrics {
         self.ledger.metrics(self.until)
     }
@@ -92,28 +93,28 @@ impl Seen {
         self.notes().filter(|(_, _, note)| which(note)).count()
     }
 
-    /// Acknowledgements in a span of time, in seconds.
+    /// Returns the machines that acknowledged writes in a time range, given in seconds.
     fn acknowledged(&self, from_s: u64, to_s: u64) -> Vec<MachineId> {
         let within = |at: SimTime| (from_s * SECOND..to_s * SECOND).contains(&at.us());
         let acks = self.notes().filter(|(at, _, note)| within(*at) && matches!(note, Note::Acknowledged { .. }));
         acks.map(|(_, machine, _)| machine).collect()
     }
 
-    /// The terms in which somebody led and served.
-    fn reigns(&self) -> Vec<u32> {
+    /// Returns the terms that had a serving leader.
+    fn led_terms(&self) -> Vec<u32> {
         let epoch = |note| if let Note::BecameMaster { epoch, .. } = note { Some(epoch) } else { None };
         self.notes().filter_map(|(_, _, note)| epoch(note)).collect()
     }
 
-    /// The terms for which somebody stood.
+    /// Returns the terms that had a candidate.
     fn candidacies(&self) -> BTreeSet<u32> {
         let epoch = |note| if let Note::Canvassing { epoch, .. } = note { Some(epoch) } else { None };
         self.notes().filter_map(|(_, _, note)| epoch(note)).collect()
     }
 
     #[track_caller]
-    fn holds(&self, what: bool, lesson: &str) {
-        assert!(what, "{lesson}\n{:#?}\n{:#?}\n{}", self.figures(), self.ledger.incidents(), self.replay);
+    fn holds(&self, what: bool, expectation: &str) {
+        assert!(what, "{expectation}\n{:#?}\n{:#?}\n{}", self.figures(), self.ledger.incidents(), self.replay);
     }
 }
 
@@ -122,55 +123,62 @@ fn m(index: usize) -> MachineId {
 }
 
 #[test]
-fn a_dead_leader_is_missed_after_an_election_timeout_and_nothing_is_lost() {
+fn a_dead_leader_is_detected_after_an_election_timeout_and_nothing_is_lost() {
     for seed in 1..=10 {
-        let seen = see(&Scenario { seed, ..ready("leader-crash") });
-        seen.holds(seen.ledger.failovers().len() == 1, "one failover");
-        let outage = seen.outage();
+        let observed = simulate(&Scenario { seed, ..built_in("leader-crash") });
+        observed.holds(observed.ledger.failovers().len() == 1, "one failover");
+        let outage = observed.outage();
         // The last heartbeat came up to a second before the crash.
-        seen.holds((1_800_000..=6_300_000).contains(&outage.phases.detect_us), "one election timeout to notice");
-        seen.holds(outage.phases.fence_us == 0 && outage.phases.promote_us > 0, "nobody is fenced; it has to commit");
-        seen.holds(outage.promoted.is_some(), "the election ended it");
+        observed.holds((1_800_000..=6_300_000).contains(&outage.phases.detect_us), "one election timeout to notice");
+        observed
+            .holds(outage.phases.fence_us == 0 && outage.phases.promote_us > 0, "nobody is fenced; it has to commit");
+        observed.holds(outage.promoted.is_some(), "the election ended it");
     }
 }
 
 #[test]
 fn zookeeper_needs_more_rounds_and_notices_a_dead_process_at_once() {
-    let (raft, zab) = (see(&ready("leader-crash")), see(&ready("leader-crash-zookeeper")));
+    let (raft, zab) = (simulate(&built_in("leader-crash")), simulate(&built_in("leader-crash-zookeeper")));
     zab.holds(zab.outage().phases.decide_us > raft.outage().phases.decide_us, "it votes, then finds an epoch");
-    let mut scenario = ready("leader-crash-zookeeper");
+    let mut scenario = built_in("leader-crash-zookeeper");
     scenario.faults.scheduled[0].action = Action::ProcessCrash { on: Target::Master };
-    let seen = see(&scenario);
-    seen.holds(seen.outage().phases.detect_us < 500_000, "a closed connection says it");
+    let observed = simulate(&scenario);
+    observed.holds(observed.outage().phases.detect_us < 500_000, "a closed connection says it");
     zab.holds(zab.outage().phases.detect_us > 2 * SECOND, "silence takes syncLimit ticks");
-    // Raft does not take a closed connection for a sign.
-    let mut scenario = ready("leader-crash");
+    // Raft ignores closed connections.
+    let mut scenario = built_in("leader-crash");
     scenario.faults.scheduled[0].action = Action::ProcessCrash { on: Target::Master };
-    let seen = see(&scenario);
-    seen.holds(seen.outage().phases.detect_us > SECOND, "it waits for its election timeout");
+    let observed = simulate(&scenario);
+    observed.holds(observed.outage().phases.detect_us > SECOND, "it waits for its election timeout");
 }
 
 #[test]
 fn the_textbook_cluster_elects_another_leader() {
-    let seen = see(&ready("cluster-article"));
-    seen.holds(seen.ledger.failovers().len() == 1 && seen.outage().fault_at == Some(SimTime::from_us(5 * SECOND)), "A");
+    let observed = simulate(&built_in("cluster-article"));
+    observed.holds(
+        observed.ledger.failovers().len() == 1 && observed.outage().fault_at == Some(SimTime::from_us(5 * SECOND)),
+        "A",
+    );
 }
 
 #[test]
 fn a_minority_may_die_and_a_majority_may_not() {
-    let seen = see(&ready("majority-loss"));
-    seen.holds(!seen.acknowledged(11, 16).is_empty(), "three of five go on as if nothing had happened");
-    seen.holds(seen.acknowledged(17, 30).is_empty(), "two of five acknowledge nothing");
-    seen.holds(seen.count(|note| matches!(note, Note::SteppedDown { why: StepDown::NoQuorum, .. })) == 1, "it resigns");
-    seen.holds(!seen.acknowledged(45, 60).is_empty(), "with three again the service is there");
-    let outage = seen.outage();
-    seen.holds(outage.started >= SimTime::from_us(15 * SECOND), "the first two cost nothing");
+    let observed = simulate(&built_in("majority-loss"));
+    observed.holds(!observed.acknowledged(11, 16).is_empty(), "three of five go on as if nothing had happened");
+    observed.holds(observed.acknowledged(17, 30).is_empty(), "two of five acknowledge nothing");
+    observed.holds(
+        observed.count(|note| matches!(note, Note::SteppedDown { why: StepDown::NoQuorum, .. })) == 1,
+        "it resigns",
+    );
+    observed.holds(!observed.acknowledged(45, 60).is_empty(), "with three again the service is there");
+    let outage = observed.outage();
+    observed.holds(outage.started >= SimTime::from_us(15 * SECOND), "the first two cost nothing");
 }
 
 #[test]
-fn four_survive_no_more_than_three() {
+fn four_members_tolerate_no_more_failures_than_three() {
     let stops_at = |members: u8| {
-        let mut scenario = ready("four-members");
+        let mut scenario = built_in("four-members");
         cluster(&mut scenario).members = members;
         for scheduled in &mut scenario.faults.scheduled {
             let node = |on: &mut Target| {
@@ -183,42 +191,42 @@ fn four_survive_no_more_than_three() {
                 other => panic!("{other:?}"),
             }
         }
-        let seen = see(&scenario);
-        seen.holds(!seen.acknowledged(9, 16).is_empty(), "one dead server is survived");
-        seen.holds(seen.acknowledged(17, 32).is_empty(), "two are not");
-        seen.outage().started.us() / SECOND
+        let observed = simulate(&scenario);
+        observed.holds(!observed.acknowledged(9, 16).is_empty(), "one dead server is survived");
+        observed.holds(observed.acknowledged(17, 32).is_empty(), "two are not");
+        observed.outage().started.us() / SECOND
     };
     assert_eq!((stops_at(3), stops_at(4)), (16, 16), "at the second crash");
 }
 
 #[test]
-fn a_leader_on_the_smaller_side_believes_and_cannot_acknowledge() {
-    let mut scenario = ready("leader-in-minority");
+fn a_leader_in_the_minority_cannot_acknowledge() {
+    let mut scenario = built_in("leader-in-minority");
     scenario.until_us = 14_990_000;
     // Without check-quorum it does not even step down.
     etcd(&mut scenario).check_quorum = false;
     scenario.until_us = 25 * SECOND;
-    let stubborn = see(&scenario);
+    let stubborn = simulate(&scenario);
     stubborn.holds(stubborn.ledger.dual_master(), "two leaders at once");
-    let seen = see(&ready("leader-in-minority"));
-    let by_old = |from, to| seen.acknowledged(from, to).into_iter().filter(|machine| *machine == m(0)).count();
-    seen.holds(by_old(5, 10) > 0 && by_old(11, 30) == 0, "with two disks of five it acknowledges nothing");
-    seen.holds(seen.acknowledged(20, 30).iter().any(|machine| machine.index() >= 2), "the others go on");
+    let observed = simulate(&built_in("leader-in-minority"));
+    let by_old = |from, to| observed.acknowledged(from, to).into_iter().filter(|machine| *machine == m(0)).count();
+    observed.holds(by_old(5, 10) > 0 && by_old(11, 30) == 0, "with two disks of five it acknowledges nothing");
+    observed.holds(observed.acknowledged(20, 30).iter().any(|machine| machine.index() >= 2), "the others go on");
     let resigns = |(_, machine, note): (SimTime, MachineId, Note)| {
         machine == m(0) && matches!(note, Note::SteppedDown { epoch: 1, why: StepDown::NoQuorum })
     };
-    seen.holds(seen.notes().any(resigns), "and notices that it hears no majority");
+    observed.holds(observed.notes().any(resigns), "and notices that it hears no majority");
     let rewinds = |(_, machine, note): (SimTime, MachineId, Note)| {
         machine == m(0) && matches!(note, Note::Rewound { dropped: 1.., .. })
     };
-    seen.holds(seen.notes().any(rewinds), "what it could not commit is thrown away");
+    observed.holds(observed.notes().any(rewinds), "what it could not commit is thrown away");
 }
 
 #[test]
-fn local_reads_are_old_and_linearizable_ones_are_refused() {
-    let local = see(&ready("stale-reads"));
+fn in_a_minority_local_reads_are_stale_and_linearizable_ones_fail() {
+    let local = simulate(&built_in("stale-reads"));
     local.holds(local.figures().reads.stale > 5, "A answers from what it has");
-    let strict = see(&ready("no-stale-reads"));
+    let strict = simulate(&built_in("no-stale-reads"));
     strict.holds(strict.figures().reads.stale == 0, "nothing old is given");
     strict.holds(strict.figures().reads.failed > local.figures().reads.failed + 5, "and nothing at all on A's side");
 }
@@ -227,50 +235,51 @@ fn local_reads_are_old_and_linearizable_ones_are_refused() {
 fn narrow_timeouts_split_the_votes() {
     let mut rounds = (0, 0);
     for seed in 1..=24 {
-        let mut scenario = Scenario { seed, ..ready("split-votes") };
-        rounds.0 += see(&scenario).candidacies().len();
+        let mut scenario = Scenario { seed, ..built_in("split-votes") };
+        rounds.0 += simulate(&scenario).candidacies().len();
         let Timing::Continuous(times) = &mut etcd(&mut scenario).timing else { panic!("ranges") };
         times.election_hi_us = 2 * times.election_lo_us;
-        let wide = see(&scenario);
+        let wide = simulate(&scenario);
         wide.holds(wide.ledger.failovers().len() == 1, "a wide range finds a leader");
         rounds.1 += wide.candidacies().len();
     }
-    assert!(2 * rounds.0 > 3 * rounds.1, "terms stood for, narrow and wide: {rounds:?}");
-    let told = see(&ready("split-votes"));
+    assert!(2 * rounds.0 > 3 * rounds.1, "terms with a candidate, narrow and wide: {rounds:?}");
+    let told = simulate(&built_in("split-votes"));
     let failovers = told.ledger.failovers();
     told.holds(failovers.len() == 1 && failovers[0].epoch == 6, "four rounds fail, and the fifth does not");
 }
 
 #[test]
-fn half_a_cable_deposes_leaders_unless_they_are_protected() {
-    let bare = see(&ready("asymmetric-link"));
-    bare.holds(bare.reigns().len() >= 3, "a healthy leader is deposed again and again");
+fn a_one_way_link_deposes_leaders_without_pre_vote_or_check_quorum() {
+    let bare = simulate(&built_in("asymmetric-link"));
+    bare.holds(bare.led_terms().len() >= 3, "a healthy leader is deposed again and again");
     bare.holds(bare.ledger.incidents().len() >= 2, "and the users notice");
     for (pre_vote, check_quorum) in [(true, false), (false, true), (true, true)] {
-        let mut scenario = ready("asymmetric-link");
+        let mut scenario = built_in("asymmetric-link");
         let etcd = etcd(&mut scenario);
         (etcd.pre_vote, etcd.check_quorum) = (pre_vote, check_quorum);
-        let seen = see(&Scenario { until_us: 44 * SECOND, ..scenario.clone() });
-        seen.holds(seen.reigns() == [1] && seen.ledger.incidents().is_empty(), "nothing happens");
-        // Its term has grown meanwhile, and whoever hears it again has to follow: that costs an election (Ongaro §9.6).
-        let seen = see(&scenario);
-        seen.holds(seen.ledger.incidents().len() == usize::from(!pre_vote), "only pre-vote keeps the term down");
+        let observed = simulate(&Scenario { until_us: 44 * SECOND, ..scenario.clone() });
+        observed.holds(observed.led_terms() == [1] && observed.ledger.incidents().is_empty(), "nothing happens");
+        // Without pre-vote the member's term has grown, so repairing the link costs an election (Ongaro §9.6).
+        let observed = simulate(&scenario);
+        observed
+            .holds(observed.ledger.incidents().len() == usize::from(!pre_vote), "only pre-vote keeps the term down");
     }
 }
 
 #[test]
-fn a_write_that_was_not_answered_is_done_twice_without_idempotence_keys() {
-    let seen = see(&ready("duplicate-writes"));
-    seen.holds(seen.figures().writes.repeated > 0, "asked again at the new leader, applied again");
-    let mut scenario = ready("duplicate-writes");
+fn a_retried_write_is_applied_twice_without_idempotence_keys() {
+    let observed = simulate(&built_in("duplicate-writes"));
+    observed.holds(observed.figures().writes.repeated > 0, "asked again at the new leader, applied again");
+    let mut scenario = built_in("duplicate-writes");
     cluster(&mut scenario).idempotence = true;
-    let seen = see(&scenario);
-    seen.holds(seen.figures().writes.repeated == 0, "applied once");
-    seen.holds(seen.count(|note| matches!(note, Note::Repeated { twice: false, .. })) > 0, "and recognised");
+    let observed = simulate(&scenario);
+    observed.holds(observed.figures().writes.repeated == 0, "applied once");
+    observed.holds(observed.count(|note| matches!(note, Note::Repeated { twice: false, .. })) > 0, "and recognised");
 }
 
 #[test]
-fn a_cold_ensemble_elects_nobody_who_lacks_what_a_majority_has() {
+fn a_cold_start_elects_only_a_member_with_an_up_to_date_log() {
     for manager in [Manager::Etcd(Etcd::default()), Manager::Zookeeper(Zookeeper::default())] {
         let setup = Cluster {
             manager,
@@ -282,39 +291,41 @@ fn a_cold_ensemble_elects_nobody_who_lacks_what_a_majority_has() {
         for seed in 1..=6 {
             let (system, faults) = (Setup::Cluster(setup.clone()), scenario::Faults::default());
             let until_us = 40 * SECOND;
-            let seen = see(&Scenario { seed, system, faults, until_us, router: Router::Discovery, ..ready("crash") });
-            let leader = seen.notes().find(|(_, _, note)| matches!(note, Note::BecameMaster { .. }));
+            let observed =
+                simulate(&Scenario { seed, system, faults, until_us, router: Router::Discovery, ..built_in("crash") });
+            let leader = observed.notes().find(|(_, _, note)| matches!(note, Note::BecameMaster { .. }));
             let Some((_, machine, Note::BecameMaster { base, .. })) = leader else {
-                panic!("no leader; {}", seen.replay)
+                panic!("no leader; {}", observed.replay)
             };
-            seen.holds(machine != m(1) && base.index == 9, "B has two entries of nine");
+            observed.holds(machine != m(1) && base.index == 9, "B has two entries of nine");
         }
     }
 }
 
 #[test]
 fn the_leadership_is_handed_over_as_planned() {
-    let mut scenario = ready("leader-crash");
+    let mut scenario = built_in("leader-crash");
     scenario.faults.scheduled = vec![Scheduled::at(10 * SECOND, Action::Switchover { to: Some(Target::Node(2)) })];
-    let seen = see(&scenario);
-    seen.holds(
-        seen.count(|note| matches!(note, Note::SteppedDown { why: StepDown::Handover, .. })) == 1,
+    let observed = simulate(&scenario);
+    observed.holds(
+        observed.count(|note| matches!(note, Note::SteppedDown { why: StepDown::Handover, .. })) == 1,
         "it hands over",
     );
-    let failovers = seen.ledger.failovers();
-    seen.holds(failovers.len() == 1 && failovers[0].to == m(2) && failovers[0].planned, "to C, and nobody has failed");
+    let failovers = observed.ledger.failovers();
+    observed
+        .holds(failovers.len() == 1 && failovers[0].to == m(2) && failovers[0].planned, "to C, and nobody has failed");
 }
 
-/// C has missed that D and E were removed. Both come back with empty disks, and meet C first: with their votes it would be
-/// the second leader, and had it their promises, it would not even know what the others have written since.
+/// C missed the removal of D and E. Both return with empty disks and reach only C. Their votes would make C a second
+/// leader, without the entries that were committed meanwhile.
 #[test]
-fn a_server_with_an_empty_disk_elects_nobody_who_has_missed_what_was_committed() {
+fn a_server_with_an_empty_disk_does_not_elect_an_outdated_member() {
     let (away, new) = (Target::Node(2), [3, 4].map(Target::Node));
     let (pair, sites) = ([0, 1].map(Target::Node), [0, 1].map(Target::Site));
-    // etcd would not add anybody while C is away.
+    // With the check, etcd would add no member while C is unreachable.
     let etcd = Etcd { strict_reconfig_check: false, ..Etcd::default() };
     for manager in [Manager::Etcd(etcd), Manager::Zookeeper(Zookeeper::default())] {
-        let mut scenario = ready("change-members");
+        let mut scenario = built_in("change-members");
         (cluster(&mut scenario).manager, cluster(&mut scenario).spare_members) = (manager, 2);
         scenario.clients.mean_gap_us = Some(200_000);
         let apart =
@@ -329,16 +340,16 @@ fn a_server_with_an_empty_disk_elects_nobody_who_has_missed_what_was_committed()
         plan.push((25, apart(&[&pair, &sites[..1]], &[&[away], &new, &sites[1..]])));
         plan.extend(each(26, |on| Action::AddMember { on }));
         scenario.faults.scheduled = plan.into_iter().map(|(at, action)| Scheduled::at(at * SECOND, action)).collect();
-        let seen = see(&scenario);
-        seen.holds(seen.reigns().len() == 1, "A leads all the time, and nobody else");
-        seen.holds(seen.acknowledged(50, 60).iter().all(|leader| *leader == m(0)), "and it alone acknowledges");
-        seen.holds(!seen.acknowledged(50, 60).is_empty(), "which it does");
+        let observed = simulate(&scenario);
+        observed.holds(observed.led_terms().len() == 1, "A leads all the time, and nobody else");
+        observed.holds(observed.acknowledged(50, 60).iter().all(|leader| *leader == m(0)), "and it alone acknowledges");
+        observed.holds(!observed.acknowledged(50, 60).is_empty(), "which it does");
     }
 }
 
-/// Members and scheduled changes of "change-members", with other changes.
+/// The scenario `change-members`, with these actions instead of its own.
 fn changing(changes: &[(u64, Action)]) -> Scenario {
-    let mut scenario = ready("change-members");
+    let mut scenario = built_in("change-members");
     scenario.faults.scheduled = changes.iter().map(|(at, change)| Scheduled::at(at * SECOND, change.clone())).collect();
     scenario
 }
@@ -347,86 +358,87 @@ fn commits_members(note: &Note) -> bool {
     matches!(note, Note::Raft(RaftNote::MembersCommitted { .. }))
 }
 
-/// etcd's `--strict-reconfig-check`: with a dead voter and a new one, one loss more would leave no majority.
+/// etcd's `--strict-reconfig-check`: with one dead voter and one new voter, another failure would destroy the majority.
 #[test]
-fn nobody_is_added_while_a_voter_is_down() {
+fn no_member_is_added_while_a_voter_is_down() {
     let (dies, added) = (Action::MachineCrash { on: Target::Node(2) }, Action::AddMember { on: Target::Node(3) });
     let mut scenario = changing(&[(10, dies.clone()), (20, added.clone())]);
-    let seen = see(&scenario);
+    let observed = simulate(&scenario);
     let refused = |note: &Note| matches!(note, Note::Raft(RaftNote::Refused { why: Busy::Unhealthy }));
-    seen.holds(seen.count(refused) == 1 && seen.count(commits_members) == 0, "refused, with the reason");
+    observed.holds(observed.count(refused) == 1 && observed.count(commits_members) == 0, "refused, with the reason");
     etcd(&mut scenario).strict_reconfig_check = false;
-    let seen = see(&scenario);
-    seen.holds(seen.count(refused) == 0 && seen.count(commits_members) > 0, "an option switches the check off");
-    let seen = see(&changing(&[(10, dies), (20, Action::RemoveMember { on: Target::Node(2) }), (25, added)]));
-    seen.holds(
-        seen.count(refused) == 0 && seen.count(commits_members) > 3,
+    let observed = simulate(&scenario);
+    observed
+        .holds(observed.count(refused) == 0 && observed.count(commits_members) > 0, "an option switches the check off");
+    let observed = simulate(&changing(&[(10, dies), (20, Action::RemoveMember { on: Target::Node(2) }), (25, added)]));
+    observed.holds(
+        observed.count(refused) == 0 && observed.count(commits_members) > 3,
         "the dead one goes, and then the new one comes",
     );
 }
 
 #[test]
-fn a_member_that_counts_at_once_can_stop_the_others() {
+fn adding_a_voter_without_a_learner_phase_can_cost_the_quorum() {
     let mut scenario = changing(&[
         (5, Action::Partition { groups: vec![vec![Target::Node(0)], vec![Target::Node(3)]] }),
         (10, Action::AddMember { on: Target::Node(3) }),
         (15, Action::MachineCrash { on: Target::Node(2) }),
     ]);
-    let learns = see(&scenario);
+    let learns = simulate(&scenario);
     learns.holds(
         !learns.acknowledged(20, 30).is_empty(),
-        "who cannot be reached never gets a vote, and two of three go on",
+        "an unreachable learner is never promoted, so two of three continue",
     );
     etcd(&mut scenario).learner_first = false;
-    let counts = see(&scenario);
+    let counts = simulate(&scenario);
     counts.holds(!counts.acknowledged(11, 14).is_empty(), "three of four have a majority without the new one");
     counts.holds(counts.acknowledged(17, 30).is_empty(), "two of four have none");
 }
 
 #[test]
-fn followers_pass_writes_on_and_wait_for_a_leader() {
-    let mut scenario = ready("leader-crash");
+fn followers_forward_writes_and_wait_for_a_leader() {
+    let mut scenario = built_in("leader-crash");
     scenario.faults.scheduled = vec![Scheduled::at(10 * SECOND, Action::Switchover { to: Some(Target::Node(2)) })];
-    let by_follower = |seen: &Seen| seen.acknowledged(11, 30).iter().any(|member| *member != m(2));
-    let refuses = see(&scenario);
+    let by_follower = |observed: &Observed| observed.acknowledged(11, 30).iter().any(|member| *member != m(2));
+    let refuses = simulate(&scenario);
     refuses.holds(!by_follower(&refuses), "clients are sent to C");
     etcd(&mut scenario).forward_writes = true;
-    let passes = see(&scenario);
-    passes.holds(by_follower(&passes), "whoever is asked has it done");
+    let passes = simulate(&scenario);
+    passes.holds(by_follower(&passes), "followers forward writes");
 
     scenario.faults.scheduled = vec![Scheduled::at(10 * SECOND, Action::ProcessCrash { on: Target::Master })];
     (scenario.clients.timeout_us, scenario.clients.attempts) = (20 * SECOND, 1);
-    let waits = see(&scenario);
+    let waits = simulate(&scenario);
     etcd(&mut scenario).forward_writes = false;
-    let refuses = see(&scenario);
-    let failed = |seen: &Seen| seen.figures().writes.failed;
+    let refuses = simulate(&scenario);
+    let failed = |observed: &Observed| observed.figures().writes.failed;
     refuses.holds(failed(&refuses) > 0, "nobody leads, and that is what clients hear");
     waits.holds(failed(&waits) == 0, "what comes meanwhile is done when there is a leader");
-    waits.holds(waits.figures().writes.unknown > 0, "what was passed on to the dead one is lost without a word");
+    waits.holds(waits.figures().writes.unknown > 0, "what was passed on to the dead one gets no reply");
 }
 
 #[test]
 fn a_leader_that_is_told_to_stop_hands_over_first() {
-    let mut scenario = ready("leader-crash");
+    let mut scenario = built_in("leader-crash");
     scenario.faults.scheduled = vec![Scheduled::at(10 * SECOND, Action::Stop { on: Target::Master })];
-    let seen = see(&scenario);
+    let observed = simulate(&scenario);
     let hands_over = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::Handover, .. });
-    seen.holds(seen.count(hands_over) == 1 && seen.reigns().len() == 2, "another leads");
-    let down_us: Micros = seen.ledger.incidents().iter().map(|incident| incident.outage_us(seen.until)).sum();
-    seen.holds(down_us < 3 * SECOND, "nobody waits for an election timeout");
-    seen.holds(!seen.acknowledged(12, 30).contains(&m(0)), "and the process is gone");
+    observed.holds(observed.count(hands_over) == 1 && observed.led_terms().len() == 2, "another leads");
+    let down_us: Micros = observed.ledger.incidents().iter().map(|incident| incident.outage_us(observed.until)).sum();
+    observed.holds(down_us < 3 * SECOND, "nobody waits for an election timeout");
+    observed.holds(!observed.acknowledged(12, 30).contains(&m(0)), "and the process is gone");
 }
 
 #[test]
-fn who_starts_among_others_need_not_wait_a_whole_election_timeout() {
+fn the_initial_tick_advance_shortens_the_first_election() {
     let first_leader_us = |seed, advance| {
-        let mut scenario = Scenario { seed, until_us: 10 * SECOND, ..ready("leader-crash") };
+        let mut scenario = Scenario { seed, until_us: 10 * SECOND, ..built_in("leader-crash") };
         scenario.faults.scheduled.clear();
         cluster(&mut scenario).cold_start = true;
         etcd(&mut scenario).timing = Timing::Ticks(Ticks::default());
         etcd(&mut scenario).initial_election_tick_advance = advance;
-        let seen = see(&scenario);
-        let leads = seen.notes().find(|(_, _, note)| matches!(note, Note::BecameMaster { .. }));
+        let observed = simulate(&scenario);
+        let leads = observed.notes().find(|(_, _, note)| matches!(note, Note::BecameMaster { .. }));
         leads.expect("somebody is elected").0.us()
     };
     let median_us = |advance| {
@@ -438,19 +450,19 @@ fn who_starts_among_others_need_not_wait_a_whole_election_timeout() {
     assert!(waits > 900_000 && advances < waits - 600_000, "{waits} µs and {advances} µs");
 }
 
-/// Faults at random, all healed at 40 s.
+/// Random faults during the first 40 s, followed by their repair.
 fn random_faults(seed: u64, members: u8) -> Vec<Scheduled> {
-    let mut dice = Rng::keyed(seed, Domain::Schedule, 77, 0);
+    let mut rng = Rng::keyed(seed, Domain::Schedule, 77, 0);
     let mut faults = Vec::new();
     let mut at = 2 * SECOND;
     loop {
-        at += dice.between(100_000, 3 * SECOND);
+        at += rng.between(100_000, 3 * SECOND);
         if at > 40 * SECOND {
             break;
         }
-        let any = |dice: &mut Rng| Target::Node(dice.below(members.into()) as u8);
-        let (on, other) = (any(&mut dice), any(&mut dice));
-        let action = match dice.below(16) {
+        let any = |rng: &mut Rng| Target::Node(rng.below(members.into()) as u8);
+        let (on, other) = (any(&mut rng), any(&mut rng));
+        let action = match rng.below(16) {
             0 => Action::ProcessCrash { on },
             1 => Action::MachineCrash { on },
             2 => Action::PowerLoss { on: Target::Master },
@@ -458,7 +470,7 @@ fn random_faults(seed: u64, members: u8) -> Vec<Scheduled> {
             4..=6 => Action::Restart { on },
             7 => Action::Freeze { on: Target::Master },
             8 | 9 => Action::Thaw { on },
-            10 if on != other => Action::Cut { from: on, to: other, both_ways: dice.below(2) == 0 },
+            10 if on != other => Action::Cut { from: on, to: other, both_ways: rng.below(2) == 0 },
             11 if on != other => {
                 Action::Partition { groups: vec![vec![Target::Site(1)], vec![on, other, Target::Site(0)]] }
             }
@@ -485,42 +497,43 @@ fn random_faults(seed: u64, members: u8) -> Vec<Scheduled> {
     faults
 }
 
-/// Members come and go, too; whether they can at that moment is for the ensemble to say.
+/// Random membership changes, which the ensemble may refuse.
 fn random_changes(seed: u64, servers: u8) -> impl Iterator<Item = Scheduled> {
-    let mut dice = Rng::keyed(seed, Domain::Schedule, 79, 0);
-    (0..dice.below(8)).map(move |_| {
-        let on = Target::Node(dice.below(servers.into()) as u8);
-        let on = if dice.below(4) == 0 { Target::Leader } else { on };
-        let change = if dice.below(2) == 0 { Action::AddMember { on } } else { Action::RemoveMember { on } };
-        Scheduled::at(dice.between(2 * SECOND, 40 * SECOND), change)
+    let mut rng = Rng::keyed(seed, Domain::Schedule, 79, 0);
+    (0..rng.below(8)).map(move |_| {
+        let on = Target::Node(rng.below(servers.into()) as u8);
+        let on = if rng.below(4) == 0 { Target::Leader } else { on };
+        let change = if rng.below(2) == 0 { Action::AddMember { on } } else { Action::RemoveMember { on } };
+        Scheduled::at(rng.between(2 * SECOND, 40 * SECOND), change)
     })
 }
 
-/// No acknowledged write is lost, no two leaders can acknowledge, reads that promise it are not stale, and what was
-/// broken heals; whatever happens. `HALAB_SEED=7` runs one seed, `HALAB_TIMES=25` more of them.
+/// No acknowledged write is lost, no two leaders can acknowledge, linearizable reads are not stale, and the ensemble
+/// recovers.
 #[test]
-fn whatever_happens_to_the_members_nothing_acknowledged_is_lost_and_all_heals() {
-    for seed in sampling::seeds(40) {
+fn random_faults_keep_the_ensemble_safe_and_live() {
+    for seed in sampling::seeds(sample_or(15, 40)) {
         survives_random_faults(seed, |_| {});
     }
 }
 
 /// Runs one random ensemble through random faults. If it uses Raft, `adjust_raft` changes the scenario first.
 fn survives_random_faults(seed: u64, adjust_raft: impl Fn(&mut Scenario)) {
-    let mut dice = Rng::keyed(seed, Domain::Schedule, 78, 0);
-    let members = [3, 5, 4, 1, 3, 7][dice.below(6) as usize];
-    let wire = if dice.below(2) == 0 { Wire::Connection } else { Wire::Datagram };
-    let manager = if dice.below(2) == 0 {
-        let (pre_vote, check_quorum) = (dice.below(2) == 0, dice.below(2) == 0);
+    let mut rng = Rng::keyed(seed, Domain::Schedule, 78, 0);
+    let members = [3, 5, 4, 1, 3, 7][rng.below(6) as usize];
+    let wire = if rng.below(2) == 0 { Wire::Connection } else { Wire::Datagram };
+    let manager = if rng.below(2) == 0 {
+        let (pre_vote, check_quorum) = (rng.below(2) == 0, rng.below(2) == 0);
         Manager::Etcd(Etcd { pre_vote, check_quorum, wire, ..Etcd::default() })
     } else {
         Manager::Zookeeper(Zookeeper::default())
     };
     let is_raft = matches!(manager, Manager::Etcd(_));
-    let idempotence = dice.below(2) == 0;
-    // With neither, a removed server that nobody has told unseats one leader after the other (Ongaro §4.2.3).
+    let idempotence = rng.below(2) == 0;
+    // Without pre-vote or check-quorum, a server that hasn't learned of its removal deposes every leader (Ongaro
+    // §4.2.3).
     let is_sheltered = !matches!(&manager, Manager::Etcd(etcd) if !etcd.pre_vote && !etcd.check_quorum);
-    let spare_members = if is_sheltered { (dice.below(3) as u8).min(7 - members) } else { 0 };
+    let spare_members = if is_sheltered { (rng.below(3) as u8).min(7 - members) } else { 0 };
     let system = Setup::Cluster(Cluster {
         members,
         spare_members,
@@ -529,10 +542,10 @@ fn survives_random_faults(seed: u64, adjust_raft: impl Fn(&mut Scenario)) {
         data: DataPath::ThroughTheLog,
         ..Cluster::default()
     });
-    let mut scenario = ready("leader-crash");
+    let mut scenario = built_in("leader-crash");
     (scenario.seed, scenario.until_us, scenario.system) = (seed, 90 * SECOND, system);
     scenario.clients.mean_gap_us = Some(200_000);
-    scenario.clients.reads_anywhere = dice.below(2) == 0;
+    scenario.clients.reads_anywhere = rng.below(2) == 0;
     scenario.clients.attempts = 4;
     scenario.network.between_nodes = scenario::Latency { lo_us: 10_000, hi_us: 40_000 };
     scenario.faults.scheduled = random_faults(seed, members + spare_members);
@@ -542,8 +555,8 @@ fn survives_random_faults(seed: u64, adjust_raft: impl Fn(&mut Scenario)) {
     if is_raft {
         adjust_raft(&mut scenario);
     }
-    let seen = see(&scenario);
-    seen.holds(!is_raft || seen.figures().reads.stale == 0, "linearizable reads are not stale");
-    seen.holds(!idempotence || seen.figures().writes.repeated == 0, "nothing is applied twice");
-    seen.holds(seen.acknowledged(85, 90).len() > 50, "long after everything is healed the service is well");
+    let observed = simulate(&scenario);
+    observed.holds(!is_raft || observed.figures().reads.stale == 0, "linearizable reads are not stale");
+    observed.holds(!idempotence || observed.figures().writes.repeated == 0, "nothing is applied twice");
+    observed.holds(observed.acknowledged(85, 90).len() > 50, "long after everything is healed the service is well");
 }

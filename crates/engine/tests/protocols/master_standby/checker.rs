@@ -1,8 +1,8 @@
-//! A judge who looks at nothing but trace and logs.
+//! An independent safety checker that reads only the trace and the logs.
 //!
-//! It does not use the ledger: what it finds about lost writes and split brains is found independently, from what
-//! clients were told ([`Note::Finished`]), from who became master on top of which log ([`Note::BecameMaster`]), and
-//! from the logs themselves.
+//! It doesn't use the metrics recorder. It derives lost writes and split brain from the results that clients got
+//! ([`Note::Finished`]), from the log with which each master started ([`Note::BecameMaster`]), and from the logs
+//! themselves.
 
 use std::collections::BTreeMap;
 
@@ -15,27 +15,27 @@ use ha_lab_systems::ha::note::{Note, Outcome};
 
 use super::schedules::S;
 
-/// A write that a client was told is done.
+/// A write whose success was reported to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Acked {
     pub id: RequestId,
     pub pos: Pos,
-    /// When the master said so.
-    pub said_at: SimTime,
+    /// When the master acknowledged it.
+    pub confirmed_at: SimTime,
 }
 
-/// What is to be remembered of a run.
+/// What the checker records about a run.
 #[derive(Clone, Debug, Default)]
 pub struct Record {
-    /// Epoch → who became master, when, and on top of which log.
+    /// For each epoch: the master, when it started, and the last position of its log at that time.
     pub masters: BTreeMap<u32, (MachineId, SimTime, Pos)>,
     said: BTreeMap<(RequestId, Pos), SimTime>,
     pub acked: Vec<Acked>,
     issued: BTreeMap<RequestId, SimTime>,
-    /// Done canary writes: site and time.
-    pub canaries: Vec<(u8, SimTime)>,
-    /// What must never happen, whatever the architecture.
-    pub wrong: Vec<String>,
+    /// Successful probe writes, with client group and time.
+    pub probes: Vec<(u8, SimTime)>,
+    /// Violations of the invariants that every architecture has.
+    pub violations: Vec<String>,
     entries: BTreeMap<(u32, u32), (Entry, u32)>,
 }
 
@@ -45,7 +45,8 @@ impl Sink<Ha> for Record {
         match note {
             Note::BecameMaster { epoch, base, .. } => {
                 if let Some((other, then, _)) = self.masters.insert(epoch, (machine, at, base)) {
-                    self.wrong.push(format!("epoch {epoch} began twice: {other:?} at {then:?}, {machine:?} at {at:?}"));
+                    self.violations
+                        .push(format!("epoch {epoch} began twice: {other:?} at {then:?}, {machine:?} at {at:?}"));
                 }
             }
             Note::Acknowledged { id, pos, .. } => {
@@ -53,19 +54,22 @@ impl Sink<Ha> for Record {
             }
             Note::Issued { id, .. } => {
                 let known = self.issued.insert(id, at);
-                self.wrong.extend(known.map(|_| format!("{id:?} was issued twice")));
+                self.violations.extend(known.map(|_| format!("{id:?} was issued twice")));
             }
             Note::Finished { id, kind, outcome, version, .. } => {
                 if self.issued.remove(&id).is_none() {
-                    self.wrong.push(format!("{id:?} finished twice, or was never issued"));
+                    self.violations.push(format!("{id:?} finished twice, or was never issued"));
                 }
                 if outcome == Outcome::Done && kind != OpKind::Read {
                     match self.said.get(&(id, version)) {
-                        Some(said_at) => self.acked.push(Acked { id, pos: version, said_at: *said_at }),
-                        None => self.wrong.push(format!("{id:?} was done at {version:?}, but no master had said so")),
+                        Some(confirmed_at) => self.acked.push(Acked { id, pos: version, confirmed_at: *confirmed_at }),
+                        None => {
+                            self.violations
+                                .push(format!("{id:?} was done at {version:?}, but no master acknowledged it"));
+                        }
                     }
                     if id.canary {
-                        self.canaries.push((id.site, at));
+                        self.probes.push((id.site, at));
                     }
                 }
             }
@@ -75,7 +79,7 @@ impl Sink<Ha> for Record {
 }
 
 impl Record {
-    /// Whether the log with which the master of `epoch` began, and what it wrote, holds `pos`.
+    /// Whether the log of the master of `epoch` contains `pos`.
     pub fn holds(&self, mut epoch: u32, pos: Pos) -> bool {
         let mut upto = u32::MAX;
         while epoch > pos.epoch {
@@ -85,37 +89,37 @@ impl Record {
         epoch == pos.epoch && pos.index <= upto
     }
 
-    /// Acknowledged writes that some later master began without.
+    /// Returns the acknowledged writes that any later master started without.
     pub fn ever_missing(&self) -> Vec<Acked> {
         let missing =
             |ack: &&Acked| self.masters.range(ack.pos.epoch + 1..).any(|(epoch, _)| !self.holds(*epoch, ack.pos));
         self.acked.iter().filter(missing).copied().collect()
     }
 
-    /// Acknowledged writes that the last master does not have.
+    /// Returns the acknowledged writes that the last master lacks.
     pub fn lost(&self) -> Vec<Acked> {
         let Some(last) = self.masters.keys().next_back() else { return Vec::new() };
         self.acked.iter().filter(|ack| !self.holds(*last, ack.pos)).copied().collect()
     }
 
-    /// Writes that a superseded master acknowledged after its successor had acknowledged others, and that the
-    /// successor does not have: two nodes acknowledged conflicting writes at overlapping times.
+    /// Returns conflicting writes: a superseded master acknowledged the first after its successor had acknowledged the
+    /// second, and the successor lacks the first.
     pub fn conflicts(&self) -> Vec<(Acked, Acked)> {
         let mut first_said: BTreeMap<u32, Acked> = BTreeMap::new();
         for ack in &self.acked {
             let first = first_said.entry(ack.pos.epoch).or_insert(*ack);
-            if ack.said_at < first.said_at {
+            if ack.confirmed_at < first.confirmed_at {
                 *first = *ack;
             }
         }
         let conflict = |old: &Acked| {
             let newer = first_said.range(old.pos.epoch + 1..).map(|(_, new)| *new);
-            newer.into_iter().find(|new| new.said_at < old.said_at && !self.holds(new.pos.epoch, old.pos))
+            newer.into_iter().find(|new| new.confirmed_at < old.confirmed_at && !self.holds(new.pos.epoch, old.pos))
         };
         self.acked.iter().filter_map(|old| conflict(old).map(|new| (*old, new))).collect()
     }
 
-    /// Log matching: the same place holds the same entry, on top of the same one, on every node and at all times.
+    /// Log matching: a position has the same entry and the same predecessor on every node, at all times.
     fn compare_logs(&mut self, run: &Run) {
         for (id, machine) in run.world().machines() {
             let own = machine.process().and_then(|process| process.data()).map(DataNode::log);
@@ -126,7 +130,8 @@ impl Record {
                     let known = self.entries.entry((pos.epoch, pos.index)).or_insert((*entry, before));
                     if *known != (*entry, before) {
                         let at = run.now();
-                        self.wrong.push(format!("{id:?} has another entry at {pos:?} at {at:?}: {entry:?}, {known:?}"));
+                        self.violations
+                            .push(format!("{id:?} has another entry at {pos:?} at {at:?}: {entry:?}, {known:?}"));
                     }
                     before = pos.epoch;
                 }
@@ -135,7 +140,7 @@ impl Record {
     }
 }
 
-/// Runs a scenario to its end and gives what there is to remember.
+/// Runs a scenario and checks its safety.
 pub fn observe(scenario: &Scenario) -> Record {
     let mut record = Record::default();
     let mut run = Run::new(scenario, scenario.seed);
@@ -144,7 +149,7 @@ pub fn observe(scenario: &Scenario) -> Record {
     for step in 1..=steps {
         run.run_until(SimTime::from_us(scenario.until_us * step / steps), &mut record);
         record.compare_logs(&run);
-        if !record.wrong.is_empty() {
+        if !record.violations.is_empty() {
             return record;
         }
     }
@@ -153,7 +158,7 @@ pub fn observe(scenario: &Scenario) -> Record {
 }
 
 impl Record {
-    /// Every request ends within its attempts, their timeouts, and the pauses between them.
+    /// Checks that every request ends within the time of its attempts and backoffs.
     fn check_requests(&mut self, run: &Run, scenario: &Scenario) {
         let Clients { attempts, timeout_us, backoff_us, .. } = scenario.clients;
         let pauses: u64 = (1..u32::from(attempts)).map(|attempt| (backoff_us << (attempt - 1)) * 3 / 2).sum();
@@ -161,18 +166,19 @@ impl Record {
         let now = run.now();
         for (id, at) in &self.issued {
             if now.since(*at) > longest + 1 {
-                self.wrong.push(format!("{id:?} was issued at {at:?} and never finished"));
+                self.violations.push(format!("{id:?} was issued at {at:?} and never finished"));
             }
         }
     }
 
-    /// Long after everything is healed there is one master, and the canaries of every site are well.
+    /// Checks that the probes of every client group succeed at the end of the run.
     pub fn check_liveness(&mut self, scenario: &Scenario) {
         let end = SimTime::from_us(scenario.until_us);
         for site in 0..scenario.clients.sites {
-            let well = self.canaries.iter().filter(|(of, at)| *of == site && end.since(*at) < 3 * S).count();
+            let well = self.probes.iter().filter(|(of, at)| *of == site && end.since(*at) < 3 * S).count();
             if well < 5 {
-                self.wrong.push(format!("site {site} has {well} of 20 good canaries in the last three seconds"));
+                self.violations
+                    .push(format!("site {site} has {well} of 20 successful probes in the last three seconds"));
             }
         }
     }

@@ -1,11 +1,11 @@
-//! A standby whose log has parted from its master's refuses what does not fit, and the master looks further back.
+//! A standby with a diverged log rejects appends until the master finds the last common entry.
 
 use ha_lab_engine::scenario::{Run, parse};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::MetricsRecorder;
 
-/// A and B cannot hear each other, and the operator promotes whichever of them calls. C follows each in turn, so its log parts
-/// from the next master's by many batches and several epochs.
+/// A and B can't reach each other, and the operator promotes whichever reports a failure. C follows each in turn, so
+/// its log diverges from the next master's by many batches and several epochs.
 const IN_TURN: &str = r#"{
     "version": 1,
     "system": { "master_standby": { "decision": { "operator": {} } } },
@@ -21,7 +21,7 @@ fn refused_batches_do_not_multiply() {
     for tenth in 1..=3_000 {
         run.run_until(SimTime::from_us(tenth * 100_000), &mut ledger);
         let pending = run.world().pending();
-        assert!(pending < 1_000, "{pending} things are under way after {} s of: {IN_TURN}", tenth / 10);
+        assert!(pending < 1_000, "{pending} events are pending after {} s of: {IN_TURN}", tenth / 10);
     }
     assert!(ledger.metrics(run.now()).failovers >= 6, "masters do take turns");
     let last = ledger.incidents().last().expect("each turn is an outage");

@@ -1,4 +1,4 @@
-//! A laboratory for the lessons: three nodes, quick times, and a way to say what happens when.
+//! A scenario builder for master-standby tests, and queries about the resulting run.
 
 use ha_lab_engine::scenario::{Action, MasterStandby, Router, Run, Scenario, Scheduled, Setup, Target};
 use ha_lab_sim::{Event, MachineId, SimTime, Sink};
@@ -7,25 +7,25 @@ use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::message::OpKind;
 use ha_lab_systems::ha::note::{Note, Outcome};
 
-use super::schedules::{Cell, Decider, Fence, MS, Record, Route, Writes, calm};
+use super::schedules::{Cell, Decider, Fence, MS, Record, Route, Writes, fault_free};
 
 pub const A: MachineId = MachineId::from_index(0);
 pub const B: MachineId = MachineId::from_index(1);
 pub const C: MachineId = MachineId::from_index(2);
 
-/// A scenario, to be changed and run.
+/// A scenario under construction.
 #[derive(Clone)]
-pub struct Lab(pub Scenario);
+pub struct Builder(pub Scenario);
 
-/// What was seen of a run.
-pub struct Seen {
+/// A finished run.
+pub struct Observed {
     pub run: Run,
     pub notes: Vec<(u64, MachineId, Note)>,
     pub events: Vec<(u64, Event<Ha>)>,
     pub record: Record,
 }
 
-impl Sink<Ha> for Seen {
+impl Sink<Ha> for Observed {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         self.record.event(at, order, event);
         match *event {
@@ -35,20 +35,21 @@ impl Sink<Ha> for Seen {
     }
 }
 
-/// A master and two standbys, majority, epochs, one of two standbys has every write; one proxy, two sites.
-pub fn lab() -> Lab {
+/// A master and two standbys with short timeouts, majority voting, epochs, semi-synchronous replication, one proxy and
+/// two client groups.
+pub fn builder() -> Builder {
     let cell = Cell { writes: Writes::SemiSync, decider: Decider::Majority, fence: Fence::Epochs, route: Route::Proxy };
-    let mut lab = Lab(calm(cell, 3));
-    lab.0.network.loss_ppm = 0;
-    lab.0.network.between_nodes.hi_us = 3 * MS;
-    lab.0.machines.sync_us = MS;
-    lab.0.clients.timeout_us = 400 * MS;
-    let system = lab.system();
+    let mut builder = Builder(fault_free(cell, 3));
+    builder.0.network.loss_ppm = 0;
+    builder.0.network.between_nodes.hi_us = 3 * MS;
+    builder.0.machines.sync_us = MS;
+    builder.0.clients.timeout_us = 400 * MS;
+    let system = builder.system();
     (system.recovery_us, system.write_us, system.read_us, system.failback_after_us) = (50 * MS, MS, 500, None);
-    lab
+    builder
 }
 
-impl Lab {
+impl Builder {
     pub fn system(&mut self) -> &mut MasterStandby {
         match &mut self.0.system {
             Setup::MasterStandby(system) => system,
@@ -71,26 +72,28 @@ impl Lab {
         self
     }
 
-    pub fn run(&self, until_ms: u64) -> Seen {
-        let seen = self.watch(until_ms);
-        assert!(seen.record.wrong.is_empty(), "{:?}", seen.record.wrong);
-        seen
+    pub fn run(&self, until_ms: u64) -> Observed {
+        let observed = self.watch(until_ms);
+        assert!(observed.record.violations.is_empty(), "{:?}", observed.record.violations);
+        observed
     }
 
-    /// The same where a manager leads epochs of its own, which the judge cannot tell from those of the data.
-    pub fn watch(&self, until_ms: u64) -> Seen {
+    /// Runs without asserting safety. Use it with a manager, whose epochs the checker can't tell from those of the data
+    /// nodes.
+    pub fn watch(&self, until_ms: u64) -> Observed {
         self.0.validate().unwrap_or_else(|problems| panic!("{problems}"));
         let mut run = Run::new(&self.0, self.0.seed);
-        let mut seen = Seen { run: run.clone(), notes: Vec::new(), events: Vec::new(), record: Record::default() };
-        run.start(&mut seen);
-        run.run_until(SimTime::from_us(until_ms * MS), &mut seen);
-        seen.run = run;
-        seen
+        let mut observed =
+            Observed { run: run.clone(), notes: Vec::new(), events: Vec::new(), record: Record::default() };
+        run.start(&mut observed);
+        run.run_until(SimTime::from_us(until_ms * MS), &mut observed);
+        observed.run = run;
+        observed
     }
 }
 
-impl Seen {
-    /// When it was said first, in microseconds.
+impl Observed {
+    /// Returns the time of the first matching note, in microseconds.
     pub fn first(&self, what: impl Fn(MachineId, &Note) -> bool) -> Option<u64> {
         self.notes.iter().find(|(_, machine, note)| what(*machine, note)).map(|(at, ..)| *at)
     }
@@ -99,7 +102,7 @@ impl Seen {
         self.notes.iter().filter(|(_, machine, note)| what(*machine, note)).count()
     }
 
-    /// Who became master, and when.
+    /// Returns each promotion, with its time.
     pub fn masters(&self) -> Vec<(u64, MachineId)> {
         let became = |(at, machine, note): &(u64, MachineId, Note)| {
             matches!(note, Note::BecameMaster { .. }).then_some((*at, *machine))
@@ -111,14 +114,14 @@ impl Seen {
         self.run.world().machine(machine).process().map(ha_lab_systems::ha::Node::role)
     }
 
-    /// Writes of users and canaries that were done between the two times.
+    /// Counts the successful writes in a time range, including probes.
     pub fn writes_done(&self, from_ms: u64, to_ms: u64) -> usize {
         let done = |note: &Note| matches!(note, Note::Finished { kind: OpKind::Write, outcome: Outcome::Done, .. });
         self.notes.iter().filter(|(at, _, note)| (from_ms * MS..to_ms * MS).contains(at) && done(note)).count()
     }
 }
 
-/// Who is named is cut off from everybody else, and they stay together.
+/// Partitions these machines from all others.
 pub fn isolate(side: &[Target]) -> Action {
     let other = [Target::Node(0), Target::Node(1)].into_iter().find(|target| !side.contains(target));
     Action::Partition { groups: vec![other.into_iter().collect(), side.to_vec()] }

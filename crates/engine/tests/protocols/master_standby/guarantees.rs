@@ -1,22 +1,24 @@
-//! What can go wrong in which architecture: every "no" is a property over random fault schedules, every "yes" a
-//! seed that was found by search and must stay a yes. `docs/guarantees.md` is made from this file.
+//! Generates and checks `docs/guarantees.md`. Each "no" is a property over random fault schedules. Each "yes" is a seed
+//! that must keep showing the failure.
 //!
-//! `UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees::` searches anew for what is no yes any more
-//! (`HALAB_TIMES=40`: forty times as long for each cell; `HALAB_CELLS=Majority/`: cells with that in their name) and writes seeds
-//! and document.
+//! `UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees::` searches for the missing seeds, and
+//! rewrites the seeds and the document. `HALAB_TIMES=40` searches 40 times as long, and `HALAB_CELLS=Majority/` selects
+//! cells by name.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_test_support::sampling::{on_all_cores, seeds, times};
+use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds, times};
 
-use super::schedules::{AIMED, Cell, Decider, EVERYTHING, Fence, Record, Route, Writes, observe, report, stormy};
+use super::schedules::{
+    AIMED, Cell, Decider, EVERYTHING, Fence, Record, Route, Writes, observe, report, with_random_faults,
+};
 
 const SEEDS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/golden/guarantees.json");
 const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/guarantees.md");
 
-/// What is asked of every architecture.
+/// The questions asked about every architecture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Question {
     /// Can acknowledged writes be lost?
@@ -25,32 +27,32 @@ enum Question {
     Overlap,
 }
 
-/// Why something cannot happen.
+/// Why a failure is impossible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Because {
-    /// The law: acknowledging standbys + logs read > standbys, and promises bind.
-    Law,
-    /// Only members of the agreed set are promoted.
+    /// Quorums intersect: acknowledging standbys + logs read > standbys, and votes are binding.
+    QuorumIntersection,
+    /// Only members of the agreed in-sync set are promoted.
     Members,
-    /// What nobody loses, nobody contradicts.
+    /// A conflict requires a lost write.
     NothingLost,
-    /// One lease at a time, and the answer leaves in the instant in which the lease is checked.
+    /// There is one lease at a time, and the reply is sent in the instant of the lease check.
     Lease,
-    /// One lease at a time, and what leaves late is stopped at the proxy by its epoch.
+    /// There is one lease at a time, and the proxy rejects late replies by their epoch.
     LeaseAndProxy,
-    /// Power off, confirmed, before the next one opens.
+    /// The old master is confirmed to be powered off before the new one starts.
     Power,
-    /// The one storage is reserved for the next master before that reads what is on it.
+    /// The shared storage is reserved for the new master before it reads the log.
     Reserved,
 }
 
-/// The claim: none means that it can happen.
+/// Returns why the failure is impossible in this architecture, or `None` if it isn't.
 fn never(cell: Cell, question: Question) -> Option<Because> {
     let Cell { writes, decider, fence, route } = cell;
     let agreed = matches!(writes, Writes::SyncStrict | Writes::SyncDegrade);
     let nothing_lost = match decider {
         _ if writes == Writes::Shared => fence.epochs().then_some(Because::Reserved),
-        Decider::Majority if fence.epochs() && writes == Writes::SemiSync => Some(Because::Law),
+        Decider::Majority if fence.epochs() && writes == Writes::SemiSync => Some(Because::QuorumIntersection),
         Decider::Majority | Decider::Operator if fence.epochs() && agreed => Some(Because::Members),
         _ => None,
     };
@@ -59,8 +61,8 @@ fn never(cell: Cell, question: Question) -> Option<Because> {
         Question::Overlap if nothing_lost.is_some() => Some(Because::NothingLost),
         Question::Overlap if fence.stonith() && decider != Decider::Alone => Some(Because::Power),
         Question::Overlap if fence.lease() => {
-            // Whoever waits for standbys, or for its own disk, answers when they have confirmed, in a step that takes no
-            // time. Whoever answers from memory checks, writes, and answers at the end of that one step.
+            // A master that waits for standbys or its disk replies in an instantaneous step. A master that replies from
+            // memory checks its lease, writes and replies in one step that takes time.
             let answers_late = writes == Writes::Async;
             match (answers_late, fence, route) {
                 (false, _, _) => Some(Because::Lease),
@@ -79,8 +81,8 @@ fn happened(record: &Record, question: Question) -> bool {
     }
 }
 
-/// Stricter than [`happened`]: for a "no" it is enough that one later master began without the write, even if that
-/// master did not last.
+/// Stricter than [`happened`]: a write counts as lost if any later master started without it, even one that didn't
+/// last.
 fn violates(scenario: &Scenario, question: Question) -> bool {
     let record = observe(scenario);
     match question {
@@ -105,7 +107,7 @@ fn update() -> bool {
     std::env::var_os("UPDATE_GOLDEN").is_some()
 }
 
-/// `HALAB_CELLS=Majority/` for cells with that in their name.
+/// Whether `HALAB_CELLS` selects this cell.
 fn is_wanted(cell: Cell) -> bool {
     std::env::var("HALAB_CELLS").map_or(true, |part| key(cell).contains(&part))
 }
@@ -117,8 +119,8 @@ fn every_no_holds() {
     on_all_cores(Cell::all().into_iter().enumerate().filter(|(_, cell)| is_wanted(*cell)), |(number, cell)| {
         for question in QUESTIONS {
             let Some(because) = never(cell, question) else { continue };
-            for ordinal in 0..times(25) {
-                let scenario = stormy(cell, 1_000_000 + ordinal * 1_000 + number as u64, EVERYTHING);
+            for ordinal in 0..times(sample_or(3, 25)) {
+                let scenario = with_random_faults(cell, 1_000_000 + ordinal * 1_000 + number as u64, EVERYTHING);
                 if violates(&scenario, question) {
                     let what = format!("{}: {question:?} was to be impossible ({because:?})", key(cell));
                     report(&what, &scenario, &|scenario| violates(scenario, question));
@@ -129,7 +131,7 @@ fn every_no_holds() {
 }
 
 #[test]
-fn every_yes_stays_a_yes_and_the_document_is_in_step() {
+fn every_yes_reproduces_and_the_document_is_up_to_date() {
     let mut seeds = known_seeds();
     let cells = Cell::all();
     seeds.retain(|name, _| cells.iter().any(|cell| key(*cell) == *name));
@@ -139,7 +141,8 @@ fn every_yes_stays_a_yes_and_the_document_is_in_step() {
         let open = |question: Question, found: &BTreeMap<String, u64>| -> bool {
             let known = found.get(&format!("{question:?}"));
             never(*cell, question).is_none()
-                && !known.is_some_and(|seed| happened(&observe(&stormy(*cell, *seed, EVERYTHING)), question))
+                && !known
+                    .is_some_and(|seed| happened(&observe(&with_random_faults(*cell, *seed, EVERYTHING)), question))
         };
         let missing: Vec<Question> = QUESTIONS.into_iter().filter(|question| open(*question, found)).collect();
         let known: Vec<Question> =
@@ -161,19 +164,19 @@ fn every_yes_stays_a_yes_and_the_document_is_in_step() {
         return;
     }
     let how = "UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees:: brings it up to date";
-    assert!(stale.is_empty(), "no yes any more: {stale:?}; {how}");
+    assert!(stale.is_empty(), "these seeds don't show their failure: {stale:?}; {how}");
     assert!(
         std::fs::read_to_string(DOCUMENT).unwrap_or_default() == document,
-        "docs/guarantees.md is out of step; {how}"
+        "docs/guarantees.md is out of date; {how}"
     );
 }
 
-/// Looks for schedules in which it happens.
+/// Searches for a seed that shows each of the failures.
 fn search(cell: Cell, number: u64, questions: &[Question], found: &mut BTreeMap<String, u64>) {
-    let stormy_seeds = (0..times(300)).map(|ordinal| ordinal * 1_000 + number);
+    let random_seeds = (0..times(300)).map(|ordinal| ordinal * 1_000 + number);
     let aimed_seeds = (0..if cell.fence.lease() { 1_000 } else { 0 }).map(|ordinal| AIMED + ordinal);
-    for seed in stormy_seeds.chain(aimed_seeds) {
-        let record = observe(&stormy(cell, seed, EVERYTHING));
+    for seed in random_seeds.chain(aimed_seeds) {
+        let record = observe(&with_random_faults(cell, seed, EVERYTHING));
         for question in questions {
             let name = format!("{question:?}");
             if !found.contains_key(&name) && happened(&record, *question) {
@@ -186,70 +189,71 @@ fn search(cell: Cell, number: u64, questions: &[Question], found: &mut BTreeMap<
     }
 }
 
-/// A tool, idle without CELL: writes the scenario of a cell and a seed to a file. `CELL=Majority/Async/Epochs/Direct
-/// HALAB_SEED=8050 cargo test --profile checked --test protocols guarantees::write_scenario -- --nocapture`.
+/// A tool that does nothing unless `CELL` is set: writes the scenario of a cell and a seed to a file.
+///
+/// `CELL=Majority/Async/Epochs/Direct HALAB_SEED=8050 cargo test --profile checked --test protocols write_scenario -- --nocapture`
 #[test]
 fn write_scenario() {
     let Ok(name) = std::env::var("CELL") else { return };
     let cell = Cell::all().into_iter().find(|cell| key(*cell) == name).expect("CELL names a cell");
     let seed = seeds(0).next().expect("HALAB_SEED is set");
     let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("schedule-{seed}.json"));
-    std::fs::write(&path, stormy(cell, seed, EVERYTHING).to_json()).expect("writable");
+    std::fs::write(&path, with_random_faults(cell, seed, EVERYTHING).to_json()).expect("writable");
     println!("halab run {} --seed {seed}", path.display());
 }
-
-// ---- the document --------------------------------------------------------------------------------------
 
 const HEAD: &str = "\
 # What can go wrong in which architecture
 
 <!-- Generated; do not edit. UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees:: -->
 
-Two questions, asked of every combination of replication, decision, fencing and router:
+The tables answer two questions for every combination of replication, decision, fencing and router:
 
-- **Can acknowledged writes be lost?** A client was told that its write is done, and the log of a later master does \
-not have it.
+- **Can acknowledged writes be lost?** A client was told that its write succeeded, but the log of a later master \
+lacks it.
 - **Can two nodes acknowledge conflicting writes at overlapping times?** A superseded master acknowledges a write \
-after its successor has acknowledged others, and the successor does not have it. A late answer to a write that the \
-successor has is no conflict.
+after its successor has acknowledged others, and the successor lacks it. A late reply to a write that the successor \
+has is not a conflict.
 
-Both are judged from what clients were told and from the logs, not from the ledger that the page shows.
+An independent checker answers both from the clients' results and the logs. It doesn't use the metrics that the page \
+shows.
 
-**no** is a property: it is tried against random schedules of crashes, process crashes, power losses, frozen \
-machines, cut links in one and both directions, partitions, lost and delayed messages, full and slow disks, and \
-clocks that drift, and none has broken it. The letter names the reason, and with it the premises. **yes** is the \
-seed of a schedule in which it happens; the tests run it again and insist that it still does. *unseen* makes no \
-claim: nothing rules it out, and the search has not met it.
+- **no** is a tested property. No random schedule has violated it, with machine and process crashes, power losses, \
+freezes, links cut in one or both directions, partitions, lost and delayed messages, full and slow disks, and clock \
+drift. The letter refers to the reason, below the tables.
+- **yes** comes with the seed of a schedule in which it happens. The tests replay that schedule.
+- *unseen* makes no claim: nothing rules it out, but the search hasn't found it.
 
-Premises of every **no** but those of the first row: a node has a write when it is on its disk (`durability: \
-synced`; with `received` a crash of two machines at once can lose it). Of all: no disk is wiped; nobody restores a \
-backup or promotes a node by hand against the rules; clocks drift by no more than the bound that the lease is given.
+Every **no** assumes that no disk is wiped, no backup is restored, no node is promoted by hand against the rules, \
+and clocks drift by no more than the lease's bound. Except with asynchronous replication, it also assumes that a \
+node confirms a write only after syncing it (`durability: synced`). With `received`, two simultaneous machine \
+crashes can lose the write.
 
 ";
 
-const REASONS: &str = "
+const REASONS: &str = "\
 ## Reasons
 
-- **a** The law: *acknowledging standbys + standby logs read at promotion > number of standbys*. Every majority that \
-elects a master then includes a node that has the write, nodes vote for no log that is behind their own, and who has \
-voted takes nothing from the old master any more. That last part is what epochs are for: without them a standby goes \
-on confirming to a master that it has helped to replace.
-- **b** Before a master acknowledges without a standby, the smaller in-sync set is recorded with whoever decides, and \
-only its members are promoted. So `degrade` loses nothing here: it costs availability, for nobody can replace a \
-master that is alone in its set. With a standby that decides alone the set is agreed with nobody.
-- **c** What is never lost cannot be contradicted.
-- **d** A voter grants one lease at a time, and the new master answers nobody before it holds one. A master that \
-waits for its standbys or its disk checks its lease in the instant in which it answers.
-- **e** As d. But a master that answers from memory checks its lease, carries out the write, and then answers; frozen \
-in between, it answers when its lease has long run out. The proxy knows the newer epoch and does not pass the answer \
-on. Where clients reach the master directly nothing stops it.
-- **f** Nobody opens before the power of everybody who may still be master is off, and that is confirmed.
-- **g** The storage that all share is reserved for the new epoch, on its disk, before the new master reads the log: \
-from then on it refuses the old one, so what was read is complete. It does not matter who decides. Without epochs the \
-storage takes what anybody writes, and a late write goes over the log of the new master.
+- **a** The quorums intersect: *acknowledging standbys + standby logs read at promotion > number of standbys*. Every \
+majority that elects a master therefore includes a node that has the write. A node doesn't vote for a log that is \
+behind its own, and after voting it rejects the old master. That last rule needs epochs: without them, a standby \
+keeps confirming writes to a master that it has helped to replace.
+- **b** Before a master acknowledges without a standby, it records the smaller in-sync set with the voters or the \
+operator, and only members of that set are promoted. `degrade` therefore costs availability instead of writes: a \
+master that is alone in its set can't be replaced. If standbys decide alone, there is no agreed set.
+- **c** A conflict requires a lost write.
+- **d** A voter grants one lease at a time, and a new master doesn't reply before it holds one. A master that waits \
+for its standbys or its disk checks its lease in the instant in which it replies.
+- **e** As d, but a master that replies from memory checks its lease, applies the write and then replies. If it is \
+frozen in between, the reply leaves after the lease has expired. The proxy knows the newer epoch and drops that \
+reply. Nothing stops it if clients reach the master directly.
+- **f** A new master starts only after every node that may still be master is confirmed to be powered off.
+- **g** The new master reserves the shared storage for its epoch, durably, before it reads the log. The storage then \
+rejects the old master, so the log that was read is complete, however the new master was chosen. Without epochs, the \
+storage accepts any write, and a late one overwrites the new master's log.
 
-A standby that decides alone rules out nothing where the data are replicated: whoever is cut off from the others \
-decides, too.
+With replicated data, a standby that decides alone rules out nothing, because every isolated standby can promote \
+itself.
 ";
 
 fn document(seeds: &Seeds) -> String {
@@ -260,7 +264,9 @@ fn document(seeds: &Seeds) -> String {
             Decider::Majority => {
                 ("A majority of the voters decides", "Three data nodes; five where four standbys are named.")
             }
-            Decider::Operator => ("An operator decides", "They pick the most advanced of the standbys that call."),
+            Decider::Operator => {
+                ("An operator decides", "The operator picks the most advanced of the standbys that report the failure.")
+            }
         };
         let _ = write!(text, "## {title}\n\n{note}\n\n");
         text.push_str("| replication | fencing | lost: direct | lost: proxy | overlap: direct | overlap: proxy |\n");
@@ -278,7 +284,7 @@ fn document(seeds: &Seeds) -> String {
         }
         text.push('\n');
     }
-    text.push_str(REASONS.trim_start());
+    text.push_str(REASONS);
     text
 }
 
@@ -292,7 +298,7 @@ fn answer(seeds: &Seeds, cell: Cell, question: Question) -> String {
 
 fn letter(because: Because) -> char {
     match because {
-        Because::Law => 'a',
+        Because::QuorumIntersection => 'a',
         Because::Members => 'b',
         Because::NothingLost => 'c',
         Because::Lease => 'd',

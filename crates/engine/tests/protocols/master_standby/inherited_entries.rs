@@ -1,28 +1,30 @@
-//! A new master shows nothing of what it has inherited while that can still be lost.
+//! A new master doesn't serve inherited entries while they can still be lost.
 
 use ha_lab_engine::scenario::{Action, ReplicationMode, Target};
 use ha_lab_systems::ha::message::OpKind;
 use ha_lab_systems::ha::note::{Note, Outcome};
 
-use super::fixture::{B, crash, lab};
+use super::fixture::{B, builder, crash};
 use super::schedules::{MS, S};
 
-/// B takes over with writes that C has not, and reaches C only at 6 s. When were such writes read from B?
+/// B takes over with writes that C lacks, and reaches C only at 6 s. Returns the times at which clients read those
+/// writes.
 fn reads_of_what_only_it_has(mode: ReplicationMode) -> Vec<u64> {
     let cut = |from| Action::Cut { from: Target::Node(from), to: Target::Node(2), both_ways: true };
-    let lab = lab().with(|system| system.replication.mode = mode).at(1_850, cut(0)).at(2_000, crash(Target::Node(0)));
-    // A does not hear that B has them.
-    let lab = lab.at(1_850, Action::Cut { from: Target::Node(1), to: Target::Node(0), both_ways: false });
-    let (promoted, master) = lab.run(4_000).masters()[1];
+    let builder =
+        builder().with(|system| system.replication.mode = mode).at(1_850, cut(0)).at(2_000, crash(Target::Node(0)));
+    // A doesn't get B's acknowledgements.
+    let builder = builder.at(1_850, Action::Cut { from: Target::Node(1), to: Target::Node(0), both_ways: false });
+    let (promoted, master) = builder.run(4_000).masters()[1];
     assert_eq!(master, B);
-    // It has C's vote, and replays its log.
-    let seen = lab.at(promoted / MS - 10, cut(1)).at(6_000, Action::Heal).run(9_000);
-    assert_eq!(seen.masters()[1], (promoted, B));
-    let safe = seen.notes.iter().rev().find_map(|(at, _, note)| match note {
+    // B is cut off from C after getting its vote, while it replays its log.
+    let observed = builder.at(promoted / MS - 10, cut(1)).at(6_000, Action::Heal).run(9_000);
+    assert_eq!(observed.masters()[1], (promoted, B));
+    let safe = observed.notes.iter().rev().find_map(|(at, _, note)| match note {
         Note::Acknowledged { pos, .. } if *at < 1_860 * MS => Some(*pos),
         _ => None,
     });
-    let reads = seen.notes.iter().filter(|(at, _, note)| {
+    let reads = observed.notes.iter().filter(|(at, _, note)| {
         let Note::Finished { kind: OpKind::Read, outcome: Outcome::Done, version, .. } = note else { return false };
         *at > promoted && Some(*version) > safe
     });

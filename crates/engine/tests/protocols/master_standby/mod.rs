@@ -1,4 +1,4 @@
-//! What the lab teaches, one test for each lesson; and each mechanism, switched off, brings its failure back.
+//! Master-standby replication: one test for each rule, and random fault schedules for every architecture.
 
 mod checker;
 mod clients;

@@ -1,31 +1,31 @@
-//! Proxies: how they find out who is there, and who is master.
+//! How proxies detect failed nodes and find the master.
 
 use ha_lab_engine::scenario::{Action, Proxy, Router, Scenario, Target, parse, timings, to_text, to_value};
 use ha_lab_systems::ha::note::{Note, Outcome};
 
-use super::fixture::{A, Lab, Seen, crash, lab};
+use super::fixture::{A, Builder, Observed, builder, crash};
 use super::schedules::{MS, S};
 
 fn proxy() -> Proxy {
     Proxy { proxies: 1, check_us: 100 * MS, check_timeout_us: 100 * MS, fall: 3, rise: 1, ..Proxy::default() }
 }
 
-fn out(seen: &Seen) -> Option<u64> {
-    seen.first(|_, note| matches!(note, Note::Health { node: A, up: false }))
+fn out(observed: &Observed) -> Option<u64> {
+    observed.first(|_, note| matches!(note, Note::Health { node: A, up: false }))
 }
 
 #[test]
-fn a_silent_node_goes_out_even_where_a_check_may_take_longer_than_the_pause() {
+fn a_silent_node_is_marked_down_even_if_the_check_timeout_exceeds_the_interval() {
     for timeout in [80 * MS, 100 * MS, 250 * MS] {
         let proxy = Proxy { check_timeout_us: timeout, ..proxy() };
         let frozen = Action::Freeze { on: Target::Node(0) };
-        let seen = lab().router(Router::Proxy(proxy)).at(2_000, frozen).run(5_000);
-        // Three checks that wait for nothing, each a whole pause after the last one has ended.
+        let observed = builder().router(Router::Proxy(proxy)).at(2_000, frozen).run(5_000);
+        // Three checks time out, each starting one interval after the previous one ended.
         let least = 2 * S + 3 * timeout + 2 * 100 * MS;
         assert!(
-            out(&seen).is_some_and(|at| (least - 10 * MS..least + 120 * MS).contains(&at)),
+            out(&observed).is_some_and(|at| (least - 10 * MS..least + 120 * MS).contains(&at)),
             "{timeout}: {:?}",
-            out(&seen)
+            out(&observed)
         );
     }
 }
@@ -33,56 +33,59 @@ fn a_silent_node_goes_out_even_where_a_check_may_take_longer_than_the_pause() {
 #[test]
 fn a_process_that_is_gone_refuses_its_checks_at_once() {
     let proxy = Proxy { check_timeout_us: S, ..proxy() };
-    let with = |fault| out(&lab().router(Router::Proxy(proxy)).at(2_000, fault).run(8_000)).expect("noticed");
+    let with = |fault| out(&builder().router(Router::Proxy(proxy)).at(2_000, fault).run(8_000)).expect("noticed");
     assert!(with(Action::ProcessCrash { on: Target::Node(0) }) < 2 * S + 350 * MS, "the machine still answers for it");
     assert!(with(crash(Target::Node(0))) > 5 * S, "nobody is there to refuse anything");
 }
 
 #[test]
-fn requests_under_way_wait_for_a_node_that_is_out_unless_they_are_to_be_closed() {
+fn requests_in_flight_wait_for_a_down_node_unless_sessions_are_shut_down() {
     let first_given_up = |shutdown_sessions| {
-        let mut lab = lab().router(Router::Proxy(Proxy { shutdown_sessions, ..proxy() }));
-        (lab.0.clients.timeout_us, lab.0.clients.attempts) = (3 * S, 1);
-        let seen = lab.at(2_000, Action::Freeze { on: Target::Node(0) }).run(8_000);
+        let mut builder = builder().router(Router::Proxy(Proxy { shutdown_sessions, ..proxy() }));
+        (builder.0.clients.timeout_us, builder.0.clients.attempts) = (3 * S, 1);
+        let observed = builder.at(2_000, Action::Freeze { on: Target::Node(0) }).run(8_000);
         let unknown = |note: &Note| matches!(note, Note::Finished { outcome: Outcome::Unknown, .. });
-        seen.first(|_, note| unknown(note)).expect("a write was under way") - 2 * S
+        observed.first(|_, note| unknown(note)).expect("a write was under way") - 2 * S
     };
     assert!(first_given_up(true) < S);
     assert!(first_given_up(false) > 2_900 * MS, "each waits as long as its client does");
 }
 
 #[test]
-fn good_checks_in_a_row_are_needed_to_be_master_too() {
+fn a_new_master_also_needs_consecutive_good_checks() {
     let found_after = |rise| {
-        let seen = lab().router(Router::Proxy(Proxy { rise, ..proxy() })).at(2_000, crash(Target::Node(0))).run(6_000);
-        let proxy = seen.run.layout().proxies[0];
-        let became = seen.masters()[1].0;
+        let observed =
+            builder().router(Router::Proxy(Proxy { rise, ..proxy() })).at(2_000, crash(Target::Node(0))).run(6_000);
+        let proxy = observed.run.layout().proxies[0];
+        let became = observed.masters()[1].0;
         let routed = |m, note: &Note| m == proxy && matches!(note, Note::Routed { epoch: 2.., .. });
-        seen.first(routed).expect("it finds the new master") - became
+        observed.first(routed).expect("it finds the new master") - became
     };
     assert!(found_after(1) < 120 * MS);
     assert!((400 * MS..550 * MS).contains(&found_after(5)), "{}", found_after(5));
 }
 
-/// The first visit with the defaults of a real system; its first master dies after a minute.
-fn as_set_by(system: &str) -> Seen {
+/// Runs the default scenario with a preset. The master crashes after a minute.
+fn as_set_by(system: &str) -> Observed {
     let timing = timings::timings().iter().find(|timing| timing.name == system).expect("it is known");
     let scenario: Scenario = parse(&to_text(&timing.over(&to_value(&Scenario::default())))).expect("it is valid");
-    let mut lab = Lab(scenario);
-    lab.0.faults.scheduled.clear();
-    lab.at(60_000, crash(Target::Node(0))).watch(140_000)
+    let mut builder = Builder(scenario);
+    builder.0.faults.scheduled.clear();
+    builder.at(60_000, crash(Target::Node(0))).watch(140_000)
 }
 
 #[test]
 fn kubernetes_sends_requests_to_a_dead_node_until_its_grace_period_is_over() {
-    let seen = as_set_by("kubernetes");
-    let out = out(&seen).expect("the node controller notices");
-    assert!((100 * S..=112 * S).contains(&out), "50 s after its last word: {out}");
-    // The Lease runs out 15 s after its last renewal. Who is next sees that renewal at one look, and its end at another.
-    let next = seen.masters().iter().find(|(at, _)| *at > 60 * S).expect("a new leader").0;
+    let observed = as_set_by("kubernetes");
+    let out = out(&observed).expect("the node controller notices");
+    assert!((100 * S..=112 * S).contains(&out), "50 s after its last heartbeat: {out}");
+    // The Lease expires 15 s after its last renewal. The successor sees the renewal in one poll, and the expiry in a
+    // later one.
+    let next = observed.masters().iter().find(|(at, _)| *at > 60 * S).expect("a new leader").0;
     assert!((74 * S..=86 * S).contains(&next), "{next}");
     let failed = |note: &Note| matches!(note, Note::Finished { outcome: Outcome::Unknown | Outcome::Failed, .. });
-    let failed = |from, to| seen.notes.iter().filter(|(at, _, note)| (from..to).contains(at) && failed(note)).count();
+    let failed =
+        |from, to| observed.notes.iter().filter(|(at, _, note)| (from..to).contains(at) && failed(note)).count();
     assert!(failed(next + 15 * S, out) > 100, "half of the requests still go to the dead node");
     assert_eq!(failed(out + 5 * S, 140 * S), 0);
 }

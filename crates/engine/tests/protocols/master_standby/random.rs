@@ -1,34 +1,33 @@
-//! Properties over random fault schedules, for every architecture. `./dev prove` tries far more of them.
+//! Safety and liveness under random fault schedules, for every architecture.
 
 use ha_lab_engine::scenario::{Action, Scenario, Setup};
-use ha_lab_test_support::sampling::{on_all_cores, seeds};
+use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 
-use super::schedules::{Cell, Decider, EVERYTHING, observe, report, stormy};
+use super::schedules::{Cell, Decider, EVERYTHING, observe, report, with_random_faults};
 
-/// Found by long searches. 54,808: a master whose disk was full shrank the in-sync set to itself and died; the others had more
-/// of its log than it, refused it for that, and could not be master themselves.
-const FOUND: [u64; 1] = [54_808];
+/// Regression seeds. In 54,808, a master with a full disk shrinks the in-sync set to itself and crashes. The other
+/// nodes have more of its log, but must not reject it for that, because they can't become master themselves.
+const REGRESSION_SEEDS: [u64; 1] = [54_808];
 
-/// Whatever the architecture and whatever happens: no epoch begins twice, the same place in two logs holds the
-/// same entry, nobody is told that something was done which no master said, and every request ends in time. And
-/// when everything is healed and started again, there is a master before long, and everybody is served.
+/// In every architecture, no epoch begins twice, logs match, every success that a client sees was acknowledged by a
+/// master, and every request ends in time. After the repair, there is a master and all clients are served.
 ///
-/// The last does not hold where nodes decide alone and can shoot: they may shoot each other for ever, or until none
-/// is left (see the fence race and the fence loop in `lessons`).
+/// Liveness is not checked where nodes decide alone and use STONITH: they may fence each other forever, or until none
+/// is left (see [`super::stonith`]).
 #[test]
-fn what_holds_in_every_architecture_and_what_was_broken_heals() {
-    on_all_cores(seeds(2_000), holds);
+fn every_architecture_is_safe_and_live() {
+    on_all_cores(seeds(sample_or(400, 2_000)), holds);
 }
 
 #[test]
-fn what_was_found_once_stays_mended() {
-    FOUND.into_iter().for_each(holds);
+fn regression_seeds_pass() {
+    REGRESSION_SEEDS.into_iter().for_each(holds);
 }
 
-/// The same with orderly stops in place of crashes, and masters that don't wait for the nodes they have fenced.
+/// Uses orderly stops instead of crashes, and masters that don't wait for the nodes they have fenced.
 #[test]
-fn the_same_holds_with_orderly_stops() {
-    on_all_cores(seeds(400), |seed| {
+fn every_architecture_is_safe_and_live_with_orderly_stops() {
+    on_all_cores(seeds(sample_or(100, 400)), |seed| {
         holds_after(seed, |scenario| {
             for fault in &mut scenario.faults.scheduled {
                 if let Action::ProcessCrash { on } | Action::MachineCrash { on } = fault.action {
@@ -52,17 +51,17 @@ fn holds_after(seed: u64, change: impl Fn(&mut Scenario)) {
     let cells = Cell::all();
     let cell = cells[(seed % cells.len() as u64) as usize];
     let heals = cell.decider != Decider::Alone || !cell.fence.stonith();
-    let wrong = |scenario: &Scenario| {
+    let violations = |scenario: &Scenario| {
         let mut record = observe(scenario);
-        if heals && record.wrong.is_empty() {
+        if heals && record.violations.is_empty() {
             record.check_liveness(scenario);
         }
-        record.wrong
+        record.violations
     };
-    let mut scenario = stormy(cell, seed, EVERYTHING);
+    let mut scenario = with_random_faults(cell, seed, EVERYTHING);
     change(&mut scenario);
-    let found = wrong(&scenario);
+    let found = violations(&scenario);
     if !found.is_empty() {
-        report(&format!("{cell:?}: {found:?}"), &scenario, &|scenario| !wrong(scenario).is_empty());
+        report(&format!("{cell:?}: {found:?}"), &scenario, &|scenario| !violations(scenario).is_empty());
     }
 }

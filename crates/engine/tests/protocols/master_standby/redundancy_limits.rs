@@ -1,4 +1,4 @@
-//! What redundancy does not help against.
+//! Failures that redundancy doesn't cover.
 
 use ha_lab_engine::scenario::{
     Action, ActionError, Backup, Fallback, MinReplicas, Proxy, ReplicationMode, Router, Target,
@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::{
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::note::Note;
 
-use super::fixture::{A, B, C, Seen, crash, isolate, lab};
+use super::fixture::{A, B, C, Observed, builder, crash, isolate};
 use super::schedules::{MS, S};
 
 #[test]
@@ -21,10 +21,10 @@ fn a_gray_failure_is_missed_by_shallow_checks_and_caught_by_deep_ones() {
             deep,
             ..Proxy::default()
         };
-        lab().router(Router::Proxy(proxy)).at(2_000, Action::Gray { on: Target::Node(0), hang }).run(6_000)
+        builder().router(Router::Proxy(proxy)).at(2_000, Action::Gray { on: Target::Node(0), hang }).run(6_000)
     };
     for hang in [false, true] {
-        let out = |seen: &Seen| seen.first(|_, note| matches!(note, Note::Health { node: A, up: false }));
+        let out = |observed: &Observed| observed.first(|_, note| matches!(note, Note::Health { node: A, up: false }));
         let shallow = gray(false, hang);
         assert_eq!((out(&shallow), shallow.writes_done(2_500, 6_000)), (None, 0), "everything looks well");
         assert!(out(&gray(true, hang)).is_some_and(|at| at < 2_500 * MS));
@@ -32,24 +32,24 @@ fn a_gray_failure_is_missed_by_shallow_checks_and_caught_by_deep_ones() {
 }
 
 #[test]
-fn a_poison_write_reaches_every_standby_and_only_a_backup_helps_at_its_price() {
+fn a_poison_write_reaches_every_standby_and_restoring_a_backup_loses_writes() {
     let backup = Backup { every_us: 2 * S, restore_us: 2 * S };
-    let poisoned = lab().with(|system| system.backup = Some(backup)).at(3_000, Action::PoisonWrite);
-    let seen = poisoned.clone().at(5_000, crash(Target::Node(0))).run(9_000);
-    assert_eq!(seen.count(|_, note| matches!(note, Note::Poisoned { .. })), 3);
-    assert_eq!(seen.masters().len(), 2);
-    assert_eq!(seen.writes_done(4_000, 9_000), 0, "a failover only changes who cannot serve");
-    let seen = poisoned.at(5_000, Action::RestoreBackup { on: Target::Master }).run(12_000);
-    assert!(seen.writes_done(8_000, 12_000) > 20);
+    let poisoned = builder().with(|system| system.backup = Some(backup)).at(3_000, Action::PoisonWrite);
+    let observed = poisoned.clone().at(5_000, crash(Target::Node(0))).run(9_000);
+    assert_eq!(observed.count(|_, note| matches!(note, Note::Poisoned { .. })), 3);
+    assert_eq!(observed.masters().len(), 2);
+    assert_eq!(observed.writes_done(4_000, 9_000), 0, "a failover only changes who cannot serve");
+    let observed = poisoned.at(5_000, Action::RestoreBackup { on: Target::Master }).run(12_000);
+    assert!(observed.writes_done(8_000, 12_000) > 20);
     let again =
-        seen.first(|_, note| matches!(note, Note::BecameMaster { epoch, .. } if *epoch > 1)).expect("it is back");
+        observed.first(|_, note| matches!(note, Note::BecameMaster { epoch, .. } if *epoch > 1)).expect("it is back");
     let acknowledged =
         |(at, _, note): &&(u64, MachineId, Note)| *at > again && matches!(note, Note::Acknowledged { .. });
-    let first = seen.notes.iter().find(acknowledged).expect("it takes writes").0;
+    let first = observed.notes.iter().find(acknowledged).expect("it takes writes").0;
     assert!(first < again + 200 * MS, "it does not wait until its log is as long as it was: {again} {first}");
-    let lost = seen.record.lost();
+    let lost = observed.record.lost();
     assert!(!lost.is_empty(), "all that was written between the backup and the poison");
-    let world = seen.run.world();
+    let world = observed.run.world();
     let poisoned = |id: &&MachineId| {
         world
             .machine(**id)
@@ -61,10 +61,10 @@ fn a_poison_write_reaches_every_standby_and_only_a_backup_helps_at_its_price() {
 }
 
 #[test]
-fn a_silent_fall_back_loses_what_strictness_keeps() {
+fn falling_back_to_asynchronous_replication_loses_writes_that_strict_mode_keeps() {
     let pair = |fallback| {
-        let pair = lab().with(|system| (system.standbys, system.replication.fallback) = (1, fallback));
-        // The standby is away; the master goes on alone, or waits; then it dies and the standby is back.
+        let pair = builder().with(|system| (system.standbys, system.replication.fallback) = (1, fallback));
+        // While the standby is down, the master continues alone or waits. It crashes just after the standby returns.
         let pair = pair.at(2_000, crash(Target::Node(1))).at(5_000, Action::Restart { on: Target::Node(1) });
         pair.at(5_050, crash(Target::Node(0))).at(9_000, Action::Restart { on: Target::Node(0) }).run(14_000)
     };
@@ -78,45 +78,46 @@ fn a_silent_fall_back_loses_what_strictness_keeps() {
 
 #[test]
 fn an_agreed_set_makes_degrading_cost_availability_instead_of_writes() {
-    let pair = lab().with(|system| {
+    let pair = builder().with(|system| {
         system.standbys = 1;
         system.replication.mode = ReplicationMode::Sync;
         system.replication.fallback = Fallback::Degrade { after_us: 300 * MS };
     });
     let pair = pair.at(2_000, crash(Target::Node(1))).at(5_000, Action::Restart { on: Target::Node(1) });
-    let seen = pair.at(5_050, crash(Target::Node(0))).at(9_000, Action::Restart { on: Target::Node(0) }).run(14_000);
-    assert!(seen.writes_done(3_000, 5_000) > 10, "alone, and on record");
-    assert_eq!(seen.writes_done(5_200, 9_000), 0, "who was left out of the set is not promoted");
-    assert!(seen.writes_done(11_000, 14_000) > 10);
-    assert!(seen.record.lost().is_empty());
+    let observed =
+        pair.at(5_050, crash(Target::Node(0))).at(9_000, Action::Restart { on: Target::Node(0) }).run(14_000);
+    assert!(observed.writes_done(3_000, 5_000) > 10, "alone, and on record");
+    assert_eq!(observed.writes_done(5_200, 9_000), 0, "a node outside the in-sync set is not promoted");
+    assert!(observed.writes_done(11_000, 14_000) > 10);
+    assert!(observed.record.lost().is_empty());
 }
 
 #[test]
 fn a_bad_release_reaches_a_node_that_is_down_and_no_restart_cures_it() {
-    let bad = lab().at(1_000, crash(Target::Node(1))).at(2_000, Action::BadRelease);
+    let bad = builder().at(1_000, crash(Target::Node(1))).at(2_000, Action::BadRelease);
     let bad =
         bad.at(3_000, Action::Restart { on: Target::Node(1) }).at(4_000, Action::ProcessCrash { on: Target::Node(0) });
     let bad = bad.at(4_100, Action::Restart { on: Target::Node(0) });
-    let seen = bad.clone().run(7_000);
-    let gray = |id| seen.count(|machine, note| machine == id && matches!(note, Note::TurnedGray { .. }));
+    let observed = bad.clone().run(7_000);
+    let gray = |id| observed.count(|machine, note| machine == id && matches!(note, Note::TurnedGray { .. }));
     assert_eq!([gray(A), gray(B), gray(C)], [2, 1, 1], "B starts with it, A starts with it again");
-    assert_eq!(seen.writes_done(2_500, 7_000), 0);
+    assert_eq!(observed.writes_done(2_500, 7_000), 0);
     let rolled_back = bad.at(5_000, Action::RollBack).run(9_000);
     assert!(rolled_back.writes_done(6_500, 9_000) > 20, "taken back everywhere, it is over");
 }
 
 #[test]
-fn nobody_can_be_told_anything_while_nothing_runs_there() {
-    let dead = lab().at(2_000, crash(Target::Node(0))).at(2_050, Action::Switchover { to: None });
+fn commands_to_a_stopped_process_are_skipped() {
+    let dead = builder().at(2_000, crash(Target::Node(0))).at(2_050, Action::Switchover { to: None });
     let dead = dead.at(2_050, Action::Promote { on: Target::Node(0) });
-    let seen = dead.at(2_050, Action::Gray { on: Target::Node(0), hang: false }).run(3_000);
-    let skipped: Vec<_> = seen.run.skipped().iter().map(|skipped| skipped.why.clone()).collect();
+    let observed = dead.at(2_050, Action::Gray { on: Target::Node(0), hang: false }).run(3_000);
+    let skipped: Vec<_> = observed.run.skipped().iter().map(|skipped| skipped.why.clone()).collect();
     let on = ActionError::NotRunning;
     assert_eq!(skipped, [on(Target::Master), on(Target::Node(0)), on(Target::Node(0))]);
 }
 
 #[test]
-fn what_would_change_nothing_is_not_done() {
+fn actions_without_an_effect_are_refused() {
     let (on, link) = (Target::Node(1), (Target::Node(0), Target::Node(1)));
     let idle = [
         Action::Restart { on },
@@ -129,31 +130,32 @@ fn what_would_change_nothing_is_not_done() {
         Action::Heal,
         Action::RollBack,
     ];
-    let seen = lab().run(1_000);
+    let observed = builder().run(1_000);
     for action in &idle {
-        assert_eq!(seen.run.can(action), Err(ActionError::SoAlready), "{action:?}");
+        assert_eq!(observed.run.can(action), Err(ActionError::SoAlready), "{action:?}");
     }
-    let broken = lab().at(500, Action::Freeze { on }).at(500, Action::BadRelease).at(500, isolate(&[on])).run(1_000);
+    let broken =
+        builder().at(500, Action::Freeze { on }).at(500, Action::BadRelease).at(500, isolate(&[on])).run(1_000);
     for action in [Action::Thaw { on }, Action::Heal, Action::RollBack] {
         assert_eq!(broken.run.can(&action), Ok(()), "{action:?}");
     }
-    assert_eq!(seen.run.can(&Action::RestoreBackup { on }), Err(ActionError::NoBackup(on)), "none was taken");
+    assert_eq!(observed.run.can(&Action::RestoreBackup { on }), Err(ActionError::NoBackup(on)), "none was taken");
 }
 
 #[test]
-fn a_master_that_nobody_follows_any_more_refuses_writes() {
+fn a_master_with_too_few_standbys_rejects_writes() {
     let alone = |min| {
-        let lab = lab().router(Router::Discovery).with(|system| {
+        let builder = builder().router(Router::Discovery).with(|system| {
             (system.replication.mode, system.min_replicas) = (ReplicationMode::Async, min);
         });
-        lab.at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).at(8_000, Action::Heal).run(12_000)
+        builder.at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).at(8_000, Action::Heal).run(12_000)
     };
     let min = MinReplicas { to_write: 1, max_lag_us: 300 * MS };
     let (free, bound) = (alone(None), alone(Some(min)));
     assert!(free.record.lost().len() > 3 * bound.record.lost().len(), "it goes on, and all of that is lost");
     let stops = bound.first(|id, note| id == A && matches!(note, Note::ShortOfStandbys { on: true }));
     assert!(stops.is_some_and(|at| (2_200 * MS..2_600 * MS).contains(&at)), "{stops:?}");
-    // With enough standbys nobody notices the rule, from the first moment on.
-    let calm = lab().with(|system| system.min_replicas = Some(min)).run(4_000);
+    // With enough standbys, the rule never triggers, not even at startup.
+    let calm = builder().with(|system| system.min_replicas = Some(min)).run(4_000);
     assert_eq!(calm.count(|_, note| matches!(note, Note::ShortOfStandbys { .. })), 0);
 }

@@ -1,19 +1,21 @@
-//! Each mechanism, switched off, brings its failure back.
+//! Turning off any one safeguard brings back the failure that it prevents.
 
 use ha_lab_engine::scenario::{
     Action, Decision, Durability, Fallback, MasterStandby, ReplicationMode, Scenario, Setup, Target,
 };
-use ha_lab_test_support::sampling::seeds;
+use ha_lab_test_support::sampling::{sample_or, seeds};
 
-use super::fixture::{C, isolate, lab};
-use super::schedules::{Cell, Decider, EVERYTHING, Fence, MS, Record, Route, Writes, observe, report, stormy};
+use super::fixture::{C, builder, isolate};
+use super::schedules::{
+    Cell, Decider, EVERYTHING, Fence, MS, Record, Route, Writes, observe, report, with_random_faults,
+};
 
-/// The first of many random schedules in which it goes wrong.
-fn first_failure(cell: Cell, change: impl Fn(&mut Scenario), wrong: impl Fn(&Record) -> bool) -> Option<u64> {
+/// Returns the first seed whose schedule shows the failure.
+fn first_failure(cell: Cell, change: impl Fn(&mut Scenario), violations: impl Fn(&Record) -> bool) -> Option<u64> {
     (0..1_500).find(|seed| {
-        let mut scenario = stormy(cell, *seed, EVERYTHING);
+        let mut scenario = with_random_faults(cell, *seed, EVERYTHING);
         change(&mut scenario);
-        wrong(&observe(&scenario))
+        violations(&observe(&scenario))
     })
 }
 
@@ -32,9 +34,9 @@ fn loses(record: &Record) -> bool {
 }
 
 #[test]
-fn with_every_mechanism_on_nothing_is_lost() {
-    for seed in seeds(150) {
-        let scenario = stormy(SAFE, seed, EVERYTHING);
+fn with_every_safeguard_on_nothing_is_lost() {
+    for seed in seeds(sample_or(50, 150)) {
+        let scenario = with_random_faults(SAFE, seed, EVERYTHING);
         if loses(&observe(&scenario)) {
             report("an acknowledged write was lost", &scenario, &|scenario| loses(&observe(scenario)));
         }
@@ -58,16 +60,16 @@ fn without_waiting_for_a_standby_writes_are_lost() {
 }
 
 #[test]
-fn without_strictness_writes_are_lost() {
+fn without_strict_replication_writes_are_lost() {
     let degrade = |s: &mut Scenario| system(s).replication.fallback = Fallback::Degrade { after_us: 100 * MS };
     assert!(first_failure(SAFE, degrade, loses).is_some());
 }
 
 #[test]
 fn without_waiting_for_the_disk_an_outage_of_the_zone_loses_writes() {
-    // Both lose power at once, and what both had only in memory is gone.
+    // Both nodes lose power at once, and with it their unsynced writes.
     let outage = |durability| {
-        let mut pair = lab().with(|system| (system.standbys, system.replication.durability) = (1, durability));
+        let mut pair = builder().with(|system| (system.standbys, system.replication.durability) = (1, durability));
         pair.0.network.zones = vec![vec![Target::Node(0), Target::Node(1)]];
         pair.0.machines.sync_us = 100 * MS;
         pair.at(3_000, Action::ZoneDown { zone: 0 }).at(4_000, Action::ZoneUp { zone: 0 }).run(9_000)
@@ -85,11 +87,10 @@ fn without_a_lease_a_master_that_is_cut_off_goes_on_acknowledging() {
     assert!(first_failure(direct, |s| system(s).fencing.lease = None, conflicts).is_some());
 }
 
-/// What the master and its standbys are asked by hand outruns every vote.
 #[test]
-fn the_button_promotes_without_asking_anybody() {
-    let seen =
-        lab().at(2_000, isolate(&[Target::Node(2)])).at(2_500, Action::Promote { on: Target::Node(2) }).run(5_000);
-    assert_eq!(seen.masters().len(), 2);
-    assert_eq!(seen.masters()[1].1, C);
+fn a_manual_promotion_needs_no_vote() {
+    let observed =
+        builder().at(2_000, isolate(&[Target::Node(2)])).at(2_500, Action::Promote { on: Target::Node(2) }).run(5_000);
+    assert_eq!(observed.masters().len(), 2);
+    assert_eq!(observed.masters()[1].1, C);
 }

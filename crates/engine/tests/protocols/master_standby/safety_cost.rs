@@ -1,10 +1,10 @@
-//! What safety costs: time, which clients spend waiting.
+//! The latency cost of synchronous replication.
 
 use ha_lab_engine::scenario::{Run, parse};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::{MetricsRecorder, Response};
 
-/// How long writes take with a master and a standby that are 5 ms apart.
+/// Returns the write latency with a master and a standby that are 5 ms apart.
 fn writes_take(mode: &str) -> Response {
     let text = format!(
         r#"{{"version": 1, "until_us": 60000000, "router": "vip",
@@ -21,7 +21,7 @@ fn writes_take(mode: &str) -> Response {
 }
 
 #[test]
-fn a_write_that_waits_for_a_standby_takes_a_way_there_and_back_longer() {
+fn a_synchronous_write_takes_one_round_trip_longer() {
     let (alone, safe) = (writes_take(r#""async""#), writes_take(r#""sync""#));
     let longer = safe.median_us - alone.median_us;
     assert!((9_000..11_000).contains(&longer), "{alone:?}, {safe:?}");

@@ -1,6 +1,4 @@
-//! Random fault schedules over every architecture. [`observe`] checks the resulting runs.
-
-#![allow(dead_code, missing_docs, unused_imports)]
+//! Random fault schedules for every master-standby architecture. [`observe`] checks the resulting runs.
 
 use ha_lab_engine::scenario::{
     Action, Clients, Decision, Detection, Dns, Durability, Fallback, Fencing, Latency, Lease, Machines, MasterStandby,
@@ -14,24 +12,22 @@ pub use super::checker::{Record, observe};
 pub const MS: u64 = 1_000;
 pub const S: u64 = 1_000_000;
 
-/// Faults happen up to here; then everything is healed and started again.
+/// The time at which all faults are repaired.
 pub const HEALED_US: u64 = 12 * S;
-/// Here the judge looks.
+/// The end of a run.
 pub const END_US: u64 = 24 * S;
-
-// ---- architectures -------------------------------------------------------------------------------------
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Writes {
     Async,
-    /// One of two standbys has it: acknowledging standbys + logs read > standbys.
+    /// One of two standbys acknowledges, so acknowledging standbys + logs read > standbys.
     SemiSync,
-    /// One of four standbys has it: too few for the law.
+    /// One of four standbys acknowledges, which is too few for the quorums to intersect.
     TooFew,
     SemiSyncDegrade,
     SyncStrict,
     SyncDegrade,
-    /// The storage that all share has it.
+    /// Shared storage.
     Shared,
 }
 
@@ -54,7 +50,7 @@ pub enum Fence {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Route {
-    /// Virtual address, name with a time to live, or discovery by the clients: the seed decides.
+    /// A virtual IP, DNS or client discovery, depending on the seed.
     Direct,
     Proxy,
 }
@@ -93,7 +89,7 @@ impl Writes {
             Self::SyncDegrade => (ReplicationMode::Sync, degrade),
             Self::Shared => (ReplicationMode::SharedStorage, Fallback::Strict),
         };
-        // Who waits for nobody does not wait for its disk either.
+        // An asynchronous master doesn't wait for its own disk either.
         let durability = if self == Self::Async { Durability::Received } else { Durability::Synced };
         Replication { mode, durability, fallback }
     }
@@ -125,7 +121,7 @@ impl Route {
 }
 
 impl Cell {
-    /// Every architecture that there is: a lease needs a majority that grants it.
+    /// Returns every valid architecture. A lease needs a majority to grant it.
     pub fn all() -> Vec<Self> {
         let mut cells = Vec::new();
         for decider in Decider::ALL {
@@ -143,22 +139,18 @@ impl Cell {
     }
 }
 
-// ---- schedules -----------------------------------------------------------------------------------------
-
-/// What may happen in a schedule.
+/// The optional kinds of fault in a schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Allowed {
-    /// Machines stop and go on.
     pub freezes: bool,
-    /// Clocks run faster or slower, by no more than half the lease's bound.
+    /// Clocks drift by up to half of the lease's drift bound.
     pub drift: bool,
-    /// Disks are full for a while.
     pub full_disks: bool,
 }
 
 pub const EVERYTHING: Allowed = Allowed { freezes: true, drift: true, full_disks: true };
 
-/// Bound of the clocks' drift that leases trust in, in millionths.
+/// The drift bound of the leases.
 pub const DRIFT_PPM: u32 = 20_000;
 
 struct Draw(Rng);
@@ -185,8 +177,8 @@ impl Draw {
     }
 }
 
-/// An architecture in quick times, without faults.
-pub fn calm(cell: Cell, seed: u64) -> Scenario {
+/// Returns a scenario of this architecture with short timeouts and no faults.
+pub fn fault_free(cell: Cell, seed: u64) -> Scenario {
     let mut draw = Draw::new(seed, 1);
     let stonith = Stonith {
         delay_us: draw.between(20, 300) * MS,
@@ -271,13 +263,13 @@ pub fn calm(cell: Cell, seed: u64) -> Scenario {
     }
 }
 
-/// Seeds from here on give aimed schedules instead of stormy ones.
+/// Seeds from this one on give [`aimed`] schedules.
 pub const AIMED: u64 = 1 << 40;
 
-/// One freeze of the master, at some instant, for about as long as a failover takes: what random schedules hardly
-/// ever hit is a write in mid-step.
+/// Freezes the master once, for about as long as a failover takes. Random schedules rarely freeze it in the middle of a
+/// write.
 fn aimed(cell: Cell, seed: u64) -> Scenario {
-    let mut scenario = calm(cell, seed);
+    let mut scenario = fault_free(cell, seed);
     let mut draw = Draw::new(seed, 3);
     let at = draw.between(2 * S, 4 * S);
     let until = at + draw.of(&[700, 1_000, 1_300]) * MS;
@@ -286,12 +278,12 @@ fn aimed(cell: Cell, seed: u64) -> Scenario {
     scenario
 }
 
-/// The same with a random schedule of faults.
-pub fn stormy(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
+/// Returns a scenario of this architecture with a random fault schedule, which ends by repairing everything.
+pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
     if seed >= AIMED {
         return aimed(cell, seed);
     }
-    let mut scenario = calm(cell, seed);
+    let mut scenario = fault_free(cell, seed);
     let mut draw = Draw::new(seed, 2);
     let nodes: Vec<Target> = (0..=cell.writes.standbys()).map(Target::Node).collect();
     let mut others = Vec::new();
@@ -316,10 +308,10 @@ pub fn stormy(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
         disks.push(Target::Storage);
     }
     let sites = [Target::Site(0), Target::Site(1)];
-    let everybody: Vec<Target> = nodes.iter().chain(&others).chain(&sites).copied().collect();
+    let all_machines: Vec<Target> = nodes.iter().chain(&others).chain(&sites).copied().collect();
     let mut plan: Vec<(u64, Action)> = Vec::new();
-    let storms = draw.between(1, 7);
-    for _ in 0..storms {
+    let fault_count = draw.between(1, 7);
+    for _ in 0..fault_count {
         let at = draw.between(500 * MS, HEALED_US - 2 * S);
         let until = at + draw.of(&[60 * MS, 400 * MS, 900 * MS, 2 * S, 5 * S]) + draw.below(100 * MS);
         let node = if draw.one_in(3) {
@@ -331,22 +323,22 @@ pub fn stormy(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
         match draw.below(13) {
             0 | 1 => {
                 plan.push((at, Action::ProcessCrash { on: victim }));
-                restart(&mut plan, until, &everybody);
+                restart(&mut plan, until, &all_machines);
             }
             2 => {
                 plan.push((at, Action::MachineCrash { on: victim }));
-                restart(&mut plan, until, &everybody);
+                restart(&mut plan, until, &all_machines);
             }
             3 => {
                 plan.push((at, Action::PowerLoss { on: victim }));
-                restart(&mut plan, until, &everybody);
+                restart(&mut plan, until, &all_machines);
             }
             4 | 5 if allowed.freezes => {
                 plan.push((at, Action::Freeze { on: victim }));
-                plan.extend(everybody.iter().map(|on| (until, Action::Thaw { on: *on })));
+                plan.extend(all_machines.iter().map(|on| (until, Action::Thaw { on: *on })));
             }
             6 => {
-                let (from, to) = (draw.of(&everybody), draw.of(&everybody));
+                let (from, to) = (draw.of(&all_machines), draw.of(&all_machines));
                 if from != to {
                     let both_ways = draw.one_in(2);
                     plan.push((at, Action::Cut { from, to, both_ways }));
@@ -354,10 +346,10 @@ pub fn stormy(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
                 }
             }
             7 | 8 => {
-                // The master, with a site and perhaps some others, on one side.
+                // One side has the master, a client group and perhaps some other machines.
                 let site = draw.of(&sites);
                 let (mut side, mut rest): (Vec<_>, Vec<_>) =
-                    everybody.iter().partition(|target| **target == site || draw.one_in(4));
+                    all_machines.iter().partition(|target| **target == site || draw.one_in(4));
                 side.insert(0, Target::Master);
                 if rest.is_empty() {
                     rest.extend(side.pop());
@@ -367,7 +359,7 @@ pub fn stormy(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
             }
             9 => {
                 let mut groups = vec![Vec::new(), Vec::new(), Vec::new()];
-                for target in &everybody {
+                for target in &all_machines {
                     groups[draw.below(3) as usize].push(*target);
                 }
                 groups.retain(|group| !group.is_empty());
@@ -377,7 +369,7 @@ pub fn stormy(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
                 }
             }
             10 => {
-                let between = (draw.of(&nodes), draw.of(&everybody));
+                let between = (draw.of(&nodes), draw.of(&all_machines));
                 if between.0 != between.1 {
                     let worse = if draw.one_in(2) {
                         Action::Loss { between, ppm: draw.of(&[100_000, 500_000, 1_000_000]) }
@@ -413,33 +405,33 @@ pub fn stormy(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
     }
     plan.sort_by_key(|(at, _)| *at);
     scenario.faults.scheduled = plan.into_iter().map(|(at, action)| Scheduled::at(at, action)).collect();
-    heal(&mut scenario, &everybody, &disks);
+    heal(&mut scenario, &all_machines, &disks);
     scenario
 }
 
-/// Whoever is down is started again: the victim of a role cannot be named any more.
-fn restart(plan: &mut Vec<(u64, Action)>, at: u64, everybody: &[Target]) {
-    plan.extend(everybody.iter().map(|on| (at, Action::Restart { on: *on })));
+/// Restarts every machine, because a role may have moved since its holder was hit.
+fn restart(plan: &mut Vec<(u64, Action)>, at: u64, all_machines: &[Target]) {
+    plan.extend(all_machines.iter().map(|on| (at, Action::Restart { on: *on })));
 }
 
-/// Everything is undone.
-fn heal(scenario: &mut Scenario, everybody: &[Target], nodes: &[Target]) {
+/// Repairs all faults.
+fn heal(scenario: &mut Scenario, all_machines: &[Target], nodes: &[Target]) {
     let mut last = vec![Action::Heal];
     for node in nodes {
         last.push(Action::DiskFull { on: *node, full: false });
         last.push(Action::SlowDisk { on: *node, permille: 1_000 });
-        for other in everybody.iter().filter(|other| *other != node) {
+        for other in all_machines.iter().filter(|other| *other != node) {
             last.push(Action::Loss { between: (*node, *other), ppm: 0 });
             last.push(Action::Delay { between: (*node, *other), latency_us: 0, jitter_us: 0 });
         }
     }
-    for on in everybody {
+    for on in all_machines {
         last.push(Action::Thaw { on: *on });
         last.push(Action::Restart { on: *on });
     }
     scenario.faults.scheduled.extend(last.into_iter().map(|action| Scheduled::at(HEALED_US, action)));
-    // Who was shot in the last moment by an order that was under way.
-    let again = everybody.iter().map(|on| Scheduled::at(HEALED_US + 3 * S, Action::Restart { on: *on }));
+    // A fencing order that was still in flight may have powered off a node after the repair.
+    let again = all_machines.iter().map(|on| Scheduled::at(HEALED_US + 3 * S, Action::Restart { on: *on }));
     scenario.faults.scheduled.extend(again);
 }
 

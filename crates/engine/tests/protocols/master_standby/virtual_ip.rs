@@ -1,4 +1,4 @@
-//! A virtual address: who has it, who says so, and what clients make of it.
+//! Virtual IP: ownership, announcements, and how clients follow them.
 
 use ha_lab_engine::scenario::timings::timings;
 use ha_lab_engine::scenario::{Action, Decision, Fencing, ReplicationMode, Router, Stonith, Target, parse};
@@ -7,12 +7,12 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::{Brief, Kind};
 use ha_lab_systems::ha::note::Note;
 
-use super::fixture::{A, B, Lab, Seen, crash, lab};
+use super::fixture::{A, B, Builder, Observed, builder, crash};
 use super::schedules::{MS, S};
 
-/// A pair behind an address, whose standby decides alone.
-fn pair(fencing: Fencing) -> Lab {
-    lab().router(Router::Vip).with(|system| {
+/// A pair behind a virtual IP, whose standby decides alone.
+fn pair(fencing: Fencing) -> Builder {
+    builder().router(Router::Vip).with(|system| {
         system.standbys = 1;
         system.decision = Decision::Alone { canvass_us: 20 * MS };
         system.replication.mode = ReplicationMode::Async;
@@ -20,61 +20,63 @@ fn pair(fencing: Fencing) -> Lab {
     })
 }
 
-fn sent(seen: &Seen, kind: Kind, who: MachineId) -> Vec<(u64, Brief)> {
+fn sent(observed: &Observed, kind: Kind, who: MachineId) -> Vec<(u64, Brief)> {
     let is_it = |(at, event): &(u64, Event<Ha>)| match *event {
         Event::Sent { from, brief, .. } if from == who && brief.kind == kind => Some((*at, brief)),
         _ => None,
     };
-    seen.events.iter().filter_map(is_it).collect()
+    observed.events.iter().filter_map(is_it).collect()
 }
 
 #[test]
-fn clients_write_to_whoever_answers_at_the_address_however_old_its_epoch() {
-    // The two cannot hear each other and shoot by turns, so neither knows the epochs of the other.
+fn clients_write_to_the_owner_of_the_address_whatever_its_epoch() {
+    // The nodes can't reach each other and fence each other in turn, so neither learns the other's epochs.
     let stonith = Stonith { delay_us: 200 * MS, stagger_us: 600 * MS, ..Stonith::default() };
     let pair = pair(Fencing { stonith: Some(stonith), lease: None, epochs: true });
     let cut = Action::Cut { from: Target::Node(0), to: Target::Node(1), both_ways: true };
-    let seen = pair.at(2_000, cut).run(30_000);
-    let mut reigns = 0;
-    for (from, master) in seen.masters() {
+    let observed = pair.at(2_000, cut).run(30_000);
+    let mut led_terms = 0;
+    for (from, master) in observed.masters() {
         let shot = |event: &Event<Ha>| matches!(event, Event::Fault { fault: Fault::PowerLoss(m), .. } if *m == master);
-        let until = seen.events.iter().find(|(at, event)| *at > from && shot(event)).map_or(30 * S, |(at, _)| *at);
+        let until = observed.events.iter().find(|(at, event)| *at > from && shot(event)).map_or(30 * S, |(at, _)| *at);
         if until > from + 600 * MS {
-            reigns += 1;
-            assert!(seen.writes_done(from / MS + 250, until / MS) > 0, "{master:?} rules from {from} to {until}");
+            led_terms += 1;
+            assert!(observed.writes_done(from / MS + 250, until / MS) > 0, "{master:?} rules from {from} to {until}");
         }
     }
-    assert!(reigns > 6, "{:?}", seen.masters());
+    assert!(led_terms > 6, "{:?}", observed.masters());
 }
 
 #[test]
-fn who_wakes_up_with_the_address_announces_nothing_and_clients_have_to_ask() {
+fn a_thawed_owner_does_not_announce_the_address() {
     let frozen = pair(Fencing { stonith: None, lease: None, epochs: false });
     let frozen = frozen.at(2_000, Action::Freeze { on: Target::Node(0) });
-    let seen = frozen.at(4_000, Action::Thaw { on: Target::Node(0) }).run(8_000);
-    let unasked = |who| sent(&seen, Kind::Announce, who).iter().filter(|(_, brief)| brief.count == 0).count();
-    let sites = seen.run.layout().clients.len();
+    let observed = frozen.at(4_000, Action::Thaw { on: Target::Node(0) }).run(8_000);
+    let unasked = |who| sent(&observed, Kind::Announce, who).iter().filter(|(_, brief)| brief.count == 0).count();
+    let sites = observed.run.layout().clients.len();
     assert_eq!((unasked(A), unasked(B)), (0, 3 * sites), "only B has become its owner");
-    // B has given the address up, and A does not know that it was gone: until a request is given up nobody asks.
+    // B has released the address, and A doesn't know that it ever lost it. Clients resolve it again only after a
+    // timeout.
     let gave_up =
-        seen.first(|m, note| m == B && matches!(note, Note::SteppedDown { .. })).expect("the higher rank stays");
+        observed.first(|m, note| m == B && matches!(note, Note::SteppedDown { .. })).expect("the higher rank stays");
     let back = |note: &Note| matches!(note, Note::Routed { to: A, .. });
-    let back = seen.notes.iter().find(|(at, _, note)| *at > 4 * S && back(note)).map(|(at, ..)| *at).expect("asked");
+    let back =
+        observed.notes.iter().find(|(at, _, note)| *at > 4 * S && back(note)).map(|(at, ..)| *at).expect("asked");
     assert!(back > gave_up + 300 * MS, "{gave_up} {back}: requests wait 400 ms for an answer");
 }
 
 #[test]
-fn an_owner_that_repeats_itself_has_its_clients_back_before_they_ask() {
+fn repeated_announcements_bring_clients_back_before_they_time_out() {
     let frozen = pair(Fencing { stonith: None, lease: None, epochs: false });
     let frozen = frozen.with(|system| system.announce_again_us = Some(2 * system.detection.heartbeat_us));
     let frozen = frozen.at(2_000, Action::Freeze { on: Target::Node(0) });
-    let seen = frozen.at(4_000, Action::Thaw { on: Target::Node(0) }).run(8_000);
-    let sites = seen.run.layout().clients.len();
-    let announced: Vec<u64> = sent(&seen, Kind::Announce, A).iter().map(|(at, _)| *at).step_by(sites).collect();
-    let beat = 2 * seen.run.world().config().nodes.detection.heartbeat_us;
+    let observed = frozen.at(4_000, Action::Thaw { on: Target::Node(0) }).run(8_000);
+    let sites = observed.run.layout().clients.len();
+    let announced: Vec<u64> = sent(&observed, Kind::Announce, A).iter().map(|(at, _)| *at).step_by(sites).collect();
+    let beat = 2 * observed.run.world().config().nodes.detection.heartbeat_us;
     let before: Vec<u64> = announced.into_iter().filter(|at| *at < 2 * S).collect();
     assert!(before.len() > 4 && before.windows(2).all(|two| two[1] - two[0] >= beat), "{before:?}");
-    let back = seen.notes.iter().find(|(at, _, note)| *at > 4 * S && matches!(note, Note::Routed { to: A, .. }));
+    let back = observed.notes.iter().find(|(at, _, note)| *at > 4 * S && matches!(note, Note::Routed { to: A, .. }));
     assert!(back.is_some_and(|(at, ..)| *at < 4 * S + beat + 100 * MS), "{back:?}");
 }
 
@@ -82,11 +84,12 @@ fn an_owner_that_repeats_itself_has_its_clients_back_before_they_ask() {
 fn keepalived_takes_the_address_back_unless_it_is_told_not_to() {
     let keepalived = timings().iter().find(|timing| timing.name == "keepalived").expect("it is known");
     let scenario = parse(&keepalived.over(&serde_json::json!({ "version": 1 })).to_string()).expect("valid");
-    let lab = Lab(scenario).at(2_000, crash(Target::Node(0))).at(10_000, Action::Restart { on: Target::Node(0) });
-    let owners = |seen: &Seen| seen.masters().into_iter().map(|(_, owner)| owner).collect::<Vec<_>>();
-    let seen = lab.run(25_000);
-    assert_eq!(owners(&seen), [A, B, A]);
-    assert!(seen.writes_done(22_000, 25_000) > 0, "clients follow the address");
-    let nopreempt = lab.with(|system| system.failback_after_us = None);
+    let builder =
+        Builder(scenario).at(2_000, crash(Target::Node(0))).at(10_000, Action::Restart { on: Target::Node(0) });
+    let owners = |observed: &Observed| observed.masters().into_iter().map(|(_, owner)| owner).collect::<Vec<_>>();
+    let observed = builder.run(25_000);
+    assert_eq!(owners(&observed), [A, B, A]);
+    assert!(observed.writes_done(22_000, 25_000) > 0, "clients follow the address");
+    let nopreempt = builder.with(|system| system.failback_after_us = None);
     assert_eq!(owners(&nopreempt.run(25_000)), [A, B]);
 }

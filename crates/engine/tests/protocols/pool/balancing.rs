@@ -1,17 +1,17 @@
-//! How requests are spread over the nodes, in a running system.
+//! Load balancing strategies, in a running system.
 
 use ha_lab_engine::scenario::{Retries, RetryBudget, Service, Strategy};
 use ha_lab_systems::ha::note::Note;
 
-use super::{MS, S, Seen, crash, lab};
+use super::{MS, Observed, S, builder, crash};
 
-fn spread(strategy: Strategy, weights: &[u32]) -> Seen {
-    let mut lab = lab().with(|pool| {
+fn spread(strategy: Strategy, weights: &[u32]) -> Observed {
+    let mut builder = builder().with(|pool| {
         pool.balancer.strategy = strategy;
         pool.balancer.weights = weights.to_vec();
     });
-    lab.0.clients.mean_gap_us = Some(10 * MS);
-    lab.run(20_000)
+    builder.0.clients.mean_gap_us = Some(10 * MS);
+    builder.run(20_000)
 }
 
 #[test]
@@ -19,7 +19,7 @@ fn every_strategy_gives_every_node_its_share() {
     for strategy in [Strategy::RoundRobin, Strategy::Random, Strategy::LeastConnections, Strategy::TwoChoices] {
         let shares = spread(strategy, &[]).shares(0, 20_000);
         let mean = shares.iter().sum::<usize>() / 3;
-        // 4000 requests; a standard deviation of a third of them is 30.
+        // With 4,000 requests, the standard deviation of a node's share is 30.
         let far = if strategy == Strategy::RoundRobin { 1 } else { 120 };
         assert!(mean > 1_200 && shares.iter().all(|share| share.abs_diff(mean) <= far), "{strategy:?}: {shares:?}");
     }
@@ -34,31 +34,31 @@ fn weights_are_shares() {
 }
 
 #[test]
-fn who_counts_connections_spares_a_slow_node_and_who_takes_turns_does_not() {
+fn least_connections_spares_a_slow_node_and_round_robin_does_not() {
     use ha_lab_engine::scenario::Action;
     let with = |strategy| {
-        let lab = lab().with(|pool| pool.balancer.strategy = strategy);
-        lab.at(0, Action::Slow { on: super::node(0), permille: 10_000 }).run(10_000)
+        let builder = builder().with(|pool| pool.balancer.strategy = strategy);
+        builder.at(0, Action::Slow { on: super::node(0), permille: 10_000 }).run(10_000)
     };
     let turns = with(Strategy::RoundRobin);
     assert!(turns.ended(2_000, 10_000).1 > 20, "{:?}", turns.ended(2_000, 10_000));
     for strategy in [Strategy::LeastConnections, Strategy::TwoChoices] {
-        let seen = with(strategy);
-        let shares = seen.shares(2_000, 10_000);
+        let observed = with(strategy);
+        let shares = observed.shares(2_000, 10_000);
         assert!(shares[0] * 2 < shares[1], "{strategy:?}: {shares:?}");
-        assert!(seen.ended(2_000, 10_000).1 * 4 < turns.ended(2_000, 10_000).1, "{strategy:?}");
+        assert!(observed.ended(2_000, 10_000).1 * 4 < turns.ended(2_000, 10_000).1, "{strategy:?}");
     }
 }
 
 #[test]
-fn a_key_stays_where_it_is_and_only_the_lost_ones_move() {
+fn consistent_hashing_moves_only_the_keys_of_the_lost_node() {
     let hashed = |lost: bool| {
-        let lab = lab().with(|pool| pool.balancer.strategy = Strategy::ConsistentHash);
-        let lab = if lost { lab.at(0, crash(0)) } else { lab };
-        lab.run(10_000)
+        let builder = builder().with(|pool| pool.balancer.strategy = Strategy::ConsistentHash);
+        let builder = if lost { builder.at(0, crash(0)) } else { builder };
+        builder.run(10_000)
     };
     let (whole, without) = (hashed(false).shares(2_000, 10_000), hashed(true).shares(2_000, 10_000));
-    // The same requests at the same times: who is left keeps all of its own, and gets those of the lost one on top.
+    // Both runs have the same requests. The remaining nodes keep theirs, and share those of the lost node.
     assert!(without[0] == 0 && without[1] >= whole[1] && without[2] >= whole[2], "{whole:?} {without:?}");
     assert_eq!(whole.iter().sum::<usize>(), without.iter().sum::<usize>());
 }
@@ -66,17 +66,17 @@ fn a_key_stays_where_it_is_and_only_the_lost_ones_move() {
 #[test]
 fn the_balancers_retries_stay_within_their_budget() {
     let (share_permille, burst) = (100, 5);
-    let lab = lab().with(|pool| {
+    let builder = builder().with(|pool| {
         let budget = Some(RetryBudget { share_permille, burst });
         pool.balancer.retries = Some(Retries { most: 2, writes: true, budget, ..Retries::default() });
         pool.balancer.check = None;
         (pool.worker.service_us, pool.worker.service) = (20 * MS, Service::Exponential);
     });
-    let seen = lab.at(2_000, crash(0)).at(2_000, crash(1)).run(12_000);
-    let requests = seen.count(|note| matches!(note, Note::Issued { id, .. } if !id.canary));
-    let retries = seen.balancer(0).expect("it runs").retries() as usize;
+    let observed = builder.at(2_000, crash(0)).at(2_000, crash(1)).run(12_000);
+    let requests = observed.count(|note| matches!(note, Note::Issued { id, .. } if !id.canary));
+    let retries = observed.balancer(0).expect("it runs").retries() as usize;
     assert!(retries > 20, "{retries}");
     assert!(retries <= usize::from(burst) + requests * share_permille as usize / 1_000, "{retries} for {requests}");
-    assert!(seen.sent.len() <= requests + retries);
-    assert!(seen.first(|note| matches!(note, Note::RetriesStopped { on: true })).is_some_and(|at| at > 2 * S));
+    assert!(observed.sent.len() <= requests + retries);
+    assert!(observed.first(|note| matches!(note, Note::RetriesStopped { on: true })).is_some_and(|at| at > 2 * S));
 }

@@ -5,7 +5,7 @@ use ha_lab_systems::ha::note::{Note, Outcome};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-use super::{Lab, MS, S, node};
+use super::{Builder, MS, S, node};
 
 /// Simulated runs for each configuration.
 const RUNS: u64 = 40;
@@ -27,7 +27,7 @@ struct Measured {
 
 impl Measured {
     /// Three backends with a 2 s timeout, and 30 reads per second that clients do not retry.
-    fn lab(&self) -> Lab {
+    fn builder(&self) -> Builder {
         let haproxy = timings::timings().iter().find(|timing| timing.name == "haproxy").expect("the preset exists");
         let mut document = haproxy.over(&json!({
             "version": 1,
@@ -44,19 +44,19 @@ impl Measured {
         for (field, value) in &self.balancer {
             document["system"]["pool"]["balancer"][field] = value.clone();
         }
-        Lab(parse(&document.to_string()).unwrap_or_else(|problems| panic!("{problems}")))
+        Builder(parse(&document.to_string()).unwrap_or_else(|problems| panic!("{problems}")))
     }
 
     /// The failed requests and the time of the last error in one run. The runs spread the fault over one check interval.
     fn simulate(&self, run: u64) -> (u64, u64) {
         let fault: Action = serde_json::from_value(json!({ &self.fault: { "on": node(0) } })).expect("an action");
         let fault_ms = 2_000 + 2_000 * run / RUNS;
-        let mut lab = self.lab().at(fault_ms, fault);
-        lab.0.seed = run;
-        let seen = lab.run(fault_ms + 20_000);
+        let mut builder = self.builder().at(fault_ms, fault);
+        builder.0.seed = run;
+        let observed = builder.run(fault_ms + 20_000);
         let is_error = |note: &Note| matches!(note, Note::Finished { outcome, .. } if *outcome != Outcome::Done);
-        let last_error = seen.notes.iter().rfind(|(.., note)| is_error(note));
-        (seen.count(is_error) as u64, last_error.map_or(0, |(at, ..)| at / MS - fault_ms))
+        let last_error = observed.notes.iter().rfind(|(.., note)| is_error(note));
+        (observed.count(is_error) as u64, last_error.map_or(0, |(at, ..)| at / MS - fault_ms))
     }
 }
 
@@ -73,11 +73,11 @@ fn as_many_requests_fail_for_as_long_as_behind_haproxy_and_nginx() {
     for measured in all {
         let (failed, last_error_ms) = (0..RUNS).map(|run| measured.simulate(run)).unzip();
         let pairs = [(measured.failed, failed), (measured.last_error_ms, last_error_ms)];
-        let medians = pairs.map(|(real, lab)| (median(real), median(lab)));
+        let medians = pairs.map(|(real, simulated)| (median(real), median(simulated)));
         let row = format!("{}, {}, {}: {medians:?}", measured.system, measured.configuration, measured.fault);
         println!("{row}");
         // The medians of 13 measured runs are themselves uncertain by about 10 %.
-        if medians.iter().any(|(real, lab)| real.abs_diff(*lab) * 100 > real * 15) {
+        if medians.iter().any(|(real, simulated)| real.abs_diff(*simulated) * 100 > real * 15) {
             off.push(row);
         }
     }

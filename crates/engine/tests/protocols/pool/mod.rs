@@ -1,4 +1,4 @@
-//! Lessons of the load-balanced pool, and the laboratory for them: three nodes, a balancer, two sites.
+//! The load-balanced pool: protocol tests, and a scenario builder with three nodes, a balancer and two client groups.
 
 mod balancing;
 mod health_checks;
@@ -18,20 +18,20 @@ use ha_lab_systems::measure::MetricsRecorder;
 pub const MS: u64 = 1_000;
 pub const S: u64 = 1_000_000;
 
-/// A pool with quick times: messages take a millisecond or two, a request 20 ms, and two of them at once.
+/// A scenario under construction. Messages take 1 to 2 ms, and a node serves two requests at a time in 20 ms each.
 #[derive(Clone)]
-pub struct Lab(pub Scenario);
+pub struct Builder(pub Scenario);
 
-/// What was seen of a run.
-pub struct Seen {
+/// A finished run.
+pub struct Observed {
     pub run: Run,
     pub ledger: MetricsRecorder,
     pub notes: Vec<(u64, MachineId, Note)>,
-    /// Users' requests that a balancer sent to a node.
+    /// The client requests that a balancer sent, with time and node.
     pub sent: Vec<(u64, MachineId)>,
 }
 
-impl Sink<Ha> for Seen {
+impl Sink<Ha> for Observed {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         self.ledger.event(at, order, event);
         match *event {
@@ -46,9 +46,9 @@ impl Sink<Ha> for Seen {
     }
 }
 
-/// Three nodes, checked every 200 ms; nothing is tried again.
-pub fn lab() -> Lab {
-    let mut lab = Lab(Scenario::default());
+/// Three nodes with a health check every 200 ms, and no retries.
+pub fn builder() -> Builder {
+    let mut builder = Builder(Scenario::default());
     let mut pool = Pool::default();
     pool.worker.service_us = 20 * MS;
     pool.worker.service = Service::Fixed;
@@ -56,18 +56,18 @@ pub fn lab() -> Lab {
     pool.balancer.timeout_us = 300 * MS;
     let check = pool.balancer.check.as_mut().expect("checks are on");
     (check.interval_us, check.timeout_us) = (200 * MS, 100 * MS);
-    lab.0.system = Setup::Pool(pool);
-    lab.0.clients.mean_gap_us = Some(40 * MS);
-    lab.0.clients.timeout_us = 500 * MS;
-    lab.0.clients.attempts = 1;
-    lab.0.clients.backoff_us = 100 * MS;
+    builder.0.system = Setup::Pool(pool);
+    builder.0.clients.mean_gap_us = Some(40 * MS);
+    builder.0.clients.timeout_us = 500 * MS;
+    builder.0.clients.attempts = 1;
+    builder.0.clients.backoff_us = 100 * MS;
     let quick = Latency { lo_us: MS, hi_us: 2 * MS };
-    (lab.0.network.between_nodes, lab.0.network.to_clients) = (quick, quick);
-    (lab.0.machines.boot_us, lab.0.machines.start_us) = (500 * MS, 100 * MS);
-    lab
+    (builder.0.network.between_nodes, builder.0.network.to_clients) = (quick, quick);
+    (builder.0.machines.boot_us, builder.0.machines.start_us) = (500 * MS, 100 * MS);
+    builder
 }
 
-impl Lab {
+impl Builder {
     pub fn with(mut self, change: impl FnOnce(&mut Pool)) -> Self {
         let Setup::Pool(pool) = &mut self.0.system else { panic!("it is a pool") };
         change(pool);
@@ -79,33 +79,33 @@ impl Lab {
         self
     }
 
-    pub fn run(&self, until_ms: u64) -> Seen {
+    pub fn run(&self, until_ms: u64) -> Observed {
         self.run_in_steps(until_ms, until_ms, |_| {})
     }
 
-    /// Looks at the run every 10 ms.
-    pub fn run_while(&self, until_ms: u64, look: impl FnMut(&Seen)) -> Seen {
+    /// Runs the scenario, and calls `look` every 10 ms.
+    pub fn run_while(&self, until_ms: u64, look: impl FnMut(&Observed)) -> Observed {
         self.run_in_steps(until_ms, 10, look)
     }
 
-    fn run_in_steps(&self, until_ms: u64, step_ms: u64, mut look: impl FnMut(&Seen)) -> Seen {
+    fn run_in_steps(&self, until_ms: u64, step_ms: u64, mut look: impl FnMut(&Observed)) -> Observed {
         self.0.validate().unwrap_or_else(|problems| panic!("{problems}"));
         let run = Run::new(&self.0, self.0.seed);
         let ledger = MetricsRecorder::new(run.world().config());
-        let mut seen = Seen { run: run.clone(), ledger, notes: Vec::new(), sent: Vec::new() };
+        let mut observed = Observed { run: run.clone(), ledger, notes: Vec::new(), sent: Vec::new() };
         let mut run = run;
-        run.start(&mut seen);
+        run.start(&mut observed);
         for ms in (step_ms..=until_ms).step_by(step_ms as usize) {
-            run.run_until(SimTime::from_us(ms * MS), &mut seen);
-            seen.run = run.clone();
-            look(&seen);
+            run.run_until(SimTime::from_us(ms * MS), &mut observed);
+            observed.run = run.clone();
+            look(&observed);
         }
-        seen
+        observed
     }
 }
 
-impl Seen {
-    /// When it was said first, in microseconds.
+impl Observed {
+    /// Returns the time of the first matching note, in microseconds.
     pub fn first(&self, what: impl Fn(&Note) -> bool) -> Option<u64> {
         self.notes.iter().find(|(_, _, note)| what(note)).map(|(at, ..)| *at)
     }
@@ -114,7 +114,7 @@ impl Seen {
         self.notes.iter().filter(|(_, _, note)| what(note)).count()
     }
 
-    /// Users' requests that ended between the two times: done, and not.
+    /// Counts the client requests that succeeded and that didn't, in a time range.
     pub fn ended(&self, from_ms: u64, to_ms: u64) -> (usize, usize) {
         let ended = self.notes.iter().filter_map(|(at, _, note)| match note {
             Note::Finished { id, outcome, .. } if !id.canary && (from_ms * MS..to_ms * MS).contains(at) => {
@@ -129,7 +129,7 @@ impl Seen {
         (done, failed)
     }
 
-    /// Users' requests of one kind that failed or nobody knows of.
+    /// Counts the client requests of one kind that failed or whose outcome is unknown.
     pub fn failed(&self, kind: OpKind) -> usize {
         self.count(|note| {
             matches!(note, Note::Finished { id, kind: of, outcome, .. }
@@ -137,7 +137,7 @@ impl Seen {
         })
     }
 
-    /// Requests that were sent to each node between the two times.
+    /// Counts the requests sent to each node in a time range.
     pub fn shares(&self, from_ms: u64, to_ms: u64) -> Vec<usize> {
         let within = |at: u64| (from_ms * MS..to_ms * MS).contains(&at);
         let of = |node: &MachineId| self.sent.iter().filter(|(at, to)| within(*at) && to == node).count();

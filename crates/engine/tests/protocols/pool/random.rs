@@ -1,25 +1,25 @@
-//! Whatever goes wrong, in any pool: what always holds, looked at every 10 ms; and when all is mended, all is well.
+//! Random faults in random pools. Invariants are checked every 10 ms, and the pool must recover after the repair.
 //!
-//! `HALAB_SEED=n cargo test --test protocols pool::random` replays one seed.
+//! `HALAB_SEED=7 cargo test --test protocols pool::random` replays one seed.
 
 use ha_lab_engine::scenario::{Action, Ejection, Retries, RetryBudget, Service, Strategy, Target, WarmUp};
 use ha_lab_sim::{Domain, Rng};
 use ha_lab_systems::ha::pool::health::most_ejected;
 use ha_lab_systems::ha::pool::inspect;
-use ha_lab_test_support::sampling::seeds;
+use ha_lab_test_support::sampling::{sample_or, seeds};
 
-use super::{Lab, MS, S, lab, node};
+use super::{Builder, MS, S, builder, node};
 
 const HEALED_MS: u64 = 6_000;
-/// Ejections, probations and what waits in queues are over by then.
-const WELL_MS: u64 = 12_000;
+/// Ejections, slow starts and queues have ended by this time.
+const RECOVERED_MS: u64 = 12_000;
 const END_MS: u64 = 14_000;
 
-fn stormy(seed: u64) -> Lab {
-    let mut dice = Rng::keyed(seed, Domain::Step, 0, 0);
-    let mut draw = |n: u64| dice.below(n);
+fn with_random_faults(seed: u64) -> Builder {
+    let mut rng = Rng::keyed(seed, Domain::Step, 0, 0);
+    let mut draw = |n: u64| rng.below(n);
     let nodes = 1 + draw(8) as u8;
-    let mut lab = lab().with(|pool| {
+    let mut builder = builder().with(|pool| {
         pool.nodes = nodes;
         let strategies = [
             Strategy::RoundRobin,
@@ -52,11 +52,11 @@ fn stormy(seed: u64) -> Lab {
         pool.worker.queue = draw(30) as u16;
         pool.worker.warm_up = (draw(2) == 0).then_some(WarmUp { lasts_us: S, permille: 4_000 });
     });
-    lab.0.seed = seed;
-    lab.0.clients.mean_gap_us = Some(100 * MS + 20 * MS * draw(4));
-    lab.0.clients.attempts = 1 + draw(2) as u8;
+    builder.0.seed = seed;
+    builder.0.clients.mean_gap_us = Some(100 * MS + 20 * MS * draw(4));
+    builder.0.clients.attempts = 1 + draw(2) as u8;
     let balancers =
-        if let ha_lab_engine::scenario::Setup::Pool(pool) = &lab.0.system { pool.balancer.balancers } else { 1 };
+        if let ha_lab_engine::scenario::Setup::Pool(pool) = &builder.0.system { pool.balancer.balancers } else { 1 };
     for _ in 0..2 + draw(10) {
         let at = 500 + draw(HEALED_MS - 500);
         let on = if draw(5) == 0 {
@@ -66,7 +66,7 @@ fn stormy(seed: u64) -> Lab {
         };
         let worker = node(draw(u64::from(nodes)) as u8);
         let site = Target::Site(draw(2) as u8);
-        lab = lab.at(
+        builder = builder.at(
             at,
             match draw(14) {
                 0 => Action::ProcessCrash { on },
@@ -86,58 +86,58 @@ fn stormy(seed: u64) -> Lab {
             },
         );
     }
-    lab = lab.at(HEALED_MS, Action::Heal).at(HEALED_MS, Action::RollBack);
-    lab = lab.at(HEALED_MS, Action::Load { permille: 1_000 });
+    builder = builder.at(HEALED_MS, Action::Heal).at(HEALED_MS, Action::RollBack);
+    builder = builder.at(HEALED_MS, Action::Load { permille: 1_000 });
     for index in 0..nodes {
         let on = node(index);
-        lab = lab.at(HEALED_MS, Action::Thaw { on }).at(HEALED_MS, Action::Restart { on });
-        lab = lab.at(HEALED_MS, Action::Slow { on, permille: 1_000 });
+        builder = builder.at(HEALED_MS, Action::Thaw { on }).at(HEALED_MS, Action::Restart { on });
+        builder = builder.at(HEALED_MS, Action::Slow { on, permille: 1_000 });
     }
     for index in 0..balancers {
         let on = Target::Balancer(index);
-        lab = lab.at(HEALED_MS, Action::Thaw { on }).at(HEALED_MS, Action::Restart { on });
+        builder = builder.at(HEALED_MS, Action::Thaw { on }).at(HEALED_MS, Action::Restart { on });
     }
     for index in 0..nodes {
-        // When every balancer runs, so that each hears it.
-        lab = lab.at(HEALED_MS + 1_000, Action::Ready { on: node(index) });
+        // Wait until every balancer runs, so that each gets the command.
+        builder = builder.at(HEALED_MS + 1_000, Action::Ready { on: node(index) });
     }
-    lab
+    builder
 }
 
 fn check(seed: u64) -> Result<(), String> {
-    let lab = stormy(seed);
-    let mut wrong = None;
-    let seen = lab.run_while(END_MS, |seen| {
-        let options = inspect::options(seen.run.world()).expect("it is a pool");
-        for index in 0..seen.run.layout().data.len() {
-            let Some(worker) = seen.worker(index) else { continue };
+    let builder = with_random_faults(seed);
+    let mut violations = None;
+    let observed = builder.run_while(END_MS, |observed| {
+        let options = inspect::options(observed.run.world()).expect("it is a pool");
+        for index in 0..observed.run.layout().data.len() {
+            let Some(worker) = observed.worker(index) else { continue };
             let (busy, queued) = (worker.busy(), worker.queued());
             if busy > options.worker.servers || queued > options.worker.queue.max(1) {
-                wrong = Some(format!("{busy} servers busy, {queued} wait"));
+                violations = Some(format!("{busy} servers busy, {queued} wait"));
             }
             if queued > 0 && busy < options.worker.servers {
-                wrong = Some(format!("{queued} wait while a server is free"));
+                violations = Some(format!("{queued} wait while a server is free"));
             }
         }
-        for (_, balancer) in inspect::balancers(seen.run.world()) {
+        for (_, balancer) in inspect::balancers(observed.run.world()) {
             let out = balancer.backends().iter().filter(|backend| backend.outlier.is_out()).count();
             let most =
                 options.balancer.ejection.map_or(0, |ejection| most_ejected(balancer.backends().len(), ejection));
             if out > most {
-                wrong = Some(format!("{out} are ejected, {most} may be"));
+                violations = Some(format!("{out} are ejected, {most} may be"));
             }
         }
     });
-    if let Some(wrong) = wrong {
-        return Err(wrong);
+    if let Some(violations) = violations {
+        return Err(violations);
     }
-    // 20 requests a second come to servers that serve 50 each; where none may wait, some are refused even so.
-    let light = inspect::options(seen.run.world()).is_some_and(|options| options.worker.queue >= 10);
-    let (done, failed) = seen.ended(WELL_MS, END_MS);
+    // The load is 20 requests per second, and each server handles 50. With a short queue, some are still rejected.
+    let light = inspect::options(observed.run.world()).is_some_and(|options| options.worker.queue >= 10);
+    let (done, failed) = observed.ended(RECOVERED_MS, END_MS);
     if light && (done == 0 || failed > 0) {
         return Err(format!("all was mended, and of {} requests {failed} fail", done + failed));
     }
-    for (_, balancer) in inspect::balancers(seen.run.world()) {
+    for (_, balancer) in inspect::balancers(observed.run.world()) {
         if let Some(stuck) = balancer.backends().iter().find(|backend| backend.active[0] > 60 || !backend.is_in()) {
             return Err(format!("a node is not used, or forgotten requests count: {stuck:?}"));
         }
@@ -146,11 +146,11 @@ fn check(seed: u64) -> Result<(), String> {
 }
 
 #[test]
-fn what_always_holds_and_all_is_well_when_all_is_mended() {
-    for seed in seeds(150) {
-        if let Err(wrong) = check(seed) {
+fn random_faults_keep_the_invariants_and_the_pool_recovers() {
+    for seed in seeds(sample_or(50, 150)) {
+        if let Err(violations) = check(seed) {
             let again = format!("HALAB_SEED={seed} cargo test --test protocols pool::random");
-            panic!("seed {seed}: {wrong}\n{again}\n{}", stormy(seed).0.to_json());
+            panic!("seed {seed}: {violations}\n{again}\n{}", with_random_faults(seed).0.to_json());
         }
     }
 }

@@ -109,12 +109,12 @@ impl Outcome {
         self.outages().iter().sum()
     }
 
-    /// When a note was first made.
+    /// Returns the time of the first matching note.
     fn first(&self, is_wanted: impl Fn(&Note) -> bool) -> Option<f64> {
         self.notes.iter().find(|(.., note)| is_wanted(note)).map(|(at, ..)| *at)
     }
 
-    /// When which data node became master, after the start.
+    /// Returns the time and node of each promotion after the start.
     fn promotions(&self) -> Vec<(f64, usize)> {
         let is_promotion = |(at, machine, note): &&(f64, usize, Note)| {
             *at > 0.0 && *machine < 3 && matches!(note, Note::BecameMaster { logs_read: 1.., .. })

@@ -1,4 +1,4 @@
-//! The first visit: one click on the master's kill button, and the page tells the whole story.
+//! The first visit: killing the master shows a whole failover.
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
@@ -16,7 +16,7 @@ fn the_first_visit_shows_a_running_pair_with_clients() {
 }
 
 #[test]
-fn killing_the_master_tells_the_whole_story() {
+fn killing_the_master_shows_the_outage_and_the_failover() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     lab.get(&format!("kill-{master}")).click();
@@ -38,7 +38,7 @@ fn killing_the_master_tells_the_whole_story() {
 }
 
 #[test]
-fn after_a_kill_the_figure_waits_for_an_answer() {
+fn after_a_kill_the_availability_waits_for_the_probe() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     lab.wait_until("the probe has been answered", || lab.clock() > 2.0);
@@ -48,14 +48,14 @@ fn after_a_kill_the_figure_waits_for_an_answer() {
     lab.get("watching").wait();
     lab.get("play").click();
     lab.wait_until("it falls", || lab.availability() < 100.0);
-    // Two seconds after a crash the writes are known to fail, but not yet since when.
+    // Two seconds after a crash, writes are known to fail, but the start of the outage isn't known yet.
     lab.visit("?lang=en&scenario=crash&at=12s");
     lab.get("watching").wait();
     lab.close();
 }
 
 #[test]
-fn a_long_story_can_be_read_whole_on_every_screen() {
+fn a_long_description_can_be_read_whole_on_every_screen() {
     for size in [DESKTOP, PHONE] {
         let lab = Lab::open("?lang=en", size);
         lab.get("scenario-open").click();
@@ -78,7 +78,7 @@ fn a_long_story_can_be_read_whole_on_every_screen() {
 }
 
 #[test]
-fn a_split_brain_colours_the_ribbon_the_figure_and_the_story() {
+fn a_split_brain_colours_the_timeline_the_availability_and_the_summary() {
     let lab = Lab::open("?lang=en&scenario=split-brain&at=20s", DESKTOP);
     lab.wait_until("it is there", || lab.clock() >= 20.0);
     let red = "const sample = document.body.appendChild(document.createElement('i'));

@@ -1,9 +1,9 @@
-//! The Numbers view: theory's figures for an architecture, moved by hand.
+//! The calculator (the Numbers view).
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use ha_lab_test_support::sampling::sample_every;
 
-/// Sets a field as a person would: its value, then the event.
+/// Sets a field's value and fires its events.
 fn set(lab: &Lab, id: &str, value: &str) {
     lab.get(id).wait();
     lab.browser.eval(&format!(
@@ -17,7 +17,7 @@ fn text(lab: &Lab, id: &str) -> String {
     lab.get(id).text()
 }
 
-/// Opens the lab and goes to the numbers by the link in the header.
+/// Opens the lab, and then the calculator by its link in the header.
 fn open(language: &str) -> Lab {
     let lab = Lab::open(&format!("?lang={language}"), DESKTOP);
     lab.get("view-numbers").click();
@@ -26,7 +26,7 @@ fn open(language: &str) -> Lab {
 }
 
 #[test]
-fn a_slider_moves_the_figures() {
+fn a_slider_changes_the_results() {
     let lab = open("en");
     let before = text(&lab, "n-availability");
     assert!(before.starts_with("99."), "{before}");
@@ -45,7 +45,7 @@ fn a_slider_moves_the_figures() {
 }
 
 #[test]
-fn every_architecture_has_figures_charts_and_a_formula() {
+fn every_architecture_has_results_charts_and_a_formula() {
     let lab = open("en");
     for place in 0..11 {
         lab.choose("n-architecture", place);
@@ -64,9 +64,9 @@ fn every_architecture_has_figures_charts_and_a_formula() {
     lab.close();
 }
 
-/// A spreadsheet takes them: a byte order mark for Chinese, and nothing but plain numbers behind the names.
+/// Spreadsheets need a byte order mark for Chinese, and plain numbers after the first column.
 #[test]
-fn files_hold_plain_numbers() {
+fn csv_files_hold_plain_numbers() {
     let lab = open("zh");
     lab.get("n-sweep-csv").wait();
     let spoilt = lab.browser.eval(
@@ -81,7 +81,7 @@ fn files_hold_plain_numbers() {
 }
 
 #[test]
-fn bad_input_is_said_at_its_field_and_the_last_good_result_stays() {
+fn invalid_input_is_reported_at_its_field_and_the_last_result_stays() {
     for (language, word) in [("en", "not possible"), ("zh", "超出范围")] {
         let lab = open(language);
         let before = text(&lab, "n-availability");
@@ -104,7 +104,7 @@ fn bad_input_is_said_at_its_field_and_the_last_good_result_stays() {
 }
 
 #[test]
-fn a_better_standby_makes_the_articles_figure_worse() {
+fn a_better_standby_makes_the_articles_result_worse() {
     let lab = open("en");
     let figure = |id: &str| ha_lab_e2e::lab::number(&text(&lab, id).replace(' ', "")).unwrap_or(0.0);
     let (wrong, real) = (figure("n-article-says"), figure("n-article-real"));
@@ -116,7 +116,7 @@ fn a_better_standby_makes_the_articles_figure_worse() {
 }
 
 #[test]
-fn the_lab_stands_still_meanwhile_and_goes_on_afterwards() {
+fn the_lab_pauses_while_the_calculator_is_shown() {
     let lab = Lab::open("?lang=en#numbers", DESKTOP);
     lab.get("n-availability").wait();
     lab.browser.press(&["v"]);
@@ -133,7 +133,7 @@ fn the_lab_stands_still_meanwhile_and_goes_on_afterwards() {
 }
 
 #[test]
-fn the_numbers_fit_a_projector_and_a_phone_without_barriers() {
+fn the_calculator_is_accessible_and_fits_a_projector_and_a_phone() {
     for (theme, language) in sample_every(2, [("light", "en"), ("dark", "zh")]) {
         let lab = Lab::open(&format!("?lang={language}&theme={theme}#numbers"), DESKTOP);
         lab.get("n-availability").wait();

@@ -1,16 +1,16 @@
-//! Questions that the run answers: a machine is clicked, a line is drawn, and then it happens or does not.
+//! Prediction questions: the reader clicks a machine or draws a line, and the run gives the answer.
 
 use ha_lab_browser::{Browser, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use serde_json::json;
 
-/// The sentence that says what came.
+/// Waits for the run's answer, and returns it.
 fn came(lab: &Lab) -> String {
     lab.wait_until("the run has the answer", || lab.browser.find("[data-testid='came'] .l-came").is_some());
     lab.get("came").text()
 }
 
-/// Draws with the mouse from place to place: shares of the paper, from the left and from above.
+/// Drags the mouse through points, given as fractions of the field from its top left.
 fn draw(browser: &Browser, places: &[(f64, f64)]) {
     let paper = browser.eval(
         "const r = document.querySelector(\"[data-testid='curve-field']\").getBoundingClientRect();
@@ -29,7 +29,7 @@ fn draw(browser: &Browser, places: &[(f64, f64)]) {
 }
 
 #[test]
-fn who_will_lead_is_clicked_on_the_stage_and_the_run_tells() {
+fn the_next_leader_is_picked_on_the_stage_and_the_run_answers() {
     let lab = Lab::open("?lang=en&lesson=3-clusters", DESKTOP);
     lab.get("pick-2").wait();
     lab.assert_accessible("machines to choose from");
@@ -57,7 +57,7 @@ fn who_will_lead_is_clicked_on_the_stage_and_the_run_tells() {
 }
 
 #[test]
-fn the_keyboard_chooses_a_machine_and_can_think_again() {
+fn the_keyboard_picks_a_machine_and_the_answer_can_be_changed() {
     let lab = Lab::open("?lang=en&lesson=2-master-and-standbys&step=5", DESKTOP);
     lab.get("pick-0").wait();
     lab.browser.eval("document.querySelector(\"[data-testid='pick-0']\").focus()");
