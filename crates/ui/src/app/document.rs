@@ -1,0 +1,95 @@
+//! The parts of the document that Yew doesn't render: the title, the attributes of `<html>`, and the focus around dialogs.
+
+use ha_lab_text::{Lang, text};
+use web_sys::Element;
+
+use crate::browser;
+use crate::core::{CalculatorTab, Event, Lab, Page};
+use crate::widgets::{dialog, form};
+
+/// What the document was last set to.
+pub struct Document {
+    lang: Lang,
+    dark: bool,
+    title: &'static str,
+    /// Whether `data-ready` has been set.
+    is_ready: bool,
+    /// The element that had the focus when the dialog was opened.
+    focused: Option<Element>,
+}
+
+impl Document {
+    pub fn new(lab: &Lab) -> Self {
+        let is_ready = is_ready(lab);
+        if is_ready {
+            // This runs as soon as the DOM is built. Yew calls `rendered` later, after the browser has painted.
+            yew::platform::spawn_local(async { mark_ready() });
+        }
+        Self { lang: lab.lang, dark: lab.env.dark, title: "", is_ready, focused: None }
+    }
+
+    /// Copies the language and the theme to `<html>`, and returns an event for each that has changed.
+    pub fn sync(&mut self, lab: &Lab) -> Vec<Event> {
+        let mut events = Vec::new();
+        if std::mem::replace(&mut self.lang, lab.lang) != lab.lang {
+            let _ = browser::root().set_attribute("lang", lab.lang.tag());
+            events.push(Event::LanguageChanged);
+        }
+        if std::mem::replace(&mut self.dark, lab.env.dark) != lab.env.dark {
+            let _ = browser::root().set_attribute("data-theme", lab.env.theme());
+            events.push(Event::LayoutChanged);
+        }
+        events
+    }
+
+    /// Remembers the focus before a dialog opens.
+    pub fn opening_dialog(&mut self, lab: &Lab) {
+        if lab.dialog.is_none() {
+            self.focused = browser::document().active_element();
+        }
+        // On a slow machine `rendered` comes late, and an Escape before that would be lost.
+        yew::platform::spawn_local(async { dialog::show_modal() });
+    }
+
+    pub fn rendered(&mut self, lab: &Lab) {
+        let title = match lab.page {
+            Page::Lab => text!(lab.lang, page_title),
+            Page::Calculator(tab) => calculator_title(lab.lang, tab),
+        };
+        if std::mem::replace(&mut self.title, title) != title {
+            browser::document().set_title(title);
+        }
+        if lab.dialog.is_some() {
+            dialog::show_modal();
+        } else if self.focused.is_some() {
+            // Only now, because nothing behind a modal dialog can take the focus.
+            browser::focus_in_place(self.focused.take());
+        }
+        form::sync_selects();
+        if !self.is_ready && is_ready(lab) {
+            self.is_ready = true;
+            mark_ready();
+        }
+    }
+}
+
+#[inline(never)]
+fn calculator_title(lang: Lang, tab: CalculatorTab) -> &'static str {
+    match tab {
+        CalculatorTab::Compute => lang.numbers().page_title,
+        CalculatorTab::Evaluate => lang.evaluate().page_title,
+        CalculatorTab::Choose => lang.choose().page_title,
+    }
+}
+
+/// Whether the first machine can be killed: the system serves, or an embedded lab is paused and waits for its reader.
+fn is_ready(lab: &Lab) -> bool {
+    let world = lab.player.world();
+    let waits = lab.is_embedded() && !lab.is_seeking() && !lab.pace.playing;
+    world.events() > 0 && (waits || lab.master().is_some() || !world.config().shape().has_roles())
+}
+
+/// Tells `assets/start.js`, which then fetches the second part of the program, and tests.
+fn mark_ready() {
+    let _ = browser::root().set_attribute("data-ready", "1");
+}

@@ -1,0 +1,132 @@
+//! Applying effects.
+
+use ha_lab_engine::scenario::{parse, presets};
+
+use super::App;
+use crate::browser::{self, Storage};
+use crate::core::{Effect, Event, Lab, Page};
+
+impl App {
+    /// Applies an effect, and publishes the events that it causes.
+    pub(super) fn apply(&mut self, effect: Effect) {
+        self.publish(&Event::Applying(Box::new(effect.clone())));
+        self.execute(effect);
+        self.publish_pending();
+        self.publish(&Event::Applied);
+    }
+
+    fn execute(&mut self, effect: Effect) {
+        let lab = &mut self.lab;
+        match effect {
+            Effect::TogglePlay => lab.pace.playing ^= true,
+            Effect::StepForward(by) => lab.step_forward(by),
+            Effect::StepBack(by) => lab.step_back(by),
+            Effect::Seek(to) => lab.seek(to),
+            Effect::SeekEnd => lab.seek(lab.player.explored()),
+            Effect::Scrub(is_held) => lab.scrubbing = is_held,
+            Effect::SetSpeed(permille) => lab.pace.set_speed(permille),
+            Effect::Faster => lab.pace.faster(),
+            Effect::Slower => lab.pace.slower(),
+            Effect::ToggleSlowAtFaults => lab.pace.slow_at_faults ^= true,
+            Effect::Restart { new_seed } => {
+                self.edit(|lab| lab.restart(new_seed.then(|| lab.player.other_seed(browser::random()))));
+            }
+
+            Effect::Act(action) => self.edit(|lab| lab.act(action)),
+            Effect::ToggleLink(index) => self.edit(|lab| lab.toggle_link(index)),
+            Effect::Undo => lab.undo(),
+            Effect::Redo => lab.redo(),
+
+            Effect::Load(scenario) => self.navigate(|lab| lab.load(*scenario)),
+            Effect::LoadBuiltin(index) => {
+                if let Some(scenario) = presets().get(index).and_then(|builtin| parse(builtin.json).ok()) {
+                    self.navigate(|lab| lab.load(scenario));
+                }
+            }
+            Effect::Reconfigure(scenario) => self.navigate(|lab| lab.reconfigure(*scenario)),
+            Effect::OpenSnapshot(snapshot, twin) => self.navigate(|lab| {
+                lab.open_snapshot(*snapshot);
+                lab.set_twin(twin.map(|twin| *twin));
+            }),
+            Effect::StartExcursion(excursion) => self.navigate(|lab| lab.start_excursion(*excursion)),
+            Effect::EndExcursion => lab.end_excursion(),
+            Effect::Compare(scenario) => self.navigate(|lab| lab.compare_with(*scenario)),
+            Effect::KeepRun(index) => self.navigate(|lab| lab.keep_run(index)),
+            Effect::FromTwin(effect) => match lab.translate_from_twin(*effect) {
+                Some(effect) => self.apply(effect),
+                None => self.save(),
+            },
+
+            Effect::Select(machine) => lab.select(machine),
+            Effect::Highlight(event) => lab.set_highlight(event),
+            Effect::Why(why) => lab.ask_why(why),
+            Effect::ShowTab(tab) => lab.tab = tab,
+            Effect::ShowMainView(view) => lab.set_main_view(view),
+
+            Effect::Open(dialog) => {
+                self.document.opening_dialog(lab);
+                lab.set_dialog(Some(dialog));
+            }
+            Effect::CloseTopmost if lab.popover => {
+ lab.popover = false;
+ self.publish(&Event::PopoverClosed);
+}
+            Effect::CloseTopmost | Effect::CloseDialog => lab.set_dialog(None),
+            Effect::Navigate(page) => browser::set_hash(page.hash()),
+            Effect::Notify(text) => lab.notify(text),
+            Effect::Dismiss => lab.dismiss(),
+            Effect::ToggleLanguage => {
+                lab.lang = lab.lang.other();
+                self.store("lang", self.lab.lang.tag());
+            }
+            Effect::ToggleTheme => {
+                lab.env.dark ^= true;
+                self.store("theme", self.lab.env.theme());
+            }
+
+            Effect::CopyLink(link) => self.copy_link(&link),
+            Effect::Download(name, url) => browser::download(&name, &url),
+            Effect::Print => browser::print(),
+            Effect::Store(name, value) => self.store(name, &value),
+            Effect::StorageFailed => self.session.report_failure(lab),
+            Effect::Upgrade => {
+                self.save();
+                browser::dispatch_event("ha-lab-renew");
+            }
+            Effect::Publish(event) => self.publish(&event),
+        }
+    }
+
+    /// Changes the run, and saves the session.
+    fn edit(&mut self, change: impl FnOnce(&mut Lab)) {
+        change(&mut self.lab);
+        self.save();
+    }
+
+    /// Shows another run, with a new entry in the browser's history. The back button returns to the current one.
+    #[inline(never)]
+    fn navigate(&mut self, change: impl FnOnce(&mut Lab)) {
+        self.lab.set_dialog(None);
+        self.address.replace(&self.lab);
+        change(&mut self.lab);
+        self.publish_pending();
+        self.address.push(&self.lab);
+        self.save();
+        if self.lab.page != Page::Lab {
+            browser::set_hash(Page::Lab.hash());
+        }
+    }
+
+    fn store(&mut self, name: &str, value: &str) {
+        if !self.lab.is_embedded() && !Storage::Local.set(name, value) {
+            self.session.report_failure(&mut self.lab);
+        }
+    }
+
+    fn copy_link(&self, link: &str) {
+        let (copied, effects, t) = (browser::copy(link), self.effects.clone(), self.lab.lang.texts());
+        yew::platform::spawn_local(async move {
+            effects.emit(Effect::Notify(if copied.await { t.link_copied } else { t.link_by_hand }.into()));
+        });
+    }
+}

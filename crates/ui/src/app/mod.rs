@@ -1,0 +1,217 @@
+//! The root component. It owns the core and the features, routes messages to them and applies their effects.
+
+mod address;
+mod document;
+mod effects;
+mod frame;
+mod keys;
+mod measure;
+mod page;
+mod session;
+mod startup;
+
+use wasm_bindgen::JsCast as _;
+use web_sys::KeyboardEvent;
+use yew::{Callback, Component, Context, Html};
+
+use crate::core::{Effect, Envelope, Event, Lab, Page, Registry};
+use crate::{browser, features};
+
+/// The application.
+pub struct App {
+    lab: Lab,
+    features: Registry,
+    /// Receives the effects of views, and of work that finishes later.
+    effects: Callback<Effect>,
+    frames: frame::FrameLoop,
+    document: document::Document,
+    address: address::AddressBar,
+    session: session::SavedSession,
+    /// The sizes for which the system was last laid out.
+    measured: Option<measure::Measurement>,
+}
+
+pub enum Msg {
+    /// An animation frame, with its time in milliseconds.
+    Frame(f64),
+    /// The second part of the program has loaded.
+    Loaded,
+    Resized,
+    AddressChanged,
+    /// The page is about to be unloaded.
+    Leaving,
+    /// A key press that no element has handled.
+    Key(KeyboardEvent),
+    Effect(Effect),
+    Feature(Envelope),
+}
+
+impl Component for App {
+    type Message = Msg;
+    type Properties = ();
+
+    fn create(ctx: &Context<Self>) -> Self {
+        listen(ctx);
+        let (lab, restored) = startup::lab();
+        let effects = ctx.link().callback(Msg::Effect);
+        let mut features = Registry::new(ctx.link().callback(Msg::Feature), effects.clone());
+        features::register_first_load(&mut features, &lab);
+        let mut app = Self {
+            document: document::Document::new(&lab),
+            lab,
+            features,
+            effects,
+            frames: frame::FrameLoop::default(),
+            address: address::AddressBar::new(restored),
+            session: session::SavedSession::default(),
+            measured: None,
+        };
+        // A page that is built in one piece has no second part to wait for.
+        if !browser::root().has_attribute("data-part") {
+            app.finish_loading();
+            app.settle();
+        }
+        app
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        let mut renders = true;
+        match msg {
+            Msg::Frame(at_ms) => {
+                self.frames.request_next(ctx);
+                return self.frame(at_ms);
+            }
+            Msg::Key(event) => return self.shortcut(&event).is_some_and(|msg| self.update(ctx, msg)),
+            Msg::Leaving => {
+                self.save();
+                self.publish(&Event::Leaving);
+                return false;
+            }
+            Msg::Loaded => self.finish_loading(),
+            Msg::Resized => measure::fit(&mut self.lab),
+            Msg::AddressChanged if self.lab.env.loaded => self.read_address(),
+            Msg::AddressChanged => {}
+            Msg::Effect(effect) => self.apply(effect),
+            Msg::Feature(envelope) => {
+                let is_frequent = envelope.is_frequent;
+                let effects = self.features.deliver(envelope, &mut self.lab);
+                renders = !is_frequent || !effects.is_empty();
+                self.apply_all(effects);
+            }
+        }
+        self.settle();
+        self.lab.dirty = true;
+        renders
+    }
+
+    fn view(&self, _: &Context<Self>) -> Html {
+        page::view(&self.lab, &self.effects, self.features.slots(&self.lab))
+    }
+
+    fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
+        self.document.rendered(&self.lab);
+        self.publish(&Event::Rendered);
+        if is_first {
+            self.frames.request_next(ctx);
+        }
+        // Any view can change the space around the stage, so it is measured after every render.
+        let measured = Some(measure::Measurement::take(&self.lab));
+        if measured != self.measured {
+            self.measured = measured;
+            ctx.link().send_message(Msg::Resized);
+        }
+    }
+}
+
+impl App {
+    #[inline(never)]
+    fn finish_loading(&mut self) {
+        if !std::mem::replace(&mut self.lab.env.loaded, true) {
+            features::register_rest(&mut self.features, &self.lab);
+            self.read_address();
+        }
+    }
+
+    /// Opens the snapshot and the page that the address leads to.
+    #[inline(never)]
+    fn read_address(&mut self) {
+        // The next save then replaces a fragment such as `#lab` with a snapshot, even while the run is paused.
+        self.session.invalidate();
+        if self.address.open(&mut self.lab) {
+            self.publish(&Event::LoadedFromLink);
+        }
+        self.publish_pending();
+        self.publish(&Event::AddressRead);
+        let page = Page::from_hash(&browser::hash());
+        if page != self.lab.page {
+            self.lab.set_dialog(None);
+            self.lab.page = page;
+            self.publish(&Event::PageChanged);
+        }
+    }
+
+    /// Publishes an event to all features, and applies their effects.
+    fn publish(&mut self, event: &Event) {
+        if matches!(event, Event::RunReplaced) {
+            self.address.forget_origin();
+            self.session.invalidate();
+        }
+        let effects = self.features.publish(event, &mut self.lab);
+        self.apply_all(effects);
+    }
+
+    /// Publishes the events that the core has recorded.
+    fn publish_pending(&mut self) {
+        for event in self.lab.take_events() {
+            self.publish(&event);
+        }
+    }
+
+    /// Applies effects, after the events that preceded them.
+    fn apply_all(&mut self, effects: Vec<Effect>) {
+        self.publish_pending();
+        for effect in effects {
+            self.apply(effect);
+        }
+    }
+
+    /// Updates everything that is derived from the core's state.
+    fn settle(&mut self) {
+        self.lab.drop_stale_highlight();
+        self.lab.sync_twin();
+        for event in self.document.sync(&self.lab) {
+            self.publish(&event);
+        }
+        self.publish_pending();
+    }
+}
+
+/// Subscribes to the window's events.
+fn listen(ctx: &Context<App>) {
+    let link = ctx.link().clone();
+    browser::listen("keydown", move |event| {
+        if let Some(key) = event.dyn_into::<KeyboardEvent>().ok().filter(|key| !key.default_prevented()) {
+            // After a long frame, Yew delays messages. By then Space would have scrolled the page.
+            if link.get_component().is_some_and(|app| app.shortcut(&key).is_some()) {
+                key.prevent_default();
+            }
+            link.send_message(Msg::Key(key));
+        }
+    });
+    let forward = |name: &str, msg: fn() -> Msg| {
+        let link = ctx.link().clone();
+        browser::listen(name, move |_| {
+            // After a panic the state is unreliable, and must not overwrite the saved session.
+            if !browser::root().has_attribute("data-panic") {
+                link.send_message(msg());
+            }
+        });
+    };
+    forward("ha-lab-whole", || Msg::Loaded);
+    forward("hashchange", || Msg::AddressChanged);
+    forward("resize", || Msg::Resized);
+    forward("pagehide", || Msg::Leaving);
+    browser::listen("mouseup", |_| browser::refocus_stage("button, a, summary"));
+    // A select stays open after `mouseup`, until an option is chosen.
+    browser::listen("change", |_| browser::refocus_stage("select:not(:focus-visible)"));
+}

@@ -1,0 +1,165 @@
+//! The saved session, with which a reload continues: the run, the playback state and the view state.
+//!
+//! It is in the tab's storage, so each tab has its own, and a duplicated tab has a copy.
+
+use ha_lab_engine::moment::Shown;
+use ha_lab_engine::player::{Pace, Session};
+use ha_lab_engine::scenario::{read_back, to_value};
+use ha_lab_sim::{Micros, SimTime};
+
+use super::App;
+use super::startup::{Restored, Start};
+use crate::browser::{self, Storage};
+use crate::core::Lab;
+
+// The storage keys.
+const SESSION: &str = "session";
+const SUSPENDED: &str = "left";
+const PACE: &str = "pace";
+const VIEW_STATE: &str = "shown";
+/// The user's choice after a panic: `1` to go back to just before it, `0` to start over.
+const AFTER_PANIC: &str = "resume";
+
+/// How far before the last saved time a run is paused after a panic.
+const BEFORE_PANIC_US: Micros = 1_000_000;
+/// The time between saves during playback.
+const SAVE_PLAYING_MS: f64 = 2_000.0;
+/// The time between saves while paused, which is when people copy the address.
+const SAVE_PAUSED_MS: f64 = 400.0;
+
+/// Changes whenever the session needs saving: the time, the branch, the number of actions, playing or paused, and the view.
+type Version = (SimTime, u32, usize, bool, Shown);
+
+fn version(lab: &Lab) -> Version {
+    (lab.player.now(), lab.player.branch(), lab.player.actions().len(), lab.pace.playing, lab.view_state())
+}
+
+/// What was saved last, and when.
+#[derive(Default)]
+pub struct SavedSession {
+    version: Option<Box<Version>>,
+    at_ms: f64,
+    has_reported_failure: bool,
+}
+
+impl SavedSession {
+    /// Marks the saved session as outdated.
+    pub fn invalidate(&mut self) {
+        self.version = None;
+    }
+
+    /// Lets the next change be saved without the usual interval.
+    pub fn save_soon(&mut self) {
+        self.at_ms = f64::MIN;
+    }
+
+    /// Whether the interval has passed and something has changed.
+    pub fn is_due(&self, lab: &Lab) -> bool {
+        let interval_ms = if lab.pace.playing { SAVE_PLAYING_MS } else { SAVE_PAUSED_MS };
+        can_save(lab) && browser::now_ms() - self.at_ms > interval_ms && self.has_changed(lab)
+    }
+
+    #[inline(never)]
+    fn has_changed(&self, lab: &Lab) -> bool {
+        self.version.as_deref() != Some(&version(lab))
+    }
+
+    /// Tells the user, the first time, that the browser refuses to store data.
+    pub fn report_failure(&mut self, lab: &mut Lab) {
+        if !std::mem::replace(&mut self.has_reported_failure, true) {
+            lab.notify(lab.lang.texts().cannot_store);
+        }
+    }
+
+    #[inline(never)]
+    fn save(&mut self, lab: &mut Lab) {
+        self.at_ms = browser::now_ms();
+        self.version = Some(Box::new(version(lab)));
+        let session = Session { now: lab.destination(), ..lab.player.session() };
+        let Pace { playing, speed_permille, slow_at_faults, .. } = lab.pace;
+        let values = [
+            (SESSION, session.to_json()),
+            (PACE, format!("{} {speed_permille} {}", u8::from(playing), u8::from(slow_at_faults))),
+            (SUSPENDED, lab.suspended.as_ref().map_or_else(String::new, |session| session.to_json())),
+            (VIEW_STATE, to_value(&lab.view_state()).to_string()),
+        ];
+        if !values.iter().all(|(key, value)| Storage::Tab.set(key, value)) {
+            // A mix of old and new values would restore a state that never existed.
+            clear();
+            self.report_failure(lab);
+        }
+    }
+}
+
+/// The code that saves is in the second part of the program. The session is saved soon after that has loaded.
+fn can_save(lab: &Lab) -> bool {
+    lab.env.loaded && !lab.is_embedded()
+}
+
+impl App {
+    /// Saves the session, and updates the address bar.
+    pub(super) fn save(&mut self) {
+        if can_save(&self.lab) {
+            self.session.save(&mut self.lab);
+            self.address.replace(&self.lab);
+        }
+    }
+}
+
+/// Returns the saved session, if this tab has one.
+pub fn load() -> Option<Start> {
+    if let Some(text) = Storage::Tab.get(SESSION) {
+        return parse(&text);
+    }
+    // The first release kept one session for all tabs. The first tab that finds it takes it over.
+    let text = Storage::Local.get(SESSION)?;
+    let start = parse(&text)?;
+    if Storage::Tab.set(SESSION, &text) {
+        Storage::Local.remove(SESSION);
+    }
+    Some(start)
+}
+
+#[inline(never)]
+fn parse(text: &str) -> Option<Start> {
+    let after_panic = Storage::Tab.get(AFTER_PANIC).or_else(|| Storage::Local.get(AFTER_PANIC));
+    Storage::Tab.remove(AFTER_PANIC);
+    Storage::Local.remove(AFTER_PANIC);
+    if after_panic.as_deref() == Some("0") {
+        clear();
+        Storage::Local.remove(SESSION);
+        return None;
+    }
+    let (player, mut to) = Session::from_json(text).ok()?.resume();
+    let mut pace = Pace::new(player.scenario().view.speed_permille);
+    if let Some([playing, speed_permille, slow_at_faults]) = Storage::Tab.get(PACE).and_then(|text| numbers(&text)) {
+        pace.set_speed(speed_permille);
+        (pace.playing, pace.slow_at_faults) = (playing == 1, slow_at_faults == 1);
+    }
+    if after_panic.is_some() {
+        to = SimTime::from_us(to.us().saturating_sub(BEFORE_PANIC_US));
+        pace.playing = false;
+    }
+    let suspended = Storage::Tab.get(SUSPENDED).and_then(|text| Session::from_json(&text).ok()).map(Box::new);
+    // The view may be what caused the panic.
+    let restored = view_state().filter(|_| after_panic.is_none()).map(|shown| Restored { shown, is_link: false });
+    Some(Start { player, to, hash: None, pace, suspended, restored })
+}
+
+/// Returns the saved view state. An address without a fragment opens the stage, and a language in the query has priority.
+fn view_state() -> Option<Shown> {
+    let text = Storage::Tab.get(VIEW_STATE).filter(|_| !browser::hash().is_empty())?;
+    let shown: Shown = read_back(&text).ok()?;
+    Some(Shown { lang: shown.lang.filter(|_| browser::query("lang").is_none()), ..shown })
+}
+
+fn clear() {
+    for key in [SESSION, PACE, SUSPENDED, VIEW_STATE] {
+        Storage::Tab.remove(key);
+    }
+}
+
+fn numbers(text: &str) -> Option<[u32; 3]> {
+    let numbers: Result<Vec<u32>, _> = text.split(' ').map(str::parse).collect();
+    numbers.ok()?.try_into().ok()
+}

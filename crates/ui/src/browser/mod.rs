@@ -1,0 +1,14 @@
+//! Wrappers for browser APIs. Nothing here depends on the lab's state.
+
+mod dom;
+mod files;
+mod location;
+pub mod pool;
+mod storage;
+pub mod texts;
+pub mod worker;
+
+pub use dom::*;
+pub use files::*;
+pub use location::*;
+pub use storage::Storage;

@@ -1,0 +1,67 @@
+//! Web storage. A browser may refuse to store anything, so reads can come back empty and writes can fail.
+
+/// One of the browser's two stores.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Storage {
+    /// `localStorage`, which is kept between visits.
+    Local,
+    /// `sessionStorage`, which belongs to one tab and survives a reload.
+    Tab,
+}
+
+#[cfg(not(test))]
+impl Storage {
+    pub fn get(self, name: &str) -> Option<String> {
+        self.store()?.get_item(&self.key(name)).ok()?
+    }
+
+    /// Stores a value, and returns whether the browser accepted it.
+    pub fn set(self, name: &str, value: &str) -> bool {
+        self.store().is_some_and(|store| store.set_item(&self.key(name), value).is_ok())
+    }
+
+    pub fn remove(self, name: &str) {
+        if let Some(store) = self.store() {
+            let _ = store.remove_item(&self.key(name));
+        }
+    }
+
+    fn store(self) -> Option<web_sys::Storage> {
+        let window = super::window();
+        if self == Self::Local { window.local_storage() } else { window.session_storage() }.ok()?
+    }
+
+    fn key(self, name: &str) -> String {
+        // The frames of a page share the tab's store, so `assets/start.js` gives each frame a prefix.
+        let frame = if self == Self::Tab { super::root().get_attribute("data-frame") } else { None };
+        format!("ha-lab.{}{name}", frame.unwrap_or_default())
+    }
+}
+
+/// Unit tests run without a browser. Each test's thread has its own stores, in memory.
+#[cfg(test)]
+mod in_memory {
+    use std::cell::RefCell;
+    use std::collections::BTreeMap;
+
+    use super::Storage;
+
+    thread_local! {
+        static VALUES: RefCell<BTreeMap<(Storage, String), String>> = RefCell::default();
+    }
+
+    impl Storage {
+        pub fn get(self, name: &str) -> Option<String> {
+            VALUES.with_borrow(|values| values.get(&(self, name.to_owned())).cloned())
+        }
+
+        pub fn set(self, name: &str, value: &str) -> bool {
+            VALUES.with_borrow_mut(|values| values.insert((self, name.to_owned()), value.to_owned()));
+            true
+        }
+
+        pub fn remove(self, name: &str) {
+            VALUES.with_borrow_mut(|values| values.remove(&(self, name.to_owned())));
+        }
+    }
+}

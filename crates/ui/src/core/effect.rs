@@ -1,0 +1,155 @@
+//! Effects, which a feature asks the app to apply, and events, which the app publishes to all features.
+
+use std::rc::Rc;
+
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::moment::{Beside, Moment};
+use ha_lab_engine::player::StepBy;
+use ha_lab_engine::scenario::{Action, Scenario};
+use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_view::figure::What;
+use ha_lab_view::spacetime::Spacetime;
+
+use super::{Dialog, MainView, Page, Tab, Why};
+
+/// A request for something outside the feature that makes it. Views emit effects, and updates return them.
+#[derive(Clone, Debug)]
+pub enum Effect {
+    TogglePlay,
+    StepForward(StepBy),
+    StepBack(StepBy),
+    Seek(SimTime),
+    /// Seeks to the latest time that has been simulated.
+    SeekEnd,
+    /// Starts or stops dragging the playhead.
+    Scrub(bool),
+    /// Sets the speed, in thousandths of real time.
+    SetSpeed(u32),
+    Faster,
+    Slower,
+    ToggleSlowAtFaults,
+    Restart {
+        new_seed: bool,
+    },
+
+    /// Injects a fault, or makes a repair, at the playhead.
+    Act(Action),
+    /// Cuts or repairs the link with this index in the plan.
+    ToggleLink(usize),
+    Undo,
+    Redo,
+
+    /// Starts a scenario.
+    Load(Box<Scenario>),
+    /// Starts the built-in scenario with this index.
+    LoadBuiltin(usize),
+    /// Restarts with changed settings, and keeps the user's actions.
+    Reconfigure(Box<Scenario>),
+    /// Opens a snapshot, with the second run of a comparison if it has one.
+    OpenSnapshot(Box<Moment>, Option<Box<Beside>>),
+    /// Opens another run, and keeps the current one to return to.
+    StartExcursion(Box<Excursion>),
+    /// Returns to the run from before the excursion.
+    EndExcursion,
+    /// Runs this scenario beside the current one.
+    Compare(Box<Scenario>),
+    /// Ends the comparison, and keeps the run with this index.
+    KeepRun(usize),
+    /// An effect that the stage of the second run emitted.
+    FromTwin(Box<Effect>),
+
+    Select(MachineId),
+    /// Highlights the event with this index in the trace and seeks to it, or clears the highlight.
+    Highlight(Option<u64>),
+    Why(Why),
+    ShowTab(Tab),
+    ShowMainView(MainView),
+
+    Open(Dialog),
+    CloseDialog,
+    /// Closes the popover if one is open, and otherwise the dialog.
+    CloseTopmost,
+    Navigate(Page),
+    /// Shows a notice for a few seconds.
+    Notify(String),
+    /// Hides the notice and the hint.
+    Dismiss,
+    ToggleLanguage,
+    ToggleTheme,
+
+    /// Copies a link to the clipboard.
+    CopyLink(String),
+    /// Saves a file, given by its name and a data URL.
+    Download(String, String),
+    Print,
+    /// Stores a value for later visits, unless the lab is embedded.
+    Store(&'static str, String),
+    /// Tells the user, once, that the browser refuses to store data.
+    StorageFailed,
+    /// Saves the session and loads the new version of the application.
+    Upgrade,
+    /// Publishes an event to all features.
+    Publish(Event),
+}
+
+/// A run that is opened temporarily, paused at a time of interest.
+#[derive(Clone, Debug)]
+pub struct Excursion {
+    pub scenario: Scenario,
+    pub at: SimTime,
+    /// The index of the outage to show in the breakdown.
+    pub outage: Option<usize>,
+}
+
+/// Something that happened, which any feature may react to.
+#[derive(Clone, Debug)]
+pub enum Event {
+    /// The simulation had its turn in this frame. `played` is false if it was paused or seeking.
+    Frame {
+        played: bool,
+    },
+    /// Ten times a second, when the text on the page may change. `at_ms` is the frame's time.
+    Tick {
+        at_ms: f64,
+        is_moving: bool,
+    },
+    /// Canvases need to be painted.
+    Paint,
+    /// Yew has updated the DOM.
+    Rendered,
+    /// The size, the elements or the colours of the main area have changed.
+    LayoutChanged,
+
+    /// The playhead jumped.
+    Seeked,
+    RunReplaced,
+    /// A comparison started, ended or got another second run.
+    TwinChanged,
+
+    DialogChanged,
+    /// The user closed the popover.
+    PopoverClosed,
+    PageChanged,
+    MainViewChanged,
+    LanguageChanged,
+    /// The app has read the address: after loading, and whenever the fragment changes.
+    AddressRead,
+    /// The page was loaded from a link to a snapshot. [`Event::AddressRead`] follows.
+    LoadedFromLink,
+    /// The page is about to be unloaded.
+    Leaving,
+
+    /// The app is about to apply this effect.
+    Applying(Box<Effect>),
+    /// The app has applied it.
+    Applied,
+
+    /// The user chose a built-in lesson by its name.
+    LessonChosen(&'static str),
+    /// The user opened a file that contains a lesson.
+    LessonOpened(Rc<Lesson>),
+    /// The user wants to export this figure.
+    FigureChosen(What),
+    /// The part of the space-time diagram that is in view, for exporting it.
+    DiagramInView(Rc<Spacetime>),
+}

@@ -1,0 +1,154 @@
+//! The trait that every feature implements. `CONTRIBUTING.md` has a recipe for a new panel.
+
+use std::ops::Deref;
+
+use ha_lab_sim::SimTime;
+use ha_lab_view::Scale;
+use yew::{Callback, Html};
+
+use super::{Dialog, Effect, Event, Lab, Slots, Tab};
+
+/// A part of the application with its own state, messages and view.
+///
+/// A feature reads the [`Lab`], and may control its player. For anything else outside itself, it returns [`Effect`]s.
+pub trait Feature: Default + 'static {
+    /// The messages that the feature's view sends to it. Use [`Infallible`](std::convert::Infallible) if there are none.
+    type Msg: 'static;
+
+    /// Runs once, when the feature is registered.
+    fn start(&mut self, _lab: &Lab, _link: &Link<Self::Msg>) {}
+
+    /// Handles one of the feature's own messages.
+    fn update(&mut self, _msg: Self::Msg, _lab: &mut Lab, _link: &Link<Self::Msg>) -> Vec<Effect> {
+        Vec::new()
+    }
+
+    /// Reacts to an event. Set [`Lab::dirty`] if this changes the view.
+    fn on_event(&mut self, _event: &Event, _lab: &mut Lab, _link: &Link<Self::Msg>) -> Vec<Effect> {
+        Vec::new()
+    }
+
+    /// Returns the feature's content for a slot of the page, if it has any.
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Self::Msg>, slots: Slots) -> Option<Html>;
+
+    /// Returns what a keyboard shortcut means to this feature.
+    fn shortcut(&self, _key: &Key, _lab: &Lab) -> Shortcut<Self::Msg> {
+        Shortcut::Unhandled
+    }
+
+    /// Returns a time that playback must not pass in this frame.
+    fn play_limit(&self, _lab: &Lab) -> Option<SimTime> {
+        None
+    }
+
+    /// Whether a message is frequent, such as a worker's progress. The page then renders at the next tick instead of at once.
+    fn is_frequent(_msg: &Self::Msg) -> bool {
+        false
+    }
+}
+
+/// A feature's callbacks. It dereferences to the callback for the feature's own messages.
+pub struct Link<M> {
+    pub messages: Callback<M>,
+    pub effects: Callback<Effect>,
+}
+
+impl<M> Deref for Link<M> {
+    type Target = Callback<M>;
+
+    fn deref(&self) -> &Callback<M> {
+        &self.messages
+    }
+}
+
+impl<M> Clone for Link<M> {
+    fn clone(&self) -> Self {
+        Self { messages: self.messages.clone(), effects: self.effects.clone() }
+    }
+}
+
+#[cfg(test)]
+impl<M: 'static> Link<M> {
+    /// Returns a link that discards everything.
+    pub fn noop() -> Self {
+        Self { messages: Callback::noop(), effects: Callback::noop() }
+    }
+}
+
+/// A key press that no input field or dialog has taken.
+pub struct Key {
+    /// The value of `KeyboardEvent.key`.
+    pub name: String,
+    pub shift: bool,
+    /// Whether a control has the focus, so that the arrow keys may be meant for it.
+    pub on_control: bool,
+}
+
+/// A feature's answer to a [`Key`].
+pub enum Shortcut<M> {
+    Unhandled,
+    /// Sends this message to the feature.
+    Send(M),
+    /// Leaves the key to the browser, and disables all other shortcuts.
+    Blocked,
+}
+
+/// A place on the page that features can fill.
+///
+/// A *list* shows the content of all features, in the order of their registration ([`Slots::all`]). Every other slot shows only
+/// that of the feature that was registered last ([`Slots::top`]).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Slot {
+    /// Replaces the whole page.
+    Page,
+    /// The heading, in place of the scenario's title.
+    Title,
+    /// List: the buttons in the header.
+    Toolbar,
+    /// Above the main area, on a narrow screen.
+    AboveMain,
+    /// The main area.
+    Main,
+    /// The whole side panel.
+    Panel,
+    /// Replaces the sections of the side panel, below the metrics.
+    PanelBody,
+    /// List: the sections of the side panel, below the metrics.
+    PanelSections,
+    /// The last line of the outage breakdown.
+    OutageFooter,
+    /// List: content at the top of a tab of the inspector.
+    InspectorTab(Tab),
+    /// The footer of the lab.
+    Footer,
+    /// List: marks on the timeline, which has this scale.
+    TimelineMarks(Scale),
+    /// The bar below an embedded stage.
+    EmbedBar,
+    Dialog(Dialog),
+    /// A card above the page or the open dialog.
+    Popover,
+    /// A message at the edge of any page.
+    Banner,
+    /// The live region for screen readers.
+    Announcement,
+
+    /// The drawn system.
+    Picture,
+    /// List: marks on top of the drawn system.
+    PictureMarks,
+    /// The main settings, above the picture.
+    Chips,
+    /// The buttons that change the main view.
+    ViewSwitch,
+    /// The summary of the run.
+    Summary,
+    /// The warning of a split brain, a lost majority or an overload.
+    Alarm,
+    /// The explanation of the current state.
+    Explanation,
+    /// A suggestion of what to open next.
+    NextStep,
+    /// The items of the stage's legend.
+    Legend,
+}

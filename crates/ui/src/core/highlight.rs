@@ -1,0 +1,109 @@
+//! The highlighted event and its causes, which the log, the stage and the timeline all mark.
+
+use ha_lab_engine::moment::Shown;
+use ha_lab_engine::why::{self, Cause, outage_began, split_brain_began};
+use ha_lab_systems::ha::Part;
+use ha_lab_view::spacetime::Where;
+
+use super::{Lab, Tab};
+
+/// The highlighted event and its causes.
+#[derive(Default)]
+pub struct Highlight {
+    /// The index in the trace of the highlighted event, which is one of `chain`.
+    pub event: Option<u64>,
+    /// The event that was asked about, followed by its causes, latest first.
+    pub chain: Vec<Cause>,
+    /// Whether the causes are listed.
+    pub expanded: bool,
+    /// The branch of the run that the event belongs to.
+    branch: u32,
+}
+
+impl Highlight {
+    /// Returns the highlighted element of the chain.
+    pub fn current(&self) -> Option<&Cause> {
+        self.chain.iter().find(|cause| Some(cause.order) == self.event)
+    }
+
+    pub(super) fn clear(&mut self) {
+        self.event = None;
+        self.chain.clear();
+    }
+}
+
+/// A request about causes.
+#[derive(Clone, Copy, Debug)]
+pub enum Why {
+    /// Expands or collapses the list of causes.
+    Toggle,
+    /// Highlights another event of the same chain.
+    Follow(u64),
+    /// Lists the causes of this event.
+    Event(u64),
+    /// Lists the causes of the outage in the breakdown.
+    Outage,
+    /// Lists the causes of the current split brain.
+    SplitBrain,
+}
+
+impl Lab {
+    /// Highlights an event and seeks to it, or clears the highlight.
+    pub fn set_highlight(&mut self, event: Option<u64>) {
+        self.highlight.chain = event.map(|event| why::chain(&self.player, event)).unwrap_or_default();
+        match self.highlight.chain.first().copied() {
+            Some(cause) => self.go_to_cause(&cause),
+            None => self.highlight.event = None,
+        }
+    }
+
+    pub fn ask_why(&mut self, why: Why) {
+        let ledger = self.player.ledger();
+        let event = match why {
+            Why::Toggle => return self.highlight.expanded ^= true,
+            Why::Follow(event) => {
+                if let Some(cause) = self.highlight.chain.iter().find(|cause| cause.order == event).copied() {
+                    self.go_to_cause(&cause);
+                }
+                return;
+            }
+            Why::Event(event) => Some(event),
+            Why::Outage => ledger.incidents().get(self.shown_outage()).and_then(|it| outage_began(&self.player, it)),
+            Why::SplitBrain => ledger.split_brain_now().and_then(|split| split_brain_began(&self.player, &split)),
+        };
+        if event.is_some() {
+            self.set_highlight(event);
+            (self.highlight.expanded, self.tab) = (true, Tab::Log);
+        }
+    }
+
+    /// Clears the highlight if the run has branched, because the event is then no longer in the trace.
+    pub fn drop_stale_highlight(&mut self) {
+        if self.player.branch() != self.highlight.branch {
+            self.highlight.clear();
+        }
+    }
+
+    /// Restores the event and the outage of a snapshot, without moving the playhead or the selection.
+    pub(super) fn restore_highlight(&mut self, shown: &Shown) {
+        self.outage = shown.outage;
+        if let Some(event) = shown.event.filter(|event| *event < self.player.world().events()) {
+            let chain = why::chain(&self.player, event);
+            let event = chain.first().map(|cause| cause.order);
+            self.highlight = Highlight { event, chain, expanded: shown.why, branch: self.player.branch() };
+        }
+    }
+
+    fn go_to_cause(&mut self, cause: &Cause) {
+        self.pace.playing = false;
+        self.seek(cause.at);
+        self.highlight.event = Some(cause.order);
+        self.highlight.branch = self.player.branch();
+        // The inspector then shows the state machine in which the event happened.
+        if let Where::Lane(machine) = Where::of(&cause.event)
+            && matches!(self.part(machine), Part::Data(_) | Part::Member(_))
+        {
+            self.selected = machine;
+        }
+    }
+}

@@ -1,0 +1,255 @@
+//! The state that all features share, and replacing its run.
+
+use std::rc::Rc;
+
+use ha_lab_engine::player::{CarriedOver, Flight, Pace, Player, Session};
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::inspect::current_master;
+use ha_lab_text::{Lang, Names};
+use ha_lab_view::guide::Glossary;
+use ha_lab_view::{self as view, Plan};
+use web_sys::Element;
+use yew::Callback;
+
+use super::highlight::Highlight;
+use super::layout::plan_for;
+use super::notice::Notices;
+use super::playback::PendingSeek;
+use super::{Dialog, Event, Excursion, MainView, Mode, Page, Tab, Twin};
+
+/// The run, the selection and the layout.
+pub struct Lab {
+    pub player: Player,
+    pub pace: Pace,
+    /// The names of the run's machines.
+    pub names: Names,
+    /// The second run of a comparison.
+    pub twin: Option<Box<Twin>>,
+    /// The run to return to after an [`Excursion`].
+    pub suspended: Option<Box<Session>>,
+    /// Whether the playhead is being dragged, which holds playback.
+    pub scrubbing: bool,
+    pub(super) pending_seek: Option<PendingSeek>,
+    /// Whether this is the lab of a [`Twin`].
+    pub(super) is_twin: bool,
+
+    pub selected: MachineId,
+    pub highlight: Highlight,
+    /// The index of the outage in the breakdown, if the user chose one.
+    pub outage: Option<usize>,
+
+    pub env: Environment,
+    pub lang: Lang,
+    /// The layout of the drawn system.
+    pub plan: Plan,
+    /// The factor by which the plan is scaled on the screen.
+    pub scale: f64,
+    pub page: Page,
+    pub main_view: MainView,
+    pub tab: Tab,
+    pub dialog: Option<Dialog>,
+    /// Whether a popover is open above the page or the dialog.
+    pub popover: bool,
+    /// Whether the first visit's hint is shown.
+    pub hint: bool,
+    /// The glossary, once it has been fetched.
+    pub terms: Option<TermLinks>,
+    pub(super) notices: Notices,
+
+    /// Whether something has changed since the page was last painted and rendered.
+    pub dirty: bool,
+    /// Events that the app has yet to publish.
+    pub(super) events: Vec<Event>,
+}
+
+/// The window that the lab runs in.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Environment {
+    pub mode: Mode,
+    pub dark: bool,
+    pub reduced_motion: bool,
+    /// Whether the page has a single column.
+    pub narrow: bool,
+    /// The width and height that the page leaves for the drawn system, in CSS pixels.
+    pub available: (f64, f64),
+    /// Whether the second part of the program has loaded. Only code of the first load needs to check this.
+    pub loaded: bool,
+}
+
+impl Environment {
+    /// Returns the name of the theme, as in `data-theme` and in the address.
+    pub fn theme(&self) -> &'static str {
+        if self.dark { "dark" } else { "light" }
+    }
+}
+
+/// What a view needs to link the glossary's terms in a text.
+pub struct TermLinks {
+    pub glossary: Rc<Glossary>,
+    /// Opens the card of a term. It takes the term's index, its element, and whether the keyboard was used.
+    pub explain: Callback<(usize, Element, bool)>,
+}
+
+impl Lab {
+    /// Returns a lab that shows this run.
+    pub fn new(player: Player, pace: Pace, lang: Lang, env: Environment) -> Self {
+        let config = player.world().config();
+        let (plan, scale) = plan_for(config, &env, false);
+        Self {
+            pace,
+            names: Names::in_scenario(player.scenario(), config),
+            twin: None,
+            suspended: None,
+            scrubbing: false,
+            pending_seek: None,
+            is_twin: false,
+            selected: config.layout.data[0],
+            highlight: Highlight::default(),
+            outage: None,
+            env,
+            lang,
+            plan,
+            scale,
+            page: Page::Lab,
+            main_view: MainView::Stage,
+            tab: Tab::Log,
+            dialog: None,
+            popover: false,
+            hint: true,
+            terms: None,
+            notices: Notices::default(),
+            dirty: true,
+            events: Vec::new(),
+            player,
+        }
+    }
+
+    /// Starts a scenario.
+    pub fn load(&mut self, scenario: Scenario) {
+        self.replace_run(Player::new(scenario));
+        self.suspended = None;
+    }
+
+    /// Restarts with changed settings, and repeats those of the user's actions that still apply.
+    pub fn reconfigure(&mut self, scenario: Scenario) {
+        let CarriedOver { player, kept, dropped } = self.player.carry_over(scenario);
+        self.replace_run(player);
+        self.suspended = None;
+        if kept + dropped.len() > 0 {
+            self.notify(ha_lab_text::carried_over(self.lang, kept, &dropped));
+        }
+    }
+
+    /// Restores a session, and seeks to where it was left. Playback is paused.
+    pub fn resume(&mut self, session: Session) {
+        let (player, to) = session.resume();
+        self.replace_run(player);
+        self.pace.playing = false;
+        self.seek_in_background(to, None);
+    }
+
+    /// Opens another run. After several excursions in a row, the run from before the first one is kept.
+    pub fn start_excursion(&mut self, Excursion { scenario, at, outage }: Excursion) {
+        self.suspended.get_or_insert_with(|| Box::new(self.player.session()));
+        self.replace_run(Player::new(scenario));
+        self.pace.playing = false;
+        self.player.seek(at);
+        self.after_seek();
+        self.outage = outage;
+    }
+
+    /// Returns to the run from before the excursion.
+    pub fn end_excursion(&mut self) {
+        if let Some(session) = self.suspended.take() {
+            self.resume(*session);
+            self.notify(self.lang.years().is_back);
+        }
+    }
+
+    pub(super) fn replace_run(&mut self, player: Player) {
+        self.player = player;
+        self.pending_seek = None;
+        let slow_at_faults = self.pace.slow_at_faults;
+        self.pace = Pace::new(self.player.scenario().view.speed_permille);
+        self.pace.slow_at_faults = slow_at_faults;
+        self.dismiss();
+        self.outage = None;
+        self.highlight.clear();
+        let config = self.player.world().config();
+        self.names = Names::in_scenario(self.player.scenario(), config);
+        self.selected = config.layout.data[0];
+        self.events.push(Event::RunReplaced);
+        self.set_twin(None);
+    }
+
+    /// Selects a machine, and shows it in the inspector in place of the log.
+    pub fn select(&mut self, machine: MachineId) {
+        self.selected = machine;
+        if self.tab == Tab::Log {
+            self.tab = Tab::Node;
+        }
+    }
+
+    /// Opens a dialog, or closes the open one.
+    pub fn set_dialog(&mut self, dialog: Option<Dialog>) {
+        (self.dialog, self.popover) = (dialog, false);
+        self.events.push(Event::DialogChanged);
+    }
+
+    pub fn set_main_view(&mut self, view: MainView) {
+        if self.main_view != view {
+            self.main_view = view;
+            self.events.push(Event::MainViewChanged);
+        }
+    }
+
+    /// Returns the events since the last call.
+    pub fn take_events(&mut self) -> Vec<Event> {
+        std::mem::take(&mut self.events)
+    }
+
+    pub fn is_embedded(&self) -> bool {
+        matches!(self.env.mode, Mode::Embedded(_))
+    }
+
+    pub fn is_audience(&self) -> bool {
+        self.env.mode == Mode::Audience
+    }
+
+    /// Returns the machine that is drawn as the master.
+    pub fn master(&self) -> Option<MachineId> {
+        current_master(self.player.world())
+    }
+
+    /// Returns a machine's part in the system.
+    pub fn part(&self, machine: MachineId) -> Part {
+        self.player.world().config().layout.part(machine)
+    }
+
+    pub fn has_shards(&self) -> bool {
+        self.player.world().config().shards() > 1
+    }
+
+    /// Returns the index of the outage in the breakdown: the user's choice, or the most relevant one.
+    pub fn shown_outage(&self) -> usize {
+        let ledger = self.player.ledger();
+        self.outage.filter(|index| *index < ledger.incidents().len()).unwrap_or_else(|| view::foremost(ledger))
+    }
+
+    /// Whether a message belongs to a probe. Such messages are not drawn.
+    pub fn is_of_probe(&self, flight: &Flight) -> bool {
+        view::is_of_probe(self.player.world(), flight.from, flight.to, &flight.brief)
+    }
+}
+
+#[cfg(test)]
+impl Lab {
+    /// Returns a lab on a desktop screen, at the start of a built-in scenario.
+    pub fn with_builtin(name: &str) -> Self {
+        let scenario = super::builtin_scenarios()[super::builtin_index(name).expect("a built-in scenario")].clone();
+        let env = Environment { available: (982.0, 551.0), loaded: true, ..Environment::default() };
+        Self::new(Player::new(scenario), Pace::new(1_000), Lang::En, env)
+    }
+}

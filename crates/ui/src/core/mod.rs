@@ -1,0 +1,29 @@
+//! The state that all features share, and the interface between a feature and the app. It imports no feature.
+
+mod builtin;
+mod effect;
+mod feature;
+mod highlight;
+mod lab;
+mod layout;
+mod links;
+mod notice;
+mod place;
+mod playback;
+mod registry;
+pub mod request;
+mod snapshot;
+#[cfg(test)]
+mod tests;
+mod twin;
+
+pub use builtin::{builtin_index, builtin_scenarios};
+pub use effect::{Effect, Event, Excursion};
+pub use feature::{Feature, Key, Link, Shortcut, Slot};
+pub use highlight::Why;
+pub use lab::{Environment, Lab, TermLinks};
+pub use layout::{CAPTION_MIN_HEIGHT, EMBED_BAR_HEIGHT};
+pub use place::{CalculatorTab, Controls, Dialog, MainView, Mode, Page, Tab};
+pub use playback::Advance;
+pub use registry::{Envelope, Registry, Slots};
+pub use twin::Twin;

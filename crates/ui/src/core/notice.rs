@@ -1,0 +1,62 @@
+//! The notice: a short message at the edge of the stage.
+
+use ha_lab_systems::measure::Breach;
+
+use super::Lab;
+use crate::browser;
+
+/// How long a notice is shown.
+const NOTICE_MS: f64 = 6_000.0;
+
+#[derive(Default)]
+pub(super) struct Notices {
+    text: Option<String>,
+    /// When the notice expires, on the browser's clock.
+    until_ms: f64,
+    /// The invariant violation that was reported last.
+    violation: Option<Breach>,
+}
+
+impl Lab {
+    pub fn notice(&self) -> Option<&str> {
+        self.notices.text.as_deref()
+    }
+
+    /// Shows a notice for a few seconds. A feature returns [`Effect::Notify`](super::Effect::Notify) instead.
+    pub fn notify(&mut self, text: impl Into<String>) {
+        self.notices.text = Some(text.into());
+        self.notices.until_ms = browser::now_ms() + NOTICE_MS;
+    }
+
+    /// Hides the notice and the hint.
+    pub fn dismiss(&mut self) {
+        self.notices.text = None;
+        self.hint = false;
+    }
+
+    /// Reports a new invariant violation, and hides a notice that has expired.
+    pub fn update_notice(&mut self) {
+        if self.player.breach() != self.notices.violation {
+            self.report_violation();
+        }
+        if self.notices.text.is_some() && browser::now_ms() > self.notices.until_ms {
+            self.notices.text = None;
+            self.dirty = true;
+        }
+    }
+
+    /// Shows an invariant violation until it is dismissed. If no injected fault explains it, playback pauses.
+    #[inline(never)]
+    fn report_violation(&mut self) {
+        self.notices.violation = self.player.breach();
+        if let Some(violation) = self.notices.violation {
+            self.pace.playing &= violation.because.is_some();
+            self.notify(ha_lab_text::breach(self.lang, &violation, self.player.seed(), &self.names));
+            self.notices.until_ms = f64::INFINITY;
+        } else if self.notices.until_ms.is_infinite() {
+            // The playhead is before the violation, or this is another run.
+            self.notices.text = None;
+        }
+        self.dirty = true;
+    }
+}

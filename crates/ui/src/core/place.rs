@@ -1,0 +1,118 @@
+//! The parts of the application that a user can be in: pages, dialogs and tabs.
+
+use ha_lab_sim::MachineId;
+use ha_lab_view::form;
+
+/// How this window is used.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Mode {
+    /// As a page of its own.
+    #[default]
+    Standalone,
+    /// In a frame of another page. An embedded lab stores nothing and doesn't write its address.
+    Embedded(Controls),
+    /// As the audience window of a presentation.
+    Audience,
+    /// As the presenter's window.
+    Presenter,
+}
+
+/// The controls of an embedded lab.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Controls {
+    /// The full lab.
+    All,
+    /// The stage, and a bar with the availability and playback buttons.
+    Few,
+    /// Only the stage.
+    None,
+}
+
+/// A top-level page, with its own address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Page {
+    Lab,
+    /// The calculator. The simulation is suspended while it is shown.
+    Calculator(CalculatorTab),
+}
+
+/// A tab of the calculator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CalculatorTab {
+    /// The availability of an architecture.
+    Compute,
+    /// The availability of a real system, from its incidents.
+    Evaluate,
+    /// The adviser, which recommends an architecture.
+    Choose,
+}
+
+impl CalculatorTab {
+    pub const ALL: [Self; 3] = [Self::Compute, Self::Evaluate, Self::Choose];
+}
+
+impl Page {
+    /// The calculator's first tab.
+    pub const CALCULATOR: Self = Self::Calculator(CalculatorTab::Compute);
+
+    /// Returns the URL fragment of this page.
+    pub fn hash(self) -> &'static str {
+        match self {
+            Self::Lab => "#lab",
+            Self::Calculator(CalculatorTab::Compute) => "#numbers",
+            Self::Calculator(CalculatorTab::Evaluate) => "#evaluate",
+            Self::Calculator(CalculatorTab::Choose) => "#choose",
+        }
+    }
+
+    /// Returns the page for a URL fragment. Unknown fragments, such as links to a snapshot, lead to the lab.
+    pub fn from_hash(hash: &str) -> Self {
+        CalculatorTab::ALL.into_iter().map(Self::Calculator).find(|page| page.hash() == hash).unwrap_or(Self::Lab)
+    }
+}
+
+/// What the main area of the lab shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MainView {
+    Stage,
+    /// The space-time diagram.
+    Spacetime,
+}
+
+/// A tab of the inspector.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tab {
+    /// The event log.
+    Log,
+    /// The state of the selected machine.
+    Node,
+    /// The messages of the selected machine.
+    Messages,
+    /// Predicted and observed results.
+    Theory,
+}
+
+/// A modal dialog. The feature that owns it fills [`Slot::Dialog`](super::Slot::Dialog).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Dialog {
+    /// The built-in scenarios, and opening and saving files.
+    Scenarios,
+    Settings(form::Page),
+    /// All faults, starting with those of this machine.
+    Faults(MachineId),
+    /// The link to the current state, and figures to export.
+    Share,
+    /// The scenario's full description.
+    Description,
+    /// Simulating years of the current system.
+    Years,
+    /// The course, famous outages and lessons.
+    Course,
+    LessonEditor,
+    Glossary,
+    /// The same crash in five systems, side by side.
+    Designs,
+    /// Choosing a second run to compare with.
+    WhatIf,
+    Help,
+}

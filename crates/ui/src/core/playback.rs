@@ -1,0 +1,210 @@
+//! Playing, seeking, and the user's actions with undo and redo.
+
+use ha_lab_engine::moment::Shown;
+use ha_lab_engine::player::{Player, StepBy};
+use ha_lab_engine::scenario::Action;
+use ha_lab_sim::SimTime;
+use ha_lab_text as i18n;
+
+use super::links::are_one_click;
+use super::{Dialog, Event, Lab};
+use crate::browser;
+
+/// The time that the engine may use in one frame.
+const PLAY_BUDGET_MS: f64 = 8.0;
+/// The same during a seek, when the user is waiting for the result rather than watching.
+const SEEK_BUDGET_MS: f64 = 40.0;
+
+/// A seek that takes several frames, because the run has to be simulated up to its target.
+pub(super) struct PendingSeek {
+    to: SimTime,
+    /// The hash that the trace must have at the target, according to a link.
+    hash: Option<u64>,
+    /// The event and the outage to show at the target.
+    pub shown: Option<Box<Shown>>,
+}
+
+/// What the simulation did in a frame.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Advance {
+    /// It was paused, or is still seeking.
+    None,
+    Played,
+    /// It finished a seek.
+    Arrived,
+}
+
+impl Lab {
+    /// Continues a pending seek, or plays `elapsed_us` of real time, but not past `limit`.
+    pub fn advance(&mut self, elapsed_us: u64, limit: Option<SimTime>) -> Advance {
+        let budget_ms = if self.is_seeking() { SEEK_BUDGET_MS } else { PLAY_BUDGET_MS };
+        let deadline_ms = browser::now_ms() + budget_ms;
+        let out_of_time = || browser::now_ms() > deadline_ms;
+        if let Some(to) = self.pending_seek.as_ref().map(|seek| seek.to) {
+            // A violation that no fault explains is a bug in the lab, and stops the run before the target.
+            let is_stopped = |player: &Player| player.breach().is_some_and(|breach| breach.because.is_none());
+            if self.player.play(to, out_of_time) < to && !is_stopped(&self.player) {
+                return Advance::None;
+            }
+            self.finish_seek();
+            return Advance::Arrived;
+        }
+        let now = self.player.now();
+        // The run waits while its description is open, so that the reader doesn't miss what it describes.
+        let is_held = self.scrubbing || self.dialog == Some(Dialog::Description);
+        let wanted_us = if is_held { 0 } else { self.pace.want_us(now, elapsed_us) };
+        if wanted_us == 0 {
+            return Advance::None;
+        }
+        let until = now.after(wanted_us);
+        let until = limit.map_or(until, |limit| until.min(limit).max(now));
+        if self.pace.slow_at_faults && self.player.play_to_trouble(until, out_of_time) {
+            self.pace.ease(self.player.now());
+        } else {
+            if !self.pace.slow_at_faults {
+                self.player.play(until, out_of_time);
+            }
+            self.pace.played(elapsed_us, wanted_us, self.player.now().since(now));
+        }
+        Advance::Played
+    }
+
+    /// Seeks within the time that has been simulated. Entering the past shows a notice that explains it.
+    pub fn seek(&mut self, to: SimTime) {
+        let was_past = self.player.now() < self.player.explored();
+        self.player.seek(to);
+        self.after_seek();
+        if !was_past && self.player.now() < self.player.explored() {
+            self.notify(self.lang.texts().in_the_past);
+        }
+    }
+
+    /// Seeks to any time. The part that has not been simulated yet is simulated over the next frames.
+    pub fn seek_far(&mut self, to: SimTime) {
+        self.player.seek(to.min(self.player.explored()));
+        self.after_seek();
+        if self.player.now() < to {
+            self.seek_in_background(to, None);
+        }
+    }
+
+    /// Simulates up to `to` over the next frames, and then compares the trace's hash with `hash`.
+    pub fn seek_in_background(&mut self, to: SimTime, hash: Option<u64>) {
+        self.pending_seek = Some(PendingSeek { to, hash, shown: None });
+        self.hint = false;
+    }
+
+    #[inline(never)]
+    fn finish_seek(&mut self) {
+        let Some(PendingSeek { hash, shown, .. }) = self.pending_seek.take() else { return };
+        self.after_seek();
+        if hash.is_some_and(|hash| hash != self.player.hash()) {
+            self.notify(self.lang.texts().link_differs);
+        } else if let Some(shown) = shown {
+            self.restore_highlight(&shown);
+        }
+    }
+
+    /// Resets what depends on the playhead. Call it after moving the player directly.
+    pub fn after_seek(&mut self) {
+        self.pending_seek = None;
+        self.pace.hurry();
+        self.outage = None;
+        self.hint = false;
+        self.events.push(Event::Seeked);
+        self.dirty = true;
+    }
+
+    pub fn is_seeking(&self) -> bool {
+        self.pending_seek.is_some()
+    }
+
+    /// Returns the target of the pending seek, or else the time of the playhead.
+    pub fn destination(&self) -> SimTime {
+        self.pending_seek.as_ref().map_or(self.player.now(), |seek| seek.to)
+    }
+
+    /// Pauses, and steps forward.
+    pub fn step_forward(&mut self, by: StepBy) {
+        self.pace.playing = false;
+        if !self.player.step_forward(by) {
+            self.notify(self.lang.texts().nothing_ahead);
+        }
+    }
+
+    /// Pauses, and steps back.
+    pub fn step_back(&mut self, by: StepBy) {
+        self.pace.playing = false;
+        self.player.step_back(by);
+        self.after_seek();
+    }
+
+    /// Plays from the start, with the same seed unless one is given.
+    pub fn restart(&mut self, seed: Option<u64>) {
+        self.player.restart(seed);
+        self.after_seek();
+        self.pace.playing = true;
+        self.notify(self.lang.texts().restarted);
+    }
+
+    /// Applies an action at the playhead, or shows why it can't be applied.
+    pub fn act(&mut self, action: Action) {
+        let for_twin = self.twin.is_some().then(|| action.clone());
+        self.dismiss();
+        match self.player.act(action) {
+            Ok(acted) if acted.moved_to_redo > 0 => self.notify(i18n::moved_to_redo(self.lang, acted.moved_to_redo)),
+            Ok(_) => {}
+            Err(_) if for_twin.is_some_and(|action| self.act_on_twin(action)) => {}
+            Err(why) => self.notify(i18n::unable_among(self.lang, &why, &self.names)),
+        }
+        self.pending_seek = None;
+        // An embedded lab starts paused, and its reader wants to see what the action does.
+        self.pace.playing |= self.is_embedded();
+        self.pace.ease(self.player.now());
+    }
+
+    pub fn can_undo(&self) -> bool {
+        self.player.can_undo() || self.suspended.is_some() || self.twin.as_ref().is_some_and(|twin| twin.has_own_actions())
+    }
+
+    /// Undoes the user's last click, and says so. Starting an excursion counts as one.
+    pub fn undo(&mut self) {
+        if self.suspended.is_some() && !self.player.can_undo() {
+            return self.end_excursion();
+        }
+        if !self.undo_on_twin() {
+            let last = self.player.actions().last().map(|(_, action)| i18n::action_among(self.lang, action, &self.names));
+            self.undo_actions();
+            let nothing = self.lang.texts().nothing_to_undo;
+            self.notify(last.map_or_else(|| nothing.to_owned(), |last| i18n::undone(self.lang, &last)));
+        }
+        self.after_seek();
+    }
+
+    /// Redoes the user's next click, and says so.
+    pub fn redo(&mut self) {
+        let next = self.player.next_redo().map(|(_, action)| i18n::action_among(self.lang, action, &self.names));
+        self.redo_actions();
+        self.after_seek();
+        let nothing = self.lang.texts().nothing_to_redo;
+        self.notify(next.map_or_else(|| nothing.to_owned(), |next| i18n::redone(self.lang, &next)));
+    }
+
+    /// Undoes the last action, and the others from the same click.
+    pub fn undo_actions(&mut self) {
+        let Some(last) = self.player.actions().last().cloned() else { return };
+        self.player.undo();
+        while self.player.actions().last().is_some_and(|one| are_one_click(one, &last)) {
+            self.player.undo();
+        }
+    }
+
+    /// Redoes the next action, and the others from the same click.
+    pub fn redo_actions(&mut self) {
+        let Some(first) = self.player.next_redo().cloned() else { return };
+        self.player.redo();
+        while self.player.next_redo().is_some_and(|one| are_one_click(one, &first)) {
+            self.player.redo();
+        }
+    }
+}

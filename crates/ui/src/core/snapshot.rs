@@ -1,0 +1,91 @@
+//! Taking and opening snapshots: the run at the playhead, and what the page shows of it.
+
+use ha_lab_engine::moment::{Moment, Origin, Shown};
+use ha_lab_engine::scenario::Target;
+use ha_lab_text::Lang;
+
+use super::request::SNAPSHOT_PREFIX;
+use super::{Lab, MainView, Tab};
+use crate::browser;
+
+/// The names of the inspector's tabs in links.
+const TABS: [(Tab, &str); 4] =
+    [(Tab::Log, "log"), (Tab::Node, "node"), (Tab::Messages, "messages"), (Tab::Theory, "theory")];
+/// The names of the main views in links.
+const STAGE: &str = "stage";
+const SPACETIME: &str = "spacetime";
+
+impl Lab {
+    /// Returns a snapshot of the current state.
+    pub fn snapshot(&self) -> Moment {
+        let Moment { session, hash, .. } = Moment::of(&self.player);
+        // Stepping can stop between two events of one microsecond. A link opens after the last of them, with another hash.
+        let is_between = self.player.run().next_at().is_some_and(|next| next <= session.now);
+        Moment { session, hash: hash.filter(|_| !is_between), shown: self.view_state() }
+    }
+
+    /// Returns what the page shows, or will show when the pending seek ends.
+    pub fn view_state(&self) -> Shown {
+        let highlight = &self.highlight;
+        let (event, why, outage) = match self.pending_seek.as_ref().and_then(|seek| seek.shown.as_ref()) {
+            Some(shown) => (shown.event, shown.why, shown.outage),
+            None => (highlight.event, highlight.event.is_some() && highlight.expanded, self.outage),
+        };
+        Shown {
+            lang: Some(self.lang.tag().to_owned()),
+            select: Some(Target::of(&self.player.world().config().layout, self.selected)),
+            tab: TABS.iter().find(|(tab, _)| *tab == self.tab).map(|(_, name)| (*name).to_owned()),
+            speed_permille: Some(self.pace.speed_permille),
+            view: Some(if self.main_view == MainView::Spacetime { SPACETIME } else { STAGE }.to_owned()),
+            event,
+            why,
+            outage,
+        }
+    }
+
+    /// Returns the snapshot encoded for a URL, with the second run of a comparison.
+    pub fn encode_snapshot(&self, origin: &Origin) -> String {
+        match &self.twin {
+            Some(twin) => self.snapshot().to_link_beside(origin, &twin.snapshot()),
+            None => self.snapshot().to_link_from(origin),
+        }
+    }
+
+    /// Returns the absolute URL of the current state.
+    pub fn url(&self) -> String {
+        let encoded = self.encode_snapshot(&Origin::of(self.player.scenario()));
+        format!("{}{SNAPSHOT_PREFIX}{encoded}", browser::page_url())
+    }
+
+    /// Replaces the run with a snapshot.
+    pub fn open_snapshot(&mut self, Moment { session, hash, shown }: Moment) {
+        self.resume(session);
+        self.seek_in_background(self.destination(), hash);
+        self.suspended = None;
+        self.restore_view_state(&shown);
+    }
+
+    /// Restores the language, the selection and the views of a snapshot.
+    pub fn restore_view_state(&mut self, shown: &Shown) {
+        if let Some(lang) = &shown.lang {
+            self.lang = Lang::from_tag(lang);
+        }
+        if let Some(machine) = shown.select.and_then(|target| self.player.run().resolve(target).ok()) {
+            self.selected = machine;
+        }
+        if let Some((tab, _)) = TABS.iter().find(|(_, name)| shown.tab.as_deref() == Some(*name)) {
+            self.tab = *tab;
+        }
+        if let Some(speed) = shown.speed_permille {
+            self.pace.set_speed(speed);
+        }
+        if let Some(view) = &shown.view {
+            let is_diagram = view == SPACETIME && !self.is_stage_only();
+            self.set_main_view(if is_diagram { MainView::Spacetime } else { MainView::Stage });
+        }
+        match &mut self.pending_seek {
+            Some(seek) => seek.shown = Some(Box::new(shown.clone())),
+            None => self.restore_highlight(shown),
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! Announcing the important events of the run to screen readers.
+
+use ha_lab_systems::measure::Live;
+use std::mem::discriminant;
+use ha_lab_text::announcement;
+use ha_lab_text::service_turns;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Event;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use yew::Html;
+use std::convert::Infallible;
+
+/// The shortest time between two announcements.
+const INTERVAL_MS: f64 = 2_000.0;
+/// The most sentences in one announcement. Older ones are dropped.
+const MAX_SENTENCES: usize = 3;
+/// The most new events that are read in one frame.
+const MAX_EVENTS: usize = 20;
+
+#[derive(Default)]
+pub struct Announcer {
+    /// The text of the live region.
+    text: String,
+    announced_ms: f64,
+    queue: Vec<String>,
+    /// The index in the trace of the first event that has not been read.
+    next_event: u64,
+    /// The status of writes that was seen last.
+    writes: Option<Live>,
+}
+
+impl Feature for Announcer {
+    type Msg = Infallible;
+
+    fn start(&mut self, lab: &Lab, _: &Link<Infallible>) {
+        self.next_event = lab.player.world().events();
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
+        match event {
+            Event::RunReplaced => self.next_event = 0,
+            Event::Seeked => {
+                self.next_event = lab.player.world().events();
+                self.queue.clear();
+            }
+            Event::Paint => self.collect(lab),
+            Event::Tick { at_ms, .. } => {
+                self.collect(lab);
+                if !self.queue.is_empty() && at_ms - self.announced_ms >= INTERVAL_MS {
+                    self.announced_ms = *at_ms;
+                    self.text = self.queue[self.queue.len().saturating_sub(MAX_SENTENCES)..].join(" ");
+                    self.queue.clear();
+                    lab.dirty = true;
+                }
+            }
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, _: &Lab, _: &Link<Infallible>, _: Slots) -> Option<Html> {
+        (slot == Slot::Announcement).then(|| self.text.clone().into())
+    }
+}
+
+impl Announcer {
+    /// Queues the sentences for new events, and for a change in the status of writes.
+    fn collect(&mut self, lab: &Lab) {
+        let new = lab.player.story().iter().rev().take_while(|told| told.order >= self.next_event).take(MAX_EVENTS);
+        let sentences: Vec<_> = new.filter_map(|told| announcement(lab.lang, &told.event, &lab.names)).collect();
+        self.queue.extend(sentences.into_iter().rev());
+        self.next_event = lab.player.world().events();
+        let service = lab.player.ledger().service(lab.player.now());
+        let before = self.writes.replace(service.writes).unwrap_or(Live::Up);
+        if discriminant(&before) != discriminant(&service.writes) {
+            self.queue.extend(service_turns(lab.lang, service));
+        }
+    }
+}

@@ -1,0 +1,407 @@
+//! The result, and the cards below it.
+
+use super::model_name;
+use crate::widgets::charts::Curve;
+use ha_lab_text::Label;
+use ha_lab_text::numbers as say;
+use ha_lab_theory::Share;
+use ha_lab_theory::article::Row;
+use ha_lab_theory::explore::Amount;
+use ha_lab_theory::explore::Period;
+use ha_lab_theory::explore::Scale as Steps;
+use ha_lab_theory::explore::curves;
+use ha_lab_view::chart::Cell;
+use ha_lab_view::chart::Kind;
+use ha_lab_view::chart::Scale;
+use ha_lab_view::chart::bars;
+use ha_lab_view::desk::Desk;
+use ha_lab_view::desk::Field;
+use yew::Event;
+use yew::Html;
+use yew::html;
+use super::Msg;
+use super::fields;
+use crate::core::Lab;
+use crate::core::Link;
+use crate::widgets::styles::class_list;
+use crate::widgets::text::colon;
+use crate::widgets::form::selected_index;
+use crate::widgets::terms::terms;
+use crate::widgets::charts::BAR_ROW;
+use crate::widgets::charts::Frame;
+use crate::widgets::charts::Lines;
+use crate::widgets::charts::bar_chart;
+use crate::widgets::charts::share_head;
+use crate::widgets::charts::time_head;
+use crate::widgets::charts::table;
+
+/// The availability with its sign.
+pub fn percent(lab: &Lab, share: Share) -> String {
+    format!("{}{}", say::percent(share), lab.lang.texts().percent_sign)
+}
+
+/// An availability in percent, and as a fraction with all its digits.
+fn availability(lab: &Lab, share: Share) -> Cell {
+    Cell::new(percent(lab, share), &share.text())
+}
+
+/// What a screen reader is told when the result changes.
+pub fn spoken(lab: &Lab, desk: &Desk) -> String {
+    let w = lab.lang.numbers();
+    if let Some(told) = desk.board().and_then(|board| board.says(lab.lang)) {
+        return told;
+    }
+    if !desk.is_good() {
+        return w.last_good.into();
+    }
+    format!("{}{}{}", w.availability, colon(lab.lang), percent(lab, desk.said().availability))
+}
+
+/// A figure under its name.
+pub fn tile(lab: &Lab, name: &str, value: String, test: &'static str) -> Html {
+    html! { <div><dt>{ terms(lab, name) }</dt><dd data-testid={test}>{ value }</dd></div> }
+}
+
+/// The main result.
+pub fn result(lab: &Lab, desk: &Desk) -> Html {
+    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let answer = desk.said();
+    let tile = |name: String, value: String, test: &'static str| tile(lab, &name, value, test);
+    let number = say::percent(answer.availability);
+    let size = match number.chars().count() {
+        0..=9 => "n-big",
+        10..=14 => "n-big long",
+        _ => "n-big longer",
+    };
+    let downtime = |period| {
+        tile(
+            say::downtime_in(lang, period).into(),
+            say::time(lang, answer.downtime_s(period)),
+            match period {
+                Period::Year => "n-downtime",
+                Period::Month => "n-month",
+                Period::Week => "n-week",
+                Period::Day => "n-day",
+            },
+        )
+    };
+    html! {
+        <section class="n-result" id="n-result" tabindex="-1" aria-label={w.availability}>
+            <h2>{ terms(lab, w.availability) }if desk.is_good() { <span class="n-note">{ w.exact }</span> }</h2>
+            <div class="n-head">
+                <p class={size} data-testid="n-availability">{ number }<small>{ lang.texts().percent_sign }</small></p>
+                <p class="n-nines" data-testid="n-nines">{ say::nines(lang, answer.availability) }</p>
+                if let Some(share) = answer.in_full {
+                    <p class="n-also">{ w.in_full }{ " " }<b data-testid="n-in-full">{ percent(lab, share) }</b></p>
+                }
+            </div>
+            if !desk.is_good() {
+                <p class="wrong n-stays" data-testid="n-stays">
+                    { w.last_good }
+                    if let Some(wrong) = &desk.wrong { { " " }{ say::wrong(lang, wrong, Amount::Factor) } }
+                </p>
+            }
+            <dl class="n-tiles">
+                { for Period::ALL.into_iter().map(downtime) }
+                { tile(w.outages.into(), say::digits(answer.outages_per_year, 3), "n-outages") }
+                { tile(w.mean_outage.into(), say::time(lang, answer.outage_s()), "n-outage") }
+                { tile(w.mean_up.into(), say::time(lang, answer.up_s()), "n-up") }
+            </dl>
+        </section>
+    }
+}
+
+/// What each cause contributes.
+pub fn causes(lab: &Lab, desk: &Desk) -> Html {
+    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let frame = Frame::of(lab);
+    let downs: Vec<_> = desk.answer.causes.iter().map(|(_, down)| *down).collect();
+    let bars = bars(&downs, frame.width, BAR_ROW);
+    let a_year = |down: f64| say::time(lang, down * Period::Year.seconds());
+    let share = |bar: f64| say::share(lang, bar, 3);
+    let texts: Vec<_> = desk
+        .answer
+        .causes
+        .iter()
+        .zip(&bars)
+        .map(|((cause, down), bar)| {
+            (say::cause(lang, *cause).to_owned(), format!("{} · {}", a_year(*down), share(bar.share)))
+        })
+        .collect();
+    let heads = [
+        w.cause.into(),
+        share_head(lab, w.unavailability),
+        time_head(lab, say::downtime_in(lang, Period::Year)),
+        share_head(lab, w.share),
+    ];
+    let rows: Vec<_> = desk
+        .answer
+        .causes
+        .iter()
+        .zip(&bars)
+        .map(|((cause, down), bar)| {
+            vec![
+                say::cause(lang, *cause).into(),
+                Cell::new(say::digits(*down, 3), down),
+                Cell::new(a_year(*down), &(down * Period::Year.seconds())),
+                Cell::new(share(bar.share), &bar.share),
+            ]
+        })
+        .collect();
+    html! {
+        <section class="n-card" data-testid="n-causes">
+            <h2>{ w.causes }</h2>
+            <p class="fine">{ w.causes_explain }</p>
+            { bar_chart(w.causes.into(), frame.width, &bars, &texts) }
+            { table(lab, Some(model_name(desk)), "causes", &heads, &rows) }
+        </section>
+    }
+}
+
+/// How the availability moves with one input.
+pub fn sweep(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
+    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let inputs = desk.shown.architecture.inputs();
+    let moved = if inputs.contains(&desk.moved) { desk.moved } else { inputs[0] };
+    let basis = desk.shown.basis;
+    let entry = desk.entry(Field::Input(moved));
+    let unit = if moved.amount() == Amount::Time { entry.unit.seconds() } else { 1.0 };
+    let steps = moved.span(desk.shown.nodes()).scale;
+    // Shares near 1 go by what is missing.
+    let place = |value: f64| if steps == Steps::Nines { 1.0 - value } else { value / unit };
+    let kind = match steps {
+        Steps::Linear => Kind::Linear,
+        Steps::Whole => Kind::Whole,
+        Steps::Log | Steps::Nines => Kind::Log,
+    };
+    let frame = Frame::of(lab);
+    let points = curves::sweep(&desk.shown, moved);
+    let missing: Vec<_> = points.iter().map(|(value, share)| (place(*value), share.down)).collect();
+    let (left, right) = frame.across();
+    let across = if steps == Steps::Nines { (right, left) } else { (left, right) };
+    let x = Scale::around(kind, missing.iter().map(|point| point.0), across);
+    let y = Scale::around(Kind::Log, missing.iter().map(|point| point.1), frame.down());
+    let label = say::input(lang, moved, basis);
+    let measure = match moved.amount() {
+        Amount::Time => say::bracketed(lang, say::unit(lang, entry.unit)),
+        Amount::Share => say::bracketed(lang, "%"),
+        _ => String::new(),
+    };
+    let x_label = move |value: f64, more: usize| match (steps, moved.amount()) {
+        (Steps::Nines, _) => say::axis_percent(lang, value),
+        (_, Amount::Share) => say::digits(value * 100.0, 3 + more),
+        _ => say::tick_number(value, more),
+    };
+    let now = (place(desk.shown.get(moved)), desk.answer.availability.down);
+    let heads = [
+        format!("{}{measure}", label.name).into(),
+        share_head(lab, w.availability),
+        share_head(lab, w.unavailability),
+        time_head(lab, say::downtime_in(lang, Period::Year)),
+    ];
+    let rows: Vec<_> = points
+        .iter()
+        .map(|(value, share)| {
+            let text = ha_lab_view::desk::show(Field::Input(moved), *value, entry.unit);
+            let down_s = share.down * Period::Year.seconds();
+            vec![
+                text.into(),
+                availability(lab, *share),
+                Cell::new(say::digits(share.down, 3), &share.down),
+                Cell::new(say::time(lang, down_s), &down_s),
+            ]
+        })
+        .collect();
+    let link = link.clone();
+    let onchange = move |event: Event| {
+        link.emit(Msg::Move(inputs[selected_index(&event).min(inputs.len() - 1)]));
+    };
+    let here = inputs.iter().position(|one| *one == moved).unwrap_or(0);
+    let lines = Lines {
+        title: format!("{}{}{}", w.sweep, colon(lang), label.name),
+        // Where percents stand at the axis with their sign, its name needs none.
+        x_name: if steps == Steps::Nines { label.name.into() } else { format!("{}{measure}", label.name) },
+        curves: vec![Curve { points: missing, class: "c0", name: String::new(), dots: kind == Kind::Whole }],
+        marks: vec![now],
+        x_label: &x_label,
+        y_label: &|down| say::axis_percent(lang, down),
+        frame,
+        x,
+        y,
+    };
+    html! {
+        <section class="n-card" data-testid="n-sweep">
+            <div class="n-title">
+                <h2>{ w.sweep }</h2>
+                <select data-testid="n-moved" aria-label={w.sweep_of} data-index={here.to_string()} {onchange}>
+                    { for inputs.iter().map(|one| html! {
+                        <option selected={*one == moved}>{ say::input(lang, *one, basis).name }</option>
+                    }) }
+                </select>
+            </div>
+            { lines.html() }
+            { table(lab, Some(model_name(desk)), "sweep", &heads, &rows) }
+        </section>
+    }
+}
+
+/// Nines against the number of nodes.
+pub fn nodes(lab: &Lab, desk: &Desk) -> Html {
+    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let found = curves::over_nodes(&desk.shown);
+    if found.is_empty() {
+        return html! {};
+    }
+    let frame = Frame::of(lab);
+    let all: Vec<_> = found.iter().flat_map(|curve| &curve.points).copied().collect();
+    let x = Scale::around(Kind::Whole, all.iter().map(|point| point.0), frame.across());
+    let y = Scale::around(Kind::Log, all.iter().map(|point| point.1.down), frame.down());
+    let classes = ["c0", "c1"];
+    let curves = found.iter().zip(classes).map(|(curve, class)| Curve {
+        points: curve.points.iter().map(|(nodes, share)| (*nodes, share.down)).collect(),
+        class,
+        name: say::rule(lang, curve.rule),
+        dots: true,
+    });
+    let heads =
+        [w.nodes.into(), w.number_of_nodes.into(), share_head(lab, w.availability), share_head(lab, w.unavailability)];
+    let rows: Vec<_> = found
+        .iter()
+        .flat_map(|curve| {
+            curve.points.iter().map(move |(nodes, share)| {
+                vec![
+                    say::rule(lang, curve.rule).into(),
+                    nodes.to_string().into(),
+                    availability(lab, *share),
+                    Cell::new(say::digits(share.down, 3), &share.down),
+                ]
+            })
+        })
+        .collect();
+    let lines = Lines {
+        title: w.nodes.into(),
+        x_name: w.number_of_nodes.into(),
+        curves: curves.collect(),
+        marks: vec![(f64::from(desk.shown.nodes()), desk.answer.availability.down)],
+        x_label: &say::tick_number,
+        y_label: &|down| say::axis_percent(lang, down),
+        frame,
+        x,
+        y,
+    };
+    html! {
+        <section class="n-card" data-testid="n-nodes-card">
+            <h2>{ w.nodes }</h2>
+            <p class="fine">{ w.nodes_explain }</p>
+            { lines.html() }
+            { table(lab, Some(model_name(desk)), "nodes", &heads, &rows) }
+        </section>
+    }
+}
+
+/// What an objective allows.
+pub fn budget(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
+    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (budget, availability) = (&desk.budget, desk.said().availability);
+    let burn = budget.burn(availability);
+    let label = |name: &'static str| Label { name, explain: w.budget_explain };
+    let used = format!("--fill:{}%", ha_lab_view::whole((burn * 100.0).min(100.0)));
+    let tile = |name: &'static str, value: String, test: &'static str| tile(lab, name, value, test);
+    html! {
+        <section data-testid="n-budget"
+            class={class_list(&[("n-card", true), ("wide", desk.board().is_none() && !desk.shown.architecture.has_nodes())])}>
+            <h2>{ terms(lab, w.budget) }</h2>
+            <p class="fine">{ w.budget_explain }</p>
+            <div class="n-pair">
+                { fields::row(lab, desk, Field::Objective, label(w.objective), false, link) }
+                { fields::row(lab, desk, Field::Window, label(w.window), false, link) }
+            </div>
+            if [Field::Objective, Field::Window].into_iter().any(|field| desk.entry(field).wrong.is_some()) {
+                <p class="wrong n-stays">{ w.last_good }</p>
+            }
+            <dl class="n-tiles four">
+                { tile(w.allowed, say::time(lang, budget.allowed_s()), "n-allowed") }
+                { tile(w.expected, say::time(lang, budget.expected_s(availability)), "n-expected") }
+                { tile(w.burn, format!("{} ×", say::digits(burn, 3)), "n-burn") }
+                { tile(w.failovers_in_budget, say::digits(budget.allowed_s() / desk.said().outage_s(), 3), "n-fit") }
+            </dl>
+            <div class={if burn > 1.0 { "n-burn over" } else { "n-burn" }} style={used} aria-hidden="true"><i></i></div>
+            <p class="fine"><b>{ if burn > 1.0 { w.missed } else { w.kept } }</b></p>
+        </section>
+    }
+}
+
+/// The article's formula beside the truth.
+pub fn article(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
+    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let row: &Row = &desk.article;
+    let (wrong, real) = curves::article(row);
+    let frame = Frame::of(lab);
+    let unit = desk.entry(Field::ArticleStandby).unit;
+    let hours = unit.seconds() / 3_600.0;
+    let points = |curve: &[curves::Point]| curve.iter().map(|(at, share)| (at / hours, share.down)).collect::<Vec<_>>();
+    let (wrong_points, real_points) = (points(&wrong), points(&real));
+    let x = Scale::around(Kind::Log, real_points.iter().map(|point| point.0), frame.across());
+    let y = Scale::around(Kind::Log, wrong_points.iter().chain(&real_points).map(|point| point.1), frame.down());
+    let here = row.mtbf_slave_hours / hours;
+    let said = curves::article_share(row);
+    let label = |name: &'static str| Label { name, explain: w.article_reads };
+    let fact = |name: &'static str, note: &'static str, share: Share, class: &'static str, test: &'static str| {
+        html! {
+            <div class={class}>
+                <dt>{ name }if !note.is_empty() { <small>{ note }</small> }</dt><dd data-testid={test}>{ percent(lab, share) }</dd>
+            </div>
+        }
+    };
+    let measure = format!("{}{}", w.article_standby, say::bracketed(lang, say::unit(lang, unit)));
+    let heads = [measure.clone().into(), share_head(lab, w.article_says), share_head(lab, w.article_real)];
+    let rows: Vec<_> = wrong
+        .iter()
+        .zip(&real)
+        .map(|((at, wrong), (_, real))| {
+            vec![
+                Cell::new(say::digits(at / hours, 6), &(at / hours)),
+                availability(lab, *wrong),
+                availability(lab, *real),
+            ]
+        })
+        .collect();
+    let lines = Lines {
+        title: w.article.into(),
+        x_name: measure,
+        curves: vec![
+            Curve { points: wrong_points, class: "c2", name: w.article_says.into(), dots: false },
+            Curve { points: real_points, class: "c0", name: w.article_real.into(), dots: false },
+        ],
+        marks: vec![(here, said.down), (here, row.pair().down)],
+        x_label: &say::tick_number,
+        y_label: &|down| say::axis_percent(lang, down),
+        frame,
+        x,
+        y,
+    };
+    html! {
+        <section class="n-card n-article" data-testid="n-article">
+            <h2>{ w.article }</h2>
+            <p class="fine">{ w.article_explain }</p>
+            <div class="n-beside">
+                <div>
+                    { fields::row(lab, desk, Field::ArticleStandby, label(w.article_standby), true, link) }
+                    { fields::row(lab, desk, Field::ArticleMaster, label(w.article_master), true, link) }
+                    { fields::row(lab, desk, Field::ArticleRepair, label(w.article_repair), true, link) }
+                    <dl class="n-facts">
+                        { fact(w.article_says, "", said, "bad", "n-article-says") }
+                        { fact(w.article_alone, "", row.master_alone(), "", "n-article-alone") }
+                        { fact(w.article_real, w.article_real_note, row.pair(), "good", "n-article-real") }
+                    </dl>
+                    <p class="n-verdict" data-testid="n-verdict">{ say::verdict(lang, said) }</p>
+                    <p class="fine">{ w.article_reads }</p>
+                </div>
+                <div>
+                    { lines.html() }
+                    { table(lab, Some(model_name(desk)), "article", &heads, &rows) }
+                </div>
+            </div>
+        </section>
+    }
+}

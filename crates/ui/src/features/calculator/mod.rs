@@ -1,0 +1,152 @@
+//! The calculator: the availability of an architecture, the evaluation of a real system, and the adviser.
+//!
+//! It replaces the whole page, and each of its tabs has an address.
+
+mod adviser;
+mod cards;
+mod diagram;
+mod editor;
+mod evaluate;
+mod fields;
+mod math;
+mod overrides;
+mod page;
+mod ranking;
+mod years;
+
+use crate::widgets::years::Years;
+use crate::widgets::years::YearsMsg;
+use ha_lab_view::evaluate::Form;
+use ha_lab_theory::explore::Architecture;
+use ha_lab_theory::explore::Basis;
+use ha_lab_theory::explore::Input;
+use ha_lab_view::desk::Desk;
+use ha_lab_view::desk::Field;
+use yew::Html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Event;
+use crate::core::Feature;
+use crate::core::Key;
+use crate::core::Link;
+use crate::core::Shortcut;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::CalculatorTab;
+use crate::core::Page;
+
+#[derive(Default)]
+pub struct CalculatorPage {
+    /// The inputs and results, once the page has been opened.
+    state: Option<State>,
+}
+
+struct State {
+    /// The architecture and its inputs. All tabs share some of them.
+    desk: Desk,
+    evaluation: Form,
+    adviser: adviser::Adviser,
+    years: Years,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    /// Chooses an architecture.
+    Choose(Architecture),
+    /// Chooses whether up times are entered as MTTF or as MTBF.
+    Basis(Basis),
+    /// The text of a field.
+    Type(Field, String),
+    /// The step of a field's slider.
+    Slide(Field, u32),
+    /// The index of a field's unit.
+    Unit(Field, usize),
+    /// Chooses the input that the chart varies.
+    Move(Input),
+    /// Switches to the block diagram.
+    Compose,
+    Board(editor::Do),
+    Evaluate(evaluate::Message),
+    Advise(adviser::Message),
+    Years(YearsMsg),
+}
+
+impl Feature for CalculatorPage {
+    type Msg = Msg;
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        let Some(state) = &mut self.state else { return Vec::new() };
+        let desk = &mut state.desk;
+        match msg {
+            Msg::Choose(architecture) => desk.choose(architecture),
+            Msg::Basis(basis) => desk.count_from(basis),
+            Msg::Type(field, text) => desk.type_in(field, text),
+            Msg::Slide(field, step) => desk.slide(field, step),
+            Msg::Unit(field, unit) => desk.measure(field, unit),
+            Msg::Move(input) => desk.moved = input,
+            Msg::Compose => editor::begin(desk, lab.lang),
+            Msg::Board(edit) => editor::update(desk, edit, lab.lang),
+            Msg::Evaluate(msg) => return evaluate::update(&mut state.evaluation, desk, msg, lab.lang),
+            Msg::Advise(msg) => return adviser::update(&mut state.adviser, desk, msg, link),
+            Msg::Years(msg) => {
+                years::update(&mut state.years, desk, msg, link);
+                return Vec::new();
+            }
+        }
+        if let Some(board) = desk.board() {
+            editor::keep(board);
+        }
+        state.recompute(lab.page);
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if matches!(event, Event::PageChanged) && lab.page != Page::Lab {
+            self.state.get_or_insert_with(State::new).recompute(lab.page);
+        }
+        match (event, self.state.as_mut().and_then(|state| state.desk.board_mut())) {
+            (Event::LanguageChanged, Some(board)) => board.speak(lab.lang),
+            (Event::Rendered, Some(board)) if lab.page != Page::Lab => diagram::bring(board),
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        let (Slot::Page, Page::Calculator(tab)) = (slot, lab.page) else { return None };
+        Some(page::view(self.state.as_ref()?, tab, lab, link, slots))
+    }
+
+    fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
+        let has_diagram = lab.page == Page::CALCULATOR && self.state.as_ref().is_some_and(|state| state.desk.board().is_some());
+        match key.name.as_str() {
+            "u" if has_diagram => Shortcut::Send(Msg::Board(editor::Do::Undo)),
+            "U" if has_diagram => Shortcut::Send(Msg::Board(editor::Do::Redo)),
+            _ => Shortcut::Unhandled,
+        }
+    }
+
+    fn is_frequent(msg: &Msg) -> bool {
+        matches!(msg, Msg::Years(YearsMsg::Worker(_)))
+    }
+}
+
+impl State {
+    fn new() -> Self {
+        Self { desk: Desk::new(), evaluation: Form::default(), adviser: adviser::Adviser::default(), years: Years::default() }
+    }
+
+    /// Updates the results of the open tab from the shared inputs.
+    fn recompute(&mut self, page: Page) {
+        match page {
+            Page::Calculator(CalculatorTab::Evaluate) => self.evaluation.settle(self.desk.budget),
+            Page::Calculator(CalculatorTab::Choose) => adviser::settle(&mut self.adviser, &self.desk),
+            Page::Calculator(CalculatorTab::Compute) | Page::Lab => {}
+        }
+    }
+}
+
+/// Returns the name of the current model, for the names of saved files.
+fn model_name(desk: &Desk) -> &'static str {
+    if desk.board().is_some() { "blocks" } else { desk.shown.architecture.name() }
+}

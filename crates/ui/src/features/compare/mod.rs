@@ -1,0 +1,162 @@
+//! "What if": choosing a second run, showing both side by side, and comparing their results.
+//!
+//! The core keeps the second run in step with the first: see [`Twin`].
+
+mod choose;
+mod panel;
+mod seeds;
+mod stages;
+
+use self::seeds::Worlds;
+use ha_lab_view::compare::Offer;
+use ha_lab_view::compare::offers;
+use ha_lab_view::fixed;
+use ha_lab_engine::compare::Parting;
+use ha_lab_engine::player::Session;
+use ha_lab_sim::SimTime;
+use yew::Html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Event;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Dialog;
+use crate::core::Mode;
+use crate::core::Twin;
+use crate::browser;
+use crate::browser::pool::Told;
+use crate::widgets::dialog;
+use crate::widgets::button::Button;
+
+/// Its style sheet.
+const STYLE: &str = include_str!("../../../../../assets/styles/compare.css");
+
+/// Real time in one frame for finding the first difference.
+const LOOK_MS: f64 = 3.0;
+
+/// How long before a difference one wants to be to see it come.
+const BEFORE_US: u64 = 500_000;
+
+#[derive(Default)]
+pub struct Compare {
+    /// The changes that the dialog offers.
+    offers: Vec<Offer>,
+    comparison: Option<Comparison>,
+}
+
+/// The results of comparing the two runs.
+struct Comparison {
+    /// The versions of the runs that the results are for.
+    version: Version,
+    divergence: Parting,
+    seeds: Worlds,
+    /// What distinguishes each run, in the page's language.
+    headings: [String; 2],
+}
+
+/// Changes whenever either run does: the seed, the branch, and the numbers of shared and of own actions.
+type Version = (u64, u32, usize, usize);
+
+fn version(lab: &Lab, twin: &Twin) -> Version {
+    (lab.player.seed(), lab.player.branch(), lab.player.actions().len(), twin.own_actions().len())
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    /// Seeks to just before the runs diverge.
+    ShowDivergence,
+    /// Runs both scenarios with many seeds.
+    StartSeeds,
+    StopSeeds,
+    Worker(Told),
+}
+
+impl Feature for Compare {
+    type Msg = Msg;
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        let (Some(comparison), Some(twin)) = (&mut self.comparison, &lab.twin) else { return Vec::new() };
+        match msg {
+            Msg::ShowDivergence => {
+                let Some(first) = comparison.divergence.first() else { return Vec::new() };
+                lab.pace.playing = false;
+                return vec![Effect::Seek(SimTime::from_us(first.at.us().saturating_sub(BEFORE_US)))];
+            }
+            Msg::StartSeeds => {
+                // Two moving stages would use as much of the processor as the workers.
+                lab.pace.playing = false;
+                comparison.seeds.start([&lab.player, &twin.lab.player], link);
+            }
+            Msg::StopSeeds => comparison.seeds.stop(),
+            Msg::Worker(told) => comparison.seeds.hear(told),
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match (event, &mut self.comparison, &lab.twin) {
+            (Event::DialogChanged, ..) if lab.dialog == Some(Dialog::WhatIf) => {
+                self.offers = offers(lab.player.scenario(), lab.lang);
+            }
+            (Event::TwinChanged, _, twin) => self.comparison = twin.as_ref().map(|twin| Comparison::new(lab, twin)),
+            (Event::LanguageChanged, Some(comparison), Some(twin)) => comparison.headings = stages::headings([lab, &twin.lab]),
+            (Event::Frame { .. }, Some(comparison), Some(twin)) => lab.dirty |= comparison.advance(lab, twin),
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        let t = lab.lang.compare();
+        let compared = self.comparison.as_ref().zip(lab.twin.as_ref().map(|twin| &twin.lab));
+        match (slot, compared) {
+            // A presentation can't synchronize a comparison that isn't part of its lesson.
+            (Slot::Toolbar, _) if lab.env.mode != Mode::Presenter => {
+                let button = Button { test: "what-if".into(), text: t.open, ..Button::default() };
+                Some(button.html(&link.effects, Effect::Open(Dialog::WhatIf)))
+            }
+            (Slot::Dialog(Dialog::WhatIf), _) => {
+                let (body, foot) = (choose::body(&self.offers, &link.effects), choose::foot(lab, &link.effects));
+                let content = dialog::Content { title: t.title, explain: t.explain, body, foot, ..Default::default() };
+                Some(content.html(lab, &link.effects, slots))
+            }
+            (Slot::Main, Some((comparison, twin))) => Some(stages::view(comparison, lab, twin, &link.effects, slots)),
+            (Slot::Panel, Some((comparison, twin))) => Some(panel::view(comparison, lab, twin, link)),
+            (Slot::TimelineMarks(scale), Some((comparison, _))) => {
+                let share = scale.share(comparison.divergence.first()?.at);
+                Some(stages::mark(lab, format!("left:{}%", fixed(share * 100.0, 3))))
+            }
+            _ => None,
+        }
+    }
+
+    fn is_frequent(msg: &Msg) -> bool {
+        matches!(msg, Msg::Worker(_))
+    }
+}
+
+impl Comparison {
+    fn new(lab: &Lab, twin: &Twin) -> Self {
+        let second = Session { seed: lab.player.seed(), ..twin.lab.player.session() };
+        Self {
+            version: version(lab, twin),
+            divergence: Parting::new([lab.player.session(), second]),
+            seeds: Worlds::default(),
+            headings: stages::headings([lab, &twin.lab]),
+        }
+    }
+
+    /// Searches a little further for the first difference, and returns whether the result has changed.
+    fn advance(&mut self, lab: &Lab, twin: &Twin) -> bool {
+        let first_at = |comparison: &Self| comparison.divergence.first().map(|first| first.at);
+        let before = first_at(self);
+        if self.version != version(lab, twin) {
+            *self = Self::new(lab, twin);
+        }
+        let deadline_ms = browser::now_ms() + LOOK_MS;
+        self.divergence.look(lab.player.explored().min(twin.lab.player.explored()), || browser::now_ms() > deadline_ms);
+        first_at(self) != before
+    }
+}

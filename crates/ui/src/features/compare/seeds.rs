@@ -1,0 +1,157 @@
+//! The same comparison in a hundred worlds: played by the workers, shown as small heaps on one scale.
+
+use ha_lab_engine::compare::Amount;
+use ha_lab_engine::compare::Measure;
+use ha_lab_engine::player::Player;
+use ha_lab_study::worlds::RUNS;
+use ha_lab_study::worlds::Range;
+use ha_lab_study::worlds::Side;
+use ha_lab_study::worlds::World;
+use ha_lab_study::Sum;
+use ha_lab_study::Task;
+use ha_lab_text::compare as say;
+use ha_lab_view::compare::heap;
+use ha_lab_view::fixed;
+use yew::Html;
+use yew::html;
+use super::Msg;
+use crate::core::Lab;
+use crate::core::Link;
+use crate::browser::pool::Pool;
+use crate::browser::pool::Trouble;
+use crate::browser::pool::Turn;
+use crate::browser::pool::Told;
+use crate::widgets::progress;
+use crate::widgets::button::on;
+use crate::widgets::terms::terms;
+
+/// Columns of a heap.
+const STEPS: usize = 24;
+/// How long a run goes on after the last thing that was done in it, in simulated time.
+const AFTER_US: u64 = 30_000_000;
+
+/// What is played in many worlds, and what came of it.
+#[derive(Default)]
+pub struct Worlds {
+    crew: Option<Pool>,
+    done: Vec<World>,
+    trouble: Option<Trouble>,
+}
+
+impl Worlds {
+    /// Plays both from the first seed on.
+    pub fn start(&mut self, players: [&Player; 2], link: &Link<Msg>) {
+        let sides = players.map(|player| {
+            // What was done by hand is a part of the schedule, if it can be done there.
+            player.carry_over(player.scenario().clone()).player.as_scenario()
+        });
+        let ends = sides.iter().map(|side| {
+            let last = side.faults.scheduled.iter().map(|scheduled| scheduled.span_us().1).max();
+            side.until_us.max(last.map_or(0, |last| last + AFTER_US))
+        });
+        let until_us = ends.max().unwrap_or_default();
+        let sides = sides.map(|side| side.to_json());
+        let told = link.reform(|told| Msg::Worker(told));
+        self.done.clear();
+        match Pool::start(Task::Worlds { sides, seed: 1, runs: RUNS, until_us }, &told) {
+            Ok(crew) => (self.crew, self.trouble) = (Some(crew), None),
+            Err(trouble) => self.trouble = Some(trouble),
+        }
+    }
+
+    /// Lets the workers go, and keeps what there is.
+    pub fn stop(&mut self) {
+        self.crew = None;
+    }
+
+    /// Hears a worker.
+    pub fn hear(&mut self, told: Told) {
+        let Some(crew) = &mut self.crew else { return };
+        let turn = crew.hear(told);
+        if let Sum::Worlds(worlds) = crew.course().sum() {
+            self.done.clone_from(worlds);
+        }
+        match turn {
+            Turn::Nothing | Turn::Further => {}
+            Turn::Over => self.crew = None,
+            Turn::Stuck(trouble) => (self.crew, self.trouble) = (None, Some(trouble)),
+        }
+    }
+}
+
+/// A figure of one side in one world; none if there was nothing to measure.
+type Of = fn(&Side) -> Option<u64>;
+
+/// What is shown of the worlds.
+const SHOWN: [(Measure, Of); 7] = [
+    (Measure::LongestOutage, |side| Some(side.longest_outage_us)),
+    (Measure::LostWrites, |side| Some(side.lost)),
+    (Measure::Unserved, |side| Some(side.unserved)),
+    (Measure::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
+    (Measure::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
+    (Measure::ReadMedian, |side| side.read_response_us.map(|[median, _]| median)),
+    (Measure::ReadSlowest, |side| side.read_response_us.map(|[_, slowest]| slowest)),
+];
+
+/// The way to them, how far they are, and what they came to.
+pub fn view(lab: &Lab, worlds: &Worlds, link: &Link<Msg>) -> Html {
+    let t = lab.lang.compare();
+    let done = worlds.done.len() as u64;
+    html! {
+        <section class="w-worlds" data-testid="worlds">
+            <h2 title={t.worlds_explain}>{ t.worlds }</h2>
+            if worlds.crew.is_some() {
+                <div class="w-progress">
+                    { progress::bar(done, RUNS, say::played(lab.lang, done, RUNS)) }
+                    <button type="button" data-testid="worlds-stop" onclick={on(link, Msg::StopSeeds)}>{ t.stop }</button>
+                </div>
+            } else if done < RUNS {
+                <p class="fine">{ terms(lab, t.worlds_explain) }</p>
+                <button type="button" data-testid="worlds-start"
+                    onclick={on(link, Msg::StartSeeds)}>{ t.play_worlds }</button>
+            }
+            if let Some(trouble) = &worlds.trouble { { progress::error(lab, trouble) } }
+            if done > 0 { { for SHOWN.iter().filter_map(|(measure, of)| spread(lab, &worlds.done, *measure, *of)) } }
+        </section>
+    }
+}
+
+/// One figure over all worlds; none where it never moves from 0.
+fn spread(lab: &Lab, worlds: &[World], measure: Measure, of: Of) -> Option<Html> {
+    let samples =
+        [0, 1].map(|side: usize| -> Vec<u64> { worlds.iter().filter_map(|one| of(&one.sides[side])).collect() });
+    let heap = heap([&samples[0], &samples[1]], STEPS).filter(|heap| heap.range.1 > 0)?;
+    let is_time = !matches!(measure, Measure::LostWrites | Measure::Unserved);
+    let said = |value: u64| say::amount(lab.lang, if is_time { Amount::Time(value) } else { Amount::Count(value) });
+    let pairs = || worlds.iter().filter_map(|world| Some((of(&world.sides[0])?, of(&world.sides[1])?)));
+    let (better, worse) = (pairs().filter(|(a, b)| b < a).count(), pairs().filter(|(a, b)| b > a).count());
+    let row = |side: usize| {
+        let range = Range::of(samples[side].iter().copied());
+        html! {
+            <div class="w-heap" key={side}>
+                <span class="w-number" aria-hidden="true">{ side + 1 }</span>
+                <div class="w-bars" aria-hidden="true">
+                    { for heap.counts[side].iter().map(|count| {
+                        let share = f64::from(*count) / f64::from(heap.most);
+                        html! { <i style={format!("height:{}%", fixed(share * 100.0, 1))}></i> }
+                    }) }
+                </div>
+                <span class="sr">{ say::run(lab.lang, side) }</span>
+                if let Some(range) = range {
+                    <b title={say::tenths(lab.lang, &said(range.tenth), &said(range.ninth))}>{ said(range.median) }</b>
+                }
+            </div>
+        }
+    };
+    Some(html! {
+        <div class="w-spread" key={say::measure(lab.lang, measure)} data-testid={format!("spread-{measure:?}")}>
+            <h3>
+                <span>{ terms(lab, say::measure(lab.lang, measure)) }</span>
+                <span class="w-verdict">{ say::in_worlds(lab.lang, better, worse, pairs().count()) }</span>
+            </h3>
+            { row(0) }
+            { row(1) }
+            <p class="w-ends"><span>{ said(heap.range.0) }</span><span>{ said(heap.range.1) }</span></p>
+        </div>
+    })
+}

@@ -1,0 +1,216 @@
+//! What is said between the lab and the page around it, in messages of version 1.
+//!
+//! Each message is an object with `"ha-lab": 1`. Those from outside have `do`, those from here `event`. Whoever is not the page
+//! around, or has another origin than the address said, is not heard and is told nothing.
+
+use super::Embed;
+use ha_lab_view::Plan;
+use ha_lab_view::Way;
+use ha_lab_engine::scenario::Action;
+use ha_lab_engine::scenario::Target;
+use ha_lab_engine::scenario::read_back;
+use ha_lab_engine::scenario::to_value;
+use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_text::{self as i18n};
+use ha_lab_text::Lang;
+use serde_json::Value;
+use serde_json::json;
+use wasm_bindgen::JsValue;
+use web_sys::MessageEvent;
+use web_sys::js_sys::JSON;
+use crate::core::Lab;
+use crate::core::EMBED_BAR_HEIGHT;
+use crate::core::request;
+use crate::browser;
+
+/// The version that is spoken.
+const VERSION: u64 = 1;
+/// Nothing that can be asked for is longer, in letters.
+const LONGEST: usize = 20_000;
+/// Most commands that wait.
+const WAITING: usize = 100;
+/// The smallest scale at which the text on the stage is legible.
+const MIN_SCALE: f64 = 0.8;
+
+/// The page around.
+pub struct Host {
+    origin: String,
+    is_greeted: bool,
+    failovers: usize,
+    /// How many outages there were, and whether the last one is over.
+    outages: (usize, bool),
+    /// Thousandths of a percent.
+    availability: Option<u64>,
+    height: f64,
+    /// Commands for the moment to which the lab is on its way, and all that came after them.
+    waiting: Vec<Value>,
+}
+
+impl Host {
+    pub fn new(origin: String) -> Self {
+        Self {
+            origin,
+            is_greeted: false,
+            failovers: 0,
+            outages: (0, true),
+            availability: None,
+            height: 0.0,
+            waiting: Vec::new(),
+        }
+    }
+
+    /// Says something.
+    fn say(&self, event: &str, mut what: Value) {
+        what["ha-lab"] = VERSION.into();
+        what["event"] = event.into();
+        let parent = browser::window().parent().ok().flatten();
+        let message = JSON::parse(&what.to_string()).unwrap_or_default();
+        // A page without an origin cannot be named.
+        let origin = if self.origin == "null" { "*" } else { &self.origin };
+        if let Some(parent) = parent {
+            let _ = parent.post_message(&message, origin);
+        }
+    }
+
+    /// Tells what is new. What was seen before the playhead went back is told again when it happens again.
+    pub fn tell(&mut self, lab: &Lab, is_over: bool) {
+        let (now, ledger) = (lab.player.now(), lab.player.ledger());
+        let height = preferred_height(lab);
+        if (height - self.height).abs() > 0.5 {
+            self.height = height;
+            self.say("size", json!({ "height": height }));
+        }
+        if !std::mem::replace(&mut self.is_greeted, true) {
+            self.say("ready", json!({ "at_s": seconds(now) }));
+        }
+        for failover in ledger.failovers().iter().skip(self.failovers) {
+            let layout = &lab.player.world().config().layout;
+            let to = to_value(&Target::of(layout, failover.to));
+            let name = short_name(layout.part(failover.to));
+            let at_s = seconds(failover.at);
+            self.say("failover", json!({ "at_s": at_s, "to": to, "name": name, "planned": failover.planned }));
+        }
+        self.failovers = ledger.failovers().len();
+        let incidents = ledger.incidents();
+        let last = (incidents.len(), incidents.last().is_none_or(|last| !last.open()));
+        if let Some(incident) = incidents.last().filter(|_| last.0 >= self.outages.0 && last != self.outages) {
+            let lasted_s = incident.outage_us(now) as f64 / 1e6;
+            self.say("outage", json!({ "at_s": seconds(incident.started), "over": last.1, "lasted_s": lasted_s }));
+        }
+        self.outages = last;
+        let share = ledger.figures(now).availability.time;
+        let share =
+            share.map(|share| u128::from(share.good) * 100_000 / u128::from(share.all.max(1))).map(|it| it as u64);
+        if share != self.availability {
+            self.availability = share;
+            self.say("availability", json!({ "at_s": seconds(now), "percent": share.map(|share| share as f64 / 1e3) }));
+        }
+        if is_over {
+            self.say("end", json!({ "at_s": seconds(now) }));
+        }
+    }
+}
+
+fn seconds(at: SimTime) -> f64 {
+    at.us() as f64 / 1e6
+}
+
+/// Returns the height at which a frame of the current width is legible.
+fn preferred_height(lab: &Lab) -> f64 {
+    let (config, width) = (lab.player.world().config(), lab.plan.width * lab.scale);
+    let plan = Plan::new(&config.layout, Way::from(&config.router), width / MIN_SCALE, 0.0);
+    (plan.height * MIN_SCALE + EMBED_BAR_HEIGHT).ceil()
+}
+
+/// Handles a message, if it comes from the embedding page.
+pub fn receive(embed: &mut Embed, lab: &mut Lab, event: &MessageEvent) {
+    let parent = browser::window().parent().ok().flatten().map(JsValue::from);
+    let is_parent = parent.is_some() && event.source().map(JsValue::from) == parent;
+    if !is_parent || embed.host.as_ref().is_none_or(|host| event.origin() != host.origin) {
+        return;
+    }
+    let text = JSON::stringify(&event.data()).ok().and_then(|text| text.as_string()).unwrap_or_default();
+    let command: Value = if text.len() > LONGEST { Value::Null } else { serde_json::from_str(&text).unwrap_or_default() };
+    if command["ha-lab"] == VERSION {
+        submit(embed, lab, command);
+    }
+}
+
+/// Runs the commands that were waiting for a seek to end.
+pub fn run_waiting(embed: &mut Embed, lab: &mut Lab) {
+    if !lab.is_seeking() {
+        for command in embed.host.as_mut().map(|host| std::mem::take(&mut host.waiting)).unwrap_or_default() {
+            submit(embed, lab, command);
+        }
+    }
+}
+
+/// Runs a command, or queues it: a kill that follows a seek must happen at the seek's target. A refusal is sent with its reason.
+fn submit(embed: &mut Embed, lab: &mut Lab, command: Value) {
+    let Some(host) = &mut embed.host else { return };
+    let waits = match command["do"].as_str() {
+        Some("load" | "look") => false,
+        Some("kill" | "restart") if lab.is_seeking() => true,
+        _ => !host.waiting.is_empty(),
+    };
+    if waits && host.waiting.len() < WAITING {
+        return host.waiting.push(command);
+    }
+    let result = if waits { Err(format!("{WAITING} commands are waiting already")) } else { obey(embed, lab, &command) };
+    if let (Err(why), Some(host)) = (result, &embed.host) {
+        host.say("refused", json!({ "do": command["do"], "why": why }));
+    }
+    lab.dirty = true;
+}
+
+fn obey(embed: &mut Embed, lab: &mut Lab, said: &Value) -> Result<(), String> {
+    let field = |name: &str| match &said[name] {
+        Value::Null => None,
+        Value::String(text) => Some(text.clone()),
+        // 1.125 is not to be taken for thousands.
+        Value::Number(number) if number.is_f64() => number.as_f64().map(|number| format!("{number:.6}")),
+        other => Some(other.to_string()),
+    };
+    // Whoever is not named is the master.
+    let on = || match &said["on"] {
+        Value::Null => Ok(Target::Master),
+        on => read_back(&on.to_string()).map_err(|_| format!("there is no machine {on}")),
+    };
+    match said["do"].as_str().unwrap_or_default() {
+        "play" => lab.pace.playing = true,
+        "pause" => lab.pace.playing = false,
+        "seek" => {
+            let at_s = said["at_s"].as_f64().filter(|at_s| (0.0..=1e9).contains(at_s)).ok_or("at_s is no time")?;
+            lab.seek_far(SimTime::from_us((at_s * 1e6) as u64));
+        }
+        "kill" => act(lab, Action::MachineCrash { on: on()? })?,
+        "restart" => act(lab, Action::Restart { on: on()? })?,
+        "load" => {
+            if let Some((name, why)) = request::invalid_fields(lab.lang, field).next() {
+                return Err(format!("{name}: {why}"));
+            }
+            let moment = request::from_fields(field).map_err(|why| i18n::no_moment(lab.lang, &why))?;
+            if let Some(host) = &mut embed.host {
+                host.waiting.clear();
+            }
+            embed.load(lab, moment);
+        }
+        "look" => {
+            if let Some(theme) = said["theme"].as_str() {
+                lab.env.dark = theme == "dark";
+            }
+            if let Some(lang) = said["lang"].as_str() {
+                lab.lang = Lang::from_tag(lang);
+            }
+        }
+        other => return Err(format!("nothing is called '{other}'")),
+    }
+    Ok(())
+}
+
+fn act(lab: &mut Lab, action: Action) -> Result<(), String> {
+    lab.player.can(&action).map_err(|why| i18n::unable(lab.lang, &why))?;
+    lab.act(action);
+    Ok(())
+}

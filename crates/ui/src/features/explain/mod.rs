@@ -1,0 +1,130 @@
+//! "What is going on?": the current state of the run in a few sentences.
+//!
+//! During playback, the sentences change at most twice a second. Looking ahead is spread over several frames.
+
+use ha_lab_engine::explain::Explanation;
+use ha_lab_engine::explain::Outlook;
+use ha_lab_engine::player::Player;
+use ha_lab_text::explain::explanation;
+use ha_lab_text::Lang;
+use ha_lab_text::Names;
+use ha_lab_text::unbroken;
+use ha_lab_view::corner::corners;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Event;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::browser;
+use crate::browser::Storage;
+use crate::widgets::button::on;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::Styles;
+use crate::widgets::terms::terms;
+use crate::core::CAPTION_MIN_HEIGHT;
+
+/// What only this needs of the style sheet.
+const STYLES: &str = include_str!("../../../../../assets/styles/explain.css");
+/// Under this name the browser remembers whether it is folded.
+const KEPT: &str = "explain";
+/// Real time between two tellings while it plays.
+const TELL_MS: f64 = 500.0;
+/// Time of one frame that goes into looking ahead.
+const SLICE_MS: f64 = 3.0;
+
+/// What the page knows of the moment that it explains.
+#[derive(Default)]
+pub struct Explainer {
+    outlook: Option<Outlook>,
+    /// The sentences, and when and for what they were made.
+    sentences: Vec<String>,
+    told_at: f64,
+    told: Option<(u64, u64, Lang, bool)>,
+    /// The user's choice to expand or collapse it.
+    expanded: Option<bool>,
+}
+
+#[derive(Clone, Copy)]
+pub enum Msg {
+    Toggle,
+}
+
+impl Feature for Explainer {
+    type Msg = Msg;
+
+    fn start(&mut self, _: &Lab, _: &Link<Msg>) {
+        self.expanded = Storage::Local.get(KEPT).map(|stored| stored == "1");
+    }
+
+    fn update(&mut self, Msg::Toggle: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        let expanded = !self.is_open(lab);
+        self.expanded = Some(expanded);
+        vec![Effect::Store(KEPT, u8::from(expanded).to_string())]
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if let Event::Tick { at_ms, is_moving } = *event
+            && !lab.is_stage_only()
+            && !lab.is_seeking()
+            && self.is_open(lab)
+        {
+            lab.dirty |= self.tell(at_ms, &lab.player, &lab.names, lab.lang, is_moving);
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
+        (slot == Slot::Explanation).then(|| card(self, lab, link))
+    }
+}
+
+impl Explainer {
+    /// Whether the explanation is expanded. Unless the user has chosen, it is expanded where it fits.
+    fn is_open(&self, lab: &Lab) -> bool {
+        self.expanded.unwrap_or_else(|| lab.env.narrow || corners(&lab.plan).1.h >= CAPTION_MIN_HEIGHT)
+    }
+
+    /// Finds new words if it is time; tells whether there are any. While it plays, it looks ahead anew only when it is to tell.
+    fn tell(&mut self, at: f64, player: &Player, names: &Names, lang: Lang, plays: bool) -> bool {
+        let start = browser::now_ms();
+        let is_due = !plays || at - self.told_at >= TELL_MS;
+        let known = self.outlook.take().filter(|outlook| outlook.holds_for(player));
+        if known.is_none() && !is_due {
+            return false;
+        }
+        let outlook = self.outlook.insert(known.unwrap_or_else(|| Outlook::begin(player)));
+        let is_complete = outlook.look(|| browser::now_ms() - start > SLICE_MS);
+        let key = (player.now().us(), player.world().events(), lang, is_complete);
+        if !is_due || self.told == Some(key) {
+            return false;
+        }
+        let sentences = explanation(lang, &Explanation::with(player, outlook), is_complete, names);
+        (self.told, self.told_at) = (Some(key), at);
+        std::mem::replace(&mut self.sentences, sentences) != self.sentences
+    }
+}
+
+/// The sentences, in the free corner of the stage; at its lower edge on a phone.
+fn card(state: &Explainer, lab: &Lab, link: &Link<Msg>) -> Html {
+    let t = lab.lang.explain();
+    let is_open = state.is_open(lab);
+    let fold = if is_open { Icon::Down } else { Icon::Right };
+    html! {
+        <section class={if is_open { "moment" } else { "moment folded" }} aria-label={t.heading} data-testid="explain">
+            <Styles css={STYLES} />
+            <button type="button" class="quiet" data-testid="explain-fold" aria-expanded={is_open.to_string()}
+                onclick={on(link, Msg::Toggle)}>
+                { fold.sized(12) }{ t.heading }
+            </button>
+            if is_open {
+                <ul>{ for state.sentences.iter().map(|sentence| html! {
+                    <li>{ terms(lab, &unbroken(sentence)) }</li>
+                }) }</ul>
+            }
+        </section>
+    }
+}

@@ -1,0 +1,172 @@
+//! The dialog that offers every fault and repair.
+
+use litemap::LiteMap;
+use crate::core::Event;
+use ha_lab_sim::MachineId;
+use ha_lab_view::acts::{self};
+use ha_lab_view::acts::Act;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Dialog;
+use crate::widgets::dialog;
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use crate::widgets::text::colon;
+use crate::widgets::form::selected_index;
+
+#[derive(Default)]
+pub struct Faults {
+    /// The other end for network faults, if the user has chosen one.
+    other: Option<MachineId>,
+    /// The index of the chosen amount, by the fault's name.
+    amounts: LiteMap<&'static str, usize>,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    /// Shows the faults of this machine.
+    Target(MachineId),
+    /// Sets the other end for network faults.
+    Other(MachineId),
+    /// Chooses an amount, by the fault's name and the amount's index.
+    Amount(&'static str, usize),
+}
+
+impl Feature for Faults {
+    type Msg = Msg;
+
+    fn update(&mut self, msg: Msg, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match msg {
+            Msg::Target(machine) => return vec![Effect::Open(Dialog::Faults(machine))],
+            Msg::Other(machine) => self.other = Some(machine),
+            Msg::Amount(name, index) => _ = self.amounts.insert(name, index),
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match (event, lab.dialog) {
+            (Event::RunReplaced, _) => self.other = None,
+            // A link needs two different ends.
+            (Event::DialogChanged, Some(Dialog::Faults(machine))) if machine == self.other(lab) => {
+                self.other = lab.player.world().config().layout.data.iter().copied().find(|other| *other != machine);
+            }
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        let t = lab.lang.texts();
+        match slot {
+            Slot::Toolbar => {
+                let button = Button { test: "faults-open".into(), icon: Some(Icon::Bolt), text: t.actions_more, ..Button::default() };
+                Some(button.html(&link.effects, Effect::Open(Dialog::Faults(lab.selected))))
+            }
+            Slot::Dialog(Dialog::Faults(machine)) => {
+                let (title, body) = (t.actions_more.trim_end_matches('…'), view(self, lab, machine, link));
+                Some(dialog::Content { title, explain: t.actions_explain, body, ..Default::default() }.html(lab, &link.effects, slots))
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Faults {
+    /// Returns the other end for network faults. The default is the second node, or the clients if there is only one.
+    fn other(&self, lab: &Lab) -> MachineId {
+        let layout = &lab.player.world().config().layout;
+        self.other.or(layout.data.get(1).copied()).unwrap_or(layout.clients[0])
+    }
+}
+
+fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html {
+    let t = lab.lang.texts();
+    let other = state.other(lab);
+    let config = lab.player.world().config().clone();
+    let layout = &config.layout;
+    let machines: Vec<_> = layout.parts().into_iter().map(|(id, _)| id).collect();
+    let pick = |label: &'static str,
+                here: MachineId,
+                choices: Vec<MachineId>,
+                msg: fn(MachineId) -> Msg,
+                test: &'static str| {
+        let link = link.clone();
+        let listed = choices.clone();
+        let place = choices.iter().position(|id| *id == here).unwrap_or(0);
+        let onchange = move |event: yew::Event| {
+            if let Some(id) = listed.get(selected_index(&event)) {
+                link.emit(msg(*id));
+            }
+        };
+        html! {
+            <label>{ label }
+                <select {onchange} data-testid={test} aria-label={(label.is_empty()).then_some(t.to)} data-index={place.to_string()}>
+                    { for choices.iter().map(|id| html! {
+                        <option selected={*id == here}>{ lab.names.heading(lab.lang, *id) }</option>
+                    }) }
+                </select>
+            </label>
+        }
+    };
+    let others: Vec<_> = machines.iter().copied().filter(|id| *id != machine).collect();
+    let name = lab.names.name(lab.lang, machine);
+    let list =
+        |acts: Vec<Act>| html! { <div class="acts-list">{ for acts.iter().map(|act| act_row(state, lab, act, link)) }</div> };
+    html! {
+        <div class="body">
+            <h3 class="section">{ pick(t.act_on, machine, machines, Msg::Target, "act-on") }</h3>
+            { list(acts::on_machine(lab.player.world().config(), machine, lab.lang)) }
+            <h3 class="section">
+                { t.actions_network }{ colon(lab.lang) }{ name }{ " –" }
+                { pick("", other, others, Msg::Other, "act-other") }
+            </h3>
+            { list(acts::between(layout, machine, other, &lab.names, lab.lang)) }
+            <h3 class="section">{ t.actions_system }</h3>
+            { list(acts::on_system(layout, lab.player.scenario().network.zones.len(), &lab.names, lab.lang)) }
+        </div>
+    }
+}
+
+fn act_row(state: &Faults, lab: &Lab, act: &Act, link: &Link<Msg>) -> Html {
+    let t = lab.lang.texts();
+    let name = act.label.name;
+    let index = state.amounts.get(name).copied().unwrap_or(0).min(act.amounts.len().saturating_sub(1));
+    let action = act.amounts[index].1.clone();
+    let amount = (act.amounts.len() > 1).then(|| {
+        let link = link.clone();
+        let onchange = move |event: yew::Event| link.emit(Msg::Amount(name, selected_index(&event)));
+        html! {
+            <select {onchange} data-index={index.to_string()} aria-label={format!("{}: {name}", t.how_much)}>
+                { for act.amounts.iter().enumerate().map(|(place, (amount, _))| html! {
+                    <option selected={place == index}>{ amount.clone() }</option>
+                }) }
+            </select>
+        }
+    });
+    let why_not = lab.player.can(&action).err().map(|why| ha_lab_text::unable_among(lab.lang, &why, &lab.names));
+    let off = why_not.is_some();
+    let go = link.clone();
+    let onclick = move |_| {
+        go.effects.emit(Effect::CloseTopmost);
+        go.effects.emit(Effect::Act(action.clone()));
+    };
+    html! {
+        <div class="act" key={name}>
+            <b>{ name }</b>
+            <p>{ act.label.explain }</p>
+            <div class="do">
+                { amount }
+                <button type="button" disabled={off} title={why_not} aria-label={format!("{}: {name}", t.do_it)} {onclick}>
+                    { t.do_it }
+                </button>
+            </div>
+        </div>
+    }
+}

@@ -1,0 +1,129 @@
+//! The same crash in five systems, side by side. The runs are simulated when the dialog opens, one at a time.
+
+use super::Fetched;
+use super::Glossary;
+use ha_lab_engine::scenario::parse;
+use ha_lab_engine::scenario::preset;
+use ha_lab_text::guide::down_for;
+use ha_lab_text::guide::failed_of;
+use ha_lab_text::duration;
+use ha_lab_text::length;
+use ha_lab_view::fixed;
+use ha_lab_view::guide::Observed;
+use ha_lab_view::guide::Runs;
+use ha_lab_view::guide::Shown;
+use ha_lab_view::guide::observe;
+use yew::Html;
+use yew::html;
+use super::Msg;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Link;
+use crate::browser::texts;
+use crate::widgets::button::scenario_button;
+use crate::widgets::text::localized;
+use yew::Callback;
+
+const FILE: &str = "one-machine-dies.json";
+/// The pause between two runs, in which the page can respond.
+const PAUSE_MS: u32 = 20;
+
+/// The runs, and the results so far.
+#[derive(Default)]
+pub struct Designs {
+    runs: Option<Fetched<Runs>>,
+    seen: Vec<Observed>,
+}
+
+impl Designs {
+    /// Fetches the list of runs, unless it is already there.
+    pub fn fetch(&mut self, link: &Link<Msg>) {
+        if !matches!(self.runs, Some(Fetched::Here(_))) {
+            self.runs = Some(Fetched::Awaited);
+            let link = link.clone();
+            texts::load(FILE, move |text| link.emit(Msg::DesignsFetched(text)));
+        }
+    }
+
+    pub fn receive(&mut self, text: Option<String>, link: &Link<Msg>) {
+        let runs = text.and_then(|text| ha_lab_engine::scenario::read_back(&text).ok());
+        self.runs = Some(runs.map_or(Fetched::Missing, Fetched::Here));
+        schedule_next(link);
+    }
+
+    /// Simulates the next run, if one is left.
+    pub fn simulate_next(&mut self, link: &Link<Msg>) {
+        let Some(Fetched::Here(runs)) = &self.runs else { return };
+        if let Some(next) = runs.runs.get(self.seen.len()) {
+            let scenario = preset(&next.scenario).and_then(|preset| parse(preset.json).ok());
+            self.seen.push(scenario.map(|scenario| observe(&scenario)).unwrap_or_default());
+            schedule_next(link);
+        }
+    }
+}
+
+fn schedule_next(link: &Link<Msg>) {
+    let link = link.clone();
+    gloo_timers::callback::Timeout::new(PAUSE_MS, move || link.emit(Msg::SimulateNext)).forget();
+}
+
+/// What the dialog shows.
+pub fn body(state: &Glossary, lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let w = lab.lang.guide();
+    
+    let runs = match &state.designs.runs {
+        Some(Fetched::Here(runs)) => runs,
+        Some(Fetched::Missing) => return html! { <div class="body"><p role="alert">{ w.no_texts }</p></div> },
+        _ => return html! { <div class="body"><p role="status">{ w.loading }</p></div> },
+    };
+    let glossary = state.glossary.here();
+    let words =
+        runs.words.iter().filter_map(|id| glossary.and_then(|glossary| glossary.terms.get(glossary.place(id)?)));
+    html! {
+        <div class="body w-runs" tabindex="0" data-testid="runs">
+            <dl class="w-four">
+                { for words.map(|term| html! {
+                    <div><dt>{ localized(lab.lang, &term.name).to_owned() }</dt><dd>{ localized(lab.lang, &term.text).to_owned() }</dd></div>
+                }) }
+            </dl>
+            <ol>{ for runs.runs.iter().enumerate().map(|(place, one)| row(lab, one, state.designs.seen.get(place), effects)) }</ol>
+        </div>
+    }
+}
+
+/// A run: what was seen in it, and what it shows.
+fn row(lab: &Lab, one: &Shown, seen: Option<&Observed>, effects: &Callback<Effect>) -> Html {
+    let w = lab.lang.guide();
+    html! {
+        <li key={one.scenario.clone()} data-testid={format!("run-{}", one.scenario)}>
+            <div class="w-run">{ scenario_button(lab, &one.scenario, effects) }<p>{ localized(lab.lang, &one.shows).to_owned() }</p></div>
+            if let Some(seen) = seen {
+                <div class="w-seen">
+                    { strip(lab, seen) }
+                    <p>
+                        { w.interruption }{ " " }
+                        <b data-testid="downtime">
+                            { if seen.downtime_us == 0 { w.no_interruption.to_owned() } else { duration(lab.lang, seen.downtime_us) } }
+                        </b>
+                    </p>
+                    <p>{ w.failed }{ " " }<b>{ failed_of(lab.lang, seen.failed, seen.requests) }</b></p>
+                </div>
+            } else {
+                <p class="w-seen" role="status">{ w.playing }</p>
+            }
+        </li>
+    }
+}
+
+/// The time of the run from left to right, with its outages.
+fn strip(lab: &Lab, seen: &Observed) -> Html {
+    let share = |us: u64| fixed(100.0 * us as f64 / seen.until_us.max(1) as f64, 2);
+    let label = format!("{}, {}", length(lab.lang, seen.until_us), down_for(lab.lang, seen.downtime_us));
+    html! {
+        <div class="w-strip" role="img" aria-label={label}>
+            { for seen.down.iter().map(|(from, to)| html! {
+                <i style={format!("left:{}%;width:{}%", share(*from), share(to - from))}></i>
+            }) }
+        </div>
+    }
+}

@@ -1,0 +1,76 @@
+//! The alphabetical list of all terms, with a search.
+
+use super::Fetched;
+use std::cmp::Ordering;
+use ha_lab_view::guide::Glossary;
+use web_sys::js_sys::Array;
+use web_sys::js_sys::JsString;
+use web_sys::js_sys::Object;
+use yew::Html;
+use yew::InputEvent;
+use yew::html;
+use super::card::about;
+use super::Msg;
+use crate::core::Lab;
+use crate::core::Link;
+use crate::widgets::dialog;
+use crate::widgets::button::Button;
+use crate::widgets::button::scenario_button;
+use crate::widgets::text::localized;
+use crate::widgets::form::input_value;
+
+/// What the dialog shows.
+pub fn body(state: &super::Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
+    let w = lab.lang.guide();
+    
+    let glossary = match &state.glossary {
+        Fetched::Here(glossary) => glossary,
+        Fetched::Awaited => return html! { <div class="body"><p role="status">{ w.loading }</p></div> },
+        Fetched::Missing => {
+            let again = Button { test: "words-again".into(), text: w.again, ..Button::default() };
+            return html! {
+                <div class="body"><p role="alert">{ w.no_texts }{ " " }{ again.html(link, Msg::Retry) }</p></div>
+            };
+        }
+    };
+    let typing = link.clone();
+    let oninput = move |event: InputEvent| typing.emit(Msg::Search(input_value(&event)));
+    let found = in_order(lab, glossary, &state.query);
+    html! {
+        <>
+            <div class="w-seek">
+                <input type="text" id={dialog::SEARCH} data-testid="word-search" autocomplete="off" spellcheck="false"
+                    value={state.query.clone()} placeholder={w.find_word} aria-label={w.find_word} {oninput} />
+            </div>
+            <div class="body w-list" tabindex="0" data-testid="words">
+                if found.is_empty() { <p class="fine" role="status">{ w.no_word }</p> }
+                { for found.into_iter().map(|place| {
+                    let term = &glossary.terms[place];
+                    html! {
+                        <section key={place}>
+                            <h3>{ localized(lab.lang, &term.name).to_owned() }</h3>
+                            { about(lab, term) }
+                            { scenario_button(lab, &term.scenario, &link.effects) }
+                        </section>
+                    }
+                }) }
+            </div>
+        </>
+    }
+}
+
+/// By name; who searches gets the best ones first.
+fn in_order(lab: &Lab, glossary: &Glossary, query: &str) -> Vec<usize> {
+    let mut found = glossary.find(query);
+    if query.trim().is_empty() {
+        let name = |place: &usize| localized(lab.lang, &glossary.terms[*place].name);
+        found.sort_by(|a, b| compare(name(a), name(b), lab.lang.tag()));
+    }
+    found
+}
+
+/// As a dictionary of the language has them: Chinese by its sounds, which only the browser knows.
+fn compare(a: &str, b: &str, tag: &str) -> Ordering {
+    let locales = Array::of1(&tag.into());
+    JsString::from(a).locale_compare(b, &locales, &Object::new()).cmp(&0)
+}

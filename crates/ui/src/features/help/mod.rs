@@ -1,0 +1,85 @@
+//! The help dialog, with the keyboard shortcuts.
+
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Dialog;
+use crate::widgets::dialog;
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use yew::Callback;
+use yew::Html;
+use std::convert::Infallible;
+
+#[derive(Default)]
+pub struct Help;
+
+impl Feature for Help {
+    type Msg = Infallible;
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
+        (slot == Slot::Dialog(Dialog::Help)).then(|| {
+            let (title, body) = (lab.lang.texts().help_title, help(lab, &link.effects));
+            dialog::Content { class: "slim", title, body, ..Default::default() }.html(lab, &link.effects, slots)
+        })
+    }
+}
+
+/// What a key does, among the texts of a language.
+type What = fn(&ha_lab_text::Texts) -> &'static str;
+
+/// The keys and what they do, for the help.
+const KEYS: [(&str, What); 25] = [
+    ("␣", |t| t.key_play),
+    ("← →", |t| t.key_step),
+    ("⇧ ← →", |t| t.key_story),
+    (", .", |t| t.key_speed),
+    ("Home End", |t| t.key_ends),
+    ("u U", |t| t.key_undo),
+    ("r R", |t| t.key_restart_run),
+    ("1 … 9", |t| t.key_select),
+    ("k", |t| t.key_kill),
+    ("f", |t| t.key_freeze),
+    ("m", |t| t.key_menu),
+    ("c", |t| t.key_links),
+    ("n N", |t| t.key_tabs),
+    ("o", |t| t.key_scenarios),
+    ("s", |t| t.key_settings),
+    ("g", |t| t.slow_at_faults),
+    ("y", |t| t.link_open),
+    ("PageUp PageDown", |t| t.key_lesson),
+    ("a", |t| t.key_add),
+    ("v", |t| t.key_view),
+    ("d", |t| t.key_diagram),
+    ("l", |t| t.key_language),
+    ("t", |t| t.key_theme),
+    ("?", |t| t.key_help),
+    ("Esc", |t| t.key_close),
+];
+
+fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.texts();
+    let w = lab.lang.guide();
+    html! {
+        <div class="body" tabindex="0">
+            <p>{ t.help_what }</p>
+            <p>{ t.help_honest }</p>
+            <p>{ t.help_time }</p>
+            <p class="fine">{ t.mtbf_note }</p>
+            <p>{ Button { test: "words-open".into(), icon: Some(Icon::Book), text: w.words, title: w.words_explain, ..Button::default() }
+                .html(effects, Effect::Open(Dialog::Glossary)) }</p>
+            <h3 class="section">{ t.keys }</h3>
+            <dl class="help">
+                { for KEYS.iter().map(|(keys, what)| html! {
+                    <div><dt>{ what(t) }</dt><dd>{ for keys.split(' ').map(|key| html! {
+                        <><kbd>{ if key == "␣" { t.key_space } else { key } }</kbd>{ " " }</>
+                    }) }</dd></div>
+                }) }
+            </dl>
+        </div>
+    }
+}

@@ -1,0 +1,187 @@
+//! The inspector's facts and tables for a cluster's workers, ensemble members and balancers.
+
+use ha_lab_engine::scenario::Action;
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::cluster::registry::Registry;
+use ha_lab_systems::ha::cluster::Gateway;
+use ha_lab_systems::ha::cluster::Member;
+use ha_lab_systems::ha::cluster::Worker;
+use ha_lab_text::cluster as say;
+use ha_lab_text::node_name;
+use ha_lab_view::cluster::ShardView;
+use ha_lab_view::cluster::claim;
+use ha_lab_view::cluster::manager_waits;
+use ha_lab_view::cluster::routes;
+use ha_lab_view::cluster::workers;
+use ha_lab_view::{self as view};
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::widgets::button::Button;
+use crate::widgets::terms::terms;
+use crate::widgets::labels::shard_role;
+use yew::Callback;
+
+/// What the inspector says first of a worker, member or balancer of a cluster.
+pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
+    let t = lab.lang.texts();
+    let w = lab.lang.cluster_texts();
+    let world = lab.player.world();
+    let Some(process) = world.machine(machine).process() else { return Vec::new() };
+    let name = |machine| lab.names.name(lab.lang, machine);
+    let mut facts = Vec::new();
+    if let Some(member) = process.member().filter(|_| lab.names.manager.is_some()) {
+        facts.push((w.registry_revision, member.registry().revision().to_string()));
+    }
+    let registrar = process.holder().map(Worker::registrar).or(process.gateway().map(Gateway::registrar));
+    let Some(registrar) = registrar else { return facts };
+    facts.push((w.registry_revision, registrar.map().revision().to_string()));
+    facts.push((w.talks_to, name(registrar.member())));
+    if let Some(gateway) = process.gateway() {
+        facts.push((w.open_requests, gateway.open_requests().to_string()));
+    }
+    if process.holder().is_some() {
+        let claim = registrar.claim();
+        facts.push((w.claim_number, claim.map_or_else(|| t.none.to_owned(), |(lease, _)| lease.to_string())));
+        if let Some((left, _)) = self::claim(world, world.machine(machine)) {
+            facts.push((w.claim_left, say::time_left(lab.lang, left)));
+        }
+        let index = world.config().layout.data_index(machine).unwrap_or_default() as u8;
+        if let Some(sequence) = registrar.map().worker(index).and_then(|known| known.sequence) {
+            facts.push((w.sequence_node, node_name(sequence)));
+        }
+        if let Some(contender) = process.holder().and_then(Worker::contender) {
+            let waits = contender.waits_for().map(|path| path.to_string());
+            let leads = contender.leads().then(|| w.coordinates.to_owned());
+            facts.push((w.coordinator, leads.or(waits).unwrap_or_else(|| t.none.to_owned())));
+        }
+        if let Some(left) = manager_waits(world, index) {
+            facts.push((w.manager_waits, say::time_left(lab.lang, left)));
+        }
+    }
+    facts
+}
+
+/// What else the inspector says of them.
+pub fn tables(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html {
+    let Some(process) = lab.player.world().machine(machine).process() else { return html! {} };
+    if let Some(holder) = process.holder() {
+        return html! { <>if lab.has_shards() { { shards_of(lab, holder, machine) } } { ownerless(lab, effects) }</> };
+    }
+    if process.gateway().is_some() {
+        return html! { <>{ way_of(lab, machine) } { ownerless(lab, effects) }</> };
+    }
+    match process.member() {
+        Some(member) if lab.names.manager.is_some() => {
+            html! { <>{ of_manager(lab, member) } { ownerless(lab, effects) }</> }
+        }
+        _ => html! {},
+    }
+}
+
+/// The shards that nobody owns: why, and the operator's way out.
+fn ownerless(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let Some(registry) = view::cluster::registry(lab.player.world()) else { return html! {} };
+    let w = lab.lang.cluster_texts();
+    let one = |(shard, known): (u8, &ha_lab_systems::ha::cluster::registry::Shard)| {
+        let action = Action::AcceptLoss { shard };
+        let title = format!("{}: {}", lab.lang.actions().accept_loss.explain, say::shard(lab.lang, shard));
+        let test = format!("accept-shard-{}", shard + 1);
+        let button = Button { test, class: "kill", text: w.accept_loss, title: &title, ..Button::default() };
+        html! {
+            <div class="ownerless" key={shard}>
+                <p class="fine">{ say::why_without_owner(lab.lang, shard, known.is_lost()) }</p>
+                { button.html(effects, Effect::Act(action)) }
+            </div>
+        }
+    };
+    html! { <>{ for view::cluster::ownerless(&registry).map(one) }</> }
+}
+
+fn table(lab: &Lab, title: &'static str, heads: &[&'static str], rows: impl Iterator<Item = Vec<String>>) -> Html {
+    let row = |cells: Vec<String>| html! { <tr>{ for cells.into_iter().map(|cell| html! { <td>{ cell }</td> }) }</tr> };
+    html! {
+        <>
+            <h2 class="sub">{ terms(lab, title) }</h2>
+            <table class="table">
+                <thead><tr>{ for heads.iter().map(|head| html! { <th scope="col">{ terms(lab, head) }</th> }) }</tr></thead>
+                <tbody>{ for rows.map(row) }</tbody>
+            </table>
+        </>
+    }
+}
+
+/// The data nodes of a worker, one for each shard.
+fn shards_of(lab: &Lab, holder: &Worker, machine: MachineId) -> Html {
+    let t = lab.lang.texts();
+    let w = lab.lang.cluster_texts();
+    let worker = workers(lab.player.world()).into_iter().find(|worker| worker.machine == machine);
+    let sync = lab.player.world().config().agrees_in_sync();
+    let row = |shard: &ShardView| {
+        let node = holder.node(shard.shard)?;
+        let mut row = vec![
+            (shard.shard + 1).to_string(),
+            shard_role(w, shard.hold).1.to_owned(),
+            node.as_master().map_or(node.voter().epoch, |master| master.epoch).to_string(),
+            format!("{}/{}", node.committed(), node.log_end().index),
+        ];
+        if sync {
+            row.push(lab.names.members(lab.lang, node.voter().in_sync.members));
+        }
+        Some(row)
+    };
+    let shards = worker.map(|worker| worker.shards).unwrap_or_default();
+    let heads = [w.shard, t.status, w.token, t.log_tail, t.in_sync];
+    table(lab, w.shards, &heads[..if sync { 5 } else { 4 }], shards.iter().filter_map(row))
+}
+
+/// Where a balancer leads requests.
+fn way_of(lab: &Lab, machine: MachineId) -> Html {
+    let w = lab.lang.cluster_texts();
+    let name = |to: Option<MachineId>| to.map_or_else(|| w.no_route.to_owned(), |to| lab.names.name(lab.lang, to));
+    let routes = routes(lab.player.world(), machine);
+    let rows = (1_u32..).zip(routes).map(|(shard, (_, to))| vec![shard.to_string(), name(to)]);
+    table(lab, w.shards, &[w.shard, w.owner], rows)
+}
+
+/// What a member knows of the cluster.
+fn of_manager(lab: &Lab, member: &Member) -> Html {
+    let t = lab.lang.texts();
+    let w = lab.lang.cluster_texts();
+    let world = lab.player.world();
+    let registry: &Registry = member.registry();
+    let leads = member.serves_as_leader().is_some();
+    let name = |worker: u8| lab.names.node(worker);
+    let shards = (1_u32..).zip(registry.shards()).map(|(number, shard)| {
+        let owner = shard.owner.map_or_else(|| t.none.to_owned(), name);
+        let owner = shard.successor.map_or(owner.clone(), |to| format!("{owner} → {}", name(to)));
+        let holders = lab.names.members(lab.lang, shard.holders);
+        let in_sync = lab.names.members(lab.lang, shard.in_sync.members);
+        vec![number.to_string(), owner, shard.token.to_string(), holders, in_sync]
+    });
+    let left = |worker: u8| manager_waits(world, worker).filter(|_| leads);
+    let workers = registry.workers().map(|(worker, known)| {
+        let left = left(worker).map_or_else(|| "–".to_owned(), |left| say::time_left(lab.lang, left));
+        let state = if known.draining { w.draining_word } else { "" };
+        vec![name(worker), known.lease.to_string(), left, state.to_owned()]
+    });
+    let nodes: Vec<Vec<String>> = member
+        .applied()
+        .tree
+        .nodes()
+        .map(|(path, node)| {
+            let owner = node.owner.map_or_else(|| w.persistent.to_owned(), |(worker, _)| name(worker));
+            vec![path.to_string(), node.version.to_string(), owner, member.watches_on(path).to_string()]
+        })
+        .collect();
+    html! {
+        <>
+            { table(lab, w.shards, &[w.shard, w.owner, w.token, w.holders, t.in_sync], shards) }
+            { table(lab, w.workers, &[w.worker, w.claim_number, w.lasts, ""], workers) }
+            if !nodes.is_empty() {
+                { table(lab, w.znodes, &[w.znode, w.znode_version, w.znode_owner, w.znode_watches], nodes.into_iter()) }
+            }
+        </>
+    }
+}

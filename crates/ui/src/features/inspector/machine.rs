@@ -1,0 +1,251 @@
+//! The state of the selected machine: its state diagram, variables, timers and log.
+
+use ha_lab_view as view;
+use super::reasons::reasons;
+use super::majority::majorities;
+use ha_lab_sim::Event as Told;
+use ha_lab_systems::ha::cluster::Member;
+use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::inspect::log_of;
+use ha_lab_systems::ha::master_standby::DataNode;
+use ha_lab_systems::ha::message::OpKind;
+use ha_lab_systems::ha::Node;
+use ha_lab_systems::sort;
+use ha_lab_text::Dialect;
+use ha_lab_text::clock;
+use ha_lab_text::duration;
+use ha_lab_text::event;
+use ha_lab_text::progress;
+use ha_lab_text::role;
+use ha_lab_text::sentinel_facts;
+use ha_lab_text::status;
+use ha_lab_text::term_heading;
+use ha_lab_text::timer_among;
+use ha_lab_text::variables;
+use ha_lab_view::chosen::just_now;
+use ha_lab_view::chosen::last_change;
+use ha_lab_view::State;
+use ha_lab_view::StateMachine;
+use ha_lab_view::only_node;
+use ha_lab_view::tenths;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Why;
+use crate::widgets::button::why_button;
+use crate::widgets::styles::class_list;
+use crate::widgets::terms::terms;
+use yew::Callback;
+
+/// The width to which a state's name is squeezed, if a wide font would let it reach out of its box.
+fn squeezed(name: &str, box_width: f64) -> Option<String> {
+    let room = box_width - 6.0;
+    (name.is_ascii() && name.len() as f64 * 5.4 > room).then(|| view::whole(room).to_string())
+}
+
+fn diagram(lab: &Lab) -> Html {
+    let t = lab.lang.texts();
+    let Some(machine) = StateMachine::of(&lab.player, &lab.names, lab.selected, 352.0) else { return html! {} };
+    let StateMachine { diagram, here, last, .. } = &machine;
+    let name = |state: State| machine.name(lab.lang, state);
+    let state = || status(lab.lang, lab.player.world().machine(lab.selected).status());
+    let label = here.map_or_else(state, name);
+    let event = just_now(&lab.player, lab.highlight.event).filter(|told| told.event.machine() == Some(lab.selected));
+    let step = event.and_then(|told| machine.step_of(&lab.player, told));
+    let (is_chosen, last) = (step.is_some(), step.or(*last));
+    html! {
+        <svg class="machine" width="100%" viewBox={format!("0 0 352 {}", view::whole(diagram.height))} role="img"
+            aria-label={format!("{}: {label}", t.state_machine)}>
+            <defs>
+                <marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6.5" markerHeight="6.5" orient="auto">
+                    <path d="M0 0l8 4-8 4z" />
+                </marker>
+                <marker id="taken" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="4" markerHeight="4" orient="auto">
+                    <path d="M0 0l8 4-8 4z" />
+                </marker>
+            </defs>
+            <g class={if here.is_none() { "gone" } else { "" }}>
+                { for diagram.arrows.iter().map(|arrow| html! {
+                    <path d={arrow.d.clone()} marker-end="url(#tip)" />
+                }) }
+                // What happened lies above what can happen.
+                { for diagram.arrows.iter().filter(|arrow| last == Some((arrow.from, arrow.to))).map(|arrow| html! {
+                    <path d={arrow.d.clone()} marker-end="url(#taken)"
+                        class={class_list(&[("taken", true), ("chosen", is_chosen)])} data-testid="last-step" />
+                }) }
+                { for diagram.states.iter().map(|(state, rect)| html! {
+                    <g class={if *here == Some(*state) { "here" } else { "" }}>
+                        <rect x={tenths(rect.x).to_string()} y={tenths(rect.y).to_string()} width={tenths(rect.w).to_string()}
+                            height={tenths(rect.h).to_string()} rx="7" />
+                        <text x={tenths(rect.x + rect.w / 2.0).to_string()} y={tenths(rect.y + 17.0).to_string()}
+                            textLength={squeezed(name(*state), rect.w)} lengthAdjust="spacingAndGlyphs">{ name(*state) }</text>
+                    </g>
+                }) }
+            </g>
+        </svg>
+    }
+}
+
+/// The selected machine's last change as a sentence with its moment, with the reasons, and a way to what led to it.
+fn last_change_told(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let Some(told) = last_change(&lab.player, lab.selected, lab.highlight.event) else { return reasons(lab, None, None) };
+    // A machine knows the code of its newest step only.
+    let is_newest = last_change(&lab.player, lab.selected, None).is_some_and(|newest| newest.order == told.order);
+    let code = lab.player.world().machine(lab.selected).turned_at().filter(|_| is_newest);
+    let t = lab.lang.texts();
+    let note = if let Told::Note { note, .. } = &told.event { Some(note) } else { None };
+    html! {
+        <>
+            <p class="why">
+                <b>{ t.last_change }{ " " }{ clock(told.at.us()) }</b>{ " " }
+                { terms(lab, &event(lab.lang, &told.event, &lab.names)) }{ " " }
+                { why_button(lab, effects, "why-changed", Why::Event(told.order)) }
+            </p>
+            { reasons(lab, note, note.and(code)) }
+        </>
+    }
+}
+
+pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.texts();
+    let world = lab.player.world();
+    let machine = world.machine(lab.selected);
+    let data = machine.process().filter(|_| !lab.has_shards()).and_then(only_node);
+    let layout = &world.config().layout;
+    let has_log = layout.data_index(lab.selected).is_some() && world.config().shape().stores_data && !lab.has_shards();
+    let local = machine.local(lab.player.now());
+    let yes = |is: bool| if is { t.yes } else { t.no }.to_owned();
+    let mut facts: Vec<(&str, String)> = vec![(t.status, status(lab.lang, machine.status()).to_owned())];
+    if let Some(process) = machine.process().filter(|process| process.epoch() > 0 && !has_revision(process)) {
+        let raft = lab.names.spoken_by(lab.selected).dialect == Dialect::Raft;
+        let heading = if raft { term_heading(lab.lang) } else { t.epoch_heading };
+        facts.push((heading, process.epoch().to_string()));
+    }
+    if let Some(data) = data {
+        let known = data.voter().master.map_or_else(|| t.none.to_owned(), |master| lab.names.name(lab.lang, master));
+        facts.push((t.knows_master, known));
+        facts.push((t.takes_writes, yes(data.as_master().is_some_and(|master| master.switching_to.is_none()))));
+        facts.push((t.log_end, data.log_end().index.to_string()));
+        facts.push((t.committed, data.committed().to_string()));
+        facts.push((t.synced_to, data.synced_index().to_string()));
+        if world.config().agrees_in_sync() {
+            facts.push((t.in_sync, lab.names.members(lab.lang, data.voter().in_sync.members)));
+        }
+        if let Some(until) = data.as_master().and_then(|master| master.lease_until) {
+            facts.push((t.lease_left, duration(lab.lang, until.since(local))));
+        }
+    }
+    let member = machine.process().and_then(Node::member);
+    facts.extend(member.into_iter().flat_map(|member| variables(lab.lang, member, &lab.names)));
+    let sentinel = machine.process().and_then(Node::sentinel);
+    facts.extend(sentinel.into_iter().flat_map(|sentinel| sentinel_facts(lab.lang, sentinel, &lab.names)));
+    facts.extend(super::pool::facts(lab, lab.selected));
+    facts.extend(super::cluster::facts(lab, lab.selected));
+    facts.push((t.local_clock, clock(local.us())));
+    if machine.waiting() > 0 {
+        facts.push((t.waiting_inputs, machine.waiting().to_string()));
+    }
+    if machine.slow_permille() != 1_000 {
+        facts.push((t.slowness, ha_lab_text::times(machine.slow_permille().into())));
+    }
+    html! {
+        <div data-testid="inspector">
+            { diagram(lab) }
+            { last_change_told(lab, effects) }
+            <h3 class="sr">{ t.variables }</h3>
+            <dl class="facts">
+                { for facts.into_iter().map(|(name, value)| html! { <><dt>{ terms(lab, name) }</dt><dd>{ value }</dd></> }) }
+            </dl>
+            { member.map_or_else(|| html! {}, |member| html! { <>{ followers(lab, member) }{ majorities(lab) }</> }) }
+            { super::cluster::tables(lab, lab.selected, effects) }
+            { timers(lab) }
+            if has_log { { tail(lab) } }
+        </div>
+    }
+}
+
+/// Whether its newest number is a revision of the registry, not an epoch.
+fn has_revision(process: &Node) -> bool {
+    process.holder().is_some() || process.gateway().is_some()
+}
+
+/// How far the others are, as their leader sees it.
+fn followers(lab: &Lab, member: &Member) -> Html {
+    let rows = progress(lab.lang, member, &lab.names);
+    if rows.is_empty() {
+        return html! {};
+    }
+    html! {
+        <>
+            <h2 class="sub">{ role(lab.lang, Role::Follower) }</h2>
+            <table class="table"><tbody>
+                { for rows.into_iter().map(|(who, how)| html! { <tr><td>{ who }</td><td>{ how }</td></tr> }) }
+            </tbody></table>
+        </>
+    }
+}
+
+fn timers(lab: &Lab) -> Html {
+    let t = lab.lang.texts();
+    let machine = lab.player.world().machine(lab.selected);
+    let now = machine.local(lab.player.now());
+    let mut armed: Vec<_> = machine.timers().iter().filter(|armed| !is_of_probe(armed.timer)).collect();
+    sort::by_key(&mut armed, |armed| armed.deadline);
+    html! {
+        <>
+            <h2 class="sub">{ t.timers }</h2>
+            if armed.is_empty() {
+                <p class="fine">{ t.no_timers }</p>
+            } else {
+                <table class="table"><tbody>
+                    { for armed.iter().take(8).map(|armed| html! {
+                        <tr>
+                            <td>{ timer_among(lab.lang, armed.timer, &lab.names) }</td>
+                            <td class="right">{ duration(lab.lang, armed.deadline.since(now)) }</td>
+                        </tr>
+                    }) }
+                </tbody></table>
+            }
+        </>
+    }
+}
+
+/// Timers of the probe come and go twenty times a second.
+fn is_of_probe(timer: ha_lab_systems::ha::message::Timer) -> bool {
+    use ha_lab_systems::ha::message::Timer;
+    matches!(timer, Timer::Canary | Timer::Request(_))
+}
+
+fn tail(lab: &Lab) -> Html {
+    let t = lab.lang.texts();
+    let o = lab.lang.texts();
+    let machine = lab.player.world().machine(lab.selected);
+    let process = machine.process();
+    let data = process.and_then(only_node).map(DataNode::committed);
+    let log = log_of(machine);
+    let committed = data.or(process.and_then(Node::member).map(Member::committed)).unwrap_or(log.base_index());
+    let entries = log.newest_first().take(8).map(|(pos, entry)| {
+        let what = match (entry.request, entry.op.kind) {
+            (None, _) => t.entry_opens.to_owned(),
+            (Some(id), OpKind::Poison) => format!("{} ({} {})", t.poisoned, site(lab, id.site), id.ordinal),
+            (Some(id), _) if id.canary => format!("{} {}", t.entry_canary, site(lab, id.site)),
+            (Some(id), _) => format!("{} {} = {} {}", t.entry_key, entry.op.key, site(lab, id.site), id.ordinal),
+        };
+        let state = if pos.index <= committed { o.acknowledged } else { o.unacknowledged };
+        let era = if lab.names.dialect == Dialect::Raft { term_heading(lab.lang) } else { t.epoch };
+        let epoch = format!("{era} {}", pos.epoch);
+        html! { <tr><td>{ pos.index }</td><td>{ epoch }</td><td>{ what }</td><td class="right">{ state }</td></tr> }
+    });
+    html! {
+        <>
+            <h2 class="sub">{ t.log_tail }</h2>
+            <table class="table"><tbody>{ for entries }</tbody></table>
+        </>
+    }
+}
+
+fn site(lab: &Lab, site: u8) -> String {
+    let sites = &lab.player.world().config().layout.clients;
+    sites.get(usize::from(site)).map_or_else(String::new, |id| lab.names.name(lab.lang, *id))
+}

@@ -1,0 +1,151 @@
+//! The inspector: the event log, the selected machine's state, and its messages.
+
+mod cluster;
+mod log;
+mod machine;
+mod majority;
+mod messages;
+mod pool;
+mod reasons;
+
+use self::log::Filter;
+use self::log::Log;
+use self::log::rows;
+use ha_lab_systems::ha::Part;
+use ha_lab_text::only;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Feature;
+use crate::core::Key;
+use crate::core::Link;
+use crate::core::Shortcut;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Page;
+use crate::core::Tab;
+use crate::widgets::button::Button;
+use crate::widgets::button::on;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::class_list;
+use crate::widgets::form::selected_index;
+use yew::Callback;
+
+#[derive(Default)]
+pub struct Inspector {
+    filter: Filter,
+    /// Whether the log shows only the events of the selected machine.
+    only_selected: bool,
+    /// Whether the inspector covers the metrics.
+    is_tall: bool,
+}
+
+#[derive(Clone, Copy)]
+pub enum Msg {
+    Filter(Filter),
+    ToggleOnlySelected,
+    ToggleTall,
+}
+
+impl Feature for Inspector {
+    type Msg = Msg;
+
+    fn update(&mut self, msg: Msg, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match msg {
+            Msg::Filter(filter) => self.filter = filter,
+            Msg::ToggleOnlySelected => self.only_selected ^= true,
+            Msg::ToggleTall => self.is_tall ^= true,
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        (slot == Slot::PanelSections).then(|| view(self, lab, link, slots))
+    }
+
+    fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
+        if key.name == "N" && lab.page == Page::Lab { Shortcut::Send(Msg::ToggleTall) } else { Shortcut::Unhandled }
+    }
+}
+
+/// The inspector.
+fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+    let t = lab.lang.texts();
+    let name = lab.names.heading(lab.lang, lab.selected);
+    let tab = |tab, name: &str, test| tab_button(&link.effects, Effect::ShowTab(tab), name, lab.tab == tab, test);
+    let node = match lab.part(lab.selected) {
+        Part::Data(_) if lab.has_shards() => {
+            format!("{} {name}", lab.lang.cluster_texts().worker)
+        }
+        Part::Data(_) => format!("{} {name}", t.node),
+        Part::Member(_) => format!("{} {name}", lab.lang.cluster_texts().member),
+        _ => name,
+    };
+    let shown = match lab.tab {
+        Tab::Log => t.log_heading.to_owned(),
+        Tab::Node => node.clone(),
+        Tab::Messages => t.messages.to_owned(),
+        Tab::Theory => lab.lang.predict().tab.to_owned(),
+    };
+    html! {
+        <section class={class_list(&[("inspector", true), ("tall", state.is_tall)])} aria-label={t.inspector}>
+            <div class="tabs">
+                { tab(Tab::Log, t.log_heading, "tab-log") }
+                { tab(Tab::Node, &node, "tab-node") }
+                { tab(Tab::Messages, t.messages, "tab-messages") }
+                { tab(Tab::Theory, lab.lang.predict().tab, "tab-theory") }
+                <span class="end">
+                    if lab.tab == Tab::Log { { filters(state, lab, link) } }
+                    { Button { test: "tall".into(), class: "raise", icon: Some(if state.is_tall { Icon::Down } else { Icon::Up }),
+                        title: t.more_room, pressed: Some(state.is_tall), ..Button::default() }.html(link, Msg::ToggleTall) }
+                </span>
+            </div>
+            <div class="tab" tabindex="0" role="region" aria-label={shown}>
+                { match lab.tab {
+                    Tab::Log => html! {
+                        <div data-testid="log">
+                            { slots.all(Slot::InspectorTab(Tab::Log)) }
+                            <Log rows={rows(lab, state.filter, state.only_selected)} empty={t.log_empty} go={t.go_to_moment} effects={link.effects.clone()} />
+                        </div>
+                    },
+                    Tab::Node => machine::view(lab, &link.effects),
+                    Tab::Messages => messages::view(lab),
+                    Tab::Theory => slots.all(Slot::InspectorTab(Tab::Theory)),
+                } }
+            </div>
+        </section>
+    }
+}
+
+const FILTERS: [Filter; 6] =
+    [Filter::Story, Filter::Faults, Filter::Roles, Filter::Messages, Filter::Requests, Filter::All];
+
+fn filters(state: &Inspector, lab: &Lab, link: &Link<Msg>) -> Html {
+    let t = lab.lang.texts();
+    let names = [t.filter_story, t.filter_faults, t.filter_roles, t.filter_messages, t.filter_requests, t.filter_all];
+    let for_one = link.clone();
+    let link = link.clone();
+    let onchange = move |event: yew::Event| link.emit(Msg::Filter(FILTERS[selected_index(&event).min(5)]));
+    let here = FILTERS.iter().position(|filter| *filter == state.filter).unwrap_or(0);
+    html! {
+        <>
+            <select aria-label={t.filter} data-index={here.to_string()} {onchange}>
+                { for FILTERS.iter().zip(names).map(|(filter, name)| html! {
+                    <option selected={state.filter == *filter}>{ name }</option>
+                }) }
+            </select>
+            { Button { class: "text", text: &only(lab.lang, &lab.names.heading(lab.lang, lab.selected)), title: t.filter_node,
+                pressed: Some(state.only_selected), ..Button::default() }.html(&for_one, Msg::ToggleOnlySelected) }
+        </>
+    }
+}
+
+/// Tabs of the inspector are buttons.
+fn tab_button(effects: &Callback<Effect>, effect: Effect, name: &str, pressed: bool, test: &str) -> Html {
+    html! {
+        <button type="button" aria-pressed={pressed.to_string()} data-testid={test.to_owned()} onclick={on(effects, effect)}>
+            { name.to_owned() }
+        </button>
+    }
+}

@@ -1,0 +1,189 @@
+//! A challenge: its goal, and the judge, who plays the reader's system in a hundred worlds. Workers do the playing.
+
+use super::Lessons;
+use std::collections::BTreeSet;
+use ha_lab_engine::lesson::Challenge;
+use ha_lab_engine::lesson::Fact;
+use ha_lab_engine::lesson::Step;
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_study::judge::Judged;
+use ha_lab_study::judge::Trial;
+use ha_lab_study::judge::Unfit;
+use ha_lab_study::judge::WORLDS;
+use ha_lab_study::judge::machines;
+use ha_lab_study::Sum;
+use ha_lab_study::Task;
+use ha_lab_text::challenge as say;
+use ha_lab_text::lesson::claimed;
+use ha_lab_text::lesson::found;
+use ha_lab_view::form::Page;
+use ha_lab_view::lesson::Playing;
+use yew::Html;
+use yew::html;
+use super::Msg;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Link;
+use crate::core::Dialog;
+use crate::browser::Storage;
+use crate::browser::pool::Pool;
+use crate::browser::pool::Trouble;
+use crate::browser::pool::Turn;
+use crate::browser::pool::Told;
+use crate::widgets::progress;
+use crate::widgets::button::Button;
+use crate::widgets::button::on;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::class_list;
+
+/// Challenges that were solved in this browser, by their English names.
+const SOLVED: &str = "solved";
+
+/// A solution before its judge.
+pub struct Judging {
+    /// The name of its challenge.
+    challenge: String,
+    /// What stood on the stage. What is said of it is not said of another system.
+    solution: Scenario,
+    hearing: Result<Hearing, Unfit>,
+}
+
+/// What has come out so far.
+struct Hearing {
+    trial: Trial,
+    played: u64,
+    failed: u64,
+    worst: Option<Judged>,
+    /// Who plays, until all is played; or why they cannot.
+    crew: Result<Option<Pool>, Trouble>,
+}
+
+/// Calls the judge.
+pub fn start(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
+    let solution = lab.player.scenario().clone();
+    let Some(step) = state.playing.as_ref().map(Playing::step) else { return };
+    // A stage that goes on moving would take a core from the workers.
+    lab.pace.playing = false;
+    let told = link.reform(|told| Msg::Judged(told));
+    let hearing = Trial::new(step, &solution).map(|trial| {
+        let crew = Pool::start(Task::Judge(trial.case()), &told).map(Some);
+        Hearing { trial, played: 0, failed: 0, worst: None, crew }
+    });
+    state.judging = Some(Judging { challenge: name(step).to_owned(), solution, hearing });
+}
+
+/// Hears a worker.
+pub fn hear(state: &mut Lessons, told: Told) {
+    let Some(Judging { challenge, hearing: Ok(hearing), .. }) = &mut state.judging else { return };
+    let Ok(Some(crew)) = &mut hearing.crew else { return };
+    let turn = crew.hear(told);
+    let Sum::Judged(worlds) = crew.course().sum() else { return };
+    for judged in worlds.iter().skip(hearing.played as usize).filter(|judged| !judged.holds()) {
+        hearing.failed += 1;
+        if hearing.worst.as_ref().is_none_or(|worst| worst.miss() < judged.miss()) {
+            hearing.worst = Some(judged.clone());
+        }
+    }
+    hearing.played = worlds.len() as u64;
+    match turn {
+        Turn::Nothing | Turn::Further => {}
+        Turn::Over => hearing.crew = Ok(None),
+        Turn::Stuck(trouble) => hearing.crew = Err(trouble),
+    }
+    if hearing.played == WORLDS && hearing.failed == 0 && state.solved.insert(challenge.clone()) {
+        Storage::Local.set(SOLVED, &serde_json::to_string(&state.solved).unwrap_or_default());
+    }
+    
+}
+
+/// Shows the end of the worst world, which stands still.
+pub fn show_worst(state: &mut Lessons, lab: &mut Lab) {
+    let judging = state.judging.as_mut();
+    let Some(Judging { solution, hearing: Ok(hearing), .. }) = judging else { return };
+    let Some(worst) = &hearing.worst else { return };
+    let moment = hearing.trial.moment(worst.world);
+    // The same system, only that its faults come at other times.
+    solution.clone_from(&moment.session.scenario);
+    lab.resume(moment.session);
+    lab.suspended = None;
+}
+
+/// The challenges that were solved in this browser.
+pub fn solved() -> BTreeSet<String> {
+    Storage::Local.get(SOLVED).and_then(|kept| ha_lab_engine::scenario::read_back(&kept).ok()).unwrap_or_default()
+}
+
+/// The heading of a step.
+fn name(step: &Step) -> &str {
+    step.text.en.lines().next().unwrap_or_default().trim_start_matches('#').trim()
+}
+
+/// What is to be reached, and what the judge says.
+pub fn view(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> Html {
+    let step = playing.step();
+    let Some(challenge) = &step.challenge else { return html! {} };
+    let w = lab.lang.challenge();
+    let judging = state.judging.as_ref();
+    let judging = judging.filter(|one| one.challenge == name(step) && one.solution == *lab.player.scenario());
+    let unfit = judging.and_then(|judging| judging.hearing.as_ref().err()).map(|why| say::unfit(lab.lang, why));
+    let judging = judging.and_then(|judging| judging.hearing.as_ref().ok());
+    // After trouble, the judge can be called again.
+    let trouble = judging.and_then(|judging| judging.crew.as_ref().err());
+    let judging = judging.filter(|_| trouble.is_none());
+    let is_over = judging.is_some_and(|judging| judging.played == WORLDS);
+    let is_solved = judging.is_some_and(|judging| is_over && judging.failed == 0);
+    html! {
+        <>
+        <div class={class_list(&[("l-goal", true), ("solved", is_solved)])} role="group" aria-label={w.goal} data-testid="challenge">
+            <h3>
+                { w.goal }
+                if state.solved.contains(name(step)) { <span class="l-solved">{ Icon::Check.html() }{ w.solved_before }</span> }
+            </h3>
+            <ul>
+                { for challenge.goal.facts.iter().map(|fact| goal(lab, fact, judging.filter(|_| is_over))) }
+                { most(lab, challenge) }
+            </ul>
+            if let Some(trouble) = trouble { { progress::error(lab, trouble) } }
+            if let Some(why) = &unfit { <p class="error" role="status" data-testid="unfit">{ why.clone() }</p> }
+            if let Some(judging) = judging.filter(|_| !is_over) {
+                { progress::bar(judging.played, WORLDS, ha_lab_text::compare::played(lab.lang, judging.played, WORLDS)) }
+            }
+            if is_over { <p class="fine">{ if is_solved { w.share } else { w.worst_explain } }</p> }
+        </div>
+        <div class="l-judge">
+            <p aria-live="polite" data-testid="judged">
+                if let Some(judging) = judging.filter(|_| is_over) { { say::judged(lab.lang, judging.failed, WORLDS) } }
+            </p>
+            <button type="button" data-testid="change-system" onclick={on(&link.effects, Effect::Open(Dialog::Settings(Page::System)))}>
+                { w.change }</button>
+            if is_over && !is_solved {
+                { Button { test: "worst".into(), class: "primary", text: w.worst, ..Button::default() }
+                    .html(link, Msg::Worst) }
+            } else {
+                { Button { test: "judge".into(), class: "primary", text: w.judge, off: unfit.is_some() || judging.is_some(),
+                    ..Button::default() }.html(link, Msg::Judge) }
+            }
+        </div>
+        </>
+    }
+}
+
+/// One thing that is asked for; after the judge has spoken, with what came out in the worst world.
+fn goal(lab: &Lab, fact: &Fact, judging: Option<&Hearing>) -> Html {
+    let worst = judging.and_then(|judging| judging.worst.as_ref());
+    let missed = worst.and_then(|worst| worst.verdicts.iter().find(|verdict| verdict.fact == *fact && !verdict.holds));
+    let mark = judging.map(|_| if missed.is_some() { ("no", Icon::Cross) } else { ("yes", Icon::Check) });
+    html! {
+        <li class={mark.as_ref().map_or("", |(class, _)| *class)}>
+            if let Some((_, icon)) = mark { { icon.html() } }
+            { claimed(lab.lang, fact) }
+            if let Some(verdict) = missed { <b>{ say::instead(lab.lang, &found(lab.lang, verdict)) }</b> }
+        </li>
+    }
+}
+
+fn most(lab: &Lab, challenge: &Challenge) -> Html {
+    let Some(most) = challenge.machines else { return html! {} };
+    let has = machines(lab.player.world().config());
+    html! { <li>{ say::machines(lab.lang, most, has) }</li> }
+}

@@ -1,0 +1,166 @@
+//! The outage breakdown: the phases of one outage, alone or below the outages before it.
+
+use ha_lab_view as view;
+use super::Metrics;
+use ha_lab_sim::Micros;
+use ha_lab_systems::measure::Phases;
+use ha_lab_text::Label;
+use ha_lab_text::cause;
+use ha_lab_text::clock;
+use ha_lab_text::duration;
+use ha_lab_text::parts;
+use yew::Html;
+use yew::html;
+use super::Msg;
+use crate::core::Lab;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Why;
+use crate::widgets::button::Button;
+use crate::widgets::button::why_button;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::class_list;
+use crate::widgets::text::colon;
+use crate::widgets::terms::terms;
+
+/// Width of the bar that takes an outage apart.
+const BAR: f64 = 352.0;
+
+/// The phases with their labels, in order.
+fn phases(lab: &Lab, phases: &Phases) -> [(&'static str, Label, Micros); 7] {
+    let f = lab.lang.figures();
+    [
+        ("detect", f.detect, phases.detect_us),
+        ("decide", f.decide, phases.decide_us),
+        ("fence", f.fence, phases.fence_us),
+        ("promote", f.promote, phases.promote_us),
+        ("redirect", f.redirect, phases.redirect_us),
+        ("resume", f.resume, phases.resume_us),
+        ("repair", f.repair, phases.repair_us),
+    ]
+}
+
+pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+    let t = lab.lang.texts();
+    let incidents = lab.player.ledger().incidents();
+    if !incidents.is_empty() {
+        return breakdown(state, lab, lab.shown_outage(), link, slots);
+    }
+    html! {
+        <section class="outage" data-testid="incident-card">
+            <h2>{ t.last_outage }</h2>
+            <div class="phases"></div>
+            <p class="fine">{ t.no_outage }</p>
+            { budget(lab) }
+        </section>
+    }
+}
+
+/// An outage with its phases.
+fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: Slots) -> Html {
+    let (t, f) = (lab.lang.texts(), lab.lang.figures());
+    let incidents = lab.player.ledger().incidents();
+    let last = incidents.len() - 1;
+    // Of very many outages the oldest are forgotten, but not that they were.
+    let all = lab.player.ledger().figures(lab.player.now()).outages.max(incidents.len() as u64);
+    let incident = &incidents[index];
+    let until = lab.player.ledger().counted_until(incident, lab.player.now());
+    let phases = phases(lab, &lab.player.ledger().phases(incident, until));
+    let shown = parts(lab.lang, &phases.map(|(_, _, us)| us));
+    let bar = view::parts(&phases.map(|(_, _, us)| us), BAR);
+    let pager = (incidents.len() > 1).then(|| {
+        let button = |icon, title, msg, off| {
+            Button { class: "quiet", icon: Some(icon), title, off, ..Button::default() }.html(link, msg)
+        };
+        html! {
+            <span class="pager">
+                { button(Icon::Left, t.earlier_outage, Msg::EarlierOutage, index == 0) }
+                <span>{ format!("{}/{all}", all - (last - index) as u64) }</span>
+                { button(Icon::Right, t.later_outage, Msg::LaterOutage, index == last) }
+                { Button { test: "compare-outages".into(), class: "quiet", icon: Some(Icon::Bars), title: t.compare_outages,
+                    off: index == 0, pressed: Some(state.compares_outages), ..Button::default() }.html(link, Msg::ToggleComparison) }
+            </span>
+        }
+    });
+    let cause = cause(lab.lang, incident.cause);
+    let title = if incident.open() { t.this_outage } else { t.latest_outage };
+    // Where there are several shards, which one was down says more, and there is no room for both.
+    let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang, incident.shard));
+    let heading = match shard {
+        Some(shard) => html! { <span data-testid="incident-shard" title={title}>{ shard }</span> },
+        // Which one it is stands beside it.
+        None if incidents.len() > 1 => html! { { t.one_outage } },
+        None => html! { { title } },
+    };
+    html! {
+        <section class={class_list(&[("outage", true), ("open", incident.open())])} data-testid="incident-card">
+            <h2>
+                <span>{ heading }{ colon(lab.lang) }</span><b>{ shown[0].clone() }</b>
+                <span class="cause" title={cause.explain}>{ cause.name }</span>
+                { why_button(lab, &link.effects, "why-outage", Why::Outage) }
+                { pager }
+            </h2>
+            if state.compares_outages && index > 0 { { beside_others(lab, index) } } else {
+            <div class="phases" aria-hidden="true">
+                { for bar.iter().map(|part| {
+                    let style = format!("--c:var(--p{});flex:{}", part.phase, view::fixed(part.share, 4));
+                    let label = shown[part.phase + 1].clone();
+                    html! { <i key={part.phase} style={style} title={phases[part.phase].1.name}><span>{ label }</span></i> }
+                }) }
+            </div>
+            }
+            <ul class="parts">
+                { for phases.iter().enumerate().filter(|(_, (_, _, us))| *us > 0).map(|(index, (name, label, _))| html! {
+                    <li key={*name} style={format!("--c:var(--p{index})")} data-testid={format!("phase-{name}")} title={label.explain}>
+                        { terms(lab, label.name) }<b>{ shown[index + 1].clone() }</b>
+                    </li>
+                }) }
+                if let Some(us) = incident.notice_us().filter(|us| *us > 0) {
+                    <li class="before" title={f.notice.explain}>{ f.notice.name }<b>{ duration(lab.lang, us) }</b></li>
+                }
+            </ul>
+            { slots.top(Slot::OutageFooter) }
+        </section>
+    }
+}
+
+/// Most outages under one another.
+const BESIDE: usize = 4;
+
+/// The outage under those before it, on one time scale: each phase begins at the same place in all of them.
+fn beside_others(lab: &Lab, index: usize) -> Html {
+    let (ledger, now) = (lab.player.ledger(), lab.player.now());
+    let shown = &ledger.incidents()[(index + 1).saturating_sub(BESIDE)..=index];
+    let named: Vec<_> =
+        shown.iter().map(|one| phases(lab, &ledger.phases(one, ledger.counted_until(one, now)))).collect();
+    let lengths: Vec<_> = named.iter().map(|phases| phases.map(|(_, _, us)| us)).collect();
+    let rows = shown.iter().zip(&named).zip(view::aligned(&lengths)).map(|((outage, phases), bar)| {
+        // Shards go down in the same instant.
+        let shard =
+            lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang, outage.shard) + " · ");
+        html! {
+            <li key={format!("{}-{}", outage.started.us(), outage.shard)}>
+                <time>{ shard }{ clock(outage.started.us()) }</time>
+                <span>
+                    { for bar.iter().map(|part| {
+                        let (_, label, us) = phases[part.phase];
+                        let [from, share] = [part.from, part.share].map(|share| view::fixed(share * 100.0, 2));
+                        let said = format!("{} {}", label.name, duration(lab.lang, us));
+                        let style = format!("--c:var(--p{});left:{from}%;width:{share}%", part.phase);
+                        html! { <i key={part.phase} {style} title={said.clone()}><span class="sr">{ said }</span></i> }
+                    }) }
+                </span>
+                <b>{ duration(lab.lang, outage.outage_us(ledger.counted_until(outage, now))) }</b>
+            </li>
+        }
+    });
+    html! { <ol class="outages" data-testid="outages">{ for rows }</ol> }
+}
+
+/// What the objective allows in a month, and what is used.
+fn budget(lab: &Lab) -> Html {
+    let f = lab.lang.figures();
+    let text = view::objective(lab.lang, &lab.player);
+    html! { <p class="fine" title={f.budget.explain}>{ terms(lab, &text) }</p> }
+}

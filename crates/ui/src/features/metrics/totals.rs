@@ -1,0 +1,184 @@
+//! The availability and the other metrics of the run so far.
+
+use ha_lab_sim::Micros;
+use ha_lab_systems::measure::Figures;
+use ha_lab_systems::measure::Live;
+use ha_lab_systems::measure::Response;
+use ha_lab_text::Label;
+use ha_lab_text::count;
+use ha_lab_text::duration;
+use ha_lab_text::length;
+use ha_lab_text::live;
+use ha_lab_text::nines;
+use ha_lab_text::percent;
+use ha_lab_text::percent_number;
+use ha_lab_text::slowest;
+use ha_lab_view as view;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::class_list;
+use crate::widgets::text::comma;
+use crate::widgets::terms::terms;
+
+pub fn availability(lab: &Lab, figures: &Figures) -> Html {
+    let (t, f) = (lab.lang.texts(), lab.lang.figures());
+    let share = figures.availability.time;
+    let number = share.map_or_else(|| "–".to_owned(), |share| percent_number(share.good, share.all));
+    // Without a probe there is nothing to say: neither a number nor nines nor "served".
+    let measured = share.is_some();
+    let service = lab.player.ledger().service(lab.player.now());
+    let split = lab.player.ledger().split_brain_now().is_some();
+    let unsure = lab.player.ledger().is_unsure();
+    // Right after a fault the figure is still that of before, and no praise.
+    let watching = measured && !split && (unsure || matches!(service.writes, Live::Unanswered { .. } | Live::Failing));
+    let nines = if watching {
+        html! { <span class="watching" data-testid="watching" title={t.watching_why}>{ Icon::Eye.sized(16) }{ t.watching }</span> }
+    } else {
+        nine_boxes(lab, figures, measured)
+    };
+    let say = |what: &'static str, how: Live| {
+        if unsure && !split && how == Live::Up {
+            return html! { <span>{ what }<span class="open">{ Icon::Question.sized(12) }{ t.watching }</span></span> };
+        }
+        let (icon, class) = match how {
+            // Both masters answer, and one of them in vain.
+            Live::Up if split => (Icon::Alert, "bad"),
+            Live::Up => (Icon::Check, "ok"),
+            Live::Unanswered { .. } => (Icon::Question, "open"),
+            Live::Failing | Live::PartlyDown => (Icon::Alert, "bad"),
+            Live::Down => (Icon::Cross, "bad"),
+        };
+        html! { <span>{ what }<span class={class}>{ icon.sized(12) }{ live(lab.lang, how) }</span></span> }
+    };
+    let by_requests = figures.availability.requests.map(|share| percent(lab.lang, share.good, share.all));
+    html! {
+        <section>
+            <h2 title={f.availability.explain}>{ terms(lab, f.availability.name) }{ comma(lab.lang) }{ t.since_start }</h2>
+            <div class={class_list(&[("big", true), ("split", split), ("unsure", watching)])}>
+                <span class="number" data-testid="availability">{ number }<small>{ t.percent_sign }</small></span>
+                { nines }
+            </div>
+            <p class="service">
+                if measured {
+                    { say(t.writes, service.writes) }
+                    { say(t.reads, service.reads) }
+                } else {
+                    { t.not_measured }
+                }
+                if let Some(by_requests) = by_requests {
+                    <span title={f.by_requests.explain}>{ f.by_requests.name }<b>{ by_requests }</b></span>
+                }
+            </p>
+        </section>
+    }
+}
+
+/// The nines as boxes that fill up.
+fn nine_boxes(lab: &Lab, figures: &Figures, measured: bool) -> Html {
+    let (t, f) = (lab.lang.texts(), lab.lang.figures());
+    let boxes = view::nine_boxes(if measured { figures.nines() } else { Some(0.0) }).map(|nine| {
+        let fill = format!("--fill:{}%", view::whole(nine.fill * 100.0));
+        html! { <i class={if nine.fill >= 1.0 { "nine on" } else { "nine" }} style={fill}>{ "9" }</i> }
+    });
+    let text = match figures.nines() {
+        None if measured => f.nines.name.to_owned(),
+        None => t.not_measured.to_owned(),
+        some => nines(lab.lang, some),
+    };
+    html! { <span class="nines" role="img" aria-label={text} title={f.nines.explain}>{ for boxes }</span> }
+}
+
+pub fn tiles(lab: &Lab, figures: &Figures) -> Html {
+    let f = lab.lang.figures();
+    let tile = |label: Label, value: String, bad: bool| {
+        let name = terms(lab, short(label.name));
+        html! { <div class={if bad { "bad" } else { "" }} title={label.explain}><dt>{ name }</dt><dd>{ value }</dd></div> }
+    };
+    let time = |us: Option<Micros>| us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang, us));
+    let downtime = match lab.player.ledger().counted_downtime_us(lab.player.now()) {
+        0 => length(lab.lang, 0),
+        us => duration(lab.lang, us),
+    };
+    let lost = figures.writes.lost;
+    let third = if figures.split_brains > 0 {
+        tile(f.split_brains, count(figures.split_brains.into()), true)
+    } else {
+        tile(f.failovers, count(figures.failovers.into()), false)
+    };
+    let fourth = tile(f.lost_writes, count(lost), lost > 0);
+    // A mean is one of outages of one kind. Where there was no failover, it is how long repairs took.
+    let by = figures.mttr_by;
+    let mean = match (by.failover_us, by.repair_us, by.planned_us) {
+        (Some(us), ..) => tile(f.mttr_failover, time(Some(us)), false),
+        (None, Some(us), _) => tile(f.mttr_repair, time(Some(us)), false),
+        (None, None, Some(us)) => tile(f.mttr_planned, time(Some(us)), false),
+        (None, None, None) => tile(f.mttr, time(None), false),
+    };
+    if !lab.player.world().config().shape().has_roles() {
+        // Nobody takes over, and nothing is stored.
+        let w = lab.lang.cluster_texts();
+        let plain = |name: &'static str, value: u64, bad: bool| tile(Label { name, explain: name }, count(value), bad);
+        let failed = figures.writes.failed + figures.writes.unknown + figures.reads.failed;
+        return html! {
+            <dl class="tiles">
+                { tile(f.downtime, downtime, false) }
+                { plain(w.outages_word, figures.outages, false) }
+                { plain(w.failed_requests, failed, failed > 0) }
+                { mean }
+            </dl>
+        };
+    }
+    html! {
+        <dl class="tiles">
+            { tile(f.downtime, downtime, false) }
+            { third }
+            { fourth }
+            { mean }
+        </dl>
+    }
+}
+
+/// How long clients wait: what safety costs them.
+pub fn responses(lab: &Lab, figures: &Figures) -> Html {
+    let f = lab.lang.figures();
+    let shown = [(f.write_response, figures.write_response), (f.read_response, figures.read_response)];
+    let shown = shown.into_iter().filter_map(|(label, response)| {
+        let Response { median_us, p99_us } = response?;
+        let half = duration(lab.lang, median_us);
+        Some(html! { <span title={label.explain}>{ label.name }<b>{ half }</b>{ slowest(lab.lang, p99_us) }</span> })
+    });
+    html! { <p class="service" data-testid="responses">{ for shown }</p> }
+}
+
+/// What goes wrong while the service is up: shown where it has happened, or where the system lets it happen.
+pub fn hazards(lab: &Lab, figures: &Figures) -> Html {
+    let f = lab.lang.figures();
+    let config = lab.player.world().config();
+    let shape = config.shape();
+    let anywhere = config.clients.reads_anywhere && shape.stores_data;
+    let repeats = !shape.is_managed() && config.ensemble().is_some_and(|ensemble| !ensemble.idempotence);
+    let all = [
+        (f.conflicting_writes, figures.writes.conflicting, false),
+        (f.stale_reads, figures.reads.stale, anywhere),
+        (f.repeated_writes, figures.writes.repeated, repeats),
+        (f.stale_holders, figures.stale_holders.into(), false),
+    ];
+    let shown =
+        all.into_iter().filter(|(_, happened, possible)| *happened > 0 || *possible).map(|(label, number, _)| {
+            let class = if number > 0 { "bad" } else { "" };
+            html! { <span title={label.explain}>{ terms(lab, label.name) }<b {class}>{ count(number) }</b></span> }
+        });
+    let shown: Vec<Html> = shown.collect();
+    if shown.is_empty() {
+        html! {}
+    } else {
+        html! { <p class="service" data-testid="hazards">{ for shown }</p> }
+    }
+}
+
+/// A name without what stands in brackets behind it.
+fn short(name: &'static str) -> &'static str {
+    name.split(['(', '（']).next().unwrap_or(name).trim_end()
+}

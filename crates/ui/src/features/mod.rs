@@ -1,0 +1,57 @@
+//! The features, and their registration. A feature may use `core`, `widgets` and `browser`, but not another feature.
+
+mod announcer;
+mod calculator;
+mod compare;
+mod embed;
+mod explain;
+mod faults;
+mod glossary;
+mod help;
+mod inspector;
+mod lessons;
+mod metrics;
+mod predict;
+mod scenarios;
+mod settings;
+mod share;
+mod spacetime;
+mod stage;
+mod timeline;
+mod upgrade;
+mod why;
+mod years;
+
+use crate::core::{Lab, Registry};
+
+/// Registers the features of the first load, which has a size budget.
+pub fn register_first_load(features: &mut Registry, lab: &Lab) {
+    features.add::<stage::Stage>(lab);
+    features.add::<upgrade::UpgradeBanner>(lab);
+}
+
+/// Registers all other features, once the second part of the program has loaded.
+///
+/// The order is that of the lists on the page. In other slots, a later feature replaces the content of an earlier one.
+pub fn register_rest(features: &mut Registry, lab: &Lab) {
+    features.add::<stage::StageDetails>(lab);
+    features.add::<announcer::Announcer>(lab);
+    features.add::<metrics::Metrics>(lab);
+    features.add::<timeline::Timeline>(lab);
+    features.add::<explain::Explainer>(lab);
+    features.add::<glossary::Glossary>(lab);
+    features.add::<scenarios::Scenarios>(lab);
+    features.add::<compare::Compare>(lab);
+    features.add::<faults::Faults>(lab);
+    features.add::<settings::Settings>(lab);
+    features.add::<share::Share>(lab);
+    features.add::<help::Help>(lab);
+    features.add::<spacetime::Diagram>(lab);
+    features.add::<years::YearsDialog>(lab);
+    features.add::<predict::Predict>(lab);
+    features.add::<inspector::Inspector>(lab);
+    features.add::<lessons::Lessons>(lab);
+    features.add::<why::Causes>(lab);
+    features.add::<embed::Embed>(lab);
+    features.add::<calculator::CalculatorPage>(lab);
+}

@@ -1,0 +1,86 @@
+//! What the theory predicts for the lab's scenario.
+
+mod comparison;
+mod projection;
+
+use ha_lab_view::OutageInterval;
+use std::cell::OnceCell;
+use crate::core::Event;
+use std::rc::Rc;
+use ha_lab_sim::Micros;
+use ha_lab_study::predict::Prediction;
+use ha_lab_study::predict::Rates;
+use yew::Html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Tab;
+use crate::browser::Storage;
+
+/// How long a repair is assumed to take where nothing fails by chance.
+const REPAIR_US: Micros = 600_000_000;
+
+/// The storage key of the interval between outages.
+const INTERVAL: &str = "once";
+
+#[derive(Default)]
+pub struct Predict {
+    /// How often an outage is assumed to happen.
+    interval: OutageInterval,
+    /// The prediction for the current scenario and interval. It is cached, because the panel renders ten times a second.
+    prediction: OnceCell<Rc<Prediction>>,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    /// The text of the interval's field.
+    Interval(String),
+    /// The index of the interval's unit.
+    Unit(usize),
+}
+
+impl Feature for Predict {
+    type Msg = Msg;
+
+    fn start(&mut self, _: &Lab, _: &Link<Msg>) {
+        self.interval = Storage::Local.get(INTERVAL).and_then(|text| OutageInterval::from_kept(&text)).unwrap_or_default();
+    }
+
+    fn update(&mut self, msg: Msg, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match msg {
+            Msg::Interval(text) => self.interval.typed(text),
+            Msg::Unit(index) => self.interval.measured_in(index),
+        }
+        self.prediction.take();
+        self.interval.kept().map(|text| Effect::Store(INTERVAL, text)).into_iter().collect()
+    }
+
+    fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if matches!(event, Event::RunReplaced) {
+            self.prediction.take();
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
+        match slot {
+            Slot::PanelSections => Some(comparison::row(self, lab, &link.effects)),
+            Slot::InspectorTab(Tab::Theory) => Some(comparison::tab(self, lab)),
+            Slot::OutageFooter => {
+                let outage = lab.player.ledger().incidents().get(lab.shown_outage())?;
+                Some(projection::view(lab, &self.interval, outage, link))
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Predict {
+    fn prediction(&self, lab: &Lab) -> Rc<Prediction> {
+        let assumed = Rates { mttf_us: self.interval.every_us as f64, mttr_us: REPAIR_US as f64 };
+        Rc::clone(self.prediction.get_or_init(|| Rc::new(Prediction::of(lab.player.scenario(), assumed))))
+    }
+}

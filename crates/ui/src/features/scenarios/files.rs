@@ -1,0 +1,131 @@
+//! Opening and saving files. A file can hold a scenario, a lesson, or a snapshot as JSON or as a link.
+
+use crate::core::Event;
+use ha_lab_engine::lesson::{self};
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::moment::Beside;
+use ha_lab_engine::scenario::parse;
+use ha_lab_engine::scenario::LARGEST;
+use ha_lab_engine::scenario::Problem;
+use ha_lab_text::no_text;
+use ha_lab_typed::NoText;
+use ha_lab_view::saved;
+use web_sys::HtmlInputElement;
+use yew::Html;
+use yew::TargetCast as _;
+use yew::html;
+use ha_lab_engine::moment::LONGEST;
+use ha_lab_engine::moment::Moment;
+use ha_lab_engine::moment::MomentError;
+use ha_lab_engine::moment::unpack;
+use ha_lab_engine::scenario::Problems;
+use ha_lab_engine::scenario::read_as;
+use serde_json::Value;
+use super::Msg;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Link;
+use crate::core::request;
+use crate::browser;
+use crate::widgets::text::complaint;
+use std::rc::Rc;
+use ha_lab_text::Lang;
+
+/// Why a file can't be opened.
+#[derive(Clone, Debug)]
+pub enum FileError {
+    NoText(NoText),
+    Scenario(Vec<Problem>),
+    Lesson(Vec<Problem>),
+    Snapshot(Vec<Problem>),
+}
+
+/// Returns the effects that open a file. Its kind is detected from its content.
+pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
+    if is_lesson(text) {
+        let lesson = Lesson::parse(text).map_err(|problems| FileError::Lesson(problems.0))?;
+        return Ok(vec![Effect::CloseDialog, Effect::Publish(Event::LessonOpened(Rc::new(lesson)))]);
+    }
+    if let Some(document) = snapshot_document(text) {
+        let document = document.map_err(|problems| FileError::Snapshot(problems.0))?;
+        let invalid = |why: MomentError| FileError::Snapshot(why.problems(String::new()).0);
+        let snapshot = Moment::from_value(&document).map_err(invalid)?;
+        let twin = Beside::from_value(&document).map_err(invalid)?;
+        // The snapshot sets the page's language.
+        let lang = snapshot.shown.lang.as_deref().map_or(lang, Lang::from_tag);
+        return Ok(vec![Effect::OpenSnapshot(Box::new(snapshot), twin.map(Box::new)), Effect::Notify(lang.share().opened.into())]);
+    }
+    let scenario = parse(text).map_err(|problems| FileError::Scenario(problems.0))?;
+    Ok(vec![Effect::Load(Box::new(scenario)), Effect::Notify(lang.texts().opened.into())])
+}
+
+/// Whether a file is meant as a lesson. Invalid JSON is judged by its first key.
+fn is_lesson(text: &str) -> bool {
+    match read_as::<Value>(text, lesson::limits::LARGEST) {
+        Ok(document) => document.get("lesson").is_some(),
+        Err(_) => text.trim_start_matches(['\u{feff}', ' ', '\n', '\r', '\t', '{']).starts_with("\"lesson\""),
+    }
+}
+
+/// What the file holds; none if it is not meant as a moment.
+fn snapshot_document(text: &str) -> Option<Result<Value, Problems>> {
+    let text = text.trim_start_matches('\u{feff}').trim();
+    let Some(fields) = text.strip_prefix('{') else {
+        let unpacked = unpack(text).map_err(|why| why.problems(String::new()));
+        return (unpacked.is_ok() || text.contains(request::SNAPSHOT_PREFIX)).then(|| read_as(&unpacked?, LONGEST));
+    };
+    let document: Result<Value, _> = read_as(text, LONGEST);
+    let is_one = match &document {
+        Ok(document) => document.get("moment").is_some(),
+        // What is damaged is told by how it begins.
+        Err(_) => ["\"moment\"", "\"at\""].iter().any(|first| fields.trim_start().starts_with(first)),
+    };
+    is_one.then_some(document)
+}
+
+/// Everything that is wrong with the file that was opened.
+pub fn errors(lab: &Lab, error: Option<&FileError>) -> Html {
+    let t = lab.lang.texts();
+    let (title, problems) = match error {
+        None => return html! {},
+        Some(FileError::NoText(why)) => (no_text(lab.lang, *why), &[][..]),
+        Some(FileError::Scenario(problems)) => (t.file_bad.into(), &problems[..]),
+        Some(FileError::Snapshot(problems)) => (lab.lang.share().file_bad.into(), &problems[..]),
+        Some(FileError::Lesson(problems)) => (lab.lang.lesson().file_bad.into(), &problems[..]),
+    };
+    html! {
+        <div class="error" role="alert" data-testid="error-box">
+            <h3>{ title }</h3>
+            <ul>{ for problems.iter().map(|one| complaint(lab, one)) }</ul>
+            <p>{ t.file_bad_kept }</p>
+        </div>
+    }
+}
+
+pub fn buttons(lab: &Lab, link: &Link<Msg>) -> Html {
+    let t = lab.lang.texts();
+    let link = link.clone();
+    let onchange = move |event: yew::Event| {
+        let input: HtmlInputElement = event.target_unchecked_into();
+        if let Some(file) = input.files().and_then(|files| files.get(0)) {
+            let link = link.clone();
+            // Far too large: its first bytes are enough for the readers to say so.
+            browser::read_text(&file, LARGEST.max(lesson::limits::LARGEST) * 2, move |text| link.emit(Msg::File(text)));
+        }
+        // The same file can be opened again after it was changed.
+        input.set_value("");
+    };
+    let kind = format!("scenario-seed-{}", lab.player.seed());
+    let name = saved::of_scenario(lab.player.scenario(), lab.lang, &kind, None, "json");
+    html! {
+        <div class="dialog-foot">
+            <span class="grow">{ t.save_explain }</span>
+            <a class="button" data-testid="save" download={name}
+                href={browser::data_url("application/json", &lab.player.as_scenario().to_json())}>{ t.save_file }</a>
+            <label class="file">
+                <input type="file" accept=".json,application/json" data-testid="file-input" aria-label={t.open_file} {onchange} />
+                <span>{ t.open_file }</span>
+            </label>
+        </div>
+    }
+}

@@ -1,0 +1,88 @@
+//! Choosing what to run: the dialog with the built-in scenarios and files, and the suggestion of what to open next.
+
+mod catalog;
+mod files;
+mod next_step;
+
+use self::files::FileError;
+use self::next_step::Here;
+use std::cell::OnceCell;
+use ha_lab_view::guide::Index;
+use ha_lab_view::guide::search;
+use ha_lab_typed::NoText;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Event;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Dialog;
+use crate::core::builtin_scenarios;
+use crate::widgets::dialog;
+use yew::Html;
+
+#[derive(Default)]
+pub struct Scenarios {
+    /// The text of the search field.
+    query: String,
+    /// The search index, which is built on first use.
+    index: Option<Index>,
+    /// Why the last file could not be opened.
+    error: Option<FileError>,
+    here: OnceCell<Here>,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    Search(String),
+    /// The text of the file that the user chose.
+    File(Result<String, NoText>),
+}
+
+impl Feature for Scenarios {
+    type Msg = Msg;
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match msg {
+            Msg::Search(query) => {
+                self.index.get_or_insert_with(|| search(builtin_scenarios()));
+                self.query = query;
+            }
+            Msg::File(text) => match text.map_err(FileError::NoText).and_then(|text| files::open(&text, lab.lang)) {
+                Ok(effects) => return effects,
+                Err(error) => self.error = Some(error),
+            },
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match event {
+            Event::DialogChanged => (self.query, self.error) = (String::new(), None),
+            Event::RunReplaced => _ = self.here.take(),
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        match slot {
+            Slot::NextStep => Some(next_step::view(self.here(lab), lab, &link.effects)),
+            Slot::Dialog(Dialog::Scenarios) => {
+                let t = lab.lang.texts();
+                let body = catalog::view(self, lab, files::errors(lab, self.error.as_ref()), link);
+                let foot = files::buttons(lab, link);
+                let content = dialog::Content { title: t.choose_scenario, explain: t.choose_explain, body, foot, ..Default::default() };
+                Some(content.html(lab, &link.effects, slots))
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Scenarios {
+    fn here(&self, lab: &Lab) -> &Here {
+        self.here.get_or_init(|| Here::find(lab.player.scenario()))
+    }
+}

@@ -1,0 +1,91 @@
+//! The settings dialog. Its changes are a draft, and the run stays as it is until they are applied.
+
+mod fields;
+mod pages;
+mod timings;
+
+use ha_lab_engine::scenario;
+use ha_lab_view::form::Draft;
+use ha_lab_view::form::Page;
+use serde_json::Value;
+use yew::Html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Event;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Dialog;
+use crate::widgets::button::Button;
+
+#[derive(Default)]
+pub struct Settings {
+    draft: Option<Draft>,
+    /// The JSON pointer of the list item that is expanded.
+    open_item: Option<String>,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    /// Sets the value at a JSON pointer.
+    Set(String, Value),
+    /// Expands the list item at a JSON pointer, or none.
+    OpenItem(Option<String>),
+    /// Replaces the whole document with this text.
+    Document(String),
+    /// Applies the defaults of the real system with this index.
+    Timing(usize),
+    Apply,
+    /// Runs the draft beside the current run.
+    Compare,
+}
+
+impl Feature for Settings {
+    type Msg = Msg;
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        let Some(draft) = &mut self.draft else { return Vec::new() };
+        match msg {
+            Msg::Set(pointer, value) => draft.set(&pointer, value),
+            Msg::OpenItem(pointer) => self.open_item = pointer,
+            Msg::Document(text) => draft.type_in(text),
+            Msg::Timing(index) => {
+                if let Some(timing) = scenario::timings::timings().get(index) {
+                    draft.lay(timing);
+                }
+            }
+            Msg::Apply => {
+                let Some(mut scenario) = draft.scenario() else { return Vec::new() };
+                scenario.forget_story_of(lab.player.scenario());
+                return vec![Effect::Reconfigure(Box::new(scenario))];
+            }
+            Msg::Compare => return draft.scenario().map(Box::new).map(Effect::Compare).into_iter().collect(),
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match (event, lab.dialog) {
+            (Event::DialogChanged, Some(Dialog::Settings(_))) => {
+                self.draft.get_or_insert_with(|| Draft::of(lab.player.scenario()));
+            }
+            (Event::DialogChanged, None) => *self = Self::default(),
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        match slot {
+            Slot::Toolbar => {
+                let button = Button { test: "settings-open".into(), text: lab.lang.texts().settings, ..Button::default() };
+                Some(button.html(&link.effects, Effect::Open(Dialog::Settings(Page::System))))
+            }
+            Slot::Dialog(Dialog::Settings(page)) => {
+                Some(pages::view(lab, self.draft.as_ref()?, self.open_item.as_deref(), page, link, slots))
+            }
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! The defaults of real systems, each with its sources and with what the lab leaves out of it.
+
+use ha_lab_engine::scenario::timings::Sourced;
+use ha_lab_engine::scenario::timings::Status;
+use ha_lab_engine::scenario::timings::timings;
+use ha_lab_view::form::Draft;
+use ha_lab_view::form::Replaced;
+use yew::Html;
+use yew::html;
+use super::Msg;
+use crate::core::Lab;
+use crate::core::Link;
+use crate::widgets::button::on;
+use crate::widgets::text::localized;
+
+/// All of them; the one that the draft already follows is marked.
+pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
+    let t = lab.lang.texts();
+    let cards = timings().iter().enumerate().map(|(index, timing)| {
+        let in_use = timing.over(draft.document()) == *draft.document();
+        html! {
+            <section class="timing" key={timing.name.clone()} data-testid={format!("timing-{}", timing.name)}>
+                <div class="timing-head">
+                    <h3>{ timing.of.clone() }</h3>
+                    <span class="cause">{ if timing.complete { t.timing_complete } else { t.timing_partial } }</span>
+                    <button type="button" class="end" aria-pressed={in_use.to_string()} onclick={on(link, Msg::Timing(index))}>
+                        { t.timing_use }
+                    </button>
+                </div>
+                <div aria-live="polite">{ replaced(lab, &draft.replaced_by(timing, lab.lang)) }</div>
+                <table class="table"><tbody>{ for timing.values.iter().map(|one| row(lab, one)) }</tbody></table>
+                <p class="fine"><b>{ t.timing_leaves_out }</b>{ " " }{ localized(lab.lang, &timing.leaves_out).to_owned() }</p>
+            </section>
+        }
+    });
+    html! { <><p class="explain">{ t.timings_explain }</p>{ for cards }</> }
+}
+
+/// The settings that a preset has just replaced.
+fn replaced(lab: &Lab, rows: &[Replaced]) -> Html {
+    if rows.is_empty() {
+        return html! {};
+    }
+    let t = lab.lang.texts();
+    let rows = rows.iter().map(|row| {
+        html! {
+            <tr>
+                <td>{ row.name }<code>{ row.path.clone() }</code></td>
+                <td>{ row.from.clone() }</td>
+                <td>{ row.to.clone() }</td>
+            </tr>
+        }
+    });
+    html! {
+        <div class="timing-replaced" data-testid="timing-replaced">
+            <table class="table">
+                <thead><tr><th>{ t.timing_replaced }</th><th>{ t.timing_before }</th><th>{ t.timing_after }</th></tr></thead>
+                <tbody>{ for rows }</tbody>
+            </table>
+        </div>
+    }
+}
+
+fn row(lab: &Lab, one: &Sourced) -> Html {
+    let t = lab.lang.texts();
+    let (mark, class) = match one.status {
+        Status::Verified => (t.timing_verified, "fine"),
+        Status::Secondary => (t.timing_secondary, "fine wrong"),
+        Status::Unverified => (t.timing_unverified, "fine wrong"),
+    };
+    html! {
+        <tr>
+            <td>{ localized(lab.lang, &one.what).to_owned() }</td>
+            <td>{ localized(lab.lang, &one.value).to_owned() }</td>
+            <td class={class} title={format!("{}: {}", t.timing_source, mark)}>
+                { localized(lab.lang, &one.source).to_owned() }
+                if one.status != Status::Verified { <b>{ " · " }{ mark }</b> }
+            </td>
+        </tr>
+    }
+}

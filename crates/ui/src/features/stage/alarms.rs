@@ -1,0 +1,74 @@
+//! The warnings on the stage, and the first visit's hint.
+
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_text::cluster::Deciding;
+use ha_lab_text::text;
+use ha_lab_view::Quorum;
+use ha_lab_view::whole;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Why;
+use crate::widgets::button::why_button;
+use crate::widgets::icons::Icon;
+use crate::widgets::terms::terms;
+use yew::Callback;
+
+/// Two masters at once, and worse.
+pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    if !lab.player.world().config().shape().has_roles() {
+        return super::pool::alarm(lab);
+    }
+    let ledger = lab.player.ledger();
+    let (class, text) = if ledger.split_brains().last().is_some_and(|split| split.until.is_none()) {
+        ("alarm split", text!(lab.lang, split_brain_now))
+    } else if ledger.dual_master() {
+        ("alarm", text!(lab.lang, dual_master))
+    } else if lab.env.loaded {
+        return no_majority(lab);
+    } else {
+        return html! {};
+    };
+    let text = if lab.env.loaded {
+        terms(lab, text)
+    } else {
+        html! { { text } }
+    };
+    let has_door = lab.env.loaded && ledger.split_brain_now().is_some();
+    html! {
+        <p {class} role="status">
+            { Icon::Alert.html() }{ text }
+            if has_door { { why_button(lab, effects, "why-split", Why::SplitBrain) } }
+        </p>
+    }
+}
+
+/// Why nothing goes on although machines are up.
+fn no_majority(lab: &Lab) -> Html {
+    let world = lab.player.world();
+    let Some(quorum) = Quorum::of(world).filter(|quorum| quorum.is_lost()) else { return html! {} };
+    let of = match world.config().shape().decider {
+        Decider::Members => Deciding::Everything,
+        Decider::Manager => Deciding::Owners,
+        _ => Deciding::Promotions,
+    };
+    let text = ha_lab_text::cluster::no_majority(lab.lang, of, quorum.up, quorum.voters);
+    // Beside the last client, where the stage has room.
+    let clients = lab.plan.places.iter().filter(|place| matches!(place.part, Part::Client(_)));
+    let room = lab.plan.width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 32.0;
+    let style = (!lab.env.narrow).then(|| format!("max-width:{}px", whole(room.clamp(130.0, 300.0))));
+    html! { <p class="alarm pressure" {style} role="status" data-testid="no-majority">{ Icon::Alert.html() }{ text }</p> }
+}
+
+/// The only hint of the first visit: at the master's kill button.
+pub fn hint(lab: &Lab) -> Html {
+    let Some(master) = lab.master().filter(|_| lab.hint) else { return html! {} };
+    let rect = lab.plan.rect(master);
+    html! {
+        <p class="hint" role="note" style={format!("left:{}px;top:{}px", whole(rect.x + 22.0), whole(rect.bottom()))} key="hint">
+            { text!(lab.lang, hint_kill) }
+        </p>
+    }
+}

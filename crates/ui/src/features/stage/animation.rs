@@ -1,0 +1,139 @@
+//! The moving parts of the stage: messages on the canvas, and the countdown ring on each card.
+
+use super::painter::Painter;
+use std::rc::Rc;
+use ha_lab_engine::player::Flight;
+use ha_lab_sim::Loss;
+use ha_lab_sim::MachineId;
+use ha_lab_view::{self as view};
+use ha_lab_view::Path;
+use ha_lab_view::Tint;
+use litemap::LiteMap;
+use crate::core::Lab;
+use crate::browser::by_id;
+
+/// Real time for which a lost message leaves its cross.
+const CROSS_MS: f64 = 1_400.0;
+/// Length of the circle of a countdown ring.
+const RING: f64 = std::f64::consts::TAU * 7.0;
+/// How far beside a line messages travel.
+const LANE: f64 = 4.0;
+
+/// The canvas of one run's stage.
+pub struct Animation {
+    painter: Painter,
+    /// The path from one machine to another, and whether it is travelled in reverse. Each is computed on first use.
+    routes: LiteMap<(u8, u8), Rc<(Path, bool)>>,
+}
+
+impl Animation {
+    /// Returns the animation for a run's canvas, if that is on the page.
+    pub fn attach(lab: &Lab) -> Option<Self> {
+        let mut painter = Painter::new(&lab.id("canvas"))?;
+        painter.resize(lab.plan.width, lab.plan.height);
+        Some(Self { painter, routes: LiteMap::new() })
+    }
+
+    /// Whether the canvas is still on the page.
+    pub fn is_attached(&self) -> bool {
+        self.painter.is_attached()
+    }
+
+    /// Paints the messages and the countdown rings at the playhead.
+    pub fn paint(&mut self, lab: &Lab) {
+        turn_rings(lab);
+        let Self { painter, routes } = self;
+        painter.clear();
+        let now = lab.player.now();
+        let speed = u64::from(lab.pace.speed_now(now));
+        let plan = &lab.plan;
+        
+        let mut route = |from: MachineId, to: MachineId| -> Rc<(Path, bool)> {
+            Rc::clone(routes.entry((from.number(), to.number())).or_insert_with(|| Rc::new(plan.route(from, to))))
+        };
+        let mut groups: LiteMap<(MachineId, MachineId), Vec<&Flight>> = LiteMap::new();
+        for flight in lab.player.flights().filter(|flight| !lab.is_of_probe(flight)) {
+            groups.entry((flight.from, flight.to)).or_default().push(flight);
+        }
+        
+        let is_cut = |link: &view::Link| lab.is_cut(link);
+        for ((from, to), flights) in &groups {
+            let way = route(*from, *to);
+            let (path, reversed) = (&way.0, way.1);
+            let free: Vec<_> = flights.iter().filter(|flight| !flight.held).collect();
+            let flight_us: u64 = free.iter().map(|flight| flight.arrives.since(flight.sent)).sum();
+            let mean_us = flight_us.checked_div(free.len() as u64).unwrap_or(0);
+            if view::is_crowded(free.len(), mean_us, speed) {
+                let tint = free.first().map_or(Tint::Line, |flight| view::mark(flight.brief.kind).tint);
+                let per_s = free.len() as f64 * speed as f64 * 1_000.0 / mean_us.max(1) as f64;
+                painter.stream(path, tint, per_s);
+            } else {
+                for flight in free {
+                    let mut share = view::progress(now, flight.sent, flight.arrives);
+                    if lab.env.reduced_motion {
+                        share = ((share * 3.0).floor().min(2.0) + 0.5) / 3.0;
+                    }
+                    painter.mark(path.lane(share, reversed, LANE), view::mark(flight.brief.kind), false);
+                }
+            }
+            for (place, flight) in flights.iter().filter(|flight| flight.held).take(6).enumerate() {
+                // A queue before the barrier, as cars stand on their side of the road.
+                let barrier = plan.cut_point(*from, *to, is_cut).map_or(0.5, |at| path.nearest(at));
+                let barrier = if reversed { 1.0 - barrier } else { barrier };
+                let back = (14.0 + 12.0 * place as f64) / path.length().max(1.0);
+                let at = path.lane((barrier - back).max(0.02), reversed, LANE);
+                painter.mark(at, view::mark(flight.brief.kind), true);
+            }
+        }
+        let lasting_us = CROSS_MS * speed as f64;
+        for lost in lab.player.losses().filter(|lost| !lab.is_of_probe(&lost.flight)) {
+            let age = now.since(lost.at) as f64 / lasting_us.max(1.0);
+            if age >= 1.0 {
+                continue;
+            }
+            let way = route(lost.flight.from, lost.flight.to);
+            let (path, reversed) = (&way.0, way.1);
+            let end = 1.0 - 12.0 / path.length().max(24.0);
+            let share = view::progress(lost.at, lost.flight.sent, lost.flight.arrives).clamp(0.08, end);
+            let on_the_way = path.lane(share, reversed, LANE);
+            let at = match lost.why {
+                Loss::Cut => plan.cut_point(lost.flight.from, lost.flight.to, is_cut).unwrap_or(on_the_way),
+                _ => on_the_way,
+            };
+            painter.cross(at, age);
+        }
+    }
+
+}
+
+/// Sets the countdown ring on each card. This writes to the DOM directly, because it changes in every frame.
+fn turn_rings(lab: &Lab) {
+    let world = lab.player.world();
+    let layout = &world.config().layout;
+    let timer = |id: MachineId| {
+        let machine = world.machine(id);
+        view::countdown(machine).map_or(0.0, |armed| {
+            view::ring(machine.local(world.now()).us(), armed.set_at.us(), armed.deadline.us()).0
+        })
+    };
+    let set = |id: MachineId, elapsed: f64| {
+        if let Some(ring) = by_id(&lab.id(&format!("ring-{}", id.number()))) {
+            let dashes = format!("{} {}", view::tenths(elapsed * RING), view::tenths(RING));
+            let _ = ring.set_attribute("stroke-dasharray", &dashes);
+        }
+    };
+    let is_managed = world.config().shape().is_managed();
+    for id in &layout.data {
+        set(*id, if is_managed { lease_elapsed(lab, *id) } else { timer(*id) });
+    }
+    for id in layout.members.iter().filter(|_| is_managed) {
+        set(*id, timer(*id));
+    }
+}
+
+/// Returns the share of a worker's lease that has elapsed.
+fn lease_elapsed(lab: &Lab, worker: MachineId) -> f64 {
+    let world = lab.player.world();
+    let lease = view::cluster::claim(world, world.machine(worker));
+    lease.map_or(0.0, |(left, length)| 1.0 - (left as f64 / length.max(1) as f64).min(1.0))
+}

@@ -1,0 +1,176 @@
+//! The chips above the stage, which show the main settings and open them.
+
+use super::picture::router_name;
+use ha_lab_systems::ha::cluster::EnsembleConfig;
+use ha_lab_systems::ha::cluster::Protocol;
+use ha_lab_systems::ha::cluster::Reads;
+use ha_lab_systems::ha::config::Decision;
+use ha_lab_systems::ha::config::ReplicationMode;
+use ha_lab_systems::ha::shape::Masters;
+use ha_lab_text::option_name;
+use ha_lab_view::form;
+use yew::Html;
+use yew::html;
+use ha_lab_systems::ha::pool::inspect::options;
+use ha_lab_text::cluster as say;
+use ha_lab_view::cluster::survives;
+use ha_lab_view::Quorum;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Dialog;
+use crate::widgets::button::on;
+use crate::widgets::icons::Icon;
+use crate::widgets::labels::strategy_name;
+use yew::Callback;
+
+/// What is configured, in a word each; a click leads to the options.
+pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let (t, lang) = (lab.lang.texts(), lab.lang);
+    let config = lab.player.world().config();
+    let shape = config.shape();
+    match (shape.masters, config.ensemble()) {
+        (Masters::Nobody, _) => return pool_chips(lab, effects),
+        (Masters::EachShard, _) => return cluster_chips(lab, effects),
+        (Masters::One, Some(ensemble)) if !shape.is_managed() => return ensemble_chips(lab, ensemble, effects),
+        (Masters::One, _) => {}
+    }
+    let nodes = &config.nodes;
+    let replication = match nodes.replication.mode {
+        _ if config.layout.storage.is_some() => option_name!(lang, shared_storage),
+        ReplicationMode::Async | ReplicationMode::SharedStorage => option_name!(lang, asynchronous),
+        ReplicationMode::SemiSync { .. } => option_name!(lang, semi_sync),
+        ReplicationMode::Sync => option_name!(lang, sync),
+    };
+    let decision = match nodes.decision {
+        Decision::Alone { .. } => option_name!(lang, alone),
+        Decision::Majority => option_name!(lang, majority),
+        Decision::Operator { .. } => option_name!(lang, by_operator),
+        Decision::Manager(_) => option_name!(lang, by_manager),
+        Decision::Sentinels(_) => option_name!(lang, by_sentinels),
+    };
+    let fencing = [
+        (nodes.fencing.stonith.is_some(), "STONITH"),
+        (nodes.fencing.lease.is_some() || matches!(nodes.decision, Decision::Manager(_)), option_name!(lang, lease)),
+        (nodes.fencing.epochs, option_name!(lang, epochs)),
+    ];
+    let fencing: Vec<_> = fencing.iter().filter(|(is_on, _)| *is_on).map(|(_, name)| *name).collect();
+    let fencing = if fencing.is_empty() { option_name!(lang, no_fencing).to_owned() } else { fencing.join(" + ") };
+    let router = router_name(lang, config.router);
+    let single = config.layout.data.len() == 1;
+    html! {
+        <>
+            if single {
+                { chip(effects, option_name!(lang, system), option_name!(lang, single), form::Page::System) }
+            } else {
+                { chip(effects, option_name!(lang, replication), replication, form::Page::Replication) }
+                { chip(effects, option_name!(lang, decision), decision, form::Page::Failover) }
+                { chip(effects, t.chip_fencing, &fencing, form::Page::Failover) }
+                if shape.is_managed() { { members_chip(lab, effects) } }
+            }
+            // A tier of deciders leaves no room for two rows; the stage shows the router anyway.
+            if config.layout.deciders().is_empty() {
+                { chip(effects, option_name!(lang, router), router, form::Page::Router) }
+            }
+        </>
+    }
+}
+
+/// How the members of an ensemble agree, and what their clients may read. The router would take a second row; the stage shows it.
+fn ensemble_chips(lab: &Lab, ensemble: &EnsembleConfig, effects: &Callback<Effect>) -> Html {
+    let o = lab.lang.options();
+    let protocol = match ensemble.protocol {
+        Protocol::Raft(_) => o.etcd.name,
+        Protocol::Zab(_) => o.zookeeper.name,
+    };
+    let reads = match ensemble.reads {
+        Reads::Local => o.local_reads.name,
+        Reads::Linearizable => o.linearizable.name,
+    };
+    html! {
+        <>
+            { chip(effects, "", protocol, form::Page::System) }
+            { members_chip(lab, effects) }
+            { chip(effects, o.read_level.name, reads, form::Page::System) }
+        </>
+    }
+}
+
+/// One of them. The protocol goes without a name: with it, the row would be too long.
+fn chip(effects: &Callback<Effect>, name: &'static str, value: &str, page: form::Page) -> Html {
+    html! {
+        <button type="button" class="chip" onclick={on(effects, Effect::Open(Dialog::Settings(page)))}>
+            { name }<b>{ value.to_owned() }</b>
+        </button>
+    }
+}
+
+/// What is configured, in a word each.
+fn pool_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let Some(options) = options(lab.player.world()) else { return html! {} };
+    let p = lab.lang.pool_options();
+    let t = lab.lang.texts();
+    let balancer = &options.balancer;
+    let checks = match balancer.check {
+        None => t.none,
+        Some(check) if check.deep => p.deep.name,
+        Some(_) => t.yes,
+    };
+    let yes = |is: bool| if is { t.yes } else { t.none };
+    let client_budget = lab.player.world().config().clients.retry_budget;
+    let budget = client_budget.or(balancer.retries.and_then(|retries| retries.budget));
+    let page = form::Page::Balancer;
+    html! {
+        <>
+            { chip(effects, p.strategy.name, strategy_name(p, balancer.strategy), page) }
+            { chip(effects, p.check.name, checks, page) }
+            { chip(effects, p.ejection.name, yes(balancer.ejection.is_some()), page) }
+            { chip(effects, p.budget.name, yes(budget.is_some()), page) }
+        </>
+    }
+}
+
+/// What is configured, in a word each.
+fn cluster_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let config = lab.player.world().config();
+    let (o, c) = (lab.lang.options(), lab.lang.cluster_options());
+    let Some(cluster) = config.cluster() else { return html! {} };
+    let protocol = match cluster.manager.protocol {
+        Protocol::Raft(_) => o.etcd.name,
+        Protocol::Zab(_) => o.zookeeper.name,
+    };
+    let replication = match config.nodes.replication.mode {
+        ReplicationMode::Async | ReplicationMode::SharedStorage => o.asynchronous.name,
+        ReplicationMode::SemiSync { .. } => o.semi_sync.name,
+        ReplicationMode::Sync => o.sync.name,
+    };
+    html! {
+        <>
+            { chip(effects, "", protocol, form::Page::System) }
+            { members_chip(lab, effects) }
+            { chip(effects, c.shards.name, &say::cut(lab.lang, cluster.workers.shards, cluster.workers.copies), form::Page::System) }
+            { chip(effects, o.replication.name, replication, form::Page::Replication) }
+        </>
+    }
+}
+
+/// How many members the ensemble has, and how many losses it survives.
+fn members_chip(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let members = Quorum::of(lab.player.world()).map_or(0, |quorum| quorum.voters);
+    let (losses, even) = survives(members);
+    let class = if even { "chip even" } else { "chip" };
+    let page = if has_lease(lab) { form::Page::Failover } else { form::Page::System };
+    html! {
+        <button type="button" {class} title={say::survives(lab.lang, members, losses, even)}
+            onclick={on(effects, Effect::Open(Dialog::Settings(page)))}>
+            { lab.lang.options().members.name }
+            <b>{ say::survives_briefly(lab.lang, members, losses) }</b>
+            if even { { Icon::Alert.sized(12) } }
+        </button>
+    }
+}
+
+/// A master and its standbys under the manager's lease.
+fn has_lease(lab: &Lab) -> bool {
+    let shape = lab.player.world().config().shape();
+    shape.is_managed() && shape.masters == Masters::One
+}

@@ -1,0 +1,113 @@
+//! The stage: the drawn system, with the buttons that kill machines and cut links.
+//!
+//! [`Stage`] is in the first load. Its rarely used functions are marked `#[inline(never)]`, which keeps them out of it.
+
+mod alarms;
+mod animation;
+mod chips;
+mod cluster;
+mod legend;
+mod node_card;
+mod painter;
+mod picture;
+mod pool;
+mod summary;
+
+use self::animation::Animation;
+use ha_lab_text::text;
+use ha_lab_text::unbroken;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Event;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Dialog;
+use crate::widgets::dialog;
+use crate::widgets::text::localized;
+use crate::widgets::terms::terms;
+use crate::widgets::notice::notice;
+use yew::Callback;
+use yew::Html;
+use std::convert::Infallible;
+
+/// The picture and its animation.
+#[derive(Default)]
+pub struct Stage {
+    /// The animations of the run and of its twin.
+    animations: [Option<Animation>; 2],
+}
+
+impl Feature for Stage {
+    type Msg = Infallible;
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
+        match event {
+            Event::LayoutChanged => self.animations = Default::default(),
+            Event::Paint => {
+                let runs = std::iter::once(&*lab).chain(lab.twin.as_ref().map(|twin| &twin.lab));
+                for (run, animation) in runs.zip(&mut self.animations) {
+                    *animation = animation.take().filter(Animation::is_attached).or_else(|| Animation::attach(run));
+                    if let Some(animation) = animation {
+                        animation.paint(run);
+                    }
+                }
+            }
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
+        match slot {
+            Slot::Main => Some(view(lab, &link.effects, slots)),
+            Slot::Picture => Some(picture::view(lab, &link.effects, slots)),
+            Slot::Alarm => Some(alarms::alarm(lab, &link.effects)),
+            _ => None,
+        }
+    }
+}
+
+fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    html! {
+        <main class="stage" id="stage" tabindex="-1" data-testid="stage" aria-label={text!(lab.lang, stage)}>
+            <div class="above">
+                <div class="chips">{ slots.top(Slot::Chips) }</div>
+                if !lab.is_stage_only() { { slots.top(Slot::ViewSwitch) } }
+            </div>
+            if lab.env.narrow {
+                <div class="foreword">{ slots.top(Slot::Summary) }{ alarms::alarm(lab, effects) }</div>
+            }
+            { picture::view(lab, effects, slots) }
+            if lab.env.narrow { { slots.top(Slot::Explanation) }{ slots.top(Slot::NextStep) } }
+            { notice(lab, effects) }
+            <ul class="legend" aria-label={text!(lab.lang, legend)}>{ slots.top(Slot::Legend) }</ul>
+        </main>
+    }
+}
+
+/// The text around the picture: the chips, the legend, the summary and the scenario's description.
+#[derive(Default)]
+pub struct StageDetails;
+
+impl Feature for StageDetails {
+    type Msg = Infallible;
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
+        match slot {
+            Slot::Chips => Some(chips::chips(lab, &link.effects)),
+            Slot::Legend => Some(legend::view(lab)),
+            Slot::Summary => Some(summary::story(lab, &link.effects)),
+            Slot::Dialog(Dialog::Description) => {
+                let scenario = lab.player.scenario();
+                let description = terms(lab, &unbroken(localized(lab.lang, &scenario.story)));
+                let body = html! { <div class="body tale" tabindex="0"><p>{ description }</p></div> };
+                let title = localized(lab.lang, &scenario.title);
+                Some(dialog::Content { class: "slim", title, body, ..Default::default() }.html(lab, &link.effects, slots))
+            }
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,343 @@
+//! The drawn system: clients, routers, nodes and the links between them, as HTML and SVG. Moving messages are on a canvas above.
+
+use ha_lab_view as view;
+use super::alarms::alarm;
+use super::alarms::hint;
+use super::node_card::card;
+use ha_lab_view::corner::corners;
+use ha_lab_view::corner::depth;
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::config::Router;
+use ha_lab_systems::ha::pool::inspect::Pressure;
+use ha_lab_systems::ha::NodeKind;
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::sort;
+use ha_lab_text::Lang;
+use ha_lab_text::cuts_power;
+use ha_lab_text::holds;
+use ha_lab_text::option_name;
+use ha_lab_text::sentinel_believes;
+use ha_lab_text::status;
+use ha_lab_text::text;
+use ha_lab_text::was_called;
+use ha_lab_view::Badge;
+use ha_lab_view::Flag;
+use ha_lab_view::Health;
+use ha_lab_view::Place;
+use ha_lab_view::whole;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Dialog;
+use crate::widgets::button::Button;
+use crate::widgets::button::on;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::position_style;
+use crate::widgets::styles::class_list;
+use yew::Callback;
+use crate::core::CAPTION_MIN_HEIGHT;
+
+/// The system with all that moves in it.
+pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    // A window that is too low is scrolled; what stands below the picture stays below it.
+    let height = if lab.env.narrow { lab.plan.height } else { lab.plan.least_height };
+    let size = if lab.is_stage_only() || lab.is_half() && !lab.env.narrow {
+        let [width, height] = [lab.plan.width, lab.plan.height].map(whole);
+        let scale = view::fixed(lab.scale, 3);
+        format!("flex:none;width:{width}px;height:{height}px;--k:{scale};transform:scale({scale})")
+    } else {
+        format!("{}height:{}px", if lab.env.narrow { "" } else { "min-" }, whole(height.ceil()))
+    };
+    let ways = view::way_leads_to(lab.player.world());
+    html! {
+        <div class="picture" id={lab.id("picture")} style={size}>
+            { wires(lab, &ways, effects) }
+            <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>
+            { for lab.plan.places.iter().filter(|place| !matches!(place.part, Part::Data(_)))
+                .map(|place| helper(lab, place, &ways, effects)) }
+            { hub(lab, &ways) }
+            { cards(lab, effects) }
+            { slots.all(Slot::PictureMarks) }
+            if !lab.env.narrow { { captions(lab, effects, slots) } }
+            { hint(lab) }
+        </div>
+    }
+}
+
+/// Returns the texts that lie on the picture. On a full page they are in its two free corners.
+fn captions(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    let summary = if lab.is_half() { None } else { slots.top(Slot::Summary) };
+    let explanation = if lab.is_half() || lab.is_stage_only() { None } else { slots.top(Slot::Explanation) };
+    let Some(explanation) = explanation else { return html! { <>{ summary }{ alarm(lab, effects) }</> } };
+    let (other, corner) = corners(&lab.plan);
+    let is_left = corner.x < other.x;
+    let style = format!("width:{}px;--depth:{}px", whole(corner.w), whole(depth(&lab.plan, corner, CAPTION_MIN_HEIGHT)));
+    html! {
+        <>
+            <div class={if is_left { "told on-right" } else { "told" }}>
+                { summary }{ alarm(lab, effects) }{ slots.top(Slot::NextStep) }
+            </div>
+            <div class={if is_left { "corner on-left" } else { "corner" }} {style}>{ explanation }</div>
+        </>
+    }
+}
+
+/// The nodes that clients are led to.
+fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let world = lab.player.world();
+    if !world.config().shape().has_roles() {
+        return super::pool::cards(lab, effects);
+    }
+    if lab.has_shards() {
+        return super::cluster::cards(lab, effects);
+    }
+    let window = if lab.env.loaded { view::window(view::leading_log(world)) } else { Vec::new() };
+    let nodes = view::nodes(&lab.player);
+    html! { <>{ for nodes.iter().map(|node| card(lab, node, &window, effects)) }</> }
+}
+
+/// How clients find the master, in a word.
+pub fn router_name(lang: Lang, router: Router) -> &'static str {
+    match router {
+        Router::Proxy { .. } => option_name!(lang, proxy),
+        Router::Vip => "VIP",
+        Router::Dns { .. } => option_name!(lang, dns),
+        Router::Discovery | Router::Balancer => option_name!(lang, discovery),
+    }
+}
+
+type Ways = [(MachineId, Option<MachineId>)];
+
+/// Whether a link is part of the way that requests take now.
+fn is_used(lab: &Lab, link: &view::Link, ways: &Ways) -> bool {
+    match link.ends {
+        (a, Some(b)) => {
+            ways.contains(&(a, Some(b)))
+                || matches!(
+                    (lab.part(a), lab.part(b)),
+                    (Part::Client(_), Part::Proxy(_) | Part::Balancer(_)) if is_next_hop(lab, a, b)
+                )
+        }
+        _ if link.net => false,
+        (a, None) => matches!(lab.part(a), Part::Client(_)) || ways.iter().any(|(_, to)| *to == Some(a)),
+    }
+}
+
+fn is_next_hop(lab: &Lab, site: MachineId, to: MachineId) -> bool {
+    let process = lab.player.world().machine(site).process();
+    let next = process.and_then(|process| match &process.kind {
+        NodeKind::Client(client) => client.next_hop(),
+        _ => None,
+    });
+    next == Some(to)
+}
+
+fn wires(lab: &Lab, ways: &Ways, effects: &Callback<Effect>) -> Html {
+    let world = lab.player.world();
+    let is_dead = |id: MachineId| !world.machine(id).status().has_process();
+    let (w, h) = (lab.plan.width, lab.plan.height);
+    let lines = lab.plan.links.iter().enumerate().map(|(index, link)| {
+        let (cut, impaired) = lab.link_state(link);
+        let dead = is_dead(link.ends.0) || link.ends.1.is_some_and(is_dead);
+        let used = is_used(lab, link, ways);
+        let class =
+            class_list(&[("wire", true), ("used", used && !cut), ("dead", dead), ("cut", cut), ("impaired", impaired)]);
+        html! {
+            <g key={link.name.clone()}>
+                <path class={class} d={link.path.d.clone()} />
+                if lab.env.loaded { <path class="hit" d={link.path.d.clone()} onclick={on(effects, Effect::ToggleLink(index))} /> }
+            </g>
+        }
+    });
+    html! {
+        <>
+            <svg viewBox={format!("0 0 {} {}", whole(w), whole(h))} aria-hidden="true">
+                if lab.plan.network.is_some() { { super::cluster::network(lab) } }
+                { for lines }
+            </svg>
+            if lab.env.loaded { { handles(lab, effects) } }
+        </>
+    }
+}
+
+/// A button on each link.
+fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.texts();
+    let handles = lab.plan.links.iter().enumerate().map(|(index, link)| {
+        let (cut, impaired) = lab.link_state(link);
+        let name = |id| lab.names.name(lab.lang, id);
+        let other = if link.net { lab.lang.cluster_texts().net_label } else { t.clients };
+        let other = link.ends.1.map_or_else(|| other.to_owned(), name);
+        let what = if cut || impaired { t.mend_link } else { t.cut_link };
+        let state = if cut {
+            t.link_cut
+        } else if impaired {
+            t.link_impaired
+        } else {
+            ""
+        };
+        let title = format!("{what}: {} – {other} {state}", name(link.ends.0)).trim_end().to_owned();
+        let style = format!("left:{}px;top:{}px", whole(link.handle.x), whole(link.handle.y));
+        html! {
+            <button type="button" key={link.name.clone()} id={lab.id(&format!("link-{index}"))}
+                class={class_list(&[("handle", true), ("cut", cut), ("impaired", impaired)])} style={style}
+                data-testid={format!("link-{}", link.name)} title={title.clone()} aria-label={title}
+                data-state={if cut { "cut" } else if impaired { "impaired" } else { "up" }}
+                onclick={on(effects, Effect::ToggleLink(index))}>
+                { if cut || impaired { Icon::Chain } else { Icon::Scissors }.html() }
+            </button>
+        }
+    });
+    html! { <>{ for handles }</> }
+}
+
+pub(super) fn is_selected(lab: &Lab, machine: MachineId) -> bool {
+    lab.selected == machine
+}
+
+/// A machine without data: client site, proxy, witness, name server, fencing device, operator.
+fn helper(lab: &Lab, at: &Place, ways: &Ways, effects: &Callback<Effect>) -> Html {
+    let machine = at.machine;
+    let world = lab.player.world();
+    let health = Health::of(world.machine(machine).status());
+    let name = lab.names.heading(lab.lang, machine);
+    let leads_to = ways.iter().find(|(who, _)| *who == machine).and_then(|(_, to)| *to);
+    let selected = is_selected(lab, machine);
+    if let Part::Client(_) = at.part {
+        return html! {
+            <div class={class_list(&[("box site", true), ("failing", health == Health::Down)])} style={position_style(at.rect)}
+                key={format!("m{machine:?}")}
+                data-testid={format!("node-{}", machine.number())} data-role="client" data-state={health.word()}>
+                <button type="button" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
+                    onclick={on(effects, Effect::Select(machine))}>
+                    { Icon::Screen.sized(24) }
+                    <span>{ name }</span>
+                </button>
+            </div>
+        };
+    }
+    if let Part::Member(_) = at.part {
+        return super::cluster::member(lab, at, effects);
+    }
+    device(lab, at, leads_to, effects)
+}
+
+/// What is neither client nor data node.
+fn device(lab: &Lab, at: &Place, leads_to: Option<MachineId>, effects: &Callback<Effect>) -> Html {
+    let machine = at.machine;
+    let world = lab.player.world();
+    let health = Health::of(world.machine(machine).status());
+    let name = lab.names.heading(lab.lang, machine);
+    let state = status(lab.lang, world.machine(machine).status());
+    let process = world.machine(machine).process();
+    let selected = is_selected(lab, machine);
+    let (icon, kind, role) = match at.part {
+        Part::Witness => (Icon::Eye, text!(lab.lang, witness), "witness"),
+        Part::Dns => (Icon::Book, text!(lab.lang, dns), "dns"),
+        Part::Fencer => (Icon::Bolt, text!(lab.lang, fencer), "fencer"),
+        Part::Operator => (Icon::Person, text!(lab.lang, operator), "operator"),
+        Part::Storage => (Icon::Disk, text!(lab.lang, storage), "storage"),
+        Part::Sentinel(_) => (Icon::Eye, "", "sentinel"),
+        Part::Balancer(_) => (Icon::Router, text!(lab.lang, balancer), "balancer"),
+        _ => (Icon::Router, text!(lab.lang, proxy), "proxy"),
+    };
+    let title = if matches!(at.part, Part::Witness | Part::Proxy(_) | Part::Balancer(_)) {
+        format!("{kind} {name}")
+    } else {
+        name
+    };
+    let is_balancer = matches!(at.part, Part::Balancer(_));
+    let (pool_line, pressure) = if !is_balancer {
+        (String::new(), Pressure::Calm)
+    } else if !world.config().shape().has_roles() {
+        super::pool::balancer_line(lab)
+    } else {
+        (super::cluster::balancer_line(lab, machine), Pressure::Calm)
+    };
+    let line = if health != Health::Up {
+        state.to_owned()
+    } else if is_balancer {
+        pool_line
+    } else if let (Part::Proxy(_), Some(to)) = (at.part, leads_to) {
+        format!("→ {}", lab.names.name(lab.lang, to))
+    } else if let Part::Proxy(_) = at.part {
+        text!(lab.lang, no_target).to_owned()
+    } else {
+        match process.map(|process| &process.kind) {
+            Some(NodeKind::Fencer(fencer)) => {
+                let data = &world.config().layout.data;
+                let at_work = data.iter().enumerate().filter(|(index, _)| fencer.is_at_work(*index)).map(|(_, id)| *id);
+                cuts_power(lab.lang, at_work, &lab.names)
+            }
+            Some(NodeKind::Operator(operator)) => {
+                was_called(lab.lang, operator.calls().iter().map(|call| call.node), &lab.names)
+            }
+            Some(NodeKind::Storage(storage)) => {
+                let epochs = world.config().nodes.fencing.epochs;
+                holds(lab.lang, storage.log().last_index(), epochs.then_some(storage.reserved()))
+            }
+            Some(NodeKind::Sentinel(sentinel)) => sentinel_believes(lab.lang, sentinel, &lab.names),
+            Some(NodeKind::Dns(dns)) => format!("→ {}", lab.names.name(lab.lang, dns.record().0)),
+            _ => state.to_owned(),
+        }
+    };
+    let more = format!("{}: {title}", text!(lab.lang, more_about));
+    let classes = class_list(&[
+        ("box small node", true),
+        ("selected", selected),
+        ("down", health == Health::Down),
+        ("frozen", health == Health::Frozen),
+        ("warn", health == Health::Up && pressure > Pressure::Calm),
+    ]);
+    html! {
+        <div class={classes}
+            style={position_style(at.rect)} key={format!("m{machine:?}")} data-testid={format!("node-{}", machine.number())}
+            data-role={role} data-state={health.word()} onclick={on(effects, Effect::Select(machine))}>
+            { icon.sized(18) }
+            <button type="button" class="who" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
+                onclick={on(effects, Effect::Select(machine))}>
+                <b>{ title.clone() }</b><span>{ line }</span>
+            </button>
+            { Button { class: "menu quiet", icon: Some(Icon::Dots), title: &more, ..Button::default() }
+                .html(effects, Effect::Open(Dialog::Faults(machine))) }
+        </div>
+    }
+}
+
+/// Where the clients' ways meet.
+fn hub(lab: &Lab, ways: &Ways) -> Html {
+    let Some(rect) = lab.plan.hub else { return html! {} };
+    let name = match lab.player.world().config().router {
+        Router::Vip => option_name!(lab.lang, vip),
+        other => router_name(lab.lang, other),
+    };
+    let targets = sort::distinct(ways.iter().filter_map(|(_, to)| *to));
+    let to = lab.names.list(lab.lang, targets.into_iter());
+    let to = if to.is_empty() { "→ ?".to_owned() } else { format!("→ {to}") };
+    html! {
+        <div class="box small hub" style={position_style(rect)} key="hub">
+            { Icon::Route.sized(16) }
+            <div class="who"><b>{ name }</b><span>{ to }</span></div>
+        </div>
+    }
+}
+
+/// Its badge: a sign and a word.
+pub(super) fn badge(badge: Badge, size: u32) -> Html {
+    html! { <span class="badge">{ Icon::from(badge.sign).sized(size) }<span>{ badge.word }</span></span> }
+}
+
+/// What is special about it, or odd.
+pub(super) fn flags(flags: [Option<Flag>; 2]) -> Html {
+    let flag = |Flag { word, is_bad }: Flag| {
+        if is_bad {
+            html! { <span class="flag bad">{ Icon::Alert.sized(11) }{ word }</span> }
+        } else {
+            html! { <span class="flag">{ word }</span> }
+        }
+    };
+    html! { <>{ for flags.into_iter().flatten().map(flag) }</> }
+}

@@ -1,0 +1,147 @@
+//! The cards of a pool's nodes, and its overload warning.
+
+use super::picture::badge;
+use super::picture::flags;
+use ha_lab_engine::scenario::Action;
+use ha_lab_engine::scenario::Target;
+use ha_lab_sim::Status;
+use ha_lab_systems::ha::pool::inspect::Pressure;
+use ha_lab_systems::ha::pool::inspect::Standing;
+use ha_lab_systems::ha::pool::inspect::load;
+use ha_lab_text::pool;
+use ha_lab_text::status;
+use ha_lab_view::pool::Place;
+use ha_lab_view::pool::WorkerView;
+use ha_lab_view::pool::places;
+use ha_lab_view::pool::workers;
+use ha_lab_view::Density;
+use ha_lab_view::Health;
+use ha_lab_view::Wording;
+use ha_lab_view::whole;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Dialog;
+use crate::widgets::button::Button;
+use crate::widgets::button::on;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::position_style;
+use crate::widgets::styles::class_list;
+use yew::Callback;
+
+/// The cards of all nodes.
+pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    html! { <>{ for workers(lab.player.world()).iter().map(|worker| card(lab, worker, effects)) }</> }
+}
+
+/// For tests.
+fn word(standing: Standing) -> &'static str {
+    match standing {
+        Standing::In => "in",
+        Standing::Warming(_) => "warming",
+        Standing::Out => "out",
+        Standing::Regardless => "regardless",
+        Standing::Ejected(_) => "ejected",
+        Standing::Draining(_) => "draining",
+        Standing::Unknown => "unknown",
+    }
+}
+
+fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.texts();
+    let machine = worker.machine;
+    let number = machine.number();
+    let name = lab.names.heading(lab.lang, machine);
+    let Wording { badge: is, line, ends: [busy, waiting], flags: odd } = lab.speaker().worker(worker);
+    let dense = lab.plan.density;
+    let selected = lab.selected == machine;
+    let classes = class_list(&[
+        ("box node", true),
+        (is.tone.word(), true),
+        ("selected", selected),
+        ("compact", dense == Density::Compact),
+        ("chipped", dense == Density::Chip),
+    ]);
+    let on_it = Target::of(&lab.player.world().config().layout, machine);
+    let cells = places(worker).map(|place| {
+        html! { <i class={match place {
+            Place::Busy => "",
+            Place::Taken => "queued",
+            Place::Idle => "missing",
+            Place::Free => "empty",
+        }}></i> }
+    });
+    let button = |test: String, class: &'static str, text: &'static str, action: Action| {
+        Button { test, class, text, title: &format!("{text}: {name}"), ..Button::default() }.html(effects, Effect::Act(action))
+    };
+    let kill = if worker.health == Health::Down {
+        button(format!("restart-{number}"), "go", t.restart_node, Action::Restart { on: on_it })
+    } else {
+        button(format!("kill-{number}"), "kill", t.kill, Action::MachineCrash { on: on_it })
+    };
+    let drain = if worker.draining {
+        button(format!("ready-{number}"), "go", t.undrain, Action::Ready { on: on_it })
+    } else {
+        button(format!("drain-{number}"), "", t.drain, Action::Drain { on: on_it })
+    };
+    let small = dense == Density::Chip;
+    let more = format!("{}: {name}", t.more_about);
+    let load = format!(
+        "{} · {}",
+        pool::busy(lab.lang, worker.busy, worker.servers),
+        pool::waiting(lab.lang, worker.queued, worker.queue)
+    );
+    html! {
+        <article class={classes} style={position_style(lab.plan.rect(machine))} key={format!("m{machine:?}")}
+            data-testid={format!("node-{number}")} data-role="worker" data-state={worker.health.word()}
+            data-standing={word(worker.standing)} aria-label={format!("{name}: {}", is.word)} onclick={on(effects, Effect::Select(machine))}>
+            <div class="top">
+                <button type="button" class="name" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
+                    title={format!("{}: {name}", t.node)}
+                    onclick={on(effects, Effect::Select(machine))}><span>{ name.clone() }</span></button>
+                { badge(is, 12) }
+            </div>
+            <p class="line">{ line }</p>
+            <div class="bar" aria-hidden="true">{ for cells }</div>
+            <div class="ends" title={load}><span>{ busy }</span><span>{ waiting }</span></div>
+            <div class="acts">
+                { kill }
+                if !small { { drain } }
+                // Beside "restart" a small card has no room for more; "break something" has it all.
+                if !small || worker.health != Health::Down {
+                    { Button { class: "menu", icon: Some(Icon::Dots), title: &more, ..Button::default() }
+                        .html(effects, Effect::Open(Dialog::Faults(machine))) }
+                }
+            </div>
+            { flags(odd) }
+        </article>
+    }
+}
+
+/// What a balancer says of the pool: its line, and how it is to be taken.
+pub fn balancer_line(lab: &Lab) -> (String, Pressure) {
+    match load(lab.player.world()) {
+        Some(now) => (pool::load(lab.lang, now), now.pressure()),
+        None => (status(lab.lang, Status::Up).to_owned(), Pressure::Calm),
+    }
+}
+
+/// A warning before anything breaks, and while it does.
+pub fn alarm(lab: &Lab) -> Html {
+    let Some(now) = load(lab.player.world()) else { return html! {} };
+    let class = match now.pressure() {
+        Pressure::Calm => return html! {},
+        Pressure::Tight => "alarm pressure",
+        Pressure::Over => "alarm pressure split",
+    };
+    // Beside the last balancer, where there is room: it may stand there for long.
+    let last = lab.player.world().config().layout.balancers.last();
+    let style = last
+        .map(|id| lab.plan.rect(*id))
+        .filter(|rect| !lab.env.narrow && rect.right() + 200.0 < lab.plan.width)
+        .map(|rect| format!("left:{}px;top:{}px;right:auto", whole(rect.right() + 14.0), whole(rect.y - 14.0)));
+    html! {
+        <p {class} {style} role="status" data-testid="pressure">{ Icon::Alert.html() }{ pool::pressure(lab.lang, now) }</p>
+    }
+}

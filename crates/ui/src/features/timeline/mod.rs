@@ -1,0 +1,31 @@
+//! The footer of the lab: playback controls and the timeline.
+
+mod track;
+mod transport;
+
+use yew::html;
+use crate::core::Lab;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use yew::Html;
+use std::convert::Infallible;
+
+#[derive(Default)]
+pub struct Timeline;
+
+impl Feature for Timeline {
+    type Msg = Infallible;
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
+        (slot == Slot::Footer).then(|| {
+            html! {
+                <footer class="time" aria-label={lab.lang.texts().timeline}>
+                    { transport::view(lab, &link.effects) }
+                    { track::view(lab, &link.effects, slots) }
+                </footer>
+            }
+        })
+    }
+}

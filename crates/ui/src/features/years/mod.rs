@@ -1,0 +1,116 @@
+//! Simulating years of the lab's system.
+//!
+//! 1. The dialog opens for the current scenario, with fields for the failure rates of its machines.
+//! 2. Web Workers crash its master a few hundred times, at message level, to measure the failover.
+//! 3. They simulate years at component level with those failover times.
+//! 4. The longest outage can be replayed in the lab. A button, or undo, returns to the previous run.
+
+mod study;
+mod view;
+
+use crate::widgets::years::YearsMsg;
+use self::study::FromLab;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Event;
+use crate::core::Feature;
+use crate::core::Link;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::core::Dialog;
+use crate::widgets::dialog;
+use crate::widgets::button::Button;
+use yew::Callback;
+use yew::Html;
+
+#[derive(Default)]
+pub struct YearsDialog {
+    /// The study for the scenario for which the dialog was last opened.
+    study: Option<FromLab>,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    /// The text of the MTTF field.
+    Mttf(String),
+    /// The text of the MTTR field.
+    Mttr(String),
+    /// The text of the field for the share of common-cause failures.
+    Shared(String),
+    /// Toggles whether routers, storage and the manager fail too.
+    AllFail,
+    /// The index of the option for how many nodes must be up.
+    Needed(usize),
+    /// Replays the longest outage.
+    Worst,
+    Years(YearsMsg),
+}
+
+impl Feature for YearsDialog {
+    type Msg = Msg;
+
+    fn update(&mut self, msg: Msg, _: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        let Some(study) = &mut self.study else { return Vec::new() };
+        let workers = link.reform(|told| Msg::Years(YearsMsg::Worker(told)));
+        match msg {
+            Msg::Mttf(text) => study.mttf = text,
+            Msg::Mttr(text) => study.mttr = text,
+            Msg::Shared(text) => study.shared = text,
+            Msg::AllFail => study.all_fail ^= true,
+            Msg::Needed(index) => study.needed = index as u8 + 1,
+            Msg::Worst => return study::longest_outage(study).map(Box::new).map(Effect::StartExcursion).into_iter().collect(),
+            Msg::Years(YearsMsg::Amount(index)) => study.years.amount = index,
+            Msg::Years(YearsMsg::Seed(text)) => study.years.seed = text,
+            Msg::Years(YearsMsg::Start) => study.start(&workers),
+            Msg::Years(YearsMsg::Stop) => study.stop(),
+            Msg::Years(YearsMsg::Worker(told)) => study.hear(told, &workers),
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if matches!(event, Event::DialogChanged) {
+            let scenario = lab.player.scenario();
+            match (lab.dialog, &mut self.study) {
+                (Some(Dialog::Years), study) if study.as_ref().is_none_or(|study| study.scenario != *scenario) => {
+                    *study = Some(FromLab::new(scenario.clone()));
+                }
+                (None, Some(study)) => study.stop(),
+                _ => {}
+            }
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        match slot {
+            Slot::PanelSections => Some(buttons(lab, &link.effects)),
+            Slot::Dialog(Dialog::Years) => {
+                let (t, body) = (lab.lang.years(), view::body(self.study.as_ref()?, lab, link));
+                let content = dialog::Content { title: t.lab_title, explain: t.lab_explain, body, ..Default::default() };
+                Some(content.html(lab, &link.effects, slots))
+            }
+            _ => None,
+        }
+    }
+
+    fn is_frequent(msg: &Msg) -> bool {
+        matches!(msg, Msg::Years(YearsMsg::Worker(_)))
+    }
+}
+
+/// What leads to the dialog, and back from an outage: on the panel.
+fn buttons(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.years();
+    html! {
+        <p class="door">
+            if lab.suspended.is_some() {
+                { Button { test: "y-back".into(), class: "go", text: t.back, ..Button::default() }
+                    .html(effects, Effect::EndExcursion) }
+            }
+            { Button { test: "y-open".into(), class: "small-text", text: t.from_lab, title: t.from_lab_explain, ..Button::default() }
+                .html(effects, Effect::Open(Dialog::Years)) }
+        </p>
+    }
+}

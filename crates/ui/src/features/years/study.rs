@@ -1,0 +1,157 @@
+//! A study of years for the lab's scenario: its inputs, and its two phases in Web Workers.
+
+use crate::widgets::years::Years;
+use crate::widgets::years::Subject;
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::Text;
+use ha_lab_sim::Micros;
+use ha_lab_study::failover::FIRST_SEED;
+use ha_lab_study::failover::Measured;
+use ha_lab_study::failover::RUNS;
+use ha_lab_study::failover::victim;
+use ha_lab_study::upscale::Assumed;
+use ha_lab_study::upscale::Shape;
+use ha_lab_study::upscale::plant_of;
+use ha_lab_study::upscale::replay;
+use ha_lab_study::upscale::shape;
+use ha_lab_study::upscale::supports;
+use ha_lab_study::Sum;
+use ha_lab_study::Task;
+use ha_lab_text::Cast;
+use ha_lab_text::Lang;
+use ha_lab_text::years as say;
+use ha_lab_typed::{self as typed};
+use ha_lab_typed::Wanted;
+use crate::core::Excursion;
+use crate::browser::pool::Pool;
+use crate::browser::pool::Turn;
+use crate::browser::pool::Told;
+
+const HOUR_US: f64 = 3.6e9;
+/// What is typed as a time is in hours, unless it says otherwise.
+pub const HOURS: Wanted = Wanted::Time { unit_us: 3_600_000_000 };
+/// Shortest and longest mean times that are simulated, in hours.
+pub const MTTF_HOURS: (f64, f64) = (1.0, 10_000_000.0);
+pub const MTTR_HOURS: (f64, f64) = (0.001, 100_000.0);
+/// Fewest and most of a hundred failures that all share.
+const SHARED_PERCENT: (f64, f64) = (0.0, 90.0);
+
+/// The way from a scenario to years.
+pub struct FromLab {
+    /// What is measured.
+    pub scenario: Scenario,
+    /// Its nodes.
+    pub shape: Shape,
+    pub mttf: String,
+    pub mttr: String,
+    pub needed: u8,
+    /// There is something beside the nodes that could fail.
+    pub leans: bool,
+    /// Routers, storage and manager fail too.
+    pub all_fail: bool,
+    /// Of a hundred failures, those that all share.
+    pub shared: String,
+    /// What the crashes came to.
+    pub measured: Vec<Measured>,
+    pub measuring: Option<Pool>,
+    /// The years.
+    pub years: Years,
+}
+
+impl FromLab {
+    pub fn new(scenario: Scenario) -> Self {
+        let usual = Assumed::usual(&scenario);
+        let hours = |us: Micros| (us as f64 / HOUR_US).to_string();
+        Self {
+            needed: usual.needed,
+            leans: !supports(&scenario, &usual).is_empty(),
+            all_fail: usual.all_fail,
+            shared: "0".to_owned(),
+            shape: shape(&scenario),
+            scenario,
+            mttf: hours(usual.mttf_us),
+            mttr: hours(usual.mttr_us),
+            measured: Vec::new(),
+            measuring: None,
+            years: Years { amount: 0, ..Years::default() },
+        }
+    }
+
+    pub fn hours(text: &str, (least, most): (f64, f64)) -> Option<f64> {
+        let us = typed::read(text, HOURS).ok()?.to_f64();
+        Some(us / HOUR_US).filter(|hours| (least..=most).contains(hours))
+    }
+
+    pub fn percent(text: &str) -> Option<f64> {
+        let (least, most) = SHARED_PERCENT;
+        let percent = typed::read(text, Wanted::Share).ok()?.shifted(2).to_f64();
+        Some(percent).filter(|percent| (least..=most).contains(percent))
+    }
+
+    pub fn assumed(&self) -> Option<Assumed> {
+        let us = |hours: f64| (hours * HOUR_US) as Micros;
+        Some(Assumed {
+            mttf_us: us(Self::hours(&self.mttf, MTTF_HOURS)?),
+            mttr_us: us(Self::hours(&self.mttr, MTTR_HOURS)?),
+            needed: self.needed,
+            all_fail: self.all_fail,
+            common_cause_ppm: (Self::percent(&self.shared)? * 10_000.0) as u32,
+        })
+    }
+
+    pub fn start(&mut self, ask: &yew::Callback<Told>) {
+        let Some(assumed) = self.assumed().filter(|_| self.years.seed().is_some()) else { return };
+        self.years.trouble = None;
+        if victim(&self.scenario).is_some() && self.measured.is_empty() {
+            let task = Task::Failovers { scenario: self.scenario.to_json(), seed: FIRST_SEED, runs: RUNS };
+            match Pool::start(task, ask) {
+                Ok(crew) => self.measuring = Some(crew),
+                Err(trouble) => self.years.trouble = Some(trouble),
+            }
+            return;
+        }
+        let plant = plant_of(&self.scenario, &self.measured, assumed);
+        self.years.start(Subject::Plant(Box::new(plant)), ask);
+    }
+
+    pub fn stop(&mut self) {
+        self.measuring = None;
+        if self.years.crew.is_some() {
+            self.years.stop();
+        }
+    }
+
+    /// Handles a worker's message.
+    pub fn hear(&mut self, told: Told, ask: &yew::Callback<Told>) {
+        let Some(crew) = &mut self.measuring else { return self.years.hear(told) };
+        match crew.hear(told) {
+            Turn::Nothing | Turn::Further => {}
+            Turn::Over => {
+                if let Sum::Failovers(runs) = crew.course().sum() {
+                    self.measured.clone_from(runs);
+                }
+                self.measuring = None;
+                self.start(ask);
+            }
+            Turn::Stuck(trouble) => (self.measuring, self.years.trouble) = (None, Some(trouble)),
+        }
+    }
+
+    pub fn runs(&self) -> bool {
+        self.measuring.is_some() || self.years.crew.is_some()
+    }
+}
+
+/// Returns the run that replays the longest outage.
+pub fn longest_outage(from: &FromLab) -> Option<Excursion> {
+    let shown = from.years.shown.as_ref()?;
+    let history = shown.history.as_ref()?;
+    let found = replay(&from.scenario, &from.measured, history);
+    let (length_us, years) = (history.outage.length_us, shown.tally.years);
+    let (down, card, cast) = (found.down(), found.place_among_outages(), Cast::of(&from.scenario.system));
+    let mut scenario = found.scenario;
+    let text = |say: &dyn Fn(Lang) -> String| Text { en: say(Lang::En), zh: say(Lang::Zh) };
+    scenario.title = text(&|lang| say::worst_title(lang, years));
+    scenario.story = text(&|lang| say::worst_story(lang, years, length_us, down.as_deref().map(|down| (down, cast))));
+    Some(Excursion { scenario, at: found.at, outage: card })
+}

@@ -1,0 +1,80 @@
+//! Buttons.
+
+use yew::MouseEvent;
+use yew::AttrValue;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Why;
+use crate::core::builtin_index;
+use crate::core::builtin_scenarios;
+use crate::widgets::icons::Icon;
+use crate::widgets::text::localized;
+use yew::Callback;
+
+/// A button with an icon, a text, or both. `test` is its hook for tests; `title` names it if it has no text.
+#[derive(Default)]
+pub struct Button<'a> {
+    /// Its hook.
+    pub test: String,
+    /// Classes of the style sheet.
+    pub class: &'static str,
+    /// Its icon.
+    pub icon: Option<Icon>,
+    /// Its text.
+    pub text: &'a str,
+    /// Its name for who cannot see the icon, and its tooltip.
+    pub title: &'a str,
+    /// It cannot be used now.
+    pub off: bool,
+    /// It is pressed in; none: it is no switch.
+    pub pressed: Option<bool>,
+}
+
+impl Button<'_> {
+    /// Renders the button, which sends `msg` to `callback` when it is clicked.
+    pub fn html<M: Clone + 'static>(self, callback: &Callback<M>, msg: M) -> Html {
+        self.with_handler(on(callback, msg))
+    }
+
+    fn with_handler(self, onclick: Callback<MouseEvent>) -> Html {
+        let title = (!self.title.is_empty()).then(|| AttrValue::from(self.title.to_owned()));
+        // What can be read must be part of the name, or who speaks to the page cannot press the button.
+        let name = title.clone().filter(|title| title.contains(self.text));
+        let test = (!self.test.is_empty()).then(|| AttrValue::from(self.test));
+        let pressed = self.pressed.map(|pressed| if pressed { "true" } else { "false" });
+        html! {
+            <button type="button" class={self.class} data-testid={test} aria-label={name} title={title}
+                aria-pressed={pressed} disabled={self.off} {onclick}>
+                { self.icon.map(Icon::html) }
+                { self.text }
+            </button>
+        }
+    }
+}
+
+/// Returns a click handler that sends `msg` to `callback`, and keeps the click from reaching the elements around.
+pub fn on<M: Clone + 'static>(callback: &Callback<M>, msg: M) -> Callback<MouseEvent> {
+    let callback = callback.clone();
+    Callback::from(move |event: MouseEvent| {
+        event.stop_propagation();
+        callback.emit(msg.clone());
+    })
+}
+
+/// Returns a "Why?" button.
+pub fn why_button(lab: &Lab, effects: &Callback<Effect>, test: &str, why: Why) -> Html {
+    let text = ha_lab_text::why::why(lab.lang);
+    Button { class: "text", test: test.to_owned(), text, ..Button::default() }.html(effects, Effect::Why(why))
+}
+
+/// Returns a button that starts a built-in scenario.
+pub fn scenario_button(lab: &Lab, name: &str, effects: &Callback<Effect>) -> Html {
+    let Some(index) = builtin_index(name) else { return html! {} };
+    let title = localized(lab.lang, &builtin_scenarios()[index].title).to_owned();
+    html! {
+        <button type="button" class="w-watch" data-testid={format!("watch-{name}")} title={lab.lang.guide().watch}
+            onclick={on(effects, Effect::LoadBuiltin(index))}>{ Icon::Play.sized(12) }{ title }</button>
+    }
+}

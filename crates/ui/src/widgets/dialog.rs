@@ -1,0 +1,107 @@
+//! The frame of a modal dialog.
+
+use yew::MouseEvent;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlDialogElement;
+use yew::Event;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Slot;
+use crate::core::Slots;
+use crate::browser;
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use yew::Callback;
+
+/// The id of a dialog's search field, if it has one.
+pub const SEARCH: &str = "dialog-search";
+
+/// The content of a dialog.
+#[derive(Default)]
+pub struct Content<'a> {
+    /// Classes of the `<dialog>` element.
+    pub class: &'static str,
+    pub title: &'a str,
+    /// A sentence below the title.
+    pub explain: &'a str,
+    pub body: Html,
+    pub foot: Html,
+    /// Whether closing would discard the user's input. A click on the backdrop then doesn't close the dialog.
+    pub has_changes: bool,
+}
+
+impl Content<'_> {
+    /// Renders the dialog.
+    pub fn html(self, lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+        let Self { class, title, explain, body, foot, has_changes } = self;
+        let close = effects.clone();
+        let oncancel = move |event: Event| {
+            event.prevent_default();
+            close.emit(Effect::CloseTopmost);
+        };
+        let close = effects.clone();
+        let onmousedown = move |event: MouseEvent| {
+            // A click on the backdrop has the dialog itself as its target.
+            if !has_changes && event.target().is_some_and(|target| target.has_type::<HtmlDialogElement>()) {
+                close.emit(Effect::CloseTopmost);
+            }
+        };
+        let close = Button {
+            class: "quiet icon",
+            test: "close".into(),
+            icon: Some(Icon::Cross),
+            title: lab.lang.texts().close,
+            ..Button::default()
+        };
+        html! {
+            <dialog id="dialog" {class} aria-label={title.to_owned()} data-testid="dialog" {oncancel} {onmousedown}>
+                <div class="dialog-head">
+                    <div><h2>{ title.to_owned() }</h2>if !explain.is_empty() { <p>{ explain.to_owned() }</p> }</div>
+                    { close.html(effects, Effect::CloseTopmost) }
+                </div>
+                { body }
+                { foot }
+                { slots.top(Slot::Popover) }
+            </dialog>
+        }
+    }
+}
+
+/// Returns the open dialog, if there is one.
+pub fn current(lab: &Lab, slots: Slots) -> Option<Html> {
+    slots.top(Slot::Dialog(lab.dialog?))
+}
+
+/// Returns everything that lies above a page. While a dialog is open, the popover is inside it.
+pub fn overlays(lab: &Lab, slots: Slots) -> Html {
+    html! {
+        <>
+            { current(lab, slots) }
+            if lab.dialog.is_none() { { slots.top(Slot::Popover) } }
+            { slots.top(Slot::Banner) }
+        </>
+    }
+}
+
+/// Opens the dialog that has just been rendered above everything else, with the focus in it.
+pub fn show_modal() {
+    let dialog = browser::by_id("dialog").and_then(|element| element.dyn_into::<HtmlDialogElement>().ok());
+    let Some(dialog) = dialog else { return };
+    if !dialog.open() {
+        let _ = dialog.show_modal();
+    }
+    offer_search();
+}
+
+/// Who opens a search begins to type, so its field gets the focus: once, when it has come. Under a finger the keyboard would
+/// come up and hide the list.
+fn offer_search() {
+    const OFFERED: &str = "data-offered";
+    let Some(field) = browser::by_id(SEARCH).filter(|field| !field.has_attribute(OFFERED)) else { return };
+    let _ = field.set_attribute(OFFERED, "");
+    if !browser::matches("(pointer: coarse)") {
+        browser::focus(SEARCH);
+    }
+}

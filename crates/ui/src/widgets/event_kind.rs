@@ -1,0 +1,82 @@
+//! The categories of events, with their icons.
+
+use ha_lab_sim::Event;
+use ha_lab_sim::Status;
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_view::Impact;
+use crate::widgets::icons::Icon;
+
+/// What an event is to the eye.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EventKind {
+    Fault,
+    Order,
+    Rise,
+    Up,
+    Role,
+    Other,
+}
+
+impl EventKind {
+    pub fn of(event: &Event<Ha>) -> Self {
+        match event {
+            Event::Fault { fault, .. } => match Impact::of(fault) {
+                Impact::Harm => Self::Fault,
+                Impact::Repair => Self::Up,
+                Impact::Order => Self::Order,
+            },
+            Event::Machine { status: Status::Up | Status::Starting | Status::Booting, .. } => Self::Up,
+            Event::Lost { .. } | Event::Machine { .. } => Self::Fault,
+            Event::Note { note: Note::BecameMaster { .. }, .. } => Self::Rise,
+            Event::Note { note, .. } if is_role(note) => Self::Role,
+            _ => Self::Other,
+        }
+    }
+
+    pub fn icon(self) -> Icon {
+        match self {
+            Self::Fault => Icon::Cross,
+            Self::Order => Icon::Person,
+            Self::Rise => Icon::Crown,
+            Self::Up => Icon::Turn,
+            Self::Role => Icon::Right,
+            Self::Other => Icon::Dots,
+        }
+    }
+
+    pub fn class(self) -> &'static str {
+        match self {
+            Self::Fault => "fault",
+            Self::Rise => "rise",
+            _ => "",
+        }
+    }
+}
+
+pub fn is_role(note: &Note) -> bool {
+    matches!(
+        note,
+        Note::Suspected { .. }
+            | Note::Trusted { .. }
+            | Note::Canvassing { .. }
+            | Note::Voted { .. }
+            | Note::Decided { .. }
+            | Note::CanvassFailed { .. }
+            | Note::Fenced { .. }
+            | Note::FenceOrdered { .. }
+            | Note::FenceFailed { .. }
+            | Note::Promoting { .. }
+            | Note::BecameMaster { .. }
+            | Note::SteppedDown { .. }
+            | Note::Follows { .. }
+            | Note::OperatorCalled { .. }
+            | Note::OperatorActs { .. }
+            | Note::SwitchoverBegan { .. }
+            | Note::SwitchoverFailed { .. }
+            | Note::Restoring { .. }
+            | Note::Registry(_)
+            | Note::Raft(_)
+            | Note::Zab(_)
+    )
+}

@@ -1,0 +1,35 @@
+//! Reading and synchronizing form controls.
+
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlInputElement;
+use yew::Event;
+use yew::InputEvent;
+use web_sys::HtmlSelectElement;
+use crate::browser;
+
+/// The text of an input field.
+pub fn input_value(event: &InputEvent) -> String {
+    let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
+    input.map_or_else(String::new, |input| input.value())
+}
+
+/// A select's chosen place.
+pub fn selected_index(event: &Event) -> usize {
+    let select = event.target().and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
+    select.map_or(0, |select| select.selected_index().unsigned_abs() as usize)
+}
+
+/// A select shows what it was told last, also after the visitor has used it: browsers keep their own mind then.
+pub fn sync_selects() {
+    
+    let Ok(selects) = browser::document().query_selector_all("select[data-index]") else { return };
+    for index in 0..selects.length() {
+        let select = selects.get(index).and_then(|node| node.dyn_into::<web_sys::HtmlSelectElement>().ok());
+        let wanted = select.as_ref().and_then(|select| select.get_attribute("data-index")?.parse().ok());
+        if let (Some(select), Some(wanted)) = (select, wanted)
+            && select.selected_index() != wanted
+        {
+            select.set_selected_index(wanted);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! The parts of the header that every page has.
+
+use crate::core::Page;
+use ha_lab_text::Lang;
+use ha_lab_text::text;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::core::Dialog;
+use crate::widgets::button::Button;
+use crate::widgets::button::on;
+use crate::widgets::icons::Icon;
+use yew::Callback;
+
+/// The mark and the name.
+pub fn brand(lang: Lang) -> Html {
+    html! {
+        <div class="brand">
+            <svg width="28" height="20" viewBox="0 0 26 18" aria-hidden="true">
+                <circle class="logo-lost" cx="5" cy="9" r="4" /><circle class="logo-up" cx="19" cy="9" r="6" />
+            </svg>
+            <b>{ text!(lang, app) }</b>
+        </div>
+    }
+}
+
+/// The links to the views.
+pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let w = lab.lang.numbers();
+    let link = |to: &'static str, name: &'static str, test: &'static str, here: bool| {
+        html! { <a href={to} data-testid={test} aria-current={here.then_some("page")}>{ name }</a> }
+    };
+    html! {
+        <nav class="views" aria-label={w.views}>
+            { link(Page::Lab.hash(), w.lab, "view-lab", lab.page == Page::Lab) }
+            { link(Page::CALCULATOR.hash(), w.numbers, "view-numbers", lab.page != Page::Lab) }
+            <button type="button" class="quiet" data-testid="course-open" onclick={on(effects, Effect::Open(Dialog::Course))}>
+                { lab.lang.lesson().to_course }
+            </button>
+        </nav>
+    }
+}
+
+/// Language, theme and help.
+pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.texts();
+    let tool = |test: &str, icon, title| Button {
+        test: test.to_owned(),
+        class: "quiet icon",
+        icon: Some(icon),
+        title,
+        ..Button::default()
+    };
+    html! {
+        <div class="tools">
+            <button type="button" class="quiet" data-testid="lang" title={t.switch_language}
+                lang={lab.lang.other().tag()} onclick={on(effects, Effect::ToggleLanguage)}>{ t.other_language }</button>
+            if lab.page == Page::Lab { { tool("moment-open", Icon::Chain, t.link_open).html(effects, Effect::Open(Dialog::Share)) } }
+            { tool("theme", Icon::Theme, if lab.env.dark { t.to_light } else { t.to_dark }).html(effects, Effect::ToggleTheme) }
+            { tool("help", Icon::Question, t.help).html(effects, Effect::Open(Dialog::Help)) }
+        </div>
+    }
+}

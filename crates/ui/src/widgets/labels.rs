@@ -1,0 +1,30 @@
+//! Labels that both the stage and the inspector show.
+
+use ha_lab_text::ClusterTexts;
+use ha_lab_view::cluster::Hold;
+use ha_lab_systems::ha::pool::Strategy;
+use ha_lab_text::PoolOptions;
+
+/// What a worker is to a shard: the class of its mark, and the words.
+pub fn shard_role(w: &'static ClusterTexts, hold: Hold) -> (&'static str, &'static str) {
+    match hold {
+        Hold::Owner => ("owner", w.hold_owner),
+        Hold::Opening => ("opening", w.hold_opening),
+        Hold::HandingOver => ("handing", w.hold_handing),
+        Hold::Follower => ("follower", w.hold_follower),
+        Hold::Behind => ("behind", w.hold_behind),
+        Hold::LostOwner => ("lost owner", w.hold_lost_owner),
+        Hold::LostCopy => ("lost", w.hold_lost_copy),
+    }
+}
+
+pub fn strategy_name(options: &PoolOptions, strategy: Strategy) -> &'static str {
+    match strategy {
+        Strategy::RoundRobin => options.round_robin.name,
+        Strategy::Weighted => options.weighted.name,
+        Strategy::Random => options.random.name,
+        Strategy::LeastConnections => options.least_connections.name,
+        Strategy::TwoChoices => options.two_choices.name,
+        Strategy::ConsistentHash => options.consistent_hash.name,
+    }
+}

@@ -1,0 +1,18 @@
+//! Views and helpers that several features share. They may use the core, but no feature.
+
+pub mod button;
+pub mod charts;
+pub mod dialog;
+pub mod event_kind;
+pub mod form;
+pub mod header;
+pub mod icons;
+pub mod labels;
+pub mod notice;
+pub mod number_field;
+pub mod progress;
+pub mod qr_code;
+pub mod styles;
+pub mod terms;
+pub mod text;
+pub mod years;

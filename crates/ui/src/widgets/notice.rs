@@ -1,0 +1,22 @@
+//! The notice at the edge of the stage.
+
+use ha_lab_text::text;
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::core::Effect;
+use crate::widgets::button::Button;
+use yew::Callback;
+
+/// A short message to the visitor.
+pub fn notice(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    match lab.notice() {
+        Some(notice) => html! {
+            <div class="notice" role="status" key="notice">
+                <span>{ notice.to_owned() }</span>
+                { Button { text: text!(lab.lang, dismiss), ..Button::default() }.html(effects, Effect::Dismiss) }
+            </div>
+        },
+        None => html! {},
+    }
+}

@@ -1,0 +1,95 @@
+//! A field for one number. What is typed stays as it is while somebody types; what cannot be read says why.
+
+use ha_lab_text::Lang;
+use ha_lab_view::entry::Entry;
+use web_sys::HtmlInputElement;
+use yew::Callback;
+use yew::Component;
+use yew::Context;
+use yew::FocusEvent;
+use yew::Html;
+use yew::InputEvent;
+use yew::Properties;
+use yew::TargetCast as _;
+use yew::html;
+use crate::widgets::form::input_value;
+
+/// What the field is for.
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub id: String,
+    /// Its hook for tests, if that is not its id.
+    #[prop_or_default]
+    pub test: Option<String>,
+    pub label: String,
+    pub lang: Lang,
+    pub entry: Entry,
+    /// The number that counts.
+    pub value: String,
+    /// Hears all that is typed.
+    pub ontype: Callback<String>,
+}
+
+/// The field.
+#[derive(Default)]
+pub struct NumberField {
+    /// What stands in the place of the value.
+    text: Option<String>,
+    /// The next value comes of that text.
+    is_typing: bool,
+}
+
+impl NumberField {
+    fn complaint(&self, props: &Props) -> Option<String> {
+        let text = self.text.as_deref().filter(|text| !text.trim().is_empty())?;
+        props.entry.complaint(props.lang, text)
+    }
+}
+
+impl Component for NumberField {
+    /// What was typed; none: the field is left.
+    type Message = Option<String>;
+    type Properties = Props;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self::default()
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, text: Option<String>) -> bool {
+        if let Some(text) = text {
+            *self = Self { text: Some(text.clone()), is_typing: true };
+            ctx.props().ontype.emit(text);
+        } else if self.complaint(ctx.props()).is_none() {
+            self.text = None;
+        }
+        true
+    }
+
+    fn changed(&mut self, ctx: &Context<Self>, before: &Props) -> bool {
+        let is_another = ctx.props().value != before.value || ctx.props().id != before.id;
+        if !std::mem::take(&mut self.is_typing) && is_another {
+            self.text = None;
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let props = ctx.props();
+        let complaint = self.complaint(props);
+        let said = complaint.is_some().then(|| format!("{}-wrong", props.id));
+        html! {
+            <>
+                <input type="text" inputmode="decimal" autocomplete="off" id={props.id.clone()}
+                    data-testid={props.test.as_ref().unwrap_or(&props.id).clone()} aria-label={props.label.clone()}
+                    aria-invalid={said.is_some().then_some("true")} aria-describedby={said.clone()}
+                    value={self.text.as_ref().unwrap_or(&props.value).clone()}
+                    oninput={ctx.link().callback(|event: InputEvent| Some(input_value(&event)))}
+                    onfocus={|event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()}
+                    onblur={ctx.link().callback(|_| None)} />
+                if let Some(complaint) = complaint {
+                    <span class="wrong misread" role="status" id={said.clone()} data-testid={said}>{ complaint }</span>
+                }
+            </>
+        }
+    }
+}

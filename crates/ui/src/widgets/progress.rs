@@ -1,0 +1,32 @@
+//! The progress and the errors of work in Web Workers.
+
+use yew::Html;
+use yew::html;
+use crate::core::Lab;
+use crate::browser::pool::Trouble;
+
+/// A bar with its words.
+pub fn bar(done: u64, all: u64, said: String) -> Html {
+    html! {
+        <div class="y-state">
+            <progress max={all.to_string()} value={done.to_string()} aria-label={said.clone()}></progress>
+            <span data-testid="y-progress">{ said }</span>
+        </div>
+    }
+}
+
+/// Returns the message for a task that has failed.
+pub fn error(lab: &Lab, trouble: &Trouble) -> Html {
+    let t = lab.lang.years();
+    let (said, detail) = match trouble {
+        Trouble::NotStarted => (t.no_worker, None),
+        Trouble::Broke(why) => (t.broke, Some(why)),
+        Trouble::Refused(why) => (t.refused, Some(why)),
+    };
+    html! {
+        <div class="error" role="alert" data-testid="y-trouble">
+            <p>{ said }</p>
+            if let Some(detail) = detail { <pre>{ detail.clone() }</pre> }
+        </div>
+    }
+}

@@ -1,0 +1,83 @@
+//! Style sheets that come with a part of the page and go with it. They are made by a script: strict policies refuse `<style>`.
+
+use ha_lab_view::Rect;
+use ha_lab_view::whole;
+use wasm_bindgen::JsCast as _;
+use wasm_bindgen::JsValue;
+use web_sys::js_sys::Array;
+use web_sys::js_sys::Function;
+use web_sys::js_sys::Reflect;
+use yew::Component;
+use yew::Context;
+use yew::Html;
+use yew::Properties;
+use yew::html;
+use crate::browser;
+
+/// Where a document keeps such sheets.
+const ADOPTED: &str = "adoptedStyleSheets";
+
+/// A style sheet for as long as this stands on the page.
+pub struct Styles(JsValue);
+
+/// What is in it.
+#[derive(Clone, PartialEq, Properties)]
+pub struct Sheet {
+    /// The rules.
+    pub css: &'static str,
+}
+
+impl Component for Styles {
+    type Message = ();
+    type Properties = Sheet;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let sheet = made_of(ctx.props().css).unwrap_or_default();
+        change(|all| {
+            all.push(&sheet);
+        });
+        Self(sheet)
+    }
+
+    fn view(&self, _: &Context<Self>) -> Html {
+        html! {}
+    }
+
+    fn destroy(&mut self, _: &Context<Self>) {
+        change(|all| *all = all.filter(&mut |sheet, _, _| sheet != self.0));
+    }
+}
+
+fn made_of(css: &str) -> Result<JsValue, JsValue> {
+    let constructor: Function = Reflect::get(&browser::window(), &"CSSStyleSheet".into())?.dyn_into()?;
+    let sheet = Reflect::construct(&constructor, &Array::new())?;
+    let replace: Function = Reflect::get(&sheet, &"replaceSync".into())?.dyn_into()?;
+    replace.call1(&sheet, &JsValue::from_str(css))?;
+    Ok(sheet)
+}
+
+fn change(how: impl FnOnce(&mut Array)) {
+    let document = browser::document();
+    let Ok(adopted) = Reflect::get(&document, &ADOPTED.into()) else { return };
+    let mut all = Array::from(&adopted);
+    how(&mut all);
+    let _ = Reflect::set(&document, &ADOPTED.into(), &all);
+}
+
+/// Classes from words that hold.
+pub fn class_list(parts: &[(&'static str, bool)]) -> String {
+    let mut classes = String::new();
+    for (name, _) in parts.iter().filter(|(name, holds)| *holds && !name.is_empty()) {
+        if !classes.is_empty() {
+            classes.push(' ');
+        }
+        classes.push_str(name);
+    }
+    classes
+}
+
+/// Returns the inline style that places an element on the stage.
+pub fn position_style(rect: Rect) -> String {
+    let [x, y, w, h] = [rect.x, rect.y, rect.w, rect.h].map(whole);
+    format!("left:{x}px;top:{y}px;width:{w}px;height:{h}px")
+}
