@@ -2,7 +2,7 @@
 //!
 //! Each run has one entry in the browser's history, so the back button returns to the previous run.
 
-use ha_lab_engine::moment::{Beside, Moment, MomentError, Origin};
+use ha_lab_engine::snapshot::{ComparedRun, PresetDiff, Snapshot, SnapshotError};
 
 use super::startup::Restored;
 use crate::browser::{self, Storage};
@@ -23,7 +23,7 @@ pub struct AddressBar {
     /// The fragment when the address was last read or written.
     seen_hash: Option<String>,
     /// How links refer to the current scenario. Finding out is slow, so it is cached.
-    origin: Option<Origin>,
+    origin: Option<PresetDiff>,
     restored: Option<Restored>,
 }
 
@@ -31,11 +31,11 @@ pub struct AddressBar {
 ///
 /// A request that this tab has opened before is ignored, because the saved session is newer. An embedded lab has no session.
 #[inline(never)]
-pub fn requested(is_embedded: bool) -> Option<Result<Moment, MomentError>> {
+pub fn requested(is_embedded: bool) -> Option<Result<Snapshot, SnapshotError>> {
     let is_known = |key: &str, value: &str| Storage::Tab.get(key).as_deref() == Some(value);
     match request::encoded_in_address() {
         _ if is_embedded => request::for_embed(),
-        Some(encoded) => (!is_known(LAST_SNAPSHOT, &encoded)).then(|| Moment::from_link(&encoded)),
+        Some(encoded) => (!is_known(LAST_SNAPSHOT, &encoded)).then(|| Snapshot::from_link(&encoded)),
         None if is_known(LAST_QUERY, &browser::search()) => None,
         None => request::from_query(),
     }
@@ -69,7 +69,7 @@ impl AddressBar {
         if lab.page != Page::Lab || lab.is_embedded() {
             return;
         }
-        let encoded = lab.encode_snapshot(self.origin.get_or_insert_with(|| Origin::of(lab.player.scenario())));
+        let encoded = lab.encode_snapshot(self.origin.get_or_insert_with(|| PresetDiff::of(lab.player.scenario())));
         if encoded.len() <= MAX_LENGTH && browser::write_address(&format!("{SNAPSHOT_PREFIX}{encoded}"), is_new_entry) {
             Storage::Tab.set(LAST_SNAPSHOT, &encoded);
             self.snapshot = encoded;
@@ -83,7 +83,7 @@ impl AddressBar {
         let encoded = request::encoded_in_address();
         let from_link = encoded.as_ref() != Some(&self.snapshot) && self.open_snapshot(lab, encoded.as_deref());
         let encoded = encoded.filter(|_| lab.twin.is_none() && !lab.is_embedded());
-        if let Some(Ok(Some(twin))) = encoded.as_deref().map(Beside::from_link) {
+        if let Some(Ok(Some(twin))) = encoded.as_deref().map(ComparedRun::from_link) {
             lab.set_twin(Some(twin));
             lab.hint = false;
         }

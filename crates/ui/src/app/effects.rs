@@ -68,9 +68,9 @@ impl App {
                 lab.set_dialog(Some(dialog));
             }
             Effect::CloseTopmost if lab.popover => {
- lab.popover = false;
- self.publish(&Event::PopoverClosed);
-}
+                lab.popover = false;
+                self.publish(&Event::PopoverClosed);
+            }
             Effect::CloseTopmost | Effect::CloseDialog => lab.set_dialog(None),
             Effect::Navigate(page) => browser::set_hash(page.hash()),
             Effect::Notify(text) => lab.notify(text),

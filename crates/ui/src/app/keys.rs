@@ -116,7 +116,9 @@ mod tests {
     fn k_kills_the_selected_machine_and_then_restarts_it() {
         let mut lab = Lab::with_builtin("crash");
         lab.player.seek(SimTime::from_us(1_000_000));
-        let Some(Effect::Act(kill @ Action::MachineCrash { .. })) = press("k", &lab) else { panic!("expected a crash") };
+        let Some(Effect::Act(kill @ Action::MachineCrash { .. })) = press("k", &lab) else {
+            panic!("expected a crash")
+        };
         lab.act(kill);
         assert!(matches!(press("k", &lab), Some(Effect::Act(Action::Restart { .. }))));
     }

@@ -2,9 +2,9 @@
 //!
 //! It is in the tab's storage, so each tab has its own, and a duplicated tab has a copy.
 
-use ha_lab_engine::moment::Shown;
 use ha_lab_engine::player::{Pace, Session};
 use ha_lab_engine::scenario::{read_back, to_value};
+use ha_lab_engine::snapshot::ViewState;
 use ha_lab_sim::{Micros, SimTime};
 
 use super::App;
@@ -28,7 +28,7 @@ const SAVE_PLAYING_MS: f64 = 2_000.0;
 const SAVE_PAUSED_MS: f64 = 400.0;
 
 /// Changes whenever the session needs saving: the time, the branch, the number of actions, playing or paused, and the view.
-type Version = (SimTime, u32, usize, bool, Shown);
+type Version = (SimTime, u32, usize, bool, ViewState);
 
 fn version(lab: &Lab) -> Version {
     (lab.player.now(), lab.player.branch(), lab.player.actions().len(), lab.pace.playing, lab.view_state())
@@ -147,10 +147,10 @@ fn parse(text: &str) -> Option<Start> {
 }
 
 /// Returns the saved view state. An address without a fragment opens the stage, and a language in the query has priority.
-fn view_state() -> Option<Shown> {
+fn view_state() -> Option<ViewState> {
     let text = Storage::Tab.get(VIEW_STATE).filter(|_| !browser::hash().is_empty())?;
-    let shown: Shown = read_back(&text).ok()?;
-    Some(Shown { lang: shown.lang.filter(|_| browser::query("lang").is_none()), ..shown })
+    let shown: ViewState = read_back(&text).ok()?;
+    Some(ViewState { lang: shown.lang.filter(|_| browser::query("lang").is_none()), ..shown })
 }
 
 fn clear() {

@@ -1,8 +1,8 @@
 //! Choosing the run to start with: the one in the address, the tab's saved session, or the default scenario.
 
-use ha_lab_engine::moment::{Moment, Shown};
 use ha_lab_engine::player::{Pace, Player, Session};
 use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 
@@ -28,7 +28,7 @@ pub struct Start {
 
 /// The view state to restore once the second part of the program has loaded.
 pub struct Restored {
-    pub shown: Shown,
+    pub shown: ViewState,
     /// Whether it comes from the address, rather than from the saved session.
     pub is_link: bool,
 }
@@ -36,7 +36,7 @@ pub struct Restored {
 impl Start {
     /// Returns a start that is paused at a snapshot.
     #[inline(never)]
-    fn at(Moment { session, hash, shown }: Moment) -> Self {
+    fn at(Snapshot { session, hash, shown }: Snapshot) -> Self {
         let (player, to) = session.resume();
         let mut pace = Pace::new(player.scenario().view.speed_permille);
         pace.playing = false;

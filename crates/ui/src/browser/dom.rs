@@ -1,11 +1,7 @@
 //! The document: elements, focus, sizes, styles and events.
 
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::JsValue;
-use web_sys::Document;
-use web_sys::Element;
-use web_sys::HtmlElement;
-use web_sys::Window;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{Document, Element, HtmlElement, Window};
 
 /// The window.
 pub fn window() -> Window {

@@ -1,19 +1,12 @@
 //! Opening and saving files, the clipboard, and printing.
 
-use super::window;
-use super::document;
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::JsValue;
-use web_sys::HtmlElement;
-use ha_lab_typed::Found;
-use ha_lab_typed::NoText;
-use ha_lab_typed::table_text_of;
-use ha_lab_typed::text_of;
+use ha_lab_typed::{Found, NoText, table_text_of, text_of};
 use js_sys::Uint8Array;
 use wasm_bindgen::closure::Closure;
-use web_sys::FileReader;
-use web_sys::TextDecoder;
-use web_sys::TextDecoderOptions;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{FileReader, HtmlElement, TextDecoder, TextDecoderOptions};
+
+use super::{document, window};
 
 /// Reads a file, at most so many bytes of it, and tells the text in it.
 pub fn read_text(file: &web_sys::File, most: usize, tell: impl FnOnce(Result<String, NoText>) + 'static) {

@@ -1,7 +1,8 @@
 //! The address bar, the history and other windows.
 
-use super::window;
 use wasm_bindgen::JsValue;
+
+use super::window;
 
 /// The part of the address behind `#`, with it.
 pub fn hash() -> String {

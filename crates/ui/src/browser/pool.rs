@@ -12,23 +12,14 @@
 //! not heard.
 
 use std::cell::Cell;
+
 use gloo_timers::callback::Timeout;
-use ha_lab_study::Answer;
-use ha_lab_study::Course;
-use ha_lab_study::Job;
-use ha_lab_study::Slices;
-use ha_lab_study::Task;
-use ha_lab_study::Untaken;
-use ha_lab_study::Word;
+use ha_lab_study::{IncrementalJob, Job, JobResult, RejectedResult, Scheduler, Task, WorkerMessage};
 use wasm_bindgen::closure::Closure;
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::JsValue;
-use web_sys::Event;
-use web_sys::MessageEvent;
-use web_sys::Worker;
-use web_sys::WorkerOptions;
-use web_sys::WorkerType;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
+
 use crate::browser;
 
 /// Most workers of a crew; on larger machines somebody else wants to work, too.
@@ -49,7 +40,7 @@ pub struct Told {
 #[derive(Clone, Debug)]
 enum What {
     /// This.
-    Word(Word),
+    WorkerMessage(WorkerMessage),
     /// Nothing: its program did not start.
     NotStarted,
     /// It is the page, and has paused.
@@ -88,7 +79,7 @@ struct Hand {
 enum Doer {
     Worker(Apart),
     /// The page itself: what it has of its job, and its pause.
-    Page(Option<Slices>, Option<Timeout>),
+    Page(Option<IncrementalJob>, Option<Timeout>),
 }
 
 struct Apart {
@@ -113,7 +104,7 @@ fn next_number() -> u32 {
 /// Workers and what they do.
 pub struct Pool {
     number: u32,
-    course: Course,
+    course: Scheduler,
     hands: Vec<Hand>,
     ask: Callback<Told>,
     /// None of them has said anything yet, and the page can do what they do.
@@ -131,7 +122,7 @@ impl Pool {
     ///
     /// The browser has no workers, or the page does not say where their program is.
     pub fn start(task: Task, ask: &Callback<Told>) -> Result<Self, Trouble> {
-        let course = Course::new(task);
+        let course = Scheduler::new(task);
         let cores = browser::window().navigator().hardware_concurrency().max(1.0) as u64;
         let count = cores.min(MOST).min(course.jobs()).max(1) as usize;
         let program = Program::find().ok_or(Trouble::NotStarted)?;
@@ -159,7 +150,7 @@ impl Pool {
     }
 
     /// What it does.
-    pub fn course(&self) -> &Course {
+    pub fn course(&self) -> &Scheduler {
         &self.course
     }
 
@@ -174,9 +165,9 @@ impl Pool {
                 return Turn::Nothing;
             }
             What::NotStarted => return Turn::Stuck(Trouble::NotStarted),
-            What::Word(Word::Broken(why)) => return Turn::Stuck(Trouble::Broke(why)),
-            What::Word(Word::Ready) => None,
-            What::Word(Word::Answer(answer)) => Some(answer),
+            What::WorkerMessage(WorkerMessage::Broken(why)) => return Turn::Stuck(Trouble::Broke(why)),
+            What::WorkerMessage(WorkerMessage::Ready) => None,
+            What::WorkerMessage(WorkerMessage::Answer(answer)) => Some(answer),
             What::Rested => self.do_a_little(),
         };
         self.is_replaceable = false;
@@ -187,8 +178,8 @@ impl Pool {
             turn = Turn::Further;
             match self.course.take(job, answer) {
                 Ok(()) => {}
-                Err(Untaken::Refused(why)) => return Turn::Stuck(Trouble::Refused(why)),
-                Err(Untaken::Other) => return Turn::Stuck(Trouble::Broke(Untaken::Other.to_string())),
+                Err(RejectedResult::Refused(why)) => return Turn::Stuck(Trouble::Refused(why)),
+                Err(RejectedResult::Other) => return Turn::Stuck(Trouble::Broke(RejectedResult::Other.to_string())),
             }
         }
         if hand.job.is_none()
@@ -203,7 +194,7 @@ impl Pool {
     }
 
     /// The page works for a moment, and pauses.
-    fn do_a_little(&mut self) -> Option<Answer> {
+    fn do_a_little(&mut self) -> Option<JobResult> {
         let pause = self.pause();
         let Some(Hand { doer: Doer::Page(slices, resting), .. }) = self.hands.first_mut() else { return None };
         *resting = Some(pause);
@@ -225,7 +216,7 @@ impl Doer {
         match self {
             Self::Worker(apart) => apart.worker.post_message(&JsValue::from_str(&job.to_json())).is_ok(),
             Self::Page(slices, _) => {
-                *slices = Some(Slices::new(job));
+                *slices = Some(IncrementalJob::new(job));
                 true
             }
         }
@@ -242,8 +233,8 @@ impl Hand {
         }
         let hears = ask.clone();
         let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
-            let word = Word::read(&message.data().as_string().unwrap_or_default());
-            hears.emit(Told { crew, hand, what: What::Word(word) });
+            let word = WorkerMessage::read(&message.data().as_string().unwrap_or_default());
+            hears.emit(Told { crew, hand, what: What::WorkerMessage(word) });
         });
         let fails = ask.clone();
         let failed = Closure::<dyn FnMut(Event)>::new(move |event: Event| {

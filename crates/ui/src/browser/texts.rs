@@ -3,11 +3,9 @@
 //! The browser keeps them, and `assets/offline.js` as well. A page that may fetch nothing (opened from a disk, or locked out of its
 //! own origin) has them packed inside of its plain script, which `tools/page` writes.
 
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::JsValue;
-use web_sys::js_sys::Function;
-use web_sys::js_sys::Promise;
-use web_sys::js_sys::Reflect;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::js_sys::{Function, Promise, Reflect};
+
 use crate::browser;
 
 /// What the plain script calls the function that unpacks them all.

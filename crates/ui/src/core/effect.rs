@@ -3,11 +3,11 @@
 use std::rc::Rc;
 
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_engine::moment::{Beside, Moment};
 use ha_lab_engine::player::StepBy;
 use ha_lab_engine::scenario::{Action, Scenario};
+use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::{MachineId, SimTime};
-use ha_lab_view::figure::What;
+use ha_lab_view::figure::FigureKind;
 use ha_lab_view::spacetime::Spacetime;
 
 use super::{Dialog, MainView, Page, Tab, Why};
@@ -46,7 +46,7 @@ pub enum Effect {
     /// Restarts with changed settings, and keeps the user's actions.
     Reconfigure(Box<Scenario>),
     /// Opens a snapshot, with the second run of a comparison if it has one.
-    OpenSnapshot(Box<Moment>, Option<Box<Beside>>),
+    OpenSnapshot(Box<Snapshot>, Option<Box<ComparedRun>>),
     /// Opens another run, and keeps the current one to return to.
     StartExcursion(Box<Excursion>),
     /// Returns to the run from before the excursion.
@@ -149,7 +149,7 @@ pub enum Event {
     /// The user opened a file that contains a lesson.
     LessonOpened(Rc<Lesson>),
     /// The user wants to export this figure.
-    FigureChosen(What),
+    FigureChosen(FigureKind),
     /// The part of the space-time diagram that is in view, for exporting it.
     DiagramInView(Rc<Spacetime>),
 }

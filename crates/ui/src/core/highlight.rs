@@ -1,9 +1,10 @@
 //! The highlighted event and its causes, which the log, the stage and the timeline all mark.
 
-use ha_lab_engine::moment::Shown;
-use ha_lab_engine::why::{self, Cause, outage_began, split_brain_began};
+use ha_lab_engine::snapshot::ViewState;
+use ha_lab_engine::why;
+use ha_lab_engine::why::{Cause, outage_began, split_brain_began};
 use ha_lab_systems::ha::Part;
-use ha_lab_view::spacetime::Where;
+use ha_lab_view::spacetime::Location;
 
 use super::{Lab, Tab};
 
@@ -58,7 +59,7 @@ impl Lab {
     }
 
     pub fn ask_why(&mut self, why: Why) {
-        let ledger = self.player.ledger();
+        let ledger = self.player.metrics_recorder();
         let event = match why {
             Why::Toggle => return self.highlight.expanded ^= true,
             Why::Follow(event) => {
@@ -85,7 +86,7 @@ impl Lab {
     }
 
     /// Restores the event and the outage of a snapshot, without moving the playhead or the selection.
-    pub(super) fn restore_highlight(&mut self, shown: &Shown) {
+    pub(super) fn restore_highlight(&mut self, shown: &ViewState) {
         self.outage = shown.outage;
         if let Some(event) = shown.event.filter(|event| *event < self.player.world().events()) {
             let chain = why::chain(&self.player, event);
@@ -100,7 +101,7 @@ impl Lab {
         self.highlight.event = Some(cause.order);
         self.highlight.branch = self.player.branch();
         // The inspector then shows the state machine in which the event happened.
-        if let Where::Lane(machine) = Where::of(&cause.event)
+        if let Location::Lane(machine) = Location::of(&cause.event)
             && matches!(self.part(machine), Part::Data(_) | Part::Member(_))
         {
             self.selected = machine;

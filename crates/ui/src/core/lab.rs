@@ -8,8 +8,9 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::{Lang, Names};
+use ha_lab_view as view;
+use ha_lab_view::StageLayout;
 use ha_lab_view::guide::Glossary;
-use ha_lab_view::{self as view, Plan};
 use web_sys::Element;
 use yew::Callback;
 
@@ -43,7 +44,7 @@ pub struct Lab {
     pub env: Environment,
     pub lang: Lang,
     /// The layout of the drawn system.
-    pub plan: Plan,
+    pub plan: StageLayout,
     /// The factor by which the plan is scaled on the screen.
     pub scale: f64,
     pub page: Page,
@@ -234,13 +235,13 @@ impl Lab {
 
     /// Returns the index of the outage in the breakdown: the user's choice, or the most relevant one.
     pub fn shown_outage(&self) -> usize {
-        let ledger = self.player.ledger();
-        self.outage.filter(|index| *index < ledger.incidents().len()).unwrap_or_else(|| view::foremost(ledger))
+        let ledger = self.player.metrics_recorder();
+        self.outage.filter(|index| *index < ledger.incidents().len()).unwrap_or_else(|| view::focused_outage(ledger))
     }
 
     /// Whether a message belongs to a probe. Such messages are not drawn.
     pub fn is_of_probe(&self, flight: &Flight) -> bool {
-        view::is_of_probe(self.player.world(), flight.from, flight.to, &flight.brief)
+        view::is_probe_message(self.player.world(), flight.from, flight.to, &flight.brief)
     }
 }
 

@@ -1,7 +1,8 @@
 //! Fitting the drawn system into the space that the page leaves for it.
 
 use ha_lab_systems::ha::Config;
-use ha_lab_view::{self as view, Plan, Way};
+use ha_lab_view as view;
+use ha_lab_view::{RouterKind, StageLayout};
 
 use super::{Controls, Environment, Event, Lab, Mode};
 
@@ -18,16 +19,16 @@ impl Mode {
 }
 
 /// Returns the plan of a system and its scale on the screen. `is_half` is true for each stage of a comparison.
-pub(super) fn plan_for(config: &Config, env: &Environment, is_half: bool) -> (Plan, f64) {
-    let (layout, way) = (&config.layout, Way::from(&config.router));
+pub(super) fn plan_for(config: &Config, env: &Environment, is_half: bool) -> (StageLayout, f64) {
+    let (layout, way) = (&config.layout, RouterKind::from(&config.router));
     let (width, height) = env.available;
     if env.mode == Mode::Audience {
-        view::filling(layout, way, width, height)
+        view::scale_to_fill(layout, way, width, height)
     } else if env.mode.is_stage_only() || is_half && !env.narrow {
-        view::fitting(layout, way, width, height)
+        view::scale_to_fit(layout, way, width, height)
     } else {
         // A single column scrolls, so the plan can be as high as it needs.
-        (Plan::new(layout, way, width, if env.narrow { 0.0 } else { height }), 1.0)
+        (StageLayout::new(layout, way, width, if env.narrow { 0.0 } else { height }), 1.0)
     }
 }
 
@@ -50,11 +51,11 @@ impl Lab {
     }
 
     /// Returns the source of the text on the cards. The audience window has less text, in larger type.
-    pub fn speaker(&self) -> view::Speaker<'_> {
+    pub fn speaker(&self) -> view::CardFormatter<'_> {
         let density = match self.plan.density {
             view::Density::Full if self.is_audience() => view::Density::Compact,
             density => density,
         };
-        view::Speaker { world: self.player.world(), names: &self.names, lang: self.lang, density }
+        view::CardFormatter { world: self.player.world(), names: &self.names, lang: self.lang, density }
     }
 }

@@ -1,6 +1,6 @@
 //! The notice: a short message at the edge of the stage.
 
-use ha_lab_systems::measure::Breach;
+use ha_lab_systems::measure::Violation;
 
 use super::Lab;
 use crate::browser;
@@ -14,7 +14,7 @@ pub(super) struct Notices {
     /// When the notice expires, on the browser's clock.
     until_ms: f64,
     /// The invariant violation that was reported last.
-    violation: Option<Breach>,
+    violation: Option<Violation>,
 }
 
 impl Lab {
@@ -36,7 +36,7 @@ impl Lab {
 
     /// Reports a new invariant violation, and hides a notice that has expired.
     pub fn update_notice(&mut self) {
-        if self.player.breach() != self.notices.violation {
+        if self.player.violation() != self.notices.violation {
             self.report_violation();
         }
         if self.notices.text.is_some() && browser::now_ms() > self.notices.until_ms {
@@ -48,7 +48,7 @@ impl Lab {
     /// Shows an invariant violation until it is dismissed. If no injected fault explains it, playback pauses.
     #[inline(never)]
     fn report_violation(&mut self) {
-        self.notices.violation = self.player.breach();
+        self.notices.violation = self.player.violation();
         if let Some(violation) = self.notices.violation {
             self.pace.playing &= violation.because.is_some();
             self.notify(ha_lab_text::breach(self.lang, &violation, self.player.seed(), &self.names));

@@ -1,8 +1,8 @@
 //! Playing, seeking, and the user's actions with undo and redo.
 
-use ha_lab_engine::moment::Shown;
 use ha_lab_engine::player::{Player, StepBy};
 use ha_lab_engine::scenario::Action;
+use ha_lab_engine::snapshot::ViewState;
 use ha_lab_sim::SimTime;
 use ha_lab_text as i18n;
 
@@ -21,7 +21,7 @@ pub(super) struct PendingSeek {
     /// The hash that the trace must have at the target, according to a link.
     hash: Option<u64>,
     /// The event and the outage to show at the target.
-    pub shown: Option<Box<Shown>>,
+    pub shown: Option<Box<ViewState>>,
 }
 
 /// What the simulation did in a frame.
@@ -42,7 +42,7 @@ impl Lab {
         let out_of_time = || browser::now_ms() > deadline_ms;
         if let Some(to) = self.pending_seek.as_ref().map(|seek| seek.to) {
             // A violation that no fault explains is a bug in the lab, and stops the run before the target.
-            let is_stopped = |player: &Player| player.breach().is_some_and(|breach| breach.because.is_none());
+            let is_stopped = |player: &Player| player.violation().is_some_and(|breach| breach.because.is_none());
             if self.player.play(to, out_of_time) < to && !is_stopped(&self.player) {
                 return Advance::None;
             }
@@ -164,7 +164,9 @@ impl Lab {
     }
 
     pub fn can_undo(&self) -> bool {
-        self.player.can_undo() || self.suspended.is_some() || self.twin.as_ref().is_some_and(|twin| twin.has_own_actions())
+        self.player.can_undo()
+            || self.suspended.is_some()
+            || self.twin.as_ref().is_some_and(|twin| twin.has_own_actions())
     }
 
     /// Undoes the user's last click, and says so. Starting an excursion counts as one.
@@ -173,7 +175,8 @@ impl Lab {
             return self.end_excursion();
         }
         if !self.undo_on_twin() {
-            let last = self.player.actions().last().map(|(_, action)| i18n::action_among(self.lang, action, &self.names));
+            let last =
+                self.player.actions().last().map(|(_, action)| i18n::action_among(self.lang, action, &self.names));
             self.undo_actions();
             let nothing = self.lang.texts().nothing_to_undo;
             self.notify(last.map_or_else(|| nothing.to_owned(), |last| i18n::undone(self.lang, &last)));

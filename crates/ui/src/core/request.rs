@@ -1,12 +1,12 @@
 //! Reading a requested snapshot from named fields: those of a query such as `?scenario=split-brain&at=12s&seed=7`, or of an
 //! embedding page's `load` command.
 
-use ha_lab_engine::moment::{Moment, MomentError, Shown};
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::{Scenario, parse, preset};
+use ha_lab_engine::snapshot::{Snapshot, SnapshotError, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
-use ha_lab_view::entry::Entry;
+use ha_lab_view::number_input::NumberInput;
 
 use crate::browser;
 
@@ -21,26 +21,26 @@ pub fn encoded_in_address() -> Option<String> {
 }
 
 /// Returns the snapshot that the page's query requests, if it requests one.
-pub fn from_query() -> Option<Result<Moment, MomentError>> {
+pub fn from_query() -> Option<Result<Snapshot, SnapshotError>> {
     FIELDS.iter().any(|name| browser::query(name).is_some()).then(|| from_fields(browser::query))
 }
 
 /// Returns the snapshot that an embedded lab's address requests. The query can change the seed and the time of a link.
-pub fn for_embed() -> Option<Result<Moment, MomentError>> {
+pub fn for_embed() -> Option<Result<Snapshot, SnapshotError>> {
     match encoded_in_address() {
-        Some(encoded) => Some(Moment::from_link(&encoded).map(|moment| with_overrides(moment, browser::query))),
+        Some(encoded) => Some(Snapshot::from_link(&encoded).map(|moment| with_overrides(moment, browser::query))),
         None => from_query(),
     }
 }
 
 /// Returns the snapshot for a link or a built-in scenario, or else for the default scenario. [`invalid_fields`] are ignored.
-pub fn from_fields(field: impl Fn(&str) -> Option<String>) -> Result<Moment, MomentError> {
+pub fn from_fields(field: impl Fn(&str) -> Option<String>) -> Result<Snapshot, SnapshotError> {
     if let Some(encoded) = field("moment") {
-        return Moment::from_link(&encoded).map(|moment| with_overrides(moment, field));
+        return Snapshot::from_link(&encoded).map(|moment| with_overrides(moment, field));
     }
     let scenario = match field("scenario") {
         Some(name) => {
-            let builtin = preset(name.trim()).ok_or(MomentError::Unknown(name))?;
+            let builtin = preset(name.trim()).ok_or(SnapshotError::Unknown(name))?;
             parse(builtin.json).expect("built-in scenarios are valid")
         }
         None => Scenario::default(),
@@ -53,7 +53,12 @@ pub fn invalid_fields(
     lang: Lang,
     field: impl Fn(&str) -> Option<String>,
 ) -> impl Iterator<Item = (&'static str, String)> {
-    let numbers = [("seed", Entry::SEED), ("start", Entry::TIME), ("at", Entry::TIME), ("end", Entry::TIME)];
+    let numbers = [
+        ("seed", NumberInput::SEED),
+        ("start", NumberInput::TIME),
+        ("at", NumberInput::TIME),
+        ("end", NumberInput::TIME),
+    ];
     numbers.into_iter().filter_map(move |(name, entry)| Some((name, entry.complaint(lang, &field(name)?)?)))
 }
 
@@ -64,16 +69,16 @@ pub fn query_notice(lang: Lang) -> Option<String> {
 }
 
 /// Returns the snapshot at the start of a scenario.
-pub fn start_of(seed: u64, scenario: Scenario) -> Moment {
+pub fn start_of(seed: u64, scenario: Scenario) -> Snapshot {
     let session = Session { scenario, seed, actions: Vec::new(), undone: Vec::new(), now: SimTime::ZERO };
-    Moment { session, hash: None, shown: Shown::default() }
+    Snapshot { session, hash: None, shown: ViewState::default() }
 }
 
 /// Applies the seed and the time from the fields. If either differs, the snapshot's hash and highlight no longer apply.
-fn with_overrides(mut moment: Moment, field: impl Fn(&str) -> Option<String>) -> Moment {
+fn with_overrides(mut moment: Snapshot, field: impl Fn(&str) -> Option<String>) -> Snapshot {
     let session = &mut moment.session;
-    let at = field("start").or_else(|| field("at")).and_then(|text| Entry::TIME.read(&text));
-    let seed = field("seed").and_then(|text| Entry::SEED.read(&text));
+    let at = field("start").or_else(|| field("at")).and_then(|text| NumberInput::TIME.read(&text));
+    let seed = field("seed").and_then(|text| NumberInput::SEED.read(&text));
     let requested = (at.map_or(session.now, SimTime::from_us), seed.unwrap_or(session.seed));
     if requested != (session.now, session.seed) {
         (session.now, session.seed) = requested;

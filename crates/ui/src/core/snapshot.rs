@@ -1,7 +1,7 @@
 //! Taking and opening snapshots: the run at the playhead, and what the page shows of it.
 
-use ha_lab_engine::moment::{Moment, Origin, Shown};
 use ha_lab_engine::scenario::Target;
+use ha_lab_engine::snapshot::{PresetDiff, Snapshot, ViewState};
 use ha_lab_text::Lang;
 
 use super::request::SNAPSHOT_PREFIX;
@@ -17,21 +17,21 @@ const SPACETIME: &str = "spacetime";
 
 impl Lab {
     /// Returns a snapshot of the current state.
-    pub fn snapshot(&self) -> Moment {
-        let Moment { session, hash, .. } = Moment::of(&self.player);
+    pub fn snapshot(&self) -> Snapshot {
+        let Snapshot { session, hash, .. } = Snapshot::of(&self.player);
         // Stepping can stop between two events of one microsecond. A link opens after the last of them, with another hash.
         let is_between = self.player.run().next_at().is_some_and(|next| next <= session.now);
-        Moment { session, hash: hash.filter(|_| !is_between), shown: self.view_state() }
+        Snapshot { session, hash: hash.filter(|_| !is_between), shown: self.view_state() }
     }
 
     /// Returns what the page shows, or will show when the pending seek ends.
-    pub fn view_state(&self) -> Shown {
+    pub fn view_state(&self) -> ViewState {
         let highlight = &self.highlight;
         let (event, why, outage) = match self.pending_seek.as_ref().and_then(|seek| seek.shown.as_ref()) {
             Some(shown) => (shown.event, shown.why, shown.outage),
             None => (highlight.event, highlight.event.is_some() && highlight.expanded, self.outage),
         };
-        Shown {
+        ViewState {
             lang: Some(self.lang.tag().to_owned()),
             select: Some(Target::of(&self.player.world().config().layout, self.selected)),
             tab: TABS.iter().find(|(tab, _)| *tab == self.tab).map(|(_, name)| (*name).to_owned()),
@@ -44,7 +44,7 @@ impl Lab {
     }
 
     /// Returns the snapshot encoded for a URL, with the second run of a comparison.
-    pub fn encode_snapshot(&self, origin: &Origin) -> String {
+    pub fn encode_snapshot(&self, origin: &PresetDiff) -> String {
         match &self.twin {
             Some(twin) => self.snapshot().to_link_beside(origin, &twin.snapshot()),
             None => self.snapshot().to_link_from(origin),
@@ -53,12 +53,12 @@ impl Lab {
 
     /// Returns the absolute URL of the current state.
     pub fn url(&self) -> String {
-        let encoded = self.encode_snapshot(&Origin::of(self.player.scenario()));
+        let encoded = self.encode_snapshot(&PresetDiff::of(self.player.scenario()));
         format!("{}{SNAPSHOT_PREFIX}{encoded}", browser::page_url())
     }
 
     /// Replaces the run with a snapshot.
-    pub fn open_snapshot(&mut self, Moment { session, hash, shown }: Moment) {
+    pub fn open_snapshot(&mut self, Snapshot { session, hash, shown }: Snapshot) {
         self.resume(session);
         self.seek_in_background(self.destination(), hash);
         self.suspended = None;
@@ -66,7 +66,7 @@ impl Lab {
     }
 
     /// Restores the language, the selection and the views of a snapshot.
-    pub fn restore_view_state(&mut self, shown: &Shown) {
+    pub fn restore_view_state(&mut self, shown: &ViewState) {
         if let Some(lang) = &shown.lang {
             self.lang = Lang::from_tag(lang);
         }

@@ -3,9 +3,9 @@
 //! After every frame and every message, the twin is brought to the first run's actions and time. Code that moves or undoes the
 //! first run therefore doesn't need to know about the second.
 
-use ha_lab_engine::moment::Beside;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario};
+use ha_lab_engine::snapshot::ComparedRun;
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::sort;
@@ -25,7 +25,7 @@ pub struct Twin {
 }
 
 impl Twin {
-    fn new(first: &Lab, Beside { scenario, only }: Beside) -> Self {
+    fn new(first: &Lab, ComparedRun { scenario, only }: ComparedRun) -> Self {
         let mut player = Player::with_seed(scenario, first.player.seed());
         player.seek(SimTime::ZERO);
         let until = first.player.explored().min(SimTime::from_us(CATCH_UP_US));
@@ -36,8 +36,8 @@ impl Twin {
     }
 
     /// Returns the twin as a snapshot stores it.
-    pub fn snapshot(&self) -> Beside {
-        Beside { scenario: self.lab.player.scenario().clone(), only: self.own_actions.clone() }
+    pub fn snapshot(&self) -> ComparedRun {
+        ComparedRun { scenario: self.lab.player.scenario().clone(), only: self.own_actions.clone() }
     }
 
     pub fn own_actions(&self) -> &[(SimTime, Action)] {
@@ -85,7 +85,7 @@ impl Lab {
     }
 
     /// Sets or removes the second run, without moving the first.
-    pub fn set_twin(&mut self, twin: Option<Beside>) {
+    pub fn set_twin(&mut self, twin: Option<ComparedRun>) {
         self.twin = twin.map(|twin| Box::new(Twin::new(self, twin)));
         self.sync_twin();
         self.events.push(Event::TwinChanged);
@@ -105,7 +105,7 @@ impl Lab {
         scenario.forget_story_of(self.player.scenario());
         // The space-time diagram can show only one run.
         self.set_main_view(MainView::Stage);
-        self.set_twin(Some(Beside { scenario, only: Vec::new() }));
+        self.set_twin(Some(ComparedRun { scenario, only: Vec::new() }));
         self.seek(SimTime::ZERO);
         self.dismiss();
         self.pace.playing = true;

@@ -1,17 +1,10 @@
 //! Buttons.
 
-use yew::MouseEvent;
-use yew::AttrValue;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Why;
-use crate::core::builtin_index;
-use crate::core::builtin_scenarios;
+use yew::{AttrValue, Callback, Html, MouseEvent, html};
+
+use crate::core::{Effect, Lab, Why, builtin_index, builtin_scenarios};
 use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
-use yew::Callback;
 
 /// A button with an icon, a text, or both. `test` is its hook for tests; `title` names it if it has no text.
 #[derive(Default)]

@@ -1,18 +1,12 @@
 //! Charts as SVG, with a table and a file behind each.
 
 use ha_lab_text::numbers as say;
-use ha_lab_view::chart::Bar;
-use ha_lab_view::chart::Cell;
-use ha_lab_view::chart::Scale;
-use ha_lab_view::chart::csv;
-use ha_lab_view::chart::labels;
-use ha_lab_view::chart::line;
-use ha_lab_view::saved;
-use ha_lab_view::tenths;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
+use ha_lab_view::chart::{Bar, Cell, Scale, csv, labels, line};
+use ha_lab_view::{file_name, tenths};
+use yew::{Html, html};
+
 use crate::browser;
+use crate::core::Lab;
 
 /// The style sheet of the charts, and of the calculator around them.
 pub const CHART_STYLE: &str = include_str!("../../../../assets/styles/numbers.css");
@@ -176,9 +170,9 @@ const ROWS: usize = 24;
 pub fn saved_as(lab: &Lab, model: Option<&str>, kind: &str, ending: &str) -> String {
     match model {
         // The article's pair has its own inputs.
-        Some(_) if kind == "article" => saved::of_model("article", "pair", ending),
-        Some(model) => saved::of_model(model, kind, ending),
-        None => saved::of_scenario(lab.player.scenario(), lab.lang, kind, None, ending),
+        Some(_) if kind == "article" => file_name::of_model("article", "pair", ending),
+        Some(model) => file_name::of_model(model, kind, ending),
+        None => file_name::of_scenario(lab.player.scenario(), lab.lang, kind, None, ending),
     }
 }
 

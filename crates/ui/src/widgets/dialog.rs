@@ -1,19 +1,13 @@
 //! The frame of a modal dialog.
 
-use yew::MouseEvent;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlDialogElement;
-use yew::Event;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Slot;
-use crate::core::Slots;
+use yew::{Callback, Event, Html, MouseEvent, html};
+
 use crate::browser;
+use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
-use yew::Callback;
 
 /// The id of a dialog's search field, if it has one.
 pub const SEARCH: &str = "dialog-search";

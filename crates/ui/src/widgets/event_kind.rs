@@ -1,10 +1,10 @@
 //! The categories of events, with their icons.
 
-use ha_lab_sim::Event;
-use ha_lab_sim::Status;
+use ha_lab_sim::{Event, Status};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_view::Impact;
+
 use crate::widgets::icons::Icon;
 
 /// What an event is to the eye.

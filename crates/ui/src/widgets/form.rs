@@ -1,10 +1,9 @@
 //! Reading and synchronizing form controls.
 
 use wasm_bindgen::JsCast as _;
-use web_sys::HtmlInputElement;
-use yew::Event;
-use yew::InputEvent;
-use web_sys::HtmlSelectElement;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::{Event, InputEvent};
+
 use crate::browser;
 
 /// The text of an input field.
@@ -21,7 +20,6 @@ pub fn selected_index(event: &Event) -> usize {
 
 /// A select shows what it was told last, also after the visitor has used it: browsers keep their own mind then.
 pub fn sync_selects() {
-    
     let Ok(selects) = browser::document().query_selector_all("select[data-index]") else { return };
     for index in 0..selects.length() {
         let select = selects.get(index).and_then(|node| node.dyn_into::<web_sys::HtmlSelectElement>().ok());

@@ -1,17 +1,11 @@
 //! The parts of the header that every page has.
 
-use crate::core::Page;
-use ha_lab_text::Lang;
-use ha_lab_text::text;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Dialog;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use ha_lab_text::{Lang, text};
+use yew::{Callback, Html, html};
+
+use crate::core::{Dialog, Effect, Lab, Page};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
-use yew::Callback;
 
 /// The mark and the name.
 pub fn brand(lang: Lang) -> Html {

@@ -1,9 +1,7 @@
 //! Icons as inline SVG: glyphs of this kind are missing on many machines.
 
-use ha_lab_view::Sign;
-use yew::AttrValue;
-use yew::Html;
-use yew::html;
+use ha_lab_view::Icon as CardIcon;
+use yew::{AttrValue, Html, html};
 
 /// An icon of 16 × 16, drawn in the colour of its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -162,21 +160,21 @@ impl Icon {
     }
 }
 
-impl From<Sign> for Icon {
-    fn from(sign: Sign) -> Self {
+impl From<CardIcon> for Icon {
+    fn from(sign: CardIcon) -> Self {
         match sign {
-            Sign::Crown => Self::Crown,
-            Sign::Shield => Self::Shield,
-            Sign::Ballot => Self::Ballot,
-            Sign::Bolt => Self::Bolt,
-            Sign::Rise => Self::Rise,
-            Sign::Turn => Self::Turn,
-            Sign::Cross => Self::Cross,
-            Sign::Snow => Self::Snow,
-            Sign::Alert => Self::Alert,
-            Sign::Disk => Self::Disk,
-            Sign::Check => Self::Check,
-            Sign::Person => Self::Person,
+            CardIcon::Crown => Self::Crown,
+            CardIcon::Shield => Self::Shield,
+            CardIcon::Ballot => Self::Ballot,
+            CardIcon::Bolt => Self::Bolt,
+            CardIcon::Rise => Self::Rise,
+            CardIcon::Turn => Self::Turn,
+            CardIcon::Cross => Self::Cross,
+            CardIcon::Snow => Self::Snow,
+            CardIcon::Alert => Self::Alert,
+            CardIcon::Disk => Self::Disk,
+            CardIcon::Check => Self::Check,
+            CardIcon::Person => Self::Person,
         }
     }
 }

@@ -1,20 +1,19 @@
 //! Labels that both the stage and the inspector show.
 
-use ha_lab_text::ClusterTexts;
-use ha_lab_view::cluster::Hold;
 use ha_lab_systems::ha::pool::Strategy;
-use ha_lab_text::PoolOptions;
+use ha_lab_text::{ClusterTexts, PoolOptions};
+use ha_lab_view::cluster::ShardRole;
 
 /// What a worker is to a shard: the class of its mark, and the words.
-pub fn shard_role(w: &'static ClusterTexts, hold: Hold) -> (&'static str, &'static str) {
+pub fn shard_role(w: &'static ClusterTexts, hold: ShardRole) -> (&'static str, &'static str) {
     match hold {
-        Hold::Owner => ("owner", w.hold_owner),
-        Hold::Opening => ("opening", w.hold_opening),
-        Hold::HandingOver => ("handing", w.hold_handing),
-        Hold::Follower => ("follower", w.hold_follower),
-        Hold::Behind => ("behind", w.hold_behind),
-        Hold::LostOwner => ("lost owner", w.hold_lost_owner),
-        Hold::LostCopy => ("lost", w.hold_lost_copy),
+        ShardRole::Owner => ("owner", w.hold_owner),
+        ShardRole::Opening => ("opening", w.hold_opening),
+        ShardRole::HandingOver => ("handing", w.hold_handing),
+        ShardRole::Follower => ("follower", w.hold_follower),
+        ShardRole::Behind => ("behind", w.hold_behind),
+        ShardRole::LostOwner => ("lost owner", w.hold_lost_owner),
+        ShardRole::LostCopy => ("lost", w.hold_lost_copy),
     }
 }
 

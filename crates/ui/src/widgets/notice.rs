@@ -1,12 +1,10 @@
 //! The notice at the edge of the stage.
 
 use ha_lab_text::text;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
+use yew::{Callback, Html, html};
+
+use crate::core::{Effect, Lab};
 use crate::widgets::button::Button;
-use yew::Callback;
 
 /// A short message to the visitor.
 pub fn notice(lab: &Lab, effects: &Callback<Effect>) -> Html {

@@ -1,17 +1,10 @@
 //! A field for one number. What is typed stays as it is while somebody types; what cannot be read says why.
 
 use ha_lab_text::Lang;
-use ha_lab_view::entry::Entry;
+use ha_lab_view::number_input::NumberInput;
 use web_sys::HtmlInputElement;
-use yew::Callback;
-use yew::Component;
-use yew::Context;
-use yew::FocusEvent;
-use yew::Html;
-use yew::InputEvent;
-use yew::Properties;
-use yew::TargetCast as _;
-use yew::html;
+use yew::{Callback, Component, Context, FocusEvent, Html, InputEvent, Properties, TargetCast as _, html};
+
 use crate::widgets::form::input_value;
 
 /// What the field is for.
@@ -23,7 +16,7 @@ pub struct Props {
     pub test: Option<String>,
     pub label: String,
     pub lang: Lang,
-    pub entry: Entry,
+    pub entry: NumberInput,
     /// The number that counts.
     pub value: String,
     /// Hears all that is typed.

@@ -1,9 +1,9 @@
 //! The progress and the errors of work in Web Workers.
 
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
+use yew::{Html, html};
+
 use crate::browser::pool::Trouble;
+use crate::core::Lab;
 
 /// A bar with its words.
 pub fn bar(done: u64, all: u64, said: String) -> Html {

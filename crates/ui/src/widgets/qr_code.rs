@@ -1,8 +1,7 @@
 //! A QR code on the page.
 
 use ha_lab_view::qr;
-use yew::Html;
-use yew::html;
+use yew::{Html, html};
 
 /// The code of a text; none if it is too long for one.
 pub fn view(text: &str, name: &'static str) -> Option<Html> {

@@ -1,17 +1,10 @@
 //! Style sheets that come with a part of the page and go with it. They are made by a script: strict policies refuse `<style>`.
 
-use ha_lab_view::Rect;
-use ha_lab_view::whole;
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::JsValue;
-use web_sys::js_sys::Array;
-use web_sys::js_sys::Function;
-use web_sys::js_sys::Reflect;
-use yew::Component;
-use yew::Context;
-use yew::Html;
-use yew::Properties;
-use yew::html;
+use ha_lab_view::{Rect, whole};
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::js_sys::{Array, Function, Reflect};
+use yew::{Component, Context, Html, Properties, html};
+
 use crate::browser;
 
 /// Where a document keeps such sheets.

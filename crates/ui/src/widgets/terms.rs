@@ -2,14 +2,9 @@
 
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
-use yew::Callback;
-use yew::Html;
-use yew::KeyboardEvent;
-use yew::MouseEvent;
-use yew::TargetCast as _;
-use yew::html;
-use crate::core::Lab;
-use crate::core::TermLinks;
+use yew::{Callback, Html, KeyboardEvent, MouseEvent, TargetCast as _, html};
+
+use crate::core::{Lab, TermLinks};
 use crate::widgets::styles::Styles;
 
 const STYLE: &str = include_str!("../../../../assets/styles/guide.css");
@@ -21,7 +16,6 @@ pub fn terms_style() -> Html {
 
 /// A text of the page with its terms marked.
 pub fn terms(lab: &Lab, text: &str) -> Html {
-    
     let Some(TermLinks { glossary, explain }) = lab.terms.as_ref().filter(|_| !lab.is_audience()) else {
         return html! { { text.to_owned() } };
     };

@@ -1,12 +1,9 @@
 //! Small pieces of text.
 
-use ha_lab_text::Lang;
-use yew::Html;
-use yew::html;
 use ha_lab_engine::scenario::Problem;
-use ha_lab_text::expected;
-use ha_lab_text::found;
-use ha_lab_text::place;
+use ha_lab_text::{Lang, expected, found, place};
+use yew::{Html, html};
+
 use crate::core::Lab;
 
 /// The text of a scenario in the page's language.

@@ -1,18 +1,13 @@
 //! Announcing the important events of the run to screen readers.
 
-use ha_lab_systems::measure::Live;
-use std::mem::discriminant;
-use ha_lab_text::announcement;
-use ha_lab_text::service_turns;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use yew::Html;
 use std::convert::Infallible;
+use std::mem::discriminant;
+
+use ha_lab_systems::measure::Health;
+use ha_lab_text::{announcement, service_turns};
+use yew::Html;
+
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
 
 /// The shortest time between two announcements.
 const INTERVAL_MS: f64 = 2_000.0;
@@ -30,7 +25,7 @@ pub struct Announcer {
     /// The index in the trace of the first event that has not been read.
     next_event: u64,
     /// The status of writes that was seen last.
-    writes: Option<Live>,
+    writes: Option<Health>,
 }
 
 impl Feature for Announcer {
@@ -74,8 +69,8 @@ impl Announcer {
         let sentences: Vec<_> = new.filter_map(|told| announcement(lab.lang, &told.event, &lab.names)).collect();
         self.queue.extend(sentences.into_iter().rev());
         self.next_event = lab.player.world().events();
-        let service = lab.player.ledger().service(lab.player.now());
-        let before = self.writes.replace(service.writes).unwrap_or(Live::Up);
+        let service = lab.player.metrics_recorder().service(lab.player.now());
+        let before = self.writes.replace(service.writes).unwrap_or(Health::Up);
         if discriminant(&before) != discriminant(&service.writes) {
             self.queue.extend(service_turns(lab.lang, service));
         }

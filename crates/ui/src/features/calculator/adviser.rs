@@ -1,43 +1,27 @@
 //! Which architecture fits: questions on the left; on the right what came of playing every design, one run after the other.
 
 use gloo_timers::callback::Timeout;
-use ha_lab_study::choose::Blow;
-use ha_lab_study::choose::Choice;
-use ha_lab_study::choose::Design;
-use ha_lab_study::choose::Job;
-use ha_lab_study::choose::Loss;
-use ha_lab_study::choose::Needs;
-use ha_lab_study::choose::Product;
-use ha_lab_study::choose::Seen;
-use ha_lab_study::choose::Trial;
-use ha_lab_study::choose::Verdict;
-use ha_lab_study::choose::Way;
-use ha_lab_study::choose::ways;
+use ha_lab_study::choose::{
+    Design, FaultImpact, InjectedFault, Job, LossTolerance, Product, Recommendation, Requirements, Sizing, Trial,
+    Verdict, sizings,
+};
 use ha_lab_study::predict::Rates;
-use ha_lab_text::Label;
-use ha_lab_text::choose as say;
-use ha_lab_text::numbers;
-use ha_lab_theory::explore::Basis;
-use ha_lab_theory::explore::Input;
-use ha_lab_view::desk::Desk;
-use ha_lab_view::desk::Field;
-use yew::Event;
-use yew::Html;
-use yew::html;
-use super::fields;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
+use ha_lab_text::{Label, choose as say, numbers};
+use ha_lab_theory::explore::{Basis, Input};
+use ha_lab_view::calculator::{Calculator, Field};
+use yew::{Event, Html, html};
+
+use super::{Msg, fields};
 use crate::browser;
-use crate::widgets::progress;
+use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::on;
-use crate::widgets::text::colon;
 use crate::widgets::form::selected_index;
+use crate::widgets::progress;
 use crate::widgets::terms::terms;
+use crate::widgets::text::colon;
 
 /// What can be wished for here.
-#[derive(Clone)]
+#[derive(Clone, Copy)]
 pub enum Message {
     /// An answer: which question, and the place of what was chosen.
     Answer(Question, usize),
@@ -46,14 +30,14 @@ pub enum Message {
     /// Play the next run.
     Next,
     /// Open this design in the lab, with this fault.
-    Open(&'static Design, Blow),
+    Open(&'static Design, InjectedFault),
 }
 
 /// What is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question {
     /// What may be lost.
-    Loss,
+    LossTolerance,
     /// How long it may be down.
     Outage,
     /// Who is on call.
@@ -66,7 +50,7 @@ pub enum Question {
     Has,
 }
 
-const LOSSES: [Loss; 3] = [Loss::Nothing, Loss::Moment, Loss::Anything];
+const LOSSES: [LossTolerance; 3] = [LossTolerance::Nothing, LossTolerance::Moment, LossTolerance::Anything];
 /// Ten seconds, a minute, ten minutes, an hour, a day.
 const OUTAGES_US: [u64; 5] = [10_000_000, 60_000_000, 600_000_000, 3_600_000_000, 86_400_000_000];
 const MOST_ZONES: usize = 3;
@@ -78,16 +62,16 @@ const AT_ONCE_MS: f64 = 12.0;
 /// The answers, and what came of them.
 #[derive(Default)]
 pub struct Adviser {
-    needs: Needs,
-    
+    needs: Requirements,
+
     /// What is being played, for which answers, and what has been seen so far.
-    playing: Option<(Needs, Vec<Job>, Vec<Seen>)>,
+    playing: Option<(Requirements, Vec<Job>, Vec<FaultImpact>)>,
     /// The run that is under way.
     trial: Option<Box<Trial>>,
     /// What was played last, and for which answers.
-    found: Option<(Needs, Choice)>,
+    found: Option<(Requirements, Recommendation)>,
     /// What an availability asks for, and of which one that was reckoned.
-    backwards: Option<((f64, Rates), Vec<Way>)>,
+    backwards: Option<((f64, Rates), Vec<Sizing>)>,
 }
 
 impl Adviser {
@@ -102,14 +86,13 @@ impl Adviser {
             }
         }
         if seen.len() == jobs.len() {
-            let choice = Choice::from(needs, jobs, seen);
+            let choice = Recommendation::from(needs, jobs, seen);
             self.found = self.playing.take().map(|(needs, ..)| (needs, choice));
         } else {
             schedule_next(link);
         }
     }
-
-    }
+}
 
 fn schedule_next(link: &Link<Msg>) {
     let link = link.clone();
@@ -117,28 +100,26 @@ fn schedule_next(link: &Link<Msg>) {
 }
 
 /// The answers with what stands in the fields that this part shares with the others.
-fn needs(desk: &Desk, needs: &Needs) -> Needs {
+fn needs(desk: &Calculator, needs: &Requirements) -> Requirements {
     let us = |input| desk.entry(Field::Input(input)).value * 1e6;
     let rates = Rates { mttf_us: us(Input::Mttf), mttr_us: us(Input::Mttr) };
-    Needs { objective: desk.budget.objective, rates, ..needs.clone() }
+    Requirements { objective: desk.budget.objective, rates, ..needs.clone() }
 }
 
 /// Another part is shown, or a field that it shares with the others has changed.
-pub fn settle(adviser: &mut Adviser, desk: &Desk) {
-    
-    let Needs { objective, rates, .. } = needs(desk, &adviser.needs);
+pub fn settle(adviser: &mut Adviser, desk: &Calculator) {
+    let Requirements { objective, rates, .. } = needs(desk, &adviser.needs);
     if adviser.backwards.as_ref().is_none_or(|(known, _)| *known != (objective, rates)) {
-        adviser.backwards = Some(((objective, rates), ways(objective, rates)));
+        adviser.backwards = Some(((objective, rates), sizings(objective, rates)));
     }
 }
 
 /// Does it.
-pub fn update(adviser: &mut Adviser, desk: &Desk, message: Message, link: &Link<Msg>) -> Vec<Effect> {
-    
+pub fn update(adviser: &mut Adviser, desk: &Calculator, message: Message, link: &Link<Msg>) -> Vec<Effect> {
     let asked = &mut adviser.needs;
     match message {
         Message::Answer(question, place) => match question {
-            Question::Loss => asked.loss = LOSSES[place.min(LOSSES.len() - 1)],
+            Question::LossTolerance => asked.loss = LOSSES[place.min(LOSSES.len() - 1)],
             Question::Outage => asked.outage_us = OUTAGES_US[place.min(OUTAGES_US.len() - 1)],
             Question::OnCall => asked.on_call = place == 1,
             Question::Zones => asked.zones = place.min(MOST_ZONES - 1) as u8 + 1,
@@ -149,7 +130,7 @@ pub fn update(adviser: &mut Adviser, desk: &Desk, message: Message, link: &Link<
             let needs = needs(desk, asked);
             adviser.playing = Some((needs.clone(), Job::all(&needs), Vec::new()));
             adviser.trial = None;
-            
+
             schedule_next(link);
         }
         Message::Next => adviser.go_on(link),
@@ -158,14 +139,13 @@ pub fn update(adviser: &mut Adviser, desk: &Desk, message: Message, link: &Link<
             let mut scenario = design.scenario(&needs, fault);
             (scenario.title, scenario.story) = (say::title(design), say::fault_story(fault));
             return vec![Effect::Load(Box::new(scenario))];
-}
-}
-Vec::new()
+        }
+    }
+    Vec::new()
 }
 
 /// All of it.
-pub fn view(lab: &Lab, desk: &Desk, adviser: &Adviser, link: &Link<Msg>) -> Html {
-    
+pub fn view(lab: &Lab, desk: &Calculator, adviser: &Adviser, link: &Link<Msg>) -> Html {
     let needs = needs(desk, &adviser.needs);
     html! {
         <main class="numbers">
@@ -181,7 +161,7 @@ pub fn view(lab: &Lab, desk: &Desk, adviser: &Adviser, link: &Link<Msg>) -> Html
     }
 }
 
-fn questions(lab: &Lab, desk: &Desk, needs: &Needs, link: &Link<Msg>) -> Html {
+fn questions(lab: &Lab, desk: &Calculator, needs: &Requirements, link: &Link<Msg>) -> Html {
     let (lang, t, w) = (lab.lang, lab.lang.choose(), lab.lang.numbers());
     let select = |question: Question, id: &'static str, name: &'static str, all: Vec<String>, here: usize| {
         let link = link.clone();
@@ -202,7 +182,7 @@ fn questions(lab: &Lab, desk: &Desk, needs: &Needs, link: &Link<Msg>) -> Html {
     let label = |input, name| Label { name, ..numbers::input(lang, input, Basis::Mttf) };
     html! {
         <section class="n-inputs" aria-label={w.inputs}>
-            { select(Question::Loss, "c-loss", t.loss, LOSSES.map(|one| say::loss(lang, one).to_owned()).into(),
+            { select(Question::LossTolerance, "c-loss", t.loss, LOSSES.map(|one| say::loss(lang, one).to_owned()).into(),
                 place(LOSSES.iter().position(|one| *one == needs.loss))) }
             { select(Question::Outage, "c-outage", t.outage, OUTAGES_US.map(|us| say::limit(lang, us)).into(),
                 place(OUTAGES_US.iter().position(|us| *us == needs.outage_us))) }
@@ -220,7 +200,7 @@ fn questions(lab: &Lab, desk: &Desk, needs: &Needs, link: &Link<Msg>) -> Html {
     }
 }
 
-fn proposed(lab: &Lab, adviser: &Adviser, needs: &Needs, link: &Link<Msg>) -> Html {
+fn proposed(lab: &Lab, adviser: &Adviser, needs: &Requirements, link: &Link<Msg>) -> Html {
     let t = lab.lang.choose();
     let is_old = adviser.found.as_ref().is_some_and(|(played, _)| played != needs);
     html! {
@@ -248,7 +228,7 @@ fn proposed(lab: &Lab, adviser: &Adviser, needs: &Needs, link: &Link<Msg>) -> Ht
 }
 
 /// A design with what it came to.
-fn one(lab: &Lab, verdict: &Verdict, needs: &Needs, link: &Link<Msg>) -> Html {
+fn one(lab: &Lab, verdict: &Verdict, needs: &Requirements, link: &Link<Msg>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.choose());
     let note = say::note(lang, verdict.design, needs);
     let loses_in = verdict.double_fault.filter(|(_, seen)| seen.lost > 0).map(|(fault, _)| fault);
@@ -271,7 +251,7 @@ fn one(lab: &Lab, verdict: &Verdict, needs: &Needs, link: &Link<Msg>) -> Html {
             if let Some(note) = note { <p class="fine">{ note }</p> }
             <p>
                 <button type="button" data-testid={format!("c-open-{}", verdict.design.name)}
-                    onclick={on(link, Msg::Advise(Message::Open(verdict.design, Blow::Crash)))}>{ t.open }</button>
+                    onclick={on(link, Msg::Advise(Message::Open(verdict.design, InjectedFault::Crash)))}>{ t.open }</button>
                 if let Some(fault) = loses_in {
                     <button type="button" data-testid={format!("c-double-fault-{}", verdict.design.name)}
                         onclick={on(link, Msg::Advise(Message::Open(verdict.design, fault)))}>{ t.open_double_fault }</button>
@@ -300,9 +280,9 @@ fn backwards(lab: &Lab, adviser: &Adviser) -> Html {
     }
 }
 
-fn everything(lab: &Lab, choice: &Choice) -> Html {
+fn everything(lab: &Lab, choice: &Recommendation) -> Html {
     let (lang, t) = (lab.lang, lab.lang.choose());
-    let seen = |seen: Option<Seen>| seen.map_or_else(|| "–".to_owned(), |seen| say::seen(lang, seen));
+    let seen = |seen: Option<FaultImpact>| seen.map_or_else(|| "–".to_owned(), |seen| say::seen(lang, seen));
     let double_fault = |verdict: &Verdict| {
         verdict.double_fault.map_or_else(|| "–".to_owned(), |(_, seen)| say::double_fault(lang, seen))
     };

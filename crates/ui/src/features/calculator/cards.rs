@@ -1,39 +1,20 @@
 //! The result, and the cards below it.
 
-use super::model_name;
-use crate::widgets::charts::Curve;
-use ha_lab_text::Label;
-use ha_lab_text::numbers as say;
+use ha_lab_text::{Label, numbers as say};
 use ha_lab_theory::Share;
 use ha_lab_theory::article::Row;
-use ha_lab_theory::explore::Amount;
-use ha_lab_theory::explore::Period;
-use ha_lab_theory::explore::Scale as Steps;
-use ha_lab_theory::explore::curves;
-use ha_lab_view::chart::Cell;
-use ha_lab_view::chart::Kind;
-use ha_lab_view::chart::Scale;
-use ha_lab_view::chart::bars;
-use ha_lab_view::desk::Desk;
-use ha_lab_view::desk::Field;
-use yew::Event;
-use yew::Html;
-use yew::html;
-use super::Msg;
-use super::fields;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::widgets::styles::class_list;
-use crate::widgets::text::colon;
+use ha_lab_theory::explore::{Amount, Period, Scale as Steps, curves};
+use ha_lab_view::calculator::{Calculator, Field};
+use ha_lab_view::chart::{Cell, Kind, Scale, bars};
+use yew::{Event, Html, html};
+
+use super::{Msg, fields, model_name};
+use crate::core::{Lab, Link};
+use crate::widgets::charts::{BAR_ROW, Curve, Frame, Lines, bar_chart, share_head, table, time_head};
 use crate::widgets::form::selected_index;
+use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
-use crate::widgets::charts::BAR_ROW;
-use crate::widgets::charts::Frame;
-use crate::widgets::charts::Lines;
-use crate::widgets::charts::bar_chart;
-use crate::widgets::charts::share_head;
-use crate::widgets::charts::time_head;
-use crate::widgets::charts::table;
+use crate::widgets::text::colon;
 
 /// The availability with its sign.
 pub fn percent(lab: &Lab, share: Share) -> String {
@@ -46,7 +27,7 @@ fn availability(lab: &Lab, share: Share) -> Cell {
 }
 
 /// What a screen reader is told when the result changes.
-pub fn spoken(lab: &Lab, desk: &Desk) -> String {
+pub fn spoken(lab: &Lab, desk: &Calculator) -> String {
     let w = lab.lang.numbers();
     if let Some(told) = desk.board().and_then(|board| board.says(lab.lang)) {
         return told;
@@ -63,7 +44,7 @@ pub fn tile(lab: &Lab, name: &str, value: String, test: &'static str) -> Html {
 }
 
 /// The main result.
-pub fn result(lab: &Lab, desk: &Desk) -> Html {
+pub fn result(lab: &Lab, desk: &Calculator) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let answer = desk.said();
     let tile = |name: String, value: String, test: &'static str| tile(lab, &name, value, test);
@@ -112,7 +93,7 @@ pub fn result(lab: &Lab, desk: &Desk) -> Html {
 }
 
 /// What each cause contributes.
-pub fn causes(lab: &Lab, desk: &Desk) -> Html {
+pub fn causes(lab: &Lab, desk: &Calculator) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let frame = Frame::of(lab);
     let downs: Vec<_> = desk.answer.causes.iter().map(|(_, down)| *down).collect();
@@ -159,7 +140,7 @@ pub fn causes(lab: &Lab, desk: &Desk) -> Html {
 }
 
 /// How the availability moves with one input.
-pub fn sweep(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
+pub fn sweep(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let inputs = desk.shown.architecture.inputs();
     let moved = if inputs.contains(&desk.moved) { desk.moved } else { inputs[0] };
@@ -202,7 +183,7 @@ pub fn sweep(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
     let rows: Vec<_> = points
         .iter()
         .map(|(value, share)| {
-            let text = ha_lab_view::desk::show(Field::Input(moved), *value, entry.unit);
+            let text = ha_lab_view::calculator::show(Field::Input(moved), *value, entry.unit);
             let down_s = share.down * Period::Year.seconds();
             vec![
                 text.into(),
@@ -246,7 +227,7 @@ pub fn sweep(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
 }
 
 /// Nines against the number of nodes.
-pub fn nodes(lab: &Lab, desk: &Desk) -> Html {
+pub fn nodes(lab: &Lab, desk: &Calculator) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let found = curves::over_nodes(&desk.shown);
     if found.is_empty() {
@@ -300,7 +281,7 @@ pub fn nodes(lab: &Lab, desk: &Desk) -> Html {
 }
 
 /// What an objective allows.
-pub fn budget(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
+pub fn budget(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let (budget, availability) = (&desk.budget, desk.said().availability);
     let burn = budget.burn(availability);
@@ -332,7 +313,7 @@ pub fn budget(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
 }
 
 /// The article's formula beside the truth.
-pub fn article(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
+pub fn article(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let row: &Row = &desk.article;
     let (wrong, real) = curves::article(row);

@@ -1,31 +1,15 @@
 //! The diagram as SVG: each block can be reached by the keyboard, and the weakest is marked by shape, word and colour.
 
-use ha_lab_text::Lang;
-use ha_lab_text::numbers as say;
+use ha_lab_text::{Lang, numbers as say};
 use ha_lab_theory::blocks::Kind;
-use ha_lab_view::blocks::Act;
-use ha_lab_view::blocks::Board;
-use ha_lab_view::blocks::Picture;
-use ha_lab_view::blocks::Shape;
-use ha_lab_view::blocks::Towards;
-use ha_lab_view::blocks::fit;
-use ha_lab_view::blocks::letters_of;
-use ha_lab_view::Rect;
-use ha_lab_view::tenths;
-use yew::Callback;
-use yew::FocusEvent;
-use yew::Html;
-use yew::KeyboardEvent;
-use yew::MouseEvent;
-use yew::html;
-use super::editor::Do;
-use super::editor::acts;
-use super::editor::focus_fields;
-use super::Msg;
-use super::cards;
-use crate::core::Lab;
-use crate::core::Link;
+use ha_lab_view::blocks::{DiagramLayout, Direction, Edit, Editor, Shape, fit, letters_of};
+use ha_lab_view::{Rect, tenths};
+use yew::{Callback, FocusEvent, Html, KeyboardEvent, MouseEvent, html};
+
+use super::editor::{Do, acts, focus_fields};
+use super::{Msg, cards};
 use crate::browser;
+use crate::core::{Lab, Link};
 use crate::widgets::styles::class_list;
 use crate::widgets::text::comma;
 
@@ -45,10 +29,10 @@ fn number(value: f64) -> String {
 }
 
 /// The card with the diagram, and what can be done to it.
-pub fn card(lab: &Lab, board: &Board, link: &Link<Msg>) -> Html {
+pub fn card(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
-    let picture = Picture::of(&board.root);
-    let Picture { width, height, .. } = picture;
+    let picture = DiagramLayout::of(&board.root);
+    let DiagramLayout { width, height, .. } = picture;
     let keyed = link.clone();
     let onkeydown = move |event: KeyboardEvent| {
         // Alt and an arrow lead back in the browser's history.
@@ -56,11 +40,11 @@ pub fn card(lab: &Lab, board: &Board, link: &Link<Msg>) -> Html {
             return;
         }
         let wish = match event.key().as_str() {
-            "ArrowLeft" => Do::Walk(Towards::Left),
-            "ArrowRight" => Do::Walk(Towards::Right),
-            "ArrowUp" => Do::Walk(Towards::Up),
-            "ArrowDown" => Do::Walk(Towards::Down),
-            "Delete" | "Backspace" => Do::Act(Act::Remove),
+            "ArrowLeft" => Do::Walk(Direction::Left),
+            "ArrowRight" => Do::Walk(Direction::Right),
+            "ArrowUp" => Do::Walk(Direction::Up),
+            "ArrowDown" => Do::Walk(Direction::Down),
+            "Delete" | "Backspace" => Do::Act(Edit::Remove),
             "Enter" | " " => {
                 event.prevent_default();
                 return focus_fields();
@@ -115,7 +99,7 @@ pub fn card(lab: &Lab, board: &Board, link: &Link<Msg>) -> Html {
 }
 
 /// Undo and redo.
-fn history(lab: &Lab, board: &Board, link: &Link<Msg>) -> Html {
+fn history(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
     let w = lab.lang.numbers();
     let (undo, redo) = board.can_undo();
     html! {
@@ -127,7 +111,7 @@ fn history(lab: &Lab, board: &Board, link: &Link<Msg>) -> Html {
 }
 
 /// A part, or the frame of a group.
-fn block(lab: &Lab, board: &Board, shape: &Shape, link: &Link<Msg>) -> Html {
+fn block(lab: &Lab, board: &Editor, shape: &Shape, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let Some(block) = board.root.at(&shape.spot) else { return html! {} };
     let Rect { x, y, w: width, h: height } = shape.rect;
@@ -230,7 +214,7 @@ pub fn focus_when_drawn() {
     }
 }
 
-fn focus(board: &Board) {
+fn focus(board: &Editor) {
     use wasm_bindgen::JsCast as _;
     if let Some(element) = browser::by_id(&id(&board.spot)) {
         // SVG elements take the focus as HTML ones do.
@@ -239,7 +223,7 @@ fn focus(board: &Board) {
 }
 
 /// Brings a block into the box that scrolls sideways when another is looked at; what the visitor scrolls stays otherwise.
-pub fn bring(board: &Board) {
+pub fn bring(board: &Editor) {
     let Some(scroll) = browser::by_id("b-scroll") else { return };
     if scroll.has_attribute("data-focus") {
         let _ = scroll.remove_attribute("data-focus");
@@ -250,7 +234,7 @@ pub fn bring(board: &Board) {
         return;
     }
     let _ = scroll.set_attribute("data-brought", &now);
-    if let Some(Rect { x, w: width, .. }) = Picture::of(&board.root).shape(&board.spot).map(|shape| shape.rect) {
+    if let Some(Rect { x, w: width, .. }) = DiagramLayout::of(&board.root).shape(&board.spot).map(|shape| shape.rect) {
         let (left, room) = (f64::from(scroll.scroll_left()), f64::from(scroll.client_width()));
         if x < left || x + width > left + room {
             scroll.set_scroll_left((x + width / 2.0 - room / 2.0) as i32);

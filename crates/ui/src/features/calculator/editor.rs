@@ -1,47 +1,29 @@
 //! Editing a diagram: the fields of the block that is looked at, the acts, files, and what is kept for the next visit.
 
-use ha_lab_text::Label;
-use ha_lab_text::Lang;
-use ha_lab_text::numbers as say;
-use ha_lab_theory::blocks::Kind;
-use ha_lab_theory::blocks::Spot;
-use ha_lab_theory::explore::Amount;
-use ha_lab_theory::explore::Basis;
-use ha_lab_theory::explore::Input;
+use ha_lab_text::{Label, Lang, numbers as say};
+use ha_lab_theory::blocks::{BlockPath, Kind};
+use ha_lab_theory::explore::{Amount, Basis, Input};
 use ha_lab_theory::limits;
 use ha_lab_typed::NoText;
-use ha_lab_view::blocks::Act;
-use ha_lab_view::blocks::Board;
-use ha_lab_view::blocks::Example;
-use ha_lab_view::blocks::Is;
-use ha_lab_view::blocks::Towards;
-use ha_lab_view::desk::Desk;
-use ha_lab_view::desk::Field;
-use ha_lab_view::saved;
+use ha_lab_view::blocks::{Direction, Edit as Act, Editor, Example, PartKind};
+use ha_lab_view::calculator::{Calculator, Field};
+use ha_lab_view::file_name;
 use web_sys::HtmlInputElement;
-use yew::Event;
-use yew::Html;
-use yew::InputEvent;
-use yew::KeyboardEvent;
-use yew::MouseEvent;
-use yew::TargetCast as _;
-use yew::html;
-use super::Msg;
-use super::diagram;
-use crate::core::Lab;
-use crate::core::Link;
+use yew::{Event, Html, InputEvent, KeyboardEvent, MouseEvent, TargetCast as _, html};
+
+use super::{Msg, diagram};
 use crate::browser;
 use crate::browser::Storage;
-use crate::widgets::form::input_value;
-use crate::widgets::form::selected_index;
+use crate::core::{Lab, Link};
+use crate::widgets::form::{input_value, selected_index};
 
 /// What is wished for the diagram.
 #[derive(Clone)]
 pub enum Do {
     /// To look at this block.
-    Look(Spot),
+    Look(BlockPath),
     /// To look at the next in this direction.
-    Walk(Towards),
+    Walk(Direction),
     /// To do this to the block that is looked at.
     Act(Act),
     /// To take the last act back.
@@ -64,7 +46,7 @@ const KEPT: &str = "blocks";
 const LARGEST: usize = 1 << 20;
 
 /// Shows the diagram; the first time the one that was kept.
-pub fn begin(desk: &mut Desk, lang: Lang) {
+pub fn begin(desk: &mut Calculator, lang: Lang) {
     let kept = Storage::Local.get(KEPT).filter(|_| !desk.has_board());
     desk.compose(lang);
     if let (Some(kept), Some(board)) = (kept, desk.board_mut()) {
@@ -73,7 +55,7 @@ pub fn begin(desk: &mut Desk, lang: Lang) {
 }
 
 /// Keeps the diagram for the next visit, if somebody made it.
-pub fn keep(board: &Board) {
+pub fn keep(board: &Editor) {
     if board.is_example(Example::Shop) {
         Storage::Local.remove(KEPT);
     } else {
@@ -82,7 +64,7 @@ pub fn keep(board: &Board) {
 }
 
 /// Does what was wished for.
-pub fn update(desk: &mut Desk, what: Do, lang: Lang) {
+pub fn update(desk: &mut Calculator, what: Do, lang: Lang) {
     let Some(board) = desk.board_mut() else { return };
     let mut with_focus = false;
     match what {
@@ -130,7 +112,7 @@ pub fn button(name: &'static str, test: &'static str, can: bool, wish: Do, link:
 }
 
 /// What can be done to the block that is looked at.
-pub fn acts(lab: &Lab, board: &Board, link: &Link<Msg>) -> Html {
+pub fn acts(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
     let w = lab.lang.numbers();
     let all = [
         (w.b_after, "b-after", Act::After(board.fresh_name(w.b_new))),
@@ -150,7 +132,7 @@ pub fn acts(lab: &Lab, board: &Board, link: &Link<Msg>) -> Html {
 }
 
 /// The fields of the block that is looked at, and the files.
-pub fn fields(lab: &Lab, desk: &Desk, board: &Board, link: &Link<Msg>) -> Html {
+pub fn fields(lab: &Lab, desk: &Calculator, board: &Editor, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let leave = link.clone();
     let onkeydown = move |event: KeyboardEvent| {
@@ -181,14 +163,14 @@ pub fn fields(lab: &Lab, desk: &Desk, board: &Board, link: &Link<Msg>) -> Html {
     }
 }
 
-fn label(lang: Lang, board: &Board, field: Field) -> Label {
+fn label(lang: Lang, board: &Editor, field: Field) -> Label {
     let w = lang.numbers();
     let whole = |name: &'static str, input: Input| Label { name, ..say::input(lang, input, Basis::Mttf) };
     match (field, board.is()) {
         (Field::Availability, _) => Label { name: w.b_known_availability, explain: w.b_known_explain },
         // Of a part itself, and of no node in it.
-        (Field::Input(Input::Mttf), Some(Is::Part)) => whole("MTTF", Input::Mttf),
-        (Field::Input(Input::Mttr), Some(Is::Part | Is::Known)) => whole("MTTR", Input::Mttr),
+        (Field::Input(Input::Mttf), Some(PartKind::Part)) => whole("MTTF", Input::Mttf),
+        (Field::Input(Input::Mttr), Some(PartKind::Part | PartKind::Known)) => whole("MTTR", Input::Mttr),
         (Field::Input(input), _) => say::input(lang, input, Basis::Mttf),
         _ => Label { name: "", explain: "" },
     }
@@ -208,15 +190,15 @@ fn name(lab: &Lab, now: &str, link: &Link<Msg>) -> Html {
 }
 
 /// What kind of part it is, or how many a group needs.
-fn kind(lab: &Lab, board: &Board, kind: &Kind, link: &Link<Msg>) -> Html {
+fn kind(lab: &Lab, board: &Editor, kind: &Kind, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let (names, acts, here): (Vec<&'static str>, Vec<Act>, usize) = if let Some(is) = board.is() {
-        let kinds = Board::kinds();
+        let kinds = Editor::kinds();
         let names = kinds.iter().map(|kind| match kind {
-            Is::Part => w.b_part,
-            Is::Known => w.b_known,
-            Is::Promised => w.b_promised,
-            Is::Built(architecture) => say::architecture(lang, *architecture).name,
+            PartKind::Part => w.b_part,
+            PartKind::Known => w.b_known,
+            PartKind::Promised => w.b_promised,
+            PartKind::Built(architecture) => say::architecture(lang, *architecture).name,
         });
         let here = kinds.iter().position(|one| *one == is).unwrap_or(0);
         (names.collect(), kinds.iter().map(|kind| Act::Become(*kind)).collect(), here)
@@ -225,9 +207,9 @@ fn kind(lab: &Lab, board: &Board, kind: &Kind, link: &Link<Msg>) -> Html {
         (vec![w.b_all, w.b_some], vec![Act::AllNeeded(true), Act::AllNeeded(false)], here)
     };
     let explain = match board.is() {
-        Some(Is::Built(architecture)) => say::architecture(lang, architecture).explain,
-        Some(Is::Known) => w.b_known_explain,
-        Some(Is::Promised) => w.b_promised_explain,
+        Some(PartKind::Built(architecture)) => say::architecture(lang, architecture).explain,
+        Some(PartKind::Known) => w.b_known_explain,
+        Some(PartKind::Promised) => w.b_promised_explain,
         _ => "",
     };
     let link = link.clone();
@@ -250,7 +232,7 @@ fn kind(lab: &Lab, board: &Board, kind: &Kind, link: &Link<Msg>) -> Html {
 }
 
 /// Save, open, the example again; and what is wrong with the file that was opened.
-fn files(lab: &Lab, board: &Board, link: &Link<Msg>) -> Html {
+fn files(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let opened = link.clone();
     let onchange = move |event: Event| {
@@ -265,7 +247,7 @@ fn files(lab: &Lab, board: &Board, link: &Link<Msg>) -> Html {
     html! {
         <div class="b-files">
             <div class="b-acts">
-                <a class="button" data-testid="b-save" download={saved::of_model("blocks", "diagram", "json")}
+                <a class="button" data-testid="b-save" download={file_name::of_model("blocks", "diagram", "json")}
                     href={browser::data_url("application/json", &board.written())}>{ w.b_save }</a>
                 <label class="file">
                     <input type="file" accept=".json,application/json" data-testid="b-file" aria-label={w.b_open} {onchange} />

@@ -1,50 +1,22 @@
 //! A real system evaluated: its list of incidents on the left, what it comes to on the right, and the way into the lab.
 
-use super::model_name;
-use ha_lab_study::evaluate::Alert;
-use ha_lab_study::evaluate::Column;
-use ha_lab_study::evaluate::Evaluation;
-use ha_lab_study::evaluate::IncidentFile;
-use ha_lab_study::evaluate::Mean;
-use ha_lab_study::evaluate::Order;
-use ha_lab_study::evaluate::Refusal;
-use ha_lab_study::evaluate::Unit;
+use ha_lab_study::evaluate::{Alert, Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Mean, Unit};
 use ha_lab_study::limits;
-use ha_lab_text::Label;
-use ha_lab_text::evaluate as say;
-use ha_lab_text::numbers;
-use ha_lab_theory::explore::Architecture;
-use ha_lab_theory::explore::Input;
+use ha_lab_text::{Label, Lang, evaluate as say, numbers};
+use ha_lab_theory::explore::{Architecture, Input};
 use ha_lab_typed::NoText;
-use ha_lab_view::chart::Cell;
-use ha_lab_view::chart::bars;
-use ha_lab_view::desk::Desk;
-use ha_lab_view::desk::Field;
-use ha_lab_view::evaluate::End;
-use ha_lab_view::evaluate::Form;
-use web_sys::HtmlInputElement;
-use web_sys::HtmlTextAreaElement;
-use yew::Event;
-use yew::Html;
-use yew::InputEvent;
-use yew::TargetCast as _;
-use yew::html;
-use super::fields;
-use super::overrides;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::Page;
+use ha_lab_view::calculator::{Calculator, Field};
+use ha_lab_view::chart::{Cell, bars};
+use ha_lab_view::evaluate::{DateField, Form};
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use yew::{Event, Html, InputEvent, TargetCast as _, html};
+
+use super::{Msg, fields, model_name, overrides};
 use crate::browser;
-use crate::widgets::button::on;
-use crate::widgets::button::scenario_button;
+use crate::core::{Effect, Lab, Link, Page};
+use crate::widgets::button::{on, scenario_button};
+use crate::widgets::charts::{BAR_ROW, Frame, bar_chart, table};
 use crate::widgets::terms::terms;
-use crate::widgets::charts::BAR_ROW;
-use crate::widgets::charts::Frame;
-use crate::widgets::charts::bar_chart;
-use crate::widgets::charts::table;
-use ha_lab_text::Lang;
 
 /// The messages of the evaluation form.
 #[derive(Clone)]
@@ -58,9 +30,9 @@ pub enum Message {
     /// A list to try.
     Example,
     /// This was typed as a day.
-    Day(End, String),
+    Day(DateField, String),
     /// Dates are meant like this.
-    Mean(Option<Order>),
+    Mean(Option<DateOrder>),
     /// The column for a role, or none.
     Assign(Column, Option<usize>),
     /// The sheet to read.
@@ -78,7 +50,7 @@ pub enum Message {
 }
 
 /// Does it.
-pub fn update(form: &mut Form, desk: &mut Desk, message: Message, lang: Lang) -> Vec<Effect> {
+pub fn update(form: &mut Form, desk: &mut Calculator, message: Message, lang: Lang) -> Vec<Effect> {
     let mut effects = Vec::new();
     match message {
         Message::Write(list) => form.edit(list),
@@ -121,8 +93,7 @@ pub fn spoken(lab: &Lab, form: &Form) -> String {
 }
 
 /// All of it.
-pub fn view(lab: &Lab, desk: &Desk, form: &Form, link: &Link<Msg>) -> Html {
-    
+pub fn view(lab: &Lab, desk: &Calculator, form: &Form, link: &Link<Msg>) -> Html {
     html! {
         <main class="numbers">
             { inputs(lab, desk, form, link) }
@@ -145,7 +116,7 @@ pub fn view(lab: &Lab, desk: &Desk, form: &Form, link: &Link<Msg>) -> Html {
     }
 }
 
-fn inputs(lab: &Lab, desk: &Desk, form: &Form, link: &Link<Msg>) -> Html {
+fn inputs(lab: &Lab, desk: &Calculator, form: &Form, link: &Link<Msg>) -> Html {
     let (lang, t, w) = (lab.lang, lab.lang.evaluate(), lab.lang.numbers());
     let write = link.clone();
     let oninput = move |event: InputEvent| {
@@ -193,8 +164,8 @@ fn inputs(lab: &Lab, desk: &Desk, form: &Form, link: &Link<Msg>) -> Html {
             <div class="n-fields">
                 { fields::row(lab, desk, Field::Objective, label(w.objective), false, link) }
                 { fields::row(lab, desk, Field::Window, label(w.window), false, link) }
-                { day(lab, form, End::From, link) }
-                { day(lab, form, End::Until, link) }
+                { day(lab, form, DateField::From, link) }
+                { day(lab, form, DateField::Until, link) }
                 { services(lab, form, link) }
             </div>
             { overrides::view(lab, form, link) }
@@ -202,9 +173,9 @@ fn inputs(lab: &Lab, desk: &Desk, form: &Form, link: &Link<Msg>) -> Html {
     }
 }
 
-fn day(lab: &Lab, form: &Form, end: End, link: &Link<Msg>) -> Html {
+fn day(lab: &Lab, form: &Form, end: DateField, link: &Link<Msg>) -> Html {
     let t = lab.lang.evaluate();
-    let (id, name) = if end == End::From { ("e-from", t.from) } else { ("e-until", t.until) };
+    let (id, name) = if end == DateField::From { ("e-from", t.from) } else { ("e-until", t.until) };
     let error = form.is_wrong(end).then_some(t.day_wrong);
     let field = overrides::TextField { id, name, hint: t.day_hint, text: &form.days[end as usize], error };
     field.view(link, move |text| Message::Day(end, text))
@@ -236,21 +207,23 @@ fn introduction(lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 /// Why there is no result. If the list is ambiguous, each reading gets a button.
-fn refused(lab: &Lab, why: &Refusal, link: &Link<Msg>) -> Html {
+fn refused(lab: &Lab, why: &EvaluationError, link: &Link<Msg>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.evaluate());
-    let readings = if let Refusal::Dates { readings, .. } = why { &readings[..] } else { &[] };
+    let readings = if let EvaluationError::Dates { readings, .. } = why { &readings[..] } else { &[] };
     let choices: Vec<_> = match why {
-        Refusal::AmbiguousColumn { role, candidates } => candidates
+        EvaluationError::AmbiguousColumn { role, candidates } => candidates
             .iter()
             .map(|(index, name)| (say::column(lang, *index, name), Message::Assign(*role, Some(*index))))
             .collect(),
-        Refusal::AmbiguousSheet { sheets } => {
+        EvaluationError::AmbiguousSheet { sheets } => {
             sheets.iter().map(|name| (name.clone(), Message::Sheet(Some(name.clone())))).collect()
         }
         _ => Vec::new(),
     };
-    let is_about_columns =
-        matches!(why, Refusal::NoColumns { .. } | Refusal::AmbiguousColumn { .. } | Refusal::Nothing { .. });
+    let is_about_columns = matches!(
+        why,
+        EvaluationError::NoColumns { .. } | EvaluationError::AmbiguousColumn { .. } | EvaluationError::Nothing { .. }
+    );
     html! {
         <section class="n-card e-first" id="n-result" tabindex="-1" role="alert" data-testid="e-refused">
             <p>{ say::refusal(lang, why) }</p>
@@ -267,12 +240,12 @@ fn refused(lab: &Lab, why: &Refusal, link: &Link<Msg>) -> Html {
                 }) }</p>
             }
             if is_about_columns { <p class="fine">{ t.choose_below }</p> }
-            if matches!(why, Refusal::NoYear { .. }) { <p class="fine">{ t.year_below }</p> }
+            if matches!(why, EvaluationError::NoYear { .. }) { <p class="fine">{ t.year_below }</p> }
         </section>
     }
 }
 
-fn results(lab: &Lab, desk: &Desk, found: &Evaluation, link: &Link<Msg>) -> Html {
+fn results(lab: &Lab, desk: &Calculator, found: &Evaluation, link: &Link<Msg>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.evaluate());
     let tile = |name: &'static str, value: String, more: String, test: &'static str| {
         html! {
@@ -427,7 +400,7 @@ fn causes(lab: &Lab, found: &Evaluation) -> Html {
 }
 
 /// The alerts of the objective; with a list, also which outages each would have caught.
-fn alerts(lab: &Lab, desk: &Desk, alerts: &[Alert], found: Option<&Evaluation>) -> Html {
+fn alerts(lab: &Lab, desk: &Calculator, alerts: &[Alert], found: Option<&Evaluation>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.evaluate());
     let heads = [t.windows, t.burn, t.spends, t.after].into_iter().chain(found.map(|_| t.caught));
     let first = |found: &Evaluation, place: Option<usize>| {
@@ -469,7 +442,7 @@ fn alerts(lab: &Lab, desk: &Desk, alerts: &[Alert], found: Option<&Evaluation>) 
 }
 
 /// All outages, as a table and as a file.
-fn outages(lab: &Lab, desk: &Desk, found: &Evaluation) -> Html {
+fn outages(lab: &Lab, desk: &Calculator, found: &Evaluation) -> Html {
     let (lang, t) = (lab.lang, lab.lang.evaluate());
     let heads = [t.line, t.began, t.lasted, t.cause, t.alert].map(Cell::from);
     let rows: Vec<_> = found

@@ -1,33 +1,20 @@
 //! The inputs: a slider and a field for each, its unit, and what is wrong with it.
 
 use ha_lab_text::Label;
-use ha_lab_text::numbers::architecture;
-use ha_lab_text::numbers::input;
-use ha_lab_text::numbers::unit;
-use ha_lab_text::numbers::wrong;
-use ha_lab_theory::explore::Amount;
-use ha_lab_theory::explore::Architecture;
-use ha_lab_theory::explore::Basis;
-use ha_lab_theory::explore::TIMES;
-use ha_lab_view::desk::Desk;
-use ha_lab_view::desk::Field;
-use ha_lab_view::desk::STEPS;
-use yew::Event;
-use yew::Html;
-use yew::InputEvent;
-use yew::html;
-use super::Msg;
-use super::editor;
-use crate::core::Lab;
-use crate::core::Link;
+use ha_lab_text::numbers::{architecture, input, unit, wrong};
+use ha_lab_theory::explore::{Amount, Architecture, Basis, TIMES};
+use ha_lab_view::calculator::{Calculator, Field, STEPS};
+use yew::{Event, Html, InputEvent, html};
+
+use super::{Msg, editor};
+use crate::core::{Lab, Link};
+use crate::widgets::form::{input_value, selected_index};
 use crate::widgets::styles::class_list;
-use crate::widgets::text::colon;
-use crate::widgets::form::input_value;
-use crate::widgets::form::selected_index;
 use crate::widgets::terms::terms;
+use crate::widgets::text::colon;
 
 /// Which architecture, and its inputs.
-pub fn inputs(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
+pub fn inputs(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let here = desk.inputs.architecture;
     let board = desk.board();
@@ -74,7 +61,7 @@ pub fn inputs(lab: &Lab, desk: &Desk, link: &Link<Msg>) -> Html {
 }
 
 /// A field with its name, and with a slider if wanted.
-pub fn row(lab: &Lab, desk: &Desk, field: Field, label: Label, slider: bool, link: &Link<Msg>) -> Html {
+pub fn row(lab: &Lab, desk: &Calculator, field: Field, label: Label, slider: bool, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let entry = desk.entry(field);
     let id = format!("n-{}", field.name());

@@ -1,25 +1,18 @@
 //! The formula as `MathML`: with symbols, with the present numbers, and what each symbol means.
 
 use ha_lab_text::Lang;
-use ha_lab_text::numbers::digits;
-use ha_lab_text::numbers::share;
-use ha_lab_text::numbers::symbol;
+use ha_lab_text::numbers::{digits, share, symbol};
 use ha_lab_theory::explore::Symbol;
-use ha_lab_view::blocks::{self};
-use ha_lab_view::blocks::Board;
-use ha_lab_view::blocks::fit;
-use ha_lab_view::desk::Desk;
-use ha_lab_view::formula::Line;
-use ha_lab_view::formula::Math;
-use ha_lab_view::formula::formula;
-use ha_lab_view::formula::name;
-use ha_lab_view::formula::symbols;
-use yew::Html;
-use yew::html;
+use ha_lab_view::blocks;
+use ha_lab_view::blocks::{Editor, fit};
+use ha_lab_view::calculator::Calculator;
+use ha_lab_view::formula::{Line, Math, formula, name, symbols};
+use yew::{Html, html};
+
 use crate::core::Lab;
 
 /// The card.
-pub fn card(lab: &Lab, desk: &Desk) -> Html {
+pub fn card(lab: &Lab, desk: &Calculator) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let lines = formula(&desk.shown, &desk.answer);
     let off = desk.answer.parts.approximation().map(|near| near / desk.answer.availability.down - 1.0);
@@ -63,7 +56,7 @@ pub fn card(lab: &Lab, desk: &Desk) -> Html {
 }
 
 /// The formula of a diagram.
-pub fn of_diagram(lab: &Lab, board: &Board) -> Html {
+pub fn of_diagram(lab: &Lab, board: &Editor) -> Html {
     let w = lab.lang.numbers();
     html! {
         <section class="n-card n-formula" data-testid="n-formula">

@@ -12,28 +12,17 @@ mod math;
 mod overrides;
 mod page;
 mod ranking;
+#[cfg(test)]
+mod tests;
 mod years;
 
-use crate::widgets::years::Years;
-use crate::widgets::years::YearsMsg;
+use ha_lab_theory::explore::{Architecture, Basis, Input};
+use ha_lab_view::calculator::{Calculator, Field};
 use ha_lab_view::evaluate::Form;
-use ha_lab_theory::explore::Architecture;
-use ha_lab_theory::explore::Basis;
-use ha_lab_theory::explore::Input;
-use ha_lab_view::desk::Desk;
-use ha_lab_view::desk::Field;
 use yew::Html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Key;
-use crate::core::Link;
-use crate::core::Shortcut;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::CalculatorTab;
-use crate::core::Page;
+
+use crate::core::{CalculatorTab, Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots};
+use crate::widgets::years::{Years, YearsMsg};
 
 #[derive(Default)]
 pub struct CalculatorPage {
@@ -43,7 +32,7 @@ pub struct CalculatorPage {
 
 struct State {
     /// The architecture and its inputs. All tabs share some of them.
-    desk: Desk,
+    desk: Calculator,
     evaluation: Form,
     adviser: adviser::Adviser,
     years: Years,
@@ -118,7 +107,8 @@ impl Feature for CalculatorPage {
     }
 
     fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
-        let has_diagram = lab.page == Page::CALCULATOR && self.state.as_ref().is_some_and(|state| state.desk.board().is_some());
+        let has_diagram =
+            lab.page == Page::CALCULATOR && self.state.as_ref().is_some_and(|state| state.desk.board().is_some());
         match key.name.as_str() {
             "u" if has_diagram => Shortcut::Send(Msg::Board(editor::Do::Undo)),
             "U" if has_diagram => Shortcut::Send(Msg::Board(editor::Do::Redo)),
@@ -133,7 +123,12 @@ impl Feature for CalculatorPage {
 
 impl State {
     fn new() -> Self {
-        Self { desk: Desk::new(), evaluation: Form::default(), adviser: adviser::Adviser::default(), years: Years::default() }
+        Self {
+            desk: Calculator::new(),
+            evaluation: Form::default(),
+            adviser: adviser::Adviser::default(),
+            years: Years::default(),
+        }
     }
 
     /// Updates the results of the open tab from the shared inputs.
@@ -147,6 +142,6 @@ impl State {
 }
 
 /// Returns the name of the current model, for the names of saved files.
-fn model_name(desk: &Desk) -> &'static str {
+fn model_name(desk: &Calculator) -> &'static str {
     if desk.board().is_some() { "blocks" } else { desk.shown.architecture.name() }
 }

@@ -1,22 +1,14 @@
 //! The controls that override how an incident list is read: its sheet, the role of each column, and formats.
 
-use ha_lab_study::evaluate::Column;
-use ha_lab_study::evaluate::Layout;
-use ha_lab_study::evaluate::Order;
-use ha_lab_study::evaluate::Refusal;
-use ha_lab_study::evaluate::Unit;
+use ha_lab_study::evaluate::{Column, DateOrder, EvaluationError, Layout, Unit};
 use ha_lab_text::evaluate as say;
 use ha_lab_view::evaluate::Form;
-use yew::Event;
-use yew::Html;
-use yew::InputEvent;
-use yew::html;
-use super::evaluate::Message;
+use yew::{Event, Html, InputEvent, html};
+
 use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::widgets::form::input_value;
-use crate::widgets::form::selected_index;
+use super::evaluate::Message;
+use crate::core::{Lab, Link};
+use crate::widgets::form::{input_value, selected_index};
 
 /// The controls. They unfold when the list can't be read without them.
 pub fn view(lab: &Lab, form: &Form, link: &Link<Msg>) -> Html {
@@ -25,16 +17,18 @@ pub fn view(lab: &Lab, form: &Form, link: &Link<Msg>) -> Html {
         return html! {};
     }
     let set = &form.overrides;
-    let is_needed =
-        matches!(form.answer, Some(Err(Refusal::NoColumns { .. } | Refusal::Nothing { .. } | Refusal::NoYear { .. })));
+    let is_needed = matches!(
+        form.answer,
+        Some(Err(EvaluationError::NoColumns { .. } | EvaluationError::Nothing { .. } | EvaluationError::NoYear { .. }))
+    );
     // Once used, they stay open, so that a field doesn't vanish while you type in it.
     let is_used = !set.columns.is_empty() || !set.year.is_empty();
     let sheets = form.sheets.clone();
     let sheet = sheets.iter().position(|name| form.layout.as_ref().is_some_and(|layout| layout.sheet == *name));
     let to_sheet = move |index: Option<usize>| Message::Sheet(index.map(|index| sheets[index].clone()));
-    let orders = Order::ALL.map(|order| say::order(lang, order).to_owned()).to_vec();
-    let order = Order::ALL.iter().position(|order| Some(*order) == set.order);
-    let to_order = |index: Option<usize>| Message::Mean(index.map(|index| Order::ALL[index]));
+    let orders = DateOrder::ALL.map(|order| say::order(lang, order).to_owned()).to_vec();
+    let order = DateOrder::ALL.iter().position(|order| Some(*order) == set.order);
+    let to_order = |index: Option<usize>| Message::Mean(index.map(|index| DateOrder::ALL[index]));
     let units = Unit::ALL.iter().map(|unit| say::unit(lang, *unit).to_owned()).collect();
     let unit = Unit::ALL.iter().position(|unit| Some(*unit) == set.unit);
     let to_unit = |index: Option<usize>| Message::Unit(index.map(|index| Unit::ALL[index]));

@@ -1,29 +1,14 @@
 //! The layout of the calculator's page.
 
-use super::State;
-use super::adviser;
-use super::cards;
-use super::diagram;
-use super::evaluate;
-use super::fields;
-use super::math;
-use super::ranking;
-use super::years;
-use yew::Html;
-use yew::MouseEvent;
-use yew::html;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::core::Slots;
-use crate::core::CalculatorTab;
-use crate::core::Page;
+use yew::{Html, MouseEvent, html};
+
+use super::{Msg, State, adviser, cards, diagram, evaluate, fields, math, ranking, years};
 use crate::browser;
-use crate::widgets::dialog;
-use crate::widgets::header;
+use crate::core::{CalculatorTab, Lab, Link, Page, Slots};
+use crate::widgets::charts::CHART_STYLE;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms_style;
-use crate::widgets::charts::CHART_STYLE;
+use crate::widgets::{dialog, header};
 
 /// What is added to it for the other parts.
 const PARTS_STYLE: &str = include_str!("../../../../../assets/styles/advice.css");

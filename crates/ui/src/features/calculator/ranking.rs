@@ -2,17 +2,16 @@
 
 use ha_lab_text::numbers as say;
 use ha_lab_theory::Share;
-use ha_lab_theory::blocks::Ranked;
+use ha_lab_theory::blocks::RankedBlock;
 use ha_lab_theory::explore::Period;
-use ha_lab_view::blocks::Board;
+use ha_lab_view::blocks::Editor;
 use ha_lab_view::chart::csv;
-use ha_lab_view::saved;
-use yew::Html;
-use yew::html;
-use super::cards::percent;
-use super::cards::tile;
-use crate::core::Lab;
+use ha_lab_view::file_name;
+use yew::{Html, html};
+
+use super::cards::{percent, tile};
 use crate::browser;
+use crate::core::Lab;
 use crate::widgets::styles::class_list;
 use crate::widgets::text::colon;
 
@@ -37,12 +36,12 @@ fn whole(lab: &Lab, share: Share) -> String {
     if share.down > 0.0 { percent(lab, share) } else { format!("100{}", lab.lang.texts().percent_sign) }
 }
 
-fn name(lab: &Lab, board: &Board, one: &Ranked) -> String {
+fn name(lab: &Lab, board: &Editor, one: &RankedBlock) -> String {
     board.shown.at(&one.spot).map_or_else(String::new, |block| say::block(lab.lang, block))
 }
 
 /// The weakest block, and what it would bring to improve it.
-pub fn help(lab: &Lab, board: &Board) -> Html {
+pub fn help(lab: &Lab, board: &Editor) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let weakest = &board.answer.blocks[board.answer.weakest];
     let down = board.answer.availability.down;
@@ -75,7 +74,7 @@ pub fn help(lab: &Lab, board: &Board) -> Html {
 }
 
 /// How long the whole lasts without repair, where that can be said.
-pub fn alone(lab: &Lab, board: &Board) -> Html {
+pub fn alone(lab: &Lab, board: &Editor) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let Some(piece) = board.shown.unrepaired() else { return html! {} };
     let mean = say::time(lang, piece.mean_hours() * 3_600.0);
@@ -97,12 +96,12 @@ pub fn alone(lab: &Lab, board: &Board) -> Html {
 }
 
 /// The table of all blocks.
-pub fn card(lab: &Lab, board: &Board) -> Html {
+pub fn card(lab: &Lab, board: &Editor) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let heads =
         [w.b_block, w.availability_short, w.outages, w.b_of_downtime, w.b_of_outages, w.b_importance, w.b_without];
     let blocks = board.answer.blocks.iter().enumerate().skip(1);
-    let cells = |one: &Ranked| {
+    let cells = |one: &RankedBlock| {
         [
             percent(lab, one.availability),
             say::digits(one.per_hour * ha_lab_theory::YEAR_HOURS, 3),
@@ -156,7 +155,7 @@ pub fn card(lab: &Lab, board: &Board) -> Html {
                 </table>
             </div>
             <div class="n-behind">
-                <a class="n-csv" download={saved::of_model("blocks", "ranking", "csv")} data-testid="b-csv"
+                <a class="n-csv" download={file_name::of_model("blocks", "ranking", "csv")} data-testid="b-csv"
                     aria-label={format!("{} (blocks)", w.csv_explain)}
                     href={browser::data_url("text/csv", &csv(&names, &file))}>{ w.csv }</a>
             </div>

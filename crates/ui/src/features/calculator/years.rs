@@ -1,55 +1,44 @@
 //! The card that simulates years of the calculator's architecture.
 
-use crate::widgets::years::controls;
-use crate::widgets::years::results;
-use crate::widgets::years::Years;
-use crate::widgets::years::Subject;
-use crate::widgets::years::Drawn;
-use crate::widgets::years::YearsMsg;
-use crate::widgets::years::AMOUNTS;
-use super::model_name;
-use ha_lab_study::years::Diagram;
-use ha_lab_study::years::Exact;
-use ha_lab_study::years::Unsimulated;
-use ha_lab_study::years::Why;
+use ha_lab_study::years::{Diagram, ExactResults, UnsupportedBlock, UnsupportedReason};
 use ha_lab_text::numbers;
-use ha_lab_theory::blocks::Spot;
+use ha_lab_theory::blocks::BlockPath;
 use ha_lab_theory::complement;
-use ha_lab_view::desk::Desk;
-use yew::Html;
-use yew::html;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
+use ha_lab_view::calculator::Calculator;
+use yew::{Html, html};
+
+use super::{Msg, model_name};
+use crate::core::{Lab, Link};
 use crate::widgets::terms::terms;
+use crate::widgets::years::{AMOUNTS, Drawn, Subject, Years, YearsMsg, controls, results};
 
 /// What the fields say, or why it cannot be simulated.
-pub fn subject_of(desk: &Desk) -> Result<Subject, Unsimulated> {
+pub fn subject_of(desk: &Calculator) -> Result<Subject, UnsupportedBlock> {
     if let Some(board) = desk.board() {
         let (block, answer) = (Box::new(board.shown.clone()), Box::new(board.answer.clone()));
         return Ok(Subject::Diagram(Diagram::of(&block)?, answer.as_ref().into(), Drawn::Board(block, answer)));
     }
-    let diagram = Diagram::of_inputs(&desk.shown).map_err(|why| Unsimulated { spot: Spot::new(), why })?;
+    let diagram = Diagram::of_inputs(&desk.shown).map_err(|why| UnsupportedBlock { spot: BlockPath::new(), why })?;
     if let Diagram::Plant(plant) = diagram {
-        return Ok(Subject::Plant(plant));
+        return Ok(Subject::SystemModel(plant));
     }
     let (answer, parts) = (&desk.answer, &desk.answer.parts);
     let down = answer.availability.down;
     let of_nodes = parts.own * complement(parts.common) / down;
     let of_common = parts.common * complement(parts.own) / down;
-    let exact = Exact { down, outages_per_year: answer.outages_per_year };
+    let exact = ExactResults { down, outages_per_year: answer.outages_per_year };
     Ok(Subject::Diagram(diagram, exact, Drawn::Common(of_nodes, of_common)))
 }
 
 /// Why something cannot be simulated, and which block.
-fn cannot(lab: &Lab, desk: &Desk, refused: &Unsimulated) -> String {
+fn cannot(lab: &Lab, desk: &Calculator, refused: &UnsupportedBlock) -> String {
     let t = lab.lang.years();
     let why = match refused.why {
-        Why::Nodes => t.not_many,
-        Why::Coverage => t.not_fine,
-        Why::Times => t.not_times,
-        Why::Length => t.not_length,
-        Why::Other => t.refused,
+        UnsupportedReason::Nodes => t.not_many,
+        UnsupportedReason::Coverage => t.not_fine,
+        UnsupportedReason::Times => t.not_times,
+        UnsupportedReason::Length => t.not_length,
+        UnsupportedReason::Other => t.refused,
     };
     match desk.board().and_then(|board| board.shown.at(&refused.spot)) {
         Some(block) => numbers::refused(lab.lang, &numbers::block(lab.lang, block), why),
@@ -58,9 +47,9 @@ fn cannot(lab: &Lab, desk: &Desk, refused: &Unsimulated) -> String {
 }
 
 /// The card.
-pub fn view(lab: &Lab, desk: &Desk, years: &Years, link: &Link<Msg>) -> Html {
+pub fn view(lab: &Lab, desk: &Calculator, years: &Years, link: &Link<Msg>) -> Html {
     let t = lab.lang.years();
-    
+
     let subject = subject_of(desk);
     // What is shown is not what the fields say, or what nobody could simulate now.
     let old = years.shown.as_ref().is_some_and(|shown| !subject.as_ref().is_ok_and(|now| shown.subject.is_like(now)));
@@ -83,7 +72,7 @@ pub fn view(lab: &Lab, desk: &Desk, years: &Years, link: &Link<Msg>) -> Html {
     }
 }
 
-pub fn update(years: &mut Years, desk: &Desk, msg: YearsMsg, link: &Link<Msg>) {
+pub fn update(years: &mut Years, desk: &Calculator, msg: YearsMsg, link: &Link<Msg>) {
     match msg {
         YearsMsg::Amount(index) => years.amount = index.min(AMOUNTS.len() - 1),
         YearsMsg::Seed(text) => years.seed = text,

@@ -1,24 +1,18 @@
 //! The dialog in which one says what should be another.
 
-use ha_lab_view::compare::Offer;
-use ha_lab_view::compare::similar_scenarios;
+use ha_lab_view::compare::{Alternative, similar_scenarios};
 use ha_lab_view::form::Page;
-use yew::Event;
-use yew::Html;
-use yew::html;
+use yew::{Callback, Event, Html, html};
+
 use super::STYLE;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Dialog;
-use crate::core::builtin_scenarios;
+use crate::core::{Dialog, Effect, Lab, builtin_scenarios};
 use crate::widgets::button::on;
+use crate::widgets::form::selected_index;
 use crate::widgets::styles::Styles;
 use crate::widgets::text::localized;
-use crate::widgets::form::selected_index;
-use yew::Callback;
 
 /// What can be changed, the most telling first.
-pub fn body(offers: &[Offer], effects: &Callback<Effect>) -> Html {
+pub fn body(offers: &[Alternative], effects: &Callback<Effect>) -> Html {
     html! {
         <div class="body" tabindex="0">
             <div class="cards">

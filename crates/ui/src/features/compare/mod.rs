@@ -7,28 +7,19 @@ mod panel;
 mod seeds;
 mod stages;
 
-use self::seeds::Worlds;
-use ha_lab_view::compare::Offer;
-use ha_lab_view::compare::offers;
-use ha_lab_view::fixed;
-use ha_lab_engine::compare::Parting;
+use ha_lab_engine::compare::DivergenceSearch;
 use ha_lab_engine::player::Session;
 use ha_lab_sim::SimTime;
+use ha_lab_view::compare::{Alternative, alternatives};
+use ha_lab_view::fixed;
 use yew::Html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::core::Mode;
-use crate::core::Twin;
+
+use self::seeds::Worlds;
 use crate::browser;
 use crate::browser::pool::Told;
-use crate::widgets::dialog;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Mode, Slot, Slots, Twin};
 use crate::widgets::button::Button;
+use crate::widgets::dialog;
 
 /// Its style sheet.
 const STYLE: &str = include_str!("../../../../../assets/styles/compare.css");
@@ -42,7 +33,7 @@ const BEFORE_US: u64 = 500_000;
 #[derive(Default)]
 pub struct Compare {
     /// The changes that the dialog offers.
-    offers: Vec<Offer>,
+    offers: Vec<Alternative>,
     comparison: Option<Comparison>,
 }
 
@@ -50,7 +41,7 @@ pub struct Compare {
 struct Comparison {
     /// The versions of the runs that the results are for.
     version: Version,
-    divergence: Parting,
+    divergence: DivergenceSearch,
     seeds: Worlds,
     /// What distinguishes each run, in the page's language.
     headings: [String; 2],
@@ -98,10 +89,12 @@ impl Feature for Compare {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.comparison, &lab.twin) {
             (Event::DialogChanged, ..) if lab.dialog == Some(Dialog::WhatIf) => {
-                self.offers = offers(lab.player.scenario(), lab.lang);
+                self.offers = alternatives(lab.player.scenario(), lab.lang);
             }
             (Event::TwinChanged, _, twin) => self.comparison = twin.as_ref().map(|twin| Comparison::new(lab, twin)),
-            (Event::LanguageChanged, Some(comparison), Some(twin)) => comparison.headings = stages::headings([lab, &twin.lab]),
+            (Event::LanguageChanged, Some(comparison), Some(twin)) => {
+                comparison.headings = stages::headings([lab, &twin.lab]);
+            }
             (Event::Frame { .. }, Some(comparison), Some(twin)) => lab.dirty |= comparison.advance(lab, twin),
             _ => {}
         }
@@ -142,7 +135,7 @@ impl Comparison {
         let second = Session { seed: lab.player.seed(), ..twin.lab.player.session() };
         Self {
             version: version(lab, twin),
-            divergence: Parting::new([lab.player.session(), second]),
+            divergence: DivergenceSearch::new([lab.player.session(), second]),
             seeds: Worlds::default(),
             headings: stages::headings([lab, &twin.lab]),
         }

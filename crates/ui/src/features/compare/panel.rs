@@ -1,17 +1,11 @@
 //! The panel of a comparison: where the runs part, their figures with the difference, and many worlds.
 
-use super::Comparison;
-use super::seeds;
-use ha_lab_engine::compare::Row;
-use ha_lab_engine::compare::side_by_side;
-use ha_lab_text::clock;
-use ha_lab_text::compare as say;
-use yew::Html;
-use yew::html;
-use super::STYLE;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
+use ha_lab_engine::compare::{Row, side_by_side};
+use ha_lab_text::{clock, compare as say};
+use yew::{Html, html};
+
+use super::{Comparison, Msg, STYLE, seeds};
+use crate::core::{Lab, Link};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
@@ -51,7 +45,7 @@ fn parting(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html 
 fn figures(lab: &Lab, twin: &Lab) -> Html {
     let t = lab.lang.compare();
     let runs = [lab, twin];
-    let figures = runs.map(|run| run.player.ledger().figures(run.player.now()));
+    let figures = runs.map(|run| run.player.metrics_recorder().metrics(run.player.now()));
     html! {
         <table class="w-figures" data-testid="w-figures">
             <thead><tr>

@@ -1,28 +1,19 @@
 //! The same comparison in a hundred worlds: played by the workers, shown as small heaps on one scale.
 
-use ha_lab_engine::compare::Amount;
-use ha_lab_engine::compare::Measure;
+use ha_lab_engine::compare::{Metric, MetricValue};
 use ha_lab_engine::player::Player;
-use ha_lab_study::worlds::RUNS;
-use ha_lab_study::worlds::Range;
-use ha_lab_study::worlds::Side;
-use ha_lab_study::worlds::World;
-use ha_lab_study::Sum;
-use ha_lab_study::Task;
+use ha_lab_study::comparison::{RUNS, Range, SeedResult, SideResult};
+use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::compare as say;
-use ha_lab_view::compare::heap;
+use ha_lab_view::compare::histogram;
 use ha_lab_view::fixed;
-use yew::Html;
-use yew::html;
+use yew::{Html, html};
+
 use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::browser::pool::Pool;
-use crate::browser::pool::Trouble;
-use crate::browser::pool::Turn;
-use crate::browser::pool::Told;
-use crate::widgets::progress;
+use crate::browser::pool::{Pool, Told, Trouble, Turn};
+use crate::core::{Lab, Link};
 use crate::widgets::button::on;
+use crate::widgets::progress;
 use crate::widgets::terms::terms;
 
 /// Columns of a heap.
@@ -34,7 +25,7 @@ const AFTER_US: u64 = 30_000_000;
 #[derive(Default)]
 pub struct Worlds {
     crew: Option<Pool>,
-    done: Vec<World>,
+    done: Vec<SeedResult>,
     trouble: Option<Trouble>,
 }
 
@@ -51,7 +42,7 @@ impl Worlds {
         });
         let until_us = ends.max().unwrap_or_default();
         let sides = sides.map(|side| side.to_json());
-        let told = link.reform(|told| Msg::Worker(told));
+        let told = link.reform(Msg::Worker);
         self.done.clear();
         match Pool::start(Task::Worlds { sides, seed: 1, runs: RUNS, until_us }, &told) {
             Ok(crew) => (self.crew, self.trouble) = (Some(crew), None),
@@ -68,7 +59,7 @@ impl Worlds {
     pub fn hear(&mut self, told: Told) {
         let Some(crew) = &mut self.crew else { return };
         let turn = crew.hear(told);
-        if let Sum::Worlds(worlds) = crew.course().sum() {
+        if let MergedResults::Worlds(worlds) = crew.course().sum() {
             self.done.clone_from(worlds);
         }
         match turn {
@@ -80,17 +71,17 @@ impl Worlds {
 }
 
 /// A figure of one side in one world; none if there was nothing to measure.
-type Of = fn(&Side) -> Option<u64>;
+type Of = fn(&SideResult) -> Option<u64>;
 
 /// What is shown of the worlds.
-const SHOWN: [(Measure, Of); 7] = [
-    (Measure::LongestOutage, |side| Some(side.longest_outage_us)),
-    (Measure::LostWrites, |side| Some(side.lost)),
-    (Measure::Unserved, |side| Some(side.unserved)),
-    (Measure::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
-    (Measure::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
-    (Measure::ReadMedian, |side| side.read_response_us.map(|[median, _]| median)),
-    (Measure::ReadSlowest, |side| side.read_response_us.map(|[_, slowest]| slowest)),
+const SHOWN: [(Metric, Of); 7] = [
+    (Metric::LongestOutage, |side| Some(side.longest_outage_us)),
+    (Metric::LostWrites, |side| Some(side.lost)),
+    (Metric::Unserved, |side| Some(side.unserved)),
+    (Metric::WriteMedian, |side| side.write_response_us.map(|[median, _]| median)),
+    (Metric::WriteSlowest, |side| side.write_response_us.map(|[_, slowest]| slowest)),
+    (Metric::ReadMedian, |side| side.read_response_us.map(|[median, _]| median)),
+    (Metric::ReadSlowest, |side| side.read_response_us.map(|[_, slowest]| slowest)),
 ];
 
 /// The way to them, how far they are, and what they came to.
@@ -117,12 +108,13 @@ pub fn view(lab: &Lab, worlds: &Worlds, link: &Link<Msg>) -> Html {
 }
 
 /// One figure over all worlds; none where it never moves from 0.
-fn spread(lab: &Lab, worlds: &[World], measure: Measure, of: Of) -> Option<Html> {
+fn spread(lab: &Lab, worlds: &[SeedResult], measure: Metric, of: Of) -> Option<Html> {
     let samples =
         [0, 1].map(|side: usize| -> Vec<u64> { worlds.iter().filter_map(|one| of(&one.sides[side])).collect() });
-    let heap = heap([&samples[0], &samples[1]], STEPS).filter(|heap| heap.range.1 > 0)?;
-    let is_time = !matches!(measure, Measure::LostWrites | Measure::Unserved);
-    let said = |value: u64| say::amount(lab.lang, if is_time { Amount::Time(value) } else { Amount::Count(value) });
+    let heap = histogram([&samples[0], &samples[1]], STEPS).filter(|heap| heap.range.1 > 0)?;
+    let is_time = !matches!(measure, Metric::LostWrites | Metric::Unserved);
+    let said =
+        |value: u64| say::amount(lab.lang, if is_time { MetricValue::Time(value) } else { MetricValue::Count(value) });
     let pairs = || worlds.iter().filter_map(|world| Some((of(&world.sides[0])?, of(&world.sides[1])?)));
     let (better, worse) = (pairs().filter(|(a, b)| b < a).count(), pairs().filter(|(a, b)| b > a).count());
     let row = |side: usize| {

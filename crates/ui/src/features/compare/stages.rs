@@ -1,24 +1,18 @@
 //! Both stages, and what happened on each.
 
-use super::Comparison;
-use super::STYLE;
-use ha_lab_text::compare as say;
-use ha_lab_text::tale;
+use ha_lab_text::{compare as say, tale};
 use ha_lab_view::compare::changes;
-use ha_lab_view::tale_of;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Slot;
-use crate::core::Slots;
+use ha_lab_view::summarize;
+use yew::{Callback, Html, html};
+
+use super::{Comparison, STYLE};
+use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::Styles;
-use crate::widgets::text::localized;
-use crate::widgets::terms::terms;
 use crate::widgets::notice::notice;
-use yew::Callback;
+use crate::widgets::styles::Styles;
+use crate::widgets::terms::terms;
+use crate::widgets::text::localized;
 
 /// In place of the stage.
 pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
@@ -53,7 +47,7 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect
 
 /// What happened in a run so far.
 fn told(run: &Lab) -> String {
-    tale_of(&run.player).map_or_else(String::new, |told| tale(run.lang, &told, &run.names))
+    summarize(&run.player).map_or_else(String::new, |told| tale(run.lang, &told, &run.names))
 }
 
 /// What tells the runs apart, in a word or two each: the one setting, or the names of two scenarios.

@@ -3,26 +3,20 @@
 //! Each message is an object with `"ha-lab": 1`. Those from outside have `do`, those from here `event`. Whoever is not the page
 //! around, or has another origin than the address said, is not heard and is told nothing.
 
-use super::Embed;
-use ha_lab_view::Plan;
-use ha_lab_view::Way;
-use ha_lab_engine::scenario::Action;
-use ha_lab_engine::scenario::Target;
-use ha_lab_engine::scenario::read_back;
-use ha_lab_engine::scenario::to_value;
+use ha_lab_engine::scenario::{Action, Target, read_back, to_value};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::inspect::short_name;
-use ha_lab_text::{self as i18n};
+use ha_lab_text as i18n;
 use ha_lab_text::Lang;
-use serde_json::Value;
-use serde_json::json;
+use ha_lab_view::{RouterKind, StageLayout};
+use serde_json::{Value, json};
 use wasm_bindgen::JsValue;
 use web_sys::MessageEvent;
 use web_sys::js_sys::JSON;
-use crate::core::Lab;
-use crate::core::EMBED_BAR_HEIGHT;
-use crate::core::request;
+
+use super::Embed;
 use crate::browser;
+use crate::core::{EMBED_BAR_HEIGHT, Lab, request};
 
 /// The version that is spoken.
 const VERSION: u64 = 1;
@@ -75,7 +69,7 @@ impl Host {
 
     /// Tells what is new. What was seen before the playhead went back is told again when it happens again.
     pub fn tell(&mut self, lab: &Lab, is_over: bool) {
-        let (now, ledger) = (lab.player.now(), lab.player.ledger());
+        let (now, ledger) = (lab.player.now(), lab.player.metrics_recorder());
         let height = preferred_height(lab);
         if (height - self.height).abs() > 0.5 {
             self.height = height;
@@ -99,7 +93,7 @@ impl Host {
             self.say("outage", json!({ "at_s": seconds(incident.started), "over": last.1, "lasted_s": lasted_s }));
         }
         self.outages = last;
-        let share = ledger.figures(now).availability.time;
+        let share = ledger.metrics(now).availability.time;
         let share =
             share.map(|share| u128::from(share.good) * 100_000 / u128::from(share.all.max(1))).map(|it| it as u64);
         if share != self.availability {
@@ -119,7 +113,7 @@ fn seconds(at: SimTime) -> f64 {
 /// Returns the height at which a frame of the current width is legible.
 fn preferred_height(lab: &Lab) -> f64 {
     let (config, width) = (lab.player.world().config(), lab.plan.width * lab.scale);
-    let plan = Plan::new(&config.layout, Way::from(&config.router), width / MIN_SCALE, 0.0);
+    let plan = StageLayout::new(&config.layout, RouterKind::from(&config.router), width / MIN_SCALE, 0.0);
     (plan.height * MIN_SCALE + EMBED_BAR_HEIGHT).ceil()
 }
 
@@ -131,7 +125,8 @@ pub fn receive(embed: &mut Embed, lab: &mut Lab, event: &MessageEvent) {
         return;
     }
     let text = JSON::stringify(&event.data()).ok().and_then(|text| text.as_string()).unwrap_or_default();
-    let command: Value = if text.len() > LONGEST { Value::Null } else { serde_json::from_str(&text).unwrap_or_default() };
+    let command: Value =
+        if text.len() > LONGEST { Value::Null } else { serde_json::from_str(&text).unwrap_or_default() };
     if command["ha-lab"] == VERSION {
         submit(embed, lab, command);
     }
@@ -157,7 +152,8 @@ fn submit(embed: &mut Embed, lab: &mut Lab, command: Value) {
     if waits && host.waiting.len() < WAITING {
         return host.waiting.push(command);
     }
-    let result = if waits { Err(format!("{WAITING} commands are waiting already")) } else { obey(embed, lab, &command) };
+    let result =
+        if waits { Err(format!("{WAITING} commands are waiting already")) } else { obey(embed, lab, &command) };
     if let (Err(why), Some(host)) = (result, &embed.host) {
         host.say("refused", json!({ "do": command["do"], "why": why }));
     }

@@ -4,33 +4,24 @@
 
 mod host;
 
-use self::host::Host;
-use wasm_bindgen::JsCast as _;
-use ha_lab_engine::moment::Moment;
+use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
-use ha_lab_text::live;
-use ha_lab_text::percent;
-use ha_lab_view::entry::Entry;
+use ha_lab_text::{live, percent};
+use ha_lab_view::number_input::NumberInput;
+use wasm_bindgen::JsCast as _;
 use web_sys::MessageEvent;
-use yew::Html;
-use yew::MouseEvent;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::request;
+use yew::{Html, MouseEvent, html};
+
+use self::host::Host;
 use crate::browser;
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, request};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 
 #[derive(Default)]
 pub struct Embed {
     /// The snapshot to start from.
-    start: Option<Moment>,
+    start: Option<Snapshot>,
     /// The time at which playback pauses or loops.
     end: Option<SimTime>,
     loops: bool,
@@ -56,7 +47,7 @@ impl Feature for Embed {
         if !lab.is_embedded() {
             return;
         }
-        self.end = browser::query("end").and_then(|text| Entry::TIME.read(&text)).map(SimTime::from_us);
+        self.end = browser::query("end").and_then(|text| NumberInput::TIME.read(&text)).map(SimTime::from_us);
         self.loops = browser::search().contains("loop");
         self.host = browser::query("origin").map(Host::new);
         if self.host.is_some() {
@@ -110,7 +101,7 @@ impl Embed {
     }
 
     /// Opens a snapshot and makes it the start. The language and the playback state stay as they are.
-    fn load(&mut self, lab: &mut Lab, mut snapshot: Moment) {
+    fn load(&mut self, lab: &mut Lab, mut snapshot: Snapshot) {
         snapshot.shown.lang = None;
         self.last_tick = snapshot.session.now;
         self.start = Some(snapshot.clone());
@@ -137,7 +128,8 @@ impl Embed {
             host.tell(lab, end.is_some());
         }
         // A reader who has injected a fault wants to see its result, so the run doesn't loop.
-        let has_acted = self.start.as_ref().is_some_and(|start| start.session.actions.len() < lab.player.actions().len());
+        let has_acted =
+            self.start.as_ref().is_some_and(|start| start.session.actions.len() < lab.player.actions().len());
         if end.is_some() && self.loops && !has_acted {
             self.restart(lab);
         } else if end.is_some() {
@@ -151,8 +143,8 @@ fn bar(lab: &Lab, link: &Link<Msg>) -> Html {
     let (t, f) = (lab.lang.texts(), lab.lang.figures());
     let playing = lab.pace.playing;
     let (icon, title) = if playing { (Icon::Pause, t.pause) } else { (Icon::Play, t.play) };
-    let ledger = lab.player.ledger();
-    let share = ledger.figures(lab.player.now()).availability.time;
+    let ledger = lab.player.metrics_recorder();
+    let share = ledger.metrics(lab.player.now()).availability.time;
     let number = share.map_or_else(|| "–".to_owned(), |share| percent(lab.lang, share.good, share.all));
     let writes = ledger.service(lab.player.now()).writes;
     let full = link.clone();

@@ -2,30 +2,20 @@
 //!
 //! During playback, the sentences change at most twice a second. Looking ahead is spread over several frames.
 
-use ha_lab_engine::explain::Explanation;
-use ha_lab_engine::explain::Outlook;
+use ha_lab_engine::explain::{Explanation, Outlook};
 use ha_lab_engine::player::Player;
 use ha_lab_text::explain::explanation;
-use ha_lab_text::Lang;
-use ha_lab_text::Names;
-use ha_lab_text::unbroken;
-use ha_lab_view::corner::corners;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
+use ha_lab_text::{Lang, Names, unbroken};
+use ha_lab_view::caption::corners;
+use yew::{Html, html};
+
 use crate::browser;
 use crate::browser::Storage;
+use crate::core::{CAPTION_MIN_HEIGHT, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
-use crate::core::CAPTION_MIN_HEIGHT;
 
 /// What only this needs of the style sheet.
 const STYLES: &str = include_str!("../../../../../assets/styles/explain.css");

@@ -1,24 +1,17 @@
 //! The dialog that offers every fault and repair.
 
-use litemap::LiteMap;
-use crate::core::Event;
 use ha_lab_sim::MachineId;
-use ha_lab_view::acts::{self};
-use ha_lab_view::acts::Act;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::widgets::dialog;
+use ha_lab_view::actions;
+use ha_lab_view::actions::ActionButton;
+use litemap::LiteMap;
+use yew::{Html, html};
+
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
+use crate::widgets::dialog;
+use crate::widgets::form::selected_index;
 use crate::widgets::icons::Icon;
 use crate::widgets::text::colon;
-use crate::widgets::form::selected_index;
 
 #[derive(Default)]
 pub struct Faults {
@@ -66,12 +59,21 @@ impl Feature for Faults {
         let t = lab.lang.texts();
         match slot {
             Slot::Toolbar => {
-                let button = Button { test: "faults-open".into(), icon: Some(Icon::Bolt), text: t.actions_more, ..Button::default() };
+                let button = Button {
+                    test: "faults-open".into(),
+                    icon: Some(Icon::Bolt),
+                    text: t.actions_more,
+                    ..Button::default()
+                };
                 Some(button.html(&link.effects, Effect::Open(Dialog::Faults(lab.selected))))
             }
             Slot::Dialog(Dialog::Faults(machine)) => {
                 let (title, body) = (t.actions_more.trim_end_matches('…'), view(self, lab, machine, link));
-                Some(dialog::Content { title, explain: t.actions_explain, body, ..Default::default() }.html(lab, &link.effects, slots))
+                Some(dialog::Content { title, explain: t.actions_explain, body, ..Default::default() }.html(
+                    lab,
+                    &link.effects,
+                    slots,
+                ))
             }
             _ => None,
         }
@@ -117,24 +119,23 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
     };
     let others: Vec<_> = machines.iter().copied().filter(|id| *id != machine).collect();
     let name = lab.names.name(lab.lang, machine);
-    let list =
-        |acts: Vec<Act>| html! { <div class="acts-list">{ for acts.iter().map(|act| act_row(state, lab, act, link)) }</div> };
+    let list = |acts: Vec<ActionButton>| html! { <div class="acts-list">{ for acts.iter().map(|act| act_row(state, lab, act, link)) }</div> };
     html! {
         <div class="body">
             <h3 class="section">{ pick(t.act_on, machine, machines, Msg::Target, "act-on") }</h3>
-            { list(acts::on_machine(lab.player.world().config(), machine, lab.lang)) }
+            { list(actions::on_machine(lab.player.world().config(), machine, lab.lang)) }
             <h3 class="section">
                 { t.actions_network }{ colon(lab.lang) }{ name }{ " –" }
                 { pick("", other, others, Msg::Other, "act-other") }
             </h3>
-            { list(acts::between(layout, machine, other, &lab.names, lab.lang)) }
+            { list(actions::between(layout, machine, other, &lab.names, lab.lang)) }
             <h3 class="section">{ t.actions_system }</h3>
-            { list(acts::on_system(layout, lab.player.scenario().network.zones.len(), &lab.names, lab.lang)) }
+            { list(actions::on_system(layout, lab.player.scenario().network.zones.len(), &lab.names, lab.lang)) }
         </div>
     }
 }
 
-fn act_row(state: &Faults, lab: &Lab, act: &Act, link: &Link<Msg>) -> Html {
+fn act_row(state: &Faults, lab: &Lab, act: &ActionButton, link: &Link<Msg>) -> Html {
     let t = lab.lang.texts();
     let name = act.label.name;
     let index = state.amounts.get(name).copied().unwrap_or(0).min(act.amounts.len().saturating_sub(1));

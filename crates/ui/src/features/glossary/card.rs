@@ -1,25 +1,16 @@
 //! The card that explains a term: its definition, its names in real systems, and a scenario that shows it.
 
-use super::Glossary;
-use ha_lab_view::guide::SYSTEMS;
-use ha_lab_view::guide::Sign;
-use ha_lab_view::guide::Term;
-use ha_lab_view::guide::signs;
+use ha_lab_view::guide::{PictureCell, SYSTEMS, Term, signs};
 use ha_lab_view::whole;
 use web_sys::Element;
-use yew::Html;
-use yew::html;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::Dialog;
+use yew::{Html, html};
+
+use super::{Glossary, Msg};
 use crate::browser;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
-use crate::widgets::button::scenario_button;
-use crate::widgets::text::localized;
+use crate::core::{Dialog, Effect, Lab, Link};
+use crate::widgets::button::{Button, on, scenario_button};
 use crate::widgets::terms::terms;
+use crate::widgets::text::localized;
 
 /// How wide it is, if the window is no narrower; and how far it keeps from the edges, and from its term.
 const WIDTH: f64 = 348.0;
@@ -28,7 +19,7 @@ const GAP: f64 = 6.0;
 
 /// A card that is open.
 pub struct Open {
-        pub term: usize,
+    pub term: usize,
     /// The term that was chosen; the focus goes back there, if it came from there.
     from: Element,
     by_key: bool,
@@ -64,7 +55,7 @@ fn place(from: &Element) -> String {
 
 /// The card, if one is open. It belongs to the dialog that is open, or to the page.
 pub fn view(state: &Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
-    let found = state.open.as_ref().zip(state.glossary.here());
+    let found = state.open.as_ref().zip(state.terms.here());
     let Some((open, term)) = found.and_then(|(open, glossary)| Some((open, glossary.terms.get(open.term)?))) else {
         return html! {};
     };
@@ -118,13 +109,13 @@ fn others(lab: &Lab, term: &Term) -> Html {
 
 /// A tiny picture: a line for each machine. Words beside it say the same.
 fn picture(lines: &[String]) -> Html {
-    let cell = |sign: Sign| match sign {
-        Sign::Empty => html! { <i></i> },
-        Sign::Well => html! { <i class="well"></i> },
-        Sign::Down => html! { <i class="down"></i> },
-        Sign::Unsure => html! { <i class="unsure"></i> },
-        Sign::Dot => html! { <i class="dot"></i> },
-        Sign::Letter(letter) => html! { <i class="own">{ letter }</i> },
+    let cell = |sign: PictureCell| match sign {
+        PictureCell::Empty => html! { <i></i> },
+        PictureCell::Well => html! { <i class="well"></i> },
+        PictureCell::Down => html! { <i class="down"></i> },
+        PictureCell::Unsure => html! { <i class="unsure"></i> },
+        PictureCell::Dot => html! { <i class="dot"></i> },
+        PictureCell::Letter(letter) => html! { <i class="own">{ letter }</i> },
     };
     html! {
         <div class="w-picture" aria-hidden="true">

@@ -1,28 +1,17 @@
 //! The same crash in five systems, side by side. The runs are simulated when the dialog opens, one at a time.
 
-use super::Fetched;
-use super::Glossary;
-use ha_lab_engine::scenario::parse;
-use ha_lab_engine::scenario::preset;
-use ha_lab_text::guide::down_for;
-use ha_lab_text::guide::failed_of;
-use ha_lab_text::duration;
-use ha_lab_text::length;
+use ha_lab_engine::scenario::{parse, preset};
+use ha_lab_text::guide::{down_for, failed_of};
+use ha_lab_text::{duration, length};
 use ha_lab_view::fixed;
-use ha_lab_view::guide::Observed;
-use ha_lab_view::guide::Runs;
-use ha_lab_view::guide::Shown;
-use ha_lab_view::guide::observe;
-use yew::Html;
-use yew::html;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
+use ha_lab_view::guide::{Demo, DemoResult, Demos, observe};
+use yew::{Callback, Html, html};
+
+use super::{Fetched, Glossary, Msg};
 use crate::browser::texts;
+use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::scenario_button;
 use crate::widgets::text::localized;
-use yew::Callback;
 
 const FILE: &str = "one-machine-dies.json";
 /// The pause between two runs, in which the page can respond.
@@ -31,8 +20,8 @@ const PAUSE_MS: u32 = 20;
 /// The runs, and the results so far.
 #[derive(Default)]
 pub struct Designs {
-    runs: Option<Fetched<Runs>>,
-    seen: Vec<Observed>,
+    runs: Option<Fetched<Demos>>,
+    seen: Vec<DemoResult>,
 }
 
 impl Designs {
@@ -70,13 +59,13 @@ fn schedule_next(link: &Link<Msg>) {
 /// What the dialog shows.
 pub fn body(state: &Glossary, lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.guide();
-    
+
     let runs = match &state.designs.runs {
         Some(Fetched::Here(runs)) => runs,
         Some(Fetched::Missing) => return html! { <div class="body"><p role="alert">{ w.no_texts }</p></div> },
         _ => return html! { <div class="body"><p role="status">{ w.loading }</p></div> },
     };
-    let glossary = state.glossary.here();
+    let glossary = state.terms.here();
     let words =
         runs.words.iter().filter_map(|id| glossary.and_then(|glossary| glossary.terms.get(glossary.place(id)?)));
     html! {
@@ -92,7 +81,7 @@ pub fn body(state: &Glossary, lab: &Lab, effects: &Callback<Effect>) -> Html {
 }
 
 /// A run: what was seen in it, and what it shows.
-fn row(lab: &Lab, one: &Shown, seen: Option<&Observed>, effects: &Callback<Effect>) -> Html {
+fn row(lab: &Lab, one: &Demo, seen: Option<&DemoResult>, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.guide();
     html! {
         <li key={one.scenario.clone()} data-testid={format!("run-{}", one.scenario)}>
@@ -116,7 +105,7 @@ fn row(lab: &Lab, one: &Shown, seen: Option<&Observed>, effects: &Callback<Effec
 }
 
 /// The time of the run from left to right, with its outages.
-fn strip(lab: &Lab, seen: &Observed) -> Html {
+fn strip(lab: &Lab, seen: &DemoResult) -> Html {
     let share = |us: u64| fixed(100.0 * us as f64 / seen.until_us.max(1) as f64, 2);
     let label = format!("{}, {}", length(lab.lang, seen.until_us), down_for(lab.lang, seen.downtime_us));
     html! {

@@ -1,29 +1,24 @@
 //! The alphabetical list of all terms, with a search.
 
-use super::Fetched;
 use std::cmp::Ordering;
+
 use ha_lab_view::guide::Glossary;
-use web_sys::js_sys::Array;
-use web_sys::js_sys::JsString;
-use web_sys::js_sys::Object;
-use yew::Html;
-use yew::InputEvent;
-use yew::html;
+use web_sys::js_sys::{Array, JsString, Object};
+use yew::{Html, InputEvent, html};
+
 use super::card::about;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
+use super::{Fetched, Msg};
+use crate::core::{Lab, Link};
+use crate::widgets::button::{Button, scenario_button};
 use crate::widgets::dialog;
-use crate::widgets::button::Button;
-use crate::widgets::button::scenario_button;
-use crate::widgets::text::localized;
 use crate::widgets::form::input_value;
+use crate::widgets::text::localized;
 
 /// What the dialog shows.
 pub fn body(state: &super::Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang.guide();
-    
-    let glossary = match &state.glossary {
+
+    let glossary = match &state.terms {
         Fetched::Here(glossary) => glossary,
         Fetched::Awaited => return html! { <div class="body"><p role="status">{ w.loading }</p></div> },
         Fetched::Missing => {

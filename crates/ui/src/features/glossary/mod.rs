@@ -4,28 +4,22 @@ mod card;
 mod designs;
 mod list;
 
+use std::rc::Rc;
+
 use ha_lab_view::guide;
 use web_sys::Element;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::TermLinks;
-use crate::core::Dialog;
+use yew::Html;
+
 use crate::browser;
 use crate::browser::texts;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, TermLinks};
 use crate::widgets::dialog;
-use yew::Html;
-use std::rc::Rc;
 
 const FILE: &str = "glossary.json";
 
 #[derive(Default)]
 pub struct Glossary {
-    glossary: Fetched<Rc<guide::Glossary>>,
+    terms: Fetched<Rc<guide::Glossary>>,
     /// The open card.
     open: Option<card::Open>,
     /// The text of the list's search field.
@@ -79,10 +73,10 @@ impl Feature for Glossary {
                 let glossary = text.and_then(|text| guide::Glossary::parse(&text).ok()).map(Rc::new);
                 let explain = link.reform(|(term, element, by_key)| Msg::Explain(term, element, by_key));
                 lab.terms = glossary.clone().map(|glossary| TermLinks { glossary, explain });
-                self.glossary = glossary.map_or(Fetched::Missing, Fetched::Here);
+                self.terms = glossary.map_or(Fetched::Missing, Fetched::Here);
             }
             Msg::Retry => {
-                self.glossary = Fetched::Awaited;
+                self.terms = Fetched::Awaited;
                 fetch(link);
             }
             Msg::Explain(term, element, by_key) => {
@@ -108,7 +102,7 @@ impl Feature for Glossary {
             Event::DialogChanged => {
                 self.open = None;
                 self.query.clear();
-                if matches!(lab.dialog, Some(Dialog::Glossary | Dialog::Designs)) && self.glossary.here().is_none() {
+                if matches!(lab.dialog, Some(Dialog::Glossary | Dialog::Designs)) && self.terms.here().is_none() {
                     fetch(link);
                 }
                 if lab.dialog == Some(Dialog::Designs) {

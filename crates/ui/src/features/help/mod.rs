@@ -1,19 +1,13 @@
 //! The help dialog, with the keyboard shortcuts.
 
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::widgets::dialog;
-use crate::widgets::button::Button;
-use crate::widgets::icons::Icon;
-use yew::Callback;
-use yew::Html;
 use std::convert::Infallible;
+
+use yew::{Callback, Html, html};
+
+use crate::core::{Dialog, Effect, Feature, Lab, Link, Slot, Slots};
+use crate::widgets::button::Button;
+use crate::widgets::dialog;
+use crate::widgets::icons::Icon;
 
 #[derive(Default)]
 pub struct Help;

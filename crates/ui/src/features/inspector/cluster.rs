@@ -3,25 +3,16 @@
 use ha_lab_engine::scenario::Action;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::cluster::registry::Registry;
-use ha_lab_systems::ha::cluster::Gateway;
-use ha_lab_systems::ha::cluster::Member;
-use ha_lab_systems::ha::cluster::Worker;
-use ha_lab_text::cluster as say;
-use ha_lab_text::node_name;
-use ha_lab_view::cluster::ShardView;
-use ha_lab_view::cluster::claim;
-use ha_lab_view::cluster::manager_waits;
-use ha_lab_view::cluster::routes;
-use ha_lab_view::cluster::workers;
-use ha_lab_view::{self as view};
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
+use ha_lab_systems::ha::cluster::{Gateway, Member, Worker};
+use ha_lab_text::{cluster as say, node_name};
+use ha_lab_view as view;
+use ha_lab_view::cluster::{ShardView, claim, routes, session_time_left, workers};
+use yew::{Callback, Html, html};
+
+use crate::core::{Effect, Lab};
 use crate::widgets::button::Button;
-use crate::widgets::terms::terms;
 use crate::widgets::labels::shard_role;
-use yew::Callback;
+use crate::widgets::terms::terms;
 
 /// What the inspector says first of a worker, member or balancer of a cluster.
 pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
@@ -56,7 +47,7 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
             let leads = contender.leads().then(|| w.coordinates.to_owned());
             facts.push((w.coordinator, leads.or(waits).unwrap_or_else(|| t.none.to_owned())));
         }
-        if let Some(left) = manager_waits(world, index) {
+        if let Some(left) = session_time_left(world, index) {
             facts.push((w.manager_waits, say::time_left(lab.lang, left)));
         }
     }
@@ -160,7 +151,7 @@ fn of_manager(lab: &Lab, member: &Member) -> Html {
         let in_sync = lab.names.members(lab.lang, shard.in_sync.members);
         vec![number.to_string(), owner, shard.token.to_string(), holders, in_sync]
     });
-    let left = |worker: u8| manager_waits(world, worker).filter(|_| leads);
+    let left = |worker: u8| session_time_left(world, worker).filter(|_| leads);
     let workers = registry.workers().map(|(worker, known)| {
         let left = left(worker).map_or_else(|| "–".to_owned(), |left| say::time_left(lab.lang, left));
         let state = if known.draining { w.draining_word } else { "" };

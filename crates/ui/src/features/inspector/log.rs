@@ -1,27 +1,18 @@
 //! The log: events as sentences, newest first; a click chooses one and leads to its moment.
 
-use crate::widgets::event_kind::is_role;
 use std::rc::Rc;
-use ha_lab_engine::player::Told;
-use ha_lab_sim::Event;
-use ha_lab_sim::SimTime;
-use ha_lab_sim::Status;
-use ha_lab_sim::Tier;
+
+use ha_lab_engine::player::RecordedEvent;
+use ha_lab_sim::{Event, Retention, SimTime, Status};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_text::clock;
-use ha_lab_text::event;
-use ha_lab_text::unbroken;
-use yew::Html;
-use yew::Properties;
-use yew::component;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
+use ha_lab_text::{clock, event, unbroken};
+use yew::{Callback, Html, Properties, component, html};
+
+use crate::core::{Effect, Lab};
 use crate::widgets::button::on;
+use crate::widgets::event_kind::{EventKind, is_role};
 use crate::widgets::styles::class_list;
-use crate::widgets::event_kind::EventKind;
-use yew::Callback;
 
 /// Which events the log shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -60,11 +51,11 @@ pub struct Row {
 }
 
 /// What nobody wants to read: everything coming up at the very start, and the replication of the probe's writes.
-fn is_noise(lab: &Lab, filter: Filter, told: &Told) -> bool {
+fn is_noise(lab: &Lab, filter: Filter, told: &RecordedEvent) -> bool {
     match told.event {
         Event::Machine { status: Status::Up, .. } => told.at == SimTime::ZERO,
         Event::Sent { from, to, brief, .. } | Event::Arrived { from, to, brief, .. } => {
-            filter != Filter::All && ha_lab_view::is_of_probe(lab.player.world(), from, to, &brief)
+            filter != Filter::All && ha_lab_view::is_probe_message(lab.player.world(), from, to, &brief)
         }
         _ => false,
     }
@@ -80,7 +71,7 @@ impl Filter {
             _ => false,
         };
         match self {
-            Self::Story => event.tier() == Tier::Story,
+            Self::Story => event.tier() == Retention::Story,
             Self::Faults => matches!(event, Event::Fault { .. } | Event::Machine { .. }),
             Self::Roles => matches!(event, Event::Note { note, .. } if is_role(note)),
             Self::Messages => {
@@ -110,11 +101,11 @@ impl Filter {
 
 /// The rows of the log as it is now.
 pub fn rows(lab: &Lab, filter: Filter, only_selected: bool) -> Rc<Vec<Row>> {
-    let wanted = |told: &&Told| {
+    let wanted = |told: &&RecordedEvent| {
         let passes = filter.lets_pass(&told.event) && !is_noise(lab, filter, told);
         passes && (!only_selected || told.event.machine() == Some(lab.selected))
     };
-    let row = |told: &Told| Row {
+    let row = |told: &RecordedEvent| Row {
         order: told.order,
         at: told.at,
         text: unbroken(&event(lab.lang, &told.event, &lab.names)),

@@ -1,42 +1,26 @@
 //! The state of the selected machine: its state diagram, variables, timers and log.
 
-use ha_lab_view as view;
-use super::reasons::reasons;
-use super::majority::majorities;
 use ha_lab_sim::Event as Told;
+use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::cluster::Member;
-use ha_lab_systems::ha::inspect::Role;
-use ha_lab_systems::ha::inspect::log_of;
+use ha_lab_systems::ha::inspect::{Role, log_of};
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::OpKind;
-use ha_lab_systems::ha::Node;
 use ha_lab_systems::sort;
-use ha_lab_text::Dialect;
-use ha_lab_text::clock;
-use ha_lab_text::duration;
-use ha_lab_text::event;
-use ha_lab_text::progress;
-use ha_lab_text::role;
-use ha_lab_text::sentinel_facts;
-use ha_lab_text::status;
-use ha_lab_text::term_heading;
-use ha_lab_text::timer_among;
-use ha_lab_text::variables;
-use ha_lab_view::chosen::just_now;
-use ha_lab_view::chosen::last_change;
-use ha_lab_view::State;
-use ha_lab_view::StateMachine;
-use ha_lab_view::only_node;
-use ha_lab_view::tenths;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Why;
+use ha_lab_text::{
+    Dialect, clock, duration, event, progress, role, sentinel_facts, status, term_heading, timer_among, variables,
+};
+use ha_lab_view as view;
+use ha_lab_view::selection::{just_now, last_change};
+use ha_lab_view::{State, StateMachine, only_node, tenths};
+use yew::{Callback, Html, html};
+
+use super::majority::majorities;
+use super::reasons::reasons;
+use crate::core::{Effect, Lab, Why};
 use crate::widgets::button::why_button;
 use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
-use yew::Callback;
 
 /// The width to which a state's name is squeezed, if a wide font would let it reach out of its box.
 fn squeezed(name: &str, box_width: f64) -> Option<String> {
@@ -89,7 +73,9 @@ fn diagram(lab: &Lab) -> Html {
 
 /// The selected machine's last change as a sentence with its moment, with the reasons, and a way to what led to it.
 fn last_change_told(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Some(told) = last_change(&lab.player, lab.selected, lab.highlight.event) else { return reasons(lab, None, None) };
+    let Some(told) = last_change(&lab.player, lab.selected, lab.highlight.event) else {
+        return reasons(lab, None, None);
+    };
     // A machine knows the code of its newest step only.
     let is_newest = last_change(&lab.player, lab.selected, None).is_some_and(|newest| newest.order == told.order);
     let code = lab.player.world().machine(lab.selected).turned_at().filter(|_| is_newest);

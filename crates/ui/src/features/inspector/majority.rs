@@ -3,8 +3,8 @@
 use ha_lab_text::guide::now_up;
 use ha_lab_view::Quorum;
 use ha_lab_view::cluster::survives;
-use yew::Html;
-use yew::html;
+use yew::{Html, html};
+
 use crate::core::Lab;
 use crate::widgets::terms::terms;
 

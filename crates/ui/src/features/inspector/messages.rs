@@ -1,15 +1,10 @@
 //! The messages of the selected machine.
 
+use ha_lab_sim::{Event as Told, MachineId, Status};
+use ha_lab_text::{clock, duration, event, message_between};
 use ha_lab_view as view;
-use ha_lab_sim::Event as Told;
-use ha_lab_sim::MachineId;
-use ha_lab_sim::Status;
-use ha_lab_text::clock;
-use ha_lab_text::duration;
-use ha_lab_text::event;
-use ha_lab_text::message_between;
-use yew::Html;
-use yew::html;
+use yew::{Html, html};
+
 use crate::core::Lab;
 
 /// Messages of the selected machine: on their way, and those that came and went last.
@@ -41,7 +36,7 @@ pub fn view(lab: &Lab) -> Html {
         let when = clock(told.at.us());
         match told.event {
             Told::Arrived { from, to, brief, .. }
-                if concerns(from, to) && !view::is_of_probe(lab.player.world(), from, to, &brief) =>
+                if concerns(from, to) && !view::is_probe_message(lab.player.world(), from, to, &brief) =>
             {
                 Some(row(told.order, when, other(from, to), message_between(lab.lang, &brief, (from, to), &lab.names)))
             }

@@ -8,29 +8,16 @@ mod messages;
 mod pool;
 mod reasons;
 
-use self::log::Filter;
-use self::log::Log;
-use self::log::rows;
 use ha_lab_systems::ha::Part;
 use ha_lab_text::only;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Feature;
-use crate::core::Key;
-use crate::core::Link;
-use crate::core::Shortcut;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Page;
-use crate::core::Tab;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use yew::{Callback, Html, html};
+
+use self::log::{Filter, Log, rows};
+use crate::core::{Effect, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots, Tab};
+use crate::widgets::button::{Button, on};
+use crate::widgets::form::selected_index;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
-use crate::widgets::form::selected_index;
-use yew::Callback;
 
 #[derive(Default)]
 pub struct Inspector {

@@ -1,13 +1,11 @@
 //! The inspector's facts for a pool's nodes and balancers.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::pool::inspect::Load;
-use ha_lab_systems::ha::pool::inspect::balancers;
-use ha_lab_systems::ha::pool::inspect::load;
-use ha_lab_systems::ha::pool::inspect::options;
 use ha_lab_systems::ha::pool::WINDOW;
+use ha_lab_systems::ha::pool::inspect::{Load, balancers, load, options};
 use ha_lab_text::pool;
 use ha_lab_view::pool::workers;
+
 use crate::core::Lab;
 use crate::widgets::labels::strategy_name;
 

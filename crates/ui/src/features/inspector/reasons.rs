@@ -1,20 +1,12 @@
 //! The reasons for the selected machine's state: the condition of its last step, that step's code, and why it is not the master.
 
-use ha_lab_engine::explain::Code;
-use ha_lab_engine::explain::code_at;
-use ha_lab_engine::explain::oldest_write_of;
-use ha_lab_engine::explain::why_not_master;
+use ha_lab_engine::explain::{Code, code_at, oldest_write_of, why_not_master};
 use ha_lab_sim as sim;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_text::explain::guard;
-use ha_lab_text::explain::obstacle;
-use ha_lab_text::explain::waiting;
 use ha_lab_text::Dialect;
-use yew::Component;
-use yew::Context;
-use yew::Html;
-use yew::Properties;
-use yew::html;
+use ha_lab_text::explain::{guard, obstacle, waiting};
+use yew::{Component, Context, Html, Properties, html};
+
 use crate::core::Lab;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
@@ -22,7 +14,7 @@ use crate::widgets::terms::terms;
 const CODE_STYLES: &str = include_str!("../../../../../assets/styles/code.css");
 
 /// The reasons of the selected machine: the condition behind its last step, its code, and why it is not master.
-pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::Source>) -> Html {
+pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::SourceLocation>) -> Html {
     let t = lab.lang.explain();
     let world = lab.player.world();
     let who = lab.selected;
@@ -58,7 +50,7 @@ struct Source(Option<Code>);
 
 #[derive(Clone, PartialEq, Properties)]
 struct Wanted {
-    place: sim::Source,
+    place: sim::SourceLocation,
     explain: &'static str,
 }
 

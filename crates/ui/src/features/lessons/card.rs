@@ -1,29 +1,19 @@
 //! The lesson beside the stage: at which step it is, what is said there, what is asked, and the way on.
 
-use super::Lessons;
-use super::prose::explained;
-use super::hand_out::HandOut;
 use ha_lab_text::step_of;
-use ha_lab_view::lesson::Move;
-use ha_lab_view::lesson::Playing;
-use ha_lab_view::lesson::either;
-use yew::Html;
-use yew::html;
-use super::STYLE;
-use super::Msg;
-use super::chapter;
-use super::judge;
-use super::program;
-use super::question;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use ha_lab_view::lesson::{Move, Playback, either};
+use yew::{Html, html};
+
+use super::hand_out::HandOut;
+use super::prose::explained;
+use super::{Lessons, Msg, STYLE, chapter, judge, program, question};
+use crate::core::{Lab, Link};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 
 /// The card.
-pub fn view(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> Html {
+pub fn view(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     let step = playing.step();
     let title = either(lab.lang, &playing.lesson.title);
@@ -50,7 +40,7 @@ pub fn view(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> 
 }
 
 /// Back, where one is, and on.
-pub fn bar(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> Html {
+pub fn bar(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     let next = playing.next();
     let next_label = match next {
@@ -81,11 +71,10 @@ pub fn bar(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> H
 }
 
 /// What else can be done with a lesson.
-fn tools(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> Html {
+fn tools(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> Html {
     let (w, t) = (lab.lang.lesson(), lab.lang.texts());
     let tool = |test: &str, text, title, wish| {
-        Button { test: test.to_owned(), class: "quiet small-text", text, title, ..Button::default() }
-            .html(link, wish)
+        Button { test: test.to_owned(), class: "quiet small-text", text, title, ..Button::default() }.html(link, wish)
     };
     let asks = playing.step().question.is_some();
     html! {

@@ -1,22 +1,15 @@
 //! The course and the famous outages: chapters that are fetched when somebody opens them. The browser remembers how far one is.
 
-use super::Lessons;
 use std::collections::BTreeMap;
+
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_text::Lang;
-use ha_lab_view::lesson::Chapter;
-use ha_lab_view::lesson::Playing;
-use ha_lab_view::lesson::Progress;
-use ha_lab_view::lesson::chapters;
-use yew::Html;
-use yew::html;
-use super::Msg;
-use super::run;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::browser::Storage;
-use crate::browser::texts;
+use ha_lab_view::lesson::{Chapter, Playback, Progress, chapters};
+use yew::{Html, html};
+
+use super::{Lessons, Msg, run};
+use crate::browser::{Storage, texts};
+use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::on;
 
 /// How far each chapter has been read, for all visits.
@@ -65,7 +58,7 @@ pub fn arrive(state: &mut Lessons, lab: &mut Lab, Fetched { chapter, at, texts }
             state.effects.push(Effect::CloseDialog);
             run::open(state, lab, lesson, name, step);
         }
-        (Some(lesson), At::Kept(progress)) => run::take_up_at(state, lab, Playing::new(lesson, name), progress),
+        (Some(lesson), At::Kept(progress)) => run::take_up_at(state, lab, Playback::new(lesson, name), progress),
         (None, _) => state.notify(lab.lang.lesson().not_fetched),
     }
 }
@@ -75,7 +68,7 @@ fn read() -> BTreeMap<String, usize> {
 }
 
 /// Remembers how far it is.
-pub fn note(playing: &Playing) {
+pub fn note(playing: &Playback) {
     let Some(chapter) = playing.name.as_deref().and_then(named) else { return };
     let (mut read, step) = (read(), playing.progress.step + 1);
     if read.get(chapter.name).is_none_or(|before| *before < step) {
@@ -85,7 +78,7 @@ pub fn note(playing: &Playing) {
 }
 
 /// The one after this.
-pub fn next(playing: &Playing) -> Option<&'static Chapter> {
+pub fn next(playing: &Playback) -> Option<&'static Chapter> {
     let at = chapters().iter().position(|chapter| Some(chapter.name) == playing.name.as_deref())?;
     chapters().get(at + 1)
 }

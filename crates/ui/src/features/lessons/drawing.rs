@@ -1,32 +1,20 @@
 //! The paper on which a reader draws how availability will go, and on which the run then draws how it went.
 
-use ha_lab_engine::lesson::ALL;
-use ha_lab_engine::lesson::Came;
-use ha_lab_engine::lesson::Curve;
-use ha_lab_engine::lesson::Foreseen;
-use ha_lab_engine::lesson::Step;
+use ha_lab_engine::lesson::{Curve, FULL_PERMILLE, ForecastKind, ForecastOutcome, Step};
 use ha_lab_sim::Micros;
-use ha_lab_text::Lang;
-use ha_lab_text::forecast as say;
-use ha_lab_text::unbroken;
-use ha_lab_view::entry::Entry;
+use ha_lab_text::{Lang, forecast as say, unbroken};
 use ha_lab_view::fixed;
-use ha_lab_view::lesson::Answers;
-use ha_lab_view::lesson::Drawing;
-use ha_lab_view::lesson::Grid;
-use ha_lab_view::lesson::Pen;
-use ha_lab_view::lesson::curve_of;
+use ha_lab_view::lesson::{Answers, Drawing, Grid, PenInput, curve_of};
+use ha_lab_view::number_input::NumberInput;
 use web_sys::PointerEvent;
-use yew::Html;
-use yew::KeyboardEvent;
-use yew::html;
+use yew::{Html, KeyboardEvent, html};
+
 use super::Msg;
 use super::question::Mode;
-use crate::core::Lab;
-use crate::core::Link;
 use crate::browser;
-use crate::widgets::styles::class_list;
+use crate::core::{Lab, Link};
 use crate::widgets::number_field::NumberField;
+use crate::widgets::styles::class_list;
 
 /// The element on which one draws.
 const FIELD: &str = "curve-field";
@@ -36,13 +24,16 @@ const FIELD_AT: (f64, f64, f64, f64) = (40.0, 8.0, 292.0, 128.0);
 
 /// The paper of a step, if it asks for a drawing.
 pub fn grid(step: &Step) -> Option<Grid> {
-    let forecast = step.forecast().filter(|forecast| forecast.of == Foreseen::Availability)?;
+    let forecast = step.forecast().filter(|forecast| forecast.of == ForecastKind::Availability)?;
     Some(Grid::of(step, forecast))
 }
 
 /// How much is answered at the moment of the question: the line begins there.
 pub fn height_now(lab: &Lab, grid: &Grid) -> u16 {
-    grid.real(lab.player.ledger(), lab.player.now()).steps.first().map_or(ALL, |(_, height)| *height)
+    grid.real(lab.player.metrics_recorder(), lab.player.now())
+        .steps
+        .first()
+        .map_or(FULL_PERMILLE, |(_, height)| *height)
 }
 
 fn at(x: f64, percent: f64) -> String {
@@ -96,7 +87,7 @@ fn real(curve: &Curve, grid: &Grid) -> [Html; 2] {
 }
 
 /// The paper to be printed: empty, or with the line of the run.
-pub fn paper(lang: Lang, step: &Step, came: Option<&Came>) -> Option<Html> {
+pub fn paper(lang: Lang, step: &Step, came: Option<&ForecastOutcome>) -> Option<Html> {
     let grid = grid(step)?;
     let [area, line] = curve_of(came).map(|curve| real(curve, &grid)).unwrap_or_default();
     let f = lang.forecast();
@@ -116,7 +107,7 @@ pub fn view(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<M
     let can_draw = mode != Mode::Shown && !answers.stands;
     let drawn = answers.drawn.as_ref();
     // As far as the run is. What it has once answered stays.
-    let live = || grid.real(lab.player.ledger(), lab.player.now());
+    let live = || grid.real(lab.player.metrics_recorder(), lab.player.now());
     let real = match curve_of(answers.came.as_ref()) {
         Some(curve) => Some(curve.clone()),
         None if answers.stands && *lab.player.scenario() == step.moment.session.scenario => Some(live()),
@@ -188,19 +179,19 @@ fn field(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, link: &Link<Msg>) -> H
         let bounds = field.get_bounding_client_rect();
         let x = (f64::from(event.client_x()) - bounds.left()) / bounds.width().max(1.0);
         let y = 1.0 - (f64::from(event.client_y()) - bounds.top()) / bounds.height().max(1.0);
-        moves.emit(Msg::Draw(if is_down { Pen::Down(x, y) } else { Pen::Drag(x, y) }));
+        moves.emit(Msg::Draw(if is_down { PenInput::Down(x, y) } else { PenInput::Drag(x, y) }));
     };
     let lifts = link.clone();
-    let onpointerup = move |_: PointerEvent| lifts.emit(Msg::Draw(Pen::Up));
+    let onpointerup = move |_: PointerEvent| lifts.emit(Msg::Draw(PenInput::Up));
     let keys = link.clone();
     let onkeydown = move |event: KeyboardEvent| {
         let pen = match event.key().as_str() {
-            "ArrowRight" => Pen::Step(true),
-            "ArrowLeft" => Pen::Step(false),
-            "ArrowUp" => Pen::Lift(true),
-            "ArrowDown" => Pen::Lift(false),
-            "Home" => Pen::End(false),
-            "End" => Pen::End(true),
+            "ArrowRight" => PenInput::Step(true),
+            "ArrowLeft" => PenInput::Step(false),
+            "ArrowUp" => PenInput::Lift(true),
+            "ArrowDown" => PenInput::Lift(false),
+            "Home" => PenInput::End(false),
+            "End" => PenInput::End(true),
             "Enter" => return keys.emit(Msg::See),
             _ => return,
         };
@@ -233,27 +224,27 @@ fn typing(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, link: &Link<Msg>) -> 
     let seconds =
         |us: Option<Micros>| us.map(|us| fixed(us as f64 / 1e6, 1).to_string().trim_end_matches(".0").to_owned());
     let left = drawn.and_then(|drawn| drawn.left(grid)).map(|left| left.to_string());
-    let field = |entry: Entry, id: &str, label: &str, value: Option<String>, pen: fn(String) -> Pen| {
+    let field = |entry: NumberInput, id: &str, label: &str, value: Option<String>, pen: fn(String) -> PenInput| {
         let ontype = link.reform(move |text| Msg::Draw(pen(text)));
         html! {
             <NumberField id={id.to_owned()} label={label.to_owned()} lang={lab.lang} {entry} {ontype}
                 value={value.unwrap_or_default()} />
         }
     };
-    let input = |id, label, value, pen: fn(String) -> Pen| field(Entry::TIME, id, label, value, pen);
+    let input = |id, label, value, pen: fn(String) -> PenInput| field(NumberInput::TIME, id, label, value, pen);
     html! {
         <p class="l-typed">
             if height_now(lab, grid) == 0 {
                 { f.over_after }
-                { input("outage-for", f.over_label, seconds(outage.map(|(_, lasts)| lasts)), Pen::For) }
+                { input("outage-for", f.over_label, seconds(outage.map(|(_, lasts)| lasts)), PenInput::For) }
                 { f.over_end }
             } else {
                 { f.outage_after }
-                { input("outage-after", f.after_label, seconds(outage.map(|(after, _)| after)), Pen::After) }
+                { input("outage-after", f.after_label, seconds(outage.map(|(after, _)| after)), PenInput::After) }
                 { f.outage_for }
-                { input("outage-for", f.for_label, seconds(outage.map(|(_, lasts)| lasts)), Pen::For) }
+                { input("outage-for", f.for_label, seconds(outage.map(|(_, lasts)| lasts)), PenInput::For) }
                 { f.outage_left }
-                { field(Entry::PERCENT, "outage-left", f.left_label, left, Pen::Left) }
+                { field(NumberInput::PERCENT, "outage-left", f.left_label, left, PenInput::Left) }
                 { f.outage_end }
             }
         </p>

@@ -1,46 +1,25 @@
 //! A question that the run answers: the reader clicks a machine on the stage, or draws a line; that stands, the run goes on, and
 //! what came of it is told beside what was expected.
 
-use super::Lessons;
-use super::prose::paragraphs;
-use ha_lab_engine::lesson::Came;
-use ha_lab_engine::lesson::Choice;
-use ha_lab_engine::lesson::Forecast;
-use ha_lab_engine::lesson::Foreseen;
-use ha_lab_engine::lesson::Master;
-use ha_lab_engine::lesson::Question;
-use ha_lab_engine::lesson::Step;
+use ha_lab_engine::lesson::{Choice, Forecast, ForecastKind, ForecastOutcome, Master, Question, Step};
 use ha_lab_engine::scenario::Text;
-use ha_lab_text::Lang;
-use ha_lab_text::Names;
-use ha_lab_text::forecast as say;
-use ha_lab_view::lesson::Answers;
-use ha_lab_view::lesson::Pen;
-use ha_lab_view::lesson::Playing;
-use ha_lab_view::lesson::letter;
-use yew::Html;
-use yew::KeyboardEvent;
-use yew::html;
-use super::question::Mode;
-use super::question::item;
-use super::Msg;
-use super::drawing;
-use super::pair;
-use super::question;
-use super::run;
-use crate::core::Lab;
-use crate::core::Link;
+use ha_lab_text::{Lang, Names, forecast as say};
+use ha_lab_view::lesson::{Answers, PenInput, Playback, letter};
+use yew::{Html, KeyboardEvent, html};
+
+use super::prose::paragraphs;
+use super::question::{Mode, item};
+use super::{Lessons, Msg, drawing, pair, question, run};
 use crate::browser;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use crate::core::{Lab, Link};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::position_style;
-use crate::widgets::styles::class_list;
+use crate::widgets::styles::{class_list, position_style};
 
 /// Chooses an answer. One that the run is to give stands from then on.
 pub fn choose(state: &mut Lessons, lab: &mut Lab, choice: usize) {
     let is_asked = state.playing.as_mut().is_some_and(|playing| playing.step().forecast().is_some());
-    let stands = state.playing.as_mut().and_then(Playing::answers).is_some_and(|answers| answers.stands);
+    let stands = state.playing.as_mut().and_then(Playback::answers).is_some_and(|answers| answers.stands);
     if !stands {
         question::answer(state, lab, |answers| answers.chosen = Some(choice));
     }
@@ -50,14 +29,14 @@ pub fn choose(state: &mut Lessons, lab: &mut Lab, choice: usize) {
 }
 
 /// Draws on. The other window sees the line when the pen is lifted.
-pub fn draw(state: &mut Lessons, lab: & Lab, pen: Pen) {
-    let is_done = !matches!(pen, Pen::Down(..) | Pen::Drag(..));
-    
+pub fn draw(state: &mut Lessons, lab: &Lab, pen: PenInput) {
+    let is_done = !matches!(pen, PenInput::Down(..) | PenInput::Drag(..));
+
     let Some(playing) = state.playing.as_mut() else { return };
     let Some(grid) = drawing::grid(playing.step()) else { return };
     let height = drawing::height_now(lab, &grid);
     let Some(answers) = playing.answers().filter(|answers| !answers.stands) else { return };
-    if !(pen == Pen::Up && answers.drawn.is_none()) {
+    if !(pen == PenInput::Up && answers.drawn.is_none()) {
         answers.drawn.get_or_insert_with(|| ha_lab_view::lesson::Drawing::new(&grid, height)).draw(pen, &grid);
     }
     if is_done {
@@ -114,7 +93,7 @@ pub fn arrive(state: &mut Lessons, lab: &mut Lab) -> bool {
         lab.player.seek(until);
     }
     let came = forecast.map(|forecast| forecast.came(now, &lab.player));
-    if let Some(answers) = state.playing.as_mut().and_then(Playing::answers) {
+    if let Some(answers) = state.playing.as_mut().and_then(Playback::answers) {
         answers.came = came;
     }
     true
@@ -135,21 +114,28 @@ pub fn candidates(lang: Lang, step: &Step) -> Vec<String> {
 }
 
 /// The place of who was master among them.
-pub fn place_of(came: Option<&Came>, step: &Step) -> Option<usize> {
+pub fn place_of(came: Option<&ForecastOutcome>, step: &Step) -> Option<usize> {
     match came? {
-        Came::Master(Master::Node(place)) => Some(usize::from(*place)),
-        Came::Master(Master::Nobody) => step.answers().checked_sub(1),
-        Came::Availability(_) => None,
+        ForecastOutcome::Master(Master::Node(place)) => Some(usize::from(*place)),
+        ForecastOutcome::Master(Master::Nobody) => step.answers().checked_sub(1),
+        ForecastOutcome::Availability(_) => None,
     }
 }
 
 /// The question with what can be answered, and what came.
-pub fn view(lab: &Lab, playing: &Playing, question: &Question, forecast: &Forecast, mode: Mode, link: &Link<Msg>) -> Html {
+pub fn view(
+    lab: &Lab,
+    playing: &Playback,
+    question: &Question,
+    forecast: &Forecast,
+    mode: Mode,
+    link: &Link<Msg>,
+) -> Html {
     let (w, f) = (lab.lang.lesson(), lab.lang.forecast());
     let step = playing.step();
     let none = Answers::new(step.answers());
     let answers = playing.progress.answers.get(&playing.progress.step).unwrap_or(&none);
-    let draws = forecast.of == Foreseen::Availability;
+    let draws = forecast.of == ForecastKind::Availability;
     let has_come = answers.came.is_some();
     let wish = |test: &str, text, class, wish| {
         Button { test: test.to_owned(), class, text, ..Button::default() }.html(link, wish)
@@ -237,7 +223,7 @@ fn told(lab: &Lab, step: &Step, answers: &Answers) -> Html {
 pub fn on_stage(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     let playing = state.playing.as_ref();
     let Some((playing, step)) = playing.map(|playing| (playing, playing.step())) else { return html! {} };
-    let asks = step.forecast().is_some_and(|forecast| forecast.of != Foreseen::Availability);
+    let asks = step.forecast().is_some_and(|forecast| forecast.of != ForecastKind::Availability);
     if !asks || playing.progress.on_the_way || *lab.player.scenario() != step.moment.session.scenario {
         return html! {};
     }

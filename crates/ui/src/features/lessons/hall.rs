@@ -1,34 +1,23 @@
 //! The window for the hall: the stage, one figure, and large type. All the rest is in the lecturer's window.
 
-use super::Lessons;
+use ha_lab_text::{clock, percent, tale, unbroken};
+use ha_lab_view::summarize;
+use yew::{Html, html};
+
 use super::prose::paragraphs;
-use ha_lab_text::clock;
-use ha_lab_text::percent;
-use ha_lab_text::tale;
-use ha_lab_text::unbroken;
-use ha_lab_view::tale_of;
-use yew::Html;
-use yew::html;
-use super::STYLE;
-use super::Msg;
-use super::pair;
-use super::question;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
+use super::{Lessons, Msg, STYLE, pair, question};
 use crate::browser;
-use crate::widgets::dialog;
+use crate::core::{Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 use crate::widgets::text::localized;
-use crate::widgets::qr_code;
+use crate::widgets::{dialog, qr_code};
 
 /// The whole page in the hall.
 pub fn view(lab: &Lab, state: &Lessons, link: &Link<Msg>, slots: Slots) -> Html {
     let (w, f) = (lab.lang.lesson(), lab.lang.figures());
-    let share = lab.player.ledger().figures(lab.player.now()).availability.time;
+    let share = lab.player.metrics_recorder().metrics(lab.player.now()).availability.time;
     let number = share.map_or_else(|| "–".to_owned(), |share| percent(lab.lang, share.good, share.all));
     let step = state.playing.as_ref().map(|playing| (playing, playing.step()));
     let asked = step.and_then(|(playing, step)| Some((playing, step.question.as_ref()?)));
@@ -36,7 +25,7 @@ pub fn view(lab: &Lab, state: &Lessons, link: &Link<Msg>, slots: Slots) -> Html 
     html! {
         <div class="guest hall" data-testid="hall">
             <Styles css={STYLE} />
-            
+
             <h1 class="sr">{ localized(lab.lang, &lab.player.scenario().title).to_owned() }</h1>
             { slots.top(Slot::Main) }
             <footer class="h-foot">
@@ -66,7 +55,7 @@ pub fn view(lab: &Lab, state: &Lessons, link: &Link<Msg>, slots: Slots) -> Html 
 /// Without a lesson, what happened in this run; until something does, what it is called.
 fn told(lab: &Lab) -> String {
     let title = || localized(lab.lang, &lab.player.scenario().title).to_owned();
-    tale_of(&lab.player).map_or_else(title, |told| unbroken(&tale(lab.lang, &told, &lab.names)))
+    summarize(&lab.player).map_or_else(title, |told| unbroken(&tale(lab.lang, &told, &lab.names)))
 }
 
 /// How to answer by phone.

@@ -1,28 +1,17 @@
 //! A lesson on paper: a card for each step, with its address. Students get the questions, the lecturer the answers as well.
 
-use super::Lessons;
-use super::prose::paragraphs;
-use super::prose::line_of;
-use ha_lab_engine::lesson::Came;
-use ha_lab_engine::lesson::Question;
-use ha_lab_engine::lesson::Step;
+use ha_lab_engine::lesson::{ForecastOutcome, Question, Step};
 use ha_lab_text::step_of;
-use ha_lab_view::lesson::address;
-use ha_lab_view::lesson::either;
-use ha_lab_view::lesson::letter;
-use yew::Html;
-use yew::html;
-use super::STYLE;
-use super::Msg;
-use super::drawing;
-use super::forecast;
-use crate::core::Lab;
-use crate::core::Link;
+use ha_lab_view::lesson::{address, either, letter};
+use yew::{Html, html};
+
+use super::prose::{line_of, paragraphs};
+use super::{Lessons, Msg, STYLE, drawing, forecast};
 use crate::browser;
+use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
-use crate::widgets::styles::Styles;
-use crate::widgets::styles::class_list;
 use crate::widgets::qr_code;
+use crate::widgets::styles::{Styles, class_list};
 
 /// For whom it is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +30,7 @@ pub fn addresses(state: &Lessons) -> Vec<String> {
 }
 
 /// What the runs answer to the questions of all steps, played for who needs the answers.
-pub fn came(state: &Lessons, what: Option<HandOut>) -> Vec<Option<Came>> {
+pub fn came(state: &Lessons, what: Option<HandOut>) -> Vec<Option<ForecastOutcome>> {
     let steps = state.playing.iter().flat_map(|playing| &playing.lesson.steps);
     let asks = |step: &Step| what == Some(HandOut::Lecturer) && step.forecast().is_some();
     steps.map(|step| if asks(step) { step.play(|| false)?.came } else { None }).collect()
@@ -81,7 +70,7 @@ pub fn view(lab: &Lab, state: &Lessons, what: HandOut, link: &Link<Msg>) -> Opti
     })
 }
 
-fn card(lab: &Lab, (step, came): (&Step, Option<&Came>), place: &str, address: &str, what: HandOut) -> Html {
+fn card(lab: &Lab, (step, came): (&Step, Option<&ForecastOutcome>), place: &str, address: &str, what: HandOut) -> Html {
     let w = lab.lang.lesson();
     html! {
         <li key={place.to_owned()}>
@@ -123,7 +112,7 @@ fn asked(lab: &Lab, question: &Question, what: HandOut) -> Html {
 }
 
 /// A question that the run answers: paper to draw on, or the machines to choose from. With what came of it for who asks.
-fn foreseen(lab: &Lab, step: &Step, question: &Question, came: Option<&Came>) -> Html {
+fn foreseen(lab: &Lab, step: &Step, question: &Question, came: Option<&ForecastOutcome>) -> Html {
     let why = step.forecast().filter(|_| came.is_some()).map(|forecast| &forecast.why);
     let right = forecast::place_of(came, step);
     html! {

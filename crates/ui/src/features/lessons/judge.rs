@@ -1,39 +1,24 @@
 //! A challenge: its goal, and the judge, who plays the reader's system in a hundred worlds. Workers do the playing.
 
-use super::Lessons;
 use std::collections::BTreeSet;
-use ha_lab_engine::lesson::Challenge;
-use ha_lab_engine::lesson::Fact;
-use ha_lab_engine::lesson::Step;
+
+use ha_lab_engine::lesson::{Challenge, Condition, Step};
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_study::judge::Judged;
-use ha_lab_study::judge::Trial;
-use ha_lab_study::judge::Unfit;
-use ha_lab_study::judge::WORLDS;
-use ha_lab_study::judge::machines;
-use ha_lab_study::Sum;
-use ha_lab_study::Task;
+use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission, machines};
+use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::challenge as say;
-use ha_lab_text::lesson::claimed;
-use ha_lab_text::lesson::found;
+use ha_lab_text::lesson::{claimed, found};
 use ha_lab_view::form::Page;
-use ha_lab_view::lesson::Playing;
-use yew::Html;
-use yew::html;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::Dialog;
+use ha_lab_view::lesson::Playback;
+use yew::{Html, html};
+
+use super::{Lessons, Msg};
 use crate::browser::Storage;
-use crate::browser::pool::Pool;
-use crate::browser::pool::Trouble;
-use crate::browser::pool::Turn;
-use crate::browser::pool::Told;
-use crate::widgets::progress;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use crate::browser::pool::{Pool, Told, Trouble, Turn};
+use crate::core::{Dialog, Effect, Lab, Link};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
+use crate::widgets::progress;
 use crate::widgets::styles::class_list;
 
 /// Challenges that were solved in this browser, by their English names.
@@ -45,15 +30,15 @@ pub struct Judging {
     challenge: String,
     /// What stood on the stage. What is said of it is not said of another system.
     solution: Scenario,
-    hearing: Result<Hearing, Unfit>,
+    hearing: Result<Hearing, InvalidSolution>,
 }
 
 /// What has come out so far.
 struct Hearing {
-    trial: Trial,
+    trial: Submission,
     played: u64,
     failed: u64,
-    worst: Option<Judged>,
+    worst: Option<GradedRun>,
     /// Who plays, until all is played; or why they cannot.
     crew: Result<Option<Pool>, Trouble>,
 }
@@ -61,11 +46,11 @@ struct Hearing {
 /// Calls the judge.
 pub fn start(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
     let solution = lab.player.scenario().clone();
-    let Some(step) = state.playing.as_ref().map(Playing::step) else { return };
+    let Some(step) = state.playing.as_ref().map(Playback::step) else { return };
     // A stage that goes on moving would take a core from the workers.
     lab.pace.playing = false;
-    let told = link.reform(|told| Msg::Judged(told));
-    let hearing = Trial::new(step, &solution).map(|trial| {
+    let told = link.reform(Msg::Judged);
+    let hearing = Submission::new(step, &solution).map(|trial| {
         let crew = Pool::start(Task::Judge(trial.case()), &told).map(Some);
         Hearing { trial, played: 0, failed: 0, worst: None, crew }
     });
@@ -77,7 +62,7 @@ pub fn hear(state: &mut Lessons, told: Told) {
     let Some(Judging { challenge, hearing: Ok(hearing), .. }) = &mut state.judging else { return };
     let Ok(Some(crew)) = &mut hearing.crew else { return };
     let turn = crew.hear(told);
-    let Sum::Judged(worlds) = crew.course().sum() else { return };
+    let MergedResults::Judged(worlds) = crew.course().sum() else { return };
     for judged in worlds.iter().skip(hearing.played as usize).filter(|judged| !judged.holds()) {
         hearing.failed += 1;
         if hearing.worst.as_ref().is_none_or(|worst| worst.miss() < judged.miss()) {
@@ -90,10 +75,9 @@ pub fn hear(state: &mut Lessons, told: Told) {
         Turn::Over => hearing.crew = Ok(None),
         Turn::Stuck(trouble) => hearing.crew = Err(trouble),
     }
-    if hearing.played == WORLDS && hearing.failed == 0 && state.solved.insert(challenge.clone()) {
+    if hearing.played == RUNS && hearing.failed == 0 && state.solved.insert(challenge.clone()) {
         Storage::Local.set(SOLVED, &serde_json::to_string(&state.solved).unwrap_or_default());
     }
-    
 }
 
 /// Shows the end of the worst world, which stands still.
@@ -119,7 +103,7 @@ fn name(step: &Step) -> &str {
 }
 
 /// What is to be reached, and what the judge says.
-pub fn view(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> Html {
+pub fn view(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> Html {
     let step = playing.step();
     let Some(challenge) = &step.challenge else { return html! {} };
     let w = lab.lang.challenge();
@@ -130,7 +114,7 @@ pub fn view(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> 
     // After trouble, the judge can be called again.
     let trouble = judging.and_then(|judging| judging.crew.as_ref().err());
     let judging = judging.filter(|_| trouble.is_none());
-    let is_over = judging.is_some_and(|judging| judging.played == WORLDS);
+    let is_over = judging.is_some_and(|judging| judging.played == RUNS);
     let is_solved = judging.is_some_and(|judging| is_over && judging.failed == 0);
     html! {
         <>
@@ -146,13 +130,13 @@ pub fn view(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> 
             if let Some(trouble) = trouble { { progress::error(lab, trouble) } }
             if let Some(why) = &unfit { <p class="error" role="status" data-testid="unfit">{ why.clone() }</p> }
             if let Some(judging) = judging.filter(|_| !is_over) {
-                { progress::bar(judging.played, WORLDS, ha_lab_text::compare::played(lab.lang, judging.played, WORLDS)) }
+                { progress::bar(judging.played, RUNS, ha_lab_text::compare::played(lab.lang, judging.played, RUNS)) }
             }
             if is_over { <p class="fine">{ if is_solved { w.share } else { w.worst_explain } }</p> }
         </div>
         <div class="l-judge">
             <p aria-live="polite" data-testid="judged">
-                if let Some(judging) = judging.filter(|_| is_over) { { say::judged(lab.lang, judging.failed, WORLDS) } }
+                if let Some(judging) = judging.filter(|_| is_over) { { say::judged(lab.lang, judging.failed, RUNS) } }
             </p>
             <button type="button" data-testid="change-system" onclick={on(&link.effects, Effect::Open(Dialog::Settings(Page::System)))}>
                 { w.change }</button>
@@ -169,7 +153,7 @@ pub fn view(lab: &Lab, state: &Lessons, playing: &Playing, link: &Link<Msg>) -> 
 }
 
 /// One thing that is asked for; after the judge has spoken, with what came out in the worst world.
-fn goal(lab: &Lab, fact: &Fact, judging: Option<&Hearing>) -> Html {
+fn goal(lab: &Lab, fact: &Condition, judging: Option<&Hearing>) -> Html {
     let worst = judging.and_then(|judging| judging.worst.as_ref());
     let missed = worst.and_then(|worst| worst.verdicts.iter().find(|verdict| verdict.fact == *fact && !verdict.holds));
     let mark = judging.map(|_| if missed.is_some() { ("no", Icon::Cross) } else { ("yes", Icon::Check) });

@@ -1,42 +1,25 @@
 //! A lesson that is made on the page: a list of moments, with what is said and asked at each.
 
-use super::Lessons;
-use ha_lab_engine::lesson::Foreseen;
-use ha_lab_engine::lesson::Question;
-use ha_lab_engine::lesson::Step;
-use ha_lab_engine::lesson::limits;
+use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_sim::SimTime;
-use ha_lab_text::Lang;
-use ha_lab_text::clock;
-use ha_lab_view::entry::Entry;
-use ha_lab_view::lesson::Draft;
-use ha_lab_view::lesson::Edit;
-use ha_lab_view::lesson::Field;
-use ha_lab_view::lesson::Gap;
-use ha_lab_view::lesson::either;
-use ha_lab_view::lesson::letter;
+use ha_lab_text::{Lang, clock};
+use ha_lab_view::lesson::{Draft, Edit, Field, MissingPart, either, letter};
+use ha_lab_view::number_input::NumberInput;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
-use yew::Html;
-use yew::InputEvent;
-use yew::html;
-use super::STYLE;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
-use crate::widgets::icons::Icon;
-use crate::widgets::styles::Styles;
-use crate::widgets::styles::class_list;
-use crate::widgets::text::localized;
-use crate::widgets::text::complaint;
+use yew::{Html, InputEvent, html};
+
+use super::{Lessons, Msg, STYLE};
+use crate::core::{Lab, Link};
+use crate::widgets::button::{Button, on};
 use crate::widgets::form::selected_index;
+use crate::widgets::icons::Icon;
 use crate::widgets::number_field::NumberField;
+use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::text::{complaint, localized};
 
 /// The dialog's inside, and its foot.
 pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
-    
     let w = lab.lang.lesson();
     let draft = &state.draft;
     let steps = &draft.lesson.steps;
@@ -74,7 +57,7 @@ fn missing(lab: &Lab, state: &Lessons) -> Html {
     if state.missing.is_empty() {
         return html! {};
     }
-    let gaps = Gap::all(&state.draft.lesson);
+    let gaps = MissingPart::all(&state.draft.lesson);
     html! {
         <div class="error" role="alert" data-testid="maker-missing">
             <h3>{ lab.lang.lesson().missing }</h3>
@@ -211,7 +194,8 @@ fn asks(lab: &Lab, draft: &Draft, at: usize, question: &Question, link: &Link<Ms
 /// How it is answered; and when, if the run answers.
 fn kind(lab: &Lab, draft: &Draft, at: usize, question: &Question, link: &Link<Msg>) -> Html {
     let f = lab.lang.forecast();
-    let kinds = [None, Some(Foreseen::Master), Some(Foreseen::MasterOrNobody), Some(Foreseen::Availability)];
+    let kinds =
+        [None, Some(ForecastKind::Master), Some(ForecastKind::MasterOrNobody), Some(ForecastKind::Availability)];
     let names = [f.by_choice, f.by_master, f.by_master_or_nobody, f.by_drawing];
     let of = question.forecast.as_ref().map(|forecast| forecast.of);
     let here = kinds.iter().position(|kind| *kind == of).unwrap_or_default();
@@ -232,7 +216,7 @@ fn kind(lab: &Lab, draft: &Draft, at: usize, question: &Question, link: &Link<Ms
             if let Some(forecast) = &question.forecast {
                 <label>{ f.after }
                     <NumberField id={format!("maker-after-{at}")} label={f.after.to_owned()} lang={lab.lang} {ontype}
-                        entry={Entry::WAIT} value={((forecast.until.since(now) / 10_000) as f64 / 1e2).to_string()} />
+                        entry={NumberInput::WAIT} value={((forecast.until.since(now) / 10_000) as f64 / 1e2).to_string()} />
                 </label>
             }
         </p>

@@ -17,39 +17,25 @@ mod question;
 mod run;
 mod shelf;
 mod speaker;
+#[cfg(test)]
+mod tests;
 mod update;
 
-use self::hand_out::HandOut;
 use std::collections::BTreeSet;
-use ha_lab_engine::lesson::Came;
-use ha_lab_engine::lesson::Lesson;
+
+use ha_lab_engine::lesson::{ForecastOutcome, Lesson};
 use ha_lab_engine::scenario::Problem;
+use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::program::Answer;
-use ha_lab_view::lesson::Chapter;
-use ha_lab_view::lesson::Draft;
-use ha_lab_view::lesson::Edit;
-use ha_lab_view::lesson::Pen;
-use ha_lab_view::lesson::Playing;
-use ha_lab_view::lesson::either;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Key;
-use crate::core::Link;
-use crate::core::Shortcut;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::core::Mode;
-use crate::core::Page;
+use ha_lab_view::lesson::{Chapter, Draft, Edit, PenInput, Playback, either};
+use yew::{Html, html};
+
+use self::hand_out::HandOut;
 use crate::browser;
 use crate::browser::Storage;
 use crate::browser::pool::Told;
+use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots};
 use crate::widgets::dialog;
-use ha_lab_sim::SimTime;
 
 /// Its style sheet.
 const STYLE: &str = include_str!("../../../../../assets/styles/lesson.css");
@@ -67,7 +53,7 @@ const LOW: &str = "(max-height: 639px) and (min-width: 601px)";
 #[derive(Default)]
 pub struct Lessons {
     /// The lesson that is played.
-    playing: Option<Playing>,
+    playing: Option<Playback>,
     /// Its text stands where the inspector does otherwise.
     is_open: bool,
     /// Hands are counted, also without a second window.
@@ -92,7 +78,7 @@ pub struct Lessons {
     /// How to come to each step from paper.
     addresses: Vec<String>,
     /// What each step's run answers, for the lecturer's paper.
-    came: Vec<Option<Came>>,
+    came: Vec<Option<ForecastOutcome>>,
     /// The time up to which the lesson plays.
     goal: Option<SimTime>,
     /// Whether the address has been read once.
@@ -133,7 +119,7 @@ pub enum Msg {
     /// This is the answer.
     Choose(usize),
     /// Draw the answer.
-    Draw(Pen),
+    Draw(PenInput),
     /// The answer stands: let the run give its own.
     See,
     /// Answer the question anew.
@@ -228,24 +214,32 @@ impl Feature for Lessons {
             Slot::Title => self.title(lab).map(|title| html! { <h1 title="">{ title }</h1> }),
             Slot::AboveMain if is_above_stage(lab) => self.card(lab, link),
             // In a step that compares two runs, the metrics of one of them would mislead.
-            Slot::Panel if lab.twin.is_some() && self.playing.as_ref()?.step().beside.is_some() && !is_above_stage(lab) => {
-                Some(html! { <aside class="panel l-two" aria-label={lab.lang.compare().panel}>{ self.card(lab, link) }</aside> })
+            Slot::Panel
+                if lab.twin.is_some() && self.playing.as_ref()?.step().beside.is_some() && !is_above_stage(lab) =>
+            {
+                Some(
+                    html! { <aside class="panel l-two" aria-label={lab.lang.compare().panel}>{ self.card(lab, link) }</aside> },
+                )
             }
             Slot::PanelBody if !is_above_stage(lab) => {
                 let card = self.card(lab, link)?;
-                Some(html! { <>{ card }if self.playing.is_none() || !self.is_open { { slots.all(Slot::PanelSections) } }</> })
+                Some(
+                    html! { <>{ card }if self.playing.is_none() || !self.is_open { { slots.all(Slot::PanelSections) } }</> },
+                )
             }
             Slot::PictureMarks if !lab.is_half() => Some(forecast::on_stage(self, lab, link)),
             // The lesson has its own next step.
             Slot::NextStep => self.playing.is_some().then(Html::default),
             Slot::Dialog(Dialog::Course) => {
                 let body = chapter::all(self, lab, link);
-                let content = dialog::Content { title: w.to_course, explain: w.course_explain, body, ..Default::default() };
+                let content =
+                    dialog::Content { title: w.to_course, explain: w.course_explain, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             Slot::Dialog(Dialog::LessonEditor) => {
                 let (body, foot) = maker::body(self, lab, link);
-                let content = dialog::Content { title: w.make, explain: w.make_explain, body, foot, ..Default::default() };
+                let content =
+                    dialog::Content { title: w.make, explain: w.make_explain, body, foot, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             _ => None,

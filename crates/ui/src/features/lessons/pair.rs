@@ -3,39 +3,24 @@
 //! Each runs the engine itself. They tell each other what is done (see [`Said`]) through a channel of the browser that only
 //! pages of the same origin can join, and whose name only these two windows know.
 
-use super::Lessons;
-use crate::core::Mode;
 use gloo_timers::callback::Interval;
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_engine::moment::Moment;
 use ha_lab_engine::player::StepBy;
 use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
-use ha_lab_view::lesson::Beat;
-use ha_lab_view::lesson::Here;
-use ha_lab_view::lesson::Operation;
-use ha_lab_view::lesson::Playing;
-use ha_lab_view::lesson::Remedy;
-use ha_lab_view::lesson::Said;
-use ha_lab_view::lesson::Speed;
-use ha_lab_view::lesson::Watch;
-use ha_lab_view::lesson::Whole;
+use ha_lab_view::lesson::{
+    Correction, Heartbeat, Operation, Playback, Position, Speed, SyncMessage, SyncMonitor, SyncState,
+};
 use wasm_bindgen::closure::Closure;
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::JsValue;
-use web_sys::js_sys::Array;
-use web_sys::js_sys::Date;
-use web_sys::js_sys::Function;
-use web_sys::js_sys::Reflect;
-use web_sys::EventTarget;
-use web_sys::MessageEvent;
-use super::Msg;
-use super::run;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::js_sys::{Array, Date, Function, Reflect};
+use web_sys::{EventTarget, MessageEvent};
+
+use super::{Lessons, Msg, run};
 use crate::browser;
 use crate::browser::Storage;
+use crate::core::{Effect, Lab, Link, Mode};
 
 /// What a window is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,9 +45,9 @@ pub struct Pair {
     pub role: Role,
     name: String,
     channel: EventTarget,
-    watch: Watch,
+    watch: SyncMonitor,
     /// Where it stood last, and when it said so.
-    heard: Option<(Beat, f64)>,
+    heard: Option<(Heartbeat, f64)>,
     /// This window was just opened, and waits for the other one to say what is shown.
     waits: bool,
     /// When the lecture began, in milliseconds since 1970.
@@ -98,14 +83,14 @@ impl Pair {
         let began = Storage::Tab.get(BEGAN).and_then(|kept| kept.parse().ok());
         let began_ms = began.unwrap_or_else(Date::now);
         Storage::Tab.set(BEGAN, &began_ms.to_string());
-        let watch = Watch::default();
+        let watch = SyncMonitor::default();
         let pair =
             Self { role, name, channel, watch, heard: None, waits: true, began_ms, _hears: hears, _beats: beats };
-        pair.say(&Said::Hello);
+        pair.say(&SyncMessage::Hello);
         Some(pair)
     }
 
-    fn say(&self, what: &Said) {
+    fn say(&self, what: &SyncMessage) {
         self.call("postMessage", &Array::of1(&JsValue::from_str(&what.to_text())));
     }
 
@@ -117,7 +102,7 @@ impl Pair {
     }
 
     /// Where the other window stood a moment ago; none if it is silent.
-    pub fn other(&self) -> Option<&Beat> {
+    pub fn other(&self) -> Option<&Heartbeat> {
         self.heard.as_ref().filter(|(_, at)| browser::now_ms() - at < SILENT_MS).map(|(beat, _)| beat)
     }
 }
@@ -172,7 +157,7 @@ pub fn present(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
 }
 
 /// Opens the window for the hall again.
-pub fn open_hall(state: &mut Lessons, lab: & Lab) {
+pub fn open_hall(state: &mut Lessons, lab: &Lab) {
     if !open_other(state, lab) {
         state.notify(lab.lang.lesson().blocked);
     }
@@ -181,7 +166,7 @@ pub fn open_hall(state: &mut Lessons, lab: & Lab) {
 /// Ends the presentation in both windows.
 pub fn end(state: &mut Lessons, lab: &mut Lab) {
     if let Some(pair) = state.pair.as_ref() {
-        pair.say(&Said::Bye);
+        pair.say(&SyncMessage::Bye);
     }
     part(state, lab);
 }
@@ -205,8 +190,8 @@ pub fn from_zero(state: &mut Lessons) {
 }
 
 /// Where the playhead is.
-pub fn here(lab: &Lab) -> Here {
-    Here { at_us: lab.player.now().us(), events: lab.player.world().events() }
+pub fn here(lab: &Lab) -> Position {
+    Position { at_us: lab.player.now().us(), events: lab.player.world().events() }
 }
 
 fn speed(lab: &Lab) -> Speed {
@@ -215,14 +200,14 @@ fn speed(lab: &Lab) -> Speed {
 }
 
 /// Tells the other window what was done here.
-pub fn did(state: &Lessons, lab: &Lab, from: Here, operation: Operation) {
+pub fn did(state: &Lessons, lab: &Lab, from: Position, operation: Operation) {
     if let Some(pair) = state.pair.as_ref() {
-        pair.say(&Said::Did { from, operation, speed: speed(lab), progress: run::progress(state) });
+        pair.say(&SyncMessage::Did { from, operation, speed: speed(lab), progress: run::progress(state) });
     }
 }
 
 /// Tells the other window everything.
-pub fn tell_all(state: & Lessons, lab: &mut Lab) {
+pub fn tell_all(state: &Lessons, lab: &mut Lab) {
     if state.pair.is_none() {
         return;
     }
@@ -230,19 +215,19 @@ pub fn tell_all(state: & Lessons, lab: &mut Lab) {
     if !lab.is_seeking() {
         lab.player.seek(lab.player.now());
     }
-    let mut moment = Moment::of(&lab.player);
+    let mut moment = Snapshot::of(&lab.player);
     moment.session.now = lab.destination();
     let playing = state.playing.as_ref();
     let lesson = playing.map(|playing| (playing.lesson.to_json(), playing.name.clone()));
-    let whole = Whole { moment: moment.to_text(), speed: speed(lab), lesson, progress: run::progress(state) };
+    let whole = SyncState { moment: moment.to_text(), speed: speed(lab), lesson, progress: run::progress(state) };
     if let Some(pair) = state.pair.as_ref() {
-        pair.say(&Said::Whole(Box::new(whole)));
+        pair.say(&SyncMessage::Whole(Box::new(whole)));
     }
 }
 
 /// How things were before a wish was fulfilled.
 pub struct Told {
-    from: Here,
+    from: Position,
     speed: Speed,
     done: usize,
     scenario: Scenario,
@@ -276,7 +261,7 @@ pub fn before(state: &Lessons, lab: &Lab, effect: &Effect) -> Option<Told> {
 }
 
 /// Tells the other window what the wish has changed.
-pub fn tell(state: & Lessons, lab: &mut Lab, before: Told) {
+pub fn tell(state: &Lessons, lab: &mut Lab, before: Told) {
     let Told { from, speed: was, done, scenario, what } = before;
     if scenario != *lab.player.scenario() {
         return tell_all(state, lab);
@@ -298,17 +283,17 @@ pub fn tell(state: & Lessons, lab: &mut Lab, before: Told) {
 
 /// Handles a message from the other window.
 pub fn hear(state: &mut Lessons, lab: &mut Lab, text: &str) {
-    let Some(said) = Said::from_text(text) else { return };
+    let Some(said) = SyncMessage::from_text(text) else { return };
     match said {
-        Said::Hello => {
+        SyncMessage::Hello => {
             // Of two that were both just opened, the hall's knows what was shown.
             let knows = state.pair.as_ref().is_some_and(|pair| !pair.waits || pair.role == Role::Hall);
             if knows {
                 tell_all(state, lab);
             }
         }
-        Said::Whole(whole) => take_over(state, lab, *whole),
-        Said::Did { from, operation, speed, progress } => {
+        SyncMessage::Whole(whole) => take_over(state, lab, *whole),
+        SyncMessage::Did { from, operation, speed, progress } => {
             // Who is on the way to a moment misses what was done meanwhile: the next beat tells.
             if !lab.is_seeking() || matches!(operation, Operation::Lesson(_)) {
                 if !lab.is_seeking() && here(lab) != from {
@@ -321,8 +306,8 @@ pub fn hear(state: &mut Lessons, lab: &mut Lab, text: &str) {
             run::take_up(state, lab, playing.map(|playing| playing.at(progress)));
             run::keep(state);
         }
-        Said::Beat(beat) => compare(state, lab, beat),
-        Said::Bye => part(state, lab),
+        SyncMessage::Beat(beat) => compare(state, lab, beat),
+        SyncMessage::Bye => part(state, lab),
     }
 }
 
@@ -334,14 +319,14 @@ fn take_speed(lab: &mut Lab, speed: Speed) {
     }
 }
 
-fn take_over(state: &mut Lessons, lab: &mut Lab, whole: Whole) {
-    let Ok(moment) = Moment::from_text(&whole.moment) else { return };
+fn take_over(state: &mut Lessons, lab: &mut Lab, whole: SyncState) {
+    let Ok(moment) = Snapshot::from_text(&whole.moment) else { return };
     if let Some(pair) = state.pair.as_mut() {
         pair.waits = false;
     }
     lab.resume(moment.session);
     take_speed(lab, whole.speed);
-    let lesson = whole.lesson.and_then(|(document, name)| Playing::new(Lesson::parse(&document).ok()?, name));
+    let lesson = whole.lesson.and_then(|(document, name)| Playback::new(Lesson::parse(&document).ok()?, name));
     run::take_up(state, lab, lesson.map(|playing| playing.at(whole.progress)));
     run::show_beside(state, lab);
     run::keep_all(state);
@@ -368,8 +353,8 @@ fn obey(state: &mut Lessons, lab: &mut Lab, operation: Operation) {
     lab.after_seek();
 }
 
-fn beat_of(state: &Lessons, lab: &Lab) -> Beat {
-    Beat {
+fn beat_of(state: &Lessons, lab: &Lab) -> Heartbeat {
+    Heartbeat {
         at_us: lab.player.now().us(),
         hash: format!("{:016x}", lab.player.hash()),
         actions: lab.player.actions_done(),
@@ -380,25 +365,25 @@ fn beat_of(state: &Lessons, lab: &Lab) -> Beat {
 }
 
 /// A second has passed: says where this window stands.
-pub fn beat(state: &mut Lessons, lab: & Lab) {
+pub fn beat(state: &mut Lessons, lab: &Lab) {
     let beat = beat_of(state, lab);
     if let Some(pair) = state.pair.as_mut() {
-        pair.say(&Said::Beat(beat));
+        pair.say(&SyncMessage::Beat(beat));
         if pair.waits && pair.other().is_none() {
-            pair.say(&Said::Hello);
+            pair.say(&SyncMessage::Hello);
         }
     }
 }
 
 /// The lecturer's window sees to it that both show the same.
-fn compare(state: &mut Lessons, lab: &mut Lab, theirs: Beat) {
+fn compare(state: &mut Lessons, lab: &mut Lab, theirs: Heartbeat) {
     let mine = beat_of(state, lab);
     let Some(pair) = state.pair.as_mut() else { return };
     let remedy = if pair.role == Role::Speaker && !pair.waits { pair.watch.compare(&mine, &theirs) } else { None };
     pair.heard = Some((theirs, browser::now_ms()));
     match remedy {
-        Some(Remedy::Go(to)) => did(state, lab, here(lab), Operation::Go(to.us())),
-        Some(Remedy::Whole) => {
+        Some(Correction::Go(to)) => did(state, lab, here(lab), Operation::Go(to.us())),
+        Some(Correction::Whole) => {
             tell_all(state, lab);
             state.notify(lab.lang.lesson().mended);
         }

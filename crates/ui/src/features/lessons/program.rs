@@ -1,31 +1,17 @@
 //! A program of the reader's own in the operator's place. It runs in a Web Worker without an origin, so it can neither hold the page
 //! up nor reach anything in it. The run waits for each of its answers: the same program always does the same.
 
-use super::Lessons;
 use ha_lab_sim::SimTime;
-use ha_lab_view::lesson::Playing;
-use ha_lab_view::lesson::program::Answer;
-use ha_lab_view::lesson::program::EVERY_US;
-use ha_lab_view::lesson::program::in_python;
-use ha_lab_view::lesson::program::of;
-use ha_lab_view::lesson::program::report;
-use ha_lab_view::lesson::program::script;
+use ha_lab_view::lesson::Playback;
+use ha_lab_view::lesson::program::{Answer, EVERY_US, in_python, of, report, script};
 use wasm_bindgen::closure::Closure;
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::JsValue;
-use web_sys::ErrorEvent;
-use web_sys::Event;
-use web_sys::MessageEvent;
-use web_sys::Worker;
-use yew::Html;
-use yew::InputEvent;
-use yew::TargetCast as _;
-use yew::html;
-use super::Msg;
-use super::chapter;
-use crate::core::Lab;
-use crate::core::Link;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{ErrorEvent, Event, MessageEvent, Worker};
+use yew::{Html, InputEvent, TargetCast as _, html};
+
+use super::{Lessons, Msg, chapter};
 use crate::browser;
+use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 
 /// Real time after which a program that does not answer is ended.
@@ -59,12 +45,12 @@ impl Drop for Runs {
 }
 
 /// The program of this step, if the chapter has one.
-pub fn written(playing: &Playing) -> Option<String> {
+pub fn written(playing: &Playback) -> Option<String> {
     playing.name.as_deref().and_then(chapter::named).and_then(|_| of(playing.step()))
 }
 
 /// The editor, where a chapter has a program. A lesson that somebody else has written is only read.
-pub fn view(lab: &Lab, playing: &Playing, program: Option<&Program>, link: &Link<Msg>) -> Html {
+pub fn view(lab: &Lab, playing: &Playback, program: Option<&Program>, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     let Some(written) = written(playing) else { return html! {} };
     let program = program.filter(|program| program.step == playing.progress.step);

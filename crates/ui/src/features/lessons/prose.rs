@@ -2,12 +2,9 @@
 
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::unbroken;
-use ha_lab_view::lesson::Line;
-use ha_lab_view::lesson::Piece;
-use ha_lab_view::lesson::either;
-use ha_lab_view::lesson::lines;
-use yew::Html;
-use yew::html;
+use ha_lab_view::lesson::{Line, Span, either, lines};
+use yew::{Html, html};
+
 use crate::core::Lab;
 use crate::widgets::terms::terms;
 
@@ -18,9 +15,9 @@ pub fn line_of(lab: &Lab, text: &Text) -> Html {
         Line::Heading(_) | Line::Code(_) | Line::Table(_) => None,
     });
     let pieces = pieces.flatten().map(|piece| match piece {
-        Piece::Plain(text) | Piece::Link(text, _) => html! { { unbroken(text) } },
-        Piece::Strong(text) => html! { <strong>{ unbroken(text) }</strong> },
-        Piece::Code(text) => html! { <code>{ text.to_owned() }</code> },
+        Span::Plain(text) | Span::Link(text, _) => html! { { unbroken(text) } },
+        Span::Strong(text) => html! { <strong>{ unbroken(text) }</strong> },
+        Span::Code(text) => html! { <code>{ text.to_owned() }</code> },
     });
     html! { <>{ for pieces }</> }
 }
@@ -39,7 +36,7 @@ pub fn explained(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
 }
 
 fn shown(line: Line, words: &impl Fn(String) -> Html) -> Html {
-    let all = |pieces: &[Piece]| -> Html { pieces.iter().map(|one| piece(*one, words)).collect() };
+    let all = |pieces: &[Span]| -> Html { pieces.iter().map(|one| piece(*one, words)).collect() };
     match line {
         Line::Heading(title) => html! { <h3>{ title.to_owned() }</h3> },
         Line::Code(code) => html! { <pre tabindex="0"><code>{ code }</code></pre> },
@@ -55,12 +52,12 @@ fn shown(line: Line, words: &impl Fn(String) -> Html) -> Html {
     }
 }
 
-fn piece(piece: Piece, words: &impl Fn(String) -> Html) -> Html {
+fn piece(piece: Span, words: &impl Fn(String) -> Html) -> Html {
     match piece {
-        Piece::Plain(text) => words(unbroken(text)),
-        Piece::Strong(text) => html! { <strong>{ words(unbroken(text)) }</strong> },
-        Piece::Code(text) => html! { <code>{ text.to_owned() }</code> },
-        Piece::Link(text, to) => {
+        Span::Plain(text) => words(unbroken(text)),
+        Span::Strong(text) => html! { <strong>{ words(unbroken(text)) }</strong> },
+        Span::Code(text) => html! { <code>{ text.to_owned() }</code> },
+        Span::Link(text, to) => {
             html! { <a href={to.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a> }
         }
     }

@@ -1,30 +1,18 @@
 //! A question: chosen by who plays alone, or counted hand by hand; the right answer comes last.
 
-use super::Lessons;
-use super::prose::paragraphs;
-use super::prose::line_of;
-use ha_lab_engine::lesson::Choice;
-use ha_lab_engine::lesson::Question;
-use ha_lab_view::entry::Entry;
-use ha_lab_view::lesson::Advice;
-use ha_lab_view::lesson::Answers;
-use ha_lab_view::lesson::Operation;
-use ha_lab_view::lesson::Playing;
-use ha_lab_view::lesson::letter;
-use yew::Html;
-use yew::html;
-use super::Msg;
-use super::forecast;
-use super::pair;
-use super::run;
-use crate::core::Lab;
-use crate::core::Link;
+use ha_lab_engine::lesson::{Choice, Question};
+use ha_lab_view::lesson::{Advice, Answers, Operation, Playback, letter};
+use ha_lab_view::number_input::NumberInput;
+use yew::{Html, html};
+
+use super::prose::{line_of, paragraphs};
+use super::{Lessons, Msg, forecast, pair, run};
 use crate::browser;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use crate::core::{Lab, Link};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::class_list;
 use crate::widgets::number_field::NumberField;
+use crate::widgets::styles::class_list;
 
 /// Who sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,7 +28,7 @@ pub enum Mode {
 /// Changes what was answered at this step, here and in the other window.
 pub fn answer(state: &mut Lessons, lab: &Lab, how: impl FnOnce(&mut Answers)) {
     let playing = state.playing.as_mut();
-    let Some(answers) = playing.and_then(Playing::answers) else { return };
+    let Some(answers) = playing.and_then(Playback::answers) else { return };
     how(answers);
     run::keep(state);
     let here = pair::here(lab);
@@ -48,7 +36,7 @@ pub fn answer(state: &mut Lessons, lab: &Lab, how: impl FnOnce(&mut Answers)) {
 }
 
 /// The question with its answers.
-pub fn view(lab: &Lab, playing: &Playing, question: &Question, mode: Mode, link: &Link<Msg>) -> Html {
+pub fn view(lab: &Lab, playing: &Playback, question: &Question, mode: Mode, link: &Link<Msg>) -> Html {
     if let Some(asked) = &question.forecast {
         return forecast::view(lab, playing, question, asked, mode, link);
     }
@@ -139,7 +127,7 @@ fn hands(lab: &Lab, place: usize, name: &str, answers: &Answers, link: &Link<Msg
     html! {
         <span class="l-count" {onkeydown}>
             <NumberField id={format!("hands-{place}")} test={format!("hands-{name}")}
-                label={format!("{} {name}", lab.lang.lesson().hands)} lang={lab.lang} entry={Entry::HANDS} {ontype}
+                label={format!("{} {name}", lab.lang.lesson().hands)} lang={lab.lang} entry={NumberInput::HANDS} {ontype}
                 value={if value == 0 { String::new() } else { value.to_string() }} />
         </span>
     }

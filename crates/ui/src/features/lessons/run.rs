@@ -1,24 +1,14 @@
 //! A lesson that is played: each step has its moment on the stage, and a reload goes on at the same one.
 
-use super::Lessons;
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_engine::moment::{self};
-use ha_lab_engine::moment::Moment;
+use ha_lab_engine::snapshot;
+use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
-use ha_lab_view::lesson::Move;
-use ha_lab_view::lesson::Operation;
-use ha_lab_view::lesson::Playing;
-use ha_lab_view::lesson::Progress;
-use super::chapter;
-use super::forecast;
-use super::pair;
-use super::shelf;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::Page;
+use ha_lab_view::lesson::{Move, Operation, Playback, Progress};
+
+use super::{Lessons, Msg, chapter, forecast, pair, shelf};
 use crate::browser::Storage;
+use crate::core::{Effect, Lab, Link, Page};
 
 /// What the tab keeps: the lesson, or the name of a ready one.
 const LESSON: &str = "lesson";
@@ -49,28 +39,28 @@ pub fn go_on(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
     if let Some(chapter) = name.as_deref().and_then(chapter::named) {
         return chapter::fetch(chapter, chapter::At::Kept(progress.unwrap_or_default()), link);
     }
-    take_up_at(state, lab, lesson.and_then(|lesson| Playing::new(lesson, name)), progress.unwrap_or_default());
+    take_up_at(state, lab, lesson.and_then(|lesson| Playback::new(lesson, name)), progress.unwrap_or_default());
 }
 
 /// Goes on with a lesson that got so far.
-pub fn take_up_at(state: &mut Lessons, lab: &mut Lab, playing: Option<Playing>, progress: Progress) {
+pub fn take_up_at(state: &mut Lessons, lab: &mut Lab, playing: Option<Playback>, progress: Progress) {
     take_up(state, lab, playing.map(|playing| playing.at(progress)));
     lab.dirty = true;
 }
 
 /// Plays this lesson, whose moment is already there or on its way.
-pub fn take_up(state: &mut Lessons, lab: &mut Lab, playing: Option<Playing>) {
+pub fn take_up(state: &mut Lessons, lab: &mut Lab, playing: Option<Playback>) {
     state.goal = playing.as_ref().and_then(goal);
     lab.hint &= playing.is_none();
     state.playing = playing;
 }
 
 /// The pause point to which it plays, or where it has the answer to a question.
-fn goal(playing: &Playing) -> Option<SimTime> {
+fn goal(playing: &Playback) -> Option<SimTime> {
     playing.awaited().or_else(|| ahead(playing))
 }
 
-fn ahead(playing: &Playing) -> Option<SimTime> {
+fn ahead(playing: &Playback) -> Option<SimTime> {
     playing.ahead().filter(|_| playing.progress.on_the_way).map(|step| step.moment.session.now)
 }
 
@@ -80,7 +70,7 @@ pub fn open(state: &mut Lessons, lab: &mut Lab, lesson: Lesson, name: Option<Str
         state.effects.push(Effect::Navigate(Page::Lab));
     }
     let steps = lesson.steps.len();
-    let Some(playing) = Playing::new(lesson, name) else { return state.notify(lab.lang.lesson().empty) };
+    let Some(playing) = Playback::new(lesson, name) else { return state.notify(lab.lang.lesson().empty) };
     take_up(state, lab, Some(playing));
     make(state, lab, Move::Show(step.min(steps - 1)));
     keep_all(state);
@@ -140,11 +130,11 @@ pub fn make(state: &mut Lessons, lab: &mut Lab, to: Move) {
 }
 
 /// Puts beside the run what its step compares it with, and nothing else.
-pub fn show_beside(state: & Lessons, lab: &mut Lab) {
+pub fn show_beside(state: &Lessons, lab: &mut Lab) {
     let Some(playing) = state.playing.as_ref() else { return };
     let wanted = playing.step().beside.as_deref();
     if wanted != lab.twin.as_ref().map(|beside| beside.lab.player.scenario()) {
-        let wanted = wanted.map(|scenario| moment::Beside { scenario: scenario.clone(), only: Vec::new() });
+        let wanted = wanted.map(|scenario| snapshot::ComparedRun { scenario: scenario.clone(), only: Vec::new() });
         lab.set_twin(wanted);
     }
 }
@@ -159,12 +149,12 @@ pub fn keep(state: &Lessons) {
 
 /// Whether the run has been played past the next step: nobody wants to see that twice.
 fn has_seen(state: &Lessons, lab: &Lab) -> bool {
-    let ahead = state.playing.as_ref().and_then(Playing::ahead);
+    let ahead = state.playing.as_ref().and_then(Playback::ahead);
     ahead.is_some_and(|step| lab.player.now() >= step.moment.session.now && is_played(lab, &step.moment))
 }
 
 /// Whether the lab plays just this run, and everything that was done in it was done here.
-fn is_played(lab: &Lab, moment: &Moment) -> bool {
+fn is_played(lab: &Lab, moment: &Snapshot) -> bool {
     let session = &moment.session;
     !lab.is_seeking()
         && lab.player.seed() == session.seed
@@ -173,7 +163,7 @@ fn is_played(lab: &Lab, moment: &Moment) -> bool {
 }
 
 /// Shows a moment, which stands still.
-fn show(lab: &mut Lab, moment: Moment) {
+fn show(lab: &mut Lab, moment: Snapshot) {
     let to = moment.session.now;
     if is_played(lab, &moment) && to <= lab.player.explored() {
         lab.pace.playing = false;
@@ -187,7 +177,7 @@ fn show(lab: &mut Lab, moment: Moment) {
 }
 
 /// Plays on to a pause point of the same run. Who has left the run is brought back to where it was.
-fn play_on(state: &mut Lessons, lab: &mut Lab, before: SimTime, ahead: Moment) {
+fn play_on(state: &mut Lessons, lab: &mut Lab, before: SimTime, ahead: Snapshot) {
     let goal = ahead.session.now;
     if !is_played(lab, &ahead) || lab.player.now() >= goal {
         let mut session = ahead.session;
@@ -199,7 +189,7 @@ fn play_on(state: &mut Lessons, lab: &mut Lab, before: SimTime, ahead: Moment) {
 }
 
 /// Plays from a moment until there, wherever the lab has been meanwhile.
-pub fn play_from(state: &mut Lessons, lab: &mut Lab, moment: Moment, until: SimTime) {
+pub fn play_from(state: &mut Lessons, lab: &mut Lab, moment: Snapshot, until: SimTime) {
     if lab.is_seeking() || lab.player.now() != moment.session.now || !is_played(lab, &moment) {
         show(lab, moment);
         show_beside(state, lab);

@@ -1,23 +1,19 @@
 //! The ready lessons, among the scenarios to choose from.
 
-use super::Lessons;
 use std::sync::OnceLock;
-use ha_lab_engine::lesson::Lesson;
-use ha_lab_engine::lesson::ready;
+
+use ha_lab_engine::lesson::{Lesson, built_in_lessons};
 use ha_lab_engine::scenario::Text;
 use ha_lab_view::lesson::either;
-use yew::Html;
-use yew::html;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::Dialog;
+use yew::{Html, html};
+
+use super::{Lessons, Msg};
+use crate::core::{Dialog, Effect, Lab, Link};
 use crate::widgets::button::on;
 
 /// A ready lesson by its name.
 pub fn named(name: &str) -> Option<Lesson> {
-    let ready = ready().iter().find(|ready| ready.name == name.trim())?;
+    let ready = built_in_lessons().iter().find(|ready| ready.name == name.trim())?;
     Lesson::parse(ready.json).ok()
 }
 
@@ -25,7 +21,7 @@ pub fn named(name: &str) -> Option<Lesson> {
 fn listed() -> &'static [(Text, usize)] {
     static LISTED: OnceLock<Vec<(Text, usize)>> = OnceLock::new();
     LISTED.get_or_init(|| {
-        let lessons = ready().iter().map(|ready| Lesson::parse(ready.json).unwrap_or_default());
+        let lessons = built_in_lessons().iter().map(|ready| Lesson::parse(ready.json).unwrap_or_default());
         lessons.map(|lesson| (lesson.title, lesson.steps.len())).collect()
     })
 }
@@ -34,7 +30,7 @@ fn listed() -> &'static [(Text, usize)] {
 pub fn shelf(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     let played = state.playing.as_ref().and_then(|playing| playing.name.as_deref());
-    let cards = ready().iter().zip(listed()).map(|(ready, (title, steps))| {
+    let cards = built_in_lessons().iter().zip(listed()).map(|(ready, (title, steps))| {
         html! {
             <button type="button" key={ready.name} data-testid={format!("lesson-{}", ready.name)}
                 aria-current={(played == Some(ready.name)).then_some("true")} onclick={on(link, Msg::Ready(ready.name))}>

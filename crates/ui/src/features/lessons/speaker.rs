@@ -1,22 +1,14 @@
 //! The lecturer's column: the time, the notes, what comes next, and what the hall shows.
 
-use super::Lessons;
+use ha_lab_view::lesson::{Playback, either};
+use yew::{Html, html};
+
 use super::prose::paragraphs;
-use ha_lab_view::lesson::Playing;
-use ha_lab_view::lesson::either;
-use yew::Html;
-use yew::html;
-use super::STYLE;
-use super::Msg;
-use super::card;
-use super::pair;
-use super::question;
-use crate::core::Lab;
-use crate::core::Link;
+use super::{Lessons, Msg, STYLE, card, pair, question};
+use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::Styles;
-use crate::widgets::styles::class_list;
+use crate::widgets::styles::{Styles, class_list};
 
 /// The column; without a lesson it is low, and the inspector stays.
 pub fn view(lab: &Lab, state: &Lessons, link: &Link<Msg>) -> Html {
@@ -35,7 +27,7 @@ pub fn view(lab: &Lab, state: &Lessons, link: &Link<Msg>) -> Html {
 }
 
 /// What is said now, and what comes next.
-fn words(lab: &Lab, playing: &Playing, link: &Link<Msg>) -> Html {
+fn words(lab: &Lab, playing: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     let step = playing.step();
     let notes = either(lab.lang, &step.notes);

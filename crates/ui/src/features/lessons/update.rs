@@ -1,27 +1,10 @@
 //! Handling the lessons' messages, and opening the lesson that the address requests.
 
-use super::Lessons;
-use super::Msg;
-use super::DRAFT;
-use super::KEEP_MS;
-use super::chapter;
-use super::forecast;
-use super::hand_out;
-use super::judge;
-use super::pair;
-use super::program;
-use super::question;
-use super::run;
-use super::shelf;
-use ha_lab_view::lesson::Answers;
-use ha_lab_view::lesson::Draft;
-use ha_lab_view::lesson::Edit;
-use ha_lab_view::lesson::Move;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::Dialog;
+use ha_lab_view::lesson::{Answers, Draft, Edit, Move};
+
+use super::{DRAFT, KEEP_MS, Lessons, Msg, chapter, forecast, hand_out, judge, pair, program, question, run, shelf};
 use crate::browser;
+use crate::core::{Dialog, Effect, Lab, Link};
 
 impl Lessons {
     pub(super) fn handle(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) {
@@ -111,7 +94,9 @@ impl Lessons {
         if forward && forecast::goes_on(self, lab) {
             return;
         }
-        if let Some(to) = self.playing.as_ref().and_then(|playing| if forward { playing.next() } else { playing.back() }) {
+        if let Some(to) =
+            self.playing.as_ref().and_then(|playing| if forward { playing.next() } else { playing.back() })
+        {
             run::make_and_tell(self, lab, to);
         }
     }

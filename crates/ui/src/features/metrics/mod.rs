@@ -3,15 +3,10 @@
 mod outage;
 mod totals;
 
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
+use yew::{Html, html};
+
+use crate::core::{Effect, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::terms::terms_style;
-use yew::Html;
 
 #[derive(Default)]
 pub struct Metrics {
@@ -40,7 +35,7 @@ impl Feature for Metrics {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         (slot == Slot::Panel).then(|| {
-            let metrics = lab.player.ledger().figures(lab.player.now());
+            let metrics = lab.player.metrics_recorder().metrics(lab.player.now());
             html! {
                 <aside class="panel" aria-label={lab.lang.texts().figures}>
                     { terms_style() }
@@ -56,7 +51,7 @@ impl Feature for Metrics {
 
 /// Shows an outage in the breakdown. Choosing the one that would be shown anyway makes the breakdown follow the run again.
 fn show_outage(lab: &mut Lab, index: usize) {
-    let index = index.min(lab.player.ledger().incidents().len().saturating_sub(1));
+    let index = index.min(lab.player.metrics_recorder().incidents().len().saturating_sub(1));
     lab.outage = None;
     lab.outage = (index != lab.shown_outage()).then_some(index);
 }

@@ -1,28 +1,18 @@
 //! The outage breakdown: the phases of one outage, alone or below the outages before it.
 
-use ha_lab_view as view;
-use super::Metrics;
 use ha_lab_sim::Micros;
 use ha_lab_systems::measure::Phases;
-use ha_lab_text::Label;
-use ha_lab_text::cause;
-use ha_lab_text::clock;
-use ha_lab_text::duration;
-use ha_lab_text::parts;
-use yew::Html;
-use yew::html;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Why;
-use crate::widgets::button::Button;
-use crate::widgets::button::why_button;
+use ha_lab_text::{Label, cause, clock, duration, parts};
+use ha_lab_view as view;
+use yew::{Html, html};
+
+use super::{Metrics, Msg};
+use crate::core::{Lab, Link, Slot, Slots, Why};
+use crate::widgets::button::{Button, why_button};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
-use crate::widgets::text::colon;
 use crate::widgets::terms::terms;
+use crate::widgets::text::colon;
 
 /// Width of the bar that takes an outage apart.
 const BAR: f64 = 352.0;
@@ -43,7 +33,7 @@ fn phases(lab: &Lab, phases: &Phases) -> [(&'static str, Label, Micros); 7] {
 
 pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let t = lab.lang.texts();
-    let incidents = lab.player.ledger().incidents();
+    let incidents = lab.player.metrics_recorder().incidents();
     if !incidents.is_empty() {
         return breakdown(state, lab, lab.shown_outage(), link, slots);
     }
@@ -60,13 +50,13 @@ pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
 /// An outage with its phases.
 fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: Slots) -> Html {
     let (t, f) = (lab.lang.texts(), lab.lang.figures());
-    let incidents = lab.player.ledger().incidents();
+    let incidents = lab.player.metrics_recorder().incidents();
     let last = incidents.len() - 1;
     // Of very many outages the oldest are forgotten, but not that they were.
-    let all = lab.player.ledger().figures(lab.player.now()).outages.max(incidents.len() as u64);
+    let all = lab.player.metrics_recorder().metrics(lab.player.now()).outages.max(incidents.len() as u64);
     let incident = &incidents[index];
-    let until = lab.player.ledger().counted_until(incident, lab.player.now());
-    let phases = phases(lab, &lab.player.ledger().phases(incident, until));
+    let until = lab.player.metrics_recorder().counted_until(incident, lab.player.now());
+    let phases = phases(lab, &lab.player.metrics_recorder().phases(incident, until));
     let shown = parts(lab.lang, &phases.map(|(_, _, us)| us));
     let bar = view::parts(&phases.map(|(_, _, us)| us), BAR);
     let pager = (incidents.len() > 1).then(|| {
@@ -130,15 +120,14 @@ const BESIDE: usize = 4;
 
 /// The outage under those before it, on one time scale: each phase begins at the same place in all of them.
 fn beside_others(lab: &Lab, index: usize) -> Html {
-    let (ledger, now) = (lab.player.ledger(), lab.player.now());
+    let (ledger, now) = (lab.player.metrics_recorder(), lab.player.now());
     let shown = &ledger.incidents()[(index + 1).saturating_sub(BESIDE)..=index];
     let named: Vec<_> =
         shown.iter().map(|one| phases(lab, &ledger.phases(one, ledger.counted_until(one, now)))).collect();
     let lengths: Vec<_> = named.iter().map(|phases| phases.map(|(_, _, us)| us)).collect();
     let rows = shown.iter().zip(&named).zip(view::aligned(&lengths)).map(|((outage, phases), bar)| {
         // Shards go down in the same instant.
-        let shard =
-            lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang, outage.shard) + " · ");
+        let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang, outage.shard) + " · ");
         html! {
             <li key={format!("{}-{}", outage.started.us(), outage.shard)}>
                 <time>{ shard }{ clock(outage.started.us()) }</time>

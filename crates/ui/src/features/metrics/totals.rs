@@ -1,54 +1,45 @@
 //! The availability and the other metrics of the run so far.
 
 use ha_lab_sim::Micros;
-use ha_lab_systems::measure::Figures;
-use ha_lab_systems::measure::Live;
-use ha_lab_systems::measure::Response;
-use ha_lab_text::Label;
-use ha_lab_text::count;
-use ha_lab_text::duration;
-use ha_lab_text::length;
-use ha_lab_text::live;
-use ha_lab_text::nines;
-use ha_lab_text::percent;
-use ha_lab_text::percent_number;
-use ha_lab_text::slowest;
+use ha_lab_systems::measure::{Health, Metrics, Response};
+use ha_lab_text::{Label, count, duration, length, live, nines, percent, percent_number, slowest};
 use ha_lab_view as view;
-use yew::Html;
-use yew::html;
+use yew::{Html, html};
+
 use crate::core::Lab;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
-use crate::widgets::text::comma;
 use crate::widgets::terms::terms;
+use crate::widgets::text::comma;
 
-pub fn availability(lab: &Lab, figures: &Figures) -> Html {
+pub fn availability(lab: &Lab, figures: &Metrics) -> Html {
     let (t, f) = (lab.lang.texts(), lab.lang.figures());
     let share = figures.availability.time;
     let number = share.map_or_else(|| "–".to_owned(), |share| percent_number(share.good, share.all));
     // Without a probe there is nothing to say: neither a number nor nines nor "served".
     let measured = share.is_some();
-    let service = lab.player.ledger().service(lab.player.now());
-    let split = lab.player.ledger().split_brain_now().is_some();
-    let unsure = lab.player.ledger().is_unsure();
+    let service = lab.player.metrics_recorder().service(lab.player.now());
+    let split = lab.player.metrics_recorder().split_brain_now().is_some();
+    let unsure = lab.player.metrics_recorder().is_unsure();
     // Right after a fault the figure is still that of before, and no praise.
-    let watching = measured && !split && (unsure || matches!(service.writes, Live::Unanswered { .. } | Live::Failing));
+    let watching =
+        measured && !split && (unsure || matches!(service.writes, Health::Unanswered { .. } | Health::Failing));
     let nines = if watching {
         html! { <span class="watching" data-testid="watching" title={t.watching_why}>{ Icon::Eye.sized(16) }{ t.watching }</span> }
     } else {
         nine_boxes(lab, figures, measured)
     };
-    let say = |what: &'static str, how: Live| {
-        if unsure && !split && how == Live::Up {
+    let say = |what: &'static str, how: Health| {
+        if unsure && !split && how == Health::Up {
             return html! { <span>{ what }<span class="open">{ Icon::Question.sized(12) }{ t.watching }</span></span> };
         }
         let (icon, class) = match how {
             // Both masters answer, and one of them in vain.
-            Live::Up if split => (Icon::Alert, "bad"),
-            Live::Up => (Icon::Check, "ok"),
-            Live::Unanswered { .. } => (Icon::Question, "open"),
-            Live::Failing | Live::PartlyDown => (Icon::Alert, "bad"),
-            Live::Down => (Icon::Cross, "bad"),
+            Health::Up if split => (Icon::Alert, "bad"),
+            Health::Up => (Icon::Check, "ok"),
+            Health::Unanswered { .. } => (Icon::Question, "open"),
+            Health::Failing | Health::PartlyDown => (Icon::Alert, "bad"),
+            Health::Down => (Icon::Cross, "bad"),
         };
         html! { <span>{ what }<span class={class}>{ icon.sized(12) }{ live(lab.lang, how) }</span></span> }
     };
@@ -76,7 +67,7 @@ pub fn availability(lab: &Lab, figures: &Figures) -> Html {
 }
 
 /// The nines as boxes that fill up.
-fn nine_boxes(lab: &Lab, figures: &Figures, measured: bool) -> Html {
+fn nine_boxes(lab: &Lab, figures: &Metrics, measured: bool) -> Html {
     let (t, f) = (lab.lang.texts(), lab.lang.figures());
     let boxes = view::nine_boxes(if measured { figures.nines() } else { Some(0.0) }).map(|nine| {
         let fill = format!("--fill:{}%", view::whole(nine.fill * 100.0));
@@ -90,14 +81,14 @@ fn nine_boxes(lab: &Lab, figures: &Figures, measured: bool) -> Html {
     html! { <span class="nines" role="img" aria-label={text} title={f.nines.explain}>{ for boxes }</span> }
 }
 
-pub fn tiles(lab: &Lab, figures: &Figures) -> Html {
+pub fn tiles(lab: &Lab, figures: &Metrics) -> Html {
     let f = lab.lang.figures();
     let tile = |label: Label, value: String, bad: bool| {
         let name = terms(lab, short(label.name));
         html! { <div class={if bad { "bad" } else { "" }} title={label.explain}><dt>{ name }</dt><dd>{ value }</dd></div> }
     };
     let time = |us: Option<Micros>| us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang, us));
-    let downtime = match lab.player.ledger().counted_downtime_us(lab.player.now()) {
+    let downtime = match lab.player.metrics_recorder().counted_downtime_us(lab.player.now()) {
         0 => length(lab.lang, 0),
         us => duration(lab.lang, us),
     };
@@ -141,7 +132,7 @@ pub fn tiles(lab: &Lab, figures: &Figures) -> Html {
 }
 
 /// How long clients wait: what safety costs them.
-pub fn responses(lab: &Lab, figures: &Figures) -> Html {
+pub fn responses(lab: &Lab, figures: &Metrics) -> Html {
     let f = lab.lang.figures();
     let shown = [(f.write_response, figures.write_response), (f.read_response, figures.read_response)];
     let shown = shown.into_iter().filter_map(|(label, response)| {
@@ -153,7 +144,7 @@ pub fn responses(lab: &Lab, figures: &Figures) -> Html {
 }
 
 /// What goes wrong while the service is up: shown where it has happened, or where the system lets it happen.
-pub fn hazards(lab: &Lab, figures: &Figures) -> Html {
+pub fn hazards(lab: &Lab, figures: &Metrics) -> Html {
     let f = lab.lang.figures();
     let config = lab.player.world().config();
     let shape = config.shape();

@@ -1,39 +1,20 @@
 //! Predicted and observed results side by side: a row in the panel, and the inspector's tab with the details.
 
-use super::Predict;
-use super::REPAIR_US;
 use std::rc::Rc;
+
 use ha_lab_sim::Micros;
-use ha_lab_study::predict::Assumption;
-use ha_lab_study::predict::ERRORS_95;
-use ha_lab_study::predict::Observed;
-use ha_lab_study::predict::Prediction;
-use ha_lab_study::predict::Premise;
-use ha_lab_study::predict::Step;
-use ha_lab_study::predict::Verdict;
-use ha_lab_text::predict::a_year;
-use ha_lab_text::predict::assumption;
-use ha_lab_text::predict::breach;
-use ha_lab_text::predict::conclusion;
-use ha_lab_text::predict::few;
-use ha_lab_text::predict::model;
-use ha_lab_text::predict::part;
-use ha_lab_text::predict::phase;
-use ha_lab_text::predict::reckoned;
-use ha_lab_text::predict::verdict;
-use ha_lab_text::duration;
-use ha_lab_text::percent;
+use ha_lab_study::predict::{Assumption, CheckedAssumption, Observed, Prediction, Step, Verdict, Z_95};
+use ha_lab_text::predict::{a_year, assumption, breach, conclusion, few, model, part, phase, reckoned, verdict};
+use ha_lab_text::{duration, percent};
 use ha_lab_view::fixed;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Tab;
+use yew::{Callback, Html, html};
+
+use super::{Predict, REPAIR_US};
+use crate::core::{Effect, Lab, Tab};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
-use yew::Callback;
 
 /// What only this needs of the style sheet.
 const STYLES: &str = include_str!("../../../../../assets/styles/predict.css");
@@ -47,16 +28,16 @@ struct Both {
     prediction: Rc<Prediction>,
     observed: Observed,
     verdict: Verdict,
-    premises: Vec<Premise>,
+    premises: Vec<CheckedAssumption>,
 }
 
 impl Both {
     fn of(state: &Predict, lab: &Lab) -> Self {
         let now = lab.player.now();
         let prediction = state.prediction(lab);
-        let observed = Observed::of(lab.player.ledger(), now);
-        let verdict = observed.verdict(&prediction, ERRORS_95);
-        let premises = prediction.premises_after(lab.player.ledger().incidents().iter().map(|one| &**one));
+        let observed = Observed::of(lab.player.metrics_recorder(), now);
+        let verdict = observed.verdict(&prediction, Z_95);
+        let premises = prediction.premises_after(lab.player.metrics_recorder().incidents().iter().map(|one| &**one));
         Self { prediction, observed, verdict, premises }
     }
 
@@ -171,7 +152,7 @@ fn table(lab: &Lab, both: &Both) -> Html {
 /// The interval of the observed availability as a bar, and the predicted one on it.
 fn scale(lab: &Lab, both: &Both) -> Html {
     let p = lab.lang.predict();
-    let Some((low, high)) = both.observed.interval(ERRORS_95).filter(|_| !both.prediction.by_hand) else {
+    let Some((low, high)) = both.observed.interval(Z_95).filter(|_| !both.prediction.by_hand) else {
         return html! {};
     };
     let said = both.prediction.availability.down;
@@ -227,8 +208,9 @@ fn made_of(lab: &Lab, steps: &[Step]) -> Html {
 }
 
 /// The premises, the broken ones first.
-fn rests_on(lab: &Lab, premises: &[Premise]) -> Html {
-    let (broken, kept): (Vec<&Premise>, Vec<&Premise>) = premises.iter().partition(|premise| premise.broken.is_some());
+fn rests_on(lab: &Lab, premises: &[CheckedAssumption]) -> Html {
+    let (broken, kept): (Vec<&CheckedAssumption>, Vec<&CheckedAssumption>) =
+        premises.iter().partition(|premise| premise.broken.is_some());
     html! {
         <ul class="p-premises">
             { for broken.into_iter().chain(kept).map(|premise| {

@@ -3,22 +3,16 @@
 mod comparison;
 mod projection;
 
-use ha_lab_view::OutageInterval;
 use std::cell::OnceCell;
-use crate::core::Event;
 use std::rc::Rc;
+
 use ha_lab_sim::Micros;
-use ha_lab_study::predict::Prediction;
-use ha_lab_study::predict::Rates;
+use ha_lab_study::predict::{Prediction, Rates};
+use ha_lab_view::OutageInterval;
 use yew::Html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Tab;
+
 use crate::browser::Storage;
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
 
 /// How long a repair is assumed to take where nothing fails by chance.
 const REPAIR_US: Micros = 600_000_000;
@@ -46,7 +40,8 @@ impl Feature for Predict {
     type Msg = Msg;
 
     fn start(&mut self, _: &Lab, _: &Link<Msg>) {
-        self.interval = Storage::Local.get(INTERVAL).and_then(|text| OutageInterval::from_kept(&text)).unwrap_or_default();
+        self.interval =
+            Storage::Local.get(INTERVAL).and_then(|text| OutageInterval::from_kept(&text)).unwrap_or_default();
     }
 
     fn update(&mut self, msg: Msg, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
@@ -70,7 +65,7 @@ impl Feature for Predict {
             Slot::PanelSections => Some(comparison::row(self, lab, &link.effects)),
             Slot::InspectorTab(Tab::Theory) => Some(comparison::tab(self, lab)),
             Slot::OutageFooter => {
-                let outage = lab.player.ledger().incidents().get(lab.shown_outage())?;
+                let outage = lab.player.metrics_recorder().incidents().get(lab.shown_outage())?;
                 Some(projection::view(lab, &self.interval, outage, link))
             }
             _ => None,

@@ -1,26 +1,22 @@
 //! The downtime in a year, if an outage like the one in the breakdown happens at a given interval.
 
+use ha_lab_systems::measure::Incident;
+use ha_lab_text::cost;
+use ha_lab_text::predict::once_wrong;
 use ha_lab_view as view;
 use ha_lab_view::OutageInterval;
-use ha_lab_systems::measure::Incident;
-use ha_lab_text::predict::once_wrong;
-use ha_lab_text::cost;
-use yew::Event;
-use yew::Html;
-use yew::InputEvent;
-use yew::html;
+use yew::{Event, Html, InputEvent, html};
+
 use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::widgets::form::input_value;
-use crate::widgets::form::selected_index;
+use crate::core::{Lab, Link};
+use crate::widgets::form::{input_value, selected_index};
 
 /// What an outage comes to in a year, if one like it happens every so often. One that goes on counts as it is so far: the field
 /// must not go away under who types in it.
 pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Link<Msg>) -> Html {
     let (t, p) = (lab.lang.texts(), lab.lang.predict());
-    
-    let outage_us = incident.outage_us(lab.player.ledger().counted_until(incident, lab.player.now()));
+
+    let outage_us = incident.outage_us(lab.player.metrics_recorder().counted_until(incident, lab.player.now()));
     let year_us: u128 = 365 * 86_400_000_000;
     let yearly_us = year_us * u128::from(outage_us) / u128::from(interval.every_us + outage_us).max(1);
     let nines = view::nines_of(outage_us, interval.every_us);
@@ -30,7 +26,7 @@ pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Li
     let onchange = move |event: Event| on_unit.emit(Msg::Unit(selected_index(&event)));
     let units = [p.per_hours, p.per_days, p.per_months];
     let width = format!("--chars:{}", interval.text.chars().count().clamp(2, 7));
-    let place = view::Unit::ALL.iter().position(|unit| *unit == interval.unit).unwrap_or(0);
+    let place = view::IntervalUnit::ALL.iter().position(|unit| *unit == interval.unit).unwrap_or(0);
     html! {
         <div class="fine p-once">
             <label>
@@ -40,7 +36,7 @@ pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Li
                     aria-describedby={interval.wrong.then_some("once-wrong")} style={width} {oninput} />
             </label>
             <select aria-label={p.once_unit} data-testid="once-unit" data-index={place.to_string()} {onchange}>
-                { for view::Unit::ALL.iter().zip(units).map(|(unit, name)| html! {
+                { for view::IntervalUnit::ALL.iter().zip(units).map(|(unit, name)| html! {
                     <option selected={*unit == interval.unit}>{ name }</option>
                 }) }
             </select>

@@ -1,31 +1,18 @@
 //! The built-in scenarios, grouped by question, with a search in both languages.
 
-use super::Scenarios;
+use ha_lab_engine::scenario::{Scenario, presets};
+use ha_lab_text::guide::{level, minutes};
+use ha_lab_view::guide::{CatalogEntry, catalog_entry, minutes as minutes_of, questions};
+use yew::{Callback, Html, InputEvent, html};
+
 use super::next_step::Here;
-use ha_lab_engine::scenario::Scenario;
-use ha_lab_engine::scenario::presets;
-use ha_lab_text::guide::level;
-use ha_lab_text::guide::minutes;
-use ha_lab_view::guide::Way;
-use ha_lab_view::guide::minutes as minutes_of;
-use ha_lab_view::guide::questions;
-use ha_lab_view::guide::way;
-use yew::Html;
-use yew::InputEvent;
-use yew::html;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::Dialog;
-use crate::core::builtin_index;
-use crate::core::builtin_scenarios;
-use crate::widgets::dialog;
+use super::{Msg, Scenarios};
+use crate::core::{Dialog, Effect, Lab, Link, builtin_index, builtin_scenarios};
 use crate::widgets::button::on;
+use crate::widgets::dialog;
+use crate::widgets::form::input_value;
 use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
-use crate::widgets::form::input_value;
-use yew::Callback;
 
 /// Most results that are shown: whoever has to read more had better ask for something else.
 const RESULTS: usize = 12;
@@ -105,20 +92,22 @@ fn compare(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// A scenario to choose.
 fn card(lab: &Lab, place: usize, tells: bool, effects: &Callback<Effect>) -> Html {
-    let (Some(preset), Some(scenario)) = (presets().get(place), builtin_scenarios().get(place)) else { return html! {} };
+    let (Some(preset), Some(scenario)) = (presets().get(place), builtin_scenarios().get(place)) else {
+        return html! {};
+    };
     let story = localized(lab.lang, &scenario.story);
     html! {
         <button type="button" key={preset.name} data-testid={format!("preset-{}", preset.name)} title={(!tells).then(|| story.to_owned())}
             aria-current={(scenario == lab.player.scenario()).then_some("true")} onclick={on(effects, Effect::LoadBuiltin(place))}>
             <b>{ localized(lab.lang, &scenario.title).to_owned() }</b>
             if tells { <span>{ story.to_owned() }</span> }
-            { way(preset.name).map_or_else(|| html! {}, |way| facts(lab, way, scenario)) }
+            { catalog_entry(preset.name).map_or_else(|| html! {}, |way| facts(lab, way, scenario)) }
         </button>
     }
 }
 
 /// How difficult it is, and how long.
-fn facts(lab: &Lab, way: &Way, scenario: &Scenario) -> Html {
+fn facts(lab: &Lab, way: &CatalogEntry, scenario: &Scenario) -> Html {
     html! {
         <span class="w-facts">
             <i class="w-level" aria-hidden="true">

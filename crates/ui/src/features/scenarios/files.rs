@@ -1,35 +1,22 @@
 //! Opening and saving files. A file can hold a scenario, a lesson, or a snapshot as JSON or as a link.
 
-use crate::core::Event;
-use ha_lab_engine::lesson::{self};
-use ha_lab_engine::lesson::Lesson;
-use ha_lab_engine::moment::Beside;
-use ha_lab_engine::scenario::parse;
-use ha_lab_engine::scenario::LARGEST;
-use ha_lab_engine::scenario::Problem;
-use ha_lab_text::no_text;
-use ha_lab_typed::NoText;
-use ha_lab_view::saved;
-use web_sys::HtmlInputElement;
-use yew::Html;
-use yew::TargetCast as _;
-use yew::html;
-use ha_lab_engine::moment::LONGEST;
-use ha_lab_engine::moment::Moment;
-use ha_lab_engine::moment::MomentError;
-use ha_lab_engine::moment::unpack;
-use ha_lab_engine::scenario::Problems;
-use ha_lab_engine::scenario::read_as;
-use serde_json::Value;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::request;
-use crate::browser;
-use crate::widgets::text::complaint;
 use std::rc::Rc;
-use ha_lab_text::Lang;
+
+use ha_lab_engine::lesson;
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::scenario::{LARGEST, Problem, Problems, parse, read_as};
+use ha_lab_engine::snapshot::{ComparedRun, MAX_BYTES, Snapshot, SnapshotError, unpack};
+use ha_lab_text::{Lang, no_text};
+use ha_lab_typed::NoText;
+use ha_lab_view::file_name;
+use serde_json::Value;
+use web_sys::HtmlInputElement;
+use yew::{Html, TargetCast as _, html};
+
+use super::Msg;
+use crate::browser;
+use crate::core::{Effect, Event, Lab, Link, request};
+use crate::widgets::text::complaint;
 
 /// Why a file can't be opened.
 #[derive(Clone, Debug)]
@@ -48,12 +35,15 @@ pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
     }
     if let Some(document) = snapshot_document(text) {
         let document = document.map_err(|problems| FileError::Snapshot(problems.0))?;
-        let invalid = |why: MomentError| FileError::Snapshot(why.problems(String::new()).0);
-        let snapshot = Moment::from_value(&document).map_err(invalid)?;
-        let twin = Beside::from_value(&document).map_err(invalid)?;
+        let invalid = |why: SnapshotError| FileError::Snapshot(why.problems(String::new()).0);
+        let snapshot = Snapshot::from_value(&document).map_err(invalid)?;
+        let twin = ComparedRun::from_value(&document).map_err(invalid)?;
         // The snapshot sets the page's language.
         let lang = snapshot.shown.lang.as_deref().map_or(lang, Lang::from_tag);
-        return Ok(vec![Effect::OpenSnapshot(Box::new(snapshot), twin.map(Box::new)), Effect::Notify(lang.share().opened.into())]);
+        return Ok(vec![
+            Effect::OpenSnapshot(Box::new(snapshot), twin.map(Box::new)),
+            Effect::Notify(lang.share().opened.into()),
+        ]);
     }
     let scenario = parse(text).map_err(|problems| FileError::Scenario(problems.0))?;
     Ok(vec![Effect::Load(Box::new(scenario)), Effect::Notify(lang.texts().opened.into())])
@@ -61,7 +51,7 @@ pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
 
 /// Whether a file is meant as a lesson. Invalid JSON is judged by its first key.
 fn is_lesson(text: &str) -> bool {
-    match read_as::<Value>(text, lesson::limits::LARGEST) {
+    match read_as::<Value>(text, lesson::limits::DOCUMENT_BYTES) {
         Ok(document) => document.get("lesson").is_some(),
         Err(_) => text.trim_start_matches(['\u{feff}', ' ', '\n', '\r', '\t', '{']).starts_with("\"lesson\""),
     }
@@ -72,9 +62,9 @@ fn snapshot_document(text: &str) -> Option<Result<Value, Problems>> {
     let text = text.trim_start_matches('\u{feff}').trim();
     let Some(fields) = text.strip_prefix('{') else {
         let unpacked = unpack(text).map_err(|why| why.problems(String::new()));
-        return (unpacked.is_ok() || text.contains(request::SNAPSHOT_PREFIX)).then(|| read_as(&unpacked?, LONGEST));
+        return (unpacked.is_ok() || text.contains(request::SNAPSHOT_PREFIX)).then(|| read_as(&unpacked?, MAX_BYTES));
     };
-    let document: Result<Value, _> = read_as(text, LONGEST);
+    let document: Result<Value, _> = read_as(text, MAX_BYTES);
     let is_one = match &document {
         Ok(document) => document.get("moment").is_some(),
         // What is damaged is told by how it begins.
@@ -110,13 +100,15 @@ pub fn buttons(lab: &Lab, link: &Link<Msg>) -> Html {
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
             let link = link.clone();
             // Far too large: its first bytes are enough for the readers to say so.
-            browser::read_text(&file, LARGEST.max(lesson::limits::LARGEST) * 2, move |text| link.emit(Msg::File(text)));
+            browser::read_text(&file, LARGEST.max(lesson::limits::DOCUMENT_BYTES) * 2, move |text| {
+                link.emit(Msg::File(text));
+            });
         }
         // The same file can be opened again after it was changed.
         input.set_value("");
     };
     let kind = format!("scenario-seed-{}", lab.player.seed());
-    let name = saved::of_scenario(lab.player.scenario(), lab.lang, &kind, None, "json");
+    let name = file_name::of_scenario(lab.player.scenario(), lab.lang, &kind, None, "json");
     html! {
         <div class="dialog-foot">
             <span class="grow">{ t.save_explain }</span>
@@ -127,5 +119,26 @@ pub fn buttons(lab: &Lab, link: &Link<Msg>) -> Html {
                 <span>{ t.open_file }</span>
             </label>
         </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_kind_of_a_file_is_detected_from_its_content() {
+        let lab = Lab::with_builtin("crash");
+        let effects = |text: &str| open(text, Lang::En).unwrap();
+        assert!(matches!(effects(&lab.player.scenario().to_json())[0], Effect::Load(_)));
+        assert!(matches!(effects(&lab.snapshot().to_text())[0], Effect::OpenSnapshot(_, None)));
+        assert!(matches!(effects(lesson::built_in_lessons()[0].json)[1], Effect::Publish(Event::LessonOpened(_))));
+    }
+
+    #[test]
+    fn a_truncated_file_is_reported_as_its_kind() {
+        assert!(matches!(open(r#"{"lesson": 1, "ti"#, Lang::En), Err(FileError::Lesson(_))));
+        assert!(matches!(open(r#"{"moment": 1, "at"#, Lang::En), Err(FileError::Snapshot(_))));
+        assert!(matches!(open(r#"{"seed": "#, Lang::En), Err(FileError::Scenario(_))));
     }
 }

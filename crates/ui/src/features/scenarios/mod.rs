@@ -4,23 +4,16 @@ mod catalog;
 mod files;
 mod next_step;
 
+use std::cell::OnceCell;
+
+use ha_lab_typed::NoText;
+use ha_lab_view::guide::{Index, search};
+use yew::Html;
+
 use self::files::FileError;
 use self::next_step::Here;
-use std::cell::OnceCell;
-use ha_lab_view::guide::Index;
-use ha_lab_view::guide::search;
-use ha_lab_typed::NoText;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::core::builtin_scenarios;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, builtin_scenarios};
 use crate::widgets::dialog;
-use yew::Html;
 
 #[derive(Default)]
 pub struct Scenarios {
@@ -73,7 +66,13 @@ impl Feature for Scenarios {
                 let t = lab.lang.texts();
                 let body = catalog::view(self, lab, files::errors(lab, self.error.as_ref()), link);
                 let foot = files::buttons(lab, link);
-                let content = dialog::Content { title: t.choose_scenario, explain: t.choose_explain, body, foot, ..Default::default() };
+                let content = dialog::Content {
+                    title: t.choose_scenario,
+                    explain: t.choose_explain,
+                    body,
+                    foot,
+                    ..Default::default()
+                };
                 Some(content.html(lab, &link.effects, slots))
             }
             _ => None,

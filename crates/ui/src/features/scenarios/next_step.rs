@@ -1,24 +1,16 @@
 //! The suggestion of what to open next: the first lesson after the first failover, and the next scenario after a built-in one.
 
-use ha_lab_engine::scenario::Scenario;
-use ha_lab_engine::scenario::Text;
-use ha_lab_engine::scenario::parse;
-use ha_lab_engine::scenario::presets;
+use ha_lab_engine::scenario::{Scenario, Text, parse, presets};
 use ha_lab_view::guide::next;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::builtin_index;
+use yew::{Callback, Html, html};
+
+use crate::core::{Effect, Event, Lab, builtin_index};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
-use yew::Callback;
 
 /// Which ready scenario is played, and what comes after it: found once, because the page is drawn ten times a second.
 pub struct Here {
-    
     pub place: Option<usize>,
     pub next: Option<(usize, Text)>,
 }
@@ -37,7 +29,7 @@ impl Here {
         let place = place.filter(|_| !story.is_empty());
         let next = place.and_then(|place| builtin_index(next(presets()[place].name)?));
         let next = next.and_then(|place| Some((place, parse(presets()[place].json).ok()?.title)));
-        Self {  place, next }
+        Self { place, next }
     }
 }
 
@@ -49,13 +41,12 @@ pub fn view(here: &Here, lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
     let scenario = lab.player.scenario();
     if scenario.faults.scheduled.is_empty() && *scenario == Scenario::default() {
-        let ledger = lab.player.ledger();
+        let ledger = lab.player.metrics_recorder();
         let is_over = ledger.incidents().last().is_some_and(|last| !last.open() && last.promoted.is_some());
         if !is_over {
             return html! {};
         }
-        return 
-            html! {
+        return html! {
                 <aside class="w-on" data-testid="way-on">
                     <span>{ w.first_steps }</span>
                     <button type="button" data-testid="first-lesson" onclick={on(effects, Effect::Publish(Event::LessonChosen(FIRST)))}>

@@ -1,45 +1,21 @@
 //! The fields of a page: one below the other, and the items of lists as cards, of which one is open at a time.
 
-use super::pages::mark;
 use gloo_timers::callback::Timeout;
-use ha_lab_engine::scenario::Expected;
-use ha_lab_engine::scenario::Problem;
-use ha_lab_text::Lang;
-use ha_lab_text::about;
-use ha_lab_text::expected;
-use ha_lab_text::should_be;
-use ha_lab_view::form::Choice;
-use ha_lab_view::form::Control;
-use ha_lab_view::form::Field;
-use ha_lab_view::form::Item;
-use ha_lab_view::form::Unit;
-use ha_lab_view::form::change_list;
-use ha_lab_view::form::chosen;
-use ha_lab_view::form::field_of;
-use ha_lab_view::form::toggled;
-use serde_json::Value;
-use serde_json::json;
+use ha_lab_engine::scenario::{Expected, Problem};
+use ha_lab_text::{Lang, about, expected, should_be};
+use ha_lab_view::form::{Choice, Control, Field, Item, Unit, change_list, chosen, field_of, toggled};
+use serde_json::{Value, json};
 use wasm_bindgen::JsCast as _;
-use web_sys::HtmlElement;
-use web_sys::HtmlInputElement;
-use web_sys::HtmlTextAreaElement;
-use yew::Event;
-use yew::Html;
-use yew::InputEvent;
-use yew::MouseEvent;
-use yew::Properties;
-use yew::TargetCast as _;
-use yew::component;
-use yew::html;
-use yew::use_state;
+use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
+use yew::{Event, Html, InputEvent, MouseEvent, Properties, TargetCast as _, component, html, use_state};
+
 use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
+use super::pages::mark;
 use crate::browser;
+use crate::core::{Lab, Link};
+use crate::widgets::form::{input_value, selected_index};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
-use crate::widgets::form::input_value;
-use crate::widgets::form::selected_index;
 use crate::widgets::terms::terms;
 
 /// What the fields are about, and where wishes go.
@@ -54,7 +30,13 @@ struct Sheet<'a> {
 }
 
 /// All of them.
-pub(super) fn view(lab: &Lab, fields: &[Field], (draft, problems): (&Value, &[Problem]), open_item: Option<&str>, link: &Link<Msg>) -> Html {
+pub(super) fn view(
+    lab: &Lab,
+    fields: &[Field],
+    (draft, problems): (&Value, &[Problem]),
+    open_item: Option<&str>,
+    link: &Link<Msg>,
+) -> Html {
     let problems = problems.iter().map(|one| (field_of(fields, &one.path), one)).collect();
     let sheet = Sheet { lab, fields, draft, problems, open_item, link };
     let mut rows = Vec::new();

@@ -5,18 +5,11 @@ mod pages;
 mod timings;
 
 use ha_lab_engine::scenario;
-use ha_lab_view::form::Draft;
-use ha_lab_view::form::Page;
+use ha_lab_view::form::{Draft, Page};
 use serde_json::Value;
 use yew::Html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
+
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
 
 #[derive(Default)]
@@ -79,7 +72,8 @@ impl Feature for Settings {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         match slot {
             Slot::Toolbar => {
-                let button = Button { test: "settings-open".into(), text: lab.lang.texts().settings, ..Button::default() };
+                let button =
+                    Button { test: "settings-open".into(), text: lab.lang.texts().settings, ..Button::default() };
                 Some(button.html(&link.effects, Effect::Open(Dialog::Settings(Page::System))))
             }
             Slot::Dialog(Dialog::Settings(page)) => {
@@ -87,5 +81,40 @@ impl Feature for Settings {
             }
             _ => None,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn opened(lab: &mut Lab) -> Settings {
+        let mut settings = Settings::default();
+        lab.set_dialog(Some(Dialog::Settings(Page::System)));
+        settings.on_event(&Event::DialogChanged, lab, &Link::noop());
+        settings
+    }
+
+    #[test]
+    fn only_a_valid_draft_is_applied() {
+        let mut lab = Lab::with_builtin("crash");
+        let mut settings = opened(&mut lab);
+        let mut apply = |seed| {
+            settings.update(Msg::Set("/seed".into(), seed), &mut lab, &Link::noop());
+            settings.update(Msg::Apply, &mut lab, &Link::noop())
+        };
+        assert!(apply(json!("many")).is_empty());
+        assert!(matches!(&apply(json!(77))[..], [Effect::Reconfigure(scenario)] if scenario.seed == 77));
+    }
+
+    #[test]
+    fn closing_the_dialog_discards_the_draft() {
+        let mut lab = Lab::with_builtin("crash");
+        let mut settings = opened(&mut lab);
+        lab.set_dialog(None);
+        settings.on_event(&Event::DialogChanged, &mut lab, &Link::noop());
+        assert!(settings.update(Msg::Apply, &mut lab, &Link::noop()).is_empty());
     }
 }

@@ -1,30 +1,17 @@
 //! The settings dialog: its pages, and the problems that are not shown at a field.
 
-use super::fields;
-use super::timings;
 use ha_lab_engine::scenario::Problem;
-use ha_lab_text::Lang;
-use ha_lab_text::about;
-use ha_lab_text::expected;
-use ha_lab_view::form::{self};
-use ha_lab_view::form::Draft;
-use ha_lab_view::form::Field;
-use ha_lab_view::form::Page;
-use ha_lab_view::form::field_of;
+use ha_lab_text::{Lang, about, expected};
+use ha_lab_view::form;
+use ha_lab_view::form::{Draft, Field, Page, field_of};
 use serde_json::Value;
 use web_sys::HtmlTextAreaElement;
-use yew::Html;
-use yew::InputEvent;
-use yew::TargetCast as _;
-use yew::html;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::widgets::dialog;
+use yew::{Html, InputEvent, TargetCast as _, html};
+
+use super::{Msg, fields, timings};
+use crate::core::{Dialog, Effect, Lab, Link, Slots};
 use crate::widgets::button::on;
+use crate::widgets::dialog;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 use crate::widgets::text::colon;
@@ -35,7 +22,7 @@ const STYLES: &str = include_str!("../../../../../assets/styles/settings.css");
 /// The dialog.
 pub fn view(lab: &Lab, whole: &Draft, open_item: Option<&str>, page: Page, link: &Link<Msg>, slots: Slots) -> Html {
     let t = lab.lang.texts();
-    
+
     let (draft, problems) = (whole.fields(), &whole.problems);
     let shown = form::fields(draft, page, lab.lang);
     let wrong = if problems.is_empty() { Vec::new() } else { wrong_pages(lab, draft, problems) };
@@ -86,7 +73,15 @@ pub fn view(lab: &Lab, whole: &Draft, open_item: Option<&str>, page: Page, link:
                 onclick={on(link, Msg::Apply)}>{ t.apply }</button>
         </div>
     };
-    dialog::Content { class: "", title: t.settings, explain: t.settings_explain, body, foot, has_changes: whole.is_changed() }.html(lab, &link.effects, slots)
+    dialog::Content {
+        class: "",
+        title: t.settings,
+        explain: t.settings_explain,
+        body,
+        foot,
+        has_changes: whole.is_changed(),
+    }
+    .html(lab, &link.effects, slots)
 }
 
 /// A mark that something is wrong, with a word for who cannot see it.

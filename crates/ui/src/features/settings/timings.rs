@@ -1,15 +1,11 @@
 //! The defaults of real systems, each with its sources and with what the lab leaves out of it.
 
-use ha_lab_engine::scenario::timings::Sourced;
-use ha_lab_engine::scenario::timings::Status;
-use ha_lab_engine::scenario::timings::timings;
-use ha_lab_view::form::Draft;
-use ha_lab_view::form::Replaced;
-use yew::Html;
-use yew::html;
+use ha_lab_engine::scenario::timings::{Sourced, Status, timings};
+use ha_lab_view::form::{Draft, Replaced};
+use yew::{Html, html};
+
 use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
+use crate::core::{Lab, Link};
 use crate::widgets::button::on;
 use crate::widgets::text::localized;
 

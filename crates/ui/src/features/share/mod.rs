@@ -1,51 +1,34 @@
 //! Sharing the current state: as a link, a QR code, a file, a figure or a printed sheet.
 
+use std::rc::Rc;
+
+use ha_lab_engine::snapshot::unpack;
+use ha_lab_text::{clock, no_code};
+use ha_lab_view::figure::{FigureKind, FigureOptions, Palette, spacetime_as};
 use ha_lab_view::spacetime::Spacetime;
-use ha_lab_engine::moment::unpack;
-use ha_lab_text::clock;
-use ha_lab_text::no_code;
-use ha_lab_view::figure::Look;
-use ha_lab_view::figure::Palette;
-use ha_lab_view::figure::What;
-use ha_lab_view::figure::spacetime_as;
-use ha_lab_view::qr;
-use ha_lab_view::saved;
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::JsValue;
-use web_sys::js_sys::Array;
-use web_sys::js_sys::Function;
-use web_sys::js_sys::Reflect;
-use web_sys::HtmlCanvasElement;
-use web_sys::HtmlInputElement;
-use yew::Html;
-use yew::TargetCast as _;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
+use ha_lab_view::{file_name, qr};
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::js_sys::{Array, Function, Reflect};
+use web_sys::{HtmlCanvasElement, HtmlInputElement};
+use yew::{Html, TargetCast as _, html};
+
 use crate::browser;
-use crate::widgets::dialog;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
 use crate::widgets::text::localized;
-use std::rc::Rc;
-use crate::widgets::qr_code;
+use crate::widgets::{dialog, qr_code};
 
 #[derive(Default)]
 pub struct Share {
-    figure: What,
+    figure: FigureKind,
     /// The part of the space-time diagram that is in view, if the diagram is open.
     diagram: Option<Rc<Spacetime>>,
 }
 
 #[derive(Clone, Copy)]
 pub enum Msg {
-    Figure(What),
+    Figure(FigureKind),
     /// Saves the figure as a PNG file.
     Png,
     Print,
@@ -104,14 +87,18 @@ fn view(state: &Share, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
             { sheet(state, lab, &url) }
         </>
     };
-    dialog::Content { class: "sharing", title: s.title, explain: s.explain, body, ..Default::default() }.html(lab, &link.effects, slots)
+    dialog::Content { class: "sharing", title: s.title, explain: s.explain, body, ..Default::default() }.html(
+        lab,
+        &link.effects,
+        slots,
+    )
 }
 
 /// The address of this moment, ready to be copied.
 fn address(lab: &Lab, url: &str, link: &Link<Msg>) -> Html {
     let (t, s) = (lab.lang.texts(), lab.lang.share());
     let select = |event: yew::FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
-    let name = saved::of_scenario(lab.player.scenario(), lab.lang, "moment", Some(lab.player.now()), "json");
+    let name = file_name::of_scenario(lab.player.scenario(), lab.lang, "moment", Some(lab.player.now()), "json");
     html! {
         <div class="address">
             <div class="link">
@@ -142,29 +129,29 @@ fn code_or_why(lab: &Lab, url: &str) -> Html {
 
 /// The chosen figure as an SVG, in this theme.
 fn drawn(state: &Share, lab: &Lab, palette: Palette) -> String {
-    let look = Look { lang: lab.lang, palette, width: SIZE.0, height: SIZE.1 };
+    let look = FigureOptions { lang: lab.lang, palette, width: SIZE.0, height: SIZE.1 };
     // Whoever has it open gets what is in sight there.
-    if let Some(shown) = state.diagram.as_ref().filter(|_| state.figure == What::Spacetime) {
+    if let Some(shown) = state.diagram.as_ref().filter(|_| state.figure == FigureKind::Spacetime) {
         return spacetime_as(&lab.player, shown, &look);
     }
     state.figure.draw(&lab.player, lab.selected, &look)
 }
 
 fn file(state: &Share, lab: &Lab, ending: &str) -> String {
-    saved::of_scenario(lab.player.scenario(), lab.lang, state.figure.word(), Some(lab.player.now()), ending)
+    file_name::of_scenario(lab.player.scenario(), lab.lang, state.figure.word(), Some(lab.player.now()), ending)
 }
 
 /// Figures to choose from, and what can be done with the chosen one.
 fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
     let s = lab.lang.share();
-    let name = |what: What| match what {
-        What::Stage => s.stage,
-        What::Anatomy => s.anatomy,
-        What::Diagram => s.diagram,
-        What::Numbers => s.numbers,
-        What::Spacetime => s.spacetime,
+    let name = |what: FigureKind| match what {
+        FigureKind::Stage => s.stage,
+        FigureKind::Anatomy => s.anatomy,
+        FigureKind::Diagram => s.diagram,
+        FigureKind::Numbers => s.numbers,
+        FigureKind::Spacetime => s.spacetime,
     };
-    let choice = |what: What| {
+    let choice = |what: FigureKind| {
         let test = format!("figure-{}", what.word());
         Button { test, text: name(what), pressed: Some(state.figure == what), ..Button::default() }
             .html(link, Msg::Figure(what))
@@ -175,7 +162,7 @@ fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
     let svg = browser::data_url("image/svg+xml", &drawn(state, lab, Palette::read(browser::style_property)));
     html! {
         <div class="figures">
-            <div class="choices" role="group" aria-label={s.figure}>{ for What::ALL.map(choice) }</div>
+            <div class="choices" role="group" aria-label={s.figure}>{ for FigureKind::ALL.map(choice) }</div>
             <img id={FIGURE} data-testid="figure" alt={format!("{}: {}", s.figure, name(state.figure))} src={svg.clone()} />
             <div class="choices">
                 <a class="button" data-testid="save-svg" download={file(state, lab, "svg")} href={svg}>{ s.save_svg }</a>

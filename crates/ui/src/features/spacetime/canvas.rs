@@ -1,15 +1,12 @@
 //! The canvas on which the space-time diagram is drawn.
 
-use ha_lab_view::figure::Type;
-use ha_lab_view::spacetime::Brush;
-use ha_lab_view::spacetime::Ink;
-use ha_lab_view::Mark;
-use ha_lab_view::Point;
-use ha_lab_view::Rect;
+use ha_lab_view::figure::TextStyle;
+use ha_lab_view::spacetime::{Painter, Stroke};
+use ha_lab_view::{Mark, Point, Rect};
 use wasm_bindgen::JsCast as _;
 use web_sys::js_sys::Array;
-use web_sys::CanvasRenderingContext2d;
-use web_sys::HtmlCanvasElement;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
+
 use crate::browser;
 
 /// The element's name.
@@ -65,8 +62,8 @@ impl Canvas {
     }
 }
 
-impl Brush for Canvas {
-    fn lines(&mut self, lines: &[(Point, Point)], ink: Ink) {
+impl Painter for Canvas {
+    fn lines(&mut self, lines: &[(Point, Point)], ink: Stroke) {
         if lines.is_empty() {
             return;
         }
@@ -130,10 +127,10 @@ impl Brush for Canvas {
             (Point::new(at.x - size, at.y - size), Point::new(at.x + size, at.y + size)),
             (Point::new(at.x + size, at.y - size), Point::new(at.x - size, at.y + size)),
         ];
-        self.lines(&strokes, Ink::new("--down-line", 2.2));
+        self.lines(&strokes, Stroke::new("--down-line", 2.2));
     }
 
-    fn text(&mut self, at: Point, of: Type, text: &str) {
+    fn text(&mut self, at: Point, of: TextStyle, text: &str) {
         let colour = self.colour(of.colour);
         let c = &self.context;
         if self.font != (of.size, of.bold) {

@@ -2,8 +2,8 @@
 //! Shift. Alone it scrolls the page, and so does a single finger.
 
 use web_sys::PointerEvent;
-use yew::Callback;
-use yew::WheelEvent;
+use yew::{Callback, WheelEvent};
+
 use super::Msg;
 use crate::core::Link;
 

@@ -8,37 +8,19 @@ mod gestures;
 mod search;
 mod view;
 
-use self::canvas::Canvas;
-use self::gestures::Touch;
-use self::gestures::Gesture;
-use self::gestures::Pointers;
-use self::search::Typing;
-use ha_lab_text::clock;
-use ha_lab_view::figure::What;
-use ha_lab_view::spacetime::Drawing;
-use ha_lab_view::spacetime::Family;
-use ha_lab_view::spacetime::Hit;
-use ha_lab_view::spacetime::Query;
-use ha_lab_view::spacetime::Seen;
-use ha_lab_view::spacetime::Spacetime;
-use ha_lab_view::spacetime::Spacing;
-use ha_lab_view::spacetime::find_event;
-use ha_lab_view::Point;
-use ha_lab_view::whole;
-use yew::Callback;
-use yew::FocusEvent;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::core::MainView;
-use crate::browser;
-use yew::Html;
 use std::rc::Rc;
+
+use ha_lab_text::clock;
+use ha_lab_view::figure::FigureKind;
+use ha_lab_view::spacetime::{Category, Hit, Query, RenderStats, Renderer, Spacetime, Spacing, find_event};
+use ha_lab_view::{Point, whole};
+use yew::{Callback, FocusEvent, Html};
+
+use self::canvas::Canvas;
+use self::gestures::{Gesture, Pointers, Touch};
+use self::search::Typing;
+use crate::browser;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, MainView, Slot, Slots};
 
 /// The height that the diagram has until its canvas is measured.
 const INITIAL_HEIGHT: f64 = 400.0;
@@ -89,7 +71,6 @@ impl Feature for Diagram {
 /// What can be asked for.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Msg {
-    
     /// A mouse or finger does something.
     Touch(Touch),
     /// So many times as much in sight, around this height or the middle.
@@ -103,7 +84,7 @@ pub enum Msg {
     /// The other spacing of events.
     Space(Spacing),
     /// Messages of this family folded away, or not.
-    Fold(Family),
+    Fold(Category),
     /// The stretch in sight is played once more, so that its messages are known.
     BringBack,
     /// The shown event before or after the chosen one.
@@ -136,7 +117,7 @@ pub struct Shown {
     pointers: Pointers,
     typing: Typing,
     /// What was drawn last.
-    seen: Seen,
+    seen: RenderStats,
     /// Another run is played: everything begins anew.
     is_stale: bool,
 }
@@ -161,7 +142,7 @@ impl Shown {
             canvas: None,
             pointers: Pointers::default(),
             typing: Typing::default(),
-            seen: Seen::default(),
+            seen: RenderStats::default(),
             is_stale: false,
         }
     }
@@ -169,7 +150,6 @@ impl Shown {
     fn update(&mut self, wish: Msg, lab: &mut Lab) -> Vec<Effect> {
         let it = &mut self.it;
         match wish {
-            
             Msg::Touch(touch) => return self.touch(lab, touch).into_iter().collect(),
             Msg::Zoom(factor, y) => {
                 let head = it.axis.y(it.head(&lab.player));
@@ -177,11 +157,9 @@ impl Shown {
                 let middle = if (0.0..=it.axis.height).contains(&head) { head } else { it.axis.height / 2.0 };
                 let end = it.end();
                 it.axis.zoom(factor, y.unwrap_or(middle), end);
-                
             }
             Msg::Pan(px) => {
                 self.pan(lab, px);
-                
             }
             Msg::Fit => {
                 let end = it.end();
@@ -239,10 +217,10 @@ impl Shown {
             Msg::Ask(query) => it.ask(&lab.player, query),
             Msg::Find(forward) => return go(lab, it, it.next_find(lab.highlight.event, forward)),
             Msg::Picture => {
-                return vec![Effect::Publish(Event::FigureChosen(What::Spacetime)), Effect::Open(Dialog::Share)];
-}
-}
-Vec::new()
+                return vec![Effect::Publish(Event::FigureChosen(FigureKind::Spacetime)), Effect::Open(Dialog::Share)];
+            }
+        }
+        Vec::new()
     }
 
     fn pan(&mut self, lab: &Lab, px: f64) {
@@ -308,8 +286,15 @@ Vec::new()
         }
     }
 
-    fn drawing<'a>(&'a self, lab: &'a Lab, lit: &'a [u64]) -> Drawing<'a> {
-        Drawing { it: &self.it, player: &lab.player, names: &lab.names, lang: lab.lang, chosen: lab.highlight.event, lit }
+    fn drawing<'a>(&'a self, lab: &'a Lab, lit: &'a [u64]) -> Renderer<'a> {
+        Renderer {
+            it: &self.it,
+            player: &lab.player,
+            names: &lab.names,
+            lang: lab.lang,
+            chosen: lab.highlight.event,
+            lit,
+        }
     }
 
     fn paint(&mut self, lab: &Lab) {

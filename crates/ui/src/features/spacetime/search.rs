@@ -1,20 +1,12 @@
 //! The search field: parts of a question are chosen from what there is, and the finds gone through.
 
 use ha_lab_text::spacetime::finds;
-use ha_lab_view::spacetime::Suggestion;
-use ha_lab_view::spacetime::piece;
-use yew::Html;
-use yew::InputEvent;
-use yew::KeyboardEvent;
-use yew::PointerEvent;
-use yew::TargetCast as _;
-use yew::html;
-use super::Shown;
-use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use ha_lab_view::spacetime::{Suggestion, piece};
+use yew::{Html, InputEvent, KeyboardEvent, PointerEvent, TargetCast as _, html};
+
+use super::{Msg, Shown};
+use crate::core::{Lab, Link};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 
 /// The field.

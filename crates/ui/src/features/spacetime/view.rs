@@ -1,34 +1,19 @@
 //! The elements around the canvas: the switch to the stage, tools, names of the lanes, and what is folded away.
 
-use super::canvas::ID;
 use ha_lab_text::spacetime::in_sight;
-use ha_lab_text::clock;
-use ha_lab_text::event;
-use ha_lab_view::spacetime::Family;
-use ha_lab_view::spacetime::Spacing;
-use ha_lab_view::spacetime::colour;
-use ha_lab_view::spacetime::family;
-use ha_lab_view::spacetime::find_event;
+use ha_lab_text::{clock, event};
+use ha_lab_view::spacetime::{Category, Spacing, colour, family, find_event};
 use ha_lab_view::whole;
-use yew::Html;
-use yew::KeyboardEvent;
-use yew::html;
-use super::gestures::Does;
-use super::gestures::pointer;
-use super::gestures::wheel;
-use super::Shown;
-use super::Msg;
-use super::search;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Link;
-use crate::core::MainView;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use yew::{Html, KeyboardEvent, html};
+
+use super::canvas::ID;
+use super::gestures::{Does, pointer, wheel};
+use super::{Msg, Shown, search};
+use crate::core::{Effect, Lab, Link, MainView};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::Styles;
-use crate::widgets::styles::class_list;
 use crate::widgets::notice::notice;
+use crate::widgets::styles::{Styles, class_list};
 
 const STYLE: &str = include_str!("../../../../../assets/styles/spacetime.css");
 /// Height of the names above the lanes, as the style sheet has it.
@@ -80,13 +65,11 @@ fn tools(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
     let axis = &shown.it.axis;
     let tool = |test: &str, icon, title, wish| {
-        Button { test: test.into(), class: "quiet icon", icon: Some(icon), title, ..Button::default() }
-            .html(link, wish)
+        Button { test: test.into(), class: "quiet icon", icon: Some(icon), title, ..Button::default() }.html(link, wish)
     };
     let spacing = |test: &str, text, title, spacing| {
         let pressed = Some(axis.spacing == spacing);
-        Button { test: test.into(), text, title, pressed, ..Button::default() }
-            .html(link, Msg::Space(spacing))
+        Button { test: test.into(), text, title, pressed, ..Button::default() }.html(link, Msg::Space(spacing))
     };
     let is_away = !axis.sees(shown.it.head(&lab.player));
     html! {
@@ -196,10 +179,10 @@ fn said(lab: &Lab) -> Html {
 /// What messages are about. Each can be folded away; what is folded in sight is counted.
 fn legend(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
-    let has = |family: Family| {
+    let has = |family: Category| {
         shown.it.folds.away[family as usize] || shown.it.tape.messages().any(|message| message.family == family)
     };
-    let item = |family_of: Family| {
+    let item = |family_of: Category| {
         let is_shown = !shown.it.folds.away[family_of as usize];
         let folded = shown.seen.folded[family_of as usize];
         let class = class_list(&[("st-family", true), (word(family_of), true)]);
@@ -211,16 +194,16 @@ fn legend(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
             </button></li>
         }
     };
-    html! { <ul class="legend" aria-label={t.legend}>{ for Family::ALL.into_iter().filter(|of| has(*of)).map(item) }</ul> }
+    html! { <ul class="legend" aria-label={t.legend}>{ for Category::ALL.into_iter().filter(|of| has(*of)).map(item) }</ul> }
 }
 
-fn word(family: Family) -> &'static str {
+fn word(family: Category) -> &'static str {
     match family {
-        Family::Request => "request",
-        Family::Replication => "replication",
-        Family::Vote => "vote",
-        Family::Order => "order",
-        Family::Pulse => "pulse",
-        Family::Probe => "probe",
+        Category::Request => "request",
+        Category::Replication => "replication",
+        Category::Vote => "vote",
+        Category::Order => "order",
+        Category::Pulse => "pulse",
+        Category::Probe => "probe",
     }
 }

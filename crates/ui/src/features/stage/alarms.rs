@@ -4,24 +4,20 @@ use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::cluster::Deciding;
 use ha_lab_text::text;
-use ha_lab_view::Quorum;
-use ha_lab_view::whole;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Why;
+use ha_lab_view::{Quorum, whole};
+use yew::{Callback, Html, html};
+
+use crate::core::{Effect, Lab, Why};
 use crate::widgets::button::why_button;
 use crate::widgets::icons::Icon;
 use crate::widgets::terms::terms;
-use yew::Callback;
 
 /// Two masters at once, and worse.
 pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     if !lab.player.world().config().shape().has_roles() {
         return super::pool::alarm(lab);
     }
-    let ledger = lab.player.ledger();
+    let ledger = lab.player.metrics_recorder();
     let (class, text) = if ledger.split_brains().last().is_some_and(|split| split.until.is_none()) {
         ("alarm split", text!(lab.lang, split_brain_now))
     } else if ledger.dual_master() {

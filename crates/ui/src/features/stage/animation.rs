@@ -1,16 +1,16 @@
 //! The moving parts of the stage: messages on the canvas, and the countdown ring on each card.
 
-use super::painter::Painter;
 use std::rc::Rc;
+
 use ha_lab_engine::player::Flight;
-use ha_lab_sim::Loss;
-use ha_lab_sim::MachineId;
-use ha_lab_view::{self as view};
-use ha_lab_view::Path;
-use ha_lab_view::Tint;
+use ha_lab_sim::{Loss, MachineId};
+use ha_lab_view as view;
+use ha_lab_view::{Path, Tint};
 use litemap::LiteMap;
-use crate::core::Lab;
+
+use super::painter::Painter;
 use crate::browser::by_id;
+use crate::core::Lab;
 
 /// Real time for which a lost message leaves its cross.
 const CROSS_MS: f64 = 1_400.0;
@@ -47,7 +47,7 @@ impl Animation {
         let now = lab.player.now();
         let speed = u64::from(lab.pace.speed_now(now));
         let plan = &lab.plan;
-        
+
         let mut route = |from: MachineId, to: MachineId| -> Rc<(Path, bool)> {
             Rc::clone(routes.entry((from.number(), to.number())).or_insert_with(|| Rc::new(plan.route(from, to))))
         };
@@ -55,7 +55,7 @@ impl Animation {
         for flight in lab.player.flights().filter(|flight| !lab.is_of_probe(flight)) {
             groups.entry((flight.from, flight.to)).or_default().push(flight);
         }
-        
+
         let is_cut = |link: &view::Link| lab.is_cut(link);
         for ((from, to), flights) in &groups {
             let way = route(*from, *to);
@@ -103,7 +103,6 @@ impl Animation {
             painter.cross(at, age);
         }
     }
-
 }
 
 /// Sets the countdown ring on each card. This writes to the DOM directly, because it changes in every frame.
@@ -112,9 +111,8 @@ fn turn_rings(lab: &Lab) {
     let layout = &world.config().layout;
     let timer = |id: MachineId| {
         let machine = world.machine(id);
-        view::countdown(machine).map_or(0.0, |armed| {
-            view::ring(machine.local(world.now()).us(), armed.set_at.us(), armed.deadline.us()).0
-        })
+        view::countdown(machine)
+            .map_or(0.0, |armed| view::ring(machine.local(world.now()).us(), armed.set_at.us(), armed.deadline.us()).0)
     };
     let set = |id: MachineId, elapsed: f64| {
         if let Some(ring) = by_id(&lab.id(&format!("ring-{}", id.number()))) {

@@ -1,27 +1,19 @@
 //! The chips above the stage, which show the main settings and open them.
 
-use super::picture::router_name;
-use ha_lab_systems::ha::cluster::EnsembleConfig;
-use ha_lab_systems::ha::cluster::Protocol;
-use ha_lab_systems::ha::cluster::Reads;
-use ha_lab_systems::ha::config::Decision;
-use ha_lab_systems::ha::config::ReplicationMode;
-use ha_lab_systems::ha::shape::Masters;
-use ha_lab_text::option_name;
-use ha_lab_view::form;
-use yew::Html;
-use yew::html;
+use ha_lab_systems::ha::cluster::{EnsembleConfig, Protocol, Reads};
+use ha_lab_systems::ha::config::{Decision, ReplicationMode};
 use ha_lab_systems::ha::pool::inspect::options;
-use ha_lab_text::cluster as say;
+use ha_lab_systems::ha::shape::Masters;
+use ha_lab_text::{cluster as say, option_name};
 use ha_lab_view::cluster::survives;
-use ha_lab_view::Quorum;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Dialog;
+use ha_lab_view::{Quorum, form};
+use yew::{Callback, Html, html};
+
+use super::picture::router_name;
+use crate::core::{Dialog, Effect, Lab};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::labels::strategy_name;
-use yew::Callback;
 
 /// What is configured, in a word each; a click leads to the options.
 pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {

@@ -1,39 +1,19 @@
 //! The cards of a cluster's workers and ensemble members.
 
-use super::picture::badge;
-use super::picture::flags;
-use ha_lab_engine::scenario::Action;
-use ha_lab_engine::scenario::Target;
+use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_text::ClusterTexts;
-use ha_lab_text::cluster as say;
-use ha_lab_text::doing;
-use ha_lab_text::node_name;
-use ha_lab_view::cluster::ShardView;
-use ha_lab_view::cluster::Standing;
-use ha_lab_view::cluster::WorkerView;
-use ha_lab_view::cluster::member_view;
-use ha_lab_view::cluster::routes;
-use ha_lab_view::cluster::workers;
-use ha_lab_view::Density;
-use ha_lab_view::Health;
-use ha_lab_view::Place;
-use ha_lab_view::SLIM;
-use ha_lab_view::Wording;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Dialog;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use ha_lab_text::{ClusterTexts, cluster as say, doing, node_name};
+use ha_lab_view::cluster::{ShardView, WorkerStatus, WorkerView, member_view, routes, workers};
+use ha_lab_view::{CardText, Density, Health, Placement, SLIM};
+use yew::{Callback, Html, html};
+
+use super::picture::{badge, flags};
+use crate::core::{Dialog, Effect, Lab};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::Styles;
-use crate::widgets::styles::position_style;
-use crate::widgets::styles::class_list;
 use crate::widgets::labels::shard_role;
-use yew::Callback;
+use crate::widgets::styles::{Styles, class_list, position_style};
 
 /// What only a cluster needs of the style sheet.
 const STYLES: &str = include_str!("../../../../../assets/styles/cluster.css");
@@ -44,15 +24,15 @@ pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
 }
 
 /// For tests.
-fn word(standing: Standing) -> &'static str {
+fn word(standing: WorkerStatus) -> &'static str {
     match standing {
-        Standing::Owner => "owner",
-        Standing::Holder => "holder",
-        Standing::Idle => "idle",
-        Standing::Claiming => "claiming",
-        Standing::Failsafe => "failsafe",
-        Standing::Spare => "spare",
-        Standing::Gone => "gone",
+        WorkerStatus::Owner => "owner",
+        WorkerStatus::Holder => "holder",
+        WorkerStatus::Idle => "idle",
+        WorkerStatus::Claiming => "claiming",
+        WorkerStatus::Failsafe => "failsafe",
+        WorkerStatus::Spare => "spare",
+        WorkerStatus::Gone => "gone",
     }
 }
 
@@ -79,7 +59,7 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     let machine = worker.machine;
     let number = machine.number();
     let name = lab.names.heading(lab.lang, machine);
-    let Wording { badge: is, line, ends: [left, right], flags: odd } = lab.speaker().holder(worker);
+    let CardText { badge: is, line, ends: [left, right], flags: odd } = lab.speaker().holder(worker);
     let small = lab.plan.density == Density::Chip;
     let selected = lab.selected == machine;
     let classes = class_list(&[
@@ -91,7 +71,8 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     ]);
     let on_it = Target::of(&lab.player.world().config().layout, machine);
     let button = |test: String, class: &'static str, text: &'static str, action: Action| {
-        Button { test, class, text, title: &format!("{text}: {name}"), ..Button::default() }.html(effects, Effect::Act(action))
+        Button { test, class, text, title: &format!("{text}: {name}"), ..Button::default() }
+            .html(effects, Effect::Act(action))
     };
     let kill = if worker.health == Health::Down {
         button(format!("restart-{number}"), "go", t.restart_node, Action::Restart { on: on_it })
@@ -100,7 +81,7 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     };
     let second = if let Some(shard) = worker.ownerless.first().filter(|_| worker.health != Health::Down) {
         button(format!("accept-{number}"), "kill", w.accept_loss, Action::AcceptLoss { shard: *shard })
-    } else if worker.standing == Standing::Spare {
+    } else if worker.standing == WorkerStatus::Spare {
         button(format!("join-{number}"), "go", w.join, Action::Join { on: on_it })
     } else if worker.leaving {
         button(format!("ready-{number}"), "go", t.undrain, Action::Ready { on: on_it })
@@ -132,7 +113,7 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
             <div class="ends" title={line}><span>{ left }</span><span>{ right }</span></div>
             <div class="acts">
                 { kill }
-                if !small || worker.standing == Standing::Spare { { second } }
+                if !small || worker.standing == WorkerStatus::Spare { { second } }
                 if has_menu {
                     { Button { class: "menu", icon: Some(Icon::Dots), title: &more, ..Button::default() }
                         .html(effects, Effect::Open(Dialog::Faults(machine))) }
@@ -163,7 +144,7 @@ fn sequence(w: &'static ClusterTexts, worker: &WorkerView) -> Html {
 const TIGHT: f64 = 186.0;
 
 /// A member of the manager.
-pub fn member(lab: &Lab, at: &Place, effects: &Callback<Effect>) -> Html {
+pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let w = lab.lang.cluster_texts();
     let machine = at.machine;
@@ -171,7 +152,7 @@ pub fn member(lab: &Lab, at: &Place, effects: &Callback<Effect>) -> Html {
     let view = member_view(&lab.player, machine);
     let name = lab.names.heading(lab.lang, machine);
     let words = lab.names.spoken_by(machine);
-    let Wording { badge: is, line, .. } = lab.speaker().member(machine, &view, at.rect.w);
+    let CardText { badge: is, line, .. } = lab.speaker().member(machine, &view, at.rect.w);
     let title = if view.health == Health::Up {
         let numbers = say::member_numbers(lab.lang, (view.term, view.committed, view.last), &words);
         format!("{} · {numbers}", doing(lab.lang, view.doing, &words))

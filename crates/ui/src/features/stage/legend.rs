@@ -1,7 +1,7 @@
 //! The legend below the stage.
 
-use yew::Html;
-use yew::html;
+use yew::{Html, html};
+
 use crate::core::Lab;
 use crate::widgets::terms::terms;
 

@@ -13,25 +13,17 @@ mod picture;
 mod pool;
 mod summary;
 
-use self::animation::Animation;
-use ha_lab_text::text;
-use ha_lab_text::unbroken;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::widgets::dialog;
-use crate::widgets::text::localized;
-use crate::widgets::terms::terms;
-use crate::widgets::notice::notice;
-use yew::Callback;
-use yew::Html;
 use std::convert::Infallible;
+
+use ha_lab_text::{text, unbroken};
+use yew::{Callback, Html, html};
+
+use self::animation::Animation;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::widgets::dialog;
+use crate::widgets::notice::notice;
+use crate::widgets::terms::terms;
+use crate::widgets::text::localized;
 
 /// The picture and its animation.
 #[derive(Default)]
@@ -105,7 +97,11 @@ impl Feature for StageDetails {
                 let description = terms(lab, &unbroken(localized(lab.lang, &scenario.story)));
                 let body = html! { <div class="body tale" tabindex="0"><p>{ description }</p></div> };
                 let title = localized(lab.lang, &scenario.title);
-                Some(dialog::Content { class: "slim", title, body, ..Default::default() }.html(lab, &link.effects, slots))
+                Some(dialog::Content { class: "slim", title, body, ..Default::default() }.html(
+                    lab,
+                    &link.effects,
+                    slots,
+                ))
             }
             _ => None,
         }

@@ -1,30 +1,16 @@
 //! Draws a node on the stage: name, role, log and buttons.
 
-use super::picture::badge;
-use super::picture::flags;
-use super::picture::is_selected;
-use ha_lab_engine::scenario::Action;
-use ha_lab_engine::scenario::Target;
-use ha_lab_text::Doing;
-use ha_lab_text::text;
-use ha_lab_text::unbroken;
-use ha_lab_view::{self as view};
-use ha_lab_view::Cell;
-use ha_lab_view::Density;
-use ha_lab_view::Health;
-use ha_lab_view::NodeView;
-use ha_lab_view::Wording;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Dialog;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use ha_lab_engine::scenario::{Action, Target};
+use ha_lab_text::{Doing, text, unbroken};
+use ha_lab_view as view;
+use ha_lab_view::{CardText, Cell, Density, Health, NodeView};
+use yew::{Callback, Html, html};
+
+use super::picture::{badge, flags, is_selected};
+use crate::core::{Dialog, Effect, Lab};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::position_style;
-use crate::widgets::styles::class_list;
-use yew::Callback;
+use crate::widgets::styles::{class_list, position_style};
 
 /// The newest entries of its log, beside those of the others.
 fn bar(node: &NodeView, window: &[u32]) -> Html {
@@ -46,7 +32,8 @@ fn other_acts(lab: &Lab, node: &NodeView, effects: &Callback<Effect>) -> Html {
     let name = lab.names.heading(lab.lang, machine);
     let on_it = Target::of(&lab.player.world().config().layout, machine);
     let button = |word: &'static str, class: &'static str, action: Action| {
-        Button { text: word, class, title: &format!("{word}: {name}"), ..Button::default() }.html(effects, Effect::Act(action))
+        Button { text: word, class, title: &format!("{word}: {name}"), ..Button::default() }
+            .html(effects, Effect::Act(action))
     };
     let more = format!("{}: {name}", text!(lab.lang, more_about));
     html! {
@@ -68,7 +55,7 @@ pub(super) fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callbac
     let machine = node.machine;
     let number = machine.number();
     let name = lab.names.heading(lab.lang, machine);
-    let Wording { badge: is, line, ends: [log, right], flags: odd } = lab.speaker().node(node);
+    let CardText { badge: is, line, ends: [log, right], flags: odd } = lab.speaker().node(node);
     let uneasy = matches!(node.doing, Doing::Follows { silent_us, limit_us, .. } if silent_us * 100 > limit_us * 55);
     let dense = lab.plan.density;
     let selected = is_selected(lab, machine);

@@ -1,12 +1,9 @@
 //! Everything that moves, drawn on one canvas over the still parts of the stage.
 
-use ha_lab_view::Mark;
-use ha_lab_view::Path;
-use ha_lab_view::Point;
-use ha_lab_view::Tint;
+use ha_lab_view::{Mark, Path, Point, Tint};
 use wasm_bindgen::JsCast as _;
-use web_sys::CanvasRenderingContext2d;
-use web_sys::HtmlCanvasElement;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
+
 use crate::browser;
 
 /// A canvas, and the colours of the theme.

@@ -1,44 +1,22 @@
 //! The drawn system: clients, routers, nodes and the links between them, as HTML and SVG. Moving messages are on a canvas above.
 
-use ha_lab_view as view;
-use super::alarms::alarm;
-use super::alarms::hint;
-use super::node_card::card;
-use ha_lab_view::corner::corners;
-use ha_lab_view::corner::depth;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::pool::inspect::Pressure;
-use ha_lab_systems::ha::NodeKind;
-use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::{NodeKind, Part};
 use ha_lab_systems::sort;
-use ha_lab_text::Lang;
-use ha_lab_text::cuts_power;
-use ha_lab_text::holds;
-use ha_lab_text::option_name;
-use ha_lab_text::sentinel_believes;
-use ha_lab_text::status;
-use ha_lab_text::text;
-use ha_lab_text::was_called;
-use ha_lab_view::Badge;
-use ha_lab_view::Flag;
-use ha_lab_view::Health;
-use ha_lab_view::Place;
-use ha_lab_view::whole;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use ha_lab_text::{Lang, cuts_power, holds, option_name, sentinel_believes, status, text, was_called};
+use ha_lab_view as view;
+use ha_lab_view::caption::{corners, depth};
+use ha_lab_view::{Badge, Flag, Health, Placement, whole};
+use yew::{Callback, Html, html};
+
+use super::alarms::{alarm, hint};
+use super::node_card::card;
+use crate::core::{CAPTION_MIN_HEIGHT, Dialog, Effect, Lab, Slot, Slots};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::position_style;
-use crate::widgets::styles::class_list;
-use yew::Callback;
-use crate::core::CAPTION_MIN_HEIGHT;
+use crate::widgets::styles::{class_list, position_style};
 
 /// The system with all that moves in it.
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
@@ -51,7 +29,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     } else {
         format!("{}height:{}px", if lab.env.narrow { "" } else { "min-" }, whole(height.ceil()))
     };
-    let ways = view::way_leads_to(lab.player.world());
+    let ways = view::current_routes(lab.player.world());
     html! {
         <div class="picture" id={lab.id("picture")} style={size}>
             { wires(lab, &ways, effects) }
@@ -74,7 +52,8 @@ fn captions(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     let Some(explanation) = explanation else { return html! { <>{ summary }{ alarm(lab, effects) }</> } };
     let (other, corner) = corners(&lab.plan);
     let is_left = corner.x < other.x;
-    let style = format!("width:{}px;--depth:{}px", whole(corner.w), whole(depth(&lab.plan, corner, CAPTION_MIN_HEIGHT)));
+    let style =
+        format!("width:{}px;--depth:{}px", whole(corner.w), whole(depth(&lab.plan, corner, CAPTION_MIN_HEIGHT)));
     html! {
         <>
             <div class={if is_left { "told on-right" } else { "told" }}>
@@ -199,7 +178,7 @@ pub(super) fn is_selected(lab: &Lab, machine: MachineId) -> bool {
 }
 
 /// A machine without data: client site, proxy, witness, name server, fencing device, operator.
-fn helper(lab: &Lab, at: &Place, ways: &Ways, effects: &Callback<Effect>) -> Html {
+fn helper(lab: &Lab, at: &Placement, ways: &Ways, effects: &Callback<Effect>) -> Html {
     let machine = at.machine;
     let world = lab.player.world();
     let health = Health::of(world.machine(machine).status());
@@ -226,7 +205,7 @@ fn helper(lab: &Lab, at: &Place, ways: &Ways, effects: &Callback<Effect>) -> Htm
 }
 
 /// What is neither client nor data node.
-fn device(lab: &Lab, at: &Place, leads_to: Option<MachineId>, effects: &Callback<Effect>) -> Html {
+fn device(lab: &Lab, at: &Placement, leads_to: Option<MachineId>, effects: &Callback<Effect>) -> Html {
     let machine = at.machine;
     let world = lab.player.world();
     let health = Health::of(world.machine(machine).status());

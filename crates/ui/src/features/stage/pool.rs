@@ -1,34 +1,18 @@
 //! The cards of a pool's nodes, and its overload warning.
 
-use super::picture::badge;
-use super::picture::flags;
-use ha_lab_engine::scenario::Action;
-use ha_lab_engine::scenario::Target;
+use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::Status;
-use ha_lab_systems::ha::pool::inspect::Pressure;
-use ha_lab_systems::ha::pool::inspect::Standing;
-use ha_lab_systems::ha::pool::inspect::load;
-use ha_lab_text::pool;
-use ha_lab_text::status;
-use ha_lab_view::pool::Place;
-use ha_lab_view::pool::WorkerView;
-use ha_lab_view::pool::places;
-use ha_lab_view::pool::workers;
-use ha_lab_view::Density;
-use ha_lab_view::Health;
-use ha_lab_view::Wording;
-use ha_lab_view::whole;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Dialog;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use ha_lab_systems::ha::pool::inspect::{BackendStatus, Pressure, load};
+use ha_lab_text::{pool, status};
+use ha_lab_view::pool::{Slot, WorkerView, slots, workers};
+use ha_lab_view::{CardText, Density, Health, whole};
+use yew::{Callback, Html, html};
+
+use super::picture::{badge, flags};
+use crate::core::{Dialog, Effect, Lab};
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::position_style;
-use crate::widgets::styles::class_list;
-use yew::Callback;
+use crate::widgets::styles::{class_list, position_style};
 
 /// The cards of all nodes.
 pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
@@ -36,15 +20,15 @@ pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
 }
 
 /// For tests.
-fn word(standing: Standing) -> &'static str {
+fn word(standing: BackendStatus) -> &'static str {
     match standing {
-        Standing::In => "in",
-        Standing::Warming(_) => "warming",
-        Standing::Out => "out",
-        Standing::Regardless => "regardless",
-        Standing::Ejected(_) => "ejected",
-        Standing::Draining(_) => "draining",
-        Standing::Unknown => "unknown",
+        BackendStatus::In => "in",
+        BackendStatus::Warming(_) => "warming",
+        BackendStatus::Out => "out",
+        BackendStatus::Regardless => "regardless",
+        BackendStatus::Ejected(_) => "ejected",
+        BackendStatus::Draining(_) => "draining",
+        BackendStatus::Unknown => "unknown",
     }
 }
 
@@ -53,7 +37,7 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     let machine = worker.machine;
     let number = machine.number();
     let name = lab.names.heading(lab.lang, machine);
-    let Wording { badge: is, line, ends: [busy, waiting], flags: odd } = lab.speaker().worker(worker);
+    let CardText { badge: is, line, ends: [busy, waiting], flags: odd } = lab.speaker().worker(worker);
     let dense = lab.plan.density;
     let selected = lab.selected == machine;
     let classes = class_list(&[
@@ -64,16 +48,17 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
         ("chipped", dense == Density::Chip),
     ]);
     let on_it = Target::of(&lab.player.world().config().layout, machine);
-    let cells = places(worker).map(|place| {
+    let cells = slots(worker).map(|place| {
         html! { <i class={match place {
-            Place::Busy => "",
-            Place::Taken => "queued",
-            Place::Idle => "missing",
-            Place::Free => "empty",
+            Slot::Busy => "",
+            Slot::Taken => "queued",
+            Slot::Idle => "missing",
+            Slot::Free => "empty",
         }}></i> }
     });
     let button = |test: String, class: &'static str, text: &'static str, action: Action| {
-        Button { test, class, text, title: &format!("{text}: {name}"), ..Button::default() }.html(effects, Effect::Act(action))
+        Button { test, class, text, title: &format!("{text}: {name}"), ..Button::default() }
+            .html(effects, Effect::Act(action))
     };
     let kill = if worker.health == Health::Down {
         button(format!("restart-{number}"), "go", t.restart_node, Action::Restart { on: on_it })

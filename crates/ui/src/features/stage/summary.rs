@@ -1,31 +1,25 @@
 //! The summary of the run, in a corner of the stage.
 
-use ha_lab_text::tale;
-use ha_lab_text::unbroken;
-use ha_lab_view::corner;
-use ha_lab_view::tale_of;
-use ha_lab_view::whole;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Dialog;
+use ha_lab_text::{tale, unbroken};
+use ha_lab_view::{caption, summarize, whole};
+use yew::{Callback, Html, html};
+
+use crate::core::{Dialog, Effect, Lab};
 use crate::widgets::button::Button;
-use crate::widgets::text::localized;
 use crate::widgets::terms::terms;
-use yew::Callback;
+use crate::widgets::text::localized;
 
 /// What happened so far in this run. Until something does, how the scenario's own story begins; a button leads to all of that.
 pub fn story(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let introduction = localized(lab.lang, &lab.player.scenario().story);
-    let told = tale_of(&lab.player).map(|told| tale(lab.lang, &told, &lab.names));
+    let told = summarize(&lab.player).map(|told| tale(lab.lang, &told, &lab.names));
     let text = unbroken(told.as_deref().unwrap_or(introduction));
     if text.is_empty() {
         return html! {};
     }
-    let room = if lab.is_stage_only() { corner::corner(&lab.plan) } else { corner::corners(&lab.plan).0 };
-    let (text, lines, is_whole) = if lab.env.narrow { (&*text, 3, false) } else { corner::beginning(&text, room) };
+    let room = if lab.is_stage_only() { caption::corner(&lab.plan) } else { caption::corners(&lab.plan).0 };
+    let (text, lines, is_whole) = if lab.env.narrow { (&*text, 3, false) } else { caption::beginning(&text, room) };
     let width = (!lab.env.narrow && lines > 0).then(|| format!("width:{}px", whole(room.w)));
     let label = if lines > 0 && told.is_none() { t.read_on } else { t.read_story };
     let title = format!("{label}: {}", t.story);

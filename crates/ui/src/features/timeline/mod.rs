@@ -3,14 +3,11 @@
 mod track;
 mod transport;
 
-use yew::html;
-use crate::core::Lab;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use yew::Html;
 use std::convert::Infallible;
+
+use yew::{Html, html};
+
+use crate::core::{Feature, Lab, Link, Slot, Slots};
 
 #[derive(Default)]
 pub struct Timeline;

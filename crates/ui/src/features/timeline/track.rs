@@ -1,35 +1,20 @@
 //! The timeline's track: the status of the service over time, marks for faults and promotions, and the playhead.
 
-use ha_lab_engine::player::Told;
-use ha_lab_sim::Event;
-use ha_lab_sim::Fault;
-use ha_lab_sim::MachineId;
-use ha_lab_sim::SimTime;
+use ha_lab_engine::player::RecordedEvent;
+use ha_lab_sim::{Event, Fault, MachineId, SimTime};
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::measure::State;
 use ha_lab_systems::sort;
-use ha_lab_text::clock;
-use ha_lab_text::on_axis;
-use ha_lab_text::ppm;
-use ha_lab_text::state;
-use ha_lab_view::Impact;
-use ha_lab_view::Scale;
-use ha_lab_view::about;
-use ha_lab_view::fixed;
-use ha_lab_view::spread;
-use web_sys::KeyboardEvent;
-use web_sys::PointerEvent;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Slot;
-use crate::core::Slots;
+use ha_lab_text::{clock, on_axis, ppm, state};
+use ha_lab_view::{Impact, Scale, about, fixed, spread};
+use web_sys::{KeyboardEvent, PointerEvent};
+use yew::{Callback, Html, html};
+
 use crate::browser;
+use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
-use yew::Callback;
 
 /// A mark above the ribbon: a fault, a repair, an order, or a change of master.
 struct Stroke {
@@ -41,7 +26,7 @@ struct Stroke {
     who: Vec<MachineId>,
 }
 
-fn stroke(&Told { at, order, ref event }: &Told) -> Option<Stroke> {
+fn stroke(&RecordedEvent { at, order, ref event }: &RecordedEvent) -> Option<Stroke> {
     let of = |class, icon, who: Option<MachineId>| {
         let who = who.into_iter().collect();
         Some(Stroke { at, order, class, icon, who })
@@ -100,7 +85,7 @@ fn percent(share: f64) -> String {
 /// The states of the service in one run.
 fn track(lab: &Lab, Axis { scale, width, now }: Axis) -> Html {
     let explored = lab.player.explored();
-    let stretches = lab.player.explored_ledger().ribbon_with_splits();
+    let stretches = lab.player.explored_metrics_recorder().ribbon_with_splits();
     let pieces = scale.pieces(&stretches, explored, width);
     let pieces = pieces.iter().flat_map(|piece| -> Vec<Html> {
         let class = match piece.state {
@@ -146,7 +131,8 @@ type Door = (SimTime, u64, f64);
 
 /// What was done in one run, and who became master.
 fn marks(lab: &Lab, Axis { scale, width, .. }: Axis) -> (Html, Vec<Door>) {
-    let mut strokes: Vec<Stroke> = lab.player.story().iter().chain(lab.player.story_ahead()).rev().filter_map(stroke).take(STROKES).collect();
+    let mut strokes: Vec<Stroke> =
+        lab.player.story().iter().chain(lab.player.story_ahead()).rev().filter_map(stroke).take(STROKES).collect();
     strokes.reverse();
     let strokes = together(strokes.into_iter());
     let names = strokes.iter().map(|stroke| {
@@ -245,7 +231,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
             onpointerdown={drag.clone()} onpointermove={drag} onpointerup={let_go.clone()} onpointercancel={let_go} {onkeydown}>
             { track(lab, axis) }
             { own }
-            
+
             if let Some(beside) = beside {
                 <div class="second" data-testid="ribbon-2">{ track(beside, axis) }{ marks(beside, axis).0 }</div>
                 }
@@ -261,7 +247,7 @@ fn shards_down(lab: &Lab, from: SimTime, until: SimTime) -> String {
     if !lab.has_shards() {
         return String::new();
     }
-    let incidents = lab.player.explored_ledger().incidents();
+    let incidents = lab.player.explored_metrics_recorder().incidents();
     let touches = incidents.iter().filter(|one| one.started < until && one.ended.is_none_or(|ended| ended > from));
     let shards = sort::distinct(touches.map(|one| one.shard));
     if shards.is_empty() { String::new() } else { format!(" · {}", ha_lab_text::cluster::shards(lab.lang, &shards)) }

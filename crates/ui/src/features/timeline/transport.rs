@@ -1,20 +1,15 @@
 //! The playback buttons, the clock and the speed.
 
-use ha_lab_engine::player::SPEEDS;
-use ha_lab_engine::player::StepBy;
+use ha_lab_engine::player::{SPEEDS, StepBy};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::sort;
-use ha_lab_text::clock;
-use ha_lab_text::times;
-use yew::Event as DomEvent;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
+use ha_lab_text::{clock, times};
+use yew::{Callback, Event as DomEvent, Html, html};
+
+use crate::core::{Effect, Lab};
 use crate::widgets::button::Button;
-use crate::widgets::icons::Icon;
 use crate::widgets::form::selected_index;
-use yew::Callback;
+use crate::widgets::icons::Icon;
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();

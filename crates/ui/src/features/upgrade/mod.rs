@@ -1,15 +1,10 @@
 //! The banner that offers a new version of the application. `assets/start.js` detects the version.
 
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
+use yew::{Html, html};
+
 use crate::browser;
+use crate::core::{Effect, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
-use yew::Html;
 
 #[derive(Default)]
 pub struct UpgradeBanner {

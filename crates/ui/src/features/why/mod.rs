@@ -1,37 +1,23 @@
 //! The highlighted event: the list of its causes above the log, and their marks on the stage and the timeline.
 
+use std::convert::Infallible;
+
 use ha_lab_engine::why::Cause;
 use ha_lab_sim::MachineId;
-use ha_lab_text::why::let_go;
-use ha_lab_text::why::why;
-use ha_lab_text::clock;
-use ha_lab_text::unbroken;
-use ha_lab_view::chosen::place;
-use ha_lab_view::spacetime::Where;
-use ha_lab_view::Scale;
-use ha_lab_view::fixed;
-use ha_lab_view::tenths;
-use ha_lab_view::whole;
-use yew::Html;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Why;
-use crate::core::Tab;
+use ha_lab_text::why::{let_go, why};
+use ha_lab_text::{clock, unbroken};
+use ha_lab_view::selection::place;
+use ha_lab_view::spacetime::Location;
+use ha_lab_view::{Scale, fixed, tenths, whole};
+use yew::{Callback, Html, html};
+
 use crate::browser;
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab, Why};
+use crate::widgets::button::{Button, on};
+use crate::widgets::event_kind::EventKind;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
-use crate::widgets::event_kind::EventKind;
-use yew::Callback;
-use std::convert::Infallible;
 
 #[derive(Default)]
 pub struct Causes {
@@ -128,12 +114,12 @@ fn on_stage(lab: &Lab) -> Html {
         let class = if index == 0 { "here" } else { "" };
         let place = place(&cause.event);
         let (one, other) = match place {
-            Where::Lane(machine) => (Some(machine), None),
-            Where::Between(a, b) => (Some(a), Some(b)),
-            Where::All => (None, None),
+            Location::Lane(machine) => (Some(machine), None),
+            Location::Between(a, b) => (Some(a), Some(b)),
+            Location::All => (None, None),
         };
         // What befalls the whole network is marked on everybody, but not where that would hide the rest of a chain.
-        let all = lab.plan.places.iter().map(|drawn| drawn.machine).filter(|_| index == 0 && place == Where::All);
+        let all = lab.plan.places.iter().map(|drawn| drawn.machine).filter(|_| index == 0 && place == Location::All);
         let (one, other) = (one.filter(is_drawn), other.filter(is_drawn));
         let way = one.zip(other).filter(|(a, b)| !ways.contains(&(*a, *b)) && !ways.contains(&(*b, *a)));
         ways.extend(way);

@@ -8,21 +8,13 @@
 mod study;
 mod view;
 
-use crate::widgets::years::YearsMsg;
+use yew::{Callback, Html, html};
+
 use self::study::FromLab;
-use yew::html;
-use crate::core::Lab;
-use crate::core::Effect;
-use crate::core::Event;
-use crate::core::Feature;
-use crate::core::Link;
-use crate::core::Slot;
-use crate::core::Slots;
-use crate::core::Dialog;
-use crate::widgets::dialog;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
-use yew::Callback;
-use yew::Html;
+use crate::widgets::dialog;
+use crate::widgets::years::YearsMsg;
 
 #[derive(Default)]
 pub struct YearsDialog {
@@ -59,7 +51,9 @@ impl Feature for YearsDialog {
             Msg::Shared(text) => study.shared = text,
             Msg::AllFail => study.all_fail ^= true,
             Msg::Needed(index) => study.needed = index as u8 + 1,
-            Msg::Worst => return study::longest_outage(study).map(Box::new).map(Effect::StartExcursion).into_iter().collect(),
+            Msg::Worst => {
+                return study::longest_outage(study).map(Box::new).map(Effect::StartExcursion).into_iter().collect();
+            }
             Msg::Years(YearsMsg::Amount(index)) => study.years.amount = index,
             Msg::Years(YearsMsg::Seed(text)) => study.years.seed = text,
             Msg::Years(YearsMsg::Start) => study.start(&workers),
@@ -88,7 +82,8 @@ impl Feature for YearsDialog {
             Slot::PanelSections => Some(buttons(lab, &link.effects)),
             Slot::Dialog(Dialog::Years) => {
                 let (t, body) = (lab.lang.years(), view::body(self.study.as_ref()?, lab, link));
-                let content = dialog::Content { title: t.lab_title, explain: t.lab_explain, body, ..Default::default() };
+                let content =
+                    dialog::Content { title: t.lab_title, explain: t.lab_explain, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             _ => None,

@@ -1,35 +1,21 @@
 //! A study of years for the lab's scenario: its inputs, and its two phases in Web Workers.
 
-use crate::widgets::years::Years;
-use crate::widgets::years::Subject;
-use ha_lab_engine::scenario::Scenario;
-use ha_lab_engine::scenario::Text;
+use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_sim::Micros;
-use ha_lab_study::failover::FIRST_SEED;
-use ha_lab_study::failover::Measured;
-use ha_lab_study::failover::RUNS;
-use ha_lab_study::failover::victim;
-use ha_lab_study::upscale::Assumed;
-use ha_lab_study::upscale::Shape;
-use ha_lab_study::upscale::plant_of;
-use ha_lab_study::upscale::replay;
-use ha_lab_study::upscale::shape;
-use ha_lab_study::upscale::supports;
-use ha_lab_study::Sum;
-use ha_lab_study::Task;
-use ha_lab_text::Cast;
-use ha_lab_text::Lang;
-use ha_lab_text::years as say;
-use ha_lab_typed::{self as typed};
-use ha_lab_typed::Wanted;
+use ha_lab_study::failover::{FIRST_SEED, Measurement, RUNS, victim};
+use ha_lab_study::projection::{ReliabilityAssumptions, Shape, dependencies, replay, shape, system_model_of};
+use ha_lab_study::{MergedResults, Task};
+use ha_lab_text::{Cast, Lang, years as say};
+use ha_lab_typed as typed;
+use ha_lab_typed::Quantity;
+
+use crate::browser::pool::{Pool, Told, Turn};
 use crate::core::Excursion;
-use crate::browser::pool::Pool;
-use crate::browser::pool::Turn;
-use crate::browser::pool::Told;
+use crate::widgets::years::{Subject, Years};
 
 const HOUR_US: f64 = 3.6e9;
 /// What is typed as a time is in hours, unless it says otherwise.
-pub const HOURS: Wanted = Wanted::Time { unit_us: 3_600_000_000 };
+pub const HOURS: Quantity = Quantity::Time { unit_us: 3_600_000_000 };
 /// Shortest and longest mean times that are simulated, in hours.
 pub const MTTF_HOURS: (f64, f64) = (1.0, 10_000_000.0);
 pub const MTTR_HOURS: (f64, f64) = (0.001, 100_000.0);
@@ -52,7 +38,7 @@ pub struct FromLab {
     /// Of a hundred failures, those that all share.
     pub shared: String,
     /// What the crashes came to.
-    pub measured: Vec<Measured>,
+    pub measured: Vec<Measurement>,
     pub measuring: Option<Pool>,
     /// The years.
     pub years: Years,
@@ -60,11 +46,11 @@ pub struct FromLab {
 
 impl FromLab {
     pub fn new(scenario: Scenario) -> Self {
-        let usual = Assumed::usual(&scenario);
+        let usual = ReliabilityAssumptions::usual(&scenario);
         let hours = |us: Micros| (us as f64 / HOUR_US).to_string();
         Self {
             needed: usual.needed,
-            leans: !supports(&scenario, &usual).is_empty(),
+            leans: !dependencies(&scenario, &usual).is_empty(),
             all_fail: usual.all_fail,
             shared: "0".to_owned(),
             shape: shape(&scenario),
@@ -84,13 +70,13 @@ impl FromLab {
 
     pub fn percent(text: &str) -> Option<f64> {
         let (least, most) = SHARED_PERCENT;
-        let percent = typed::read(text, Wanted::Share).ok()?.shifted(2).to_f64();
+        let percent = typed::read(text, Quantity::Share).ok()?.shifted(2).to_f64();
         Some(percent).filter(|percent| (least..=most).contains(percent))
     }
 
-    pub fn assumed(&self) -> Option<Assumed> {
+    pub fn assumed(&self) -> Option<ReliabilityAssumptions> {
         let us = |hours: f64| (hours * HOUR_US) as Micros;
-        Some(Assumed {
+        Some(ReliabilityAssumptions {
             mttf_us: us(Self::hours(&self.mttf, MTTF_HOURS)?),
             mttr_us: us(Self::hours(&self.mttr, MTTR_HOURS)?),
             needed: self.needed,
@@ -110,8 +96,8 @@ impl FromLab {
             }
             return;
         }
-        let plant = plant_of(&self.scenario, &self.measured, assumed);
-        self.years.start(Subject::Plant(Box::new(plant)), ask);
+        let plant = system_model_of(&self.scenario, &self.measured, assumed);
+        self.years.start(Subject::SystemModel(Box::new(plant)), ask);
     }
 
     pub fn stop(&mut self) {
@@ -127,7 +113,7 @@ impl FromLab {
         match crew.hear(told) {
             Turn::Nothing | Turn::Further => {}
             Turn::Over => {
-                if let Sum::Failovers(runs) = crew.course().sum() {
+                if let MergedResults::Failovers(runs) = crew.course().sum() {
                     self.measured.clone_from(runs);
                 }
                 self.measuring = None;

@@ -1,43 +1,31 @@
 //! The years dialog: the assumptions, the controls and the results.
 
-use crate::widgets::years::controls;
-use crate::widgets::years::results;
-use super::study::FromLab;
-use super::study::HOURS;
-use super::study::MTTF_HOURS;
-use super::study::MTTR_HOURS;
-use ha_lab_study::failover::RUNS;
-use ha_lab_study::failover::victim;
-use ha_lab_study::predict::agrees_in_sync;
-use ha_lab_study::upscale::Shape;
-use ha_lab_study::upscale::manager;
 use ha_lab_study::Summary;
+use ha_lab_study::failover::{RUNS, victim};
+use ha_lab_study::predict::agrees_in_sync;
+use ha_lab_study::projection::{Shape, manager};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::numbers::not_read;
-use ha_lab_text::count;
-use ha_lab_text::duration;
-use ha_lab_text::years as say;
-use ha_lab_typed::{self as typed};
-use ha_lab_typed::Unread;
-use yew::Event;
-use yew::Html;
-use yew::InputEvent;
-use yew::html;
+use ha_lab_text::{count, duration, years as say};
+use ha_lab_typed as typed;
+use ha_lab_typed::NumberError;
+use yew::{Event, Html, InputEvent, html};
+
 use super::Msg;
-use crate::core::Lab;
-use crate::core::Link;
-use crate::widgets::progress;
+use super::study::{FromLab, HOURS, MTTF_HOURS, MTTR_HOURS};
+use crate::core::{Lab, Link};
 use crate::widgets::button::on;
-use crate::widgets::styles::Styles;
-use crate::widgets::form::input_value;
-use crate::widgets::form::selected_index;
-use crate::widgets::terms::terms;
 use crate::widgets::charts::CHART_STYLE;
+use crate::widgets::form::{input_value, selected_index};
+use crate::widgets::progress;
+use crate::widgets::styles::Styles;
+use crate::widgets::terms::terms;
+use crate::widgets::years::{controls, results};
 
 /// What stands in the dialog.
 pub fn body(from: &FromLab, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.years();
-    
+
     let shape = from.shape;
     html! {
         <div class="body y-dialog" tabindex="0">
@@ -63,7 +51,7 @@ pub fn body(from: &FromLab, lab: &Lab, link: &Link<Msg>) -> Html {
 fn inputs(lab: &Lab, from: &FromLab, shape: Shape, link: &Link<Msg>) -> Html {
     let t = lab.lang.years();
     let asked = |text: &str| match typed::read(text, HOURS) {
-        Err(why @ (Unread::Ambiguous { .. } | Unread::Unfinished)) => Some(not_read(lab.lang, &why)),
+        Err(why @ (NumberError::Ambiguous { .. } | NumberError::Unfinished)) => Some(not_read(lab.lang, &why)),
         _ => None,
     };
     let field = |id: &'static str,
@@ -118,7 +106,7 @@ fn inputs(lab: &Lab, from: &FromLab, shape: Shape, link: &Link<Msg>) -> Html {
 /// How far it is.
 fn state(lab: &Lab, from: &FromLab) -> Html {
     let Some(crew) = &from.measuring else { return controls::progress(lab, &from.years) };
-    let done = (crew.course().answered() * ha_lab_study::RUNS_OF_A_JOB).min(RUNS);
+    let done = (crew.course().answered() * ha_lab_study::RUNS_PER_JOB).min(RUNS);
     progress::bar(done, RUNS, say::measuring(lab.lang, done, RUNS))
 }
 

@@ -1,26 +1,17 @@
 //! On which blocks the downtime of a diagram hung, as the years show it and as theory says.
 
-use super::shown::Drawn;
-use super::shown::Figures;
-use ha_lab_study::years::Diagram;
-use ha_lab_study::years::DiagramReport;
+use ha_lab_study::years::{Diagram, DiagramReport};
 use ha_lab_systems::sort;
-use ha_lab_text::numbers as figure;
-use ha_lab_text::years as say;
-use ha_lab_theory::blocks::Answer;
-use ha_lab_theory::blocks::Block;
+use ha_lab_text::{numbers as figure, years as say};
+use ha_lab_theory::blocks::{Answer, Block};
 use ha_lab_theory::explore::Cause;
-use ha_lab_view::chart::Cell;
-use ha_lab_view::chart::bars;
-use yew::Html;
-use yew::html;
+use ha_lab_view::chart::{Cell, bars};
+use yew::{Html, html};
+
+use super::shown::{Drawn, Figures};
 use crate::core::Lab;
+use crate::widgets::charts::{BAR_ROW, Frame, bar_chart, share_head, table};
 use crate::widgets::terms::terms;
-use crate::widgets::charts::BAR_ROW;
-use crate::widgets::charts::Frame;
-use crate::widgets::charts::bar_chart;
-use crate::widgets::charts::share_head;
-use crate::widgets::charts::table;
 
 /// Most blocks of the chart; the table has all.
 const MOST: usize = 8;

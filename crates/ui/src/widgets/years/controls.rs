@@ -1,22 +1,22 @@
 //! The controls of a simulation of years, and its progress.
 
-use crate::widgets::progress;
-use super::YearsMsg;
 use ha_lab_text::years as say;
-use yew::Event;
-use yew::Html;
-use yew::InputEvent;
-use yew::html;
-use super::AMOUNTS;
-use super::Years;
+use yew::{Callback, Event, Html, InputEvent, html};
+
+use super::{AMOUNTS, Years, YearsMsg};
 use crate::core::Lab;
 use crate::widgets::button::on;
-use crate::widgets::form::input_value;
-use crate::widgets::form::selected_index;
-use yew::Callback;
+use crate::widgets::form::{input_value, selected_index};
+use crate::widgets::progress;
 
 /// How many years, with which seed; start, if it can, and stop; and how far it is.
-pub fn controls(lab: &Lab, years: &Years, (can_start, runs): (bool, bool), state: Html, callback: &Callback<YearsMsg>) -> Html {
+pub fn controls(
+    lab: &Lab,
+    years: &Years,
+    (can_start, runs): (bool, bool),
+    state: Html,
+    callback: &Callback<YearsMsg>,
+) -> Html {
     let t = lab.lang.years();
     let amount = callback.clone();
     let onchange = move |event: Event| amount.emit(YearsMsg::Amount(selected_index(&event)));

@@ -7,16 +7,13 @@ pub mod controls;
 pub mod results;
 mod shown;
 
+use ha_lab_study::years::YEAR_US;
+use ha_lab_typed as typed;
+use ha_lab_typed::Quantity;
 pub use shown::{Drawn, Subject};
 
 use self::shown::Shown;
-use ha_lab_study::years::YEAR_US;
-use ha_lab_typed::{self as typed};
-use ha_lab_typed::Wanted;
-use crate::browser::pool::Pool;
-use crate::browser::pool::Trouble;
-use crate::browser::pool::Turn;
-use crate::browser::pool::Told;
+use crate::browser::pool::{Pool, Told, Trouble, Turn};
 
 /// A message from the [`controls`], or from a worker.
 #[derive(Clone)]
@@ -49,7 +46,6 @@ pub struct Years {
     pub shown: Option<Shown>,
     /// Why it does not go on.
     pub trouble: Option<Trouble>,
-    
 }
 
 impl Default for Years {
@@ -61,7 +57,7 @@ impl Default for Years {
 impl Years {
     /// The seed, if it is one.
     pub fn seed(&self) -> Option<u64> {
-        let seed = typed::read(&self.seed, Wanted::Count).ok()?.whole()?;
+        let seed = typed::read(&self.seed, Quantity::Count).ok()?.whole()?;
         u64::try_from(seed).ok().filter(|seed| *seed <= GREATEST_SEED)
     }
 

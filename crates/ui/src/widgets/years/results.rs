@@ -1,41 +1,21 @@
 //! What a study of years has come to: figures beside the exact ones, causes, the downtime of a year, and the interval as it
 //! narrows. The same in the Numbers view and in the lab.
 
-use super::shown::Figures;
-use super::shown::Known;
-use super::shown::Shown;
-use super::shown::Subject;
-use ha_lab_study::upscale::NEVER;
-use ha_lab_study::years::Cause;
-use ha_lab_study::years::Serving;
-use ha_lab_text::count;
-use ha_lab_text::numbers as figure;
-use ha_lab_text::years as say;
-use ha_lab_view::chart::Cell;
-use ha_lab_view::chart::Column;
-use ha_lab_view::chart::Kind;
-use ha_lab_view::chart::Scale;
-use ha_lab_view::chart::band;
-use ha_lab_view::chart::bars;
-use ha_lab_view::chart::columns;
-use ha_lab_view::chart::labels;
-use ha_lab_view::chart::line;
+use ha_lab_study::projection::NEVER;
+use ha_lab_study::years::{Cause, Serving};
+use ha_lab_text::{count, numbers as figure, years as say};
+use ha_lab_view::chart::{Cell, Column, Kind, Scale, band, bars, columns, labels, line};
 use ha_lab_view::tenths;
-use yew::Html;
-use yew::html;
+use yew::{Html, html};
+
 use super::blame::blame;
+use super::shown::{Figures, Known, Shown, Subject};
 use super::year_s;
-use crate::core::Lab;
 use crate::browser;
-use crate::widgets::text::colon;
+use crate::core::Lab;
+use crate::widgets::charts::{BAR_ROW, Frame, bar_chart, saved_as, share_head, table, time_head};
 use crate::widgets::terms::terms;
-use crate::widgets::charts::BAR_ROW;
-use crate::widgets::charts::Frame;
-use crate::widgets::charts::bar_chart;
-use crate::widgets::charts::share_head;
-use crate::widgets::charts::time_head;
-use crate::widgets::charts::table;
-use crate::widgets::charts::saved_as;
+use crate::widgets::text::colon;
 
 /// Most columns of the histogram.
 const COLUMNS: usize = 44;
@@ -49,7 +29,7 @@ pub fn view(lab: &Lab, model: Option<&str>, shown: &Shown, runs: bool) -> Html {
     let course = (shown.course.len() > 1).then(|| narrowing(lab, model, shown, &found));
     let (beneath, beside) = match &shown.subject {
         Subject::Diagram(..) => (course, None),
-        Subject::Plant(_) => (None, course),
+        Subject::SystemModel(_) => (None, course),
     };
     html! {
         <>
@@ -333,7 +313,7 @@ fn causes(lab: &Lab, model: Option<&str>, shown: &Shown, figures: &Figures) -> H
     }
     // Where measured failovers that nobody took over wait for the repair, nobody does it by hand.
     let waits = match &shown.subject {
-        Subject::Plant(plant) => matches!(&plant.serving, Serving::Leader(takeover) if takeover.by_hand == NEVER),
+        Subject::SystemModel(plant) => matches!(&plant.serving, Serving::Leader(takeover) if takeover.by_hand == NEVER),
         Subject::Diagram(..) => false,
     };
     let name = |cause: Cause| match cause {
@@ -381,7 +361,7 @@ fn causes(lab: &Lab, model: Option<&str>, shown: &Shown, figures: &Figures) -> H
 fn file(lab: &Lab, model: Option<&str>, found: &Figures) -> Html {
     let t = lab.lang.years();
     // The command line has no diagrams.
-    let explain = matches!(found, Figures::Plant(_)).then_some(t.figures_file_explain);
+    let explain = matches!(found, Figures::SystemModel(_)).then_some(t.figures_file_explain);
     let json = serde_json::to_string_pretty(&found.to_json()).unwrap_or_default() + "\n";
     html! {
         <p class="y-file">

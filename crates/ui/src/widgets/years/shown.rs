@@ -1,22 +1,12 @@
 //! What is simulated, and what a study has come to so far: of a plant, or of a diagram of plants.
 
-use ha_lab_study::years::Cause;
-use ha_lab_study::years::Diagram;
-use ha_lab_study::years::DiagramReport;
-use ha_lab_study::years::DiagramStudy;
-use ha_lab_study::years::DiagramTally;
-use ha_lab_study::years::Estimate;
-use ha_lab_study::years::Exact;
-use ha_lab_study::years::History;
-use ha_lab_study::years::Plant;
-use ha_lab_study::years::RareTally;
-use ha_lab_study::years::Report;
-use ha_lab_study::years::Study;
-use ha_lab_study::years::Tally;
-use ha_lab_study::Sum;
-use ha_lab_study::Task;
-use ha_lab_theory::blocks::Answer;
-use ha_lab_theory::blocks::Block;
+use ha_lab_study::years::{
+    Cause, Diagram, DiagramReport, DiagramStudy, DiagramTally, Estimate, ExactResults, History, RareTally, Report,
+    Study, SystemModel, Tally,
+};
+use ha_lab_study::{MergedResults, Task};
+use ha_lab_theory::blocks::{Answer, Block};
+
 use super::year_s;
 
 /// What was known after so many years: the unavailability, and its interval.
@@ -34,9 +24,9 @@ pub struct Known {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Subject {
     /// A plant.
-    Plant(Box<Plant>),
+    SystemModel(Box<SystemModel>),
     /// Plants put together, with what theory says of the whole.
-    Diagram(Diagram, Exact, Drawn),
+    Diagram(Diagram, ExactResults, Drawn),
 }
 
 /// What a diagram was made of, for its names.
@@ -53,7 +43,7 @@ impl Subject {
     /// Whether the same comes out: what blocks are called makes no difference.
     pub fn is_like(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Plant(one), Self::Plant(other)) => one == other,
+            (Self::SystemModel(one), Self::SystemModel(other)) => one == other,
             (Self::Diagram(one, ..), Self::Diagram(other, ..)) => one == other,
             _ => false,
         }
@@ -62,7 +52,7 @@ impl Subject {
     /// Years of it.
     pub fn task(&self, seed: u64, years: u64) -> Task {
         match self {
-            Self::Plant(plant) => Task::Years { plant: plant.clone(), seed, years },
+            Self::SystemModel(plant) => Task::Years { plant: plant.clone(), seed, years },
             Self::Diagram(diagram, ..) => Task::Diagram { diagram: Box::new(diagram.clone()), seed, years },
         }
     }
@@ -99,10 +89,10 @@ impl Shown {
     pub fn figures(&self) -> Option<Figures<'_>> {
         let (seed, years) = (self.seed, self.years);
         Some(match &self.subject {
-            Subject::Plant(plant) => {
+            Subject::SystemModel(plant) => {
                 let study = Study { plant, seed, years };
                 let report = Report::of(study, self.tally.clone())?.with_rare(self.rare.clone());
-                Figures::Plant(Box::new(Report { history: self.history.clone(), ..report }))
+                Figures::SystemModel(Box::new(Report { history: self.history.clone(), ..report }))
             }
             Subject::Diagram(diagram, exact, _) => {
                 let tally = DiagramTally { whole: self.tally.clone(), hung_us: self.hung_us.clone() };
@@ -114,23 +104,23 @@ impl Shown {
     /// Nothing more is to come.
     pub fn end(&mut self) {
         // How the longest outage of a diagram came about would be a history of many plants; nobody asks for it.
-        let Subject::Plant(plant) = &self.subject else { return };
+        let Subject::SystemModel(plant) = &self.subject else { return };
         let study = Study { plant, seed: self.seed, years: self.years };
         self.history = self.tally.longest.and_then(|longest| study.history(longest).ok());
     }
 
     /// Takes what has been put together so far.
-    pub fn take(&mut self, sum: &Sum) {
+    pub fn take(&mut self, sum: &MergedResults) {
         let tally = match sum {
-            Sum::Years(tally, rare) => {
+            MergedResults::Years(tally, rare) => {
                 self.rare = rare.as_deref().cloned();
                 tally.as_ref()
             }
-            Sum::Diagram(tally) => {
+            MergedResults::Diagram(tally) => {
                 self.hung_us.clone_from(&tally.hung_us);
                 &tally.whole
             }
-            Sum::Failovers(_) | Sum::Worlds(_) | Sum::Judged(_) => return,
+            MergedResults::Failovers(_) | MergedResults::Worlds(_) | MergedResults::Judged(_) => return,
         };
         if tally.years == self.tally.years {
             return;
@@ -147,7 +137,7 @@ impl Shown {
 /// The figures of a study, whatever was simulated.
 pub enum Figures<'a> {
     /// Of a plant.
-    Plant(Box<Report<'a>>),
+    SystemModel(Box<Report<'a>>),
     /// Of a diagram.
     Diagram(Box<DiagramReport<'a>>),
 }
@@ -156,7 +146,7 @@ impl Figures<'_> {
     /// What they say of the long run.
     pub fn estimate(&self) -> &Estimate {
         match self {
-            Self::Plant(report) => &report.estimate,
+            Self::SystemModel(report) => &report.estimate,
             Self::Diagram(report) => &report.estimate,
         }
     }
@@ -164,7 +154,7 @@ impl Figures<'_> {
     /// The unavailability's interval of 95 %; none if there is too little to tell.
     pub fn interval(&self) -> Option<(f64, f64)> {
         match self {
-            Self::Plant(report) => report.interval(),
+            Self::SystemModel(report) => report.interval(),
             Self::Diagram(report) => report.interval(),
         }
     }
@@ -172,7 +162,7 @@ impl Figures<'_> {
     /// The exact unavailability, where theory knows it.
     pub fn exact(&self) -> Option<f64> {
         match self {
-            Self::Plant(report) => report.theory.as_ref().map(|theory| theory.availability.down),
+            Self::SystemModel(report) => report.theory.as_ref().map(|theory| theory.availability.down),
             Self::Diagram(report) => Some(report.exact.down),
         }
     }
@@ -180,7 +170,7 @@ impl Figures<'_> {
     /// Mean downtime of a year, in seconds.
     pub fn mean_s(&self) -> f64 {
         match self {
-            Self::Plant(report) => report.mean_us() / 1e6,
+            Self::SystemModel(report) => report.mean_us() / 1e6,
             Self::Diagram(report) => report.estimate.unavailability * year_s(),
         }
     }
@@ -188,20 +178,20 @@ impl Figures<'_> {
     /// The causes that cost time, each with its share.
     pub fn causes(&self) -> Vec<(Cause, f64)> {
         match self {
-            Self::Plant(report) => report.causes(),
+            Self::SystemModel(report) => report.causes(),
             Self::Diagram(report) => report.causes(),
         }
     }
 
     /// Whether rare states were sampled more often.
     pub fn is_rare(&self) -> bool {
-        matches!(self, Self::Plant(report) if report.rare.is_some())
+        matches!(self, Self::SystemModel(report) if report.rare.is_some())
     }
 
     /// As JSON.
     pub fn to_json(&self) -> serde_json::Value {
         match self {
-            Self::Plant(report) => report.to_json(),
+            Self::SystemModel(report) => report.to_json(),
             Self::Diagram(report) => report.to_json(),
         }
     }

@@ -1,0 +1,104 @@
+//! Tests of the core: playback, undo, comparisons and snapshots.
+
+use ha_lab_engine::scenario::{Action, Target};
+use ha_lab_sim::SimTime;
+
+use super::{Advance, Effect, Excursion, Lab, MainView, Tab, builtin_index, builtin_scenarios};
+
+const SECOND_US: u64 = 1_000_000;
+
+fn at(seconds: u64) -> SimTime {
+    SimTime::from_us(seconds * SECOND_US)
+}
+
+fn lab_at(seconds: u64) -> Lab {
+    let mut lab = Lab::with_builtin("crash");
+    lab.player.seek(at(seconds));
+    lab
+}
+
+fn kill_master(lab: &mut Lab) {
+    lab.act(Action::MachineCrash { on: Target::Master });
+}
+
+#[test]
+fn playback_stops_at_the_limit_and_while_scrubbing() {
+    let mut lab = lab_at(1);
+    let limit = at(1).after(10_000);
+    assert_eq!(lab.advance(50_000, Some(limit)), Advance::Played);
+    assert_eq!(lab.player.now(), limit);
+
+    lab.scrubbing = true;
+    assert_eq!(lab.advance(50_000, None), Advance::None);
+    assert_eq!(lab.player.now(), limit);
+}
+
+#[test]
+fn one_undo_reverts_all_cuts_of_one_click() {
+    let mut lab = lab_at(1);
+    let index = lab.plan.links.iter().position(|link| link.pairs.len() > 1).expect("a link that several pairs use");
+    lab.toggle_link(index);
+    assert!(lab.player.actions().len() > 1);
+    assert!(lab.is_cut(&lab.plan.links[index]));
+
+    lab.undo();
+    assert!(lab.player.actions().is_empty());
+    lab.redo();
+    assert!(lab.is_cut(&lab.plan.links[index]));
+}
+
+#[test]
+fn a_snapshot_restores_the_run_and_the_view() {
+    let mut lab = lab_at(2);
+    kill_master(&mut lab);
+    lab.player.seek(at(4));
+    lab.select(lab.player.world().config().layout.data[1]);
+    lab.set_main_view(MainView::Spacetime);
+
+    let mut other = Lab::with_builtin("split-brain");
+    other.open_snapshot(lab.snapshot());
+    assert_eq!(other.advance(0, None), Advance::Arrived);
+    assert_eq!((other.player.now(), other.player.hash()), (at(4), lab.player.hash()));
+    assert_eq!((other.selected, other.tab, other.main_view), (lab.selected, Tab::Node, MainView::Spacetime));
+    assert_eq!(other.notice(), None);
+}
+
+#[test]
+fn a_snapshot_with_another_trace_is_reported() {
+    let mut lab = lab_at(2);
+    let mut snapshot = lab.snapshot();
+    snapshot.hash = Some(lab.player.hash() ^ 1);
+    lab.open_snapshot(snapshot);
+    lab.advance(0, None);
+    assert_eq!(lab.notice(), Some(lab.lang.texts().link_differs));
+}
+
+#[test]
+fn undo_returns_from_several_excursions_to_the_first_run() {
+    let mut lab = lab_at(3);
+    let first = lab.player.scenario().clone();
+    let scenario = builtin_scenarios()[builtin_index("split-brain").unwrap()].clone();
+    for _ in 0..2 {
+        lab.start_excursion(Excursion { scenario: scenario.clone(), at: at(1), outage: None });
+    }
+    lab.undo();
+    assert_eq!((lab.player.scenario(), lab.destination()), (&first, at(3)));
+    assert!(!lab.can_undo());
+}
+
+#[test]
+fn the_twin_follows_the_actions_and_the_playhead() {
+    let mut lab = lab_at(0);
+    lab.compare_with(lab.player.scenario().clone());
+    lab.player.seek(at(2));
+    kill_master(&mut lab);
+    lab.player.seek(at(3));
+    lab.sync_twin();
+    let twin = &lab.twin.as_ref().unwrap().lab;
+    assert_eq!((twin.player.now(), twin.player.hash()), (at(3), lab.player.hash()));
+
+    assert!(matches!(lab.translate_from_twin(Effect::ToggleLink(1)), Some(Effect::ToggleLink(1))));
+    lab.keep_run(1);
+    assert!(lab.twin.is_none());
+    assert_eq!((lab.destination(), lab.player.actions().len()), (at(3), 1));
+}
