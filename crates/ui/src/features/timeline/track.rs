@@ -85,7 +85,7 @@ fn percent(share: f64) -> String {
 /// The states of the service in one run.
 fn track(lab: &Lab, Axis { scale, width, now }: Axis) -> Html {
     let explored = lab.player.explored();
-    let stretches = lab.player.explored_metrics_recorder().ribbon_with_splits();
+    let stretches = lab.player.explored_metrics_recorder().timeline_with_splits();
     let pieces = scale.pieces(&stretches, explored, width);
     let pieces = pieces.iter().flat_map(|piece| -> Vec<Html> {
         let class = match piece.state {
