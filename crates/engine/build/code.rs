@@ -27,7 +27,8 @@ pub fn functions(crates: &Path, folders: &[&str]) -> String {
             next = range.end;
             let text = &lines[range.clone()];
             if text.iter().any(|line| line.contains("note(") && !is_head(line)) {
-                writeln!(all, "{HEAD}{name}:{}\n{}", range.start + 1, text.join("\n")).expect("a text takes it all");
+                writeln!(all, "{HEAD}{name}:{}\n{}", range.start + 1, text.join("\n"))
+                    .expect("writing to a string succeeds");
             }
         }
     }

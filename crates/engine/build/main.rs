@@ -13,7 +13,7 @@ const BEST: u8 = 10;
 
 fn main() {
     println!("cargo::rerun-if-changed=build");
-    let crates = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo says it")).join("..");
+    let crates = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("Cargo sets it")).join("..");
     let assets = crates.join("../assets");
     let lessons = names(&assets.join("lessons"), ".json").into_iter().map(|(name, file)| {
         format!("BuiltInLesson {{ name: {name:?}, json: include_str!({:?}) }},\n", file.display().to_string())
@@ -36,6 +36,6 @@ fn names(folder: &Path, ending: &str) -> Vec<(String, PathBuf)> {
 }
 
 fn write(name: &str, contents: impl AsRef<[u8]>) {
-    let out = Path::new(&env::var("OUT_DIR").expect("cargo says it")).join(name);
-    fs::write(out, contents).expect("what was listed can be written");
+    let out = Path::new(&env::var("OUT_DIR").expect("Cargo sets it")).join(name);
+    fs::write(out, contents).expect("OUT_DIR is writable");
 }

@@ -12,9 +12,9 @@
 //! let sync = json.replace(r#""mode": "async""#, r#""mode": "sync""#);
 //! let sides = [json, &sync].map(|json| parse(json).unwrap());
 //! let study = Comparison { sides, seed: 1, runs: 4, until_us: 60_000_000 };
-//! let worlds = study.run(2);
-//! assert_eq!(worlds, study.run(1));
-//! let lost = |side: usize| Range::of(worlds.iter().map(|world| world.sides[side].lost)).unwrap();
+//! let results = study.run(2);
+//! assert_eq!(results, study.run(1));
+//! let lost = |side: usize| Range::of(results.iter().map(|shifted| shifted.sides[side].lost)).unwrap();
 //! assert!(lost(0).median > 0 && lost(1).most == 0);
 //! ```
 
@@ -24,8 +24,8 @@ use ha_lab_systems::measure::{MetricsRecorder, Response};
 use serde::{Deserialize, Serialize};
 
 use super::progress::Progress;
-use super::runs::spread;
-use super::{GREATEST_SEED, limits};
+use super::runs::parallel_map;
+use super::{MAX_SEED, limits};
 pub use crate::compat::comparison::*;
 
 /// The default number of seeds.
@@ -118,26 +118,26 @@ pub(super) fn instants<'a>(scenarios: impl IntoIterator<Item = &'a Scenario>) ->
 ///
 /// The whole schedule shifts by up to half of [`FAULT_JITTER_US`], and each instant by up to as much again, but never past
 /// its neighbors. Order and simultaneity are preserved. Random times are unchanged, since the seed already varies them.
-pub(super) fn in_world(scenario: &Scenario, instants: &[Micros], seed: u64) -> Scenario {
-    let mut world = scenario.clone();
-    world.seed = seed;
-    let most_us = FAULT_JITTER_US / 2;
+pub(super) fn with_shifted_faults(scenario: &Scenario, instants: &[Micros], seed: u64) -> Scenario {
+    let mut shifted = scenario.clone();
+    shifted.seed = seed;
+    let limit_us = FAULT_JITTER_US / 2;
     // Nothing may move to before time zero.
-    let room_us = most_us.min(instants.first().copied().unwrap_or(0) / 2);
-    let together_us = Rng::keyed(seed, Domain::Schedule, u64::MAX, 1).between(0, 2 * room_us);
+    let max_shift_us = limit_us.min(instants.first().copied().unwrap_or(0) / 2);
+    let common_shift_us = Rng::keyed(seed, Domain::Schedule, u64::MAX, 1).between(0, 2 * max_shift_us);
     let moved = |at_us: Micros| {
-        let place = instants.partition_point(|instant| *instant < at_us);
-        let before = place.checked_sub(1).map_or(at_us, |before| at_us - instants[before]);
-        let after = instants.get(place + 1).map_or(most_us * 2, |after| after - at_us);
+        let index = instants.partition_point(|instant| *instant < at_us);
+        let before = index.checked_sub(1).map_or(at_us, |before| at_us - instants[before]);
+        let after = instants.get(index + 1).map_or(limit_us * 2, |after| after - at_us);
         // Move by less than half the gap, so that neighbors can't meet.
-        let [back, on] = [before, after].map(|gap| most_us.min(gap.saturating_sub(1) / 2));
-        let alone_us = Rng::keyed(seed, Domain::Schedule, at_us, 1).between(0, back + on);
-        (at_us + together_us + alone_us).saturating_sub(room_us + back)
+        let [back, on] = [before, after].map(|gap| limit_us.min(gap.saturating_sub(1) / 2));
+        let own_shift_us = Rng::keyed(seed, Domain::Schedule, at_us, 1).between(0, back + on);
+        (at_us + common_shift_us + own_shift_us).saturating_sub(max_shift_us + back)
     };
-    for Scheduled { at_us, .. } in &mut world.faults.scheduled {
+    for Scheduled { at_us, .. } in &mut shifted.faults.scheduled {
         *at_us = at_us.map(moved);
     }
-    world
+    shifted
 }
 
 impl Comparison {
@@ -150,39 +150,39 @@ impl Comparison {
     pub fn run_watched(&self, threads: usize, progress: &Progress) -> Vec<SeedResult> {
         let runs = self.runs.min(limits::RUNS);
         progress.expect(runs);
-        spread(runs, threads, progress, |number| self.world(number))
+        parallel_map(runs, threads, progress, |number| self.world(number))
     }
 
     /// Runs both scenarios with the seed at this index.
     pub fn world(&self, number: u64) -> SeedResult {
-        let seed = (self.seed + number) & GREATEST_SEED;
+        let seed = (self.seed + number) & MAX_SEED;
         let instants = instants(&self.sides);
-        let side = |scenario| play(&in_world(scenario, &instants, seed), self.until_us);
+        let side = |scenario| measure(&with_shifted_faults(scenario, &instants, seed), self.until_us);
         SeedResult { seed, sides: self.sides.each_ref().map(side) }
     }
 }
 
 /// Runs a scenario with its own seed, and returns the run and its metrics recorder.
-pub(super) fn played(scenario: &Scenario, until: SimTime) -> (Run, MetricsRecorder) {
+pub(super) fn simulate(scenario: &Scenario, until: SimTime) -> (Run, MetricsRecorder) {
     let mut run = Run::new(scenario, scenario.seed);
-    let mut ledger = MetricsRecorder::new(run.world().config());
-    run.start(&mut ledger);
-    run.run_until(until, &mut ledger);
-    (run, ledger)
+    let mut recorder = MetricsRecorder::new(run.world().config());
+    run.start(&mut recorder);
+    run.run_until(until, &mut recorder);
+    (run, recorder)
 }
 
-fn play(scenario: &Scenario, until_us: Micros) -> SideResult {
+fn measure(scenario: &Scenario, until_us: Micros) -> SideResult {
     let until = SimTime::from_us(until_us);
-    let (_, ledger) = played(scenario, until);
-    let figures = ledger.metrics(until);
-    let [write_response_us, read_response_us] = [figures.write_response, figures.read_response]
+    let (_, recorder) = simulate(scenario, until);
+    let metrics = recorder.metrics(until);
+    let [write_response_us, read_response_us] = [metrics.write_response, metrics.read_response]
         .map(|response| response.map(|Response { median_us, p99_us }| [median_us, p99_us]));
     SideResult {
-        downtime_us: figures.downtime_us,
-        longest_outage_us: figures.achieved_recovery_us.unwrap_or(0),
-        open: ledger.incidents().iter().any(|incident| incident.open()),
-        lost: figures.writes.lost,
-        unserved: figures.writes.failed + figures.writes.unknown + figures.reads.failed,
+        downtime_us: metrics.downtime_us,
+        longest_outage_us: metrics.achieved_recovery_us.unwrap_or(0),
+        open: recorder.incidents().iter().any(|incident| incident.open()),
+        lost: metrics.writes.lost,
+        unserved: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,
         response_us: write_response_us.or(read_response_us),
         write_response_us,
         read_response_us,
@@ -197,12 +197,12 @@ mod tests {
 
     use super::*;
 
-    fn ready(name: &str) -> Scenario {
-        parse(preset(name).expect("it is ready").json).expect("and good")
+    fn built_in(name: &str) -> Scenario {
+        parse(preset(name).expect("a built-in scenario").json).expect("a valid scenario")
     }
 
     #[test]
-    fn every_world_has_its_own_times_and_the_order_stays() {
+    fn shifting_faults_keeps_their_order() {
         for preset in presets() {
             let scenario = parse(preset.json).expect("valid");
             let times = |scenario: &Scenario| -> Vec<_> {
@@ -210,9 +210,9 @@ mod tests {
             };
             let before = times(&scenario);
             for seed in 0..50 {
-                let world = in_world(&scenario, &instants([&scenario]), seed);
-                assert_eq!(world.validate(), Ok(()), "{}, seed {seed}", preset.name);
-                let after = times(&world);
+                let shifted = with_shifted_faults(&scenario, &instants([&scenario]), seed);
+                assert_eq!(shifted.validate(), Ok(()), "{}, seed {seed}", preset.name);
+                let after = times(&shifted);
                 for (one, (was, is)) in before.iter().zip(&after).enumerate() {
                     assert!(is.abs_diff(*was) <= FAULT_JITTER_US, "{}, seed {seed}: {was} → {is}", preset.name);
                     for other in 0..one {
@@ -226,14 +226,17 @@ mod tests {
 
     /// With a crash at a fixed time, 100 runs would be nearly identical.
     #[test]
-    fn a_hundred_worlds_are_not_one() {
-        let sides = [ready("crash"), ready("crash")];
-        let worlds = Comparison { sides, seed: 1, runs: 30, until_us: 30_000_000 }.run(2);
-        let lengths: BTreeSet<_> = worlds.iter().map(|world| world.sides[0].longest_outage_us).collect();
+    fn different_seeds_give_different_outages() {
+        let sides = [built_in("crash"), built_in("crash")];
+        let results = Comparison { sides, seed: 1, runs: 30, until_us: 30_000_000 }.run(2);
+        let lengths: BTreeSet<_> = results.iter().map(|shifted| shifted.sides[0].longest_outage_us).collect();
         assert!(lengths.len() > 20, "{lengths:?}");
-        let (least, most) = (lengths.first().expect("some"), lengths.last().expect("some"));
-        assert!(most - least > 700_000, "any phase of a heartbeat is met: {least} to {most}");
-        assert!(worlds.iter().all(|world| world.sides[0] == world.sides[1]), "the same scenario, the same times");
+        let (least, most) = (lengths.first().expect("not empty"), lengths.last().expect("not empty"));
+        assert!(most - least > 700_000, "crashes hit every heartbeat phase: {least} to {most}");
+        assert!(
+            results.iter().all(|shifted| shifted.sides[0] == shifted.sides[1]),
+            "both sides get the same fault times"
+        );
     }
 
     #[test]

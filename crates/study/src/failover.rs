@@ -24,7 +24,7 @@ use serde::{Deserialize, Serialize};
 
 use super::progress::Progress;
 use super::projection::shape as nodes_of;
-use super::runs::spread;
+use super::runs::parallel_map;
 pub use crate::compat::failover::*;
 
 /// The interval in which the crash happens. It starts in steady state and covers every heartbeat phase.
@@ -34,7 +34,7 @@ pub const CRASH_BETWEEN_US: (Micros, Micros) = (10_000_000, 20_000_000);
 pub const RECOVERY_TIMEOUT_US: Micros = 3_600_000_000;
 
 /// The simulated time between checks for recovery.
-const LOOK_US: Micros = 1_000_000;
+const CHECK_EVERY_US: Micros = 1_000_000;
 
 /// The result of one master crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,14 +71,14 @@ pub(super) fn crash_at_us(seed: u64) -> Micros {
 /// Returns the scenario that is run for this seed, or `None` if the system has no failover.
 pub fn crash_scenario(scenario: &Scenario, seed: u64) -> Option<Scenario> {
     let action = Action::MachineCrash { on: victim(scenario)? };
-    let mut rehearsal = steady(scenario);
-    rehearsal.seed = seed;
-    rehearsal.faults.scheduled = vec![Scheduled::at(crash_at_us(seed), action)];
-    Some(rehearsal)
+    let mut crash = without_faults(scenario);
+    crash.seed = seed;
+    crash.faults.scheduled = vec![Scheduled::at(crash_at_us(seed), action)];
+    Some(crash)
 }
 
 /// Returns the scenario in steady state, with no faults and with probes enabled.
-pub(super) fn steady(scenario: &Scenario) -> Scenario {
+pub(super) fn without_faults(scenario: &Scenario) -> Scenario {
     let mut steady = scenario.clone();
     steady.faults = Faults::default();
     steady.system.start_warm();
@@ -102,7 +102,7 @@ pub fn measure(scenario: &Scenario, seed: u64) -> Option<Measurement> {
 #[derive(Debug)]
 pub struct Trial {
     run: Run,
-    ledger: MetricsRecorder,
+    recorder: MetricsRecorder,
     seed: u64,
     crash_at_us: Micros,
     /// The time by which an outage will have been recorded.
@@ -112,29 +112,29 @@ pub struct Trial {
 impl Trial {
     /// Starts a measurement. Returns `None` if the system has no failover.
     pub fn new(scenario: &Scenario, seed: u64) -> Option<Self> {
-        let rehearsal = crash_scenario(scenario, seed)?;
+        let crash = crash_scenario(scenario, seed)?;
         let crash_at_us = crash_at_us(seed);
-        let mut run = Run::new(&rehearsal, seed);
-        let mut ledger = MetricsRecorder::new(run.world().config());
-        run.start(&mut ledger);
+        let mut run = Run::new(&crash, seed);
+        let mut recorder = MetricsRecorder::new(run.world().config());
+        run.start(&mut recorder);
         // An outage is recorded once two probes in a row have been sent and have timed out.
-        let Clients { timeout_us, canary_us, .. } = rehearsal.clients;
-        let noticed_at_us = crash_at_us + 2 * timeout_us + LOOK_US.max(2 * canary_us.unwrap_or(0));
-        Some(Self { run, ledger, seed, crash_at_us, noticed_at_us })
+        let Clients { timeout_us, canary_us, .. } = crash.clients;
+        let noticed_at_us = crash_at_us + 2 * timeout_us + CHECK_EVERY_US.max(2 * canary_us.unwrap_or(0));
+        Some(Self { run, recorder, seed, crash_at_us, noticed_at_us })
     }
 
     /// Simulates one more second, and returns the result once it is known.
     pub fn go_on(&mut self) -> Option<Measurement> {
-        let Self { run, ledger, seed, crash_at_us, noticed_at_us } = self;
+        let Self { run, recorder, seed, crash_at_us, noticed_at_us } = self;
         let (seed, crash_at_us, noticed_at_us) = (*seed, *crash_at_us, *noticed_at_us);
         let now = run.now().us();
         // The first check is exactly at `noticed_at_us`, and later checks follow every second.
-        let until = if now < noticed_at_us { noticed_at_us.min(now + LOOK_US) } else { now + LOOK_US };
-        run.run_until(SimTime::from_us(until), ledger);
+        let until = if now < noticed_at_us { noticed_at_us.min(now + CHECK_EVERY_US) } else { now + CHECK_EVERY_US };
+        run.run_until(SimTime::from_us(until), recorder);
         if until < noticed_at_us {
             return None;
         }
-        let of_shard = || ledger.incidents().iter().filter(|incident| incident.shard == SHARD);
+        let of_shard = || recorder.incidents().iter().filter(|incident| incident.shard == SHARD);
         let since_crash = || of_shard().filter(|incident| incident.started.us() >= crash_at_us);
         if !since_crash().any(|incident| incident.open()) {
             let all = since_crash().map(|incident| incident.outage_us(run.now())).sum();
@@ -166,7 +166,10 @@ pub fn measure_with_progress(
     }
     let count = seeds.end.saturating_sub(seeds.start);
     progress.expect(count);
-    spread(count, threads, progress, |number| measure(scenario, seeds.start + number)).into_iter().flatten().collect()
+    parallel_map(count, threads, progress, |number| measure(scenario, seeds.start + number))
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 #[cfg(test)]
@@ -176,7 +179,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_same_seed_gives_the_same_failover_and_another_one_another() {
+    fn the_seed_determines_the_failover() {
         let scenario = Scenario::default();
         let runs: Vec<_> = (1..20).map(|seed| measure(&scenario, seed).expect("there is a master")).collect();
         assert_eq!(runs[4], measure(&scenario, 5).expect("there is a master"));
@@ -188,7 +191,7 @@ mod tests {
 
     #[test]
     fn a_long_outage_is_found_by_infrequent_probes() {
-        let mut scenario = parse(preset("worker-crash").expect("it is built in").json).expect("and valid");
+        let mut scenario = parse(preset("worker-crash").expect("a built-in scenario").json).expect("a valid scenario");
         (scenario.clients.canary_us, scenario.clients.timeout_us) = (Some(4_000_000), 1_000_000);
         for seed in 1..6 {
             let outage_us = measure(&scenario, seed).expect("a master").outage_us;
@@ -197,16 +200,16 @@ mod tests {
     }
 
     #[test]
-    fn what_the_scenario_does_to_itself_is_left_out() {
-        let scheduled = parse(preset("split-brain").expect("it is ready").json).expect("and good");
-        let rehearsal = crash_scenario(&scheduled, 1).expect("it has a master");
-        assert_eq!(rehearsal.faults.scheduled.len(), 1, "only the crash: {:?}", rehearsal.faults);
+    fn the_scenarios_own_faults_are_removed() {
+        let scheduled = parse(preset("split-brain").expect("a built-in scenario").json).expect("a valid scenario");
+        let crash = crash_scenario(&scheduled, 1).expect("it has a master");
+        assert_eq!(crash.faults.scheduled.len(), 1, "only the crash: {:?}", crash.faults);
     }
 
     /// If the master waits for a standby's copy, the survivor of a pair can't serve alone. With asynchronous
     /// replication it can.
     #[test]
-    fn who_does_not_come_back_by_itself_is_told_apart() {
+    fn an_outage_without_recovery_has_no_duration() {
         let measured = |change: fn(&mut MasterStandby)| {
             let mut options = MasterStandby { standbys: 1, ..MasterStandby::default() };
             change(&mut options);
@@ -222,13 +225,13 @@ mod tests {
                     Decision::Operator { reaction_lo_us: 86_400_000_000, reaction_hi_us: 86_400_000_000 };
             }),
             None,
-            "the operator sleeps longer than we wait"
+            "the operator reacts after the recovery timeout"
         );
     }
 
     #[test]
-    fn a_leader_of_an_ensemble_is_replaced_and_a_single_node_is_not() {
-        let leader = parse(preset("leader-crash").expect("it is ready").json).expect("and good");
+    fn an_ensemble_fails_over_and_a_single_node_does_not() {
+        let leader = parse(preset("leader-crash").expect("a built-in scenario").json).expect("a valid scenario");
         if victim(&leader).is_some() {
             assert!(measure(&leader, 3).expect("a leader").outage_us.is_some());
         }

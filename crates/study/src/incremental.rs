@@ -5,20 +5,20 @@
 //! use ha_lab_study::{Job, IncrementalJob};
 //!
 //! let job = Job::Failovers { scenario: Scenario::default().to_json(), seed: 1, runs: 2 };
-//! let mut slices = IncrementalJob::new(job.clone());
-//! let answer = loop {
-//!     if let Some(answer) = slices.go_on() {
-//!         break answer;
+//! let mut incremental = IncrementalJob::new(job.clone());
+//! let result = loop {
+//!     if let Some(result) = incremental.go_on() {
+//!         break result;
 //!     }
 //! };
-//! assert_eq!(answer, job.run());
+//! assert_eq!(result, job.run());
 //! ```
 
 use ha_lab_engine::scenario::{Scenario, parse};
 
 use super::comparison::{Comparison, SeedResult};
 use super::failover::{Measurement, Trial};
-use super::job::{Job, JobResult, compared, seeds};
+use super::job::{Job, JobResult, parse_comparison, seeds};
 
 /// The state of a job that runs incrementally.
 #[derive(Debug)]
@@ -49,7 +49,7 @@ impl IncrementalJob {
     /// Prepares a job without running any of it.
     pub fn new(job: Job) -> Self {
         if let Job::Worlds { sides, seed, runs, until_us } = &job
-            && let Ok(comparison) = compared(sides, *seed, *runs, *until_us)
+            && let Ok(comparison) = parse_comparison(sides, *seed, *runs, *until_us)
         {
             return Self::Worlds { comparison: Box::new(comparison), worlds: Vec::new() };
         }
@@ -64,11 +64,11 @@ impl IncrementalJob {
     pub fn go_on(&mut self) -> Option<JobResult> {
         match self {
             Self::Whole(job) => Some(job.clone().run()),
-            Self::Worlds { comparison, worlds } => {
-                if worlds.len() as u64 == comparison.runs {
-                    return Some(JobResult::Worlds(std::mem::take(worlds)));
+            Self::Worlds { comparison, worlds: results } => {
+                if results.len() as u64 == comparison.runs {
+                    return Some(JobResult::Worlds(std::mem::take(results)));
                 }
-                worlds.push(comparison.world(worlds.len() as u64));
+                results.push(comparison.world(results.len() as u64));
                 None
             }
             Self::Crashes { scenario, seeds, trial, measured } => {
@@ -82,7 +82,7 @@ impl IncrementalJob {
                 let Some(seed) = seeds.pop() else { return Some(JobResult::Failovers(std::mem::take(measured))) };
                 match Trial::new(scenario, seed) {
                     Some(next) => *trial = Some(Box::new(next)),
-                    None => return Some(JobResult::nobody()),
+                    None => return Some(JobResult::no_failover()),
                 }
                 None
             }

@@ -13,13 +13,13 @@
 //! use ha_lab_study::{Scheduler, MergedResults, Task, WorkerMessage};
 //!
 //! let task = Task::Failovers { scenario: Scenario::default().to_json(), seed: 1, runs: 6 };
-//! let mut course = Scheduler::new(task);
-//! while let Some((number, job)) = course.hand_out() {
+//! let mut scheduler = Scheduler::new(task);
+//! while let Some((number, job)) = scheduler.hand_out() {
 //!     let WorkerMessage::Answer(answer) = WorkerMessage::to(&job.to_json()) else { panic!("it was answered") };
-//!     course.take(number, answer).unwrap();
+//!     scheduler.take(number, answer).unwrap();
 //! }
-//! let MergedResults::Failovers(runs) = course.sum() else { panic!("those were asked for") };
-//! assert_eq!((runs.len(), runs[5].seed, course.is_over()), (6, 6, true));
+//! let MergedResults::Failovers(runs) = scheduler.sum() else { panic!("those were asked for") };
+//! assert_eq!((runs.len(), runs[5].seed, scheduler.is_over()), (6, 6, true));
 //! ```
 
 use ha_lab_engine::scenario::{parse, read_back};
@@ -30,7 +30,7 @@ use super::comparison::{Comparison, SeedResult};
 use super::failover::{self, Measurement};
 use super::judge::{GradedRun, RUNS, SerializedSubmission};
 use super::years::{Diagram, DiagramStudy, DiagramTally, RareTally, Study, SystemModel, Tally};
-use super::{GREATEST_SEED, limits};
+use super::{MAX_SEED, limits};
 
 /// The number of crashes per job, about a second's work on a slow machine.
 pub const RUNS_PER_JOB: u64 = 5;
@@ -176,8 +176,8 @@ pub enum WorkerMessage {
 impl WorkerMessage {
     /// Runs a JSON-encoded job and returns the reply.
     pub fn to(job: &str) -> Self {
-        let answer = read_back::<Job>(job).map_or_else(JobResult::Refused, Job::run);
-        Self::Answer(answer)
+        let result = read_back::<Job>(job).map_or_else(JobResult::Refused, Job::run);
+        Self::Answer(result)
     }
 
     /// Parses a message from JSON. Invalid input is treated as a broken worker.
@@ -200,24 +200,24 @@ impl Job {
     /// Runs the job.
     pub fn run(self) -> JobResult {
         match self {
-            Self::Years { plant, seed, years, chunk } => {
-                let tally = Study { plant: &plant, seed, years }.chunk(chunk);
+            Self::Years { plant: model, seed, years, chunk } => {
+                let tally = Study { plant: &model, seed, years }.chunk(chunk);
                 tally.map_or_else(
-                    |wrong| JobResult::Refused(wrong.to_string()),
+                    |error| JobResult::Refused(error.to_string()),
                     |tally| JobResult::Years(Box::new(tally)),
                 )
             }
-            Self::Rare { plant, seed, years, chunk } => {
-                let tally = Study { plant: &plant, seed, years }.rare_chunk(chunk);
+            Self::Rare { plant: model, seed, years, chunk } => {
+                let tally = Study { plant: &model, seed, years }.rare_chunk(chunk);
                 tally.map_or_else(
-                    |wrong| JobResult::Refused(wrong.to_string()),
+                    |error| JobResult::Refused(error.to_string()),
                     |tally| JobResult::Rare(Box::new(tally)),
                 )
             }
             Self::Diagram { diagram, seed, years, chunk } => {
                 let tally = DiagramStudy { diagram: &diagram, seed, years }.chunk(chunk);
                 tally.map_or_else(
-                    |wrong| JobResult::Refused(wrong.to_string()),
+                    |error| JobResult::Refused(error.to_string()),
                     |tally| JobResult::Diagram(Box::new(tally)),
                 )
             }
@@ -228,13 +228,13 @@ impl Job {
                 };
                 let measured: Option<Vec<_>> =
                     seeds(seed, runs).map(|seed| failover::measure(&scenario, seed)).collect();
-                measured.map_or_else(JobResult::nobody, JobResult::Failovers)
+                measured.map_or_else(JobResult::no_failover, JobResult::Failovers)
             }
-            Self::Judge(case, world) => match case.trial() {
-                Ok(trial) => JobResult::Judged(trial.world(world)),
+            Self::Judge(submission, run) => match submission.parse() {
+                Ok(graded) => JobResult::Judged(graded.world(run)),
                 Err(problems) => JobResult::Refused(problems.to_string()),
             },
-            Self::Worlds { sides, seed, runs, until_us } => match compared(&sides, seed, runs, until_us) {
+            Self::Worlds { sides, seed, runs, until_us } => match parse_comparison(&sides, seed, runs, until_us) {
                 Ok(comparison) => JobResult::Worlds(comparison.run(1)),
                 Err(refused) => refused,
             },
@@ -243,19 +243,24 @@ impl Job {
 }
 
 /// Builds the comparison, if both scenarios are valid.
-pub(super) fn compared(sides: &[String; 2], seed: u64, runs: u64, until_us: u64) -> Result<Comparison, JobResult> {
+pub(super) fn parse_comparison(
+    sides: &[String; 2],
+    seed: u64,
+    runs: u64,
+    until_us: u64,
+) -> Result<Comparison, JobResult> {
     let read = |side: &String| parse(side).map_err(|problems| JobResult::Refused(problems.to_string()));
     Ok(Comparison { sides: [read(&sides[0])?, read(&sides[1])?], seed, runs, until_us })
 }
 
 /// Returns one seed per crash.
 pub(super) fn seeds(first: u64, runs: u64) -> impl DoubleEndedIterator<Item = u64> {
-    (0..runs.min(limits::RUNS)).map(move |run| (first + run) & GREATEST_SEED)
+    (0..runs.min(limits::RUNS)).map(move |run| (first + run) & MAX_SEED)
 }
 
 impl JobResult {
     /// Returns the error for a system without failover.
-    pub(super) fn nobody() -> Self {
+    pub(super) fn no_failover() -> Self {
         Self::Refused("nobody takes over in it".to_owned())
     }
 }
@@ -293,7 +298,7 @@ pub struct Scheduler {
     jobs: u64,
     next: u64,
     /// Results that arrived out of order.
-    early: LiteMap<u64, JobResult>,
+    out_of_order: LiteMap<u64, JobResult>,
     merged: u64,
     sum: MergedResults,
 }
@@ -302,9 +307,10 @@ impl Scheduler {
     /// Starts a task, capped by [`limits`].
     pub fn new(task: Task) -> Self {
         let (jobs, sum) = match &task {
-            Task::Years { plant, seed, years } => {
-                (Study { plant, seed: *seed, years: *years }.chunks(), MergedResults::Years(Box::default(), None))
-            }
+            Task::Years { plant: model, seed, years } => (
+                Study { plant: model, seed: *seed, years: *years }.chunks(),
+                MergedResults::Years(Box::default(), None),
+            ),
             Task::Diagram { diagram, seed, years } => {
                 (DiagramStudy { diagram, seed: *seed, years: *years }.chunks(), MergedResults::Diagram(Box::default()))
             }
@@ -315,7 +321,7 @@ impl Scheduler {
             Task::Worlds { runs, .. } => (*runs.min(&limits::RUNS), MergedResults::Worlds(Vec::new())),
             Task::Judge(_) => (RUNS, MergedResults::Judged(Vec::new())),
         };
-        Self { task, jobs, next: 0, early: LiteMap::new(), merged: 0, sum }
+        Self { task, jobs, next: 0, out_of_order: LiteMap::new(), merged: 0, sum }
     }
 
     /// Returns the task.
@@ -331,12 +337,12 @@ impl Scheduler {
         }
         self.next += 1;
         let job = match &self.task {
-            Task::Years { plant, seed, years } => {
-                let (plant, seed, years) = (plant.clone(), *seed, *years);
-                let chunks = Study { plant: &plant, seed, years }.chunks();
+            Task::Years { plant: model, seed, years } => {
+                let (model, seed, years) = (model.clone(), *seed, *years);
+                let chunks = Study { plant: &model, seed, years }.chunks();
                 match number.checked_sub(chunks) {
-                    None => Job::Years { plant, seed, years, chunk: number },
-                    Some(chunk) => Job::Rare { plant, seed, years, chunk },
+                    None => Job::Years { plant: model, seed, years, chunk: number },
+                    Some(chunk) => Job::Rare { plant: model, seed, years, chunk },
                 }
             }
             Task::Diagram { diagram, seed, years } => {
@@ -350,7 +356,7 @@ impl Scheduler {
             Task::Worlds { sides, seed, until_us, .. } => {
                 Job::Worlds { sides: sides.clone(), seed: seed + number, runs: 1, until_us: *until_us }
             }
-            Task::Judge(case) => Job::Judge(case.clone(), number),
+            Task::Judge(submission) => Job::Judge(submission.clone(), number),
         };
         Some((number, job))
     }
@@ -360,8 +366,8 @@ impl Scheduler {
     /// # Errors
     ///
     /// Fails if the job failed or the result belongs to a different kind of task.
-    pub fn take(&mut self, number: u64, answer: JobResult) -> Result<(), RejectedResult> {
-        match (&answer, &self.sum) {
+    pub fn take(&mut self, number: u64, result: JobResult) -> Result<(), RejectedResult> {
+        match (&result, &self.sum) {
             (JobResult::Refused(why), _) => return Err(RejectedResult::Refused(why.clone())),
             (JobResult::Years(_) | JobResult::Rare(_), MergedResults::Years(..))
             | (JobResult::Diagram(_), MergedResults::Diagram(_))
@@ -370,16 +376,16 @@ impl Scheduler {
             | (JobResult::Worlds(_), MergedResults::Worlds(_)) => {}
             _ => return Err(RejectedResult::Other),
         }
-        self.look_at_first(number, &answer);
-        self.early.insert(number, answer);
-        while let Some(answer) = self.early.remove(&self.merged) {
-            match (answer, &mut self.sum) {
+        self.decide_on_sampling(number, &result);
+        self.out_of_order.insert(number, result);
+        while let Some(result) = self.out_of_order.remove(&self.merged) {
+            match (result, &mut self.sum) {
                 (JobResult::Years(tally), MergedResults::Years(sum, _)) => sum.add(&tally),
                 (JobResult::Rare(tally), MergedResults::Years(_, sum)) => sum.get_or_insert_default().add(&tally),
                 (JobResult::Diagram(tally), MergedResults::Diagram(sum)) => sum.add(&tally),
                 (JobResult::Failovers(runs), MergedResults::Failovers(all)) => all.extend(runs),
-                (JobResult::Worlds(worlds), MergedResults::Worlds(all)) => all.extend(worlds),
-                (JobResult::Judged(world), MergedResults::Judged(all)) => all.push(world),
+                (JobResult::Worlds(results), MergedResults::Worlds(all)) => all.extend(results),
+                (JobResult::Judged(run), MergedResults::Judged(all)) => all.push(run),
                 _ => return Err(RejectedResult::Other),
             }
             self.merged += 1;
@@ -388,9 +394,9 @@ impl Scheduler {
     }
 
     /// Uses the first chunk to decide on importance sampling, which doubles the number of jobs.
-    fn look_at_first(&mut self, number: u64, answer: &JobResult) {
-        if let (0, JobResult::Years(first), Task::Years { plant, seed, years }) = (number, answer, &self.task) {
-            let study = Study { plant, seed: *seed, years: *years };
+    fn decide_on_sampling(&mut self, number: u64, result: &JobResult) {
+        if let (0, JobResult::Years(first), Task::Years { plant: model, seed, years }) = (number, result, &self.task) {
+            let study = Study { plant: model, seed: *seed, years: *years };
             if study.is_rare_after(first) {
                 self.jobs = 2 * study.chunks();
             }
@@ -404,7 +410,7 @@ impl Scheduler {
 
     /// Returns the number of jobs completed, including those not yet merged.
     pub fn answered(&self) -> u64 {
-        self.merged + self.early.len() as u64
+        self.merged + self.out_of_order.len() as u64
     }
 
     /// Returns the number of jobs merged.
@@ -447,20 +453,22 @@ mod tests {
 
     /// Whatever order results arrive in, the total is byte-identical to that of an unsplit study.
     #[test]
-    fn any_order_of_answers_gives_the_bytes_of_the_study_in_one_piece() {
-        let plant = pair();
-        let study = Study { plant: &plant, seed: 5, years: 45_000 };
+    fn results_in_any_order_equal_an_unsplit_study() {
+        let model = pair();
+        let study = Study { plant: &model, seed: 5, years: 45_000 };
         let whole = Report::of(study, study.run(1).unwrap()).unwrap().to_json().to_string();
         for order in [[0, 1, 2, 3, 4], [4, 3, 2, 1, 0], [2, 0, 4, 1, 3]] {
-            let mut course = Scheduler::new(Task::Years { plant: Box::new(plant.clone()), seed: 5, years: 45_000 });
-            let jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
+            let mut scheduler = Scheduler::new(Task::Years { plant: Box::new(model.clone()), seed: 5, years: 45_000 });
+            let jobs: Vec<_> = std::iter::from_fn(|| scheduler.hand_out()).collect();
             assert_eq!(jobs.len(), 5);
-            for (done, place) in (1..).zip(order) {
-                let (number, job) = &jobs[place];
-                course.take(*number, answer(job)).unwrap();
-                assert_eq!(course.answered(), done);
+            for (done, index) in (1..).zip(order) {
+                let (number, job) = &jobs[index];
+                scheduler.take(*number, answer(job)).unwrap();
+                assert_eq!(scheduler.answered(), done);
             }
-            let MergedResults::Years(tally, None) = course.sum() else { panic!("years were asked for") };
+            let MergedResults::Years(tally, None) = scheduler.sum() else {
+                panic!("expected the result of a long-term study")
+            };
             let report = Report::of(study, (**tally).clone()).unwrap();
             assert_eq!(report.to_json().to_string(), whole, "order {order:?}");
         }
@@ -468,93 +476,93 @@ mod tests {
 
     /// A partial result never skips a chunk, so it equals the result of a shorter study.
     #[test]
-    fn what_is_put_together_stops_before_a_gap() {
-        let plant = pair();
-        let mut course = Scheduler::new(Task::Years { plant: Box::new(plant.clone()), seed: 5, years: 45_000 });
-        let jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
-        for (place, merged) in [(1, 0), (0, 2), (3, 2)] {
-            course.take(jobs[place].0, answer(&jobs[place].1)).unwrap();
-            assert_eq!(course.merged(), merged, "after job {place}");
+    fn merging_stops_at_a_gap() {
+        let model = pair();
+        let mut scheduler = Scheduler::new(Task::Years { plant: Box::new(model.clone()), seed: 5, years: 45_000 });
+        let jobs: Vec<_> = std::iter::from_fn(|| scheduler.hand_out()).collect();
+        for (index, merged) in [(1, 0), (0, 2), (3, 2)] {
+            scheduler.take(jobs[index].0, answer(&jobs[index].1)).unwrap();
+            assert_eq!(scheduler.merged(), merged, "after job {index}");
         }
-        let shorter = Study { plant: &plant, seed: 5, years: 20_000 }.run(1).unwrap();
-        assert_eq!(*course.sum(), MergedResults::Years(Box::new(shorter), None));
-        assert!(!course.is_over());
+        let shorter = Study { plant: &model, seed: 5, years: 20_000 }.run(1).unwrap();
+        assert_eq!(*scheduler.sum(), MergedResults::Years(Box::new(shorter), None));
+        assert!(!scheduler.is_over());
     }
 
     /// When outages are rare, importance sampling gives the same result as on the command line.
     #[test]
-    fn rare_outages_are_sampled_as_in_one_piece() {
+    fn importance_sampling_equals_an_unsplit_study() {
         let exponential = |hours: u64| Distribution::Exponential { mean_us: hours * 3_600_000_000 };
-        let plant =
+        let model =
             SystemModel { crews: 3, ..SystemModel::of(3, 1, exponential(10_000), exponential(1), Serving::Everybody) };
-        let study = Study { plant: &plant, seed: 2, years: 15_000 };
+        let study = Study { plant: &model, seed: 2, years: 15_000 };
         let whole = ShardResult::run(&study, Shard::WHOLE, 1, false).unwrap();
-        assert!(whole.rare.is_some(), "three at once in 15,000 years");
-        let mut course = Scheduler::new(Task::Years { plant: Box::new(plant.clone()), seed: 2, years: 15_000 });
-        while let Some((number, job)) = course.hand_out() {
-            course.take(number, answer(&job)).unwrap();
+        assert!(whole.rare.is_some(), "three simultaneous failures are rare in 15,000 years");
+        let mut scheduler = Scheduler::new(Task::Years { plant: Box::new(model.clone()), seed: 2, years: 15_000 });
+        while let Some((number, job)) = scheduler.hand_out() {
+            scheduler.take(number, answer(&job)).unwrap();
         }
-        assert!(course.is_over() && course.jobs() == 4);
-        assert_eq!(*course.sum(), MergedResults::Years(Box::new(whole.tally), whole.rare.map(Box::new)));
+        assert!(scheduler.is_over() && scheduler.jobs() == 4);
+        assert_eq!(*scheduler.sum(), MergedResults::Years(Box::new(whole.tally), whole.rare.map(Box::new)));
     }
 
     /// A block diagram's chunks are merged like a system model's.
     #[test]
-    fn years_of_a_diagram_are_put_together_in_order() {
+    fn diagram_chunks_are_merged_in_order() {
         let part = Diagram::Plant(Box::new(pair()));
         let diagram = Diagram::Of { needed: 1, blocks: vec![part.clone(), part] };
         let whole = DiagramStudy { diagram: &diagram, seed: 4, years: 25_000 }.run(1).unwrap();
-        let mut course = Scheduler::new(Task::Diagram { diagram: Box::new(diagram), seed: 4, years: 25_000 });
-        let jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
-        for place in [2, 0, 1] {
-            course.take(jobs[place].0, answer(&jobs[place].1)).unwrap();
+        let mut scheduler = Scheduler::new(Task::Diagram { diagram: Box::new(diagram), seed: 4, years: 25_000 });
+        let jobs: Vec<_> = std::iter::from_fn(|| scheduler.hand_out()).collect();
+        for index in [2, 0, 1] {
+            scheduler.take(jobs[index].0, answer(&jobs[index].1)).unwrap();
         }
-        assert!(course.is_over());
-        assert_eq!(*course.sum(), MergedResults::Diagram(Box::new(whole)));
+        assert!(scheduler.is_over());
+        assert_eq!(*scheduler.sum(), MergedResults::Diagram(Box::new(whole)));
     }
 
     #[test]
-    fn what_cannot_be_done_is_said() {
+    fn invalid_jobs_and_results_are_rejected() {
         let impossible = SystemModel { nodes: 0, ..pair() };
-        let mut course = Scheduler::new(Task::Years { plant: Box::new(impossible), seed: 1, years: 1_000 });
-        let (number, job) = course.hand_out().unwrap();
-        let refused = course.take(number, answer(&job)).unwrap_err();
+        let mut scheduler = Scheduler::new(Task::Years { plant: Box::new(impossible), seed: 1, years: 1_000 });
+        let (number, job) = scheduler.hand_out().unwrap();
+        let refused = scheduler.take(number, answer(&job)).unwrap_err();
         assert_eq!(refused.to_string(), "nodes: expected from 1 to 16");
         assert!(matches!(WorkerMessage::to("{}"), WorkerMessage::Answer(JobResult::Refused(_))));
         assert!(matches!(WorkerMessage::read("what?"), WorkerMessage::Broken(_)));
-        let mut course = Scheduler::new(Task::Failovers { scenario: "{}".to_owned(), seed: 1, runs: 1 });
-        let (number, job) = course.hand_out().unwrap();
-        assert!(matches!(course.take(number, answer(&job)), Err(RejectedResult::Refused(_))));
-        assert_eq!(course.take(0, JobResult::Years(Box::default())), Err(RejectedResult::Other));
+        let mut scheduler = Scheduler::new(Task::Failovers { scenario: "{}".to_owned(), seed: 1, runs: 1 });
+        let (number, job) = scheduler.hand_out().unwrap();
+        assert!(matches!(scheduler.take(number, answer(&job)), Err(RejectedResult::Refused(_))));
+        assert_eq!(scheduler.take(0, JobResult::Years(Box::default())), Err(RejectedResult::Other));
     }
 
     #[test]
-    fn crashes_come_in_the_order_of_their_seeds() {
+    fn failovers_are_merged_in_seed_order() {
         let scenario = Scenario::default().to_json();
-        let mut course = Scheduler::new(Task::Failovers { scenario, seed: 3, runs: 7 });
-        let mut jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
+        let mut scheduler = Scheduler::new(Task::Failovers { scenario, seed: 3, runs: 7 });
+        let mut jobs: Vec<_> = std::iter::from_fn(|| scheduler.hand_out()).collect();
         jobs.reverse();
         for (number, job) in jobs {
-            course.take(number, answer(&job)).unwrap();
+            scheduler.take(number, answer(&job)).unwrap();
         }
-        let MergedResults::Failovers(runs) = course.sum() else { panic!("crashes were asked for") };
+        let MergedResults::Failovers(runs) = scheduler.sum() else { panic!("expected failover measurements") };
         let seeds: Vec<_> = runs.iter().map(|run| run.seed).collect();
         assert_eq!(seeds, [3, 4, 5, 6, 7, 8, 9]);
     }
 
     /// The result doesn't depend on how seeds are distributed over workers.
     #[test]
-    fn worlds_come_in_the_order_of_their_seeds_however_they_are_cut() {
+    fn comparisons_are_merged_in_seed_order() {
         let scenario = Scenario::default();
         let whole = Comparison { sides: [scenario.clone(), scenario.clone()], seed: 3, runs: 3, until_us: 5_000_000 };
         let sides = [scenario.to_json(), scenario.to_json()];
-        let mut course = Scheduler::new(Task::Worlds { sides, seed: 3, runs: 3, until_us: 5_000_000 });
-        let jobs: Vec<_> = std::iter::from_fn(|| course.hand_out()).collect();
-        for place in [2, 0, 1] {
-            course.take(jobs[place].0, answer(&jobs[place].1)).unwrap();
+        let mut scheduler = Scheduler::new(Task::Worlds { sides, seed: 3, runs: 3, until_us: 5_000_000 });
+        let jobs: Vec<_> = std::iter::from_fn(|| scheduler.hand_out()).collect();
+        for index in [2, 0, 1] {
+            scheduler.take(jobs[index].0, answer(&jobs[index].1)).unwrap();
         }
-        assert!(course.is_over());
-        assert_eq!(*course.sum(), MergedResults::Worlds(whole.run(2)));
+        assert!(scheduler.is_over());
+        assert_eq!(*scheduler.sum(), MergedResults::Worlds(whole.run(2)));
         let mut refused =
             Scheduler::new(Task::Worlds { sides: ["{}".into(), "{}".into()], seed: 1, runs: 1, until_us: 1 });
         let (number, job) = refused.hand_out().unwrap();

@@ -16,8 +16,8 @@
 //! let asynchronous = &lesson.steps[0].moment.session.scenario;
 //! let synchronous = parse(&asynchronous.to_json().replace(r#""mode": "async""#, r#""mode": "sync""#))?;
 //! for (solution, solves) in [(asynchronous, false), (&synchronous, true)] {
-//!     let trial = Submission::new(&lesson.steps[0], solution).expect("it fits the challenge");
-//!     assert_eq!((0..20).all(|world| trial.world(world).holds()), solves);
+//!     let submission = Submission::new(&lesson.steps[0], solution).expect("it fits the challenge");
+//!     assert_eq!((0..20).all(|run_index| submission.world(run_index).holds()), solves);
 //! }
 //! # Ok::<(), ha_lab_engine::scenario::Problems>(())
 //! ```
@@ -31,9 +31,9 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::{Config, Part};
 use serde::{Deserialize, Serialize};
 
-use super::comparison::{in_world, instants, played};
+use super::comparison::{instants, simulate, with_shifted_faults};
 use super::progress::Progress;
-use super::runs::spread;
+use super::runs::parallel_map;
 pub use crate::compat::judge::*;
 
 /// The number of runs that a solution must pass.
@@ -57,7 +57,7 @@ pub struct SerializedSubmission {
 }
 
 impl SerializedSubmission {
-    pub(super) fn trial(self) -> Result<Submission, Problems> {
+    pub(super) fn parse(self) -> Result<Submission, Problems> {
         let (scenario, until) = (parse(&self.scenario)?, SimTime::from_us(self.until_us));
         let goal = Assertion { until: Some(until), facts: self.facts };
         Ok(Submission { instants: instants([&scenario]), scenario, goal, until })
@@ -117,9 +117,9 @@ impl Submission {
         let Some(Challenge { goal, machines: most, free }) = &step.challenge else {
             return Err(InvalidSolution::NoChallenge);
         };
-        let (mut document, theirs) = (to_value(&step.moment.session.scenario), to_value(solution));
+        let (mut document, edited) = (to_value(&step.moment.session.scenario), to_value(solution));
         for path in free {
-            let value = theirs.pointer(&format!("/{}", path.replace('.', "/")));
+            let value = edited.pointer(&format!("/{}", path.replace('.', "/")));
             let value = value.ok_or_else(|| InvalidSolution::Other { field: path.clone() })?;
             document = set(&document, path, value.clone());
         }
@@ -143,25 +143,25 @@ impl Submission {
         }
     }
 
-    fn scenario(&self, world: u64) -> Scenario {
-        in_world(&self.scenario, &self.instants, 1 + world)
+    fn scenario(&self, run_index: u64) -> Scenario {
+        with_shifted_faults(&self.scenario, &self.instants, 1 + run_index)
     }
 
     /// Simulates and grades the run with this index.
-    pub fn world(&self, world: u64) -> GradedRun {
-        let (run, ledger) = played(&self.scenario(world), self.until);
-        GradedRun { world, verdicts: self.goal.judge_run(run.world(), &ledger, self.until) }
+    pub fn world(&self, run_index: u64) -> GradedRun {
+        let (run, recorder) = simulate(&self.scenario(run_index), self.until);
+        GradedRun { world: run_index, verdicts: self.goal.judge_run(run.world(), &recorder, self.until) }
     }
 
     /// Grades the first `runs` runs on `threads` threads, or fewer if cancelled.
-    pub fn worlds_watched(&self, worlds: u64, threads: usize, progress: &Progress) -> Vec<GradedRun> {
-        progress.expect(worlds);
-        spread(worlds, threads, progress, |world| self.world(world))
+    pub fn worlds_watched(&self, runs: u64, threads: usize, progress: &Progress) -> Vec<GradedRun> {
+        progress.expect(runs);
+        parallel_map(runs, threads, progress, |run_index| self.world(run_index))
     }
 
     /// Returns a snapshot of the end of a run, from which you can rewind to see what happened.
-    pub fn moment(&self, world: u64) -> Snapshot {
-        let scenario = self.scenario(world);
+    pub fn moment(&self, run_index: u64) -> Snapshot {
+        let scenario = self.scenario(run_index);
         let session =
             Session { seed: scenario.seed, scenario, actions: Vec::new(), undone: Vec::new(), now: self.until };
         Snapshot { session, hash: None, shown: ViewState::default() }
@@ -170,6 +170,6 @@ impl Submission {
 
 /// Returns the number of machines you would pay for, which excludes clients and the operator.
 pub fn machines(config: &Config) -> usize {
-    let is_bought = |part: &Part| !matches!(part, Part::Client(_) | Part::Operator);
-    config.layout.parts().into_iter().filter(|(_, part)| is_bought(part)).count()
+    let is_billed = |part: &Part| !matches!(part, Part::Client(_) | Part::Operator);
+    config.layout.parts().into_iter().filter(|(_, part)| is_billed(part)).count()
 }

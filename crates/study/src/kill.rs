@@ -26,9 +26,9 @@ use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Config, Ha};
 use serde_json::json;
 
-use super::failover::{SHARD, crash_at_us, steady, victim};
+use super::failover::{SHARD, crash_at_us, victim, without_faults};
 use super::progress::Progress;
-use super::runs::{GREATEST_SEED, spread};
+use super::runs::{MAX_SEED, parallel_map};
 pub use crate::compat::kill::*;
 
 /// The settings of the clients' probe writes.
@@ -50,7 +50,7 @@ impl Default for Probe {
 pub const RECOVERY_TIMEOUT_US: Micros = 600_000_000;
 
 /// The simulated time between checks for a successful write.
-const LOOK_US: Micros = 100_000;
+const CHECK_EVERY_US: Micros = 100_000;
 
 /// The result of one injected fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -149,19 +149,19 @@ pub fn measure(scenario: &Scenario, probe: Probe, seed: u64) -> Option<FaultResu
 
 /// Injects one of the [`faults`] for the scenario's [`victim`], and times the outage.
 fn inject(scenario: &Scenario, fault: &Action, probe: Probe, seed: u64) -> Result<FaultResult, ActionError> {
-    let mut watched = steady(scenario);
-    watched.clients.canary_us = Some(probe.every_us);
-    watched.clients.timeout_us = probe.timeout_us;
-    watched.clients.mean_gap_us = None;
+    let mut probed = without_faults(scenario);
+    probed.clients.canary_us = Some(probe.every_us);
+    probed.clients.timeout_us = probe.timeout_us;
+    probed.clients.mean_gap_us = None;
     let at_us = crash_at_us(seed);
-    let mut run = Run::new(&watched, seed);
-    let mut nobody: &mut dyn Sink<Ha> = &mut ();
-    run.start(&mut nobody);
-    run.run_until(SimTime::from_us(at_us), &mut nobody);
+    let mut run = Run::new(&probed, seed);
+    let mut null_sink: &mut dyn Sink<Ha> = &mut ();
+    run.start(&mut null_sink);
+    run.run_until(SimTime::from_us(at_us), &mut null_sink);
     let mut stopwatch = Stopwatch::new(&run, run.resolve(victim(scenario).unwrap_or(Target::Master))?);
-    run.act(fault, &mut nobody)?;
+    run.act(fault, &mut null_sink)?;
     while !stopwatch.is_over && run.now().us() < at_us + RECOVERY_TIMEOUT_US {
-        run.run_until(run.now().after(LOOK_US), &mut (&mut stopwatch as &mut dyn Sink<Ha>));
+        run.run_until(run.now().after(CHECK_EVERY_US), &mut (&mut stopwatch as &mut dyn Sink<Ha>));
     }
     Ok(FaultResult { seed, at_us, outage_us: stopwatch.outage_us(run.now()) })
 }
@@ -195,5 +195,5 @@ pub fn inject_all(
 ) -> Vec<Result<FaultResult, ActionError>> {
     let count = seeds.end.saturating_sub(seeds.start);
     progress.expect(count);
-    spread(count, threads, progress, |number| inject(scenario, fault, probe, (seeds.start + number) & GREATEST_SEED))
+    parallel_map(count, threads, progress, |number| inject(scenario, fault, probe, (seeds.start + number) & MAX_SEED))
 }

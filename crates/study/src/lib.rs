@@ -36,7 +36,7 @@ pub mod years;
 pub use incremental::IncrementalJob;
 pub use job::{Job, JobResult, MergedResults, RUNS_PER_JOB, RejectedResult, Scheduler, Task, WorkerMessage};
 pub use progress::{Progress, time_left};
-use runs::GREATEST_SEED;
+use runs::MAX_SEED;
 pub use runs::{Outage, RunResult, Study};
 pub use summary::{QUANTILES, Summary};
 

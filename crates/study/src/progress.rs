@@ -60,7 +60,7 @@ pub fn time_left(done: u64, all: u64, elapsed: f64) -> Option<f64> {
 }
 
 /// Runs the pieces in order on `threads` threads until done or cancelled. Returns their sum and the number completed.
-pub(super) fn add_up<T: Default + Send, E: Send>(
+pub(super) fn parallel_sum<T: Default + Send, E: Send>(
     pieces: u64,
     threads: usize,
     progress: &Progress,
@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_there_is_after_a_stop_is_the_beginning() {
+    fn a_cancelled_study_has_completed_a_prefix() {
         for threads in [1, 4] {
             let progress = Progress::default();
             let piece = |number| {
@@ -112,7 +112,7 @@ mod tests {
                 Ok::<_, ()>(vec![number])
             };
             let (mut found, done) =
-                add_up(1_000, threads, &progress, piece, |sum, mut more| sum.append(&mut more)).unwrap();
+                parallel_sum(1_000, threads, &progress, piece, |sum, mut more| sum.append(&mut more)).unwrap();
             found.sort_unstable();
             assert!((21..=20 + threads as u64).contains(&done) && progress.done() == done);
             assert_eq!(found, (0..done).collect::<Vec<_>>(), "no piece is missing before the last");

@@ -19,7 +19,7 @@ use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::measure::MetricsRecorder;
 
-use super::failover::{Measurement, SHARD, crash_scenario, steady};
+use super::failover::{Measurement, SHARD, crash_scenario, without_faults};
 use super::predict::agrees_in_sync;
 use super::years::{Distribution, EventKind, FailoverConfig, History, Serving, SystemModel};
 pub use crate::compat::projection::*;
@@ -51,30 +51,31 @@ pub struct ReliabilityAssumptions {
 }
 
 /// The default MTTF and MTTR, 1000 h and 10 h, for scenarios that give none or give unrealistic ones.
-const USUAL_US: (Micros, Micros) = (1_000 * 3_600_000_000, 10 * 3_600_000_000);
+const DEFAULT_MTTF_MTTR_US: (Micros, Micros) = (1_000 * 3_600_000_000, 10 * 3_600_000_000);
 /// An MTTF below one hour is taken to be for demonstration only.
-const FOR_THE_EYE_US: Micros = 3_600_000_000;
+const MIN_REALISTIC_MTTF_US: Micros = 3_600_000_000;
 
 impl ReliabilityAssumptions {
     /// Returns the default assumptions, used by both the page and the command line. All dependencies can fail.
     pub fn usual(scenario: &Scenario) -> Self {
         let random = scenario.faults.random.iter().find(|random| matches!(random.on, Class::Data | Class::All));
         let given = random.map(|random| (random.mttf_us, random.mttr_us));
-        let (mttf_us, mttr_us) = given.filter(|(mttf_us, _)| *mttf_us >= FOR_THE_EYE_US).unwrap_or(USUAL_US);
+        let (mttf_us, mttr_us) =
+            given.filter(|(mttf_us, _)| *mttf_us >= MIN_REALISTIC_MTTF_US).unwrap_or(DEFAULT_MTTF_MTTR_US);
         Self { mttf_us, mttr_us, needed: shape(scenario).needed, all_fail: true, common_cause_ppm: 0 }
     }
 }
 
 /// Returns the mean time to an independent failure of one machine in a group of `nodes`.
-fn apart(assumed: &ReliabilityAssumptions, nodes: u8) -> Micros {
-    let alone_ppm = 1_000_000 - u64::from(if nodes > 1 { assumed.common_cause_ppm.min(999_999) } else { 0 });
-    (u128::from(assumed.mttf_us) * 1_000_000 / u128::from(alone_ppm)) as Micros
+fn independent_mttf_us(assumptions: &ReliabilityAssumptions, nodes: u8) -> Micros {
+    let alone_ppm = 1_000_000 - u64::from(if nodes > 1 { assumptions.common_cause_ppm.min(999_999) } else { 0 });
+    (u128::from(assumptions.mttf_us) * 1_000_000 / u128::from(alone_ppm)) as Micros
 }
 
 /// Returns the time between common-cause failures of a group of `nodes`, if there are any.
-fn together(assumed: &ReliabilityAssumptions, nodes: u8) -> Option<Distribution> {
-    let common_ppm = u128::from(assumed.common_cause_ppm.min(999_999));
-    let mean_us = (u128::from(assumed.mttf_us) * 1_000_000).checked_div(common_ppm)?;
+fn common_cause(assumptions: &ReliabilityAssumptions, nodes: u8) -> Option<Distribution> {
+    let common_ppm = u128::from(assumptions.common_cause_ppm.min(999_999));
+    let mean_us = (u128::from(assumptions.mttf_us) * 1_000_000).checked_div(common_ppm)?;
     // Ignore failures that are rarer than once in a thousand years.
     let seen = nodes > 1 && mean_us < u128::from(1_000 * super::years::YEAR_US);
     seen.then_some(Distribution::Exponential { mean_us: mean_us as Micros })
@@ -86,10 +87,14 @@ pub fn shape(scenario: &Scenario) -> Shape {
 }
 
 /// Builds a scenario's system model with the measured failover times. `measured` is empty if there is no failover.
-pub fn system_model_of(scenario: &Scenario, measured: &[Measurement], assumed: ReliabilityAssumptions) -> SystemModel {
+pub fn system_model_of(
+    scenario: &Scenario,
+    measured: &[Measurement],
+    assumptions: ReliabilityAssumptions,
+) -> SystemModel {
     let shape = shape(scenario);
     // With a manager, a repaired node serves only when the manager assigns it.
-    let managed = assumed.all_fail && manager(scenario).is_some();
+    let managed = assumptions.all_fail && manager(scenario).is_some();
     let over: Vec<Micros> = measured.iter().filter_map(|run| run.outage_us).map(|us| us.max(1)).collect();
     let serving = if measured.is_empty() {
         Serving::Everybody
@@ -108,15 +113,15 @@ pub fn system_model_of(scenario: &Scenario, measured: &[Measurement], assumed: R
         })
     };
     let exponential = |mean_us| Distribution::Exponential { mean_us };
-    let needed = assumed.needed.clamp(1, shape.nodes);
-    let (up, repair) = (exponential(apart(&assumed, shape.nodes)), exponential(assumed.mttr_us));
+    let needed = assumptions.needed.clamp(1, shape.nodes);
+    let (up, repair) = (exponential(independent_mttf_us(&assumptions, shape.nodes)), exponential(assumptions.mttr_us));
     // A dependency that only blocks failover is irrelevant without a leader.
     let leads = matches!(serving, Serving::Leader(_));
-    let mut supports = if assumed.all_fail { dependencies(scenario, &assumed) } else { Vec::new() };
-    supports.retain(|support| leads || support.goes_on.is_none());
-    let common_cause = together(&assumed, shape.nodes);
+    let mut groups = if assumptions.all_fail { dependencies(scenario, &assumptions) } else { Vec::new() };
+    groups.retain(|dependency| leads || dependency.goes_on.is_none());
+    let common_cause = common_cause(&assumptions, shape.nodes);
     let nodes = SystemModel::of(shape.nodes, needed, up, repair, serving);
-    SystemModel { crews: shape.nodes, common_cause, supports, ..nodes }
+    SystemModel { crews: shape.nodes, common_cause, supports: groups, ..nodes }
 }
 
 /// An outage from a long-term study, as a scenario you can watch.
@@ -148,16 +153,16 @@ impl Replay {
     /// Returns the outage's index among those of all shards: the first one of [`SHARD`] from the playhead on.
     pub fn place_among_outages(&self) -> Option<usize> {
         let mut run = Run::new(&self.scenario, self.scenario.seed);
-        let mut ledger = MetricsRecorder::new(run.world().config());
-        run.start(&mut ledger);
-        run.run_until(SimTime::from_us(self.scenario.until_us), &mut ledger);
-        ledger.incidents().iter().position(|incident| incident.shard == SHARD && incident.started >= self.at)
+        let mut recorder = MetricsRecorder::new(run.world().config());
+        run.start(&mut recorder);
+        run.run_until(SimTime::from_us(self.scenario.until_us), &mut recorder);
+        recorder.incidents().iter().position(|incident| incident.shard == SHARD && incident.started >= self.at)
     }
 }
 
 /// Builds a scenario that replays an outage.
 pub fn replay(scenario: &Scenario, measured: &[Measurement], history: &History) -> Replay {
-    plain_failover(scenario, measured, history).unwrap_or_else(|| in_order(scenario, measured, history))
+    plain_failover(scenario, measured, history).unwrap_or_else(|| replay_in_order(scenario, measured, history))
 }
 
 /// If the outage was a plain failover, returns the measured run with the same duration.
@@ -166,9 +171,10 @@ fn plain_failover(scenario: &Scenario, measured: &[Measurement], history: &Histo
     let down = nodes_down_at(history, outage.from_us);
     let changes = |what| matches!(what, EventKind::Failed | EventKind::FailedUnseen);
     let during = history.events.iter().filter(|event| event.at_us > outage.from_us && changes(event.what)).count();
-    let leans = |what| matches!(what, EventKind::SupportAway | EventKind::SupportBack);
-    let lacks = !history.supports_away_before.is_empty() || history.events.iter().any(|event| leans(event.what));
-    if down.len() != 1 || during > 0 || lacks {
+    let is_dependency_event = |what| matches!(what, EventKind::SupportAway | EventKind::SupportBack);
+    let dependency_failed =
+        !history.supports_away_before.is_empty() || history.events.iter().any(|event| is_dependency_event(event.what));
+    if down.len() != 1 || during > 0 || dependency_failed {
         return None;
     }
     let run = measured.iter().find(|run| run.outage_us == Some(outage.length_us))?;
@@ -192,19 +198,19 @@ fn nodes_down_at(history: &History, at_us: Micros) -> Vec<u8> {
 }
 
 /// Replays failures and repairs in their original order, starting from the last time that all nodes were up.
-fn in_order(scenario: &Scenario, measured: &[Measurement], history: &History) -> Replay {
+fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &History) -> Replay {
     let outage = history.outage;
-    let mut replay = steady(scenario);
-    let supports = dependencies(scenario, &ReliabilityAssumptions::usual(scenario));
+    let mut replay = without_faults(scenario);
+    let groups = dependencies(scenario, &ReliabilityAssumptions::usual(scenario));
     let longest = measured.iter().filter_map(|run| run.outage_us).max().unwrap_or(WAIT_US.0);
     let wait_us = (2 * longest).clamp(WAIT_US.0, WAIT_US.1);
     // Maps model nodes to scenario nodes, initially one to one.
     let nodes = shape(scenario).nodes;
-    let mut who: Vec<u8> = (0..nodes).collect();
+    let mut node_map: Vec<u8> = (0..nodes).collect();
     let mut leader = history.leader_before;
     let (mut now_us, mut last_us, mut at) = (FIRST_US, None, None);
     let (mut down, mut away): (Vec<u8>, bool) = (Vec::new(), false);
-    let steps = history.supports_away_before.iter().map(|support| (None, *support, EventKind::SupportAway));
+    let steps = history.supports_away_before.iter().map(|dependency| (None, *dependency, EventKind::SupportAway));
     let steps = steps.chain(history.down_before.iter().map(|node| (None, *node, EventKind::Failed)));
     let steps = steps.chain(history.events.iter().map(|event| (Some(event.at_us), event.node, event.what)));
     for (when, node, what) in steps {
@@ -222,22 +228,22 @@ fn in_order(scenario: &Scenario, measured: &[Measurement], history: &History) ->
         match what {
             EventKind::Failed | EventKind::FailedUnseen => {
                 if let Some(leads) = leader {
-                    lead(&replay, now_us, leads, &mut who);
+                    map_leader(&replay, now_us, leads, &mut node_map);
                 }
                 leader = leader.filter(|leads| *leads != node);
-                schedule(&mut replay, Action::MachineCrash { on: Target::Node(who[usize::from(node)]) });
+                schedule(&mut replay, Action::MachineCrash { on: Target::Node(node_map[usize::from(node)]) });
                 down.push(node);
             }
             EventKind::Repaired => {
-                schedule(&mut replay, Action::Restart { on: Target::Node(who[usize::from(node)]) });
+                schedule(&mut replay, Action::Restart { on: Target::Node(node_map[usize::from(node)]) });
                 down.retain(|other| *other != node);
             }
             EventKind::Leads => leader = Some(node),
             EventKind::SupportAway | EventKind::SupportBack => {
-                let Some(support) = supports.get(usize::from(node)) else { continue };
+                let Some(dependency) = groups.get(usize::from(node)) else { continue };
                 // Crash just enough machines to take the dependency down.
-                for place in 0..=support.nodes - support.needed {
-                    let on = dependencies::machine(scenario, support.what, place);
+                for index in 0..=dependency.nodes - dependency.needed {
+                    let on = dependencies::machine(scenario, dependency.what, index);
                     let away = what == EventKind::SupportAway;
                     schedule(&mut replay, if away { Action::MachineCrash { on } } else { Action::Restart { on } });
                 }
@@ -262,19 +268,19 @@ fn in_order(scenario: &Scenario, measured: &[Measurement], history: &History) ->
     Replay { scenario: replay, at: SimTime::from_us(at.unwrap_or(FIRST_US - BEFORE_US)), is_measured: false }
 }
 
-/// Swaps entries in `who` so that the model's leader maps to the scenario's leader at `at_us`.
-fn lead(scenario: &Scenario, at_us: Micros, node: u8, who: &mut [u8]) {
+/// Swaps entries in `node_map` so that the model's leader maps to the scenario's leader at `at_us`.
+fn map_leader(scenario: &Scenario, at_us: Micros, node: u8, node_map: &mut [u8]) {
     let here = leader_at(scenario, at_us);
-    let Some(other) = here.and_then(|place| who.iter().position(|lab| usize::from(*lab) == place)) else { return };
-    who.swap(usize::from(node), other);
+    let Some(other) = here.and_then(|index| node_map.iter().position(|lab| usize::from(*lab) == index)) else { return };
+    node_map.swap(usize::from(node), other);
 }
 
 /// Returns the scenario's leading data node at `at_us`. With shards, that is the first shard's owner.
 fn leader_at(scenario: &Scenario, at_us: Micros) -> Option<usize> {
     let mut run = Run::new(scenario, scenario.seed);
-    let mut nobody: &mut dyn Sink<Ha> = &mut ();
-    run.start(&mut nobody);
-    run.run_until(SimTime::from_us(at_us), &mut nobody);
+    let mut null_sink: &mut dyn Sink<Ha> = &mut ();
+    run.start(&mut null_sink);
+    run.run_until(SimTime::from_us(at_us), &mut null_sink);
     let shape = scenario.shape();
     match (shape.masters, shape.decider) {
         (Masters::EachShard, _) => run.owner_of(0).map(usize::from),
@@ -312,39 +318,40 @@ mod tests {
         let scenario = &replay.scenario;
         assert!(scenario.validate().is_ok(), "{:?}", scenario.validate());
         let mut run = Run::new(scenario, scenario.seed);
-        let mut ledger = MetricsRecorder::new(run.world().config());
-        run.start(&mut ledger);
-        run.run_until(replay.at, &mut ledger);
-        assert!(ledger.incidents().iter().all(|incident| !incident.open()), "it stands before the outage");
-        run.run_until(SimTime::from_us(scenario.until_us), &mut ledger);
-        assert_eq!(run.skipped(), [], "everything could be done");
+        let mut recorder = MetricsRecorder::new(run.world().config());
+        run.start(&mut recorder);
+        run.run_until(replay.at, &mut recorder);
+        assert!(recorder.incidents().iter().all(|incident| !incident.open()), "the playhead is before the outage");
+        run.run_until(SimTime::from_us(scenario.until_us), &mut recorder);
+        assert_eq!(run.skipped(), [], "no action was skipped");
         let until = run.now();
-        (scenario.faults.scheduled.len(), ledger.incidents().iter().map(|it| it.outage_us(until)).collect())
+        (scenario.faults.scheduled.len(), recorder.incidents().iter().map(|it| it.outage_us(until)).collect())
     }
 
     #[test]
-    fn every_ready_scenario_has_a_plant() {
+    fn every_built_in_scenario_has_a_system_model() {
         let measured = [Measurement { seed: 1, crash_at_us: 1, outage_us: Some(5_000_000) }];
         for preset in presets() {
-            let scenario = parse(preset.json).expect("it is good");
+            let scenario = parse(preset.json).expect("a valid scenario");
             let shape = shape(&scenario);
             for (all_fail, common_cause_ppm) in [(false, 0), (true, 0), (true, 50_000)] {
-                let assumed = ReliabilityAssumptions { all_fail, common_cause_ppm, ..assumed(shape.needed) };
+                let assumptions = ReliabilityAssumptions { all_fail, common_cause_ppm, ..assumed(shape.needed) };
                 for measured in [&[][..], &measured] {
-                    let plant = system_model_of(&scenario, measured, assumed);
-                    assert_eq!(plant.check(), Ok(()), "{}: {plant:?}", preset.name);
+                    let model = system_model_of(&scenario, measured, assumptions);
+                    assert_eq!(model.check(), Ok(()), "{}: {model:?}", preset.name);
                 }
             }
         }
     }
 
     #[test]
-    fn a_shard_leans_on_its_manager_and_its_balancer() {
-        let scenario = parse(preset("worker-crash").expect("ready").json).expect("good");
-        assert_eq!(shape(&scenario), Shape { nodes: 2, needed: 1 }, "one shard is held twice");
+    fn a_shard_depends_on_its_manager_and_its_balancer() {
+        let scenario = parse(preset("worker-crash").expect("a built-in scenario").json).expect("valid");
+        assert_eq!(shape(&scenario), Shape { nodes: 2, needed: 1 }, "each shard has two replicas");
         let all = ReliabilityAssumptions { all_fail: true, common_cause_ppm: 100_000, ..assumed(1) };
         let found = dependencies(&scenario, &all);
-        let kinds: Vec<_> = found.iter().map(|support| (support.what, support.nodes, support.needed)).collect();
+        let kinds: Vec<_> =
+            found.iter().map(|dependency| (dependency.what, dependency.nodes, dependency.needed)).collect();
         assert_eq!(kinds, [(DependencyKind::Manager, 3, 2), (DependencyKind::Router, 1, 1)]);
         assert_eq!(found[0].goes_on, Some(Distribution::Uniform { lo_us: 9_000_000, hi_us: 10_000_000 }));
         // One failure in ten has a common cause, except in a group of one machine.
@@ -353,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn needed_are_votes_and_copies() {
+    fn needed_nodes_follow_from_votes_and_replicas() {
         let needed = |change: fn(&mut MasterStandby)| {
             let mut options = MasterStandby::default();
             options.replication.mode = ReplicationMode::Async;
@@ -376,11 +383,11 @@ mod tests {
 
     /// A plain failover replays as the measured run, to the microsecond.
     #[test]
-    fn a_plain_failover_opens_as_the_run_that_was_measured() {
+    fn a_plain_failover_replays_as_the_measured_run() {
         let scenario = Scenario::default();
         let measured = measured(&scenario);
-        let worst = measured.iter().max_by_key(|run| run.outage_us).expect("some");
-        let length_us = worst.outage_us.expect("somebody took over");
+        let worst = measured.iter().max_by_key(|run| run.outage_us).expect("not empty");
+        let length_us = worst.outage_us.expect("a standby took over");
         let event = |at_us, node, what| Event { at_us, node, what };
         let history = History {
             outage: Outage { length_us, chunk: 0, from_us: 900 },
@@ -398,16 +405,16 @@ mod tests {
 
     /// Each crash in a replay hits a node with the same role as in the long-term study.
     #[test]
-    fn every_crash_hits_in_the_lab_whom_it_hit_in_the_years() {
+    fn replayed_crashes_hit_nodes_with_the_same_role() {
         for name in ["leader-crash-zookeeper", "worker-crash"] {
-            let scenario = parse(preset(name).expect("ready").json).expect("good");
+            let scenario = parse(preset(name).expect("a built-in scenario").json).expect("valid");
             let measured = measured(&scenario);
-            let plant = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
+            let model = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
             for seed in 1..=2 {
-                let study = Study { plant: &plant, seed, years: 1_000 };
+                let study = Study { plant: &model, seed, years: 1_000 };
                 let longest = study.run(1).expect("possible").longest.expect("a thousand years are enough");
                 let history = study.history(longest).expect("possible");
-                let replay = in_order(&scenario, &measured, &history);
+                let replay = replay_in_order(&scenario, &measured, &history);
                 let mut leader = history.leader_before;
                 let mut led = vec![false; history.down_before.len()];
                 for event in &history.events {
@@ -435,19 +442,19 @@ mod tests {
                 assert!(!down.is_empty(), "{name}, seed {seed}");
                 // The replay has an outage too, although the waits were shortened.
                 let (_, outages) = watch(&replay);
-                let place = replay.place_among_outages().expect("the shard is down");
-                assert!(outages[place] > 3_000_000, "{name}, seed {seed}: {outages:?}, the {place}th");
+                let index = replay.place_among_outages().expect("the shard is down");
+                assert!(outages[index] > 3_000_000, "{name}, seed {seed}: {outages:?}, the {index}th");
             }
         }
     }
 
     /// Replaying the longest outage of a thousand years fails the same nodes and causes an outage.
     #[test]
-    fn too_few_nodes_fail_in_the_lab_as_they_did_over_the_years() {
+    fn an_outage_from_too_few_nodes_can_be_replayed() {
         for (name, system) in [("crash", None), ("leader-crash", None), ("pair", Some(1_u8))] {
-            let mut scenario = parse(preset("crash").expect("ready").json).expect("good");
+            let mut scenario = parse(preset("crash").expect("a built-in scenario").json).expect("valid");
             if name == "leader-crash" {
-                scenario = parse(preset(name).expect("ready").json).expect("good");
+                scenario = parse(preset(name).expect("a built-in scenario").json).expect("valid");
             }
             if let (Some(standbys), Setup::MasterStandby(options)) = (system, &mut scenario.system) {
                 options.standbys = standbys;
@@ -455,9 +462,9 @@ mod tests {
                 options.decision = Decision::Alone { canvass_us: 1_000_000 };
             }
             let measured = measured(&scenario);
-            let plant = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
+            let model = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
             for seed in 1..=5 {
-                let study = Study { plant: &plant, seed, years: 1_000 };
+                let study = Study { plant: &model, seed, years: 1_000 };
                 let tally = study.run(1).expect("possible");
                 let longest = tally.longest.expect("a thousand years are enough");
                 let history = study.history(longest).expect("possible");

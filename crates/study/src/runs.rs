@@ -10,10 +10,10 @@ use ha_lab_systems::measure::{
 use ha_lab_systems::sort;
 
 use super::limits;
-use super::progress::{Progress, add_up};
+use super::progress::{Progress, parallel_sum};
 
 /// The largest seed: 2⁵³ − 1, which JavaScript can represent exactly.
-pub(super) const GREATEST_SEED: u64 = (1 << 53) - 1;
+pub(super) const MAX_SEED: u64 = (1 << 53) - 1;
 
 /// The runs to simulate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,46 +69,46 @@ impl Study {
     /// Like [`Self::run`], with progress reporting and cancellation.
     pub fn run_watched(&self, scenario: &Scenario, threads: usize, progress: &Progress) -> Vec<RunResult> {
         progress.expect(self.runs.min(limits::RUNS));
-        spread(self.runs.min(limits::RUNS), threads, progress, |number| self.one(scenario, number))
+        parallel_map(self.runs.min(limits::RUNS), threads, progress, |number| self.one(scenario, number))
     }
 
     fn one(&self, scenario: &Scenario, number: u64) -> RunResult {
-        let seed = (self.seed + number) & GREATEST_SEED;
+        let seed = (self.seed + number) & MAX_SEED;
         let mut run = Run::new(scenario, seed);
         let config = run.world().config();
         let mut sinks = (TraceHash::new(seed), (MetricsRecorder::new(config), Elections::new(config)));
         run.start(&mut sinks);
         run.run_until(self.until, &mut sinks);
-        let (hash, (ledger, elections)) = sinks;
+        let (hash, (recorder, elections)) = sinks;
         let outage = |incident: &Incident| {
             let length_us = incident.outage_us(self.until);
             Some(Outage { length_us, remedy: incident.remedy?, phases: incident.phases })
         };
-        let Metrics { writes, reads, .. } = ledger.metrics(self.until);
+        let Metrics { writes, reads, .. } = recorder.metrics(self.until);
         let Objective { availability_ppm, rto_us, rpo_writes } = scenario.objective;
         RunResult {
             seed,
-            outages: ledger.incidents().iter().filter_map(|incident| outage(incident)).collect(),
-            open: ledger.incidents().iter().any(|incident| incident.open()),
+            outages: recorder.incidents().iter().filter_map(|incident| outage(incident)).collect(),
+            open: recorder.incidents().iter().any(|incident| incident.open()),
             elections: elections.list().to_vec(),
             writes,
             reads,
-            attainments: ledger.attainments(self.until, availability_ppm, rto_us, rpo_writes),
-            responses: ledger.responses(),
+            attainments: recorder.attainments(self.until, availability_ppm, rto_us, rpo_writes),
+            responses: recorder.responses(),
             trace_hash: hash.value(),
         }
     }
 }
 
 /// Computes `count` results on `threads` threads and returns them in order. If cancelled, returns a prefix.
-pub(super) fn spread<T: Send>(
+pub(super) fn parallel_map<T: Send>(
     count: u64,
     threads: usize,
     progress: &Progress,
     one: impl Fn(u64) -> T + Sync,
 ) -> Vec<T> {
     let piece = |number| Ok::<_, Infallible>(vec![(number, one(number))]);
-    let Ok((mut results, _)) = add_up(count, threads, progress, piece, |all, mut more| all.append(&mut more));
+    let Ok((mut results, _)) = parallel_sum(count, threads, progress, piece, |all, mut more| all.append(&mut more));
     sort::by_key(&mut results, |(number, _)| *number);
     results.into_iter().map(|(_, result)| result).collect()
 }

@@ -54,7 +54,7 @@ mod tests {
     }
 
     #[test]
-    fn of_one_value_everything_is_that_value_and_of_none_there_is_nothing() {
+    fn single_value_and_empty_samples_are_summarized() {
         let one = Summary::of([7]).unwrap();
         assert_eq!((one.quantiles_us, one.mean_us.to_bits()), ([7; 6], 7.0_f64.to_bits()));
         assert_eq!(Summary::of([]), None);

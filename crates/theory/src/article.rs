@@ -14,8 +14,8 @@
 //!
 //! let standby = |mtbf_slave_hours| Row { mtbf_master_hours: 1000.0, mtbf_slave_hours, mttr_hours: 1.0 };
 //! let (poor, good) = (standby(10.0), standby(10_000.0));
-//! assert!(good.article() < poor.article(), "the better the standby, the worse the article's figure");
-//! assert!(good.pair().down < poor.pair().down, "and the better the pair");
+//! assert!(good.article() < poor.article(), "a better standby lowers the article's result");
+//! assert!(good.pair().down < poor.pair().down, "but it raises the true availability");
 //! ```
 
 use super::fields::{Fields, HasFields};

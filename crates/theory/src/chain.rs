@@ -31,18 +31,18 @@ impl Chain {
         Self::default()
     }
 
-    /// Builds the chain of all states reachable from `first`. `look` returns a state's name and whether the service is up; `next`
+    /// Builds the chain of all states reachable from `first`. `describe` returns a state's name and whether the service is up; `next`
     /// returns its successors and their rates per hour.
     pub fn explore<S: Copy + PartialEq>(
         first: S,
-        look: impl Fn(S) -> (String, bool),
+        describe: impl Fn(S) -> (String, bool),
         next: impl Fn(S) -> Vec<(S, f64)>,
     ) -> Self {
         let mut chain = Self::new();
         let mut known = vec![first];
         let mut arcs = Vec::new();
         while let Some(now) = known.get(chain.len()).copied() {
-            let (name, is_up) = look(now);
+            let (name, is_up) = describe(now);
             let from = chain.state(name.into(), is_up);
             for (after, per_hour) in next(now) {
                 let to = known.iter().position(|other| *other == after).unwrap_or_else(|| {
@@ -124,14 +124,14 @@ impl Chain {
     #[must_use]
     pub fn until_failure(&self) -> Self {
         let mut chain = Self::new();
-        let mut place = vec![0; self.len()];
+        let mut index = vec![0; self.len()];
         for state in (0..self.len()).filter(|state| self.is_up(*state)) {
-            place[state] = chain.up(self.name(state).clone());
+            index[state] = chain.up(self.name(state).clone());
         }
         let failed = chain.down("failed");
         for &(from, to, per_hour) in &self.arcs {
             if self.is_up(from) {
-                chain.arc(place[from], if self.is_up(to) { place[to] } else { failed }, per_hour);
+                chain.arc(index[from], if self.is_up(to) { index[to] } else { failed }, per_hour);
             }
         }
         chain

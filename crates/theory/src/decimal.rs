@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn the_mean_of_what_has_decayed_is_smooth_where_the_series_ends() {
+    fn mean_decayed_matches_reference_values_in_both_branches() {
         // Reference values of (x - 1 + exp(-x)) / x, computed with 30 digits.
         for (x, mean) in [
             (1e-9, 4.999_999_998_333_333e-10),

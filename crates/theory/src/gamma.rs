@@ -70,7 +70,7 @@ mod tests {
 
     /// Reference values from R's `qgamma`.
     #[test]
-    fn quantiles_are_those_of_the_tables() {
+    fn quantiles_match_reference_values() {
         for (shape, below, quantile) in [
             (1.0, 0.025, 0.025_317_81),
             (1.0, 0.975, 3.688_879),

@@ -8,7 +8,7 @@ use ha_lab_typed::{Path, Problem};
 use serde_json::{Map, Value as Json};
 
 use super::fields::Fields;
-use super::models::{Model, held};
+use super::models::{Model, check_precision};
 use super::outputs::Outputs;
 use super::problem::{Kind, Problems, Range, ValidationError};
 use super::transient::TransientState;
@@ -104,7 +104,7 @@ impl Request {
                 .share("interval_availability_0_t", moment.so_far)
                 .number("expected_downtime_minutes_0_t", moment.so_far.down * hours * 60.0)
         });
-        held(Outputs::table(rows.collect()))
+        check_precision(Outputs::table(rows.collect()))
     }
 }
 

@@ -51,13 +51,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn twelve_nines_keep_the_digits_of_what_is_missing() {
+    fn twelve_nines_keep_the_digits_of_the_unavailability() {
         assert_eq!(Share::but(2.345_678_901_234e-12).text(), "0.999999999997654321098766");
         assert_eq!(Share { up: 2.5e-20, down: 1.0 }.text(), "2.5e-20");
     }
 
     #[test]
-    fn two_in_a_row_and_two_side_by_side() {
+    fn two_shares_combine_in_series_and_in_parallel() {
         let (a, b) = (Share::of_times(999.0, 1.0), Share::of_times(99.0, 1.0));
         assert!((a.and(b).down - (1.0 - 0.999 * 0.99)).abs() < 1e-16);
         assert!((a.or(b).down - 1e-5).abs() < 1e-20);

@@ -73,29 +73,29 @@ impl<const N: usize> Span<N> {
     fn start(chain: &Chain, hours: f64, columns: [Vec<f64>; N]) -> Self {
         let mut once = chain.rates();
         let fastest = once.rows.iter().map(|row| row.iter().sum::<f64>()).fold(0.0, f64::max);
-        assert!(fastest > 0.0 && hours > 0.0, "nothing ever happens");
+        assert!(fastest > 0.0 && hours > 0.0, "the chain needs a transition and a positive time");
         for (state, row) in once.rows.iter_mut().enumerate() {
             divide(row, fastest);
             row[state] = (1.0 - row.iter().sum::<f64>()).max(0.0);
         }
-        let (mut looks, mut halvings) = (fastest * hours, 0);
-        while looks > 1.0 {
-            (looks, halvings) = (looks / 2.0, halvings + 1);
+        let (mut steps, mut halvings) = (fastest * hours, 0);
+        while steps > 1.0 {
+            (steps, halvings) = (steps / 2.0, halvings + 1);
         }
         let terms = TERMS + chain.len();
         let mut step = Matrix::one(chain.len());
         for term in (1..=terms).rev() {
             step = once.times(&step);
             for (state, row) in step.rows.iter_mut().enumerate() {
-                divide(row, term as f64 / looks);
+                divide(row, term as f64 / steps);
                 row[state] += 1.0;
             }
         }
         // Weight the state after k steps by the probability that more than k steps occur.
         let mut more = vec![0.0; terms + 1];
-        let mut exactly = libm::exp(-looks);
+        let mut exactly = libm::exp(-steps);
         for count in 1..=terms {
-            exactly *= looks / count as f64;
+            exactly *= steps / count as f64;
             more[count - 1] = exactly;
         }
         for count in (0..terms).rev() {

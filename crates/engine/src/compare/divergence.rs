@@ -16,7 +16,7 @@ use crate::scenario::{Action, Run, Scenario};
 /// Simulated time between two comparisons.
 const STEP_US: Micros = 1_000_000;
 /// The maximum number of requests that have finished on only one side and are waiting for a match.
-const WAITING: usize = 16_384;
+const MAX_UNMATCHED: usize = 16_384;
 
 /// A significant event in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,9 +50,9 @@ pub struct DivergenceSearch {
     sides: [Side; 2],
     now: SimTime,
     /// The tolerance within which two events count as simultaneous.
-    moment_us: Micros,
+    tolerance_us: Micros,
     /// The time within which every request finishes.
-    patience_us: Micros,
+    request_deadline_us: Micros,
     /// The first divergence in request outcomes.
     request: Option<Divergence>,
     first: Option<Divergence>,
@@ -61,24 +61,24 @@ pub struct DivergenceSearch {
 #[derive(Clone, Debug)]
 struct Side {
     run: Run,
-    heard: (MetricsRecorder, Fates),
+    sinks: (MetricsRecorder, Outcomes),
     actions: Vec<(SimTime, Action)>,
     done: usize,
 }
 
 /// The outcomes of requests that haven't finished on the other side yet.
 #[derive(Clone, Debug)]
-struct Fates {
+struct Outcomes {
     /// Whether reads count. They do only in stateless systems, where all requests are alike.
     reads: bool,
     ended: LiteMap<RequestId, (SimTime, Outcome)>,
 }
 
-impl Sink<Ha> for Fates {
+impl Sink<Ha> for Outcomes {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         let Event::Note { note: Note::Finished { id, kind, outcome, .. }, .. } = event else { return };
         if !id.canary && (*kind == OpKind::Write || self.reads && *kind == OpKind::Read) {
-            if self.ended.len() == WAITING {
+            if self.ended.len() == MAX_UNMATCHED {
                 ha_lab_systems::ha::limits::drop_first(&mut self.ended);
             }
             self.ended.insert(*id, (at, *outcome));
@@ -89,25 +89,25 @@ impl Sink<Ha> for Fates {
 impl Side {
     fn new(Session { scenario, seed, actions, .. }: Session) -> Self {
         let mut run = Run::new(&scenario, seed);
-        let fates = Fates { reads: !run.shape().stores_data, ended: LiteMap::new() };
-        let mut heard = (MetricsRecorder::new(run.world().config()), fates);
-        run.start(&mut (&mut heard as &mut dyn Sink<Ha>));
-        Self { run, heard, actions, done: 0 }
+        let outcomes = Outcomes { reads: !run.shape().stores_data, ended: LiteMap::new() };
+        let mut sinks = (MetricsRecorder::new(run.world().config()), outcomes);
+        run.start(&mut (&mut sinks as &mut dyn Sink<Ha>));
+        Self { run, sinks, actions, done: 0 }
     }
 
     fn run_until(&mut self, until: SimTime) {
-        let heard = &mut (&mut self.heard as &mut dyn Sink<Ha>);
+        let sinks = &mut (&mut self.sinks as &mut dyn Sink<Ha>);
         while let Some((at, action)) = self.actions.get(self.done).filter(|(at, _)| *at <= until) {
-            self.run.run_until(*at, heard);
+            self.run.run_until(*at, sinks);
             // Skip actions that don't apply to this run, as the player does.
-            let _ = self.run.act(action, heard);
+            let _ = self.run.act(action, sinks);
             self.done += 1;
         }
-        self.run.run_until(until, heard);
+        self.run.run_until(until, sinks);
     }
 
     fn metrics_recorder(&self) -> &MetricsRecorder {
-        &self.heard.0
+        &self.sinks.0
     }
 
     /// Returns each failover of a shard: its time, the new master and the number of lost writes.
@@ -119,8 +119,8 @@ impl Side {
     /// Returns the starts and ends of a shard's outages.
     fn outages(&self, shard: u8) -> Vec<(SimTime, KeyEvent)> {
         let of = self.metrics_recorder().incidents().iter().filter(|incident| incident.shard == shard);
-        let turns = of.flat_map(|one| [(Some(one.started), KeyEvent::Down), (one.ended, KeyEvent::Back)]);
-        turns.filter_map(|(at, turn)| Some((at?, turn))).collect()
+        let events = of.flat_map(|one| [(Some(one.started), KeyEvent::Down), (one.ended, KeyEvent::Back)]);
+        events.filter_map(|(at, event)| Some((at?, event))).collect()
     }
 }
 
@@ -128,9 +128,16 @@ impl DivergenceSearch {
     /// Starts comparing two sessions from time zero, using their scenarios, seeds and actions.
     pub fn new(sessions: [Session; 2]) -> Self {
         let scenario = &sessions[0].scenario;
-        let (moment_us, patience_us) = (moment_us(scenario), patience_us(scenario));
+        let (tolerance, deadline_us) = (tolerance_us(scenario), request_deadline_us(scenario));
         let sides = sessions.map(Side::new);
-        Self { sides, now: SimTime::ZERO, moment_us, patience_us, request: None, first: None }
+        Self {
+            sides,
+            now: SimTime::ZERO,
+            tolerance_us: tolerance,
+            request_deadline_us: deadline_us,
+            request: None,
+            first: None,
+        }
     }
 
     /// Returns the time up to which the runs have been compared.
@@ -145,7 +152,7 @@ impl DivergenceSearch {
 
     /// Whether the first divergence is final.
     pub fn is_settled(&self) -> bool {
-        self.first.is_some_and(|first| self.now > first.at.after(self.patience_us))
+        self.first.is_some_and(|first| self.now > first.at.after(self.request_deadline_us))
     }
 
     /// Continues up to `until`, or until `enough` returns true. `enough` is called after each simulated second.
@@ -165,14 +172,15 @@ impl DivergenceSearch {
     fn compare(&mut self) {
         self.match_requests();
         let shards = self.sides.each_ref().map(|side| side.metrics_recorder().shards());
-        let all = (0..shards[0].min(shards[1])).flat_map(|shard| [self.masters_part(shard), self.outages_part(shard)]);
+        let all = (0..shards[0].min(shards[1]))
+            .flat_map(|shard| [self.master_divergence(shard), self.outage_divergence(shard)]);
         self.first = all.flatten().chain(self.request).min_by_key(|difference| difference.at);
     }
 
     /// Removes requests that have finished on both sides, and records the earliest whose outcomes differ.
     fn match_requests(&mut self) {
         let [a, b] = &mut self.sides;
-        let (a, b) = (&mut a.heard.1.ended, &mut b.heard.1.ended);
+        let (a, b) = (&mut a.sinks.1.ended, &mut b.sinks.1.ended);
         a.retain(|id, (at, outcome)| {
             let Some((then, other)) = b.remove(id) else { return true };
             let at = then.min(*at);
@@ -184,9 +192,9 @@ impl DivergenceSearch {
         });
     }
 
-    fn masters_part(&self, shard: u8) -> Option<Divergence> {
+    fn master_divergence(&self, shard: u8) -> Option<Divergence> {
         let [a, b] = self.sides.each_ref().map(|side| side.masters(shard));
-        let (at, of) = self.first_of(&a, &b)?;
+        let (at, of) = self.first_difference(&a, &b)?;
         let of = match of {
             [Some((one, lost)), Some((other, gone))] if one == other => {
                 [lost, gone].map(|lost| Some(KeyEvent::Lost(lost)))
@@ -196,26 +204,26 @@ impl DivergenceSearch {
         Some(Divergence { at, shard, of })
     }
 
-    fn outages_part(&self, shard: u8) -> Option<Divergence> {
+    fn outage_divergence(&self, shard: u8) -> Option<Divergence> {
         let [a, b] = self.sides.each_ref().map(|side| side.outages(shard));
-        self.first_of(&a, &b).map(|(at, of)| Divergence { at, shard, of })
+        self.first_difference(&a, &b).map(|(at, of)| Divergence { at, shard, of })
     }
 
     /// Returns the first event on which the two sides differ.
-    fn first_of<T: Copy + PartialEq>(
+    fn first_difference<T: Copy + PartialEq>(
         &self,
         a: &[(SimTime, T)],
         b: &[(SimTime, T)],
     ) -> Option<(SimTime, [Option<T>; 2])> {
-        let after = |at: SimTime| at.after(self.moment_us);
-        for place in 0..a.len().max(b.len()) {
-            let (one, other) = (a.get(place).copied(), b.get(place).copied());
+        let after = |at: SimTime| at.after(self.tolerance_us);
+        for index in 0..a.len().max(b.len()) {
+            let (one, other) = (a.get(index).copied(), b.get(index).copied());
             let at = one.into_iter().chain(other).map(|(at, _)| at).min()?;
             // The other side may be about to do the same.
             if self.now <= after(at) {
                 return None;
             }
-            let then = [one, other].map(|turn| turn.filter(|(when, _)| *when <= after(at)).map(|(_, what)| what));
+            let then = [one, other].map(|event| event.filter(|(when, _)| *when <= after(at)).map(|(_, what)| what));
             if then[0] != then[1] {
                 return Some((at, then));
             }
@@ -225,12 +233,12 @@ impl DivergenceSearch {
 }
 
 /// Returns the tolerance: the probe's resolution plus the latency of two slow messages.
-fn moment_us(scenario: &Scenario) -> Micros {
+fn tolerance_us(scenario: &Scenario) -> Micros {
     2 * (scenario.clients.canary_us.unwrap_or_default() + scenario.network.between_nodes.hi_us) + 10_000
 }
 
 /// Returns twice the longest a client waits across all attempts, which leaves time for an outage to be confirmed.
-fn patience_us(scenario: &Scenario) -> Micros {
+fn request_deadline_us(scenario: &Scenario) -> Micros {
     let clients = &scenario.clients;
     let attempts = u32::from(clients.attempts);
     let pauses = clients.backoff_us.saturating_mul((1 << attempts.min(16)) - 1);

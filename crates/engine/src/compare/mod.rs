@@ -12,11 +12,11 @@
 //!
 //! let json = preset("async-loss").unwrap().json;
 //! let sync = json.replace(r#""mode": "async""#, r#""mode": "sync""#);
-//! let mut parting = DivergenceSearch::new([json, &sync].map(|json| Session::of(parse(json).unwrap())));
-//! parting.look(SimTime::from_us(30_000_000), || false);
+//! let mut search = DivergenceSearch::new([json, &sync].map(|json| Session::of(parse(json).unwrap())));
+//! search.look(SimTime::from_us(30_000_000), || false);
 //!
-//! // A master that waits for its standbys cannot serve from the moment on at which their links are cut.
-//! let first = parting.first().unwrap();
+//! // A master that waits for its standbys stops serving as soon as their links are cut.
+//! let first = search.first().unwrap();
 //! assert_eq!(first.of, [None, Some(KeyEvent::Down)]);
 //! assert_eq!(first.at.us() / 1_000_000, 11);
 //! ```

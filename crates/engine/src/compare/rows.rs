@@ -58,7 +58,7 @@ pub struct Row {
 
 impl Metric {
     /// Whether higher is worse, or `None` if neither direction is better.
-    fn is_harm(self) -> Option<bool> {
+    fn higher_is_worse(self) -> Option<bool> {
         match self {
             Self::Availability => Some(false),
             Self::Failovers => None,
@@ -95,22 +95,22 @@ impl Row {
 
     /// Returns the index of the better run, 0 or 1.
     pub fn better(&self) -> Option<usize> {
-        let is_harm = self.measure.is_harm()?;
+        let higher_is_worse = self.measure.higher_is_worse()?;
         match self.difference()?.0 {
             Ordering::Equal => None,
-            Ordering::Less => Some(usize::from(is_harm)),
-            Ordering::Greater => Some(usize::from(!is_harm)),
+            Ordering::Less => Some(usize::from(higher_is_worse)),
+            Ordering::Greater => Some(usize::from(!higher_is_worse)),
         }
     }
 }
 
 /// A metric, whether to show it when it is 0 in both runs, and how to compute it.
-type Counted = (Metric, bool, fn(&Metrics) -> Option<MetricValue>);
+type RowSpec = (Metric, bool, fn(&Metrics) -> Option<MetricValue>);
 
 /// Pairs up the metrics of two runs, omitting secondary failure metrics that are 0 in both.
-pub fn side_by_side(figures: [&Metrics; 2]) -> Vec<Row> {
+pub fn side_by_side(metrics: [&Metrics; 2]) -> Vec<Row> {
     let time = |response: Option<Response>, of: fn(Response) -> Micros| response.map(|one| MetricValue::Time(of(one)));
-    let all: [Counted; 8] = [
+    let all: [RowSpec; 8] = [
         (Metric::Availability, true, |one| one.availability.time.map(MetricValue::Share)),
         (Metric::Downtime, true, |one| one.availability.time.map(|_| MetricValue::Time(one.downtime_us))),
         (Metric::LongestOutage, false, |one| Some(MetricValue::Time(one.achieved_recovery_us.unwrap_or(0)))),
@@ -123,15 +123,15 @@ pub fn side_by_side(figures: [&Metrics; 2]) -> Vec<Row> {
         }),
     ];
     let has_any = |of: [Option<MetricValue>; 2]| of.into_iter().flatten().any(|amount| amount.number() != 0);
-    let counted = all.into_iter().map(|(measure, always, of)| (always, Row { measure, of: figures.map(of) }));
+    let counted = all.into_iter().map(|(metric, always, of)| (always, Row { measure: metric, of: metrics.map(of) }));
     let counted = counted.filter(|(always, row)| *always || has_any(row.of)).map(|(_, row)| row);
     let [median, slowest]: [fn(Response) -> Micros; 2] = [|one| one.median_us, |one| one.p99_us];
-    let waited = [
-        (Metric::WriteMedian, figures.map(|one| time(one.write_response, median))),
-        (Metric::WriteSlowest, figures.map(|one| time(one.write_response, slowest))),
-        (Metric::ReadMedian, figures.map(|one| time(one.read_response, median))),
-        (Metric::ReadSlowest, figures.map(|one| time(one.read_response, slowest))),
+    let latencies = [
+        (Metric::WriteMedian, metrics.map(|one| time(one.write_response, median))),
+        (Metric::WriteSlowest, metrics.map(|one| time(one.write_response, slowest))),
+        (Metric::ReadMedian, metrics.map(|one| time(one.read_response, median))),
+        (Metric::ReadSlowest, metrics.map(|one| time(one.read_response, slowest))),
     ];
-    let waited = waited.into_iter().map(|(measure, of)| Row { measure, of });
-    counted.chain(waited.filter(|row| row.of != [None; 2])).collect()
+    let latencies = latencies.into_iter().map(|(metric, of)| Row { measure: metric, of });
+    counted.chain(latencies.filter(|row| row.of != [None; 2])).collect()
 }

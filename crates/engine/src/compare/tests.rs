@@ -12,14 +12,14 @@ use super::*;
 use crate::player::{Player, Session};
 use crate::scenario::{Action, Run, Scenario, Target, parse, preset, presets, to_value};
 
-fn ready(name: &str) -> Scenario {
-    parse(preset(name).expect("there is one").json).expect("valid")
+fn built_in(name: &str) -> Scenario {
+    parse(preset(name).expect("a built-in scenario").json).expect("valid")
 }
 
 /// Returns the scenario with one field changed.
-fn but(scenario: &Scenario, pointer: &str, value: Value) -> Scenario {
+fn with_field(scenario: &Scenario, pointer: &str, value: Value) -> Scenario {
     let mut document = to_value(scenario);
-    *document.pointer_mut(pointer).expect("it is there") = value;
+    *document.pointer_mut(pointer).expect("present") = value;
     parse(&document.to_string()).expect("valid")
 }
 
@@ -28,20 +28,20 @@ fn at(seconds: u64) -> SimTime {
 }
 
 fn first(sides: [Scenario; 2], until: u64) -> Option<Divergence> {
-    let mut parting = DivergenceSearch::new(sides.map(Session::of));
-    parting.look(at(until), || false);
-    parting.first()
+    let mut search = DivergenceSearch::new(sides.map(Session::of));
+    search.look(at(until), || false);
+    search.first()
 }
 
 const MODE: &str = "/system/master_standby/replication/mode";
 
 /// Returns the time and ID of each request issued.
 fn arrivals(scenario: &Scenario) -> Vec<(SimTime, RequestId)> {
-    let mut told: Vec<(SimTime, Event<Ha>)> = Vec::new();
+    let mut record: Vec<(SimTime, Event<Ha>)> = Vec::new();
     let mut run = Run::new(scenario, 7);
-    run.start(&mut told);
-    run.run_until(at(40), &mut told);
-    let issued = told.into_iter().filter_map(|(at, event)| match event {
+    run.start(&mut record);
+    run.run_until(at(40), &mut record);
+    let issued = record.into_iter().filter_map(|(at, event)| match event {
         Event::Note { note: Note::Issued { id, .. }, .. } => Some((at, id)),
         _ => None,
     });
@@ -50,11 +50,11 @@ fn arrivals(scenario: &Scenario) -> Vec<(SimTime, RequestId)> {
 
 #[test]
 fn both_sides_have_the_same_clients() {
-    let one = ready("async-loss");
+    let one = built_in("async-loss");
     for (pointer, value) in
         [(MODE, json!("sync")), ("/system/master_standby/standbys", json!(4)), ("/router", json!("vip"))]
     {
-        let other = but(&one, pointer, value);
+        let other = with_field(&one, pointer, value);
         let (one, other) = (arrivals(&one), arrivals(&other));
         assert!(one.len() > 100);
         assert_eq!(one, other, "{pointer}");
@@ -62,7 +62,7 @@ fn both_sides_have_the_same_clients() {
 }
 
 #[test]
-fn who_changes_nothing_sees_no_difference() {
+fn identical_scenarios_never_diverge() {
     for preset in presets() {
         let scenario = parse(preset.json).expect("valid");
         assert_eq!(first([scenario.clone(), scenario], 30), None, "{}", preset.name);
@@ -71,18 +71,18 @@ fn who_changes_nothing_sees_no_difference() {
 
 /// Synchronous replication keeps the writes that asynchronous replication loses, at the cost of an earlier outage.
 #[test]
-fn what_synchronous_replication_saves_costs_time() {
-    let one = ready("async-loss");
-    let other = but(&one, MODE, json!("sync"));
+fn synchronous_replication_trades_lost_writes_for_downtime() {
+    let one = built_in("async-loss");
+    let other = with_field(&one, MODE, json!("sync"));
     let first = first([one.clone(), other.clone()], 60).expect("they differ");
     assert_eq!((first.at.us() / 1_000_000, first.of), (11, [None, Some(KeyEvent::Down)]), "{first:?}");
-    let figures = [one, other].map(|scenario| {
+    let metrics = [one, other].map(|scenario| {
         let mut player = Player::new(scenario);
         player.seek(at(60));
         player.metrics_recorder().metrics(at(60))
     });
-    let rows = side_by_side(figures.each_ref());
-    let row = |measure| rows.iter().find(|row| row.measure == measure).expect("it is there");
+    let rows = side_by_side(metrics.each_ref());
+    let row = |metric| rows.iter().find(|row| row.measure == metric).expect("present");
     let lost = row(Metric::LostWrites);
     assert_eq!((lost.better(), lost.difference().map(|(way, _)| way)), (Some(1), Some(Ordering::Less)));
     assert_eq!((row(Metric::Downtime).better(), row(Metric::WriteMedian).better()), (Some(0), Some(0)), "{rows:?}");
@@ -90,9 +90,9 @@ fn what_synchronous_replication_saves_costs_time() {
 
 /// The same standby takes over in both runs, but in one it decides alone.
 #[test]
-fn a_longer_outage_differs_where_the_shorter_one_ends() {
-    let one = ready("crash");
-    let slow = but(&one, "/system/master_standby/detection/heartbeat_us", json!(3_000_000));
+fn slower_detection_diverges_at_the_promotion() {
+    let one = built_in("crash");
+    let slow = with_field(&one, "/system/master_standby/detection/heartbeat_us", json!(3_000_000));
     let first = first([one, slow], 60).expect("they differ");
     let Divergence { at, of, .. } = first;
     assert!((10..20).contains(&(at.us() / 1_000_000)), "{first:?}");
@@ -101,9 +101,9 @@ fn a_longer_outage_differs_where_the_shorter_one_ends() {
 
 /// Losing two of three nodes prevents a failover. Losing two of five doesn't.
 #[test]
-fn five_members_go_on_where_three_stop() {
-    let three = ready("no-failover-without-majority");
-    let five = but(&three, "/system/master_standby/standbys", json!(4));
+fn five_nodes_fail_over_where_three_cannot() {
+    let three = built_in("no-failover-without-majority");
+    let five = with_field(&three, "/system/master_standby/standbys", json!(4));
     let first = first([three, five], 60).expect("they differ");
     assert!((13..20).contains(&(first.at.us() / 1_000_000)), "{first:?}");
     assert!(matches!(first.of, [None, Some(KeyEvent::Master(_))]), "{first:?}");
@@ -112,24 +112,24 @@ fn five_members_go_on_where_three_stop() {
 /// A standby that decides alone becomes master while the old one still writes. One that needs a majority and a lease
 /// waits.
 #[test]
-fn fencing_makes_the_new_master_wait() {
-    let first = first(["split-brain", "split-brain-prevented"].map(ready), 60).expect("they differ");
+fn fencing_delays_the_promotion() {
+    let first = first(["split-brain", "split-brain-prevented"].map(built_in), 60).expect("they differ");
     assert!((11..16).contains(&(first.at.us() / 1_000_000)), "{first:?}");
     assert!(matches!(first.of, [Some(KeyEvent::Master(_)), None]), "{first:?}");
 }
 
 #[test]
-fn a_request_that_only_one_side_answers_is_a_difference() {
-    let one = ready("pool-crash");
-    let other = but(&one, "/clients/attempts", json!(3));
+fn a_different_request_outcome_is_a_divergence() {
+    let one = built_in("pool-crash");
+    let other = with_field(&one, "/clients/attempts", json!(3));
     let first = first([one, other], 60).expect("they differ");
     assert!(matches!(first.of, [Some(KeyEvent::Request(_)), Some(KeyEvent::Request(Outcome::Done))]), "{first:?}");
 }
 
 /// Comparing incrementally gives the same result as comparing in one call.
 #[test]
-fn how_often_one_looks_does_not_matter() {
-    let sides = || [ready("crash"), but(&ready("crash"), MODE, json!("async"))].map(Session::of);
+fn an_incremental_search_finds_the_same_divergence() {
+    let sides = || [built_in("crash"), with_field(&built_in("crash"), MODE, json!("async"))].map(Session::of);
     let mut whole = DivergenceSearch::new(sides());
     whole.look(at(60), || false);
     let mut slow = DivergenceSearch::new(sides());
@@ -141,9 +141,9 @@ fn how_often_one_looks_does_not_matter() {
 
 /// A run that follows another matches a run with the same actions.
 #[test]
-fn a_run_follows_what_is_done_in_another_one() {
-    let other = but(&ready("crash"), MODE, json!("async"));
-    let mut leader = Player::new(ready("crash"));
+fn a_following_run_mirrors_the_actions_of_another() {
+    let other = with_field(&built_in("crash"), MODE, json!("async"));
+    let mut leader = Player::new(built_in("crash"));
     let mut player = Player::new(other.clone());
     let kill = |node| Action::MachineCrash { on: Target::Node(node) };
     let steps: [&dyn Fn(&mut Player); 8] = [

@@ -11,7 +11,7 @@ use ha_lab_systems::ha::{Ha, Node, NodeKind};
 use ha_lab_systems::sort;
 
 use super::manager::{manager, registry, session_time_left};
-use super::quorum::{can_communicate, runs, voters};
+use super::quorum::{can_communicate, is_running, voters};
 
 /// The actual state of a machine that another believes to be healthy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -128,31 +128,31 @@ impl Belief {
 
 /// Returns all false beliefs, most important first.
 pub fn beliefs(world: &World<Ha>) -> Vec<Belief> {
-    let mut all = follow(world);
-    all.extend(rule(world));
-    all.extend(claims(world));
-    all.extend(miss(world));
-    all.extend(ask(world));
-    all.extend(healthy(world));
+    let mut all = stale_followers(world);
+    all.extend(stale_masters(world));
+    all.extend(stale_sessions(world));
+    all.extend(false_suspicions(world));
+    all.extend(misrouted_requests(world));
+    all.extend(gray_failures(world));
     sort::by_key(&mut all, Belief::rank);
     all
 }
 
 /// Returns the actual state of `whom` if it differs from what `who` assumes. `leads` means that `who` takes it for the
 /// master.
-fn reality(world: &World<Ha>, who: MachineId, whom: MachineId, leads: bool) -> Option<ActualState> {
+fn actual_state(world: &World<Ha>, who: MachineId, whom: MachineId, leads: bool) -> Option<ActualState> {
     let machine = world.machine(whom);
     match machine.status() {
         Status::Down | Status::Crashed => Some(ActualState::Gone(StopReason::Down)),
         Status::Frozen => Some(ActualState::Gone(StopReason::Frozen)),
         Status::Starting | Status::Booting => Some(ActualState::Gone(StopReason::Starting)),
         Status::Up if !can_communicate(world, who, whom) => Some(ActualState::CutOff),
-        Status::Up if leads && !machine.process().is_some_and(takes_itself_for_master) => Some(ActualState::NotMaster),
+        Status::Up if leads && !machine.process().is_some_and(believes_it_is_master) => Some(ActualState::NotMaster),
         Status::Up => None,
     }
 }
 
-fn takes_itself_for_master(process: &Node) -> bool {
+fn believes_it_is_master(process: &Node) -> bool {
     // It is correct to wait for a node that is restoring a backup or about to start serving.
     let waited_for = |node: &DataNode| matches!(node.role(), Role::Promoting | Role::Restoring | Role::Fencing);
     let leads = process.leads().is_some() || process.role() == Role::Elected;
@@ -179,12 +179,12 @@ pub(super) fn left_us(world: &World<Ha>, id: MachineId, timer: Timer) -> Option<
 }
 
 /// Returns the process's data node, in a system with a single shard.
-pub(super) fn only(process: &Node) -> Option<&DataNode> {
+pub(super) fn sole_data_node(process: &Node) -> Option<&DataNode> {
     process.data().or_else(|| process.holder().filter(|holder| holder.config().shards() == 1)?.node(0))
 }
 
 /// Finds machines that still follow a failed, unreachable or former master.
-fn follow(world: &World<Ha>) -> Vec<Belief> {
+fn stale_followers(world: &World<Ha>) -> Vec<Belief> {
     let config = world.config();
     let layout = &config.layout;
     let decider = config.shape().decider;
@@ -201,32 +201,32 @@ fn follow(world: &World<Ha>) -> Vec<Belief> {
             _ => None,
         }
     };
-    let patience = |id: MachineId| left_us(world, id, world.machine(id).process()?.countdown()?);
-    let wrong = layout.data.iter().chain(&layout.members).chain(&layout.sentinels).filter_map(|id| {
+    let time_left = |id: MachineId| left_us(world, id, world.machine(id).process()?.countdown()?);
+    let mistaken = layout.data.iter().chain(&layout.members).chain(&layout.sentinels).filter_map(|id| {
         let whom = whom(*id).filter(|whom| whom != id && world.machine(*id).status() == Status::Up)?;
-        Some((*id, (whom, reality(world, *id, whom, true)?), patience(*id)))
+        Some((*id, (whom, actual_state(world, *id, whom, true)?), time_left(*id)))
     });
-    let belief = |(who, (whom, reality)): (Vec<(MachineId, Option<Micros>)>, _)| Belief::Follow {
+    let belief = |(who, (whom, state)): (Vec<(MachineId, Option<Micros>)>, _)| Belief::Follow {
         whom,
-        reality,
+        reality: state,
         patience_us: who.iter().filter_map(|(_, left)| *left).min(),
         who: who.into_iter().map(|(id, _)| id).collect(),
     };
-    grouped(wrong.collect()).into_iter().map(belief).collect()
+    grouped(mistaken.collect()).into_iter().map(belief).collect()
 }
 
 /// A machine that believes it is master, with its epoch and the time left on its lease.
-type Ruler = (MachineId, u32, Option<Micros>);
+type SelfBelievedMaster = (MachineId, u32, Option<Micros>);
 
 /// Finds masters that have been replaced or can't reach a majority.
-fn rule(world: &World<Ha>) -> Vec<Belief> {
+fn stale_masters(world: &World<Ha>) -> Vec<Belief> {
     let config = world.config();
     let decider = config.shape().decider;
     let mut found = Vec::new();
     // One tier per shard, plus one for the manager's members.
-    let mut tiers: Vec<Vec<Ruler>> = Vec::new();
+    let mut tiers: Vec<Vec<SelfBelievedMaster>> = Vec::new();
     for shard in 0..config.shards() {
-        let ruler = |id: &MachineId| -> Option<Ruler> {
+        let master_of = |id: &MachineId| -> Option<SelfBelievedMaster> {
             let machine = world.machine(*id);
             let process = machine.process()?;
             let node = process.data().or_else(|| process.holder()?.node(shard))?;
@@ -235,15 +235,15 @@ fn rule(world: &World<Ha>) -> Vec<Belief> {
             let lease_us = master.lease_until.filter(|_| leased).map(|until| until.since(machine.local(world.now())));
             Some((*id, master.epoch, lease_us))
         };
-        tiers.push(config.layout.data.iter().filter_map(ruler).collect());
+        tiers.push(config.layout.data.iter().filter_map(master_of).collect());
     }
     let leader = |id: &MachineId| Some((*id, world.machine(*id).process()?.leads()?, None));
     tiers.push(config.members().iter().filter_map(leader).collect());
     let members = tiers.len() - 1;
-    for (tier, rulers) in tiers.into_iter().enumerate() {
-        let newest = rulers.iter().max_by_key(|(_, epoch, _)| *epoch).map(|(id, epoch, _)| (*id, *epoch));
+    for (tier, masters) in tiers.into_iter().enumerate() {
+        let newest = masters.iter().max_by_key(|(_, epoch, _)| *epoch).map(|(id, epoch, _)| (*id, *epoch));
         let needs_majority = tier == members || config.votes() || config.nodes.fencing.lease.is_some();
-        for (who, epoch, lease_us) in rulers {
+        for (who, epoch, lease_us) in masters {
             let frozen = world.machine(who).status() == Status::Frozen;
             let over = newest.filter(|(_, newest)| *newest > epoch);
             let asked = if tier == members || decider == Decider::Majority {
@@ -265,29 +265,29 @@ fn rule(world: &World<Ha>) -> Vec<Belief> {
 }
 
 /// Finds failed or unreachable workers that the manager still considers alive.
-fn claims(world: &World<Ha>) -> Vec<Belief> {
+fn stale_sessions(world: &World<Ha>) -> Vec<Belief> {
     let config = world.config();
     if !config.shape().is_managed() {
         return Vec::new();
     }
     let (manager, registry) = (manager(world), registry(world).unwrap_or_default());
-    let members: Vec<MachineId> = config.members().iter().copied().filter(|id| runs(world, *id)).collect();
-    let wrong = |(index, _): (u8, _)| {
+    let members: Vec<MachineId> = config.members().iter().copied().filter(|id| is_running(world, *id)).collect();
+    let mistaken = |(index, _): (u8, _)| {
         let worker = config.layout.data[usize::from(index)];
         // A worker can talk to any member.
         let is_cut = !members.is_empty() && !members.iter().any(|member| can_communicate(world, *member, worker));
-        let reality = match reality(world, worker, worker, false) {
+        let state = match actual_state(world, worker, worker, false) {
             None if is_cut => ActualState::CutOff,
             other => other?,
         };
         let left_us = session_time_left(world, index);
-        Some(Belief::Claim { manager, worker, reality, left_us })
+        Some(Belief::Claim { manager, worker, reality: state, left_us })
     };
-    registry.workers().filter_map(wrong).collect()
+    registry.workers().filter_map(mistaken).collect()
 }
 
 /// Finds machines that suspect a live master.
-fn miss(world: &World<Ha>) -> Vec<Belief> {
+fn false_suspicions(world: &World<Ha>) -> Vec<Belief> {
     let config = world.config();
     let layout = &config.layout;
     let whom = |id: MachineId| -> Option<MachineId> {
@@ -307,63 +307,63 @@ fn miss(world: &World<Ha>) -> Vec<Belief> {
             _ => None,
         }
     };
-    let wrong = layout.data.iter().chain(&layout.members).chain(&layout.sentinels).filter_map(|id| {
+    let mistaken = layout.data.iter().chain(&layout.members).chain(&layout.sentinels).filter_map(|id| {
         let whom = whom(*id).filter(|whom| whom != id && world.machine(*id).status() == Status::Up)?;
         let master = world.machine(whom);
-        let lives = master.status() == Status::Up && master.process().is_some_and(takes_itself_for_master);
-        lives.then(|| (*id, (whom, !can_communicate(world, *id, whom)), ()))
+        let is_alive = master.status() == Status::Up && master.process().is_some_and(believes_it_is_master);
+        is_alive.then(|| (*id, (whom, !can_communicate(world, *id, whom)), ()))
     });
     let belief = |(who, (whom, is_cut)): (Vec<(MachineId, ())>, _)| Belief::Miss {
         who: who.into_iter().map(|(id, ())| id).collect(),
         whom,
         is_cut,
     };
-    grouped(wrong.collect()).into_iter().map(belief).collect()
+    grouped(mistaken.collect()).into_iter().map(belief).collect()
 }
 
 /// Finds machines that send requests to a target that can't answer.
-fn ask(world: &World<Ha>) -> Vec<Belief> {
+fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
     let config = world.config();
     let layout = &config.layout;
     let shape = config.shape();
     // An ensemble member forwards requests to the leader.
     let must_lead = shape.masters == Masters::One && shape.decider != Decider::Members;
-    let mut wrong = Vec::new();
-    let mut look = |who: MachineId, whom: MachineId, leads: bool| {
-        if let Some(reality) = reality(world, who, whom, leads)
-            && !wrong.contains(&(who, (whom, reality), ()))
+    let mut mistaken = Vec::new();
+    let mut check = |who: MachineId, whom: MachineId, leads: bool| {
+        if let Some(state) = actual_state(world, who, whom, leads)
+            && !mistaken.contains(&(who, (whom, state), ()))
         {
-            wrong.push((who, (whom, reality), ()));
+            mistaken.push((who, (whom, state), ()));
         }
     };
     for (id, machine) in world.machines().filter(|(_, machine)| machine.status() == Status::Up) {
         match machine.process().map(|process| &process.kind) {
             Some(NodeKind::Client(client)) => {
                 if let Some(hop) = client.next_hop() {
-                    look(id, hop, must_lead && layout.data_index(hop).is_some());
+                    check(id, hop, must_lead && layout.data_index(hop).is_some());
                 }
             }
-            Some(NodeKind::Proxy(proxy)) => proxy.target().into_iter().for_each(|to| look(id, to, must_lead)),
+            Some(NodeKind::Proxy(proxy)) => proxy.target().into_iter().for_each(|to| check(id, to, must_lead)),
             Some(NodeKind::Gateway(gateway)) => {
-                (0..config.shards()).filter_map(|shard| gateway.route(shard)).for_each(|to| look(id, to, false));
+                (0..config.shards()).filter_map(|shard| gateway.route(shard)).for_each(|to| check(id, to, false));
             }
             Some(NodeKind::Balancer(balancer)) => {
                 let all = layout.data.iter().zip(balancer.backends());
-                all.filter(|(_, backend)| balancer.sends_to(backend)).for_each(|(to, _)| look(id, *to, false));
+                all.filter(|(_, backend)| balancer.sends_to(backend)).for_each(|(to, _)| check(id, *to, false));
             }
             _ => {}
         }
     }
-    let belief = |(who, (whom, reality)): (Vec<(MachineId, ())>, _)| Belief::Ask {
+    let belief = |(who, (whom, state)): (Vec<(MachineId, ())>, _)| Belief::Ask {
         who: who.into_iter().map(|(id, ())| id).collect(),
         whom,
-        reality,
+        reality: state,
     };
-    grouped(wrong).into_iter().map(belief).collect()
+    grouped(mistaken).into_iter().map(belief).collect()
 }
 
 /// Finds nodes with a gray failure.
-fn healthy(world: &World<Ha>) -> Vec<Belief> {
+fn gray_failures(world: &World<Ha>) -> Vec<Belief> {
     let gray = |id: &MachineId| {
         let machine = world.machine(*id);
         let process = machine.process().filter(|process| machine.status() == Status::Up && process.is_gray())?;

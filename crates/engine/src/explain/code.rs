@@ -7,11 +7,11 @@ use ha_lab_sim::SourceLocation;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 
 /// The compressed functions, each preceded by a header with its file and line number.
-static PACKED: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/code"));
+static COMPRESSED: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/code"));
 /// The maximum decompressed size in bytes.
-const LONGEST: usize = 2 << 20;
+const MAX_BYTES: usize = 2 << 20;
 /// The prefix of a header line.
-const HEAD: &str = "=== ";
+const HEADER_PREFIX: &str = "=== ";
 
 /// The source code of a function.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,11 +26,11 @@ pub struct Code {
     pub told_at: usize,
 }
 
-/// Returns the function that contains `place`, or `None` if the crate was built without those sources.
-pub fn code_at(place: SourceLocation) -> Option<Code> {
-    let all = String::from_utf8(decompress_to_vec_with_limit(PACKED, LONGEST).ok()?).ok()?;
-    let path = place.file().replace('\\', "/");
-    all.split(HEAD).find_map(|text| function(text, &path, place.line()))
+/// Returns the function that contains `location`, or `None` if the crate was built without those sources.
+pub fn code_at(location: SourceLocation) -> Option<Code> {
+    let all = String::from_utf8(decompress_to_vec_with_limit(COMPRESSED, MAX_BYTES).ok()?).ok()?;
+    let path = location.file().replace('\\', "/");
+    all.split(HEADER_PREFIX).find_map(|text| function(text, &path, location.line()))
 }
 
 fn function(text: &str, path: &str, line: u32) -> Option<Code> {

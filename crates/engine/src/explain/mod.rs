@@ -32,11 +32,11 @@ pub mod limits;
 mod manager;
 mod obstacle;
 mod outlook;
+mod pending_write;
 mod quorum;
 #[cfg(test)]
 mod tests;
 mod trouble;
-mod waiting;
 
 pub use belief::{ActualState, Belief, StopReason, beliefs};
 pub use code::{Code, code_at};
@@ -51,9 +51,9 @@ use ha_lab_systems::measure::{Health, SplitBrain};
 pub use manager::{manager, member, registry, session_time_left};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
+pub use pending_write::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
 pub use trouble::Trouble;
-pub use waiting::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 
 pub use crate::compat::explain::*;
 use crate::player::{Player, RecordedEvent};
@@ -140,7 +140,7 @@ impl Explanation {
     /// Like [`Self::of`], with an outlook that is valid for the playhead but may be incomplete.
     pub fn with(player: &Player, outlook: &Outlook) -> Self {
         let (now, world) = (player.now(), player.world());
-        let fare = fare(player);
+        let status = service_status(player);
         let has_roles = world.config().shape().masters == Masters::One;
         let runs = |id: &MachineId| world.machine(*id).status() == Status::Up;
         let leader = current_master(world).filter(|id| has_roles && runs(id));
@@ -155,11 +155,11 @@ impl Explanation {
             beliefs: beliefs(world),
             troubles: trouble::troubles(world),
             obstacle: if has_roles && leader.is_none() { nearest() } else { None },
-            write: oldest_write(world).filter(|_| !matches!(fare, ServiceStatus::Served | ServiceStatus::Unknown)),
+            write: oldest_write(world).filter(|_| !matches!(status, ServiceStatus::Served | ServiceStatus::Unknown)),
             lost: player.metrics_recorder().lost(),
             forecast: forecast(world, now, outlook),
             leader,
-            fare,
+            fare: status,
         }
     }
 
@@ -173,19 +173,19 @@ impl Explanation {
     }
 }
 
-fn fare(player: &Player) -> ServiceStatus {
-    let (now, ledger) = (player.now(), player.metrics_recorder());
+fn service_status(player: &Player) -> ServiceStatus {
+    let (now, recorder) = (player.now(), player.metrics_recorder());
     if player.world().config().clients.canary_us.is_none() {
         return ServiceStatus::Unknown;
     }
-    let service = ledger.service(now);
+    let service = recorder.service(now);
     match service.writes {
         Health::Up => ServiceStatus::Served,
         Health::Unanswered { since } => ServiceStatus::Unanswered { since },
         Health::Failing => ServiceStatus::Failing,
         Health::PartlyDown => ServiceStatus::Partly,
         Health::Down => {
-            let open = ledger.incidents().iter().rev().find(|incident| incident.open());
+            let open = recorder.incidents().iter().rev().find(|incident| incident.open());
             ServiceStatus::Down { since: open.map(|open| open.started), reads: service.reads == Health::Up }
         }
     }
@@ -199,26 +199,26 @@ fn notice_us(world: &World<Ha>, leader: MachineId) -> Option<Micros> {
         Decision::Sentinels(sentinels) => return Some(sentinels.down_after_us),
         _ => {}
     }
-    let patience = |id: &MachineId| {
+    let time_left = |id: &MachineId| {
         let machine = world.machine(*id);
         let wanted = machine.process()?.countdown()?;
         let armed = machine.timers().iter().find(|armed| armed.timer == wanted)?;
         Some(armed.deadline.since(armed.set_at))
     };
-    config.layout.data.iter().filter(|id| **id != leader).filter_map(patience).min()
+    config.layout.data.iter().filter(|id| **id != leader).filter_map(time_left).min()
 }
 
 fn forecast(world: &World<Ha>, now: SimTime, outlook: &Outlook) -> Forecast {
-    let turns = outlook.turns(now);
+    let key_events = outlook.turns(now);
     // Ignore the manager's own elections, which don't choose a master for the data.
     let members = &world.config().layout.members;
-    let becomes = |told: &&RecordedEvent| match told.event {
+    let becomes = |record: &&RecordedEvent| match record.event {
         Event::Note { machine, note: Note::BecameMaster { .. }, .. } => !members.contains(&machine),
         _ => false,
     };
-    let master = turns.iter().find(becomes).and_then(|told| Some((told.at, told.event.machine()?)));
+    let master = key_events.iter().find(becomes).and_then(|record| Some((record.at, record.event.machine()?)));
     Forecast {
-        next: turns.first().copied(),
+        next: key_events.first().copied(),
         master,
         served: outlook.served_again(now),
         partly: outlook.partly_served(now),

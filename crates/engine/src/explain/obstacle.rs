@@ -12,7 +12,7 @@ use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::shards::{Database, Worker};
 use ha_lab_systems::ha::{Ha, Node, NodeKind, VoteRequest};
 
-use super::belief::{StopReason, left_us, only, timer_of};
+use super::belief::{StopReason, left_us, sole_data_node, timer_of};
 use super::manager::{manager, registry, session_time_left};
 use super::quorum::{can_communicate, voters};
 
@@ -140,7 +140,7 @@ pub fn why_not_master(world: &World<Ha>, id: MachineId) -> Option<Obstacle> {
         return None;
     }
     let machine = world.machine(id);
-    let still = match machine.status() {
+    let stopped = match machine.status() {
         Status::Up => None,
         Status::Frozen => Some(StopReason::Frozen),
         Status::Starting | Status::Booting => Some(StopReason::Starting),
@@ -150,13 +150,13 @@ pub fn why_not_master(world: &World<Ha>, id: MachineId) -> Option<Obstacle> {
     if process.is_some_and(|process| process.masters().is_some() || process.leads().is_some()) {
         return None;
     }
-    if let Some(still) = still {
-        return Some(Obstacle::Still(still));
+    if let Some(stopped) = stopped {
+        return Some(Obstacle::Still(stopped));
     }
     let process = process?;
     match &process.kind {
         NodeKind::Member(member) => Some(of_member(world, id, member)),
-        _ => of_node(world, id, process, only(process)?),
+        _ => of_node(world, id, process, sole_data_node(process)?),
     }
 }
 

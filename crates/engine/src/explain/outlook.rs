@@ -32,7 +32,7 @@ pub struct Outlook {
     ahead: Option<Box<Lookahead>>,
     horizon: SimTime,
     until: SimTime,
-    pub(super) turns: Vec<RecordedEvent>,
+    pub(super) key_events: Vec<RecordedEvent>,
     /// The number of the copy's key events processed so far.
     read: usize,
     /// The times at which writes start or stop being served.
@@ -71,7 +71,7 @@ impl Outlook {
             ahead: Some(Box::new(player.ahead())),
             horizon: now.after(far.max(limits::HORIZON_US)),
             until: now,
-            turns: Vec::new(),
+            key_events: Vec::new(),
             read: 0,
             service: vec![(now, serves)],
             failed_at: None,
@@ -94,11 +94,11 @@ impl Outlook {
         while let Some(ahead) = &mut self.ahead {
             ahead.play(ahead.now().after(limits::STEP_US));
             self.until = ahead.now();
-            for told in &ahead.story()[self.read..] {
-                if self.turns.len() < limits::KEY_EVENTS && is_turn(&told.event) {
-                    self.turns.push(*told);
+            for record in &ahead.story()[self.read..] {
+                if self.key_events.len() < limits::KEY_EVENTS && is_key_event(&record.event) {
+                    self.key_events.push(*record);
                 }
-                self.horizon = self.horizon.max(horizon_after(told, self.from));
+                self.horizon = self.horizon.max(horizon_after(record, self.from));
             }
             self.read = ahead.story().len();
             let writes = ahead.metrics_recorder().service(self.until).writes;
@@ -108,11 +108,11 @@ impl Outlook {
             if self.service.last().is_none_or(|(_, before)| *before != serves) {
                 self.service.push((self.until, serves));
             }
-            let is_quiet = serves && !is_moving(ahead.world()) && beliefs(ahead.world()).is_empty();
+            let is_quiet = serves && !is_in_transition(ahead.world()) && beliefs(ahead.world()).is_empty();
             self.quiet_since = self.quiet_since.or(Some(self.until)).filter(|_| is_quiet);
             // The system may only look quiet because a lease hasn't expired yet, or a lossy link hasn't dropped
             // anything.
-            if self.quiet_since.is_none_or(|since| waits_for(ahead.world(), self.until.since(since)))
+            if self.quiet_since.is_none_or(|since| has_timer_older_than(ahead.world(), self.until.since(since)))
                 || lossy_link(ahead.world()).is_some()
             {
                 self.waited_at = self.until;
@@ -134,13 +134,13 @@ impl Outlook {
 
     /// Whether the forecast is still valid for the player.
     pub fn holds_for(&self, player: &Player) -> bool {
-        let after = player.story().iter().rev().take_while(|told| told.order >= self.order);
+        let after = player.story().iter().rev().take_while(|record| record.order >= self.order);
         let is_done = |event: &Event<Ha>| matches!(event, Event::Fault { origin, .. } if *origin != Origin::Process);
         // A different run can have the same branch ID and time.
         Rc::ptr_eq(player.world().config(), &self.run)
             && player.branch() == self.branch
             && (self.from..=self.until).contains(&player.now())
-            && !after.map(|told| &told.event).any(is_done)
+            && !after.map(|record| &record.event).any(is_done)
     }
 
     /// Returns the time up to which the forecast was simulated.
@@ -150,7 +150,7 @@ impl Outlook {
 
     /// Returns the key events after `now`, in order.
     pub fn turns(&self, now: SimTime) -> &[RecordedEvent] {
-        &self.turns[self.turns.partition_point(|told| told.at <= now)..]
+        &self.key_events[self.key_events.partition_point(|record| record.at <= now)..]
     }
 
     /// Returns when writes resume for the rest of the forecast, if that is after `now`.
@@ -176,20 +176,20 @@ impl Outlook {
 
     /// Returns when writes stop being served, if they are served at `now`.
     pub fn stops_serving(&self, now: SimTime) -> Option<SimTime> {
-        let place = self.service.partition_point(|(since, _)| *since <= now);
-        let (_, serves) = self.service[place.checked_sub(1)?];
-        self.service.get(place).filter(|_| serves).map(|(since, _)| *since)
+        let index = self.service.partition_point(|(since, _)| *since <= now);
+        let (_, serves) = self.service[index.checked_sub(1)?];
+        self.service.get(index).filter(|_| serves).map(|(since, _)| *since)
     }
 }
 
 /// Returns how far a lookahead that began at `from` must run to see what an event leads to.
-fn horizon_after(told: &RecordedEvent, from: SimTime) -> SimTime {
-    let (wait_us, most_us) = match told.event {
+fn horizon_after(record: &RecordedEvent, from: SimTime) -> SimTime {
+    let (wait_us, most_us) = match record.event {
         Event::Note { note: Note::BecameMaster { .. }, .. } => (0, limits::HORIZON_US),
         Event::Note { note: Note::FailoverDeferred { left_us, .. }, .. } => (left_us, limits::LONGEST_TIMER_US),
         _ => return from,
     };
-    told.at.after(wait_us).min(from.after(most_us)).after(limits::AFTER_TIMER_US)
+    record.at.after(wait_us).min(from.after(most_us)).after(limits::AFTER_TIMER_US)
 }
 
 /// Whether the timer can run long enough to extend the horizon.
@@ -201,7 +201,7 @@ fn takes_long(timer: Timer) -> bool {
 }
 
 /// Whether any pending timer was set at least `us` ago. Backup timers don't affect the service, so they are ignored.
-fn waits_for(world: &World<Ha>, us: Micros) -> bool {
+fn has_timer_older_than(world: &World<Ha>, us: Micros) -> bool {
     world.machines().filter(|(_, machine)| machine.status() == Status::Up).any(|(_, machine)| {
         let local = machine.local(world.now());
         machine.timers().iter().any(|armed| armed.timer != Timer::Backup && local.since(armed.set_at) >= us)
@@ -209,7 +209,7 @@ fn waits_for(world: &World<Ha>, us: Micros) -> bool {
 }
 
 /// Whether any machine is starting or changing roles.
-pub(super) fn is_moving(world: &World<Ha>) -> bool {
+pub(super) fn is_in_transition(world: &World<Ha>) -> bool {
     let moves = |role: Role| {
         matches!(
             role,
@@ -240,7 +240,7 @@ pub(super) fn is_moving(world: &World<Ha>) -> bool {
 }
 
 /// Whether an event is significant enough to appear in a forecast.
-pub(super) fn is_turn(event: &Event<Ha>) -> bool {
+pub(super) fn is_key_event(event: &Event<Ha>) -> bool {
     match event {
         Event::Machine { status, .. } => matches!(status, Status::Up | Status::Down),
         Event::Note { note, .. } => match note {

@@ -52,14 +52,14 @@ pub fn can_vote(world: &World<Ha>, id: MachineId) -> bool {
     machine.status() == Status::Up && !member(machine).is_some_and(Member::is_outside)
 }
 
-pub(super) fn runs(world: &World<Ha>, id: MachineId) -> bool {
+pub(super) fn is_running(world: &World<Ha>, id: MachineId) -> bool {
     world.machine(id).status() == Status::Up
 }
 
 /// Whether both machines are running and can reach each other.
 pub fn can_communicate(world: &World<Ha>, one: MachineId, other: MachineId) -> bool {
     let passes = |from: MachineId, to: MachineId| from == to || world.network().passes(from, to);
-    runs(world, one) && runs(world, other) && passes(one, other) && passes(other, one)
+    is_running(world, one) && is_running(world, other) && passes(one, other) && passes(other, one)
 }
 
 /// Returns the ensemble's membership according to its leader, or else the newest committed one.

@@ -75,10 +75,10 @@ pub(super) fn lossy_link(world: &World<Ha>) -> Option<[MachineId; 2]> {
 }
 
 /// Returns the first two running machines whose link matches the predicate.
-fn first_link(world: &World<Ha>, is_so: fn(&Link) -> bool) -> Option<[MachineId; 2]> {
+fn first_link(world: &World<Ha>, matches: fn(&Link) -> bool) -> Option<[MachineId; 2]> {
     let running = || world.machines().filter(|(_, machine)| machine.status() == Status::Up).map(|(id, _)| id);
     let mut pairs = running().flat_map(|one| running().map(move |other| [one, other]));
-    pairs.find(|[one, other]| one != other && is_so(world.network().link(*one, *other)))
+    pairs.find(|[one, other]| one != other && matches(world.network().link(*one, *other)))
 }
 
 impl Trouble {

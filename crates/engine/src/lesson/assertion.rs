@@ -87,7 +87,7 @@ pub enum ObservedValue {
     /// An amount in the metric's [`MetricUnit`].
     Amount(u64),
     /// A fraction of the time.
-    Share(#[serde(with = "WrittenShare")] Share),
+    Share(#[serde(with = "SerializedShare")] Share),
     /// The observed master.
     Master(Master),
     /// Nothing was measured.
@@ -97,7 +97,7 @@ pub enum ObservedValue {
 /// The serialized form of a `Share`, as sent by a Web Worker.
 #[derive(Serialize, Deserialize)]
 #[serde(remote = "Share")]
-struct WrittenShare {
+struct SerializedShare {
     good: u64,
     all: u64,
 }
@@ -164,19 +164,19 @@ impl Metric {
         }
     }
 
-    fn of(self, figures: &Metrics) -> ObservedValue {
+    fn of(self, metrics: &Metrics) -> ObservedValue {
         ObservedValue::Amount(match self {
-            Self::Outages => figures.outages,
-            Self::LongestOutage => figures.achieved_recovery_us.unwrap_or(0),
-            Self::Downtime => figures.downtime_us,
+            Self::Outages => metrics.outages,
+            Self::LongestOutage => metrics.achieved_recovery_us.unwrap_or(0),
+            Self::Downtime => metrics.downtime_us,
             Self::Availability => {
-                return figures.availability.time.map_or(ObservedValue::Nothing, ObservedValue::Share);
+                return metrics.availability.time.map_or(ObservedValue::Nothing, ObservedValue::Share);
             }
-            Self::Failovers => figures.failovers.into(),
-            Self::SplitBrains => figures.split_brains.into(),
-            Self::LostWrites => figures.writes.lost,
-            Self::StaleReads => figures.reads.stale,
-            Self::AcknowledgedWrites => figures.writes.acked,
+            Self::Failovers => metrics.failovers.into(),
+            Self::SplitBrains => metrics.split_brains.into(),
+            Self::LostWrites => metrics.writes.lost,
+            Self::StaleReads => metrics.reads.stale,
+            Self::AcknowledgedWrites => metrics.writes.acked,
         })
     }
 }
@@ -218,8 +218,8 @@ impl Verdict {
 
 /// Returns the current master.
 pub(super) fn master(world: &World<Ha>) -> Master {
-    let place = current_master(world).and_then(|machine| world.config().layout.data_index(machine));
-    place.map_or(Master::Nobody, |place| Master::Node(place as u8))
+    let index = current_master(world).and_then(|machine| world.config().layout.data_index(machine));
+    index.map_or(Master::Nobody, |index| Master::Node(index as u8))
 }
 
 impl Assertion {
@@ -229,17 +229,17 @@ impl Assertion {
     }
 
     /// Like [`Self::judge`], for a run without a player.
-    pub fn judge_run(&self, world: &World<Ha>, ledger: &MetricsRecorder, now: SimTime) -> Vec<Verdict> {
-        let figures = ledger.metrics(now);
+    pub fn judge_run(&self, world: &World<Ha>, recorder: &MetricsRecorder, now: SimTime) -> Vec<Verdict> {
+        let metrics = recorder.metrics(now);
         let has_probe = world.config().clients.canary_us.is_some();
-        let judge = |fact: &Condition| {
-            let (found, holds) = match *fact {
+        let judge = |condition: &Condition| {
+            let (found, holds) = match *condition {
                 // Only the probe detects outages, so turning it off must not satisfy a goal.
                 Condition::Within(Metric::Outages | Metric::LongestOutage | Metric::Downtime, _) if !has_probe => {
                     (ObservedValue::Nothing, false)
                 }
-                Condition::Within(figure, bounds) => {
-                    let found = figure.of(&figures);
+                Condition::Within(metric, bounds) => {
+                    let found = metric.of(&metrics);
                     (found, bounds.hold(found))
                 }
                 Condition::Master(claimed) => {
@@ -247,7 +247,7 @@ impl Assertion {
                     (ObservedValue::Master(master), master == claimed)
                 }
             };
-            Verdict { fact: *fact, found, holds }
+            Verdict { fact: *condition, found, holds }
         };
         self.facts.iter().map(judge).collect()
     }
@@ -256,7 +256,7 @@ impl Assertion {
 impl Step {
     /// Returns the time at which the step's assertion is checked, which defaults to the snapshot's time.
     pub fn until(&self) -> SimTime {
-        self.claim.as_ref().and_then(|claim| claim.until).unwrap_or(self.moment.session.now)
+        self.claim.as_ref().and_then(|assertion| assertion.until).unwrap_or(self.moment.session.now)
     }
 
     /// Simulates to the snapshot, then on until the assertion and the prediction can be checked. Returns `None` if
@@ -277,18 +277,19 @@ impl Step {
         };
         go(&mut player, now)?;
         let is_same = self.moment.hash.map(|hash| hash == player.hash());
-        let mut came = None;
+        let mut outcome = None;
         let (forecast, judged) = (self.forecast(), self.until());
         if let Some(forecast) = forecast.filter(|forecast| forecast.until <= judged) {
             go(&mut player, forecast.until)?;
-            came = Some(forecast.came(now, &player));
+            outcome = Some(forecast.came(now, &player));
         }
         go(&mut player, judged)?;
-        let (at, verdicts) = (player.now(), self.claim.as_ref().map(|claim| claim.judge(&player)).unwrap_or_default());
+        let (at, verdicts) =
+            (player.now(), self.claim.as_ref().map(|assertion| assertion.judge(&player)).unwrap_or_default());
         if let Some(forecast) = forecast.filter(|forecast| forecast.until > judged) {
             go(&mut player, forecast.until)?;
-            came = Some(forecast.came(now, &player));
+            outcome = Some(forecast.came(now, &player));
         }
-        Some(StepResult { is_same, at, verdicts, came })
+        Some(StepResult { is_same, at, verdicts, came: outcome })
     }
 }

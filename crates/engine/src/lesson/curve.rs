@@ -12,9 +12,9 @@ use super::limits;
 /// Full availability, in thousandths.
 pub const FULL_PERMILLE: u16 = 1_000;
 /// Values below this count as an outage rather than imprecise drawing.
-const WELL: u16 = 950;
+const OUTAGE_BELOW_PERMILLE: u16 = 950;
 /// The tolerance for comparing two heights.
-const APART: u16 = 150;
+const TOLERANCE_PERMILLE: u16 = 150;
 
 /// The available fraction of the service over a time range.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,21 +74,21 @@ impl Curve {
     }
 
     /// Builds the curve from a run's recorded outages.
-    pub fn of(ledger: &MetricsRecorder, from: SimTime, until: SimTime) -> Self {
-        let shards = i64::from(ledger.shards().max(1));
-        let mut turns = vec![(from, 0)];
-        for incident in ledger.incidents().iter().filter(|incident| incident.started < until) {
+    pub fn of(recorder: &MetricsRecorder, from: SimTime, until: SimTime) -> Self {
+        let shards = i64::from(recorder.shards().max(1));
+        let mut changes = vec![(from, 0)];
+        for incident in recorder.incidents().iter().filter(|incident| incident.started < until) {
             let ended = incident.ended.filter(|ended| *ended < until);
             if ended.is_none_or(|ended| ended > from) {
-                turns.push((incident.started.max(from), 1));
-                turns.extend(ended.map(|ended| (ended, -1)));
+                changes.push((incident.started.max(from), 1));
+                changes.extend(ended.map(|ended| (ended, -1)));
             }
         }
-        turns.sort_unstable();
+        changes.sort_unstable();
         let mut down = 0_i64;
         let mut heights: Vec<(Micros, u16)> = Vec::new();
-        for (at, turn) in turns {
-            down += turn;
+        for (at, change) in changes {
+            down += change;
             let height = ((i64::from(FULL_PERMILLE) * (shards - down).max(0) + shards / 2) / shards) as u16;
             // Of several changes at the same instant, only the last counts.
             match heights.last_mut().filter(|(last, _)| *last == at.us()) {
@@ -107,7 +107,7 @@ impl Curve {
 
     /// Returns a summary of the outages, or `None` if there are none.
     pub fn dip(&self) -> Option<OutageSummary> {
-        let mut low = self.stretches().filter(|(from, until, height)| from < until && *height < WELL);
+        let mut low = self.stretches().filter(|(from, until, height)| from < until && *height < OUTAGE_BELOW_PERMILLE);
         let (from, until, least) = low.next()?;
         let after_us = from.saturating_sub(self.from_us);
         let first = OutageSummary { after_us, us: until - from, least, is_open: until == self.until_us };
@@ -131,7 +131,7 @@ impl Curve {
         let length = if is_close { Difference::AsLong(real) } else { Difference::Length(drawn.us, real) };
         // Round to the drawing's resolution.
         let by_us = (drawn.after_us.abs_diff(real.after_us) + fine_us / 2) / fine_us * fine_us;
-        let other = if drawn.least.abs_diff(real.least) > APART {
+        let other = if drawn.least.abs_diff(real.least) > TOLERANCE_PERMILLE {
             Some(Difference::Depth(drawn.least, real.least))
         } else if by_us <= fine_us {
             None
@@ -162,7 +162,8 @@ mod tests {
     }
 
     fn played(scenario: &str, from: u64, until: u64) -> Curve {
-        let mut player = Player::new(parse(preset(scenario).expect("it is ready").json).expect("it can be read"));
+        let mut player =
+            Player::new(parse(preset(scenario).expect("a built-in scenario").json).expect("a valid scenario"));
         player.seek(at(until));
         Curve::of(player.metrics_recorder(), at(from), at(until))
     }
@@ -177,31 +178,35 @@ mod tests {
     }
 
     #[test]
-    fn each_shard_that_is_down_takes_its_share_with_it() {
+    fn a_shard_outage_lowers_the_curve_by_its_share() {
         let curve = played("worker-crash", 9, 34);
         let heights: Vec<u16> = curve.steps.iter().map(|(_, height)| *height).collect();
         assert_eq!(
             heights,
             [1_000, 333, 667, 1_000],
-            "the shard of the dead owner, and for a while one that it held a copy of"
+            "the dead worker's shard is down, and briefly one that it replicated"
         );
         let dip = curve.dip().expect("a worker has died");
         assert!((11 * SECOND..13 * SECOND).contains(&dip.us), "{dip:?}");
     }
 
     #[test]
-    fn an_outage_that_goes_on_is_open_at_both_ends() {
-        let dip = played("dns-long-ttl", 14, 20).dip().expect("clients still ask the dead one");
+    fn an_outage_can_span_the_whole_curve() {
+        let dip = played("dns-long-ttl", 14, 20).dip().expect("clients still use the dead master");
         assert_eq!(dip, OutageSummary { after_us: 0, us: 6 * SECOND, least: 0, is_open: true });
     }
 
     #[test]
-    fn what_differs_most_is_said_and_no_more() {
+    fn only_the_main_differences_are_reported() {
         let real = curve(&[(9, 1_000), (10, 0), (21, 1_000)]);
         let dip = real.dip().unwrap();
         let differs = |heights: &[(u64, u16)]| real.differs_from(&curve(heights), SECOND);
         assert_eq!(differs(&[(9, 1_000)]), [Difference::Unexpected(dip)]);
-        assert_eq!(differs(&[(9, 980), (12, 1_000)]), [Difference::Unexpected(dip)], "a hand may tremble");
+        assert_eq!(
+            differs(&[(9, 980), (12, 1_000)]),
+            [Difference::Unexpected(dip)],
+            "imprecise drawing is not an outage"
+        );
         assert_eq!(differs(&[(9, 1_000), (10, 0), (15, 1_000)]), [Difference::Length(5 * SECOND, dip)]);
         assert_eq!(differs(&[(9, 1_000), (11, 0), (21, 1_000)]), [Difference::AsLong(dip)]);
         let early = [Difference::Length(5 * SECOND, dip), Difference::Earlier(10 * SECOND)];
@@ -209,7 +214,7 @@ mod tests {
         assert_eq!(
             differs(&[(9, 1_000), (20, 500), (31, 1_000)]),
             [Difference::AsLong(dip), Difference::Depth(500, 0)],
-            "how deep it was matters more than when it began"
+            "depth ranks above start time"
         );
         let calm = curve(&[(9, 1_000)]);
         assert_eq!(calm.differs_from(&calm, SECOND), [Difference::AllWell]);
@@ -217,7 +222,7 @@ mod tests {
         let endless = curve(&[(9, 1_000), (28, 0)]);
         assert!(
             matches!(differs(&[(9, 1_000), (28, 0)])[0], Difference::Length(..)),
-            "it ended, and was drawn to go on"
+            "the real outage ended, but the drawn one is ongoing"
         );
         assert!(endless.dip().unwrap().is_open);
     }

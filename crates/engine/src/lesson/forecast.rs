@@ -55,8 +55,8 @@ impl ForecastKind {
     }
 
     /// Whether the outcome is a valid answer. "Nobody" isn't if the question asks for a node.
-    pub fn is_answered_by(self, came: &ForecastOutcome) -> bool {
-        !matches!((self, came), (Self::Master, ForecastOutcome::Master(Master::Nobody)))
+    pub fn is_answered_by(self, outcome: &ForecastOutcome) -> bool {
+        !matches!((self, outcome), (Self::Master, ForecastOutcome::Master(Master::Nobody)))
     }
 }
 

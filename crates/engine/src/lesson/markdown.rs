@@ -21,7 +21,7 @@ const FORECAST: &str = "- [?]";
 
 /// A lesson in one language.
 #[derive(Default)]
-struct Prose {
+struct MarkdownLesson {
     title: String,
     notes: String,
     steps: Vec<Section>,
@@ -49,9 +49,9 @@ struct Answer {
 
 /// Converts a Markdown lesson to its JSON document. A missing language yields empty strings.
 pub(super) fn document(en: &str, zh: &str) -> Result<Value, Problems> {
-    let (en, zh) = (Prose::read(en), Prose::read(zh));
+    let (en, zh) = (MarkdownLesson::read(en), MarkdownLesson::read(zh));
     if !en.steps.is_empty() && !zh.steps.is_empty() && en.steps.len() != zh.steps.len() {
-        return Err(unlike("steps", &en.steps.len(), &zh.steps.len()));
+        return Err(language_mismatch("steps", &en.steps.len(), &zh.steps.len()));
     }
     let (blank_en, blank_zh) = (Section::default(), Section::default());
     let steps = (0..en.steps.len().max(zh.steps.len())).map(|at| {
@@ -61,15 +61,15 @@ pub(super) fn document(en: &str, zh: &str) -> Result<Value, Problems> {
     let steps = steps.collect::<Result<Vec<Value>, Problems>>()?;
     Ok(json!({
         "lesson": VERSION,
-        "title": both(&en.title, &zh.title),
-        "notes": both(&en.notes, &zh.notes),
+        "title": bilingual(&en.title, &zh.title),
+        "notes": bilingual(&en.notes, &zh.notes),
         "steps": steps,
     }))
 }
 
 fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
     let mut step = match (&en.lab, &zh.lab) {
-        (Some(en), Some(zh)) if lab(path, en)? != lab(path, zh)? => return Err(unlike(path, en, zh)),
+        (Some(en), Some(zh)) if lab(path, en)? != lab(path, zh)? => return Err(language_mismatch(path, en, zh)),
         (Some(block), _) | (None, Some(block)) => lab(path, block)?,
         (None, None) => Map::new(),
     };
@@ -77,36 +77,36 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
         let marks = |section: &Section| section.choices.iter().map(|choice| choice.right).collect::<Vec<bool>>();
         let is_alike = en.choices.is_empty() || zh.choices.is_empty() || marks(en) == marks(zh);
         if !is_alike {
-            return Err(unlike(&format!("{path}.question.choices"), &en.choices.len(), &zh.choices.len()));
+            return Err(language_mismatch(&format!("{path}.question.choices"), &en.choices.len(), &zh.choices.len()));
         }
         let choices = (0..en.choices.len().max(zh.choices.len())).map(|at| {
             let (en, zh) = (en.choices.get(at), zh.choices.get(at));
             let text = |choice: Option<&Answer>| choice.map(|choice| choice.text.clone()).unwrap_or_default();
             let why = |choice: Option<&Answer>| choice.map(|choice| choice.why.join("\n")).unwrap_or_default();
             json!({
-                "text": both(&text(en), &text(zh)),
+                "text": bilingual(&text(en), &text(zh)),
                 "right": en.or(zh).is_some_and(|choice| choice.right),
-                "why": both(&why(en), &why(zh)),
+                "why": bilingual(&why(en), &why(zh)),
             })
         });
         step.insert(
             "question".into(),
-            json!({ "ask": both(&en.ask, &zh.ask), "choices": choices.collect::<Vec<Value>>() }),
+            json!({ "ask": bilingual(&en.ask, &zh.ask), "choices": choices.collect::<Vec<Value>>() }),
         );
     }
     if en.why.is_some() || zh.why.is_some() {
         if en.why.is_some() != zh.why.is_some() && !en.text.is_empty() && !zh.text.is_empty() {
-            return Err(unlike(&format!("{path}.question"), &en.ask, &zh.ask));
+            return Err(language_mismatch(&format!("{path}.question"), &en.ask, &zh.ask));
         }
         let why = |section: &Section| section.why.as_ref().map(|why| why.join("\n")).unwrap_or_default();
         let question = step.entry("question").or_insert_with(|| json!({}));
         if let Some(question) = question.as_object_mut() {
-            question.insert("ask".into(), both(&en.ask, &zh.ask));
-            question.insert("why".into(), both(&why(en), &why(zh)));
+            question.insert("ask".into(), bilingual(&en.ask, &zh.ask));
+            question.insert("why".into(), bilingual(&why(en), &why(zh)));
         }
     }
-    step.insert("text".into(), both(&en.text.join("\n"), &zh.text.join("\n")));
-    step.insert("notes".into(), both(&en.notes.join("\n"), &zh.notes.join("\n")));
+    step.insert("text".into(), bilingual(&en.text.join("\n"), &zh.text.join("\n")));
+    step.insert("notes".into(), bilingual(&en.notes.join("\n"), &zh.notes.join("\n")));
     Ok(Value::Object(step))
 }
 
@@ -119,32 +119,32 @@ fn lab(path: &str, block: &str) -> Result<Map<String, Value>, Problems> {
     }
 }
 
-fn both(en: &str, zh: &str) -> Value {
+fn bilingual(en: &str, zh: &str) -> Value {
     json!({ "en": en, "zh": zh })
 }
 
-fn unlike(path: &str, en: &dyn Display, zh: &dyn Display) -> Problems {
+fn language_mismatch(path: &str, en: &dyn Display, zh: &dyn Display) -> Problems {
     let actual = Actual::Literal(format!("{en} / {zh}"));
     Mismatch::at(Path::of(path), actual, Expected::Advice(Advice::SameInBoth)).into()
 }
 
-impl Prose {
+impl MarkdownLesson {
     fn read(text: &str) -> Self {
-        let mut prose = Self::default();
+        let mut lesson = Self::default();
         let mut lines = text.trim_start_matches('\u{feff}').lines();
         // A paragraph continues until a blank line.
         let mut is_new = true;
         while let Some(line) = lines.next() {
-            let (bare, is_inset) = (line.trim(), line.starts_with([' ', '\t']));
+            let (bare, is_indented) = (line.trim(), line.starts_with([' ', '\t']));
             if let Some(title) = line.strip_prefix("# ") {
-                title.trim().clone_into(&mut prose.title);
+                title.trim().clone_into(&mut lesson.title);
             } else if line.starts_with("## ") {
-                prose.steps.push(Section { text: vec![line.trim().to_owned()], ..Section::default() });
+                lesson.steps.push(Section { text: vec![line.trim().to_owned()], ..Section::default() });
                 is_new = true;
                 continue;
             } else if let Some(kind) = line.strip_prefix("```") {
                 let block: Vec<&str> = lines.by_ref().take_while(|line| !line.starts_with("```")).collect();
-                let Some(section) = prose.steps.last_mut() else { continue };
+                let Some(section) = lesson.steps.last_mut() else { continue };
                 match kind.trim() {
                     "lab" => section.lab = Some(block.join("\n")),
                     // These blocks are for `halab check`, which verifies the numbers in the text. See
@@ -155,20 +155,20 @@ impl Prose {
                 is_new = true;
                 continue;
             } else if !bare.is_empty() {
-                let Some(section) = prose.steps.last_mut() else {
-                    add(&mut prose.notes, bare.trim_start_matches('>').trim());
+                let Some(section) = lesson.steps.last_mut() else {
+                    append_line(&mut lesson.notes, bare.trim_start_matches('>').trim());
                     continue;
                 };
-                section.line(line, bare, is_inset, is_new);
+                section.line(line, bare, is_indented, is_new);
             }
             is_new = bare.is_empty() || bare == ">";
         }
-        prose
+        lesson
     }
 }
 
 impl Section {
-    fn line(&mut self, line: &str, bare: &str, is_inset: bool, is_new: bool) {
+    fn line(&mut self, line: &str, bare: &str, is_indented: bool, is_new: bool) {
         let choice = CHOICES.iter().find_map(|(mark, right)| Some((line.strip_prefix(mark)?, *right)));
         if let Some((text, right)) = choice {
             if self.choices.is_empty() {
@@ -181,13 +181,13 @@ impl Section {
         } else if let Some(note) = bare.strip_prefix('>') {
             self.notes.push(note.trim().to_owned());
         } else if let Some(why) =
-            self.choices.last_mut().map(|choice| &mut choice.why).or(self.why.as_mut()).filter(|_| is_inset)
+            self.choices.last_mut().map(|choice| &mut choice.why).or(self.why.as_mut()).filter(|_| is_indented)
         {
             why.push(bare.to_owned());
         } else {
             // Each table row stays on its own line.
             match self.text.last_mut().filter(|before| !is_new && !bare.starts_with('|') && !before.starts_with('|')) {
-                Some(before) => add(before, bare),
+                Some(before) => append_line(before, bare),
                 None => self.text.push(bare.to_owned()),
             }
         }
@@ -195,8 +195,8 @@ impl Section {
 }
 
 /// Appends a line to a paragraph, without adding a space next to Chinese characters.
-fn add(before: &mut String, line: &str) {
-    let is_chinese = |letter: char| !letter.is_ascii();
+fn append_line(before: &mut String, line: &str) {
+    let is_chinese = |ch: char| !ch.is_ascii();
     let is_close = before.chars().last().is_none_or(is_chinese) || line.chars().next().is_none_or(is_chinese);
     if !is_close {
         before.push(' ');
@@ -247,7 +247,7 @@ promote("B")
         - [x] 接管\n  它独自决定。\n- [ ] 等待 A\n  它分不清。\n\n> 让大家投票。\n\n## 两个主节点\n\n各有自己的客户端：\n\n```js\npromote(\"B\")\n```\n";
 
     #[test]
-    fn two_files_of_prose_are_one_lesson_in_two_languages() {
+    fn two_markdown_files_make_one_bilingual_lesson() {
         let lesson = Lesson::from_prose(EN, ZH).unwrap();
         assert_eq!((&*lesson.title.en, &*lesson.title.zh), ("Who may write?", "谁可以写入？"));
         assert_eq!(
@@ -268,7 +268,7 @@ promote("B")
     }
 
     #[test]
-    fn a_question_that_the_run_answers_has_no_answers_to_choose() {
+    fn a_prediction_question_has_no_choices() {
         let choices = "- [x] Take over\n  It decides alone, and hears nothing from A.\n\
             - [ ] Wait for A\n  It cannot tell a dead node from a cut link.";
         let en = EN.replace(choices, "- [?] B decides alone.\n  It hears nothing from A.");
@@ -280,28 +280,28 @@ promote("B")
             (&*forecast.why.en, forecast.until.us()),
             ("B decides alone.\nIt hears nothing from A.", 20_000_000)
         );
-        let place = |en: &str, zh: &str| Lesson::from_prose(en, zh).unwrap_err().0[0].path.clone();
-        assert_eq!(place(&en, ZH), "steps[0].question", "the other language offers answers");
-        assert_eq!(place(&en.replace("forecast", "forecasts"), ""), "steps[0].question.forecasts");
+        let path_of = |en: &str, zh: &str| Lesson::from_prose(en, zh).unwrap_err().0[0].path.clone();
+        assert_eq!(path_of(&en, ZH), "steps[0].question", "the other language has choices");
+        assert_eq!(path_of(&en.replace("forecast", "forecasts"), ""), "steps[0].question.forecasts");
     }
 
     #[test]
-    fn one_language_is_enough_to_begin_with() {
+    fn one_language_may_be_missing() {
         let lesson = Lesson::from_prose(EN, "").unwrap();
         assert_eq!((lesson.steps.len(), &*lesson.title.zh), (2, ""));
     }
 
     #[test]
-    fn languages_that_do_not_say_the_same_are_named_with_their_place() {
-        let place = |zh: &str| Lesson::from_prose(EN, zh).unwrap_err().0[0].path.clone();
-        assert_eq!(place(&ZH.replace("## 两个主节点", "")), "steps");
-        assert_eq!(place(&ZH.replace("- [x] 接管", "- [ ] 接管")), "steps[0].question.choices");
+    fn a_mismatch_between_languages_is_reported_with_its_path() {
+        let path_of = |zh: &str| Lesson::from_prose(EN, zh).unwrap_err().0[0].path.clone();
+        assert_eq!(path_of(&ZH.replace("## 两个主节点", "")), "steps");
+        assert_eq!(path_of(&ZH.replace("- [x] 接管", "- [ ] 接管")), "steps[0].question.choices");
         let block = "## 链路断了\n```lab\n{ \"moment\": { \"scenario\": \"crash\" } }\n```";
-        assert_eq!(place(&ZH.replace("## 链路断了", block)), "steps[0]");
+        assert_eq!(path_of(&ZH.replace("## 链路断了", block)), "steps[0]");
     }
 
     #[test]
-    fn what_is_wrong_in_a_block_is_named_as_in_a_lesson_of_json() {
+    fn errors_in_a_lab_block_have_json_paths() {
         let problems = Lesson::from_prose(&EN.replace("split-brain", "no-such"), ZH).unwrap_err();
         assert_eq!(problems.0[0].path, "steps[0].moment.scenario");
         let problems = Lesson::from_prose(&EN.replace("\"at\": \"20s\" }", "\"at\": \"20s\""), ZH).unwrap_err();

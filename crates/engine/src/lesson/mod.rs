@@ -22,8 +22,8 @@
 //!     ]
 //! }"#)?;
 //! for step in &lesson.steps {
-//!     let played = step.play(|| false).expect("nobody stops it");
-//!     assert!(played.verdicts.iter().all(|verdict| verdict.holds), "{played:?}");
+//!     let result = step.play(|| false).expect("not cancelled");
+//!     assert!(result.verdicts.iter().all(|verdict| verdict.holds), "{result:?}");
 //! }
 //! # Ok::<(), ha_lab_engine::scenario::Problems>(())
 //! ```
@@ -130,9 +130,9 @@ impl Lesson {
 
 impl Step {
     /// Creates a step with only a snapshot.
-    pub fn of(moment: Snapshot) -> Self {
+    pub fn of(snapshot: Snapshot) -> Self {
         let (text, notes) = (Text::default(), Text::default());
-        Self { moment, beside: None, text, notes, question: None, claim: None, challenge: None }
+        Self { moment: snapshot, beside: None, text, notes, question: None, claim: None, challenge: None }
     }
 
     /// Whether playing on from `before` reaches this step, making it a pause point in the same run. User actions in

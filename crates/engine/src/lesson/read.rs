@@ -10,8 +10,8 @@ use super::assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit}
 use super::{Challenge, Choice, Forecast, ForecastKind, Lesson, Question, Step, VERSION, limits};
 use crate::player::Session;
 use crate::scenario::{
-    Actual, Advice, EXACT, Expected, MAX_PROBLEMS, Mismatch, Problems, Rule, Scenario, Text, parse, parse_object,
-    preset, presets,
+    Actual, Advice, Expected, MAX_PROBLEMS, MAX_SAFE_INTEGER, Mismatch, Problems, Rule, Scenario, Text, parse,
+    parse_object, preset, presets,
 };
 use crate::snapshot::{Snapshot, ViewState};
 
@@ -36,10 +36,10 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
     let notes = reader.text(&all, "notes", limits::TEXT);
     let mut steps = Vec::new();
     let mut before = Previous::Nothing;
-    for place in reader.items(&all, "steps", limits::STEPS) {
-        let (step, moment) = reader.step(&place, &before);
+    for field in reader.items(&all, "steps", limits::STEPS) {
+        let (step, snapshot) = reader.step(&field, &before);
         steps.extend(step);
-        before = moment.map_or(Previous::Invalid, |moment| Previous::Moment(Box::new(moment)));
+        before = snapshot.map_or(Previous::Invalid, |snapshot| Previous::Snapshot(Box::new(snapshot)));
     }
     if reader.problems.is_empty() {
         reader.default_forecast_times(&mut steps);
@@ -68,7 +68,7 @@ enum Previous {
     Nothing,
     /// The snapshot was invalid, which has already been reported.
     Invalid,
-    Moment(Box<Snapshot>),
+    Snapshot(Box<Snapshot>),
 }
 
 #[derive(Default)]
@@ -130,8 +130,8 @@ impl Reader {
         if items.len() > most {
             self.reject(&list, Expected::List(Some(most)));
         }
-        let place = |(index, value)| Node { path: list.path.index(index), value };
-        items.iter().take(most).enumerate().map(place).collect()
+        let item = |(index, value)| Node { path: list.path.index(index), value };
+        items.iter().take(most).enumerate().map(item).collect()
     }
 
     /// Reads a bilingual text, in which either language may be missing.
@@ -178,21 +178,29 @@ impl Reader {
         if !self.object(at, &["moment", "text", "notes", "question", "claim", "challenge", "beside"]) {
             return (None, None);
         }
-        let moment = self.moment(at, before);
+        let snapshot = self.snapshot(at, before);
         let text = self.text(at, "text", limits::TEXT);
         let notes = self.text(at, "notes", limits::TEXT);
-        let question = at.field("question").and_then(|question| self.question(&question, moment.as_ref()));
-        let claim = at.field("claim").and_then(|claim| self.claim(&claim, moment.as_ref()));
-        let challenge = at.field("challenge").and_then(|challenge| self.challenge(&challenge, moment.as_ref()));
-        let beside = at.field("beside").and_then(|beside| self.scenario(&beside)).map(Box::new);
-        let step = moment.clone().map(|moment| Step { moment, beside, text, notes, question, claim, challenge });
-        (step, moment)
+        let question = at.field("question").and_then(|question| self.question(&question, snapshot.as_ref()));
+        let assertion = at.field("claim").and_then(|assertion| self.assertion(&assertion, snapshot.as_ref()));
+        let challenge = at.field("challenge").and_then(|challenge| self.challenge(&challenge, snapshot.as_ref()));
+        let compared = at.field("beside").and_then(|compared| self.scenario(&compared)).map(Box::new);
+        let step = snapshot.clone().map(|snapshot| Step {
+            moment: snapshot,
+            beside: compared,
+            text,
+            notes,
+            question,
+            claim: assertion,
+            challenge,
+        });
+        (step, snapshot)
     }
 
-    fn moment(&mut self, step: &Node, before: &Previous) -> Option<Snapshot> {
+    fn snapshot(&mut self, step: &Node, before: &Previous) -> Option<Snapshot> {
         let Some(at) = step.field("moment") else {
             return match before {
-                Previous::Moment(moment) => Some((**moment).clone()),
+                Previous::Snapshot(snapshot) => Some((**snapshot).clone()),
                 Previous::Invalid => None,
                 Previous::Nothing => {
                     self.missing(step, "moment");
@@ -217,15 +225,15 @@ impl Reader {
         self.object(at, &["scenario", "seed", "at"]);
         let now = at.field("at").map_or(Some(0), |at| self.time(&at));
         let seed = at.field("seed").map(|seed| {
-            let number = seed.value.as_u64().filter(|number| *number <= EXACT.unsigned_abs());
+            let number = seed.value.as_u64().filter(|number| *number <= MAX_SAFE_INTEGER.unsigned_abs());
             if number.is_none() {
-                self.reject(&seed, Expected::Number { min: 0, max: EXACT });
+                self.reject(&seed, Expected::Number { min: 0, max: MAX_SAFE_INTEGER });
             }
             number
         });
-        let (mut session, shown) = match (at.field("scenario"), before) {
+        let (mut session, view_state) = match (at.field("scenario"), before) {
             (Some(scenario), _) => (start(self.scenario(&scenario)?), ViewState::default()),
-            (None, Previous::Moment(moment)) => (moment.session.clone(), moment.shown.clone()),
+            (None, Previous::Snapshot(snapshot)) => (snapshot.session.clone(), snapshot.shown.clone()),
             (None, Previous::Invalid) => return None,
             (None, Previous::Nothing) => {
                 self.missing(at, "scenario");
@@ -236,7 +244,7 @@ impl Reader {
         if let Some(seed) = seed {
             session.seed = seed?;
         }
-        Some(Snapshot { session, hash: None, shown })
+        Some(Snapshot { session, hash: None, shown: view_state })
     }
 
     /// Reads a built-in scenario's name or an inline scenario.
@@ -255,36 +263,36 @@ impl Reader {
         parse(&text).map_err(|problems| self.report_nested(at, problems)).ok()
     }
 
-    fn question(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Question> {
+    fn question(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Question> {
         let is_forecast = ["forecast", "until", "why"].iter().any(|name| at.value.get(name).is_some());
         if !self.object(at, if is_forecast { &["ask", "forecast", "until", "why"] } else { &["ask", "choices"] }) {
             return None;
         }
         let ask = self.required_text(at, "ask", limits::QUESTION);
         if is_forecast {
-            return Some(Question { ask, choices: Vec::new(), forecast: Some(self.forecast(at, moment)?) });
+            return Some(Question { ask, choices: Vec::new(), forecast: Some(self.forecast(at, snapshot)?) });
         }
         let (least, most) = limits::CHOICES;
-        let places = self.items(at, "choices", most);
+        let items = self.items(at, "choices", most);
         let mut choices = Vec::new();
-        for place in &places {
-            if !self.object(place, &["text", "right", "why"]) {
+        for field in &items {
+            if !self.object(field, &["text", "right", "why"]) {
                 continue;
             }
-            let right = place.field("right");
+            let right = field.field("right");
             let is_right = right.as_ref().map_or(Some(false), |right| right.value.as_bool());
             if let (None, Some(right)) = (is_right, &right) {
                 self.reject(right, Expected::Bool);
             }
             choices.push(Choice {
-                text: self.required_text(place, "text", limits::QUESTION),
+                text: self.required_text(field, "text", limits::QUESTION),
                 // Treat an invalid flag as correct, to avoid a second error about having no correct choice.
                 right: is_right.unwrap_or(true),
-                why: self.text(place, "why", limits::QUESTION),
+                why: self.text(field, "why", limits::QUESTION),
             });
         }
         if let Some(list) = at.field("choices").filter(|list| list.value.is_array()) {
-            if places.len() < least {
+            if items.len() < least {
                 self.advise(&list, Advice::Choices { least, most });
             } else if choices.iter().all(|choice| !choice.right) {
                 self.advise(&list, Advice::OneRight);
@@ -294,31 +302,31 @@ impl Reader {
     }
 
     /// Reads a prediction. If `until` is omitted, it is filled in after all steps are read.
-    fn forecast(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Forecast> {
+    fn forecast(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Forecast> {
         let why = self.text(at, "why", limits::QUESTION);
-        let now = moment.map(|moment| moment.session.now);
-        let until = at.field("until").and_then(|place| {
-            let until = SimTime::from_us(self.time(&place)?);
+        let now = snapshot.map(|snapshot| snapshot.session.now);
+        let until = at.field("until").and_then(|field| {
+            let until = SimTime::from_us(self.time(&field)?);
             if now.is_some_and(|now| until <= now) {
-                self.advise(&place, Advice::Later { at_us: now.map_or(0, SimTime::us) });
+                self.advise(&field, Advice::Later { at_us: now.map_or(0, SimTime::us) });
             }
             Some(until)
         });
-        let Some(place) = at.field("forecast") else {
+        let Some(field) = at.field("forecast") else {
             self.missing(at, "forecast");
             return None;
         };
-        let Some(of) = ForecastKind::ALL.into_iter().find(|of| place.value.as_str() == Some(of.name())) else {
-            self.reject(&place, Expected::OneOf(ForecastKind::ALL.map(|of| of.name().to_owned()).into()));
+        let Some(of) = ForecastKind::ALL.into_iter().find(|of| field.value.as_str() == Some(of.name())) else {
+            self.reject(&field, Expected::OneOf(ForecastKind::ALL.map(|of| of.name().to_owned()).into()));
             return None;
         };
-        let moment = moment?;
+        let snapshot = snapshot?;
         if of != ForecastKind::Availability
-            && moment.session.scenario.config(moment.session.seed).shape().masters != Masters::One
+            && snapshot.session.scenario.config(snapshot.session.seed).shape().masters != Masters::One
         {
-            self.advise(&place, Advice::OneMaster);
+            self.advise(&field, Advice::OneMaster);
         }
-        Some(Forecast { of, until: until.unwrap_or(moment.session.now), why })
+        Some(Forecast { of, until: until.unwrap_or(snapshot.session.now), why })
     }
 
     /// Defaults each prediction's `until` to the time of the next step.
@@ -338,11 +346,11 @@ impl Reader {
         }
     }
 
-    fn challenge(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Challenge> {
+    fn challenge(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Challenge> {
         if !self.object(at, &["goal", "machines", "free"]) {
             return None;
         }
-        let goal = at.field("goal").and_then(|goal| self.claim(&goal, moment));
+        let goal = at.field("goal").and_then(|goal| self.assertion(&goal, snapshot));
         if goal.as_ref().is_none_or(|goal| goal.facts.is_empty()) {
             self.advise(at, Advice::Goal);
         }
@@ -354,10 +362,10 @@ impl Reader {
             number.unwrap_or(1) as usize
         });
         let mut free = Vec::new();
-        for place in self.items(at, "free", limits::CHOICES.1) {
-            match place.value.as_str() {
+        for field in self.items(at, "free", limits::CHOICES.1) {
+            match field.value.as_str() {
                 Some(path) => free.push(path.to_owned()),
-                None => self.reject(&place, Expected::Text),
+                None => self.reject(&field, Expected::Text),
             }
         }
         Some(Challenge { goal: goal?, machines, free })
@@ -365,37 +373,37 @@ impl Reader {
 
     // ---- assertions ----------------------------------------------------------------------------------
 
-    fn claim(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Assertion> {
+    fn assertion(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Assertion> {
         let names = Metric::ALL.map(Metric::name);
         let known: Vec<&str> = ["until", "master"].into_iter().chain(names).collect();
         if !self.object(at, &known) {
             return None;
         }
-        let mut claim = Assertion::default();
-        if let Some(place) = at.field("until")
-            && let Some(until_us) = self.time(&place)
+        let mut assertion = Assertion::default();
+        if let Some(field) = at.field("until")
+            && let Some(until_us) = self.time(&field)
         {
-            let at_us = moment.map_or(0, |moment| moment.session.now.us());
+            let at_us = snapshot.map_or(0, |snapshot| snapshot.session.now.us());
             if until_us < at_us {
-                self.advise(&place, Advice::NotBefore { at_us });
+                self.advise(&field, Advice::NotBefore { at_us });
             }
-            claim.until = Some(SimTime::from_us(until_us));
+            assertion.until = Some(SimTime::from_us(until_us));
         }
-        if let Some(place) = at.field("master") {
-            claim.facts.extend(self.master(&place, moment).map(Condition::Master));
+        if let Some(field) = at.field("master") {
+            assertion.facts.extend(self.master(&field, snapshot).map(Condition::Master));
         }
-        for figure in Metric::ALL {
-            if let Some(place) = at.field(figure.name()) {
-                claim
+        for metric in Metric::ALL {
+            if let Some(field) = at.field(metric.name()) {
+                assertion
                     .facts
-                    .extend(self.bounds(&place, figure.measure()).map(|bounds| Condition::Within(figure, bounds)));
+                    .extend(self.bounds(&field, metric.measure()).map(|bounds| Condition::Within(metric, bounds)));
             }
         }
-        Some(claim)
+        Some(assertion)
     }
 
-    fn master(&mut self, at: &Node, moment: Option<&Snapshot>) -> Option<Master> {
-        let config = moment.map(|moment| moment.session.scenario.config(moment.session.seed))?;
+    fn master(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Master> {
+        let config = snapshot.map(|snapshot| snapshot.session.scenario.config(snapshot.session.seed))?;
         if config.shape().masters != Masters::One {
             self.advise(at, Advice::OneMaster);
             return None;
@@ -403,7 +411,7 @@ impl Reader {
         let nodes = config.layout.data.len();
         let master = match at.value.as_str().map(str::as_bytes) {
             Some(b"nobody") => Some(Master::Nobody),
-            Some([letter @ b'A'..=b'Z']) if usize::from(letter - b'A') < nodes => Some(Master::Node(letter - b'A')),
+            Some([ch @ b'A'..=b'Z']) if usize::from(ch - b'A') < nodes => Some(Master::Node(ch - b'A')),
             _ => None,
         };
         if master.is_none() {
@@ -413,22 +421,22 @@ impl Reader {
     }
 
     /// An amount, or `{"at_least": …, "at_most": …}`.
-    fn bounds(&mut self, at: &Node, measure: MetricUnit) -> Option<Bounds> {
-        let such = match measure {
+    fn bounds(&mut self, at: &Node, unit: MetricUnit) -> Option<Bounds> {
+        let example = match unit {
             MetricUnit::Count => r#"{"at_least": 1, "at_most": 3}"#,
             MetricUnit::Time => r#"{"at_least": "2s", "at_most": "8s"}"#,
             MetricUnit::Share => r#"{"at_least": "99%", "at_most": "99.9%"}"#,
         };
-        let bounds = Advice::Bounds { such, or_number: measure == MetricUnit::Count };
-        if measure == MetricUnit::Count && at.value.is_u64() {
-            return self.amount(at, measure).map(Bounds::exactly);
+        let bounds = Advice::Bounds { such: example, or_number: unit == MetricUnit::Count };
+        if unit == MetricUnit::Count && at.value.is_u64() {
+            return self.amount(at, unit).map(Bounds::exactly);
         }
         if !at.value.is_object() {
             self.advise(at, bounds);
             return None;
         }
         self.object(at, &["at_least", "at_most"]);
-        let mut bound = |name: &str| at.field(name).map(|bound| self.amount(&bound, measure));
+        let mut bound = |name: &str| at.field(name).map(|bound| self.amount(&bound, unit));
         let (least, most) = (bound("at_least"), bound("at_most"));
         if least.is_none() && most.is_none() {
             self.advise(at, bounds);
@@ -442,8 +450,8 @@ impl Reader {
         Some(read)
     }
 
-    fn amount(&mut self, at: &Node, measure: MetricUnit) -> Option<u64> {
-        match measure {
+    fn amount(&mut self, at: &Node, unit: MetricUnit) -> Option<u64> {
+        match unit {
             MetricUnit::Time => self.time(at),
             MetricUnit::Count => {
                 let count = at.value.as_u64().filter(|count| *count <= limits::COUNT);

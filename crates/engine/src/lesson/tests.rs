@@ -11,23 +11,23 @@ fn at(ms: u64) -> SimTime {
 }
 
 /// Returns a lesson document with these steps.
-fn with(steps: &str) -> String {
+fn lesson_with(steps: &str) -> String {
     format!(r#"{{"lesson": 1, "steps": [{steps}]}}"#)
 }
 
 fn read(steps: &str) -> Lesson {
-    Lesson::parse(&with(steps)).unwrap_or_else(|problems| panic!("{problems}"))
+    Lesson::parse(&lesson_with(steps)).unwrap_or_else(|problems| panic!("{problems}"))
 }
 
-fn said(steps: &str) -> Vec<String> {
-    let problems = Lesson::parse(&with(steps)).err().map_or_else(Vec::new, |problems| problems.0);
+fn errors(steps: &str) -> Vec<String> {
+    let problems = Lesson::parse(&lesson_with(steps)).err().map_or_else(Vec::new, |problems| problems.0);
     problems.iter().map(ToString::to_string).collect()
 }
 
 #[track_caller]
-fn says(steps: &str, wanted: &str) {
-    let said = said(steps);
-    assert!(said.iter().any(|said| said.contains(wanted)), "not said: {wanted}\nbut: {said:#?}");
+fn assert_error(steps: &str, wanted: &str) {
+    let messages = errors(steps);
+    assert!(messages.iter().any(|messages| messages.contains(wanted)), "missing error: {wanted}\ngot: {messages:#?}");
 }
 
 /// Returns a snapshot with one user action.
@@ -40,25 +40,25 @@ fn session() -> Snapshot {
 }
 
 #[test]
-fn a_moment_is_a_link_or_json_or_a_scenario_with_a_time() {
-    let moment = session();
-    let (link, json) = (moment.to_link(), moment.to_text());
+fn a_snapshot_is_a_link_or_json_or_a_scenario_with_a_time() {
+    let snapshot = session();
+    let (link, json) = (snapshot.to_link(), snapshot.to_text());
     let address = format!("https://lab.example/page/#m={link}");
     let lesson = read(&format!(
         r#"{{"moment": "{link}"}}, {{"moment": "{address}"}}, {{"moment": {json}}}, {{"moment": {{"at": "1min 5s"}}}}, {{}},
            {{"moment": {{"scenario": "split-brain", "at": "14.5s", "seed": 3}}}},
            {{"moment": {{"scenario": {{"version": 1, "seed": 5}}}}}}"#
     ));
-    let moments: Vec<_> = lesson.steps.iter().map(|step| &step.moment).collect();
-    assert!(moments[..3].iter().all(|one| **one == moment));
-    assert_eq!((moments[3].session.now, &moments[3].session.actions), (at(65_000), &moment.session.actions));
-    assert_eq!(moments[4], moments[3], "who says nothing stays where it was");
-    assert_eq!((moments[5].session.seed, moments[5].session.now), (3, at(14_500)));
-    assert_eq!((moments[6].session.scenario.seed, moments[6].session.seed), (5, 5));
+    let snapshots: Vec<_> = lesson.steps.iter().map(|step| &step.moment).collect();
+    assert!(snapshots[..3].iter().all(|one| **one == snapshot));
+    assert_eq!((snapshots[3].session.now, &snapshots[3].session.actions), (at(65_000), &snapshot.session.actions));
+    assert_eq!(snapshots[4], snapshots[3], "a step without a snapshot keeps the previous one");
+    assert_eq!((snapshots[5].session.seed, snapshots[5].session.now), (3, at(14_500)));
+    assert_eq!((snapshots[6].session.scenario.seed, snapshots[6].session.seed), (5, 5));
 }
 
 #[test]
-fn what_is_written_reads_back_the_same_and_is_short() {
+fn a_lesson_round_trips_in_its_shortest_form() {
     let json = session().to_text();
     let lesson = read(&format!(
         r#"{{"moment": {{"scenario": "crash", "at": "12s"}}, "text": {{"zh": "看", "en": "\"Look\" </script>"}},
@@ -75,28 +75,28 @@ fn what_is_written_reads_back_the_same_and_is_short() {
     {
         assert!(written.contains(short), "{short} is not in {written}");
     }
-    assert_eq!(written.matches("\"moment\": {").count(), 4, "one of five steps stays where it was: {written}");
+    assert_eq!(written.matches("\"moment\": {").count(), 4, "one of the five steps repeats its snapshot: {written}");
 }
 
 #[test]
-fn a_claim_is_played() {
+fn assertions_are_checked_by_simulation() {
     let lesson = read(
         r#"{"moment": {"scenario": "crash", "at": "9s"}, "claim": {"master": "A", "outages": 0, "availability": {"at_least": "100%"}}},
            {"claim": {"until": "30s", "master": "A", "failovers": 1, "longest_outage": {"at_least": "2s", "at_most": "3s"},
                       "lost_writes": 0, "split_brains": 0, "availability": {"at_most": "90%"}}}"#,
     );
-    let played: Vec<_> = lesson.steps.iter().map(|step| step.play(|| false).expect("nobody stops it")).collect();
-    assert!(played[0].verdicts.iter().all(|verdict| verdict.holds), "{:?}", played[0]);
-    let failed: Vec<_> = played[1].verdicts.iter().filter(|verdict| !verdict.holds).collect();
+    let result: Vec<_> = lesson.steps.iter().map(|step| step.play(|| false).expect("not cancelled")).collect();
+    assert!(result[0].verdicts.iter().all(|verdict| verdict.holds), "{:?}", result[0]);
+    let failed: Vec<_> = result[1].verdicts.iter().filter(|verdict| !verdict.holds).collect();
     let [master, longest] = failed[..] else { panic!("{failed:?}") };
     assert!(matches!(master.found, ObservedValue::Master(Master::Node(1 | 2))), "the old one is dead: {master:?}");
     assert!(matches!(longest.found, ObservedValue::Amount(3_000_000..=9_000_000)), "{longest:?}");
-    assert_eq!((played[1].at, played[1].is_same), (at(30_000), None));
-    assert_eq!(lesson.steps[1].play(|| true), None, "somebody has stopped it");
+    assert_eq!((result[1].at, result[1].is_same), (at(30_000), None));
+    assert_eq!(lesson.steps[1].play(|| true), None, "cancelled");
 }
 
 #[test]
-fn the_run_answers_so_nobody_can_write_a_wrong_answer() {
+fn predictions_are_answered_by_the_run() {
     let lesson = read(
         r#"{"moment": {"scenario": "crash", "at": "9s"},
             "question": {"ask": {"en": "Who?"}, "forecast": "master", "why": {"en": "It asked first."}}},
@@ -106,19 +106,19 @@ fn the_run_answers_so_nobody_can_write_a_wrong_answer() {
     );
     let written = lesson.to_json();
     assert_eq!(Lesson::parse(&written), Ok(lesson.clone()), "{written}");
-    let came: Vec<_> =
+    let outcome: Vec<_> =
         lesson.steps.iter().map(|step| (step.forecast().unwrap(), step.play(|| false).unwrap())).collect();
-    assert_eq!(came[0].0.until, at(30_000), "the moment of the next step");
+    assert_eq!(outcome[0].0.until, at(30_000), "the time of the next step");
     assert!(
-        matches!(came[0].1.came, Some(ForecastOutcome::Master(Master::Node(1 | 2)))),
+        matches!(outcome[0].1.came, Some(ForecastOutcome::Master(Master::Node(1 | 2)))),
         "A has died: {:?}",
-        came[0].1
+        outcome[0].1
     );
-    let Some(ForecastOutcome::Availability(curve)) = &came[1].1.came else { panic!("{:?}", came[1].1) };
+    let Some(ForecastOutcome::Availability(curve)) = &outcome[1].1.came else { panic!("{:?}", outcome[1].1) };
     assert_eq!((curve.from_us, curve.until_us, curve.dip()), (30_000_000, 40_000_000, None));
-    let nobody = came[2].1.came.clone().unwrap();
+    let nobody = outcome[2].1.came.clone().unwrap();
     assert_eq!(
-        (&nobody, came[2].1.at, came[2].1.verdicts.len()),
+        (&nobody, outcome[2].1.at, outcome[2].1.verdicts.len()),
         (&ForecastOutcome::Master(Master::Nobody), at(25_000), 1)
     );
     assert!(!ForecastKind::Master.is_answered_by(&nobody) && ForecastKind::MasterOrNobody.is_answered_by(&nobody));
@@ -126,44 +126,47 @@ fn the_run_answers_so_nobody_can_write_a_wrong_answer() {
 }
 
 #[test]
-fn what_the_run_cannot_answer_is_not_asked() {
-    let asks = |moment: &str, question: &str| {
-        format!(r#"{{"moment": {{{moment}}}, "question": {{"ask": {{"en": "Who?"}}, {question}}}}}"#)
+fn invalid_prediction_questions_are_rejected() {
+    let asks = |snapshot: &str, question: &str| {
+        format!(r#"{{"moment": {{{snapshot}}}, "question": {{"ask": {{"en": "Who?"}}, {question}}}}}"#)
     };
     let crash = r#""scenario": "crash", "at": "9s""#;
-    says(
+    assert_error(
         &asks(crash, r#""forecast": "weather", "until": "12s""#),
         "forecast: found \"weather\"; expected one of master, ",
     );
-    says(&asks(crash, r#""until": "12s""#), "steps[0].question.forecast: missing");
-    says(
+    assert_error(&asks(crash, r#""until": "12s""#), "steps[0].question.forecast: missing");
+    assert_error(
         &asks(crash, r#""forecast": "master""#),
         "steps[0].question.until: missing; expected a time after that of its moment",
     );
-    says(
+    assert_error(
         &asks(crash, r#""forecast": "master", "until": "9s""#),
         "steps[0].question.until: found \"9s\"; expected a time after",
     );
-    says(
+    assert_error(
         &asks(r#""scenario": "pool-crash""#, r#""forecast": "master", "until": "9s""#),
         "in this system nobody is master",
     );
-    says(&asks(crash, r#""forecast": "master", "choices": []"#), "question.choices: found []; expected no such field");
+    assert_error(
+        &asks(crash, r#""forecast": "master", "choices": []"#),
+        "question.choices: found []; expected no such field",
+    );
 }
 
 #[test]
-fn a_link_says_whether_it_is_still_the_same_run() {
+fn a_step_checks_the_trace_hash_of_its_snapshot() {
     let mut step = read(&format!(r#"{{"moment": {}}}"#, session().to_text())).steps.remove(0);
     assert_eq!(step.play(|| false).unwrap().is_same, Some(true));
     step.moment.hash = Some(7);
     assert_eq!(step.play(|| false).unwrap().is_same, Some(false));
     let start = Snapshot::of(&Player::new(crate::scenario::Scenario::default()));
-    assert_eq!(Step { moment: start, ..step }.play(|| false).unwrap().is_same, Some(true), "at the very start, too");
+    assert_eq!(Step { moment: start, ..step }.play(|| false).unwrap().is_same, Some(true), "also at time zero");
 }
 
 #[test]
-fn everything_that_is_wrong_is_named_at_once() {
-    let said = said(
+fn all_errors_are_reported_in_one_pass() {
+    let messages = errors(
         r#"{"moment": {"scenario": "crush", "at": 12}, "txt": {}, "notes": "x"},
            {"moment": {"at": "5s"}, "claim": {"failovers": "many", "longest_outage": {"at_most": 4}, "split_brain": 0}},
            {"moment": {"scenario": "crash", "at": "20 s", "seed": -1}, "claim": {"until": "10s", "master": "D"}},
@@ -195,50 +198,62 @@ fn everything_that_is_wrong_is_named_at_once() {
         "steps[8]: found 8; expected an object {…}",
     ];
     for wanted in expected {
-        assert!(said.iter().any(|said| said.starts_with(wanted)), "not said: {wanted}\nbut: {said:#?}");
+        assert!(
+            messages.iter().any(|messages| messages.starts_with(wanted)),
+            "missing error: {wanted}\ngot: {messages:#?}"
+        );
     }
-    assert_eq!(said.len(), expected.len(), "{said:#?}");
+    assert_eq!(messages.len(), expected.len(), "{messages:#?}");
 }
 
 #[test]
-fn a_claim_fits_to_its_moment() {
-    says(
+fn an_assertion_is_validated_against_its_snapshot() {
+    assert_error(
         r#"{"moment": {"scenario": "crash", "at": "20s"}, "claim": {"until": "10s"}}"#,
         "steps[0].claim.until: found \"10s\"; expected a time not before that of its moment, \"20s\"",
     );
-    says(
+    assert_error(
         r#"{"moment": {"scenario": "crash"}, "claim": {"master": "D"}}"#,
         "steps[0].claim.master: found \"D\"; expected a node from \"A\" to \"C\", or \"nobody\"",
     );
-    says(r#"{"moment": {"at": "1s"}}"#, "steps[0].moment.scenario: missing");
-    says("{}", "steps[0].moment: missing");
+    assert_error(r#"{"moment": {"at": "1s"}}"#, "steps[0].moment.scenario: missing");
+    assert_error("{}", "steps[0].moment: missing");
 }
 
 #[test]
-fn what_is_wrong_in_a_link_has_its_place_in_it() {
-    let moment = |fields: &str| format!(r#"{{"moment": {{"moment": 1, "of": "crash", {fields}}}}}"#);
-    says(&moment(r#""at": 0, "but": {"clients": {"sites": [9]}}"#), "steps[0].moment.but.clients.sites: found 9;");
+fn errors_in_a_link_have_paths() {
+    let snapshot = |fields: &str| format!(r#"{{"moment": {{"moment": 1, "of": "crash", {fields}}}}}"#);
+    assert_error(
+        &snapshot(r#""at": 0, "but": {"clients": {"sites": [9]}}"#),
+        "steps[0].moment.but.clients.sites: found 9;",
+    );
     let action = r#"[1, {"slow": {"on": "master", "permille": 0}}]"#;
     let actions = vec![r#"[0, "heal"]"#; 300].join(", ");
-    says(
-        &moment(&format!(r#""at": 0, "did": [{actions}, {action}]"#)),
+    assert_error(
+        &snapshot(&format!(r#""at": 0, "did": [{actions}, {action}]"#)),
         "steps[0].moment.did[300][1].slow.permille: found 0;",
     );
-    says(&moment(r#""at": 0, "did": [[5, "heal"], [4, "heal"]]"#), "expected actions in order of time");
-    says(
-        &moment(r#""at": 9000000000000000"#),
+    assert_error(&snapshot(r#""at": 0, "did": [[5, "heal"], [4, "heal"]]"#), "expected actions in order of time");
+    assert_error(
+        &snapshot(r#""at": 9000000000000000"#),
         "steps[0].moment.at: found 9000000000000000; expected a whole number from 0 ",
     );
-    says(&moment(&format!(r#""at": 0, "did": [{}0]"#, "0,".repeat(5_000))), "steps[0].moment.did: found [0,0");
-    says(r#"{"moment": "1.Rc3NCoAgEATgd5nz"}"#, "steps[0].moment: found \"1.Rc3NCoAgEATgd5nz\"; expected a whole link");
-    says(
+    assert_error(
+        &snapshot(&format!(r#""at": 0, "did": [{}0]"#, "0,".repeat(5_000))),
+        "steps[0].moment.did: found [0,0",
+    );
+    assert_error(
+        r#"{"moment": "1.Rc3NCoAgEATgd5nz"}"#,
+        "steps[0].moment: found \"1.Rc3NCoAgEATgd5nz\"; expected a whole link",
+    );
+    assert_error(
         r#"{"moment": "2.abc"}"#,
         "steps[0].moment: found 2; expected at most 1: a newer release of the lab has made this",
     );
 }
 
 #[test]
-fn a_newer_lesson_says_so_and_nothing_else() {
+fn a_newer_format_version_is_the_only_error_reported() {
     let newer = Lesson::parse(r#"{"lesson": 2, "chapters": []}"#).unwrap_err().to_string();
     assert_eq!(
         newer,
@@ -248,32 +263,32 @@ fn a_newer_lesson_says_so_and_nothing_else() {
 }
 
 #[test]
-fn everything_has_a_limit() {
+fn size_limits_are_enforced() {
     let steps = vec!["{}"; limits::STEPS + 1].join(",");
-    says(&steps, "steps: found [{},{}");
+    assert_error(&steps, "steps: found [{},{}");
     let long = "字".repeat(limits::TEXT + 1);
-    says(
+    assert_error(
         &format!(r#"{{"moment": {{"scenario": "crash"}}, "text": {{"zh": "{long}"}}}}"#),
         "expected at most 4000 characters",
     );
     let wrong = vec![r#"{"x": 1}"#; limits::STEPS].join(",");
-    assert_eq!(said(&wrong).len(), 50);
+    assert_eq!(errors(&wrong).len(), 50);
     let large = " ".repeat(limits::DOCUMENT_BYTES + 1);
     assert!(Lesson::parse(&large).unwrap_err().to_string().contains("at most 4194304 bytes"));
 }
 
 /// Every step has a thousand-character link that decompresses to a thousand times its size.
 #[test]
-fn links_that_swell_are_given_up() {
+fn decompression_bombs_are_rejected() {
     use base64::Engine as _;
     let bomb = miniz_oxide::deflate::compress_to_vec(&vec![b'['; 64 << 20], 9);
     let word = format!("1.{}", base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(bomb));
     let steps = vec![format!(r#"{{"moment": "{word}"}}"#); 10].join(",");
-    assert_eq!(said(&steps).len(), 10);
+    assert_eq!(errors(&steps).len(), 10);
 }
 
 #[test]
-fn every_ready_lesson_can_be_read() {
+fn every_built_in_lesson_parses() {
     for BuiltInLesson { name, json } in built_in_lessons() {
         let lesson = Lesson::parse(json).unwrap_or_else(|problems| panic!("{name}: {problems}"));
         assert!(!lesson.title.en.is_empty() && !lesson.title.zh.is_empty(), "{name} has a title in both languages");
@@ -281,7 +296,7 @@ fn every_ready_lesson_can_be_read() {
 }
 
 #[test]
-fn a_later_moment_of_the_same_run_is_a_pause_point() {
+fn a_later_snapshot_of_the_same_run_is_a_pause_point() {
     let lesson = read(
         r#"{ "moment": { "scenario": "crash", "at": "5s" } }, { "moment": { "at": "9s" } }, {},
            { "moment": { "at": "2s" } }, { "moment": { "scenario": "crash", "seed": 8, "at": "20s" } }"#,
@@ -291,11 +306,11 @@ fn a_later_moment_of_the_same_run_is_a_pause_point() {
 }
 
 #[test]
-fn what_was_done_between_two_moments_happens_on_the_way() {
+fn actions_between_two_snapshots_are_replayed() {
     let later = Step::of(session());
     let mut earlier = later.clone();
     (earlier.moment.session.now, earlier.moment.session.actions) = (at(3_000), Vec::new());
     assert!(later.is_ahead_of(&earlier));
     earlier.moment.session.now = at(5_000);
-    assert!(!later.is_ahead_of(&earlier), "at that time it had already been done");
+    assert!(!later.is_ahead_of(&earlier), "the earlier snapshot lacks an action from before its time");
 }

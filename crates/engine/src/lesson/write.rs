@@ -18,11 +18,11 @@ struct Document<'a> {
     title: &'a Text,
     #[serde(skip_serializing_if = "is_empty")]
     notes: &'a Text,
-    steps: Vec<Entry<'a>>,
+    steps: Vec<StepEntry<'a>>,
 }
 
 #[derive(Serialize)]
-struct Entry<'a> {
+struct StepEntry<'a> {
     #[serde(skip_serializing_if = "Value::is_null")]
     moment: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
@@ -32,7 +32,7 @@ struct Entry<'a> {
     #[serde(skip_serializing_if = "is_empty")]
     notes: &'a Text,
     #[serde(skip_serializing_if = "Option::is_none")]
-    question: Option<Asked<'a>>,
+    question: Option<QuestionEntry<'a>>,
     #[serde(skip_serializing_if = "Value::is_null")]
     claim: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
@@ -40,10 +40,10 @@ struct Entry<'a> {
 }
 
 #[derive(Serialize)]
-struct Asked<'a> {
+struct QuestionEntry<'a> {
     ask: &'a Text,
     #[serde(skip_serializing_if = "Option::is_none")]
-    choices: Option<Vec<Answer<'a>>>,
+    choices: Option<Vec<ChoiceEntry<'a>>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     forecast: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -53,7 +53,7 @@ struct Asked<'a> {
 }
 
 #[derive(Serialize)]
-struct Answer<'a> {
+struct ChoiceEntry<'a> {
     text: &'a Text,
     right: bool,
     #[serde(skip_serializing_if = "is_empty")]
@@ -73,21 +73,21 @@ pub(super) fn lesson(lesson: &Lesson) -> String {
     text
 }
 
-fn entry<'a>(step: &'a Step, before: Option<&Snapshot>) -> Entry<'a> {
-    Entry {
-        moment: moment(&step.moment, before),
+fn entry<'a>(step: &'a Step, before: Option<&Snapshot>) -> StepEntry<'a> {
+    StepEntry {
+        moment: snapshot(&step.moment, before),
         beside: step.beside.as_deref().map_or(Value::Null, to_value),
         text: &step.text,
         notes: &step.notes,
-        question: step.question.as_ref().map(asked),
-        claim: step.claim.as_ref().map_or(Value::Null, claim),
+        question: step.question.as_ref().map(question),
+        claim: step.claim.as_ref().map_or(Value::Null, assertion),
         challenge: step.challenge.as_ref().map_or(Value::Null, challenge),
     }
 }
 
 fn challenge(challenge: &Challenge) -> Value {
     let mut fields = Map::new();
-    fields.insert("goal".to_owned(), claim(&challenge.goal));
+    fields.insert("goal".to_owned(), assertion(&challenge.goal));
     if let Some(machines) = challenge.machines {
         fields.insert("machines".to_owned(), machines.into());
     }
@@ -95,11 +95,12 @@ fn challenge(challenge: &Challenge) -> Value {
     Value::Object(fields)
 }
 
-fn asked(question: &Question) -> Asked<'_> {
+fn question(question: &Question) -> QuestionEntry<'_> {
     let answers = question.choices.iter();
-    let choices = answers.map(|choice| Answer { text: &choice.text, right: choice.right, why: &choice.why }).collect();
+    let choices =
+        answers.map(|choice| ChoiceEntry { text: &choice.text, right: choice.right, why: &choice.why }).collect();
     let forecast = question.forecast.as_ref();
-    Asked {
+    QuestionEntry {
         ask: &question.ask,
         choices: forecast.is_none().then_some(choices),
         forecast: forecast.map(|forecast| forecast.of.name()),
@@ -109,11 +110,11 @@ fn asked(question: &Question) -> Asked<'_> {
 }
 
 /// Omits a snapshot that equals the previous one, and writes a later snapshot of the same run as just a time.
-fn moment(moment: &Snapshot, before: Option<&Snapshot>) -> Value {
-    if before == Some(moment) {
+fn snapshot(snapshot: &Snapshot, before: Option<&Snapshot>) -> Value {
+    if before == Some(snapshot) {
         return Value::Null;
     }
-    let Snapshot { session, hash, shown } = moment;
+    let Snapshot { session, hash, shown: view_state } = snapshot;
     // The short form can't be read back if the time exceeds the limit.
     let is_late = session.now.us() > limits::HOURS * 3_600_000_000;
     let mut fields = Map::new();
@@ -124,53 +125,57 @@ fn moment(moment: &Snapshot, before: Option<&Snapshot>) -> Value {
     {
         let mut later = before.clone();
         (later.session.now, later.hash) = (session.now, None);
-        if later == *moment {
+        if later == *snapshot {
             return Value::Object(fields);
         }
     }
-    let is_plain =
-        hash.is_none() && *shown == ViewState::default() && session.actions.is_empty() && session.undone.is_empty();
+    let is_plain = hash.is_none()
+        && *view_state == ViewState::default()
+        && session.actions.is_empty()
+        && session.undone.is_empty();
     // Filter by title first, since parsing every built-in scenario for each step would dominate the run time.
     let title = &session.scenario.title.en;
-    let mut ready = presets().iter().filter(|preset| is_plain && preset.json.contains(title.as_str()));
-    if let Some(ready) = ready.find(|preset| parse(preset.json).is_ok_and(|ready| ready == session.scenario)) {
-        fields.insert("scenario".to_owned(), ready.name.into());
+    let mut built_in = presets().iter().filter(|preset| is_plain && preset.json.contains(title.as_str()));
+    if let Some(built_in) =
+        built_in.find(|preset| parse(preset.json).is_ok_and(|built_in| built_in == session.scenario))
+    {
+        fields.insert("scenario".to_owned(), built_in.name.into());
         if session.seed != session.scenario.seed {
             fields.insert("seed".to_owned(), session.seed.into());
         }
         return Value::Object(fields);
     }
-    serde_json::from_str(&moment.to_text()).expect("a moment is written as JSON")
+    serde_json::from_str(&snapshot.to_text()).expect("a snapshot serializes to valid JSON")
 }
 
-fn claim(claim: &Assertion) -> Value {
+fn assertion(assertion: &Assertion) -> Value {
     let mut fields = Map::new();
-    if let Some(until) = claim.until {
+    if let Some(until) = assertion.until {
         fields.insert("until".to_owned(), time_text(until.us()).into());
     }
-    for fact in &claim.facts {
-        match *fact {
+    for condition in &assertion.facts {
+        match *condition {
             Condition::Master(Master::Nobody) => fields.insert("master".to_owned(), "nobody".into()),
-            Condition::Master(Master::Node(place)) => {
-                fields.insert("master".to_owned(), short_name(Part::Data(place)).into())
+            Condition::Master(Master::Node(index)) => {
+                fields.insert("master".to_owned(), short_name(Part::Data(index)).into())
             }
-            Condition::Within(figure, bounds)
-                if figure.measure() == MetricUnit::Count && bounds.least == bounds.most =>
+            Condition::Within(metric, bounds)
+                if metric.measure() == MetricUnit::Count && bounds.least == bounds.most =>
             {
-                fields.insert(figure.name().to_owned(), bounds.least.into())
+                fields.insert(metric.name().to_owned(), bounds.least.into())
             }
-            Condition::Within(figure, bounds) => {
+            Condition::Within(metric, bounds) => {
                 let ends = [("at_least", bounds.least), ("at_most", bounds.most)];
-                let ends = ends.into_iter().filter_map(|(name, end)| Some((name.to_owned(), amount(figure, end?))));
-                fields.insert(figure.name().to_owned(), Value::Object(ends.collect()))
+                let ends = ends.into_iter().filter_map(|(name, end)| Some((name.to_owned(), amount(metric, end?))));
+                fields.insert(metric.name().to_owned(), Value::Object(ends.collect()))
             }
         };
     }
     Value::Object(fields)
 }
 
-fn amount(figure: Metric, amount: u64) -> Value {
-    match figure.measure() {
+fn amount(metric: Metric, amount: u64) -> Value {
+    match metric.measure() {
         MetricUnit::Count => amount.into(),
         MetricUnit::Time => time_text(amount).into(),
         MetricUnit::Share => {

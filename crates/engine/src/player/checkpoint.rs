@@ -30,7 +30,7 @@ impl Checkpoint {
     }
 
     /// Whether the checkpoint remains valid if user actions change from index `done` on, starting at time `at`.
-    pub(super) fn outlives(&self, at: SimTime, done: usize) -> bool {
+    pub(super) fn survives_change(&self, at: SimTime, done: usize) -> bool {
         self.at() <= at && self.done <= done
     }
 }
@@ -60,7 +60,7 @@ impl Checkpoints {
     }
 
     /// Whether a checkpoint is due at `now`.
-    pub(super) fn wants(&self, now: SimTime) -> bool {
+    pub(super) fn is_due(&self, now: SimTime) -> bool {
         now.us().is_multiple_of(self.every_us) && self.list.last().is_none_or(|last| last.at() < now)
     }
 
@@ -81,8 +81,8 @@ impl Checkpoints {
     }
 
     /// Drops the checkpoints invalidated by a change at time `at` and action index `done`.
-    pub(super) fn cut(&mut self, at: SimTime, done: usize) {
-        let keep = self.list.partition_point(|checkpoint| checkpoint.outlives(at, done));
+    pub(super) fn truncate(&mut self, at: SimTime, done: usize) {
+        let keep = self.list.partition_point(|checkpoint| checkpoint.survives_change(at, done));
         self.list.truncate(keep.max(1)); // always keep the initial checkpoint
     }
 
@@ -93,7 +93,7 @@ impl Checkpoints {
 
     /// Returns the last checkpoint from which `at` can be reached without applying the user action at index `actions`.
     pub(super) fn last_for(&self, at: SimTime, actions: usize) -> &Checkpoint {
-        let count = self.list.partition_point(|checkpoint| checkpoint.outlives(at, actions));
+        let count = self.list.partition_point(|checkpoint| checkpoint.survives_change(at, actions));
         &self.list[count.saturating_sub(1)]
     }
 

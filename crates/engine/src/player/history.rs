@@ -35,7 +35,7 @@ impl Player {
         self.undone = later;
         self.undone.reverse();
         self.actions.push((self.now(), action));
-        self.do_next();
+        self.apply_next_action();
         Ok(ActionOutcome { moved_to_redo })
     }
 
@@ -83,7 +83,7 @@ impl Player {
         if at > explored {
             return change(self); // that time has not been simulated yet
         }
-        self.go(at, index);
+        self.seek_before_action(at, index);
         self.fork(at, index);
         change(self);
         self.seek(playhead);
@@ -93,7 +93,7 @@ impl Player {
     fn fork(&mut self, at: SimTime, index: usize) {
         let order = self.world().events();
         self.recorder.memory.forget_from(order);
-        self.checkpoints.cut(at, index);
+        self.checkpoints.truncate(at, index);
         self.furthest = None;
         self.branch = self.branch.wrapping_add(1);
     }

@@ -25,7 +25,7 @@
 //! player.seek(SimTime::from_us(20_000_000));
 //! let failed_over = player.hash();
 //! player.undo();
-//! assert_eq!(player.now(), SimTime::from_us(20_000_000), "the same moment, in a world where nobody crashed");
+//! assert_eq!(player.now(), SimTime::from_us(20_000_000), "undo keeps the playhead");
 //! player.redo();
 //! assert_eq!(player.hash(), failed_over);
 //! ```
@@ -217,14 +217,14 @@ impl Player {
 
     /// Returns the key events up to the playhead, oldest first; see [`limits::STORY`].
     pub fn story(&self) -> &[RecordedEvent] {
-        let (story, now) = self.recorder.memory.story(self.world().events());
-        &story[..now]
+        let (key_events, now) = self.recorder.memory.story(self.world().events());
+        &key_events[..now]
     }
 
     /// Returns the key events from the playhead to the furthest time on this branch.
     pub fn story_ahead(&self) -> &[RecordedEvent] {
-        let (story, now) = self.recorder.memory.story(self.world().events());
-        &story[now..]
+        let (key_events, now) = self.recorder.memory.story(self.world().events());
+        &key_events[now..]
     }
 
     /// Whether the oldest key events have been dropped.

@@ -11,9 +11,9 @@ pub const SPEEDS: [u32; 19] = [
 /// The cap on a frame's duration. Longer frames mean that the tab was in the background or the computer was asleep.
 const LONGEST_FRAME_US: Micros = 250_000;
 /// How long the slow motion after a fault lasts, in real time.
-const CALM_REAL_US: Micros = 8_000_000;
+const SLOW_MOTION_REAL_US: Micros = 8_000_000;
 /// The minimum factor by which slow motion reduces the requested speed.
-const SLOWER: u32 = 5;
+const SLOW_MOTION_FACTOR: u32 = 5;
 /// The real-time window over which the actual speed is measured.
 const WINDOW_US: Micros = 1_000_000;
 
@@ -29,9 +29,9 @@ pub struct Pace {
     /// The scenario's recommended speed.
     pub calm_permille: u32,
     /// The time at which slow motion ends.
-    calm_until: SimTime,
+    slow_until: SimTime,
     /// The rounding remainder, in thousandths of a simulated microsecond.
-    rest: u64,
+    remainder: u64,
     /// The real, requested and simulated time in the current measurement window.
     window: [Micros; 3],
     reached_permille: Option<u32>,
@@ -45,8 +45,8 @@ impl Pace {
             speed_permille,
             slow_at_faults: false,
             calm_permille: speed_permille,
-            calm_until: SimTime::ZERO,
-            rest: 0,
+            slow_until: SimTime::ZERO,
+            remainder: 0,
             window: [0; 3],
             reached_permille: None,
         }
@@ -58,8 +58,8 @@ impl Pace {
             return 0;
         }
         let real = real_elapsed_us.min(LONGEST_FRAME_US);
-        let scaled = real * u64::from(self.speed_now(now)) + self.rest;
-        self.rest = scaled % 1_000;
+        let scaled = real * u64::from(self.speed_now(now)) + self.remainder;
+        self.remainder = scaled % 1_000;
         scaled / 1_000
     }
 
@@ -70,22 +70,22 @@ impl Pace {
 
     /// Returns the slow-motion speed: the recommended speed or a fraction of the requested one, whichever is lower.
     fn slow_permille(&self) -> u32 {
-        self.calm_permille.min(self.speed_permille / SLOWER).max(SPEEDS[0])
+        self.calm_permille.min(self.speed_permille / SLOW_MOTION_FACTOR).max(SPEEDS[0])
     }
 
     /// Whether slow motion is active at `now`.
     pub fn is_calm(&self, now: SimTime) -> bool {
-        self.slow_at_faults && now < self.calm_until
+        self.slow_at_faults && now < self.slow_until
     }
 
     /// Starts a period of slow motion at `now`.
     pub fn ease(&mut self, now: SimTime) {
-        self.calm_until = now.after(CALM_REAL_US * u64::from(self.slow_permille()) / 1_000);
+        self.slow_until = now.after(SLOW_MOTION_REAL_US * u64::from(self.slow_permille()) / 1_000);
     }
 
     /// Ends slow motion, for example after a seek.
     pub fn hurry(&mut self) {
-        self.calm_until = SimTime::ZERO;
+        self.slow_until = SimTime::ZERO;
     }
 
     /// Records a frame's real duration, and the simulated time that it requested and achieved.
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn the_page_learns_the_speed_that_is_reached_only_if_it_cannot_keep_up() {
+    fn the_actual_speed_is_reported_only_when_playback_lags() {
         let mut pace = Pace::new(1_000_000);
         for _ in 0..59 {
             pace.played(17_000, 17_000_000, 17_000_000);
@@ -158,11 +158,11 @@ mod tests {
         }
         assert_eq!(pace.reached_permille(), Some(100_000));
         pace.set_speed(50_000);
-        assert_eq!(pace.reached_permille(), None, "another speed, another try");
+        assert_eq!(pace.reached_permille(), None, "a new speed resets the measurement");
     }
 
     #[test]
-    fn speeds_go_up_and_down_the_table_and_stop_at_its_ends() {
+    fn speed_steps_stop_at_the_ends_of_the_table() {
         let mut pace = Pace::new(1_000);
         pace.faster();
         assert_eq!(pace.speed_permille, 2_000);
@@ -180,26 +180,26 @@ mod tests {
     }
 
     #[test]
-    fn it_goes_slowly_for_a_while_after_a_fault() {
+    fn a_fault_starts_a_period_of_slow_motion() {
         let mut pace = Pace::new(1_000);
         pace.set_speed(100_000);
         pace.ease(NOW);
-        assert_eq!(pace.speed_now(NOW), 100_000, "only if that is asked for");
+        assert_eq!(pace.speed_now(NOW), 100_000, "slow motion is off by default");
         pace.slow_at_faults = true;
         assert_eq!(pace.speed_now(NOW), 1_000);
-        assert_eq!(pace.speed_now(NOW.after(CALM_REAL_US)), 100_000);
+        assert_eq!(pace.speed_now(NOW.after(SLOW_MOTION_REAL_US)), 100_000);
     }
 
     #[test]
-    fn whatever_the_speed_a_fault_is_seen_in_slow_motion() {
+    fn slow_motion_applies_at_every_speed() {
         for (wanted, slow) in [(1_000_000, 1_000), (5_000, 1_000), (1_000, 200), (20, 4), (1, 1)] {
             let mut pace = Pace::new(1_000);
             pace.slow_at_faults = true;
             pace.set_speed(wanted);
             pace.ease(NOW);
             assert_eq!(pace.speed_now(NOW), slow, "at {wanted} thousandths");
-            let lasts = NOW.after(CALM_REAL_US * u64::from(slow) / 1_000);
-            assert_eq!(pace.speed_now(lasts), wanted, "for eight seconds of whoever watches");
+            let lasts = NOW.after(SLOW_MOTION_REAL_US * u64::from(slow) / 1_000);
+            assert_eq!(pace.speed_now(lasts), wanted, "slow motion lasts eight seconds of real time");
         }
     }
 }

@@ -27,14 +27,14 @@ impl StepBy {
 
 /// Conditions for stopping before the target time.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Stops {
+pub(super) struct StopConditions {
     /// Stop before the user action with this index.
     pub(super) action: usize,
     /// Whether to stop at an event that triggers slow motion.
     pub(super) trouble: bool,
 }
 
-impl Stops {
+impl StopConditions {
     pub(super) const NOWHERE: Self = Self { action: usize::MAX, trouble: false };
 }
 
@@ -43,7 +43,7 @@ impl Player {
     ///
     /// Returns the time reached. If that is before `until`, call again to continue.
     pub fn play(&mut self, until: SimTime, enough: impl FnMut() -> bool) -> SimTime {
-        self.run_to(until, enough, Stops::NOWHERE);
+        self.run_to(until, enough, StopConditions::NOWHERE);
         self.now()
     }
 
@@ -51,13 +51,13 @@ impl Player {
     /// master.
     pub fn play_to_trouble(&mut self, until: SimTime, enough: impl FnMut() -> bool) -> bool {
         self.recorder.heard = SeenEvents::default();
-        self.run_to(until, enough, Stops { trouble: true, ..Stops::NOWHERE });
+        self.run_to(until, enough, StopConditions { trouble: true, ..StopConditions::NOWHERE });
         self.recorder.heard.trouble
     }
 
     /// Seeks to `to`, including all events in that microsecond.
     pub fn seek(&mut self, to: SimTime) {
-        self.go(to, usize::MAX);
+        self.seek_before_action(to, usize::MAX);
     }
 
     /// Steps to the next event. Returns false if there is none within [`limits::STEP_US`].
@@ -66,31 +66,31 @@ impl Player {
         while self.next_at().is_some_and(|at| at <= last) {
             self.recorder.heard = SeenEvents::default();
             self.tick();
-            self.pass();
+            self.drop_reached_furthest();
             if by.is_in(self.recorder.heard) {
                 return true;
             }
         }
-        self.run_to(last, || false, Stops::NOWHERE);
+        self.run_to(last, || false, StopConditions::NOWHERE);
         false
     }
 
     /// Reverses [`Player::step_forward`]. Returns false at the start of the run.
     pub fn step_back(&mut self, by: StepBy) -> bool {
         let here = (self.now(), self.world().events());
-        self.leave();
+        self.save_furthest();
         let mut from = here;
         loop {
             if by == StepBy::Story {
                 // The recorded key events show which checkpoint interval to search.
-                let (story, before) = self.recorder.memory.story(from.1);
-                if let Some(told) = before.checked_sub(1).map(|last| story[last]) {
-                    from = from.min((told.at, told.order));
+                let (key_events, before) = self.recorder.memory.story(from.1);
+                if let Some(record) = before.checked_sub(1).map(|last| key_events[last]) {
+                    from = from.min((record.at, record.order));
                 }
             }
             let start = self.checkpoints.before(from.0, from.1).clone();
             let begin = (start.at(), start.order());
-            if let Some(stop) = self.last_stop(start.clone(), here, by) {
+            if let Some(stop) = self.last_step_boundary(start.clone(), here, by) {
                 self.restore(start);
                 while self.world().events() < stop {
                     self.tick();
@@ -106,7 +106,7 @@ impl Player {
     }
 
     /// Returns the event count at the last step boundary between a checkpoint and `here`.
-    fn last_stop(&mut self, start: Checkpoint, here: (SimTime, u64), by: StepBy) -> Option<u64> {
+    fn last_step_boundary(&mut self, start: Checkpoint, here: (SimTime, u64), by: StepBy) -> Option<u64> {
         let mut stop = None;
         self.restore(start);
         while self.next_at().is_some_and(|at| at <= here.0) {
@@ -137,24 +137,24 @@ impl Player {
         let grid = self.checkpoints.next_at(self.now());
         if grid < next {
             self.run.run_until(grid, &mut self.recorder);
-            self.keep();
+            self.save_checkpoint();
         }
         if self.run.next_at().is_some_and(|at| at <= next) {
             self.run.advance(&mut self.recorder);
         } else {
             self.run.run_until(next, &mut self.recorder);
-            self.do_next();
+            self.apply_next_action();
         }
     }
 
     /// Runs everything up to and including `until`, unless it is stopped before.
-    pub(super) fn run_to(&mut self, until: SimTime, mut enough: impl FnMut() -> bool, stops: Stops) {
+    pub(super) fn run_to(&mut self, until: SimTime, mut enough: impl FnMut() -> bool, stops: StopConditions) {
         loop {
-            if let Some(breach) = self.at_fault() {
+            if let Some(breach) = self.unexplained_violation() {
                 if self.now() > breach.at {
-                    self.go(breach.at, stops.action);
+                    self.seek_before_action(breach.at, stops.action);
                 }
-                return self.pass();
+                return self.drop_reached_furthest();
             }
             let action = self.actions.get(self.done).map(|(at, _)| *at).filter(|_| self.done < stops.action);
             let goal = until.min(self.checkpoints.next_at(self.now())).min(action.unwrap_or(SimTime::NEVER));
@@ -169,42 +169,42 @@ impl Player {
                     self.slice_us = (self.slice_us * 2).min(limits::SLICE_US);
                 }
                 self.recorder.instant.promises.audit(self.now(), self.run.world());
-                if self.at_fault().is_some() {
+                if self.unexplained_violation().is_some() {
                     break;
                 }
                 if self.now() < goal && (enough() || stops.trouble && self.recorder.heard.trouble) {
-                    return self.pass();
+                    return self.drop_reached_furthest();
                 }
             }
-            if self.at_fault().is_some() {
+            if self.unexplained_violation().is_some() {
                 continue;
             }
             self.run.run_until(self.now(), &mut self.recorder); // the playhead may be mid-microsecond
-            self.keep();
+            self.save_checkpoint();
             if action.is_some_and(|at| at <= self.now()) {
-                self.do_next();
+                self.apply_next_action();
             } else if self.now() >= until || stops.trouble && self.recorder.heard.trouble || enough() {
-                return self.pass();
+                return self.drop_reached_furthest();
             }
         }
     }
 
     /// Returns an invariant violation that no action explains. That is a bug in the simulator, so the run stops.
-    fn at_fault(&self) -> Option<Violation> {
+    fn unexplained_violation(&self) -> Option<Violation> {
         self.violation().filter(|breach| breach.because.is_none())
     }
 
     /// Applies the next user action after all events in its microsecond, or skips it if it doesn't apply on this
     /// branch.
-    pub(super) fn do_next(&mut self) {
+    pub(super) fn apply_next_action(&mut self) {
         let (_, action) = &self.actions[self.done];
         let _ = self.run.act(action, &mut self.recorder);
         self.done += 1;
     }
 
     /// Takes a checkpoint if one is due.
-    fn keep(&mut self) {
-        if self.checkpoints.wants(self.now()) {
+    fn save_checkpoint(&mut self) {
+        if self.checkpoints.is_due(self.now()) {
             let checkpoint = self.checkpoint();
             self.checkpoints.push(checkpoint);
         }
@@ -224,7 +224,7 @@ impl Player {
     }
 
     /// Drops the saved furthest point once the playhead has reached it.
-    fn pass(&mut self) {
+    fn drop_reached_furthest(&mut self) {
         if self.furthest.as_ref().is_some_and(|furthest| furthest.order() <= self.world().events()) {
             let furthest = self.furthest.take();
             // The saved point may still be later, since time can advance without events.
@@ -235,7 +235,7 @@ impl Player {
     // ---- jumping -----------------------------------------------------------------------------------
 
     /// Remembers the furthest point before the playhead leaves it.
-    pub(super) fn leave(&mut self) {
+    pub(super) fn save_furthest(&mut self) {
         if self.furthest.is_none() {
             self.furthest = Some(Box::new(self.checkpoint()));
         }
@@ -252,17 +252,17 @@ impl Player {
     }
 
     /// Seeks to `to` without applying user actions from index `actions` on.
-    pub(super) fn go(&mut self, to: SimTime, actions: usize) {
+    pub(super) fn seek_before_action(&mut self, to: SimTime, actions: usize) {
         if let Some(start) = self.start_for(to, actions).cloned() {
-            self.leave();
+            self.save_furthest();
             self.restore(start);
         }
-        self.run_to(to, || false, Stops { action: actions, ..Stops::NOWHERE });
+        self.run_to(to, || false, StopConditions { action: actions, ..StopConditions::NOWHERE });
     }
 
     /// Returns the checkpoint to restore to reach `to`, or `None` to continue from the playhead.
     pub(super) fn start_for(&self, to: SimTime, actions: usize) -> Option<&Checkpoint> {
-        let furthest = self.furthest.as_deref().filter(|furthest| furthest.outlives(to, actions));
+        let furthest = self.furthest.as_deref().filter(|furthest| furthest.survives_change(to, actions));
         let best = furthest.unwrap_or_else(|| self.checkpoints.last_for(to, actions));
         if self.now() <= to && self.done <= actions && best.order() <= self.world().events() {
             return None;

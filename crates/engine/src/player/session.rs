@@ -36,7 +36,7 @@ pub enum SessionError {
 }
 
 /// Returns the maximum number of scheduled actions in a document.
-fn chunk() -> usize {
+fn max_scheduled() -> usize {
     LENGTHS.iter().find(|length| length.path == "faults.scheduled").map_or(1, |length| length.max)
 }
 
@@ -49,7 +49,7 @@ fn read(document: &Value, list: &'static str) -> Result<Vec<(SimTime, Action)>, 
     let items = document[list].as_array().ok_or(SessionError::Field(list))?;
     let mut scenario = document["scenario"].clone();
     let mut actions = Vec::with_capacity(items.len());
-    for (number, chunk) in items.chunks(chunk()).enumerate() {
+    for (number, chunk) in items.chunks(max_scheduled()).enumerate() {
         scenario["faults"] = json!({ "scheduled": chunk });
         let read = scenario::parse(&scenario.to_string()).map_err(|problems| in_list(problems, list, number))?;
         let read = read.faults.scheduled;
@@ -61,9 +61,9 @@ fn read(document: &Value, list: &'static str) -> Result<Vec<(SimTime, Action)>, 
 /// Rewrites error paths to point into the session's `list` instead of the temporary schedule.
 fn in_list(mut problems: Problems, list: &str, number: usize) -> Problems {
     for problem in &mut problems.0 {
-        let place = problem.path.strip_prefix("faults.scheduled[").and_then(|rest| rest.split_once(']'));
-        if let Some((index, rest)) = place {
-            let index = number * chunk() + index.parse::<usize>().unwrap_or_default();
+        let item = problem.path.strip_prefix("faults.scheduled[").and_then(|rest| rest.split_once(']'));
+        if let Some((index, rest)) = item {
+            let index = number * max_scheduled() + index.parse::<usize>().unwrap_or_default();
             problem.path = format!("{list}[{index}]{rest}");
         }
     }
@@ -179,7 +179,7 @@ impl Player {
         scenario.seed = self.seed;
         let scheduled = &mut scenario.faults.scheduled;
         scheduled.extend(self.actions.iter().map(|(at, action)| Scheduled::at(at.us(), action.clone())));
-        scheduled.truncate(chunk());
+        scheduled.truncate(max_scheduled());
         scenario
     }
 }

@@ -23,7 +23,7 @@ fn restart() -> Action {
 }
 
 /// A scenario with little traffic, so that hours simulate quickly.
-fn calm() -> Scenario {
+fn low_traffic() -> Scenario {
     let mut scenario = Scenario::default();
     scenario.clients.canary_us = Some(1_000_000);
     scenario.clients.mean_gap_us = Some(5_000_000);
@@ -31,7 +31,7 @@ fn calm() -> Scenario {
 }
 
 /// A scenario with scheduled and random faults.
-fn eventful() -> Scenario {
+fn with_faults() -> Scenario {
     let mut scenario = Scenario::default();
     scenario.clients.canary_us = Some(200_000);
     scenario.faults.scheduled = vec![
@@ -56,33 +56,33 @@ fn state(player: &Player) -> (SimTime, u64, u64, Metrics, Vec<Flight>, Vec<Recor
 }
 
 /// Replays the session from the start to the playhead, without seeking back.
-fn straight(player: &Player) -> Player {
+fn replayed(player: &Player) -> Player {
     let (mut fresh, _) = player.session().resume();
     fresh.seek(player.now());
     fresh
 }
 
-fn assert_straight(player: &Player, how: &str) {
-    let straight = straight(player);
-    assert!(state(player) == state(&straight), "{how}: at {} µs a detour led to another world", player.now().us());
+fn assert_matches_replay(player: &Player, how: &str) {
+    let straight = replayed(player);
+    assert!(state(player) == state(&straight), "{how}: the state at {} µs differs from a replay", player.now().us());
 }
 
 #[test]
-fn seeking_is_running() {
-    let mut player = Player::new(eventful());
+fn seeking_equals_running_from_the_start() {
+    let mut player = Player::new(with_faults());
     player.seek(at(100_000));
     let end = state(&player);
     for to in [95_000, 31_000, 30_000, 29_999, 0, 61_234, 100_000] {
         player.seek(at(to));
-        assert_straight(&player, "seek");
-        assert_eq!(player.explored(), at(100_000), "the explored part stays explored");
+        assert_matches_replay(&player, "seek");
+        assert_eq!(player.explored(), at(100_000), "seeking back keeps the furthest time");
     }
     assert!(state(&player) == end);
 }
 
 #[test]
-fn a_checkpointed_run_equals_a_straight_one() {
-    let scenario = eventful();
+fn checkpoints_do_not_change_a_run() {
+    let scenario = with_faults();
     let mut player = Player::with_seed(scenario.clone(), 9);
     player.play(at(200_000), || false);
 
@@ -95,7 +95,7 @@ fn a_checkpointed_run_equals_a_straight_one() {
 }
 
 #[test]
-fn undo_keeps_the_playhead_and_redo_brings_the_same_world_back() {
+fn undo_keeps_the_playhead_and_redo_restores_the_state() {
     let mut player = Player::new(Scenario::default());
     player.seek(at(8_000));
     player.act(crash()).unwrap();
@@ -105,7 +105,7 @@ fn undo_keeps_the_playhead_and_redo_brings_the_same_world_back() {
     assert_eq!(player.now(), at(20_000));
     let mut peaceful = Player::new(Scenario::default());
     peaceful.seek(at(20_000));
-    assert!(state(&player) == state(&peaceful), "as if it had never happened");
+    assert!(state(&player) == state(&peaceful), "the same as a run without the action");
     assert!(player.can_redo() && !player.can_undo() && !player.undo());
     assert!(player.redo());
     assert!(state(&player) == crashed);
@@ -126,8 +126,8 @@ fn acting_in_the_past_moves_later_actions_into_the_redo_branch() {
     assert_eq!(acted, ActionOutcome { moved_to_redo: 2 });
     assert_eq!(player.actions().len(), 2);
     assert_ne!(player.branch(), branch);
-    assert_eq!(player.explored(), at(15_000), "the future is open again");
-    assert_straight(&player, "fork");
+    assert_eq!(player.explored(), at(15_000), "the new branch ends at the playhead");
+    assert_matches_replay(&player, "fork");
 
     // Redo restores the actions one by one, each at its original time.
     assert!(player.redo());
@@ -136,23 +136,28 @@ fn acting_in_the_past_moves_later_actions_into_the_redo_branch() {
     player.seek(at(50_000));
     assert_eq!(player.actions_done(), 3);
     assert!(player.redo());
-    assert_eq!((player.now(), player.actions_done()), (at(50_000), 4), "it lies in the past: it has happened");
-    assert_straight(&player, "redo");
+    assert_eq!(
+        (player.now(), player.actions_done()),
+        (at(50_000), 4),
+        "an action before the playhead is applied at once"
+    );
+    assert_matches_replay(&player, "redo");
     assert!(!player.can_redo());
 }
 
 #[test]
-fn an_action_is_all_that_a_fork_changes() {
+fn a_new_branch_keeps_the_random_faults() {
     // Scheduled and random faults occur at the same times on every branch.
     let faults = |player: &Player| -> Vec<(SimTime, Fault<ha_lab_systems::ha::Ha>)> {
-        let told = player.story().iter();
-        told.filter_map(|told| match told.event {
-            Event::Fault { origin: Origin::Random, fault } => Some((told.at, fault)),
-            _ => None,
-        })
-        .collect()
+        let record = player.story().iter();
+        record
+            .filter_map(|record| match record.event {
+                Event::Fault { origin: Origin::Random, fault } => Some((record.at, fault)),
+                _ => None,
+            })
+            .collect()
     };
-    let mut player = Player::new(eventful());
+    let mut player = Player::new(with_faults());
     player.seek(at(120_000));
     let before = faults(&player);
     assert!(before.len() > 2, "{before:?}");
@@ -169,20 +174,20 @@ fn actions_of_one_microsecond_keep_their_order() {
     player.act(Action::Freeze { on: Target::Node(0) }).unwrap();
     player.act(Action::Thaw { on: Target::Node(0) }).unwrap();
     player.act(crash()).unwrap();
-    assert_straight(&player, "three at once");
+    assert_matches_replay(&player, "three at once");
     player.seek(at(25_000));
-    assert_straight(&player, "three at once, later");
+    assert_matches_replay(&player, "three at once, later");
     player.undo();
-    assert_straight(&player, "two at once");
+    assert_matches_replay(&player, "two at once");
     player.seek(at(10_000));
-    assert_eq!(player.actions_done(), 2, "seeking to their moment does them");
+    assert_eq!(player.actions_done(), 2, "seeking to their time applies them");
     assert!(player.redo());
     assert_eq!(player.actions_done(), 3);
-    assert_straight(&player, "three again");
+    assert_matches_replay(&player, "three again");
 }
 
 #[test]
-fn an_action_amid_a_microsecond_waits_for_its_end() {
+fn an_action_runs_after_all_events_of_its_microsecond() {
     let mut player = Player::new(Scenario::default());
     player.seek(at(5_000));
     for _ in 0..40 {
@@ -190,33 +195,33 @@ fn an_action_amid_a_microsecond_waits_for_its_end() {
     }
     player.act(crash()).unwrap();
     player.seek(at(20_000));
-    assert_straight(&player, "acted after steps");
+    assert_matches_replay(&player, "acted after steps");
 }
 
 #[test]
-fn what_cannot_be_done_changes_nothing() {
+fn a_rejected_action_changes_nothing() {
     let mut player = Player::new(Scenario::default());
     player.seek(at(8_000));
     player.act(crash()).unwrap();
     player.seek(at(30_000));
     player.seek(at(5_000));
     let before = state(&player);
-    assert!(player.act(Action::MachineCrash { on: Target::Dns }).is_err(), "there is no name server");
+    assert!(player.act(Action::MachineCrash { on: Target::Dns }).is_err(), "there is no DNS server");
     assert!(state(&player) == before);
     assert_eq!((player.actions().len(), player.explored()), (1, at(30_000)));
 }
 
 #[test]
-fn steps_go_back_the_way_they_came() {
+fn stepping_back_reverses_stepping_forward() {
     for by in [StepBy::Event, StepBy::Story] {
-        let mut player = Player::new(eventful());
+        let mut player = Player::new(with_faults());
         player.seek(at(29_500)); // a checkpoint lies on the way
         let mut stops = vec![];
         for _ in 0..60 {
             assert!(player.step_forward(by), "{by:?}");
             stops.push((player.hash(), player.now()));
         }
-        assert!(stops.windows(2).all(|pair| pair[0].0 != pair[1].0), "{by:?}: every step shows something new");
+        assert!(stops.windows(2).all(|pair| pair[0].0 != pair[1].0), "{by:?}: every step advances the trace");
         stops.pop();
         while let Some(stop) = stops.pop() {
             assert!(player.step_back(by));
@@ -227,12 +232,12 @@ fn steps_go_back_the_way_they_came() {
 
 #[test]
 fn steps_back_end_at_the_start() {
-    let mut player = Player::new(calm());
+    let mut player = Player::new(low_traffic());
     player.seek(at(70_000));
     let mut steps = 0;
     while player.step_back(StepBy::Story) {
         steps += 1;
-        assert!(steps < 1_000, "it does not get there");
+        assert!(steps < 1_000, "stepping back never reaches the start");
     }
     assert_eq!(player.now(), SimTime::ZERO);
     assert!(!player.step_back(StepBy::Event));
@@ -241,7 +246,7 @@ fn steps_back_end_at_the_start() {
 
 #[test]
 fn a_step_back_into_a_quiet_time_finds_the_event_before_it() {
-    let mut scenario = calm();
+    let mut scenario = low_traffic();
     scenario.clients.canary_us = None;
     scenario.clients.mean_gap_us = None;
     let mut player = Player::new(scenario);
@@ -253,11 +258,11 @@ fn a_step_back_into_a_quiet_time_finds_the_event_before_it() {
 }
 
 #[test]
-fn the_messages_on_their_way_are_those_of_the_world() {
-    let mut player = Player::new(eventful());
+fn recorded_messages_in_flight_match_the_world() {
+    let mut player = Player::new(with_faults());
     let mut held = 0;
-    for moment in 1..200 {
-        player.seek(at(moment * 501));
+    for sample in 1..200 {
+        player.seek(at(sample * 501));
         let mut expected: Vec<_> = player.world().in_flight().map(|it| (it.id, it.from, it.to, it.arrives)).collect();
         expected.sort_unstable();
         let flying = |flight: &&Flight| !flight.held;
@@ -271,24 +276,24 @@ fn the_messages_on_their_way_are_those_of_the_world() {
 }
 
 #[test]
-fn what_is_shown_lies_in_the_past_of_the_playhead() {
-    let mut player = Player::new(eventful());
+fn recorded_events_are_split_at_the_playhead() {
+    let mut player = Player::new(with_faults());
     player.seek(at(90_000));
     let whole = player.story().to_vec();
     player.seek(at(45_000));
     let (past, ahead) = (player.story(), player.story_ahead());
-    assert!(past.iter().all(|told| told.at <= at(45_000)) && ahead.iter().all(|told| told.at > at(45_000)));
+    assert!(past.iter().all(|record| record.at <= at(45_000)) && ahead.iter().all(|record| record.at > at(45_000)));
     assert_eq!([past, ahead].concat(), whole);
-    let wire: Vec<u64> = player.wire().map(|told| told.order).collect();
+    let wire: Vec<u64> = player.wire().map(|record| record.order).collect();
     assert_eq!(wire.last().map(|last| last + 1), Some(player.world().events()));
     assert!(wire.windows(2).all(|pair| pair[0] + 1 == pair[1]), "no gaps");
-    assert!(player.wire().next().unwrap().at <= at(40_000), "one can look back from there");
+    assert!(player.wire().next().unwrap().at <= at(40_000), "the look-back window is available");
 }
 
 #[test]
 fn memory_is_bounded_in_a_long_session() {
-    let mut scenario = calm();
-    scenario.faults.random = eventful().faults.random;
+    let mut scenario = low_traffic();
+    scenario.faults.random = with_faults().faults.random;
     let mut player = Player::new(scenario);
     player.seek(at(18 * 3_600_000));
     let (checkpoints, every_us) = player.checkpoints.size();
@@ -300,11 +305,11 @@ fn memory_is_bounded_in_a_long_session() {
 
 /// Many logs make checkpoints large, so fewer are kept and their total size stays within the limit.
 #[test]
-fn checkpoints_are_bounded_by_what_they_take_and_share_what_they_can() {
+fn checkpoints_stay_within_their_size_limit() {
     let mut scenario =
         crate::scenario::parse(presets().iter().find(|it| it.name == "worker-crash").unwrap().json).unwrap();
     scenario.clients.canary_us = Some(1_000_000);
-    scenario.faults.random = eventful().faults.random;
+    scenario.faults.random = with_faults().faults.random;
     let mut player = Player::new(scenario);
     let mut most = 0;
     for hour in 1..=4 {
@@ -312,7 +317,7 @@ fn checkpoints_are_bounded_by_what_they_take_and_share_what_they_can() {
         most = most.max(player.checkpoints.bytes());
     }
     assert!(most <= limits::CHECKPOINT_BYTES, "{most} bytes");
-    assert!(player.checkpoints.bytes() > limits::CHECKPOINT_BYTES / 4, "and not for want of checkpoints");
+    assert!(player.checkpoints.bytes() > limits::CHECKPOINT_BYTES / 4, "the limit was approached");
     let list = player.metrics_recorder().incidents().to_vec();
     player.seek(at(3_600_000));
     let then = player.metrics_recorder().incidents().len();
@@ -323,7 +328,7 @@ fn checkpoints_are_bounded_by_what_they_take_and_share_what_they_can() {
 
 /// An overloaded pool has no logs and few machines, yet a thousand of its checkpoints take 200 MiB.
 #[test]
-fn checkpoints_of_an_overloaded_pool_count_the_requests_that_wait() {
+fn checkpoint_sizes_include_queued_requests() {
     let overloaded = crate::scenario::preset("overload-cascade").unwrap();
     let mut player = Player::new(crate::scenario::parse(overloaded.json).unwrap());
     player.seek(at(300_000));
@@ -332,30 +337,30 @@ fn checkpoints_of_an_overloaded_pool_count_the_requests_that_wait() {
 }
 
 #[test]
-fn the_outage_counter_never_counts_back() {
+fn the_downtime_counter_never_decreases() {
     let mut overshoots = 0;
     for preset in presets() {
         let mut player = Player::new(crate::scenario::parse(preset.json).unwrap());
         let mut before = Vec::new();
         for ms in (0..60_000).step_by(70) {
             player.seek(at(ms));
-            let (ledger, now) = (player.metrics_recorder(), player.now());
-            let mut counted = vec![ledger.counted_downtime_us(now)];
-            counted.extend(ledger.incidents().iter().map(|one| one.outage_us(ledger.counted_until(one, now))));
-            let place = format!("halab link {} --at {ms}ms", preset.name);
-            assert!(before.iter().zip(&counted).all(|(was, is)| was <= is), "{before:?}, then {counted:?}: {place}");
-            let behind_us = ledger.metrics(now).downtime_us - counted[0];
-            assert!(behind_us <= 2 * player.scenario().clients.timeout_us, "it has stopped counting: {place}");
+            let (recorder, now) = (player.metrics_recorder(), player.now());
+            let mut counted = vec![recorder.counted_downtime_us(now)];
+            counted.extend(recorder.incidents().iter().map(|one| one.outage_us(recorder.counted_until(one, now))));
+            let label = format!("halab link {} --at {ms}ms", preset.name);
+            assert!(before.iter().zip(&counted).all(|(was, is)| was <= is), "{before:?}, then {counted:?}: {label}");
+            let behind_us = recorder.metrics(now).downtime_us - counted[0];
+            assert!(behind_us <= 2 * player.scenario().clients.timeout_us, "the counter lags too far: {label}");
             overshoots += u32::from(behind_us > 0);
             before = counted;
         }
     }
-    assert!(overshoots > 0, "counting up to now would have gone too far");
+    assert!(overshoots > 0, "the counter never lagged, so the test checked nothing");
 }
 
 #[test]
 fn seeking_anywhere_in_an_hour_runs_no_more_than_one_interval() {
-    let mut player = Player::new(calm());
+    let mut player = Player::new(low_traffic());
     player.seek(at(3_600_000));
     for minute in (0..60).rev().chain([59, 1, 30]) {
         let to = at(minute * 60_000 + 29_999);
@@ -363,13 +368,13 @@ fn seeking_anywhere_in_an_hour_runs_no_more_than_one_interval() {
         assert!(to.since(start) <= limits::CHECKPOINT_US + limits::LOOK_BACK_US, "{} µs", to.since(start));
         player.seek(to);
     }
-    assert_straight(&player, "after all this");
+    assert_matches_replay(&player, "after all this");
     player.seek(player.explored());
     assert_eq!(player.now(), at(3_600_000));
 }
 
 #[test]
-fn a_frame_ends_when_it_is_enough() {
+fn playing_stops_when_the_frame_budget_is_spent() {
     let mut player = Player::new(Scenario::default());
     let mut asked = 0;
     let reached = player.play(at(3_600_000), || {
@@ -381,16 +386,16 @@ fn a_frame_ends_when_it_is_enough() {
     assert!(events < 20 * 4 * limits::SLICE_EVENTS, "{events} events in 20 slices");
     player.play(at(20_000), || false);
     assert_eq!(player.now().max(at(20_000)), player.now());
-    assert_straight(&player, "slices");
+    assert_matches_replay(&player, "slices");
 }
 
 #[test]
-fn playing_stops_when_trouble_comes() {
-    let mut player = Player::new(eventful());
+fn playing_to_trouble_stops_at_the_first_fault() {
+    let mut player = Player::new(with_faults());
     assert!(player.play_to_trouble(at(60_000), || false));
-    let first = player.story().iter().find(|told| matches!(told.event, Event::Fault { .. })).unwrap().at;
+    let first = player.story().iter().find(|record| matches!(record.event, Event::Fault { .. })).unwrap().at;
     assert!(player.now().since(first) < 1_000_000, "{first:?}, stopped at {:?}", player.now());
-    let mut quiet = Player::new(calm());
+    let mut quiet = Player::new(low_traffic());
     quiet.seek(at(3_000));
     assert!(!quiet.play_to_trouble(at(10_000), || false));
     assert_eq!(quiet.now(), at(10_000));
@@ -413,7 +418,7 @@ fn restarting_keeps_the_actions_for_redo() {
 }
 
 #[test]
-fn a_saved_scenario_holds_what_was_done() {
+fn a_saved_scenario_includes_user_actions() {
     let mut player = Player::with_seed(Scenario::default(), 5);
     player.seek(at(8_000));
     player.act(crash()).unwrap();
@@ -428,18 +433,18 @@ fn a_saved_scenario_holds_what_was_done() {
 }
 
 #[test]
-fn every_ready_scenario_can_be_travelled() {
+fn seeking_is_deterministic_in_every_built_in_scenario() {
     for preset in presets() {
         let mut player = Player::new(crate::scenario::parse(preset.json).unwrap());
         player.seek(at(40_000));
         let end = state(&player);
         player.seek(at(17_000));
-        assert_straight(&player, preset.name);
+        assert_matches_replay(&player, preset.name);
         player.seek(at(40_000));
-        assert!(state(&player) == end, "{}: the way back led elsewhere", preset.name);
+        assert!(state(&player) == end, "{}: seeking back and forward changed the state", preset.name);
         // Every message in flight eventually arrives or is lost.
         let oldest = player.flights().next().map_or(player.now(), |flight| flight.sent);
-        assert!(player.now().since(oldest) < 20_000_000, "{}: a message is forgotten on its way", preset.name);
+        assert!(player.now().since(oldest) < 20_000_000, "{}: a message is stuck in flight", preset.name);
     }
 }
 
@@ -452,15 +457,15 @@ fn seeds() -> Vec<u64> {
 }
 
 #[test]
-fn whatever_way_one_takes_one_arrives_at_the_same_world() {
+fn any_sequence_of_operations_equals_a_replay() {
     for seed in seeds() {
-        let mut dice = Rng::keyed(seed, Domain::Schedule, 0, 0);
-        let mut player = Player::with_seed(eventful(), seed);
-        let mut way = Vec::new();
+        let mut rng = Rng::keyed(seed, Domain::Schedule, 0, 0);
+        let mut player = Player::with_seed(with_faults(), seed);
+        let mut history = Vec::new();
         for _ in 0..25 {
-            let to = at(dice.below(90_000));
-            let node = Target::Node(dice.below(3) as u8);
-            let step = match dice.below(9) {
+            let to = at(rng.below(90_000));
+            let node = Target::Node(rng.below(3) as u8);
+            let step = match rng.below(9) {
                 0 | 1 => {
                     player.seek(to);
                     format!("seek {}", to.us())
@@ -479,7 +484,7 @@ fn whatever_way_one_takes_one_arrives_at_the_same_world() {
                 6 => format!("step back {}", player.step_back(StepBy::Event)),
                 7 => format!("story back {}", player.step_back(StepBy::Story)),
                 _ => {
-                    let action = match dice.below(4) {
+                    let action = match rng.below(4) {
                         0 => Action::PowerLoss { on: node },
                         1 => Action::Restart { on: node },
                         2 => Action::Freeze { on: Target::Master },
@@ -488,41 +493,41 @@ fn whatever_way_one_takes_one_arrives_at_the_same_world() {
                     format!("{action:?} {:?}", player.act(action.clone()).map(|acted| acted.moved_to_redo))
                 }
             };
-            way.push(format!("  {step} → {} µs, event {}", player.now().us(), player.world().events()));
+            history.push(format!("  {step} → {} µs, event {}", player.now().us(), player.world().events()));
         }
         player.seek(player.now());
-        let straight = straight(&player);
+        let straight = replayed(&player);
         assert!(
             state(&player) == state(&straight),
-            "seed {seed}: the way led to another world; LAB_SEED={seed} cargo test --lib player repeats it:\n{}",
-            way.join("\n")
+            "seed {seed}: the state differs from a replay; reproduce with LAB_SEED={seed} cargo test --lib player:\n{}",
+            history.join("\n")
         );
-        let told: Vec<_> = player.wire().collect();
+        let record: Vec<_> = player.wire().collect();
         let direct: Vec<_> = straight.wire().collect();
-        let both = told.len().min(direct.len());
-        assert_eq!(told[told.len() - both..], direct[direct.len() - both..], "seed {seed}: the newest events");
+        let both = record.len().min(direct.len());
+        assert_eq!(record[record.len() - both..], direct[direct.len() - both..], "seed {seed}: the newest events");
     }
 }
 
 #[test]
-fn the_ring_holds_events_of_all_kinds_and_the_story_only_turns() {
-    let mut player = Player::new(eventful());
+fn the_ring_holds_all_events_and_the_story_only_key_events() {
+    let mut player = Player::new(with_faults());
     player.seek(at(30_000));
-    assert!(player.story().iter().all(|told| told.event.tier() == Retention::Story));
-    assert!(player.wire().any(|told| told.event.tier() == Retention::Wire));
+    assert!(player.story().iter().all(|record| record.event.tier() == Retention::Story));
+    assert!(player.wire().any(|record| record.event.tier() == Retention::Wire));
     let mut hash = TraceHash::new(player.seed());
-    for told in player.wire() {
-        hash.event(told.at, told.order, &told.event);
+    for record in player.wire() {
+        hash.event(record.at, record.order, &record.event);
     }
     assert_eq!(hash.value(), player.hash(), "while the ring is not full, it is the whole trace");
 }
 
 #[test]
-fn the_number_of_actions_by_hand_is_limited_and_undo_makes_room() {
+fn user_actions_are_limited_and_undo_frees_one() {
     let mut player = Player::new(Scenario::default());
     let nudge = Action::ClockJump { on: Target::Site(0), by_us: 1 };
     for _ in 0..limits::ACTIONS {
-        player.act(nudge.clone()).expect("there is room");
+        player.act(nudge.clone()).expect("below the limit");
     }
     assert_eq!(player.act(nudge.clone()), Err(ActionError::TooMany(limits::ACTIONS)));
     assert!(player.undo());

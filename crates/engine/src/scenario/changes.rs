@@ -87,12 +87,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_default_that_is_spelled_out_is_no_change() {
+    fn an_explicit_default_is_not_a_change() {
         assert_eq!(changes(&json!({"version": 1}), &json!({"version": 1, "clients": {"sites": 2}})), []);
     }
 
     #[test]
-    fn written_values_and_defaults_are_told_apart() {
+    fn written_values_are_distinguished_from_defaults() {
         let before = json!({"version": 1, "system": {"pool": {"nodes": 3}}});
         let after = json!({"version": 1, "seed": 7, "system": {"single_node": {}}});
         let all = changes(&before, &after);

@@ -19,7 +19,7 @@ use super::action::Action;
 use super::options::{Machines, Network, Router};
 use super::parse::parse;
 use super::presets::presets;
-use super::ranges::{EXACT, LONGEST};
+use super::ranges::{LONGEST, MAX_SAFE_INTEGER};
 use super::systems::Setup;
 
 /// The version of the format that this engine reads and writes.
@@ -279,27 +279,31 @@ impl Scenario {
     /// A built-in description predicts what will happen, so any change to the settings it depends on clears it. A
     /// user's own description is kept as long as the architecture and layout stay the same.
     pub fn forget_story_of(&mut self, before: &Self) {
-        let is_told = (&self.title, &self.story) == (&before.title, &before.story);
-        let is_other = || {
+        let is_unedited = (&self.title, &self.story) == (&before.title, &before.story);
+        let is_other_system = || {
             discriminant(&self.system) != discriminant(&before.system)
                 || self.config(self.seed).layout != before.config(before.seed).layout
         };
-        if is_told && (is_other() || self.premises() != before.premises() && before.is_ready_made()) {
+        if is_unedited
+            && (is_other_system()
+                || self.behavior_settings() != before.behavior_settings() && before.has_built_in_story())
+        {
             (self.title, self.story) = (Text::default(), Text::default());
         }
     }
 
     /// Returns the settings that determine a run's behavior, excluding the seed.
-    fn premises(&self) -> impl PartialEq {
+    fn behavior_settings(&self) -> impl PartialEq {
         let Self { system, router, clients, network, mut machines, faults, .. } = self.clone();
         machines.names.clear();
         (system, router, clients, network, machines, faults)
     }
 
     /// Whether the description is that of a built-in scenario.
-    fn is_ready_made(&self) -> bool {
-        let is_it = |ready: &Self| ready.story == self.story;
-        is_it(&Self::default()) || presets().iter().any(|preset| parse(preset.json).is_ok_and(|ready| is_it(&ready)))
+    fn has_built_in_story(&self) -> bool {
+        let has_same_story = |built_in: &Self| built_in.story == self.story;
+        has_same_story(&Self::default())
+            || presets().iter().any(|preset| parse(preset.json).is_ok_and(|built_in| has_same_story(&built_in)))
     }
 }
 
@@ -336,7 +340,7 @@ impl HasOptions for Scenario {
         count("version", 1, 1),
         part::<Text>("title"),
         fields("story", &[length("en", 4_000), length("zh", 4_000)]),
-        count("seed", 0, EXACT),
+        count("seed", 0, MAX_SAFE_INTEGER),
         seconds("until_us", MS, LONGEST),
         part::<Setup>("system"),
         part::<Router>("router"),
@@ -413,7 +417,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_story_is_told_of_its_own_system_only() {
+    fn a_description_is_cleared_when_its_system_changes() {
         let before = Scenario::default();
         let with = |system| {
             let mut changed = Scenario { system, ..before.clone() };
@@ -423,14 +427,14 @@ mod tests {
         let same = with(before.system.clone());
         assert_eq!((same.title, same.story), (before.title.clone(), before.story.clone()), "nothing was changed");
         let slower = || Setup::MasterStandby(MasterStandby { recovery_us: 1, ..MasterStandby::default() });
-        assert_eq!(with(slower()).story, Text::default(), "it promised something else");
+        assert_eq!(with(slower()).story, Text::default(), "the built-in description no longer applies");
         let own =
             Scenario { story: Text { en: "My cluster".into(), zh: "我的集群".into() }, ..Scenario::default() };
         let mut tried = Scenario { system: slower(), ..own.clone() };
         tried.forget_story_of(&own);
-        assert_eq!(tried.story, own.story, "who wrote it knows what it rests on");
+        assert_eq!(tried.story, own.story, "the user's own description is kept");
         let single = with(Setup::SingleNode(SingleNode::default()));
-        assert_eq!((single.title, single.story), (Text::default(), Text::default()), "there are no standbys any more");
+        assert_eq!((single.title, single.story), (Text::default(), Text::default()), "the architecture changed");
         let mut renamed = Scenario { title: Text { en: "Mine".into(), zh: "我的".into() }, ..single_node() };
         renamed.forget_story_of(&before);
         assert_eq!(renamed.title.en, "Mine");

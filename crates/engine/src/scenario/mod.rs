@@ -57,7 +57,7 @@ pub use parse::{LARGEST, mended, parse, read_as, read_back, settle_numbers};
 pub use presets::{Preset, Topic, preset, presets};
 pub(crate) use problem::MAX_PROBLEMS;
 pub use problem::{Actual, Expected, Mismatch, Rule};
-pub(crate) use ranges::EXACT;
+pub(crate) use ranges::MAX_SAFE_INTEGER;
 pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
 pub use run::{Run, Skipped, trace_hash};
 pub use systems::{Redundancy, Setup, SingleNode, Theory};

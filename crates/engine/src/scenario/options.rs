@@ -90,9 +90,9 @@ impl NameOf {
     /// Whether the name is non-empty and has no surrounding whitespace or invisible characters.
     pub(super) fn is_readable(&self) -> bool {
         // Invisible characters include zero-width spaces and bidirectional controls.
-        let is_hidden = |letter: char| {
-            letter.is_control()
-                || matches!(letter, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
+        let is_hidden = |ch: char| {
+            ch.is_control()
+                || matches!(ch, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
         };
         !self.name.is_empty() && self.name.trim() == self.name && !self.name.contains(is_hidden)
     }
@@ -198,15 +198,15 @@ mod tests {
     use super::super::{Scenario, parse};
 
     #[test]
-    fn machines_may_have_names_of_their_own() {
+    fn machines_can_have_custom_names() {
         let named = |names: &str| format!(r#"{{"version": 1, "machines": {{"names": [{names}]}}}}"#);
-        let one = |place: u8, name: &str| format!(r#"{{"on": {{"node": {place}}}, "name": "{name}"}}"#);
+        let one = |index: u8, name: &str| format!(r#"{{"on": {{"node": {index}}}, "name": "{name}"}}"#);
         let scenario = parse(&named(&one(0, "db-1"))).unwrap();
         assert_eq!(parse(&scenario.to_json()), Ok(scenario.clone()));
-        assert!(!Scenario::default().to_json().contains("names"), "a file without names is written as before");
+        assert!(!Scenario::default().to_json().contains("names"), "an empty list of names is omitted");
         let mut plain = scenario.clone();
         plain.machines.names.clear();
-        assert_eq!(plain.config(1), scenario.config(1), "a name changes nothing in the world");
+        assert_eq!(plain.config(1), scenario.config(1), "names don't affect the configuration");
         for (names, wanted) in [
             (one(0, "db-1") + "," + &one(1, "DB-1"), "names[1].name: found \"DB-1\"; expected a name that no other"),
             (one(0, "b"), "names[0].name: found \"b\"; expected a name that no other machine has"),
@@ -218,8 +218,8 @@ mod tests {
             (one(9, "db-1"), "names[0].on: found "),
             (r#"{"on": "master", "name": "db-1"}"#.to_owned(), "names[0].on: found "),
         ] {
-            let said = parse(&named(&names)).unwrap_err().to_string();
-            assert!(said.lines().count() == 1 && said.contains(wanted), "{names}: {said}");
+            let message = parse(&named(&names)).unwrap_err().to_string();
+            assert!(message.lines().count() == 1 && message.contains(wanted), "{names}: {message}");
         }
     }
 }

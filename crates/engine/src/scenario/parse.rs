@@ -186,8 +186,8 @@ impl Reader {
             && let Some(Step::Index(index)) = original.0.last()
         {
             let list = self.original(&Path(list.to_vec()));
-            let place = self.gaps.partition_point(|(_, gap)| gap < index);
-            self.gaps.insert(place, (list, *index));
+            let position = self.gaps.partition_point(|(_, gap)| gap < index);
+            self.gaps.insert(position, (list, *index));
         }
         self.removed.push(original);
         current.remove(&mut self.document)
@@ -452,7 +452,7 @@ mod tests {
         let cluster = include_str!("../../../../tests/data/cluster.json").to_owned();
         let pool = include_str!("../../../../tests/data/pool.json").to_owned();
         let seeds = [everything.to_owned(), Scenario { faults, ..Scenario::default() }.to_json(), cluster, pool];
-        let strange = [
+        let odd_values = [
             "null",
             "true",
             "-1",
@@ -478,11 +478,11 @@ mod tests {
             "{\"alone\":{},\"majority\":{}}",
         ];
         for seed in 0..4_000_u64 {
-            let mut dice = Rng::keyed(seed, Domain::Step, 0, 0);
-            let text = &seeds[dice.below(4) as usize];
+            let mut rng = Rng::keyed(seed, Domain::Step, 0, 0);
+            let text = &seeds[rng.below(4) as usize];
             let mut document: Value = serde_json::from_str(text).unwrap();
-            for _ in 0..=dice.below(4) {
-                mutate(&mut document, &mut dice, &strange);
+            for _ in 0..=rng.below(4) {
+                mutate(&mut document, &mut rng, &odd_values);
             }
             let mutated = document.to_string();
             if let Ok(scenario) = parse(&mutated) {
@@ -491,34 +491,34 @@ mod tests {
                 scenario.world(seed);
                 super::super::plan::Plan::new(&scenario, seed);
             }
-            let broken: String = text.chars().take(dice.below(text.len() as u64 / 2) as usize).collect();
+            let broken: String = text.chars().take(rng.below(text.len() as u64 / 2) as usize).collect();
             assert!(parse(&broken).is_err());
         }
     }
 
-    fn mutate(value: &mut Value, dice: &mut Rng, strange: &[&str]) {
-        let deeper = dice.below(8) > 0;
+    fn mutate(value: &mut Value, rng: &mut Rng, odd_values: &[&str]) {
+        let deeper = rng.below(8) > 0;
         match value {
             Value::Object(fields) if deeper && !fields.is_empty() => {
-                let key = fields.keys().nth(dice.below(fields.len() as u64) as usize).unwrap().clone();
-                match dice.below(12) {
+                let key = fields.keys().nth(rng.below(fields.len() as u64) as usize).unwrap().clone();
+                match rng.below(12) {
                     0 => _ = fields.remove(&key),
                     1 => {
                         let field = fields.remove(&key).unwrap();
                         fields.insert(format!("{key}s"), field);
                     }
-                    _ => mutate(&mut fields[&key], dice, strange),
+                    _ => mutate(&mut fields[&key], rng, odd_values),
                 }
             }
             Value::Array(items) if deeper && !items.is_empty() => {
-                let index = dice.below(items.len() as u64) as usize;
-                match dice.below(12) {
+                let index = rng.below(items.len() as u64) as usize;
+                match rng.below(12) {
                     0 => _ = items.remove(index),
                     1 => items.push(items[index].clone()),
-                    _ => mutate(&mut items[index], dice, strange),
+                    _ => mutate(&mut items[index], rng, odd_values),
                 }
             }
-            other => *other = serde_json::from_str(strange[dice.below(strange.len() as u64) as usize]).unwrap(),
+            other => *other = serde_json::from_str(odd_values[rng.below(odd_values.len() as u64) as usize]).unwrap(),
         }
     }
 }

@@ -17,7 +17,7 @@ pub(super) enum Planned {
     Random(Fault<Ha>),
     /// A recurring action and its index in the scenario's list. After running it, pass its undo action to
     /// [`Plan::done`].
-    Again(usize, Action),
+    Recurring(usize, Action),
     /// Reverts a recurring action on the machines it affected.
     Undo(Action),
     /// The recurring action was skipped, so there is nothing to revert.
@@ -37,7 +37,7 @@ pub(super) struct Plan {
 
 /// What a stream alternately applies and reverts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum What {
+enum Subject {
     /// A machine fails and is repaired.
     Machine(MachineId, RandomKind),
     /// A recurring action: its index, the action, and the undo for its latest occurrence.
@@ -47,12 +47,12 @@ enum What {
 /// The failures and repairs of one machine, or one action that recurs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Stream {
-    what: What,
+    subject: Subject,
     mttf_us: Micros,
     mttr_us: Micros,
     distribution: Distribution,
     /// The stream's RNG key. From low to high bits: the machine, the index in the scenario's list, and which list.
-    who: u64,
+    rng_key: u64,
     /// The number of failures and repairs so far. If it is even, a failure comes next.
     ordinal: u64,
     next: SimTime,
@@ -72,21 +72,21 @@ impl Plan {
         let layout = scenario.layout();
         let streams = (0_u64..).zip(&scenario.faults.random).flat_map(|(entry, random)| {
             wiring::members(&layout, random.on).into_iter().map(move |machine| Stream {
-                what: What::Machine(machine, random.kind),
+                subject: Subject::Machine(machine, random.kind),
                 mttf_us: random.mttf_us,
                 mttr_us: random.mttr_us,
                 distribution: random.distribution,
-                who: u64::from(machine.number()) | entry << 8,
+                rng_key: u64::from(machine.number()) | entry << 8,
                 ordinal: 0,
                 next: SimTime::ZERO,
             })
         });
         let recurring = scenario.faults.recurring.iter().enumerate().map(|(entry, recurring)| Stream {
-            what: What::Action(entry, recurring.action.clone(), None),
+            subject: Subject::Action(entry, recurring.action.clone(), None),
             mttf_us: recurring.mttf_us,
             mttr_us: recurring.mttr_us,
             distribution: recurring.distribution,
-            who: (entry as u64) << 8 | RECURRING,
+            rng_key: (entry as u64) << 8 | RECURRING,
             ordinal: 0,
             next: SimTime::ZERO,
         });
@@ -119,9 +119,9 @@ impl Plan {
     }
 
     /// Records how to undo the recurring action that just ran.
-    pub(super) fn done(&mut self, place: usize, how: Option<Action>) {
-        let of = |stream: &&mut Stream| matches!(stream.what, What::Action(entry, ..) if entry == place);
-        if let Some(Stream { what: What::Action(_, _, undo), .. }) = self.streams.iter_mut().find(of) {
+    pub(super) fn done(&mut self, index: usize, how: Option<Action>) {
+        let of = |stream: &&mut Stream| matches!(stream.subject, Subject::Action(entry, ..) if entry == index);
+        if let Some(Stream { subject: Subject::Action(_, _, undo), .. }) = self.streams.iter_mut().find(of) {
             *undo = how;
         }
     }
@@ -135,7 +135,9 @@ impl Stream {
     fn pause_us(&self, seed: u64) -> Micros {
         let mean_us = if self.ordinal.is_multiple_of(2) { self.mttf_us } else { self.mttr_us };
         let drawn = match self.distribution {
-            Distribution::Exponential => Rng::keyed(seed, Domain::Failure, self.who, self.ordinal).exponential(mean_us),
+            Distribution::Exponential => {
+                Rng::keyed(seed, Domain::Failure, self.rng_key, self.ordinal).exponential(mean_us)
+            }
             Distribution::Fixed => mean_us,
         };
         drawn.max(1)
@@ -143,10 +145,10 @@ impl Stream {
 
     fn take(&mut self) -> Planned {
         let fails = self.ordinal.is_multiple_of(2);
-        match &mut self.what {
-            What::Machine(machine, kind) => Planned::Random(fault(*machine, *kind, fails)),
-            What::Action(entry, action, _) if fails => Planned::Again(*entry, action.clone()),
-            What::Action(_, _, undo) => undo.take().map_or(Planned::Nothing, Planned::Undo),
+        match &mut self.subject {
+            Subject::Machine(machine, kind) => Planned::Random(fault(*machine, *kind, fails)),
+            Subject::Action(entry, action, _) if fails => Planned::Recurring(*entry, action.clone()),
+            Subject::Action(_, _, undo) => undo.take().map_or(Planned::Nothing, Planned::Undo),
         }
     }
 }

@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_ready_scenario_is_valid_and_tells_its_story_in_both_languages() {
+    fn every_built_in_scenario_is_valid_and_described_in_both_languages() {
         for preset in presets() {
             let scenario = parse(preset.json).unwrap_or_else(|problems| panic!("{}:\n{problems}", preset.name));
             for text in [&scenario.title, &scenario.story] {
@@ -167,12 +167,12 @@ mod tests {
             let on_screen_us = |us: u64| us * 1_000 / u64::from(scenario.view.speed_permille);
             let mut scheduled = scenario.faults.scheduled.iter();
             let quiet = scheduled.all(|scheduled| on_screen_us(scheduled.span_us().0) >= 5_000_000);
-            assert!(quiet, "{}: the eye has to see the normal state first", preset.name);
+            assert!(quiet, "{}: the normal state must be visible for five seconds first", preset.name);
         }
     }
 
     #[test]
-    fn the_crash_happens_in_the_lab_of_the_first_visit() {
+    fn the_crash_scenario_is_the_default_one_with_a_fault() {
         let crash = parse(preset("crash").unwrap().json).unwrap();
         let first = Scenario::default();
         assert_eq!(crash.title, first.title);

@@ -35,7 +35,7 @@ pub struct Length {
 }
 
 /// 2⁵³ − 1, the largest integer that every JSON parser preserves exactly.
-pub(crate) const EXACT: i64 = (1 << 53) - 1;
+pub(crate) const MAX_SAFE_INTEGER: i64 = (1 << 53) - 1;
 /// The maximum duration of a run.
 pub(super) const LONGEST: i64 = 1_000 * HOUR;
 
@@ -90,14 +90,14 @@ fn collect(fields: &[Field], parent: &str, all: &mut (Vec<Range>, Vec<Length>)) 
 pub fn range_of(path: &str) -> Option<Range> {
     let mut plain = String::with_capacity(path.len());
     let mut inside = false;
-    for letter in path.chars() {
-        inside = match letter {
+    for ch in path.chars() {
+        inside = match ch {
             '[' => true,
             ']' => false,
             _ if inside => continue,
             _ => false,
         };
-        plain.push(letter);
+        plain.push(ch);
     }
     RANGES.iter().copied().find(|range| range.path == plain)
 }

@@ -72,8 +72,8 @@ impl Checker<'_> {
     fn places(&mut self) {
         let mut seen = Vec::new();
         for (index, zone) in self.scenario.network.zones.iter().enumerate() {
-            for (place, target) in zone.iter().enumerate() {
-                self.place(*target, &format!("network.zones[{index}][{place}]"), &mut seen);
+            for (position, target) in zone.iter().enumerate() {
+                self.place(*target, &format!("network.zones[{index}][{position}]"), &mut seen);
             }
         }
         seen.clear();
@@ -112,18 +112,18 @@ impl Checker<'_> {
     /// Whether the target can resolve to a machine. Records a violation if not.
     fn exists(&mut self, target: Target, at: &str) -> bool {
         let layout = &self.layout;
-        let (place, count) = match target {
-            Target::Node(place) => (place, layout.data.len()),
-            Target::Proxy(place) => (place, layout.proxies.len()),
-            Target::Site(place) => (place, layout.clients.len()),
+        let (index, count) = match target {
+            Target::Node(index) => (index, layout.data.len()),
+            Target::Proxy(index) => (index, layout.proxies.len()),
+            Target::Site(index) => (index, layout.clients.len()),
             Target::Witness => (0, usize::from(layout.witness.is_some())),
             Target::Dns => (0, usize::from(layout.dns.is_some())),
             Target::Fencer => (0, usize::from(layout.fencer.is_some())),
             Target::Operator => (0, usize::from(layout.operator.is_some())),
             Target::Storage => (0, usize::from(layout.storage.is_some())),
-            Target::Balancer(place) => (place, layout.balancers.len()),
-            Target::Member(place) => (place, layout.members.len()),
-            Target::Sentinel(place) => (place, layout.sentinels.len()),
+            Target::Balancer(index) => (index, layout.balancers.len()),
+            Target::Member(index) => (index, layout.members.len()),
+            Target::Sentinel(index) => (index, layout.sentinels.len()),
             Target::Master | Target::Standby | Target::OldMaster if !self.scenario.shape().has_roles() => {
                 self.refuse(Rule::NoRolesInAPool, name(target), &[at, "system"]);
                 return false;
@@ -144,7 +144,7 @@ impl Checker<'_> {
                 return has_standby;
             }
         };
-        if usize::from(place) < count {
+        if usize::from(index) < count {
             return true;
         }
         self.refuse(Rule::Exists { count }, name(target), &[at, "system", "router", "clients.sites"]);
@@ -186,7 +186,7 @@ impl Checker<'_> {
     fn action(&mut self, action: &Action, at: &str) {
         let written = to_value(action);
         let name = written.as_str().or_else(|| written.as_object()?.keys().next().map(String::as_str));
-        let name = name.expect("an action is a name, or has one");
+        let name = name.expect("an action serializes to a string or an object with one key");
         let shape = self.scenario.shape();
         let needs = match action {
             Action::PoisonWrite | Action::RestoreBackup { .. } | Action::Promote { .. } | Action::Switchover { .. }
@@ -278,8 +278,8 @@ impl Checker<'_> {
         }
         let mut seen = Vec::new();
         for (index, group) in groups.iter().enumerate() {
-            for (place, target) in group.iter().enumerate() {
-                let at = format!("{at}[{index}][{place}]");
+            for (position, target) in group.iter().enumerate() {
+                let at = format!("{at}[{index}][{position}]");
                 if self.exists(*target, &at) && seen.contains(target) {
                     self.refuse(Rule::Once, Actual::Repeated(to_value(target).to_string()), &[&at]);
                 }

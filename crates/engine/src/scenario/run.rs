@@ -62,7 +62,7 @@ impl Run {
         debug_assert!(scenario.validate().is_ok(), "{:?}", scenario.validate());
         let world = World::new(seed, scenario.world(seed));
         let layout = &world.config().layout;
-        let find = |zone: &Vec<Target>| zone.iter().filter_map(|target| wiring::place(layout, *target)).collect();
+        let find = |zone: &Vec<Target>| zone.iter().filter_map(|target| wiring::machine_of(layout, *target)).collect();
         let zones = scenario.network.zones.iter().map(find).collect();
         let roles = Roles::of(world.config());
         Self { plan: Plan::new(scenario, seed), roles, zones, skipped: Vec::new(), world }
@@ -132,7 +132,7 @@ impl Run {
     pub fn act(&mut self, action: &Action, sink: &mut impl Sink<Ha>) -> Result<(), ActionError> {
         self.run_until(self.now(), sink);
         check_ranges(action)?;
-        self.carry_out(Origin::Hand, action, sink)
+        self.execute(Origin::Hand, action, sink)
     }
 
     /// Checks whether a user action can be applied now, assuming the current microsecond has finished.
@@ -157,7 +157,7 @@ impl Run {
             Target::Leader => self.roles.leader.filter(|_| self.shape().has_ensemble()),
             Target::Standby if !self.shape().has_roles() => None,
             Target::Standby => best_standby(&self.world),
-            _ => return wiring::place(self.layout(), target).ok_or(ActionError::NoSuchMachine(target)),
+            _ => return wiring::machine_of(self.layout(), target).ok_or(ActionError::NoSuchMachine(target)),
         };
         found.ok_or(ActionError::NobodyIs(target))
     }
@@ -165,14 +165,14 @@ impl Run {
     fn next_planned(&mut self, sink: &mut impl Sink<Ha>) {
         match self.plan.pop() {
             Some(Planned::Random(fault)) => self.apply(Origin::Random, fault, sink),
-            Some(Planned::Again(place, action)) => {
-                let undo = self.do_again(action, sink).and_then(|done| done.undo());
-                self.plan.done(place, undo);
+            Some(Planned::Recurring(index, action)) => {
+                let undo = self.apply_recurring(action, sink).and_then(|done| done.undo());
+                self.plan.done(index, undo);
             }
             // The undo may fail if the fault was already reverted or superseded in the meantime.
-            Some(Planned::Undo(action)) => drop(self.carry_out(Origin::Random, &action, sink)),
+            Some(Planned::Undo(action)) => drop(self.execute(Origin::Random, &action, sink)),
             Some(Planned::Scheduled(action)) => {
-                if let Err(why) = self.carry_out(Origin::Schedule, &action, sink)
+                if let Err(why) = self.execute(Origin::Schedule, &action, sink)
                     && self.skipped.len() < SKIPPED
                 {
                     self.skipped.push(Skipped { at: self.now(), action, why });
@@ -183,14 +183,14 @@ impl Run {
     }
 
     /// Applies a recurring action and returns it with its roles resolved, or `None` if it can't be applied.
-    fn do_again(&mut self, mut action: Action, sink: &mut impl Sink<Ha>) -> Option<Action> {
-        self.fix_roles(&mut action).ok()?;
-        self.carry_out(Origin::Random, &action, sink).ok()?;
+    fn apply_recurring(&mut self, mut action: Action, sink: &mut impl Sink<Ha>) -> Option<Action> {
+        self.resolve_roles(&mut action).ok()?;
+        self.execute(Origin::Random, &action, sink).ok()?;
         Some(action)
     }
 
     /// Replaces each role in the action with the machine that currently has it.
-    fn fix_roles(&self, action: &mut Action) -> Result<(), ActionError> {
+    fn resolve_roles(&self, action: &mut Action) -> Result<(), ActionError> {
         for target in action.row(ANY, ANY).whom.targets() {
             if !target.is_place() {
                 *target = Target::of(self.layout(), self.resolve(*target)?);
@@ -204,7 +204,7 @@ impl Run {
     }
 
     /// Resolves the action's targets and applies it.
-    fn carry_out(&mut self, origin: Origin, action: &Action, sink: &mut impl Sink<Ha>) -> Result<(), ActionError> {
+    fn execute(&mut self, origin: Origin, action: &Action, sink: &mut impl Sink<Ha>) -> Result<(), ActionError> {
         for fault in self.faults_that_change(origin, action)? {
             self.apply(origin, fault, sink);
         }
@@ -242,16 +242,16 @@ impl Run {
             _ => action.clone(),
         };
         if action.row(ANY, ANY).kind == Kind::Order {
-            return self.orders(&action);
+            return self.operator_commands(&action);
         }
-        let places = match action.row(ANY, ANY).whom {
+        let pairs = match action.row(ANY, ANY).whom {
             TargetsMut::Groups(groups) => return Ok(vec![self.partition(groups)?]),
-            whom => self.places(whom)?,
+            whom => self.machine_pairs(whom)?,
         };
-        let mut faults: Vec<_> = places.into_iter().filter_map(|(m, n)| action.row(m, n).fault).collect();
+        let mut faults: Vec<_> = pairs.into_iter().filter_map(|(m, n)| action.row(m, n).fault).collect();
         match action.row(ANY, ANY).whom {
             TargetsMut::Machine(on) | TargetsMut::Node(on) => {
-                faults.iter().try_for_each(|fault| self.can_hear(*on, fault))?;
+                faults.iter().try_for_each(|fault| self.check_deliverable(*on, fault))?;
             }
             // Restoring power doesn't reboot a frozen machine.
             TargetsMut::Zone(_) => faults.retain(|fault| {
@@ -264,7 +264,7 @@ impl Run {
     }
 
     /// Checks that a command can be delivered. Commands need a running process, except for installing a good release.
-    fn can_hear(&self, target: Target, fault: &Fault<Ha>) -> Result<(), ActionError> {
+    fn check_deliverable(&self, target: Target, fault: &Fault<Ha>) -> Result<(), ActionError> {
         let Fault::Command(machine, command) = *fault else { return Ok(()) };
         if command != Command::Recover {
             self.running(target, machine)?;
@@ -275,7 +275,7 @@ impl Run {
     }
 
     /// Returns the machine pairs an action applies to: the ends of a link, or the same machine twice.
-    fn places(&self, whom: TargetsMut<'_>) -> Result<Vec<(MachineId, MachineId)>, ActionError> {
+    fn machine_pairs(&self, whom: TargetsMut<'_>) -> Result<Vec<(MachineId, MachineId)>, ActionError> {
         let pair = |a: Target, b: Target| {
             let (a, b) = (self.resolve(a)?, self.resolve(b)?);
             if a == b { Err(ActionError::SameMachine) } else { Ok((a, b)) }
@@ -319,9 +319,9 @@ impl Run {
     }
 
     /// Translates an operator command into the commands that this system needs.
-    fn orders(&self, action: &Action) -> Result<Vec<Fault<Ha>>, ActionError> {
+    fn operator_commands(&self, action: &Action) -> Result<Vec<Fault<Ha>>, ActionError> {
         let worker = |on: Target| self.running(on, self.node(on)?);
-        let tell = |id: MachineId, command: Command| Fault::Command(id, command);
+        let send = |id: MachineId, command: Command| Fault::Command(id, command);
         let layout = self.layout();
         Ok(match *action {
             Action::Promote { on } => {
@@ -334,14 +334,14 @@ impl Run {
                 if self.world.machine(machine).process().and_then(Node::masters).is_some() {
                     return Err(ActionError::IsMaster(on));
                 }
-                vec![tell(machine, Command::Promote)]
+                vec![send(machine, Command::Promote)]
             }
             // Sentinels choose the new master themselves.
             Action::Switchover { .. } if self.shape().decider == Decider::Sentinels => {
                 let runs = |id: &&MachineId| self.world.machine(**id).status().has_process();
                 let sentinel =
                     layout.sentinels.iter().find(runs).ok_or(ActionError::NotRunning(Target::Sentinel(0)))?;
-                vec![tell(*sentinel, Command::Switchover(None))]
+                vec![send(*sentinel, Command::Switchover(None))]
             }
             Action::Switchover { to: target } => {
                 let to = target.map(|target| self.node(target)).transpose()?;
@@ -349,45 +349,45 @@ impl Run {
                 if let Some(target) = target.filter(|_| to == Some(master)) {
                     return Err(ActionError::IsMaster(target));
                 }
-                vec![tell(master, Command::Switchover(to))]
+                vec![send(master, Command::Switchover(to))]
             }
             // In a cluster the worker asks the manager, and the balancers follow.
-            Action::Drain { on } if self.shape().is_managed() => vec![tell(worker(on)?, Command::Drain(worker(on)?))],
-            Action::Ready { on } if self.shape().is_managed() => vec![tell(worker(on)?, Command::Ready(worker(on)?))],
-            Action::Drain { on } => self.tell_balancers(Command::Drain(self.node(on)?))?,
-            Action::Ready { on } => self.tell_balancers(Command::Ready(self.node(on)?))?,
+            Action::Drain { on } if self.shape().is_managed() => vec![send(worker(on)?, Command::Drain(worker(on)?))],
+            Action::Ready { on } if self.shape().is_managed() => vec![send(worker(on)?, Command::Ready(worker(on)?))],
+            Action::Drain { on } => self.command_balancers(Command::Drain(self.node(on)?))?,
+            Action::Ready { on } => self.command_balancers(Command::Ready(self.node(on)?))?,
             Action::Join { .. } | Action::Leave { .. } if !self.shape().is_managed() => {
                 return Err(ActionError::NoManager);
             }
-            Action::Join { on } => vec![tell(worker(on)?, Command::Join)],
-            Action::Leave { on } => vec![tell(worker(on)?, Command::Leave)],
-            Action::AcceptLoss { shard } => vec![tell(self.who_accepts(shard)?, Command::AcceptLoss(shard))],
+            Action::Join { on } => vec![send(worker(on)?, Command::Join)],
+            Action::Leave { on } => vec![send(worker(on)?, Command::Leave)],
+            Action::AcceptLoss { shard } => vec![send(self.leader_accepting_loss(shard)?, Command::AcceptLoss(shard))],
             Action::AddMember { on } => {
-                let (who, leader) = self.of_ensemble(self.running(on, self.resolve(on)?)?, on)?;
+                let (who, leader) = self.member_and_leader(self.running(on, self.resolve(on)?)?, on)?;
                 match self.world.machine(leader).process().and_then(Node::member) {
                     Some(member) if !member.may_be_member(who) => {
-                        vec![tell(who, Command::BeAdded(member.standing())), tell(leader, Command::AddMember(who))]
+                        vec![send(who, Command::BeAdded(member.standing())), send(leader, Command::AddMember(who))]
                     }
                     _ => return Err(ActionError::IsAMember(on)),
                 }
             }
             Action::RemoveMember { on } => {
-                let (who, leader) = self.of_ensemble(self.resolve(on)?, on)?;
-                vec![tell(leader, Command::RemoveMember(who))]
+                let (who, leader) = self.member_and_leader(self.resolve(on)?, on)?;
+                vec![send(leader, Command::RemoveMember(who))]
             }
             Action::ForceNewCluster { on } => {
                 let who = self.running(on, self.resolve(on)?)?;
                 match self.world.machine(who).process().and_then(Node::member) {
                     Some(member) if member.can_stand_alone() => self
-                        .given_up_by(who)
+                        .abandoned_members(who)
                         .map(Fault::WipeDisk)
-                        .chain([tell(who, Command::ForceNewCluster)])
+                        .chain([send(who, Command::ForceNewCluster)])
                         .collect(),
                     Some(_) => return Err(ActionError::CannotStandAlone(on)),
                     None => return Err(ActionError::NotAServer(on)),
                 }
             }
-            _ => unreachable!("the table has it as no order"),
+            _ => unreachable!("not an operator command"),
         })
     }
 
@@ -398,7 +398,7 @@ impl Run {
     }
 
     /// Returns the manager's leader if it can accept the shard's data loss and reassign it.
-    fn who_accepts(&self, shard: u8) -> Result<MachineId, ActionError> {
+    fn leader_accepting_loss(&self, shard: u8) -> Result<MachineId, ActionError> {
         if !self.shape().is_managed() {
             return Err(ActionError::NoManager);
         }
@@ -415,7 +415,7 @@ impl Run {
     }
 
     /// Returns an ensemble server and the leader that can change its membership.
-    fn of_ensemble(&self, who: MachineId, target: Target) -> Result<(MachineId, MachineId), ActionError> {
+    fn member_and_leader(&self, who: MachineId, target: Target) -> Result<(MachineId, MachineId), ActionError> {
         let config = self.world.config();
         if !config.shape().has_ensemble() {
             return Err(ActionError::NoManager);
@@ -432,21 +432,21 @@ impl Run {
 
     /// Returns the other servers that still hold the old ensemble's state. Unless their disks are wiped, they could
     /// form a second ensemble with the same terms, now or after a restart, and Raft can't tell the two apart.
-    fn given_up_by(&self, survivor: MachineId) -> impl Iterator<Item = MachineId> {
+    fn abandoned_members(&self, survivor: MachineId) -> impl Iterator<Item = MachineId> {
         let remembers =
             |id: MachineId| self.world.machine(id).disk().image().member.as_ref().is_some_and(|disk| !disk.is_blank());
         self.world.config().members().iter().copied().filter(move |id| *id != survivor && remembers(*id))
     }
 
     /// Sends a command to every running load balancer.
-    fn tell_balancers(&self, command: Command) -> Result<Vec<Fault<Ha>>, ActionError> {
+    fn command_balancers(&self, command: Command) -> Result<Vec<Fault<Ha>>, ActionError> {
         let balancers = &self.layout().balancers;
         if balancers.is_empty() {
             return Err(ActionError::NoBalancer);
         }
         let runs = |id: &&MachineId| self.world.machine(**id).status().has_process();
-        let told: Vec<_> = balancers.iter().filter(runs).map(|id| Fault::Command(*id, command)).collect();
-        if told.is_empty() { Err(ActionError::NotRunning(Target::Balancer(0))) } else { Ok(told) }
+        let commands: Vec<_> = balancers.iter().filter(runs).map(|id| Fault::Command(*id, command)).collect();
+        if commands.is_empty() { Err(ActionError::NotRunning(Target::Balancer(0))) } else { Ok(commands) }
     }
 
     /// Builds a partition. A machine listed twice, by role and directly, goes in the first group that lists it.

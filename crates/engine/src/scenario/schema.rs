@@ -21,65 +21,65 @@ fn schema() -> Value {
     schema["title"] = json!("HA Lab scenario, version 1");
     schema["required"] = json!(["version"]);
     for range in RANGES {
-        for place in places_of(&schema, range.path) {
-            let place = schema.pointer_mut(&place).unwrap();
-            place["minimum"] = json!(range.min);
-            place["maximum"] = json!(range.max);
-            place.as_object_mut().unwrap().remove("format");
+        for subschema in pointers_to(&schema, range.path) {
+            let subschema = schema.pointer_mut(&subschema).unwrap();
+            subschema["minimum"] = json!(range.min);
+            subschema["maximum"] = json!(range.max);
+            subschema.as_object_mut().unwrap().remove("format");
         }
     }
     for length in LENGTHS {
-        for place in places_of(&schema, length.path) {
-            let place = schema.pointer_mut(&place).unwrap();
-            let word = if place["type"] == json!("string") { "maxLength" } else { "maxItems" };
-            place[word] = json!(length.max);
+        for subschema in pointers_to(&schema, length.path) {
+            let subschema = schema.pointer_mut(&subschema).unwrap();
+            let word = if subschema["type"] == json!("string") { "maxLength" } else { "maxItems" };
+            subschema[word] = json!(length.max);
         }
     }
-    let places =
+    let pointers =
         [("node", limits::SEATS), ("proxy", limits::PROXIES), ("site", limits::SITES), ("balancer", limits::BALANCERS)];
-    for (place, count) in places {
-        let pointer = one_step(&schema, "/$defs/Target", place).pop().unwrap();
-        let place = schema.pointer_mut(&pointer).unwrap();
-        place["maximum"] = json!(count - 1);
-        place.as_object_mut().unwrap().remove("format");
+    for (subschema, count) in pointers {
+        let pointer = one_step(&schema, "/$defs/Target", subschema).pop().unwrap();
+        let subschema = schema.pointer_mut(&pointer).unwrap();
+        subschema["maximum"] = json!(count - 1);
+        subschema.as_object_mut().unwrap().remove("format");
     }
     schema
 }
 
 /// Returns pointers to the subschemas for the field at `path`. A pair has two.
-fn places_of(schema: &Value, path: &str) -> Vec<String> {
+fn pointers_to(schema: &Value, path: &str) -> Vec<String> {
     let steps = path.split('.').flat_map(|part| {
         let lists = part.matches("[]").count();
         std::iter::once(part.trim_end_matches("[]")).chain(std::iter::repeat_n("[]", lists))
     });
-    let places = steps.fold(vec![String::new()], |places, step| {
-        places.iter().flat_map(|place| one_step(schema, place, step)).collect()
+    let pointers = steps.fold(vec![String::new()], |pointers, step| {
+        pointers.iter().flat_map(|subschema| one_step(schema, subschema, step)).collect()
     });
-    assert!(!places.is_empty(), "the schema has no {path}");
-    places.iter().map(|place| resolve(schema, place)).collect()
+    assert!(!pointers.is_empty(), "the schema has no {path}");
+    pointers.iter().map(|subschema| resolve(schema, subschema)).collect()
 }
 
 /// Follows references.
 fn resolve(schema: &Value, pointer: &str) -> String {
-    let place = schema.pointer(pointer).unwrap();
-    place["$ref"].as_str().map_or_else(|| pointer.to_owned(), |to| resolve(schema, to.trim_start_matches('#')))
+    let subschema = schema.pointer(pointer).unwrap();
+    subschema["$ref"].as_str().map_or_else(|| pointer.to_owned(), |to| resolve(schema, to.trim_start_matches('#')))
 }
 
 fn one_step(schema: &Value, pointer: &str, step: &str) -> Vec<String> {
     let pointer = resolve(schema, pointer);
-    let place = schema.pointer(&pointer).unwrap();
+    let subschema = schema.pointer(&pointer).unwrap();
     if step == "[]" {
-        let pair = place["prefixItems"].as_array().map_or(0, Vec::len);
+        let pair = subschema["prefixItems"].as_array().map_or(0, Vec::len);
         if pair > 0 {
             return (0..pair).map(|index| format!("{pointer}/prefixItems/{index}")).collect();
         }
-        return place.get("items").map(|_| format!("{pointer}/items")).into_iter().collect();
+        return subschema.get("items").map(|_| format!("{pointer}/items")).into_iter().collect();
     }
-    if place["properties"].get(step).is_some() {
+    if subschema["properties"].get(step).is_some() {
         return vec![format!("{pointer}/properties/{step}")];
     }
     let either = ["oneOf", "anyOf"].into_iter().flat_map(|either| {
-        let count = place[either].as_array().map_or(0, Vec::len);
+        let count = subschema[either].as_array().map_or(0, Vec::len);
         (0..count).map(move |index| format!("{either}/{index}"))
     });
     either.flat_map(|either| one_step(schema, &format!("{pointer}/{either}"), step)).collect()
@@ -98,14 +98,17 @@ fn walk(value: &Value, at: &str, visit: &mut impl FnMut(&str, &Value)) {
 }
 
 #[test]
-fn the_schema_in_the_docs_is_the_schema_of_the_types() {
-    let mut made = serde_json::to_string_pretty(&schema()).unwrap();
-    made.push('\n');
+fn the_documented_schema_matches_the_types() {
+    let mut generated = serde_json::to_string_pretty(&schema()).unwrap();
+    generated.push('\n');
     if std::env::var_os("BLESS").is_some() {
-        std::fs::write(FILE, &made).unwrap();
+        std::fs::write(FILE, &generated).unwrap();
     }
-    let kept = std::fs::read_to_string(FILE).unwrap_or_default();
-    assert!(kept == made, "docs/scenario.schema.json is out of step; BLESS=1 cargo test --lib schema writes it anew");
+    let checked_in = std::fs::read_to_string(FILE).unwrap_or_default();
+    assert!(
+        checked_in == generated,
+        "docs/scenario.schema.json is out of date; regenerate it with BLESS=1 cargo test --lib schema"
+    );
 }
 
 #[test]
@@ -117,7 +120,7 @@ fn every_number_of_the_format_has_a_range() {
 }
 
 #[test]
-fn every_part_of_the_format_says_what_it_means() {
+fn every_field_has_a_description() {
     walk(&schema(), "", &mut |at, part| {
         for (name, field) in part["properties"].as_object().into_iter().flatten() {
             let option = part["required"] == json!([name]) && !part["description"].is_null();

@@ -39,13 +39,13 @@ pub struct Timing {
 #[serde(deny_unknown_fields)]
 pub struct Sourced {
     /// The parameter's name in the real system.
-    #[serde(deserialize_with = "same_or_two")]
+    #[serde(deserialize_with = "text_or_pair")]
     pub what: Text,
     /// The default value.
-    #[serde(deserialize_with = "same_or_two")]
+    #[serde(deserialize_with = "text_or_pair")]
     pub value: Text,
     /// The source of the value.
-    #[serde(deserialize_with = "same_or_two")]
+    #[serde(deserialize_with = "text_or_pair")]
     pub source: Text,
     /// How well the value is verified.
     pub status: Status,
@@ -64,7 +64,7 @@ pub enum Status {
 }
 
 /// Deserializes either one string for both languages (names and numbers) or a translated pair (prose).
-fn same_or_two<'de, D: Deserializer<'de>>(written: D) -> Result<Text, D::Error> {
+fn text_or_pair<'de, D: Deserializer<'de>>(written: D) -> Result<Text, D::Error> {
     #[derive(Deserialize)]
     #[serde(untagged)]
     enum Written {
@@ -80,7 +80,7 @@ fn same_or_two<'de, D: Deserializer<'de>>(written: D) -> Result<Text, D::Error> 
 /// Returns all timing presets, parsing them on first use.
 pub fn timings() -> &'static [Timing] {
     static ALL: LazyLock<Vec<Timing>> = LazyLock::new(|| {
-        serde_json::from_str(include_str!("../../../../assets/timings.json")).expect("a test reads it")
+        serde_json::from_str(include_str!("../../../../assets/timings.json")).expect("assets/timings.json is valid")
     });
     &ALL
 }
@@ -94,20 +94,21 @@ impl Timing {
     pub fn over(&self, document: &Value) -> Value {
         let (mut changed, mut settings) = (document.clone(), self.settings.clone());
         if let Some(manager) = self.settings.pointer("/system/cluster/manager")
-            && let Some((place, field)) = MANAGED.iter().find(|(place, _)| document.pointer(place).is_some())
-            && let (Some(Value::Object(managed)), Value::Object(settings)) = (changed.pointer_mut(place), &mut settings)
+            && let Some((pointer, field)) = MANAGED.iter().find(|(pointer, _)| document.pointer(pointer).is_some())
+            && let (Some(Value::Object(managed)), Value::Object(settings)) =
+                (changed.pointer_mut(pointer), &mut settings)
         {
-            let at = Path::of(&place.replace('/', ".")).key(field);
-            lay(manager, managed.entry(*field).or_insert(Value::Null), &at);
+            let at = Path::of(&pointer.replace('/', ".")).key(field);
+            merge(manager, managed.entry(*field).or_insert(Value::Null), &at);
             settings.retain(|part, _| !["system", "router"].contains(&part.as_str()));
         }
         if let (Some(balancer), Some(Value::Object(pool)), Value::Object(settings)) =
             (&self.balancer, changed.pointer_mut("/system/pool"), &mut settings)
         {
-            lay(balancer, pool.entry("balancer").or_insert(Value::Null), &Path::of("system.pool.balancer"));
+            merge(balancer, pool.entry("balancer").or_insert(Value::Null), &Path::of("system.pool.balancer"));
             settings.remove("router");
         }
-        lay(&settings, &mut changed, &Path::default());
+        merge(&settings, &mut changed, &Path::default());
         changed
     }
 }
@@ -123,20 +124,20 @@ pub fn set(document: &Value, path: &str, value: Value) -> Value {
     let is_item = at.to_string() == item && (rest.is_empty() || rest.starts_with('.'));
     let nested = |path: &str, value| path.rsplit('.').fold(value, |inner, name| Value::from_iter([(name, inner)]));
     match at.get_mut(&mut changed).filter(|_| is_item && !item.is_empty()) {
-        Some(onto) if rest.is_empty() => lay(&value, onto, &at),
-        Some(onto) => lay(&nested(&rest[1..], value), onto, &at),
-        None => lay(&nested(path, value), &mut changed, &Path::default()),
+        Some(onto) if rest.is_empty() => merge(&value, onto, &at),
+        Some(onto) => merge(&nested(&rest[1..], value), onto, &at),
+        None => merge(&nested(path, value), &mut changed, &Path::default()),
     }
     changed
 }
 
 /// Merges `settings` into `onto`, the value at the path `at`: objects field by field, everything else whole. A choice that
 /// differs is replaced together with its options.
-fn lay(settings: &Value, onto: &mut Value, at: &Path) {
+fn merge(settings: &Value, onto: &mut Value, at: &Path) {
     match (settings, onto) {
         (Value::Object(settings), Value::Object(onto)) if !is_other_choice(settings, onto, at) => {
             for (name, value) in settings {
-                lay(value, onto.entry(name.clone()).or_insert(Value::Null), &at.key(name));
+                merge(value, onto.entry(name.clone()).or_insert(Value::Null), &at.key(name));
             }
         }
         (settings, onto) => *onto = settings.clone(),
@@ -149,19 +150,19 @@ mod tests {
     use crate::scenario::{Scenario, parse, presets, to_text, to_value};
 
     #[test]
-    fn each_can_be_laid_over_the_first_visit_and_gives_a_scenario_that_differs() {
+    fn every_preset_applies_to_the_default_scenario_and_is_idempotent() {
         let document = to_value(&Scenario::default());
         for timing in timings() {
-            let laid = timing.over(&document);
-            let scenario = parse(&to_text(&laid)).unwrap_or_else(|problems| panic!("{}: {problems}", timing.name));
+            let applied = timing.over(&document);
+            let scenario = parse(&to_text(&applied)).unwrap_or_else(|problems| panic!("{}: {problems}", timing.name));
             assert_ne!(scenario, Scenario::default(), "{}", timing.name);
-            assert!(!scenario.view.eye_times, "{}: these are real times", timing.name);
-            assert_eq!(timing.over(&laid), laid, "{}: laid twice, it changes nothing more", timing.name);
+            assert!(!scenario.view.eye_times, "{}: real timings are not slowed down", timing.name);
+            assert_eq!(timing.over(&applied), applied, "{}: applying it twice changes nothing", timing.name);
         }
     }
 
     #[test]
-    fn each_says_where_its_figures_stand_and_what_it_leaves_out() {
+    fn every_preset_has_sources_and_lists_what_is_not_modeled() {
         for timing in timings() {
             assert!(!timing.values.is_empty() && !timing.leaves_out.en.is_empty() && !timing.leaves_out.zh.is_empty());
             for Sourced { what, value, source, .. } in &timing.values {
@@ -169,8 +170,7 @@ mod tests {
                 for text in [what, value] {
                     // Parameter names are single words, so two adjacent words indicate untranslated English.
                     let words: Vec<&str> = text.zh.split(' ').collect();
-                    let is_word =
-                        |word: &&str| word.len() > 2 && word.chars().all(|letter| letter.is_ascii_lowercase());
+                    let is_word = |word: &&str| word.len() > 2 && word.chars().all(|ch| ch.is_ascii_lowercase());
                     assert!(!words.windows(2).any(|pair| pair.iter().all(is_word)), "{}", text.zh);
                 }
             }
@@ -178,14 +178,14 @@ mod tests {
     }
 
     #[test]
-    fn the_timing_of_a_manager_leaves_what_is_managed() {
+    fn a_manager_preset_keeps_the_layout() {
         for name in ["worker-crash", "manager-down", "leader-crash", "failsafe"] {
             let scenario = parse(presets().iter().find(|preset| preset.name == name).unwrap().json).unwrap();
             for timing in timings().iter().filter(|timing| timing.settings.pointer("/system/cluster").is_some()) {
-                let laid = parse(&to_text(&timing.over(&to_value(&scenario))))
+                let applied = parse(&to_text(&timing.over(&to_value(&scenario))))
                     .unwrap_or_else(|problems| panic!("{} over {name}:\n{problems}", timing.name));
-                assert_ne!(laid.system, scenario.system, "{} over {name}", timing.name);
-                assert_eq!(laid.config(1).layout, scenario.config(1).layout, "{} over {name}", timing.name);
+                assert_ne!(applied.system, scenario.system, "{} over {name}", timing.name);
+                assert_eq!(applied.config(1).layout, scenario.config(1).layout, "{} over {name}", timing.name);
             }
         }
     }
@@ -198,12 +198,15 @@ mod tests {
     }
 
     #[test]
-    fn what_a_timing_does_not_set_stays() {
+    fn a_preset_keeps_the_fields_that_it_does_not_set() {
         let preset = presets().iter().find(|preset| preset.name == "crash").unwrap();
         let scenario = parse(preset.json).unwrap();
         let haproxy = timings().iter().find(|timing| timing.name == "haproxy").unwrap();
-        let laid = parse(&to_text(&haproxy.over(&to_value(&scenario)))).unwrap();
-        assert_eq!((&laid.system, &laid.faults, &laid.title), (&scenario.system, &scenario.faults, &scenario.title));
-        assert_ne!(laid.router, scenario.router);
+        let applied = parse(&to_text(&haproxy.over(&to_value(&scenario)))).unwrap();
+        assert_eq!(
+            (&applied.system, &applied.faults, &applied.title),
+            (&scenario.system, &scenario.faults, &scenario.title)
+        );
+        assert_ne!(applied.router, scenario.router);
     }
 }

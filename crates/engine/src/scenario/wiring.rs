@@ -8,7 +8,7 @@ use ha_lab_systems::ha::{Config, Ha, Layout, Part, config, limits};
 use super::action::Target;
 use super::document::{Class, Scenario};
 use super::options::Router;
-use super::systems::{Beside, Told};
+use super::systems::{ProcessConfig, Surroundings};
 
 impl Scenario {
     /// Returns the machine layout.
@@ -21,13 +21,14 @@ impl Scenario {
             Router::Vip | Router::Discovery => (0, false),
         };
         let sites = usize::from(self.clients.sites).min(limits::SITES);
-        self.system.options().layout(Beside { proxies, dns, sites })
+        self.system.options().layout(Surroundings { proxies, dns, sites })
     }
 
     /// Returns the configuration shared by all processes.
     pub fn config(&self, seed: u64) -> Config {
         let layout = self.layout();
-        let Told { system, nodes, cold_start, reads_anywhere } = self.system.options().told(&layout, self.machines.jvm);
+        let ProcessConfig { system, nodes, cold_start, reads_anywhere } =
+            self.system.options().process_config(&layout, self.machines.jvm);
         Config {
             seed,
             system,
@@ -55,7 +56,7 @@ impl Scenario {
     }
 
     fn machine(&self, layout: &Layout, id: MachineId) -> MachineSpec {
-        let is = |target: &Target| place(layout, *target) == Some(id);
+        let is = |target: &Target| machine_of(layout, *target) == Some(id);
         let clock = self.machines.clocks.iter().find(|clock| is(&clock.on));
         MachineSpec {
             boot_us: self.machines.boot_us,
@@ -75,19 +76,19 @@ impl Scenario {
 }
 
 /// Returns the machine that `target` names, or `None` if it is a role or doesn't exist.
-pub(super) fn place(layout: &Layout, target: Target) -> Option<MachineId> {
+pub(super) fn machine_of(layout: &Layout, target: Target) -> Option<MachineId> {
     match target {
-        Target::Node(place) => layout.data.get(usize::from(place)).copied(),
-        Target::Proxy(place) => layout.proxies.get(usize::from(place)).copied(),
-        Target::Site(place) => layout.clients.get(usize::from(place)).copied(),
+        Target::Node(index) => layout.data.get(usize::from(index)).copied(),
+        Target::Proxy(index) => layout.proxies.get(usize::from(index)).copied(),
+        Target::Site(index) => layout.clients.get(usize::from(index)).copied(),
         Target::Witness => layout.witness,
         Target::Dns => layout.dns,
         Target::Fencer => layout.fencer,
         Target::Operator => layout.operator,
         Target::Storage => layout.storage,
-        Target::Balancer(place) => layout.balancers.get(usize::from(place)).copied(),
-        Target::Member(place) => layout.members.get(usize::from(place)).copied(),
-        Target::Sentinel(place) => layout.sentinels.get(usize::from(place)).copied(),
+        Target::Balancer(index) => layout.balancers.get(usize::from(index)).copied(),
+        Target::Member(index) => layout.members.get(usize::from(index)).copied(),
+        Target::Sentinel(index) => layout.sentinels.get(usize::from(index)).copied(),
         Target::Master | Target::Standby | Target::OldMaster | Target::Leader => None,
     }
 }

@@ -12,7 +12,7 @@ use serde::ser::{
 use serde_json::Value;
 
 type Name = &'static str;
-type Done = Result<(), fmt::Error>;
+type WriteResult = Result<(), fmt::Error>;
 
 /// Serializes to pretty-printed JSON.
 pub fn to_text(contents: &impl Serialize) -> String {
@@ -83,7 +83,7 @@ impl Writer {
     }
 
     #[inline(never)]
-    fn name(&mut self, name: &str) -> Done {
+    fn name(&mut self, name: &str) -> WriteResult {
         self.item();
         self.quoted(name)?;
         self.text.push_str(": ");
@@ -91,23 +91,23 @@ impl Writer {
     }
 
     #[inline(never)]
-    fn number(&mut self, number: impl fmt::Display) -> Done {
+    fn number(&mut self, number: impl fmt::Display) -> WriteResult {
         write!(self.text, "{number}")
     }
 
     #[inline(never)]
-    fn quoted(&mut self, text: &str) -> Done {
+    fn quoted(&mut self, text: &str) -> WriteResult {
         self.text.push('"');
-        for letter in text.chars() {
-            match letter {
-                '"' | '\\' => self.text.extend(['\\', letter]),
+        for ch in text.chars() {
+            match ch {
+                '"' | '\\' => self.text.extend(['\\', ch]),
                 '\n' => self.text.push_str("\\n"),
                 '\r' => self.text.push_str("\\r"),
                 '\t' => self.text.push_str("\\t"),
                 '\u{8}' => self.text.push_str("\\b"),
                 '\u{c}' => self.text.push_str("\\f"),
-                '\0'..' ' => write!(self.text, "\\u{:04x}", u32::from(letter))?,
-                _ => self.text.push(letter),
+                '\0'..' ' => write!(self.text, "\\u{:04x}", u32::from(ch))?,
+                _ => self.text.push(ch),
             }
         }
         self.text.push('"');
@@ -118,7 +118,7 @@ impl Writer {
 /// Rejects types that never occur in a scenario.
 macro_rules! never {
     ($($name:ident $kind:ty),*) => {
-        $(fn $name(self, _: $kind) -> Done {
+        $(fn $name(self, _: $kind) -> WriteResult {
             Err(fmt::Error)
         })*
     };
@@ -137,74 +137,80 @@ impl Serializer for &mut Writer {
 
     never! { serialize_f32 f32, serialize_char char, serialize_bytes &[u8], serialize_unit_struct Name }
 
-    fn serialize_bool(self, value: bool) -> Done {
+    fn serialize_bool(self, value: bool) -> WriteResult {
         self.text.push_str(if value { "true" } else { "false" });
         Ok(())
     }
 
-    fn serialize_i8(self, number: i8) -> Done {
+    fn serialize_i8(self, number: i8) -> WriteResult {
         self.number(i64::from(number))
     }
 
-    fn serialize_i16(self, number: i16) -> Done {
+    fn serialize_i16(self, number: i16) -> WriteResult {
         self.number(i64::from(number))
     }
 
-    fn serialize_i32(self, number: i32) -> Done {
+    fn serialize_i32(self, number: i32) -> WriteResult {
         self.number(i64::from(number))
     }
 
-    fn serialize_i64(self, number: i64) -> Done {
+    fn serialize_i64(self, number: i64) -> WriteResult {
         self.number(number)
     }
 
-    fn serialize_u8(self, number: u8) -> Done {
+    fn serialize_u8(self, number: u8) -> WriteResult {
         self.number(u64::from(number))
     }
 
-    fn serialize_u16(self, number: u16) -> Done {
+    fn serialize_u16(self, number: u16) -> WriteResult {
         self.number(u64::from(number))
     }
 
-    fn serialize_u32(self, number: u32) -> Done {
+    fn serialize_u32(self, number: u32) -> WriteResult {
         self.number(u64::from(number))
     }
 
-    fn serialize_u64(self, number: u64) -> Done {
+    fn serialize_u64(self, number: u64) -> WriteResult {
         self.number(number)
     }
 
     /// A draft can contain a float, which validation then reports.
-    fn serialize_f64(self, number: f64) -> Done {
+    fn serialize_f64(self, number: f64) -> WriteResult {
         write!(self.text, "{number:?}")
     }
 
-    fn serialize_str(self, text: &str) -> Done {
+    fn serialize_str(self, text: &str) -> WriteResult {
         self.quoted(text)
     }
 
-    fn serialize_none(self) -> Done {
+    fn serialize_none(self) -> WriteResult {
         self.serialize_unit()
     }
 
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Done {
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> WriteResult {
         value.serialize(self)
     }
 
-    fn serialize_unit(self) -> Done {
+    fn serialize_unit(self) -> WriteResult {
         self.text.push_str("null");
         Ok(())
     }
 
-    fn serialize_unit_variant(self, _: Name, _: u32, variant: Name) -> Done {
+    fn serialize_unit_variant(self, _: Name, _: u32, variant: Name) -> WriteResult {
         self.quoted(variant)
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: Name, value: &T) -> Done {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: Name, value: &T) -> WriteResult {
         value.serialize(self)
     }
 
-    fn serialize_newtype_variant<T: Serialize + ?Sized>(self, _: Name, _: u32, variant: Name, value: &T) -> Done {
+    fn serialize_newtype_variant<T: Serialize + ?Sized>(
+        self,
+        _: Name,
+        _: u32,
+        variant: Name,
+        value: &T,
+    ) -> WriteResult {
         self.open('{');
         self.name(variant)?;
         value.serialize(&mut *self)?;
@@ -258,18 +264,18 @@ impl SerializeMap for &mut Writer {
     type Ok = ();
     type Error = fmt::Error;
 
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Done {
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> WriteResult {
         self.item();
         key.serialize(&mut **self)?;
         self.text.push_str(": ");
         Ok(())
     }
 
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Done {
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> WriteResult {
         value.serialize(&mut **self)
     }
 
-    fn end(self) -> Done {
+    fn end(self) -> WriteResult {
         self.close('}');
         Ok(())
     }
@@ -279,12 +285,12 @@ impl SerializeSeq for &mut Writer {
     type Ok = ();
     type Error = fmt::Error;
 
-    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Done {
+    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> WriteResult {
         self.item();
         value.serialize(&mut **self)
     }
 
-    fn end(self) -> Done {
+    fn end(self) -> WriteResult {
         self.close(']');
         Ok(())
     }
@@ -294,11 +300,11 @@ impl SerializeTuple for &mut Writer {
     type Ok = ();
     type Error = fmt::Error;
 
-    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Done {
+    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> WriteResult {
         SerializeSeq::serialize_element(self, value)
     }
 
-    fn end(self) -> Done {
+    fn end(self) -> WriteResult {
         self.close(']');
         Ok(())
     }
@@ -308,16 +314,16 @@ impl SerializeStruct for &mut Writer {
     type Ok = ();
     type Error = fmt::Error;
 
-    fn serialize_field<T: Serialize + ?Sized>(&mut self, name: Name, value: &T) -> Done {
+    fn serialize_field<T: Serialize + ?Sized>(&mut self, name: Name, value: &T) -> WriteResult {
         self.name(name)?;
         value.serialize(&mut **self)
     }
 
-    fn skip_field(&mut self, name: Name) -> Done {
+    fn skip_field(&mut self, name: Name) -> WriteResult {
         if self.writes_omitted { SerializeStruct::serialize_field(self, name, &()) } else { Ok(()) }
     }
 
-    fn end(self) -> Done {
+    fn end(self) -> WriteResult {
         self.close('}');
         Ok(())
     }
@@ -327,11 +333,11 @@ impl SerializeStructVariant for &mut Writer {
     type Ok = ();
     type Error = fmt::Error;
 
-    fn serialize_field<T: Serialize + ?Sized>(&mut self, name: Name, value: &T) -> Done {
+    fn serialize_field<T: Serialize + ?Sized>(&mut self, name: Name, value: &T) -> WriteResult {
         SerializeStruct::serialize_field(self, name, value)
     }
 
-    fn end(self) -> Done {
+    fn end(self) -> WriteResult {
         self.close('}');
         self.close('}');
         Ok(())
@@ -344,7 +350,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_draft_is_written_whatever_stands_in_it() {
+    fn any_json_value_round_trips() {
         let draft = serde_json::json!({
             "version": 1, "seed": -2, "title": { "en": "a \"b\"\n", "zh": "…" }, "none": null, "half": 0.5, "huge": 1e300,
             "list": [true, {}, [], { "x": [1, 2] }],

@@ -7,7 +7,7 @@
 use ha_lab_sim::SimTime;
 use serde_json::{Map, Value, json};
 
-use super::{PresetDiff, Snapshot, SnapshotError, diff, link, ready_made, validation};
+use super::{PresetDiff, Snapshot, SnapshotError, built_in_scenario, diff, link, validation};
 use crate::player::{Session, SessionError};
 use crate::scenario::{Action, Problems, Scenario, to_value};
 
@@ -25,19 +25,19 @@ const WITH: &str = "with";
 
 impl Snapshot {
     /// Encodes the snapshot and its comparison for use in a URL.
-    pub fn to_link_beside(&self, origin: &PresetDiff, beside: &ComparedRun) -> String {
-        let mut text = self.to_map(origin);
+    pub fn to_link_beside(&self, preset_diff: &PresetDiff, compared: &ComparedRun) -> String {
+        let mut text = self.to_map(preset_diff);
         let mut with = Map::new();
-        if let Some(but) = diff::between(&to_value(&self.session.scenario), &to_value(&beside.scenario)) {
-            with.insert("but".into(), but);
+        if let Some(changes) = diff::between(&to_value(&self.session.scenario), &to_value(&compared.scenario)) {
+            with.insert("but".into(), changes);
         }
-        let PresetDiff(ready) = PresetDiff::of(&beside.scenario);
+        let PresetDiff(built_in) = PresetDiff::of(&compared.scenario);
         let length = |fields: &Map<String, Value>| json!(fields).to_string().len();
-        if ready.contains_key("of") && length(&ready) < length(&with) {
-            with = ready;
+        if built_in.contains_key("of") && length(&built_in) < length(&with) {
+            with = built_in;
         }
-        if !beside.only.is_empty() {
-            let actions = beside.only.iter().map(|(at, action)| json!([at.us(), to_value(action)])).collect();
+        if !compared.only.is_empty() {
+            let actions = compared.only.iter().map(|(at, action)| json!([at.us(), to_value(action)])).collect();
             with.insert("did".into(), actions);
         }
         text.insert(WITH.into(), Value::Object(with));
@@ -51,8 +51,8 @@ impl ComparedRun {
     /// # Errors
     ///
     /// Fails if the link is damaged or its contents are invalid.
-    pub fn from_link(word: &str) -> Result<Option<Self>, SnapshotError> {
-        let document = serde_json::from_str(&link::unpack(word)?).map_err(|_| SnapshotError::Damaged)?;
+    pub fn from_link(link: &str) -> Result<Option<Self>, SnapshotError> {
+        let document = serde_json::from_str(&link::unpack(link)?).map_err(|_| SnapshotError::Damaged)?;
         Self::from_value(&document)
     }
 
@@ -62,28 +62,28 @@ impl ComparedRun {
     ///
     /// Fails if the snapshot or the comparison is invalid.
     pub fn from_value(document: &Value) -> Result<Option<Self>, SnapshotError> {
-        let moment = Snapshot::from_value(document)?;
+        let snapshot = Snapshot::from_value(document)?;
         if !document[WITH].is_object() {
             return Ok(None);
         }
         let with = &document[WITH];
         let base = match with["of"].as_str() {
-            Some(name) => ready_made(name)?,
-            None => moment.session.scenario,
+            Some(name) => built_in_scenario(name)?,
+            None => snapshot.session.scenario,
         };
         let mut scenario = to_value(&base);
-        diff::lay(&with["but"], &mut scenario);
+        diff::apply(&with["but"], &mut scenario);
         let session = json!({
             "seed": 0, "now_us": 0, "scenario": scenario, "undone": [], "actions": validation::actions(&with["did"]),
         });
-        let session = Session::from_json(&session.to_string()).map_err(in_with)?;
+        let session = Session::from_json(&session.to_string()).map_err(with_comparison_paths)?;
         Ok(Some(Self { scenario: session.scenario, only: session.actions }))
     }
 }
 
 /// Rewrites error paths to point into the snapshot's `with` field.
-fn in_with(error: SessionError) -> SessionError {
-    let SessionError::Scenario(Problems(mut problems)) = validation::in_moment(error) else {
+fn with_comparison_paths(error: SessionError) -> SessionError {
+    let SessionError::Scenario(Problems(mut problems)) = validation::with_snapshot_paths(error) else {
         return SessionError::Field(WITH);
     };
     for problem in &mut problems {

@@ -28,8 +28,8 @@ pub(super) fn between(from: &Value, to: &Value) -> Option<Value> {
 }
 
 /// Applies a diff to a document. Any invalid result is caught when the document is parsed.
-pub(super) fn lay(difference: &Value, over: &mut Value) {
-    match difference {
+pub(super) fn apply(diff: &Value, over: &mut Value) {
+    match diff {
         Value::Array(value) => {
             if let Some(value) = value.first() {
                 *over = value.clone();
@@ -44,7 +44,7 @@ pub(super) fn lay(difference: &Value, over: &mut Value) {
                 if *change == Value::Array(Vec::new()) {
                     document.remove(name);
                 } else {
-                    lay(change, document.entry(name.clone()).or_insert(Value::Null));
+                    apply(change, document.entry(name.clone()).or_insert(Value::Null));
                 }
             }
         }
@@ -59,25 +59,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_difference_leads_from_one_to_the_other() {
+    fn applying_a_diff_gives_the_target_document() {
         let from = json!({"system": {"pair": {"nodes": 2, "backup": null}}, "list": [1, 2], "same": {"deep": true}});
         let to = json!({"system": {"single": {"backup": null}}, "list": [1], "same": {"deep": true}, "new": null});
-        let difference = between(&from, &to).expect("they differ");
-        assert_eq!(
-            difference,
-            json!({"system": {"single": [{"backup": null}], "pair": []}, "list": [[1]], "new": [null]})
-        );
-        let mut laid = from.clone();
-        lay(&difference, &mut laid);
-        assert_eq!(laid, to);
+        let diff = between(&from, &to).expect("they differ");
+        assert_eq!(diff, json!({"system": {"single": [{"backup": null}], "pair": []}, "list": [[1]], "new": [null]}));
+        let mut applied = from.clone();
+        apply(&diff, &mut applied);
+        assert_eq!(applied, to);
         assert_eq!(between(&to, &to), None);
     }
 
     #[test]
-    fn nothing_changes_nothing_and_nonsense_is_harmless() {
+    fn an_empty_or_invalid_diff_changes_nothing() {
         let mut document = json!({"a": 1});
         for nonsense in [json!(null), json!(7), json!("x"), json!({})] {
-            lay(&nonsense, &mut document);
+            apply(&nonsense, &mut document);
         }
         assert_eq!(document, json!({"a": 1}));
     }

@@ -8,11 +8,11 @@ use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use super::{MAX_BYTES, PresetDiff, Snapshot, SnapshotError};
 
 /// The prefix that identifies this encoding. A different encoding would get a different prefix.
-const PACKED: &str = "1.";
+const ENCODING_PREFIX: &str = "1.";
 /// The URL fragment prefix that precedes the encoded snapshot.
-const MARK: &str = "#m=";
+const FRAGMENT_PREFIX: &str = "#m=";
 /// The highest compression level.
-const BEST: u8 = 10;
+const COMPRESSION_LEVEL: u8 = 10;
 
 impl Snapshot {
     /// Encodes the snapshot for use in a URL.
@@ -21,8 +21,8 @@ impl Snapshot {
     }
 
     /// Like [`Self::to_link`], with a cached [`PresetDiff`].
-    pub fn to_link_from(&self, origin: &PresetDiff) -> String {
-        pack(&self.to_text_from(origin))
+    pub fn to_link_from(&self, preset_diff: &PresetDiff) -> String {
+        pack(&self.to_text_from(preset_diff))
     }
 
     /// Decodes a snapshot, given alone or as a full URL. Decompresses at most [`MAX_BYTES`] bytes.
@@ -30,14 +30,14 @@ impl Snapshot {
     /// # Errors
     ///
     /// Fails if the link is damaged, too long, from a newer release, or has invalid contents.
-    pub fn from_link(word: &str) -> Result<Self, SnapshotError> {
-        Self::from_text(&unpack(word)?)
+    pub fn from_link(link: &str) -> Result<Self, SnapshotError> {
+        Self::from_text(&unpack(link)?)
     }
 }
 
 /// Compresses and encodes a snapshot's JSON.
 pub(super) fn pack(text: &str) -> String {
-    format!("{PACKED}{}", URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), BEST)))
+    format!("{ENCODING_PREFIX}{}", URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), COMPRESSION_LEVEL)))
 }
 
 /// Decodes a link to the snapshot's JSON, as it would appear in a file.
@@ -45,11 +45,11 @@ pub(super) fn pack(text: &str) -> String {
 /// # Errors
 ///
 /// Fails if the link is damaged, too long or from a newer release.
-pub fn unpack(word: &str) -> Result<String, SnapshotError> {
-    let word = word.trim();
-    let word = word.split_once(MARK).map_or(word, |(_, word)| word);
-    let Some(packed) = word.strip_prefix(PACKED) else {
-        let number = word.split_once('.').and_then(|(number, _)| number.parse().ok());
+pub fn unpack(link: &str) -> Result<String, SnapshotError> {
+    let link = link.trim();
+    let link = link.split_once(FRAGMENT_PREFIX).map_or(link, |(_, link)| link);
+    let Some(packed) = link.strip_prefix(ENCODING_PREFIX) else {
+        let number = link.split_once('.').and_then(|(number, _)| number.parse().ok());
         return Err(number.map_or(SnapshotError::Damaged, SnapshotError::Newer));
     };
     if packed.len() > MAX_BYTES {

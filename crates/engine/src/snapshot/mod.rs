@@ -19,11 +19,11 @@
 //! let text = Snapshot::of(&player).to_text();
 //! assert!(text.len() < 200, "{text}");
 //!
-//! // Whoever reads it plays to the same moment, and can tell that it is the same.
-//! let moment = Snapshot::from_text(&text).unwrap();
-//! let (mut again, at) = moment.session.resume();
+//! // The trace hash confirms that replaying the snapshot gives the same run.
+//! let snapshot = Snapshot::from_text(&text).unwrap();
+//! let (mut again, at) = snapshot.session.resume();
 //! again.seek(at);
-//! assert_eq!(Some(again.hash()), moment.hash);
+//! assert_eq!(Some(again.hash()), snapshot.hash);
 //! ```
 
 mod comparison;
@@ -119,12 +119,12 @@ impl PresetDiff {
     /// Computes the diff between a scenario and the built-in scenario that it is based on.
     pub fn of(scenario: &Scenario) -> Self {
         let mut text = Map::new();
-        let (name, base) = nearest(scenario);
+        let (name, base) = find_base(scenario);
         if let Some(name) = name {
             text.insert("of".into(), name.into());
         }
-        if let Some(but) = diff::between(&to_value(&base), &to_value(scenario)) {
-            text.insert("but".into(), but);
+        if let Some(changes) = diff::between(&to_value(&base), &to_value(scenario)) {
+            text.insert("but".into(), changes);
         }
         Self(text)
     }
@@ -141,13 +141,13 @@ impl Snapshot {
         self.to_text_from(&PresetDiff::of(&self.session.scenario))
     }
 
-    fn to_text_from(&self, origin: &PresetDiff) -> String {
-        Value::Object(self.to_map(origin)).to_string()
+    fn to_text_from(&self, preset_diff: &PresetDiff) -> String {
+        Value::Object(self.to_map(preset_diff)).to_string()
     }
 
-    fn to_map(&self, origin: &PresetDiff) -> Map<String, Value> {
+    fn to_map(&self, preset_diff: &PresetDiff) -> Map<String, Value> {
         let Session { scenario, seed, actions, undone, now } = &self.session;
-        let mut text = origin.0.clone();
+        let mut text = preset_diff.0.clone();
         text.insert("moment".into(), VERSION.into());
         if *seed != scenario.seed {
             text.insert("seed".into(), (*seed).into());
@@ -193,12 +193,12 @@ impl Snapshot {
             Some(newer) => return Err(SnapshotError::Newer(newer)),
         }
         let base = match document["of"].as_str() {
-            Some(name) => ready_made(name)?,
-            None => parse(EMPTY).expect("it is valid"),
+            Some(name) => built_in_scenario(name)?,
+            None => parse(EMPTY).expect("a valid scenario"),
         };
         validation::check(document)?;
         let mut scenario = to_value(&base);
-        diff::lay(&document["but"], &mut scenario);
+        diff::apply(&document["but"], &mut scenario);
         let seed = if document["seed"].is_null() { &scenario["seed"] } else { &document["seed"] };
         let session = json!({
             "seed": seed, "now_us": document["at"], "scenario": scenario,
@@ -206,16 +206,16 @@ impl Snapshot {
         });
         let hash = document["hash"].as_str().and_then(|hash| u64::from_str_radix(hash, 16).ok());
         // An invalid view state isn't worth rejecting the snapshot for.
-        let shown = ViewState::deserialize(&document["shown"]).unwrap_or_default();
-        let session = Session::from_json(&session.to_string()).map_err(validation::in_moment)?;
-        Ok(Self { session, hash, shown })
+        let view_state = ViewState::deserialize(&document["shown"]).unwrap_or_default();
+        let session = Session::from_json(&session.to_string()).map_err(validation::with_snapshot_paths)?;
+        Ok(Self { session, hash, shown: view_state })
     }
 }
 
 /// Returns the built-in scenario with this name.
-fn ready_made(name: &str) -> Result<Scenario, SnapshotError> {
-    let ready = preset(name).ok_or_else(|| SnapshotError::Unknown(shorten(name)))?;
-    Ok(parse(ready.json).expect("ready scenarios are valid"))
+fn built_in_scenario(name: &str) -> Result<Scenario, SnapshotError> {
+    let built_in = preset(name).ok_or_else(|| SnapshotError::Unknown(shorten(name)))?;
+    Ok(parse(built_in.json).expect("built-in scenarios are valid"))
 }
 
 /// Returns a file name for the scenario: the name of the built-in scenario it is based on, or its sanitized title.
@@ -226,40 +226,39 @@ pub fn file_name(scenario: &Scenario) -> String {
 
 /// Returns the name of the built-in scenario that this one is based on, if any.
 pub fn base_preset(scenario: &Scenario) -> Option<&'static str> {
-    nearest(scenario).0
+    find_base(scenario).0
 }
 
 /// Sanitizes a title for use in a file name, with a fallback if nothing is left.
 pub fn sanitize_file_name(title: &str) -> String {
-    let name = words(title);
+    let name = slug(title);
     if name.is_empty() { "own-system".to_owned() } else { name }
 }
 
 /// Sanitizes a title for use in a file name. The result may be empty.
 pub fn file_name_of(title: &Text) -> String {
-    words(if title.en.is_empty() { &title.zh } else { &title.en })
+    slug(if title.en.is_empty() { &title.zh } else { &title.en })
 }
 
-fn words(title: &str) -> String {
+fn slug(title: &str) -> String {
     let title = title.to_lowercase();
-    let words: Vec<&str> =
-        title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
-    words.join("-").chars().take(NAME).collect()
+    let words: Vec<&str> = title.split(|ch: char| !ch.is_alphanumeric()).filter(|link| !link.is_empty()).collect();
+    words.join("-").chars().take(MAX_FILE_NAME_CHARS).collect()
 }
 
 /// The maximum number of characters that a file name takes from a title.
-const NAME: usize = 40;
+const MAX_FILE_NAME_CHARS: usize = 40;
 
 /// A scenario with only default values.
 const EMPTY: &str = r#"{"version": 1}"#;
 
 /// Returns the built-in scenario with the same title and its name, or else the all-defaults scenario.
-fn nearest(scenario: &Scenario) -> (Option<&'static str>, Scenario) {
+fn find_base(scenario: &Scenario) -> (Option<&'static str>, Scenario) {
     let title = &scenario.title;
     let same = presets().iter().filter(|preset| !title.en.is_empty() && preset.json.contains(title.en.as_str()));
-    let read = |json| parse(json).expect("ready scenarios are valid");
+    let read = |json| parse(json).expect("built-in scenarios are valid");
     let mut found = same.map(|preset| (Some(preset.name), read(preset.json)));
-    found.find(|(_, ready)| ready.title == *title).unwrap_or_else(|| (None, read(EMPTY)))
+    found.find(|(_, built_in)| built_in.title == *title).unwrap_or_else(|| (None, read(EMPTY)))
 }
 
 #[cfg(test)]

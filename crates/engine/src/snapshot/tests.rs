@@ -10,22 +10,22 @@ fn at(ms: u64) -> SimTime {
 }
 
 #[test]
-fn every_ready_scenario_at_its_end_is_a_few_words() {
+fn a_snapshot_of_a_built_in_scenario_is_short() {
     for preset in presets() {
         let scenario = parse(preset.json).expect("valid");
         let session =
             Session { seed: scenario.seed, now: at(20_000), scenario, actions: Vec::new(), undone: Vec::new() };
-        let moment = Snapshot { session, hash: Some(7), shown: ViewState::default() };
-        let text = moment.to_text();
+        let snapshot = Snapshot { session, hash: Some(7), shown: ViewState::default() };
+        let text = snapshot.to_text();
         assert!(text.len() < 150, "{}: {text}", preset.name);
-        assert_eq!(Snapshot::from_text(&text), Ok(moment), "{}", preset.name);
+        assert_eq!(Snapshot::from_text(&text), Ok(snapshot), "{}", preset.name);
     }
 }
 
 /// A custom system with thirty actions still fits in a URL that any program can handle.
 #[test]
-fn what_was_changed_and_done_goes_along() {
-    let mut scenario = parse(preset("crash").expect("there is one").json).expect("valid");
+fn a_link_keeps_changed_settings_and_user_actions() {
+    let mut scenario = parse(preset("crash").expect("a built-in scenario").json).expect("valid");
     scenario.clients.sites = 3;
     let mut player = Player::with_seed(scenario, 99);
     for second in 1..=30_u32 {
@@ -40,26 +40,26 @@ fn what_was_changed_and_done_goes_along() {
     }
     player.undo();
     player.seek(at(40_000));
-    let shown = ViewState { lang: Some("zh".into()), select: Some(Target::Node(1)), ..ViewState::default() };
-    let moment = Snapshot { shown, ..Snapshot::of(&player) };
-    let link = moment.to_link();
+    let view_state = ViewState { lang: Some("zh".into()), select: Some(Target::Node(1)), ..ViewState::default() };
+    let snapshot = Snapshot { shown: view_state, ..Snapshot::of(&player) };
+    let link = snapshot.to_link();
     assert!(link.len() < 1_000, "{} letters", link.len());
-    let read = Snapshot::from_link(&link).expect("it is one");
-    assert_eq!(read, moment);
+    let read = Snapshot::from_link(&link).expect("a valid link");
+    assert_eq!(read, snapshot);
     let (mut again, now) = read.session.resume();
     again.seek(now);
-    assert_eq!(Some(again.hash()), moment.hash, "the same actions lead to the same trace");
+    assert_eq!(Some(again.hash()), snapshot.hash, "the same actions lead to the same trace");
 }
 
 /// The fixture is a link made by an earlier release.
 #[test]
-fn a_link_of_the_first_release_that_had_links_opens() {
-    let moment = Snapshot::from_link(include_str!("../../../../tests/data/link.txt")).expect("it is one");
-    assert_eq!((moment.session.seed, moment.session.now, moment.session.actions.len()), (42, at(12_500), 2));
+fn a_link_of_an_older_release_opens() {
+    let snapshot = Snapshot::from_link(include_str!("../../../../tests/data/link.txt")).expect("a valid link");
+    assert_eq!((snapshot.session.seed, snapshot.session.now, snapshot.session.actions.len()), (42, at(12_500), 2));
 }
 
 #[test]
-fn what_is_no_moment_says_why() {
+fn an_invalid_snapshot_is_rejected_with_the_reason() {
     for damaged in ["", "{", "[]", "7", r#"{"at": 1}"#, r#"{"moment": "1"}"#] {
         assert_eq!(Snapshot::from_text(damaged), Err(SnapshotError::Damaged), "{damaged}");
     }
@@ -79,16 +79,16 @@ fn what_is_no_moment_says_why() {
 
 /// A thousand-character link can decompress to a thousand times its size.
 #[test]
-fn a_text_that_swells_is_not_unpacked() {
+fn a_decompression_bomb_is_rejected() {
     use base64::Engine as _;
     let bomb = miniz_oxide::deflate::compress_to_vec(&vec![b' '; 40 * MAX_BYTES], 10);
-    let word = format!("1.{}", base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(bomb));
-    assert_eq!(Snapshot::from_link(&word), Err(SnapshotError::Damaged));
+    let link = format!("1.{}", base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(bomb));
+    assert_eq!(Snapshot::from_link(&link), Err(SnapshotError::Damaged));
 }
 
 #[test]
-fn a_file_is_called_after_what_it_holds() {
-    let mut scenario = parse(preset("split-brain").expect("there is one").json).expect("valid");
+fn a_file_is_named_after_its_scenario() {
+    let mut scenario = parse(preset("split-brain").expect("a built-in scenario").json).expect("valid");
     assert_eq!(file_name(&scenario), "split-brain");
     scenario.title.en = "Two sites: what if / the link dies?".into();
     assert_eq!(file_name(&scenario), "two-sites-what-if-the-link-dies");
@@ -99,22 +99,22 @@ fn a_file_is_called_after_what_it_holds() {
 
 /// A comparison is a snapshot with a second scenario.
 #[test]
-fn a_link_keeps_what_is_watched_beside_its_moment() {
-    let one = parse(preset("async-loss").expect("there is one").json).expect("valid");
+fn a_link_keeps_the_compared_run() {
+    let one = parse(preset("async-loss").expect("a built-in scenario").json).expect("valid");
     let mut document = to_value(&one);
     document["system"]["master_standby"]["replication"]["mode"] = json!("sync");
     document["system"]["master_standby"]["standbys"] = json!(3);
     let changed = parse(&document.to_string()).expect("valid");
-    let ready = parse(preset("crash").expect("there is one").json).expect("valid");
+    let built_in = parse(preset("crash").expect("a built-in scenario").json).expect("valid");
     let only = vec![(at(9_000), Action::MachineCrash { on: Target::Node(3) })];
-    let moment = Snapshot::of(&Player::new(one.clone()));
-    for (scenario, only) in [(changed, only), (ready, Vec::new()), (one.clone(), Vec::new())] {
-        let beside = ComparedRun { scenario, only };
-        let link = moment.to_link_beside(&PresetDiff::of(&one), &beside);
+    let snapshot = Snapshot::of(&Player::new(one.clone()));
+    for (scenario, only) in [(changed, only), (built_in, Vec::new()), (one.clone(), Vec::new())] {
+        let compared = ComparedRun { scenario, only };
+        let link = snapshot.to_link_beside(&PresetDiff::of(&one), &compared);
         assert!(link.len() < 400, "{} letters", link.len());
-        assert_eq!(ComparedRun::from_link(&link), Ok(Some(beside)));
+        assert_eq!(ComparedRun::from_link(&link), Ok(Some(compared)));
         // A reader that doesn't support comparisons still opens the snapshot.
-        assert_eq!(Snapshot::from_link(&link), Ok(moment.clone()));
+        assert_eq!(Snapshot::from_link(&link), Ok(snapshot.clone()));
     }
-    assert_eq!(ComparedRun::from_link(&moment.to_link()), Ok(None));
+    assert_eq!(ComparedRun::from_link(&snapshot.to_link()), Ok(None));
 }

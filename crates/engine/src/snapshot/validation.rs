@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::{MAX_BYTES, MAX_TIME_US, SnapshotError, VERSION};
 use crate::player::{SessionError, limits};
-use crate::scenario::{Actual, Advice, EXACT, Expected, Mismatch, Problems, presets};
+use crate::scenario::{Actual, Advice, Expected, MAX_SAFE_INTEGER, Mismatch, Problems, presets};
 
 impl SnapshotError {
     /// Converts the error to problems. `found` is quoted when no specific field is at fault.
@@ -34,7 +34,7 @@ pub(super) fn check(document: &Value) -> Result<(), SnapshotError> {
     let mut report = |path: &str, expected| {
         problems.push(Mismatch::at(Path::of(path), Actual::field(document.get(path)), expected));
     };
-    for (field, most, may_be_missing) in [("at", MAX_TIME_US, false), ("seed", EXACT.unsigned_abs(), true)] {
+    for (field, most, may_be_missing) in [("at", MAX_TIME_US, false), ("seed", MAX_SAFE_INTEGER.unsigned_abs(), true)] {
         let value = &document[field];
         if !(value.as_u64().is_some_and(|number| number <= most) || may_be_missing && value.is_null()) {
             report(field, Expected::Number { min: 0, max: most.cast_signed() });
@@ -59,7 +59,7 @@ pub(super) fn actions(list: &Value) -> Value {
 
 /// Rewrites error paths from the session format to the snapshot format. Built-in scenarios are valid, so any scenario
 /// error must be in `but`.
-pub(super) fn in_moment(error: SessionError) -> SessionError {
+pub(super) fn with_snapshot_paths(error: SessionError) -> SessionError {
     let SessionError::Scenario(mut problems) = error else { return error };
     for problem in &mut problems.0 {
         let path = &problem.path;

@@ -13,25 +13,25 @@ use crate::player::Player;
 pub fn outage_began(player: &Player, outage: &Incident) -> Option<u64> {
     // A hanging probe may fail only after others have succeeded again.
     let last = outage.started.after(limits::NOTICE_US);
-    first(player, outage.started, last, |config, event| is_canary(config, event, outage.shard, false))
+    first(player, outage.started, last, |config, event| is_probe_result(config, event, outage.shard, false))
 }
 
 /// Returns the event number of the successful probe that ended an outage.
 pub fn outage_ended(player: &Player, outage: &Incident) -> Option<u64> {
     let ended = outage.ended?;
-    first(player, ended, ended, |config, event| is_canary(config, event, outage.shard, true))
+    first(player, ended, ended, |config, event| is_probe_result(config, event, outage.shard, true))
 }
 
 /// Returns the number of the event that started a split brain: the last one involving either node at that instant.
 pub fn split_brain_began(player: &Player, split: &SplitBrain) -> Option<u64> {
     let concerns = |event: &Event<Ha>| event.machine().is_some_and(|machine| split.nodes.contains(&machine));
-    let story = player.story().iter().chain(player.story_ahead()).rev();
-    let mut then = story.skip_while(|told| told.at > split.from).take_while(|told| told.at == split.from);
-    let told = then.find(|told| concerns(&told.event)).map(|told| told.order);
-    told.or_else(|| first(player, split.from, split.from, |_, event| concerns(event)))
+    let key_events = player.story().iter().chain(player.story_ahead()).rev();
+    let mut then = key_events.skip_while(|record| record.at > split.from).take_while(|record| record.at == split.from);
+    let record = then.find(|record| concerns(&record.event)).map(|record| record.order);
+    record.or_else(|| first(player, split.from, split.from, |_, event| concerns(event)))
 }
 
-fn is_canary(config: &Config, event: &Event<Ha>, shard: u8, served: bool) -> bool {
+fn is_probe_result(config: &Config, event: &Event<Ha>, shard: u8, served: bool) -> bool {
     let Event::Note { note: Note::Finished { id, kind, key, outcome, .. }, .. } = *event else { return false };
     let reads_only = config.clients.read_permille >= 1000;
     id.canary

@@ -7,21 +7,21 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Impact};
 
 use super::CauseKind;
-use super::walk::{Came, Walk};
-use super::window::Heard;
+use super::walk::{Link, Walk};
+use super::window::Replayed;
 
 /// The purpose of a timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Wait {
+pub(super) enum TimerKind {
     /// A periodic timer.
-    Beat,
+    Periodic,
     /// Processing time or a deliberate delay.
-    Pause,
+    Delay,
     /// A timeout while waiting for another machine.
-    Patience,
+    Timeout,
 }
 
-impl Wait {
+impl TimerKind {
     pub(super) fn of(timer: Timer) -> Self {
         use raft::Timer as R;
         use registry::Timer as G;
@@ -38,7 +38,7 @@ impl Wait {
             | Timer::Sentinel
             | Timer::Raft(R::Heartbeat)
             | Timer::Zab(Z::HalfTick | Z::Notify)
-            | Timer::Registry(G::KeepAlive | G::Tick | G::Look) => Self::Beat,
+            | Timer::Registry(G::KeepAlive | G::Tick | G::Look) => Self::Periodic,
             Timer::Silence
             | Timer::Lease
             | Timer::Degrade
@@ -51,115 +51,128 @@ impl Wait {
             | Timer::Session(_)
             | Timer::Raft(R::Election | R::Lease | R::Quorum | R::Transfer)
             | Timer::Zab(Z::Silence | Z::Stage)
-            | Timer::Registry(G::Claim | G::Lease(_) | G::Retry) => Self::Patience,
-            _ => Self::Pause,
+            | Timer::Registry(G::Claim | G::Lease(_) | G::Retry) => Self::Timeout,
+            _ => Self::Delay,
         }
     }
 }
 
 impl Walk<'_> {
     /// Returns an event's role in the chain and its cause.
-    pub(super) fn came(&self, heard: &Heard) -> Came {
-        let told = &heard.told;
-        match told.event {
-            Event::Fault { origin: Origin::Hand, .. } => Came::end(CauseKind::ByHand),
-            Event::Fault { origin: Origin::Schedule | Origin::Random, .. } => Came::end(CauseKind::Fault),
-            Event::Machine { machine, status, .. } => self.machine(heard, machine, status),
-            Event::Note { machine, lane, note } => self.known(heard, (machine, lane), &note),
+    pub(super) fn link_of(&self, replayed: &Replayed) -> Link {
+        let record = &replayed.record;
+        match record.event {
+            Event::Fault { origin: Origin::Hand, .. } => Link::end(CauseKind::ByHand),
+            Event::Fault { origin: Origin::Schedule | Origin::Random, .. } => Link::end(CauseKind::Fault),
+            Event::Machine { machine, status, .. } => self.machine(replayed, machine, status),
+            Event::Note { machine, lane, note } => self.note_cause(replayed, (machine, lane), &note),
             Event::Sent { .. } | Event::Fault { origin: Origin::Process, .. } => {
-                Came::by(CauseKind::Did, self.step(heard))
+                Link::by(CauseKind::Did, self.step(replayed))
             }
             Event::Arrived { id, from, brief, .. } => {
-                let Some(sent) = self.sent(id, told.order) else {
-                    return Came::earlier(CauseKind::Arrived { sent: told.at });
+                let Some(sent) = self.sent(id, record.order) else {
+                    return Link::earlier(CauseKind::Arrived { sent: record.at });
                 };
                 let refused = self.refused(from, &sent, brief.kind);
-                Came::by(CauseKind::Arrived { sent: sent.told.at }, refused.or_else(|| self.step(&sent)))
+                Link::by(CauseKind::Arrived { sent: sent.record.at }, refused.or_else(|| self.step(&sent)))
             }
-            Event::Lost { from, to, why, .. } => Came::by(CauseKind::Lost, self.lost((from, to), why, told.order)),
+            Event::Lost { from, to, why, .. } => Link::by(CauseKind::Lost, self.lost((from, to), why, record.order)),
             Event::Held { from, to, .. } | Event::Resent { from, to, .. } => {
-                Came::by(CauseKind::Lost, self.lost((from, to), Loss::Cut, told.order))
+                Link::by(CauseKind::Lost, self.lost((from, to), Loss::Cut, record.order))
             }
             Event::Opened { machine, peer } => {
                 // The connection was enabled by whichever machine came up last.
-                Came::by(CauseKind::Connection, self.up(machine, told.order).max(self.up(peer, told.order)))
+                Link::by(CauseKind::Connection, self.up(machine, record.order).max(self.up(peer, record.order)))
             }
             Event::Closed { machine, peer, .. } => {
-                let began = SimTime::from_us(told.at.us().saturating_sub(super::limits::CONNECTION_US));
-                let stopped = self.stopped(peer, began, told.order);
-                let closed = || heard.cause.map(|cause| self.said_in(peer, cause, told.order));
-                let silent = || self.silent(machine, peer, began, told.order);
-                Came::by(CauseKind::Connection, stopped.or_else(closed).or_else(silent))
+                let began = SimTime::from_us(record.at.us().saturating_sub(super::limits::CONNECTION_US));
+                let stopped = self.stopped(peer, began, record.order);
+                let closed = || replayed.cause.map(|cause| self.last_note_in_step(peer, cause, record.order));
+                let silent = || self.silence_reason(machine, peer, began, record.order);
+                Link::by(CauseKind::Connection, stopped.or_else(closed).or_else(silent))
             }
-            Event::Synced { machine, .. } => {
-                Came::by(CauseKind::Synced, heard.cause.map(|cause| self.said_in(machine, cause, told.order)))
-            }
-            Event::Fired { machine, timer } => self.fired(heard, machine, timer),
+            Event::Synced { machine, .. } => Link::by(
+                CauseKind::Synced,
+                replayed.cause.map(|cause| self.last_note_in_step(machine, cause, record.order)),
+            ),
+            Event::Fired { machine, timer } => self.fired(replayed, machine, timer),
         }
     }
 
     /// Returns the last key note in the step that produced the event, or else that step's trigger.
-    pub(super) fn step(&self, heard: &Heard) -> Option<u64> {
-        let cause = heard.cause?;
-        Some(heard.told.event.machine().map_or(cause, |machine| self.said_in(machine, cause, heard.told.order)))
+    pub(super) fn step(&self, replayed: &Replayed) -> Option<u64> {
+        let cause = replayed.cause?;
+        Some(
+            replayed
+                .record
+                .event
+                .machine()
+                .map_or(cause, |machine| self.last_note_in_step(machine, cause, replayed.record.order)),
+        )
     }
 
     /// Returns the last key note that `machine` emitted before event `before` while handling event `cause`, or else
     /// `cause`.
-    pub(super) fn said_in(&self, machine: MachineId, cause: u64, before: u64) -> u64 {
-        let answers = self.account.since(cause).take_while(|heard| heard.told.order < before);
-        let of_step = answers.filter(|heard| heard.cause == Some(cause) && heard.told.event.machine() == Some(machine));
-        let said = of_step.filter(|heard| matches!(heard.told.event, Event::Note { .. }));
-        let said = said.filter(|heard| heard.told.event.tier() == Retention::Story).last();
-        said.map_or(cause, |said| said.told.order)
+    pub(super) fn last_note_in_step(&self, machine: MachineId, cause: u64, before: u64) -> u64 {
+        let answers = self.window.since(cause).take_while(|replayed| replayed.record.order < before);
+        let of_step = answers
+            .filter(|replayed| replayed.cause == Some(cause) && replayed.record.event.machine() == Some(machine));
+        let emitted = of_step.filter(|replayed| matches!(replayed.record.event, Event::Note { .. }));
+        let emitted = emitted.filter(|replayed| replayed.record.event.tier() == Retention::Story).last();
+        emitted.map_or(cause, |emitted| emitted.record.order)
     }
 
     /// Returns the event that sent a message.
-    pub(super) fn sent(&self, id: u64, before: u64) -> Option<Heard> {
-        let is_it = |heard: &&Heard| matches!(heard.told.event, Event::Sent { id: sent, .. } if sent == id);
-        self.account.before(before).find(is_it).copied()
+    pub(super) fn sent(&self, id: u64, before: u64) -> Option<Replayed> {
+        let is_it = |replayed: &&Replayed| matches!(replayed.record.event, Event::Sent { id: sent, .. } if sent == id);
+        self.window.before(before).find(is_it).copied()
     }
 
-    fn machine(&self, heard: &Heard, machine: MachineId, status: Status) -> Came {
-        let told = &heard.told;
-        let mut earlier = self.story(told.order);
-        let is_his = |event: &Event<Ha>| match event {
+    fn machine(&self, replayed: &Replayed, machine: MachineId, status: Status) -> Link {
+        let record = &replayed.record;
+        let mut earlier = self.story(record.order);
+        let is_own = |event: &Event<Ha>| match event {
             Event::Fault { fault, .. } => fault.machine() == Some(machine) && !matches!(fault, Fault::Command(..)),
             Event::Machine { machine: which, .. } => *which == machine,
             _ => false,
         };
-        let led = earlier.find(|told| is_his(&told.event));
-        match led {
+        let previous = earlier.find(|record| is_own(&record.event));
+        match previous {
             // The machine was up from the start.
-            None => Came::end(CauseKind::Start),
+            None => Link::end(CauseKind::Start),
             // A process that exits by itself does so during a step.
-            Some(led) if status == Status::Crashed && matches!(led.event, Event::Machine { .. }) => {
-                let last = self.account.before(told.order).find(|heard| heard.told.event.machine() == Some(machine));
-                Came::by(CauseKind::Machine, last.map(|last| last.told.order))
+            Some(previous) if status == Status::Crashed && matches!(previous.event, Event::Machine { .. }) => {
+                let last =
+                    self.window.before(record.order).find(|replayed| replayed.record.event.machine() == Some(machine));
+                Link::by(CauseKind::Machine, last.map(|last| last.record.order))
             }
-            Some(led) => Came::by(CauseKind::Machine, Some(led.order)),
+            Some(previous) => Link::by(CauseKind::Machine, Some(previous.order)),
         }
     }
 
     /// Returns the event in which a machine last came up.
     pub(super) fn up(&self, machine: MachineId, before: u64) -> Option<u64> {
         let is_up = |event: &Event<Ha>| matches!(event, Event::Machine { machine: which, status: Status::Up, .. } if *which == machine);
-        self.story(before).find(|told| is_up(&told.event)).map(|told| told.order)
+        self.story(before).find(|record| is_up(&record.event)).map(|record| record.order)
     }
 
-    fn fired(&self, heard: &Heard, machine: MachineId, timer: Timer) -> Came {
-        let before = heard.told.order;
-        let Some(armed) = heard.cause else { return Came::earlier(CauseKind::Did) };
-        let since = self.find(armed).map_or(heard.told.at, |armed| armed.told.at);
-        match Wait::of(timer) {
-            Wait::Beat => Came::by(CauseKind::Did, self.office(machine, before).or_else(|| self.up(machine, before))),
-            Wait::Pause => Came::by(CauseKind::Waited { since }, Some(self.said_in(machine, armed, before))),
-            Wait::Patience => self.gave_up(heard, armed, machine, timer),
+    fn fired(&self, replayed: &Replayed, machine: MachineId, timer: Timer) -> Link {
+        let before = replayed.record.order;
+        let Some(armed) = replayed.cause else { return Link::earlier(CauseKind::Did) };
+        let since = self.find(armed).map_or(replayed.record.at, |armed| armed.record.at);
+        match TimerKind::of(timer) {
+            TimerKind::Periodic => {
+                Link::by(CauseKind::Did, self.took_role(machine, before).or_else(|| self.up(machine, before)))
+            }
+            TimerKind::Delay => {
+                Link::by(CauseKind::Waited { since }, Some(self.last_note_in_step(machine, armed, before)))
+            }
+            TimerKind::Timeout => self.timeout_cause(replayed, armed, machine, timer),
         }
     }
 
     /// Returns the last event since startup in which a machine took on a leading or monitoring role.
-    fn office(&self, machine: MachineId, before: u64) -> Option<u64> {
+    fn took_role(&self, machine: MachineId, before: u64) -> Option<u64> {
         let took = |note: &Note| {
             matches!(
                 note,
@@ -172,34 +185,36 @@ impl Walk<'_> {
             )
         };
         let up = self.up(machine, before);
-        let said =
+        let emitted =
             |event: &Event<Ha>| matches!(event, Event::Note { machine: by, note, .. } if *by == machine && took(note));
-        let said = self.story(before).take_while(|told| Some(told.order) > up).find(|told| said(&told.event));
-        said.map(|told| told.order)
+        let emitted =
+            self.story(before).take_while(|record| Some(record.order) > up).find(|record| emitted(&record.event));
+        emitted.map(|record| record.order)
     }
 
     /// Returns the cause of a message loss.
     fn lost(&self, (from, to): (MachineId, MachineId), why: Loss, before: u64) -> Option<u64> {
         let stopped = || self.stopped(to, SimTime::NEVER, before);
         match why {
-            Loss::Down => stopped().or_else(|| self.trouble(&[to], before)),
-            Loss::Cut => self.parted((from, to), before).or_else(stopped),
-            Loss::Random => self.trouble_between((from, to), before),
-            Loss::Overflow | Loss::Closed => {
-                self.parted((from, to), before).or_else(stopped).or_else(|| self.trouble(&[to], before))
-            }
+            Loss::Down => stopped().or_else(|| self.unrepaired_fault(&[to], before)),
+            Loss::Cut => self.partitioned_by((from, to), before).or_else(stopped),
+            Loss::Random => self.link_fault((from, to), before),
+            Loss::Overflow | Loss::Closed => self
+                .partitioned_by((from, to), before)
+                .or_else(stopped)
+                .or_else(|| self.unrepaired_fault(&[to], before)),
         }
     }
 
     /// Returns the cut or partition that separates two machines.
-    pub(super) fn parted(&self, (from, to): (MachineId, MachineId), before: u64) -> Option<u64> {
+    pub(super) fn partitioned_by(&self, (from, to): (MachineId, MachineId), before: u64) -> Option<u64> {
         let pair = [(from, to), (to, from)];
         let group = |groups: u64, machine: MachineId| groups >> (2 * machine.index()) & 3;
-        for told in self.story(before) {
-            let Event::Fault { fault, .. } = told.event else { continue };
+        for record in self.story(before) {
+            let Event::Fault { fault, .. } = record.event else { continue };
             match fault {
-                Fault::Cut(a, b) if pair.contains(&(a, b)) => return Some(told.order),
-                Fault::Partition(groups) if group(groups, from) != group(groups, to) => return Some(told.order),
+                Fault::Cut(a, b) if pair.contains(&(a, b)) => return Some(record.order),
+                Fault::Partition(groups) if group(groups, from) != group(groups, to) => return Some(record.order),
                 Fault::Mend(a, b) if (a, b) == (from, to) => return None,
                 Fault::Partition(_) | Fault::Heal => return None,
                 _ => {}
@@ -209,11 +224,11 @@ impl Walk<'_> {
     }
 
     /// Returns the last loss or delay fault on the link between two machines, unless it was reverted.
-    fn trouble_between(&self, (from, to): (MachineId, MachineId), before: u64) -> Option<u64> {
+    fn link_fault(&self, (from, to): (MachineId, MachineId), before: u64) -> Option<u64> {
         let pair = [(from, to), (to, from)];
         let is_it = |fault: &Fault<Ha>| matches!(*fault, Fault::Loss(a, b, _) | Fault::Delay(a, b, ..) if pair.contains(&(a, b)));
-        let faults = self.story(before).filter_map(|told| match told.event {
-            Event::Fault { fault, .. } if is_it(&fault) => Some((told.order, fault)),
+        let faults = self.story(before).filter_map(|record| match record.event {
+            Event::Fault { fault, .. } if is_it(&fault) => Some((record.order, fault)),
             _ => None,
         });
         faults.take(1).find(|(_, fault)| Impact::of(fault) == Impact::Harm).map(|(order, _)| order)

@@ -17,9 +17,9 @@
 //! player.act(Action::MachineCrash { on: Target::Master }).unwrap();
 //! player.seek(SimTime::from_us(20_000_000));
 //! let promotion = player.metrics_recorder().failovers()[0].at;
-//! let promoted = player.story().iter().rfind(|told| told.at == promotion).unwrap();
+//! let promoted = player.story().iter().rfind(|record| record.at == promotion).unwrap();
 //! let chain = why::chain(&player, promoted.order);
-//! assert!(chain.iter().any(|cause| matches!(cause.how, CauseKind::Missing { .. })), "the heartbeat that did not come");
+//! assert!(chain.iter().any(|cause| matches!(cause.how, CauseKind::Missing { .. })), "the missed heartbeat");
 //! assert_eq!(chain.last().unwrap().how, CauseKind::ByHand);
 //! ```
 
@@ -109,10 +109,10 @@ pub fn chains(player: &Player, orders: &[u64]) -> Vec<Vec<Cause>> {
     let mut search = walk::Search::new(player);
     let mut places: Vec<usize> = (0..orders.len()).collect();
     // Go latest first, since that event's replay window also covers earlier ones.
-    sort::by_key(&mut places, |place| std::cmp::Reverse(orders[*place]));
+    sort::by_key(&mut places, |index| std::cmp::Reverse(orders[*index]));
     let mut chains = vec![Vec::new(); orders.len()];
-    for place in places {
-        chains[place] = search.back(orders[place]);
+    for index in places {
+        chains[index] = search.back(orders[index]);
     }
     chains
 }

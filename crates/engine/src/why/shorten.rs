@@ -11,7 +11,7 @@ use ha_lab_systems::sort;
 use super::{Cause, CauseKind, limits};
 
 /// Returns how uninformative a link is. Links with the highest score are dropped first.
-fn dullness(cause: &Cause) -> u8 {
+fn noise(cause: &Cause) -> u8 {
     if matches!(
         cause.how,
         CauseKind::Missing { .. } | CauseKind::Fault | CauseKind::ByHand | CauseKind::Request | CauseKind::Start
@@ -19,7 +19,7 @@ fn dullness(cause: &Cause) -> u8 {
         return 0;
     }
     match &cause.event {
-        Event::Note { note, .. } => of_note(note),
+        Event::Note { note, .. } => note_noise(note),
         Event::Arrived { brief, .. } => match brief.kind {
             Kind::VoteGranted if brief.count == 0 => 2,
             Kind::Handover
@@ -29,19 +29,19 @@ fn dullness(cause: &Cause) -> u8 {
             | Kind::Designate
             | Kind::FenceReply => 2,
             Kind::Notification | Kind::Failed | Kind::NotMaster | Kind::ClaimGone => 3,
-            _ => DULL,
+            _ => MAX_NOISE,
         },
         Event::Lost { .. } | Event::Closed { .. } => 2,
         Event::Machine { .. } => 3,
         Event::Fault { .. } => 1,
-        _ => DULL,
+        _ => MAX_NOISE,
     }
 }
 
 /// The score at which a link is dropped even if there is room for it.
-const DULL: u8 = 5;
+const MAX_NOISE: u8 = 5;
 
-fn of_note(note: &Note) -> u8 {
+fn note_noise(note: &Note) -> u8 {
     match note {
         Note::BecameMaster { .. }
         | Note::Decided { .. }
@@ -54,7 +54,7 @@ fn of_note(note: &Note) -> u8 {
         | Note::Voted { .. }
         | Note::Promoting { .. }
         | Note::InSyncSet { .. }
-        | Note::CaughtUp { .. } => DULL,
+        | Note::CaughtUp { .. } => MAX_NOISE,
         Note::Canvassing { .. } | Note::Fenced { .. } | Note::Health { .. } | Note::Zab(zab::Note::Elected { .. }) => 2,
         Note::Raft(_) | Note::Zab(_) | Note::Registry(_) | Note::Sentinel(_) => 4,
         _ => 3,
@@ -62,7 +62,7 @@ fn of_note(note: &Note) -> u8 {
 }
 
 /// Returns the most informative links, latest first.
-pub(super) fn short(mut links: Vec<Cause>) -> Vec<Cause> {
+pub(super) fn shorten(mut links: Vec<Cause>) -> Vec<Cause> {
     let (Some(asked), Some(end)) = (links.first().copied(), links.last().copied()) else { return links };
     sort::by_key(&mut links, |link| std::cmp::Reverse(link.order));
     links.dedup_by_key(|link| link.order);
@@ -71,13 +71,13 @@ pub(super) fn short(mut links: Vec<Cause>) -> Vec<Cause> {
     let actions: Vec<SimTime> =
         links.iter().filter(|link| matches!(link.event, Event::Fault { .. })).map(|link| link.at).collect();
     links.retain(|link| {
-        let is_told = matches!(link.event, Event::Machine { .. }) && actions.contains(&link.at);
-        is_end(link) || !is_told && dullness(link) < DULL
+        let is_redundant = matches!(link.event, Event::Machine { .. }) && actions.contains(&link.at);
+        is_end(link) || !is_redundant && noise(link) < MAX_NOISE
     });
     while links.len() > limits::LINKS {
-        let dullest = links.iter().enumerate().filter(|(_, link)| !is_end(link)).max_by_key(|(_, link)| dullness(link));
-        let Some((place, _)) = dullest else { break };
-        links.remove(place);
+        let noisiest = links.iter().enumerate().filter(|(_, link)| !is_end(link)).max_by_key(|(_, link)| noise(link));
+        let Some((index, _)) = noisiest else { break };
+        links.remove(index);
     }
     links
 }

@@ -8,18 +8,20 @@ use ha_lab_systems::ha::{Ha, Impact, remedy};
 use ha_lab_systems::sort;
 
 use super::CauseKind;
-use super::walk::{Came, Walk};
-use super::window::Heard;
+use super::walk::{Link, Walk};
+use super::window::Replayed;
 
 impl Walk<'_> {
     /// Explains a timeout that each sign of life resets, most recently while handling event number `armed`.
-    pub(super) fn gave_up(&self, heard: &Heard, armed: u64, machine: MachineId, timer: Timer) -> Came {
+    pub(super) fn timeout_cause(&self, replayed: &Replayed, armed: u64, machine: MachineId, timer: Timer) -> Link {
         let layout = &self.config.layout;
-        let before = heard.told.order;
+        let before = replayed.record.order;
         match timer {
-            Timer::CheckTimeout(index) => return self.missed(heard, machine, &[layout.data[usize::from(index)]]),
+            Timer::CheckTimeout(index) => {
+                return self.silence_cause(replayed, machine, &[layout.data[usize::from(index)]]);
+            }
             Timer::Registry(registry::Timer::Lease(worker)) => {
-                return self.missed(heard, machine, &[layout.data[usize::from(worker)]]);
+                return self.silence_cause(replayed, machine, &[layout.data[usize::from(worker)]]);
             }
             // These timers need regular responses from enough other nodes.
             Timer::Lease
@@ -28,101 +30,107 @@ impl Walk<'_> {
             | Timer::Shard(_, NodeTimer::Lease | NodeTimer::Degrade) => {
                 let others: Vec<_> =
                     layout.data.iter().chain(&layout.witness).copied().filter(|id| *id != machine).collect();
-                return self.missed(heard, machine, &others);
+                return self.silence_cause(replayed, machine, &others);
             }
             Timer::Raft(raft::Timer::Quorum) | Timer::Zab(zab::Timer::Stage) => {
                 let others: Vec<_> = self.config.members().iter().copied().filter(|id| *id != machine).collect();
-                return self.missed(heard, machine, &others);
+                return self.silence_cause(replayed, machine, &others);
             }
             _ => {}
         }
-        let Some(set) = self.find(armed) else { return Came::earlier(CauseKind::Did) };
-        let since = set.told.at;
-        let asked = self.account.since(armed).take_while(|heard| heard.told.order < before);
-        let mut asked = asked.filter(|heard| heard.cause == Some(armed));
-        let request = asked.find_map(|sent| match sent.told.event {
+        let Some(set) = self.find(armed) else { return Link::earlier(CauseKind::Did) };
+        let since = set.record.at;
+        let asked = self.window.since(armed).take_while(|replayed| replayed.record.order < before);
+        let mut asked = asked.filter(|replayed| replayed.cause == Some(armed));
+        let request = asked.find_map(|sent| match sent.record.event {
             Event::Sent { from, to, brief, .. } if from == machine && is_request(brief.kind) => Some((*sent, to)),
             _ => None,
         });
-        match (request, set.told.event) {
+        match (request, set.record.event) {
             (Some((sent, to)), _) if matches!(timer, Timer::Request(_) | Timer::Upstream(_) | Timer::Passed) => {
                 let how = CauseKind::Missing { from: to, since, last: None };
-                Came::by(how, self.unanswered(sent, before))
+                Link::by(how, self.unanswered(sent, before))
             }
-            (_, Event::Arrived { from, .. }) if from != machine => self.missed(heard, machine, &[from]),
-            _ => Came::by(CauseKind::Waited { since }, Some(self.said_in(machine, armed, before))),
+            (_, Event::Arrived { from, .. }) if from != machine => self.silence_cause(replayed, machine, &[from]),
+            _ => Link::by(CauseKind::Waited { since }, Some(self.last_note_in_step(machine, armed, before))),
         }
     }
 
     /// Explains why `machine` stopped hearing from `others`, choosing the one with the most recent known cause.
-    pub(super) fn missed(&self, heard: &Heard, machine: MachineId, others: &[MachineId]) -> Came {
-        let before = heard.told.order;
+    pub(super) fn silence_cause(&self, replayed: &Replayed, machine: MachineId, others: &[MachineId]) -> Link {
+        let before = replayed.record.order;
         let mut silent: Vec<_> = others
             .iter()
             .map(|other| {
-                let last = self.last_sign(machine, *other, before);
-                let since = last.map_or(SimTime::ZERO, |last| last.told.at);
-                (self.silent(machine, *other, since, before), since, *other, last.map(|last| last.told.order))
+                let last = self.last_message(machine, *other, before);
+                let since = last.map_or(SimTime::ZERO, |last| last.record.at);
+                (self.silence_reason(machine, *other, since, before), since, *other, last.map(|last| last.record.order))
             })
             .collect();
         sort::by_key(&mut silent, |(reason, since, ..)| (*reason, *since));
-        let Some((reason, since, from, last)) = silent.pop() else { return Came::by(CauseKind::Did, None) };
-        if last.is_none() && self.account.begins() > 0 {
-            return Came::earlier(CauseKind::Did); // its last message is before the replay window
+        let Some((reason, since, from, last)) = silent.pop() else { return Link::by(CauseKind::Did, None) };
+        if last.is_none() && self.window.first_order() > 0 {
+            return Link::earlier(CauseKind::Did); // its last message is before the replay window
         }
         let how = CauseKind::Missing { from, since, last };
         // Losing a majority takes more than one silent machine.
-        let aside = silent.iter().filter_map(|(reason, ..)| *reason).collect();
-        Came { aside, ..Came::by(how, reason.or(last)) }
+        let contributing = silent.iter().filter_map(|(reason, ..)| *reason).collect();
+        Link { contributing, ..Link::by(how, reason.or(last)) }
     }
 
     /// Returns the last message from `other` to `machine`, ignoring client traffic.
-    pub(super) fn last_sign(&self, machine: MachineId, other: MachineId, before: u64) -> Option<Heard> {
-        let is_sign = |heard: &&Heard| match heard.told.event {
+    pub(super) fn last_message(&self, machine: MachineId, other: MachineId, before: u64) -> Option<Replayed> {
+        let is_message = |replayed: &&Replayed| match replayed.record.event {
             Event::Arrived { from, to, brief, .. } => from == other && to == machine && !is_traffic(&brief),
             _ => false,
         };
-        self.account.before(before).find(is_sign).copied()
+        self.window.before(before).find(is_message).copied()
     }
 
     /// Returns the reason `machine` hasn't heard from `other` since `since`.
-    pub(super) fn silent(&self, machine: MachineId, other: MachineId, since: SimTime, before: u64) -> Option<u64> {
+    pub(super) fn silence_reason(
+        &self,
+        machine: MachineId,
+        other: MachineId,
+        since: SimTime,
+        before: u64,
+    ) -> Option<u64> {
         // The last message may have been sent before the sender stopped.
-        let left = SimTime::from_us(since.us().saturating_sub(super::limits::WAY_US));
+        let left = SimTime::from_us(since.us().saturating_sub(super::limits::IN_FLIGHT_US));
         self.stopped(other, left, before)
-            .or_else(|| self.parted((other, machine), before))
+            .or_else(|| self.partitioned_by((other, machine), before))
             .or_else(|| self.stopped(machine, since, before))
             .or_else(|| self.lost_since((other, machine), since, before))
-            .or_else(|| self.trouble(&[other, machine], before))
+            .or_else(|| self.unrepaired_fault(&[other, machine], before))
     }
 
     /// Returns the first message lost between two machines since `since`.
     fn lost_since(&self, (a, b): (MachineId, MachineId), since: SimTime, before: u64) -> Option<u64> {
-        let lost = self.account.before(before).take_while(|heard| heard.told.at >= since);
-        let lost = lost.filter(|heard| match heard.told.event {
+        let lost = self.window.before(before).take_while(|replayed| replayed.record.at >= since);
+        let lost = lost.filter(|replayed| match replayed.record.event {
             Event::Lost { from, to, .. } => (from, to) == (a, b) || (from, to) == (b, a),
             _ => false,
         });
-        lost.last().map(|lost| lost.told.order)
+        lost.last().map(|lost| lost.record.order)
     }
 
     /// Follows an unanswered request hop by hop to find where it stalled.
-    fn unanswered(&self, mut sent: Heard, before: u64) -> Option<u64> {
-        for _ in 0..super::limits::HANDS {
-            let Event::Sent { id, from, to, brief, .. } = sent.told.event else { return None };
-            let mut after = self.account.since(sent.told.order).take_while(|heard| heard.told.order < before);
-            let fate = after.find(|heard| match heard.told.event {
+    fn unanswered(&self, mut sent: Replayed, before: u64) -> Option<u64> {
+        for _ in 0..super::limits::HOPS {
+            let Event::Sent { id, from, to, brief, .. } = sent.record.event else { return None };
+            let mut after = self.window.since(sent.record.order).take_while(|replayed| replayed.record.order < before);
+            let delivery = after.find(|replayed| match replayed.record.event {
                 Event::Arrived { id: which, .. } | Event::Lost { id: which, .. } => which == id,
                 _ => false,
             });
-            let Some(fate) = fate else { return self.silent(from, to, sent.told.at, before) };
-            if matches!(fate.told.event, Event::Lost { .. }) {
-                return Some(fate.told.order);
+            let Some(delivery) = delivery else { return self.silence_reason(from, to, sent.record.at, before) };
+            if matches!(delivery.record.event, Event::Lost { .. }) {
+                return Some(delivery.record.order);
             }
-            let on = after.find(|heard| match heard.told.event {
+            let on = after.find(|replayed| match replayed.record.event {
                 Event::Sent { from, brief: next, .. } => {
                     from == to
-                        && heard.cause == Some(fate.told.order)
+                        && replayed.cause == Some(delivery.record.order)
                         && is_request(next.kind)
                         && next.number == brief.number
                 }
@@ -130,9 +138,9 @@ impl Walk<'_> {
             });
             let Some(on) = on else {
                 return self
-                    .stopped(to, sent.told.at, before)
-                    .or_else(|| self.reason(to, before))
-                    .or_else(|| self.trouble(&self.config.layout.data, before));
+                    .stopped(to, sent.record.at, before)
+                    .or_else(|| self.unavailable_since(to, before))
+                    .or_else(|| self.unrepaired_fault(&self.config.layout.data, before));
             };
             sent = *on;
         }
@@ -140,18 +148,21 @@ impl Walk<'_> {
     }
 
     /// Returns why a machine rejected a request, if it did so itself rather than relaying a failure.
-    pub(super) fn refused(&self, machine: MachineId, sent: &Heard, kind: Kind) -> Option<u64> {
+    pub(super) fn refused(&self, machine: MachineId, sent: &Replayed, kind: Kind) -> Option<u64> {
         if !matches!(kind, Kind::Failed | Kind::NotMaster) {
             return None;
         }
         let asked = self.find(sent.cause?)?;
-        let is_own = matches!(asked.told.event, Event::Arrived { brief, .. } if is_request(brief.kind));
-        let reason = || self.reason(machine, sent.told.order).or_else(|| self.trouble(&[machine], sent.told.order));
+        let is_own = matches!(asked.record.event, Event::Arrived { brief, .. } if is_request(brief.kind));
+        let reason = || {
+            self.unavailable_since(machine, sent.record.order)
+                .or_else(|| self.unrepaired_fault(&[machine], sent.record.order))
+        };
         is_own.then(reason).flatten()
     }
 
     /// Returns the machine's last note or status change that keeps it from serving.
-    fn reason(&self, machine: MachineId, before: u64) -> Option<u64> {
+    fn unavailable_since(&self, machine: MachineId, before: u64) -> Option<u64> {
         let keeps = |note: &Note| {
             matches!(
                 note,
@@ -173,30 +184,30 @@ impl Walk<'_> {
                     | Note::Zab(zab::Note::Looking { .. })
             )
         };
-        let mut said = self.story(before);
-        let said = said.find(|told| match told.event {
+        let mut emitted = self.story(before);
+        let emitted = emitted.find(|record| match record.event {
             Event::Note { machine: by, note, .. } => by == machine && keeps(&note),
             Event::Machine { machine: which, .. } => which == machine,
             _ => false,
         })?;
-        (said.at > SimTime::ZERO).then_some(said.order)
+        (emitted.at > SimTime::ZERO).then_some(emitted.order)
     }
 
     /// Returns the last unrepaired fault on one of these machines or on the network.
-    pub(super) fn trouble(&self, machines: &[MachineId], before: u64) -> Option<u64> {
-        let mut mended = Vec::new();
+    pub(super) fn unrepaired_fault(&self, machines: &[MachineId], before: u64) -> Option<u64> {
+        let mut repairs = Vec::new();
         let mut started = Vec::new();
-        for told in self.story(before) {
-            match told.event {
+        for record in self.story(before) {
+            match record.event {
                 Event::Fault { fault, .. } if Impact::of(&fault) == Impact::Harm => {
-                    let is_over = remedy(&fault).is_some_and(|remedy| mended.contains(&remedy))
-                        || matches!(fault, Fault::Cut(..)) && mended.contains(&Fault::Heal)
-                        || ends_with_a_start(&fault).is_some_and(|machine| started.contains(&machine));
+                    let is_over = remedy(&fault).is_some_and(|remedy| repairs.contains(&remedy))
+                        || matches!(fault, Fault::Cut(..)) && repairs.contains(&Fault::Heal)
+                        || repaired_by_restart(&fault).is_some_and(|machine| started.contains(&machine));
                     if !is_over && concerns(&fault, machines) {
-                        return Some(told.order);
+                        return Some(record.order);
                     }
                 }
-                Event::Fault { fault, .. } => mended.push(fault),
+                Event::Fault { fault, .. } => repairs.push(fault),
                 Event::Machine { machine, status: Status::Up, .. } => started.push(machine),
                 _ => {}
             }
@@ -205,14 +216,14 @@ impl Walk<'_> {
     }
 
     /// Returns a fallback cause: any unrepaired fault, or else the machine's startup.
-    pub(super) fn last_resort(&self, heard: &Heard) -> Option<u64> {
-        let before = heard.told.order;
-        let machine = heard.told.event.machine();
-        self.trouble(&[], before).or_else(|| machine.and_then(|machine| self.up(machine, before)))
+    pub(super) fn fallback_cause(&self, replayed: &Replayed) -> Option<u64> {
+        let before = replayed.record.order;
+        let machine = replayed.record.event.machine();
+        self.unrepaired_fault(&[], before).or_else(|| machine.and_then(|machine| self.up(machine, before)))
     }
 }
 
-fn ends_with_a_start(fault: &Fault<Ha>) -> Option<MachineId> {
+fn repaired_by_restart(fault: &Fault<Ha>) -> Option<MachineId> {
     match *fault {
         Fault::Command(_, Command::BadRelease | Command::SendPoison | Command::NoSpace(_) | Command::Load(_)) => None,
         Fault::Command(machine, _) => Some(machine),

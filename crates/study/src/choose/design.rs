@@ -51,7 +51,7 @@ pub struct Design {
     /// The `system` field of the scenario, as JSON.
     system: &'static str,
     /// The fields that are set after the timing preset has been applied.
-    after: &'static [(&'static str, &'static str)],
+    overrides: &'static [(&'static str, &'static str)],
     /// The number of machines that hold data or vote.
     pub nodes: u8,
     /// The number of additional machines for etcd, unless the user already runs a coordination service.
@@ -70,7 +70,17 @@ const CLUSTER: &str = r#"{"cluster": {"members": 3, "data": "through_the_log"}}"
 const PROMOTABLE: &[Product] = &[Product::Postgres, Product::MySql, Product::Redis];
 
 const fn design(name: &'static str, timing: &'static str, system: &'static str, nodes: u8) -> Design {
-    Design { name, timing, system, after: &[], nodes, manager: 0, witness: false, by_hand: false, products: PROMOTABLE }
+    Design {
+        name,
+        timing,
+        system,
+        overrides: &[],
+        nodes,
+        manager: 0,
+        witness: false,
+        by_hand: false,
+        products: PROMOTABLE,
+    }
 }
 
 /// All designs, simplest first.
@@ -121,27 +131,27 @@ pub const DESIGNS: [Design; 13] = [
         products: &[Product::Postgres],
         // Patroni's `synchronous_mode` records the synchronous standbys in etcd and promotes no other node.
         // `synchronous_mode_strict` blocks writes when none is left.
-        after: &[("system.master_standby.replication", r#"{"mode": "sync", "fallback": "strict"}"#)],
+        overrides: &[("system.master_standby.replication", r#"{"mode": "sync", "fallback": "strict"}"#)],
         ..design("patroni-sync", "patroni", r#"{"master_standby": {"standbys": 2}}"#, 3)
     },
     Design {
         products: &[Product::MySql],
         // A transaction commits when a majority of the group has it, not all members.
-        after: &[("system.master_standby.replication.mode", r#"{"semi_sync": {"standbys": 1}}"#)],
+        overrides: &[("system.master_standby.replication.mode", r#"{"semi_sync": {"standbys": 1}}"#)],
         ..design("group-replication", "mysql-group-replication", r#"{"master_standby": {"standbys": 2}}"#, 3)
     },
     Design { products: &[Product::MongoDb], ..design("mongodb", "mongodb", CLUSTER, 3) },
     Design { products: &[Product::Etcd], ..design("etcd", "etcd", CLUSTER, 3) },
     Design {
         products: &[Product::Etcd],
-        after: &[("system.cluster.members", "5")],
+        overrides: &[("system.cluster.members", "5")],
         ..design("etcd-5", "etcd", CLUSTER, 5)
     },
     Design { products: &[Product::ZooKeeper], ..design("zookeeper", "zookeeper", CLUSTER, 3) },
 ];
 
 /// The number of client groups, and the mean time between two writes of each.
-pub(super) const SITES: u64 = 3;
+pub(super) const CLIENT_GROUPS: u64 = 3;
 pub(super) const GAP_US: Micros = 200_000;
 
 impl Design {
@@ -151,10 +161,10 @@ impl Design {
     }
 
     /// Whether the design is an option for a user who already runs this product.
-    pub(super) fn suits(&self, has: Option<Product>) -> bool {
-        match has {
+    pub(super) fn supports_product(&self, existing: Option<Product>) -> bool {
+        match existing {
             None => true,
-            Some(has) if has.is_database() => self.products.contains(&has),
+            Some(existing) if existing.is_database() => self.products.contains(&existing),
             // An existing etcd or ZooKeeper serves Kubernetes or Kafka. It can hold a lock, but not application data.
             Some(_) => self.products.iter().any(|product| product.is_database()),
         }
@@ -166,17 +176,17 @@ impl Design {
     }
 
     /// Whether the design is built for the existing product, or keeps its leader lock in it.
-    pub(super) fn is_at_hand(&self, has: Option<Product>) -> bool {
-        has.is_some() && self.product() == has || self.reuses_manager(has)
+    pub(super) fn uses_existing(&self, existing: Option<Product>) -> bool {
+        existing.is_some() && self.product() == existing || self.reuses_manager(existing)
     }
 
-    fn reuses_manager(&self, has: Option<Product>) -> bool {
-        self.manager > 0 && has.is_some_and(|has| !has.is_database())
+    fn reuses_manager(&self, existing: Option<Product>) -> bool {
+        self.manager > 0 && existing.is_some_and(|existing| !existing.is_database())
     }
 
     /// Returns the number of new machines that the design needs.
-    pub fn machines(&self, has: Option<Product>) -> u8 {
-        let manager = if self.reuses_manager(has) { 0 } else { self.manager };
+    pub fn machines(&self, existing: Option<Product>) -> u8 {
+        let manager = if self.reuses_manager(existing) { 0 } else { self.manager };
         self.nodes + manager + u8::from(self.witness)
     }
 
@@ -185,24 +195,25 @@ impl Design {
     /// # Panics
     ///
     /// Panics if the design is not a valid scenario. A test checks every design.
-    pub fn scenario(&self, needs: &Requirements, blow: InjectedFault) -> Scenario {
+    pub fn scenario(&self, requirements: &Requirements, fault: InjectedFault) -> Scenario {
         let read = |text: &str| -> Value { serde_json::from_str(text).expect("designs are written in JSON") };
         let start = json!({ "version": 1, "seed": 1, "system": read(self.system) });
         let mut document = preset(self.timing).over(&start);
-        if self.reuses_manager(needs.has) && needs.has == Some(Product::ZooKeeper) {
+        if self.reuses_manager(requirements.has) && requirements.has == Some(Product::ZooKeeper) {
             document = preset("zookeeper").over(&document);
         }
         if self.system == CLUSTER {
             document = set(&document, "router", json!("discovery"));
         }
-        for (path, value) in self.after {
+        for (path, value) in self.overrides {
             document = set(&document, path, read(value));
         }
-        document = set(&document, "clients", json!({ "sites": SITES, "mean_gap_us": GAP_US, "read_permille": 0 }));
+        document =
+            set(&document, "clients", json!({ "sites": CLIENT_GROUPS, "mean_gap_us": GAP_US, "read_permille": 0 }));
         let mut scenario = parse(&to_text(&document)).unwrap_or_else(|problems| panic!("{}: {problems}", self.name));
-        scenario.network.zones = self.zones(needs.zones);
-        scenario.faults.scheduled = blow.schedule(self.nodes);
-        if blow.is_double()
+        scenario.network.zones = self.zones(requirements.zones);
+        scenario.faults.scheduled = fault.schedule(self.nodes);
+        if fault.is_double()
             && let Setup::MasterStandby(pair) = &mut scenario.system
             && let Some(stonith) = &mut pair.fencing.stonith
         {
@@ -218,19 +229,19 @@ impl Design {
         if zones < 2 {
             return Vec::new();
         }
-        let mut places = vec![Vec::new(); usize::from(zones)];
-        let mut deal = |count: u8, place: fn(u8) -> Target| {
+        let mut by_zone = vec![Vec::new(); usize::from(zones)];
+        let mut assign = |count: u8, target: fn(u8) -> Target| {
             for one in 0..count {
-                places[usize::from(one % zones)].push(place(one));
+                by_zone[usize::from(one % zones)].push(target(one));
             }
         };
-        deal(self.nodes, Target::Node);
-        deal(self.manager, Target::Member);
-        deal(if self.name == "redis-sentinel" { 3 } else { 0 }, Target::Sentinel);
+        assign(self.nodes, Target::Node);
+        assign(self.manager, Target::Member);
+        assign(if self.name == "redis-sentinel" { 3 } else { 0 }, Target::Sentinel);
         if self.witness {
-            places[usize::from(zones) - 1].push(Target::Witness);
+            by_zone[usize::from(zones) - 1].push(Target::Witness);
         }
-        places
+        by_zone
     }
 }
 

@@ -25,7 +25,7 @@ const AT_US: Micros = 15_000_000;
 /// How far a standby lags behind when the master crashes.
 const LAG_US: Micros = 1_000_000;
 /// How long a partition lasts.
-const SPLIT_US: Micros = 60_000_000;
+const PARTITION_US: Micros = 60_000_000;
 /// When the master follows its standby. By then every timeout of every design has expired.
 const SECOND_CRASH_US: Micros = 60_000_000;
 /// When the standby of a double fault returns.
@@ -54,10 +54,10 @@ impl InjectedFault {
     }
 
     /// Whether the design has the zones or the nodes for this fault.
-    pub fn applies_to(self, design: &Design, needs: &Requirements) -> bool {
+    pub fn applies_to(self, design: &Design, requirements: &Requirements) -> bool {
         match self {
             Self::Crash => true,
-            Self::Zone => needs.zones > 1,
+            Self::Zone => requirements.zones > 1,
             Self::Split | Self::StandbyThenMaster => design.nodes > 1,
             Self::MasterAndStandby => design.nodes > 2,
         }
@@ -67,7 +67,7 @@ impl InjectedFault {
     pub(super) fn settled_us(self) -> Micros {
         let last_us = match self {
             Self::Crash | Self::Zone => AT_US,
-            Self::Split => AT_US + SPLIT_US,
+            Self::Split => AT_US + PARTITION_US,
             Self::StandbyThenMaster | Self::MasterAndStandby => RETURN_US,
         };
         last_us + SETTLE_US
@@ -85,7 +85,10 @@ impl InjectedFault {
             Self::Zone => vec![Scheduled::at(AT_US, Action::ZoneDown { zone: 0 })],
             Self::Split => {
                 let groups = vec![vec![Target::Site(1), Target::Site(2)], vec![master, Target::Site(0)]];
-                vec![Scheduled::at(AT_US, Action::Partition { groups }), Scheduled::at(AT_US + SPLIT_US, Action::Heal)]
+                vec![
+                    Scheduled::at(AT_US, Action::Partition { groups }),
+                    Scheduled::at(AT_US + PARTITION_US, Action::Heal),
+                ]
             }
             Self::StandbyThenMaster => vec![crash(AT_US, standby), crash(SECOND_CRASH_US, master), restart(standby)],
             Self::MasterAndStandby => {

@@ -7,9 +7,9 @@
 //! ```
 //! use ha_lab_study::choose::{Shortfall, Requirements, Recommendation};
 //!
-//! let choice = Recommendation::of(&Requirements::default(), 2);
-//! assert!(!choice.fits.is_empty());
-//! let near = choice.near.expect("something just fails");
+//! let recommendation = Recommendation::of(&Requirements::default(), 2);
+//! assert!(!recommendation.fits.is_empty());
+//! let near = recommendation.near.expect("a design narrowly misses");
 //! assert!(!near.lacks.is_empty() && !near.lacks.contains(&Shortfall::Machines));
 //! ```
 
@@ -33,7 +33,7 @@ pub use sizing::{Sizing, sizings};
 pub use crate::compat::choose::*;
 use crate::predict::{Phase, Prediction, Rates};
 use crate::progress::Progress;
-use crate::runs::spread;
+use crate::runs::parallel_map;
 
 /// How many acknowledged writes may be lost when a machine fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,7 +106,7 @@ pub struct FaultImpact {
 impl FaultImpact {
     /// Returns the time in which the clients issue as many writes as were lost.
     pub fn lost_us(self) -> Micros {
-        self.lost * design::GAP_US / design::SITES
+        self.lost * design::GAP_US / design::CLIENT_GROUPS
     }
 
     fn worse(self, other: Self) -> Self {
@@ -130,43 +130,45 @@ const SEEDS: u64 = 3;
 /// The simulated time per step of a [`Trial`].
 const STEP_US: Micros = 1_000_000;
 /// The simulated time between checks for recovery.
-const LOOK_US: Micros = 5_000_000;
+const CHECK_EVERY_US: Micros = 5_000_000;
 
 impl Job {
     /// Returns all runs for these requirements.
-    pub fn all(needs: &Requirements) -> Vec<Self> {
+    pub fn all(requirements: &Requirements) -> Vec<Self> {
         let mut jobs = Vec::new();
-        for design in DESIGNS.iter().filter(|design| design.suits(needs.has)) {
-            for (_, blow) in InjectedFault::ALL.into_iter().filter(|(_, fault)| fault.applies_to(design, needs)) {
-                jobs.extend((1..=SEEDS).map(|seed| Self { design, blow, seed }));
+        for design in DESIGNS.iter().filter(|design| design.supports_product(requirements.has)) {
+            for (_, injected) in
+                InjectedFault::ALL.into_iter().filter(|(_, fault)| fault.applies_to(design, requirements))
+            {
+                jobs.extend((1..=SEEDS).map(|seed| Self { design, blow: injected, seed }));
             }
         }
         jobs
     }
 
     /// Simulates the run to completion.
-    pub fn play(&self, needs: &Requirements) -> FaultImpact {
-        let mut trial = self.begin(needs);
+    pub fn play(&self, requirements: &Requirements) -> FaultImpact {
+        let mut trial = self.begin(requirements);
         loop {
-            if let Some(seen) = trial.go_on() {
-                return seen;
+            if let Some(impact) = trial.go_on() {
+                return impact;
             }
         }
     }
 
     /// Starts the run incrementally, so the caller can do other work in between.
-    pub fn begin(&self, needs: &Requirements) -> Trial {
-        let scenario = self.design.scenario(needs, self.blow);
+    pub fn begin(&self, requirements: &Requirements) -> Trial {
+        let scenario = self.design.scenario(requirements, self.blow);
         let run = Run::new(&scenario, self.seed);
         let mut trial = Trial {
-            ledger: MetricsRecorder::new(run.world().config()),
+            recorder: MetricsRecorder::new(run.world().config()),
             run,
             // A single node has no failover, so it is down until it is repaired.
-            is_alone: self.design.nodes == 1,
+            is_single_node: self.design.nodes == 1,
             settled_us: self.blow.settled_us(),
-            last_us: scenario.until_us,
+            until_us: scenario.until_us,
         };
-        trial.run.start(&mut trial.ledger);
+        trial.run.start(&mut trial.recorder);
         trial
     }
 }
@@ -175,30 +177,30 @@ impl Job {
 #[derive(Debug)]
 pub struct Trial {
     run: Run,
-    ledger: MetricsRecorder,
-    is_alone: bool,
+    recorder: MetricsRecorder,
+    is_single_node: bool,
     settled_us: Micros,
-    last_us: Micros,
+    until_us: Micros,
 }
 
 impl Trial {
     /// Simulates one more second, and returns the fault's impact once it is known.
     pub fn go_on(&mut self) -> Option<FaultImpact> {
-        if self.is_alone {
+        if self.is_single_node {
             return Some(FaultImpact::default());
         }
         let now_us = self.run.now().us() + STEP_US;
-        self.run.run_until(SimTime::from_us(now_us), &mut self.ledger);
-        if now_us < self.settled_us || !now_us.is_multiple_of(LOOK_US) {
+        self.run.run_until(SimTime::from_us(now_us), &mut self.recorder);
+        if now_us < self.settled_us || !now_us.is_multiple_of(CHECK_EVERY_US) {
             return None;
         }
-        let is_open = self.ledger.incidents().iter().any(|incident| incident.open());
-        if is_open && now_us < self.last_us {
+        let is_open = self.recorder.incidents().iter().any(|incident| incident.open());
+        if is_open && now_us < self.until_us {
             return None;
         }
-        let lengths = self.ledger.incidents().iter().map(|incident| incident.outage_us(self.run.now()));
+        let lengths = self.recorder.incidents().iter().map(|incident| incident.outage_us(self.run.now()));
         let outage_us = (!is_open).then(|| lengths.max().unwrap_or(0));
-        Some(FaultImpact { outage_us, lost: self.ledger.metrics(self.run.now()).writes.lost })
+        Some(FaultImpact { outage_us, lost: self.recorder.metrics(self.run.now()).writes.lost })
     }
 }
 
@@ -281,47 +283,49 @@ pub struct Recommendation {
 }
 
 /// The maximum number of designs to recommend.
-const PROPOSED: usize = 3;
+const MAX_RECOMMENDED: usize = 3;
 
 impl Recommendation {
     /// Simulates all designs on `threads` threads.
-    pub fn of(needs: &Requirements, threads: usize) -> Self {
-        Self::watched(needs, threads, &Progress::default()).expect("nobody stops it")
+    pub fn of(requirements: &Requirements, threads: usize) -> Self {
+        Self::watched(requirements, threads, &Progress::default()).expect("not cancelled")
     }
 
     /// Like [`Self::of`], with progress reporting and cancellation. Returns `None` if cancelled, because a design that
     /// skipped a fault would look too good.
-    pub fn watched(needs: &Requirements, threads: usize, progress: &Progress) -> Option<Self> {
-        let jobs = Job::all(needs);
+    pub fn watched(requirements: &Requirements, threads: usize, progress: &Progress) -> Option<Self> {
+        let jobs = Job::all(requirements);
         progress.expect(jobs.len() as u64);
-        let seen = spread(jobs.len() as u64, threads, progress, |place| jobs[place as usize].play(needs));
-        (seen.len() == jobs.len()).then(|| Self::from(needs, &jobs, &seen))
+        let impact =
+            parallel_map(jobs.len() as u64, threads, progress, |index| jobs[index as usize].play(requirements));
+        (impact.len() == jobs.len()).then(|| Self::from(requirements, &jobs, &impact))
     }
 
     /// Like [`Self::of`], on all cores.
-    pub fn on_all_cores(needs: &Requirements) -> Self {
-        Self::of(needs, thread::available_parallelism().map_or(1, usize::from))
+    pub fn on_all_cores(requirements: &Requirements) -> Self {
+        Self::of(requirements, thread::available_parallelism().map_or(1, usize::from))
     }
 
     /// Builds the recommendation from the results of `jobs`, in the order of [`Job::all`].
-    pub fn from(needs: &Requirements, jobs: &[Job], seen: &[FaultImpact]) -> Self {
+    pub fn from(requirements: &Requirements, jobs: &[Job], impact: &[FaultImpact]) -> Self {
         let designs = DESIGNS.iter().filter(|design| jobs.iter().any(|job| job.design == *design));
         let mut all: Vec<_> = designs
             .map(|design| {
-                Verdict::of(needs, design, |fault| {
-                    let own = jobs.iter().zip(seen).filter(|(job, _)| job.design == design && job.blow == fault);
-                    own.map(|(_, seen)| *seen).reduce(FaultImpact::worse)
+                Verdict::of(requirements, design, |fault| {
+                    let own = jobs.iter().zip(impact).filter(|(job, _)| job.design == design && job.blow == fault);
+                    own.map(|(_, impact)| *impact).reduce(FaultImpact::worse)
                 })
             })
             .collect();
         // Prefer what the user already runs, then fewer machines. The sort is stable, so ties go to the simpler design.
-        sort::by_key(&mut all, |verdict| (!verdict.design.is_at_hand(needs.has), verdict.machines));
-        let fits: Vec<_> = all.iter().filter(|verdict| verdict.lacks.is_empty()).take(PROPOSED).cloned().collect();
+        sort::by_key(&mut all, |verdict| (!verdict.design.uses_existing(requirements.has), verdict.machines));
+        let fits: Vec<_> =
+            all.iter().filter(|verdict| verdict.lacks.is_empty()).take(MAX_RECOMMENDED).cloned().collect();
         let near = all.iter().filter(|verdict| !verdict.lacks.is_empty()).min_by_key(|verdict| {
             // If some designs fit, one that only needs more machines is not worth showing. If none fits, it may be the
             // solution.
             let is_less_useful = if fits.is_empty() {
-                !verdict.design.is_at_hand(needs.has)
+                !verdict.design.uses_existing(requirements.has)
             } else {
                 verdict.lacks.contains(&Shortfall::Machines)
             };
@@ -333,9 +337,13 @@ impl Recommendation {
 
 impl Verdict {
     /// Judges a design. `worst` returns the worst run with a fault, if that fault was injected.
-    fn of(needs: &Requirements, design: &'static Design, worst: impl Fn(InjectedFault) -> Option<FaultImpact>) -> Self {
-        let scenario = design.scenario(needs, InjectedFault::Crash);
-        let prediction = Prediction::of(&scenario, needs.rates);
+    fn of(
+        requirements: &Requirements,
+        design: &'static Design,
+        worst: impl Fn(InjectedFault) -> Option<FaultImpact>,
+    ) -> Self {
+        let scenario = design.scenario(requirements, InjectedFault::Crash);
+        let prediction = Prediction::of(&scenario, requirements.rates);
         let double_faults = InjectedFault::ALL.into_iter().map(|(_, fault)| fault).filter(|fault| fault.is_double());
         let double_faults = double_faults.filter_map(|fault| Some((fault, worst(fault)?)));
         let mut verdict = Self {
@@ -343,48 +351,48 @@ impl Verdict {
             crash: worst(InjectedFault::Crash).unwrap_or_default(),
             zone: worst(InjectedFault::Zone),
             split: worst(InjectedFault::Split),
-            double_fault: double_faults.max_by_key(|(_, seen)| (seen.lost, seen.outage_us.is_none())),
+            double_fault: double_faults.max_by_key(|(_, impact)| (impact.lost, impact.outage_us.is_none())),
             replication: Replication::of(&scenario),
             availability: prediction.availability,
-            machines: design.machines(needs.has),
+            machines: design.machines(requirements.has),
             lacks: Vec::new(),
             weak: Weakness::Repair,
         };
-        verdict.lacks = verdict.unmet(needs);
-        verdict.weak = verdict.weak_point(&prediction);
+        verdict.lacks = verdict.unmet(requirements);
+        verdict.weak = verdict.weakness(&prediction);
         verdict
     }
 
     fn loses_in_single_fault(&self) -> bool {
-        [Some(self.crash), self.zone, self.split].into_iter().flatten().any(|seen| seen.lost > 0)
+        [Some(self.crash), self.zone, self.split].into_iter().flatten().any(|impact| impact.lost > 0)
     }
 
     fn loses_in_double_fault(&self) -> bool {
-        self.double_fault.is_some_and(|(_, seen)| seen.lost > 0)
+        self.double_fault.is_some_and(|(_, impact)| impact.lost > 0)
     }
 
-    fn unmet(&self, needs: &Requirements) -> Vec<Shortfall> {
-        let repair_us = needs.rates.mttr_us as Micros;
-        let is_down_too_long = |seen: FaultImpact| seen.outage_us.unwrap_or(repair_us) > needs.outage_us;
-        let loses = |seen: FaultImpact| seen.lost_us() > needs.loss.allowed_us();
+    fn unmet(&self, requirements: &Requirements) -> Vec<Shortfall> {
+        let repair_us = requirements.rates.mttr_us as Micros;
+        let is_down_too_long = |impact: FaultImpact| impact.outage_us.unwrap_or(repair_us) > requirements.outage_us;
+        let loses = |impact: FaultImpact| impact.lost_us() > requirements.loss.allowed_us();
         // Only the most direct evidence of data loss is reported: a single fault, a double fault, or the replication mode.
-        let needs_proof = needs.loss == LossTolerance::Nothing && !self.loses_in_single_fault();
+        let needs_proof = requirements.loss == LossTolerance::Nothing && !self.loses_in_single_fault();
         let loses_later = self.loses_in_double_fault();
-        let lacks = [
-            (Shortfall::OnCall, self.design.by_hand && !needs.on_call),
-            (Shortfall::Machines, self.machines > needs.machines),
+        let shortfalls = [
+            (Shortfall::OnCall, self.design.by_hand && !requirements.on_call),
+            (Shortfall::Machines, self.machines > requirements.machines),
             (Shortfall::Outage, is_down_too_long(self.crash)),
             (Shortfall::Loss, loses(self.crash) || self.zone.is_some_and(loses)),
             (Shortfall::Zone, self.zone.is_some_and(is_down_too_long)),
             (Shortfall::Split, self.split.is_some_and(loses)),
             (Shortfall::DoubleFault, needs_proof && loses_later),
             (Shortfall::Replication, needs_proof && !loses_later && !self.replication.always_replicates()),
-            (Shortfall::Year, self.availability.down > 1.0 - needs.objective),
+            (Shortfall::Year, self.availability.down > 1.0 - requirements.objective),
         ];
-        lacks.into_iter().filter(|(_, is_missing)| *is_missing).map(|(lack, _)| lack).collect()
+        shortfalls.into_iter().filter(|(_, is_missing)| *is_missing).map(|(shortfall, _)| shortfall).collect()
     }
 
-    fn weak_point(&self, prediction: &Prediction) -> Weakness {
+    fn weakness(&self, prediction: &Prediction) -> Weakness {
         if self.design.nodes == 1 {
             return Weakness::Repair;
         }
@@ -400,7 +408,7 @@ impl Verdict {
         if self.replication.async_after_us().is_some() {
             return Weakness::Fallback;
         }
-        if self.zone.is_some_and(|seen| seen.outage_us.is_none()) {
+        if self.zone.is_some_and(|impact| impact.outage_us.is_none()) {
             return Weakness::Zone;
         }
         let longest = prediction.failover.iter().max_by(|one, other| one.us().total_cmp(&other.us()));
@@ -409,8 +417,8 @@ impl Verdict {
 }
 
 /// Returns the scenario in which a design's master crashes, for opening in the lab.
-pub fn demo_scenario(design: &Design, needs: &Requirements) -> Scenario {
-    design.scenario(needs, InjectedFault::Crash)
+pub fn demo_scenario(design: &Design, requirements: &Requirements) -> Scenario {
+    design.scenario(requirements, InjectedFault::Crash)
 }
 
 #[cfg(test)]

@@ -26,12 +26,12 @@ pub fn sizings(objective: f64, rates: Rates) -> Vec<Sizing> {
     all.map(|(copies, by_majority)| Sizing {
         copies,
         by_majority,
-        failover_s: slowest(copies, by_majority, objective, rates),
+        failover_s: longest_failover_s(copies, by_majority, objective, rates),
     })
     .into()
 }
 
-fn slowest(copies: u32, by_majority: bool, objective: f64, rates: Rates) -> Option<f64> {
+fn longest_failover_s(copies: u32, by_majority: bool, objective: f64, rates: Rates) -> Option<f64> {
     let needed = if by_majority { copies / 2 + 1 } else { 1 };
     let is_enough = |seconds: f64| {
         let succession = Succession {

@@ -9,8 +9,8 @@ use ha_lab_theory::explore::Budget;
 
 /// The Workbook's alerts: the fraction of the budget that may burn in the long window, that window in seconds, and
 /// whether the alert pages. The short window is one twelfth of the long one.
-const USUAL: [(f64, i64, bool); 3] = [(0.02, 3_600, true), (0.05, 6 * 3_600, true), (0.1, 3 * 86_400, false)];
-const SHORT: i64 = 12;
+const RECOMMENDED: [(f64, i64, bool); 3] = [(0.02, 3_600, true), (0.05, 6 * 3_600, true), (0.1, 3 * 86_400, false)];
+const SHORT_WINDOW_DIVISOR: i64 = 12;
 
 /// A burn-rate alert.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -38,18 +38,18 @@ impl Alert {
             let burn = share * budget.window_s / long_s as f64;
             let failing = burn * budget.allowed_share();
             let after_s = (failing <= 1.0).then(|| libm::ceil(failing * long_s as f64) as i64);
-            Self { share, long_s, short_s: long_s / SHORT, burn, pages, after_s }
+            Self { share, long_s, short_s: long_s / SHORT_WINDOW_DIVISOR, burn, pages, after_s }
         };
-        USUAL.into_iter().filter(fits).map(alert).collect()
+        RECOMMENDED.into_iter().filter(fits).map(alert).collect()
     }
 
     /// Returns the seconds from the start of outage `index` until the alert fires, or `None` if the outage ends first.
     ///
     /// The downtime in a sliding window never decreases during an outage, so bisection finds the time.
-    pub fn fires(&self, outages: &Outages, place: usize) -> Option<i64> {
+    pub fn fires(&self, outages: &Outages, index: usize) -> Option<i64> {
         // The threshold, as the fraction of a window that must be downtime.
         let share = self.after_s? as f64 / self.long_s as f64;
-        let (from, to) = outages.0[place];
+        let (from, to) = outages.0[index];
         let is_on = |at: i64| {
             [self.long_s, self.short_s]
                 .iter()
@@ -87,7 +87,7 @@ mod tests {
     const MONTH: Budget = Budget { objective: 0.999, window_s: 30.0 * 86_400.0 };
 
     #[test]
-    fn the_alerts_of_three_nines_are_those_of_the_workbook() {
+    fn alerts_for_three_nines_match_the_sre_workbook() {
         let rates: Vec<_> = Alert::usual(&MONTH).iter().map(|alert| (alert.burn * 10.0).round()).collect();
         assert_eq!(rates, [144.0, 60.0, 10.0]);
         let after: Vec<_> = Alert::usual(&MONTH).iter().map(|alert| alert.after_s).collect();
@@ -95,14 +95,14 @@ mod tests {
     }
 
     #[test]
-    fn an_objective_that_allows_much_has_alerts_that_cannot_fire() {
+    fn a_loose_objective_has_alerts_that_cannot_fire() {
         let alerts = Alert::usual(&Budget { objective: 0.9, ..MONTH });
-        assert_eq!(alerts[0].after_s, None, "14.4 times 10 % are more than everything");
+        assert_eq!(alerts[0].after_s, None, "14.4 times 10 % is more than 100 %");
         assert!(alerts[1].after_s.is_some());
     }
 
     #[test]
-    fn an_outage_soon_after_another_is_noticed_earlier() {
+    fn an_alert_fires_sooner_after_a_recent_outage() {
         let hour = Alert::usual(&MONTH)[0];
         let alone = Outages(vec![(10_000, 10_600)]);
         assert_eq!(hour.fires(&alone, 0), Some(52));
@@ -112,6 +112,6 @@ mod tests {
             Some(5),
             "the long window is full already; the short one needs some seconds"
         );
-        assert_eq!(hour.fires(&Outages(vec![(0, 30)]), 0), None, "over before it matters");
+        assert_eq!(hour.fires(&Outages(vec![(0, 30)]), 0), None, "the outage ends before the alert fires");
     }
 }

@@ -4,8 +4,8 @@
 use ha_lab_systems::sort;
 
 use super::column::Column;
-use super::datetime::{self, DAY_S, DateOrder, Day, Undecided, When};
-use super::list::{Assumptions, RemarkKind, short};
+use super::datetime::{self, DAY_S, DateOrder, DateOrderError, Day, Timestamp};
+use super::list::{Assumptions, RemarkKind, truncate};
 use super::sheet::Row;
 use super::table::Table;
 use super::zone::Zone;
@@ -39,42 +39,47 @@ pub enum Near {
 pub struct Record<'a> {
     /// The row.
     pub row: &'a Row,
-    stamps: Vec<(Column, Result<When, RemarkKind>)>,
+    stamps: Vec<(Column, Result<Timestamp, RemarkKind>)>,
 }
 
 impl<'a> Record<'a> {
     fn new(table: &Table, row: &'a Row) -> Self {
         let start = table.cell(row, Column::Start);
         // Next to an end column, 2025-03-05 14:00-05:00 is a time with an offset.
-        let is_single = table.has(Column::End) && datetime::read(start).is_some_and(|when| when.day.is_some());
+        let is_single =
+            table.has(Column::End) && datetime::read(start).is_some_and(|timestamp| timestamp.day.is_some());
         let range = if is_single { None } else { datetime::range(start) };
         let parse = |role| match (role, table.cell(row, role), &range) {
-            (Column::Start, _, Some((when, _))) | (Column::End, "", Some((_, when))) => Some((role, Ok(when.clone()))),
+            (Column::Start, _, Some((timestamp, _))) | (Column::End, "", Some((_, timestamp))) => {
+                Some((role, Ok(timestamp.clone())))
+            }
             (_, "", _) => None,
-            (_, cell, _) => Some((role, datetime::read(cell).ok_or_else(|| RemarkKind::Unread { found: short(cell) }))),
+            (_, cell, _) => {
+                Some((role, datetime::read(cell).ok_or_else(|| RemarkKind::Unread { found: truncate(cell) })))
+            }
         };
         Self { row, stamps: TIMES.into_iter().filter_map(parse).collect() }
     }
 
     /// The timestamp with this role. A range provides both the start and the end.
-    fn get(&self, role: Column) -> Result<Option<When>, RemarkKind> {
-        self.stamps.iter().find(|(known, _)| *known == role).map(|(_, when)| when.clone()).transpose()
+    fn get(&self, role: Column) -> Result<Option<Timestamp>, RemarkKind> {
+        self.stamps.iter().find(|(known, _)| *known == role).map(|(_, timestamp)| timestamp.clone()).transpose()
     }
 
     /// A time of day combined with the date from its separate column.
-    fn combined(&self, time: Column, date: Column) -> Result<Option<(Column, When)>, RemarkKind> {
+    fn combined(&self, time: Column, date: Column) -> Result<Option<(Column, Timestamp)>, RemarkKind> {
         Ok(match self.get(time)? {
-            Some(when) if when.day.is_some() => Some((time, when)),
-            Some(when) => Some((time, When { day: self.get(date)?.and_then(|date| date.day), ..when })),
-            None => {
-                self.get(date)?.map(|when| (date, When { second: when.second.filter(|second| *second > 0), ..when }))
-            }
+            Some(timestamp) if timestamp.day.is_some() => Some((time, timestamp)),
+            Some(timestamp) => Some((time, Timestamp { day: self.get(date)?.and_then(|date| date.day), ..timestamp })),
+            None => self.get(date)?.map(|timestamp| {
+                (date, Timestamp { second: timestamp.second.filter(|second| *second > 0), ..timestamp })
+            }),
         })
     }
 
     /// The readable timestamps.
-    fn stamps(&self) -> impl Iterator<Item = (Column, &When)> {
-        self.stamps.iter().filter_map(|(role, when)| Some((*role, when.as_ref().ok()?)))
+    fn stamps(&self) -> impl Iterator<Item = (Column, &Timestamp)> {
+        self.stamps.iter().filter_map(|(role, timestamp)| Some((*role, timestamp.as_ref().ok()?)))
     }
 }
 
@@ -96,20 +101,20 @@ pub struct Calendar<'a> {
 
 impl<'a> Calendar<'a> {
     /// Determines the conventions, or fails if the user has to state one.
-    pub fn new(table: &'a Table<'a>, asked: &Query) -> Result<Self, EvaluationError> {
+    pub fn new(table: &'a Table<'a>, query: &Query) -> Result<Self, EvaluationError> {
         let column_zones =
             TIMES.iter().filter_map(|role| Some((*role, Zone::of_column(table.header(*role))?))).collect();
         let records: Vec<_> = table.rows.iter().map(|row| Record::new(table, row)).collect();
         let (mut first_day, mut order) = (None, None);
         let stamps: Vec<_> =
             records.iter().flat_map(|record| record.stamps().map(|stamp| (record.row, stamp))).collect();
-        let days = || stamps.iter().filter_map(|(row, (role, when))| Some((*row, *role, when.day?)));
+        let days = || stamps.iter().filter_map(|(row, (role, timestamp))| Some((*row, *role, timestamp.day?)));
         let starts = || days().filter(|(_, role, _)| matches!(role, Column::Date | Column::Start));
         let lacks_year = |day: Day| matches!(day, Day::NoYear(_) | Day::OpenNoYear(_));
         if let Some((row, role, _)) = starts().find(|(_, _, day)| lacks_year(*day)) {
-            first_day = year_start(table, asked);
+            first_day = year_start(table, query);
             if first_day.is_none() && starts().all(|(_, _, day)| lacks_year(day)) {
-                return Err(EvaluationError::NoYear { line: row.line, found: short(table.cell(row, role)) });
+                return Err(EvaluationError::NoYear { line: row.line, found: truncate(table.cell(row, role)) });
             }
         }
         // Without a known year, a leap year allows every date.
@@ -122,42 +127,42 @@ impl<'a> Calendar<'a> {
         let open: Vec<_> = open.collect();
         if !open.is_empty() {
             let dates: Vec<_> = open.iter().map(|(_, _, date)| *date).collect();
-            let found = asked.order.map_or_else(|| datetime::order_of(&dates), Ok).map_err(|why| match why {
-                Undecided::Open(index, readings) => {
+            let found = query.order.map_or_else(|| datetime::order_of(&dates), Ok).map_err(|why| match why {
+                DateOrderError::Open(index, readings) => {
                     let (row, role, _) = open[index];
-                    EvaluationError::Dates { line: row.line, found: short(table.cell(row, role)), readings }
+                    EvaluationError::Dates { line: row.line, found: truncate(table.cell(row, role)), readings }
                 }
-                Undecided::None => EvaluationError::MixedDates,
+                DateOrderError::None => EvaluationError::MixedDates,
             })?;
             order = Some(found);
         }
-        let has_us_zones = stamps.iter().any(|(_, (_, when))| when.zone.as_ref().is_some_and(Zone::is_us));
+        let has_us_zones = stamps.iter().any(|(_, (_, timestamp))| timestamp.zone.as_ref().is_some_and(Zone::is_us));
         Ok(Self {
             table,
             records,
             order,
             year_start: first_day,
-            utc_offset_s: asked.utc_offset_s,
+            utc_offset_s: query.utc_offset_s,
             column_zones,
             has_us_zones,
         })
     }
 
     /// The offset that a cell or its column's name states.
-    fn stated_offset_s(&self, role: Column, when: &When) -> Option<i64> {
+    fn stated_offset_s(&self, role: Column, timestamp: &Timestamp) -> Option<i64> {
         let of_column = self.column_zones.iter().find(|(known, _)| *known == role).map(|(_, zone)| zone);
-        when.zone.as_ref().or(of_column)?.offset_s(self.has_us_zones)
+        timestamp.zone.as_ref().or(of_column)?.offset_s(self.has_us_zones)
     }
 
     /// The first offset that a row states. It applies to the row's other times, as in `14:00-14:30 PST`.
     fn row_offset_s(&self, record: &Record) -> Option<i64> {
-        record.stamps().find_map(|(role, when)| self.stated_offset_s(role, when))
+        record.stamps().find_map(|(role, timestamp)| self.stated_offset_s(role, timestamp))
     }
 
     /// When the incident in a row began.
     pub fn start(&self, record: &Record) -> Result<Time, RemarkKind> {
-        let (role, when) = record.combined(Column::Start, Column::Date)?.ok_or(RemarkKind::NoStart)?;
-        self.resolve(record, role, &when, Near::Nothing)
+        let (role, timestamp) = record.combined(Column::Start, Column::Date)?.ok_or(RemarkKind::NoStart)?;
+        self.resolve(record, role, &timestamp, Near::Nothing)
     }
 
     /// When it ended, if the row says so.
@@ -175,13 +180,14 @@ impl<'a> Calendar<'a> {
 
     /// The timestamp in a single cell.
     pub fn time(&self, record: &Record, role: Column, near: Near) -> Result<Option<Time>, RemarkKind> {
-        record.get(role)?.map(|when| self.resolve(record, role, &when, near)).transpose()
+        record.get(role)?.map(|timestamp| self.resolve(record, role, &timestamp, near)).transpose()
     }
 
-    fn resolve(&self, record: &Record, role: Column, when: &When, near: Near) -> Result<Time, RemarkKind> {
-        let invalid = || RemarkKind::Unread { found: short(self.table.cell(record.row, role)) };
-        let offset_s = self.stated_offset_s(role, when).or(self.utc_offset_s).or_else(|| self.row_offset_s(record));
-        let since_midnight = when.second.unwrap_or(0) - offset_s.unwrap_or(0);
+    fn resolve(&self, record: &Record, role: Column, timestamp: &Timestamp, near: Near) -> Result<Time, RemarkKind> {
+        let invalid = || RemarkKind::Unread { found: truncate(self.table.cell(record.row, role)) };
+        let offset_s =
+            self.stated_offset_s(role, timestamp).or(self.utc_offset_s).or_else(|| self.row_offset_s(record));
+        let since_midnight = timestamp.second.unwrap_or(0) - offset_s.unwrap_or(0);
         // The first day on which this time of day is not earlier than `at`.
         let first_day = |at: i64| (at - since_midnight + DAY_S - 1).div_euclid(DAY_S);
         let order = self.order.unwrap_or(DateOrder::DayFirst);
@@ -196,7 +202,7 @@ impl<'a> Calendar<'a> {
                 .find(|day| *day >= earliest)
                 .ok_or_else(invalid)
         };
-        let day = match (when.day, near) {
+        let day = match (timestamp.day, near) {
             (Some(Day::Known(day)), _) => day,
             (Some(Day::Open(date)), _) => order.day(date).ok_or_else(invalid)?,
             (Some(Day::OpenNoYear([day, month])), _) if order == DateOrder::DayFirst => with_year(month, day)?,
@@ -205,12 +211,13 @@ impl<'a> Calendar<'a> {
             (None, Near::After(at)) => first_day(at),
             (None, Near::Around(at)) => first_day(at - DAY_S / 2),
         };
-        Ok(Time { at: day * DAY_S + since_midnight, is_date_only: when.second.is_none() })
+        Ok(Time { at: day * DAY_S + since_midnight, is_date_only: timestamp.second.is_none() })
     }
 
     /// Whether some rows have a time zone and others don't, and the user gave none for the latter.
     pub fn mixes_zones(&self) -> bool {
-        let rows = self.records.iter().filter(|record| record.stamps().any(|(_, when)| when.second.is_some()));
+        let rows =
+            self.records.iter().filter(|record| record.stamps().any(|(_, timestamp)| timestamp.second.is_some()));
         self.utc_offset_s.is_none() && sort::distinct(rows.map(|record| self.row_offset_s(record).is_some())).len() > 1
     }
 
@@ -218,12 +225,12 @@ impl<'a> Calendar<'a> {
     pub fn assumptions(&self) -> Assumptions {
         let mut found = Assumptions { year_start: self.year_start, ..Assumptions::default() };
         let mut unknown = Vec::new();
-        for (role, when) in self.records.iter().flat_map(Record::stamps) {
-            let stated = self.stated_offset_s(role, when);
+        for (role, timestamp) in self.records.iter().flat_map(Record::stamps) {
+            let stated = self.stated_offset_s(role, timestamp);
             found.is_converted_to_utc |= stated.or(self.utc_offset_s).is_some_and(|offset_s| offset_s != 0);
             if stated.is_none() {
                 found.utc_offset_s = self.utc_offset_s;
-                if let (Some(Zone::Name(name)), None) = (&when.zone, self.utc_offset_s) {
+                if let (Some(Zone::Name(name)), None) = (&timestamp.zone, self.utc_offset_s) {
                     unknown.push(name.to_uppercase());
                 }
             }
@@ -233,10 +240,10 @@ impl<'a> Calendar<'a> {
 }
 
 /// The first day of the twelve months that hold the dates without a year: from the user, the title, or a period of up to a year.
-fn year_start(table: &Table, asked: &Query) -> Option<i64> {
+fn year_start(table: &Table, query: &Query) -> Option<i64> {
     let year_of = |day: i64| datetime::civil(day).0 as u32;
-    let days = (asked.from.map(|at| at.div_euclid(DAY_S)), asked.until.map(|at| (at - 1).div_euclid(DAY_S)));
-    let year = match (asked.year.or(table.year), days) {
+    let days = (query.from.map(|at| at.div_euclid(DAY_S)), query.until.map(|at| (at - 1).div_euclid(DAY_S)));
+    let year = match (query.year.or(table.year), days) {
         (Some(year), _) => year,
         (None, (Some(from), Some(until))) if year_of(from) != year_of(until) => {
             return (until - from < 2 * HALF_YEAR_DAYS).then_some(from);

@@ -127,7 +127,7 @@ const CHINESE: &str = "发现方式=detected+by 发现来源=detected+by 发现�
     次数=count 毫秒=ms 秒=seconds 分钟=minutes 分=minutes 小时=hours 天=days";
 
 /// Longer cells are sentences, not column names.
-const LONGEST: usize = 64;
+const MAX_NAME_CHARS: usize = 64;
 
 /// Whether a word is in a space-separated list.
 pub fn is_in(list: &str, word: &str) -> bool {
@@ -143,32 +143,32 @@ pub struct Name {
 impl Name {
     /// Splits `StartTime`, `start_time`, `starttime` and `开始时间` into the same words.
     pub fn new(name: &str) -> Self {
-        if name.chars().count() > LONGEST {
+        if name.chars().count() > MAX_NAME_CHARS {
             return Self::default();
         }
         let mut spaced = String::new();
         let mut rest = name;
         let mut previous = ' ';
-        while let Some(letter) = rest.chars().next() {
+        while let Some(ch) = rest.chars().next() {
             let mut terms = CHINESE.split(' ').filter_map(|entry| entry.split_once('='));
-            if !letter.is_ascii()
+            if !ch.is_ascii()
                 && let Some((term, english)) = terms.find(|(term, _)| rest.starts_with(term))
             {
                 spaced.extend([" ", english, " "]);
                 rest = &rest[term.len()..];
                 continue;
             }
-            if letter.is_uppercase() && previous.is_lowercase() {
+            if ch.is_uppercase() && previous.is_lowercase() {
                 spaced.push(' ');
             }
-            if letter == '%' {
+            if ch == '%' {
                 spaced.push_str(" percent");
             }
-            spaced.extend(letter.to_lowercase());
-            (previous, rest) = (letter, &rest[letter.len_utf8()..]);
+            spaced.extend(ch.to_lowercase());
+            (previous, rest) = (ch, &rest[ch.len_utf8()..]);
         }
         let mut words: Vec<String> = Vec::new();
-        for word in spaced.split(|letter: char| !letter.is_alphabetic()).filter(|word| !word.is_empty()) {
+        for word in spaced.split(|ch: char| !ch.is_alphabetic()).filter(|word| !word.is_empty()) {
             let stem = word.strip_suffix("time").or_else(|| word.strip_suffix("date"));
             let is_keyword = |stem: &&str| [START, CREATED, END, RESOLVED, CLOSED].iter().any(|list| is_in(list, stem));
             match (words.last_mut(), stem.filter(is_keyword)) {
@@ -323,7 +323,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_column_is_known_by_its_name_in_either_language() {
+    fn column_names_are_recognized_in_both_languages() {
         for (column, names) in [
             (
                 Column::Start,
@@ -359,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_can_say_the_unit() {
+    fn a_column_name_can_give_the_unit() {
         let unit = |name| Name::new(name).unit();
         assert_eq!(unit("Duration (min)"), Some(Unit::Minutes));
         assert_eq!(unit("时长（小时）"), Some(Unit::Hours));

@@ -15,7 +15,7 @@ pub const YEARS: std::ops::RangeInclusive<u32> = 1970..=2199;
 /// The number that spreadsheets store for 1970-01-01.
 pub const SPREADSHEET_1970: i64 = 25_569;
 /// The maximum length of a timestamp, in characters.
-const LONGEST: usize = 64;
+const MAX_CHARS: usize = 64;
 
 /// The order of the three numbers in a date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,7 +60,7 @@ pub enum Day {
 
 /// A date, a time of day, or both.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct When {
+pub struct Timestamp {
     /// The day, if there is one.
     pub day: Option<Day>,
     /// Seconds since midnight, if there is a time.
@@ -69,11 +69,11 @@ pub struct When {
     pub zone: Option<Zone>,
 }
 
-impl When {
+impl Timestamp {
     /// Whether both can be the same time, given that one may be more precise.
     pub fn agrees_with(&self, other: &Self) -> bool {
-        let utc = |when: &Self| match (when.day?, when.zone.as_ref()?.offset_s(false)?) {
-            (Day::Known(day), offset_s) => Some(day * DAY_S + when.second? - offset_s),
+        let utc = |timestamp: &Self| match (timestamp.day?, timestamp.zone.as_ref()?.offset_s(false)?) {
+            (Day::Known(day), offset_s) => Some(day * DAY_S + timestamp.second? - offset_s),
             _ => None,
         };
         if let Some((a, b)) = utc(self).zip(utc(other)) {
@@ -119,25 +119,25 @@ enum Token {
 const MONTHS: [&str; 12] = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 /// Words that carry no information, such as ordinal suffixes.
-const FILLING: [&str; 10] = ["st", "nd", "rd", "th", "of", "at", "t", "h", "hrs", "uhr"];
+const FILLER_WORDS: [&str; 10] = ["st", "nd", "rd", "th", "of", "at", "t", "h", "hrs", "uhr"];
 
 /// Parses a date, a time of day or both.
-pub fn read(text: &str) -> Option<When> {
+pub fn read(text: &str) -> Option<Timestamp> {
     let text = text.trim();
-    if text.is_empty() || text.chars().count() > LONGEST {
+    if text.is_empty() || text.chars().count() > MAX_CHARS {
         return None;
     }
-    if let Some(when) = serial(text) {
-        return Some(when);
+    if let Some(timestamp) = parse_serial(text) {
+        return Some(timestamp);
     }
     let mut reader = Reader { tokens: tokens(text)?, at: 0, numbers: Vec::new(), ..Reader::default() };
-    reader.all()?;
-    reader.when(text)
+    reader.read_tokens()?;
+    reader.finish(text)
 }
 
 /// Splits a cell such as `14:00-14:30` or `2024-03-05 23:50 ~ 2024-03-06 00:10` into start and end.
-pub fn range(text: &str) -> Option<(When, When)> {
-    if text.len() > 3 * LONGEST {
+pub fn range(text: &str) -> Option<(Timestamp, Timestamp)> {
+    if text.len() > 3 * MAX_CHARS {
         return None;
     }
     let text = text.replace("次日", "");
@@ -179,19 +179,19 @@ pub fn range(text: &str) -> Option<(When, When)> {
 }
 
 /// The timestamp in a cell, or the start of the range in it.
-pub fn start_of(text: &str) -> Option<When> {
+pub fn start_of(text: &str) -> Option<Timestamp> {
     range(text).map(|(from, _)| from).or_else(|| read(text))
 }
 
 /// Parses Unix time in seconds or milliseconds, or a spreadsheet's serial date in days since 1900.
-fn serial(text: &str) -> Option<When> {
+fn parse_serial(text: &str) -> Option<Timestamp> {
     let (whole, part) = text.split_once('.').unwrap_or((text, ""));
     if !whole.bytes().chain(part.bytes()).all(|digit| digit.is_ascii_digit()) {
         return None;
     }
     let number: i64 = whole.parse().ok()?;
     let known = |at: i64| {
-        Some(When {
+        Some(Timestamp {
             day: Some(Day::Known(at.div_euclid(DAY_S))),
             second: Some(at.rem_euclid(DAY_S)),
             zone: Some(Zone::Offset(0)),
@@ -203,7 +203,7 @@ fn serial(text: &str) -> Option<When> {
         5 if (SPREADSHEET_1970..=109_574).contains(&number) => {
             let share: f64 = format!("0.{part}0").parse().ok()?;
             let second = libm::round(share * DAY_S as f64) as i64;
-            Some(When { day: Some(Day::Known(number - SPREADSHEET_1970)), second: Some(second), zone: None })
+            Some(Timestamp { day: Some(Day::Known(number - SPREADSHEET_1970)), second: Some(second), zone: None })
         }
         _ => None,
     }
@@ -215,22 +215,22 @@ fn tokens(text: &str) -> Option<Vec<Token>> {
     if text.contains(" - ") {
         return None;
     }
-    let text = text.chars().map(usual).collect::<String>().replace("a.m", "am").replace("p.m", "pm");
-    let mut letters = text.chars().peekable();
-    while let Some(letter) = letters.next() {
-        match letter {
+    let text = text.chars().map(normalize).collect::<String>().replace("a.m", "am").replace("p.m", "pm");
+    let mut chars = text.chars().peekable();
+    while let Some(ch) = chars.next() {
+        match ch {
             '0'..='9' => {
-                let mut digits = String::from(letter);
-                while let Some(digit) = letters.next_if(char::is_ascii_digit) {
+                let mut digits = String::from(ch);
+                while let Some(digit) = chars.next_if(char::is_ascii_digit) {
                     digits.push(digit);
                 }
                 match digits.len() {
                     // 20240305 and 20240305140211.
                     8 | 14 => {
                         let parts = [0..4, 4..6, 6..8, 8..10, 10..12, 12..14];
-                        for (place, part) in parts.into_iter().enumerate().filter(|(_, part)| part.end <= digits.len())
+                        for (index, part) in parts.into_iter().enumerate().filter(|(_, part)| part.end <= digits.len())
                         {
-                            if place > 3 {
+                            if index > 3 {
                                 tokens.push(Token::Sign(':'));
                             }
                             tokens.push(Token::Number(digits[part.clone()].parse().ok()?, part.len()));
@@ -251,7 +251,7 @@ fn tokens(text: &str) -> Option<Vec<Token>> {
             // The Chinese words for parts of the day come before the time.
             '上' | '早' | '凌' => tokens.push(Token::Word("morning".into())),
             '下' | '晚' | '傍' => {
-                letters.next_if_eq(&'上');
+                chars.next_if_eq(&'上');
                 tokens.push(Token::Word("evening".into()));
             }
             '中' => tokens.push(Token::Word("noon".into())),
@@ -260,18 +260,18 @@ fn tokens(text: &str) -> Option<Vec<Token>> {
             '时' | '点' | '分' => tokens.push(Token::Sign(':')),
             '星' | '周' => {
                 // 星期二, 周二.
-                letters.next_if_eq(&'期');
-                letters.next_if(|day| "一二三四五六日天".contains(*day));
+                chars.next_if_eq(&'期');
+                chars.next_if(|day| "一二三四五六日天".contains(*day));
             }
-            letter if letter.is_ascii_alphabetic() => {
-                let mut word = String::from(letter);
-                while let Some(letter) = letters.next_if(char::is_ascii_alphabetic) {
-                    word.push(letter);
+            ch if ch.is_ascii_alphabetic() => {
+                let mut word = String::from(ch);
+                while let Some(ch) = chars.next_if(char::is_ascii_alphabetic) {
+                    word.push(ch);
                 }
                 tokens.push(Token::Word(word));
             }
-            letter if letter.is_whitespace() => {}
-            ':' | '+' | '-' | '/' | '.' | ',' | '(' | ')' => tokens.push(Token::Sign(letter)),
+            ch if ch.is_whitespace() => {}
+            ':' | '+' | '-' | '/' | '.' | ',' | '(' | ')' => tokens.push(Token::Sign(ch)),
             _ => return None,
         }
     }
@@ -279,9 +279,9 @@ fn tokens(text: &str) -> Option<Vec<Token>> {
 }
 
 /// Converts to lowercase, and maps full-width and variant characters to their common form.
-fn usual(letter: char) -> char {
-    match letter {
-        '\u{ff01}'..='\u{ff5e}' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter).to_ascii_lowercase(),
+fn normalize(ch: char) -> char {
+    match ch {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(ch as u32 - 0xfee0).unwrap_or(ch).to_ascii_lowercase(),
         '−' | '–' => '-',
         '時' => '时',
         '點' => '点',
@@ -297,9 +297,9 @@ struct Reader {
     numbers: Vec<(u32, usize)>,
     month: Option<u32>,
     second: Option<i64>,
-    half: Option<&'static str>,
+    meridiem: Option<&'static str>,
     zone: Option<Zone>,
-    has_points: bool,
+    has_dots: bool,
 }
 
 impl Reader {
@@ -316,7 +316,7 @@ impl Reader {
         Some((*number, *length))
     }
 
-    fn all(&mut self) -> Option<()> {
+    fn read_tokens(&mut self) -> Option<()> {
         while let Some(token) = self.tokens.get(self.at).cloned() {
             self.at += 1;
             match token {
@@ -331,7 +331,7 @@ impl Reader {
                     }
                 }
                 Token::Word(word) => self.word(&word)?,
-                Token::Sign('.') => self.has_points = true,
+                Token::Sign('.') => self.has_dots = true,
                 Token::Sign(_) => {}
             }
         }
@@ -377,14 +377,14 @@ impl Reader {
     fn word(&mut self, word: &str) -> Option<()> {
         let begins = |names: &[&str]| names.iter().position(|name| word.starts_with(name));
         match word {
-            "am" | "morning" => self.half = Some("am"),
-            "pm" | "evening" => self.half = Some("pm"),
-            "noon" => self.half = Some("noon"),
+            "am" | "morning" => self.meridiem = Some("am"),
+            "pm" | "evening" => self.meridiem = Some("pm"),
+            "noon" => self.meridiem = Some("noon"),
             "z" | "utc" | "gmt" => {
                 self.zone = Some(Zone::Offset(0));
                 self.zone()?;
             }
-            _ if FILLING.contains(&word) => {}
+            _ if FILLER_WORDS.contains(&word) => {}
             _ if begins(&WEEKDAYS).is_some() => {}
             _ => match begins(&MONTHS) {
                 Some(month) if self.month.is_none() => self.month = u32::try_from(month + 1).ok(),
@@ -398,10 +398,10 @@ impl Reader {
         Some(())
     }
 
-    fn when(self, text: &str) -> Option<When> {
+    fn finish(self, text: &str) -> Option<Timestamp> {
         // Checked against a leap year.
         let no_year = |month, day| day_of(2_000, month, day).map(|_| Day::NoYear([month, day]));
-        let second = match (self.second, self.half) {
+        let second = match (self.second, self.meridiem) {
             (Some(second), Some("pm")) if second < 12 * 3_600 => Some(second + 12 * 3_600),
             // 12:05 AM is five past midnight, and 中午 1:05 past noon.
             (Some(second), Some("am")) if (12 * 3_600..13 * 3_600).contains(&second) => Some(second - 12 * 3_600),
@@ -415,7 +415,7 @@ impl Reader {
                 Some(Day::Known(day_of(2_000 + *year, *month, *day)?))
             }
             // Locales that separate with dots put the day first.
-            (None, [(day, 1..=2), (month, 1..=2), (year, 4)]) if self.has_points => {
+            (None, [(day, 1..=2), (month, 1..=2), (year, 4)]) if self.has_dots => {
                 Some(Day::Known(day_of(*year, *month, *day)?))
             }
             (None, [(a, 1..=2), (b, 1..=2), (c, 2 | 4)]) => Some(Day::Open([*a, *b, *c])),
@@ -432,13 +432,13 @@ impl Reader {
             }
             _ => return None,
         };
-        (day.is_some() || second.is_some()).then_some(When { day, second, zone: self.zone })
+        (day.is_some() || second.is_some()).then_some(Timestamp { day, second, zone: self.zone })
     }
 }
 
 /// The reason the date order of a file can't be determined.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Undecided {
+pub enum DateOrderError {
     /// Several orders are possible. Holds the index of the first ambiguous date, and the day it means in each order.
     Open(usize, Vec<(DateOrder, i64)>),
     /// No order fits all dates.
@@ -446,23 +446,25 @@ pub enum Undecided {
 }
 
 /// The longest plausible span of a list in days, used to find which number is a two-digit year.
-const FEW_YEARS: i64 = 3 * 365;
+const MAX_SPAN_DAYS: i64 = 3 * 365;
 
 /// Determines the date order of a file. A single date with a day above 12 decides for all. A two-digit year is taken to
 /// be the number that varies least.
-pub fn order_of(dates: &[[u32; 3]]) -> Result<DateOrder, Undecided> {
+pub fn order_of(dates: &[[u32; 3]]) -> Result<DateOrder, DateOrderError> {
     let days = |order: DateOrder| dates.iter().map(|date| order.day(*date)).collect::<Option<Vec<_>>>();
     let span = |days: &[i64]| days.iter().max().unwrap_or(&0) - days.iter().min().unwrap_or(&0);
     let has_long_years = dates.iter().any(|date| date[2] > 99);
     let orders = DateOrder::ALL.into_iter().filter(|order| !has_long_years || *order != DateOrder::YearFirst);
     let mut left: Vec<_> = orders.filter_map(|order| Some((order, days(order)?))).collect();
-    if left.iter().any(|(_, days)| span(days) <= FEW_YEARS) && dates.len() > 2 {
-        left.retain(|(_, days)| span(days) <= FEW_YEARS);
+    if left.iter().any(|(_, days)| span(days) <= MAX_SPAN_DAYS) && dates.len() > 2 {
+        left.retain(|(_, days)| span(days) <= MAX_SPAN_DAYS);
     }
-    let Some((first, known)) = left.first() else { return Err(Undecided::None) };
-    let differs = |place: &usize| left.iter().any(|(_, days)| days[*place] != known[*place]);
+    let Some((first, known)) = left.first() else { return Err(DateOrderError::None) };
+    let differs = |index: &usize| left.iter().any(|(_, days)| days[*index] != known[*index]);
     match (0..dates.len()).find(differs) {
-        Some(place) => Err(Undecided::Open(place, left.iter().map(|(order, days)| (*order, days[place])).collect())),
+        Some(index) => {
+            Err(DateOrderError::Open(index, left.iter().map(|(order, days)| (*order, days[index])).collect()))
+        }
         None => Ok(*first),
     }
 }
@@ -472,14 +474,14 @@ mod tests {
     use super::*;
 
     fn at(text: &str) -> Option<(i64, i64, i64, i64)> {
-        let when = read(text)?;
-        let Some(Day::Known(day)) = when.day else { return None };
-        let second = when.second.unwrap_or(0);
+        let timestamp = read(text)?;
+        let Some(Day::Known(day)) = timestamp.day else { return None };
+        let second = timestamp.second.unwrap_or(0);
         Some((civil(day).0 * 10_000 + civil(day).1 * 100 + civil(day).2, second / 3_600, second / 60 % 60, second % 60))
     }
 
     #[test]
-    fn a_date_is_read_however_it_is_written() {
+    fn dates_parse_in_many_formats() {
         for text in [
             "2024-03-05 14:02",
             "2024/3/5 14:02",
@@ -525,7 +527,7 @@ mod tests {
     }
 
     #[test]
-    fn day_and_month_are_told_apart_by_the_whole_file_or_not_at_all() {
+    fn the_date_order_is_decided_by_the_whole_file() {
         let order = |dates: &[&str]| {
             let dates = dates.iter().map(|text| match read(text).unwrap().day {
                 Some(Day::Open(date)) => date,
@@ -535,9 +537,11 @@ mod tests {
         };
         assert_eq!(order(&["05/03/2024 14:02", "17/03/2024"]), Ok(DateOrder::DayFirst));
         assert_eq!(order(&["3/5/2024", "3/17/2024"]), Ok(DateOrder::MonthFirst));
-        assert_eq!(order(&["17/03/2024", "3/17/2024"]), Err(Undecided::None));
+        assert_eq!(order(&["17/03/2024", "3/17/2024"]), Err(DateOrderError::None));
         assert_eq!(order(&["5/5/2024"]), Ok(DateOrder::DayFirst), "either way it is the same day");
-        let Err(Undecided::Open(1, readings)) = order(&["5/5/2024", "05/03/2024"]) else { panic!("it is open") };
+        let Err(DateOrderError::Open(1, readings)) = order(&["5/5/2024", "05/03/2024"]) else {
+            panic!("expected an ambiguous date")
+        };
         let days: Vec<_> = readings.iter().map(|(order, day)| (*order, civil(*day))).collect();
         assert_eq!(days, [(DateOrder::DayFirst, (2024, 3, 5)), (DateOrder::MonthFirst, (2024, 5, 3))]);
         // A year of two digits is the one that hardly changes.
@@ -546,7 +550,7 @@ mod tests {
     }
 
     #[test]
-    fn a_range_is_told_apart_from_an_offset() {
+    fn a_range_is_distinguished_from_an_offset() {
         let minutes = |text| range(text).map(|(from, to)| (from.second.unwrap() / 60, to.second.unwrap() / 60));
         for text in [
             "14:00-14:30",
@@ -568,7 +572,7 @@ mod tests {
     }
 
     #[test]
-    fn months_end_where_the_calendar_says() {
+    fn month_boundaries_follow_the_calendar() {
         let day = |year, month, day| day_of(year, month, day).unwrap();
         assert_eq!(month_of(day(2024, 2, 10), true), day(2024, 3, 1));
         assert_eq!(month_of(day(2023, 2, 10), true), day(2023, 3, 1));

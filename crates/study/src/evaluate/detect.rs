@@ -30,10 +30,10 @@ pub struct Roles {
 }
 
 /// Assigns the roles. Fails only if the user named a column that doesn't exist.
-pub fn roles(headers: &[String], rows: &[&Row], asked: &Query) -> Result<Roles, EvaluationError> {
+pub fn roles(headers: &[String], rows: &[&Row], query: &Query) -> Result<Roles, EvaluationError> {
     let profiles: Vec<_> = headers.iter().enumerate().map(|(index, name)| Profile::new(index, name, rows)).collect();
     let mut detector = Detector { profiles: &profiles, rows, roles: Roles::default(), disabled: Vec::new() };
-    for (role, choice) in asked.columns.iter().rev() {
+    for (role, choice) in query.columns.iter().rev() {
         match choice {
             _ if !detector.is_open(*role) => {}
             Some(name) => detector.assign(*role, find(headers, name)?),

@@ -51,9 +51,8 @@ const LONGEST_S: f64 = 1e10;
 
 /// Whether a duration is a number without a unit.
 pub fn is_bare(text: &str) -> bool {
-    let text = exact(text);
-    text.starts_with(char::is_numeric)
-        && !text.contains(|letter: char| letter.is_alphabetic() || ":：".contains(letter))
+    let text = without_qualifiers(text);
+    text.starts_with(char::is_numeric) && !text.contains(|ch: char| ch.is_alphabetic() || ":：".contains(ch))
 }
 
 /// The thousands separator of a column of numbers: a point if all clear decimal marks are commas, as in `20,5`, and vice versa.
@@ -91,7 +90,7 @@ pub fn agree(a: i64, b: i64) -> bool {
 /// Parses a duration into seconds. Without a `unit`, a bare number is in minutes.
 pub fn read(text: &str, unit: Option<Unit>) -> Result<i64, NumberError> {
     let invalid = || NumberError::NoNumber { found: text.trim().chars().take(24).collect() };
-    let text = exact(text);
+    let text = without_qualifiers(text);
     let seconds = if text.contains([':', '：']) {
         let clock = clock(text, unit).ok_or_else(invalid)?;
         // 35:12 is rarely 35 hours, but it can be.
@@ -108,7 +107,7 @@ pub fn read(text: &str, unit: Option<Unit>) -> Result<i64, NumberError> {
 }
 
 /// The text without words such as "about".
-fn exact(text: &str) -> &str {
+fn without_qualifiers(text: &str) -> &str {
     let prefixes = ["~", "～", "≈", "about", "About", "approximately", "approx.", "approx", "ca.", "大约", "约", "近"];
     let text = text.trim();
     let text = prefixes.iter().find_map(|prefix| text.strip_prefix(prefix)).unwrap_or(text);
@@ -124,7 +123,7 @@ fn with_plain_units(text: &str) -> String {
     }
     // Zabbix writes months as M and minutes as m. A lone "5M" is minutes.
     let has_months = text.split_once('M').is_some_and(|(before, after)| {
-        before.ends_with(|letter: char| letter.is_ascii_digit())
+        before.ends_with(|ch: char| ch.is_ascii_digit())
             && !after.starts_with(char::is_alphabetic)
             && (before.contains('y') || after.contains(['d', 'h', 'm']))
     });
@@ -145,10 +144,9 @@ fn clock(text: &str, unit: Option<Unit>) -> Option<f64> {
     let text = text.to_lowercase().replace('：', ":");
     let (first, rest) = text.split_once(':')?;
     let (days, first) = match first.find(['d', '天', '.']) {
-        Some(at) => (
-            first[..at].trim().parse::<u32>().ok()?,
-            first[at..].trim_start_matches(|letter: char| !letter.is_numeric()),
-        ),
+        Some(at) => {
+            (first[..at].trim().parse::<u32>().ok()?, first[at..].trim_start_matches(|ch: char| !ch.is_numeric()))
+        }
         None => (0, first),
     };
     let first = f64::from(first.trim().parse::<u32>().ok()?);
@@ -167,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_are_read_as_they_are_written() {
+    fn durations_parse_in_many_formats() {
         for text in [
             "1h 20m",
             "01:20:00",

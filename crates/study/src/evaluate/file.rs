@@ -50,13 +50,13 @@ impl IncidentFile {
     }
 
     /// The selected sheet as CSV, for showing a workbook as text.
-    pub fn to_csv(&self, asked: &Query) -> Option<String> {
-        self.sheet(asked).ok().map(delimited::write)
+    pub fn to_csv(&self, query: &Query) -> Option<String> {
+        self.sheet(query).ok().map(delimited::write)
     }
 
     /// The columns of the selected sheet and their roles. Available even if the roles are incomplete or ambiguous.
-    pub fn layout(&self, asked: &Query) -> Option<Layout> {
-        Some(Table::new(self.sheet(asked).ok()?, asked).ok()?.layout)
+    pub fn layout(&self, query: &Query) -> Option<Layout> {
+        Some(Table::new(self.sheet(query).ok()?, query).ok()?.layout)
     }
 
     /// Computes the availability and all other results.
@@ -64,15 +64,15 @@ impl IncidentFile {
     /// # Errors
     ///
     /// Why the list cannot be evaluated, or what the user has to decide first.
-    pub fn evaluate(&self, asked: &Query) -> Result<Evaluation, EvaluationError> {
-        let table = Table::new(self.sheet(asked)?, asked)?;
+    pub fn evaluate(&self, query: &Query) -> Result<Evaluation, EvaluationError> {
+        let table = Table::new(self.sheet(query)?, query)?;
         table.check()?;
-        Evaluation::of(list::read(&table, asked)?, asked)
+        Evaluation::of(list::read(&table, query)?, query)
     }
 
     /// The sheet that the user named, or the only one with incidents.
-    fn sheet(&self, asked: &Query) -> Result<&Sheet, EvaluationError> {
-        if let Some(name) = &asked.sheet {
+    fn sheet(&self, query: &Query) -> Result<&Sheet, EvaluationError> {
+        if let Some(name) = &query.sheet {
             let sheet = self.sheets.iter().find(|sheet| sheet.name.to_lowercase() == name.to_lowercase());
             return sheet
                 .ok_or_else(|| EvaluationError::UnknownSheet { name: name.clone(), sheets: self.sheet_names() });
@@ -80,7 +80,7 @@ impl IncidentFile {
         if let [only] = &self.sheets[..] {
             return Ok(only);
         }
-        let has_incidents = |sheet: &&Sheet| match Table::new(sheet, asked) {
+        let has_incidents = |sheet: &&Sheet| match Table::new(sheet, query) {
             Ok(table) => table.is_complete(),
             Err(why) => why == EvaluationError::TooMany,
         };

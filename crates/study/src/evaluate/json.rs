@@ -24,7 +24,7 @@ enum Node {
 pub fn is_json(text: &str) -> bool {
     // JSON has no comments, but the error should be about the JSON.
     let lines = text.lines().filter(|line| !line.trim_start().starts_with("//"));
-    let mut signs = lines.flat_map(str::chars).filter(|letter| !letter.is_whitespace());
+    let mut signs = lines.flat_map(str::chars).filter(|ch| !ch.is_whitespace());
     matches!((signs.next(), signs.next()), (Some('{'), _) | (Some('['), Some('{' | '[' | ']')))
 }
 

@@ -160,26 +160,26 @@ pub struct List {
 }
 
 /// The beginning of a cell, for quoting in a message.
-pub fn short(text: &str) -> String {
+pub fn truncate(text: &str) -> String {
     text.chars().take(40).collect()
 }
 
 /// Reads all rows. The result has at least one incident.
-pub fn read(table: &Table, asked: &Query) -> Result<List, EvaluationError> {
-    let calendar = Calendar::new(table, asked)?;
+pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
+    let calendar = Calendar::new(table, query)?;
     let starts: Vec<_> = calendar.records.iter().map(|record| calendar.start(record)).collect();
     let is_event_log =
         table.has(Column::State) && !calendar.records.iter().any(|record| has_extent(&calendar, table, record));
     let mut reader = Reader {
         table,
         calendar: &calendar,
-        unit: asked
+        unit: query
             .unit
             .or_else(|| Name::new(table.header(Column::Length)).unit())
             .or_else(|| infer_unit(table, &calendar)),
         thousands: duration::thousands_separator(table.rows.iter().map(|row| table.cell(row, Column::Length))),
         planned_flag: planned_flag(table),
-        until: asked.until,
+        until: query.until,
         last: starts.iter().flatten().map(|start| start.at).max().unwrap_or(i64::MIN),
         assumptions: Assumptions { is_event_log, summary_rows: table.summary_rows, ..calendar.assumptions() },
     };
@@ -204,7 +204,7 @@ pub fn read(table: &Table, asked: &Query) -> Result<List, EvaluationError> {
         return Err(EvaluationError::Nothing { remarks });
     }
     sort::by_key(&mut incidents, |incident| (incident.from, incident.line));
-    put_in_a_row(&mut incidents);
+    serialize_date_only(&mut incidents);
     Ok(List {
         incidents,
         remarks,
@@ -289,7 +289,7 @@ fn is_up(table: &Table, row: &Row) -> bool {
 }
 
 /// Places incidents that have the same date and no time of day one after another, so that they don't overlap.
-fn put_in_a_row(incidents: &mut [Incident]) {
+fn serialize_date_only(incidents: &mut [Incident]) {
     for at in 1..incidents.len() {
         let (before, here) = incidents.split_at_mut(at);
         let (before, here) = (&before[at - 1], &mut here[0]);
@@ -379,13 +379,13 @@ impl Reader<'_> {
     }
 
     fn parse_duration(&self, cell: &str) -> Result<i64, NumberError> {
-        duration::read(&cell.replace(|letter| Some(letter) == self.thousands, ""), self.unit)
+        duration::read(&cell.replace(|ch| Some(ch) == self.thousands, ""), self.unit)
     }
 
     fn duration(&mut self, cell: &str) -> Result<i64, RemarkKind> {
         let seconds = self.parse_duration(cell).map_err(|why| match why {
             NumberError::Ambiguous { found, readings } => RemarkKind::TwoMeanings { found, readings },
-            _ => RemarkKind::InvalidDuration { found: short(cell) },
+            _ => RemarkKind::InvalidDuration { found: truncate(cell) },
         })?;
         if duration::is_bare(cell) {
             self.assumptions.unit = Some(self.unit.unwrap_or(Unit::Minutes));

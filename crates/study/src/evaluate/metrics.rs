@@ -157,15 +157,15 @@ pub struct Evaluation {
 }
 
 impl Evaluation {
-    pub(super) fn of(list: List, asked: &Query) -> Result<Self, EvaluationError> {
+    pub(super) fn of(list: List, query: &Query) -> Result<Self, EvaluationError> {
         let List { incidents, mut remarks, order, in_minutes, mixes_zones, layout, mut assumptions } = list;
         let services = services(&incidents);
-        let wanted = asked.service.as_ref().map(|name| name.trim().to_lowercase());
+        let wanted = query.service.as_ref().map(|name| name.trim().to_lowercase());
         let is_asked = |one: &Incident| {
             let mut names = values::services(&one.service).chain([one.service.as_str()]);
             wanted.as_ref().is_none_or(|wanted| names.any(|name| name.to_lowercase() == *wanted))
         };
-        match &asked.service {
+        match &query.service {
             Some(name) if !incidents.iter().any(is_asked) => {
                 return Err(EvaluationError::UnknownService { name: name.clone(), services });
             }
@@ -176,9 +176,9 @@ impl Evaluation {
         let last = incidents.iter().map(|one| (one.to - 1).max(one.from)).max().unwrap_or_default();
         let first = incidents[0].from;
         let period = Period {
-            from: asked.from.unwrap_or_else(|| month_of(first.div_euclid(DAY_S), false) * DAY_S),
-            until: asked.until.unwrap_or_else(|| month_of(last.div_euclid(DAY_S), true) * DAY_S),
-            is_assumed: asked.from.is_none() || asked.until.is_none(),
+            from: query.from.unwrap_or_else(|| month_of(first.div_euclid(DAY_S), false) * DAY_S),
+            until: query.until.unwrap_or_else(|| month_of(last.div_euclid(DAY_S), true) * DAY_S),
+            is_assumed: query.from.is_none() || query.until.is_none(),
         };
         if period.until <= period.from {
             return Err(EvaluationError::Period);
@@ -214,7 +214,7 @@ impl Evaluation {
                 }),
             }
             match causes.iter().position(|(cause, _)| cause.eq_ignore_ascii_case(&one.cause)) {
-                Some(place) => causes[place].1 += own_s,
+                Some(index) => causes[index].1 += own_s,
                 None if causes.len() < limits::CAUSES => causes.push((one.cause.clone(), own_s)),
                 None => {}
             }
@@ -226,26 +226,26 @@ impl Evaluation {
         sort::by_key(&mut remarks, |remark| remark.line);
 
         let times = Outages(outages.iter().map(|outage| (outage.from, outage.to)).collect());
-        let alerts = Alert::usual(&asked.budget);
-        for (place, outage) in outages.iter_mut().enumerate() {
-            let fired = alerts.iter().enumerate().filter_map(|(alert, one)| Some((alert, one.fires(&times, place)?)));
+        let alerts = Alert::usual(&query.budget);
+        for (index, outage) in outages.iter_mut().enumerate() {
+            let fired = alerts.iter().enumerate().filter_map(|(alert, one)| Some((alert, one.fires(&times, index)?)));
             outage.alert = fired.min_by_key(|(alert, after_s)| (*after_s, *alert));
         }
         let lengths: Vec<_> = outages.iter().map(|outage| outage.to - outage.from).collect();
         let (down_s, all_s) = (lengths.iter().sum::<i64>(), period.until - period.from);
         let share = |down_s: f64| Share::but(down_s / all_s as f64);
-        let (low, high) = interval(&lengths);
-        let levers = levers(&counted, &lengths, &causes, all_s);
+        let (low, high) = downtime_interval(&lengths);
+        let levers = improvements(&counted, &lengths, &causes, all_s);
         Ok(Self {
             period,
             down_s,
             availability: share(down_s as f64),
             interval: (low / all_s as f64, (high / all_s as f64).min(1.0)),
-            mttf: up(lengths.len(), all_s - down_s),
-            mttr: down(&lengths),
-            spent: spent(&times, asked.budget.allowed_s(), asked.budget.window_s as i64, period.until),
-            tests: tests(&causes),
-            felt: felt(&counted, &outages, all_s),
+            mttf: mttf(lengths.len(), all_s - down_s),
+            mttr: mttr(&lengths),
+            spent: budget_usage(&times, query.budget.allowed_s(), query.budget.window_s as i64, period.until),
+            tests: suggested_tests(&causes),
+            felt: user_reports(&counted, &outages, all_s),
             planned: (planned.len(), planned.iter().map(|one| one.to - one.from).sum()),
             outages,
             alerts,
@@ -281,7 +281,7 @@ fn services(incidents: &[Incident]) -> Vec<String> {
 /// sum. The interval is that of Fay and Feuer (*Statistics in Medicine* 16, 1997): gamma distributions with the sum's
 /// mean and variance, where the upper one adds another outage of the greatest length. If all lengths are equal, it is
 /// Garwood's exact interval.
-fn interval(lengths: &[i64]) -> (f64, f64) {
+fn downtime_interval(lengths: &[i64]) -> (f64, f64) {
     let sum: f64 = lengths.iter().map(|s| *s as f64).sum();
     let squares: f64 = lengths.iter().map(|s| (*s as f64) * (*s as f64)).sum();
     let most = lengths.iter().max().map_or(0.0, |s| *s as f64);
@@ -293,14 +293,14 @@ fn interval(lengths: &[i64]) -> (f64, f64) {
 }
 
 /// Returns the MTTF, with the exact interval for a Poisson count (Garwood, *Biometrika* 28, 1936).
-fn up(count: usize, up_s: i64) -> Option<Mean> {
+fn mttf(count: usize, up_s: i64) -> Option<Mean> {
     let (count, up_s) = (count as f64, up_s as f64);
     let interval_s = (up_s / gamma_quantile(count + 1.0, 1.0 - TAIL), up_s / gamma_quantile(count, TAIL));
     (count > 0.0).then(|| Mean { mean_s: up_s / count, interval_s })
 }
 
 /// Returns the MTTR. The interval is exact for exponential lengths, and is widened if they vary more than that.
-fn down(lengths: &[i64]) -> Option<Mean> {
+fn mttr(lengths: &[i64]) -> Option<Mean> {
     let count = lengths.len() as f64;
     let mean_s = lengths.iter().sum::<i64>() as f64 / count;
     if mean_s.is_nan() || mean_s <= 0.0 {
@@ -313,14 +313,14 @@ fn down(lengths: &[i64]) -> Option<Mean> {
     Some(Mean { mean_s, interval_s: (end(1.0 - TAIL), end(TAIL)) })
 }
 
-fn spent(times: &Outages, allowed_s: f64, window_s: i64, until: i64) -> BudgetUsage {
+fn budget_usage(times: &Outages, allowed_s: f64, window_s: i64, until: i64) -> BudgetUsage {
     // The worst window ends with an outage.
     let ends = times.0.iter().map(|outage| (times.down_s(outage.1 - window_s, outage.1), outage.1));
     let worst = ends.max_by_key(|(down_s, at)| (*down_s, -at)).unwrap_or((0, until));
     BudgetUsage { allowed_s, last_s: times.down_s(until - window_s, until), worst }
 }
 
-fn levers(counted: &[Incident], lengths: &[i64], causes: &[(String, i64)], all_s: i64) -> Vec<ImprovementEffect> {
+fn improvements(counted: &[Incident], lengths: &[i64], causes: &[(String, i64)], all_s: i64) -> Vec<ImprovementEffect> {
     let down_s: i64 = lengths.iter().sum();
     let mut sorted = lengths.to_vec();
     sort::by_key(&mut sorted, |one| *one);
@@ -333,18 +333,18 @@ fn levers(counted: &[Incident], lengths: &[i64], causes: &[(String, i64)], all_s
             .into_iter()
             .chain(by_cause.map(|(cause, down_s)| (Improvement::Without(cause.clone()), *down_s)));
     let availability = |saved_s: i64| Share::but((down_s - saved_s).max(0) as f64 / all_s as f64);
-    let levers = all.filter(|(_, saved_s)| *saved_s > 0);
-    let mut levers: Vec<_> = levers
+    let improvements = all.filter(|(_, saved_s)| *saved_s > 0);
+    let mut improvements: Vec<_> = improvements
         .map(|(help, saved_s)| ImprovementEffect { help, saved_s, availability: availability(saved_s) })
         .collect();
-    sort::by_key(&mut levers, |lever| -lever.saved_s);
-    levers
+    sort::by_key(&mut improvements, |improvement| -improvement.saved_s);
+    improvements
 }
 
-fn tests(causes: &[(String, i64)]) -> Vec<SuggestedTest> {
+fn suggested_tests(causes: &[(String, i64)]) -> Vec<SuggestedTest> {
     let mut tests: Vec<SuggestedTest> = Vec::new();
-    let known = causes.iter().filter_map(|(cause, _)| Some((Some(cause.clone()), test_plan::like(cause)?)));
-    for (cause, scenario) in known.take(5).chain(test_plan::ALWAYS.map(|scenario| (None, scenario))) {
+    let known = causes.iter().filter_map(|(cause, _)| Some((Some(cause.clone()), test_plan::scenario_for(cause)?)));
+    for (cause, scenario) in known.take(5).chain(test_plan::ALWAYS_SUGGESTED.map(|scenario| (None, scenario))) {
         if tests.iter().all(|test| test.scenario != scenario) {
             tests.push(SuggestedTest { cause, scenario });
         }
@@ -352,8 +352,8 @@ fn tests(causes: &[(String, i64)]) -> Vec<SuggestedTest> {
     tests
 }
 
-fn felt(counted: &[Incident], outages: &[Outage], all_s: i64) -> Option<UserReports> {
-    let mut felt = UserReports::default();
+fn user_reports(counted: &[Incident], outages: &[Outage], all_s: i64) -> Option<UserReports> {
+    let mut reports = UserReports::default();
     let mut earlier = Vec::new();
     let mut more_s = 0;
     for one in counted {
@@ -365,19 +365,19 @@ fn felt(counted: &[Incident], outages: &[Outage], all_s: i64) -> Option<UserRepo
                 let free =
                     outages.iter().rev().find(|outage| outage.to <= one.from).map_or(i64::MIN, |before| before.to);
                 more_s += (one.from - at.max(free)).max(0);
-                felt.first += usize::from(at < one.noticed.unwrap_or(one.from));
+                reports.first += usize::from(at < one.noticed.unwrap_or(one.from));
             }
-            Some(Users::Count(count)) => *felt.reports.get_or_insert(0) += count,
-            Some(Users::First(first)) => felt.first += usize::from(first),
+            Some(Users::Count(count)) => *reports.reports.get_or_insert(0) += count,
+            Some(Users::First(first)) => reports.first += usize::from(first),
             None => continue,
         }
-        felt.known += 1;
+        reports.known += 1;
     }
     sort::by_key(&mut earlier, |one| *one);
-    felt.earlier_s = earlier.get(earlier.len() / 2).copied();
+    reports.earlier_s = earlier.get(earlier.len() / 2).copied();
     if more_s > 0 {
         let down_s: i64 = outages.iter().map(|outage| outage.to - outage.from).sum();
-        felt.availability = Some(Share::but((down_s + more_s) as f64 / all_s as f64));
+        reports.availability = Some(Share::but((down_s + more_s) as f64 / all_s as f64));
     }
-    (felt.known > 0).then_some(felt)
+    (reports.known > 0).then_some(reports)
 }

@@ -180,8 +180,8 @@ pub enum EvaluationError {
 /// # Errors
 ///
 /// Why the list cannot be evaluated.
-pub fn evaluate(text: &str, asked: &Query) -> Result<Evaluation, EvaluationError> {
-    IncidentFile::from_text(text)?.evaluate(asked)
+pub fn evaluate(text: &str, query: &Query) -> Result<Evaluation, EvaluationError> {
+    IncidentFile::from_text(text)?.evaluate(query)
 }
 
 /// Parses a year such as `2025`, for [`Query::year`].

@@ -2,8 +2,8 @@
 
 use super::*;
 
-fn read(text: &str, asked: &Query) -> Evaluation {
-    evaluate(text, asked).unwrap_or_else(|why| panic!("{why:?}\n{text}"))
+fn read(text: &str, query: &Query) -> Evaluation {
+    evaluate(text, query).unwrap_or_else(|why| panic!("{why:?}\n{text}"))
 }
 
 fn found(text: &str) -> Evaluation {
@@ -73,7 +73,7 @@ fn one_outage_is_found_in_every_layout() {
 }
 
 #[test]
-fn the_layout_names_the_columns_that_were_passed_over_or_guessed() {
+fn the_layout_lists_alternative_and_guessed_columns() {
     let list = "opened_at,closed_at,resolved_at\n2025-06-13 10:00,2025-06-13 12:00,2025-06-13 10:30";
     let tickets = found(list);
     assert_eq!(tickets.layout.columns, [(Column::Start, 0), (Column::End, 2)]);
@@ -86,7 +86,7 @@ fn the_layout_names_the_columns_that_were_passed_over_or_guessed() {
 }
 
 #[test]
-fn equally_good_columns_are_a_question_only_if_they_disagree() {
+fn equally_good_columns_are_ambiguous_only_if_they_disagree() {
     let list = "start,mitigated,resolved\n2025-06-13 10:00,2025-06-13 10:30,2025-06-13 12:00";
     let candidates = vec![(1, "mitigated".into()), (2, "resolved".into())];
     assert_eq!(refused(list), EvaluationError::AmbiguousColumn { role: Column::End, candidates });
@@ -174,7 +174,7 @@ fn the_unit_comes_from_the_user_the_name_or_the_other_rows() {
 }
 
 #[test]
-fn the_decimal_mark_of_a_column_tells_what_separates_thousands() {
+fn the_decimal_mark_determines_the_thousands_separator() {
     for (half, thousand) in [("0,5", "1.250"), ("0.5", "1,250")] {
         let list = format!("start;minutes\n2025-06-13 10:00;{half}\n2025-06-14 10:00;{thousand}");
         assert_eq!(found(&list).down_s, 30 + 1_250 * 60, "{list}");
@@ -227,7 +227,7 @@ fn a_missing_year_comes_from_the_user_the_title_or_the_period() {
 }
 
 #[test]
-fn causes_come_from_the_best_column_and_stay_whole() {
+fn causes_come_from_the_best_column_and_are_not_truncated() {
     let prefix = "The primary database became unreachable after";
     let found = found(&format!(
         "start,minutes,Customer category,Priority category,Root cause\n\

@@ -25,7 +25,7 @@ impl Row {
     /// Sets a cell. Line breaks and other runs of white space become one space.
     pub fn set(&mut self, index: usize, text: &str) {
         let text = text.replace(['\u{feff}', '\u{200b}', '\u{200e}', '\u{200f}'], "");
-        let words = text.split(|letter: char| letter.is_whitespace() || letter.is_control());
+        let words = text.split(|ch: char| ch.is_whitespace() || ch.is_control());
         let text = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
         if !text.is_empty() && index < limits::INCIDENT_COLUMNS {
             self.cells.insert(index, text);

@@ -50,7 +50,7 @@ pub struct Table<'a> {
 
 impl<'a> Table<'a> {
     /// Finds the header and assigns roles.
-    pub fn new(sheet: &'a Sheet, asked: &Query) -> Result<Self, EvaluationError> {
+    pub fn new(sheet: &'a Sheet, query: &Query) -> Result<Self, EvaluationError> {
         let header = if sheet.keys.is_some() { None } else { find_header(&sheet.rows) };
         let (above, below) = sheet.rows.split_at(header.map_or(0, |at| at + 1));
         if below.len() > limits::INCIDENTS {
@@ -62,13 +62,13 @@ impl<'a> Table<'a> {
         let below = &below[usize::from(has_units_row)..];
         let is_decoration = |row: &Row| {
             above.last().is_some_and(|header| header.cells().eq(row.cells()))
-                || row.cells().all(|cell| cell.chars().all(|letter| "-:=".contains(letter)))
+                || row.cells().all(|cell| cell.chars().all(|ch| "-:=".contains(ch)))
         };
         // An incident whose extent is "Total" has a date.
         let is_summary = |row: &&Row| row.cells().next().is_some_and(values::is_summary) && !has_date(row);
         let (summaries, rows): (Vec<_>, Vec<_>) = below.iter().filter(|row| !is_decoration(row)).partition(is_summary);
         let Roles { columns, alternatives, is_guessed, is_complete, ambiguous } =
-            detect::roles(&headers, &rows, asked)?;
+            detect::roles(&headers, &rows, query)?;
         let titles = above.iter().rev().skip(1).flat_map(Row::cells).chain([sheet.name.as_str()]);
         Ok(Self {
             layout: Layout { sheet: sheet.name.clone(), headers, columns, alternatives, is_guessed },
@@ -117,7 +117,7 @@ impl<'a> Table<'a> {
 
 /// Whether a row has a date. Five digits could be a spreadsheet date, but also a sum.
 fn has_date(row: &Row) -> bool {
-    row.cells().any(|cell| cell.len() != 5 && datetime::start_of(cell).is_some_and(|when| when.day.is_some()))
+    row.cells().any(|cell| cell.len() != 5 && datetime::start_of(cell).is_some_and(|timestamp| timestamp.day.is_some()))
 }
 
 /// The index of the header row, which never has a date.
@@ -168,8 +168,7 @@ fn add_units(headers: &mut [String], row: &Row) -> bool {
 
 /// The year in titles such as "Incidents 2025". Full dates don't count: they often say when the list was exported.
 fn only_year<'a>(titles: impl Iterator<Item = &'a str>) -> Option<u32> {
-    let numbers =
-        titles.flat_map(|title| title.split(|letter: char| !letter.is_ascii_digit() && !"-/.".contains(letter)));
+    let numbers = titles.flat_map(|title| title.split(|ch: char| !ch.is_ascii_digit() && !"-/.".contains(ch)));
     let years = numbers.filter_map(|number| number.trim_matches(['-', '.']).parse().ok());
     match sort::distinct(years.filter(|year| datetime::YEARS.contains(year)))[..] {
         [year] => Some(year),

@@ -1,7 +1,7 @@
 //! Suggests a built-in scenario to test for each incident cause. Causes are free text, so they are matched by keyword.
 
 /// Scenario names with their keywords. The first match wins.
-const LIKE: [(&str, &[&str]); 23] = [
+const KEYWORDS: [(&str, &[&str]); 23] = [
     ("split-brain", &["split brain", "split-brain", "dual master", "脑裂", "双主"]),
     ("planned-switchover", &["switchover", "maintenance", "planned", "维护", "计划", "切换演练"]),
     ("full-disk", &["disk full", "full disk", "disk space", "no space", "磁盘满", "磁盘空间", "磁盘写满", "空间不足"]),
@@ -89,12 +89,12 @@ const LIKE: [(&str, &[&str]); 23] = [
 ];
 
 /// The scenarios that are always recommended, because these tests are most often forgotten.
-pub const ALWAYS: [&str; 3] = ["crash", "failback", "gray-failure"];
+pub const ALWAYS_SUGGESTED: [&str; 3] = ["crash", "failback", "gray-failure"];
 
 /// Returns the built-in scenario that resembles a cause.
-pub fn like(cause: &str) -> Option<&'static str> {
+pub fn scenario_for(cause: &str) -> Option<&'static str> {
     let cause = cause.to_lowercase();
-    LIKE.iter().find(|(_, words)| words.iter().any(|word| cause.contains(word))).map(|(name, _)| *name)
+    KEYWORDS.iter().find(|(_, words)| words.iter().any(|word| cause.contains(word))).map(|(name, _)| *name)
 }
 
 #[cfg(test)]
@@ -104,14 +104,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_cause_leads_to_a_scenario_that_there_is() {
-        for name in LIKE.iter().map(|(name, _)| *name).chain(ALWAYS) {
+    fn every_suggested_scenario_exists() {
+        for name in KEYWORDS.iter().map(|(name, _)| *name).chain(ALWAYS_SUGGESTED) {
             assert!(preset(name).is_some(), "{name}");
         }
     }
 
     #[test]
-    fn a_cause_is_known_by_its_words() {
+    fn causes_are_matched_by_keyword() {
         for (cause, scenario) in [
             ("Bad deploy of checkout", "bad-release"),
             ("磁盘写满", "full-disk"),
@@ -122,8 +122,8 @@ mod tests {
             ("DB master crashed", "crash"),
             ("主库宕机", "crash"),
         ] {
-            assert_eq!(like(cause), Some(scenario), "{cause}");
+            assert_eq!(scenario_for(cause), Some(scenario), "{cause}");
         }
-        assert_eq!(like("aliens"), None);
+        assert_eq!(scenario_for("aliens"), None);
     }
 }

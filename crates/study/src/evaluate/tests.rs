@@ -16,7 +16,7 @@ fn year() -> Query {
 
 /// The example from the course: four outages of 10, 35, 5 and 70 minutes in a year.
 #[test]
-fn four_outages_of_a_year_come_to_what_the_course_says() {
+fn the_example_from_the_course_gives_its_results() {
     let list = "start,minutes\n2024-02-01 10:00,10\n2024-04-02 11:00,35\n2024-08-03 12:00,5\n2024-11-04 13:00,70\n";
     let found = evaluate(list, &year()).unwrap();
     assert_eq!(found.down_s, 120 * 60);
@@ -31,7 +31,7 @@ fn four_outages_of_a_year_come_to_what_the_course_says() {
 }
 
 #[test]
-fn one_list_is_the_same_however_it_was_saved() {
+fn results_do_not_depend_on_the_file_format() {
     let plain =
         "Start,End,Cause\n2024-03-05 14:02,2024-03-05 14:32,disk full\n2024-03-17 23:50,2024-03-18 00:10,deploy\n";
     let same = found(plain);
@@ -49,14 +49,14 @@ fn one_list_is_the_same_however_it_was_saved() {
     ] {
         let other = found(list);
         assert_eq!((other.down_s, &other.causes), (same.down_s, &same.causes), "{list}");
-        let moments = |one: &Evaluation| one.outages.iter().map(|outage| (outage.from, outage.to)).collect::<Vec<_>>();
-        assert_eq!(moments(&other), moments(&same), "{list}");
+        let spans = |one: &Evaluation| one.outages.iter().map(|outage| (outage.from, outage.to)).collect::<Vec<_>>();
+        assert_eq!(spans(&other), spans(&same), "{list}");
         assert!(other.remarks.is_empty(), "{list}: {:?}", other.remarks);
     }
 }
 
 #[test]
-fn down_is_down_once() {
+fn overlapping_incidents_count_once() {
     let list = "start,end,cause\n2024-03-05 10:00,2024-03-05 11:00,network\n2024-03-05 10:30,2024-03-05 11:30,database\n\
         2024-03-05 10:40,2024-03-05 10:50,website\n";
     let found = found(list);
@@ -67,7 +67,7 @@ fn down_is_down_once() {
 }
 
 #[test]
-fn what_cannot_be_counted_is_named_with_its_line() {
+fn invalid_rows_are_reported_with_their_lines() {
     let list = "start,end\n2024-03-05 10:00,2024-03-05 11:00\n2024-03-06 10:00,\n2024-03-07 10:00,2024-03-07 09:00\n\
         soon,2024-03-08 09:00\n,2024-03-08 09:00\nTotal,\n";
     let one = found(list);
@@ -87,10 +87,10 @@ fn what_cannot_be_counted_is_named_with_its_line() {
 }
 
 #[test]
-fn day_and_month_are_asked_for_where_nobody_can_tell() {
+fn an_ambiguous_date_order_is_an_error() {
     let list = "start,end\n05/03/2024 10:00,05/03/2024 11:00\n06/03/2024 10:00,06/03/2024 11:00\n";
     let Err(EvaluationError::Dates { line: 2, found, readings }) = evaluate(list, &Query::default()) else {
-        panic!("it asks")
+        panic!("expected an ambiguous date order")
     };
     assert_eq!(found, "05/03/2024 10:00");
     assert_eq!(readings.iter().map(|(_, day)| civil(*day)).collect::<Vec<_>>(), [(2024, 3, 5), (2024, 5, 3)]);
@@ -103,7 +103,7 @@ fn day_and_month_are_asked_for_where_nobody_can_tell() {
 }
 
 #[test]
-fn a_text_that_is_no_such_list_is_refused_at_once() {
+fn invalid_lists_are_rejected() {
     let refused = |text: &str| evaluate(text, &Query::default()).unwrap_err();
     assert_eq!(refused(" \n"), EvaluationError::Empty);
     assert_eq!(refused("name,colour\nA,red\n"), EvaluationError::NoColumns { known: vec![] });
@@ -118,16 +118,16 @@ fn a_text_that_is_no_such_list_is_refused_at_once() {
         refused(&format!("start,minutes\n{}", row.repeat(crate::limits::INCIDENTS + 1))),
         EvaluationError::TooMany
     );
-    let asked = Query {
+    let query = Query {
         from: parse_timestamp("2025-01-01", false),
         until: parse_timestamp("2024-01-01", true),
         ..Query::default()
     };
-    assert_eq!(evaluate("start,minutes\n2024-03-05 10:00,1\n", &asked), Err(EvaluationError::Period));
+    assert_eq!(evaluate("start,minutes\n2024-03-05 10:00,1\n", &query), Err(EvaluationError::Period));
 }
 
 #[test]
-fn planned_work_is_no_outage_and_services_can_be_looked_at_alone() {
+fn maintenance_is_excluded_and_services_can_be_filtered() {
     let list = "service,start,end,planned\nshop,2024-03-05 10:00,2024-03-05 11:00,no\nmail,2024-03-06 10:00,2024-03-06 12:00,no\n\
         shop,2024-03-07 02:00,2024-03-07 05:00,yes\n";
     let all = found(list);
@@ -138,14 +138,14 @@ fn planned_work_is_no_outage_and_services_can_be_looked_at_alone() {
 }
 
 #[test]
-fn users_are_a_second_measure() {
+fn user_reports_are_compared_with_monitoring() {
     let list = "start,end,detected,users reported at\n2024-03-05 10:00,2024-03-05 11:00,10:10,10:04\n\
         2024-03-06 10:00,2024-03-06 11:00,10:02,09:50\n2024-03-07 10:00,2024-03-07 11:00,10:01,10:31\n";
-    let felt = found(list).felt.unwrap();
-    assert_eq!((felt.known, felt.first, felt.earlier_s), (3, 2, Some(360)));
+    let reports = found(list).felt.unwrap();
+    assert_eq!((reports.known, reports.first, reports.earlier_s), (3, 2, Some(360)));
     assert!(
-        felt.availability.unwrap().down > found(list).availability.down,
-        "the second began ten minutes earlier for them"
+        reports.availability.unwrap().down > found(list).availability.down,
+        "users noticed the second outage ten minutes earlier"
     );
     let counted = found("start,minutes,tickets\n2024-03-05 10:00,60,12\n2024-03-06 10:00,5,0\n").felt.unwrap();
     assert_eq!((counted.known, counted.reports), (2, Some(12)));
@@ -169,9 +169,9 @@ fn the_budget_has_a_last_window_and_a_worst_one() {
 /// Measures the interval's coverage over 2,000 systems with a known availability. Outage lengths are lognormal, like
 /// real repairs, so a single year may miss the long tail.
 #[test]
-fn nine_intervals_of_ten_hold_the_truth_even_where_lengths_scatter() {
+fn the_confidence_interval_covers_the_true_value_for_skewed_lengths() {
     const SEED: u64 = 1;
-    let mut dice = Xoshiro256PlusPlus::seed_from_u64(SEED);
+    let mut rng = Xoshiro256PlusPlus::seed_from_u64(SEED);
     let year_s = 365 * DAY_S;
     for (a_year, sigma, least) in [(4.0, 0.0, 0.95), (12.0, 0.8, 0.93), (12.0, 1.2, 0.88), (50.0, 1.2, 0.9)] {
         let truth = a_year * 1_800.0 * libm::exp(sigma * sigma / 2.0) / year_s as f64;
@@ -180,13 +180,13 @@ fn nine_intervals_of_ten_hold_the_truth_even_where_lengths_scatter() {
             let mut at = 0.0;
             let mut list = super::list::List::default();
             loop {
-                at -= libm::log(1.0 - dice.random::<f64>()) * year_s as f64 / a_year;
+                at -= libm::log(1.0 - rng.random::<f64>()) * year_s as f64 / a_year;
                 if at >= year_s as f64 {
                     break;
                 }
                 // The Box-Muller transform.
-                let normal = (-2.0 * libm::log(1.0 - dice.random::<f64>())).sqrt()
-                    * libm::cos(std::f64::consts::TAU * dice.random::<f64>());
+                let normal = (-2.0 * libm::log(1.0 - rng.random::<f64>())).sqrt()
+                    * libm::cos(std::f64::consts::TAU * rng.random::<f64>());
                 let from = at as i64;
                 let to = from + (1_800.0 * libm::exp(sigma * normal)) as i64;
                 let text = String::new;
@@ -205,8 +205,8 @@ fn nine_intervals_of_ten_hold_the_truth_even_where_lengths_scatter() {
             if list.incidents.is_empty() {
                 continue;
             }
-            let asked = Query { from: Some(0), until: Some(year_s), ..Query::default() };
-            let (low, high) = Evaluation::of(list, &asked).unwrap().interval;
+            let query = Query { from: Some(0), until: Some(year_s), ..Query::default() };
+            let (low, high) = Evaluation::of(list, &query).unwrap().interval;
             held += u32::from((low..=high).contains(&truth));
             all += 1;
         }
@@ -218,21 +218,21 @@ fn nine_intervals_of_ten_hold_the_truth_even_where_lengths_scatter() {
 
 #[test]
 fn a_period_without_an_outage_has_no_interval() {
-    let asked = Query {
+    let query = Query {
         from: parse_timestamp("2025-04-01", false),
         until: parse_timestamp("2025-04-07", true),
         ..Query::default()
     };
-    let found = evaluate("start,end\n2025-03-04 10:00,2025-03-04 10:20\n", &asked).unwrap();
+    let found = evaluate("start,end\n2025-03-04 10:00,2025-03-04 10:20\n", &query).unwrap();
     assert_eq!((found.down_s, found.interval), (0, (0.0, 1.0)));
 }
 
 #[test]
-fn lines_are_counted_as_an_editor_counts_them() {
+fn line_numbers_are_correct_for_every_line_ending() {
     for end in ["\n", "\r\n", "\r"] {
         let list = ["A title", "", "", "start,end,cause", "", "soon,,\"of two", "lines\"", "", "later,,"].join(end);
         let Err(EvaluationError::Nothing { remarks }) = evaluate(&list, &Query::default()) else {
-            panic!("no row counts")
+            panic!("expected no valid rows")
         };
         assert_eq!(remarks.iter().map(|remark| remark.line).collect::<Vec<_>>(), [6, 9], "{end:?}");
     }

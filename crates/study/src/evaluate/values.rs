@@ -16,7 +16,7 @@ pub fn is_summary(text: &str) -> bool {
 }
 
 fn words(text: &str) -> Vec<String> {
-    let words = text.split(|letter: char| !letter.is_alphanumeric() && !"✓✔".contains(letter));
+    let words = text.split(|ch: char| !ch.is_alphanumeric() && !"✓✔".contains(ch));
     words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }
 
@@ -92,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn planned_or_not_is_said_in_many_ways() {
+    fn planned_maintenance_is_recognized_in_many_spellings() {
         let is_planned = |text| boolean(text).unwrap_or_else(|| is_maintenance(text));
         for yes in ["yes", "Planned maintenance", "计划内", "是", "TRUE", "x", "Yes (upgrade)", "under_maintenance"]
         {

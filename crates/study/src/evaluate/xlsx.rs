@@ -52,9 +52,8 @@ fn check_unpacked_size(bytes: &[u8]) -> Result<(), EvaluationError> {
 /// Whether a table of shared strings declares more than could fit into a workbook. calamine would reserve memory for all of them.
 fn declares_too_many_strings(xml: &str) -> bool {
     xml.split("uniqueCount").skip(1).any(|rest| {
-        let digits = rest.trim_start_matches(|letter: char| letter.is_whitespace() || "=\"'".contains(letter));
-        let count =
-            digits.split(|letter: char| !letter.is_ascii_digit()).next().and_then(|count| count.parse::<u64>().ok());
+        let digits = rest.trim_start_matches(|ch: char| ch.is_whitespace() || "=\"'".contains(ch));
+        let count = digits.split(|ch: char| !ch.is_ascii_digit()).next().and_then(|count| count.parse::<u64>().ok());
         count.is_some_and(|count| count > (limits::UNPACKED_BYTES / "<si/>".len()) as u64)
     })
 }

@@ -88,33 +88,35 @@ impl Assumption {
 }
 
 /// The longest DNS TTL that counts as short, as a fraction of the rest of the failover.
-const LONG_CACHES: f64 = 0.5;
+const MAX_TTL_FRACTION: f64 = 0.5;
 /// The minimum MTTF at which failures count as rare, in multiples of the failover time.
-const RARE: f64 = 20.0;
+const MIN_MTTF_IN_FAILOVERS: f64 = 20.0;
 /// The minimum number of probe intervals in an outage.
-const CANARIES: f64 = 5.0;
+const MIN_PROBES_PER_OUTAGE: f64 = 5.0;
 
 /// Checks every assumption against the scenario's configuration.
-pub(super) fn of(scenario: &Scenario, prediction: &Prediction) -> Vec<CheckedAssumption> {
-    let breaks = |assumption| is_broken(scenario, prediction, assumption).then_some(Violation::Configured);
+pub(super) fn check_all(scenario: &Scenario, prediction: &Prediction) -> Vec<CheckedAssumption> {
+    let breaks = |assumption| is_violated(scenario, prediction, assumption).then_some(Violation::Configured);
     Assumption::ALL.into_iter().map(|assumption| CheckedAssumption { assumption, broken: breaks(assumption) }).collect()
 }
 
-fn is_broken(scenario: &Scenario, prediction: &Prediction, assumption: Assumption) -> bool {
+fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumption) -> bool {
     let random = &scenario.faults.random;
     let recurring = scenario.faults.recurring.iter().map(|recurring| &recurring.action);
     let scheduled = || scenario.faults.scheduled.iter().map(|scheduled| &scheduled.action).chain(recurring.clone());
-    let breaks = |action: &Action| broken_by_plan(action) == Some(assumption);
+    let breaks = |action: &Action| violated_by_action(action) == Some(assumption);
     let failover_us = prediction.failover_us().unwrap_or_else(|| step::sum_us(&prediction.again));
     match assumption {
         Assumption::Chance => !random.is_empty() && scheduled().next().is_some(),
         // Machines with fixed up and down times all fail together.
-        Assumption::Memoryless => random.iter().any(|one| one.distribution == Distribution::Fixed),
+        Assumption::Memoryless => random.iter().any(|faults| faults.distribution == Distribution::Fixed),
         Assumption::Independent => {
-            random.iter().any(|one| one.distribution == Distribution::Fixed && nodes(&prediction.model) > 1)
+            random.iter().any(|faults| faults.distribution == Distribution::Fixed && nodes(&prediction.model) > 1)
                 || scheduled().any(breaks)
         }
-        Assumption::FailSilent => random.iter().any(|one| one.kind == RandomKind::Freeze) || scheduled().any(breaks),
+        Assumption::FailSilent => {
+            random.iter().any(|faults| faults.kind == RandomKind::Freeze) || scheduled().any(breaks)
+        }
         Assumption::WholeNetwork => scheduled().any(breaks),
         Assumption::Capacity => {
             matches!(prediction.model, Model::KOfN { nodes, needed } if needed > 1 && needed >= nodes)
@@ -132,28 +134,28 @@ fn is_broken(scenario: &Scenario, prediction: &Prediction, assumption: Assumptio
                 Theory::Failover(pair) => pair.copy_us as f64,
                 _ => 0.0,
             };
-            prediction.rates.mttf_us < RARE * (failover_us + copy_us)
+            prediction.rates.mttf_us < MIN_MTTF_IN_FAILOVERS * (failover_us + copy_us)
         }
         Assumption::ShortCaches => match &scenario.router {
             Router::Dns(dns) if prediction.failover_us().is_some() => {
                 let caches = |part: &step::Part| matches!(part.term, step::Term::Caches { .. });
                 let parts = prediction.failover.iter().flat_map(|step| &step.parts);
                 let rest: f64 = parts.filter(|part| !caches(part)).map(|part| part.us).sum();
-                dns.ttl_us as f64 > LONG_CACHES * rest
+                dns.ttl_us as f64 > MAX_TTL_FRACTION * rest
             }
             _ => false,
         },
         Assumption::ClientsMove => {
-            let (timeout_us, open_us) = (scenario.clients.timeout_us as f64, until_open(prediction));
+            let (timeout_us, open_us) = (scenario.clients.timeout_us as f64, until_promoted_us(prediction));
             // Standbys redirect clients to the old master until one of them is promoted. In an ensemble, clients avoid
             // a silent member for twice their timeout, counted from the first timeout. If there is no leader for longer
             // than that, most have returned to it.
-            let patience = if scenario.shape().decider == Decider::Members { 4.0 } else { 2.0 };
-            let turn_back = open_us > patience * timeout_us;
+            let timeouts = if scenario.shape().decider == Decider::Members { 4.0 } else { 2.0 };
+            let turn_back = open_us > timeouts * timeout_us;
             prediction.failover_us().is_some()
                 && match &scenario.router {
                     Router::Discovery => timeout_us > open_us || turn_back,
-                    Router::Proxy(proxy) => !has_epochs(scenario) && until_out(proxy) > open_us,
+                    Router::Proxy(proxy) => !has_epochs(scenario) && until_marked_down_us(proxy) > open_us,
                     _ => false,
                 }
         }
@@ -163,8 +165,8 @@ fn is_broken(scenario: &Scenario, prediction: &Prediction, assumption: Assumptio
             waits || scenario.shape().decider == Decider::Operator
         }
         Assumption::FineProbe => {
-            let pace = scenario.clients.canary_us.unwrap_or(u64::MAX) as f64;
-            pace * CANARIES > prediction.outage_us().unwrap_or(f64::INFINITY)
+            let interval_us = scenario.clients.canary_us.unwrap_or(u64::MAX) as f64;
+            interval_us * MIN_PROBES_PER_OUTAGE > prediction.outage_us().unwrap_or(f64::INFINITY)
         }
         Assumption::NoFalseAlarm => scheduled()
             .any(|action| matches!(action, Action::Switchover { .. } | Action::Promote { .. } | Action::Drain { .. })),
@@ -182,12 +184,12 @@ fn is_broken(scenario: &Scenario, prediction: &Prediction, assumption: Assumptio
 fn nodes(model: &Model) -> u32 {
     match model {
         Model::KOfN { nodes, .. } => *nodes,
-        other => other.succession().map_or(1, |one| one.nodes),
+        other => other.succession().map_or(1, |succession| succession.nodes),
     }
 }
 
 /// Returns the time from the failure until the new master serves.
-fn until_open(prediction: &Prediction) -> f64 {
+fn until_promoted_us(prediction: &Prediction) -> f64 {
     prediction.failover.iter().filter(|step| step.phase < Phase::Redirect).map(step::Step::us).sum()
 }
 
@@ -197,7 +199,7 @@ fn has_epochs(scenario: &Scenario) -> bool {
 }
 
 /// Returns the time from a node's failure until a proxy marks it down.
-fn until_out(proxy: &Proxy) -> f64 {
+fn until_marked_down_us(proxy: &Proxy) -> f64 {
     let (fall, check) = (f64::from(proxy.fall.max(1)), proxy.check_us as f64);
     let checks = || check / 2.0 + fall * proxy.check_timeout_us as f64 + (fall - 1.0) * check;
     proxy.node_grace_us.map_or_else(checks, |grace| grace as f64 - check / 2.0)
@@ -206,10 +208,10 @@ fn until_out(proxy: &Proxy) -> f64 {
 impl Prediction {
     /// Returns the assumptions, including the violations that these outages show.
     pub fn premises_after<'a>(&self, outages: impl IntoIterator<Item = &'a Incident>) -> Vec<CheckedAssumption> {
-        let mut premises = self.premises.clone();
+        let mut assumptions = self.premises.clone();
         let mut broke = |assumption: Assumption| {
-            if let Some(premise) = premises.iter_mut().find(|premise| premise.assumption == assumption) {
-                premise.broken.get_or_insert(Violation::Happened);
+            if let Some(checked) = assumptions.iter_mut().find(|checked| checked.assumption == assumption) {
+                checked.broken.get_or_insert(Violation::Happened);
             }
         };
         for outage in outages {
@@ -221,30 +223,30 @@ impl Prediction {
             for fault in &outage.faults {
                 if matches!(fault.origin, Origin::Hand | Origin::Schedule) {
                     broke(Assumption::Chance);
-                    if let Some(assumption) = broken_by(&fault.fault) {
+                    if let Some(assumption) = violated_by_fault(&fault.fault) {
                         broke(assumption);
                     }
                 }
             }
         }
-        premises
+        assumptions
     }
 }
 
 /// Returns the assumption that a planned action violates, other than [`Assumption::Chance`].
-fn broken_by_plan(action: &Action) -> Option<Assumption> {
+fn violated_by_action(action: &Action) -> Option<Assumption> {
     let mut action = action.clone();
     let Row { kind, fault, whom, .. } = action.row(ANY, ANY);
     match (kind, whom) {
         (Kind::Stroke, TargetsMut::Zone(_)) => Some(Assumption::Independent),
         // A slow machine may still be fast enough. Only an outage shows that it isn't.
         (Kind::Dial, TargetsMut::Machine(_)) => None,
-        _ => broken_by(&fault?),
+        _ => violated_by_fault(&fault?),
     }
 }
 
 /// Returns the assumption that an injected fault violates, other than [`Assumption::Chance`].
-fn broken_by(fault: &Fault<Ha>) -> Option<Assumption> {
+fn violated_by_fault(fault: &Fault<Ha>) -> Option<Assumption> {
     match fault {
         _ if Impact::of(fault) != Impact::Harm => None,
         Fault::Command(_, Command::BadRelease) => Some(Assumption::Independent),

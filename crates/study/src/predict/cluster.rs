@@ -13,24 +13,24 @@ use ha_lab_systems::ha::cluster::registry;
 use ha_lab_theory::models::Succession;
 
 use super::election::{Election, election, quorum};
-use super::failover::{Times, arrive, silence, stall, way_us, write};
-use super::heartbeat_age::Words;
+use super::failover::{Latencies, client_steps, detection_timeout, probe_latency_us, stall, write};
+use super::heartbeat_age::LeaderTraffic;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
-use super::{HOUR_US, InSeries, Model, Rates, Series, System, agrees_in_sync, long_run};
+use super::{HOUR_US, InSeries, Model, Rates, Series, SystemPrediction, agrees_in_sync, solve_steady_state};
 
 /// Returns the mean leader election time of a manager with `members` members that holds leases with these settings.
-pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, claim: &LeaseConfig) -> f64 {
-    let words = Words::paced(claim.keep_alive_us.max(1) as f64);
+pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, lease: &LeaseConfig) -> f64 {
+    let traffic = LeaderTraffic::heartbeats_only(lease.keep_alive_us.max(1) as f64);
     let members = u32::from(members.max(1));
     let all = (members, members.saturating_sub(1));
-    election(manager, all, &Times::of(scenario), words, scenario.network.connection_timeout_us).takes_us()
+    election(manager, all, &Latencies::of(scenario), traffic, scenario.network.connection_timeout_us).total_us()
 }
 
 /// The settings that a leased master and a sharded cluster have in common.
 struct Managed<'a> {
     manager: &'a Manager,
     members: u32,
-    claim: &'a LeaseConfig,
+    lease: &'a LeaseConfig,
     nodes: u32,
     replication: &'a Replication,
     recovery_us: u64,
@@ -39,27 +39,27 @@ struct Managed<'a> {
 
 impl Managed<'_> {
     /// Returns the manager's leader election. Its only regular traffic is keep-alives.
-    fn election(&self, scenario: &Scenario, times: &Times) -> Election {
-        let words = Words::paced(self.claim.keep_alive_us.max(1) as f64);
+    fn election(&self, scenario: &Scenario, times: &Latencies) -> Election {
+        let traffic = LeaderTraffic::heartbeats_only(self.lease.keep_alive_us.max(1) as f64);
         let all = (self.members, self.members.saturating_sub(1));
-        election(self.manager, all, times, words, scenario.network.connection_timeout_us)
+        election(self.manager, all, times, traffic, scenario.network.connection_timeout_us)
     }
 
     /// Returns the manager as a component in series, if its members fail at random. Only outages that outlast a lease
     /// count.
-    fn in_series(&self, scenario: &Scenario, times: &Times) -> Option<InSeries> {
+    fn in_series(&self, scenario: &Scenario, times: &Latencies) -> Option<InSeries> {
         let rates = Rates::of(scenario, Class::Members)?;
         let election = self.election(scenario, times);
-        let (takeover_us, again_us) = (election.takes_us(), election.takes_again_us());
-        let one = quorum(self.members, rates, takeover_us, again_us);
+        let (takeover_us, again_us) = (election.total_us(), election.restart_total_us());
+        let succession = quorum(self.members, rates, takeover_us, again_us);
         // Count only the loss of the majority, because an election alone is shorter than any lease.
-        let (all, _) = long_run(&one.chain());
-        let (elections, _) = (takeover_us / rates.mttf_us, 0.0);
+        let (all, _) = solve_steady_state(&succession.chain());
+        let elections = takeover_us / rates.mttf_us;
         let too_few = (all.down - elections).max(0.0);
         // Without a majority, this many members are repaired in parallel.
         let missing = f64::from(self.members - self.members / 2);
         let outage_us = rates.mttr_us / missing;
-        let outlasts = libm::exp(-(self.claim.ttl_us as f64) / outage_us);
+        let outlasts = libm::exp(-(self.lease.ttl_us as f64) / outage_us);
         let share = ha_lab_theory::Share::but((too_few * outlasts).min(1.0));
         Some(InSeries { part: Series::Manager, share, outages_per_hour: share.down / outage_us * HOUR_US })
     }
@@ -70,54 +70,54 @@ impl Managed<'_> {
         &self,
         scenario: &Scenario,
         rates: Rates,
-        arrive: impl Fn(f64) -> [Step; 2],
+        client_steps: impl Fn(f64) -> [Step; 2],
     ) -> (Succession, Vec<Step>, Vec<Step>, f64) {
-        let times = Times::of(scenario);
+        let times = Latencies::of(scenario);
         let (node, client, sync_us) = (times.node_us, times.client_us, times.sync_us);
         // The manager may grant a different TTL than requested.
-        let (ttl_us, keep_alive_us) = (registry::ttl_us(&scenario.config(scenario.seed)), self.claim.keep_alive_us);
+        let (ttl_us, keep_alive_us) = (registry::ttl_us(&scenario.config(scenario.seed)), self.lease.keep_alive_us);
         let term = Term::Claim { ttl_us, keep_alive_us };
-        let mut runs_out = vec![Part { term, us: ttl_us as f64 - keep_alive_us as f64 / 2.0 + node }];
+        let mut expiry = vec![Part { term, us: ttl_us as f64 - keep_alive_us as f64 / 2.0 + node }];
         if let Manager::Zookeeper(zookeeper) = self.manager {
             let tick_us = zookeeper.tick_us;
-            runs_out.push(Part { term: Term::NextTick { tick_us }, us: tick_us as f64 / 2.0 });
+            expiry.push(Part { term: Term::NextTick { tick_us }, us: tick_us as f64 / 2.0 });
         }
         // The revocation goes through the log, and then the next owner is notified.
         let mut decided = vec![trips(2, node), syncs(1, sync_us), trips(1, node)];
-        if let Some(poll_us) = self.claim.poll_us {
+        if let Some(poll_us) = self.lease.poll_us {
             // One poll has to see the last renewal, and another the expiry. Each waits for the rest of an interval x
             // that is drawn between 1 and 2.2 times `poll_us`, which is E(x²) / 2 E(x) on average.
             let rest = (1.0 + 2.2 + 2.2 * 2.2) / 3.0 / (1.0 + 2.2) * poll_us as f64;
             decided.push(Part { term: Term::Polls { poll_us }, us: 2.0 * rest });
         }
-        if self.claim.failsafe {
+        if self.lease.failsafe {
             // The other replicas vouch for the old master until the failsafe leases that they granted expire. Half of
             // the time that is after the manager's lease, and they report it with their next keep-alive.
-            let beat = keep_alive_us as f64;
-            let vouched_us = beat / 6.0 + beat / 2.0 / f64::from(self.nodes.max(1));
+            let interval_us = keep_alive_us as f64;
+            let vouched_us = interval_us / 6.0 + interval_us / 2.0 / f64::from(self.nodes.max(1));
             decided.push(Part { term: Term::LeaseLeft { length_us: ttl_us }, us: vouched_us });
         }
         let decide = Step::new(Phase::Decide, decided);
-        let opens = [
+        let startup = [
             Part { term: Term::StartUp { start_up_us: self.start_up_us }, us: self.start_up_us as f64 },
             Part { term: Term::Recovery { recovery_us: self.recovery_us }, us: self.recovery_us as f64 },
         ];
-        let promote = Step::new(Phase::Promote, opens);
-        let detect = Step::new(Phase::Detect, runs_out);
-        let stood_us = detect.us() + decide.us() + promote.us();
-        let [redirect, resume] = arrive(stood_us);
+        let promote = Step::new(Phase::Promote, startup);
+        let detect = Step::new(Phase::Detect, expiry);
+        let elapsed_us = detect.us() + decide.us() + promote.us();
+        let [redirect, resume] = client_steps(elapsed_us);
         let failover = steps([detect, decide.clone(), promote.clone(), redirect, resume]);
         // A node that returns has to register again.
         let registers = Step::new(Phase::Detect, [trips(3, node)]);
-        let [redirect, resume] = arrive(f64::INFINITY);
+        let [redirect, resume] = client_steps(f64::INFINITY);
         let again = steps([registers, decide, promote, redirect, resume]);
-        let unseen_us = times.unseen_us(way_us(scenario, &times, 2.0 * node));
-        let measured = |us: f64| System::measured(us, unseen_us);
+        let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 2.0 * node));
+        let measured = |us: f64| SystemPrediction::observed_seconds(us, unseen_us);
         let write_quorum = WriteQuorum::new(*self.replication, self.nodes.saturating_sub(1) as u8);
         // The master drops a silent standby from the in-sync set itself, usually long before its lease expires.
-        let (limit_us, _) = silence(scenario, &scenario.config(scenario.seed).nodes.detection, &times);
+        let (limit_us, _) = detection_timeout(scenario, &scenario.config(scenario.seed).nodes.detection, &times);
         let stall = stall(write_quorum, ttl_us.min(limit_us as u64) as f64, &times);
-        let one = Succession {
+        let succession = Succession {
             write: write_quorum.min_nodes().into(),
             in_sync: agrees_in_sync(scenario),
             takeover_seconds: measured(sum_us(&failover)),
@@ -126,55 +126,76 @@ impl Managed<'_> {
             stall,
             ..rates.nodes(self.nodes)
         };
-        (one, failover, again, unseen_us)
+        (succession, failover, again, unseen_us)
     }
 }
 
 /// Predicts a master that holds a lease in a manager.
-pub(super) fn leased(scenario: &Scenario, pair: &MasterStandby, lease: &ManagerLease, rates: Rates) -> System {
+pub(super) fn leased_master(
+    scenario: &Scenario,
+    pair: &MasterStandby,
+    lease: &ManagerLease,
+    rates: Rates,
+) -> SystemPrediction {
     let MasterStandby { standbys, replication, standby, recovery_us, .. } = pair;
     let managed = Managed {
         manager: &lease.ensemble,
         members: u32::from(lease.members.0.max(1)),
-        claim: &lease.claim,
+        lease: &lease.claim,
         nodes: u32::from(*standbys) + 1,
         replication,
         recovery_us: *recovery_us,
         start_up_us: standby.start_up_us,
     };
-    let times = Times::of(scenario);
+    let times = Latencies::of(scenario);
     // An expired lease removes its holder from the in-sync set, so writes don't wait for the old master.
-    let arrives = |stood_us: f64| arrive(scenario, pair, &times, stood_us, None, f64::INFINITY);
-    let (one, failover, again, unseen_us) = managed.system(scenario, rates, arrives);
-    let (share, outages_per_hour) = long_run(&one.chain());
-    let manager = managed.in_series(scenario, &Times::of(scenario));
-    System { model: Model::Failover(one), failover, again, unseen_us, share, outages_per_hour, manager }
+    let steps_to_owner = |elapsed_us: f64| client_steps(scenario, pair, &times, elapsed_us, None, f64::INFINITY);
+    let (succession, failover, again, unseen_us) = managed.system(scenario, rates, steps_to_owner);
+    let (share, outages_per_hour) = solve_steady_state(&succession.chain());
+    let manager = managed.in_series(scenario, &Latencies::of(scenario));
+    SystemPrediction {
+        model: Model::Failover(succession),
+        failover,
+        again,
+        unseen_us,
+        share,
+        outages_per_hour,
+        manager,
+    }
 }
 
 /// Predicts a sharded cluster. Each shard is as available as its replicas. The system's availability is the mean over
 /// the shards, and its outages are those of all shards.
-pub(super) fn shards(scenario: &Scenario, cluster: &Cluster, workers: &Workers, rates: Rates) -> System {
+pub(super) fn shards(scenario: &Scenario, cluster: &Cluster, workers: &Workers, rates: Rates) -> SystemPrediction {
     let Cluster { manager, members, write_us, .. } = cluster;
     let managed = Managed {
         manager,
         members: u32::from((*members).max(1)),
-        claim: &workers.claim,
+        lease: &workers.claim,
         nodes: u32::from(workers.copies.clamp(1, workers.count.max(1))),
         replication: &workers.replication,
         recovery_us: workers.recovery_us,
         start_up_us: 0,
     };
-    let times = Times::of(scenario);
+    let times = Latencies::of(scenario);
     let (node, client) = (times.node_us, times.client_us);
     // The balancer learns of the new owner immediately.
-    let arrives = |_: f64| {
-        let there = [times.next_canary(), trips(3, node), write(*write_us), syncs(1, times.sync_us)];
-        let back = [trips(1, node), trips(1, client)];
-        [Step::new(Phase::Redirect, []), Step::new(Phase::Resume, there.into_iter().chain(back))]
+    let steps_to_owner = |_: f64| {
+        let request = [times.next_probe(), trips(3, node), write(*write_us), syncs(1, times.sync_us)];
+        let response = [trips(1, node), trips(1, client)];
+        [Step::new(Phase::Redirect, []), Step::new(Phase::Resume, request.into_iter().chain(response))]
     };
-    let (holders, failover, again, unseen_us) = managed.system(scenario, rates, arrives);
-    let (share, outages_per_hour) = long_run(&holders.chain());
+    let (holders, failover, again, unseen_us) = managed.system(scenario, rates, steps_to_owner);
+    let (share, outages_per_hour) = solve_steady_state(&holders.chain());
     let shards = u32::from(workers.shards.max(1));
-    let manager = managed.in_series(scenario, &Times::of(scenario));
-    System { model: Model::Shards { holders, shards }, failover, again, unseen_us, share, outages_per_hour, manager }
+    let manager = managed.in_series(scenario, &Latencies::of(scenario));
+    SystemPrediction {
+        model: Model::Shards { holders, shards },
+        failover,
+        again,
+        unseen_us,
+        share,
+        outages_per_hour,
+        manager,
+    }
 }

@@ -7,72 +7,83 @@ use ha_lab_engine::scenario::{Cluster, Etcd, Manager, ReadLevel, Scenario, Timin
 use ha_lab_sim::{Micros, limits};
 use ha_lab_theory::models::Succession;
 
-use super::failover::{Times, Way, way_us, write};
-use super::heartbeat_age::Words;
-use super::race::{Checks, Race};
+use super::failover::{ClientPath, Latencies, probe_latency_us, write};
+use super::heartbeat_age::LeaderTraffic;
+use super::race::{PeriodicChecks, Race};
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips, work};
-use super::{Model, Rates, System, long_run, ways};
+use super::{Model, Rates, SystemPrediction, binomial, solve_steady_state};
 
 /// The phases of an election after the leader fails, and after a member returns to an ensemble that has no leader.
 pub(super) struct Election {
     pub(super) detect: Step,
     pub(super) decide: Step,
-    pub(super) open: Step,
-    pub(super) detect_again: Step,
-    pub(super) decide_again: Step,
+    pub(super) promote: Step,
+    pub(super) restart_detect: Step,
+    pub(super) restart_decide: Step,
 }
 
 impl Election {
     /// Returns the election time after the leader fails.
-    pub(super) fn takes_us(&self) -> f64 {
-        self.detect.us() + self.decide.us() + self.open.us()
+    pub(super) fn total_us(&self) -> f64 {
+        self.detect.us() + self.decide.us() + self.promote.us()
     }
 
     /// Returns the election time after a member returns.
-    pub(super) fn takes_again_us(&self) -> f64 {
-        self.detect_again.us() + self.decide_again.us() + self.open.us()
+    pub(super) fn restart_total_us(&self) -> f64 {
+        self.restart_detect.us() + self.restart_decide.us() + self.promote.us()
     }
 }
 
 /// Predicts an ensemble that stores the data in its own log.
-pub(super) fn through_the_log(scenario: &Scenario, cluster: &Cluster, rates: Rates) -> System {
-    let times = Times::of(scenario);
+pub(super) fn ensemble(scenario: &Scenario, cluster: &Cluster, rates: Rates) -> SystemPrediction {
+    let times = Latencies::of(scenario);
     let members = u32::from(cluster.members.max(1));
-    let words = client_words(scenario, cluster, &times);
-    let elects = |waiting: u32| {
-        election(&cluster.manager, (members, waiting), &times, words, scenario.network.connection_timeout_us)
+    let traffic = client_traffic(scenario, cluster, &times);
+    let election_with = |waiting: u32| {
+        election(&cluster.manager, (members, waiting), &times, traffic, scenario.network.connection_timeout_us)
     };
-    let all = elects(members.saturating_sub(1));
-    let stood_us = all.takes_us();
-    let arrive = |stood_us: f64| arrive(scenario, cluster, &times, stood_us);
-    let [redirect, resume] = arrive(stood_us - turned_back_us(all.detect.us(), &times));
+    let all = election_with(members.saturating_sub(1));
+    let elapsed_us = all.total_us();
+    let steps_after = |elapsed_us: f64| client_steps(scenario, cluster, &times, elapsed_us);
+    let [redirect, resume] = steps_after(elapsed_us - last_return_to_leader_us(all.detect.us(), &times));
     // If other members are down too, fewer timers compete, so the first one fires later.
-    let spread: f64 = by_waiting(members, rates).map(|(chance, waiting)| chance * elects(waiting).takes_us()).sum();
-    let fewer_us = if members > 1 { spread - stood_us } else { 0.0 };
-    let failover = steps([all.detect, all.decide, all.open.clone(), redirect, resume]);
-    let [redirect, resume] = arrive(f64::INFINITY);
-    let again = steps([all.detect_again, all.decide_again, all.open, redirect, resume]);
-    let unseen_us = times.unseen_us(way_us(scenario, &times, 2.0 * times.node_us));
-    let one = quorum(members, rates, sum_us(&failover) + fewer_us - unseen_us, sum_us(&again) - unseen_us);
-    let (share, outages_per_hour) = long_run(&one.chain());
-    System { model: Model::Quorum(one), failover, again, unseen_us, share, outages_per_hour, manager: None }
+    let spread: f64 =
+        followers_up(members, rates).map(|(chance, waiting)| chance * election_with(waiting).total_us()).sum();
+    let fewer_us = if members > 1 { spread - elapsed_us } else { 0.0 };
+    let failover = steps([all.detect, all.decide, all.promote.clone(), redirect, resume]);
+    let [redirect, resume] = steps_after(f64::INFINITY);
+    let again = steps([all.restart_detect, all.restart_decide, all.promote, redirect, resume]);
+    let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 2.0 * times.node_us));
+    let succession = quorum(members, rates, sum_us(&failover) + fewer_us - unseen_us, sum_us(&again) - unseen_us);
+    let (share, outages_per_hour) = solve_steady_state(&succession.chain());
+    SystemPrediction {
+        model: Model::Quorum(succession),
+        failover,
+        again,
+        unseen_us,
+        share,
+        outages_per_hour,
+        manager: None,
+    }
 }
 
 /// When clients that use discovery last return to the dead leader, counted from its failure; 0 if they never do.
 ///
 /// Their requests to it keep timing out for two client timeouts, and they avoid it for two more. Then they follow the other
 /// members' advice again, which names the dead leader until its failure has been detected.
-fn turned_back_us(detect_us: f64, times: &Times) -> f64 {
+fn last_return_to_leader_us(detect_us: f64, times: &Latencies) -> f64 {
     detect_us - detect_us % (4.0 * times.timeout_us)
 }
 
 /// Returns the distribution of the number of followers that are up when the leader fails, given that they form a
 /// majority, as (probability, count).
-fn by_waiting(members: u32, rates: Rates) -> impl Iterator<Item = (f64, u32)> {
+fn followers_up(members: u32, rates: Rates) -> impl Iterator<Item = (f64, u32)> {
     let share = rates.share();
     let others = members.saturating_sub(1);
     let chance = move |up: u32| {
-        ways(others, others - up) * libm::pow(share.up, f64::from(up)) * libm::pow(share.down, f64::from(others - up))
+        binomial(others, others - up)
+            * libm::pow(share.up, f64::from(up))
+            * libm::pow(share.down, f64::from(others - up))
     };
     let enough = (members / 2 + 1).min(others)..=others;
     let all: f64 = enough.clone().map(chance).sum();
@@ -81,17 +92,17 @@ fn by_waiting(members: u32, rates: Rates) -> impl Iterator<Item = (f64, u32)> {
 
 /// Returns the client traffic that makes the leader send messages. All client groups send both of their probes at the
 /// same time.
-fn client_words(scenario: &Scenario, cluster: &Cluster, times: &Times) -> Words {
+fn client_traffic(scenario: &Scenario, cluster: &Cluster, times: &Latencies) -> LeaderTraffic {
     let clients = &scenario.clients;
     let per_us = clients.mean_gap_us.map_or(0.0, |gap| f64::from(times.sites) / gap.max(1) as f64);
     let reads = f64::from(clients.read_permille.min(1_000)) / 1_000.0;
-    let asks = cluster.reads == ReadLevel::Linearizable;
-    Words {
-        canary_us: if times.canary_us > 0.0 { times.canary_us } else { f64::INFINITY },
+    let request_trips = cluster.reads == ReadLevel::Linearizable;
+    LeaderTraffic {
+        probe_us: if times.canary_us > 0.0 { times.canary_us } else { f64::INFINITY },
         write_rate: per_us * (1.0 - reads),
-        read_rate: if asks { per_us * reads } else { 0.0 },
+        read_rate: if request_trips { per_us * reads } else { 0.0 },
         commit_us: 2.0 * times.node_us + times.sync_us as f64,
-        ..Words::paced(f64::INFINITY)
+        ..LeaderTraffic::heartbeats_only(f64::INFINITY)
     }
 }
 
@@ -109,13 +120,13 @@ pub(super) fn quorum(members: u32, rates: Rates, takeover_us: f64, again_us: f64
 }
 
 /// Returns the steps from the time the leader can commit until clients get responses.
-fn arrive(scenario: &Scenario, cluster: &Cluster, times: &Times, stood_us: f64) -> [Step; 2] {
-    let way = Way::of(scenario, times, stood_us);
+fn client_steps(scenario: &Scenario, cluster: &Cluster, times: &Latencies, elapsed_us: f64) -> [Step; 2] {
+    let path = ClientPath::of(scenario, times, elapsed_us);
     let session_us = if let Manager::Zookeeper(_) = cluster.manager { times.jvm.session_us } else { 0 };
-    let mut resume = way.there;
+    let mut resume = path.request;
     resume.extend([work(session_us), write(cluster.write_us), trips(2, times.node_us), syncs(1, times.sync_us)]);
-    resume.extend(way.back);
-    [Step::new(Phase::Redirect, way.redirect), Step::new(Phase::Resume, resume)]
+    resume.extend(path.response);
+    [Step::new(Phase::Redirect, path.redirect), Step::new(Phase::Resume, resume)]
 }
 
 /// Returns the election in an ensemble of `members` with `waiting` followers up. `traffic` is what the leader sends
@@ -123,13 +134,13 @@ fn arrive(scenario: &Scenario, cluster: &Cluster, times: &Times, stood_us: f64) 
 pub(super) fn election(
     manager: &Manager,
     (members, waiting): (u32, u32),
-    times: &Times,
-    words: Words,
+    times: &Latencies,
+    traffic: LeaderTraffic,
     connection_timeout_us: Micros,
 ) -> Election {
     match manager {
-        Manager::Etcd(etcd) => raft(etcd, members, waiting, times, words, connection_timeout_us),
-        Manager::Zookeeper(zookeeper) => zab(zookeeper, members, times, words),
+        Manager::Etcd(etcd) => raft(etcd, members, waiting, times, traffic, connection_timeout_us),
+        Manager::Zookeeper(zookeeper) => zab(zookeeper, members, times, traffic),
     }
 }
 
@@ -137,11 +148,11 @@ fn raft(
     etcd: &Etcd,
     members: u32,
     waiting: u32,
-    times: &Times,
-    words: Words,
+    times: &Latencies,
+    traffic: LeaderTraffic,
     connection_timeout_us: Micros,
 ) -> Election {
-    let (lo_us, hi_us, heartbeat_us, counts_anew) = match &etcd.timing {
+    let (lo_us, hi_us, heartbeat_us, resets_on_new_term) = match &etcd.timing {
         Timing::Continuous(times) => (times.election_lo_us, times.election_hi_us, times.heartbeat_us, false),
         Timing::Ticks(ticks) => {
             let n = Micros::from(ticks.election_ticks.max(1));
@@ -155,7 +166,7 @@ fn raft(
     };
     let checks = match &etcd.timing {
         Timing::Hashicorp(timeouts) => {
-            Some(Checks { timeout_us: timeouts.heartbeat_timeout_us, refuses_votes: etcd.check_quorum })
+            Some(PeriodicChecks { timeout_us: timeouts.heartbeat_timeout_us, refuses_votes: etcd.check_quorum })
         }
         Timing::Continuous(_) | Timing::Ticks(_) => None,
     };
@@ -163,18 +174,18 @@ fn raft(
     let range = hi_us.saturating_sub(lo_us).max(1) as f64;
     let first_us = checks.map_or(lo_us as f64 + range / f64::from(waiting + 1), |checks| checks.first_of_us(waiting));
     let silence_us = checks.map_or((lo_us, hi_us), |checks| (checks.timeout_us, 3 * checks.timeout_us));
-    let age_us = Words { pace_us: words.pace_us.min(heartbeat_us as f64), ..words }.age_us();
+    let age_us = LeaderTraffic { heartbeat_us: traffic.heartbeat_us.min(heartbeat_us as f64), ..traffic }.age_us();
     let term =
         Term::FirstTimeout { lo_us: silence_us.0, hi_us: silence_us.1, waiting, words_us: (2.0 * age_us) as Micros };
-    let noticed = Part { term, us: (first_us - age_us + times.node_us).max(0.0) };
+    let detection = Part { term, us: (first_us - age_us + times.node_us).max(0.0) };
 
     // On a new connection a request takes three trips, and the response one.
     let connects = etcd.wire == Wire::Connection;
     let first_trip = if connects { 4 } else { 2 };
     let (node, sync_us) = (times.node_us, times.sync_us);
-    let asks = if etcd.pre_vote { first_trip + 2 } else { first_trip };
+    let request_trips = if etcd.pre_vote { first_trip + 2 } else { first_trip };
     // The candidate syncs its own vote, and then the voter syncs its vote.
-    let campaign = |asks: u32| [trips(asks, node), syncs(2, sync_us)];
+    let campaign = |request_trips: u32| [trips(request_trips, node), syncs(2, sync_us)];
     let race = Race {
         members,
         waiting,
@@ -184,30 +195,30 @@ fn raft(
         sync_us: sync_us as f64,
         pre_vote: etcd.pre_vote,
         connects,
-        counts_anew,
+        resets_on_new_term,
         checks,
     };
-    let contest = race.contest();
-    let permille = (contest.again * 1_000.0).round() as u32;
+    let cost = race.split_vote_cost();
+    let permille = (cost.again * 1_000.0).round() as u32;
     let term = if race.needs_majority_timeout() { Term::MajorityTimeout } else { Term::SplitVotes { permille } };
-    let repeats = Part { term, us: contest.cost_us };
-    let decide = |asks: u32| campaign(asks).into_iter().chain([repeats]);
+    let repeats = Part { term, us: cost.cost_us };
+    let decide = |request_trips: u32| campaign(request_trips).into_iter().chain([repeats]);
 
     // A member that returns waits for a full election timeout, unless the others reconnect first, with exponential
     // backoff.
     let alone = members == 1;
     let waits_us = if alone { first_us } else { next_campaign_us(lo_us, hi_us, connection_timeout_us) };
     Election {
-        detect: Step::new(Phase::Detect, [noticed]),
-        decide: Step::new(Phase::Decide, decide(asks)),
+        detect: Step::new(Phase::Detect, [detection]),
+        decide: Step::new(Phase::Decide, decide(request_trips)),
         // The first entry of the term has to reach a majority of disks.
-        open: Step::new(Phase::Promote, [trips(2, node), syncs(1, sync_us)]),
-        detect_again: Step::new(Phase::Detect, [Part { term: Term::NextCampaign, us: waits_us }]),
+        promote: Step::new(Phase::Promote, [trips(2, node), syncs(1, sync_us)]),
+        restart_detect: Step::new(Phase::Detect, [Part { term: Term::NextCampaign, us: waits_us }]),
         // By then no member still follows a leader, so the first campaign succeeds.
-        decide_again: if race.needs_majority_timeout() {
-            Step::new(Phase::Decide, campaign(asks))
+        restart_decide: if race.needs_majority_timeout() {
+            Step::new(Phase::Decide, campaign(request_trips))
         } else {
-            Step::new(Phase::Decide, decide(asks))
+            Step::new(Phase::Decide, decide(request_trips))
         },
     }
 }
@@ -235,11 +246,11 @@ fn next_campaign_us(lo_us: Micros, hi_us: Micros, connection_timeout_us: Micros)
     (0..STEPS).map(|index| survives((f64::from(index) + 0.5) * step) * step).sum()
 }
 
-fn zab(zookeeper: &Zookeeper, members: u32, times: &Times, words: Words) -> Election {
+fn zab(zookeeper: &Zookeeper, members: u32, times: &Latencies, traffic: LeaderTraffic) -> Election {
     let (node, sync_us, jvm, tick_us) = (times.node_us, times.sync_us, times.jvm, zookeeper.tick_us);
     // The leader pings every half tick. Proposals and commits also reset the timeout.
     let beat_us = tick_us as f64 / 2.0;
-    let age_us = Words { pace_us: words.pace_us.min(beat_us), read_rate: 0.0, ..words }.age_us();
+    let age_us = LeaderTraffic { heartbeat_us: traffic.heartbeat_us.min(beat_us), read_rate: 0.0, ..traffic }.age_us();
     let silence_us = f64::from(zookeeper.sync_limit) * tick_us as f64 - age_us + node;
     let term = Term::Silence { beats_permille: zookeeper.sync_limit * 2_000, heartbeat_us: tick_us / 2 };
     let wait_us = zookeeper.finalize_wait_us;
@@ -249,7 +260,7 @@ fn zab(zookeeper: &Zookeeper, members: u32, times: &Times, words: Words) -> Elec
     // too early.
     let retry_us = zookeeper.connect_retry_us;
     let early = |permille, us| Part { term: Term::CameTooEarly { permille, retry_us }, us };
-    let comes = match members / 2 + 1 {
+    let follower_connects = match members / 2 + 1 {
         _ if jvm.listen_us > 0 => early(1_000, 2.0 * node + retry_us as f64),
         2 => early(500, f64::midpoint(2.0 * node, retry_us as f64)),
         _ => trips(1, node),
@@ -262,20 +273,30 @@ fn zab(zookeeper: &Zookeeper, members: u32, times: &Times, words: Words) -> Elec
     // more. If enough peers connected later than its sender, a quorum agrees one trip sooner. With three members, the
     // follower would then be too early (see above).
     let (others, needed) = (members.saturating_sub(1), members / 2);
-    let told = if needed > 1 { f64::from(needed) / f64::from(others) } else { 1.0 };
+    let agreed_share = if needed > 1 { f64::from(needed) / f64::from(others) } else { 1.0 };
     Election {
         detect: Step::new(Phase::Detect, [Part { term, us: silence_us.max(0.0) }]),
         decide: Step::new(
             Phase::Decide,
-            [work(jvm.stop_us + jvm.cold_us), trips(3, node), trips(1, told * node), votes, waits, comes],
+            [
+                work(jvm.stop_us + jvm.cold_us),
+                trips(3, node),
+                trips(1, agreed_share * node),
+                votes,
+                waits,
+                follower_connects,
+            ],
         ),
         // The members agree on the leader's epoch and history.
-        open: Step::new(
+        promote: Step::new(
             Phase::Promote,
             [trips(if alone { 0 } else { 4 }, node), syncs(3, sync_us), work(jvm.serve_us)],
         ),
         // A member that returns notifies the others immediately.
-        detect_again: Step::new(Phase::Detect, []),
-        decide_again: Step::new(Phase::Decide, [back, votes, waits, comes].into_iter().filter(|_| !alone)),
+        restart_detect: Step::new(Phase::Detect, []),
+        restart_decide: Step::new(
+            Phase::Decide,
+            [back, votes, waits, follower_connects].into_iter().filter(|_| !alone),
+        ),
     }
 }

@@ -14,11 +14,11 @@ use ha_lab_systems::ha::{Detector, ReplicationTimeout, WriteQuorum};
 use ha_lab_theory::models::Succession;
 
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
-use super::{Model, Rates, System, agrees_in_sync, long_run, middle, sentinel};
+use super::{Model, Rates, SystemPrediction, agrees_in_sync, midpoint_us, sentinel, solve_steady_state};
 
 /// The latencies and intervals that many steps use.
 #[derive(Clone, Copy)]
-pub(super) struct Times {
+pub(super) struct Latencies {
     /// The mean one-way latency between two machines of the system.
     pub(super) node_us: f64,
     /// The minimum and maximum of that latency.
@@ -37,14 +37,14 @@ pub(super) struct Times {
     pub(super) jvm: Jvm,
 }
 
-impl Times {
+impl Latencies {
     pub(super) fn of(scenario: &Scenario) -> Self {
         let network = &scenario.network;
         let (nodes, clients) = (network.between_nodes, network.to_clients);
         Self {
-            node_us: middle(nodes.lo_us, nodes.hi_us),
+            node_us: midpoint_us(nodes.lo_us, nodes.hi_us),
             node_range_us: (nodes.lo_us as f64, nodes.hi_us.max(nodes.lo_us) as f64),
-            client_us: middle(clients.lo_us, clients.hi_us),
+            client_us: midpoint_us(clients.lo_us, clients.hi_us),
             sync_us: scenario.machines.sync_us,
             canary_us: scenario.clients.canary_us.unwrap_or(0) as f64,
             timeout_us: scenario.clients.timeout_us as f64,
@@ -55,13 +55,13 @@ impl Times {
 
     /// Returns the mean time from a failure until the first probe that fails is sent. If a probe is in flight, it fails
     /// too, and the outage starts with the failure. `probe_latency_us` is how long a probe is in flight.
-    pub(super) fn unseen_us(&self, way_us: f64) -> f64 {
-        let gap = (self.canary_us - way_us).max(0.0);
+    pub(super) fn unseen_us(&self, probe_latency_us: f64) -> f64 {
+        let gap = (self.canary_us - probe_latency_us).max(0.0);
         if self.canary_us > 0.0 { gap * gap / (2.0 * self.canary_us) } else { 0.0 }
     }
 
     /// Returns the mean wait for the next probe.
-    pub(super) fn next_canary(&self) -> Part {
+    pub(super) fn next_probe(&self) -> Part {
         let us = self.canary_us / 2.0;
         Part { term: Term::NextCanary { canary_us: self.canary_us as Micros }, us }
     }
@@ -69,26 +69,26 @@ impl Times {
 
 /// How clients reach the new master once it serves: the time until requests are routed to it (the `Redirect` phase),
 /// until a request arrives, and until the response is back.
-pub(super) struct Way {
+pub(super) struct ClientPath {
     pub(super) redirect: Vec<Part>,
-    pub(super) there: Vec<Part>,
-    pub(super) back: Vec<Part>,
+    pub(super) request: Vec<Part>,
+    pub(super) response: Vec<Part>,
 }
 
-impl Way {
+impl ClientPath {
     /// Returns the path for the scenario's router, `takeover_us` after the old master failed.
-    pub(super) fn of(scenario: &Scenario, times: &Times, takeover_us: f64) -> Self {
+    pub(super) fn of(scenario: &Scenario, times: &Latencies, takeover_us: f64) -> Self {
         let (client, node) = (times.client_us, times.node_us);
         match &scenario.router {
             Router::Proxy(proxy) => Self {
                 redirect: through_proxy(proxy, times),
-                there: vec![times.next_canary(), trips(3, node)],
-                back: vec![trips(1, node), trips(1, client)],
+                request: vec![times.next_probe(), trips(3, node)],
+                response: vec![trips(1, node), trips(1, client)],
             },
             Router::Vip => Self {
                 redirect: vec![trips(1, client)],
-                there: vec![times.next_canary(), trips(3, client)],
-                back: vec![trips(1, client)],
+                request: vec![times.next_probe(), trips(3, client)],
+                response: vec![trips(1, client)],
             },
             Router::Dns(Dns { ttl_us }) => {
                 // Enough client groups must have resolved the name again that fewer than half are down.
@@ -97,8 +97,8 @@ impl Way {
                 let caches = Part { term: Term::Caches { ttl_us: *ttl_us, sites: times.sites }, us: ttl * asked };
                 Self {
                     redirect: vec![trips(3, node), caches, trips(2, client)],
-                    there: vec![times.next_canary(), trips(3, client)],
-                    back: vec![trips(1, client)],
+                    request: vec![times.next_probe(), trips(3, client)],
+                    response: vec![trips(1, client)],
                 }
             }
             Router::Discovery => {
@@ -107,15 +107,15 @@ impl Way {
                 let wait = (times.timeout_us - takeover_us).max(0.0);
                 Self {
                     redirect: vec![Part { term: Term::Timeout { timeout_us: times.timeout_us as Micros }, us: wait }],
-                    there: vec![times.next_canary(), trips(3, client)],
-                    back: vec![trips(1, client)],
+                    request: vec![times.next_probe(), trips(3, client)],
+                    response: vec![trips(1, client)],
                 }
             }
         }
     }
 }
 
-fn through_proxy(proxy: &Proxy, times: &Times) -> Vec<Part> {
+fn through_proxy(proxy: &Proxy, times: &Latencies) -> Vec<Part> {
     // The check interval runs from the end of the previous check.
     let check = proxy.check_us as f64 + 2.0 * times.node_us;
     let (checks, check_us) = (u32::from(proxy.rise.max(1)), check as Micros);
@@ -124,28 +124,29 @@ fn through_proxy(proxy: &Proxy, times: &Times) -> Vec<Part> {
 }
 
 /// Predicts a single node, which is down until it is repaired, has replayed its log and is reachable again.
-pub(super) fn single(scenario: &Scenario, single: &SingleNode, rates: Rates) -> System {
-    let times = Times::of(scenario);
+pub(super) fn single(scenario: &Scenario, single: &SingleNode, rates: Rates) -> SystemPrediction {
+    let times = Latencies::of(scenario);
     let recovery = Part { term: Term::Recovery { recovery_us: single.recovery_us }, us: single.recovery_us as f64 };
     let promote = Step::new(Phase::Promote, [recovery]);
-    let way = Way::of(scenario, &times, rates.mttr_us);
+    let path = ClientPath::of(scenario, &times, rates.mttr_us);
     let write = write(single.write_us);
     let own = u32::from(single.durability == Durability::Synced);
-    let mut resume = way.there;
+    let mut resume = path.request;
     // The address is unchanged, so clients only have to reconnect.
-    let redirect = if matches!(scenario.router, Router::Proxy(_)) { way.redirect } else { Vec::new() };
+    let redirect = if matches!(scenario.router, Router::Proxy(_)) { path.redirect } else { Vec::new() };
     resume.extend([write, syncs(own, times.sync_us)]);
-    resume.extend(way.back);
+    resume.extend(path.response);
     let again = steps([promote, Step::new(Phase::Redirect, redirect), Step::new(Phase::Resume, resume)]);
-    let unseen_us = times.unseen_us(way_us(scenario, &times, 0.0));
-    let one = Succession { again_seconds: System::measured(sum_us(&again), unseen_us), ..rates.nodes(1) };
-    let (share, outages_per_hour) = long_run(&one.chain());
-    let model = Model::Single(one);
-    System { model, failover: Vec::new(), again, unseen_us, share, outages_per_hour, manager: None }
+    let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 0.0));
+    let succession =
+        Succession { again_seconds: SystemPrediction::observed_seconds(sum_us(&again), unseen_us), ..rates.nodes(1) };
+    let (share, outages_per_hour) = solve_steady_state(&succession.chain());
+    let model = Model::Single(succession);
+    SystemPrediction { model, failover: Vec::new(), again, unseen_us, share, outages_per_hour, manager: None }
 }
 
 /// Returns the latency of a probe write in a healthy system.
-pub(super) fn way_us(scenario: &Scenario, times: &Times, replication_us: f64) -> f64 {
+pub(super) fn probe_latency_us(scenario: &Scenario, times: &Latencies, replication_us: f64) -> f64 {
     let proxied = if matches!(scenario.router, Router::Proxy(_)) { 2.0 * times.node_us } else { 0.0 };
     2.0 * times.client_us + proxied + times.sync_us as f64 + replication_us
 }
@@ -155,7 +156,7 @@ pub(super) fn write(service_us: Micros) -> Part {
 }
 
 /// Returns the failure detector's timeout, and the detection time that it adds to a failover.
-pub(super) fn silence(scenario: &Scenario, detection: &Detection, times: &Times) -> (f64, Part) {
+pub(super) fn detection_timeout(scenario: &Scenario, detection: &Detection, times: &Latencies) -> (f64, Part) {
     let heartbeat_us = detection.heartbeat_us;
     let limit_us = match detection.limit {
         SilenceLimit::Missed { heartbeats } => heartbeat_us * u64::from(heartbeats),
@@ -174,16 +175,16 @@ pub(super) fn silence(scenario: &Scenario, detection: &Detection, times: &Times)
     };
     // A crashed machine closes no connections, so standbys that a monitor asks confirm the failure only after their own timeout.
     let confirmed_us = scenario.config(scenario.seed).monitor().map_or(0, |monitor| monitor.replica_timeout_us);
-    let (beat, silent_us) = (heartbeat_us.max(1) as f64, limit_us.max(confirmed_us) as f64);
-    let us = silent_us - beat / 2.0 + times.node_us;
-    let beats_permille = (silent_us / beat * 1_000.0).round() as u32;
+    let (interval_us, silent_us) = (heartbeat_us.max(1) as f64, limit_us.max(confirmed_us) as f64);
+    let us = silent_us - interval_us / 2.0 + times.node_us;
+    let beats_permille = (silent_us / interval_us * 1_000.0).round() as u32;
     (limit_us as f64, Part { term: Term::Silence { beats_permille, heartbeat_us }, us })
 }
 
 /// Returns the probability that a voter gets a vote request before it suspects the master itself. That happens if it
 /// received the last heartbeat later than the candidate did, by more than the candidate's delay plus the request's
 /// latency.
-fn asked_too_early(times: &Times, heartbeat_us: f64) -> f64 {
+fn asked_too_early(times: &Latencies, heartbeat_us: f64) -> f64 {
     const STEPS: u32 = 12;
     let (lo, hi) = times.node_range_us;
     let points =
@@ -200,29 +201,29 @@ fn asked_too_early(times: &Times, heartbeat_us: f64) -> f64 {
 }
 
 /// Returns the parts of the decision, and how much of the old master's lease elapses during them.
-fn decide(pair: &MasterStandby, times: &Times, again: bool) -> (Vec<Part>, f64) {
+fn decide(pair: &MasterStandby, times: &Latencies, again: bool) -> (Vec<Part>, f64) {
     let heartbeat_us = pair.detection.heartbeat_us;
-    let beat = heartbeat_us as f64;
-    let stagger = Part { term: Term::Stagger { heartbeat_us }, us: beat / 16.0 };
+    let interval_us = heartbeat_us as f64;
+    let stagger = Part { term: Term::Stagger { heartbeat_us }, us: interval_us / 16.0 };
     match &pair.decision {
         Decision::Alone { canvass_us } => {
             let window = Part { term: Term::Canvass { window_us: *canvass_us }, us: *canvass_us as f64 };
-            (vec![stagger, window], beat / 16.0)
+            (vec![stagger, window], interval_us / 16.0)
         }
         Decision::Majority => {
             // First a pre-vote, then the vote, which is synced to disk before it is granted.
-            let early = if again { 0.0 } else { asked_too_early(times, beat) };
-            let cost = if pair.standbys > 1 { 0.5 * beat } else { 2.75 * beat };
+            let early = if again { 0.0 } else { asked_too_early(times, interval_us) };
+            let cost = if pair.standbys > 1 { 0.5 * interval_us } else { 2.75 * interval_us };
             let too_early =
                 Part { term: Term::AskedTooEarly { permille: (early * 1_000.0).round() as u32 }, us: early * cost };
             let parts = vec![stagger, too_early, trips(4, times.node_us), syncs(1, times.sync_us)];
             // The candidate's own lease grant counts from its vote request, after the pre-vote.
-            (parts, beat / 16.0 + early * cost + 2.0 * times.node_us)
+            (parts, interval_us / 16.0 + early * cost + 2.0 * times.node_us)
         }
         Decision::Operator { reaction_lo_us, reaction_hi_us } => {
             let reaction = Part {
                 term: Term::Operator { lo_us: *reaction_lo_us, hi_us: *reaction_hi_us },
-                us: middle(*reaction_lo_us, *reaction_hi_us),
+                us: midpoint_us(*reaction_lo_us, *reaction_hi_us),
             };
             (vec![trips(4, times.node_us), reaction], 4.0 * times.node_us + reaction.us)
         }
@@ -236,7 +237,7 @@ fn decide(pair: &MasterStandby, times: &Times, again: bool) -> (Vec<Part>, f64) 
 }
 
 /// Returns the parts of fencing the old master, when `elapsed_us` of its lease have passed.
-fn fence(pair: &MasterStandby, times: &Times, elapsed_us: f64) -> Vec<Part> {
+fn fence(pair: &MasterStandby, times: &Latencies, elapsed_us: f64) -> Vec<Part> {
     if let Some(stonith) = &pair.fencing.stonith {
         let success = (f64::from(stonith.success_ppm) / 1e6).clamp(0.0, 1.0);
         let once = stonith.delay_us as f64 + 2.0 * times.node_us;
@@ -256,7 +257,7 @@ fn fence(pair: &MasterStandby, times: &Times, elapsed_us: f64) -> Vec<Part> {
     Vec::new()
 }
 
-fn promote(pair: &MasterStandby, times: &Times) -> Vec<Part> {
+fn promote(pair: &MasterStandby, times: &Latencies) -> Vec<Part> {
     let start_up_us = pair.standby.start_up_us;
     let mut parts = vec![
         Part { term: Term::StartUp { start_up_us }, us: start_up_us as f64 },
@@ -281,13 +282,13 @@ fn timeout_us(timeout: ReplicationTimeout, detector_us: f64) -> f64 {
 }
 
 /// Returns the time that replication adds to a write: a round trip to the standbys or to the shared storage.
-fn replication_us(pair: &MasterStandby, times: &Times) -> f64 {
+fn replication_us(pair: &MasterStandby, times: &Latencies) -> f64 {
     let waits = pair.replication.mode == ReplicationMode::SharedStorage || write_quorum(pair).standbys_awaited() > 0;
     if waits { 2.0 * times.node_us } else { 0.0 }
 }
 
 /// Returns how long the new master's first write waits for the failed master, which still counts toward the write quorum.
-fn given_up_us(pair: &MasterStandby, limit_us: f64) -> Option<Micros> {
+fn first_write_stall_us(pair: &MasterStandby, limit_us: f64) -> Option<Micros> {
     if pair.fencing.stonith.is_some_and(|stonith| stonith.exclude_fenced) {
         return None;
     }
@@ -297,25 +298,25 @@ fn given_up_us(pair: &MasterStandby, limit_us: f64) -> Option<Micros> {
 
 /// Returns the steps from the promotion until clients get responses. `elapsed_us` is the time since the old master
 /// failed. Writes wait `stall_us` for it, unless it rejoins after `returns_us`.
-pub(super) fn arrive(
+pub(super) fn client_steps(
     scenario: &Scenario,
     pair: &MasterStandby,
-    times: &Times,
-    stood_us: f64,
-    given_up_us: Option<Micros>,
+    times: &Latencies,
+    elapsed_us: f64,
+    stall_us: Option<Micros>,
     returns_us: f64,
 ) -> [Step; 2] {
-    let mut way = Way::of(scenario, times, stood_us);
+    let mut path = ClientPath::of(scenario, times, elapsed_us);
     if let (Decision::Sentinels(sentinels), Router::Discovery) = (&pair.decision, &scenario.router) {
-        way.redirect = if stood_us.is_finite() { sentinel::tell(sentinels, times) } else { Vec::new() };
+        path.redirect = if elapsed_us.is_finite() { sentinel::notify_clients(sentinels, times) } else { Vec::new() };
     }
-    let redirect = Step::new(Phase::Redirect, way.redirect);
-    let mut resume = way.there;
+    let redirect = Step::new(Phase::Redirect, path.redirect);
+    let mut resume = path.request;
     resume.push(write(pair.write_us));
     let node = times.node_us;
     if pair.replication.mode == ReplicationMode::SharedStorage {
         resume.extend([trips(4, node), syncs(1, times.sync_us)]);
-    } else if let Some(after_us) = given_up_us {
+    } else if let Some(after_us) = stall_us {
         let asked_us = redirect.us() + Step::new(Phase::Resume, resume.iter().copied()).us();
         let soon_us = (returns_us - asked_us).max(0.0);
         let returns = Part { term: Term::Returns, us: soon_us };
@@ -333,37 +334,38 @@ pub(super) fn arrive(
     } else if pair.replication.durability == Durability::Synced {
         resume.push(syncs(1, times.sync_us));
     }
-    resume.extend(way.back);
+    resume.extend(path.response);
     [redirect, Step::new(Phase::Resume, resume)]
 }
 
 /// Predicts a master with standbys.
-pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: Rates) -> System {
-    let times = Times::of(scenario);
+pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: Rates) -> SystemPrediction {
+    let times = Latencies::of(scenario);
     let nodes = u32::from(pair.standbys) + 1;
-    let (limit_us, noticed) = silence(scenario, &pair.detection, &times);
+    let (limit_us, detection) = detection_timeout(scenario, &pair.detection, &times);
     let detect = match &pair.decision {
         Decision::Sentinels(sentinels) => Step::new(Phase::Detect, sentinel::detect(sentinels)),
-        _ => Step::new(Phase::Detect, [noticed]),
+        _ => Step::new(Phase::Detect, [detection]),
     };
-    let (decided, runs_us) = decide(pair, &times, false);
+    let (decided, lease_elapsed_us) = decide(pair, &times, false);
     let decide_step = Step::new(Phase::Decide, decided);
-    let fence_step = Step::new(Phase::Fence, fence(pair, &times, limit_us + runs_us));
+    let fence_step = Step::new(Phase::Fence, fence(pair, &times, limit_us + lease_elapsed_us));
     let promoted = Step::new(Phase::Promote, promote(pair, &times));
-    let stood_us = [&detect, &decide_step, &fence_step, &promoted].into_iter().map(Step::us).sum();
-    let beat = pair.detection.heartbeat_us as f64;
-    let follows = beat / 2.0 + 6.0 * times.node_us + times.sync_us as f64;
+    let elapsed_us = [&detect, &decide_step, &fence_step, &promoted].into_iter().map(Step::us).sum();
+    let interval_us = pair.detection.heartbeat_us as f64;
+    let follows = interval_us / 2.0 + 6.0 * times.node_us + times.sync_us as f64;
     // Fencing power-cycles the old master, which reboots while the new one replays its log.
     let revives = pair.fencing.stonith.as_ref().is_some_and(|stonith| stonith.reboot);
     let up_us = (scenario.machines.boot_us + scenario.machines.start_us) as f64;
     let returns_us = if revives { up_us + follows - promoted.us() } else { f64::INFINITY };
-    let [redirect, resume] = arrive(scenario, pair, &times, stood_us, given_up_us(pair, limit_us), returns_us);
+    let [redirect, resume] =
+        client_steps(scenario, pair, &times, elapsed_us, first_write_stall_us(pair, limit_us), returns_us);
     let failover = steps([detect, decide_step, fence_step, promoted.clone(), redirect, resume]);
 
-    let choose = choose(scenario, nodes);
-    let again = back(scenario, pair, &times, choose, limit_us, promoted);
-    let unseen_us = times.unseen_us(way_us(scenario, &times, replication_us(pair, &times)));
-    let measured = |us: f64| System::measured(us, unseen_us);
+    let choose = election_quorum(scenario, nodes);
+    let again = restart_steps(scenario, pair, &times, choose, limit_us, promoted);
+    let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, replication_us(pair, &times)));
+    let measured = |us: f64| SystemPrediction::observed_seconds(us, unseen_us);
     // A standby that returns hears from the master, connects and receives the pending writes, which are then
     // acknowledged.
     let proxied = if matches!(scenario.router, Router::Proxy(_)) { times.node_us } else { 0.0 };
@@ -373,7 +375,7 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
     // Removing a standby from the in-sync set needs a majority.
     let records = write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority;
     let write = if records { write.max(choose) } else { write };
-    let one = Succession {
+    let succession = Succession {
         choose: choose.max(1),
         write,
         in_sync: agrees_in_sync(scenario),
@@ -385,13 +387,13 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
         stall: stall(write_quorum(pair), limit_us, &times),
         ..rates.nodes(nodes)
     };
-    let (share, outages_per_hour) = with_witness(scenario, &one);
-    let model = Model::Failover(one);
-    System { model, failover, again, unseen_us, share, outages_per_hour, manager: None }
+    let (share, outages_per_hour) = with_witness(scenario, &succession);
+    let model = Model::Failover(succession);
+    SystemPrediction { model, failover, again, unseen_us, share, outages_per_hour, manager: None }
 }
 
 /// Returns the number of data nodes that must be up to choose a master, assuming that the witness is up.
-fn choose(scenario: &Scenario, nodes: u32) -> u32 {
+fn election_quorum(scenario: &Scenario, nodes: u32) -> u32 {
     match scenario.shape().decider {
         Decider::Majority if has_witness(nodes) => nodes.div_ceil(2),
         Decider::Majority => nodes / 2 + 1,
@@ -405,14 +407,16 @@ fn has_witness(nodes: u32) -> bool {
 }
 
 /// Solves the chain. If the witness can fail too, returns the weighted mean of the results with and without it.
-fn with_witness(scenario: &Scenario, one: &Succession) -> (ha_lab_theory::Share, f64) {
-    let with = long_run(&one.chain());
+fn with_witness(scenario: &Scenario, succession: &Succession) -> (ha_lab_theory::Share, f64) {
+    let with = solve_steady_state(&succession.chain());
     let votes = scenario.shape().decider == Decider::Majority;
-    let Some(witness) = Rates::of(scenario, Class::Witness).filter(|_| votes && has_witness(one.nodes)) else {
+    let Some(witness) = Rates::of(scenario, Class::Witness).filter(|_| votes && has_witness(succession.nodes)) else {
         return with;
     };
     let share = witness.share();
-    let without = long_run(&Succession { choose: (one.choose + 1).min(one.nodes), ..one.clone() }.chain());
+    let without = solve_steady_state(
+        &Succession { choose: (succession.choose + 1).min(succession.nodes), ..succession.clone() }.chain(),
+    );
     let mix = |a: f64, b: f64| share.up * a + share.down * b;
     let mixed = ha_lab_theory::Share { up: mix(with.0.up, without.0.up), down: mix(with.0.down, without.0.down) };
     (mixed, mix(with.1, without.1))
@@ -420,35 +424,35 @@ fn with_witness(scenario: &Scenario, one: &Succession) -> (ha_lab_theory::Share,
 
 /// Returns how long writes stall when a standby fails, in seconds, and the number of nodes below which they do. `None` if the
 /// stall is shorter than the clients' timeout, so that writes are only slow.
-pub(super) fn stall(quorum: WriteQuorum, detector_us: f64, times: &Times) -> Option<(u32, f64)> {
+pub(super) fn stall(quorum: WriteQuorum, detector_us: f64, times: &Latencies) -> Option<(u32, f64)> {
     let after_us = timeout_us(quorum.timeout()?, detector_us);
     let below = 1 + u32::from(quorum.standbys_awaited());
     (after_us + 2.0 * times.client_us > times.timeout_us).then_some((below, after_us / 1e6))
 }
 
 /// Returns the steps of the recovery once enough nodes are up again to choose a master.
-fn back(
+fn restart_steps(
     scenario: &Scenario,
     pair: &MasterStandby,
-    times: &Times,
+    times: &Latencies,
     choose: u32,
     limit_us: f64,
     promoted: Step,
 ) -> Vec<Step> {
-    let beat = pair.detection.heartbeat_us as f64;
+    let interval_us = pair.detection.heartbeat_us as f64;
     // A node that stayed up keeps campaigning. One that has just started waits for a full timeout first.
     let (detect, waited_us) = if choose > 1 && matches!(pair.decision, Decision::Majority) {
-        let next = 2.75 * beat / f64::from(choose);
+        let next = 2.75 * interval_us / f64::from(choose);
         (Part { term: Term::NextCampaign, us: next }, next)
     } else if matches!(pair.decision, Decision::Sentinels(_)) {
         (trips(0, 0.0), 0.0)
     } else {
         (Part { term: Term::WholeSilence { limit_us: limit_us as Micros }, us: limit_us }, limit_us)
     };
-    let (decided, runs_us) = decide(pair, times, true);
+    let (decided, lease_elapsed_us) = decide(pair, times, true);
     // Lease grants aren't persisted, so a restarted node assumes that it granted one at startup.
-    let fenced = fence(pair, times, waited_us + runs_us);
-    let [redirect, resume] = arrive(scenario, pair, times, f64::INFINITY, None, f64::INFINITY);
+    let fenced = fence(pair, times, waited_us + lease_elapsed_us);
+    let [redirect, resume] = client_steps(scenario, pair, times, f64::INFINITY, None, f64::INFINITY);
     steps([
         Step::new(Phase::Detect, [detect]),
         Step::new(Phase::Decide, decided),

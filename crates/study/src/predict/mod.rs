@@ -17,8 +17,8 @@
 //! let crash = parse(preset("crash").unwrap().json).unwrap();
 //! let monthly = Rates { mttf_us: 30.0 * 86_400e6, mttr_us: 600e6 };
 //! let prediction = Prediction::of(&crash, monthly);
-//! assert!(prediction.by_hand, "nothing fails by chance in it");
-//! assert!((4e6..6e6).contains(&prediction.failover_us().unwrap()), "four to six seconds, as its times are for the eye");
+//! assert!(prediction.by_hand, "it has no random faults");
+//! assert!((4e6..6e6).contains(&prediction.failover_us().unwrap()), "its timings are slowed down");
 //! assert!(prediction.availability.nines() > 5.0);
 //! ```
 
@@ -81,9 +81,10 @@ impl Model {
     /// Returns the model of the leader and its successors, if the system has a leader.
     pub fn succession(&self) -> Option<&Succession> {
         match self {
-            Self::Single(one) | Self::Failover(one) | Self::Quorum(one) | Self::Shards { holders: one, .. } => {
-                Some(one)
-            }
+            Self::Single(succession)
+            | Self::Failover(succession)
+            | Self::Quorum(succession)
+            | Self::Shards { holders: succession, .. } => Some(succession),
             Self::KOfN { .. } => None,
         }
     }
@@ -144,7 +145,7 @@ pub struct Prediction {
 }
 
 /// The prediction for the system itself, without its router and storage.
-pub(super) struct System {
+pub(super) struct SystemPrediction {
     pub(super) model: Model,
     pub(super) failover: Vec<Step>,
     pub(super) again: Vec<Step>,
@@ -154,28 +155,29 @@ pub(super) struct System {
     pub(super) manager: Option<InSeries>,
 }
 
-impl System {
+impl SystemPrediction {
     /// Removes nodes that never run. The quorums keep their size.
-    fn leave_out(&mut self, absent: u32) {
-        let (Model::Failover(one) | Model::Quorum(one)) = &mut self.model else { return };
+    fn remove_nodes(&mut self, absent: u32) {
+        let (Model::Failover(succession) | Model::Quorum(succession)) = &mut self.model else { return };
         if absent == 0 {
             return;
         }
-        one.nodes = one.nodes.saturating_sub(absent);
-        if one.nodes <= one.choose {
+        succession.nodes = succession.nodes.saturating_sub(absent);
+        if succession.nodes <= succession.choose {
             self.failover.clear();
         }
-        (self.share, self.outages_per_hour) = if one.nodes < one.choose.max(one.write) {
+        (self.share, self.outages_per_hour) = if succession.nodes < succession.choose.max(succession.write) {
             (Share { up: 0.0, down: 1.0 }, 0.0)
         } else {
-            long_run(&one.chain())
+            solve_steady_state(&succession.chain())
         };
     }
 }
 
 /// How many data nodes are down at the start and are never restarted by the scenario.
-fn stay_down(scenario: &Scenario) -> u32 {
-    let is_restarted = |on: Target| scenario.faults.scheduled.iter().any(|one| one.action == Action::Restart { on });
+fn permanently_down(scenario: &Scenario) -> u32 {
+    let is_restarted =
+        |on: Target| scenario.faults.scheduled.iter().any(|scheduled| scheduled.action == Action::Restart { on });
     let has_data = |on: Target| match on {
         Target::Node(_) => true,
         Target::Member(_) => scenario.shape().decider == Decider::Members,
@@ -194,15 +196,15 @@ impl Prediction {
         let mut system = match scenario.system.theory() {
             Theory::Single(single) => failover::single(scenario, single, rates),
             Theory::Failover(pair) => match &pair.decision {
-                Decision::Manager(lease) => cluster::leased(scenario, pair, lease, rates),
+                Decision::Manager(lease) => cluster::leased_master(scenario, pair, lease, rates),
                 _ => failover::master_standby(scenario, pair, rates),
             },
-            Theory::Quorum(cluster) => election::through_the_log(scenario, cluster, rates),
+            Theory::Quorum(cluster) => election::ensemble(scenario, cluster, rates),
             Theory::Shards(cluster, workers) => cluster::shards(scenario, cluster, workers, rates),
             Theory::KOfN(pool) => pool::pool(scenario, pool, rates),
         };
         if by_hand {
-            system.leave_out(stay_down(scenario));
+            system.remove_nodes(permanently_down(scenario));
         }
         let nodes = InSeries { part: Series::Nodes, share: system.share, outages_per_hour: system.outages_per_hour };
         let mut series = vec![nodes];
@@ -223,14 +225,14 @@ impl Prediction {
             outages_per_year,
             premises: Vec::new(),
         };
-        prediction.premises = assumption::of(scenario, &prediction);
+        prediction.premises = assumption::check_all(scenario, &prediction);
         prediction
     }
 
     /// Returns the mean time from the failure until clients are served again. Returns `None` if the system has no
     /// failover, or the new master can't write until the failed node returns.
     pub fn failover_us(&self) -> Option<f64> {
-        let waits = |one: &Succession| one.write >= one.nodes && !one.revives;
+        let waits = |succession: &Succession| succession.write >= succession.nodes && !succession.revives;
         let ends = !self.model.succession().is_some_and(waits);
         (!self.failover.is_empty() && ends).then(|| step::sum_us(&self.failover))
     }
@@ -263,17 +265,17 @@ fn in_series(parts: &[InSeries]) -> (Share, f64) {
 }
 
 /// Returns a chain's steady-state availability and its outages per hour.
-pub(super) fn long_run(chain: &Chain) -> (Share, f64) {
+pub(super) fn solve_steady_state(chain: &Chain) -> (Share, f64) {
     let steady = SteadyState::of(chain);
     (steady.availability(), steady.outages_per_hour())
 }
 
 /// Returns the midpoint of a range.
-pub(super) fn middle(lo_us: Micros, hi_us: Micros) -> f64 {
+pub(super) fn midpoint_us(lo_us: Micros, hi_us: Micros) -> f64 {
     f64::midpoint(lo_us as f64, hi_us.max(lo_us) as f64)
 }
 
 /// The binomial coefficient: the number of ways to pick `k` of `n`.
-fn ways(n: u32, k: u32) -> f64 {
+fn binomial(n: u32, k: u32) -> f64 {
     (0..k).map(|i| f64::from(n.saturating_sub(i)) / f64::from(i + 1)).product()
 }

@@ -48,11 +48,11 @@ impl Observed {
     /// Measures a run up to `now`. As in long-term studies, the cycles from the end of one outage to the end of the
     /// next are treated as independent. With several shards, the first one defines the cycles and the downtime of all
     /// counts, because they share machines.
-    pub fn of(ledger: &MetricsRecorder, now: SimTime) -> Self {
-        let figures = ledger.metrics(now);
-        let time = figures.availability.time;
+    pub fn of(recorder: &MetricsRecorder, now: SimTime) -> Self {
+        let metrics = recorder.metrics(now);
+        let time = metrics.availability.time;
         let unavailability = time.map_or(0.0, |share| (share.all - share.good) as f64 / share.all as f64);
-        let over = || ledger.incidents().iter().filter(|incident| !incident.open());
+        let over = || recorder.incidents().iter().filter(|incident| !incident.open());
         let mut ended: Vec<_> = over().map(|one| (one.ended.unwrap_or(now), one.shard, one.outage_us(now))).collect();
         sort::by_key(&mut ended, |one| *one);
         let (mut cycles, mut last, mut down_us) = (Cycles::default(), None, 0);
@@ -60,7 +60,7 @@ impl Observed {
             down_us += outage_us;
             if shard == 0 {
                 if let Some(before) = last.replace(at) {
-                    cycles.note(at.since(before), down_us / Micros::from(ledger.shards()), 1);
+                    cycles.note(at.since(before), down_us / Micros::from(recorder.shards()), 1);
                 }
                 down_us = 0;
             }
@@ -73,7 +73,7 @@ impl Observed {
             watched_us: now.us(),
             unavailability,
             standard_error,
-            outages: figures.outages,
+            outages: metrics.outages,
             failover_us: (failovers > 0).then(|| sum as f64 / failovers as f64),
             failovers,
         }

@@ -5,13 +5,13 @@ use ha_lab_engine::scenario::{Pool, Scenario};
 use ha_lab_sim::Micros;
 use ha_lab_theory::Chain;
 
-use super::failover::Times;
+use super::failover::Latencies;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, trips};
-use super::{HOUR_US, Model, Rates, System, long_run};
+use super::{HOUR_US, Model, Rates, SystemPrediction, solve_steady_state};
 
 /// Predicts a pool behind its balancer.
-pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> System {
-    let times = Times::of(scenario);
+pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> SystemPrediction {
+    let times = Latencies::of(scenario);
     let nodes = u32::from(pool.nodes.max(1));
     let needed = needed(scenario, pool).clamp(1, nodes);
     // After an outage, a worker that returns has to pass its health checks.
@@ -24,7 +24,7 @@ pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> System {
     waits.push(trips(2, times.node_us));
     let again = steps([
         Step::new(Phase::Redirect, waits),
-        Step::new(Phase::Resume, [times.next_canary(), trips(2, times.node_us), trips(2, times.client_us)]),
+        Step::new(Phase::Resume, [times.next_probe(), trips(2, times.node_us), trips(2, times.client_us)]),
     ]);
     let unseen_us = times.unseen_us(2.0 * times.client_us + 2.0 * times.node_us);
     let (fails, repair) = (HOUR_US / rates.mttf_us, HOUR_US / rates.mttr_us);
@@ -36,16 +36,16 @@ pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> System {
     for failed in 0..nodes {
         let (here, next) = (down[failed as usize], down[failed as usize + 1]);
         chain.arc(here, next, f64::from(nodes - failed) * fails);
-        let mends = f64::from(failed + 1) * repair;
+        let repairs = f64::from(failed + 1) * repair;
         let just_enough = nodes - failed == needed;
-        chain.arc(next, if just_enough { rises } else { here }, mends);
+        chain.arc(next, if just_enough { rises } else { here }, repairs);
     }
-    let brink = down[(nodes - needed) as usize];
-    chain.arc(rises, brink, back);
+    let just_enough_up = down[(nodes - needed) as usize];
+    chain.arc(rises, just_enough_up, back);
     chain.arc(rises, down[(nodes - needed) as usize + 1], f64::from(needed) * fails);
-    let (share, outages_per_hour) = long_run(&chain);
+    let (share, outages_per_hour) = solve_steady_state(&chain);
     let model = Model::KOfN { nodes, needed };
-    System { model, failover: Vec::new(), again, unseen_us, share, outages_per_hour, manager: None }
+    SystemPrediction { model, failover: Vec::new(), again, unseen_us, share, outages_per_hour, manager: None }
 }
 
 /// Returns the number of workers that the load needs.

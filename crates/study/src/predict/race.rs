@@ -34,21 +34,21 @@ pub(super) struct Race {
     /// Whether messages need a connection, which doesn't exist yet.
     pub connects: bool,
     /// Whether a newer term resets a member's election timer, as in etcd.
-    pub counts_anew: bool,
+    pub resets_on_new_term: bool,
     /// How followers time out in hashicorp/raft. The range above then applies from the second timeout on.
-    pub checks: Option<Checks>,
+    pub checks: Option<PeriodicChecks>,
 }
 
 /// Followers that check every one to two timeouts whether their last contact is older than one.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Checks {
+pub(super) struct PeriodicChecks {
     /// The heartbeat timeout.
     pub timeout_us: Micros,
     /// A follower refuses votes until it has timed out itself.
     pub refuses_votes: bool,
 }
 
-impl Checks {
+impl PeriodicChecks {
     /// The quantile of the silence after which a follower campaigns: one timeout, plus the time until the next check. The
     /// density of that time is 2/3 for one timeout, and falls linearly to 0 during a second one.
     fn silence_us(self, quantile: f64) -> f64 {
@@ -66,7 +66,7 @@ impl Checks {
 
 /// The mean result of an election.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Contest {
+pub(super) struct SplitVoteCost {
     /// The probability that the first campaign elects no leader.
     pub again: f64,
     /// The extra time, compared with an unopposed campaign by the first member to time out.
@@ -76,17 +76,17 @@ pub(super) struct Contest {
 /// The number of lattice points.
 const POINTS: u32 = 2_048;
 /// The maximum number of events per election. A longer election counts with the time reached.
-const STEPS: u32 = 400;
+const MAX_EVENTS: u32 = 400;
 
 impl Race {
     /// Returns the time from a member's timeout to its election, if it is unopposed.
-    pub(super) fn undisturbed_us(&self) -> f64 {
+    pub(super) fn unopposed_us(&self) -> f64 {
         let first = if self.connects { 4.0 } else { 2.0 };
         let trips = if self.pre_vote { first + 2.0 } else { first };
         trips * self.mean_trip_us() + 2.0 * self.sync_us
     }
 
-    /// Whether a majority has to time out before anybody can win.
+    /// Whether a majority has to time out before any candidate can win.
     pub(super) fn needs_majority_timeout(&self) -> bool {
         self.checks.is_some_and(|checks| checks.refuses_votes)
     }
@@ -96,52 +96,52 @@ impl Race {
     }
 
     /// Returns the mean result over all timeouts.
-    pub(super) fn contest(&self) -> Contest {
-        let none = Contest { again: 0.0, cost_us: 0.0 };
+    pub(super) fn split_vote_cost(&self) -> SplitVoteCost {
+        let none = SplitVoteCost { again: 0.0, cost_us: 0.0 };
         if self.waiting < self.members / 2 + 1 || self.waiting < 2 {
             return none;
         }
         let mut sum = none;
         for point in 0..POINTS {
-            let draws = Draws::at(point);
+            let samples = Samples::at(point);
             let mut timers: Vec<f64> =
-                (0..self.waiting).map(|member| self.first_timeout(draws.first(member))).collect();
+                (0..self.waiting).map(|member| self.first_timeout(samples.first(member))).collect();
             timers.sort_by(f64::total_cmp);
-            let quiet_us = timers[0] + self.undisturbed_us();
+            let quiet_us = timers[0] + self.unopposed_us();
             // By then every member has voted for the first candidate.
             if timers[1] > quiet_us && !self.needs_majority_timeout() {
                 continue;
             }
-            let (elected_us, terms) = Course::of(self, timers, draws).run();
+            let (elected_us, terms) = Simulation::of(self, timers, samples).run();
             sum.cost_us += elected_us - quiet_us;
             sum.again += f64::from(u32::from(terms > 1));
         }
-        Contest { again: sum.again / f64::from(POINTS), cost_us: sum.cost_us / f64::from(POINTS) }
+        SplitVoteCost { again: sum.again / f64::from(POINTS), cost_us: sum.cost_us / f64::from(POINTS) }
     }
 
-    fn first_timeout(&self, part: f64) -> f64 {
-        self.checks.map_or(self.timeout(part), |checks| checks.silence_us(part))
+    fn first_timeout(&self, quantile: f64) -> f64 {
+        self.checks.map_or(self.timeout(quantile), |checks| checks.silence_us(quantile))
     }
 
-    fn timeout(&self, part: f64) -> f64 {
-        self.lo_us + part * (self.hi_us - self.lo_us)
+    fn timeout(&self, quantile: f64) -> f64 {
+        self.lo_us + quantile * (self.hi_us - self.lo_us)
     }
 }
 
 /// Numbers from 0 to 1. Each member's first one comes from the lattice, and the rest are pseudorandom.
-struct Draws {
+struct Samples {
     point: u32,
     word: u64,
 }
 
-impl Draws {
+impl Samples {
     fn at(point: u32) -> Self {
         Self { point, word: u64::from(point) }
     }
 
     fn first(&self, member: u32) -> f64 {
         // The square roots of the first primes are irrational and linearly independent.
-        const STEPS: [f64; 8] = [
+        const STRIDES: [f64; 8] = [
             std::f64::consts::SQRT_2,
             1.732_050_807_568_877_2,
             2.236_067_977_499_79,
@@ -151,7 +151,7 @@ impl Draws {
             4.123_105_625_617_661,
             4.358_898_943_540_674,
         ];
-        let turns = (f64::from(self.point) + 0.5) * STEPS[member as usize % STEPS.len()];
+        let turns = (f64::from(self.point) + 0.5) * STRIDES[member as usize % STRIDES.len()];
         turns - turns.floor()
     }
 
@@ -166,17 +166,17 @@ impl Draws {
 
 /// A member's role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stage {
-    Follows,
-    Asks,
-    Stands,
+enum Role {
+    Follower,
+    PreCandidate,
+    Candidate,
 }
 
 /// The state of one member.
 #[derive(Clone, Debug)]
-struct Racer {
+struct Member {
     timer_us: f64,
-    stage: Stage,
+    role: Role,
     /// It has not timed out yet, and refuses votes for that reason.
     has_leader: bool,
     /// The number of terms since the old leader's.
@@ -189,7 +189,7 @@ struct Racer {
 
 /// A connection: which member opened it, and when.
 #[derive(Clone, Copy, Debug)]
-struct Call {
+struct Connection {
     by: usize,
     at_us: f64,
     id: u32,
@@ -197,76 +197,84 @@ struct Call {
 
 /// An input to a member.
 #[derive(Clone, Copy, Debug)]
-enum Word {
-    Asked {
+enum Message {
+    RequestVote {
         from: usize,
         term: u32,
         pre: bool,
     },
-    Answer {
+    VoteReply {
         from: usize,
         term: u32,
         pre: bool,
         granted: bool,
     },
     /// Its vote for itself has been synced to disk.
-    Canvass {
+    VoteSynced {
         term: u32,
     },
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Due {
+struct InFlight {
     at_us: f64,
     to: usize,
     /// The connection that carries the message.
-    call: Option<(usize, usize, u32)>,
-    word: Word,
+    connection: Option<(usize, usize, u32)>,
+    word: Message,
 }
 
 /// The simulation of one election.
-struct Course<'a> {
+struct Simulation<'a> {
     race: &'a Race,
-    racers: Vec<Racer>,
-    calls: LiteMap<(usize, usize), Call>,
-    due: Vec<Due>,
-    draws: Draws,
-    next_call: u32,
+    members_up: Vec<Member>,
+    connections: LiteMap<(usize, usize), Connection>,
+    in_flight: Vec<InFlight>,
+    samples: Samples,
+    next_connection: u32,
     terms: u32,
 }
 
-impl<'a> Course<'a> {
-    fn of(race: &'a Race, timers: Vec<f64>, draws: Draws) -> Self {
+impl<'a> Simulation<'a> {
+    fn of(race: &'a Race, timers: Vec<f64>, samples: Samples) -> Self {
         let has_leader = race.needs_majority_timeout();
-        let racer = |timer_us| Racer {
+        let member = |timer_us| Member {
             timer_us,
-            stage: Stage::Follows,
+            role: Role::Follower,
             has_leader,
             term: 0,
             vote: None,
             granted: 0,
             synced_us: 0.0,
         };
-        let racers = timers.into_iter().map(racer).collect();
-        Self { race, racers, calls: LiteMap::new(), due: Vec::new(), draws, next_call: 0, terms: 0 }
+        let members = timers.into_iter().map(member).collect();
+        Self {
+            race,
+            members_up: members,
+            connections: LiteMap::new(),
+            in_flight: Vec::new(),
+            samples,
+            next_connection: 0,
+            terms: 0,
+        }
     }
 
     /// Returns when a leader is elected, and in which term.
     fn run(mut self) -> (f64, u32) {
         let mut now_us = 0.0;
-        for _ in 0..STEPS {
+        for _ in 0..MAX_EVENTS {
             let by_time = |a: &(usize, f64), b: &(usize, f64)| a.1.total_cmp(&b.1);
-            let timer = self.racers.iter().map(|racer| racer.timer_us).enumerate().min_by(by_time);
-            let due = self.due.iter().map(|due| due.at_us).enumerate().min_by(by_time);
-            let elected = match (timer, due) {
+            let timer = self.members_up.iter().map(|member| member.timer_us).enumerate().min_by(by_time);
+            let next = self.in_flight.iter().map(|next| next.at_us).enumerate().min_by(by_time);
+            let elected = match (timer, next) {
                 (Some((_, timer_us)), Some((index, at_us))) if at_us <= timer_us => {
                     now_us = at_us;
-                    let due = self.due.swap_remove(index);
-                    self.comes(now_us, due)
+                    let next = self.in_flight.swap_remove(index);
+                    self.deliver(now_us, next)
                 }
-                (Some((who, timer_us)), _) => {
+                (Some((id, timer_us)), _) => {
                     now_us = timer_us;
-                    self.campaigns(now_us, who);
+                    self.on_timeout(now_us, id);
                     false
                 }
                 (None, _) => false,
@@ -278,158 +286,170 @@ impl<'a> Course<'a> {
         (now_us, self.terms)
     }
 
-    fn campaigns(&mut self, now_us: f64, who: usize) {
-        self.racers[who].has_leader = false;
+    fn on_timeout(&mut self, now_us: f64, id: usize) {
+        self.members_up[id].has_leader = false;
         if self.race.pre_vote {
-            self.racers[who].stage = Stage::Asks;
-            self.racers[who].granted = 1 << who;
-            self.waits_anew(now_us, who);
-            let term = self.racers[who].term + 1;
-            self.asks(now_us, who, term, true);
+            self.members_up[id].role = Role::PreCandidate;
+            self.members_up[id].granted = 1 << id;
+            self.reset_timer(now_us, id);
+            let term = self.members_up[id].term + 1;
+            self.request_votes(now_us, id, term, true);
         } else {
-            self.stands(now_us, who);
+            self.become_candidate(now_us, id);
         }
     }
 
     /// Increments the term. The vote requests are sent once it is synced to disk.
-    fn stands(&mut self, now_us: f64, who: usize) {
+    fn become_candidate(&mut self, now_us: f64, id: usize) {
         let synced_us = now_us + self.race.sync_us;
-        let racer = &mut self.racers[who];
-        racer.term += 1;
-        racer.stage = Stage::Stands;
-        racer.vote = Some(who);
-        racer.granted = 0;
-        racer.synced_us = synced_us;
-        let term = racer.term;
+        let member = &mut self.members_up[id];
+        member.term += 1;
+        member.role = Role::Candidate;
+        member.vote = Some(id);
+        member.granted = 0;
+        member.synced_us = synced_us;
+        let term = member.term;
         self.terms = self.terms.max(term);
-        self.waits_anew(now_us, who);
-        self.due.push(Due { at_us: synced_us, to: who, call: None, word: Word::Canvass { term } });
+        self.reset_timer(now_us, id);
+        self.in_flight.push(InFlight {
+            at_us: synced_us,
+            to: id,
+            connection: None,
+            word: Message::VoteSynced { term },
+        });
     }
 
-    fn waits_anew(&mut self, now_us: f64, who: usize) {
-        let part = self.draws.next();
-        self.racers[who].timer_us = now_us + self.race.timeout(part);
+    fn reset_timer(&mut self, now_us: f64, id: usize) {
+        let quantile = self.samples.next();
+        self.members_up[id].timer_us = now_us + self.race.timeout(quantile);
     }
 
-    fn asks(&mut self, now_us: f64, who: usize, term: u32, pre: bool) {
-        for to in (0..self.racers.len()).filter(|to| *to != who) {
-            self.sends(now_us, who, to, Word::Asked { from: who, term, pre });
+    fn request_votes(&mut self, now_us: f64, id: usize, term: u32, pre: bool) {
+        for to in (0..self.members_up.len()).filter(|to| *to != id) {
+            self.send(now_us, id, to, Message::RequestVote { from: id, term, pre });
         }
     }
 
     fn trip_us(&mut self) -> f64 {
         let (lo, hi) = self.race.trip_us;
-        lo + self.draws.next() * (hi - lo)
+        lo + self.samples.next() * (hi - lo)
     }
 
-    fn sends(&mut self, now_us: f64, from: usize, to: usize, word: Word) {
+    fn send(&mut self, now_us: f64, from: usize, to: usize, message: Message) {
         let trip_us = self.trip_us();
         if !self.race.connects {
-            return self.due.push(Due { at_us: now_us + trip_us, to, call: None, word });
+            return self.in_flight.push(InFlight { at_us: now_us + trip_us, to, connection: None, word: message });
         }
         let pair = (from.min(to), from.max(to));
         let mean_us = self.race.mean_trip_us();
-        let leaves_us = match self.calls.get(&pair) {
-            Some(call) if call.by == from => now_us.max(call.at_us + 2.0 * mean_us),
+        let leaves_us = match self.connections.get(&pair) {
+            Some(connection) if connection.by == from => now_us.max(connection.at_us + 2.0 * mean_us),
             // The peer's connection attempt has arrived, so the message follows the handshake's reply.
-            Some(call) if now_us >= call.at_us + mean_us => now_us.max(call.at_us + 2.0 * mean_us - trip_us),
+            Some(connection) if now_us >= connection.at_us + mean_us => {
+                now_us.max(connection.at_us + 2.0 * mean_us - trip_us)
+            }
             // The sender knows of no connection, so it opens one. Messages queued on the peer's attempt are lost.
             _ => {
-                self.next_call += 1;
-                self.calls.insert(pair, Call { by: from, at_us: now_us, id: self.next_call });
+                self.next_connection += 1;
+                self.connections.insert(pair, Connection { by: from, at_us: now_us, id: self.next_connection });
                 now_us + 2.0 * mean_us
             }
         };
-        let id = self.calls[&pair].id;
-        self.due.push(Due { at_us: leaves_us + trip_us, to, call: Some((pair.0, pair.1, id)), word });
+        let id = self.connections[&pair].id;
+        self.in_flight.push(InFlight {
+            at_us: leaves_us + trip_us,
+            to,
+            connection: Some((pair.0, pair.1, id)),
+            word: message,
+        });
     }
 
     /// Delivers a message, and returns whether that elects a leader.
-    fn comes(&mut self, now_us: f64, due: Due) -> bool {
-        if let Some((lower, higher, id)) = due.call
-            && self.calls.get(&(lower, higher)).is_none_or(|call| call.id != id)
+    fn deliver(&mut self, now_us: f64, next: InFlight) -> bool {
+        if let Some((lower, higher, id)) = next.connection
+            && self.connections.get(&(lower, higher)).is_none_or(|connection| connection.id != id)
         {
             return false;
         }
-        let me = due.to;
-        match due.word {
-            Word::Canvass { term } => {
-                if self.racers[me].stage == Stage::Stands && self.racers[me].term == term {
-                    self.racers[me].granted |= 1 << me;
-                    self.asks(now_us, me, term, false);
+        let node = next.to;
+        match next.word {
+            Message::VoteSynced { term } => {
+                if self.members_up[node].role == Role::Candidate && self.members_up[node].term == term {
+                    self.members_up[node].granted |= 1 << node;
+                    self.request_votes(now_us, node, term, false);
                 }
-                self.tallies(now_us, me)
+                self.count_votes(now_us, node)
             }
-            Word::Asked { from, term, pre } => {
-                self.is_asked(now_us, me, from, (term, pre));
+            Message::RequestVote { from, term, pre } => {
+                self.on_vote_request(now_us, node, from, (term, pre));
                 false
             }
-            Word::Answer { from, term, pre, granted } => {
-                if term > self.racers[me].term && !(pre && granted) {
-                    self.follows(now_us, me, term);
+            Message::VoteReply { from, term, pre, granted } => {
+                if term > self.members_up[node].term && !(pre && granted) {
+                    self.become_follower(now_us, node, term);
                     return false;
                 }
-                let racer = &mut self.racers[me];
-                let counts = match racer.stage {
-                    Stage::Asks => pre && term == racer.term + 1,
-                    Stage::Stands => !pre && term == racer.term,
-                    Stage::Follows => false,
+                let member = &mut self.members_up[node];
+                let counts = match member.role {
+                    Role::PreCandidate => pre && term == member.term + 1,
+                    Role::Candidate => !pre && term == member.term,
+                    Role::Follower => false,
                 };
                 if counts && granted {
-                    racer.granted |= 1 << from;
+                    member.granted |= 1 << from;
                 }
-                counts && self.tallies(now_us, me)
+                counts && self.count_votes(now_us, node)
             }
         }
     }
 
-    fn is_asked(&mut self, now_us: f64, me: usize, from: usize, (term, pre): (u32, bool)) {
-        if self.racers[me].has_leader {
+    fn on_vote_request(&mut self, now_us: f64, id: usize, from: usize, (term, pre): (u32, bool)) {
+        if self.members_up[id].has_leader {
             // Its refusal changes nothing for the candidate.
             return;
         }
-        if !pre && term > self.racers[me].term {
-            self.follows(now_us, me, term);
+        if !pre && term > self.members_up[id].term {
+            self.become_follower(now_us, id, term);
         }
-        let racer = &self.racers[me];
-        let future = pre && term > racer.term;
-        let granted = term >= racer.term && (future || racer.vote.is_none_or(|vote| vote == from));
-        let answer = Word::Answer { from: me, term: if granted { term } else { racer.term }, pre, granted };
+        let member = &self.members_up[id];
+        let future = pre && term > member.term;
+        let granted = term >= member.term && (future || member.vote.is_none_or(|vote| vote == from));
+        let answer = Message::VoteReply { from: id, term: if granted { term } else { member.term }, pre, granted };
         let leaves_us = if granted && !pre {
             let synced_us = now_us + self.race.sync_us;
-            let racer = &mut self.racers[me];
-            racer.vote = Some(from);
-            racer.synced_us = synced_us;
-            self.waits_anew(now_us, me);
+            let member = &mut self.members_up[id];
+            member.vote = Some(from);
+            member.synced_us = synced_us;
+            self.reset_timer(now_us, id);
             synced_us
         } else {
-            now_us.max(racer.synced_us)
+            now_us.max(member.synced_us)
         };
-        self.sends(leaves_us, me, from, answer);
+        self.send(leaves_us, id, from, answer);
     }
 
-    fn follows(&mut self, now_us: f64, me: usize, term: u32) {
-        let racer = &mut self.racers[me];
-        racer.term = term;
-        racer.vote = None;
-        racer.stage = Stage::Follows;
-        if self.race.counts_anew {
-            self.waits_anew(now_us, me);
+    fn become_follower(&mut self, now_us: f64, id: usize, term: u32) {
+        let member = &mut self.members_up[id];
+        member.term = term;
+        member.vote = None;
+        member.role = Role::Follower;
+        if self.race.resets_on_new_term {
+            self.reset_timer(now_us, id);
         }
     }
 
-    fn tallies(&mut self, now_us: f64, me: usize) -> bool {
-        let racer = &self.racers[me];
-        if racer.granted.count_ones() <= self.race.members / 2 {
+    fn count_votes(&mut self, now_us: f64, id: usize) -> bool {
+        let member = &self.members_up[id];
+        if member.granted.count_ones() <= self.race.members / 2 {
             return false;
         }
-        match racer.stage {
-            Stage::Asks => {
-                self.stands(now_us, me);
+        match member.role {
+            Role::PreCandidate => {
+                self.become_candidate(now_us, id);
                 false
             }
-            Stage::Stands => true,
-            Stage::Follows => false,
+            Role::Candidate => true,
+            Role::Follower => false,
         }
     }
 }
@@ -448,7 +468,7 @@ mod tests {
             sync_us: 5e3,
             pre_vote: true,
             connects,
-            counts_anew: false,
+            resets_on_new_term: false,
             checks: None,
         }
     }
@@ -459,25 +479,25 @@ mod tests {
     }
 
     #[test]
-    fn on_new_connections_votes_split_between_one_trip_and_three() {
-        let split = two_of_three(true).contest().again;
+    fn on_new_connections_votes_split_between_one_and_three_trips() {
+        let split = two_of_three(true).split_vote_cost().again;
         let expected = within(0.15) - within(0.05);
         assert!((split - expected).abs() < 0.01, "{split} {expected}");
     }
 
     #[test]
-    fn where_none_is_needed_within_one_trip() {
-        let split = two_of_three(false).contest().again;
+    fn without_connections_votes_split_within_one_trip() {
+        let split = two_of_three(false).split_vote_cost().again;
         assert!((split - within(0.05)).abs() < 0.01, "{split}");
     }
 
     #[test]
-    fn who_is_too_few_or_alone_does_not_race() {
+    fn votes_do_not_split_without_a_rival() {
         for waiting in [0, 1] {
-            let none = Race { waiting, ..two_of_three(true) }.contest();
-            assert_eq!(none, Contest { again: 0.0, cost_us: 0.0 });
+            let none = Race { waiting, ..two_of_three(true) }.split_vote_cost();
+            assert_eq!(none, SplitVoteCost { again: 0.0, cost_us: 0.0 });
         }
-        let far = Race { lo_us: 3e6, hi_us: 3e9, ..two_of_three(true) }.contest();
+        let far = Race { lo_us: 3e6, hi_us: 3e9, ..two_of_three(true) }.split_vote_cost();
         assert!(far.again < 0.01, "{far:?}");
     }
 }

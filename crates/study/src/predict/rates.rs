@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{Class, Distribution, RandomFaults, RandomKind, Sce
 use ha_lab_theory::Share;
 use ha_lab_theory::models::Succession;
 
-use super::{HOUR_US, InSeries, Series, System, long_run, middle};
+use super::{HOUR_US, InSeries, Series, SystemPrediction, midpoint_us, solve_steady_state};
 
 /// A billion hours, which is effectively never.
 const NEVER_US: f64 = 1e9 * HOUR_US;
@@ -27,9 +27,9 @@ impl Rates {
         let mut per_us = 0.0;
         let mut down = 0.0;
         for faults in scenario.faults.random.iter().filter(|faults| faults.on == class || faults.on == Class::All) {
-            let one = Self::of_faults(scenario, faults);
-            per_us += 1.0 / one.mttf_us;
-            down += one.mttr_us / one.mttf_us;
+            let rates = Self::of_faults(scenario, faults);
+            per_us += 1.0 / rates.mttf_us;
+            down += rates.mttr_us / rates.mttf_us;
         }
         (per_us > 0.0).then(|| Self { mttf_us: 1.0 / per_us, mttr_us: down / per_us })
     }
@@ -101,19 +101,19 @@ pub(super) fn router(scenario: &Scenario) -> Option<InSeries> {
         return Some(rates.in_series(Series::Router));
     }
     let clients = &scenario.clients;
-    let to_clients = middle(scenario.network.to_clients.lo_us, scenario.network.to_clients.hi_us);
+    let to_clients = midpoint_us(scenario.network.to_clients.lo_us, scenario.network.to_clients.hi_us);
     let two = Succession {
         takeover_seconds: (clients.timeout_us as f64 + 4.0 * to_clients) / 1e6,
         again_seconds: 4.0 * to_clients / 1e6,
         ..rates.nodes(u32::from(count))
     };
-    let (share, outages_per_hour) = long_run(&two.chain());
+    let (share, outages_per_hour) = solve_steady_state(&two.chain());
     Some(InSeries { part: Series::Router, share, outages_per_hour })
 }
 
-impl System {
+impl SystemPrediction {
     /// Returns an outage's length in seconds as probes measure it, without the time that goes unnoticed.
-    pub(super) fn measured(us: f64, unseen_us: f64) -> f64 {
+    pub(super) fn observed_seconds(us: f64, unseen_us: f64) -> f64 {
         (us - unseen_us).max(1.0) / 1e6
     }
 }

@@ -24,7 +24,7 @@ fn seconds(prediction: &Prediction, phase: Phase) -> f64 {
 }
 
 #[test]
-fn three_silent_heartbeats_are_two_and_a_half_and_a_trip() {
+fn three_missed_heartbeats_take_two_and_a_half_intervals_and_a_trip() {
     let three = of(|_, _| ());
     assert!((seconds(&three, Phase::Detect) - 2.65).abs() < 1e-9);
     let six = of(|_, pair| pair.detection.limit = SilenceLimit::Missed { heartbeats: 6 });
@@ -33,18 +33,21 @@ fn three_silent_heartbeats_are_two_and_a_half_and_a_trip() {
 }
 
 #[test]
-fn of_a_lease_only_what_is_left_is_waited_for() {
+fn fencing_waits_only_for_the_rest_of_the_lease() {
     let leased = |length_us| {
         let lease = Some(Lease { length_us, drift_ppm: 0 });
         of(|_, pair| pair.fencing = Fencing { lease, ..Fencing::default() })
     };
-    assert!(seconds(&leased(3 * SECOND_US), Phase::Fence).abs() < 1e-9, "it has run out before anybody suspects");
+    assert!(
+        seconds(&leased(3 * SECOND_US), Phase::Fence).abs() < 1e-9,
+        "the lease expires before the master is suspected"
+    );
     let ten = seconds(&leased(10 * SECOND_US), Phase::Fence);
     assert!((6.0..7.0).contains(&ten), "{ten}");
 }
 
 #[test]
-fn of_two_sites_both_must_have_asked_again() {
+fn both_of_two_client_groups_must_resolve_the_name_again() {
     let named = |sites| {
         of(|scenario, _| {
             scenario.router = Router::Dns(Dns { ttl_us: 60 * SECOND_US });
@@ -53,13 +56,13 @@ fn of_two_sites_both_must_have_asked_again() {
     };
     let difference = seconds(&named(2), Phase::Redirect) - seconds(&named(1), Phase::Redirect);
     assert!((difference - 10.0).abs() < 1e-6, "two thirds of a minute, not half of it: {difference}");
-    let broken = |premise: &&CheckedAssumption| premise.broken == Some(Violation::Configured);
-    let broken: Vec<_> = named(2).premises.iter().filter(broken).map(|premise| premise.assumption).collect();
+    let broken = |checked: &&CheckedAssumption| checked.broken == Some(Violation::Configured);
+    let broken: Vec<_> = named(2).premises.iter().filter(broken).map(|checked| checked.assumption).collect();
     assert_eq!(broken, [Assumption::ShortCaches]);
 }
 
 #[test]
-fn booting_comes_on_top_of_the_repair_and_can_fail_too() {
+fn boot_time_is_added_to_the_repair_time() {
     let mut scenario = Scenario::default();
     scenario.faults.random = vec![RandomFaults { mttf_us: 300 * SECOND_US, ..RandomFaults::default() }];
     let machine = Rates::of(&scenario, Class::Data).unwrap();
@@ -67,12 +70,12 @@ fn booting_comes_on_top_of_the_repair_and_can_fail_too() {
     assert!((machine.mttr_us / 1e6 - 33.316_55).abs() < 1e-4, "{machine:?}");
     scenario.faults.random[0].kind = RandomKind::Freeze;
     let frozen = Rates::of(&scenario, Class::Data).unwrap();
-    assert!((frozen.mttr_us - 30e6).abs() < 1.0, "a thaw boots nothing");
+    assert!((frozen.mttr_us - 30e6).abs() < 1.0, "a frozen machine resumes without booting");
     assert_eq!(Rates::of(&scenario, Class::Proxies), None);
 }
 
 #[test]
-fn more_redundancy_is_more_available_and_a_proxy_that_fails_stands_in_series() {
+fn redundancy_raises_availability_and_a_proxy_is_in_series() {
     let single = of(|scenario, _| scenario.system = Setup::SingleNode(SingleNode::default()));
     let pair = |mode| {
         of(|_, pair| {
@@ -96,7 +99,7 @@ fn more_redundancy_is_more_available_and_a_proxy_that_fails_stands_in_series() {
 
 /// In the chain, a machine that keeps failing during boot returns after a billion hours.
 #[test]
-fn who_fails_whenever_it_boots_has_a_prediction_too() {
+fn a_machine_that_keeps_failing_during_boot_has_a_finite_prediction() {
     let cluster = Scenario { system: Setup::Cluster(Cluster::default()), ..Scenario::default() };
     let pool = Scenario { system: Setup::Pool(ha_lab_engine::scenario::Pool::default()), ..Scenario::default() };
     for mut scenario in [Scenario::default(), cluster, pool] {
@@ -110,7 +113,7 @@ fn who_fails_whenever_it_boots_has_a_prediction_too() {
 
 /// If both nodes must have every write, the standby is promoted quickly but writes wait for the repair.
 #[test]
-fn a_takeover_that_cannot_write_is_no_failover_to_speak_of() {
+fn a_promotion_that_cannot_write_is_not_a_failover() {
     let pair = |standbys, mode| {
         of(|_, pair| {
             pair.standbys = standbys;
@@ -124,7 +127,7 @@ fn a_takeover_that_cannot_write_is_no_failover_to_speak_of() {
 
 /// As in the metrics recorder, outages are counted over all shards, but their length is that of one shard.
 #[test]
-fn an_outage_of_a_shard_is_as_long_however_many_there_are() {
+fn outage_length_does_not_depend_on_the_number_of_shards() {
     let with = |shards| {
         let mut cluster = Cluster::default();
         if let DataPath::Workers(workers) = &mut cluster.data {
@@ -140,14 +143,14 @@ fn an_outage_of_a_shard_is_as_long_however_many_there_are() {
 }
 
 #[test]
-fn a_planned_switchover_is_no_failover_to_hold_a_prediction_against() {
+fn a_planned_switchover_does_not_count_as_a_failover() {
     let observed = |name| {
         let scenario = ha_lab_engine::scenario::parse(ha_lab_engine::scenario::preset(name).unwrap().json).unwrap();
         let mut run = ha_lab_engine::scenario::Run::new(&scenario, scenario.seed);
-        let mut ledger = ha_lab_systems::measure::MetricsRecorder::new(run.world().config());
-        run.start(&mut ledger);
-        run.run_until(ha_lab_sim::SimTime::from_us(scenario.until_us), &mut ledger);
-        Observed::of(&ledger, run.now())
+        let mut recorder = ha_lab_systems::measure::MetricsRecorder::new(run.world().config());
+        run.start(&mut recorder);
+        run.run_until(ha_lab_sim::SimTime::from_us(scenario.until_us), &mut recorder);
+        Observed::of(&recorder, run.now())
     };
     let planned = observed("planned-switchover");
     assert_eq!((planned.outages, planned.failovers, planned.failover_us), (2, 0, None));

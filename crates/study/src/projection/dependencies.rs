@@ -7,7 +7,7 @@
 use ha_lab_engine::scenario::{LeaseConfig, Manager, Scenario, Target};
 use ha_lab_sim::Micros;
 
-use super::{NEVER, ReliabilityAssumptions, apart, together};
+use super::{NEVER, ReliabilityAssumptions, common_cause, independent_mttf_us};
 use crate::predict::election_us;
 use crate::years::{Dependency, DependencyKind, Distribution};
 
@@ -17,19 +17,19 @@ pub fn manager(scenario: &Scenario) -> Option<(&Manager, u8, &LeaseConfig)> {
 }
 
 /// Returns all dependencies of the service, failing at the same rate as the nodes.
-pub fn dependencies(scenario: &Scenario, assumed: &ReliabilityAssumptions) -> Vec<Dependency> {
-    let mut supports = Vec::new();
+pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -> Vec<Dependency> {
+    let mut groups = Vec::new();
     if let Some((manager, members, claim)) = manager(scenario) {
         let forever = claim.failsafe || !claim.checked;
-        let runs_out = Distribution::Uniform {
+        let expiry = Distribution::Uniform {
             lo_us: claim.ttl_us.saturating_sub(claim.keep_alive_us),
             hi_us: claim.ttl_us.max(claim.keep_alive_us),
         };
         let takeover_us = election_us(scenario, manager, members, claim);
-        supports.push(Dependency {
+        groups.push(Dependency {
             takeover: Distribution::Constant { us: takeover_us as Micros },
-            goes_on: Some(if forever { NEVER } else { runs_out }),
-            ..group(DependencyKind::Manager, members, members / 2 + 1, assumed)
+            goes_on: Some(if forever { NEVER } else { expiry }),
+            ..group(DependencyKind::Manager, members, members / 2 + 1, assumptions)
         });
     }
     let layout = scenario.layout();
@@ -39,34 +39,34 @@ pub fn dependencies(scenario: &Scenario, assumed: &ReliabilityAssumptions) -> Ve
         let to_clients = scenario.network.to_clients;
         let us = scenario.clients.timeout_us + 2 * (to_clients.lo_us + to_clients.hi_us);
         let takeover = Distribution::Constant { us: if count > 1 { us } else { 0 } };
-        supports.push(Dependency { takeover, ..group(DependencyKind::Router, count, 1, assumed) });
+        groups.push(Dependency { takeover, ..group(DependencyKind::Router, count, 1, assumptions) });
     }
     if layout.storage.is_some() {
-        supports.push(group(DependencyKind::Storage, 1, 1, assumed));
+        groups.push(group(DependencyKind::Storage, 1, 1, assumptions));
     }
-    supports
+    groups
 }
 
-fn group(what: DependencyKind, nodes: u8, needed: u8, assumed: &ReliabilityAssumptions) -> Dependency {
+fn group(what: DependencyKind, nodes: u8, needed: u8, assumptions: &ReliabilityAssumptions) -> Dependency {
     let exponential = |mean_us| Distribution::Exponential { mean_us };
     Dependency {
         what,
         nodes,
         needed,
-        up: exponential(apart(assumed, nodes)),
-        repair: exponential(assumed.mttr_us),
+        up: exponential(independent_mttf_us(assumptions, nodes)),
+        repair: exponential(assumptions.mttr_us),
         takeover: Distribution::Constant { us: 0 },
-        common_cause: together(assumed, nodes),
+        common_cause: common_cause(assumptions, nodes),
         goes_on: None,
     }
 }
 
 /// Returns the scenario target for one machine of a dependency.
-pub(super) fn machine(scenario: &Scenario, what: DependencyKind, place: u8) -> Target {
+pub(super) fn machine(scenario: &Scenario, what: DependencyKind, index: u8) -> Target {
     match what {
-        DependencyKind::Manager => Target::Member(place),
+        DependencyKind::Manager => Target::Member(index),
         DependencyKind::Storage => Target::Storage,
-        DependencyKind::Router if scenario.shape().has_balancers => Target::Balancer(place),
-        DependencyKind::Router => Target::Proxy(place),
+        DependencyKind::Router if scenario.shape().has_balancers => Target::Balancer(index),
+        DependencyKind::Router => Target::Proxy(index),
     }
 }

@@ -51,13 +51,15 @@ impl Dependency {
     /// Whether the machine counts and distributions are valid.
     pub(super) fn is_possible(&self) -> bool {
         let some = (1..=NODES).contains(&self.nodes) && (1..=self.nodes).contains(&self.needed);
-        let long = self.long_times().all(|times| times.is_possible() && times.mean_us() >= SHORTEST_US);
+        let long = self
+            .times_to_failure()
+            .all(|distribution| distribution.is_possible() && distribution.mean_us() >= SHORTEST_US);
         let short = [Some(&self.repair), Some(&self.takeover), self.goes_on.as_ref()];
         some && long && short.into_iter().flatten().all(Distribution::is_possible)
     }
 
     /// Returns the time-to-failure distributions.
-    pub(super) fn long_times(&self) -> impl Iterator<Item = &Distribution> {
+    pub(super) fn times_to_failure(&self) -> impl Iterator<Item = &Distribution> {
         [&self.up].into_iter().chain(&self.common_cause)
     }
 }

@@ -18,7 +18,7 @@
 //! let report = study.report(study.run(1).unwrap(), &(&row.answer().unwrap()).into()).unwrap();
 //! let (low, high) = report.interval().unwrap();
 //! assert!((low..high).contains(&report.exact.down));
-//! assert!(report.of_downtime(2) > 0.85, "it is the database");
+//! assert!(report.of_downtime(2) > 0.85, "the database causes most of the downtime");
 //! ```
 
 mod chunk;
@@ -30,14 +30,14 @@ use ha_lab_theory::explore::Inputs;
 use ha_lab_theory::models::{Model, Single};
 use serde::{Deserialize, Serialize};
 
-use self::chunk::Life;
+use self::chunk::DiagramChunk;
 pub use self::report::{DiagramReport, ExactResults};
 use super::estimate::Estimate;
 use super::from_theory::system_model_of;
 use super::model::{ModelError, SystemModel};
 use super::tally::{Tally, YEAR_US, digits_of_list};
 use super::{CHUNK_YEARS, limits};
-use crate::progress::{Progress, add_up};
+use crate::progress::{Progress, parallel_sum};
 
 /// A reliability block diagram: a system model, or a k-of-n group of diagrams.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -116,14 +116,14 @@ pub struct DiagramTally {
 }
 
 /// Builds the system model for an analytical model.
-fn plant(model: &Model) -> Result<SystemModel, UnsupportedReason> {
-    let plant = system_model_of(model).map_err(|problem| match problem.path.as_str() {
+fn checked_model(model: &Model) -> Result<SystemModel, UnsupportedReason> {
+    let system = system_model_of(model).map_err(|problem| match problem.path.as_str() {
         "params.n" => UnsupportedReason::Nodes,
         "params.coverage" => UnsupportedReason::Coverage,
         _ => UnsupportedReason::Other,
     })?;
-    match plant.check() {
-        Ok(()) => Ok(plant),
+    match system.check() {
+        Ok(()) => Ok(system),
         Err(ModelError::Times) => Err(UnsupportedReason::Times),
         Err(_) => Err(UnsupportedReason::Other),
     }
@@ -137,7 +137,7 @@ impl Diagram {
     /// Returns the block that can't be simulated, and why.
     pub fn of(block: &Block) -> Result<Self, UnsupportedBlock> {
         let refused = |why| UnsupportedBlock { spot: BlockPath::new(), why };
-        let single = |part: Single| plant(&Model::Single(part)).map(|plant| Self::Plant(Box::new(plant)));
+        let single = |part: Single| checked_model(&Model::Single(part)).map(|system| Self::Plant(Box::new(system)));
         match &block.kind {
             Kind::Part(part) => single(part.clone()).map_err(refused),
             Kind::Known(KnownPart { mttr_hours, .. }) if *mttr_hours <= 0.0 => Err(refused(UnsupportedReason::Length)),
@@ -146,10 +146,10 @@ impl Diagram {
             }
             Kind::Built(inputs) => Self::of_inputs(inputs).map_err(refused),
             Kind::Series(_) | Kind::Parallel { .. } => {
-                let blocks = block.blocks().iter().enumerate().map(|(place, inside)| {
-                    Self::of(inside).map_err(|UnsupportedBlock { mut spot, why }| {
-                        spot.insert(0, place);
-                        UnsupportedBlock { spot, why }
+                let blocks = block.blocks().iter().enumerate().map(|(index, inside)| {
+                    Self::of(inside).map_err(|UnsupportedBlock { spot: mut path, why }| {
+                        path.insert(0, index);
+                        UnsupportedBlock { spot: path, why }
                     })
                 });
                 Ok(Self::Of { needed: block.needed() as u32, blocks: blocks.collect::<Result<_, _>>()? })
@@ -164,9 +164,9 @@ impl Diagram {
     /// Returns why the architecture can't be simulated.
     pub fn of_inputs(inputs: &Inputs) -> Result<Self, UnsupportedReason> {
         let (model, common) = inputs.in_series();
-        let nodes = Self::Plant(Box::new(plant(&model)?));
+        let nodes = Self::Plant(Box::new(checked_model(&model)?));
         let Some(common) = common else { return Ok(nodes) };
-        let common = Self::Plant(Box::new(plant(&Model::Single(common))?));
+        let common = Self::Plant(Box::new(checked_model(&Model::Single(common))?));
         Ok(Self::Of { needed: 2, blocks: vec![nodes, common] })
     }
 
@@ -180,7 +180,7 @@ impl Diagram {
             return Err(DiagramError::Blocks);
         }
         match self {
-            Self::Plant(plant) => Ok(plant.check()?),
+            Self::Plant(system) => Ok(system.check()?),
             Self::Of { needed, blocks } => {
                 if !(1..=blocks.len()).contains(&(*needed as usize)) {
                     return Err(DiagramError::Needed);
@@ -229,7 +229,7 @@ impl<'a> DiagramStudy<'a> {
     pub fn chunk(&self, number: u64) -> Result<DiagramTally, DiagramError> {
         self.diagram.check()?;
         let years = self.years.min(limits::YEARS).saturating_sub(number.saturating_mul(CHUNK_YEARS)).min(CHUNK_YEARS);
-        Ok(Life::new(self.diagram, self.seed, number).run(years * YEAR_US))
+        Ok(DiagramChunk::new(self.diagram, self.seed, number).run(years * YEAR_US))
     }
 
     /// Simulates all chunks on `threads` threads.
@@ -249,7 +249,7 @@ impl<'a> DiagramStudy<'a> {
     pub fn run_watched(&self, threads: usize, progress: &Progress) -> Result<(DiagramTally, u64), DiagramError> {
         self.diagram.check()?;
         progress.expect(self.chunks());
-        add_up(self.chunks(), threads, progress, |number| self.chunk(number), |sum, more| sum.add(&more))
+        parallel_sum(self.chunks(), threads, progress, |number| self.chunk(number), |sum, more| sum.add(&more))
     }
 
     /// Builds the report. Returns `None` if no years were simulated.

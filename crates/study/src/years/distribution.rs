@@ -111,16 +111,16 @@ impl ChunkRng {
 
     /// Draws a duration.
     #[inline(always)]
-    pub fn draw(&mut self, times: &Distribution) -> Micros {
-        match times {
+    pub fn draw(&mut self, distribution: &Distribution) -> Micros {
+        match distribution {
             Distribution::Exponential { mean_us } => rounded(self.exponential() * *mean_us as f64),
-            _ => self.draw_other(times),
+            _ => self.draw_other(distribution),
         }
     }
 
     #[inline(never)]
-    fn draw_other(&mut self, times: &Distribution) -> Micros {
-        rounded(match times {
+    fn draw_other(&mut self, distribution: &Distribution) -> Micros {
+        rounded(match distribution {
             Distribution::Exponential { mean_us } => self.exponential() * *mean_us as f64,
             Distribution::Constant { us } => return *us,
             Distribution::Uniform { lo_us, hi_us } => return lo_us + self.below(hi_us - lo_us + 1),
@@ -136,7 +136,7 @@ impl ChunkRng {
     }
 
     /// Returns a uniform random number in `0.0..1.0`.
-    pub(super) fn toss(&mut self) -> f64 {
+    pub(super) fn uniform(&mut self) -> f64 {
         unit(self.bits.next_u64())
     }
 
@@ -232,13 +232,13 @@ mod tests {
     }
 
     #[test]
-    fn times_have_the_distribution_that_they_say() {
+    fn samples_follow_their_distribution() {
         const DRAWS: usize = 200_000;
         // A correct generator exceeds this limit with probability 0.001.
         let limit = 1.95 / (DRAWS as f64).sqrt();
-        let mut dice = ChunkRng::new(7, 0);
+        let mut rng = ChunkRng::new(7, 0);
         let mean = 1e12;
-        for (times, share_below) in [
+        for (distribution, share_below) in [
             (Distribution::Exponential { mean_us: 1_000_000_000_000 }, (|t| -libm::expm1(-t)) as fn(f64) -> f64),
             (Distribution::Weibull { shape: 2.0, scale_us: 1_000_000_000_000 }, |t| -libm::expm1(-t * t)),
             (Distribution::Lognormal { median_us: 1_000_000_000_000, sigma: 0.8 }, |t| {
@@ -246,29 +246,29 @@ mod tests {
             }),
             (Distribution::Uniform { lo_us: 0, hi_us: 1_000_000_000_000 }, |t| t),
         ] {
-            let mut draws: Vec<_> = (0..DRAWS).map(|_| dice.draw(&times) as f64 / mean).collect();
+            let mut draws: Vec<_> = (0..DRAWS).map(|_| rng.draw(&distribution) as f64 / mean).collect();
             let average = draws.iter().sum::<f64>() / DRAWS as f64;
-            assert!((average * mean / times.mean_us() - 1.0).abs() < 0.01, "{times:?}: mean {average}");
+            assert!((average * mean / distribution.mean_us() - 1.0).abs() < 0.01, "{distribution:?}: mean {average}");
             let distance = distance(&mut draws, share_below);
-            assert!(distance < limit, "seed 7: {times:?} is {distance} off; {limit} allowed");
+            assert!(distance < limit, "seed 7: {distribution:?} is {distance} off; {limit} allowed");
         }
     }
 
     #[test]
-    fn fixed_and_measured_times_are_what_was_given() {
-        let mut dice = ChunkRng::new(1, 1);
-        assert_eq!(dice.draw(&Distribution::Constant { us: 5 }), 5);
+    fn constant_and_empirical_distributions_return_the_given_values() {
+        let mut rng = ChunkRng::new(1, 1);
+        assert_eq!(rng.draw(&Distribution::Constant { us: 5 }), 5);
         let list = Distribution::Empirical(vec![3, 7, 11]);
         let mut seen = [0; 12];
         for _ in 0..3_000 {
-            seen[dice.draw(&list) as usize] += 1;
+            seen[rng.draw(&list) as usize] += 1;
         }
         assert!(seen[3] > 900 && seen[7] > 900 && seen[11] > 900, "seed 1: {seen:?}");
         assert!((list.mean_us() - 7.0).abs() < 1e-12);
     }
 
     #[test]
-    fn chunks_of_a_seed_draw_differently() {
+    fn each_seed_and_chunk_has_its_own_random_numbers() {
         let first = |seed, chunk| ChunkRng::new(seed, chunk).below(u64::MAX);
         assert_ne!(first(1, 0), first(1, 1));
         assert_ne!(first(1, 0), first(2, 0));

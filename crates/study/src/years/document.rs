@@ -38,8 +38,8 @@ pub enum ReadError {
 ///     "up": {"exponential": {"mean_us": 3600000000}}, "repair": {"constant": {"us": 60000000}}}"#;
 /// assert_eq!(read_system_model(node).unwrap().nodes, 1);
 ///
-/// let said = read_system_model(&node.replace("3600000000", "1")).unwrap_err().to_string();
-/// assert!(said.starts_with(r#"up: found {"exponential":{"mean_us":1}}; expected a mean of at least a minute"#), "{said}");
+/// let message = read_system_model(&node.replace("3600000000", "1")).unwrap_err().to_string();
+/// assert!(message.starts_with(r#"up: found {"exponential":{"mean_us":1}}; expected a mean of at least a minute"#), "{message}");
 /// ```
 pub fn read_system_model(text: &str) -> Result<SystemModel, ReadError> {
     let is_request = || serde_json::from_str::<Json>(text).is_ok_and(|json| json.get("family").is_some());
@@ -50,19 +50,19 @@ pub fn read_system_model(text: &str) -> Result<SystemModel, ReadError> {
                 Expected::Other("the family of the model: years tell of the long run, not of an hour".to_owned());
             return Err(Problems::from(problem("family", &"transient", expected)).into());
         }
-        let plant = system_model_of(&request.model).map_err(|problem| Problems(vec![problem]))?;
-        check(&plant)?;
-        return Ok(plant);
+        let model = system_model_of(&request.model).map_err(|problem| Problems(vec![problem]))?;
+        check(&model)?;
+        return Ok(model);
     }
-    let mut plant: SystemModel = read_as(text, limits::MODEL_BYTES)?;
-    if let Serving::Leader(FailoverConfig { by_hand, automatic, covered_ppm: 1_000_000.., .. }) = &mut plant.serving
+    let mut model: SystemModel = read_as(text, limits::MODEL_BYTES)?;
+    if let Serving::Leader(FailoverConfig { by_hand, automatic, covered_ppm: 1_000_000.., .. }) = &mut model.serving
         && *by_hand == Distribution::missing()
     {
         // With full coverage, the manual failover time is never used.
         *by_hand = automatic.clone();
     }
-    check(&plant)?;
-    Ok(plant)
+    check(&model)?;
+    Ok(model)
 }
 
 /// Parses a block diagram request, as built on the page, and returns the diagram with its analytical results. Returns
@@ -71,9 +71,9 @@ pub fn read_system_model(text: &str) -> Result<SystemModel, ReadError> {
 /// ```
 /// use ha_lab_study::years::read_diagram;
 ///
-/// let question = r#"{"family": "composite", "params": {"model": "blocks", "block":
+/// let request = r#"{"family": "composite", "params": {"model": "blocks", "block":
 ///     {"series": [{"mttf_hours": 900, "mttr_hours": 1}, {"mttf_hours": 900, "mttr_hours": 9}]}}}"#;
-/// let (diagram, exact) = read_diagram(question).unwrap().unwrap();
+/// let (diagram, exact) = read_diagram(request).unwrap().unwrap();
 /// assert_eq!((diagram.count(), (exact.down * 1e4).round()), (3, 110.0));
 /// assert_eq!(read_diagram("{}"), Ok(None));
 /// ```
@@ -85,7 +85,7 @@ pub fn read_diagram(text: &str) -> Result<Option<(Diagram, ExactResults)>, ReadE
     let Model::Composite(Composite { block }) = Request::parse(text).map_err(ReadError::Question)?.model else {
         return Ok(None);
     };
-    let diagram = Diagram::of(&block).map_err(|UnsupportedBlock { spot, why }| {
+    let diagram = Diagram::of(&block).map_err(|UnsupportedBlock { spot: block_path, why }| {
         let expected = match why {
             UnsupportedReason::Nodes => "at most 16 nodes, which is what is simulated",
             UnsupportedReason::Coverage => {
@@ -95,136 +95,137 @@ pub fn read_diagram(text: &str) -> Result<Option<(Diagram, ExactResults)>, ReadE
             UnsupportedReason::Times => "mean up times of a minute or more, and no time beyond ten thousand years",
             UnsupportedReason::Other => "a block that can be simulated",
         };
-        let name = block.at(&spot).map_or(Actual::Missing, |block| Actual::Literal(format!("\"{}\"", block.name)));
-        Problems::from(Mismatch::at(path_of(&block, &spot), name, Expected::Other(expected.to_owned())))
+        let name =
+            block.at(&block_path).map_or(Actual::Missing, |block| Actual::Literal(format!("\"{}\"", block.name)));
+        Problems::from(Mismatch::at(path_of(&block, &block_path), name, Expected::Other(expected.to_owned())))
     })?;
     // Parsing has already checked that the request can be answered.
     Ok(block.answer().ok().map(|answer| (diagram, (&answer).into())))
 }
 
 /// Returns a block's path in the request.
-fn path_of(root: &Block, spot: &[usize]) -> Path {
+fn path_of(root: &Block, block_path: &[usize]) -> Path {
     let mut path = Path::of("params.block");
-    for (depth, place) in spot.iter().enumerate() {
-        let is_series = root.at(&spot[..depth]).is_some_and(|block| matches!(block.kind, Kind::Series(_)));
-        path = path.key(if is_series { "series" } else { "parallel" }).index(*place);
+    for (depth, index) in block_path.iter().enumerate() {
+        let is_series = root.at(&block_path[..depth]).is_some_and(|block| matches!(block.kind, Kind::Series(_)));
+        path = path.key(if is_series { "series" } else { "parallel" }).index(*index);
     }
     path
 }
 
 /// Reports everything that keeps a model from being simulated, with field paths.
-pub(super) fn check(plant: &SystemModel) -> Result<(), Problems> {
+pub(super) fn check(model: &SystemModel) -> Result<(), Problems> {
     let mut problems = Vec::new();
     let mut count = |field: &str, found: u8, max: u8| {
         if !(1..=max).contains(&found) {
             problems.push(problem(field, &found, Expected::Number { min: 1, max: max.into() }));
         }
     };
-    count("nodes", plant.nodes, NODES);
-    let nodes = plant.nodes.clamp(1, NODES);
-    count("needed", plant.needed, nodes);
-    count("crews", plant.crews, nodes);
-    let mut check_times = |field: &str, times: Option<&Distribution>| {
-        let Some(times) = times else { return };
-        if *times == Distribution::missing() {
+    count("nodes", model.nodes, NODES);
+    let nodes = model.nodes.clamp(1, NODES);
+    count("needed", model.needed, nodes);
+    count("crews", model.crews, nodes);
+    let mut check_times = |field: &str, distribution: Option<&Distribution>| {
+        let Some(distribution) = distribution else { return };
+        if *distribution == Distribution::missing() {
             let expected =
                 Expected::Other("how long a takeover by hand takes, where covered_ppm is below 1000000".to_owned());
             problems.push(Mismatch::at(Path::of(field), Actual::Missing, expected));
-        } else if let Some(expected) = expected_times(times) {
-            problems.push(problem(field, times, Expected::Other(expected.to_owned())));
-        } else if is_long(field) && times.mean_us() < SHORTEST_US {
+        } else if let Some(expected) = expected_times(distribution) {
+            problems.push(problem(field, distribution, Expected::Other(expected.to_owned())));
+        } else if is_time_between_events(field) && distribution.mean_us() < SHORTEST_US {
             let expected = "a mean of at least a minute, 60000000 us".to_owned();
-            problems.push(problem(field, times, Expected::Other(expected)));
+            problems.push(problem(field, distribution, Expected::Other(expected)));
         }
     };
-    check_times("up", Some(&plant.up));
-    check_times("repair", Some(&plant.repair));
-    check_times("common_cause", plant.common_cause.as_ref());
-    for (place, node) in plant.each.iter().enumerate() {
-        check_times(&format!("each[{place}].up"), node.up.as_ref());
-        check_times(&format!("each[{place}].repair"), node.repair.as_ref());
+    check_times("up", Some(&model.up));
+    check_times("repair", Some(&model.repair));
+    check_times("common_cause", model.common_cause.as_ref());
+    for (index, node) in model.each.iter().enumerate() {
+        check_times(&format!("each[{index}].up"), node.up.as_ref());
+        check_times(&format!("each[{index}].repair"), node.repair.as_ref());
     }
-    for (place, cause) in plant.other_causes.iter().enumerate() {
-        check_times(&format!("other_causes[{place}].up"), Some(&cause.up));
-        check_times(&format!("other_causes[{place}].repair"), Some(&cause.repair));
+    for (index, cause) in model.other_causes.iter().enumerate() {
+        check_times(&format!("other_causes[{index}].up"), Some(&cause.up));
+        check_times(&format!("other_causes[{index}].repair"), Some(&cause.repair));
     }
-    for (place, zone) in plant.zones.iter().enumerate() {
-        check_times(&format!("zones[{place}].up"), Some(&zone.up));
-        check_times(&format!("zones[{place}].repair"), Some(&zone.repair));
+    for (index, zone) in model.zones.iter().enumerate() {
+        check_times(&format!("zones[{index}].up"), Some(&zone.up));
+        check_times(&format!("zones[{index}].repair"), Some(&zone.repair));
     }
-    for (place, support) in plant.supports.iter().enumerate() {
-        check_times(&format!("supports[{place}].up"), Some(&support.up));
-        check_times(&format!("supports[{place}].repair"), Some(&support.repair));
-        check_times(&format!("supports[{place}].takeover"), Some(&support.takeover));
-        check_times(&format!("supports[{place}].common_cause"), support.common_cause.as_ref());
-        check_times(&format!("supports[{place}].goes_on"), support.goes_on.as_ref());
+    for (index, dependency) in model.supports.iter().enumerate() {
+        check_times(&format!("supports[{index}].up"), Some(&dependency.up));
+        check_times(&format!("supports[{index}].repair"), Some(&dependency.repair));
+        check_times(&format!("supports[{index}].takeover"), Some(&dependency.takeover));
+        check_times(&format!("supports[{index}].common_cause"), dependency.common_cause.as_ref());
+        check_times(&format!("supports[{index}].goes_on"), dependency.goes_on.as_ref());
     }
-    if let Some(maintenance) = &plant.maintenance {
+    if let Some(maintenance) = &model.maintenance {
         check_times("maintenance.every", Some(&maintenance.every));
         check_times("maintenance.takes", Some(&maintenance.takes));
         check_times("maintenance.switchover", Some(&maintenance.switchover));
     }
-    if let Serving::Leader(takeover) = &plant.serving {
-        check_times("serving.leader.automatic", Some(&takeover.automatic));
-        check_times("serving.leader.by_hand", Some(&takeover.by_hand));
-        check_times("serving.leader.restart", takeover.restart.as_ref());
-        check_times("serving.leader.unseen_until", takeover.unseen_until.as_ref());
-        check_times("serving.leader.failback.wait", takeover.failback.as_ref().map(|failback| &failback.wait));
-        check_times("serving.leader.failback.takes", takeover.failback.as_ref().map(|failback| &failback.takes));
-        if takeover.covered_ppm > 1_000_000 {
+    if let Serving::Leader(failover) = &model.serving {
+        check_times("serving.leader.automatic", Some(&failover.automatic));
+        check_times("serving.leader.by_hand", Some(&failover.by_hand));
+        check_times("serving.leader.restart", failover.restart.as_ref());
+        check_times("serving.leader.unseen_until", failover.unseen_until.as_ref());
+        check_times("serving.leader.failback.wait", failover.failback.as_ref().map(|failback| &failback.wait));
+        check_times("serving.leader.failback.takes", failover.failback.as_ref().map(|failback| &failback.takes));
+        if failover.covered_ppm > 1_000_000 {
             let range = Expected::Number { min: 0, max: 1_000_000 };
-            problems.push(problem("serving.leader.covered_ppm", &takeover.covered_ppm, range));
+            problems.push(problem("serving.leader.covered_ppm", &failover.covered_ppm, range));
         }
     }
-    for (place, zone) in plant.zones.iter().enumerate().filter(|(_, zone)| !zone.is_of(nodes)) {
+    for (index, zone) in model.zones.iter().enumerate().filter(|(_, zone)| !zone.is_valid(nodes)) {
         let expected = format!("one or more of the nodes from 0 to {}, each once", nodes - 1);
-        problems.push(problem(&format!("zones[{place}].nodes"), &zone.nodes, Expected::Other(expected)));
+        problems.push(problem(&format!("zones[{index}].nodes"), &zone.nodes, Expected::Other(expected)));
     }
     let mut list = |field: &str, found: usize, max: usize| {
         if found > max {
             problems.push(Mismatch::at(Path::of(field), Actual::Items(found), Expected::List(Some(max))));
         }
     };
-    list("each", plant.each.len(), usize::from(nodes));
-    list("other_causes", plant.other_causes.len(), limits::OTHER_CAUSES);
-    list("zones", plant.zones.len(), limits::ZONES);
-    if !(0.0..=10.0).contains(&plant.stress) {
-        problems.push(problem("stress", &plant.stress, Expected::Other("a number from 0 to 10".to_owned())));
+    list("each", model.each.len(), usize::from(nodes));
+    list("other_causes", model.other_causes.len(), limits::OTHER_CAUSES);
+    list("zones", model.zones.len(), limits::ZONES);
+    if !(0.0..=10.0).contains(&model.stress) {
+        problems.push(problem("stress", &model.stress, Expected::Other("a number from 0 to 10".to_owned())));
     }
     Problems::check(problems)?;
     // The remaining checks are cross-field rules.
-    plant.check().map_err(|error| {
+    model.check().map_err(|error| {
         let message = error.to_string();
         let (field, expected) = message.split_once(": expected ").unwrap_or(("", &message));
-        let found = match (&error, &plant.serving) {
-            (ModelError::OneServes, _) => plant.needed.into(),
-            (ModelError::Dormancy, Serving::Leader(takeover)) => takeover.dormancy_factor.into(),
-            (ModelError::Supports, _) => json!(plant.supports),
+        let found = match (&error, &model.serving) {
+            (ModelError::OneServes, _) => model.needed.into(),
+            (ModelError::Dormancy, Serving::Leader(failover)) => failover.dormancy_factor.into(),
+            (ModelError::Supports, _) => json!(model.supports),
             (ModelError::InSync, _) => true.into(),
-            (ModelError::Unseen, Serving::Leader(takeover)) => json!(takeover.unseen_until),
-            _ => Json::from(plant.rest_while_down),
+            (ModelError::Unseen, Serving::Leader(failover)) => json!(failover.unseen_until),
+            _ => Json::from(model.rest_while_down),
         };
         problem(field, &found, Expected::Other(expected.to_owned())).into()
     })
 }
 
 /// Whether the field is a time between failures or maintenance windows. Those must average at least a minute.
-fn is_long(field: &str) -> bool {
+fn is_time_between_events(field: &str) -> bool {
     matches!(field, "up" | "common_cause" | "maintenance.every")
         || ["].up", "].common_cause"].iter().any(|end| field.ends_with(end))
 }
 
 /// Returns what is expected if the distribution is invalid.
-fn expected_times(times: &Distribution) -> Option<&'static str> {
-    if let Distribution::Empirical(list) = times
+fn expected_times(distribution: &Distribution) -> Option<&'static str> {
+    if let Distribution::Empirical(list) = distribution
         && !(1..=limits::TIMES).contains(&list.len())
     {
         return Some("from 1 to 10000 times");
     }
-    if times.is_possible() {
+    if distribution.is_possible() {
         return None;
     }
-    Some(match times {
+    Some(match distribution {
         Distribution::Exponential { .. } => "a mean of 1 us or more, and of less than ten thousand years",
         Distribution::Uniform { .. } => "lo_us not above hi_us, and less than ten thousand years",
         Distribution::Weibull { .. } => {

@@ -18,10 +18,10 @@ mod nodes;
 mod service;
 mod transitions;
 
-use dependencies::Supporting;
-use external::Outside;
+use dependencies::DependencyState;
+use external::External;
 use ha_lab_sim::Micros;
-pub(super) use transitions::Coin;
+pub(super) use transitions::CoverageDraw;
 
 use super::distribution::{ChunkRng, Distribution};
 use super::model::{FailoverConfig, NODES, Serving, SystemModel};
@@ -31,17 +31,17 @@ use super::tally::{Cause, Outage, Tally, YEAR_US};
 const PREFERRED: u8 = 0;
 
 /// The in-sync set when none is tracked, which lets any node lead.
-const ANYBODY: u32 = u32::MAX;
+const ANY_NODE: u32 = u32::MAX;
 
 /// The value of a timer that isn't running.
 const NEVER: Micros = Micros::MAX;
 
 /// The state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Node {
+pub(super) enum NodeState {
     Up,
     /// Failed, but not yet detected.
-    Unseen,
+    Undetected,
     /// Waiting for a repair crew.
     Waiting,
     Repairing,
@@ -51,7 +51,7 @@ pub(super) enum Node {
 
 /// What the service's timer runs for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Running {
+enum ServiceTimer {
     Nothing,
     Automatic,
     ByHand,
@@ -66,7 +66,7 @@ enum Running {
 
 /// A possible next event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Next {
+pub(super) enum NextEvent {
     /// A node's timer.
     Node(u8),
     /// The service's timer.
@@ -82,8 +82,8 @@ pub(super) enum Next {
 }
 
 /// Simulates exactly `years` years, starting with everything up.
-pub(super) fn simulate(plant: &SystemModel, years: u64, number: u64, dice: ChunkRng) -> Tally {
-    let mut chunk = Chunk::new(plant, number, dice);
+pub(super) fn simulate(model: &SystemModel, years: u64, number: u64, rng: ChunkRng) -> Tally {
+    let mut chunk = Chunk::new(model, number, rng);
     let end = years * YEAR_US;
     while chunk.step(end) {}
     chunk.finish(end);
@@ -92,49 +92,49 @@ pub(super) fn simulate(plant: &SystemModel, years: u64, number: u64, dice: Chunk
 
 /// The state of a system model during a chunk.
 pub(super) struct Chunk<'a> {
-    plant: &'a SystemModel,
+    model: &'a SystemModel,
     number: u64,
     takeover: Option<&'a FailoverConfig>,
-    dice: ChunkRng,
+    rng: ChunkRng,
     now: Micros,
-    nodes: [Node; NODES as usize],
+    nodes: [NodeState; NODES as usize],
     /// When each node's timer fires.
     timers: [Micros; NODES as usize],
     /// Each node's remaining lifetime while it is paused or dormant.
-    left: [Micros; NODES as usize],
+    remaining: [Micros; NODES as usize],
     /// When the current failover completes.
     service_timer: Micros,
-    outside: Outside,
-    supports: Vec<Supporting<'a>>,
+    external: External,
+    supports: Vec<DependencyState<'a>>,
     /// When the earliest dependency timer fires.
-    support_timer: Micros,
+    dependency_timer: Micros,
     /// The number of nodes that are up and not in a failed zone.
     up: u8,
-    unseen: u8,
+    undetected: u8,
     repairing: u8,
     /// The nodes waiting for a repair crew, in FIFO order.
     queue: Vec<u8>,
     leader: Option<u8>,
-    /// A bitmask of the nodes that may lead: those that were up when the service last was, or [`ANYBODY`].
+    /// A bitmask of the nodes that may lead: those that were up when the service last was, or [`ANY_NODE`].
     in_sync: u32,
     /// The leader before the current handover.
     handing_over: u8,
     /// A failed leader whose repair waits for the end of the takeover.
     held: Option<u8>,
-    running: Running,
+    running: ServiceTimer,
     /// The failure rate multiplier for each number of nodes up. Empty if load has no effect.
     stress: Vec<f64>,
     /// Whether node aging is paused.
-    resting: bool,
+    aging_paused: bool,
     /// The standbys' failure rate relative to the leader's, if lower. 0 means that they never fail.
     dormancy: Option<f64>,
     /// A bitmask of the nodes that age at the leader's rate.
     awake: u32,
     /// When each standby became dormant.
-    asleep_since: [Micros; NODES as usize],
+    dormant_since: [Micros; NODES as usize],
     /// The failure mode that each node will fail from. 0 is the primary mode.
-    fails_of: [u8; NODES as usize],
-    coin: Coin,
+    failure_mode: [u8; NODES as usize],
+    coverage_draw: CoverageDraw,
     /// Whether all nodes use just one uptime and one repair distribution, which enables the fast path.
     plain: bool,
     /// Whether nodes are interchangeable, so it doesn't matter which one leads.
@@ -156,43 +156,43 @@ pub(super) struct Chunk<'a> {
 }
 
 impl<'a> Chunk<'a> {
-    pub(super) fn new(plant: &'a SystemModel, number: u64, dice: ChunkRng) -> Self {
-        let takeover = match &plant.serving {
+    pub(super) fn new(model: &'a SystemModel, number: u64, rng: ChunkRng) -> Self {
+        let failover = match &model.serving {
             Serving::Everybody => None,
-            Serving::Leader(takeover) => Some(takeover),
+            Serving::Leader(failover) => Some(failover),
         };
-        let dormancy = takeover.map_or(1.0, |it| if it.cold { 0.0 } else { it.dormancy_factor });
+        let dormancy = failover.map_or(1.0, |it| if it.cold { 0.0 } else { it.dormancy_factor });
         let mut chunk = Self {
-            plant,
+            model,
             number,
-            takeover,
-            dice,
+            takeover: failover,
+            rng,
             now: 0,
-            nodes: [Node::Up; NODES as usize],
+            nodes: [NodeState::Up; NODES as usize],
             timers: [NEVER; NODES as usize],
-            left: [NEVER; NODES as usize],
+            remaining: [NEVER; NODES as usize],
             service_timer: NEVER,
-            outside: Outside::new(plant),
-            supports: Supporting::all(plant),
-            support_timer: NEVER,
-            up: plant.nodes,
-            unseen: 0,
+            external: External::new(model),
+            supports: DependencyState::all(model),
+            dependency_timer: NEVER,
+            up: model.nodes,
+            undetected: 0,
             repairing: 0,
             queue: Vec::with_capacity(NODES as usize),
-            leader: takeover.map(|_| 0),
-            in_sync: ANYBODY,
+            leader: failover.map(|_| 0),
+            in_sync: ANY_NODE,
             handing_over: 0,
             held: None,
-            running: Running::Nothing,
-            stress: nodes::stress(plant),
-            resting: false,
+            running: ServiceTimer::Nothing,
+            stress: nodes::stress(model),
+            aging_paused: false,
             dormancy: (dormancy < 1.0).then_some(dormancy),
             awake: 0,
-            asleep_since: [0; NODES as usize],
-            fails_of: [0; NODES as usize],
-            coin: Coin::Honest,
-            plain: dormancy >= 1.0 && plant.nodes_are_plain(),
-            alike: plant.nodes_are_alike(),
+            dormant_since: [0; NODES as usize],
+            failure_mode: [0; NODES as usize],
+            coverage_draw: CoverageDraw::Unbiased,
+            plain: dormancy >= 1.0 && model.nodes_are_plain(),
+            alike: model.nodes_are_alike(),
             down: None,
             outage_from: 0,
             cause_from: 0,
@@ -205,11 +205,11 @@ impl<'a> Chunk<'a> {
             longest_us: 0,
             tally: Tally::default(),
         };
-        for node in 0..plant.nodes {
-            chunk.begin_life(node);
+        for node in 0..model.nodes {
+            chunk.start_lifetime(node);
         }
-        chunk.watch_outside();
-        chunk.watch_supports();
+        chunk.start_external();
+        chunk.start_dependencies();
         chunk
     }
 
@@ -217,62 +217,62 @@ impl<'a> Chunk<'a> {
     pub(super) fn step(&mut self, end: Micros) -> bool {
         // A pair needs no loop. The timer of a nonexistent node never fires.
         let (mut first, mut at) = (usize::from(self.timers[1] < self.timers[0]), self.timers[0].min(self.timers[1]));
-        for node in 2..usize::from(self.plant.nodes) {
+        for node in 2..usize::from(self.model.nodes) {
             if self.timers[node] < at {
                 (first, at) = (node, self.timers[node]);
             }
         }
         let of_nodes = at;
-        at = at.min(self.service_timer).min(self.outside.next).min(self.support_timer);
+        at = at.min(self.service_timer).min(self.external.next).min(self.dependency_timer);
         if at >= end {
             return false;
         }
         self.now = at;
         // At the same instant nodes come first.
         let next = if at == of_nodes {
-            Next::Node(first as u8)
+            NextEvent::Node(first as u8)
         } else if at == self.service_timer {
-            Next::Service
-        } else if at == self.outside.next {
-            self.outside.who(at)
+            NextEvent::Service
+        } else if at == self.external.next {
+            self.external.due_event(at)
         } else {
-            Next::Support(self.supports_who())
+            NextEvent::Support(self.due_dependency())
         };
-        self.happen(next);
+        self.apply(next);
         true
     }
 
     /// Applies an event and updates the service state.
     #[inline(always)]
-    pub(super) fn happen(&mut self, next: Next) {
+    pub(super) fn apply(&mut self, next: NextEvent) {
         match next {
-            Next::Node(node) => self.node_timer(node),
-            Next::Service => self.taken_over(),
-            Next::CommonCause => self.common_cause(),
-            Next::Zone(zone) => self.zone_timer(usize::from(zone)),
-            Next::Maintenance => self.maintenance_timer(),
-            Next::Support(number) => self.support_timer(usize::from(number)),
+            NextEvent::Node(node) => self.node_timer(node),
+            NextEvent::Service => self.complete_failover(),
+            NextEvent::CommonCause => self.common_cause(),
+            NextEvent::Zone(zone) => self.zone_timer(usize::from(zone)),
+            NextEvent::Maintenance => self.maintenance_timer(),
+            NextEvent::Support(number) => self.dependency_timer(usize::from(number)),
         }
-        if self.plant.maintenance.is_some() {
-            self.go_on_with_maintenance();
+        if self.model.maintenance.is_some() {
+            self.continue_maintenance();
         }
         self.settle();
     }
 
     fn finish(&mut self, end: Micros) {
         self.now = end;
-        self.close_cause();
+        self.record_downtime();
         self.years_until(end);
     }
 
     /// Returns the node states and the leader.
-    pub(super) fn nodes(&self) -> (&[Node], Option<u8>) {
-        (&self.nodes[..usize::from(self.plant.nodes)], self.leader)
+    pub(super) fn nodes(&self) -> (&[NodeState], Option<u8>) {
+        (&self.nodes[..usize::from(self.model.nodes)], self.leader)
     }
 
     /// Returns whether each zone is down.
     pub(super) fn zones_down(&self) -> impl Iterator<Item = bool> {
-        self.outside.zones_down()
+        self.external.zones_down()
     }
 
     /// Returns the time since the start of the chunk.
@@ -281,7 +281,7 @@ impl<'a> Chunk<'a> {
     }
 
     /// Returns the cause of the current outage, if any.
-    pub(super) fn why_it_is_down(&self) -> Option<Cause> {
+    pub(super) fn outage_cause(&self) -> Option<Cause> {
         self.down
     }
 
@@ -297,27 +297,27 @@ impl<'a> Chunk<'a> {
 
     /// Whether a node is up and not in a failed zone.
     fn is_up(&self, node: u8) -> bool {
-        self.nodes[usize::from(node)] == Node::Up && !self.outside.is_dark(node)
+        self.nodes[usize::from(node)] == NodeState::Up && !self.external.is_in_failed_zone(node)
     }
 
     /// Whether a failover appears possible: enough nodes seem to be up, and one of them is in sync.
     #[inline(always)]
-    fn has_heir(&self) -> bool {
-        self.up + self.unseen >= self.plant.needed && (self.in_sync == ANYBODY || self.has_heir_in_sync())
+    fn has_candidate(&self) -> bool {
+        self.up + self.undetected >= self.model.needed && (self.in_sync == ANY_NODE || self.has_candidate_in_sync())
     }
 
     #[inline(never)]
-    fn has_heir_in_sync(&self) -> bool {
-        self.heir().is_some()
+    fn has_candidate_in_sync(&self) -> bool {
+        self.candidate().is_some()
     }
 
     /// Returns the first node that may lead.
     #[inline(always)]
-    fn heir(&self) -> Option<u8> {
-        (0..self.plant.nodes).find(|node| self.is_up(*node) && self.has_everything(*node))
+    fn candidate(&self) -> Option<u8> {
+        (0..self.model.nodes).find(|node| self.is_up(*node) && self.is_in_sync(*node))
     }
 
-    fn has_everything(&self, node: u8) -> bool {
+    fn is_in_sync(&self, node: u8) -> bool {
         self.in_sync & (1 << node) != 0
     }
 }

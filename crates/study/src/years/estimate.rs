@@ -31,8 +31,8 @@ impl Estimate {
     /// ratio of their sums (Crane and Iglehart, *Journal of the ACM* 21, 1974). Otherwise years are treated as
     /// independent, which is nearly true if repairs take days rather than months. Returns `None` if no years were
     /// simulated.
-    pub fn of(plant: &SystemModel, tally: &Tally) -> Option<Self> {
-        Self::by(plant.has_no_memory(), tally)
+    pub fn of(model: &SystemModel, tally: &Tally) -> Option<Self> {
+        Self::by(model.has_no_memory(), tally)
     }
 
     /// Like [`Self::of`], but always treats years as independent.
@@ -51,7 +51,7 @@ impl Estimate {
         let cycles = cycles.then_some(&tally.cycles).filter(|cycles| cycles.count > 1);
         let (effective_outages, standard_error) = cycles.map_or_else(
             || {
-                let effective = matter(down_us, tally.year_squared as f64);
+                let effective = effective_count(down_us, tally.year_squared as f64);
                 let enough = effective >= MIN_OUTAGES && tally.years > 1;
                 (effective, enough.then(|| error_of_mean(down_us, tally.year_squared as f64, years) / YEAR_US as f64))
             },
@@ -60,7 +60,7 @@ impl Estimate {
         let outages = tally.outages as f64;
         let outages_error = (outages >= MIN_OUTAGES && (cycles.is_some() || tally.years > 1)).then(|| {
             if let Some(cycles) = cycles {
-                let squares = residues(
+                let squares = residual_squares(
                     outages / (all_us / 1_000.0),
                     [cycles.outages_squared as f64, cycles.length_outages as f64, cycles.length_squared as f64],
                 );
@@ -94,23 +94,23 @@ impl Estimate {
 impl Cycles {
     /// Returns the effective number of outages and, if that is large enough, the standard error of the unavailability.
     pub fn spread(&self, share: f64) -> (f64, Option<f64>) {
-        let effective = matter(self.down_us as f64, self.down_squared as f64);
+        let effective = effective_count(self.down_us as f64, self.down_squared as f64);
         let error = (self.count > 1 && effective >= MIN_OUTAGES).then(|| {
             // Downtimes are in microseconds, lengths in milliseconds.
             let sums = [self.down_squared as f64, self.length_down as f64, self.length_squared as f64];
-            residues(share * 1_000.0, sums).sqrt() / (self.length_ms as f64 * 1_000.0)
+            residual_squares(share * 1_000.0, sums).sqrt() / (self.length_ms as f64 * 1_000.0)
         });
         (effective, error)
     }
 }
 
 /// Returns the effective number of outages, given the sum of their durations and the sum of squares.
-fn matter(sum: f64, squares: f64) -> f64 {
+fn effective_count(sum: f64, squares: f64) -> f64 {
     if squares > 0.0 { sum * sum / squares } else { 0.0 }
 }
 
 /// Returns Σ(Y − rL)² over cycles, given ΣY², ΣLY and ΣL².
-fn residues(ratio: f64, [squared, product, length_squared]: [f64; 3]) -> f64 {
+fn residual_squares(ratio: f64, [squared, product, length_squared]: [f64; 3]) -> f64 {
     (squared - 2.0 * ratio * product + ratio * ratio * length_squared).max(0.0)
 }
 
@@ -135,7 +135,7 @@ mod tests {
 
     /// Checks against the standard table of Garwood's bounds.
     #[test]
-    fn bounds_of_a_poisson_count_are_those_of_the_table() {
+    fn poisson_bounds_match_the_table() {
         for (count, low, high) in [(0, 0.0, 3.689), (1, 0.025_32, 5.572), (10, 4.795, 18.39), (29, 19.42, 41.65)] {
             let found = poisson_bounds(count, 0.025);
             assert!((found.0 - low).abs() < 0.005 && (found.1 - high).abs() < 0.005, "{count}: {found:?}");

@@ -32,27 +32,27 @@ impl ExactSum {
         let digits = (bits & ((1 << 52) - 1)) | (u64::from(exponent > 0) << 52);
         let shift = exponent.max(1) - 1;
         let shifted = u128::from(digits) << (shift % 64);
-        let place = (shift / 64) as usize;
-        self.carry(place, shifted as u64);
-        self.carry(place + 1, (shifted >> 64) as u64);
+        let index = (shift / 64) as usize;
+        self.carry(index, shifted as u64);
+        self.carry(index + 1, (shifted >> 64) as u64);
     }
 
     /// Adds another sum.
     pub fn add_sum(&mut self, other: &Self) {
-        for (place, limb) in other.limbs.iter().enumerate() {
-            self.carry(place, *limb);
+        for (index, limb) in other.limbs.iter().enumerate() {
+            self.carry(index, *limb);
         }
     }
 
     /// Returns the sum as a float, accurate except for the last few bits.
     pub fn value(&self) -> f64 {
-        let exponents = (0..).map(|place| 64 * place - 1_074);
+        let exponents = (0..).map(|index| 64 * index - 1_074);
         self.limbs.iter().zip(exponents).map(|(limb, exponent)| libm::ldexp(*limb as f64, exponent)).sum()
     }
 
-    fn carry(&mut self, place: usize, more: u64) {
+    fn carry(&mut self, index: usize, more: u64) {
         let mut more = more;
-        for limb in &mut self.limbs[place..] {
+        for limb in &mut self.limbs[index..] {
             if more == 0 {
                 return;
             }
@@ -60,7 +60,7 @@ impl ExactSum {
             *limb = sum;
             more = u64::from(overflows);
         }
-        assert!(more == 0, "a sum beyond all floats");
+        assert!(more == 0, "the sum exceeds the range of f64");
     }
 }
 
@@ -68,16 +68,16 @@ impl ExactSum {
 impl Serialize for ExactSum {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let limbs = self.limbs.iter().enumerate().filter(|(_, limb)| **limb > 0);
-        to.collect_seq(limbs.map(|(place, limb)| (place as u32, limb.to_string())))
+        to.collect_seq(limbs.map(|(index, limb)| (index as u32, limb.to_string())))
     }
 }
 
 impl<'de> Deserialize<'de> for ExactSum {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         let mut sum = Self::default();
-        for (place, digits) in Vec::<(u32, String)>::deserialize(from)? {
+        for (index, digits) in Vec::<(u32, String)>::deserialize(from)? {
             // The last limb is reserved for carries, so that adding two deserialized sums can't overflow.
-            let limb = sum.limbs[..LIMBS - 1].get_mut(place as usize);
+            let limb = sum.limbs[..LIMBS - 1].get_mut(index as usize);
             let limb = limb.ok_or_else(|| Error::custom("places from 0 to 32"))?;
             *limb = digits.parse().map_err(|_| Error::custom("a whole number as a text"))?;
         }

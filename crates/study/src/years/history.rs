@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use ha_lab_sim::Micros;
 use serde::Serialize;
 
-use super::engine::{Chunk, Node};
+use super::engine::{Chunk, NodeState};
 use super::limits;
 use super::tally::Outage;
 
@@ -73,26 +73,26 @@ pub enum EventKind {
 
 /// The state of the system at one instant.
 #[derive(Clone, PartialEq, Eq)]
-struct Moment {
-    nodes: Vec<Node>,
+struct SystemState {
+    nodes: Vec<NodeState>,
     leader: Option<u8>,
     zones: Vec<bool>,
     supports: Vec<bool>,
 }
 
-impl Moment {
+impl SystemState {
     fn of(chunk: &Chunk) -> Self {
         let (nodes, leader) = chunk.nodes();
         Self {
             nodes: nodes.to_vec(),
             leader,
             zones: chunk.zones_down().collect(),
-            supports: chunk.supports_there().collect(),
+            supports: chunk.dependencies_up().collect(),
         }
     }
 
     fn down(&self) -> Vec<u8> {
-        (0..).zip(&self.nodes).filter(|(_, state)| **state != Node::Up).map(|(node, _)| node).collect()
+        (0..).zip(&self.nodes).filter(|(_, state)| **state != NodeState::Up).map(|(node, _)| node).collect()
     }
 
     /// Returns the events that lead from this state to `later`.
@@ -109,25 +109,25 @@ impl Moment {
             what: if *down { EventKind::ZoneFailed } else { EventKind::ZoneBack },
         });
         let leads = later.leader.filter(|_| later.leader != self.leader);
-        let supports =
+        let dependencies =
             (0..).zip(self.supports.iter().zip(&later.supports)).filter(|(_, (before, after))| before != after);
-        let supports = supports.map(move |(node, (_, there))| Event {
+        let dependencies = dependencies.map(move |(node, (_, there))| Event {
             at_us,
             node,
             what: if *there { EventKind::SupportBack } else { EventKind::SupportAway },
         });
-        zones.chain(supports).chain(nodes).chain(leads.map(|node| Event { at_us, node, what: EventKind::Leads }))
+        zones.chain(dependencies).chain(nodes).chain(leads.map(|node| Event { at_us, node, what: EventKind::Leads }))
     }
 }
 
-fn change(before: Node, after: Node) -> Option<EventKind> {
+fn change(before: NodeState, after: NodeState) -> Option<EventKind> {
     match (before, after) {
-        (Node::Up, Node::Unseen) => Some(EventKind::FailedUnseen),
-        (Node::Up, Node::Waiting | Node::Repairing) => Some(EventKind::Failed),
-        (Node::Unseen, Node::Waiting | Node::Repairing) => Some(EventKind::Found),
-        (Node::Repairing, Node::Up) => Some(EventKind::Repaired),
-        (Node::Up, Node::Maintained) => Some(EventKind::TakenDown),
-        (Node::Maintained, Node::Up) => Some(EventKind::Maintained),
+        (NodeState::Up, NodeState::Undetected) => Some(EventKind::FailedUnseen),
+        (NodeState::Up, NodeState::Waiting | NodeState::Repairing) => Some(EventKind::Failed),
+        (NodeState::Undetected, NodeState::Waiting | NodeState::Repairing) => Some(EventKind::Found),
+        (NodeState::Repairing, NodeState::Up) => Some(EventKind::Repaired),
+        (NodeState::Up, NodeState::Maintained) => Some(EventKind::TakenDown),
+        (NodeState::Maintained, NodeState::Up) => Some(EventKind::Maintained),
         _ => None,
     }
 }
@@ -137,10 +137,10 @@ pub(super) fn history(mut chunk: Chunk, outage: Outage) -> History {
     let end = outage.from_us + outage.length_us;
     let mut events = VecDeque::new();
     let (mut during, mut left_out) = (0, 0);
-    let mut before = Moment::of(&chunk);
+    let mut before = SystemState::of(&chunk);
     // Include the final instant, in which the new leader ends the outage.
     while chunk.step(end + 1) {
-        let after = Moment::of(&chunk);
+        let after = SystemState::of(&chunk);
         let at_us = chunk.now();
         let begun = at_us > outage.from_us || chunk.down_since() == Some(outage.from_us);
         for event in before.until(&after, at_us) {
@@ -160,11 +160,11 @@ pub(super) fn history(mut chunk: Chunk, outage: Outage) -> History {
             break;
         }
     }
-    let first = events.front().map_or(&before, |(moment, _)| moment);
+    let first = events.front().map_or(&before, |(state, _)| state);
     let (down_before, leader_before) = (first.down(), first.leader);
     let zones_down_before = (0..).zip(&first.zones).filter(|(_, down)| **down).map(|(zone, _)| zone).collect();
     let supports_away_before =
-        (0..).zip(&first.supports).filter(|(_, there)| !**there).map(|(support, _)| support).collect();
+        (0..).zip(&first.supports).filter(|(_, there)| !**there).map(|(dependency, _)| dependency).collect();
     let events = events.into_iter().map(|(_, event)| event).collect();
     History { outage, down_before, zones_down_before, supports_away_before, leader_before, events, left_out }
 }

@@ -61,7 +61,7 @@ pub use tally::{ALL_CAUSES, CAUSES, Cause, Cycles, Outage, Tally, YEAR_US};
 pub use to_theory::model_of;
 
 use super::limits;
-use super::progress::{Progress, add_up};
+use super::progress::{Progress, parallel_sum};
 pub use crate::compat::years::*;
 
 /// The number of years in a chunk. The last chunk may be shorter.
@@ -134,8 +134,8 @@ impl<'a> Study<'a> {
     /// Like [`Self::is_rare`], given the first chunk's tally.
     pub fn is_rare_after(&self, first: &Tally) -> bool {
         let wanted = estimate::MIN_OUTAGES * self.years_of(0) as f64 / self.years.max(1) as f64;
-        let matter = Estimate::of(self.plant, first).map_or(0.0, |estimate| estimate.effective_outages);
-        self.plant.is_markovian() && matter < wanted.max(3.0)
+        let effective = Estimate::of(self.plant, first).map_or(0.0, |estimate| estimate.effective_outages);
+        self.plant.is_markovian() && effective < wanted.max(3.0)
     }
 
     /// Simulates all chunks on `threads` threads.
@@ -180,6 +180,6 @@ impl<'a> Study<'a> {
         add: impl Fn(&mut T, T) + Sync,
     ) -> Result<(T, u64), ModelError> {
         let count = shard.chunks(self.chunks()).count() as u64;
-        add_up(count, threads, progress, |piece| chunk(shard.number - 1 + piece * shard.of), add)
+        parallel_sum(count, threads, progress, |piece| chunk(shard.number - 1 + piece * shard.of), add)
     }
 }

@@ -107,7 +107,7 @@ pub struct Maintenance {
 
 impl Zone {
     /// Whether the zone is non-empty and lists only distinct indexes below `nodes`.
-    pub(super) fn is_of(&self, nodes: u8) -> bool {
+    pub(super) fn is_valid(&self, nodes: u8) -> bool {
         let exist = self.nodes.iter().all(|node| *node < nodes);
         exist && !self.nodes.is_empty() && self.bits().count_ones() as usize == self.nodes.len()
     }
@@ -194,10 +194,10 @@ fn yes() -> bool {
 
 impl FailoverConfig {
     /// Returns a failover of this duration that always succeeds, to a hot standby without latent failures.
-    pub fn lasting(times: Distribution) -> Self {
+    pub fn lasting(distribution: Distribution) -> Self {
         Self {
-            by_hand: times.clone(),
-            automatic: times,
+            by_hand: distribution.clone(),
+            automatic: distribution,
             covered_ppm: 1_000_000,
             restart: None,
             repaired_serves: true,
@@ -296,37 +296,38 @@ impl SystemModel {
         if self.other_causes.len() > limits::OTHER_CAUSES {
             return Err(ModelError::OtherCauses);
         }
-        if self.zones.len() > limits::ZONES || !self.zones.iter().all(|zone| zone.is_of(self.nodes)) {
+        if self.zones.len() > limits::ZONES || !self.zones.iter().all(|zone| zone.is_valid(self.nodes)) {
             return Err(ModelError::Zones);
         }
-        let follows = matches!(self.serving, Serving::Leader(_));
-        let leans = |support: &Dependency| support.is_possible() && (follows || support.goes_on.is_none());
+        let has_leader = matches!(self.serving, Serving::Leader(_));
+        let is_valid =
+            |dependency: &Dependency| dependency.is_possible() && (has_leader || dependency.goes_on.is_none());
         let rests = self.rest_while_down && !self.supports.is_empty();
-        if self.supports.len() > limits::DEPENDENCIES || rests || !self.supports.iter().all(leans) {
+        if self.supports.len() > limits::DEPENDENCIES || rests || !self.supports.iter().all(is_valid) {
             return Err(ModelError::Supports);
         }
-        let lasts = |times: &Distribution| times.is_possible() && times.mean_us() >= SHORTEST_US;
-        let mut possible = self.long_times().all(lasts) && self.short_times().all(Distribution::is_possible);
-        if let Serving::Leader(takeover) = &self.serving {
-            let FailoverConfig { automatic, by_hand, restart, unseen_until, failback, .. } = takeover;
+        let lasts = |distribution: &Distribution| distribution.is_possible() && distribution.mean_us() >= SHORTEST_US;
+        let mut possible = self.times_to_failure().all(lasts) && self.repair_times().all(Distribution::is_possible);
+        if let Serving::Leader(failover) = &self.serving {
+            let FailoverConfig { automatic, by_hand, restart, unseen_until, failback, .. } = failover;
             let [wait, takes] = [failback.as_ref().map(|it| &it.wait), failback.as_ref().map(|it| &it.takes)];
             let all = [Some(automatic), Some(by_hand), restart.as_ref(), unseen_until.as_ref(), wait, takes];
             possible &= all.into_iter().flatten().all(Distribution::is_possible);
-            if takeover.covered_ppm > 1_000_000 {
+            if failover.covered_ppm > 1_000_000 {
                 return Err(ModelError::Coverage);
             }
             if disturbed && unseen_until.is_some() {
                 return Err(ModelError::Unseen);
             }
-            if takeover.in_sync && unseen_until.is_some() {
+            if failover.in_sync && unseen_until.is_some() {
                 return Err(ModelError::InSync);
             }
-            let factor = takeover.dormancy_factor;
+            let factor = failover.dormancy_factor;
             let warm = factor < 1.0;
-            if !(factor > 0.0 && factor <= 1.0) || (warm && (takeover.cold || self.stress > 0.0)) {
+            if !(factor > 0.0 && factor <= 1.0) || (warm && (failover.cold || self.stress > 0.0)) {
                 return Err(ModelError::Dormancy);
             }
-            if self.needed > 1 && (takeover.cold || takeover.unseen_until.is_some() || takeover.failback.is_some()) {
+            if self.needed > 1 && (failover.cold || failover.unseen_until.is_some() || failover.failback.is_some()) {
                 return Err(ModelError::OneServes);
             }
         }
@@ -364,7 +365,7 @@ impl SystemModel {
 
     /// Returns a node's time to failure for the primary failure mode.
     pub(super) fn up_of(&self, node: u8) -> &Distribution {
-        self.each.get(usize::from(node)).and_then(|times| times.up.as_ref()).unwrap_or(&self.up)
+        self.each.get(usize::from(node)).and_then(|distribution| distribution.up.as_ref()).unwrap_or(&self.up)
     }
 
     /// Returns a node's repair time for a failure mode, where 0 is the primary mode.
@@ -372,23 +373,23 @@ impl SystemModel {
         if let Some(other) = self.other_causes.get(usize::from(cause).wrapping_sub(1)) {
             return &other.repair;
         }
-        self.each.get(usize::from(node)).and_then(|times| times.repair.as_ref()).unwrap_or(&self.repair)
+        self.each.get(usize::from(node)).and_then(|distribution| distribution.repair.as_ref()).unwrap_or(&self.repair)
     }
 
     /// Returns the distributions that run while the system is healthy: times to failure and to maintenance.
-    fn long_times(&self) -> impl Iterator<Item = &Distribution> {
-        let nodes = self.each.iter().filter_map(|times| times.up.as_ref());
+    fn times_to_failure(&self) -> impl Iterator<Item = &Distribution> {
+        let nodes = self.each.iter().filter_map(|distribution| distribution.up.as_ref());
         let causes = self.other_causes.iter().map(|cause| &cause.up);
         let zones = self.zones.iter().map(|zone| &zone.up);
         let planned = self.maintenance.iter().map(|maintenance| &maintenance.every);
-        let supports = self.supports.iter().flat_map(Dependency::long_times);
+        let dependencies = self.supports.iter().flat_map(Dependency::times_to_failure);
         let own = [&self.up].into_iter().chain(&self.common_cause).chain(nodes);
-        own.chain(causes).chain(zones).chain(planned).chain(supports)
+        own.chain(causes).chain(zones).chain(planned).chain(dependencies)
     }
 
     /// Returns the distributions of repair and maintenance durations, excluding failover times.
-    fn short_times(&self) -> impl Iterator<Item = &Distribution> {
-        let nodes = self.each.iter().filter_map(|times| times.repair.as_ref());
+    fn repair_times(&self) -> impl Iterator<Item = &Distribution> {
+        let nodes = self.each.iter().filter_map(|distribution| distribution.repair.as_ref());
         let causes = self.other_causes.iter().map(|cause| &cause.repair);
         let zones = self.zones.iter().map(|zone| &zone.repair);
         let planned = self.maintenance.iter().flat_map(|maintenance| [&maintenance.takes, &maintenance.switchover]);
@@ -400,7 +401,7 @@ impl SystemModel {
     /// the time spent without one is part of the state.
     pub fn is_markovian(&self) -> bool {
         let exponential = Distribution::has_no_memory;
-        let mut beside = self.long_times().chain(self.maintenance.iter().map(|it| &it.takes));
+        let mut long = self.times_to_failure().chain(self.maintenance.iter().map(|it| &it.takes));
         let (causes, zones) = (self.other_causes.iter().map(|it| &it.repair), self.zones.iter().map(|it| &it.repair));
         let each = self.each.iter().filter_map(|it| it.repair.as_ref());
         let mut repairs = [&self.repair].into_iter().chain(each).chain(causes).chain(zones);
@@ -413,7 +414,7 @@ impl SystemModel {
             }
         };
         let switchover = self.maintenance.as_ref().is_none_or(|it| it.switchover.is_markovian());
-        serving && switchover && self.supports.is_empty() && beside.all(exponential) && repairs.all(exponential)
+        serving && switchover && self.supports.is_empty() && long.all(exponential) && repairs.all(exponential)
     }
 
     /// Whether all nodes use only the default distributions, unaffected by load or outages.
@@ -430,6 +431,6 @@ impl SystemModel {
 
     /// Whether nodes don't age, so the model regenerates whenever all nodes and the service are up.
     pub fn has_no_memory(&self) -> bool {
-        self.long_times().all(Distribution::has_no_memory)
+        self.times_to_failure().all(Distribution::has_no_memory)
     }
 }

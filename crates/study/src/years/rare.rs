@@ -12,14 +12,14 @@
 use serde::{Deserialize, Serialize};
 
 use super::distribution::ChunkRng;
-use super::engine::{Chunk, Coin, Next};
+use super::engine::{Chunk, CoverageDraw, NextEvent};
 use super::exact_sum::ExactSum;
 use super::limits;
 use super::model::SystemModel;
 use super::tally::{ALL_CAUSES, CAUSES, Cause, YEAR_US};
 
 /// The biased probability that the next transition is a failure, when a repair is also possible.
-const FAILURES: f64 = 0.5;
+const FAILURE_BIAS: f64 = 0.5;
 
 /// The totals over equal numbers of biased and unbiased cycles.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -111,11 +111,11 @@ impl RareTally {
 }
 
 /// Simulates `cycles` biased and `cycles` unbiased cycles.
-pub(super) fn simulate(plant: &SystemModel, cycles: u64, dice: ChunkRng) -> RareTally {
-    let mut walk = Walk { chunk: Chunk::new(plant, 0, dice), moves: Vec::new(), events: 0 };
+pub(super) fn simulate(model: &SystemModel, cycles: u64, rng: ChunkRng) -> RareTally {
+    let mut sampler = Sampler { chunk: Chunk::new(model, 0, rng), transitions: Vec::new(), events: 0 };
     let mut tally = RareTally::default();
     for _ in 0..cycles {
-        let (Some(biased), Some(plain)) = (walk.cycle(true), walk.cycle(false)) else {
+        let (Some(biased), Some(plain)) = (sampler.cycle(true), sampler.cycle(false)) else {
             tally.unfinished = 1;
             break;
         };
@@ -143,19 +143,19 @@ struct Cycle {
 
 /// A possible transition, its rate per microsecond, and whether it is a failure.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Move {
-    pub(super) next: Next,
+pub(super) struct Transition {
+    pub(super) next: NextEvent,
     pub(super) per_us: f64,
     pub(super) fails: bool,
 }
 
-struct Walk<'a> {
+struct Sampler<'a> {
     chunk: Chunk<'a>,
-    moves: Vec<Move>,
+    transitions: Vec<Transition>,
     events: u64,
 }
 
-impl Walk<'_> {
+impl Sampler<'_> {
     /// Simulates from one fully healthy state to the next. Returns `None` if the event limit is exceeded.
     fn cycle(&mut self, biased: bool) -> Option<Cycle> {
         let mut cycle = Cycle::default();
@@ -166,8 +166,8 @@ impl Walk<'_> {
             if self.events > limits::RARE_EVENTS {
                 return None;
             }
-            self.chunk.moves(&mut self.moves);
-            let all: f64 = self.moves.iter().map(|it| it.per_us).sum();
+            self.chunk.transitions(&mut self.transitions);
+            let all: f64 = self.transitions.iter().map(|it| it.per_us).sum();
             let lasts_us = 1.0 / all;
             cycle.length_us += lasts_us;
             if let Some(cause) = self.chunk.cause() {
@@ -176,47 +176,47 @@ impl Walk<'_> {
             too_few |= !self.chunk.is_enough();
             let outages = self.chunk.outages();
             let biases = biased && !too_few;
-            let (chosen, likelier) = if biases { self.choose_biased(all) } else { (self.choose(all), 1.0) };
-            weight /= likelier;
-            weight *= self.chunk.with_coin(biases, |chunk| chunk.happen(chosen));
+            let (chosen, bias) = if biases { self.choose_biased(all) } else { (self.choose(all), 1.0) };
+            weight /= bias;
+            weight *= self.chunk.with_coverage_bias(biases, |chunk| chunk.apply(chosen));
             cycle.outages += weight * (self.chunk.outages() - outages) as f64;
         }
         Some(cycle)
     }
 
     /// Picks a transition in proportion to its rate.
-    fn choose(&mut self, all: f64) -> Next {
-        let at = self.chunk.toss() * all;
-        pick(&self.moves, at, |_| true)
+    fn choose(&mut self, all: f64) -> NextEvent {
+        let at = self.chunk.uniform() * all;
+        pick(&self.transitions, at, |_| true)
     }
 
     /// Picks a transition with failure biasing, and returns the factor by which that raised its probability.
-    fn choose_biased(&mut self, all: f64) -> (Next, f64) {
-        let failures = self.moves.iter().filter(|it| it.fails).count();
-        let repairs: f64 = self.moves.iter().filter(|it| !it.fails).map(|it| it.per_us).sum();
+    fn choose_biased(&mut self, all: f64) -> (NextEvent, f64) {
+        let failures = self.transitions.iter().filter(|it| it.fails).count();
+        let repairs: f64 = self.transitions.iter().filter(|it| !it.fails).map(|it| it.per_us).sum();
         let share = match (failures, repairs > 0.0) {
             (0, _) => return (self.choose(all), 1.0),
             (_, false) => 1.0,
-            _ => FAILURES,
+            _ => FAILURE_BIAS,
         };
-        if self.chunk.toss() < share {
+        if self.chunk.uniform() < share {
             let each = share / failures as f64;
-            let which = (self.chunk.toss() * failures as f64) as usize;
-            let failure = self.moves.iter().filter(|it| it.fails).nth(which.min(failures - 1));
+            let which = (self.chunk.uniform() * failures as f64) as usize;
+            let failure = self.transitions.iter().filter(|it| it.fails).nth(which.min(failures - 1));
             // There is at least one.
-            failure.map_or((Next::Service, 1.0), |it| (it.next, each / (it.per_us / all)))
+            failure.map_or((NextEvent::Service, 1.0), |it| (it.next, each / (it.per_us / all)))
         } else {
-            let at = self.chunk.toss() * repairs;
-            (pick(&self.moves, at, |it| !it.fails), (1.0 - share) / (repairs / all))
+            let at = self.chunk.uniform() * repairs;
+            (pick(&self.transitions, at, |it| !it.fails), (1.0 - share) / (repairs / all))
         }
     }
 }
 
 /// Returns the transition at cumulative rate `at`, among those that `counts` selects.
-fn pick(moves: &[Move], at: f64, counts: impl Fn(&Move) -> bool) -> Next {
+fn pick(transitions: &[Transition], at: f64, counts: impl Fn(&Transition) -> bool) -> NextEvent {
     let mut left = at;
-    let mut last = Next::Service;
-    for it in moves.iter().filter(|it| counts(it)) {
+    let mut last = NextEvent::Service;
+    for it in transitions.iter().filter(|it| counts(it)) {
         last = it.next;
         left -= it.per_us;
         if left < 0.0 {
@@ -227,11 +227,11 @@ fn pick(moves: &[Move], at: f64, counts: impl Fn(&Move) -> bool) -> Next {
 }
 
 /// Returns the likelihood ratio of a biased coverage draw, for [`Chunk::with_coin`].
-pub(super) fn weight_of(coin: Coin, covered_ppm: u32) -> f64 {
+pub(super) fn likelihood_ratio(draw: CoverageDraw, covered_ppm: u32) -> f64 {
     let covered = f64::from(covered_ppm) / 1e6;
-    match coin {
-        Coin::Honest | Coin::Even => 1.0,
-        Coin::Fell(true) => covered / 0.5,
-        Coin::Fell(false) => (1.0 - covered) / 0.5,
+    match draw {
+        CoverageDraw::Unbiased | CoverageDraw::Biased => 1.0,
+        CoverageDraw::Drawn(true) => covered / 0.5,
+        CoverageDraw::Drawn(false) => (1.0 - covered) / 0.5,
     }
 }

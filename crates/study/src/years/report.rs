@@ -14,7 +14,7 @@ use super::tally::{ALL_CAUSES, Cause, Tally, YEAR_US};
 use super::to_theory::model_of;
 
 /// The number of standard errors in a two-sided 95% interval.
-const ERRORS_95: f64 = 1.96;
+const Z_95: f64 = 1.96;
 /// The tail probability on each side of a 95% Poisson interval.
 const TAIL_95: f64 = 0.025;
 
@@ -100,21 +100,21 @@ impl<'a> Report<'a> {
 
     /// Returns the 95% confidence interval of the unavailability, or `None` if there is too little data.
     pub fn interval(&self) -> Option<(f64, f64)> {
-        self.estimate.interval(ERRORS_95)
+        self.estimate.interval(Z_95)
     }
 
     /// Returns the method used for the unavailability interval.
     pub fn found_by(&self) -> &'static str {
-        self.way(self.estimate.standard_error.is_some()).unwrap_or("too_few_to_tell")
+        self.method(self.estimate.standard_error.is_some()).unwrap_or("too_few_to_tell")
     }
 
     /// Returns the method used for the outage rate interval.
     pub fn outages_found_by(&self) -> &'static str {
-        self.way(self.estimate.outages_error.is_some()).unwrap_or("poisson")
+        self.method(self.estimate.outages_error.is_some()).unwrap_or("poisson")
     }
 
     /// Returns the interval method, if there is enough data for one.
-    fn way(&self, enough: bool) -> Option<&'static str> {
+    fn method(&self, enough: bool) -> Option<&'static str> {
         let by_cycles = self.study.plant.has_no_memory() && self.tally.cycles.count > 1;
         enough.then_some(match (self.is_rare(), by_cycles) {
             (true, _) => "importance_sampling",
@@ -125,7 +125,7 @@ impl<'a> Report<'a> {
 
     /// Returns the 95% confidence interval of outages per year, using exact Poisson bounds if there were few.
     pub fn outages_per_year_bounds(&self) -> (f64, f64) {
-        self.estimate.outages_interval(ERRORS_95).unwrap_or_else(|| {
+        self.estimate.outages_interval(Z_95).unwrap_or_else(|| {
             let years = self.tally.years as f64;
             let (low, high) = poisson_bounds(self.tally.outages, TAIL_95);
             (low / years, high / years)

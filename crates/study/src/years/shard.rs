@@ -75,7 +75,7 @@ impl ShardResult {
     /// Runs a shard on `threads` threads, with importance sampling if `rare` is set or outages turn out to be rare.
     pub fn run(study: &Study, shard: Shard, threads: usize, rare: bool) -> Result<Self, ModelError> {
         let part = Self::run_watched(study, shard, threads, rare, &Progress::default())?;
-        Ok(part.expect("nobody stops it"))
+        Ok(part.expect("not cancelled"))
     }
 
     /// Like [`Self::run`], with cancellation. A cancelled unsplit study becomes a shorter study of the completed

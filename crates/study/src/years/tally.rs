@@ -341,7 +341,7 @@ impl Tally {
                 count += self.years_by_downtime[1..8].iter().sum::<u64>();
             }
             if count > 0 || !classes.is_empty() {
-                classes.push((highest(buckets - 1) + 1, highest(last) + 1, count));
+                classes.push((bucket_max_us(buckets - 1) + 1, bucket_max_us(last) + 1, count));
             }
         }
         while classes.last().is_some_and(|(_, _, count)| *count == 0) {
@@ -358,7 +358,7 @@ impl Tally {
             so_far += u128::from(*count);
             so_far >= rank
         });
-        found.map(|bucket| highest(bucket).min(self.worst_year_us))
+        found.map(|bucket| bucket_max_us(bucket).min(self.worst_year_us))
     }
 }
 
@@ -373,7 +373,7 @@ fn bucket(us: Micros) -> usize {
 }
 
 /// Returns the largest downtime in a bucket.
-fn highest(bucket: usize) -> Micros {
+fn bucket_max_us(bucket: usize) -> Micros {
     if bucket < 8 {
         return bucket as Micros;
     }
@@ -454,8 +454,8 @@ mod buckets {
     pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<u64>, D::Error> {
         let mut years = vec![0; 1 + BUCKETS];
         for [bucket, count] in Vec::<[u64; 2]>::deserialize(from)? {
-            let place = years.get_mut(bucket as usize).ok_or_else(|| Error::custom("buckets from 0 to 368"))?;
-            *place = count;
+            let index = years.get_mut(bucket as usize).ok_or_else(|| Error::custom("buckets from 0 to 368"))?;
+            *index = count;
         }
         Ok(years)
     }
@@ -470,14 +470,14 @@ mod tests {
         let times = (0..5_000).chain((0..45).map(|power| (1 << power) + 12_345)).chain([YEAR_US]);
         for us in times {
             let bucket = bucket(us);
-            assert!(highest(bucket) >= us, "{us} in {bucket}");
-            assert!(bucket == 0 || highest(bucket - 1) < us, "{us} in {bucket}");
-            assert!(highest(bucket) as f64 <= us as f64 * 1.126, "{us}: {}", highest(bucket));
+            assert!(bucket_max_us(bucket) >= us, "{us} in {bucket}");
+            assert!(bucket == 0 || bucket_max_us(bucket - 1) < us, "{us} in {bucket}");
+            assert!(bucket_max_us(bucket) as f64 <= us as f64 * 1.126, "{us}: {}", bucket_max_us(bucket));
         }
     }
 
     #[test]
-    fn classes_of_downtime_hold_every_year_and_touch_each_other() {
+    fn histogram_bins_are_contiguous_and_cover_every_year() {
         let mut tally = Tally::default();
         for us in [0, 0, 3, 900, 1_000, 70_000, 1 << 40, YEAR_US] {
             tally.year(us, 1);
@@ -493,7 +493,7 @@ mod tests {
     }
 
     #[test]
-    fn quantiles_go_by_rank() {
+    fn quantiles_are_by_nearest_rank() {
         let mut tally = Tally::default();
         assert_eq!(tally.year_quantile_us(500), None);
         for us in [0, 0, 5, 7] {

@@ -20,110 +20,110 @@ const SECOND_US: f64 = 1e6;
 const ALWAYS_PPM: u32 = 1_000_000;
 
 /// Returns the matching analytical model, or `None` if there is none.
-pub fn model_of(plant: &SystemModel) -> Option<Model> {
-    let more = !plant.zones.is_empty() || plant.maintenance.is_some() || !plant.other_causes.is_empty();
-    if plant.common_cause.is_some() || more {
+pub fn model_of(system: &SystemModel) -> Option<Model> {
+    let more = !system.zones.is_empty() || system.maintenance.is_some() || !system.other_causes.is_empty();
+    if system.common_cause.is_some() || more {
         return None;
     }
-    if !plant.supports.is_empty() {
-        return managed(plant);
+    if !system.supports.is_empty() {
+        return managed(system);
     }
-    if !plant.each.is_empty() {
-        return (plant.serving == Serving::Everybody).then(|| different(plant)).flatten();
+    if !system.each.is_empty() {
+        return (system.serving == Serving::Everybody).then(|| different(system)).flatten();
     }
-    let (nodes, needed, crews) = (u32::from(plant.nodes), u32::from(plant.needed), u32::from(plant.crews));
-    let takeover = match &plant.serving {
-        Serving::Leader(takeover) => takeover,
+    let (nodes, needed, crews) = (u32::from(system.nodes), u32::from(system.needed), u32::from(system.crews));
+    let failover = match &system.serving {
+        Serving::Leader(failover) => failover,
         Serving::Everybody if nodes == 1 => {
             // Only the means matter, for any distribution (renewal-reward theorem).
-            let [mttf_hours, mttr_hours] = [&plant.up, &plant.repair].map(|times| times.mean_us() / HOUR_US);
+            let [mttf_hours, mttr_hours] = [&system.up, &system.repair].map(|times| times.mean_us() / HOUR_US);
             return Some(Model::Single(Single { mttf_hours, mttr_hours }));
         }
         Serving::Everybody => {
-            let (mttf_hours, mttr_hours) = (hours(&plant.up)?, hours(&plant.repair)?);
-            if plant.stress > 0.0 {
+            let (mttf_hours, mttr_hours) = (hours(&system.up)?, hours(&system.repair)?);
+            if system.stress > 0.0 {
                 let shared = LoadShared {
                     n: nodes,
                     mttf_hours_at_full_strength: mttf_hours,
                     mttr_hours,
-                    gamma: plant.stress,
+                    gamma: system.stress,
                     node_capacity: 1.0,
                     demand: 1.0,
                     crews,
                 };
                 return (needed == 1).then_some(Model::LoadShared(shared));
             }
-            let failures_while_down = !plant.rest_while_down;
+            let failures_while_down = !system.rest_while_down;
             let alike = IdenticalNodes { n: nodes, k: needed, mttf_hours, mttr_hours, crews, failures_while_down };
             return Some(Model::KOfN(KOfN::Alike(alike)));
         }
     };
-    let (mttf_hours, mttr_hours) = (hours(&plant.up)?, hours(&plant.repair)?);
-    if plant.stress > 0.0 || takeover.in_sync {
+    let (mttf_hours, mttr_hours) = (hours(&system.up)?, hours(&system.repair)?);
+    if system.stress > 0.0 || failover.in_sync {
         return None;
     }
-    if !takeover.repaired_serves {
+    if !failover.repaired_serves {
         let election = FailoverConfig {
-            restart: Some(takeover.automatic.clone()),
+            restart: Some(failover.automatic.clone()),
             repaired_serves: false,
-            by_hand: takeover.by_hand.clone(),
-            ..FailoverConfig::lasting(takeover.automatic.clone())
+            by_hand: failover.by_hand.clone(),
+            ..FailoverConfig::lasting(failover.automatic.clone())
         };
-        let election_mean_seconds = seconds(&takeover.automatic)?;
+        let election_mean_seconds = seconds(&failover.automatic)?;
         let quorum = QuorumLeader { n: nodes, k: needed, mttf_hours, mttr_hours, election_mean_seconds, crews };
-        return (*takeover == election).then_some(Model::QuorumLeader(quorum));
+        return (*failover == election).then_some(Model::QuorumLeader(quorum));
     }
     if (nodes, needed) != (2, 1) {
         return None;
     }
-    pair(takeover, mttf_hours, mttr_hours, crews)
+    pair(failover, mttf_hours, mttr_hours, crews)
 }
 
 /// Returns the model for a system whose only dependency is a manager.
-fn managed(plant: &SystemModel) -> Option<Model> {
-    let (Serving::Leader(takeover), [manager]) = (&plant.serving, &plant.supports[..]) else { return None };
+fn managed(system: &SystemModel) -> Option<Model> {
+    let (Serving::Leader(failover), [manager]) = (&system.serving, &system.supports[..]) else { return None };
     let one = ManagedCluster {
-        copies: plant.nodes.into(),
+        copies: system.nodes.into(),
         members: manager.nodes.into(),
-        mttf_hours: hours(&plant.up)?,
-        mttr_hours: hours(&plant.repair)?,
+        mttf_hours: hours(&system.up)?,
+        mttr_hours: hours(&system.repair)?,
         lease_mean_seconds: seconds(manager.goes_on.as_ref()?)?,
-        promotion_mean_seconds: seconds(takeover.restart.as_ref()?)?,
+        promotion_mean_seconds: seconds(failover.restart.as_ref()?)?,
         election_mean_seconds: seconds(&manager.takeover)?,
     };
-    (one.copies.max(one.members) <= limits::MANAGED && from_theory::managed(&one) == *plant)
+    (one.copies.max(one.members) <= limits::MANAGED && from_theory::managed(&one) == *system)
         .then_some(Model::ManagedCluster(one))
 }
 
 /// Returns the model for non-identical nodes that all serve.
-fn different(plant: &SystemModel) -> Option<Model> {
-    let nodes = 0..plant.nodes;
-    let times = |node| (plant.up_of(node), plant.repair_of(node, 0));
-    if plant.stress > 0.0 {
+fn different(system: &SystemModel) -> Option<Model> {
+    let nodes = 0..system.nodes;
+    let times = |node| (system.up_of(node), system.repair_of(node, 0));
+    if system.stress > 0.0 {
         return None;
     }
     let node = |node| Some(Single { mttf_hours: hours(times(node).0)?, mttr_hours: hours(times(node).1)? });
-    if plant.rest_while_down {
+    if system.rest_while_down {
         // Nodes don't fail while another is down, so one crew is enough.
         let components = nodes.map(node).collect::<Option<Vec<_>>>()?;
         let series = Series { components, while_down: WhileDown::Frozen };
-        return (plant.needed == plant.nodes).then_some(Model::Series(series));
+        return (system.needed == system.nodes).then_some(Model::Series(series));
     }
-    if plant.crews == plant.nodes {
+    if system.crews == system.nodes {
         // The nodes are independent, so only their means matter.
         let share = |node| Share::of_times(times(node).0.mean_us(), times(node).1.mean_us());
-        let different = DistinctNodes { nodes: nodes.map(share).collect(), k: plant.needed.into() };
+        let different = DistinctNodes { nodes: nodes.map(share).collect(), k: system.needed.into() };
         return Some(Model::KOfN(KOfN::Different(different)));
     }
     let unequal = UnequalPair { master: node(0)?, slave: node(1)?, crews: Some(1) };
-    ((plant.nodes, plant.needed) == (2, 1)).then_some(Model::PairUnequal(unequal))
+    ((system.nodes, system.needed) == (2, 1)).then_some(Model::PairUnequal(unequal))
 }
 
-fn pair(takeover: &FailoverConfig, mttf_hours: f64, mttr_hours: f64, crews: u32) -> Option<Model> {
+fn pair(config: &FailoverConfig, mttf_hours: f64, mttr_hours: f64, crews: u32) -> Option<Model> {
     let FailoverConfig { automatic, by_hand, covered_ppm, restart, repair_waits, failback, cold, unseen_until, .. } =
-        takeover;
+        config;
     let covered = *covered_ppm == ALWAYS_PPM;
-    let dormancy_factor = if *cold { 0.0 } else { takeover.dormancy_factor };
+    let dormancy_factor = if *cold { 0.0 } else { config.dormancy_factor };
     let hot = dormancy_factor >= 1.0;
     let alone = failback.is_none() && unseen_until.is_none() && restart.is_none() && !repair_waits;
     if *automatic == Distribution::none() {

@@ -58,9 +58,9 @@ struct Solved<'a> {
     block: &'a Block,
     share: Share,
     per_hour: f64,
-    inside: Vec<Solved<'a>>,
+    children: Vec<Solved<'a>>,
     /// For each child, the probability that it is critical to this block.
-    hangs_on: Vec<f64>,
+    criticality: Vec<f64>,
 }
 
 impl Answer {
@@ -80,8 +80,8 @@ impl Answer {
     }
 
     /// Returns the index in `blocks` of the block at this path.
-    pub fn place(&self, spot: &[usize]) -> Option<usize> {
-        self.blocks.iter().position(|block| block.spot == spot)
+    pub fn place(&self, path: &[usize]) -> Option<usize> {
+        self.blocks.iter().position(|block| block.spot == path)
     }
 }
 
@@ -101,15 +101,15 @@ impl Block {
     }
 
     /// Returns the system's availability if the block at this path had availability `share`.
-    pub fn with(&self, spot: &[usize], share: Share) -> Option<Share> {
-        self.at(spot)?;
-        solve(self, &mut Vec::new()).ok().map(|solved| solved.with(spot, share))
+    pub fn with(&self, path: &[usize], share: Share) -> Option<Share> {
+        self.at(path)?;
+        solve(self, &mut Vec::new()).ok().map(|solved| solved.with(path, share))
     }
 }
 
-fn solve<'a>(block: &'a Block, spot: &mut BlockPath) -> Result<Solved<'a>, BlockError> {
-    let leaf = |share, per_hour| Ok(Solved { block, share, per_hour, inside: Vec::new(), hangs_on: Vec::new() });
-    let refuse = |wrong| Err(BlockError { spot: spot.clone(), wrong });
+fn solve<'a>(block: &'a Block, path: &mut BlockPath) -> Result<Solved<'a>, BlockError> {
+    let leaf = |share, per_hour| Ok(Solved { block, share, per_hour, children: Vec::new(), criticality: Vec::new() });
+    let refuse = |wrong| Err(BlockError { spot: path.clone(), wrong });
     match &block.kind {
         Kind::Part(part) => leaf(part.availability(), 1.0 / (part.mttf_hours + part.mttr_hours)),
         Kind::Known(known) => {
@@ -118,34 +118,34 @@ fn solve<'a>(block: &'a Block, spot: &mut BlockPath) -> Result<Solved<'a>, Block
         }
         Kind::Built(inputs) => match inputs.answer() {
             Ok(answer) => leaf(answer.availability, answer.outages_per_year / YEAR_HOURS),
-            Err(complaints) => refuse(complaints.into_iter().next().map_or(ValidationError::Digits, |one| one.wrong)),
+            Err(errors) => refuse(errors.into_iter().next().map_or(ValidationError::Digits, |one| one.wrong)),
         },
         Kind::Series(_) | Kind::Parallel { .. } => {
             let (blocks, needed) = (block.blocks(), block.needed());
             if blocks.is_empty() {
                 return refuse(ValidationError::Items { found: 0, most: limits::BLOCKS });
             }
-            let mut inside = Vec::with_capacity(blocks.len());
-            for (place, block) in blocks.iter().enumerate() {
-                spot.push(place);
-                inside.push(solve(block, spot)?);
-                spot.pop();
+            let mut children = Vec::with_capacity(blocks.len());
+            for (index, block) in blocks.iter().enumerate() {
+                path.push(index);
+                children.push(solve(block, path)?);
+                path.pop();
             }
-            let shares: Vec<_> = inside.iter().map(|one| one.share).collect();
-            let hangs_on: Vec<_> = (0..shares.len())
-                .map(|place| {
-                    let others = shares.iter().enumerate().filter(|(other, _)| *other != place);
+            let shares: Vec<_> = children.iter().map(|one| one.share).collect();
+            let criticality: Vec<_> = (0..shares.len())
+                .map(|index| {
+                    let others = shares.iter().enumerate().filter(|(other, _)| *other != index);
                     exactly(&how_many_up(others.map(|(_, share)| *share)), needed - 1)
                 })
                 .collect();
-            let per_hour = inside.iter().zip(&hangs_on).map(|(one, hangs)| one.per_hour * hangs).sum();
-            Ok(Solved { block, share: enough(shares.into_iter(), needed), per_hour, inside, hangs_on })
+            let per_hour = children.iter().zip(&criticality).map(|(one, critical)| one.per_hour * critical).sum();
+            Ok(Solved { block, share: at_least(shares.into_iter(), needed), per_hour, children, criticality })
         }
     }
 }
 
 /// Returns the probability that at least `needed` blocks are up.
-fn enough(shares: impl Iterator<Item = Share>, needed: usize) -> Share {
+fn at_least(shares: impl Iterator<Item = Share>, needed: usize) -> Share {
     let chances = how_many_up(shares);
     let (too_few, enough) = chances.split_at(needed.min(chances.len()));
     Share { up: enough.iter().sum(), down: too_few.iter().sum() }
@@ -153,45 +153,45 @@ fn enough(shares: impl Iterator<Item = Share>, needed: usize) -> Share {
 
 impl Solved<'_> {
     /// Returns this block's availability if the descendant at this path had availability `share`.
-    fn with(&self, spot: &[usize], share: Share) -> Share {
-        let Some((place, rest)) = spot.split_first() else { return share };
-        let shares = self.inside.iter().enumerate();
-        let shares = shares.map(|(other, one)| if other == *place { one.with(rest, share) } else { one.share });
-        enough(shares, self.block.needed())
+    fn with(&self, path: &[usize], share: Share) -> Share {
+        let Some((index, rest)) = path.split_first() else { return share };
+        let shares = self.children.iter().enumerate();
+        let shares = shares.map(|(other, one)| if other == *index { one.with(rest, share) } else { one.share });
+        at_least(shares, self.block.needed())
     }
 
-    fn rank(&self, whole: &Self, spot: &mut BlockPath, importance: f64, ranked: &mut Vec<RankedBlock>) {
+    fn rank(&self, whole: &Self, path: &mut BlockPath, importance: f64, ranked: &mut Vec<RankedBlock>) {
         ranked.push(RankedBlock {
-            spot: spot.clone(),
+            spot: path.clone(),
             name: self.block.name.clone(),
             availability: self.share,
             per_hour: self.per_hour,
             importance,
-            without: whole.with(spot, Share { up: 1.0, down: 0.0 }),
+            without: whole.with(path, Share { up: 1.0, down: 0.0 }),
             of_downtime: importance * self.share.down / whole.share.down,
             of_outages: importance * self.per_hour / whole.per_hour,
         });
-        for (place, (one, hangs)) in self.inside.iter().zip(&self.hangs_on).enumerate() {
-            spot.push(place);
-            one.rank(whole, spot, importance * hangs, ranked);
-            spot.pop();
+        for (index, (one, critical)) in self.children.iter().zip(&self.criticality).enumerate() {
+            path.push(index);
+            one.rank(whole, path, importance * critical, ranked);
+            path.pop();
         }
     }
 }
 
 /// Descends into the child that causes the most downtime, as long as all children are required.
 fn weakest(whole: &Block, answer: &Answer) -> usize {
-    let (mut block, mut spot) = (whole, BlockPath::new());
+    let (mut block, mut path) = (whole, BlockPath::new());
     while block.is_group() && block.needed() == block.blocks().len() {
-        let blame = |place: usize| {
-            let at: BlockPath = spot.iter().copied().chain([place]).collect();
-            answer.place(&at).map_or(0.0, |place| answer.blocks[place].of_downtime)
+        let downtime_share = |index: usize| {
+            let at: BlockPath = path.iter().copied().chain([index]).collect();
+            answer.place(&at).map_or(0.0, |index| answer.blocks[index].of_downtime)
         };
         // On a tie, take the first.
-        let worst = (0..block.blocks().len()).rev().max_by(|a, b| blame(*a).total_cmp(&blame(*b)));
+        let worst = (0..block.blocks().len()).rev().max_by(|a, b| downtime_share(*a).total_cmp(&downtime_share(*b)));
         let Some(worst) = worst else { break };
-        spot.push(worst);
+        path.push(worst);
         block = &block.blocks()[worst];
     }
-    answer.place(&spot).unwrap_or(0)
+    answer.place(&path).unwrap_or(0)
 }

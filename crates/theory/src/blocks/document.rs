@@ -13,7 +13,7 @@ impl HasFields for Block {
     fn fields(&mut self, at: &mut Fields) {
         at.optional_text("name", &mut self.name, limits::NAME_CHARS);
         if at.is_reading() {
-            self.kind = meant(at);
+            self.kind = infer_kind(at);
         }
         match &mut self.kind {
             Kind::Part(part) => part.fields(at),
@@ -23,7 +23,7 @@ impl HasFields for Block {
                 at.optional_number("mttr_hours", &mut mttr_hours, Range::closed("hours", limits::HOURS));
                 known.mttr_hours = mttr_hours.unwrap_or_default();
             }
-            Kind::Built(inputs) => built(inputs, at),
+            Kind::Built(inputs) => architecture_fields(inputs, at),
             Kind::Series(blocks) => at.parts("series", blocks, limits::BLOCKS),
             Kind::Parallel { needed, blocks } => {
                 at.parts("parallel", blocks, limits::BLOCKS);
@@ -35,7 +35,7 @@ impl HasFields for Block {
 }
 
 /// Infers a block's kind from the fields present.
-fn meant(at: &Fields) -> Kind {
+fn infer_kind(at: &Fields) -> Kind {
     if at.has("series") {
         Kind::Series(Vec::new())
     } else if at.has("parallel") {
@@ -50,7 +50,7 @@ fn meant(at: &Fields) -> Kind {
 }
 
 /// Reads the inputs of an architecture, under the names and in the units of the models.
-fn built(inputs: &mut Inputs, at: &mut Fields) {
+fn architecture_fields(inputs: &mut Inputs, at: &mut Fields) {
     let words = ARCHITECTURES.map(|one| (one.name(), one));
     at.word("architecture", &mut inputs.architecture, true, &words);
     if !at.is_fine() {
@@ -72,10 +72,10 @@ fn built(inputs: &mut Inputs, at: &mut Fields) {
     if !at.is_fine() {
         return;
     }
-    for complaint in inputs.answer().err().unwrap_or_default() {
-        match complaint.input {
-            Some(input) => at.wrong(input.field().0, complaint.wrong),
-            None => at.wrong_here(complaint.wrong),
+    for error in inputs.answer().err().unwrap_or_default() {
+        match error.input {
+            Some(input) => at.wrong(input.field().0, error.wrong),
+            None => at.wrong_here(error.wrong),
         }
     }
 }
@@ -95,10 +95,10 @@ pub(crate) fn check_size(block: &Block, at: &mut Fields) {
 /// Serialises a diagram as a request for `halab theory`.
 pub fn to_request(block: &Block) -> String {
     let params = [("model".to_owned(), "blocks".into()), ("block".to_owned(), json(block))];
-    let question =
+    let request =
         [("family".to_owned(), "composite".into()), ("params".to_owned(), Json::Object(params.into_iter().collect()))];
-    let question = Json::Object(question.into_iter().collect());
-    serde_json::to_string_pretty(&question).unwrap_or_default()
+    let request = Json::Object(request.into_iter().collect());
+    serde_json::to_string_pretty(&request).unwrap_or_default()
 }
 
 fn json(block: &Block) -> Json {

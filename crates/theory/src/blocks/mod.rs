@@ -146,13 +146,13 @@ impl Block {
     }
 
     /// Returns the block at a path.
-    pub fn at(&self, spot: &[usize]) -> Option<&Self> {
-        spot.iter().try_fold(self, |block, place| block.blocks().get(*place))
+    pub fn at(&self, path: &[usize]) -> Option<&Self> {
+        path.iter().try_fold(self, |block, index| block.blocks().get(*index))
     }
 
     /// Returns the block at a path mutably.
-    pub fn at_mut(&mut self, spot: &[usize]) -> Option<&mut Self> {
-        spot.iter().try_fold(self, |block, place| block.blocks_mut()?.get_mut(*place))
+    pub fn at_mut(&mut self, path: &[usize]) -> Option<&mut Self> {
+        path.iter().try_fold(self, |block, index| block.blocks_mut()?.get_mut(*index))
     }
 
     /// Returns the number of blocks, including groups and this one.

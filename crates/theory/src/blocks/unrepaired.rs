@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     fn mean(block: &Block) -> f64 {
-        block.unrepaired().expect("it is known").mean_hours()
+        block.unrepaired().expect("the lifetimes are known").mean_hours()
     }
 
     fn two_of_three(common_cause: f64) -> Block {
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn two_of_three_last_for_five_sixths_of_one() {
+    fn two_of_three_last_five_sixths_as_long_as_one() {
         assert!((mean(&two_of_three(0.0)) - 5_000.0 / 6.0).abs() < 1e-6);
         // One in ten failures takes down all three nodes at once. The others take down one node each.
         let (first, second) = (3.0 * 0.9e-3 + 0.1e-3, 2.0 * 0.9e-3 + 0.1e-3);
@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn a_row_lasts_as_long_as_its_rates_say_and_a_pair_half_as_long_again() {
+    fn series_and_parallel_lifetimes_match_the_formulas() {
         let part = |hours| Block::part("", hours, 10.0);
         assert!((mean(&Block::series("", vec![part(300.0), part(600.0)])) - 200.0).abs() < 1e-6);
         assert!((mean(&Block::parallel("", 1, vec![part(600.0); 2])) - 900.0).abs() < 1e-6);

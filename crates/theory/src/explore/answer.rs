@@ -144,20 +144,20 @@ impl Answer {
 impl Inputs {
     /// Validates the inputs and computes the results.
     pub fn answer(&self) -> Result<Answer, Vec<InputError>> {
-        let complaints = self.complaints();
-        if !complaints.is_empty() {
-            return Err(complaints);
+        let errors = self.input_errors();
+        if !errors.is_empty() {
+            return Err(errors);
         }
         let beta = self.common_cause();
         if let Err(problems) = self.model(1.0).solve() {
-            let told = problems
+            let record = problems
                 .into_iter()
                 .map(|problem| InputError { input: of_field(&problem.field), wrong: problem.wrong });
-            return Err(told.collect());
+            return Err(record.collect());
         }
         let model = self.model(1.0 / decimal::complement(beta));
         let mut answer = match &model {
-            Model::Series(series) => in_a_row(&series.components),
+            Model::Series(series) => in_series(&series.components),
             _ => of_chain(self.architecture, self.nodes() - needed(self), &model.chain().unwrap_or_default()),
         };
         if let Model::LoadShared(_) = &model
@@ -263,7 +263,7 @@ fn needed(inputs: &Inputs) -> u32 {
 }
 
 /// Solves parts in series. Their outages can overlap, so shared downtime is reported as a separate cause.
-fn in_a_row(parts: &[Single]) -> Answer {
+fn in_series(parts: &[Single]) -> Answer {
     let shares: Vec<_> = parts.iter().map(Single::availability).collect();
     let others_up = |part: usize| -> f64 {
         let others = shares.iter().enumerate().filter(|(other, _)| *other != part);
@@ -353,11 +353,11 @@ mod tests {
     use crate::explore::Basis;
 
     fn downtime_min(inputs: &Inputs) -> f64 {
-        inputs.answer().expect("good inputs").downtime_s(Period::Year) / 60.0
+        inputs.answer().expect("valid inputs").downtime_s(Period::Year) / 60.0
     }
 
     #[test]
-    fn the_known_figures_come_out() {
+    fn results_match_the_documented_values() {
         // 55.8 minutes a year: MTTF 1000 h, MTTR 10 h, failover 30 s (docs/models.md).
         let pair = Inputs::of(Architecture::Failover);
         assert!((downtime_min(&pair) - 55.8).abs() < 0.05, "{}", downtime_min(&pair));
@@ -374,7 +374,7 @@ mod tests {
             for beta in [0.0, 0.1] {
                 let mut inputs = Inputs::of(architecture);
                 inputs.set(Input::CommonCause, beta);
-                let answer = inputs.answer().expect("good inputs");
+                let answer = inputs.answer().expect("valid inputs");
                 let sum: f64 = answer.causes.iter().map(|(_, down)| down).sum();
                 assert!(
                     (sum / answer.availability.down - 1.0).abs() < 1e-12,
@@ -388,9 +388,9 @@ mod tests {
     }
 
     #[test]
-    fn the_classroom_formula_is_near_the_chain() {
+    fn the_textbook_approximation_is_close_to_the_chain() {
         for architecture in Architecture::ALL {
-            let answer = Inputs::of(architecture).answer().expect("good inputs");
+            let answer = Inputs::of(architecture).answer().expect("valid inputs");
             if let Some(near) = answer.parts.approximation() {
                 let off = near / answer.availability.down - 1.0;
                 assert!(off.abs() < 0.05, "{architecture:?} is off by {off}");
@@ -399,20 +399,20 @@ mod tests {
     }
 
     #[test]
-    fn a_common_cause_caps_what_redundancy_gives() {
+    fn common_cause_failures_limit_the_gain_from_redundancy() {
         let mut inputs = Inputs::of(Architecture::KOfN);
         inputs.set(Input::CommonCause, 0.01);
-        let three = inputs.answer().expect("good").availability;
+        let three = inputs.answer().expect("valid").availability;
         inputs.set(Input::Nodes, 15.0);
-        let fifteen = inputs.answer().expect("good").availability;
+        let fifteen = inputs.answer().expect("valid").availability;
         assert!(fifteen.down < three.down && fifteen.down > 0.01 * 0.9 * three.down);
-        assert!(fifteen.nines() < 4.1, "a hundredth of one node's failures stays: {}", fifteen.nines());
+        assert!(fifteen.nines() < 4.1, "a hundredth of one node's failures remains: {}", fifteen.nines());
     }
 
     #[test]
-    fn three_copies_are_as_good_as_their_manager() {
+    fn downtime_by_cause_of_a_managed_cluster_matches_the_formulas() {
         let cluster = Inputs::of(Architecture::Managed);
-        let answer = cluster.answer().expect("good");
+        let answer = cluster.answer().expect("valid");
         let of = |wanted| answer.causes.iter().find(|(cause, _)| *cause == wanted).expect("a cause").1;
         // MTTF 1000 h, MTTR 10 h: a machine is down for u = 1/101 of its time, two of three members for 3u² − 2u³.
         let u = 1.0 / 101.0_f64;
@@ -422,29 +422,29 @@ mod tests {
     }
 
     #[test]
-    fn mtbf_counts_the_repair_too() {
+    fn mtbf_includes_the_repair_time() {
         let mut inputs = Inputs::of(Architecture::Single);
         inputs.basis = Basis::Mtbf;
         inputs.set(Input::Mttr, 50.0 * 3_600.0);
-        assert!((inputs.answer().expect("good").availability.down - 0.05).abs() < 1e-15);
+        assert!((inputs.answer().expect("valid").availability.down - 0.05).abs() < 1e-15);
         inputs.set(Input::Mttr, 1_000.0 * 3_600.0);
-        let complaints = inputs.answer().expect_err("no time is left to be up");
-        assert!(matches!(complaints[0], InputError { input: Some(Input::Mttr), wrong: ValidationError::Order { .. } }));
+        let errors = inputs.answer().expect_err("the MTBF leaves no up time");
+        assert!(matches!(errors[0], InputError { input: Some(Input::Mttr), wrong: ValidationError::Order { .. } }));
     }
 
     #[test]
-    fn what_is_wrong_is_told_of_the_field() {
+    fn errors_name_the_invalid_input() {
         let mut inputs = Inputs::of(Architecture::KOfN);
         for (input, value) in [(Input::Needed, 4.0), (Input::Nodes, 102.0), (Input::Mttf, 0.0), (Input::Mttr, -1.0)] {
             let before = inputs.get(input);
             inputs.set(input, value);
-            let told = inputs.answer().expect_err("wrong");
-            assert!(told.iter().any(|one| one.input == Some(input)), "{input:?}: {told:?}");
+            let errors = inputs.answer().expect_err("invalid");
+            assert!(errors.iter().any(|one| one.input == Some(input)), "{input:?}: {errors:?}");
             inputs.set(input, before);
         }
         for absurd in [f64::INFINITY, f64::NAN, 1e300] {
             inputs.set(Input::Mttf, absurd);
-            assert_eq!(inputs.answer().expect_err("absurd")[0].input, Some(Input::Mttf));
+            assert_eq!(inputs.answer().expect_err("out of range")[0].input, Some(Input::Mttf));
         }
     }
 }

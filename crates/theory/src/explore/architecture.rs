@@ -174,19 +174,19 @@ impl Inputs {
     }
 
     /// Validates each input separately.
-    pub(super) fn complaints(&self) -> Vec<InputError> {
-        let mut complaints = Vec::new();
+    pub(super) fn input_errors(&self) -> Vec<InputError> {
+        let mut errors = Vec::new();
         for &input in self.architecture.inputs() {
             let found = self.get(input);
             if let Err(wrong) = input.check(found) {
-                complaints.push(InputError { input: Some(input), wrong });
+                errors.push(InputError { input: Some(input), wrong });
             } else if self.basis == Basis::Mtbf && input.is_up_time() && found <= self.get(input.repair()) {
                 let limit = self.get(input.repair());
                 let wrong = ValidationError::Order { found: limit, other: input.name(), limit: found, or_equal: false };
-                complaints.push(InputError { input: Some(input.repair()), wrong });
+                errors.push(InputError { input: Some(input.repair()), wrong });
             }
         }
-        complaints
+        errors
     }
 
     /// Returns the model of independent node failures and the series component for common-cause failures, if any. The inputs must

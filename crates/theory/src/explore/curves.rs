@@ -35,9 +35,9 @@ pub fn sweep(inputs: &Inputs, input: Input) -> Vec<Point> {
 }
 
 fn at(inputs: &Inputs, input: Input, value: f64) -> Option<Point> {
-    let mut there = inputs.clone();
-    there.set(input, value);
-    there.answer().ok().map(|answer| (value, answer.availability))
+    let mut varied = inputs.clone();
+    varied.set(input, value);
+    varied.answer().ok().map(|answer| (value, answer.availability))
 }
 
 /// Availability as a function of the number of nodes.
@@ -82,20 +82,20 @@ pub fn over_nodes(inputs: &Inputs) -> Vec<OverNodes> {
     let step = most.div_ceil(MANY_NODES);
     let own_crews = inputs.crews() == now;
     let at = |rule: Rule, nodes: u32| {
-        let mut there = inputs.clone();
+        let mut varied = inputs.clone();
         let input = match rule {
             Rule::Copies => Input::Copies,
             Rule::Members => Input::Members,
             _ => Input::Nodes,
         };
-        there.set(input, f64::from(nodes));
+        varied.set(input, f64::from(nodes));
         if own_crews {
-            there.set(Input::Crews, f64::from(nodes));
+            varied.set(Input::Crews, f64::from(nodes));
         }
         if rule == Rule::Majority {
-            there.set(Input::Needed, f64::from(nodes / 2 + 1));
+            varied.set(Input::Needed, f64::from(nodes / 2 + 1));
         }
-        let answer = there.answer().ok()?;
+        let answer = varied.answer().ok()?;
         let share = if rule == Rule::Load { answer.in_full? } else { answer.availability };
         // A load that all nodes together cannot carry is never served in full.
         (share.up > 0.0).then_some((f64::from(nodes), share))
@@ -126,10 +126,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_curve_goes_through_where_one_stands() {
+    fn a_curve_includes_the_current_value() {
         for architecture in Architecture::ALL {
             let inputs = Inputs::of(architecture);
-            let here = inputs.answer().expect("good").availability;
+            let here = inputs.answer().expect("valid").availability;
             for input in architecture.inputs() {
                 let curve = sweep(&inputs, *input);
                 assert!(curve.contains(&(inputs.get(*input), here)), "{architecture:?} over {input:?}");
@@ -143,13 +143,14 @@ mod tests {
         let mut inputs = Inputs::of(Architecture::KOfN);
         inputs.set(Input::Crews, 3.0);
         let curves = over_nodes(&inputs);
-        let majority = curves.iter().find(|curve| curve.rule == Rule::Majority).expect("is drawn");
+        let majority =
+            curves.iter().find(|curve| curve.rule == Rule::Majority).expect("there is a curve for majorities");
         let at = |nodes: usize| majority.points[nodes - 1].1.down;
         assert!(at(4) > at(3) && at(5) < at(3));
     }
 
     #[test]
-    fn a_better_standby_makes_the_articles_figure_worse_and_the_pair_better() {
+    fn a_better_standby_lowers_the_articles_result_and_raises_the_true_one() {
         let row = Row { mtbf_master_hours: 1_000.0, mtbf_slave_hours: 1_000.0, mttr_hours: 1.0 };
         let (article, real) = article(&row);
         assert!(article.windows(2).all(|two| two[1].1.up < two[0].1.up));

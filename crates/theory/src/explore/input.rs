@@ -142,26 +142,26 @@ impl Span {
     }
 
     /// Returns the value at a position from 0 to 1.
-    pub fn at(&self, place: f64) -> f64 {
-        let even = self.from + (self.to - self.from) * place;
+    pub fn at(&self, position: f64) -> f64 {
+        let even = self.from + (self.to - self.from) * position;
         match self.scale {
             Scale::Linear => even,
             Scale::Whole => libm::round(even),
-            Scale::Log => self.from * libm::pow(self.to / self.from, place),
-            Scale::Nines if place <= 0.0 => 0.0,
-            Scale::Nines if place >= 1.0 => 1.0,
-            Scale::Nines => 1.0 - libm::pow(10.0, -NEAREST_NINES * place),
+            Scale::Log => self.from * libm::pow(self.to / self.from, position),
+            Scale::Nines if position <= 0.0 => 0.0,
+            Scale::Nines if position >= 1.0 => 1.0,
+            Scale::Nines => 1.0 - libm::pow(10.0, -NEAREST_NINES * position),
         }
     }
 
     /// Returns the position of a value, clamped to the range 0 to 1.
     pub fn place(&self, value: f64) -> f64 {
-        let place = match self.scale {
+        let position = match self.scale {
             Scale::Linear | Scale::Whole => (value - self.from) / (self.to - self.from),
             Scale::Log => libm::log(value / self.from) / libm::log(self.to / self.from),
             Scale::Nines => -libm::log10(decimal::complement(value.clamp(0.0, 1.0))) / NEAREST_NINES,
         };
-        if place.is_nan() { 0.0 } else { place.clamp(0.0, 1.0) }
+        if position.is_nan() { 0.0 } else { position.clamp(0.0, 1.0) }
     }
 }
 
@@ -360,22 +360,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slider_comes_back_to_where_it_was() {
+    fn slider_positions_round_trip() {
         for input in [Input::Mttf, Input::Coverage, Input::Dormancy, Input::Failover, Input::CommonCause] {
             let span = input.span(3);
             for step in 0..=100 {
-                let place = f64::from(step) / 100.0;
-                assert!((span.place(span.at(place)) - place).abs() < 1e-6, "{input:?} at {place}");
+                let position = f64::from(step) / 100.0;
+                assert!((span.place(span.at(position)) - position).abs() < 1e-6, "{input:?} at {position}");
             }
             assert!(
                 input.check(span.from).is_ok() && input.check(span.to).is_ok(),
-                "{input:?}: a slider offers no errors"
+                "{input:?}: both ends of the slider are valid"
             );
         }
     }
 
     #[test]
-    fn what_is_typed_is_taken_at_its_word() {
+    fn typed_numbers_are_parsed_exactly() {
         assert_eq!(read(" 99.9 ", true), Ok(0.999));
         assert_eq!(read("1e3", false), Ok(1_000.0));
         assert_eq!(read("1e1", true), Ok(0.1));

@@ -1,6 +1,6 @@
 //! Pairs with imperfect failover: imperfect coverage, undetected standby failures and failback.
 
-use super::failover::{HOUR_S, UU, classroom};
+use super::failover::{HOUR_S, UU, with_approximation};
 use super::{Theory, steady_outputs, summary};
 use crate::chain::Chain;
 use crate::decimal;
@@ -68,7 +68,7 @@ impl Theory for Coverage {
             .number("failovers_completed_per_year_365d", YEAR_HOURS * completed);
         let uncovered = decimal::complement(self.coverage);
         let outage_s = self.coverage * self.failover_mean_seconds + uncovered * self.manual_failover_mean_seconds;
-        classroom(outputs, outage_s / HOUR_S, self.mttf_hours, self.mttr_hours, steady.availability().down)
+        with_approximation(outputs, outage_s / HOUR_S, self.mttf_hours, self.mttr_hours, steady.availability().down)
     }
 }
 

@@ -20,7 +20,7 @@ pub(super) const UU: State = 0;
 const FO: State = 1;
 
 /// Adds the textbook approximation U ≈ (mean failover outage) / (MTTF + MTTR) + u² and its relative error.
-pub(super) fn classroom(
+pub(super) fn with_approximation(
     outputs: Outputs,
     mean_outage_hours: f64,
     mttf_hours: f64,
@@ -117,7 +117,7 @@ impl Theory for Failover {
         if !plain || self.during == DuringFailover::NoRepair {
             return outputs;
         }
-        classroom(outputs, failover_hours, self.mttf_hours, self.mttr_hours, steady.availability().down)
+        with_approximation(outputs, failover_hours, self.mttf_hours, self.mttr_hours, steady.availability().down)
     }
 }
 

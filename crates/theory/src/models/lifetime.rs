@@ -89,9 +89,10 @@ impl LifetimeBlock {
         let mut ends: Vec<f64> = (-48..=75).map(f64::from).collect();
         self.fixed_ends(&mut ends);
         ends.sort_by(f64::total_cmp);
-        let pieces: Vec<_> = ends.windows(2).map(|ends| ((ends[0], ends[1]), five(&alive, ends[0], ends[1]))).collect();
+        let pieces: Vec<_> =
+            ends.windows(2).map(|ends| ((ends[0], ends[1]), gauss_legendre(&alive, ends[0], ends[1]))).collect();
         let nearly: f64 = pieces.iter().map(|(_, area)| area).sum();
-        pieces.into_iter().map(|(ends, whole)| area(&alive, ends, whole, 1e-13 * nearly, 40)).sum()
+        pieces.into_iter().map(|(ends, whole)| integrate(&alive, ends, whole, 1e-13 * nearly, 40)).sum()
     }
 
     /// Collects the logarithms of constant lifetimes, where the survival function is discontinuous.
@@ -118,18 +119,19 @@ impl LifetimeBlock {
     }
 }
 
-/// Integrates adaptively: bisects until the two halves agree with the whole to within `off`.
-fn area(curve: &impl Fn(f64) -> f64, (from, to): (f64, f64), whole: f64, off: f64, halvings: u32) -> f64 {
+/// Integrates adaptively: bisects until the two halves agree with the whole to within `tolerance`.
+fn integrate(curve: &impl Fn(f64) -> f64, (from, to): (f64, f64), whole: f64, tolerance: f64, halvings: u32) -> f64 {
     let middle = f64::midpoint(from, to);
-    let (left, right) = (five(curve, from, middle), five(curve, middle, to));
-    if halvings == 0 || (left + right - whole).abs() <= off {
+    let (left, right) = (gauss_legendre(curve, from, middle), gauss_legendre(curve, middle, to));
+    if halvings == 0 || (left + right - whole).abs() <= tolerance {
         return left + right;
     }
-    area(curve, (from, middle), left, off, halvings - 1) + area(curve, (middle, to), right, off, halvings - 1)
+    integrate(curve, (from, middle), left, tolerance, halvings - 1)
+        + integrate(curve, (middle, to), right, tolerance, halvings - 1)
 }
 
 /// Five-point Gauss-Legendre quadrature.
-fn five(curve: &impl Fn(f64) -> f64, from: f64, to: f64) -> f64 {
+fn gauss_legendre(curve: &impl Fn(f64) -> f64, from: f64, to: f64) -> f64 {
     const POINTS: [(f64, f64); 3] = [
         (0.0, 0.568_888_888_888_888_9),
         (0.538_469_310_105_683_1, 0.478_628_670_499_366_5),

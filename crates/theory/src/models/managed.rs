@@ -35,36 +35,36 @@ pub struct ManagedCluster {
 
 /// The phase of the data nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Doing {
+enum Phase {
     /// A node serves.
-    Serves,
+    Serving,
     /// The failed node's lease is expiring, and then another node is promoted.
-    TakesOver,
+    FailingOver,
     /// No lease is outstanding, so a node acquires one and is promoted.
-    Begins,
+    Promoting,
     /// All are down.
-    Nothing,
+    AllDown,
 }
 
 /// A state of the chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Now {
-    doing: Doing,
+struct ClusterState {
+    phase: Phase,
     holders: u32,
     members: u32,
-    led: bool,
+    has_leader: bool,
 }
 
-impl Now {
+impl ClusterState {
     fn name(self) -> String {
-        let doing = match self.doing {
-            Doing::Serves => 'L',
-            Doing::TakesOver => 'E',
-            Doing::Begins => 'R',
-            Doing::Nothing => 'N',
+        let phase = match self.phase {
+            Phase::Serving => 'L',
+            Phase::FailingOver => 'E',
+            Phase::Promoting => 'R',
+            Phase::AllDown => 'N',
         };
-        let manager = if self.led { 'L' } else { 'N' };
-        format!("({}, '{doing}', {}, '{manager}')", self.holders, self.members)
+        let manager = if self.has_leader { 'L' } else { 'N' };
+        format!("({}, '{phase}', {}, '{manager}')", self.holders, self.members)
     }
 }
 
@@ -74,56 +74,62 @@ impl ManagedCluster {
     }
 
     /// Returns a state's successors and their rates per hour.
-    fn next(&self, now: Now) -> Vec<(Now, f64)> {
-        let mut next = self.next_of_manager(now);
+    fn next(&self, state: ClusterState) -> Vec<(ClusterState, f64)> {
+        let mut next = self.next_of_manager(state);
         let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
-        let Now { doing, holders, .. } = now;
-        let with = |doing: Doing, holders: u32| Now {
-            doing: if holders == 0 { Doing::Nothing } else { doing },
+        let ClusterState { phase, holders, .. } = state;
+        let with = |phase: Phase, holders: u32| ClusterState {
+            phase: if holders == 0 { Phase::AllDown } else { phase },
             holders,
-            ..now
+            ..state
         };
-        if doing == Doing::Serves {
-            next.push((with(Doing::TakesOver, holders - 1), fails));
+        if phase == Phase::Serving {
+            next.push((with(Phase::FailingOver, holders - 1), fails));
         }
-        let others = if doing == Doing::Serves { holders - 1 } else { holders };
+        let others = if phase == Phase::Serving { holders - 1 } else { holders };
         if others > 0 {
-            next.push((with(doing, holders - 1), f64::from(others) * fails));
+            next.push((with(phase, holders - 1), f64::from(others) * fails));
         }
         if holders < self.copies {
-            let after = if doing == Doing::Nothing { Doing::Begins } else { doing };
+            let after = if phase == Phase::AllDown { Phase::Promoting } else { phase };
             next.push((with(after, holders + 1), f64::from(self.copies - holders) * repair));
         }
         // Only the manager gives leases, and only it renews them.
-        let takes_s = match doing {
-            Doing::TakesOver => self.lease_mean_seconds + self.promotion_mean_seconds,
-            Doing::Begins => self.promotion_mean_seconds,
-            Doing::Serves | Doing::Nothing => self.lease_mean_seconds,
+        let takes_s = match phase {
+            Phase::FailingOver => self.lease_mean_seconds + self.promotion_mean_seconds,
+            Phase::Promoting => self.promotion_mean_seconds,
+            Phase::Serving | Phase::AllDown => self.lease_mean_seconds,
         };
-        match (doing, now.led) {
-            (Doing::TakesOver | Doing::Begins, true) => next.push((with(Doing::Serves, holders), HOUR_S / takes_s)),
-            (Doing::Serves, false) => next.push((with(Doing::Begins, holders), HOUR_S / takes_s)),
+        match (phase, state.has_leader) {
+            (Phase::FailingOver | Phase::Promoting, true) => {
+                next.push((with(Phase::Serving, holders), HOUR_S / takes_s));
+            }
+            (Phase::Serving, false) => next.push((with(Phase::Promoting, holders), HOUR_S / takes_s)),
             _ => {}
         }
         next
     }
 
-    fn next_of_manager(&self, now: Now) -> Vec<(Now, f64)> {
+    fn next_of_manager(&self, state: ClusterState) -> Vec<(ClusterState, f64)> {
         let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
-        let Now { members, led, .. } = now;
-        let with = |members: u32, led: bool| Now { members, led: led && members >= self.majority(), ..now };
+        let ClusterState { members, has_leader, .. } = state;
+        let with = |members: u32, has_leader: bool| ClusterState {
+            members,
+            has_leader: has_leader && members >= self.majority(),
+            ..state
+        };
         let mut next = Vec::new();
-        if led {
+        if has_leader {
             next.push((with(members - 1, false), fails));
         }
-        let others = if led { members - 1 } else { members };
+        let others = if has_leader { members - 1 } else { members };
         if others > 0 {
-            next.push((with(members - 1, led), f64::from(others) * fails));
+            next.push((with(members - 1, has_leader), f64::from(others) * fails));
         }
         if members < self.members {
-            next.push((with(members + 1, led), f64::from(self.members - members) * repair));
+            next.push((with(members + 1, has_leader), f64::from(self.members - members) * repair));
         }
-        if !led && members >= self.majority() {
+        if !has_leader && members >= self.majority() {
             next.push((with(members, true), HOUR_S / self.election_mean_seconds));
         }
         next
@@ -144,9 +150,10 @@ impl HasFields for ManagedCluster {
 
 impl Theory for ManagedCluster {
     fn chain(&self) -> Option<Chain> {
-        let first = Now { doing: Doing::Serves, holders: self.copies, members: self.members, led: true };
-        let look = |now: Now| (now.name(), now.doing == Doing::Serves);
-        Some(Chain::explore(first, look, |now| self.next(now)))
+        let first =
+            ClusterState { phase: Phase::Serving, holders: self.copies, members: self.members, has_leader: true };
+        let describe = |state: ClusterState| (state.name(), state.phase == Phase::Serving);
+        Some(Chain::explore(first, describe, |state| self.next(state)))
     }
 
     fn outputs(&self) -> Outputs {
@@ -177,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn with_leases_that_hold_for_years_the_manager_can_be_away() {
+    fn endless_leases_block_failover_and_instant_ones_depend_on_the_manager() {
         let (years, at_once) = (1e9, 1e-6);
         let forever = ManagedCluster { lease_mean_seconds: years, ..cluster() };
         let frozen = down(&forever);
@@ -199,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn with_a_manager_that_hardly_fails_it_is_a_leader_among_holders() {
+    fn with_a_reliable_manager_it_matches_a_leader_election() {
         // Seven members lose their majority once in a thousand years, so only the data nodes matter.
         let ours = ManagedCluster { members: 7, mttr_hours: 1.0, lease_mean_seconds: 30.0, ..cluster() };
         let holders =
@@ -210,7 +217,7 @@ mod tests {
 
     /// With one-minute promotions, a manager election that outlasts the lease costs more downtime than its own duration.
     #[test]
-    fn there_is_a_best_length_for_a_lease() {
+    fn lease_duration_has_an_optimum() {
         let at = |lease_mean_seconds: f64| {
             let slow =
                 ManagedCluster { promotion_mean_seconds: 60.0, election_mean_seconds: 20.0, members: 5, ..cluster() };

@@ -214,12 +214,12 @@ impl Model {
 
     /// Computes the results for validated parameters. Fails if they lose precision.
     pub(super) fn answer(&self) -> Result<Outputs, Problems> {
-        held(self.outputs())
+        check_precision(self.outputs())
     }
 }
 
 /// Returns the results, or an error if they have lost precision.
-pub(super) fn held(outputs: Outputs) -> Result<Outputs, Problems> {
+pub(super) fn check_precision(outputs: Outputs) -> Result<Outputs, Problems> {
     if outputs.holds() { Ok(outputs) } else { Err(vec![Problem::at_root(ValidationError::Digits)]) }
 }
 

@@ -178,7 +178,7 @@ impl Theory for QuorumLeader {
         let repair = |up: u32| f64::from((n - up).min(crews)) / mttr_hours;
         // The state with one node fewer. Without a quorum, leadership does not matter.
         let below = |up: u32, states: &[usize]| match up.checked_sub(k + 1) {
-            Some(place) => states[place as usize],
+            Some(index) => states[index as usize],
             None => too_few[k as usize - 1],
         };
         for up in 0..k {
@@ -189,15 +189,15 @@ impl Theory for QuorumLeader {
             chain.arc(here, too_few.get(up as usize + 1).copied().unwrap_or(electing[0]), repair(up));
         }
         for up in k..=n {
-            let place = (up - k) as usize;
-            let (elects, leads) = (electing[place], led[place]);
+            let index = (up - k) as usize;
+            let (elects, leads) = (electing[index], led[index]);
             chain.arc(leads, below(up, &electing), fails(1));
             chain.arc(leads, below(up, &led), fails(up - 1));
             chain.arc(elects, below(up, &electing), fails(up));
             chain.arc(elects, leads, HOUR_S / election_mean_seconds);
             if up < n {
-                chain.arc(leads, led[place + 1], repair(up));
-                chain.arc(elects, electing[place + 1], repair(up));
+                chain.arc(leads, led[index + 1], repair(up));
+                chain.arc(elects, electing[index + 1], repair(up));
             }
         }
         Some(chain)
@@ -232,13 +232,13 @@ pub struct LoadShared {
 }
 
 /// A rounding tolerance, so that three capacities of 0.333… meet a demand of 1.
-const NEARLY: f64 = 1.0 + 1e-9;
+const TOLERANCE: f64 = 1.0 + 1e-9;
 
 impl LoadShared {
     /// Returns the fraction of demand served with `up` nodes up.
     fn served(&self, up: u32) -> Share {
         let capacity = f64::from(up) * self.node_capacity;
-        if capacity * NEARLY >= self.demand {
+        if capacity * TOLERANCE >= self.demand {
             Share { up: 1.0, down: 0.0 }
         } else {
             Share { up: capacity / self.demand, down: (self.demand - capacity) / self.demand }

@@ -48,7 +48,7 @@ impl Theory for ColdSpares {
         let starts = self.start_mean_seconds.map(|seconds| HOUR_S / seconds);
         // With one more broken there may be no spare to start.
         let one_more = |broken: u32| (broken + 1, starts.is_some() && broken < self.spares);
-        let look = |(broken, starting): (u32, bool)| {
+        let describe = |(broken, starting): (u32, bool)| {
             let name = if starting { format!("{broken}_starting") } else { broken.to_string() };
             (name, !starting && broken <= self.spares)
         };
@@ -67,7 +67,7 @@ impl Theory for ColdSpares {
             }
             arcs
         };
-        Some(Chain::explore((0, false), look, next))
+        Some(Chain::explore((0, false), describe, next))
     }
 
     fn outputs(&self) -> Outputs {

@@ -44,52 +44,52 @@ pub struct Succession {
 
 /// The phase of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Doing {
+enum Phase {
     /// A leader serves.
-    Leads,
+    Serving,
     /// There is a leader, but writes wait for a standby that has failed.
-    Stalls,
+    Stalled,
     /// There is a leader, but writes wait for a standby that is rejoining.
-    Rejoins,
+    Rejoining,
     /// A failover is in progress.
-    TakesOver,
+    FailingOver,
     /// An election after a period with no candidate.
-    Again,
+    Electing,
     /// Too few nodes are up to elect a leader, or only stale ones.
-    Waits,
+    NoCandidate,
 }
 
 /// A state of the chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Now {
-    doing: Doing,
+struct ClusterState {
+    phase: Phase,
     /// The number of in-sync nodes that are up.
-    whole: u32,
+    in_sync_up: u32,
     /// The number of stale nodes that are up. Nonzero only without a leader, because a leader brings them up to date.
     stale: u32,
     /// The size of the in-sync set, including nodes that are down.
-    set: u32,
+    set_size: u32,
 }
 
-impl Now {
+impl ClusterState {
     fn up(self) -> u32 {
-        self.whole + self.stale
+        self.in_sync_up + self.stale
     }
 
     fn name(self) -> String {
-        let letter = match self.doing {
-            Doing::Leads => 'L',
-            Doing::Stalls => 'S',
-            Doing::Rejoins => 'J',
-            Doing::TakesOver => 'E',
-            Doing::Again => 'R',
-            Doing::Waits => 'N',
+        let ch = match self.phase {
+            Phase::Serving => 'L',
+            Phase::Stalled => 'S',
+            Phase::Rejoining => 'J',
+            Phase::FailingOver => 'E',
+            Phase::Electing => 'R',
+            Phase::NoCandidate => 'N',
         };
-        let Self { whole, stale, set, .. } = self;
+        let Self { in_sync_up, stale, set_size, .. } = self;
         if stale == 0 {
-            format!("({whole}, '{letter}', {set})")
+            format!("({in_sync_up}, '{ch}', {set_size})")
         } else {
-            format!("({whole} + {stale}, '{letter}', {set})")
+            format!("({in_sync_up} + {stale}, '{ch}', {set_size})")
         }
     }
 }
@@ -101,75 +101,80 @@ impl Succession {
     }
 
     /// Returns the state with a leader and `up` nodes up.
-    fn leads(&self, up: u32, doing: Doing) -> Now {
+    fn leads(&self, up: u32, phase: Phase) -> ClusterState {
         // A failed node leaves the in-sync set if enough remain for writes, but not while writes still wait for it.
-        let kept = (up + u32::from(doing == Doing::Stalls)).max(self.write).min(self.nodes);
-        Now { doing, whole: up, stale: 0, set: if self.in_sync { kept } else { self.nodes } }
+        let kept = (up + u32::from(phase == Phase::Stalled)).max(self.write).min(self.nodes);
+        ClusterState { phase, in_sync_up: up, stale: 0, set_size: if self.in_sync { kept } else { self.nodes } }
     }
 
     /// Returns the state in which a leader serves, stalling first if it is short of standbys.
-    fn serves(&self, up: u32) -> Now {
+    fn serves(&self, up: u32) -> ClusterState {
         let stalls = self.stall.is_some_and(|(below, _)| up < below) && up >= self.write;
-        self.leads(up, if stalls { Doing::Stalls } else { Doing::Leads })
+        self.leads(up, if stalls { Phase::Stalled } else { Phase::Serving })
     }
 
-    /// Returns a state without a leader: `doing` if there is a candidate, otherwise waiting.
-    fn leaderless(&self, doing: Doing, whole: u32, stale: u32, set: u32) -> Now {
-        let chooses = whole >= 1 && whole + stale >= self.choose;
-        Now { doing: if chooses { doing } else { Doing::Waits }, whole, stale, set }
+    /// Returns a state without a leader: `phase` if there is a candidate, otherwise waiting.
+    fn leaderless(&self, phase: Phase, in_sync_up: u32, stale: u32, set_size: u32) -> ClusterState {
+        let chooses = in_sync_up >= 1 && in_sync_up + stale >= self.choose;
+        ClusterState { phase: if chooses { phase } else { Phase::NoCandidate }, in_sync_up, stale, set_size }
     }
 
     /// Returns a state's successors and their rates per hour.
-    fn next(&self, now: Now) -> Vec<(Now, f64)> {
+    fn next(&self, state: ClusterState) -> Vec<(ClusterState, f64)> {
         let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let ends = |seconds: f64| HOUR_S / seconds.max(1e-6);
-        let (up, Now { doing, whole, stale, set }) = (now.up(), now);
-        let mut next = match doing {
-            Doing::Leads | Doing::Waits => Vec::new(),
-            Doing::Stalls => vec![(self.leads(up, Doing::Leads), ends(self.stall.map_or(0.0, |(_, seconds)| seconds)))],
-            Doing::Rejoins => vec![(self.leads(up, Doing::Leads), ends(self.rejoin_seconds))],
-            Doing::TakesOver => {
+        let (up, ClusterState { phase, in_sync_up, stale, set_size }) = (state.up(), state);
+        let mut next = match phase {
+            Phase::Serving | Phase::NoCandidate => Vec::new(),
+            Phase::Stalled => {
+                vec![(self.leads(up, Phase::Serving), ends(self.stall.map_or(0.0, |(_, seconds)| seconds)))]
+            }
+            Phase::Rejoining => vec![(self.leads(up, Phase::Serving), ends(self.rejoin_seconds))],
+            Phase::FailingOver => {
                 let back = u32::from(self.revives && up < self.nodes);
                 vec![(self.serves(up + back), ends(self.takeover_seconds))]
             }
-            Doing::Again => vec![(self.serves(up), ends(self.again_seconds))],
+            Phase::Electing => vec![(self.serves(up), ends(self.again_seconds))],
         };
-        if matches!(doing, Doing::TakesOver | Doing::Again | Doing::Waits) {
+        if matches!(phase, Phase::FailingOver | Phase::Electing | Phase::NoCandidate) {
             // A node that returns while there is no candidate may allow an election.
-            let after = if doing == Doing::Waits { Doing::Again } else { doing };
-            if whole > 0 {
-                next.push((self.leaderless(doing, whole - 1, stale, set), f64::from(whole) * fails));
+            let after = if phase == Phase::NoCandidate { Phase::Electing } else { phase };
+            if in_sync_up > 0 {
+                next.push((self.leaderless(phase, in_sync_up - 1, stale, set_size), f64::from(in_sync_up) * fails));
             }
             if stale > 0 {
-                next.push((self.leaderless(doing, whole, stale - 1, set), f64::from(stale) * fails));
+                next.push((self.leaderless(phase, in_sync_up, stale - 1, set_size), f64::from(stale) * fails));
             }
-            if whole < set {
-                next.push((self.leaderless(after, whole + 1, stale, set), f64::from(set - whole) * repair));
-            }
-            if set + stale < self.nodes {
+            if in_sync_up < set_size {
                 next.push((
-                    self.leaderless(after, whole, stale + 1, set),
-                    f64::from(self.nodes - set - stale) * repair,
+                    self.leaderless(after, in_sync_up + 1, stale, set_size),
+                    f64::from(set_size - in_sync_up) * repair,
+                ));
+            }
+            if set_size + stale < self.nodes {
+                next.push((
+                    self.leaderless(after, in_sync_up, stale + 1, set_size),
+                    f64::from(self.nodes - set_size - stale) * repair,
                 ));
             }
             return next;
         }
         // The leader dies, or one of the others does.
-        next.push((self.leaderless(Doing::TakesOver, up - 1, 0, set), fails));
-        let waits = |up: u32| doing == Doing::Rejoins && up >= self.write;
+        next.push((self.leaderless(Phase::FailingOver, up - 1, 0, set_size), fails));
+        let waits = |up: u32| phase == Phase::Rejoining && up >= self.write;
         if up > 1 {
             let below = match up - 1 {
-                left if !self.may_lead(left) => self.leaderless(Doing::TakesOver, left, 0, set),
-                left if waits(left) => self.leads(left, Doing::Rejoins),
+                left if !self.may_lead(left) => self.leaderless(Phase::FailingOver, left, 0, set_size),
+                left if waits(left) => self.leads(left, Phase::Rejoining),
                 left => self.serves(left),
             };
             next.push((below, f64::from(up - 1) * fails));
         }
         if up < self.nodes {
-            let above = match doing {
-                Doing::Stalls => self.serves(up + 1),
-                _ if waits(up + 1) || up + 1 == self.write => self.leads(up + 1, Doing::Rejoins),
-                _ => self.leads(up + 1, Doing::Leads),
+            let above = match phase {
+                Phase::Stalled => self.serves(up + 1),
+                _ if waits(up + 1) || up + 1 == self.write => self.leads(up + 1, Phase::Rejoining),
+                _ => self.leads(up + 1, Phase::Serving),
             };
             next.push((above, f64::from(self.nodes - up) * repair));
         }
@@ -178,8 +183,12 @@ impl Succession {
 
     /// Builds the chain of reachable states.
     pub fn chain(&self) -> Chain {
-        let is_up = |now: Now| now.doing == Doing::Leads && now.whole >= self.write;
-        Chain::explore(self.leads(self.nodes, Doing::Leads), |now| (now.name(), is_up(now)), |now| self.next(now))
+        let is_up = |state: ClusterState| state.phase == Phase::Serving && state.in_sync_up >= self.write;
+        Chain::explore(
+            self.leads(self.nodes, Phase::Serving),
+            |state| (state.name(), is_up(state)),
+            |state| self.next(state),
+        )
     }
 }
 
@@ -213,7 +222,7 @@ mod tests {
 
     /// Both nodes are down 1/36 of the time. Either the first one back serves, or only the one that served last.
     #[test]
-    fn a_stale_copy_waits_for_the_one_that_served_last() {
+    fn a_stale_replica_waits_for_the_last_leader() {
         let either = Succession {
             choose: 1,
             write: 1,
@@ -246,7 +255,7 @@ mod tests {
 
     /// With three nodes and majorities for elections and writes, any two include an in-sync node.
     #[test]
-    fn of_an_odd_number_a_majority_always_has_everything() {
+    fn a_majority_of_an_odd_number_includes_an_in_sync_node() {
         let either = Succession { steps_down: false, ..quorum(3) };
         let in_sync = Succession { in_sync: true, ..either.clone() };
         assert!((down(&in_sync.chain()) / down(&either.chain()) - 1.0).abs() < 1e-12);
@@ -256,7 +265,7 @@ mod tests {
     fn with_majorities_it_is_a_quorum_with_a_leader() {
         for n in [1, 3, 4, 5, 7] {
             let ours = quorum(n);
-            let books = QuorumLeader {
+            let textbook = QuorumLeader {
                 n,
                 k: ours.choose,
                 mttf_hours: 1_000.0,
@@ -264,13 +273,13 @@ mod tests {
                 election_mean_seconds: 30.0,
                 crews: n,
             };
-            let (ours, books) = (down(&ours.chain()), down(&books.chain().unwrap()));
-            assert!((ours / books - 1.0).abs() < 1e-12, "{n}: {ours} {books}");
+            let (ours, textbook) = (down(&ours.chain()), down(&textbook.chain().unwrap()));
+            assert!((ours / textbook - 1.0).abs() < 1e-12, "{n}: {ours} {textbook}");
         }
     }
 
     #[test]
-    fn with_two_nodes_and_one_voter_it_is_a_pair_whose_failover_nothing_stops() {
+    fn with_two_nodes_and_one_voter_it_is_a_failover_pair() {
         let pair = Succession { choose: 1, write: 1, steps_down: false, again_seconds: 1e-6, ..quorum(2) };
         // The same chain written out: UU, FO, FO with both up, U1 and DD. A repair during the failover doesn't shorten
         // it.
@@ -292,8 +301,8 @@ mod tests {
         ] {
             chain.arc(from, to, rate);
         }
-        let (ours, books) = (down(&pair.chain()), down(&chain));
-        assert!((ours / books - 1.0).abs() < 1e-6, "{ours} {books}");
+        let (ours, textbook) = (down(&pair.chain()), down(&chain));
+        assert!((ours / textbook - 1.0).abs() < 1e-6, "{ours} {textbook}");
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use ha_lab_sim::{MachineId, Micros, SimTime};
 use ha_lab_systems::measure::Health;
 
-use super::{judge_forecast, oracle};
+use super::{check_forecast, oracle};
 use crate::explain::{Explanation, Outlook, ServiceStatus, beliefs, limits};
 use crate::player::Player;
 use crate::scenario::{Action, Target, parse, preset};
@@ -28,7 +28,7 @@ const WATCHED_US: Micros = 20_000_000;
 
 /// Returns a built-in scenario without its own faults, just after `victims` have been killed.
 fn after_killing(name: &str, victims: &[Target]) -> Player {
-    let mut scenario = parse(preset(name).expect("it is ready").json).expect("it is valid");
+    let mut scenario = parse(preset(name).expect("a built-in scenario").json).expect("a valid scenario");
     scenario.faults.scheduled.clear();
     let mut player = Player::new(scenario);
     player.seek(SimTime::from_us(KILLED_AT_US));
@@ -55,28 +55,30 @@ fn victims(name: &str) -> Vec<Vec<Target>> {
 }
 
 #[test]
-fn a_service_that_is_said_to_stay_as_it_is_does() {
-    let mut promises = 0;
+fn a_service_that_is_forecast_to_stay_up_stays_up() {
+    let mut checked = 0;
     for name in SYSTEMS {
         for victims in victims(name) {
             let mut player = after_killing(name, &victims);
             player.seek(player.now().after(1_500_000));
-            let moment = format!("{name}, 1.5 s after {victims:?} crashed (again: cargo test explain::tests::by_hand)");
+            let label = format!(
+                "{name}, 1.5 s after {victims:?} crashed (reproduce with cargo test explain::tests::manual_faults)"
+            );
             let outlook = Outlook::of(&player);
             let now = Explanation::with(&player, &outlook);
-            judge_forecast(&moment, &player, &outlook, now.forecast);
+            check_forecast(&label, &player, &outlook, now.forecast);
             if now.fare == ServiceStatus::Served && now.forecast.unserved.is_none() {
                 player.seek(now.at.after(WATCHED_US));
-                assert_eq!(player.metrics_recorder().service(player.now()).writes, Health::Up, "{moment}");
-                promises += 1;
+                assert_eq!(player.metrics_recorder().service(player.now()).writes, Health::Up, "{label}");
+                checked += 1;
             }
         }
     }
-    assert!(promises > 5, "only {promises} promises were put to the test");
+    assert!(checked > 5, "only {checked} forecasts were checked");
 }
 
 #[test]
-fn without_its_manager_a_master_serves_until_its_lease_runs_out_and_that_is_foreseen() {
+fn lease_expiry_is_forecast_when_the_manager_is_down() {
     let player = after_killing("manager-lease", &[0, 1, 2].map(Target::Member));
     let now = Explanation::of(&player);
     let end = now.forecast.unserved.expect("the lease cannot be renewed");
@@ -84,7 +86,7 @@ fn without_its_manager_a_master_serves_until_its_lease_runs_out_and_that_is_fore
 }
 
 #[test]
-fn a_lucky_second_on_a_lossy_link_promises_nothing() {
+fn a_lossy_link_never_counts_as_settled() {
     let mut player = after_killing("crash", &[]);
     player.act(Action::Loss { between: (Target::Node(0), Target::Proxy(0)), ppm: 100_000 }).expect("there is a link");
     assert!(Outlook::of(&player).until().since(player.now()) >= limits::HORIZON_US);
@@ -92,7 +94,7 @@ fn a_lucky_second_on_a_lossy_link_promises_nothing() {
 
 /// Role transitions last only a few milliseconds, during which a process has neither role.
 #[test]
-fn nobody_is_called_wrong_who_is_right_at_any_moment_of_a_failover() {
+fn no_correct_belief_is_reported_during_a_failover() {
     for name in SYSTEMS {
         let has_members = !after_killing(name, &[]).world().config().layout.members.is_empty();
         for victim in [Some(Target::Node(0)), has_members.then_some(Target::Member(0))].into_iter().flatten() {
@@ -100,8 +102,8 @@ fn nobody_is_called_wrong_who_is_right_at_any_moment_of_a_failover() {
             while player.now().us() < KILLED_AT_US + 12_000_000 {
                 player.seek(player.now().after(20_000));
                 for belief in beliefs(player.world()) {
-                    let moment = format!("{name} at {} µs, {victim:?} crashed at 6 s", player.now().us());
-                    oracle::judge(player.world(), &belief).unwrap_or_else(|why| panic!("{moment}: {belief:?}: {why}"));
+                    let label = format!("{name} at {} µs, {victim:?} crashed at 6 s", player.now().us());
+                    oracle::check(player.world(), &belief).unwrap_or_else(|why| panic!("{label}: {belief:?}: {why}"));
                 }
             }
         }

@@ -20,14 +20,14 @@ pub fn leads(process: &Node) -> bool {
     process.leads().is_some() || process.data_nodes().any(|node| node.as_master().is_some())
 }
 
-fn is_so(world: &World<Ha>, who: &[MachineId], whom: MachineId, reality: ActualState) -> Result<(), String> {
+fn check_state(world: &World<Ha>, who: &[MachineId], whom: MachineId, state: ActualState) -> Result<(), String> {
     let machine = world.machine(whom);
     let status = machine.status();
     let is_cut = |one: MachineId| {
         let passes = |from: MachineId, to: MachineId| from == to || world.network().passes(from, to);
         !passes(one, whom) || !passes(whom, one)
     };
-    let holds = match reality {
+    let holds = match state {
         ActualState::Gone(StopReason::Down) => matches!(status, Status::Down | Status::Crashed),
         ActualState::Gone(StopReason::Frozen) => status == Status::Frozen,
         ActualState::Gone(StopReason::Starting) => matches!(status, Status::Starting | Status::Booting),
@@ -41,14 +41,14 @@ fn is_so(world: &World<Ha>, who: &[MachineId], whom: MachineId, reality: ActualS
 }
 
 /// Checks that a reported belief matches the processes' actual state.
-pub fn judge(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
+pub fn check(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
     let process = |id: MachineId| world.machine(id).process();
     match belief {
-        Belief::Follow { who, whom, reality, .. } => {
+        Belief::Follow { who, whom, reality: state, .. } => {
             if let Some(other) = who.iter().find(|id| process(**id).and_then(master_of) != Some(*whom)) {
                 return Err(format!("{other:?} follows somebody else"));
             }
-            is_so(world, who, *whom, *reality)
+            check_state(world, who, *whom, *state)
         }
         Belief::Rule { who, over, hears, .. } => {
             if !process(*who).is_some_and(leads) {
@@ -61,7 +61,7 @@ pub fn judge(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
                 None => Err("it has every reason to".into()),
             }
         }
-        Belief::Ask { who, whom, reality } => {
+        Belief::Ask { who, whom, reality: state } => {
             let asks = |id: MachineId| match process(id).map(|process| &process.kind) {
                 Some(NodeKind::Client(client)) => client.next_hop() == Some(*whom),
                 Some(NodeKind::Proxy(proxy)) => proxy.target() == Some(*whom),
@@ -72,7 +72,7 @@ pub fn judge(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
             if let Some(other) = who.iter().find(|id| !asks(**id)) {
                 return Err(format!("{other:?} asks somebody else"));
             }
-            is_so(world, who, *whom, *reality)
+            check_state(world, who, *whom, *state)
         }
         Belief::Miss { who, whom, .. } => {
             let watches_another = |id: &&MachineId| match process(**id).map(|process| &process.kind) {
@@ -86,10 +86,10 @@ pub fn judge(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
             let lives = machine.status() == Status::Up;
             if lives { Ok(()) } else { Err(format!("it is {:?}", machine.status())) }
         }
-        Belief::Claim { worker, reality, .. } => {
+        Belief::Claim { worker, reality: state, .. } => {
             let runs = |id: &MachineId| world.machine(*id).status() == Status::Up;
             let members: Vec<MachineId> = world.config().members().iter().copied().filter(runs).collect();
-            is_so(world, &members, *worker, *reality)
+            check_state(world, &members, *worker, *state)
         }
         Belief::Healthy { who, .. } => {
             if process(*who).is_some_and(Node::is_gray) {

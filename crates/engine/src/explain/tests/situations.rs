@@ -14,8 +14,8 @@ fn at(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1_000)
 }
 
-fn playing(name: &str, ms: u64) -> Player {
-    let mut player = Player::new(parse(preset(name).expect("it is ready").json).expect("it is valid"));
+fn player_at(name: &str, ms: u64) -> Player {
+    let mut player = Player::new(parse(preset(name).expect("a built-in scenario").json).expect("a valid scenario"));
     player.seek(at(ms));
     player
 }
@@ -25,23 +25,23 @@ fn m(index: usize) -> MachineId {
 }
 
 #[test]
-fn a_dead_master_is_trusted_until_its_silence_has_lasted_long_enough() {
-    let player = playing("crash", 11_000);
+fn standbys_follow_a_dead_master_until_their_timeout() {
+    let player = player_at("crash", 11_000);
     let now = Explanation::of(&player);
-    let Some(Belief::Follow { who, whom, reality, patience_us: Some(left_us) }) = now.beliefs.first() else {
+    let Some(Belief::Follow { who, whom, reality: state, patience_us: Some(left_us) }) = now.beliefs.first() else {
         panic!("{:?}", now.beliefs)
     };
-    assert_eq!((&who[..], *whom, *reality), (&[m(1), m(2)][..], m(0), ActualState::Gone(StopReason::Down)));
-    let next = now.forecast.next.expect("their patience ends");
+    assert_eq!((&who[..], *whom, *state), (&[m(1), m(2)][..], m(0), ActualState::Gone(StopReason::Down)));
+    let next = now.forecast.next.expect("a timeout expires");
     assert!(matches!(next.event, Event::Note { note: Note::Suspected { master, .. }, .. } if master == m(0)));
-    assert_eq!(next.at, now.at.after(*left_us), "the first whose patience ends is the first to suspect it");
+    assert_eq!(next.at, now.at.after(*left_us), "the next key event is the earliest timeout");
     let (then, new) = now.forecast.master.expect("one of them takes over");
     assert!(then > next.at && who.contains(&new) && now.forecast.served.is_some_and(|served| served >= then));
 }
 
 #[test]
-fn a_standby_that_hears_its_master_has_no_reason_to_take_over() {
-    let player = playing("crash", 5_000);
+fn a_standby_that_gets_heartbeats_follows_its_master() {
+    let player = player_at("crash", 5_000);
     assert!(Explanation::of(&player).is_calm(), "{:?}", Explanation::of(&player));
     let Some(Obstacle::Follows { master, silence: Some((silent_us, limit_us)), .. }) =
         why_not_master(player.world(), m(1))
@@ -53,22 +53,22 @@ fn a_standby_that_hears_its_master_has_no_reason_to_take_over() {
 }
 
 #[test]
-fn in_a_split_brain_both_are_right_about_themselves_in_their_own_eyes() {
-    let player = playing("split-brain", 20_000);
+fn a_split_brain_reports_the_replaced_master() {
+    let player = player_at("split-brain", 20_000);
     let now = Explanation::of(&player);
-    let split = now.split.expect("both confirm writes");
+    let split = now.split.expect("both acknowledge writes");
     assert_eq!(split.nodes, [m(0), m(1)]);
     assert!(now.beliefs.iter().any(|belief| matches!(belief, Belief::Rule { who, over: Some(_), .. } if *who == m(0))));
 }
 
 #[test]
-fn a_leader_in_the_minority_believes_in_itself_until_it_looks_for_its_majority() {
-    let player = playing("leader-in-minority", 11_000);
+fn a_minority_leader_is_reported_until_it_steps_down() {
+    let player = player_at("leader-in-minority", 11_000);
     let now = Explanation::of(&player);
     let rules = |belief: &&Belief| matches!(belief, Belief::Rule { .. });
     let Some(Belief::Rule { who, hears, .. }) = now.beliefs.iter().find(rules) else { panic!("{:?}", now.beliefs) };
-    assert_eq!((*who, *hears), (m(0), Some((2, 3))), "two of five servers are no majority");
-    let write = now.write.expect("the site on its side waits");
+    assert_eq!((*who, *hears), (m(0), Some((2, 3))), "two of five servers are not a majority");
+    let write = now.write.expect("the clients on its side are waiting");
     if let WriteBlocker::Copies { master, have, needed, missing } = write.why {
         assert!(master == m(0) && have < needed);
         assert!(missing.iter().any(|(_, why)| *why == LagReason::CutOff));
@@ -76,7 +76,7 @@ fn a_leader_in_the_minority_believes_in_itself_until_it_looks_for_its_majority()
 }
 
 #[test]
-fn without_a_majority_nobody_can_be_promoted_and_nothing_changes_by_itself() {
+fn no_promotion_is_forecast_without_a_majority() {
     let mut player = Player::new(Scenario::default());
     player.seek(at(5_000));
     for node in [0, 1] {
@@ -87,11 +87,11 @@ fn without_a_majority_nobody_can_be_promoted_and_nothing_changes_by_itself() {
     assert!(matches!(now.fare, ServiceStatus::Down { .. }), "{:?}", now.fare);
     let Some((who, Obstacle::Votes(votes))) = &now.obstacle else { panic!("{:?}", now.obstacle) };
     assert_eq!((*who, votes.needed, &votes.agree[..], &votes.silent[..]), (m(2), 2, &[m(2)][..], &[m(0), m(1)][..]));
-    assert_eq!((now.forecast.master, now.forecast.served), (None, None), "somebody has to start a machine");
+    assert_eq!((now.forecast.master, now.forecast.served), (None, None), "recovery needs a machine to be restarted");
 }
 
 #[test]
-fn a_voter_says_why_it_refuses() {
+fn a_refused_vote_has_a_reason() {
     // With its link to the master cut, the second standby suspects the master, while the first still gets heartbeats.
     let mut player = Player::new(Scenario::default());
     player.seek(at(5_000));
@@ -105,17 +105,17 @@ fn a_voter_says_why_it_refuses() {
     let now = Explanation::of(&player);
     assert!(
         now.beliefs.contains(&Belief::Miss { who: vec![m(2)], whom: m(0), is_cut: true }),
-        "it holds a living master for dead: {:?}",
+        "it suspects a live master: {:?}",
         now.beliefs
     );
 }
 
 #[test]
-fn looking_ahead_changes_nothing() {
-    let mut player = playing("crash", 11_000);
+fn a_lookahead_has_no_side_effects() {
+    let mut player = player_at("crash", 11_000);
     let before = player.hash();
     let _ = Explanation::of(&player);
     assert_eq!((player.hash(), player.now()), (before, at(11_000)));
     player.seek(at(20_000));
-    assert_eq!(player.hash(), playing("crash", 20_000).hash());
+    assert_eq!(player.hash(), player_at("crash", 20_000).hash());
 }

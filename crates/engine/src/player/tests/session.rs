@@ -3,8 +3,8 @@
 use super::*;
 
 #[test]
-fn a_saved_session_comes_back_to_just_before() {
-    let mut player = Player::with_seed(eventful(), 5);
+fn a_saved_session_restores_the_state() {
+    let mut player = Player::with_seed(with_faults(), 5);
     player.seek(at(8_000));
     player.act(Action::Cut { from: Target::Node(0), to: Target::Site(1), both_ways: true }).unwrap();
     player.seek(at(40_000));
@@ -24,7 +24,7 @@ fn a_saved_session_comes_back_to_just_before() {
 
 /// The fixture is a session as the page saved it in December 2026.
 #[test]
-fn a_session_of_an_older_page_opens_whole() {
+fn a_session_of_an_older_release_can_be_restored() {
     let session = Session::from_json(include_str!("../../../../../tests/data/session.json")).unwrap();
     assert_eq!((session.seed, session.now), (271_828, SimTime::from_us(31_234_567)));
     assert_eq!(session.scenario.faults.scheduled.len(), 5);
@@ -37,7 +37,7 @@ fn a_session_of_an_older_page_opens_whole() {
 }
 
 #[test]
-fn other_settings_keep_what_was_done_by_hand_and_name_what_they_drop() {
+fn changed_settings_keep_user_actions_and_report_dropped_ones() {
     let mut player = Player::with_seed(Scenario::default(), 77);
     for (ms, action) in [(8_000, crash()), (9_000, Action::Freeze { on: Target::Node(2) }), (30_000, restart())] {
         player.seek(at(ms));
@@ -50,20 +50,20 @@ fn other_settings_keep_what_was_done_by_hand_and_name_what_they_drop() {
     };
     system.standbys = 1;
     let CarriedOver { player: mut other, kept, dropped } = player.carry_over(changed.clone());
-    assert_eq!(dropped, [Action::Freeze { on: Target::Node(2) }], "there is no third node any more");
+    assert_eq!(dropped, [Action::Freeze { on: Target::Node(2) }], "the third node was removed");
     assert_eq!(
         (kept, other.actions(), other.next_redo()),
         (2, &[(at(8_000), crash())][..], Some(&(at(30_000), restart())))
     );
-    assert_eq!((other.now(), other.seed()), (SimTime::ZERO, 77), "the dice stay the same");
+    assert_eq!((other.now(), other.seed()), (SimTime::ZERO, 77), "the seed is kept");
     other.seek(at(10_000));
-    assert_eq!(other.actions_done(), 1, "it is done again at its time");
+    assert_eq!(other.actions_done(), 1, "the action is replayed at its time");
     changed.seed = 3;
-    assert_eq!(player.carry_over(changed).player.seed(), 3, "unless other dice are asked for");
+    assert_eq!(player.carry_over(changed).player.seed(), 3, "unless the scenario changes the seed");
 }
 
 #[test]
-fn another_seed_is_another_one_however_chance_falls() {
+fn other_seed_never_returns_the_current_seed() {
     let mut player = Player::with_seed(Scenario::default(), 500_000);
     assert_eq!(player.other_seed(0.5), 500_001);
     assert_eq!(player.other_seed(0.25), 250_000);

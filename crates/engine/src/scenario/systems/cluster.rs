@@ -13,7 +13,8 @@ use super::super::options::Router;
 use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
 use super::{
-    Beside, Clients, Cluster, Jvm, LeaseConfig, Manager, Redundancy, System, Theory, Told, Workers, master_standby,
+    Clients, Cluster, Jvm, LeaseConfig, Manager, ProcessConfig, Redundancy, Surroundings, System, Theory, Workers,
+    master_standby,
 };
 
 /// The maximum clock drift assumed between nodes that grant a lease in failsafe mode.
@@ -27,18 +28,18 @@ impl System for Cluster {
         }
     }
 
-    fn layout(&self, beside: Beside) -> Layout {
+    fn layout(&self, surroundings: Surroundings) -> Layout {
         let members = usize::from(self.members) + usize::from(self.spare_members);
         match &self.data {
-            DataPath::ThroughTheLog => beside.nodes(members),
-            DataPath::Workers(workers) => beside
+            DataPath::ThroughTheLog => surroundings.nodes(members),
+            DataPath::Workers(workers) => surroundings
                 .nodes(usize::from(workers.count) + usize::from(workers.spares))
                 .with_balancers(usize::from(workers.balancers).clamp(1, limits::BALANCERS))
                 .with_members(members.clamp(1, limits::ENSEMBLE)),
         }
     }
 
-    fn told(&self, layout: &Layout, jvm: Jvm) -> Told {
+    fn process_config(&self, layout: &Layout, jvm: Jvm) -> ProcessConfig {
         let (system, nodes) = match &self.data {
             DataPath::ThroughTheLog => {
                 (SystemKind::Ensemble(EnsembleConfig::of(self, jvm, &layout.data)), member(self, layout.data.len()))
@@ -49,7 +50,7 @@ impl System for Cluster {
         };
         // Any worker that holds a shard serves reads from its local copy.
         let reads_anywhere = self.reads == Reads::Local && matches!(self.data, DataPath::Workers(_));
-        Told { system, nodes, cold_start: self.cold_start, reads_anywhere }
+        ProcessConfig { system, nodes, cold_start: self.cold_start, reads_anywhere }
     }
 
     fn check(&self, rules: &mut Checker<'_>) {

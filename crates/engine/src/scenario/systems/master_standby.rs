@@ -9,7 +9,7 @@ use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 
 use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
-use super::{Beside, Clients, Jvm, LeaseConfig, Manager, Redundancy, System, Theory, Told, cluster};
+use super::{Clients, Jvm, LeaseConfig, Manager, ProcessConfig, Redundancy, Surroundings, System, Theory, cluster};
 
 impl System for MasterStandby {
     fn shape(&self) -> Shape {
@@ -18,12 +18,12 @@ impl System for MasterStandby {
 
     /// Adds a witness if a majority decides and the number of data nodes is even. A fencing device always comes with an
     /// operator, who steps in when fencing fails.
-    fn layout(&self, beside: Beside) -> Layout {
+    fn layout(&self, surroundings: Surroundings) -> Layout {
         let data = 1 + usize::from(self.standbys);
         let witness = self.decision == Decision::Majority && data.is_multiple_of(2);
         let fencer = self.fencing.stonith.is_some();
         let operator = fencer || matches!(self.decision, Decision::Operator { .. });
-        let layout = beside.decided(data, witness, fencer, operator);
+        let layout = surroundings.with_helpers(data, witness, fencer, operator);
         match &self.decision {
             _ if self.replication.mode == ReplicationMode::SharedStorage => layout.with_storage(),
             Decision::Manager(lease) => layout.with_members(usize::from(lease.members.0).clamp(1, limits::ENSEMBLE)),
@@ -34,12 +34,12 @@ impl System for MasterStandby {
         }
     }
 
-    fn told(&self, layout: &Layout, jvm: Jvm) -> Told {
+    fn process_config(&self, layout: &Layout, jvm: Jvm) -> ProcessConfig {
         let system = match &self.decision {
             Decision::Manager(lease) => SystemKind::Cluster(cluster::leased(lease, jvm, layout)),
             _ => SystemKind::MasterStandby,
         };
-        Told { system, nodes: nodes(self.clone()), cold_start: self.cold_start, reads_anywhere: false }
+        ProcessConfig { system, nodes: nodes(self.clone()), cold_start: self.cold_start, reads_anywhere: false }
     }
 
     fn check(&self, rules: &mut Checker<'_>) {
@@ -88,9 +88,9 @@ impl System for MasterStandby {
 
     fn redundancy(&self, _: &Clients) -> Redundancy {
         let nodes = self.standbys + 1;
-        let touch = self.min_replicas.map_or(1, |min| min.to_write + 1);
+        let min_replicas = self.min_replicas.map_or(1, |min| min.to_write + 1);
         let copies = WriteQuorum::new(self.replication, self.standbys).min_nodes();
-        Redundancy { nodes, needed: votes(self, nodes).max(copies).max(touch).min(nodes) }
+        Redundancy { nodes, needed: votes(self, nodes).max(copies).max(min_replicas).min(nodes) }
     }
 
     fn theory(&self) -> Theory<'_> {

@@ -26,10 +26,10 @@ pub(crate) trait System {
     fn shape(&self) -> Shape;
 
     /// Returns the machine layout, including routing machines and clients.
-    fn layout(&self, beside: Beside) -> Layout;
+    fn layout(&self, surroundings: Surroundings) -> Layout;
 
     /// Returns the configuration for the system's processes.
-    fn told(&self, layout: &Layout, jvm: Jvm) -> Told;
+    fn process_config(&self, layout: &Layout, jvm: Jvm) -> ProcessConfig;
 
     /// Reports conflicting options.
     fn check(&self, rules: &mut Checker<'_>);
@@ -159,7 +159,7 @@ impl Scenario {
 
 /// The machines outside the system itself: routing and clients.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Beside {
+pub(crate) struct Surroundings {
     /// The number of proxies.
     pub(super) proxies: usize,
     /// Whether clients use a DNS server.
@@ -168,15 +168,15 @@ pub(crate) struct Beside {
     pub(super) sites: usize,
 }
 
-impl Beside {
+impl Surroundings {
     /// Returns a layout with `data` data nodes and no witness, fencing device or operator.
     fn nodes(self, data: usize) -> Layout {
-        self.decided(data, false, false, false)
+        self.with_helpers(data, false, false, false)
     }
 
     /// Returns a layout with `data` data nodes and the given failover helpers. Validation reports out-of-range counts;
     /// here they are only clamped.
-    fn decided(self, data: usize, witness: bool, fencer: bool, operator: bool) -> Layout {
+    fn with_helpers(self, data: usize, witness: bool, fencer: bool, operator: bool) -> Layout {
         let Self { proxies, dns, sites } = self;
         Layout::new(data.clamp(1, limits::SEATS), witness, proxies, dns, fencer, operator, sites)
     }
@@ -184,7 +184,7 @@ impl Beside {
 
 /// The configuration passed to a system's processes.
 #[derive(Debug)]
-pub(crate) struct Told {
+pub(crate) struct ProcessConfig {
     /// The kind of system that the nodes run.
     pub(super) system: SystemKind,
     /// The data nodes' settings.
@@ -224,7 +224,7 @@ mod tests {
     use super::super::{parse, presets};
 
     #[test]
-    fn a_scenario_says_of_its_system_what_its_world_does() {
+    fn a_scenario_and_its_config_have_the_same_shape() {
         for preset in presets() {
             let scenario = parse(preset.json).unwrap_or_else(|problems| panic!("{}: {problems}", preset.name));
             assert_eq!(scenario.shape(), scenario.config(1).shape(), "{}", preset.name);

@@ -8,23 +8,23 @@ use ha_lab_systems::ha::{self, Layout, limits};
 use super::super::options::Router;
 use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
-use super::{Beside, Clients, Jvm, Pool, Redundancy, SingleNode, System, Theory, Told};
+use super::{Clients, Jvm, Pool, ProcessConfig, Redundancy, SingleNode, Surroundings, System, Theory};
 
 impl System for Pool {
     fn shape(&self) -> Shape {
         ha::pool::SHAPE
     }
 
-    fn layout(&self, beside: Beside) -> Layout {
+    fn layout(&self, surroundings: Surroundings) -> Layout {
         let balancers = usize::from(self.balancer.balancers).clamp(1, limits::BALANCERS);
-        beside.nodes(self.nodes.into()).with_balancers(balancers)
+        surroundings.nodes(self.nodes.into()).with_balancers(balancers)
     }
 
-    fn told(&self, _: &Layout, _: Jvm) -> Told {
+    fn process_config(&self, _: &Layout, _: Jvm) -> ProcessConfig {
         // The metrics recorder needs a node configuration even for stateless nodes. This one never waits for
         // replication.
         let stateless = SingleNode { write_us: 0, read_us: 0, recovery_us: 0, ..SingleNode::default() };
-        Told {
+        ProcessConfig {
             system: SystemKind::Pool(self.clone()),
             nodes: stateless.node(),
             cold_start: false,
@@ -51,9 +51,9 @@ impl System for Pool {
 
     fn redundancy(&self, clients: &Clients) -> Redundancy {
         // The arrival rate, and the service rate of one worker.
-        let come = clients.mean_gap_us.map_or(0.0, |gap| f64::from(clients.sites) / gap.max(1) as f64);
+        let arrival_rate = clients.mean_gap_us.map_or(0.0, |gap| f64::from(clients.sites) / gap.max(1) as f64);
         let each = f64::from(self.worker.servers) / self.worker.service_us.max(1) as f64;
-        let needed = libm::ceil(come / each).clamp(1.0, f64::from(self.nodes.max(1))) as u8;
+        let needed = libm::ceil(arrival_rate / each).clamp(1.0, f64::from(self.nodes.max(1))) as u8;
         Redundancy { nodes: self.nodes, needed }
     }
 
@@ -66,58 +66,66 @@ impl System for Pool {
 mod tests {
     use crate::scenario::parse;
 
-    fn said(text: &str) -> String {
-        parse(text).expect_err("it is wrong").to_string()
+    fn error_of(text: &str) -> String {
+        parse(text).expect_err("invalid").to_string()
     }
 
-    fn doing(action: &str) -> String {
-        said(&format!(
+    fn error_of_action(action: &str) -> String {
+        error_of(&format!(
             r#"{{"version": 1, "system": {{"pool": {{}}}}, "faults": {{"scheduled": [{{"at_us": 1, "do": {action}}}]}}}}"#
         ))
     }
 
     #[test]
-    fn everything_about_a_pool_can_be_written() {
+    fn every_pool_option_parses() {
         let scenario =
             parse(include_str!("../../../../../tests/data/pool.json")).unwrap_or_else(|problems| panic!("{problems}"));
         assert_eq!(scenario.config(1).layout.balancers.len(), 2);
     }
 
     #[test]
-    fn what_is_not_a_pools_is_refused_with_the_remedy() {
+    fn a_pool_rejects_actions_and_options_for_data_systems() {
         for action in [r#""poison_write""#, r#"{"switchover": {}}"#, r#"{"promote": {"on": {"node": 0}}}"#] {
-            assert!(doing(action).contains("a pool has no data and no master"), "{}", doing(action));
+            assert!(
+                error_of_action(action).contains("a pool has no data and no master"),
+                "{}",
+                error_of_action(action)
+            );
         }
         for role in ["master", "standby", "old_master"] {
-            let said = doing(&format!(r#"{{"machine_crash": {{"on": "{role}"}}}}"#));
-            assert!(said.contains(r#"a place such as {"node": 0}"#), "{said}");
+            let message = error_of_action(&format!(r#"{{"machine_crash": {{"on": "{role}"}}}}"#));
+            assert!(message.contains(r#"a place such as {"node": 0}"#), "{message}");
         }
-        let router = said(r#"{"version": 1, "system": {"pool": {}}, "router": "vip"}"#);
+        let router = error_of(r#"{"version": 1, "system": {"pool": {}}, "router": "vip"}"#);
         assert!(router.contains("clients of a pool go to system.pool.balancer"), "{router}");
-        let anywhere = said(r#"{"version": 1, "system": {"pool": {}}, "clients": {"reads_anywhere": true}}"#);
+        let anywhere = error_of(r#"{"version": 1, "system": {"pool": {}}, "clients": {"reads_anywhere": true}}"#);
         assert!(anywhere.contains("any worker of a pool answers"), "{anywhere}");
     }
 
     #[test]
-    fn what_is_a_pools_is_refused_elsewhere() {
-        let drain =
-            said(r#"{"version": 1, "faults": {"scheduled": [{"at_us": 1, "do": {"drain": {"on": {"node": 0}}}}]}}"#);
+    fn other_systems_reject_pool_actions() {
+        let drain = error_of(
+            r#"{"version": 1, "faults": {"scheduled": [{"at_us": 1, "do": {"drain": {"on": {"node": 0}}}}]}}"#,
+        );
         assert!(drain.contains("choose pool in system"), "{drain}");
-        let balancer = said(
+        let balancer = error_of(
             r#"{"version": 1, "faults": {"scheduled": [{"at_us": 1, "do": {"freeze": {"on": {"balancer": 0}}}}]}}"#,
         );
         assert!(balancer.contains("this system has none of that kind"), "{balancer}");
     }
 
     #[test]
-    fn options_of_a_balancer_go_together() {
+    fn conflicting_balancer_options_are_rejected() {
         let pool = |balancer: &str| {
-            said(&format!(r#"{{"version": 1, "system": {{"pool": {{"nodes": 2, "balancer": {balancer}}}}}}}"#))
+            error_of(&format!(r#"{{"version": 1, "system": {{"pool": {{"nodes": 2, "balancer": {balancer}}}}}}}"#))
         };
         let weights = pool(r#"{"weights": [1, 2]}"#);
         assert!(weights.contains(r#""weighted" as system.pool.balancer.strategy"#), "{weights}");
         let many = pool(r#"{"strategy": "weighted", "weights": [1, 2, 3]}"#);
         assert!(many.contains("at most 2 numbers, one for each worker"), "{many}");
-        assert!(doing(r#"{"drain": {"on": {"balancer": 0}}}"#).contains("a data node"), "a balancer cannot be drained");
+        assert!(
+            error_of_action(r#"{"drain": {"on": {"balancer": 0}}}"#).contains("a data node"),
+            "a balancer cannot be drained"
+        );
     }
 }

@@ -10,7 +10,7 @@ use ha_lab_systems::ha::{self, Layout};
 use serde::{Deserialize, Serialize};
 
 use super::super::rules::Checker;
-use super::{Beside, Clients, Jvm, Redundancy, System, Theory, Told};
+use super::{Clients, Jvm, ProcessConfig, Redundancy, Surroundings, System, Theory};
 
 /// Options of a single node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -69,12 +69,17 @@ impl System for SingleNode {
         ha::master_standby::shape(Decider::Nobody)
     }
 
-    fn layout(&self, beside: Beside) -> Layout {
-        beside.nodes(1)
+    fn layout(&self, surroundings: Surroundings) -> Layout {
+        surroundings.nodes(1)
     }
 
-    fn told(&self, _: &Layout, _: Jvm) -> Told {
-        Told { system: SystemKind::MasterStandby, nodes: self.node(), cold_start: false, reads_anywhere: false }
+    fn process_config(&self, _: &Layout, _: Jvm) -> ProcessConfig {
+        ProcessConfig {
+            system: SystemKind::MasterStandby,
+            nodes: self.node(),
+            cold_start: false,
+            reads_anywhere: false,
+        }
     }
 
     fn check(&self, _: &mut Checker<'_>) {}

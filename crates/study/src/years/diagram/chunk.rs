@@ -11,22 +11,22 @@ use crate::years::engine::Chunk;
 use crate::years::tally::{Cause, Outage, Tally, YEAR_US};
 
 /// The state of one block during a chunk.
-struct Place {
-    around: usize,
+struct BlockState {
+    parent: usize,
     needed: usize,
     /// The number of child blocks that are up.
     up: usize,
     is_up: bool,
     /// Whether the block is critical: the system is down, and would be up if this block were.
-    hangs: bool,
+    is_critical: bool,
 }
 
 /// The state of a diagram during a chunk.
-pub(super) struct Life<'a> {
+pub(super) struct DiagramChunk<'a> {
     number: u64,
     /// The blocks, in preorder.
-    places: Vec<Place>,
-    plants: Vec<Chunk<'a>>,
+    blocks: Vec<BlockState>,
+    models: Vec<Chunk<'a>>,
     /// Each model's block index, and its current outage cause.
     leaves: Vec<(usize, Option<Cause>)>,
     down: Option<Cause>,
@@ -38,12 +38,12 @@ pub(super) struct Life<'a> {
     tally: DiagramTally,
 }
 
-impl<'a> Life<'a> {
+impl<'a> DiagramChunk<'a> {
     pub(super) fn new(diagram: &'a Diagram, seed: u64, number: u64) -> Self {
-        let mut life = Self {
+        let mut chunk = Self {
             number,
-            places: Vec::new(),
-            plants: Vec::new(),
+            blocks: Vec::new(),
+            models: Vec::new(),
             leaves: Vec::new(),
             down: None,
             since: 0,
@@ -53,47 +53,47 @@ impl<'a> Life<'a> {
             year_outages: 0,
             tally: DiagramTally { whole: Tally::default(), hung_us: vec![0; diagram.count()] },
         };
-        life.place(diagram, 0, seed);
-        life
+        chunk.add_block(diagram, 0, seed);
+        chunk
     }
 
-    fn place(&mut self, diagram: &'a Diagram, around: usize, seed: u64) {
-        let here = self.places.len();
+    fn add_block(&mut self, diagram: &'a Diagram, parent: usize, seed: u64) {
+        let here = self.blocks.len();
         let (needed, up) = match diagram {
             Diagram::Plant(_) => (1, 1),
             Diagram::Of { needed, blocks } => (*needed as usize, blocks.len()),
         };
-        self.places.push(Place { around, needed, up, is_up: true, hangs: false });
-        if let Diagram::Plant(plant) = diagram {
+        self.blocks.push(BlockState { parent, needed, up, is_up: true, is_critical: false });
+        if let Diagram::Plant(model) = diagram {
             // An odd multiplier gives each model a different seed. The first keeps the original.
-            let key = seed ^ (self.plants.len() as u64).wrapping_mul(0xd134_2543_de82_ef95);
+            let key = seed ^ (self.models.len() as u64).wrapping_mul(0xd134_2543_de82_ef95);
             self.leaves.push((here, None));
-            self.plants.push(Chunk::new(plant, self.number, ChunkRng::new(key, self.number)));
+            self.models.push(Chunk::new(model, self.number, ChunkRng::new(key, self.number)));
         }
         for block in diagram.blocks() {
-            self.place(block, here, seed);
+            self.add_block(block, here, seed);
         }
     }
 
     /// Simulates until the end.
     pub(super) fn run(mut self, end: Micros) -> DiagramTally {
-        let mut next: BinaryHeap<_> = (0..self.plants.len()).filter_map(|plant| self.change(plant, end)).collect();
+        let mut next: BinaryHeap<_> = (0..self.models.len()).filter_map(|model| self.next_change(model, end)).collect();
         while let Some(&Reverse((now, _))) = next.peek() {
-            self.close(now);
+            self.record_downtime(now);
             // Process simultaneous changes together.
-            while let Some(&Reverse((at, plant))) = next.peek()
+            while let Some(&Reverse((at, model))) = next.peek()
                 && at == now
             {
                 next.pop();
-                self.hear(plant);
-                next.extend(self.change(plant, end));
+                self.propagate(model);
+                next.extend(self.next_change(model, end));
             }
             self.settle(now);
         }
-        self.close(end);
+        self.record_downtime(end);
         self.years_until(end);
-        for plant in &self.plants {
-            let (takeovers, failures) = plant.counts();
+        for model in &self.models {
+            let (takeovers, failures) = model.counts();
             self.tally.whole.takeovers += takeovers;
             self.tally.whole.failures += failures;
         }
@@ -101,30 +101,30 @@ impl<'a> Life<'a> {
     }
 
     /// Runs a model until it goes down, recovers or changes its outage cause, and returns that time.
-    fn change(&mut self, plant: usize, end: Micros) -> Option<Reverse<(Micros, usize)>> {
-        let before = self.leaves[plant].1;
-        let chunk = &mut self.plants[plant];
+    fn next_change(&mut self, model: usize, end: Micros) -> Option<Reverse<(Micros, usize)>> {
+        let before = self.leaves[model].1;
+        let chunk = &mut self.models[model];
         while chunk.step(end) {
-            if chunk.why_it_is_down() != before {
-                return Some(Reverse((chunk.now(), plant)));
+            if chunk.outage_cause() != before {
+                return Some(Reverse((chunk.now(), model)));
             }
         }
         None
     }
 
     /// Propagates a model's state change up through its enclosing groups.
-    fn hear(&mut self, plant: usize) {
-        let cause = self.plants[plant].why_it_is_down();
-        let mut here = self.leaves[plant].0;
-        self.leaves[plant].1 = cause;
+    fn propagate(&mut self, model: usize) {
+        let cause = self.models[model].outage_cause();
+        let mut here = self.leaves[model].0;
+        self.leaves[model].1 = cause;
         let mut is_up = cause.is_none();
-        while self.places[here].is_up != is_up {
-            self.places[here].is_up = is_up;
+        while self.blocks[here].is_up != is_up {
+            self.blocks[here].is_up = is_up;
             if here == 0 {
                 return;
             }
-            here = self.places[here].around;
-            let group = &mut self.places[here];
+            here = self.blocks[here].parent;
+            let group = &mut self.blocks[here];
             group.up = if is_up { group.up + 1 } else { group.up - 1 };
             is_up = group.up >= group.needed;
         }
@@ -133,14 +133,16 @@ impl<'a> Life<'a> {
     fn settle(&mut self, now: Micros) {
         let was_down = self.down.is_some();
         self.down = None;
-        if !self.places[0].is_up {
-            for place in 0..self.places.len() {
-                let Place { around, is_up, .. } = self.places[place];
-                let group = &self.places[around];
-                self.places[place].hangs = place == 0 || !is_up && group.hangs && group.up + 1 >= group.needed;
+        if !self.blocks[0].is_up {
+            for index in 0..self.blocks.len() {
+                let BlockState { parent, is_up, .. } = self.blocks[index];
+                let group = &self.blocks[parent];
+                self.blocks[index].is_critical =
+                    index == 0 || !is_up && group.is_critical && group.up + 1 >= group.needed;
             }
-            let on_one = self.leaves.iter().find(|(place, _)| self.places[*place].hangs).and_then(|leaf| leaf.1);
-            self.down = Some(on_one.unwrap_or(Cause::TooFew));
+            let critical_cause =
+                self.leaves.iter().find(|(index, _)| self.blocks[*index].is_critical).and_then(|leaf| leaf.1);
+            self.down = Some(critical_cause.unwrap_or(Cause::TooFew));
         }
         match (was_down, self.down.is_some()) {
             (false, true) => {
@@ -158,12 +160,12 @@ impl<'a> Life<'a> {
     }
 
     /// Records the downtime since the last change, split across years.
-    fn close(&mut self, now: Micros) {
+    fn record_downtime(&mut self, now: Micros) {
         let mut from = std::mem::replace(&mut self.since, now);
         let Some(cause) = self.down else { return };
         self.tally.whole.down_us[cause as usize] += u128::from(now - from);
-        for (sum, place) in self.tally.hung_us.iter_mut().zip(&self.places) {
-            *sum += if place.hangs { u128::from(now - from) } else { 0 };
+        for (sum, index) in self.tally.hung_us.iter_mut().zip(&self.blocks) {
+            *sum += if index.is_critical { u128::from(now - from) } else { 0 };
         }
         while self.year_end <= now {
             self.year_down += self.year_end.saturating_sub(from);

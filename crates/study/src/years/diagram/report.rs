@@ -7,7 +7,7 @@ use crate::years::estimate::Estimate;
 use crate::years::tally::{ALL_CAUSES, Cause};
 
 /// The number of standard errors in a two-sided 95% interval.
-const ERRORS_95: f64 = 1.96;
+const Z_95: f64 = 1.96;
 
 /// The analytical results for the whole diagram.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -40,14 +40,14 @@ impl From<&blocks::Answer> for ExactResults {
 impl DiagramReport<'_> {
     /// Returns the 95% confidence interval of the unavailability, or `None` if there is too little data.
     pub fn interval(&self) -> Option<(f64, f64)> {
-        self.estimate.interval(ERRORS_95)
+        self.estimate.interval(Z_95)
     }
 
     /// Returns the fraction of downtime during which a block was critical. Blocks are numbered in preorder from 0.
     pub fn of_downtime(&self, block: usize) -> f64 {
         let all = self.tally.whole.down_in_all_us() as f64;
-        let hung = self.tally.hung_us.get(block).copied().unwrap_or_default() as f64;
-        if all > 0.0 { hung / all } else { 0.0 }
+        let critical = self.tally.hung_us.get(block).copied().unwrap_or_default() as f64;
+        if all > 0.0 { critical / all } else { 0.0 }
     }
 
     /// Returns each cause of downtime with its fraction.

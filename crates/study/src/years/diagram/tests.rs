@@ -29,24 +29,24 @@ fn study(diagram: &Diagram, seed: u64, years: u64) -> DiagramStudy<'_> {
 
 /// A one-block diagram has the same outages at the same times as its system model.
 #[test]
-fn a_diagram_of_one_plant_is_that_plant() {
+fn a_one_block_diagram_matches_its_system_model() {
     for architecture in ha_lab_theory::blocks::ARCHITECTURES {
         let block = built("", architecture, &[(Input::Mttf, 3.6e5), (Input::Mttr, 36_000.0)]);
         let diagram = Diagram::of(&Block::series("", vec![block])).unwrap();
-        let Diagram::Plant(plant) = &diagram.blocks()[0] else { panic!("a plant") };
-        let alone = Study { plant, seed: 7, years: 12_000 }.run(1).unwrap();
+        let Diagram::Plant(model) = &diagram.blocks()[0] else { panic!("expected a system model") };
+        let alone = Study { plant: model, seed: 7, years: 12_000 }.run(1).unwrap();
         let DiagramTally { whole, hung_us } = study(&diagram, 7, 12_000).run(1).unwrap();
         let mut whole = whole;
         assert_eq!(std::mem::replace(&mut whole.cycles, alone.cycles).count, 0, "a diagram counts no cycles");
         assert_eq!(whole, alone, "{architecture:?}");
-        assert_eq!(hung_us, [alone.down_in_all_us(); 2], "{architecture:?}: all of it hung on the only block");
+        assert_eq!(hung_us, [alone.down_in_all_us(); 2], "{architecture:?}: the only block is critical throughout");
     }
 }
 
 /// Over many seeds, confidence intervals have their nominal coverage, and each block's share of downtime matches
 /// theory.
 #[test]
-fn years_of_a_diagram_agree_with_theory() {
+fn a_simulated_diagram_agrees_with_theory() {
     let block = two_zones();
     let answer = block.answer().unwrap();
     let (exact, diagram) = (ExactResults::from(&answer), Diagram::of(&block).unwrap());
@@ -76,7 +76,7 @@ fn years_of_a_diagram_agree_with_theory() {
 
 /// The result is the same for any number of threads, and survives serialization.
 #[test]
-fn threads_and_wires_change_nothing() {
+fn threads_and_serialization_do_not_change_the_result() {
     let diagram = Diagram::of(&two_zones()).unwrap();
     let tally = study(&diagram, 3, 45_000).run(1).unwrap();
     assert_eq!(tally, study(&diagram, 3, 45_000).run(2).unwrap());
@@ -87,7 +87,7 @@ fn threads_and_wires_change_nothing() {
 }
 
 #[test]
-fn what_cannot_be_simulated_is_named() {
+fn an_unsupported_block_is_reported_with_its_path() {
     let many = built("", Architecture::KOfN, &[(Input::Nodes, 17.0)]);
     let fine = built("", Architecture::Coverage, &[(Input::Coverage, 0.999_999_9)]);
     let brief = Block::part("", 0.001, 0.001);

@@ -1,22 +1,25 @@
 //! Downtime accounting: by cause, by regeneration cycle and by year, plus the longest outage.
 
-use super::{Cause, Chunk, Micros, Outage, PREFERRED, Running, YEAR_US};
+use super::{Cause, Chunk, Micros, Outage, PREFERRED, ServiceTimer, YEAR_US};
 
 impl Chunk<'_> {
     /// Records any change in the service state.
     #[inline(always)]
     pub(super) fn settle(&mut self) {
         debug_assert!(
-            self.leader.is_some() || self.running != Running::Nothing || !self.has_heir() || self.takeover.is_none(),
-            "somebody could serve and nobody does anything about it"
+            self.leader.is_some()
+                || self.running != ServiceTimer::Nothing
+                || !self.has_candidate()
+                || self.takeover.is_none(),
+            "a candidate is available, but no failover is running"
         );
         if self.leader.is_some() && self.takeover.is_some_and(|it| it.in_sync) {
             // Returning nodes catch up, and failed nodes leave the in-sync set.
-            self.in_sync = (0..self.plant.nodes).filter(|node| self.is_up(*node)).fold(0, |set, node| set | 1 << node);
+            self.in_sync = (0..self.model.nodes).filter(|node| self.is_up(*node)).fold(0, |set, node| set | 1 << node);
         }
-        let down = self.why_down();
+        let down = self.find_outage_cause();
         if down != self.down {
-            self.close_cause();
+            self.record_downtime();
             match (self.down, down) {
                 (None, Some(_)) => self.begin_outage(),
                 (Some(_), None) => self.outage_over(),
@@ -24,21 +27,21 @@ impl Chunk<'_> {
             }
             self.down = down;
             self.cause_from = self.now;
-            if self.plant.rest_while_down {
-                self.rest(down == Some(Cause::TooFew));
+            if self.model.rest_while_down {
+                self.pause_aging(down == Some(Cause::TooFew));
             }
         }
-        if down.is_none() && self.up == self.plant.nodes && self.is_as_at_first() {
+        if down.is_none() && self.up == self.model.nodes && self.is_regenerated() {
             self.tally.cycle(self.now - self.cycle_from, self.cycle_down, self.cycle_outages);
             (self.cycle_from, self.cycle_down, self.cycle_outages) = (self.now, 0, 0);
         }
     }
 
     /// Whether the system is back in its initial state, given that all nodes and the service are up.
-    pub(super) fn is_as_at_first(&self) -> bool {
+    pub(super) fn is_regenerated(&self) -> bool {
         (self.alike || self.leader.is_none_or(|leader| leader == PREFERRED))
-            && self.outside.is_calm()
-            && self.supports.iter().all(super::Supporting::is_well)
+            && self.external.is_idle()
+            && self.supports.iter().all(super::DependencyState::is_healthy)
     }
 
     fn begin_outage(&mut self) {
@@ -58,30 +61,30 @@ impl Chunk<'_> {
     }
 
     #[inline(always)]
-    fn why_down(&self) -> Option<Cause> {
-        if self.leader.is_some() || (self.takeover.is_none() && self.up >= self.plant.needed) {
-            return self.missing_support();
+    fn find_outage_cause(&self) -> Option<Cause> {
+        if self.leader.is_some() || (self.takeover.is_none() && self.up >= self.model.needed) {
+            return self.missing_dependency();
         }
-        if self.up >= self.plant.needed
-            && self.has_heir()
-            && let Some(cause) = self.waits_for_support()
+        if self.up >= self.model.needed
+            && self.has_candidate()
+            && let Some(cause) = self.awaited_dependency()
         {
             return Some(cause);
         }
         Some(match self.running {
-            Running::Nothing => self.why_too_few(),
-            _ if self.up < self.plant.needed => Cause::InVain,
-            Running::Failback | Running::FailbackWait => Cause::Failback,
-            Running::Automatic => Cause::Automatic,
-            Running::ByHand => Cause::ByHand,
-            Running::Restart => Cause::Restart,
-            Running::Switchover => Cause::Maintenance,
+            ServiceTimer::Nothing => self.shortage_cause(),
+            _ if self.up < self.model.needed => Cause::InVain,
+            ServiceTimer::Failback | ServiceTimer::FailbackWait => Cause::Failback,
+            ServiceTimer::Automatic => Cause::Automatic,
+            ServiceTimer::ByHand => Cause::ByHand,
+            ServiceTimer::Restart => Cause::Restart,
+            ServiceTimer::Switchover => Cause::Maintenance,
         })
     }
 
     /// Records the downtime for the current cause, split across years.
     #[inline(always)]
-    pub(super) fn close_cause(&mut self) {
+    pub(super) fn record_downtime(&mut self) {
         let Some(cause) = self.down else { return };
         self.tally.down_us[cause as usize] += u128::from(self.now - self.cause_from);
         self.cycle_down += self.now - self.cause_from;

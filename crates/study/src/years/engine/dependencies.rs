@@ -1,14 +1,14 @@
 //! Simulates the service's dependencies, and how the service behaves without them.
 
-use super::{Cause, Chunk, Micros, NEVER, Running};
+use super::{Cause, Chunk, Micros, NEVER, ServiceTimer};
 use crate::years::dependency::{Dependency, DependencyKind};
 use crate::years::distribution::ChunkRng;
 use crate::years::model::SystemModel;
 
 /// The state of one dependency during a chunk.
 #[derive(Debug)]
-pub(super) struct Supporting<'a> {
-    plan: &'a Dependency,
+pub(super) struct DependencyState<'a> {
+    config: &'a Dependency,
     /// Whether each machine is up, and when that changes.
     machines: Vec<(bool, Micros)>,
     leader: Option<usize>,
@@ -18,30 +18,30 @@ pub(super) struct Supporting<'a> {
     limit: Micros,
 }
 
-impl<'a> Supporting<'a> {
+impl<'a> DependencyState<'a> {
     /// Creates the state for all of a model's dependencies, with no timers running.
-    pub(super) fn all(plant: &'a SystemModel) -> Vec<Self> {
+    pub(super) fn all(model: &'a SystemModel) -> Vec<Self> {
         let one = |plan: &'a Dependency| Self {
-            plan,
+            config: plan,
             machines: vec![(true, NEVER); usize::from(plan.nodes)],
             leader: Some(0),
             takeover: NEVER,
             common: NEVER,
             limit: NEVER,
         };
-        plant.supports.iter().map(one).collect()
+        model.supports.iter().map(one).collect()
     }
 
-    fn begin(&mut self, now: Micros, dice: &mut ChunkRng) {
+    fn begin(&mut self, now: Micros, rng: &mut ChunkRng) {
         for (_, timer) in &mut self.machines {
-            *timer = now + dice.draw(&self.plan.up);
+            *timer = now + rng.draw(&self.config.up);
         }
-        self.next_common(now, dice);
+        self.next_common(now, rng);
     }
 
-    fn next_common(&mut self, now: Micros, dice: &mut ChunkRng) {
-        if let Some(times) = &self.plan.common_cause {
-            self.common = now + dice.draw(times);
+    fn next_common(&mut self, now: Micros, rng: &mut ChunkRng) {
+        if let Some(distribution) = &self.config.common_cause {
+            self.common = now + rng.draw(distribution);
         }
     }
 
@@ -51,13 +51,13 @@ impl<'a> Supporting<'a> {
         machines.chain([self.takeover, self.common, self.limit]).min().unwrap_or(NEVER)
     }
 
-    pub(super) fn is_there(&self) -> bool {
+    pub(super) fn is_available(&self) -> bool {
         self.leader.is_some()
     }
 
     /// Whether the dependency is in its initial state: all machines up, with a leader.
-    pub(super) fn is_well(&self) -> bool {
-        self.is_there() && self.machines.iter().all(|(up, _)| *up)
+    pub(super) fn is_healthy(&self) -> bool {
+        self.is_available() && self.machines.iter().all(|(up, _)| *up)
     }
 
     fn up(&self) -> usize {
@@ -65,26 +65,26 @@ impl<'a> Supporting<'a> {
     }
 
     fn has_enough(&self) -> bool {
-        self.up() >= usize::from(self.plan.needed)
+        self.up() >= usize::from(self.config.needed)
     }
 
     /// Fires the timer that is due. Returns true if the service has run out of time without the dependency.
-    fn goes_off(&mut self, now: Micros, dice: &mut ChunkRng) -> bool {
+    fn fire(&mut self, now: Micros, rng: &mut ChunkRng) -> bool {
         if self.limit == now {
             self.limit = NEVER;
             return true;
         }
-        let (was_there, had_enough) = (self.is_there(), self.has_enough());
+        let (was_available, had_enough) = (self.is_available(), self.has_enough());
         if self.takeover == now {
             self.lead();
         } else if self.common == now {
             for machine in self.machines.iter_mut().filter(|(up, _)| *up) {
-                *machine = (false, now + dice.draw(&self.plan.repair));
+                *machine = (false, now + rng.draw(&self.config.repair));
             }
-            self.next_common(now, dice);
+            self.next_common(now, rng);
         } else if let Some(machine) = self.machines.iter_mut().find(|(_, timer)| *timer == now) {
             machine.0 = !machine.0;
-            machine.1 = now + dice.draw(if machine.0 { &self.plan.up } else { &self.plan.repair });
+            machine.1 = now + rng.draw(if machine.0 { &self.config.up } else { &self.config.repair });
         }
         let lost = self.leader.is_some_and(|leader| !self.machines[leader].0);
         if lost || !self.has_enough() {
@@ -93,13 +93,15 @@ impl<'a> Supporting<'a> {
         if !self.has_enough() {
             self.takeover = NEVER;
         } else if lost || !had_enough {
-            self.takeover = now + dice.draw(&self.plan.takeover);
+            self.takeover = now + rng.draw(&self.config.takeover);
             if self.takeover == now {
                 self.lead();
             }
         }
-        match (was_there, self.is_there()) {
-            (true, false) => self.limit = self.plan.goes_on.as_ref().map_or(NEVER, |times| now + dice.draw(times)),
+        match (was_available, self.is_available()) {
+            (true, false) => {
+                self.limit = self.config.goes_on.as_ref().map_or(NEVER, |distribution| now + rng.draw(distribution));
+            }
             (false, true) => self.limit = NEVER,
             _ => {}
         }
@@ -114,77 +116,79 @@ impl<'a> Supporting<'a> {
 }
 
 impl Chunk<'_> {
-    pub(super) fn watch_supports(&mut self) {
-        for support in &mut self.supports {
-            support.begin(self.now, &mut self.dice);
+    pub(super) fn start_dependencies(&mut self) {
+        for dependency in &mut self.supports {
+            dependency.begin(self.now, &mut self.rng);
         }
-        self.next_of_supports();
+        self.update_dependency_timer();
     }
 
-    fn next_of_supports(&mut self) {
-        self.support_timer = self.supports.iter().map(Supporting::next).min().unwrap_or(NEVER);
+    fn update_dependency_timer(&mut self) {
+        self.dependency_timer = self.supports.iter().map(DependencyState::next).min().unwrap_or(NEVER);
     }
 
     /// Returns the index of the dependency whose timer fires now.
-    pub(super) fn supports_who(&self) -> u8 {
-        self.supports.iter().position(|support| support.next() == self.now).unwrap_or(0) as u8
+    pub(super) fn due_dependency(&self) -> u8 {
+        self.supports.iter().position(|dependency| dependency.next() == self.now).unwrap_or(0) as u8
     }
 
     #[cold]
-    pub(super) fn support_timer(&mut self, number: usize) {
-        let froze = self.is_frozen();
-        let too_long = self.supports[number].goes_off(self.now, &mut self.dice);
+    pub(super) fn dependency_timer(&mut self, number: usize) {
+        let was_blocked = self.is_failover_blocked();
+        let too_long = self.supports[number].fire(self.now, &mut self.rng);
         if too_long && self.leader.is_some() {
             self.depose();
             self.wait_for_manager();
-        } else if froze && !self.is_frozen() {
+        } else if was_blocked && !self.is_failover_blocked() {
             self.manager_is_back();
         }
-        self.next_of_supports();
+        self.update_dependency_timer();
     }
 
     /// Whether failover is blocked because a dependency that it needs is down.
-    pub(super) fn is_frozen(&self) -> bool {
-        self.supports.iter().any(|support| support.plan.goes_on.is_some() && !support.is_there())
+    pub(super) fn is_failover_blocked(&self) -> bool {
+        self.supports.iter().any(|dependency| dependency.config.goes_on.is_some() && !dependency.is_available())
     }
 
     /// Suspends the failover until the manager returns.
     pub(super) fn wait_for_manager(&mut self) {
-        if self.running == Running::Nothing {
-            self.running = Running::Restart;
+        if self.running == ServiceTimer::Nothing {
+            self.running = ServiceTimer::Restart;
         }
         self.service_timer = NEVER;
     }
 
     /// Restarts a suspended failover from the beginning, including failure detection.
     fn manager_is_back(&mut self) {
-        let Some(takeover) = self.takeover.filter(|_| self.service_timer == NEVER) else { return };
+        let Some(failover) = self.takeover.filter(|_| self.service_timer == NEVER) else { return };
         match self.running {
-            Running::Automatic => self.start(Running::Automatic, &takeover.automatic),
-            Running::ByHand => self.start(Running::ByHand, &takeover.by_hand),
-            Running::Restart => {
-                let again = takeover.restart.as_ref().unwrap_or(&takeover.automatic);
-                self.start(Running::Restart, again);
+            ServiceTimer::Automatic => self.start(ServiceTimer::Automatic, &failover.automatic),
+            ServiceTimer::ByHand => self.start(ServiceTimer::ByHand, &failover.by_hand),
+            ServiceTimer::Restart => {
+                let again = failover.restart.as_ref().unwrap_or(&failover.automatic);
+                self.start(ServiceTimer::Restart, again);
             }
             _ => {}
         }
     }
 
     /// Returns the cause if a failed dependency in series takes the service down.
-    pub(super) fn missing_support(&self) -> Option<Cause> {
-        let missing = self.supports.iter().find(|support| support.plan.goes_on.is_none() && !support.is_there());
-        missing.map(|support| cause(support.plan.what))
+    pub(super) fn missing_dependency(&self) -> Option<Cause> {
+        let missing =
+            self.supports.iter().find(|dependency| dependency.config.goes_on.is_none() && !dependency.is_available());
+        missing.map(|dependency| cause(dependency.config.what))
     }
 
     /// Returns the cause if a failover is waiting for a dependency.
-    pub(super) fn waits_for_support(&self) -> Option<Cause> {
-        let away = self.supports.iter().find(|support| support.plan.goes_on.is_some() && !support.is_there());
-        away.filter(|_| self.service_timer == NEVER).map(|support| cause(support.plan.what))
+    pub(super) fn awaited_dependency(&self) -> Option<Cause> {
+        let away =
+            self.supports.iter().find(|dependency| dependency.config.goes_on.is_some() && !dependency.is_available());
+        away.filter(|_| self.service_timer == NEVER).map(|dependency| cause(dependency.config.what))
     }
 
     /// Returns whether each dependency is up.
-    pub(in crate::years) fn supports_there(&self) -> impl Iterator<Item = bool> {
-        self.supports.iter().map(Supporting::is_there)
+    pub(in crate::years) fn dependencies_up(&self) -> impl Iterator<Item = bool> {
+        self.supports.iter().map(DependencyState::is_available)
     }
 }
 

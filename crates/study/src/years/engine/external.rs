@@ -1,17 +1,17 @@
 //! Events that affect several nodes at once: common-cause failures, zone failures and maintenance.
 
 use super::transitions::rate;
-use super::{Cause, Chunk, Micros, NEVER, Next, Node, SystemModel};
+use super::{Cause, Chunk, Micros, NEVER, NextEvent, NodeState, SystemModel};
 use crate::years::model::Zone;
-use crate::years::rare::Move;
+use crate::years::rare::Transition;
 
 /// The state of maintenance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Upkeep {
+enum MaintenanceState {
     /// Waiting for the next window.
-    Between,
+    Idle,
     /// This node is next, once the system is fully healthy.
-    Turn(u8),
+    Next(u8),
     /// The leader is handing over before its maintenance.
     Switching(u8),
     /// This node is under maintenance.
@@ -22,39 +22,46 @@ enum Upkeep {
 
 /// The timers and state of external events.
 #[derive(Debug)]
-pub(super) struct Outside {
+pub(super) struct External {
     /// When the earliest timer fires.
     pub(super) next: Micros,
     common: Micros,
-    zones: Vec<ZoneNow>,
+    zones: Vec<ZoneState>,
     maintenance: Micros,
-    upkeep: Upkeep,
+    maintenance_state: MaintenanceState,
     /// A bitmask of the nodes in failed zones.
-    dark: u32,
+    in_failed_zone: u32,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct ZoneNow {
+struct ZoneState {
     is_down: bool,
     timer: Micros,
     nodes: u32,
 }
 
-impl Outside {
+impl External {
     /// Creates the initial state, with no timers running.
-    pub(super) fn new(plant: &SystemModel) -> Self {
-        let zone = |zone: &Zone| ZoneNow { is_down: false, timer: NEVER, nodes: zone.bits() };
-        let zones = plant.zones.iter().map(zone).collect();
-        Self { next: NEVER, common: NEVER, zones, maintenance: NEVER, upkeep: Upkeep::Between, dark: 0 }
+    pub(super) fn new(model: &SystemModel) -> Self {
+        let zone = |zone: &Zone| ZoneState { is_down: false, timer: NEVER, nodes: zone.bits() };
+        let zones = model.zones.iter().map(zone).collect();
+        Self {
+            next: NEVER,
+            common: NEVER,
+            zones,
+            maintenance: NEVER,
+            maintenance_state: MaintenanceState::Idle,
+            in_failed_zone: 0,
+        }
     }
 
     /// Returns the event whose timer fires at `now`.
-    pub(super) fn who(&self, now: Micros) -> Next {
+    pub(super) fn due_event(&self, now: Micros) -> NextEvent {
         if self.common == now {
-            return Next::CommonCause;
+            return NextEvent::CommonCause;
         }
         let zone = self.zones.iter().position(|zone| zone.timer == now);
-        zone.map_or(Next::Maintenance, |zone| Next::Zone(zone as u8))
+        zone.map_or(NextEvent::Maintenance, |zone| NextEvent::Zone(zone as u8))
     }
 
     pub(super) fn zones_down(&self) -> impl Iterator<Item = bool> {
@@ -62,18 +69,18 @@ impl Outside {
     }
 
     /// Whether a node is in a zone that has failed.
-    pub(super) fn is_dark(&self, node: u8) -> bool {
-        self.dark & (1 << node) != 0
+    pub(super) fn is_in_failed_zone(&self, node: u8) -> bool {
+        self.in_failed_zone & (1 << node) != 0
     }
 
     /// Whether no zone is down and no maintenance is in progress.
-    pub(super) fn is_calm(&self) -> bool {
-        self.dark == 0 && self.upkeep == Upkeep::Between
+    pub(super) fn is_idle(&self) -> bool {
+        self.in_failed_zone == 0 && self.maintenance_state == MaintenanceState::Idle
     }
 
     /// Whether all nodes are down for maintenance.
     pub(super) fn everybody_is_maintained(&self) -> bool {
-        self.upkeep == Upkeep::Everybody
+        self.maintenance_state == MaintenanceState::Everybody
     }
 
     fn set_next(&mut self) {
@@ -84,209 +91,216 @@ impl Outside {
 
 impl Chunk<'_> {
     /// Starts the timers.
-    pub(super) fn watch_outside(&mut self) {
+    pub(super) fn start_external(&mut self) {
         self.next_common_cause();
-        for zone in 0..self.plant.zones.len() {
-            self.outside.zones[zone].timer = self.now + self.dice.draw(&self.plant.zones[zone].up);
+        for zone in 0..self.model.zones.len() {
+            self.external.zones[zone].timer = self.now + self.rng.draw(&self.model.zones[zone].up);
         }
         self.next_window();
-        self.outside.set_next();
+        self.external.set_next();
     }
 
     /// Fails all running nodes, and detects any latent failures.
     #[cold]
     pub(super) fn common_cause(&mut self) {
-        for node in 0..self.plant.nodes {
+        for node in 0..self.model.nodes {
             match self.nodes[usize::from(node)] {
-                Node::Up => {
+                NodeState::Up => {
                     self.tally.failures += 1;
                     if self.is_up(node) {
                         self.change_up(self.up - 1);
                     }
                 }
-                Node::Unseen => self.unseen -= 1,
-                Node::Waiting | Node::Repairing | Node::Maintained => continue,
+                NodeState::Undetected => self.undetected -= 1,
+                NodeState::Waiting | NodeState::Repairing | NodeState::Maintained => continue,
             }
             self.send_to_repair(node);
         }
         self.leader = None;
-        self.stop_takeover();
+        self.cancel_failover();
         self.next_common_cause();
-        self.outside.set_next();
+        self.external.set_next();
     }
 
     fn next_common_cause(&mut self) {
-        if let Some(times) = &self.plant.common_cause {
-            self.outside.common = self.now + self.dice.draw(times);
+        if let Some(distribution) = &self.model.common_cause {
+            self.external.common = self.now + self.rng.draw(distribution);
         }
     }
 
     /// Fails or restores a zone along with its nodes. The nodes' own failures and repairs continue meanwhile.
     #[cold]
     pub(super) fn zone_timer(&mut self, zone: usize) {
-        let plant = self.plant;
-        let (was_dark, had_heir) = (self.outside.dark, self.has_heir());
-        let now = &mut self.outside.zones[zone];
+        let model = self.model;
+        let (was_in_failed_zone, had_candidate) = (self.external.in_failed_zone, self.has_candidate());
+        let now = &mut self.external.zones[zone];
         now.is_down = !now.is_down;
-        let times = if now.is_down { &plant.zones[zone].repair } else { &plant.zones[zone].up };
-        now.timer = self.now + self.dice.draw(times);
-        let down = self.outside.zones.iter().filter(|zone| zone.is_down);
-        let dark = down.fold(0, |dark, zone| dark | zone.nodes);
-        self.outside.dark = dark;
-        self.outside.set_next();
-        let running = (0..plant.nodes).filter(|node| self.nodes[usize::from(*node)] == Node::Up);
-        let changed =
-            running.filter(|node| (was_dark ^ dark) & (1 << node) != 0).fold(0, |bits, node| bits | 1 << node);
+        let distribution = if now.is_down { &model.zones[zone].repair } else { &model.zones[zone].up };
+        now.timer = self.now + self.rng.draw(distribution);
+        let down = self.external.zones.iter().filter(|zone| zone.is_down);
+        let in_failed_zone = down.fold(0, |in_failed_zone, zone| in_failed_zone | zone.nodes);
+        self.external.in_failed_zone = in_failed_zone;
+        self.external.set_next();
+        let running = (0..model.nodes).filter(|node| self.nodes[usize::from(*node)] == NodeState::Up);
+        let changed = running
+            .filter(|node| (was_in_failed_zone ^ in_failed_zone) & (1 << node) != 0)
+            .fold(0, |bits, node| bits | 1 << node);
         let count = u32::count_ones(changed) as u8;
-        if dark & !was_dark != 0 {
+        if in_failed_zone & !was_in_failed_zone != 0 {
             self.change_up(self.up - count);
-            self.lost(changed);
+            self.on_nodes_lost(changed);
         } else if count > 0 {
             self.change_up(self.up + count);
-            self.returned(u32::trailing_zeros(changed) as u8, had_heir);
+            self.on_node_returned(u32::trailing_zeros(changed) as u8, had_candidate);
         }
     }
 
     /// Appends the possible external transitions and their rates.
-    pub(super) fn moves_outside(&self, moves: &mut Vec<Move>) {
-        let plant = self.plant;
-        if let Some(times) = &plant.common_cause {
-            moves.push(Move { next: Next::CommonCause, per_us: rate(times), fails: true });
+    pub(super) fn external_transitions(&self, transitions: &mut Vec<Transition>) {
+        let model = self.model;
+        if let Some(distribution) = &model.common_cause {
+            transitions.push(Transition { next: NextEvent::CommonCause, per_us: rate(distribution), fails: true });
         }
-        for (number, (zone, now)) in (0..).zip(plant.zones.iter().zip(&self.outside.zones)) {
-            let times = if now.is_down { &zone.repair } else { &zone.up };
-            moves.push(Move { next: Next::Zone(number), per_us: rate(times), fails: !now.is_down });
+        for (number, (zone, now)) in (0..).zip(model.zones.iter().zip(&self.external.zones)) {
+            let distribution = if now.is_down { &zone.repair } else { &zone.up };
+            transitions.push(Transition {
+                next: NextEvent::Zone(number),
+                per_us: rate(distribution),
+                fails: !now.is_down,
+            });
         }
-        if let Some(maintenance) = plant.maintenance.as_ref().filter(|_| self.outside.maintenance != NEVER) {
-            let fails = self.outside.upkeep == Upkeep::Between;
-            let times = if fails { &maintenance.every } else { &maintenance.takes };
-            moves.push(Move { next: Next::Maintenance, per_us: rate(times), fails });
+        if let Some(maintenance) = model.maintenance.as_ref().filter(|_| self.external.maintenance != NEVER) {
+            let fails = self.external.maintenance_state == MaintenanceState::Idle;
+            let distribution = if fails { &maintenance.every } else { &maintenance.takes };
+            transitions.push(Transition { next: NextEvent::Maintenance, per_us: rate(distribution), fails });
         }
     }
 
     fn next_window(&mut self) {
-        if let Some(maintenance) = &self.plant.maintenance {
-            self.outside.maintenance = self.now + self.dice.draw(&maintenance.every);
+        if let Some(maintenance) = &self.model.maintenance {
+            self.external.maintenance = self.now + self.rng.draw(&maintenance.every);
         }
     }
 
     /// Starts a maintenance window, or finishes the current maintenance.
     #[cold]
     pub(super) fn maintenance_timer(&mut self) {
-        let Some(maintenance) = &self.plant.maintenance else { return };
-        self.outside.maintenance = NEVER;
-        match self.outside.upkeep {
-            Upkeep::Between if maintenance.at_once => self.maintain_everybody(),
-            Upkeep::Between => self.outside.upkeep = Upkeep::Turn(0),
-            Upkeep::Node(node) => self.node_maintained(node),
-            Upkeep::Everybody => self.everybody_maintained(),
-            Upkeep::Turn(_) | Upkeep::Switching(_) => unreachable!("who waits for a turn has no timer"),
+        let Some(maintenance) = &self.model.maintenance else { return };
+        self.external.maintenance = NEVER;
+        match self.external.maintenance_state {
+            MaintenanceState::Idle if maintenance.at_once => self.maintain_everybody(),
+            MaintenanceState::Idle => self.external.maintenance_state = MaintenanceState::Next(0),
+            MaintenanceState::Node(node) => self.node_maintained(node),
+            MaintenanceState::Everybody => self.everybody_maintained(),
+            MaintenanceState::Next(_) | MaintenanceState::Switching(_) => {
+                unreachable!("no timer runs while maintenance waits")
+            }
         }
-        self.outside.set_next();
+        self.external.set_next();
     }
 
     /// Takes the next node down once all nodes and the service are up. A leader hands over first.
     #[cold]
-    pub(super) fn go_on_with_maintenance(&mut self) {
-        let Some(maintenance) = &self.plant.maintenance else { return };
-        if let Upkeep::Switching(node) = self.outside.upkeep
-            && self.running != super::Running::Switchover
+    pub(super) fn continue_maintenance(&mut self) {
+        let Some(maintenance) = &self.model.maintenance else { return };
+        if let MaintenanceState::Switching(node) = self.external.maintenance_state
+            && self.running != super::ServiceTimer::Switchover
         {
             // The handover has finished, or was interrupted by a failure.
-            self.outside.upkeep = Upkeep::Turn(node);
+            self.external.maintenance_state = MaintenanceState::Next(node);
         }
-        let Upkeep::Turn(node) = self.outside.upkeep else { return };
-        let all_is_well = self.up == self.plant.nodes && (self.takeover.is_none() || self.leader.is_some());
-        if !all_is_well {
+        let MaintenanceState::Next(node) = self.external.maintenance_state else { return };
+        let is_healthy = self.up == self.model.nodes && (self.takeover.is_none() || self.leader.is_some());
+        if !is_healthy {
             return;
         }
-        if self.leader == Some(node) && self.plant.needed < self.plant.nodes {
-            self.outside.upkeep = Upkeep::Switching(node);
+        if self.leader == Some(node) && self.model.needed < self.model.nodes {
+            self.external.maintenance_state = MaintenanceState::Switching(node);
             self.switch_over(&maintenance.switchover);
-            if self.running == super::Running::Switchover {
+            if self.running == super::ServiceTimer::Switchover {
                 return;
             }
         }
-        self.outside.upkeep = Upkeep::Node(node);
-        self.outside.maintenance = self.now + self.dice.draw(&maintenance.takes);
-        self.outside.set_next();
+        self.external.maintenance_state = MaintenanceState::Node(node);
+        self.external.maintenance = self.now + self.rng.draw(&maintenance.takes);
+        self.external.set_next();
         self.take_down(node);
         self.change_up(self.up - 1);
-        self.lost(1 << node);
+        self.on_nodes_lost(1 << node);
     }
 
     fn take_down(&mut self, node: u8) {
-        self.nodes[usize::from(node)] = Node::Maintained;
+        self.nodes[usize::from(node)] = NodeState::Maintained;
         self.timers[usize::from(node)] = NEVER;
     }
 
     fn node_maintained(&mut self, node: u8) {
-        let last = node + 1 == self.plant.nodes;
-        self.outside.upkeep = if last { Upkeep::Between } else { Upkeep::Turn(node + 1) };
+        let last = node + 1 == self.model.nodes;
+        self.external.maintenance_state = if last { MaintenanceState::Idle } else { MaintenanceState::Next(node + 1) };
         if last {
             self.next_window();
         }
-        let had_heir = self.has_heir();
-        self.nodes[usize::from(node)] = Node::Up;
+        let had_candidate = self.has_candidate();
+        self.nodes[usize::from(node)] = NodeState::Up;
         if self.is_up(node) {
             self.change_up(self.up + 1);
         }
-        self.begin_life(node);
+        self.start_lifetime(node);
         if self.is_up(node) {
-            self.returned(node, had_heir);
+            self.on_node_returned(node, had_candidate);
         }
     }
 
     fn maintain_everybody(&mut self) {
-        let Some(maintenance) = &self.plant.maintenance else { return };
-        self.outside.upkeep = Upkeep::Everybody;
-        self.outside.maintenance = self.now + self.dice.draw(&maintenance.takes);
-        for node in 0..self.plant.nodes {
-            if self.nodes[usize::from(node)] == Node::Up {
+        let Some(maintenance) = &self.model.maintenance else { return };
+        self.external.maintenance_state = MaintenanceState::Everybody;
+        self.external.maintenance = self.now + self.rng.draw(&maintenance.takes);
+        for node in 0..self.model.nodes {
+            if self.nodes[usize::from(node)] == NodeState::Up {
                 self.take_down(node);
             }
         }
         self.change_up(0);
         self.leader = None;
-        self.stop_takeover();
+        self.cancel_failover();
     }
 
     fn everybody_maintained(&mut self) {
-        self.outside.upkeep = Upkeep::Between;
+        self.external.maintenance_state = MaintenanceState::Idle;
         self.next_window();
-        let had_heir = self.has_heir();
+        let had_candidate = self.has_candidate();
         let maintained: Vec<u8> =
-            (0..self.plant.nodes).filter(|node| self.nodes[usize::from(*node)] == Node::Maintained).collect();
+            (0..self.model.nodes).filter(|node| self.nodes[usize::from(*node)] == NodeState::Maintained).collect();
         for node in &maintained {
-            self.nodes[usize::from(*node)] = Node::Up;
+            self.nodes[usize::from(*node)] = NodeState::Up;
         }
-        let up: Vec<u8> = (0..self.plant.nodes).filter(|node| self.is_up(*node)).collect();
+        let up: Vec<u8> = (0..self.model.nodes).filter(|node| self.is_up(*node)).collect();
         self.change_up(up.len() as u8);
         for node in maintained {
-            self.begin_life(node);
+            self.start_lifetime(node);
         }
         if let Some(node) = up.first() {
-            self.returned(*node, had_heir);
+            self.on_node_returned(*node, had_candidate);
         }
     }
 
     /// Returns why too few nodes can serve: stale data, maintenance, a zone failure or node failures.
     #[cold]
-    pub(super) fn why_too_few(&self) -> Cause {
-        if self.up >= self.plant.needed {
+    pub(super) fn shortage_cause(&self) -> Cause {
+        if self.up >= self.model.needed {
             return Cause::Stale;
         }
-        if self.outside.is_calm() {
+        if self.external.is_idle() {
             return Cause::TooFew;
         }
-        let nodes = &self.nodes[..usize::from(self.plant.nodes)];
-        let maintained = nodes.iter().filter(|node| **node == Node::Maintained).count() as u8;
-        let dark = (0..self.plant.nodes)
-            .filter(|node| self.nodes[usize::from(*node)] == Node::Up && self.outside.is_dark(*node))
+        let nodes = &self.nodes[..usize::from(self.model.nodes)];
+        let maintained = nodes.iter().filter(|node| **node == NodeState::Maintained).count() as u8;
+        let in_failed_zone = (0..self.model.nodes)
+            .filter(|node| self.nodes[usize::from(*node)] == NodeState::Up && self.external.is_in_failed_zone(*node))
             .count() as u8;
-        if maintained > 0 && self.up + maintained >= self.plant.needed {
+        if maintained > 0 && self.up + maintained >= self.model.needed {
             Cause::Maintenance
-        } else if self.up + maintained + dark >= self.plant.needed {
+        } else if self.up + maintained + in_failed_zone >= self.model.needed {
             Cause::Zone
         } else {
             Cause::TooFew

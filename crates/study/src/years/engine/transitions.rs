@@ -1,86 +1,86 @@
 //! Exposes the engine as a Markov chain for importance sampling: the possible transitions and their rates. All
 //! durations are exponential here, so elapsed time is irrelevant and the clock doesn't advance.
 
-use super::{Cause, Chunk, Distribution, FailoverConfig, NEVER, Next, Node, Running};
-use crate::years::rare::{Move, weight_of};
+use super::{Cause, Chunk, Distribution, FailoverConfig, NEVER, NextEvent, NodeState, ServiceTimer};
+use crate::years::rare::{Transition, likelihood_ratio};
 
 /// How the success of an automatic failover is sampled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::years) enum Coin {
+pub(in crate::years) enum CoverageDraw {
     /// With the real coverage probability.
-    Honest,
+    Unbiased,
     /// With probability one half.
-    Even,
+    Biased,
     /// The biased draw has been made, with this result.
-    Fell(bool),
+    Drawn(bool),
 }
 
 impl Chunk<'_> {
     /// Lists the possible transitions.
-    pub(in crate::years) fn moves(&self, moves: &mut Vec<Move>) {
-        moves.clear();
-        for node in 0..self.plant.nodes {
+    pub(in crate::years) fn transitions(&self, transitions: &mut Vec<Transition>) {
+        transitions.clear();
+        for node in 0..self.model.nodes {
             if self.timers[usize::from(node)] != NEVER {
                 let (per_us, fails) = self.rate_of(node);
-                moves.push(Move { next: Next::Node(node), per_us, fails });
+                transitions.push(Transition { next: NextEvent::Node(node), per_us, fails });
             }
         }
-        if let Some(times) = self.service_times() {
-            moves.push(Move { next: Next::Service, per_us: rate(times), fails: false });
+        if let Some(distribution) = self.service_times() {
+            transitions.push(Transition { next: NextEvent::Service, per_us: rate(distribution), fails: false });
         }
-        self.moves_outside(moves);
+        self.external_transitions(transitions);
     }
 
     fn rate_of(&self, node: u8) -> (f64, bool) {
-        let place = usize::from(node);
-        match self.nodes[place] {
-            Node::Up => {
-                let causes = self.plant.other_causes.iter().map(|cause| rate(&cause.up));
-                let fails = rate(self.plant.up_of(node)) + causes.sum::<f64>();
+        let index = usize::from(node);
+        match self.nodes[index] {
+            NodeState::Up => {
+                let causes = self.model.other_causes.iter().map(|cause| rate(&cause.up));
+                let fails = rate(self.model.up_of(node)) + causes.sum::<f64>();
                 let stress = self.stress.get(usize::from(self.up)).copied().unwrap_or(1.0);
                 let asleep = self.awake & (1 << node) == 0;
                 (fails * stress * self.dormancy.filter(|_| asleep).unwrap_or(1.0), true)
             }
-            Node::Unseen => (self.takeover.and_then(|it| it.unseen_until.as_ref()).map_or(0.0, rate), false),
-            _ => (rate(self.plant.repair_of(node, self.fails_of[place])), false),
+            NodeState::Undetected => (self.takeover.and_then(|it| it.unseen_until.as_ref()).map_or(0.0, rate), false),
+            _ => (rate(self.model.repair_of(node, self.failure_mode[index])), false),
         }
     }
 
     fn service_times(&self) -> Option<&Distribution> {
         let FailoverConfig { automatic, by_hand, restart, failback, .. } = self.takeover?;
         match self.running {
-            Running::Nothing => None,
-            Running::Automatic => Some(automatic),
-            Running::ByHand => Some(by_hand),
-            Running::Restart => restart.as_ref(),
-            Running::FailbackWait => failback.as_ref().map(|it| &it.wait),
-            Running::Failback => failback.as_ref().map(|it| &it.takes),
-            Running::Switchover => self.plant.maintenance.as_ref().map(|it| &it.switchover),
+            ServiceTimer::Nothing => None,
+            ServiceTimer::Automatic => Some(automatic),
+            ServiceTimer::ByHand => Some(by_hand),
+            ServiceTimer::Restart => restart.as_ref(),
+            ServiceTimer::FailbackWait => failback.as_ref().map(|it| &it.wait),
+            ServiceTimer::Failback => failback.as_ref().map(|it| &it.takes),
+            ServiceTimer::Switchover => self.model.maintenance.as_ref().map(|it| &it.switchover),
         }
     }
 
-    /// Runs `happens`, with failover success biased to one half if `even`. Returns the likelihood ratio.
-    pub(in crate::years) fn with_coin(&mut self, even: bool, happens: impl FnOnce(&mut Self)) -> f64 {
-        let covered_ppm = self.takeover.map_or(1_000_000, |takeover| takeover.covered_ppm);
-        let is_open = even && (1..1_000_000).contains(&covered_ppm);
-        self.coin = if is_open { Coin::Even } else { Coin::Honest };
-        happens(self);
-        weight_of(std::mem::replace(&mut self.coin, Coin::Honest), covered_ppm)
+    /// Runs `transition`, with failover success biased to one half if `biased`. Returns the likelihood ratio.
+    pub(in crate::years) fn with_coverage_bias(&mut self, biased: bool, transition: impl FnOnce(&mut Self)) -> f64 {
+        let covered_ppm = self.takeover.map_or(1_000_000, |failover| failover.covered_ppm);
+        let is_open = biased && (1..1_000_000).contains(&covered_ppm);
+        self.coverage_draw = if is_open { CoverageDraw::Biased } else { CoverageDraw::Unbiased };
+        transition(self);
+        likelihood_ratio(std::mem::replace(&mut self.coverage_draw, CoverageDraw::Unbiased), covered_ppm)
     }
 
     /// Draws whether the failover that is starting succeeds automatically.
     pub(super) fn is_covered(&mut self, covered_ppm: u32) -> bool {
-        if self.coin == Coin::Honest {
-            return self.dice.chance_ppm(covered_ppm);
+        if self.coverage_draw == CoverageDraw::Unbiased {
+            return self.rng.chance_ppm(covered_ppm);
         }
-        let covered = self.dice.chance_ppm(500_000);
-        self.coin = Coin::Fell(covered);
+        let covered = self.rng.chance_ppm(500_000);
+        self.coverage_draw = CoverageDraw::Drawn(covered);
         covered
     }
 
     /// Returns a uniform random number in `0.0..1.0`.
-    pub(in crate::years) fn toss(&mut self) -> f64 {
-        self.dice.toss()
+    pub(in crate::years) fn uniform(&mut self) -> f64 {
+        self.rng.uniform()
     }
 
     /// Returns the cause of the current outage, if any.
@@ -90,7 +90,7 @@ impl Chunk<'_> {
 
     /// Whether enough nodes are up.
     pub(in crate::years) fn is_enough(&self) -> bool {
-        self.up >= self.plant.needed
+        self.up >= self.model.needed
     }
 
     /// Returns the number of outages so far.
@@ -105,6 +105,6 @@ impl Chunk<'_> {
 }
 
 /// Returns the rate per microsecond, which is the reciprocal of the mean.
-pub(super) fn rate(times: &Distribution) -> f64 {
-    1.0 / times.mean_us()
+pub(super) fn rate(distribution: &Distribution) -> f64 {
+    1.0 / distribution.mean_us()
 }

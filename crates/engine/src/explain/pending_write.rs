@@ -84,10 +84,10 @@ pub fn oldest_write(world: &World<Ha>) -> Option<PendingWrite> {
 }
 
 /// Like [`oldest_write`], for these client groups only. Other machines are ignored.
-pub fn oldest_write_of(world: &World<Ha>, sites: &[MachineId]) -> Option<PendingWrite> {
+pub fn oldest_write_of(world: &World<Ha>, client_groups: &[MachineId]) -> Option<PendingWrite> {
     let mut oldest: Option<((bool, u8, Micros), PendingWrite)> = None;
-    for site in sites {
-        let machine = world.machine(*site);
+    for clients in client_groups {
+        let machine = world.machine(*clients);
         let Some(NodeKind::Client(client)) = machine.process().map(|process| &process.kind) else { continue };
         let now = machine.local(world.now());
         for (slot, pending) in client.slots().filter(|(_, pending)| pending.op.kind != OpKind::Read) {
@@ -100,11 +100,11 @@ pub fn oldest_write_of(world: &World<Ha>, sites: &[MachineId]) -> Option<Pending
             }
             let why = match pending.target {
                 None => WriteBlocker::Pause,
-                Some(target) => held(world, *site, target, pending.id, pending.op.key),
+                Some(target) => blocker(world, *clients, target, pending.id, pending.op.key),
             };
             let waiting = PendingWrite {
                 id: pending.id,
-                site: *site,
+                site: *clients,
                 attempt: pending.attempt + 1,
                 since_us,
                 patience_us: armed.deadline.since(now),
@@ -117,9 +117,9 @@ pub fn oldest_write_of(world: &World<Ha>, sites: &[MachineId]) -> Option<Pending
 }
 
 /// Returns what blocks a write that was sent to `target`.
-fn held(world: &World<Ha>, site: MachineId, target: MachineId, id: RequestId, key: u8) -> WriteBlocker {
-    if let Some(hold) = in_a_log(world, id) {
-        return hold;
+fn blocker(world: &World<Ha>, clients: MachineId, target: MachineId, id: RequestId, key: u8) -> WriteBlocker {
+    if let Some(found) = log_blocker(world, id) {
+        return found;
     }
     // The next hop, if the target forwards requests.
     let next = match world.machine(target).process().map(|process| &process.kind) {
@@ -127,15 +127,15 @@ fn held(world: &World<Ha>, site: MachineId, target: MachineId, id: RequestId, ke
         Some(NodeKind::Gateway(gateway)) => gateway.route(world.config().shard_of(key)),
         _ => None,
     };
-    for (from, to) in [(site, target)].into_iter().chain(next.map(|next| (target, next))) {
-        let reality = match world.machine(to).status() {
+    for (from, to) in [(clients, target)].into_iter().chain(next.map(|next| (target, next))) {
+        let state = match world.machine(to).status() {
             Status::Down | Status::Crashed => ActualState::Gone(StopReason::Down),
             Status::Frozen => ActualState::Gone(StopReason::Frozen),
             Status::Starting | Status::Booting => ActualState::Gone(StopReason::Starting),
             Status::Up if !can_communicate(world, from, to) => ActualState::CutOff,
             Status::Up => continue,
         };
-        return WriteBlocker::Unanswerable { to, reality };
+        return WriteBlocker::Unanswerable { to, reality: state };
     }
     let to = next.unwrap_or(target);
     let hangs = |process: &Node| match &process.kind {
@@ -151,7 +151,7 @@ fn held(world: &World<Ha>, site: MachineId, target: MachineId, id: RequestId, ke
 }
 
 /// Returns what blocks a write that is in a master's log but not yet acknowledged.
-fn in_a_log(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
+fn log_blocker(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
     let layout = &world.config().layout;
     for machine in &layout.data {
         let Some(process) = world.machine(*machine).process() else { continue };
@@ -160,14 +160,14 @@ fn in_a_log(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
                 .as_master()
                 .and_then(|master| Some((master, master.waiting.iter().find(|waiting| waiting.id == id)?.index)));
             if let Some((master, index)) = waits {
-                return Some(in_master(world, *machine, node, master, index));
+                return Some(master_blocker(world, *machine, node, master, index));
             }
         }
     }
-    in_ensemble(world, id)
+    ensemble_blocker(world, id)
 }
 
-fn lack(world: &World<Ha>, master: MachineId, other: MachineId) -> LagReason {
+fn lag_reason(world: &World<Ha>, master: MachineId, other: MachineId) -> LagReason {
     match world.machine(other).status() {
         Status::Down | Status::Crashed => LagReason::Gone(StopReason::Down),
         Status::Frozen => LagReason::Gone(StopReason::Frozen),
@@ -178,11 +178,11 @@ fn lack(world: &World<Ha>, master: MachineId, other: MachineId) -> LagReason {
 }
 
 /// Returns what blocks the write, according to the master's replication state.
-fn in_master(world: &World<Ha>, machine: MachineId, node: &DataNode, master: &Master, index: u32) -> WriteBlocker {
+fn master_blocker(world: &World<Ha>, machine: MachineId, node: &DataNode, master: &Master, index: u32) -> WriteBlocker {
     let replication = node.config().nodes.replication;
     let data = &world.config().layout.data;
     if let (Some(storage), true) = (world.config().layout.storage, master.stored.has < index) {
-        let missing = vec![(storage, lack(world, machine, storage))];
+        let missing = vec![(storage, lag_reason(world, machine, storage))];
         return WriteBlocker::Copies { master: machine, have: 0, needed: 1, missing };
     }
     let confirmations = node.confirmations(master);
@@ -200,12 +200,12 @@ fn in_master(world: &World<Ha>, machine: MachineId, node: &DataNode, master: &Ma
         return if is_slow { WriteBlocker::Disk { master: machine } } else { WriteBlocker::OnItsWay { to: machine } };
     }
     let missing = waited_for.into_iter().filter(|other| !has(other));
-    let missing = missing.map(|other| (data[other], lack(world, machine, data[other]))).collect();
+    let missing = missing.map(|other| (data[other], lag_reason(world, machine, data[other]))).collect();
     WriteBlocker::Copies { master: machine, have, needed, missing }
 }
 
 /// Returns what blocks the write, according to the members' synced logs.
-fn in_ensemble(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
+fn ensemble_blocker(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
     if world.config().cluster().is_some() {
         return None;
     }
@@ -222,7 +222,8 @@ fn in_ensemble(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
         member.is_some_and(|member| member.synced_index() >= at.index && member.log().pos(at.index) == Some(at))
     };
     let others = || members.iter().filter(|other| **other != master);
-    let missing = others().filter(|other| !has(other)).map(|other| (*other, lack(world, master, *other))).collect();
+    let missing =
+        others().filter(|other| !has(other)).map(|other| (*other, lag_reason(world, master, *other))).collect();
     Some(WriteBlocker::Copies {
         master,
         have: others().filter(|other| has(other)).count(),
