@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 
 use ha_lab_sim::{Domain, Rng};
-use ha_lab_test_support::sampling::seeds;
+use ha_lab_test_support::sampling::{sample_or, seeds};
 
 use super::net::{Config, MS, Net, S, config, id};
 use crate::zab::Zab;
@@ -209,7 +209,7 @@ fn shrink(seed: u64, setup: Setup, mut actions: Vec<(u64, Action)>) -> Vec<(u64,
 
 #[test]
 fn random_faults_keep_one_history_and_the_ensemble_recovers() {
-    let seeds = seeds(5_000);
+    let seeds = seeds(sample_or(1_000, 5_000));
     let runs = seeds.end - seeds.start;
     let (mut delivered, mut epochs, mut syncs, mut changes) = (0, 0, 0, 0);
     for seed in seeds {
