@@ -121,19 +121,19 @@ impl<S: System> Connections<S> {
     }
 
     pub(super) fn get_mut(&mut self, pair: Pair) -> Option<&mut Connection<S>> {
-        let place = self.slot_index(pair);
-        self.slots[place].as_deref_mut()
+        let position = self.slot_index(pair);
+        self.slots[position].as_deref_mut()
     }
 
     /// Inserts a connection and returns the one it replaces.
     pub(super) fn insert(&mut self, pair: Pair, connection: Connection<S>) -> Option<Box<Connection<S>>> {
-        let place = self.slot_index(pair);
-        self.slots[place].replace(Box::new(connection))
+        let position = self.slot_index(pair);
+        self.slots[position].replace(Box::new(connection))
     }
 
     pub(super) fn remove(&mut self, pair: Pair) {
-        let place = self.slot_index(pair);
-        self.slots[place] = None;
+        let position = self.slot_index(pair);
+        self.slots[position] = None;
     }
 
     /// Returns the connections of one machine, ordered by pair.

@@ -125,7 +125,7 @@ impl Network {
             return None;
         }
         match link.draw() {
-            Delivery::Arrives(takes) => Some(takes),
+            Delivery::Arrives(duration_us) => Some(duration_us),
             Delivery::Lost => None,
         }
     }

@@ -200,9 +200,9 @@ impl<S: System> Outbox<S> {
         self.last_transition
     }
 
-    /// Attributes later notes to `place` instead of the caller. Used to forward the notes of an embedded protocol core.
-    pub fn speak_for(&mut self, place: Option<SourceLocation>) {
-        self.location_override = place;
+    /// Attributes later notes to `location` instead of the caller. Used to forward the notes of an embedded protocol core.
+    pub fn speak_for(&mut self, location: Option<SourceLocation>) {
+        self.location_override = location;
     }
 
     pub(super) fn into_parts(self) -> (Vec<Output<S>>, Ticket) {

@@ -70,7 +70,7 @@ enum Scheduled<S: System> {
     ParallelServiceEnds {
         from: MachineId,
         to: MachineId,
-        life: u32,
+        incarnation: u32,
         body: S::Message,
         /// Number of the event with which it arrived.
         cause: u64,
@@ -113,15 +113,15 @@ enum Scheduled<S: System> {
     },
     StepEnds {
         machine: MachineId,
-        life: u32,
+        incarnation: u32,
     },
     SyncEnds {
         machine: MachineId,
-        life: u32,
+        incarnation: u32,
     },
     Starts {
         machine: MachineId,
-        life: u32,
+        incarnation: u32,
     },
 }
 
@@ -291,8 +291,8 @@ impl<S: System> World<S> {
     /// Runs the next event; false if there is none.
     #[inline(never)] // it is long: one copy for each sink is enough
     pub fn advance(&mut self, sink: &mut impl Sink<S>) -> bool {
-        let Some((place, due)) = self.queue.pop() else { return false };
-        let at = place.at;
+        let Some((position, due)) = self.queue.pop() else { return false };
+        let at = position.at;
         debug_assert!(at >= self.now, "time does not go back");
         if at > self.now {
             self.steps_this_instant = 0;
@@ -305,7 +305,7 @@ impl<S: System> World<S> {
             Scheduled::Segment { connection, from, to, segment } => {
                 self.segment_arrives(connection, from, to, segment, sink);
             }
-            Scheduled::ParallelServiceEnds { from, to, life: incarnation, body, cause } => {
+            Scheduled::ParallelServiceEnds { from, to, incarnation, body, cause } => {
                 self.parallel_service_ends((from, to), incarnation, body, cause, sink);
             }
             Scheduled::Syn { connection, from, to } => self.syn_arrives(connection, from, to, sink),
@@ -317,10 +317,10 @@ impl<S: System> World<S> {
                 }
             }
             Scheduled::Retransmit { connection, from, to } => self.retransmit(connection, from, to, sink),
-            Scheduled::Timer { machine, timer } => self.timer_expires(machine, timer, place, sink),
-            Scheduled::StepEnds { machine, life: incarnation } => self.step_ends(machine, incarnation, sink),
-            Scheduled::SyncEnds { machine, life: incarnation } => self.sync_ends(machine, incarnation, sink),
-            Scheduled::Starts { machine, life: incarnation } => self.finish_start(machine, incarnation, sink),
+            Scheduled::Timer { machine, timer } => self.timer_expires(machine, timer, position, sink),
+            Scheduled::StepEnds { machine, incarnation } => self.step_ends(machine, incarnation, sink),
+            Scheduled::SyncEnds { machine, incarnation } => self.sync_ends(machine, incarnation, sink),
+            Scheduled::Starts { machine, incarnation } => self.finish_start(machine, incarnation, sink),
         }
         true
     }
@@ -402,7 +402,7 @@ impl<S: System> World<S> {
             let ends = self.now.after(cost);
             let incarnation = machine.incarnation;
             machine.held = Some(HeldEffects { ends, cause, effects: items });
-            self.queue.push(ends, Scheduled::StepEnds { machine: id, life: incarnation });
+            self.queue.push(ends, Scheduled::StepEnds { machine: id, incarnation });
         }
     }
 
@@ -493,10 +493,10 @@ impl<S: System> World<S> {
         }
     }
 
-    fn timer_expires(&mut self, id: MachineId, timer: S::Timer, place: Position, sink: &mut impl Sink<S>) {
+    fn timer_expires(&mut self, id: MachineId, timer: S::Timer, position: Position, sink: &mut impl Sink<S>) {
         let mut timers = self.machines[id.index()].timers.iter_mut();
-        let Some(armed) = timers.find(|armed| armed.timer == timer && armed.entry == Some(place)) else { return };
-        if armed.due > place {
+        let Some(armed) = timers.find(|armed| armed.timer == timer && armed.entry == Some(position)) else { return };
+        if armed.due > position {
             armed.entry = Some(armed.due);
             return self.queue.push_at(armed.due, Scheduled::Timer { machine: id, timer });
         }
@@ -520,8 +520,11 @@ impl<S: System> World<S> {
 
     fn begin_sync(&mut self, id: MachineId) {
         let machine = &mut self.machines[id.index()];
-        if let Some(takes) = machine.disk.begin_sync() {
-            self.queue.push(self.now.after(takes), Scheduled::SyncEnds { machine: id, life: machine.incarnation });
+        if let Some(duration_us) = machine.disk.begin_sync() {
+            self.queue.push(
+                self.now.after(duration_us),
+                Scheduled::SyncEnds { machine: id, incarnation: machine.incarnation },
+            );
         }
     }
 

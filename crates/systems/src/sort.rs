@@ -14,13 +14,13 @@ use std::cmp::Ordering;
 pub fn by<T>(list: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     let mut order: Vec<usize> = (0..list.len()).collect();
     places(&mut order, &|one, other| compare(&list[one], &list[other]));
-    for place in 0..list.len() {
+    for position in 0..list.len() {
         // An earlier swap may have moved the item that belongs here.
-        let mut from = order[place];
-        while from < place {
+        let mut from = order[position];
+        while from < position {
             from = order[from];
         }
-        list.swap(place, from);
+        list.swap(position, from);
     }
 }
 
@@ -52,7 +52,7 @@ mod tests {
     fn sorting_matches_the_standard_library() {
         let mut rng = Rng::keyed(1, Domain::Step, 0, 0);
         for length in 0..200 {
-            let list: Vec<(u64, usize)> = (0..length).map(|place| (rng.below(20), place)).collect();
+            let list: Vec<(u64, usize)> = (0..length).map(|position| (rng.below(20), position)).collect();
             let (mut here, mut there) = (list.clone(), list.clone());
             by_key(&mut here, |(key, _)| *key);
             there.sort_by_key(|(key, _)| *key);

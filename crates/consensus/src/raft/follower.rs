@@ -30,9 +30,9 @@ impl<C: Command> Raft<C> {
             return self.send_after_sync(from, Message::AppendRefused { term, prev: prev.index, hint }, out);
         }
         // Truncate only on a real conflict: the message may be old, and later entries may already be acknowledged.
-        let place =
+        let position =
             |(offset, entry): (usize, &Entry<C>)| Pos { term: entry.term, index: prev.index + 1 + offset as u32 };
-        let known = entries.iter().enumerate().map(place).take_while(|pos| self.log.has(*pos)).count();
+        let known = entries.iter().enumerate().map(position).take_while(|pos| self.log.has(*pos)).count();
         let matched = prev.index + entries.len() as u32;
         if known < entries.len() {
             let new = if known == 0 { entries } else { entries[known..].into() };

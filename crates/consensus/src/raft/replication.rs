@@ -74,7 +74,7 @@ impl<C: Command> Raft<C> {
         };
         let entries = match out.last_append() {
             // Most followers are at the same position, so they share one entry list.
-            Some((place, entries)) if place == prev => Rc::clone(entries),
+            Some((position, entries)) if position == prev => Rc::clone(entries),
             _ if prev.index == self.log.last_index() => Rc::clone(&self.no_entries),
             _ => self.log.after(prev.index, self.config.append_entries()),
         };
@@ -207,12 +207,12 @@ impl<C: Command> Raft<C> {
 
     /// Calls `act` for each follower. `act` must not change the set of followers.
     fn for_each_follower(&mut self, mut act: impl FnMut(&mut Self, MachineId)) {
-        let mut place = 0;
+        let mut position = 0;
         while let Role::Leader(leader) = &self.role
-            && let Some(to) = leader.progress.machine(place)
+            && let Some(to) = leader.progress.machine(position)
         {
             act(self, to);
-            place += 1;
+            position += 1;
         }
     }
 }

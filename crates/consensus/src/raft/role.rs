@@ -62,8 +62,8 @@ impl Followers {
     }
 
     /// Returns the follower at this position.
-    pub(super) fn machine(&self, place: usize) -> Option<MachineId> {
-        self.0.get(place).map(|(follower, _)| *follower)
+    pub(super) fn machine(&self, position: usize) -> Option<MachineId> {
+        self.0.get(position).map(|(follower, _)| *follower)
     }
 
     /// Iterates over the followers and their progress.

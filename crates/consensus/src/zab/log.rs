@@ -128,8 +128,8 @@ impl<A: Service> TxnLog<A> {
     }
 
     /// Returns the retained transaction at a position, 0 being the oldest.
-    pub fn get(&self, place: u32) -> Option<&Record<A>> {
-        self.chunks.get(place as usize / CHUNK)?.get(place as usize % CHUNK)
+    pub fn get(&self, position: u32) -> Option<&Record<A>> {
+        self.chunks.get(position as usize / CHUNK)?.get(position as usize % CHUNK)
     }
 
     /// Returns the number of retained transactions up to and including `zxid`.
@@ -254,7 +254,9 @@ mod tests {
     fn positions_count_retained_transactions_and_equal_chunks_are_shared() {
         let (mut one, other) = (log(&[40, 0, 60]), log(&[40, 0, 60]));
         let all: Vec<_> = one.after(Zxid::ZERO).map(|record| record.zxid).collect();
-        assert!(all.iter().zip(0..).all(|(zxid, place)| one.get(place).is_some_and(|record| record.zxid == *zxid)));
+        assert!(
+            all.iter().zip(0..).all(|(zxid, position)| one.get(position).is_some_and(|record| record.zxid == *zxid))
+        );
         assert!(all.iter().zip(1..).all(|(zxid, behind)| one.place_behind(*zxid) == behind));
         assert_eq!((one.get(100), one.place_behind(Zxid::ZERO)), (None, 0));
         one.share(&other);

@@ -25,10 +25,10 @@ impl<S: System> World<S> {
         let connection = known.id;
         let direction = &mut known.directions[side];
         let stalled = direction.stalled_since.is_some();
-        let takes = if stalled { None } else { self.network.transmit(from, to) };
-        if let Some(takes) = takes.filter(|takes| *takes < self.connection_timeout_us) {
+        let duration_us = if stalled { None } else { self.network.transmit(from, to) };
+        if let Some(duration_us) = duration_us.filter(|duration_us| *duration_us < self.connection_timeout_us) {
             // Preserve delivery order.
-            let arrives = self.now.after(takes).max(direction.last_arrival);
+            let arrives = self.now.after(duration_us).max(direction.last_arrival);
             direction.last_arrival = arrives;
             self.emit_inline(sink, Event::Sent { id, from, to, wire: Wire::Connection, arrives, brief });
             return self.queue.push(arrives, Scheduled::Segment { connection, from, to, segment });
@@ -67,8 +67,8 @@ impl<S: System> World<S> {
         let id = segment.id;
         if direction.held.len() < limits::LANE {
             // Keep send order: a segment in flight when the link was cut is held later than segments sent after it.
-            let place = direction.held.partition_point(|earlier| earlier.id < id);
-            direction.held.insert(place, segment);
+            let position = direction.held.partition_point(|earlier| earlier.id < id);
+            direction.held.insert(position, segment);
             return self.emit(sink, Event::Held { id, from, to });
         }
         // A connection never drops a segment from the middle of the stream, so an overflow resets it.
@@ -109,8 +109,8 @@ impl<S: System> World<S> {
         let known = self.connections.get(pair).expect("an end that calls has a connection");
         let (connection, gives_up) = (known.id, known.opened_at.after(self.connection_timeout_us));
         match self.segment_latency(from, to) {
-            Some(takes) if self.now.after(takes) < gives_up => {
-                self.queue.push(self.now.after(takes), Scheduled::Syn { connection, from, to });
+            Some(duration_us) if self.now.after(duration_us) < gives_up => {
+                self.queue.push(self.now.after(duration_us), Scheduled::Syn { connection, from, to });
             }
             _ => self.schedule_retransmit(pair, side),
         }
@@ -130,7 +130,7 @@ impl<S: System> World<S> {
         if !status.has_process() {
             return self.send_close(id, to, from, CloseReason::Refused);
         }
-        let answer = self.segment_latency(to, from).map(|takes| self.now.after(takes));
+        let answer = self.segment_latency(to, from).map(|duration_us| self.now.after(duration_us));
         let connection = self.connections.get_mut(pair).expect("just seen");
         let was_stale = std::mem::take(&mut connection.stale[called]);
         let was_open = std::mem::replace(&mut connection.ends[called], EndState::Open) == EndState::Open;
@@ -192,9 +192,9 @@ impl<S: System> World<S> {
         }
         direction.reset_backoff();
         for segment in std::mem::take(&mut direction.held) {
-            let takes = first.take().or_else(|| self.segment_latency(from, to)).unwrap_or(0);
+            let duration_us = first.take().or_else(|| self.segment_latency(from, to)).unwrap_or(0);
             let direction = &mut self.connections.get_mut(pair).expect("just seen").directions[side];
-            let arrives = self.now.after(takes).max(direction.last_arrival);
+            let arrives = self.now.after(duration_us).max(direction.last_arrival);
             direction.last_arrival = arrives;
             self.emit(sink, Event::Resent { id: segment.id, from, to, arrives });
             self.queue.push(arrives, Scheduled::Segment { connection: id, from, to, segment });
@@ -203,7 +203,7 @@ impl<S: System> World<S> {
 
     /// Returns the latency of a segment sent now, or `None` if it is lost or would exceed the connection timeout.
     fn segment_latency(&mut self, from: MachineId, to: MachineId) -> Option<Micros> {
-        self.network.transmit(from, to).filter(|takes| *takes < self.connection_timeout_us)
+        self.network.transmit(from, to).filter(|duration_us| *duration_us < self.connection_timeout_us)
     }
 
     /// Schedules a retransmission in one direction, with exponential backoff.
@@ -270,13 +270,16 @@ impl<S: System> World<S> {
     /// Delays a message by its service time without occupying the machine, then delivers it.
     fn serve_in_parallel(&mut self, to: MachineId, input: Input<S>, sink: &mut impl Sink<S>) {
         let machine = &mut self.machines[to.index()];
-        let takes = machine.cost_us(&input);
+        let duration_us = machine.cost_us(&input);
         match input {
-            Input::Message { from, body, .. } if takes > 0 => {
+            Input::Message { from, body, .. } if duration_us > 0 => {
                 machine.parallel_messages += 1;
-                let life = machine.incarnation;
+                let incarnation = machine.incarnation;
                 let cause = self.last_event();
-                self.queue.push(self.now.after(takes), Scheduled::ParallelServiceEnds { from, to, life, body, cause });
+                self.queue.push(
+                    self.now.after(duration_us),
+                    Scheduled::ParallelServiceEnds { from, to, incarnation, body, cause },
+                );
             }
             input => self.deliver(to, input, sink),
         }
@@ -286,13 +289,13 @@ impl<S: System> World<S> {
     pub(super) fn parallel_service_ends(
         &mut self,
         (from, to): (MachineId, MachineId),
-        life: u32,
+        incarnation: u32,
         body: S::Message,
         cause: u64,
         sink: &mut impl Sink<S>,
     ) {
         let machine = &mut self.machines[to.index()];
-        if machine.incarnation == life {
+        if machine.incarnation == incarnation {
             machine.parallel_messages -= 1;
             self.deliver_with_cause(to, Input::Message { from, wire: Wire::Connection, body }, cause, sink);
         }
@@ -344,12 +347,12 @@ impl<S: System> World<S> {
         if !self.network.passes(from, to) || !self.machines[from.index()].status.has_os() {
             return;
         }
-        let Delivery::Arrives(takes) = self.network.draw(from, to) else {
+        let Delivery::Arrives(duration_us) = self.network.draw(from, to) else {
             let again = self.now.after(limits::RETRANSMIT_FIRST_US);
             return self.queue.push(again, Scheduled::CloseRetransmit { connection, from, to, reason });
         };
         let pair = Pair::new(from, to);
-        let mut at = self.now.after(takes);
+        let mut at = self.now.after(duration_us);
         if let Some(known) = self.connections.get_mut(pair).filter(|known| known.id == connection) {
             let side = pair.side(from);
             at = at.max(known.directions[side].last_arrival);

@@ -30,7 +30,7 @@ impl<S: System> World<S> {
         match machine.status {
             Status::Booting if start_us > 0 => {
                 self.set_status(id, Status::Starting, 0, sink);
-                self.queue.push(self.now.after(start_us), Scheduled::Starts { machine: id, life: incarnation });
+                self.queue.push(self.now.after(start_us), Scheduled::Starts { machine: id, incarnation });
             }
             Status::Booting | Status::Starting => self.start_process(id, false, sink),
             _ => {}
@@ -49,7 +49,7 @@ impl<S: System> World<S> {
         if wait == 0 {
             self.finish_start(id, incarnation, sink);
         } else {
-            self.queue.push(self.now.after(wait), Scheduled::Starts { machine: id, life: incarnation });
+            self.queue.push(self.now.after(wait), Scheduled::Starts { machine: id, incarnation });
         }
     }
 

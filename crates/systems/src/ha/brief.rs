@@ -136,7 +136,9 @@ impl MessageBrief<Brief> for Message {
                 Brief { canary: id.canary, ..of(kind, *epoch, id.ordinal, u32::from(*attempt)) }
             }
             Self::Check { round, deep } => of(Kind::Check, 0, *round, u32::from(*deep)),
-            Self::CheckReply { round, epoch, well, .. } => of(Kind::CheckReply, *epoch, *round, u32::from(*well)),
+            Self::CheckReply { round, epoch, well: healthy, .. } => {
+                of(Kind::CheckReply, *epoch, *round, u32::from(*healthy))
+            }
             Self::Announce { asked } => of(Kind::Announce, 0, 0, u32::from(*asked)),
             Self::WhoHas => of(Kind::WhoHas, 0, 0, 0),
             Self::DnsUpdate { epoch } => of(Kind::DnsUpdate, *epoch, 0, 0),

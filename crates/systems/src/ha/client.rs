@@ -440,12 +440,12 @@ impl Client {
         if let Some(target) = pending.target {
             let read_anywhere = self.config.clients.reads_anywhere && pending.op.kind == OpKind::Read;
             // Such a read says nothing about where writes should go.
-            let of_no_account = self.targets_ensemble() && read_anywhere;
-            if !of_no_account {
+            let ignored = self.targets_ensemble() && read_anywhere;
+            if !ignored {
                 self.avoid_member(now, target, false);
             }
             self.on_silence(now, target, pending.link, out);
-            if !of_no_account {
+            if !ignored {
                 self.reroute(target, None, out);
             }
         }

@@ -94,8 +94,8 @@ impl Proxy {
             Input::Timer(Timer::Check(index)) => self.check(usize::from(index), out),
             Input::Timer(Timer::CheckTimeout(index)) => self.check_timed_out(now, usize::from(index), out),
             Input::Message { from, body, .. } => match body {
-                Message::CheckReply { round, master, epoch, well } => {
-                    self.checked(now, from, round, master, epoch, well, out);
+                Message::CheckReply { round, master, epoch, well: healthy } => {
+                    self.checked(now, from, round, master, epoch, healthy, out);
                 }
                 Message::Request { id, attempt, op, .. } => self.request(from, id, attempt, op, out),
                 Message::Response { id, attempt, answer, epoch } => {
@@ -144,7 +144,7 @@ impl Proxy {
         round: u32,
         mut master: bool,
         epoch: u32,
-        well: bool,
+        healthy: bool,
         out: &mut Outbox<Ha>,
     ) {
         let Some(index) = self.config.layout.data_index(from) else { return };
@@ -168,7 +168,7 @@ impl Proxy {
         } else {
             self.newest_epoch = self.newest_epoch.max(epoch);
         }
-        self.record_check(index, well, master, out);
+        self.record_check(index, healthy, master, out);
         self.schedule_check(index, Micros::MAX, out);
     }
 
@@ -206,12 +206,12 @@ impl Proxy {
 
     /// Counts one check, and marks the node up or down after enough consecutive results. Each check also reports
     /// whether the node is master, which changes by the same thresholds.
-    fn record_check(&mut self, index: usize, well: bool, master: bool, out: &mut Outbox<Ha>) {
+    fn record_check(&mut self, index: usize, healthy: bool, master: bool, out: &mut Outbox<Ha>) {
         let Router::Proxy(Options { fall, rise, .. }) = self.config.router else { return };
         let backend = &mut self.backends[index];
-        crosses_threshold(&mut backend.master, &mut backend.role_against, well && master, fall, rise);
-        if crosses_threshold(&mut backend.up, &mut backend.against, well, fall, rise) {
-            self.health_changed(index, well, out);
+        crosses_threshold(&mut backend.master, &mut backend.role_against, healthy && master, fall, rise);
+        if crosses_threshold(&mut backend.up, &mut backend.against, healthy, fall, rise) {
+            self.health_changed(index, healthy, out);
         }
         self.choose(out);
     }

@@ -209,8 +209,8 @@ impl Storage {
 
     /// Writes entries after `before`, overwriting any that are there.
     fn replace(&mut self, from: MachineId, epoch: u32, before: Pos, entries: &Rc<[Entry]>, out: &mut Outbox<Ha>) {
-        let index = |place: usize| before.index + 1 + place as u32;
-        let is_known = |(place, entry): &(usize, &Entry)| self.log.get(index(*place)) == Some(*entry);
+        let index = |position: usize| before.index + 1 + position as u32;
+        let is_known = |(position, entry): &(usize, &Entry)| self.log.get(index(*position)) == Some(*entry);
         let known = entries.iter().enumerate().take_while(is_known).count();
         if known == entries.len() {
             return; // already written; only the reply was lost

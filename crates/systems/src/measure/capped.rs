@@ -45,8 +45,8 @@ impl<T: Clone> Capped<T> {
     }
 
     /// Removes an item.
-    pub(super) fn remove(&mut self, place: usize) -> T {
-        Rc::make_mut(&mut self.items).remove(place)
+    pub(super) fn remove(&mut self, position: usize) -> T {
+        Rc::make_mut(&mut self.items).remove(position)
     }
 
     /// Removes the newest item.
@@ -60,11 +60,11 @@ impl<T: Clone> Capped<T> {
         T: PartialEq,
     {
         let items = std::mem::take(&mut self.items);
-        let known = |place: usize| -> Option<&Rc<[T]>> {
+        let known = |position: usize| -> Option<&Rc<[T]>> {
             let earlier = earlier?;
-            earlier.chunks.get((self.dropped / CHUNK + place).checked_sub(earlier.dropped / CHUNK)?)
+            earlier.chunks.get((self.dropped / CHUNK + position).checked_sub(earlier.dropped / CHUNK)?)
         };
-        let chunk = |(place, items): (usize, &[T])| match known(place) {
+        let chunk = |(position, items): (usize, &[T])| match known(position) {
             Some(known) if **known == *items => Rc::clone(known),
             _ => items.into(),
         };

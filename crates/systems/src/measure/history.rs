@@ -43,9 +43,9 @@ impl Page {
 
     /// Sets an index's bit. Returns whether it was clear.
     fn set(&mut self, index: u32) -> bool {
-        let place = (index - self.first) as usize;
-        let word = &mut self.bits[place / 64];
-        let bit = 1 << (place % 64);
+        let position = (index - self.first) as usize;
+        let word = &mut self.bits[position / 64];
+        let bit = 1 << (position % 64);
         let is_new = *word & bit == 0;
         self.count += u32::from(is_new);
         *word |= bit;
@@ -81,11 +81,11 @@ impl WriteSet {
     fn set(&mut self, index: u32) -> (bool, bool) {
         let first = index / limits::PAGE_PLACES * limits::PAGE_PLACES;
         let found = self.pages.binary_search_by_key(&first, |page| page.first);
-        let place = found.unwrap_or_else(|place| {
-            self.pages.insert(place, Rc::new(Page::new(first)));
-            place
+        let position = found.unwrap_or_else(|position| {
+            self.pages.insert(position, Rc::new(Page::new(first)));
+            position
         });
-        (Rc::make_mut(&mut self.pages[place]).set(index), found.is_err())
+        (Rc::make_mut(&mut self.pages[position]).set(index), found.is_err())
     }
 
     /// Counts the writes up to `last`, on a branch that starts after `base`.
@@ -164,7 +164,7 @@ impl History {
 
     /// Returns the newest branch of an epoch, preferring this master's if there are several.
     fn find(&self, epoch: u32, master: Option<MachineId>) -> Option<u32> {
-        let number = |place: usize| self.first + place as u32;
+        let number = |position: usize| self.first + position as u32;
         let is_of = |branch: &Rc<Branch>| branch.epoch == epoch && master.is_none_or(|m| m == branch.master);
         self.branches
             .iter()
@@ -178,9 +178,9 @@ impl History {
         let mut kept = vec![0; self.branches.len()];
         let mut last = u32::MAX;
         let mut at = newest;
-        while let Some(place) = at.and_then(|number| number.checked_sub(self.first)) {
-            kept[place as usize] = last;
-            let branch = &self.branches[place as usize];
+        while let Some(position) = at.and_then(|number| number.checked_sub(self.first)) {
+            kept[position as usize] = last;
+            let branch = &self.branches[position as usize];
             // A branch survives only as far as all later ones inherited it.
             last = last.min(branch.base.index);
             at = branch.parent;
@@ -346,8 +346,8 @@ impl History {
         };
         let during_dual_master = acknowledged.is_some_and(|ack| ack.during_dual_master);
         let lost = !self.is_kept(number, version.index);
-        let Some(place) = number.checked_sub(self.first) else { return false };
-        let branch = Rc::make_mut(&mut self.branches[place as usize]);
+        let Some(position) = number.checked_sub(self.first) else { return false };
+        let branch = Rc::make_mut(&mut self.branches[position as usize]);
         let (is_new, page) = branch.written.set(version.index);
         let more = during_dual_master && branch.during_dual_master.set(version.index).1;
         self.pages += usize::from(page) + usize::from(more);
@@ -366,8 +366,8 @@ impl History {
         for (branch, last) in self.branches.iter_mut().zip(kept) {
             if left > 0 && !branch.written.pages.is_empty() {
                 let branch = Rc::make_mut(branch);
-                for places in [&mut branch.written, &mut branch.during_dual_master] {
-                    let gone = places.compact(left, last);
+                for positions in [&mut branch.written, &mut branch.during_dual_master] {
+                    let gone = positions.compact(left, last);
                     self.pages -= gone;
                     left -= gone;
                 }

@@ -211,17 +211,17 @@ pub fn audit(world: &World<Ha>) -> Option<Invariant> {
         .filter_map(|(id, machine)| Some((id, machine.process().and_then(Node::member)?)))
         .filter(|(_, member)| !member.is_outside())
         .collect();
-    for (place, (second, b)) in members.iter().enumerate() {
-        for (first, a) in &members[..place] {
+    for (position, (second, b)) in members.iter().enumerate() {
+        for (first, a) in &members[..position] {
             let index = a.committed().min(b.committed());
             // Entries that either member has compacted can't be compared.
             let differs = |at: u32| {
-                let places = a.log().pos(at).zip(b.log().pos(at)).is_some_and(|(mine, theirs)| mine != theirs);
-                places || a.log().get(at).zip(b.log().get(at)).is_some_and(|(mine, theirs)| mine != theirs)
+                let positions = a.log().pos(at).zip(b.log().pos(at)).is_some_and(|(mine, theirs)| mine != theirs);
+                positions || a.log().get(at).zip(b.log().get(at)).is_some_and(|(mine, theirs)| mine != theirs)
             };
-            let same_place = a.committed() == b.committed();
+            let same_index = a.committed() == b.committed();
             let oldest = index.saturating_sub(limits::AUDITED).max(1);
-            if (oldest..=index).rev().any(differs) || same_place && a.applied() != b.applied() {
+            if (oldest..=index).rev().any(differs) || same_index && a.applied() != b.applied() {
                 return Some(Invariant::SameState { first: *first, second: *second, index });
             }
         }

@@ -114,8 +114,8 @@ impl Detector {
     }
 
     fn find(&mut self, ordinal: u32) -> Option<&mut Probe> {
-        let place = self.waiting.binary_search_by_key(&ordinal, |probe| probe.ordinal).ok()?;
-        self.waiting.get_mut(place)
+        let position = self.waiting.binary_search_by_key(&ordinal, |probe| probe.ordinal).ok()?;
+        self.waiting.get_mut(position)
     }
 
     pub(super) fn acknowledged(&mut self, ordinal: u32, by: MachineId) {
@@ -169,10 +169,11 @@ impl Detector {
         let good = |probe: &Probe| probe.result.filter(|result| result.good);
         let failed = |probe: &Probe| probe.result.is_some_and(|result| !result.good);
         let pairs = self.waiting.iter().zip(self.waiting.iter().skip(1));
-        let found =
-            pairs.enumerate().find_map(|(place, (one, next))| Some((place, *one, *next, good(one)?, good(next)?)));
-        if let Some((place, one, next, first, second)) = found {
-            self.waiting.drain(..place + 2);
+        let found = pairs
+            .enumerate()
+            .find_map(|(position, (one, next))| Some((position, *one, *next, good(one)?, good(next)?)));
+        if let Some((position, one, next, first, second)) = found {
+            self.waiting.drain(..position + 2);
             self.served(one.issued, first);
             self.served(next.issued, second);
             self.state = State::Up;
@@ -212,13 +213,13 @@ impl Detector {
     /// hanging probe doesn't count while later ones are answered.
     fn overdue(&self, now: SimTime) -> Option<SimTime> {
         let is_good = |probe: &Probe| probe.result.is_some_and(|result| result.good);
-        let behind = self.waiting.iter().rposition(is_good).map_or(0, |place| place + 1);
+        let behind = self.waiting.iter().rposition(is_good).map_or(0, |position| position + 1);
         let timeout_us = self.usual_us + self.usual_us / 2;
-        let is_late = |place: &usize| {
-            let probe = self.waiting.get(*place);
+        let is_late = |position: &usize| {
+            let probe = self.waiting.get(*position);
             probe.is_some_and(|probe| probe.result.is_none() && now.since(probe.issued) > timeout_us)
         };
-        let hangs = |place: &usize| is_late(place) && (*place >= behind || is_late(&(place + 1)));
+        let hangs = |position: &usize| is_late(position) && (*position >= behind || is_late(&(position + 1)));
         let oldest = (0..self.waiting.len()).filter(|_| self.usual_us > 0).find(hangs)?;
         Some(self.waiting[oldest].issued)
     }

@@ -95,13 +95,13 @@ impl Records {
 
     /// Returns an outage's index, unless it has been dropped.
     fn index_of(&self, number: u64) -> Option<usize> {
-        number.checked_sub(self.first).map(|place| place as usize)
+        number.checked_sub(self.first).map(|position| position as usize)
     }
 
     /// Updates the record of an outage.
     pub(super) fn update_outage(&mut self, number: u64, incident: &Rc<Incident>) {
-        if let Some(place) = self.index_of(number) {
-            self.incidents.items_mut()[place] = Rc::clone(incident);
+        if let Some(position) = self.index_of(number) {
+            self.incidents.items_mut()[position] = Rc::clone(incident);
         }
     }
 

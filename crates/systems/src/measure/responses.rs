@@ -32,20 +32,20 @@ fn bucket_of(us: Micros) -> u16 {
 
 /// Returns the midpoint of a bucket.
 fn midpoint(bucket: u16) -> Micros {
-    let (doublings, place) = (u64::from(bucket) / BUCKETS_PER_DOUBLING, u64::from(bucket) % BUCKETS_PER_DOUBLING);
+    let (doublings, position) = (u64::from(bucket) / BUCKETS_PER_DOUBLING, u64::from(bucket) % BUCKETS_PER_DOUBLING);
     if doublings == 0 {
-        return place;
+        return position;
     }
     let step = doublings - 1;
-    ((BUCKETS_PER_DOUBLING + place) << step) + (1 << step) / 2
+    ((BUCKETS_PER_DOUBLING + position) << step) + (1 << step) / 2
 }
 
 impl Responses {
     pub(super) fn add(&mut self, us: Micros) {
         let bucket = bucket_of(us);
         match self.counts.binary_search_by_key(&bucket, |(bucket, _)| *bucket) {
-            Ok(place) => self.counts[place].1 = self.counts[place].1.saturating_add(1),
-            Err(place) => self.counts.insert(place, (bucket, 1)),
+            Ok(position) => self.counts[position].1 = self.counts[position].1.saturating_add(1),
+            Err(position) => self.counts.insert(position, (bucket, 1)),
         }
     }
 
@@ -54,8 +54,8 @@ impl Responses {
     pub fn plus(mut self, other: &Self) -> Self {
         for (bucket, count) in &other.counts {
             match self.counts.binary_search_by_key(bucket, |(bucket, _)| *bucket) {
-                Ok(place) => self.counts[place].1 = self.counts[place].1.saturating_add(*count),
-                Err(place) => self.counts.insert(place, (*bucket, *count)),
+                Ok(position) => self.counts[position].1 = self.counts[position].1.saturating_add(*count),
+                Err(position) => self.counts.insert(position, (*bucket, *count)),
             }
         }
         self

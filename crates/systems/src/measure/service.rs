@@ -181,8 +181,8 @@ impl ClientGroups {
         if let Some(before) = self.transitions.iter().rposition(same) {
             self.transitions.remove(before);
         } else {
-            let place = self.transitions.partition_point(|known| known.order() <= transition.order());
-            self.transitions.insert(place, transition);
+            let position = self.transitions.partition_point(|known| known.order() <= transition.order());
+            self.transitions.insert(position, transition);
         }
     }
 

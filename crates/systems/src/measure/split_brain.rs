@@ -88,14 +88,14 @@ impl SplitBrains {
 
     /// Ends a split brain. One of zero length was only an artifact of event order within an instant, and is dropped.
     fn close(&mut self, at: SimTime, open: SplitBrain) {
-        let place = self.list.iter().rposition(|split| *split == open);
+        let position = self.list.iter().rposition(|split| *split == open);
         if open.from == at {
             self.count -= 1;
-            place.map(|place| self.list.remove(place));
+            position.map(|position| self.list.remove(position));
         } else {
             self.closed_us += at.since(open.from);
-            if let Some(place) = place {
-                self.list.items_mut()[place].until = Some(at);
+            if let Some(position) = position {
+                self.list.items_mut()[position].until = Some(at);
             }
         }
     }

@@ -400,46 +400,46 @@ impl Member {
     // ---- clients -------------------------------------------------------------------------------------
 
     fn request(&mut self, now: LocalTime, from: MachineId, id: RequestId, attempt: u8, op: Op, out: &mut Outbox<Ha>) {
-        let asked = ClientRequest { from, id, attempt, kind: op.kind, key: op.key };
+        let request = ClientRequest { from, id, attempt, kind: op.kind, key: op.key };
         match self.gray.trouble {
             GrayFailure::Hangs => return,
-            GrayFailure::Fails => return self.answer(asked, Answer::Failed, out),
+            GrayFailure::Fails => return self.answer(request, Answer::Failed, out),
             GrayFailure::None => {}
         }
         if self.outside || self.config.cluster().is_some() {
             // A cluster's data is on its workers.
-            self.answer(asked, Answer::NotMaster(None), out);
+            self.answer(request, Answer::NotMaster(None), out);
         } else if self.state.poisoned {
-            self.answer(asked, Answer::Failed, out);
+            self.answer(request, Answer::Failed, out);
         } else if self.awaits_session(from, (id, attempt, op), out) {
             // The request is handled again once the session is open.
         } else if op.kind == OpKind::Read {
-            self.read(now, asked, out);
+            self.read(now, request, out);
         } else if self.no_space || self.writes.len() >= UNACKNOWLEDGED {
-            self.answer(asked, Answer::Failed, out);
+            self.answer(request, Answer::Failed, out);
         } else {
             let cmd = Cmd::Write { request: Some(id), op };
             match self.core {
-                Core::Raft(_) => self.step_raft(now, super::raft::Input::Propose(cmd), Some(asked), out),
-                Core::Zab(_) => self.step_zab(now, super::zab::Input::Propose(cmd), Some(asked), out),
+                Core::Raft(_) => self.step_raft(now, super::raft::Input::Propose(cmd), Some(request), out),
+                Core::Zab(_) => self.step_zab(now, super::zab::Input::Propose(cmd), Some(request), out),
             }
         }
     }
 
-    fn read(&mut self, now: LocalTime, asked: ClientRequest, out: &mut Outbox<Ha>) {
+    fn read(&mut self, now: LocalTime, request: ClientRequest, out: &mut Outbox<Ha>) {
         if self.options().reads == Reads::Local {
             return if self.may_read() {
-                self.answer(asked, Answer::Done(self.state.version(asked.key)), out);
+                self.answer(request, Answer::Done(self.state.version(request.key)), out);
             } else {
-                self.answer(asked, Answer::NotMaster(None), out);
+                self.answer(request, Answer::NotMaster(None), out);
             };
         }
         if self.reads.len() >= UNACKNOWLEDGED {
-            return self.answer(asked, Answer::Failed, out);
+            return self.answer(request, Answer::Failed, out);
         }
         let number = self.next_read;
         self.next_read += 1;
-        self.reads.push_back((number, asked));
+        self.reads.push_back((number, request));
         match self.core {
             Core::Raft(_) => self.step_raft(now, super::raft::Input::ReadIndex(number), None, out),
             Core::Zab(_) => self.step_zab(now, super::zab::Input::Sync(number), None, out),
@@ -449,19 +449,19 @@ impl Member {
     /// Answers a linearizable read. `ready` means that the core has confirmed that the applied state is recent enough.
     fn read_ready(&mut self, number: u64, ready: bool, out: &mut Outbox<Ha>) {
         let Some(at) = self.reads.iter().position(|(waiting, _)| *waiting == number) else { return };
-        let Some((_, asked)) = self.reads.remove(at) else { return };
+        let Some((_, request)) = self.reads.remove(at) else { return };
         let answer = if ready && !self.state.poisoned {
-            Answer::Done(self.state.version(asked.key))
+            Answer::Done(self.state.version(request.key))
         } else if ready {
             Answer::Failed
         } else {
             Answer::NotMaster(self.hint())
         };
-        self.answer(asked, answer, out);
+        self.answer(request, answer, out);
     }
 
-    fn answer(&self, asked: ClientRequest, answer: Answer, out: &mut Outbox<Ha>) {
-        let ClientRequest { from, id, attempt, .. } = asked;
+    fn answer(&self, request: ClientRequest, answer: Answer, out: &mut Outbox<Ha>) {
+        let ClientRequest { from, id, attempt, .. } = request;
         out.stream(from, Message::Response { id, attempt, answer, epoch: self.epoch });
     }
 
@@ -492,9 +492,9 @@ impl Member {
     }
 
     /// Acknowledges a committed write to its client.
-    fn acknowledge(&self, asked: ClientRequest, at: Pos, version: Pos, out: &mut Outbox<Ha>) {
-        out.note(Note::Acknowledged { id: asked.id, pos: version, standbys: self.replicas_of(at) });
-        self.answer(asked, Answer::Done(version), out);
+    fn acknowledge(&self, request: ClientRequest, at: Pos, version: Pos, out: &mut Outbox<Ha>) {
+        out.note(Note::Acknowledged { id: request.id, pos: version, standbys: self.replicas_of(at) });
+        self.answer(request, Answer::Done(version), out);
     }
 
     /// Reports the outcome of all pending writes as unknown.

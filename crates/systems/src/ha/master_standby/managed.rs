@@ -333,9 +333,9 @@ impl DataNode {
             out.stream(from, Message::Response { id, attempt, answer: Answer::Done(first), epoch: master.epoch });
         } else {
             let waiting = Waiting { index: first.index, id, attempt, from };
-            let place = master.waiting.partition_point(|known| known.index <= first.index);
+            let position = master.waiting.partition_point(|known| known.index <= first.index);
             let alone = master.waiting.is_empty();
-            master.waiting.insert(place, waiting);
+            master.waiting.insert(position, waiting);
             if alone {
                 self.arm_degrade(false, out);
             }

@@ -138,9 +138,9 @@ impl DataNode {
             return; // a deep check hangs like a request
         }
         let master = matches!(&self.state, State::Master(master) if master.switching_to.is_none());
-        let well = !deep || self.is_healthy();
+        let healthy = !deep || self.is_healthy();
         let epoch = self.master_epoch();
-        out.datagram(from, Message::CheckReply { round, master, epoch, well });
+        out.datagram(from, Message::CheckReply { round, master, epoch, well: healthy });
     }
 
     // ---- backups -------------------------------------------------------------------------------------

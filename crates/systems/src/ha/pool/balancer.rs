@@ -211,11 +211,11 @@ impl Balancer {
                     self.attempt_ended(now, slot, answer, out);
                 }
             }
-            Message::CheckReply { round, well, .. } => {
+            Message::CheckReply { round, well: healthy, .. } => {
                 let Some(index) = self.config.layout.data_index(from) else { return };
                 if self.backends[index].checks.answered(round) {
                     out.cancel_timer(Timer::CheckTimeout(index as u8));
-                    self.checked(now, index, well, out);
+                    self.checked(now, index, healthy, out);
                 }
             }
             _ => {}
@@ -232,12 +232,12 @@ impl Balancer {
     }
 
     /// Counts the result of a health check, and schedules the next one.
-    fn checked(&mut self, now: LocalTime, index: usize, well: bool, out: &mut Outbox<Ha>) {
+    fn checked(&mut self, now: LocalTime, index: usize, healthy: bool, out: &mut Outbox<Ha>) {
         let Some(check) = options(&self.config).check else { return };
         out.set_timer(Timer::Check(index as u8), check.interval_us, check.interval_us);
-        if self.backends[index].checks.record(well, check) {
-            out.note(Note::Health { node: self.config.layout.data[index], up: well });
-            if well {
+        if self.backends[index].checks.record(healthy, check) {
+            out.note(Note::Health { node: self.config.layout.data[index], up: healthy });
+            if healthy {
                 self.begin_slow_start(now, index);
             }
             self.update_panic_mode(out);

@@ -55,8 +55,8 @@ impl Checks {
     }
 
     /// Counts one check. Returns true if the worker's state changes.
-    pub(super) fn record(&mut self, well: bool, check: Check) -> bool {
-        crosses_threshold(&mut self.up, &mut self.contrary_results, well, check.fall, check.rise)
+    pub(super) fn record(&mut self, healthy: bool, check: Check) -> bool {
+        crosses_threshold(&mut self.up, &mut self.contrary_results, healthy, check.fall, check.rise)
     }
 }
 
@@ -155,9 +155,9 @@ mod tests {
     #[test]
     fn three_failed_checks_mark_a_worker_down_and_two_good_ones_mark_it_up() {
         let mut checks = Checks::default();
-        let changes = [false, false, true, false, false, false, true, false, true, true].map(|well| {
+        let changes = [false, false, true, false, false, false, true, false, true, true].map(|healthy| {
             checks.begin();
-            checks.record(well, CHECK)
+            checks.record(healthy, CHECK)
         });
         let expected = [false, false, false, false, false, true, false, false, false, true];
         assert_eq!(changes, expected);

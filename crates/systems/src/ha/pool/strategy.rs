@@ -109,8 +109,8 @@ impl Picker {
     /// Picks the first candidate at or after the key's position on the ring, so that removing a worker moves only its
     /// keys.
     fn consistent_hash(&self, candidates: &[Candidate], key: u64) -> u8 {
-        let place = hash(key ^ 0x6b65_7973_6b65_7973); // hash keys differently from ring points
-        let from = self.ring.partition_point(|(point, _)| *point < place);
+        let position = hash(key ^ 0x6b65_7973_6b65_7973); // hash keys differently from ring points
+        let from = self.ring.partition_point(|(point, _)| *point < position);
         let around = self.ring[from..].iter().chain(&self.ring[..from]);
         let is_there = |worker: u8| candidates.iter().any(|candidate| candidate.index == worker);
         around.map(|(_, worker)| *worker).find(|worker| is_there(*worker)).unwrap_or(candidates[0].index)

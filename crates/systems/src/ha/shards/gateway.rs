@@ -172,9 +172,9 @@ impl Gateway {
     fn update_routes(&mut self, out: &mut Outbox<Ha>) {
         let map = Rc::clone(self.registrar.map());
         for (number, shard) in (0..).zip(map.shards()) {
-            let place = usize::from(number);
-            let known = std::mem::replace(&mut self.routes[place], (shard.owner, shard.token));
-            if let (Some(owner), true) = (shard.owner, known != self.routes[place]) {
+            let position = usize::from(number);
+            let known = std::mem::replace(&mut self.routes[position], (shard.owner, shard.token));
+            if let (Some(owner), true) = (shard.owner, known != self.routes[position]) {
                 let to = self.config.layout.data[usize::from(owner)];
                 out.within(&OfShard(number), |out| out.note(Note::Routed { to, epoch: shard.token }));
             }

@@ -295,14 +295,14 @@ impl Worker {
 
     /// Starts a node for a newly assigned replica, or drops the node of one that was removed.
     fn update_replica(&mut self, number: u8, holders: u8) {
-        let (place, holds) = (usize::from(number), holders >> self.index & 1 == 1);
-        let node = &mut self.nodes[place];
+        let (position, holds) = (usize::from(number), holders >> self.index & 1 == 1);
+        let node = &mut self.nodes[position];
         if !holds {
             // A later replica starts from scratch, but a lost disk counts as lost until it has received data again.
-            let provisioned = node.take().map_or(self.disks[place].provisioned, |node| node.voter().remembers);
-            self.disks[place] = Durable { provisioned, ..Durable::default() };
+            let provisioned = node.take().map_or(self.disks[position].provisioned, |node| node.voter().remembers);
+            self.disks[position] = Durable { provisioned, ..Durable::default() };
         } else if node.is_none() {
-            let disk = &self.disks[place];
+            let disk = &self.disks[position];
             *node = Some(Box::new(DataNode::new(Rc::clone(&self.config), self.me, self.index.into(), disk)));
         }
     }
@@ -395,9 +395,9 @@ impl Worker {
     /// Sends the nodes' updates to the manager: once, and again with every renewal until the registry shows them.
     fn send_updates(&mut self, again: bool, out: &mut Outbox<Ha>) {
         for shard in 0..self.config.shards() {
-            let place = usize::from(shard);
-            let update = self.nodes[place].as_ref().and_then(|node| node.pending_update());
-            let before = std::mem::replace(&mut self.sent_updates[place], update);
+            let position = usize::from(shard);
+            let update = self.nodes[position].as_ref().and_then(|node| node.pending_update());
+            let before = std::mem::replace(&mut self.sent_updates[position], update);
             match update {
                 Some(update) if again || before != Some(update) => {
                     self.registrar.ask(self.command_for(shard, update), out);

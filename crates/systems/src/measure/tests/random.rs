@@ -20,17 +20,17 @@ use crate::measure::{MeansByRemedy, MetricsRecorder, Phases, Remedy};
 fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: usize) {
     let mut recorder = MetricsRecorder::new(config);
     let every = (events.len() / checks).max(1);
-    for (place, (at, event)) in events.iter().enumerate() {
-        recorder.event(*at, place as u64, event);
-        let last = place + 1 == events.len();
-        if !last && (place % every != every - 1 || events[place + 1].0 == *at) {
+    for (position, (at, event)) in events.iter().enumerate() {
+        recorder.event(*at, position as u64, event);
+        let last = position + 1 == events.len();
+        if !last && (position % every != every - 1 || events[position + 1].0 == *at) {
             continue;
         }
-        let reference = System::new(config, &events[..=place], *at);
+        let reference = System::new(config, &events[..=position], *at);
         let mut metrics = recorder.metrics(*at);
         (metrics.mttd_us, metrics.mttr_by) = (None, MeansByRemedy::default());
         metrics.failovers += std::mem::take(&mut metrics.switchovers); // the reference doesn't track which changes were requested
-        assert_eq!(metrics, reference.metrics(), "seed {seed}, after {place} events, at {} µs", at.us());
+        assert_eq!(metrics, reference.metrics(), "seed {seed}, after {position} events, at {} µs", at.us());
         assert!(recorder.incidents().is_sorted_by_key(|incident| incident.started), "seed {seed}");
         let mut incidents: Vec<_> = recorder.incidents().iter().map(|i| (i.started, i.shard, i.ended)).collect();
         incidents.sort();
@@ -218,8 +218,8 @@ fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut
         let at = rng.below(LENGTH_US);
         let (takes, key) = (rng.between(1_000, 400_000), rng.below(3) as u8 * shards + lane);
         let known: Vec<u32> = promoted.iter().filter(|(when, _)| *when < at).map(|(_, epoch)| *epoch).collect();
-        let place = known.len() - 1 - (rng.below(3) as usize).min(known.len() - 1);
-        let (epoch, node) = epochs[epochs.iter().position(|(epoch, _)| *epoch == known[place]).unwrap()];
+        let position = known.len() - 1 - (rng.below(3) as usize).min(known.len() - 1);
+        let (epoch, node) = epochs[epochs.iter().position(|(epoch, _)| *epoch == known[position]).unwrap()];
         let version = Pos { epoch, index: 1 + ordinal * 97 % 150 }; // each log index once
         let kind = if rng.below(3) == 0 { OpKind::Read } else { OpKind::Write };
         let outcome =
@@ -385,13 +385,13 @@ fn a_checkpoint_continues_like_the_original_run() {
         let (config, events) = real_run(seed, 30);
         let mut straight = MetricsRecorder::new(&config);
         let mut from_checkpoint = straight.clone();
-        for (place, (at, event)) in events.iter().enumerate() {
-            if place % 100 == 0 {
+        for (position, (at, event)) in events.iter().enumerate() {
+            if position % 100 == 0 {
                 assert_eq!(straight, from_checkpoint, "HALAB_SEED={seed}");
                 from_checkpoint = straight.clone();
             }
-            straight.event(*at, place as u64, event);
-            from_checkpoint.event(*at, place as u64, event);
+            straight.event(*at, position as u64, event);
+            from_checkpoint.event(*at, position as u64, event);
         }
         assert_eq!(straight, from_checkpoint, "HALAB_SEED={seed}");
     }

@@ -61,17 +61,17 @@ impl<'a> Reference<'a> {
         let (statuses, acts) = (vec![Vec::new(); machines], vec![Vec::new(); machines]);
         let (promotions, logs) = (Vec::new(), Vec::new());
         let mut reference = Self { config, shard, events, now, promotions, logs, statuses, acts };
-        for (place, (at, event)) in events.iter().enumerate() {
+        for (position, (at, event)) in events.iter().enumerate() {
             match *event {
                 Event::Machine { machine, status, .. } => {
-                    reference.statuses[machine.index()].push((place, *at, status));
+                    reference.statuses[machine.index()].push((position, *at, status));
                 }
                 Event::Sent { from: node, brief: Brief { kind: Kind::Heartbeat, .. }, .. }
                 | Event::Note { machine: node, note: Note::Acknowledged { .. }, .. } => {
-                    reference.acts[node.index()].push(place);
+                    reference.acts[node.index()].push(position);
                 }
                 Event::Note { machine: node, note: Note::BecameMaster { epoch, base, .. }, .. } => {
-                    reference.promotions.push(Promotion { place, node, epoch, base });
+                    reference.promotions.push(Promotion { place: position, node, epoch, base });
                 }
                 _ => {}
             }
@@ -81,8 +81,8 @@ impl<'a> Reference<'a> {
     }
 
     fn notes(&self) -> impl Iterator<Item = (usize, SimTime, MachineId, Note)> {
-        self.events.iter().enumerate().filter_map(|(place, (at, event))| match event {
-            Event::Note { machine, note, .. } => Some((place, *at, *machine, *note)),
+        self.events.iter().enumerate().filter_map(|(position, (at, event))| match event {
+            Event::Note { machine, note, .. } => Some((position, *at, *machine, *note)),
             _ => None,
         })
     }
@@ -91,8 +91,8 @@ impl<'a> Reference<'a> {
         self.statuses[machine.index()].iter().copied()
     }
 
-    fn status_before(&self, machine: MachineId, place: usize) -> Option<Status> {
-        self.statuses(machine).take_while(|(p, ..)| *p < place).last().map(|(_, _, status)| status)
+    fn status_before(&self, machine: MachineId, position: usize) -> Option<Status> {
+        self.statuses(machine).take_while(|(p, ..)| *p < position).last().map(|(_, _, status)| status)
     }
 
     // ---- outages -----------------------------------------------------------------------------------
@@ -100,23 +100,25 @@ impl<'a> Reference<'a> {
     /// Returns the probes of one client group and kind, grouped by the periods in which its machine ran.
     fn probes(&self, site: usize, write: bool) -> Vec<Vec<Probe>> {
         let client = self.config.layout.clients[site];
-        let stops = self.statuses(client).filter(|(_, _, status)| *status != Status::Up).map(|(place, ..)| place);
+        let stops = self.statuses(client).filter(|(_, _, status)| *status != Status::Up).map(|(position, ..)| position);
         let mut from = 0;
         let mut lives = Vec::new();
         for stop in stops.chain([usize::MAX]) {
             let mut life: Vec<(RequestId, Probe)> = Vec::new();
-            for (place, at, machine, note) in self.notes().filter(|(place, ..)| from <= *place && *place < stop) {
+            for (position, at, machine, note) in
+                self.notes().filter(|(position, ..)| from <= *position && *position < stop)
+            {
                 match note {
                     Note::Issued { id, kind, .. }
                         if machine == client && id.canary && (kind == OpKind::Write) == write =>
                     {
-                        life.push((id, Probe { issued: (place, at), finished: None }));
+                        life.push((id, Probe { issued: (position, at), finished: None }));
                     }
                     Note::Finished { id, kind, outcome, .. }
                         if machine == client && id.canary && (kind == OpKind::Write) == write =>
                     {
                         if let Some((_, probe)) = life.iter_mut().find(|(known, _)| *known == id) {
-                            probe.finished = Some((place, at, outcome == Outcome::Done));
+                            probe.finished = Some((position, at, outcome == Outcome::Done));
                         }
                     }
                     _ => {}
@@ -137,17 +139,19 @@ impl<'a> Reference<'a> {
         let mut horizon = self.now.after(1);
         let count = lives.len();
         for (life, probes) in lives.into_iter().enumerate() {
-            let result = |place: usize| probes.get(place).and_then(|probe| probe.finished);
-            let is = |place: usize, wanted: bool| result(place).is_some_and(|(_, _, good)| good == wanted);
+            let result = |position: usize| probes.get(position).and_then(|probe| probe.finished);
+            let is = |position: usize, wanted: bool| result(position).is_some_and(|(_, _, good)| good == wanted);
             let mut failed: Option<usize> = None;
             let mut at = 0;
             let mut known_from = 0; // the event index from which the current state is known
             loop {
                 if spans.last().is_some_and(|span| span.1.is_none()) {
                     // The group is up again at the first two consecutive successes to be known, even if earlier probes still hang.
-                    let known = |place: &usize| [*place, place + 1].map(|p| result(p).unwrap().0).into_iter().max();
-                    let pairs = (at..probes.len()).filter(|place| is(*place, true) && is(place + 1, true));
-                    let Some(first) = pairs.min_by_key(|place| (known(place).max(Some(known_from)), *place)) else {
+                    let known =
+                        |position: &usize| [*position, position + 1].map(|p| result(p).unwrap().0).into_iter().max();
+                    let pairs = (at..probes.len()).filter(|position| is(*position, true) && is(position + 1, true));
+                    let Some(first) = pairs.min_by_key(|position| (known(position).max(Some(known_from)), *position))
+                    else {
                         break;
                     };
                     known_from = known(&first).unwrap().max(known_from);
@@ -157,9 +161,9 @@ impl<'a> Reference<'a> {
                     at = first + 2;
                     continue;
                 }
-                let Some((place, _, good)) = result(at) else { break };
+                let Some((position, _, good)) = result(at) else { break };
                 // A result counts only once all earlier results are known.
-                known_from = known_from.max(place);
+                known_from = known_from.max(position);
                 match failed {
                     _ if good => (failed, last_good) = (None, probes[at].issued.1),
                     None => failed = Some(at),
@@ -191,7 +195,7 @@ impl<'a> Reference<'a> {
                     }
                     let good = probes[at.min(probes.len())..].iter().filter_map(|probe| probe.finished);
                     horizon = good.filter(|(_, _, good)| *good).map(|(_, at, _)| at).fold(horizon, SimTime::min);
-                } else if let Some(first) = failed.or(Some(at)).and_then(|place| probes.get(place)) {
+                } else if let Some(first) = failed.or(Some(at)).and_then(|position| probes.get(position)) {
                     horizon = first.issued.1;
                 }
                 horizon = horizon.max(last_edge);
@@ -204,9 +208,9 @@ impl<'a> Reference<'a> {
     /// Returns the faults that had an effect, and whether each could break the service.
     fn faults(&self) -> Vec<(usize, SimTime, bool)> {
         let mut faults = Vec::new();
-        for (place, (at, event)) in self.events.iter().enumerate() {
+        for (position, (at, event)) in self.events.iter().enumerate() {
             let Event::Fault { origin, fault } = *event else { continue };
-            let status = fault.machine().and_then(|machine| self.status_before(machine, place));
+            let status = fault.machine().and_then(|machine| self.status_before(machine, position));
             let breaks = match fault {
                 Fault::ProcessCrash(_) => status.is_some_and(Status::has_process),
                 Fault::MachineCrash(_) | Fault::PowerLoss(_) => status != Some(Status::Down),
@@ -220,7 +224,7 @@ impl<'a> Reference<'a> {
             if origin == Origin::Process || !breaks {
                 continue;
             }
-            let master = self.promotions.iter().filter(|p| p.place < place).max_by_key(|p| p.epoch).map(|p| p.node);
+            let master = self.promotions.iter().filter(|p| p.place < position).max_by_key(|p| p.epoch).map(|p| p.node);
             let harmful = match fault.machine().map(|machine| (machine, self.config.layout.part(machine))) {
                 Some((machine, Part::Data(_))) => {
                     master.is_none_or(|master| master == machine)
@@ -229,13 +233,13 @@ impl<'a> Reference<'a> {
                 Some((_, Part::Witness | Part::Fencer | Part::Operator | Part::Member(_))) => false,
                 _ => true,
             };
-            faults.push((place, *at, harmful));
+            faults.push((position, *at, harmful));
         }
         faults
     }
 
     fn trigger(&self, last_good: SimTime, issued: SimTime, completed: SimTime, known_from: usize) -> Option<SimTime> {
-        let faults: Vec<_> = self.faults().into_iter().filter(|(place, ..)| *place < known_from).collect();
+        let faults: Vec<_> = self.faults().into_iter().filter(|(position, ..)| *position < known_from).collect();
         let between: Vec<_> = faults.iter().filter(|(_, at, _)| last_good < *at && *at <= issued).collect();
         let found = between.iter().rev().find(|(_, _, harmful)| *harmful).copied();
         let found = found.or(between.last().copied());
@@ -247,8 +251,8 @@ impl<'a> Reference<'a> {
     /// Returns the start of the first switchover, before which its outage cannot begin.
     fn order(&self, last_good: SimTime, completed: SimTime, known_from: usize) -> Option<SimTime> {
         let is_data = |machine: MachineId| matches!(self.config.layout.part(machine), Part::Data(_));
-        let began = |(place, at, machine, note): (usize, SimTime, MachineId, Note)| {
-            (place < known_from && is_data(machine) && matches!(note, Note::SwitchoverBegan { .. })).then_some(at)
+        let began = |(position, at, machine, note): (usize, SimTime, MachineId, Note)| {
+            (position < known_from && is_data(machine) && matches!(note, Note::SwitchoverBegan { .. })).then_some(at)
         };
         self.notes().filter_map(began).find(|at| last_good < *at && *at <= completed)
     }
@@ -301,8 +305,8 @@ impl<'a> Reference<'a> {
     // ---- data --------------------------------------------------------------------------------------
 
     /// Whether a write is in the surviving log at an event index.
-    fn contains(&self, pos: Pos, place: usize) -> bool {
-        let Some((_, mut at)) = self.logs.iter().rfind(|(from, _)| *from < place).copied() else { return true };
+    fn contains(&self, pos: Pos, position: usize) -> bool {
+        let Some((_, mut at)) = self.logs.iter().rfind(|(from, _)| *from < position).copied() else { return true };
         let mut last = u32::MAX;
         while at.epoch != pos.epoch {
             last = last.min(at.base.index);
@@ -317,16 +321,16 @@ impl<'a> Reference<'a> {
         let done = self.finished().into_iter().filter(|(_, _, kind, _, outcome, _)| {
             *outcome == Outcome::Done && *kind != OpKind::Poison && (*kind == OpKind::Read) == reads
         });
-        done.filter_map(|(place, request, ..)| Some((place, self.issued(request, place)?)))
-            .map(|(place, issued)| self.events[place].0.since(self.events[issued].0))
+        done.filter_map(|(position, request, ..)| Some((position, self.issued(request, position)?)))
+            .map(|(position, issued)| self.events[position].0.since(self.events[issued].0))
             .collect()
     }
 
     fn finished(&self) -> Vec<(usize, RequestId, OpKind, u8, Outcome, Pos)> {
         self.notes()
-            .filter_map(|(place, _, _, note)| match note {
+            .filter_map(|(position, _, _, note)| match note {
                 Note::Finished { id, kind, key, outcome, version } if !id.canary => {
-                    Some((place, id, kind, key, outcome, version))
+                    Some((position, id, kind, key, outcome, version))
                 }
                 _ => None,
             })
@@ -334,13 +338,13 @@ impl<'a> Reference<'a> {
     }
 
     /// Returns when a request was issued, unless its client group has stopped since.
-    fn issued(&self, request: RequestId, place: usize) -> Option<usize> {
+    fn issued(&self, request: RequestId, position: usize) -> Option<usize> {
         let client = self.config.layout.clients[usize::from(request.site)];
         let issued = self
             .notes()
-            .filter(|(p, _, _, note)| *p < place && matches!(note, Note::Issued { id, .. } if *id == request))
+            .filter(|(p, _, _, note)| *p < position && matches!(note, Note::Issued { id, .. } if *id == request))
             .last()?;
-        let stopped = self.statuses(client).any(|(p, _, status)| issued.0 < p && p < place && !status.has_process());
+        let stopped = self.statuses(client).any(|(p, _, status)| issued.0 < p && p < position && !status.has_process());
         (!stopped).then_some(issued.0)
     }
 
@@ -348,7 +352,7 @@ impl<'a> Reference<'a> {
         let mut writes = Writes::default();
         let (_, stale) = self.stale_holders();
         let mut lost_by = vec![0_u64; self.logs.len() + 1];
-        for (place, id, kind, _, outcome, version) in self.finished() {
+        for (position, id, kind, _, outcome, version) in self.finished() {
             match (kind, outcome) {
                 (OpKind::Read, _) => continue,
                 (_, Outcome::Done) => writes.acked += 1,
@@ -358,12 +362,12 @@ impl<'a> Reference<'a> {
             if outcome != Outcome::Done || kind == OpKind::Poison {
                 continue;
             }
-            let issued = self.issued(id, place).unwrap_or(place);
+            let issued = self.issued(id, position).unwrap_or(position);
             let acknowledged = self
                 .notes()
                 .filter(|(p, _, _, note)| {
                     let this = matches!(note, Note::Acknowledged { id: i, pos, .. } if *i == id && *pos == version);
-                    this && issued < *p && *p < place
+                    this && issued < *p && *p < position
                 })
                 .last();
             writes.by_stale_holders += u64::from(acknowledged.is_some_and(|(p, ..)| stale.contains(&p)));
@@ -373,8 +377,8 @@ impl<'a> Reference<'a> {
             writes.conflicting += u64::from(lost && beside);
             // Find the change of log that lost the write: before its acknowledgement arrived, or later.
             let changes = self.logs.iter().map(|(from, _)| *from);
-            let before = changes.clone().filter(|from| *from < place).count();
-            lost_by[before] += u64::from(!self.contains(version, place));
+            let before = changes.clone().filter(|from| *from < position).count();
+            lost_by[before] += u64::from(!self.contains(version, position));
             for (change, from) in (1..).zip(changes).skip(before) {
                 lost_by[change] += u64::from(self.contains(version, from) && !self.contains(version, from + 1));
             }
@@ -384,7 +388,7 @@ impl<'a> Reference<'a> {
 
     fn reads(&self) -> Reads {
         let mut reads = Reads::default();
-        for (place, id, kind, key, outcome, version) in self.finished() {
+        for (position, id, kind, key, outcome, version) in self.finished() {
             if kind != OpKind::Read {
                 continue;
             }
@@ -398,7 +402,7 @@ impl<'a> Reference<'a> {
                     *p < issued && *k == OpKind::Write && *other == key && *o == Outcome::Done && *written > version
                 })
             };
-            reads.stale += u64::from(self.issued(id, place).is_some_and(misses));
+            reads.stale += u64::from(self.issued(id, position).is_some_and(misses));
         }
         reads
     }
@@ -415,24 +419,24 @@ impl<'a> Reference<'a> {
     }
 
     /// Whether a master that was frozen has since shown that it considers its lease valid.
-    fn has_proved(&self, node: MachineId, place: usize) -> bool {
-        let frozen = self.statuses(node).filter(|(p, _, status)| *p <= place && *status == Status::Frozen).last();
+    fn has_proved(&self, node: MachineId, position: usize) -> bool {
+        let frozen = self.statuses(node).filter(|(p, _, status)| *p <= position && *status == Status::Frozen).last();
         let Some((frozen, ..)) = frozen.filter(|_| is_leased(self.config)) else { return true };
-        self.acts[node.index()].iter().any(|act| frozen < *act && *act <= place)
-            || self.promotions.iter().any(|p| p.node == node && frozen < p.place && p.place <= place)
+        self.acts[node.index()].iter().any(|act| frozen < *act && *act <= position)
+            || self.promotions.iter().any(|p| p.node == node && frozen < p.place && p.place <= position)
     }
 
     /// Computes from scratch which nodes can acknowledge writes after some of the events.
-    fn writable_masters(&self, events: &[(usize, MachineId, Note)], place: usize) -> Vec<(u32, MachineId)> {
+    fn writable_masters(&self, events: &[(usize, MachineId, Note)], position: usize) -> Vec<(u32, MachineId)> {
         let data = &self.config.layout.data;
-        let up = |node: MachineId| self.status_before(node, place + 1) == Some(Status::Up);
+        let up = |node: MachineId| self.status_before(node, position + 1) == Some(Status::Up);
         let born = |node: MachineId| {
-            let stopped = self.statuses(node).filter(|(p, _, status)| *p <= place && !status.has_process());
+            let stopped = self.statuses(node).filter(|(p, _, status)| *p <= position && !status.has_process());
             stopped.last().map_or(0, |(p, ..)| p)
         };
         let notes_of = |node: MachineId| {
             let from = born(node);
-            events.iter().filter(move |(p, m, _)| *m == node && from <= *p && *p <= place)
+            events.iter().filter(move |(p, m, _)| *m == node && from <= *p && *p <= position)
         };
         let mastership = |node: MachineId| {
             let mut mastership = None;
@@ -476,7 +480,7 @@ impl<'a> Reference<'a> {
             }
             whom.filter(|_| still && up(node))
         };
-        let all_sets = events.iter().filter(|(p, ..)| *p <= place).filter_map(|(_, node, note)| match note {
+        let all_sets = events.iter().filter(|(p, ..)| *p <= position).filter_map(|(_, node, note)| match note {
             Note::InSyncSet { set } => Some((*node, *set)),
             _ => None,
         });
@@ -484,7 +488,7 @@ impl<'a> Reference<'a> {
         let holders = self.first_holders();
         let mut able = Vec::new();
         for node in data {
-            let fit = up(*node) && self.has_proved(*node, place);
+            let fit = up(*node) && self.has_proved(*node, position);
             let Some((epoch, [true, true], degraded)) = mastership(*node).filter(|_| fit) else { continue };
             let followers: Vec<_> =
                 data.iter().filter(|other| *other != node && follows(**other) == Some((*node, epoch))).collect();
@@ -517,24 +521,24 @@ impl<'a> Reference<'a> {
         let notes: Vec<_> = self
             .notes()
             .filter(|(_, _, machine, note)| note.is_story() && self.config.layout.data_index(*machine).is_some())
-            .map(|(place, _, machine, note)| (place, machine, note))
+            .map(|(position, _, machine, note)| (position, machine, note))
             .collect();
         assert!(self.config.layout.data.len() <= SEATS);
-        let proves = |place: &usize| {
+        let proves = |position: &usize| {
             self.acts.iter().enumerate().any(|(machine, acts)| {
                 let node = MachineId::from_index(machine);
-                acts.binary_search(place).is_ok() && !self.has_proved(node, place - 1)
+                acts.binary_search(position).is_ok() && !self.has_proved(node, position - 1)
             })
         };
-        let moments = self.events.iter().enumerate().filter(|(place, (_, event))| match event {
+        let moments = self.events.iter().enumerate().filter(|(position, (_, event))| match event {
             Event::Note { note, .. } if note.is_story() => true,
             Event::Machine { .. } => true,
-            _ => proves(place),
+            _ => proves(position),
         });
         // The nodes that could acknowledge writes, from each instant on.
         let mut states: Vec<(SimTime, Vec<(u32, MachineId)>)> = Vec::new();
-        for (place, (at, _)) in moments {
-            let able = self.writable_masters(&notes, place);
+        for (position, (at, _)) in moments {
+            let able = self.writable_masters(&notes, position);
             let pair = if able.len() < 2 { Vec::new() } else { able[able.len() - 2..].to_vec() };
             if states.last().is_none_or(|(_, last)| *last != pair) {
                 // A state of zero length is dropped, but still separates the states before and after it.

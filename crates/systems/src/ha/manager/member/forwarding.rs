@@ -32,16 +32,16 @@ fn request_timeout_us(config: &Config) -> Micros {
 
 impl Member {
     /// Tracks a write that this member cannot propose. `sent` says whether it has been forwarded to a leader.
-    pub(super) fn track_forwarded(&mut self, now: LocalTime, asked: ClientRequest, sent: bool, out: &mut Outbox<Ha>) {
+    pub(super) fn track_forwarded(&mut self, now: LocalTime, request: ClientRequest, sent: bool, out: &mut Outbox<Ha>) {
         if self.forwarded.len() >= UNACKNOWLEDGED {
-            return self.answer(asked, Answer::Failed, out);
+            return self.answer(request, Answer::Failed, out);
         }
         if self.forwarded.is_empty() {
             let request_timeout_us = request_timeout_us(&self.raft_config());
             out.set_timer(Timer::Passed, request_timeout_us, request_timeout_us);
         }
-        let op = Op { kind: asked.kind, key: asked.key };
-        self.forwarded.push_back(ForwardedWrite { request: asked, op, since: now, sent });
+        let op = Op { kind: request.kind, key: request.key };
+        self.forwarded.push_back(ForwardedWrite { request, op, since: now, sent });
     }
 
     /// Forwards the queued writes once there is a leader. Queued writes are always the newest.
@@ -62,8 +62,8 @@ impl Member {
     /// Acknowledges a forwarded write that has just been applied.
     pub(super) fn acknowledge_forwarded(&mut self, cmd: &Cmd, at: Pos, version: Pos, out: &mut Outbox<Ha>) {
         let Some(id) = cmd.request().filter(|_| !self.forwarded.is_empty()) else { return };
-        while let Some(place) = self.forwarded.iter().position(|write| write.request.id == id) {
-            if let Some(write) = self.forwarded.remove(place) {
+        while let Some(position) = self.forwarded.iter().position(|write| write.request.id == id) {
+            if let Some(write) = self.forwarded.remove(position) {
                 self.acknowledge(write.request, at, version, out);
             }
         }

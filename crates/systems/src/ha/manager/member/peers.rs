@@ -90,12 +90,12 @@ impl Peers {
         let is_well =
             |who: &MachineId| *who == me || peer(*who).is_none_or(|peer| peer.is_healthy(now, read_timeout_us));
         let voters = members.voters().count();
-        let well = members.voters().filter(is_well).count();
+        let healthy = members.voters().filter(is_well).count();
         let allowed = match change {
-            Change::AddVoter(_) | Change::AddLearner(_) => well == voters,
+            Change::AddVoter(_) | Change::AddLearner(_) => healthy == voters,
             Change::Remove(who) => {
                 let is_down = who != me && peer(who).is_some_and(|peer| !peer.is_active(now, read_timeout_us));
-                !members.is_voter(who) || is_down || well > 1 + (voters - 1) / 2
+                !members.is_voter(who) || is_down || healthy > 1 + (voters - 1) / 2
             }
         };
         (!allowed).then_some(Busy::Unhealthy)

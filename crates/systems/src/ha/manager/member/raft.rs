@@ -151,12 +151,12 @@ impl RaftCore {
 }
 
 impl Member {
-    /// Runs one step of the core and carries out its effects. `asked` is the write being proposed, if any.
+    /// Runs one step of the core and carries out its effects. `request` is the write being proposed, if any.
     pub(super) fn step_raft(
         &mut self,
         now: LocalTime,
         input: Input<Cmd>,
-        asked: Option<ClientRequest>,
+        request: Option<ClientRequest>,
         out: &mut Outbox<Ha>,
     ) {
         let Core::Raft(core) = &mut self.core else { return };
@@ -198,7 +198,7 @@ impl Member {
             if let Effect::Note(note) = &effect {
                 out.speak_for(if note.is_story() { locations.next() } else { None });
             }
-            self.raft_effect(now, effect, &before, asked, out);
+            self.raft_effect(now, effect, &before, request, out);
             out.speak_for(None);
         }
         let Core::Raft(core) = &mut self.core else { return };
@@ -228,7 +228,7 @@ impl Member {
         now: LocalTime,
         effect: Effect<Cmd>,
         before: &StateBeforeStep,
-        asked: Option<ClientRequest>,
+        request: Option<ClientRequest>,
         out: &mut Outbox<Ha>,
     ) {
         match effect {
@@ -254,28 +254,28 @@ impl Member {
                 self.registry_changed(out);
             }
             Effect::Proposed(pos) => {
-                if let Some(asked) = asked {
-                    self.writes.push_back(PendingWrite { request: asked, at: Some(to_pos(pos)) });
+                if let Some(request) = request {
+                    self.writes.push_back(PendingWrite { request, at: Some(to_pos(pos)) });
                 }
             }
             Effect::Reaches(reached) => self.advance_election_ticks(now, reached, out),
             Effect::Forwarded => {
-                if let Some(asked) = asked {
-                    self.track_forwarded(now, asked, true, out);
+                if let Some(request) = request {
+                    self.track_forwarded(now, request, true, out);
                 }
             }
             Effect::NotLeader { hint } => {
-                let Some(asked) = asked else { return };
+                let Some(request) = request else { return };
                 if self.raft_config().forwards {
-                    self.track_forwarded(now, asked, false, out);
+                    self.track_forwarded(now, request, false, out);
                 } else {
-                    self.answer(asked, Answer::NotMaster(hint), out);
+                    self.answer(request, Answer::NotMaster(hint), out);
                 }
             }
             Effect::Dropped(busy) => {
-                if let Some(asked) = asked {
+                if let Some(request) = request {
                     let elsewhere = busy == Busy::Transferring;
-                    self.answer(asked, if elsewhere { Answer::NotMaster(None) } else { Answer::Failed }, out);
+                    self.answer(request, if elsewhere { Answer::NotMaster(None) } else { Answer::Failed }, out);
                 }
             }
             Effect::ReadReady { ctx, .. } => self.read_ready(ctx, true, out),
@@ -321,15 +321,15 @@ impl Member {
         {
             self.start_serving(now, epoch, base, out);
         }
-        while let Some(PendingWrite { request: asked, at: Some(at) }) = self.writes.front().copied()
+        while let Some(PendingWrite { request, at: Some(at) }) = self.writes.front().copied()
             && at.index <= pos.index
         {
             self.writes.pop_front();
             if at == pos {
-                self.acknowledge(asked, at, version, out);
+                self.acknowledge(request, at, version, out);
             } else {
                 // Another entry took this index, so the write will never commit.
-                self.answer(asked, Answer::Failed, out);
+                self.answer(request, Answer::Failed, out);
             }
         }
     }

@@ -222,13 +222,14 @@ impl Member {
         if self.serves_as_leader().is_none() {
             return ahead;
         }
-        for (place, shard) in self.state.registry.shards().iter().enumerate() {
+        for (position, shard) in self.state.registry.shards().iter().enumerate() {
             let lives = |worker: u8| self.registry_server.leases.get(&worker).is_some_and(|timed| !timed.expired);
             let report =
                 self.registry_server.reports.iter().filter(|(worker, _)| shard.is_held_by(**worker) && lives(**worker));
-            let ends = report.filter_map(|(worker, logs)| Some((*worker, logs.get(place)?.end)));
+            let ends = report.filter_map(|(worker, logs)| Some((*worker, logs.get(position)?.end)));
             let most = ends.clone().map(|(_, end)| end).max();
-            ahead[place] = ends.filter(|(_, end)| Some(*end) == most).fold(0, |bits, (worker, _)| bits | 1 << worker);
+            ahead[position] =
+                ends.filter(|(_, end)| Some(*end) == most).fold(0, |bits, (worker, _)| bits | 1 << worker);
         }
         ahead
     }
@@ -237,17 +238,17 @@ impl Member {
     /// master. Patroni's replicas don't race for the lock either while they hear the leader.
     fn heard_shards(&self, worker: u8) -> u8 {
         let lives = |other: &u8| self.registry_server.leases.get(other).is_some_and(|timed| !timed.expired);
-        let hears = |other: &u8, place: usize, token: Revision| {
-            let report = self.registry_server.reports.get(other).and_then(|logs| logs.get(place));
+        let hears = |other: &u8, position: usize, token: Revision| {
+            let report = self.registry_server.reports.get(other).and_then(|logs| logs.get(position));
             report.is_none_or(|report| report.hears == token) // a new leader hasn't heard from every worker yet
         };
         let owned = self.state.registry.shards().iter().enumerate().filter(|(_, shard)| shard.owner == Some(worker));
-        let heard = owned.filter(|(place, shard)| {
+        let heard = owned.filter(|(position, shard)| {
             let others = (0..u8::BITS as u8).filter(|other| *other != worker && shard.is_held_by(*other));
             let mut others = others.filter(lives).peekable();
-            others.peek().is_some() && others.all(|other| hears(&other, *place, shard.token))
+            others.peek().is_some() && others.all(|other| hears(&other, *position, shard.token))
         });
-        heard.fold(0, |bits, (place, _)| bits | 1 << place)
+        heard.fold(0, |bits, (position, _)| bits | 1 << position)
     }
 
     /// Failsafe mode: takes a shard from an owner without a lease once any replica stops hearing it.
@@ -258,7 +259,7 @@ impl Member {
         let registry = Rc::clone(&self.state.registry);
         for worker in (0..u8::BITS as u8).filter(|worker| registry.worker(*worker).is_none()) {
             let owned = registry.shards().iter().enumerate().filter(|(_, shard)| shard.owner == Some(worker));
-            let owned = owned.fold(0, |bits, (place, _)| bits | 1 << place);
+            let owned = owned.fold(0, |bits, (position, _)| bits | 1 << position);
             if owned == 0 {
                 continue;
             }

@@ -158,7 +158,7 @@ impl Member {
             Core::Zab(core) if matches!(core.zab.state(), ZabState::Leading { .. }) => {
                 let log = core.zab.storage().history();
                 let behind = LogRef::Zab(log).last_index() - at.index;
-                let record = log.len().checked_sub(behind + 1).and_then(|place| log.get(place));
+                let record = log.len().checked_sub(behind + 1).and_then(|position| log.get(position));
                 record.map(|record| core.zab.learners().filter(|(_, learner)| learner.acked >= record.zxid).count())
             }
             Core::Zab(_) => None,

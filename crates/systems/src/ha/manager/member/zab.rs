@@ -41,17 +41,17 @@ impl ZabCore {
 }
 
 impl Member {
-    /// Runs one step of the core and carries out its effects. `asked` is the write being proposed, if any.
+    /// Runs one step of the core and carries out its effects. `request` is the write being proposed, if any.
     pub(super) fn step_zab(
         &mut self,
         now: LocalTime,
         input: Input<Ensemble>,
-        asked: Option<ClientRequest>,
+        request: Option<ClientRequest>,
         out: &mut Outbox<Ha>,
     ) {
         let from = if let Input::Message { from, .. } = &input { Some(*from) } else { None };
         // The write counts as pending unless the core rejects it.
-        self.writes.extend(asked.map(|asked| PendingWrite { request: asked, at: None }));
+        self.writes.extend(request.map(|request| PendingWrite { request, at: None }));
         let mut next = Some(input);
         while let Some(input) = next.take() {
             let Core::Zab(core) = &mut self.core else { return };
@@ -94,9 +94,9 @@ impl Member {
             }
             Effect::Delivered { zxid, txn } => self.delivered(now, zxid, &txn, out),
             Effect::ProposalRefused { txn, why } => {
-                if let Some(asked) = self.take_write(&txn) {
+                if let Some(request) = self.take_write(&txn) {
                     let elsewhere = why != Refusal::Busy;
-                    self.answer(asked, if elsewhere { Answer::NotMaster(self.hint()) } else { Answer::Failed }, out);
+                    self.answer(request, if elsewhere { Answer::NotMaster(self.hint()) } else { Answer::Failed }, out);
                 }
             }
             Effect::ServiceStopped => {
@@ -119,8 +119,8 @@ impl Member {
     fn delivered(&mut self, now: LocalTime, zxid: Zxid, cmd: &Cmd, out: &mut Outbox<Ha>) {
         let pos = Pos { epoch: zxid.epoch(), index: self.state.applied + 1 };
         let version = self.apply(now, pos, cmd, out);
-        if let Some(asked) = self.take_write(cmd) {
-            self.acknowledge(asked, pos, version, out);
+        if let Some(request) = self.take_write(cmd) {
+            self.acknowledge(request, pos, version, out);
         }
     }
 

@@ -45,8 +45,8 @@ impl Registry {
         else {
             return self.apply_knowing(order, ahead);
         };
-        let place = usize::from(worker);
-        if let (Some(known), true) = (self.worker(worker), self.granted.get(place) == Some(&Some(ask))) {
+        let position = usize::from(worker);
+        if let (Some(known), true) = (self.worker(worker), self.granted.get(position) == Some(&Some(ask))) {
             return Outcome::Done(known.lease);
         }
         if self.worker(worker).is_some_and(|known| known.lease > ask.seen) {
@@ -54,7 +54,7 @@ impl Registry {
         }
         let outcome = self.apply_knowing(order, ahead);
         if outcome != Outcome::Refused {
-            self.granted[place] = Some(ask);
+            self.granted[position] = Some(ask);
         }
         outcome
     }
@@ -196,12 +196,12 @@ impl Registry {
     /// Returns the worker that would own an ownerless shard if data loss were accepted: the most up-to-date live
     /// replica, or else an empty worker.
     pub fn heir(&self, shard: u8, ahead: MostUpToDate) -> Option<u8> {
-        let place = usize::from(shard);
-        let known = self.shards.get(place).filter(|shard| shard.owner.is_none())?;
+        let position = usize::from(shard);
+        let known = self.shards.get(position).filter(|shard| shard.owner.is_none())?;
         let may = |worker: &u8| self.is_active(*worker) || self.is_registered(*worker) && known.is_held_by(*worker);
         self.indexes()
             .filter(may)
-            .min_by_key(|worker| (!known.is_held_by(*worker), ahead[place] & bit(*worker) == 0, self.rank(*worker)))
+            .min_by_key(|worker| (!known.is_held_by(*worker), ahead[position] & bit(*worker) == 0, self.rank(*worker)))
     }
 
     /// Records an in-sync set. Versions only increase, so a delayed set can't bring back a removed member. A set with a

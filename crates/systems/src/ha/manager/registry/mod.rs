@@ -329,9 +329,9 @@ impl Registry {
     #[must_use]
     pub fn started(mut self, members: u8) -> Self {
         self.revision = 1;
-        for place in 0..usize::from(members).min(self.workers.len()) {
+        for position in 0..usize::from(members).min(self.workers.len()) {
             let sequence = self.take_sequence();
-            self.workers[place] = Some(Registration { lease: 1, draining: false, sequence });
+            self.workers[position] = Some(Registration { lease: 1, draining: false, sequence });
         }
         for (number, shard) in (0..).zip(&mut self.shards) {
             (shard.owner, shard.token) = (Some(number % members), 1);

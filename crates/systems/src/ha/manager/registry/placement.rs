@@ -187,8 +187,8 @@ impl Registry {
         if moving {
             return false;
         }
-        let place = self.copy_for_ownership().or_else(|| self.copy_for_new_worker());
-        let Some((index, to)) = place else { return false };
+        let position = self.copy_for_ownership().or_else(|| self.copy_for_new_worker());
+        let Some((index, to)) = position else { return false };
         self.shards[index].holders |= bit(to);
         true
     }

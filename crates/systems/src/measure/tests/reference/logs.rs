@@ -8,20 +8,20 @@ use crate::ha::note::{Note, StepDown};
 
 impl Reference<'_> {
     /// Returns the newest promotion before an event index.
-    pub(super) fn newest(&self, place: usize) -> Option<Promotion> {
-        self.promotions.iter().copied().filter(|p| p.place < place).max_by_key(|p| p.epoch)
+    pub(super) fn newest(&self, position: usize) -> Option<Promotion> {
+        self.promotions.iter().copied().filter(|p| p.place < position).max_by_key(|p| p.epoch)
     }
 
     /// Returns the nodes that believed they were master before an event index, in order of promotion.
-    pub(super) fn masters(&self, place: usize) -> Vec<Promotion> {
+    pub(super) fn masters(&self, position: usize) -> Vec<Promotion> {
         let ends = |p: &Promotion| {
             let stops = self.notes().any(|(at, _, node, note)| {
                 let ends = matches!(note, Note::SteppedDown { .. } | Note::Follows { .. } | Note::BecameMaster { .. });
-                node == p.node && ends && p.place < at && at < place
+                node == p.node && ends && p.place < at && at < position
             });
-            stops || self.statuses(p.node).any(|(at, _, status)| p.place < at && at < place && !status.has_process())
+            stops || self.statuses(p.node).any(|(at, _, status)| p.place < at && at < position && !status.has_process())
         };
-        self.promotions.iter().copied().filter(|p| p.place < place && !ends(p)).collect()
+        self.promotions.iter().copied().filter(|p| p.place < position && !ends(p)).collect()
     }
 
     /// With epoch fencing or a central decision, the newest epoch's log survives. Otherwise it is that of the most
@@ -30,11 +30,11 @@ impl Reference<'_> {
         let nodes = &self.config.nodes;
         let decided = matches!(nodes.decision, Decision::Majority | Decision::Manager(_));
         let mut logs: Vec<(usize, Promotion)> = Vec::new();
-        for (place, (_, event)) in self.events.iter().enumerate() {
+        for (position, (_, event)) in self.events.iter().enumerate() {
             let is_data = |machine: MachineId| self.config.layout.data_index(machine).is_some();
             let now = match *event {
                 Event::Note { note: Note::BecameMaster { .. }, .. } if nodes.fencing.epochs || decided => {
-                    self.newest(place + 1)
+                    self.newest(position + 1)
                 }
                 _ if nodes.fencing.epochs || decided => None,
                 Event::Note {
@@ -43,18 +43,18 @@ impl Reference<'_> {
                 Event::Note {
                     note: Note::BecameMaster { .. } | Note::SteppedDown { .. } | Note::Follows { .. },
                     ..
-                } => self.newest_master(place + 1),
-                Event::Machine { machine, .. } if is_data(machine) => self.newest_master(place + 1),
+                } => self.newest_master(position + 1),
+                Event::Machine { machine, .. } if is_data(machine) => self.newest_master(position + 1),
                 _ => None,
             };
             if let Some(now) = now.filter(|now| logs.last().is_none_or(|(_, last)| last.place != now.place)) {
-                logs.push((place, now));
+                logs.push((position, now));
             }
         }
         logs
     }
 
-    fn newest_master(&self, place: usize) -> Option<Promotion> {
-        self.masters(place).into_iter().rfind(|p| self.status_before(p.node, place) == Some(Status::Up))
+    fn newest_master(&self, position: usize) -> Option<Promotion> {
+        self.masters(position).into_iter().rfind(|p| self.status_before(p.node, position) == Some(Status::Up))
     }
 }

@@ -19,9 +19,9 @@ impl Reference<'_> {
     pub(super) fn stale_holders(&self) -> (u32, Vec<usize>) {
         let data = &self.config.layout.data;
         let (mut owner, mut token) = (None, 0);
-        let (mut episodes, mut places) = (0, Vec::new());
+        let (mut episodes, mut positions) = (0, Vec::new());
         let mut stale = vec![false; data.len()];
-        for (place, (_, event)) in self.events.iter().enumerate().filter(|_| self.config.cluster().is_some()) {
+        for (position, (_, event)) in self.events.iter().enumerate().filter(|_| self.config.cluster().is_some()) {
             match *event {
                 Event::Note {
                     note: Note::Registry(registry::Note::Assigned { shard, worker, token: new }), ..
@@ -44,7 +44,7 @@ impl Reference<'_> {
                         let is_stale = owner != Some(node) && token > 0;
                         episodes += u32::from(is_stale && !stale[node]);
                         stale[node] = is_stale;
-                        places.extend(is_stale.then_some(place));
+                        positions.extend(is_stale.then_some(position));
                     }
                 }
                 Event::Note { machine, note, .. } => {
@@ -60,6 +60,6 @@ impl Reference<'_> {
                 _ => {}
             }
         }
-        (episodes, places)
+        (episodes, positions)
     }
 }

@@ -289,8 +289,8 @@ fn a_member_without_a_leader_does_not_renew_a_moved_session() {
     let mut harness = Harness::of(slow, 18, (MS, 5 * MS));
     harness.run(2 * S);
     let leader = harness.leader().expect("there is a leader");
-    let place = (0..3).find(|place| harness.member_id(*place) == leader).expect("it is a member");
-    let (left, lonely) = (harness.member_id((place + 1) % 3), harness.member_id((place + 2) % 3));
+    let position = (0..3).find(|position| harness.member_id(*position) == leader).expect("it is a member");
+    let (left, lonely) = (harness.member_id((position + 1) % 3), harness.member_id((position + 2) % 3));
     let member = |harness: &Harness, worker| {
         harness.client(harness.worker(worker)).expect("the process is running").registrar.member()
     };
