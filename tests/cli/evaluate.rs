@@ -100,7 +100,7 @@ fn an_objective_alone_has_its_budget_and_its_alerts() {
 
 #[test]
 fn what_cannot_be_evaluated_is_refused_with_its_reason() {
-    assert!(refuses(&["evaluate"]).contains("one FILE, or --slo alone"));
+    assert!(refuses(&["evaluate"]).contains("a FILE, or --slo alone"));
     assert!(refuses(&["evaluate", "no-such.csv"]).contains("no-such.csv"));
     assert!(refuses(&["evaluate", "tests/data/pool.json"]).contains("columns"));
     assert!(refuses(&["evaluate", "docs/pictures/lab-en.png"]).contains("Save it as CSV"));

@@ -90,15 +90,12 @@ fn a_title_with_markup_is_a_title() {
 #[test]
 fn what_cannot_be_drawn_is_refused() {
     for (arguments, clear) in [
-        (
-            &["figure", "crash", "--what", "moon"][..],
-            "--what: found 'moon'; expected stage or anatomy or diagram or numbers or spacetime or outage.",
-        ),
-        (&["figure", "crash", "--size", "big"], "expected width and height, such as 1280x720."),
-        (&["figure", "crash", "--size", "9000x10"], "--size: found '9000'; expected a whole number from 320 to 4096."),
+        (&["figure", "crash", "--what", "moon"][..], "possible values: stage, anatomy, diagram, numbers, spacetime"),
+        (&["figure", "crash", "--size", "big"], "expected width and height, such as 1280x720"),
+        (&["figure", "crash", "--size", "9000x10"], "width: expected a whole number from 320 to 4096"),
         (&["figure", "crash", "--node", "Z"], "--node: found 'Z'; expected one of A, B, C, "),
-        (&["figure", "crash", "--lang", "fr"], "--lang: found 'fr'; expected en or zh."),
-        (&["figure"], "one SCENARIO: a file, a name of 'halab list', a link, or -; 0 given."),
+        (&["figure", "crash", "--lang", "fr"], "possible values: en, zh"),
+        (&["figure"], "<SCENARIO>"),
     ] {
         let said = refuses(arguments);
         assert!(said.contains(clear), "halab {arguments:?} said: {said}");

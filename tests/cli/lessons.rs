@@ -87,5 +87,5 @@ fn all_files_are_checked_and_the_worst_counts() {
 
     let json: Value = serde_json::from_slice(&halab(&["check", &bad, "--json"]).stdout).unwrap();
     assert_eq!(json["files"][0]["problems"][0]["path"], "steps[0].moment.scenario");
-    assert!(refuses(&["check"]).contains("This command takes one FILE or more; 0 given."));
+    assert!(refuses(&["check"]).contains("not provided:\n  <FILE>..."));
 }

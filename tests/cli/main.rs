@@ -2,6 +2,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod advise;
+mod arguments;
 mod commands;
 mod evaluate;
 mod figures;

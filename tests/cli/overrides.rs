@@ -116,7 +116,7 @@ fn every_command_that_takes_a_scenario_takes_both_options() {
         let output: Value =
             serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{command:?}: {output:?}"));
         assert_eq!(output.pointer(report).map(|report| &report["name"]), Some(&json!("patroni")), "{command:?}");
-        assert!(prints(&[command[0], "--help"]).contains("\n  --set FIELD=VALUE\n"), "{command:?}");
+        assert!(prints(&[command[0], "--help"]).contains("--set <FIELD=VALUE>"), "{command:?}");
         if command[0] != "years" {
             let text = String::from_utf8(halab(&[command, &both].concat()).stdout).unwrap();
             assert!(text.contains("--timings patroni replaced "), "{command:?}: {text}");
@@ -186,7 +186,7 @@ fn set_takes_units() {
         assert_eq!(scenario(&["crash", "--set", assignment]).pointer(pointer), Some(&value), "{assignment}");
     }
     for (assignment, cause) in [
-        ("clients.timeout_us=5%", "--set clients.timeout_us: found '5%'; expected a time"),
+        ("clients.timeout_us=5%", "clients.timeout_us: found '5%'; expected a time"),
         ("network.loss_ppm=5s", "expected a percentage"),
         ("clients.read_permille=0.01%", "not a whole number"),
         ("clients.timeout_us=1,500s", "can mean 1500 or 1.5"),

@@ -36,7 +36,7 @@ fn file(name: &str, content: &str) -> String {
 #[track_caller]
 fn wrong_with(name: &str, content: &str) -> String {
     let said = refuses(&["years", &file(name, content), "--years", "1"]);
-    assert!(said.contains("is no plant that can be simulated."), "{said}");
+    assert!(said.contains("is not a system model that can be simulated."), "{said}");
     said
 }
 
@@ -504,7 +504,7 @@ fn options_are_checked() {
         assert!(found.contains(said), "{option} {wrong}: {found}");
     }
     assert!(refuses(&["years", &pair, "--until", "1h"]).contains("--until"));
-    assert!(refuses(&["years", &pair, &pair]).contains("takes one FILE"));
+    assert!(refuses(&["years", &pair, &pair]).contains("unexpected argument"));
     assert!(prints(&["years", "--help"]).contains("--shard I/N") && prints(&["merge", "--help"]).contains("--json"));
 }
 
@@ -530,7 +530,7 @@ fn a_scenario_becomes_a_plant() {
     assert_ne!(patroni["plant"]["serving"], plant["serving"]);
 
     let said = String::from_utf8(cli::halab(&["years", "crash", "--years", "1"]).stderr).expect("UTF-8");
-    assert!(said.contains("crash as a plant: 3 nodes, 2 of them needed, up for "), "{said}");
+    assert!(said.contains("crash as a system model: 3 nodes, 2 of them needed, up for "), "{said}");
     assert!(said.contains("200 crashes of the master: "), "{said}");
     let pool = figures(&["years", "pool-crash", "--years", "1e4", "--json"]);
     assert_eq!(pool["plant"]["serving"], "everybody");
@@ -568,7 +568,7 @@ fn workers_lean_on_their_manager() {
 #[test]
 fn what_is_no_scenario_says_so() {
     let pair = file("times-of-its-own.json", PAIR);
-    assert!(refuses(&["years", &pair, "--mttf", "9h"]).contains("is no scenario, and has times of its own."));
+    assert!(refuses(&["years", &pair, "--mttf", "9h"]).contains("is not a scenario, and has its own failure"));
     assert!(refuses(&["years", &pair, "--nodes-only"]).contains("--nodes-only: "));
     assert!(
         refuses(&["years", "crash", "--common-cause", "100"]).contains("expected a percentage from 0 to below 100")

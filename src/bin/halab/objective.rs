@@ -22,8 +22,8 @@ fn results(attainments: Attainments) -> [&'static str; 3] {
 
 /// For each objective, how many runs had each result.
 fn counts(runs: &[RunResult]) -> [[(&'static str, usize); 3]; 3] {
-    [0, 1, 2].map(|which| {
-        RESULTS.map(|result| (result, runs.iter().filter(|run| results(run.attainments)[which] == result).count()))
+    [0, 1, 2].map(|index| {
+        RESULTS.map(|result| (result, runs.iter().filter(|run| results(run.attainments)[index] == result).count()))
     })
 }
 
@@ -45,9 +45,10 @@ fn to_json(objective: &Objective, [availability, rto, rpo]: [Value; 3]) -> Value
 }
 
 fn print(objective: &Objective, results: [String; 3], out: &mut impl Write) -> io::Result<()> {
-    let each = descriptions(objective).into_iter().zip(results);
-    let each: Vec<_> = each.map(|(what, result)| format!("{what}: {}", result.replace('_', " "))).collect();
-    writeln!(out, "objective     {}", each.join("; "))
+    let parts = descriptions(objective).into_iter().zip(results);
+    let parts: Vec<_> =
+        parts.map(|(description, result)| format!("{description}: {}", result.replace('_', " "))).collect();
+    writeln!(out, "objective     {}", parts.join("; "))
 }
 
 pub fn run_json(objective: &Objective, attainments: Attainments) -> Value {
@@ -63,9 +64,9 @@ pub fn print_run(objective: &Objective, attainments: Attainments, out: &mut impl
 }
 
 pub fn print_study(objective: &Objective, runs: &[RunResult], out: &mut impl Write) -> io::Result<()> {
-    let in_words = |counts: [(&str, usize); 3]| {
+    let describe = |counts: [(&str, usize); 3]| {
         let occurred = counts.iter().filter(|(_, count)| *count > 0);
         occurred.map(|(result, count)| format!("{result} in {count} of {}", runs.len())).collect::<Vec<_>>().join(", ")
     };
-    print(objective, counts(runs).map(in_words), out)
+    print(objective, counts(runs).map(describe), out)
 }

@@ -8,50 +8,40 @@ use ha_lab_text::{Lang, numbers};
 use ha_lab_typed::{self as typed, Unread, Wanted};
 use serde_json::Value as Json;
 
-use super::args::text;
-use super::replaced::Replaced;
-use super::{Failure, products};
+use crate::document::Kind;
+use crate::error::Error;
+use crate::preset_report::PresetReport;
+use crate::products::ProductParser;
 
-/// Follows the help of every command that takes a scenario.
-pub const OVERRIDES_HELP: &str = "
-Changing the scenario (docs/presets.md). The result is validated after both options are applied:
-
-  --timings SYSTEM
-                 apply the defaults of a real system, such as patroni, etcd or redis-sentinel. They override the
-                 scenario, and the output lists what they replaced and what the preset doesn't model
-  --set FIELD=VALUE
-                 set a field last, after --timings; repeat it for more fields. Numbers take units:
-                 --set clients.timeout_us=500ms --set network.loss_ppm=5%
-";
+const HEADING: &str = "Changing the scenario (validated after both options are applied; see docs/presets.md)";
 
 /// The changes to a scenario that were given on the command line.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Default, clap::Args)]
 pub struct Overrides {
+    /// Apply the defaults of a real system. They override the scenario, and the output lists what they replaced and what the
+    /// preset doesn't model
+    #[arg(long = "timings", value_name = "SYSTEM", value_parser = presets(), help_heading = HEADING)]
     pub preset: Option<&'static Timing>,
-    /// Paths and values, with units already converted.
+    /// Set a field, after --timings. Repeat it for more fields. Numbers take units: `--set clients.timeout_us=500ms`,
+    /// `--set network.loss_ppm=5%`
+    #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = parse_assignment, help_heading = HEADING)]
     pub fields: Vec<(String, Json)>,
 }
 
+fn presets() -> ProductParser<&'static Timing> {
+    ProductParser(timings().iter().map(|timing| (timing.name.as_str(), timing)).collect())
+}
+
+/// Parses `FIELD=VALUE` and converts units. A value that isn't JSON is a string.
+fn parse_assignment(text: &str) -> Result<(String, Json), String> {
+    let parts = text.split_once('=').filter(|(path, _)| !path.is_empty());
+    let (path, value) = parts.ok_or("expected FIELD=VALUE, such as network.loss_ppm=100")?;
+    let (path, mut value) = (path.trim(), serde_json::from_str(value).unwrap_or_else(|_| value.trim().into()));
+    convert_units(path, &mut value)?;
+    Ok((path.to_owned(), value))
+}
+
 impl Overrides {
-    /// Reads the value of `--timings`.
-    pub fn read_timings(&mut self, parser: &mut lexopt::Parser) -> Result<(), Failure> {
-        let all: Vec<_> = timings().iter().map(|timing| (timing.name.as_str(), timing)).collect();
-        self.preset = Some(products::named("--timings", &text(parser, "--timings")?, &all)?);
-        Ok(())
-    }
-
-    /// Reads the value of `--set`. A value that isn't JSON is a string.
-    pub fn read_set(&mut self, parser: &mut lexopt::Parser) -> Result<(), Failure> {
-        let typed = text(parser, "--set")?;
-        let (path, value) = typed.split_once('=').filter(|(path, _)| !path.is_empty()).ok_or_else(|| {
-            Failure::Usage(format!("--set: found '{typed}'; expected FIELD=VALUE, such as network.loss_ppm=100."))
-        })?;
-        let (path, mut value) = (path.trim(), serde_json::from_str(value).unwrap_or_else(|_| value.trim().into()));
-        convert_units(path, &mut value)?;
-        self.fields.push((path.to_owned(), value));
-        Ok(())
-    }
-
     pub fn is_empty(&self) -> bool {
         self.preset.is_none() && self.fields.is_empty()
     }
@@ -62,10 +52,10 @@ impl Overrides {
     }
 
     /// Parses a scenario with the overrides applied. `name` is for error messages.
-    pub fn parse(&self, text: &str, name: &str) -> Result<(Scenario, Replaced), Failure> {
-        let invalid = |name: String| |problems| Failure::Scenario { name, problems };
+    pub fn parse(&self, text: &str, name: &str) -> Result<(Scenario, PresetReport), Error> {
+        let invalid = |name: String| |problems| Error::Document { name, kind: Kind::Scenario, problems };
         if self.is_empty() {
-            return Ok((scenario::parse(text).map_err(invalid(name.to_owned()))?, Replaced::default()));
+            return Ok((scenario::parse(text).map_err(invalid(name.to_owned()))?, PresetReport::default()));
         }
         let written: Json = scenario::read_as(text, LARGEST).map_err(invalid(name.to_owned()))?;
         let with_preset = match self.preset {
@@ -76,14 +66,15 @@ impl Overrides {
         let result = self.fields.iter().fold(with_preset.clone(), set_one);
         let scenario =
             scenario::parse(&result.to_string()).map_err(invalid(format!("{name} with {}", self.flags())))?;
-        let replaced = self.preset.map(|preset| {
-            // Where --set has the last word, the preset has replaced nothing.
+        let report = self.preset.map(|preset| {
+            // A field that --set overwrites doesn't count as replaced by the preset.
             let by_preset = scenario::changes(&written, &with_preset);
             let mut changes = scenario::changes(&written, &result);
-            changes.retain(|change| !self.sets(&change.path) && by_preset.iter().any(|one| one.path == change.path));
-            Replaced::new(preset, changes)
+            changes
+                .retain(|change| !self.sets(&change.path) && by_preset.iter().any(|other| other.path == change.path));
+            PresetReport::new(preset, changes)
         });
-        Ok((scenario, replaced.unwrap_or_default()))
+        Ok((scenario, report.unwrap_or_default()))
     }
 
     /// Returns the options that were given, such as `--timings etcd and --set`.
@@ -107,7 +98,7 @@ fn with_defaults(document: &Json) -> Json {
 #[derive(Clone, Copy)]
 enum Unit {
     Microseconds,
-    /// Parts in this power of ten.
+    /// A fraction with this many decimal places: 3 for per mille, 6 for ppm.
     Parts(i32),
 }
 
@@ -139,10 +130,10 @@ impl Unit {
                 }
             }
         };
-        let wrong = || format!("found '{text}'; expected {examples}, or a whole number in the field's own unit.");
-        let number = typed::read(text, wanted).map_err(|why| match why {
-            Unread::Ambiguous { .. } => numbers::not_read(Lang::En, &why),
-            _ => wrong(),
+        let invalid = || format!("found '{text}'; expected {examples}, or a whole number in the field's own unit.");
+        let number = typed::read(text, wanted).map_err(|error| match error {
+            Unread::Ambiguous { .. } => numbers::not_read(Lang::En, &error),
+            _ => invalid(),
         })?;
         let whole = number.shifted(places).whole().and_then(|whole| i64::try_from(whole).ok());
         whole.ok_or_else(|| format!("'{text}' is not a whole number in the field's own unit, or is too large."))
@@ -150,11 +141,11 @@ impl Unit {
 }
 
 /// Replaces every string in a field that has a unit by its number, also inside lists and objects.
-fn convert_units(path: &str, value: &mut Json) -> Result<(), Failure> {
+fn convert_units(path: &str, value: &mut Json) -> Result<(), String> {
     match value {
         Json::String(text) => {
             if let Some(unit) = Unit::of(path) {
-                *value = unit.read(text).map_err(|said| Failure::Usage(format!("--set {path}: {said}")))?.into();
+                *value = unit.read(text).map_err(|message| format!("{path}: {message}"))?.into();
             }
             Ok(())
         }

@@ -1,4 +1,4 @@
-//! What a run comes to: as JSON for programs, as lines for people.
+//! The results of a single run, as JSON and as text.
 
 use std::io::{self, Write};
 
@@ -11,13 +11,13 @@ use ha_lab_systems::measure::{
 use ha_lab_text::{self as i18n, Lang, Names};
 use serde_json::{Value, json};
 
-use super::objective;
-use super::predict::Beside;
-use super::trace::fault_of;
+use crate::objective;
+use crate::prediction::PredictedVsObserved;
+use crate::trace::fault_json;
 
 const EN: Lang = Lang::En;
 
-/// A run that is over, and all that was written down about it.
+/// A finished run and its recorded metrics.
 pub struct Report<'a> {
     pub name: &'a str,
     pub scenario: &'a Scenario,
@@ -27,8 +27,8 @@ pub struct Report<'a> {
     pub until: SimTime,
     pub hash: u64,
     pub events: u64,
-    pub ledger: &'a MetricsRecorder,
-    pub beside: &'a Beside,
+    pub recorder: &'a MetricsRecorder,
+    pub prediction: &'a PredictedVsObserved,
 }
 
 /// The phases of an outage with their names, in order. They add up to the outage, also while it is open.
@@ -54,7 +54,7 @@ fn cause(cause: Cause) -> &'static str {
     }
 }
 
-/// What ended an outage.
+/// Returns the JSON name of what ended an outage.
 pub fn remedy(remedy: Remedy) -> &'static str {
     match remedy {
         Remedy::Failover => "failover",
@@ -63,8 +63,8 @@ pub fn remedy(remedy: Remedy) -> &'static str {
     }
 }
 
-/// What became of the writes.
-pub fn writes(writes: &Writes) -> Value {
+/// The outcomes of the writes, as JSON.
+pub fn writes_json(writes: &Writes) -> Value {
     json!({
         "acked": writes.acked,
         "failed": writes.failed,
@@ -76,22 +76,24 @@ pub fn writes(writes: &Writes) -> Value {
 }
 
 /// The outcomes of the reads, as JSON.
-pub fn reads(reads: &Reads) -> Value {
+pub fn reads_json(reads: &Reads) -> Value {
     json!({ "served": reads.served, "failed": reads.failed, "stale": reads.stale })
 }
 
-/// How long requests took that were done.
-pub fn response(response: Option<Response>) -> Value {
+/// The latency of successful requests, as JSON.
+pub fn latency_json(response: Option<Response>) -> Value {
     response.map_or(Value::Null, |response| json!({ "median": response.median_us, "p99": response.p99_us }))
 }
 
-/// The same for people.
-pub fn took(response: Option<Response>) -> String {
+/// The latency of successful requests, as text.
+pub fn latency_text(response: Option<Response>) -> String {
     let time = |us| i18n::duration(EN, us);
-    response.map_or("–".to_owned(), |one| format!("{}, 99 % within {}", time(one.median_us), time(one.p99_us)))
+    response.map_or("–".to_owned(), |latency| {
+        format!("{}, 99 % within {}", time(latency.median_us), time(latency.p99_us))
+    })
 }
 
-/// How many of the lost writes two masters have contradicted each other in.
+/// Returns the suffix that says how many of the lost writes conflict with those of another master.
 pub fn conflicting(writes: u64) -> String {
     if writes == 0 { String::new() } else { format!(", {writes} of them conflicting") }
 }
@@ -101,12 +103,10 @@ impl Report<'_> {
         self.names.name(EN, machine)
     }
 
-    // ---- for programs --------------------------------------------------------------------------------
-
     pub fn json(&self) -> Value {
-        let figures = self.ledger.metrics(self.until);
+        let metrics = self.recorder.metrics(self.until);
         let share = |share: Option<Share>| share.map(Share::fraction);
-        let availability = figures.availability;
+        let availability = metrics.availability;
         let mut report = json!({
             "engine_version": env!("CARGO_PKG_VERSION"),
             "scenario": self.name,
@@ -122,33 +122,33 @@ impl Report<'_> {
                 "reads": share(availability.reads),
                 "writes": share(availability.writes),
             },
-            "nines": figures.nines(),
-            "downtime_us": figures.downtime_us,
-            "downtime_reads_us": figures.downtime_reads_us,
-            "partial_us": figures.partial_us,
-            "incidents": self.ledger.incidents().iter().map(|incident| self.incident(incident)).collect::<Vec<_>>(),
-            "failovers": self.ledger.failovers().iter().map(|failover| self.failover(failover)).collect::<Vec<_>>(),
-            "split_brains": self.ledger.split_brains().iter().map(|split| self.split(split)).collect::<Vec<_>>(),
-            "split_brain_us": figures.split_brain_us,
-            "writes": writes(&figures.writes),
-            "reads": reads(&figures.reads),
+            "nines": metrics.nines(),
+            "downtime_us": metrics.downtime_us,
+            "downtime_reads_us": metrics.downtime_reads_us,
+            "partial_us": metrics.partial_us,
+            "incidents": self.recorder.incidents().iter().map(|incident| self.incident(incident)).collect::<Vec<_>>(),
+            "failovers": self.recorder.failovers().iter().map(|failover| self.failover(failover)).collect::<Vec<_>>(),
+            "split_brains": self.recorder.split_brains().iter().map(|split| self.split(split)).collect::<Vec<_>>(),
+            "split_brain_us": metrics.split_brain_us,
+            "writes": writes_json(&metrics.writes),
+            "reads": reads_json(&metrics.reads),
             "response_us": {
-                "writes": response(figures.write_response),
-                "reads": response(figures.read_response),
+                "writes": latency_json(metrics.write_response),
+                "reads": latency_json(metrics.read_response),
             },
-            "mttf_us": figures.mttf_us,
-            "mttr_us": figures.mttr_us,
+            "mttf_us": metrics.mttf_us,
+            "mttr_us": metrics.mttr_us,
             "mttr_by_us": {
-                "failover": figures.mttr_by.failover_us,
-                "planned": figures.mttr_by.planned_us,
-                "repair": figures.mttr_by.repair_us,
+                "failover": metrics.mttr_by.failover_us,
+                "planned": metrics.mttr_by.planned_us,
+                "repair": metrics.mttr_by.repair_us,
             },
-            "mttd_us": figures.mttd_us,
-            "achieved_recovery_us": figures.achieved_recovery_us,
-            "achieved_loss": figures.achieved_loss,
+            "mttd_us": metrics.mttd_us,
+            "achieved_recovery_us": metrics.achieved_recovery_us,
+            "achieved_loss": metrics.achieved_loss,
             "objective": objective::run_json(&self.scenario.objective, self.attainments()),
-            "predicted": self.beside.json(),
-            "nodes": self.nodes(&figures),
+            "predicted": self.prediction.json(),
+            "nodes": self.nodes(&metrics),
             "skipped": self.run.skipped().iter().map(|skipped| json!({
                 "at_us": skipped.at.us(),
                 "action": skipped.action,
@@ -156,29 +156,29 @@ impl Report<'_> {
             })).collect::<Vec<_>>(),
         });
         if self.run.shape().is_managed() {
-            report["shards"] = json!(self.ledger.shards());
-            report["any_down_us"] = json!(figures.any_down_us);
-            report["stale_holders"] = json!(figures.stale_holders);
-            report["writes"]["by_stale_holders"] = json!(figures.writes.by_stale_holders);
+            report["shards"] = json!(self.recorder.shards());
+            report["any_down_us"] = json!(metrics.any_down_us);
+            report["stale_holders"] = json!(metrics.stale_holders);
+            report["writes"]["by_stale_holders"] = json!(metrics.writes.by_stale_holders);
         }
         report
     }
 
-    /// The entry of a list says of which shard it is, where there are several.
-    fn of_shard(&self, shard: u8, mut entry: Value) -> Value {
-        if self.ledger.shards() > 1 {
+    /// Adds the shard to a list entry, if there are several shards.
+    fn with_shard(&self, shard: u8, mut entry: Value) -> Value {
+        if self.recorder.shards() > 1 {
             entry["shard"] = json!(shard);
         }
         entry
     }
 
-    /// The same for people.
-    fn shard(&self, shard: u8) -> String {
-        if self.ledger.shards() > 1 { format!("; shard {}", shard + 1) } else { String::new() }
+    /// Returns the suffix that names a shard in text, if there are several shards.
+    fn shard_suffix(&self, shard: u8) -> String {
+        if self.recorder.shards() > 1 { format!("; shard {}", shard + 1) } else { String::new() }
     }
 
     fn incident(&self, incident: &Incident) -> Value {
-        let phases: serde_json::Map<_, _> = phases(self.ledger.phases(incident, self.until))
+        let phases: serde_json::Map<_, _> = phases(self.recorder.phases(incident, self.until))
             .iter()
             .map(|(name, us)| ((*name).to_owned(), json!(us)))
             .collect();
@@ -189,7 +189,7 @@ impl Report<'_> {
                 json!({
                     "at_us": fault.at.us(),
                     "origin": fault.origin,
-                    "fault": fault_of(&fault.fault, self.names),
+                    "fault": fault_json(&fault.fault, self.names),
                 })
             })
             .collect();
@@ -206,7 +206,7 @@ impl Report<'_> {
             "promoted": incident.promoted.map(|(node, epoch)| json!({"node": self.machine(node), "epoch": epoch})),
             "phases_us": phases,
         });
-        self.of_shard(incident.shard, entry)
+        self.with_shard(incident.shard, entry)
     }
 
     fn failover(&self, failover: &Failover) -> Value {
@@ -219,7 +219,7 @@ impl Report<'_> {
             "incident": failover.outage,
             "lost": failover.lost,
         });
-        self.of_shard(failover.shard, entry)
+        self.with_shard(failover.shard, entry)
     }
 
     fn split(&self, split: &SplitBrain) -> Value {
@@ -229,11 +229,11 @@ impl Report<'_> {
             "nodes": split.nodes.map(|node| self.machine(node)),
             "epochs": split.epochs,
         });
-        self.of_shard(split.shard, entry)
+        self.with_shard(split.shard, entry)
     }
 
-    fn nodes(&self, figures: &Metrics) -> Value {
-        let nodes = self.names.machines().zip(&figures.per_node).map(|(machine, node)| {
+    fn nodes(&self, metrics: &Metrics) -> Value {
+        let nodes = self.names.machines().zip(&metrics.per_node).map(|(machine, node)| {
             json!({
                 "name": self.machine(machine),
                 "up_us": node.up_us,
@@ -246,18 +246,16 @@ impl Report<'_> {
         nodes.collect()
     }
 
-    // ---- for people ----------------------------------------------------------------------------------
-
     pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
-        let figures = self.ledger.metrics(self.until);
+        let metrics = self.recorder.metrics(self.until);
         let title = if self.scenario.title.en.is_empty() { self.name } else { &self.scenario.title.en };
         let time = |us| i18n::duration(EN, us);
         let share = |share: Option<Share>| share.map_or("–".to_owned(), |s| i18n::percent(EN, s.good, s.all));
         let mean = |us: Option<Micros>| us.map_or("–".to_owned(), time);
-        let by = figures.mttr_by;
+        let by = metrics.mttr_by;
         let kinds = [("a failover", by.failover_us), ("a planned change", by.planned_us), ("a repair", by.repair_us)];
         let means = kinds.iter().filter_map(|(what, us)| Some(format!("; {what} {}", time((*us)?))));
-        // Whoever wrote the file shall not write to the terminal.
+        // A file must not be able to send escape sequences to the terminal.
         writeln!(out, "{}", title.replace(char::is_control, " "))?;
         writeln!(
             out,
@@ -268,25 +266,25 @@ impl Report<'_> {
             self.hash
         )?;
         writeln!(out)?;
-        let available = figures.availability;
+        let available = metrics.availability;
         writeln!(
             out,
             "availability  {} of the time ({}), reads {}; {} of the requests",
             share(available.time),
-            i18n::nines(EN, figures.nines()),
+            i18n::nines(EN, metrics.nines()),
             share(available.time_reads),
             share(available.requests),
         )?;
         writeln!(
             out,
             "downtime      {} in {} {}; on average to failure {}{}",
-            time(figures.downtime_us),
-            figures.outages,
-            if figures.outages == 1 { "outage" } else { "outages" },
-            mean(figures.mttf_us),
+            time(metrics.downtime_us),
+            metrics.outages,
+            if metrics.outages == 1 { "outage" } else { "outages" },
+            mean(metrics.mttf_us),
             means.collect::<String>(),
         )?;
-        let writes = figures.writes;
+        let writes = metrics.writes;
         writeln!(
             out,
             "writes        {} acknowledged, {} failed, {} unknown; {} lost{}",
@@ -299,27 +297,32 @@ impl Report<'_> {
         if writes.repeated > 0 {
             writeln!(out, "              {} applied twice", writes.repeated)?;
         }
-        if figures.stale_holders > 0 {
-            let (count, acked) = (figures.stale_holders, writes.by_stale_holders);
+        if metrics.stale_holders > 0 {
+            let (count, acked) = (metrics.stale_holders, writes.by_stale_holders);
             writeln!(out, "stale holders {count}; {acked} writes acknowledged by them")?;
         }
-        let reads = figures.reads;
+        let reads = metrics.reads;
         writeln!(out, "reads         {} served, {} failed; {} stale", reads.served, reads.failed, reads.stale)?;
-        writeln!(out, "answers       writes {}; reads {}", took(figures.write_response), took(figures.read_response))?;
+        writeln!(
+            out,
+            "answers       writes {}; reads {}",
+            latency_text(metrics.write_response),
+            latency_text(metrics.read_response)
+        )?;
         objective::print_run(&self.scenario.objective, self.attainments(), out)?;
-        self.beside.print(out)?;
+        self.prediction.print(out)?;
         self.print_lists(out)
     }
 
     fn attainments(&self) -> Attainments {
         let Objective { availability_ppm, rto_us, rpo_writes } = self.scenario.objective;
-        self.ledger.attainments(self.until, availability_ppm, rto_us, rpo_writes)
+        self.recorder.attainments(self.until, availability_ppm, rto_us, rpo_writes)
     }
 
     fn print_lists(&self, out: &mut impl Write) -> io::Result<()> {
         let clock = |at: SimTime| i18n::clock_fine(at.us());
         let time = |us| i18n::duration(EN, us);
-        for incident in self.ledger.incidents() {
+        for incident in self.recorder.incidents() {
             let open = if incident.open() { ", still open" } else { "" };
             writeln!(
                 out,
@@ -327,23 +330,23 @@ impl Report<'_> {
                 clock(incident.started),
                 time(incident.outage_us(self.until)),
                 cause(incident.cause).replace('_', " "),
-                self.shard(incident.shard)
+                self.shard_suffix(incident.shard)
             )?;
             for fault in &incident.faults {
-                let said = i18n::fault(EN, fault.origin, &fault.fault, self.names);
-                writeln!(out, "              {} {said}", clock(fault.at))?;
+                let description = i18n::fault(EN, fault.origin, &fault.fault, self.names);
+                writeln!(out, "              {} {description}", clock(fault.at))?;
             }
-            let parts: Vec<_> = phases(self.ledger.phases(incident, self.until))
+            let parts: Vec<_> = phases(self.recorder.phases(incident, self.until))
                 .iter()
                 .filter(|(_, us)| *us > 0)
                 .map(|(name, us)| format!("{name} {}", time(*us)))
                 .collect();
             writeln!(out, "              {}", parts.join(" + "))?;
         }
-        if !self.ledger.failovers().is_empty() {
+        if !self.recorder.failovers().is_empty() {
             writeln!(out)?;
         }
-        for failover in self.ledger.failovers() {
+        for failover in self.recorder.failovers() {
             let from = failover.from.map_or("–".to_owned(), |node| self.machine(node));
             let kind = if failover.planned { "switchover  " } else { "failover    " };
             writeln!(
@@ -353,13 +356,13 @@ impl Report<'_> {
                 self.machine(failover.to),
                 failover.epoch,
                 failover.lost,
-                self.shard(failover.shard)
+                self.shard_suffix(failover.shard)
             )?;
         }
-        for split in self.ledger.split_brains() {
+        for split in self.recorder.split_brains() {
             let until = split.until.map_or("the end".to_owned(), clock);
             let [a, b] = split.nodes.map(|node| self.machine(node));
-            let shard = self.shard(split.shard);
+            let shard = self.shard_suffix(split.shard);
             writeln!(out, "split brain   {} to {until}: {a} and {b}{shard}", clock(split.from))?;
         }
         for skipped in self.run.skipped() {

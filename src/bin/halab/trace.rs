@@ -1,4 +1,4 @@
-//! A trace as JSON Lines: one object for each event, with `t_us`, `seq` and `kind`, and what belongs to the kind.
+//! Writes a trace as JSON Lines: one object per event, with `t_us`, `seq`, `kind` and the fields of that kind.
 
 use std::io::{self, BufWriter, Write};
 
@@ -9,7 +9,7 @@ use ha_lab_text::{Lang, Names};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
-/// Writes every event that it is told.
+/// A trace sink that writes one line per event.
 pub struct Writer<'a> {
     file: BufWriter<Box<dyn Write>>,
     names: &'a Names,
@@ -39,19 +39,20 @@ impl Sink<Ha> for Writer<'_> {
         if self.error.is_some() {
             return;
         }
-        let line = format!("{{\"t_us\":{},\"seq\":{order},{}\n", at.us(), &body(event, self.names).to_string()[1..]);
+        let line =
+            format!("{{\"t_us\":{},\"seq\":{order},{}\n", at.us(), &event_json(event, self.names).to_string()[1..]);
         self.error = self.file.write_all(line.as_bytes()).err();
     }
 }
 
-/// Fields in the order in which one reads them.
-fn body(event: &Event<Ha>, names: &Names) -> Value {
+/// Returns the fields of an event, other than its time and sequence number.
+fn event_json(event: &Event<Ha>, names: &Names) -> Value {
     let name = |machine: MachineId| json!(names.name(Lang::En, machine));
     let mut fields = Fields(Map::new());
     match event {
         Event::Sent { id, from, to, wire, arrives, brief } => {
             fields.kind("sent").put("id", id).put("from", name(*from)).put("to", name(*to)).put("wire", wire);
-            fields.put("arrives_us", when(*arrives)).brief(brief);
+            fields.put("arrives_us", arrival_us(*arrives)).brief(brief);
         }
         Event::Arrived { id, from, to, brief } => {
             fields.kind("arrived").put("id", id).put("from", name(*from)).put("to", name(*to)).brief(brief);
@@ -64,7 +65,7 @@ fn body(event: &Event<Ha>, names: &Names) -> Value {
         }
         Event::Resent { id, from, to, arrives } => {
             fields.kind("resent").put("id", id).put("from", name(*from)).put("to", name(*to));
-            fields.put("arrives_us", when(*arrives));
+            fields.put("arrives_us", arrival_us(*arrives));
         }
         Event::Opened { machine, peer } => {
             fields.kind("opened").put("machine", name(*machine)).put("peer", name(*peer));
@@ -83,7 +84,7 @@ fn body(event: &Event<Ha>, names: &Names) -> Value {
             fields.put("lost_writes", lost_writes);
         }
         Event::Fault { origin, fault } => {
-            fields.kind("fault").put("origin", origin).put("fault", fault_of(fault, names));
+            fields.kind("fault").put("origin", origin).put("fault", fault_json(fault, names));
         }
         Event::Note { machine, note, .. } => {
             let mut note = serde_json::to_value(note).unwrap_or_default();
@@ -94,8 +95,8 @@ fn body(event: &Event<Ha>, names: &Names) -> Value {
     Value::Object(fields.0)
 }
 
-/// An instant; null if nobody can tell it yet, as while a connection is being opened.
-fn when(at: SimTime) -> Option<u64> {
+/// Returns the arrival time, or `None` if it is still unknown, as it is while a connection is being opened.
+fn arrival_us(at: SimTime) -> Option<u64> {
     (at != SimTime::NEVER).then(|| at.us())
 }
 
@@ -117,8 +118,8 @@ impl Fields {
     }
 }
 
-/// Fields of notes and commands that hold a machine, if they hold a number.
-const MACHINES: [&str; 16] = [
+/// The fields of notes and commands whose numeric values are machine IDs.
+const MACHINE_FIELDS: [&str; 16] = [
     "to",
     "from",
     "node",
@@ -137,11 +138,11 @@ const MACHINES: [&str; 16] = [
     "remove_member",
 ];
 
-/// Puts names where notes have machine numbers.
+/// Replaces machine IDs with names, recursively.
 fn name_machines(value: &mut Value, names: &Names) {
     let Value::Object(fields) = value else { return };
     for (key, field) in fields {
-        let number = field.as_u64().filter(|_| MACHINES.contains(&key.as_str()));
+        let number = field.as_u64().filter(|_| MACHINE_FIELDS.contains(&key.as_str()));
         match number.and_then(|number| names.machines().nth(number as usize)) {
             Some(machine) => *field = json!(names.name(Lang::En, machine)),
             None => name_machines(field, names),
@@ -149,8 +150,8 @@ fn name_machines(value: &mut Value, names: &Names) {
     }
 }
 
-/// A fault, with names and units.
-pub fn fault_of(fault: &Fault<Ha>, names: &Names) -> Value {
+/// Returns a fault as JSON, with machine names.
+pub fn fault_json(fault: &Fault<Ha>, names: &Names) -> Value {
     let name = |machine: MachineId| names.name(Lang::En, machine);
     let mut fields = Fields(Map::new());
     match fault.scope() {

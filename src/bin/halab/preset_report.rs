@@ -9,12 +9,12 @@ use serde_json::{Value as Json, json};
 
 /// What a preset replaced. Without `--timings` it is empty, and prints nothing.
 #[derive(Debug, Default)]
-pub struct Replaced {
+pub struct PresetReport {
     preset: Option<&'static Timing>,
     changes: Vec<Change>,
 }
 
-impl Replaced {
+impl PresetReport {
     pub fn new(preset: &'static Timing, mut changes: Vec<Change>) -> Self {
         // The most surprising first: the kind of system, then what the user wrote.
         changes.sort_by_key(|change| (!is_system(change), !change.was_written));
@@ -60,9 +60,9 @@ impl Replaced {
         for change in &self.changes {
             let field = if is_system(change) { "system (the kind of system)" } else { &change.path };
             // Options that the user wrote for a choice are lost with it, so they are shown.
-            let from = shown(&change.from, change.is_choice && !change.was_written);
+            let from = format_value(&change.from, change.is_choice && !change.was_written);
             let default = if change.was_written { "" } else { " (default)" };
-            writeln!(out, "  {field}: {from}{default} -> {}", shown(&change.to, change.is_choice))?;
+            writeln!(out, "  {field}: {from}{default} -> {}", format_value(&change.to, change.is_choice))?;
         }
         writeln!(out, "Not modelled: {}", preset.leaves_out.en)
     }
@@ -77,7 +77,7 @@ fn is_system(change: &Change) -> bool {
     change.path == "system"
 }
 
-fn shown(value: &Json, name_only: bool) -> String {
+fn format_value(value: &Json, name_only: bool) -> String {
     let text = match value {
         Json::Null => "off".to_owned(),
         _ if name_only || value.is_string() => variant(value).to_owned(),

@@ -1,4 +1,4 @@
-//! `halab predict`: what theory says of a scenario, and what that rests on.
+//! Formats a scenario's predicted results, alone (`halab predict`) or next to those of a run (`halab run`).
 
 use std::io::{self, Write};
 
@@ -7,59 +7,16 @@ use ha_lab_study::predict::{CheckedAssumption, Model, Observed, Prediction, Rate
 use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
-use super::Failure;
-use super::args::PredictOptions;
-use super::opened::{Loaded, load};
-
 const EN: Lang = Lang::En;
 
-pub const PREDICT_HELP: &str = "\
-halab predict SCENARIO [--mttf TIME] [--mttr TIME] [--timings SYSTEM] [--set FIELD=VALUE]... [--json]
+/// The failure rates of a node in a scenario without random faults: an MTTF of 30 days and an MTTR of 10 minutes.
+pub const DEFAULT_RATES: Rates = Rates { mttf_us: 30.0 * 86_400e6, mttr_us: 600e6 };
 
-Says what theory predicts of a scenario, without simulating it: availability, outages a year, how long a failover should
-take, part by part, and which of the assumptions the scenario breaks. docs/models.md says how it is derived.
-
-  SCENARIO       a file, a ready scenario's name (halab list), or - for standard input
-  --mttf TIME    mean up time of a node where nothing fails by chance in the scenario: 30s, 10m, 720h; default 720h
-  --mttr TIME    mean down time of a node then; default 10m
-  --json         print it as JSON
-";
-
-/// Why `halab years` gives another result where the scenario has no random faults.
-const VERSUS_YEARS: &str = "Only the nodes fail here. 'halab years' has other default rates, and its proxies, storage and \
+/// Explains why `halab years` gives a different result for a scenario without random faults.
+pub const VERSUS_YEARS: &str = "Only the nodes fail here. 'halab years' has other default rates, and its proxies, storage and \
     manager fail too. To compare, give both the same --mttf and --mttr, and add --nodes-only there.";
 
-/// A node fails once in 30 days where nobody says how often.
-pub const MTTF_US: u64 = 30 * 86_400_000_000;
-/// And is repaired in ten minutes.
-pub const MTTR_US: u64 = 600_000_000;
-
-/// What is assumed where nothing fails by chance.
-pub fn assumed() -> Rates {
-    Rates { mttf_us: MTTF_US as f64, mttr_us: MTTR_US as f64 }
-}
-
-pub fn predict(options: &PredictOptions, out: &mut impl Write) -> Result<(), Failure> {
-    let Loaded { scenario, name, replaced } = load(&options.scenario, &options.overrides)?;
-    let rates = Rates { mttf_us: options.mttf_us as f64, mttr_us: options.mttr_us as f64 };
-    let prediction = Prediction::of(&scenario, rates);
-    if options.json {
-        let mut all = to_json(&prediction);
-        all["engine_version"] = json!(env!("CARGO_PKG_VERSION"));
-        all["scenario"] = json!(name);
-        replaced.add_to(&mut all);
-        all["note"] = json!(prediction.by_hand.then_some(VERSUS_YEARS));
-        serde_json::to_writer_pretty(&mut *out, &all).map_err(io::Error::from)?;
-        writeln!(out)?;
-    } else {
-        print(&name, &prediction, out)?;
-        replaced.print(out)?;
-    }
-    out.flush()?;
-    Ok(())
-}
-
-fn name(model: &Model) -> &'static str {
+fn model_name(model: &Model) -> &'static str {
     match model {
         Model::Single(_) => "single",
         Model::Failover(_) => "failover",
@@ -69,22 +26,21 @@ fn name(model: &Model) -> &'static str {
     }
 }
 
-/// A prediction for programs.
 pub fn to_json(prediction: &Prediction) -> Value {
     let steps = |steps: &[Step]| {
-        let all = steps.iter().map(|step| {
+        let entries = steps.iter().map(|step| {
             let parts = step.parts.iter().map(|part| json!({ "what": i18n::predict::part(EN, part), "us": part.us }));
             let phase = format!("{:?}", step.phase).to_lowercase();
             json!({ "phase": phase, "us": step.us(), "parts": parts.collect::<Vec<_>>() })
         });
-        all.collect::<Vec<_>>()
+        entries.collect::<Vec<_>>()
     };
     let series = prediction
         .series
         .iter()
         .map(|part| json!({ "part": format!("{:?}", part.part).to_lowercase(), "unavailability": part.share.down }));
     json!({
-        "model": name(&prediction.model),
+        "model": model_name(&prediction.model),
         "by_hand": prediction.by_hand,
         "mttf_us": prediction.rates.mttf_us,
         "mttr_us": prediction.rates.mttr_us,
@@ -98,34 +54,35 @@ pub fn to_json(prediction: &Prediction) -> Value {
         "failover": steps(&prediction.failover),
         "again": steps(&prediction.again),
         "series": series.collect::<Vec<_>>(),
-        "premises": premises_json(&prediction.premises),
+        "premises": assumptions_json(&prediction.premises),
     })
 }
 
-/// The premises, each with who breaks it.
-pub fn premises_json(premises: &[CheckedAssumption]) -> Value {
-    let all = premises.iter().map(|premise| {
-        let broken = match premise.broken {
+/// Returns the model's assumptions, each with what violates it.
+fn assumptions_json(assumptions: &[CheckedAssumption]) -> Value {
+    let entries = assumptions.iter().map(|checked| {
+        let broken = match checked.broken {
             None => Value::Null,
             Some(Violation::Configured) => json!("by_the_scenario"),
             Some(Violation::Happened) => json!("in_the_run"),
         };
-        json!({ "assumption": format!("{:?}", premise.assumption), "broken": broken })
+        json!({ "assumption": format!("{:?}", checked.assumption), "broken": broken })
     });
-    all.collect()
+    entries.collect()
 }
 
 fn time(us: f64) -> String {
     i18n::duration(EN, us.max(0.0).round() as Micros)
 }
 
-fn share(down: f64) -> String {
-    let all = 1e12;
-    let missing = (down * all).round().clamp(0.0, all) as u64;
-    i18n::percent(EN, all as u64 - missing, all as u64)
+/// Formats the availability that corresponds to an unavailability.
+fn availability(down: f64) -> String {
+    let scale = 1e12;
+    let missing = (down * scale).round().clamp(0.0, scale) as u64;
+    i18n::percent(EN, scale as u64 - missing, scale as u64)
 }
 
-fn print(name: &str, prediction: &Prediction, out: &mut impl Write) -> io::Result<()> {
+pub fn print(name: &str, prediction: &Prediction, out: &mut impl Write) -> io::Result<()> {
     writeln!(out, "{name}: {}", i18n::predict::model(EN, &prediction.model))?;
     let rates = prediction.rates;
     let origin = if prediction.by_hand { "assumed, as nothing fails by chance" } else { "of the scenario" };
@@ -138,7 +95,7 @@ fn print(name: &str, prediction: &Prediction, out: &mut impl Write) -> io::Resul
     writeln!(
         out,
         "availability  {} ({}); {} of downtime a year",
-        share(prediction.availability.down),
+        availability(prediction.availability.down),
         i18n::nines(EN, Some(prediction.availability.nines())),
         time(prediction.downtime_us_per_year()),
     )?;
@@ -146,7 +103,7 @@ fn print(name: &str, prediction: &Prediction, out: &mut impl Write) -> io::Resul
     let mean = prediction.outage_us().map_or("–".to_owned(), time);
     writeln!(out, "outages       {outages} a year, {mean} each on average")?;
     for part in prediction.series.iter().skip(1) {
-        writeln!(out, "in series     {:?}: {}", part.part, share(part.share.down))?;
+        writeln!(out, "in series     {:?}: {}", part.part, availability(part.share.down))?;
     }
     if prediction.by_hand {
         writeln!(out, "note          {VERSUS_YEARS}")?;
@@ -168,66 +125,67 @@ fn print(name: &str, prediction: &Prediction, out: &mut impl Write) -> io::Resul
         }
     }
     writeln!(out)?;
-    for premise in &prediction.premises {
-        let label = i18n::predict::assumption(EN, premise.assumption);
-        let said = i18n::predict::breach(EN, premise.broken);
-        writeln!(out, "assumed       {}: {said}", label.name)?;
+    for checked in &prediction.premises {
+        let label = i18n::predict::assumption(EN, checked.assumption);
+        let status = i18n::predict::breach(EN, checked.broken);
+        writeln!(out, "assumed       {}: {status}", label.name)?;
     }
     Ok(())
 }
 
-/// A prediction beside what a run has shown.
-pub struct Beside {
+/// A prediction compared with the results of a run.
+pub struct PredictedVsObserved {
     prediction: Prediction,
     observed: Observed,
     verdict: Verdict,
-    premises: Vec<CheckedAssumption>,
+    assumptions: Vec<CheckedAssumption>,
 }
 
-impl Beside {
-    pub fn of(prediction: Prediction, observed: Observed, premises: Vec<CheckedAssumption>) -> Self {
+impl PredictedVsObserved {
+    pub fn new(prediction: Prediction, observed: Observed, assumptions: Vec<CheckedAssumption>) -> Self {
         let verdict = observed.verdict(&prediction, Z_95);
-        Self { prediction, observed, verdict, premises }
+        Self { prediction, observed, verdict, assumptions }
     }
 
     pub fn json(&self) -> Value {
-        let mut all = to_json(&self.prediction);
-        all["premises"] = premises_json(&self.premises);
-        all["observed"] = json!({
+        let mut json = to_json(&self.prediction);
+        json["premises"] = assumptions_json(&self.assumptions);
+        json["observed"] = json!({
             "unavailability": self.observed.unavailability,
             "unavailability_95": self.observed.interval(Z_95),
             "outages": self.observed.outages,
             "failover_us": self.observed.failover_us,
             "failovers": self.observed.failovers,
         });
-        all["verdict"] = json!(match self.verdict {
+        json["verdict"] = json!(match self.verdict {
             Verdict::ByHand => "by_hand",
             Verdict::TooFew => "too_few_to_tell",
             Verdict::Agrees => "agrees",
             Verdict::Parts => "parts",
         });
-        all
+        json
     }
 
     pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
-        let Self { prediction, observed, verdict, premises } = self;
+        let Self { prediction, observed, verdict, assumptions } = self;
         if *verdict != Verdict::ByHand {
-            let interval = observed.interval(Z_95).map(|(low, high)| format!(", {} to {}", share(high), share(low)));
+            let interval =
+                observed.interval(Z_95).map(|(low, high)| format!(", {} to {}", availability(high), availability(low)));
             writeln!(
                 out,
                 "predicted     {} available; observed {}{}",
-                share(prediction.availability.down),
-                share(observed.unavailability),
+                availability(prediction.availability.down),
+                availability(observed.unavailability),
                 interval.unwrap_or_default(),
             )?;
         }
         if let Some(failover_us) = prediction.failover_us() {
             let title = if *verdict == Verdict::ByHand { "predicted" } else { "" };
-            let seen = observed.failover_us.map_or("–".to_owned(), time);
-            writeln!(out, "{title:13} {} a failover; observed {seen}", time(failover_us))?;
+            let measured = observed.failover_us.map_or("–".to_owned(), time);
+            writeln!(out, "{title:13} {} a failover; observed {measured}", time(failover_us))?;
         }
         if *verdict != Verdict::ByHand {
-            let reason = premises.iter().find(|premise| premise.broken.is_some()).map(|premise| premise.assumption);
+            let reason = assumptions.iter().find(|checked| checked.broken.is_some()).map(|checked| checked.assumption);
             writeln!(out, "              {}", i18n::predict::conclusion(EN, *verdict, observed.outages, reason))?;
         }
         Ok(())

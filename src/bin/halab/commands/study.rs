@@ -1,8 +1,7 @@
-//! `halab study`: a scenario with many seeds.
+//! `halab study`: runs a scenario with many seeds.
 
 use std::io::{self, Write};
 use std::process::ExitCode;
-use std::thread;
 
 use ha_lab_engine::scenario::Objective;
 use ha_lab_sim::{Micros, SimTime};
@@ -11,38 +10,65 @@ use ha_lab_systems::measure::{Election, Phases, Remedy, Response, Responses};
 use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
-use super::args::StudyOptions;
-use super::opened::{Loaded, load};
-use super::report::{reads, remedy, response, took, writes};
-use super::watch::{ended, watched};
-use super::{Failure, objective};
+use super::SCENARIO_HELP;
+use crate::document::{Loaded, load};
+use crate::error::Error;
+use crate::output::write_json;
+use crate::overrides::Overrides;
+use crate::report::{conflicting, latency_json, latency_text, reads_json, remedy, writes_json};
+use crate::{objective, progress, values};
 
 const EN: Lang = Lang::En;
 
-pub fn study(options: &StudyOptions, out: &mut impl Write) -> Result<ExitCode, Failure> {
-    let Loaded { scenario, name, replaced } = load(&options.scenario, &options.overrides)?;
+/// Run a scenario with many seeds on all cores, and summarize its outages and elections
+///
+/// Prints the minimum, maximum, mean and quantiles (by nearest rank) of their durations. Outages that are still open at the end of a
+/// run are counted separately. An election lasts from the loss of the leader, or from a start without one, until the next leader is
+/// chosen.
+#[derive(clap::Args)]
+pub struct Args {
+    #[arg(help = SCENARIO_HELP)]
+    scenario: String,
+    /// Number of runs, from 1 to 1000000
+    #[arg(long, value_name = "N", value_parser = values::runs, default_value_t = 100)]
+    runs: u64,
+    /// Seed of the first run; each further run uses the next seed [default: the scenario's]
+    #[arg(long, value_name = "N", value_parser = values::seed)]
+    seed: Option<u64>,
+    /// Simulated time of each run: 500ms, 30s, 10m, 2h [default: the scenario's `until_us`]
+    #[arg(long = "until", value_name = "TIME", value_parser = values::until_us)]
+    until_us: Option<u64>,
+    /// Print every run and the summary as JSON
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    overrides: Overrides,
+}
+
+pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    let Loaded { scenario, name, preset_report } = load(&args.scenario, &args.overrides)?;
     let study = Study {
-        seed: options.seed.unwrap_or(scenario.seed),
-        runs: options.runs,
-        until: SimTime::from_us(options.until_us.unwrap_or(scenario.until_us)),
+        seed: args.seed.unwrap_or(scenario.seed),
+        runs: args.runs,
+        until: SimTime::from_us(args.until_us.unwrap_or(scenario.until_us)),
     };
-    let cores = thread::available_parallelism().map_or(1, usize::from);
-    let what = format!("{} runs", study.runs);
-    let runs = watched(&what, |progress| study.run_watched(&scenario, cores, progress));
-    let code = ended(runs.len() as u64, study.runs, |runs| format!("{runs} runs"));
+    let cores = progress::cores();
+    let label = format!("{} runs", study.runs);
+    let runs = progress::track(&label, |progress| study.run_watched(&scenario, cores, progress));
+    let code = progress::finish(runs.len() as u64, study.runs, |runs| format!("{runs} runs"));
     if runs.is_empty() {
         return Ok(code);
     }
     let outages = Summary::of(runs.iter().flat_map(|run| run.outages.iter().map(|outage| outage.length_us)));
-    // A failover, a planned change and a repair have nothing in common: each has a summary of its own.
+    // Failovers, planned changes and repairs take very different times, so each gets its own summary.
     let ended_by = Remedy::ALL.map(|by| {
         let outages = runs.iter().flat_map(|run| &run.outages).filter(|outage| outage.remedy == by);
         Summary::of(outages.map(|outage| outage.length_us))
     });
     let elections = Summary::of(runs.iter().flat_map(|run| run.elections.iter().map(Election::length_us)));
     let responses = responses(&runs);
-    if options.json {
-        let mut whole = json!({
+    if args.json {
+        let mut json = json!({
             "engine_version": env!("CARGO_PKG_VERSION"),
             "scenario": name,
             "seed": study.seed,
@@ -55,26 +81,24 @@ pub fn study(options: &StudyOptions, out: &mut impl Write) -> Result<ExitCode, F
                 }).collect::<serde_json::Map<_, _>>(),
                 "elections": elections.as_ref().map(summary_json),
                 "objective": objective::study_json(&scenario.objective, &runs),
-                "response_us": { "writes": response(responses[0]), "reads": response(responses[1]) },
+                "response_us": { "writes": latency_json(responses[0]), "reads": latency_json(responses[1]) },
             },
         });
-        replaced.add_to(&mut whole);
-        serde_json::to_writer_pretty(&mut *out, &whole).map_err(io::Error::from)?;
-        writeln!(out)?;
+        preset_report.add_to(&mut json);
+        write_json(out, &json)?;
     } else {
         let [failovers, planned, repairs] = ended_by;
-        let nothing = outages.is_none().then_some(("outages", None));
-        let each = [("failovers", failovers), ("planned", planned), ("repairs", repairs)];
-        let each = each.into_iter().filter(|(_, summary)| summary.is_some());
-        let all: Vec<_> = nothing.into_iter().chain(each).chain([("elections", elections)]).collect();
-        print(&name, &study, &scenario.objective, &runs, all, out)?;
-        replaced.print(out)?;
+        let no_outages = outages.is_none().then_some(("outages", None));
+        let by_remedy = [("failovers", failovers), ("planned", planned), ("repairs", repairs)];
+        let by_remedy = by_remedy.into_iter().filter(|(_, summary)| summary.is_some());
+        let summaries: Vec<_> = no_outages.into_iter().chain(by_remedy).chain([("elections", elections)]).collect();
+        print(&name, &study, &scenario.objective, &runs, summaries, out)?;
+        preset_report.print(out)?;
     }
-    out.flush()?;
     Ok(code)
 }
 
-/// How long writes and reads took, of all runs together.
+/// Returns the latency of writes and of reads, over all runs.
 fn responses(runs: &[RunResult]) -> [Option<Response>; 2] {
     [0, 1].map(|kind| runs.iter().map(|run| &run.responses[kind]).fold(Responses::default(), Responses::plus).figures())
 }
@@ -91,8 +115,8 @@ fn run_json(run: &RunResult, objective: &Objective) -> Value {
             "elected_at_us": election.elected.us(),
             "terms": election.terms,
         })).collect::<Vec<_>>(),
-        "writes": writes(&run.writes),
-        "reads": reads(&run.reads),
+        "writes": writes_json(&run.writes),
+        "reads": reads_json(&run.reads),
         "objective": objective::run_json(objective, run.attainments),
         "trace_hash": format!("{:016x}", run.trace_hash),
     })
@@ -111,15 +135,15 @@ fn phases_json(phases: &Phases) -> Value {
 }
 
 pub(super) fn summary_json(summary: &Summary) -> Value {
-    let mut all = serde_json::Map::new();
-    all.insert("count".to_owned(), json!(summary.count));
-    all.insert("min_us".to_owned(), json!(summary.min_us));
+    let mut fields = serde_json::Map::new();
+    fields.insert("count".to_owned(), json!(summary.count));
+    fields.insert("min_us".to_owned(), json!(summary.min_us));
     for ((name, _), us) in QUANTILES.iter().zip(summary.quantiles_us) {
-        all.insert(format!("{name}_us"), json!(us));
+        fields.insert(format!("{name}_us"), json!(us));
     }
-    all.insert("mean_us".to_owned(), json!(summary.mean_us));
-    all.insert("max_us".to_owned(), json!(summary.max_us));
-    Value::Object(all)
+    fields.insert("mean_us".to_owned(), json!(summary.mean_us));
+    fields.insert("max_us".to_owned(), json!(summary.max_us));
+    Value::Object(fields)
 }
 
 fn print(
@@ -137,38 +161,37 @@ fn print(
     }
     let sum = |count: fn(&RunResult) -> u64| runs.iter().map(count).sum::<u64>();
     let (acked, lost) = (sum(|run| run.writes.acked), sum(|run| run.writes.lost));
-    let (unknown, conflicting) = (sum(|run| run.writes.unknown), sum(|run| run.writes.conflicting));
-    let conflicting = super::report::conflicting(conflicting);
+    let (unknown, conflicting) = (sum(|run| run.writes.unknown), conflicting(sum(|run| run.writes.conflicting)));
     let failed = sum(|run| run.writes.failed);
     writeln!(out, "writes        {acked} acknowledged, {failed} failed, {unknown} unknown; {lost} lost{conflicting}")?;
     let (served, failed, stale) =
         (sum(|run| run.reads.served), sum(|run| run.reads.failed), sum(|run| run.reads.stale));
     writeln!(out, "reads         {served} served, {failed} failed; {stale} stale")?;
     let [of_writes, of_reads] = responses(runs);
-    writeln!(out, "answers       writes {}; reads {}", took(of_writes), took(of_reads))?;
+    writeln!(out, "answers       writes {}; reads {}", latency_text(of_writes), latency_text(of_reads))?;
     objective::print_study(objective, runs, out)?;
     let open = sum(|run| u64::from(run.open));
     if open > 0 {
         writeln!(out, "still open    {open} outages, not counted below")?;
     }
-    for (what, summary) in summaries {
+    for (label, summary) in summaries {
         let Some(summary) = summary else {
-            writeln!(out, "{what:13} none")?;
+            writeln!(out, "{label:13} none")?;
             continue;
         };
-        print_summary(what, &summary, out)?;
+        print_summary(label, &summary, out)?;
     }
     Ok(())
 }
 
-/// One line: how many, smallest, quantiles, largest, mean.
-pub(super) fn print_summary(what: &str, summary: &Summary, out: &mut impl Write) -> io::Result<()> {
+/// Prints the count, minimum, quantiles, maximum and mean on one line.
+pub(super) fn print_summary(label: &str, summary: &Summary, out: &mut impl Write) -> io::Result<()> {
     let time = |us: Micros| i18n::duration(EN, us);
     let quantiles: Vec<String> =
         QUANTILES.iter().zip(summary.quantiles_us).map(|((name, _), us)| format!("{name} {}", time(us))).collect();
     writeln!(
         out,
-        "{what:13} {}: min {}, {}, max {}; mean {}",
+        "{label:13} {}: min {}, {}, max {}; mean {}",
         summary.count,
         time(summary.min_us),
         quantiles.join(", "),

@@ -1,0 +1,122 @@
+//! The commands of `halab`, and the parsing rules that they share.
+//!
+//! To add a command, write a module with an `Args` struct and an `execute` function, and add a variant to [`Command`]. The doc
+//! comments of `Args` and its fields are the command's help.
+
+mod advise;
+mod check;
+mod compare;
+mod completions;
+mod diff;
+mod evaluate;
+mod failover;
+mod figure;
+mod judge;
+mod link;
+mod list;
+mod merge;
+mod predict;
+mod run;
+mod serve;
+mod study;
+mod theory;
+mod years;
+
+use std::io::Write;
+use std::process::ExitCode;
+
+use clap::{Arg, CommandFactory, FromArgMatches, Parser};
+
+use crate::error::Error;
+
+/// The help of a `SCENARIO` argument.
+const SCENARIO_HELP: &str = "A scenario file, a built-in scenario (see 'halab list'), a link, or - for standard input";
+
+const AFTER_HELP: &str = "\
+Examples:
+  halab run crash --seed 7 --until 10m
+  halab study crash --runs 1000 --timings patroni
+  halab compare crash --set clients.timeout_us=500ms
+  halab evaluate incidents.csv --slo 99.9% --window 30d
+  halab figure crash --at 12s --what anatomy --lang zh --theme dark --size 1280x720
+
+A scenario is a file, the name of a built-in scenario, a link, or - for standard input. Every command that takes one also \
+takes --timings SYSTEM (the defaults of a real system) and --set FIELD=VALUE. See 'halab help COMMAND' for details.
+
+Exit status:
+  0    success
+  1    traces differ, or a claim does not hold
+  2    invalid arguments or input
+  130  interrupted by Ctrl-C, which ends a long job early and prints its partial results";
+
+/// HA Lab on the command line: simulate and analyze highly available systems
+#[derive(Parser)]
+#[command(name = "halab", version, after_help = AFTER_HELP, args_override_self = true, max_term_width = 120)]
+pub enum Command {
+    Run(run::Args),
+    Study(study::Args),
+    Compare(compare::Args),
+    Judge(judge::Args),
+    Failover(failover::Args),
+    Theory(theory::Args),
+    Predict(predict::Args),
+    Evaluate(evaluate::Args),
+    Advise(advise::Args),
+    Years(years::Args),
+    Merge(merge::Args),
+    Serve(serve::Args),
+    List(list::Args),
+    Check(check::Args),
+    Link(link::Args),
+    Figure(figure::Args),
+    Diff(diff::Args),
+    Completions(completions::Args),
+}
+
+impl Command {
+    /// Parses the arguments of this process.
+    pub fn from_command_line() -> Result<Self, clap::Error> {
+        Self::from_arg_matches(&definition().try_get_matches()?)
+    }
+
+    pub fn execute(&self, out: &mut impl Write) -> Result<ExitCode, Error> {
+        match self {
+            Self::Run(args) => run::execute(args, out),
+            Self::Study(args) => study::execute(args, out),
+            Self::Compare(args) => compare::execute(args, out),
+            Self::Judge(args) => judge::execute(args, out),
+            Self::Failover(args) => failover::execute(args, out),
+            Self::Theory(args) => theory::execute(args, out),
+            Self::Predict(args) => predict::execute(args, out),
+            Self::Evaluate(args) => evaluate::execute(args, out),
+            Self::Advise(args) => advise::execute(args, out),
+            Self::Years(args) => years::execute(args, out),
+            Self::Merge(args) => merge::execute(args, out),
+            Self::Serve(args) => serve::execute(args, out),
+            Self::List(args) => list::execute(args, out),
+            Self::Check(args) => check::execute(args, out),
+            Self::Link(args) => link::execute(args, out),
+            Self::Figure(args) => figure::execute(args, out),
+            Self::Diff(args) => diff::execute(args, out),
+            Self::Completions(args) => completions::execute(args, out),
+        }
+    }
+}
+
+/// Returns clap's definition of the command line, with two rules for every option: its value may start with a dash, as in
+/// `--zone -05:00`, and keywords are case-insensitive.
+fn definition() -> clap::Command {
+    let relax = |arg: Arg| {
+        let is_option = !arg.is_positional() && arg.get_action().takes_values();
+        if is_option { arg.allow_hyphen_values(true).ignore_case(true) } else { arg }
+    };
+    Command::command().mut_subcommands(|command| command.mut_args(relax))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_definition_is_consistent() {
+        super::definition().debug_assert();
+    }
+}

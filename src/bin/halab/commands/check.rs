@@ -1,0 +1,284 @@
+//! `halab check`: validates scenarios, links and lessons, and verifies a lesson's claims.
+
+mod lint;
+
+use std::io::{self, Write};
+use std::process::ExitCode;
+
+use ha_lab_engine::lesson::{Condition, Lesson, Master, ObservedValue, Step, StepResult, Verdict};
+use ha_lab_engine::scenario::Text;
+use ha_lab_text::lesson::{claimed, found};
+use ha_lab_text::{self as i18n, Lang};
+use serde_json::{Value as Json, json};
+
+use self::lint::Finding;
+use crate::document::{Content, Document, Kind, open};
+use crate::error::{BAD_INPUT, Error, INTERRUPTED};
+use crate::output::write_json;
+use crate::overrides::Overrides;
+use crate::progress;
+
+const EN: Lang = Lang::En;
+
+const AFTER_HELP: &str = "\
+Exit status:
+  0  everything is valid
+  1  a claim does not hold, a question has no answer, a link gives a different run than when it was made,
+     or a Markdown lesson has a dead link, a missing translation or a wrong number
+  2  a document is not valid";
+
+/// Validate scenarios, links and lessons, and verify a lesson's claims
+///
+/// For an invalid document, names every invalid field with its value and the expected value. For a lesson, runs its claims and
+/// questions (see docs/lesson-format.md), and prints what was claimed and what happened. Also reports a lesson's dead links and
+/// missing translations, and recalculates the numbers in a Markdown lesson.
+#[derive(clap::Args)]
+#[command(after_help = AFTER_HELP)]
+pub struct Args {
+    /// A file, a built-in scenario, a link, or - for standard input
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<String>,
+    /// Print the results as JSON, including the problems
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    overrides: Overrides,
+}
+
+/// The result of checking a document, which is also its exit status. The command exits with the worst one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Status {
+    Passed = 0,
+    Failed = 1,
+    Invalid = BAD_INPUT as isize,
+    Interrupted = INTERRUPTED as isize,
+}
+
+pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    let mut worst = Status::Passed;
+    let mut reports = Vec::new();
+    for file in &args.files {
+        let (status, report) = match open(file, &args.overrides) {
+            Ok(document) => {
+                let check = Check::run(&document);
+                if !args.json {
+                    check.print(out)?;
+                }
+                (check.finish(), check.json())
+            }
+            Err(error) => (Status::Invalid, report_invalid(&error, args.json)),
+        };
+        reports.push(report);
+        worst = worst.max(status);
+        if status == Status::Interrupted {
+            break;
+        }
+    }
+    if args.json {
+        write_json(out, &json!({ "engine_version": env!("CARGO_PKG_VERSION"), "files": reports }))?;
+    }
+    Ok(ExitCode::from(worst as u8))
+}
+
+/// Reports a file that failed to load. With `--json`, validation errors go into the result; other errors go to standard error.
+fn report_invalid(error: &Error, json: bool) -> Json {
+    match error {
+        Error::Document { name, kind, problems } if json => {
+            let problems = problems.0.iter().map(
+                |problem| json!({ "path": problem.path, "found": problem.found, "expected": problem.expected.to_string() }),
+            );
+            json!({ "name": name, "kind": kind.to_string(), "valid": false, "problems": problems.collect::<Vec<_>>() })
+        }
+        _ => {
+            eprintln!("halab: {error}");
+            Json::Null
+        }
+    }
+}
+
+/// The results of checking one valid document.
+struct Check<'a> {
+    document: &'a Document,
+    kind: Kind,
+    /// A lesson's steps. A snapshot is checked as a single step, and a scenario has none.
+    steps: Vec<Step>,
+    /// The result of each step. After Ctrl-C, there are fewer results than steps.
+    results: Vec<StepResult>,
+    findings: Vec<Finding>,
+}
+
+impl<'a> Check<'a> {
+    fn run(document: &'a Document) -> Self {
+        let (kind, steps, mut findings) = match &document.content {
+            Content::Scenario(_) => (Kind::Scenario, Vec::new(), Vec::new()),
+            Content::Snapshot(snapshot) => (Kind::Snapshot, vec![Step::of((**snapshot).clone())], Vec::new()),
+            Content::Lesson(lesson) => (Kind::Lesson, lesson.steps.clone(), lint::check_texts(lesson)),
+        };
+        let mut results = Vec::new();
+        progress::track(&steps_label(steps.len() as u64), |progress| {
+            progress.expect(steps.len() as u64);
+            for step in &steps {
+                let Some(result) = step.play(|| progress.is_stopped()) else { break };
+                let from_blocks = lint::check_blocks(results.len() + 1, step, &document.markdown, progress);
+                if progress.is_stopped() {
+                    break;
+                }
+                findings.extend(from_blocks);
+                results.push(result);
+                progress.reach(results.len() as u64);
+            }
+        });
+        findings.sort_by_key(|finding| finding.step);
+        Self { document, kind, steps, results, findings }
+    }
+
+    /// Whether findings fail the check. They do only in Markdown, because a JSON lesson may omit a language in any text.
+    fn is_strict(&self) -> bool {
+        !self.document.markdown.is_empty()
+    }
+
+    /// Returns the status, and reports an interruption on standard error.
+    fn finish(&self) -> Status {
+        if self.results.len() < self.steps.len() {
+            progress::finish(self.results.len() as u64, self.steps.len() as u64, steps_label);
+            return Status::Interrupted;
+        }
+        let steps_pass = self.steps.iter().zip(&self.results).all(|(step, result)| {
+            result.is_same != Some(false)
+                && result.verdicts.iter().all(|verdict| verdict.holds)
+                && is_answered(step, result)
+        });
+        let texts_pass = !self.is_strict() || self.findings.iter().all(|finding| finding.holds);
+        if steps_pass && texts_pass { Status::Passed } else { Status::Failed }
+    }
+
+    fn json(&self) -> Json {
+        let mut report =
+            json!({ "name": self.document.name, "kind": self.kind.to_string(), "valid": true, "problems": [] });
+        if self.kind != Kind::Scenario {
+            report["steps"] =
+                self.steps.iter().zip(&self.results).map(|(step, result)| step_json(step, result)).collect();
+        }
+        if self.kind == Kind::Lesson {
+            let to_json = |Finding { step, kind, message, holds }: &Finding| json!({ "step": step, "of": kind, "said": message, "holds": holds });
+            report["text"] = self.findings.iter().map(to_json).collect();
+        }
+        self.document.preset_report.add_to(&mut report);
+        report
+    }
+
+    fn print(&self, out: &mut impl Write) -> io::Result<()> {
+        let Document { content, name, markdown, preset_report } = self.document;
+        match content {
+            Content::Scenario(_) => writeln!(out, "{name} is a valid scenario.")?,
+            Content::Snapshot(snapshot) => {
+                let (at, title) = (i18n::clock(snapshot.session.now.us()), quoted(&snapshot.session.scenario.title));
+                writeln!(out, "{name} is a valid moment: {at} of {title}.")?;
+            }
+            Content::Lesson(Lesson { title, steps, .. }) => {
+                writeln!(out, "{name} is a valid lesson: {}, {}.", quoted(title), steps_label(steps.len() as u64))?;
+            }
+        }
+        for ((step, result), number) in self.steps.iter().zip(&self.results).zip(1..) {
+            print_claims(number, result, self.kind, out)?;
+            print_answer(number, step, result, out)?;
+        }
+        print_findings(&self.findings, self.is_strict(), out)?;
+        if markdown.iter().any(String::is_empty) {
+            writeln!(out, "It has one language only: NAME.en.md and NAME.zh.md belong side by side.")?;
+        }
+        preset_report.print_for(name, out)
+    }
+}
+
+fn steps_label(steps: u64) -> String {
+    if steps == 1 { "1 step".to_owned() } else { format!("{steps} steps") }
+}
+
+fn print_findings(findings: &[Finding], is_strict: bool, out: &mut impl Write) -> io::Result<()> {
+    let failure_label = if is_strict { "FAILS" } else { "note " };
+    for group in findings.chunk_by(|a, b| a.step == b.step) {
+        match group[0].step {
+            Some(step) => writeln!(out, "step {step}, its text")?,
+            None => writeln!(out, "before the first step")?,
+        }
+        for Finding { message, holds, .. } in group {
+            writeln!(
+                out,
+                "  {}  {}",
+                if *holds { "holds" } else { failure_label },
+                message.replace(char::is_control, " ")
+            )?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns a title in quotation marks, without control characters: a file must not send escape sequences to the terminal.
+fn quoted(title: &Text) -> String {
+    let title = if title.en.is_empty() { &title.zh } else { &title.en };
+    if title.is_empty() {
+        "without a title".to_owned()
+    } else {
+        format!("“{}”", title.replace(char::is_control, " "))
+    }
+}
+
+fn print_claims(number: usize, result: &StepResult, kind: Kind, out: &mut impl Write) -> io::Result<()> {
+    if kind == Kind::Lesson && (result.is_same == Some(false) || !result.verdicts.is_empty()) {
+        writeln!(out, "step {number}, {}", i18n::clock(result.at.us()))?;
+    }
+    if result.is_same == Some(false) {
+        writeln!(out, "  differs  Another release made the link: the same actions lead to another run in this one.")?;
+    }
+    for verdict in &result.verdicts {
+        let label = if verdict.holds { "holds" } else { "FAILS" };
+        writeln!(out, "  {label}  {}; found: {}", claimed(EN, &verdict.fact), found(EN, verdict))?;
+    }
+    Ok(())
+}
+
+/// Whether the run gives a valid answer to the step's question. True if there is no question.
+fn is_answered(step: &Step, result: &StepResult) -> bool {
+    let outcome = result.came.as_ref();
+    step.forecast().zip(outcome).is_none_or(|(forecast, outcome)| forecast.of.is_answered_by(outcome))
+}
+
+/// Prints the run's answer to the step's question.
+fn print_answer(number: usize, step: &Step, result: &StepResult, out: &mut impl Write) -> io::Result<()> {
+    let (Some(forecast), Some(outcome)) = (step.forecast(), &result.came) else { return Ok(()) };
+    let label = if is_answered(step, result) { "answer" } else { "FAILS " };
+    writeln!(out, "step {number}, {}", i18n::clock(forecast.until.us()))?;
+    writeln!(out, "  {label} {}", i18n::forecast::answer(EN, forecast.of, outcome))
+}
+
+fn step_json(step: &Step, result: &StepResult) -> Json {
+    let claims = result.verdicts.iter().map(|verdict| {
+        let subject = match verdict.fact {
+            Condition::Master(_) => "master",
+            Condition::Within(metric, _) => metric.name(),
+        };
+        json!({ "of": subject, "claimed": claimed(EN, &verdict.fact), "found": measured_json(verdict), "holds": verdict.holds })
+    });
+    let mut report =
+        json!({ "at_us": result.at.us(), "same_trace": result.is_same, "claims": claims.collect::<Vec<_>>() });
+    if let (Some(forecast), Some(outcome)) = (step.forecast(), &result.came) {
+        report["answer"] = json!({
+            "of": forecast.of.name(),
+            "until_us": forecast.until.us(),
+            "found": i18n::forecast::answer(EN, forecast.of, outcome),
+            "holds": is_answered(step, result),
+        });
+    }
+    report
+}
+
+/// Returns the measured value of a claim: times in microseconds, shares from 0 to 1.
+fn measured_json(verdict: &Verdict) -> Json {
+    match verdict.found {
+        ObservedValue::Amount(amount) => amount.into(),
+        ObservedValue::Share(share) => share.fraction().into(),
+        ObservedValue::Master(Master::Nobody) | ObservedValue::Nothing => Json::Null,
+        ObservedValue::Master(Master::Node(_)) => found(EN, verdict).into(),
+    }
+}

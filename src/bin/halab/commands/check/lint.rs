@@ -1,0 +1,228 @@
+//! Checks the text of a lesson for dead links, missing translations, and numbers that a model or a run contradicts.
+//!
+//! The numbers are declared in fenced blocks that readers never see (`docs/lesson-format.md`). External URLs are not fetched.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ha_lab_engine::lesson::{Lesson, Step, VERSION, built_in_lessons};
+use ha_lab_engine::scenario::{Text, preset};
+use ha_lab_engine::snapshot::Snapshot;
+use ha_lab_study::Progress;
+use ha_lab_text::lesson::{claimed, found};
+use ha_lab_text::{self as i18n, Lang, Names};
+use ha_lab_theory as theory;
+use ha_lab_typed::{Wanted, read};
+use ha_lab_view::lesson::chapters;
+use serde::Deserialize;
+use serde_json::{Value as Json, json};
+
+const EN: Lang = Lang::En;
+/// Parts of the page that a link can name.
+const VIEWS: [&str; 3] = ["#numbers", "#evaluate", "#choose"];
+
+/// The result of one check.
+pub struct Finding {
+    /// The step's number, from 1. `None` for the lesson's title and introduction.
+    pub step: Option<usize>,
+    /// `link`, `translation`, or the kind of a block.
+    pub kind: &'static str,
+    pub message: String,
+    pub holds: bool,
+}
+
+/// Whether each assertion of a block holds, with a message; or the reason why the block is invalid.
+type Outcome = Result<Vec<(bool, String)>, String>;
+
+/// Finds dead links and missing translations. A lesson that is entirely in one language needs no translation.
+pub fn check_texts(lesson: &Lesson) -> Vec<Finding> {
+    let mut entries = vec![(None, ("The title", &lesson.title)), (None, ("The introduction", &lesson.notes))];
+    for (at, step) in lesson.steps.iter().enumerate() {
+        entries.extend(texts(step).into_iter().map(|text| (Some(at + 1), text)));
+    }
+    let has = |language: fn(&Text) -> &str| entries.iter().any(|(_, (_, text))| !language(text).is_empty());
+    let has_both = has(|text| &text.en) && has(|text| &text.zh);
+    let mut findings = Vec::new();
+    for (step, (name, text)) in entries {
+        let mut report = |kind, message| findings.push(Finding { step, kind, message, holds: false });
+        let (en, zh) = (links(&text.en), links(&text.zh));
+        for target in en.union(&zh).filter(|target| !is_valid_link(target)) {
+            report("link", format!("The link {target} leads nowhere."));
+        }
+        let language_name = |english: bool| if english { "English" } else { "Chinese" };
+        if has_both && is_blank(&text.en) != is_blank(&text.zh) {
+            report("translation", format!("{name} is missing in {}.", language_name(is_blank(&text.en))));
+        } else if has_both {
+            for target in en.symmetric_difference(&zh) {
+                report(
+                    "translation",
+                    format!("The link {target} is missing in {}.", language_name(zh.contains(target))),
+                );
+            }
+        }
+    }
+    findings
+}
+
+/// Whether the text is empty, or only a heading.
+fn is_blank(text: &str) -> bool {
+    text.lines().all(|line| line.trim().is_empty() || line.starts_with("## "))
+}
+
+/// Returns all texts of a step, each with its name in messages.
+fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
+    let mut texts = vec![("The text", &step.text), ("The lecturer's note", &step.notes)];
+    if let Some(question) = &step.question {
+        texts.push(("The question", &question.ask));
+        texts.extend(question.forecast.iter().map(|forecast| ("The explanation", &forecast.why)));
+        for choice in &question.choices {
+            texts.extend([("An answer", &choice.text), ("The reason for an answer", &choice.why)]);
+        }
+    }
+    texts
+}
+
+/// Returns the targets of the Markdown links in a text. Code is skipped, because `calls[0](x)` is not a link.
+fn links(text: &str) -> BTreeSet<&str> {
+    let prose = text.lines().filter(|line| !line.starts_with("    ")).flat_map(|line| line.split('`').step_by(2));
+    prose.flat_map(|part| part.split("](").skip(1)).filter_map(|rest| Some(rest.split_once(')')?.0)).collect()
+}
+
+fn is_valid_link(target: &str) -> bool {
+    if target.starts_with("https://") || VIEWS.contains(&target) {
+        return true;
+    }
+    if target.starts_with(['?', '#']) && target.contains("#m=") {
+        return Snapshot::from_link(target).is_ok();
+    }
+    let Some(query) = target.strip_prefix('?') else { return false };
+    let (query, view) = query.split_at(query.find('#').unwrap_or(query.len()));
+    let field = |name: &str| query.split('&').find_map(|field| field.strip_prefix(name)?.strip_prefix('='));
+    if let Some(name) = field("lesson") {
+        let step = field("step").map_or(Some(1), |step| step.parse().ok());
+        return step.zip(step_count(name)).is_some_and(|(step, steps)| (1..=steps).contains(&step));
+    }
+    let is_time = |at: &str| read(&at.replace('+', " "), Wanted::Time { unit_us: 1_000_000 }).is_ok();
+    match field("scenario") {
+        Some(name) => preset(name).is_some() && field("at").is_none_or(is_time),
+        None => query == "vote" || VIEWS.contains(&view),
+    }
+}
+
+/// Returns the number of steps in a chapter or a built-in lesson.
+fn step_count(name: &str) -> Option<usize> {
+    let chapter = chapters().iter().find(|chapter| chapter.name == name).map(|chapter| chapter.steps);
+    chapter.or_else(|| {
+        Some(Lesson::parse(built_in_lessons().iter().find(|lesson| lesson.name == name)?.json).ok()?.steps.len())
+    })
+}
+
+/// Checks the blocks of the step with this number, in each of the lesson's files.
+pub fn check_blocks(number: usize, step: &Step, files: &[String], progress: &Progress) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for (tag, block) in files.iter().flat_map(|file| blocks(file, number)) {
+        let (kind, outcome) = match tag {
+            "theory" => ("theory", check_theory(&block, step)),
+            "claims" => ("claims", check_claims(&block, step, progress)),
+            "log" => ("log", check_log(&block, step, progress)),
+            _ => continue,
+        };
+        let results =
+            outcome.unwrap_or_else(|error| vec![(false, format!("The {kind} block cannot be used: {error}"))]);
+        findings.extend(results.into_iter().map(|(holds, message)| Finding {
+            step: Some(number),
+            kind,
+            message,
+            holds,
+        }));
+    }
+    findings
+}
+
+/// Returns the fenced blocks of a step, each with its kind.
+fn blocks(file: &str, number: usize) -> Vec<(&str, String)> {
+    let (mut lines, mut step, mut blocks) = (file.trim_start_matches('\u{feff}').lines(), 0, Vec::new());
+    while let Some(line) = lines.next() {
+        step += usize::from(line.starts_with("## "));
+        if let Some(kind) = line.strip_prefix("```") {
+            let block: Vec<&str> = lines.by_ref().take_while(|line| !line.starts_with("```")).collect();
+            blocks.extend((step == number).then(|| (kind.trim(), block.join("\n"))));
+        }
+    }
+    blocks
+}
+
+/// A `theory` block: a request for `halab theory`, and its outputs as the lesson quotes them.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Theory {
+    family: String,
+    params: Json,
+    says: BTreeMap<String, String>,
+}
+
+/// Checks that a `theory` block has the calculated values, and that the text quotes them in each language.
+fn check_theory(block: &str, step: &Step) -> Outcome {
+    /// More decimals than any float has.
+    const DECIMALS: usize = 30;
+    let Theory { family, params, says } = serde_json::from_str(block).map_err(|error| error.to_string())?;
+    let request = json!([{ "family": family, "params": params }]).to_string();
+    let answer = theory::answer(&request)
+        .map_err(|problems| problems.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))?;
+    let answer: Json = serde_json::from_str(&answer).map_err(|error| error.to_string())?;
+    let (outputs, texts) = (&answer[0]["outputs"], texts(step));
+    let en: Vec<&str> = texts.iter().map(|(_, text)| text.en.as_str()).collect();
+    let zh: Vec<&str> = texts.iter().map(|(_, text)| text.zh.as_str()).collect();
+    let mut results = Vec::new();
+    for (name, quoted) in says {
+        let value = outputs.get(&name).or_else(|| outputs["table"][0].get(&name)).and_then(Json::as_f64);
+        let value = value.ok_or_else(|| format!("{name} is no number that 'halab theory' gives for it"))?;
+        let decimals = quoted.split_once('.').map_or(0, |(_, decimals)| decimals.len().min(DECIMALS));
+        let value = format!("{value:.decimals$}");
+        results.push((value == quoted, format!("{name}: {quoted}; computed: {value}")));
+        for (language, text) in [("English", en.join(" ")), ("Chinese", zh.join(" "))] {
+            if !text.trim().is_empty() && !has_number(&text, &quoted) {
+                results.push((false, format!("The {language} text does not say {quoted}.")));
+            }
+        }
+    }
+    Ok(results)
+}
+
+/// Whether the text contains the number as a whole: 526 doesn't contain 5.
+fn has_number(text: &str, number: &str) -> bool {
+    let mut numbers = text.split(|c: char| !c.is_ascii_digit() && !".,".contains(c));
+    numbers.any(|found| found.trim_matches(['.', ',']).replace(',', "") == number)
+}
+
+/// Checks a `claims` block: hidden steps that follow this one and make claims about other times.
+fn check_claims(block: &str, step: &Step, progress: &Progress) -> Outcome {
+    let mut steps: Vec<Json> = serde_json::from_str(block).map_err(|error| error.to_string())?;
+    steps.insert(0, json!({ "moment": step.moment.to_link() }));
+    let lesson = Lesson::parse(&json!({ "lesson": VERSION, "steps": steps }).to_string());
+    let mut results = Vec::new();
+    for other in &lesson.map_err(|error| error.to_string())?.steps[1..] {
+        let Some(played) = other.play(|| progress.is_stopped()) else { break };
+        let at = i18n::clock(played.at.us());
+        results.extend(played.verdicts.iter().map(|verdict| {
+            (verdict.holds, format!("At {at}, {}; found: {}", claimed(EN, &verdict.fact), found(EN, verdict)))
+        }));
+    }
+    Ok(results)
+}
+
+/// Checks a `log` block, which maps phrases of the English event log to all the seconds in which they occur.
+fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
+    let says: BTreeMap<String, Vec<u64>> = serde_json::from_str(block).map_err(|error| error.to_string())?;
+    let (mut player, _) = step.moment.session.clone().resume();
+    player.play(step.until(), || progress.is_stopped());
+    if player.story_is_cut() {
+        return Err("the run is longer than its log".to_owned());
+    }
+    let names = Names::in_scenario(player.scenario(), player.world().config());
+    let check = |(phrase, expected): (String, Vec<u64>)| {
+        let entries = player.story().iter().filter(|entry| i18n::event(EN, &entry.event, &names).contains(&phrase));
+        let seconds: Vec<u64> = entries.map(|entry| entry.at.us() / 1_000_000).collect();
+        (seconds == expected, format!("“{phrase}” in the seconds {expected:?}; found: {seconds:?}"))
+    };
+    Ok(says.into_iter().map(check).collect())
+}

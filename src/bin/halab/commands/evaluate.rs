@@ -1,0 +1,338 @@
+//! `halab evaluate`: calculates a real system's availability from its incident list.
+
+use std::io::{self, Write};
+use std::process::ExitCode;
+
+use ha_lab_study::evaluate::{
+    Alert, Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Layout, Mean, Query, Unit, parse_offset,
+    parse_timestamp, parse_year,
+};
+use ha_lab_study::limits;
+use ha_lab_text::{Lang, evaluate as say, numbers};
+use ha_lab_theory::explore::Budget;
+use serde_json::{Value as Json, json};
+
+use crate::error::Error;
+use crate::input;
+use crate::output::write_json;
+use crate::values::{self, keywords};
+
+const EN: Lang = Lang::En;
+/// The upper bound of `--window`: ten years.
+const MAX_WINDOW_HOURS: u64 = 87_600;
+/// The text output shows this many remarks, so that they don't bury the results.
+const MAX_REMARKS: usize = 20;
+const DATE_ORDERS: [(&str, DateOrder); 3] =
+    [("dmy", DateOrder::DayFirst), ("mdy", DateOrder::MonthFirst), ("ymd", DateOrder::YearFirst)];
+const HEADING: &str = "Overriding the columns and assumptions that the output lists";
+
+/// Calculate a real system's availability from its incident list, and suggest improvements
+///
+/// Prints MTTF, MTTR and availability with 95 % confidence intervals, how much of the error budget was spent, which burn-rate alerts
+/// would have fired and when, what would have helped most, and what to test. With --slo or --window and no FILE, prints the
+/// objective's error budget and alerts.
+#[derive(clap::Args)]
+pub struct Args {
+    /// A CSV, xlsx, JSON or JSON Lines file, or - for standard input. Each incident needs a start, and an end or a duration.
+    /// Columns are recognised by their English or Chinese names and their content
+    file: Option<String>,
+    /// The availability objective [default: 99.9%]
+    #[arg(long, value_name = "SHARE", value_parser = values::slo)]
+    slo: Option<f64>,
+    /// The objective's time window [default: 30d]
+    #[arg(long = "window", value_name = "TIME", value_parser = parse_window_us)]
+    window_us: Option<u64>,
+    /// The first day of the observation period, such as 2024-01-01 [default: whole months around the incidents]
+    #[arg(long, value_name = "DAY", value_parser = |text: &str| parse_day(text, false))]
+    from: Option<i64>,
+    /// The last day of the observation period
+    #[arg(long, value_name = "DAY", value_parser = |text: &str| parse_day(text, true))]
+    until: Option<i64>,
+    /// Count only the incidents of this service
+    #[arg(long, value_name = "NAME")]
+    service: Option<String>,
+    /// Print the results as JSON. Durations are in seconds, and timestamps in seconds since 1970
+    #[arg(long)]
+    json: bool,
+    /// Use this column, by name or number, or no column: `--column end=closed_at`, `--column planned=none`. Repeat it for more
+    /// roles: start, start-date, end, end-date, duration, state, planned, service, cause, detected, users
+    #[arg(long = "column", value_name = "ROLE=COLUMN", value_parser = parse_column, help_heading = HEADING)]
+    columns: Vec<(Column, Option<String>)>,
+    /// The worksheet or JSON array to read
+    #[arg(long, value_name = "NAME", help_heading = HEADING)]
+    sheet: Option<String>,
+    /// How to read a date such as 05/03/2024
+    #[arg(long, value_name = "ORDER", value_parser = keywords(DATE_ORDERS), help_heading = HEADING)]
+    dates: Option<DateOrder>,
+    /// The unit of durations that have none: ms, s, min, h or d. With s or min, 1:20 is 80 seconds
+    #[arg(long, value_parser = parse_unit, help_heading = HEADING)]
+    unit: Option<Unit>,
+    /// The year of dates that have none
+    #[arg(long, value_parser = |text: &str| parse_year(text).ok_or("expected a year such as 2025"), help_heading = HEADING)]
+    year: Option<u32>,
+    /// The time zone of times that have none or an ambiguous one, such as +08:00
+    #[arg(long = "zone", value_name = "OFFSET", value_parser = parse_zone, help_heading = HEADING)]
+    utc_offset_s: Option<i64>,
+}
+
+impl Args {
+    fn query(&self) -> Query {
+        let mut query = Query::default();
+        query.budget.objective = self.slo.unwrap_or(query.budget.objective);
+        query.budget.window_s = self.window_us.map_or(query.budget.window_s, |us| us as f64 / 1e6);
+        query.from = self.from;
+        query.until = self.until;
+        query.service.clone_from(&self.service);
+        query.columns.clone_from(&self.columns);
+        query.sheet.clone_from(&self.sheet);
+        query.order = self.dates;
+        query.unit = self.unit;
+        query.year = self.year;
+        query.utc_offset_s = self.utc_offset_s;
+        query
+    }
+}
+
+fn parse_window_us(text: &str) -> Result<u64, String> {
+    values::duration_us(text, ("1h", 3_600_000_000), MAX_WINDOW_HOURS)
+}
+
+fn parse_day(text: &str, is_end: bool) -> Result<i64, &'static str> {
+    parse_timestamp(text, is_end).ok_or("expected a day such as 2024-01-31")
+}
+
+fn parse_unit(text: &str) -> Result<Unit, &'static str> {
+    Unit::named(&text.to_lowercase()).ok_or("expected ms, s, min, h or d")
+}
+
+fn parse_zone(text: &str) -> Result<i64, &'static str> {
+    parse_offset(text).ok_or("expected an offset such as +08:00")
+}
+
+/// Parses `ROLE=COLUMN`.
+fn parse_column(text: &str) -> Result<(Column, Option<String>), String> {
+    let parsed = text.split_once('=').and_then(|(role, name)| {
+        let role = Column::ALL.iter().find(|known| known.key().eq_ignore_ascii_case(&role.trim().replace('_', "-")))?;
+        Some((*role, (!name.is_empty() && !name.eq_ignore_ascii_case("none")).then(|| name.to_owned())))
+    });
+    parsed.ok_or_else(|| {
+        let roles: Vec<_> = Column::ALL.iter().map(|role| role.key()).collect();
+        format!("expected ROLE=COLUMN, where ROLE is one of {}", roles.join(", "))
+    })
+}
+
+/// Returns a hint about the option that resolves an error.
+fn hint(error: &EvaluationError) -> Option<String> {
+    Some(match error {
+        EvaluationError::Dates { .. } => "Say which is meant: --dates dmy, mdy or ymd.".into(),
+        EvaluationError::NoYear { .. } => "Give the year with --year.".into(),
+        EvaluationError::AmbiguousSheet { .. } => "Choose one with --sheet NAME.".into(),
+        EvaluationError::AmbiguousColumn { role, .. } => {
+            format!("Choose one with --column {}=NAME, or by its number.", role.key())
+        }
+        EvaluationError::UnknownService { services, .. } if services.is_empty() => {
+            "Choose one with --column service=NAME.".into()
+        }
+        EvaluationError::NoColumns { .. } | EvaluationError::Nothing { .. } => {
+            "You can choose columns by name or number: --column start=NAME --column end=NAME.".into()
+        }
+        _ => return None,
+    })
+}
+
+pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    let query = args.query();
+    let budget = query.budget;
+    let Some(file) = &args.file else {
+        if args.slo.is_none() && args.window_us.is_none() {
+            return Err(Error::Usage("'halab evaluate' needs a FILE, or --slo alone.".to_owned()));
+        }
+        let alerts = Alert::usual(&budget);
+        if args.json {
+            write_json(out, &json!({ "budget": { "allowed_s": budget.allowed_s() }, "alerts": alerts_json(&alerts) }))?;
+        } else {
+            writeln!(out, "{:14}{}", "error budget", allowed(&budget))?;
+            print_alerts(&alerts, None, out)?;
+        }
+        return Ok(ExitCode::SUCCESS);
+    };
+    // One byte over the limit shows that a file is too large. This also covers the largest text in UTF-16.
+    let (bytes, name) = input::read_bytes(file, limits::WORKBOOK_BYTES + 1)?;
+    let list = if IncidentFile::is_xlsx(&bytes) {
+        IncidentFile::from_xlsx(&bytes)
+    } else {
+        IncidentFile::from_text(&input::table_text(&bytes, &name, limits::INCIDENT_BYTES)?)
+    };
+    let evaluation = list.and_then(|list| list.evaluate(&query)).map_err(|error| {
+        let lines: Vec<_> = [say::refusal(EN, &error)].into_iter().chain(hint(&error)).collect();
+        Error::Incidents { name: name.clone(), reason: lines.join("\n") }
+    })?;
+    if args.json {
+        write_json(out, &to_json(&evaluation, &budget))?;
+    } else {
+        print(&name, &evaluation, &budget, out)?;
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn alerts_json(alerts: &[Alert]) -> Json {
+    let to_json = |alert: &Alert| {
+        json!({
+            "burn_rate": alert.burn, "long_window_s": alert.long_s, "short_window_s": alert.short_s,
+            "budget_share": alert.share, "pages": alert.pages, "fires_after_s": alert.after_s,
+        })
+    };
+    alerts.iter().map(to_json).collect()
+}
+
+fn columns_json(layout: &Layout) -> Json {
+    let column = |index: usize| json!({ "name": layout.headers[index], "number": index + 1 });
+    let entry = |(role, index): &(Column, usize)| {
+        let mut entry = column(*index);
+        let others = layout.alternatives.iter().filter(|(known, _)| known == role);
+        entry["alternatives"] = others.map(|(_, index)| column(*index)).collect();
+        (role.key().to_owned(), entry)
+    };
+    Json::Object(layout.columns.iter().map(entry).collect())
+}
+
+fn to_json(evaluation: &Evaluation, budget: &Budget) -> Json {
+    let mean =
+        |mean: &Option<Mean>| mean.map(|mean| json!({ "mean_s": mean.mean_s, "interval_95_s": mean.interval_s }));
+    let (low, high) = evaluation.interval;
+    json!({
+        "engine_version": env!("CARGO_PKG_VERSION"),
+        "from": evaluation.period.from,
+        "until": evaluation.period.until,
+        "period_is_assumed": evaluation.period.is_assumed,
+        "sheet": Some(&evaluation.layout.sheet).filter(|name| !name.is_empty()),
+        "columns": columns_json(&evaluation.layout),
+        "assumptions": say::assumptions(EN, evaluation).iter().map(|(kind, text)| json!({ "kind": kind, "said": text })).collect::<Vec<_>>(),
+        "services": evaluation.services,
+        "outages": evaluation.outages.iter().map(|outage| json!({
+            "line": outage.line, "from": outage.from, "to": outage.to, "cause": outage.cause,
+            "alert": outage.alert.map(|(alert, after_s)| json!({ "alert": alert, "after_s": after_s })),
+        })).collect::<Vec<_>>(),
+        "down_s": evaluation.down_s,
+        "availability": evaluation.availability.up,
+        "unavailability": evaluation.availability.down,
+        "unavailability_95": [low, high],
+        "mttf": mean(&evaluation.mttf),
+        "mttr": mean(&evaluation.mttr),
+        "budget": {
+            "objective": budget.objective, "window_s": budget.window_s, "allowed_s": evaluation.spent.allowed_s,
+            "last_window_s": evaluation.spent.last_s, "worst_window_s": evaluation.spent.worst.0, "worst_window_ends": evaluation.spent.worst.1,
+        },
+        "alerts": alerts_json(&evaluation.alerts),
+        "causes": evaluation.causes.iter().map(|(cause, down_s)| json!({ "cause": cause, "down_s": down_s })).collect::<Vec<_>>(),
+        "would_help": evaluation.levers.iter().map(|lever| json!({
+            "what": say::help(EN, &lever.help), "saved_s": lever.saved_s, "unavailability": lever.availability.down,
+        })).collect::<Vec<_>>(),
+        "tests": evaluation.tests.iter().map(|test| json!({ "cause": test.cause, "scenario": test.scenario })).collect::<Vec<_>>(),
+        "users": evaluation.felt.map(|felt| json!({
+            "known": felt.known, "first": felt.first, "median_earlier_s": felt.earlier_s, "reports": felt.reports,
+            "unavailability": felt.availability.map(|share| share.down),
+        })),
+        "planned": { "count": evaluation.planned.0, "s": evaluation.planned.1 },
+        "remarks": evaluation.remarks.iter().map(|remark| json!({
+            "line": remark.line, "said": say::remark(EN, remark), "left_out": remark.why.is_lost(),
+        })).collect::<Vec<_>>(),
+    })
+}
+
+fn allowed(budget: &Budget) -> String {
+    let objective = numbers::share(EN, budget.objective, 6);
+    let [window, allowed] = [budget.window_s, budget.allowed_s()].map(|seconds| numbers::time(EN, seconds));
+    format!("{objective} of {window} allows {allowed}")
+}
+
+fn print_alerts(alerts: &[Alert], evaluation: Option<&Evaluation>, out: &mut impl Write) -> io::Result<()> {
+    writeln!(out, "\nalerts        burn rate, in both windows; fires after a total outage of")?;
+    for (index, alert) in alerts.iter().enumerate() {
+        let after = alert.after_s.map_or("never".to_owned(), |after_s| say::length(EN, after_s));
+        let first = |evaluation: &Evaluation| {
+            let first =
+                evaluation.outages.iter().filter(|outage| outage.alert.is_some_and(|(alert, _)| alert == index));
+            format!("; the first for {}", say::outages(EN, first.count(), evaluation.outages.len()))
+        };
+        let kind = if alert.pages { EN.evaluate().pages } else { EN.evaluate().ticket };
+        writeln!(
+            out,
+            "  {:>11} {:16} {after:8} {kind}{}",
+            say::times(alert.burn),
+            say::windows(EN, alert),
+            evaluation.map_or_else(String::new, first),
+        )?;
+    }
+    Ok(())
+}
+
+fn print(name: &str, evaluation: &Evaluation, budget: &Budget, out: &mut impl Write) -> io::Result<()> {
+    let left_out = match evaluation.lost() {
+        0 => String::new(),
+        rows => format!("; rows left out: {rows}, see below"),
+    };
+    writeln!(
+        out,
+        "{name}: {} outages, {} down{left_out}",
+        evaluation.outages.len(),
+        say::length(EN, evaluation.down_s)
+    )?;
+    let availability = say::percent(EN, evaluation.availability);
+    writeln!(out, "{:14}{availability}; 95 % interval {}", "availability", say::interval(EN, evaluation))?;
+    for (title, mean) in [("MTTF", evaluation.mttf), ("MTTR", evaluation.mttr)] {
+        let Some(mean) = mean else { continue };
+        let [at, from, to] = [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| numbers::time(EN, s));
+        writeln!(out, "{title:14}{at}; {}", say::between(EN, &from, &to))?;
+    }
+    if evaluation.planned.0 > 0 {
+        writeln!(
+            out,
+            "{:14}{} {}, {}; not counted",
+            "planned work",
+            evaluation.planned.0,
+            if evaluation.planned.0 == 1 { "time" } else { "times" },
+            say::length(EN, evaluation.planned.1)
+        )?;
+    }
+    let spent = |s: i64| say::of_budget(EN, s, evaluation.spent.allowed_s);
+    writeln!(out, "{:14}{}", "error budget", allowed(budget))?;
+    writeln!(out, "{:14}spent in the last window: {}", "", spent(evaluation.spent.last_s))?;
+    let until = say::moment(evaluation.spent.worst.1);
+    writeln!(out, "{:14}in the worst, until {until}: {}", "", spent(evaluation.spent.worst.0))?;
+    writeln!(out, "\n{:14}override with --column ROLE=COLUMN", "columns")?;
+    for (role, column) in say::columns(EN, &evaluation.layout) {
+        writeln!(out, "  {:14}{column}", role.to_lowercase())?;
+    }
+    writeln!(out, "\nassumptions")?;
+    for assumption in say::premises(EN, evaluation) {
+        writeln!(out, "  {assumption}")?;
+    }
+    print_alerts(&evaluation.alerts, Some(evaluation), out)?;
+    writeln!(out, "\nwould help    downtime saved, and the availability then")?;
+    for lever in evaluation.levers.iter().take(6) {
+        let saved = say::length(EN, lever.saved_s);
+        writeln!(out, "  {saved:>11} {:9} {}", say::percent(EN, lever.availability), say::help(EN, &lever.help))?;
+    }
+    writeln!(out, "\nto test       play it here first, then cause it in your system")?;
+    for test in &evaluation.tests {
+        let cause = say::shorten(test.cause.as_deref().unwrap_or(EN.evaluate().always), 160);
+        writeln!(out, "  halab run {:22} {cause}", test.scenario)?;
+    }
+    if let Some(felt) = &evaluation.felt {
+        writeln!(out, "\nusers         {}", say::felt(EN, felt).join(" "))?;
+        if let Some(availability) = felt.availability {
+            writeln!(out, "{:14}{}: {}", "", EN.evaluate().felt, say::percent(EN, availability))?;
+        }
+    }
+    if !evaluation.remarks.is_empty() {
+        writeln!(out)?;
+    }
+    for remark in evaluation.remarks.iter().take(MAX_REMARKS) {
+        writeln!(out, "{}", say::remark(EN, remark))?;
+    }
+    if let Some(more) = evaluation.remarks.len().checked_sub(MAX_REMARKS).filter(|more| *more > 0) {
+        writeln!(out, "{more} more lines are not counted as they stand; --json names them all.")?;
+    }
+    Ok(())
+}

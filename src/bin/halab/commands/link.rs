@@ -1,0 +1,86 @@
+//! `halab link`: prints a link to a point in a run.
+
+use std::io::Write;
+use std::process::ExitCode;
+
+use ha_lab_engine::player::Player;
+use ha_lab_engine::snapshot::Snapshot;
+use ha_lab_sim::SimTime;
+use ha_lab_text::{self as i18n, Lang};
+
+use super::SCENARIO_HELP;
+use crate::document::{Playback, Source};
+use crate::error::Error;
+use crate::overrides::Overrides;
+use crate::{progress, values};
+
+/// Print a link to a point in a run
+///
+/// The link is the fragment that the page's URL ends in when it shows that point.
+#[derive(clap::Args)]
+pub struct Args {
+    #[arg(help = SCENARIO_HELP)]
+    scenario: String,
+    /// The point in the run: 500ms, 12s, 1.5m [default: the start, or the link's time]
+    #[arg(long = "at", value_name = "TIME", value_parser = values::at_us)]
+    at_us: Option<u64>,
+    /// Random seed, from 0 to 9007199254740991 [default: the scenario's]
+    #[arg(long, value_name = "N", value_parser = values::seed)]
+    seed: Option<u64>,
+    /// Print a complete URL, for a page at this address, such as `http://127.0.0.1:8080/`
+    #[arg(long, value_name = "ADDRESS")]
+    page: Option<String>,
+    #[command(flatten)]
+    overrides: Overrides,
+}
+
+pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    let mut playback = open(&args.scenario, &args.overrides)?;
+    playback.session.seed = args.seed.unwrap_or(playback.session.seed);
+    let at = args.at_us.map_or(playback.session.now, SimTime::from_us);
+    let player = match run_to(playback, at) {
+        Ok(player) => player,
+        Err(code) => return Ok(code),
+    };
+    let page = args.page.as_deref().and_then(|page| page.split('#').next()).unwrap_or_default();
+    writeln!(out, "{page}#m={}", Snapshot::of(&player).to_link())?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Opens the session that a link or a picture will show, and reports the preset on standard error.
+pub fn open(location: &str, overrides: &Overrides) -> Result<Playback, Error> {
+    let source = Source::read(location)?;
+    let mut playback = source.playback(overrides)?;
+    // As on the page, a description that no longer fits the scenario is dropped.
+    if !overrides.is_empty()
+        && let Ok(unchanged) = source.playback(&Overrides::default())
+    {
+        playback.session.scenario.forget_story_of(&unchanged.session.scenario);
+    }
+    playback.preset_report.print_to_stderr()?;
+    Ok(playback)
+}
+
+/// Runs the session up to a time. After Ctrl-C, returns the exit status instead.
+pub fn run_to(playback: Playback, to: SimTime) -> Result<Player, ExitCode> {
+    let (mut player, _) = playback.session.resume();
+    let length = |us| i18n::length(Lang::En, us);
+    progress::track(&length(to.us()), |progress| {
+        progress.expect(to.us());
+        let mut previous = None;
+        // The player stops advancing when an invariant is violated.
+        while !progress.is_stopped() && player.now() < to && previous != Some(player.now()) {
+            previous = Some(player.now());
+            let stop = to.min(player.now().after(1_000_000));
+            player.play(stop, || progress.is_stopped());
+            progress.reach(player.now().us());
+        }
+        if player.now() == to {
+            player.seek(to);
+        }
+    });
+    if player.now() < to && player.violation().is_none() {
+        return Err(progress::finish(player.now().us(), to.us(), length));
+    }
+    Ok(player)
+}

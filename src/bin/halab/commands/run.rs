@@ -1,0 +1,168 @@
+//! `halab run`: runs one scenario with one seed.
+
+use std::fs::File;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use ha_lab_engine::scenario::{Action, Run};
+use ha_lab_sim::{Event, Micros, SimTime, Sink, TraceHash};
+use ha_lab_study::Progress;
+use ha_lab_study::predict::{Observed, Prediction};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::measure::MetricsRecorder;
+use ha_lab_text::{self as i18n, Lang, Names};
+
+use super::SCENARIO_HELP;
+use crate::document::{Playback, Source};
+use crate::error::Error;
+use crate::output::write_json;
+use crate::overrides::Overrides;
+use crate::prediction::{DEFAULT_RATES, PredictedVsObserved};
+use crate::report::Report;
+use crate::{progress, trace, values};
+
+/// Run a scenario and print its metrics
+///
+/// The same scenario and seed give the same run, bit for bit. For a link, the manual actions that it contains are replayed.
+#[derive(clap::Args)]
+pub struct Args {
+    #[arg(help = SCENARIO_HELP)]
+    scenario: String,
+    /// Random seed, from 0 to 9007199254740991 [default: the scenario's]
+    #[arg(long, value_name = "N", value_parser = values::seed)]
+    seed: Option<u64>,
+    /// Simulated time: 500ms, 30s, 10m, 2h, 1.5h [default: the scenario's `until_us`, or the link's time]
+    #[arg(long = "until", value_name = "TIME", value_parser = values::until_us)]
+    until_us: Option<u64>,
+    /// Write every event as JSON Lines: `t_us`, `seq`, `kind`, and the fields of that kind. With -, the trace goes to standard
+    /// output and the metrics go to standard error
+    #[arg(long, value_name = "FILE")]
+    trace: Option<PathBuf>,
+    /// Print the metrics as JSON
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    overrides: Overrides,
+}
+
+/// The consumers of the run's events.
+struct Sinks<'a> {
+    hash: TraceHash,
+    recorder: MetricsRecorder,
+    trace: Option<trace::Writer<'a>>,
+    events: u64,
+}
+
+impl Sink<Ha> for Sinks<'_> {
+    fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
+        self.hash.event(at, order, event);
+        self.recorder.event(at, order, event);
+        self.events += 1;
+        if let Some(trace) = &mut self.trace {
+            trace.event(at, order, event);
+        }
+    }
+}
+
+pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    let traces_to_stdout = args.trace.as_deref() == Some(Path::new("-"));
+    if traces_to_stdout && args.json {
+        let message = "--trace - and --json both write to standard output; give --trace a file name.";
+        return Err(Error::Usage(message.to_owned()));
+    }
+    let Playback { name, session, snapshot, preset_report, .. } =
+        Source::read(&args.scenario)?.playback(&args.overrides)?;
+    let scenario = session.scenario;
+    let seed = args.seed.unwrap_or(session.seed);
+    let end_us = snapshot.map_or(scenario.until_us, |(now, _)| now.us());
+    let until = SimTime::from_us(args.until_us.unwrap_or(end_us));
+    // A link's trace hash applies only to the same seed and the same end time.
+    let is_same_seed = seed == session.seed;
+    let expected_hash = snapshot.filter(|(now, _)| is_same_seed && *now == until).and_then(|(_, hash)| hash);
+    let mut run = Run::new(&scenario, seed);
+    let names = Names::of(run.world().config());
+    let trace = match &args.trace {
+        None => None,
+        Some(_) if traces_to_stdout => Some(trace::Writer::new(Box::new(io::stdout()), &names)),
+        Some(path) => {
+            let file = File::create(path).map_err(|error| Error::File(path.display().to_string(), error))?;
+            Some(trace::Writer::new(Box::new(file), &names))
+        }
+    };
+    let recorder = MetricsRecorder::new(run.world().config());
+    let mut sinks = Sinks { hash: TraceHash::new(seed), recorder, trace, events: 0 };
+    run.start(&mut sinks);
+    let label = i18n::length(Lang::En, until.us());
+    let reached = progress::track(&label, |progress| advance(&mut run, until, &session.actions, &mut sinks, progress));
+    let Sinks { hash, recorder, trace, events } = sinks;
+    trace.map_or(Ok(()), trace::Writer::finish).map_err(|error| match &args.trace {
+        Some(path) if !traces_to_stdout => Error::File(path.display().to_string(), error),
+        _ => Error::Output(error),
+    })?;
+    let code = progress::finish(reached.us(), until.us(), |us| i18n::length(Lang::En, us));
+    if reached == until && expected_hash.is_some_and(|expected_hash| expected_hash != hash.value()) {
+        eprintln!("halab: {name} was made with another release; the same actions give a different run in this one");
+    }
+    let until = reached;
+    let recorder = &recorder;
+    let prediction = Prediction::of(&scenario, DEFAULT_RATES);
+    let assumptions = prediction.premises_after(recorder.incidents().iter().map(|incident| &**incident));
+    let prediction = PredictedVsObserved::new(prediction, Observed::of(recorder, until), assumptions);
+    // JSON uses the standard machine names, and text uses the scenario's own.
+    let custom_names = Names::in_scenario(&scenario, run.world().config());
+    let report = Report {
+        name: &name,
+        scenario: &scenario,
+        run: &run,
+        names: if args.json { &names } else { &custom_names },
+        seed,
+        until,
+        hash: hash.value(),
+        events,
+        recorder,
+        prediction: &prediction,
+    };
+    if args.json {
+        let mut json = report.json();
+        preset_report.add_to(&mut json);
+        write_json(out, &json)?;
+    } else if traces_to_stdout {
+        report.print(&mut io::stderr())?;
+        preset_report.print_to_stderr()?;
+    } else {
+        report.print(out)?;
+        preset_report.print(out)?;
+    }
+    Ok(code)
+}
+
+/// Advances the run one second at a time and replays the manual actions. Returns the time reached, which is before `until` if the
+/// run was interrupted.
+fn advance(
+    run: &mut Run,
+    until: SimTime,
+    actions: &[(SimTime, Action)],
+    sinks: &mut Sinks,
+    progress: &Progress,
+) -> SimTime {
+    const STEP_US: Micros = 1_000_000;
+    progress.expect(until.us());
+    let mut reached = SimTime::ZERO;
+    let mut actions = actions.iter().peekable();
+    loop {
+        while let Some((at, action)) = actions.next_if(|(at, _)| *at <= reached) {
+            run.run_until(*at, sinks);
+            // As on the page, an action that isn't possible in this run is skipped.
+            let _ = run.act(action, sinks);
+        }
+        run.run_until(reached, sinks);
+        progress.reach(reached.us());
+        // For example, `head` has closed the pipe.
+        let cannot_write = sinks.trace.as_ref().is_some_and(trace::Writer::has_failed);
+        if reached >= until || progress.is_stopped() || cannot_write {
+            return reached;
+        }
+        reached = until.min(reached.after(STEP_US));
+    }
+}

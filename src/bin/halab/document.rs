@@ -1,0 +1,274 @@
+//! Loads scenarios, snapshots and lessons from files, built-in names or links, and applies `--timings` and `--set`.
+
+use std::fmt;
+use std::path::Path;
+
+use ha_lab_engine::lesson::{self, Lesson};
+use ha_lab_engine::player::{CarriedOver, Player, Session};
+use ha_lab_engine::scenario::{self, Scenario, Target};
+use ha_lab_engine::snapshot::{self, Snapshot};
+use ha_lab_sim::SimTime;
+use ha_lab_text::{self as i18n, Lang};
+use serde_json::Value;
+
+use crate::error::Error;
+use crate::input;
+use crate::overrides::Overrides;
+use crate::preset_report::PresetReport;
+
+/// The type of a document. Its `Display` form appears in JSON output.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Scenario,
+    Snapshot,
+    Lesson,
+}
+
+impl fmt::Display for Kind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Scenario => "scenario",
+            Self::Snapshot => "moment",
+            Self::Lesson => "lesson",
+        })
+    }
+}
+
+/// The parsed content of a document.
+pub enum Content {
+    Scenario(Box<Scenario>),
+    Snapshot(Box<Snapshot>),
+    Lesson(Lesson),
+}
+
+/// A valid document with the overrides applied.
+pub struct Document {
+    pub content: Content,
+    /// Its name in messages.
+    pub name: String,
+    /// The source of a Markdown lesson in both languages, empty for a missing one. Other documents have no entries.
+    pub markdown: Vec<String>,
+    pub preset_report: PresetReport,
+}
+
+/// The minimum length of a link's payload. A shorter argument is treated as a file name.
+const MIN_PAYLOAD_LEN: usize = 30;
+
+/// Whether the text is a URL of the page, or only the `VERSION.PAYLOAD` at its end.
+fn is_link(text: &str) -> bool {
+    let is_base64 = |payload: &str| payload.bytes().all(|c| c.is_ascii_alphanumeric() || b"-_".contains(&c));
+    let parts = text.split_once('.').filter(|(version, _)| version.parse::<u64>().is_ok());
+    text.contains("#m=")
+        || text.starts_with("http://")
+        || text.starts_with("https://")
+        || parts.is_some_and(|(_, payload)| payload.len() >= MIN_PAYLOAD_LEN && is_base64(payload))
+}
+
+/// Detects the type of a document from its fields. For invalid JSON, only the first field counts.
+fn kind_of(text: &str) -> Kind {
+    let text = text.trim_start_matches('\u{feff}').trim();
+    if is_link(text) && !text.starts_with('{') {
+        return Kind::Snapshot;
+    }
+    let document: Option<Value> = serde_json::from_str(text).ok();
+    let first = text.trim_start_matches('{').trim_start();
+    let has = |field: &str| match &document {
+        Some(document) => document.get(field).is_some(),
+        None => {
+            first.strip_prefix('"').and_then(|name| name.strip_prefix(field)).is_some_and(|rest| rest.starts_with('"'))
+        }
+    };
+    match (has("lesson"), has("moment")) {
+        (true, _) => Kind::Lesson,
+        (false, true) => Kind::Snapshot,
+        _ => Kind::Scenario,
+    }
+}
+
+/// Opens a Markdown lesson, and its translation if that exists: `name.en.md` and `name.zh.md`.
+fn open_markdown(location: &str) -> Result<Document, Error> {
+    let (stem, is_chinese) = match location.strip_suffix(".zh.md") {
+        Some(stem) => (stem, true),
+        None => (location.strip_suffix(".en.md").unwrap_or(location), false),
+    };
+    let (this, name) = input::read(location, lesson::limits::DOCUMENT_BYTES)?;
+    let translation = format!("{stem}.{}.md", if is_chinese { "en" } else { "zh" });
+    let other = if Path::new(&translation).exists() {
+        input::read(&translation, lesson::limits::DOCUMENT_BYTES)?.0
+    } else {
+        String::new()
+    };
+    let (en, zh) = if is_chinese { (&other, &this) } else { (&this, &other) };
+    match Lesson::from_prose(en, zh) {
+        Ok(lesson) => Ok(Document {
+            content: Content::Lesson(lesson),
+            name,
+            markdown: vec![this, other],
+            preset_report: PresetReport::default(),
+        }),
+        Err(problems) => Err(Error::Document { name, kind: Kind::Lesson, problems }),
+    }
+}
+
+/// Opens a file, a built-in scenario, a link, or standard input.
+pub fn open(location: &str, overrides: &Overrides) -> Result<Document, Error> {
+    Source::read(location)?.open(overrides)
+}
+
+/// Input that has been read but not validated. It can be opened twice, even if it came from standard input.
+pub enum Source {
+    Text {
+        text: String,
+        name: String,
+    },
+    /// The path of a lesson in Markdown, which may have a second file.
+    Markdown(String),
+}
+
+impl Source {
+    pub fn read(location: &str) -> Result<Self, Error> {
+        if Path::new(location).extension().is_some_and(|extension| extension == "md") {
+            return Ok(Self::Markdown(location.to_owned()));
+        }
+        let (text, name) = if is_link(location) && !Path::new(location).exists() {
+            (location.to_owned(), "the link".to_owned())
+        } else {
+            input::read_or_built_in(location, lesson::limits::DOCUMENT_BYTES)?
+        };
+        Ok(Self::Text { text, name })
+    }
+
+    fn open(&self, overrides: &Overrides) -> Result<Document, Error> {
+        let document = match self {
+            Self::Markdown(path) => open_markdown(path)?,
+            Self::Text { text, name } => {
+                let (content, preset_report) = parse(text, name, overrides)?;
+                Document { content, name: name.clone(), markdown: Vec::new(), preset_report }
+            }
+        };
+        if matches!(document.content, Content::Lesson(_)) && !overrides.is_empty() {
+            let message =
+                format!("{} is a lesson; only a scenario or a link takes {}.", document.name, overrides.flags());
+            return Err(Error::Usage(message));
+        }
+        Ok(document)
+    }
+
+    /// Returns the session to run: a snapshot's, or a new one for a scenario.
+    pub fn playback(&self, overrides: &Overrides) -> Result<Playback, Error> {
+        let Document { content, name, preset_report, .. } = self.open(overrides)?;
+        Ok(match content {
+            Content::Scenario(scenario) => {
+                let (seed, now) = (scenario.seed, SimTime::ZERO);
+                let session = Session { scenario: *scenario, seed, actions: Vec::new(), undone: Vec::new(), now };
+                Playback { name, session, snapshot: None, selected: None, preset_report }
+            }
+            Content::Snapshot(snapshot) => {
+                let position = Some((snapshot.session.now, snapshot.hash));
+                Playback {
+                    name,
+                    snapshot: position,
+                    selected: snapshot.shown.select,
+                    session: snapshot.session,
+                    preset_report,
+                }
+            }
+            Content::Lesson(_) => {
+                let message = format!("{name} is a lesson, which has several moments: 'halab check' plays them.");
+                return Err(Error::Usage(message));
+            }
+        })
+    }
+
+    /// Returns the scenario. A link's manual actions become part of its schedule before the overrides are applied.
+    pub fn load(&self, overrides: &Overrides) -> Result<Loaded, Error> {
+        if let Self::Text { text, name } = self
+            && kind_of(text) == Kind::Scenario
+        {
+            let (scenario, preset_report) = overrides.parse(text, name)?;
+            return Ok(Loaded { scenario, name: name.clone(), preset_report });
+        }
+        let Playback { name, session, .. } = self.playback(&Overrides::default())?;
+        let scenario = if session.actions.is_empty() && session.seed == session.scenario.seed {
+            session.scenario
+        } else {
+            let (player, _): (Player, _) = session.resume();
+            player.as_scenario()
+        };
+        if overrides.is_empty() {
+            return Ok(Loaded { scenario, name, preset_report: PresetReport::default() });
+        }
+        let (scenario, preset_report) = overrides.parse(&scenario.to_json(), &name)?;
+        Ok(Loaded { scenario, name, preset_report })
+    }
+}
+
+fn parse(text: &str, name: &str, overrides: &Overrides) -> Result<(Content, PresetReport), Error> {
+    let kind = kind_of(text);
+    let invalid = |problems| Error::Document { name: name.to_owned(), kind, problems };
+    Ok(match kind {
+        Kind::Scenario => {
+            let (scenario, preset_report) = overrides.parse(text, name)?;
+            (Content::Scenario(Box::new(scenario)), preset_report)
+        }
+        Kind::Snapshot => {
+            let (mut snapshot, mut preset_report) = (parse_snapshot(text).map_err(invalid)?, PresetReport::default());
+            if !overrides.is_empty() {
+                (snapshot.session, preset_report) = apply_overrides(snapshot.session.clone(), name, overrides)?;
+                // The link's hash belongs to the unchanged scenario.
+                snapshot.hash = None;
+            }
+            (Content::Snapshot(Box::new(snapshot)), preset_report)
+        }
+        Kind::Lesson => (Content::Lesson(Lesson::parse(text).map_err(invalid)?), PresetReport::default()),
+    })
+}
+
+/// Applies the overrides to a link's session. Manual actions that the new scenario doesn't allow are reported and dropped.
+fn apply_overrides(session: Session, name: &str, overrides: &Overrides) -> Result<(Session, PresetReport), Error> {
+    let (scenario, preset_report) = overrides.parse(&session.scenario.to_json(), name)?;
+    let seed = if overrides.sets("seed") { scenario.seed } else { session.seed };
+    let (player, now) = session.resume();
+    let CarriedOver { player, dropped, .. } = player.carry_over(scenario);
+    for action in dropped {
+        eprintln!("halab: skipped, because the changed scenario doesn't allow it: {}", i18n::action(Lang::En, &action));
+    }
+    Ok((Session { seed, now, ..player.session() }, preset_report))
+}
+
+/// Parses a snapshot, given as a link or as JSON.
+fn parse_snapshot(text: &str) -> Result<Snapshot, scenario::Problems> {
+    let quoted = |text: &str| {
+        let short: String = text.trim().chars().take(40).filter(|c| !c.is_control()).collect();
+        if short.len() < text.trim().len() { format!("\"{short}…\"") } else { format!("\"{short}\"") }
+    };
+    let result = if text.trim_start_matches('\u{feff}').trim_start().starts_with('{') {
+        Snapshot::from_value(&scenario::read_as(text, snapshot::MAX_BYTES)?)
+    } else {
+        Snapshot::from_link(text)
+    };
+    result.map_err(|error| error.problems(quoted(text)))
+}
+
+/// A session to run: a snapshot with its recorded actions, or a scenario from its start.
+pub struct Playback {
+    pub name: String,
+    pub session: Session,
+    /// For a snapshot: its time, and the hash of the trace up to that time.
+    pub snapshot: Option<(SimTime, Option<u64>)>,
+    /// The machine that was selected in the snapshot.
+    pub selected: Option<Target>,
+    pub preset_report: PresetReport,
+}
+
+/// A scenario with the overrides applied.
+pub struct Loaded {
+    pub scenario: Scenario,
+    pub name: String,
+    pub preset_report: PresetReport,
+}
+
+/// Reads a scenario from a file, a built-in name, a link, or standard input.
+pub fn load(location: &str, overrides: &Overrides) -> Result<Loaded, Error> {
+    Source::read(location)?.load(overrides)
+}

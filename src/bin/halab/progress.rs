@@ -1,0 +1,96 @@
+//! Progress reporting and Ctrl-C handling for long jobs.
+//!
+//! The progress line goes to standard error, only if that is a terminal, and is erased before anything else is written. The
+//! first Ctrl-C stops the job, which keeps its partial results. The second one ends the program immediately.
+
+use std::io::{self, IsTerminal, Write};
+use std::process::ExitCode;
+use std::sync::atomic::AtomicBool;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Arc, OnceLock};
+use std::thread;
+use std::time::Duration;
+
+use ha_lab_study::{Progress, time_left};
+use ha_lab_text::{self as i18n, Lang};
+use signal_hook::consts::SIGINT;
+use signal_hook::flag::{register, register_conditional_shutdown};
+
+use crate::error::INTERRUPTED;
+
+/// The progress line appears after this delay, so short jobs never show it.
+const INITIAL_DELAY: Duration = Duration::from_millis(800);
+const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Returns the number of threads that a parallel job uses by default.
+pub fn cores() -> usize {
+    thread::available_parallelism().map_or(1, usize::from)
+}
+
+/// Runs a job and shows its progress. `label` describes the whole job, such as "100 runs".
+pub fn track<T>(label: &str, job: impl FnOnce(&Progress) -> T) -> T {
+    let progress = Progress::until(interrupt_flag());
+    if !io::stderr().is_terminal() {
+        return job(&progress);
+    }
+    thread::scope(|scope| {
+        // The sender is dropped when the job returns or panics, which ends the thread.
+        let (_sender, receiver) = mpsc::channel::<()>();
+        let progress = &progress;
+        scope.spawn(move || {
+            let mut elapsed = Duration::ZERO;
+            while receiver.recv_timeout(REFRESH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                elapsed += REFRESH_INTERVAL;
+                if elapsed >= INITIAL_DELAY {
+                    draw(&line(label, progress, elapsed));
+                }
+            }
+            if elapsed >= INITIAL_DELAY {
+                draw("");
+            }
+        });
+        job(progress)
+    })
+}
+
+/// Returns the exit status of a job that completed `done` of `total` units. An interrupted job is reported on standard error.
+pub fn finish(done: u64, total: u64, label: impl Fn(u64) -> String) -> ExitCode {
+    if done >= total {
+        return ExitCode::SUCCESS;
+    }
+    eprintln!("halab: stopped after {} of {}", label(done), label(total));
+    ExitCode::from(INTERRUPTED)
+}
+
+/// Replaces the current line of the terminal.
+fn draw(line: &str) {
+    let mut terminal = io::stderr().lock();
+    // A failure to show progress must not fail the job.
+    let _ = write!(terminal, "\r\x1b[K{line}").and_then(|()| terminal.flush());
+}
+
+fn line(label: &str, progress: &Progress, elapsed: Duration) -> String {
+    let (done, total) = (progress.done(), progress.all().max(1));
+    let permille = done.saturating_mul(1_000) / total;
+    let percent = format!("{}.{}", permille / 10, permille % 10);
+    if progress.is_stopped() {
+        return format!("halab: {percent} % of {label}, stopping");
+    }
+    let left = time_left(done, total, elapsed.as_secs_f64());
+    let left = left.map(|seconds| format!(", {} left", i18n::duration(Lang::En, 1_000_000 * seconds.ceil() as u64)));
+    format!("halab: {percent} % of {label}{}", left.unwrap_or_default())
+}
+
+/// Returns the flag that the first Ctrl-C sets.
+pub fn interrupt_flag() -> Arc<AtomicBool> {
+    static FLAG: OnceLock<Arc<AtomicBool>> = OnceLock::new();
+    let flag = FLAG.get_or_init(|| {
+        let flag = Arc::new(AtomicBool::new(false));
+        // The order matters: on the first Ctrl-C, the shutdown handler runs before the flag is set, and does nothing.
+        // If registration fails, Ctrl-C keeps its default action.
+        let _ = register_conditional_shutdown(SIGINT, INTERRUPTED.into(), Arc::clone(&flag));
+        let _ = register(SIGINT, Arc::clone(&flag));
+        flag
+    });
+    Arc::clone(flag)
+}
