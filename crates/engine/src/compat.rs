@@ -85,7 +85,9 @@ pub mod player {
 
 pub mod scenario {
     #[doc(hidden)]
-    pub use crate::scenario::ActionError as Unable;
+    pub use crate::scenario::{
+        ActionError as Unable, MAX_BYTES as LARGEST, normalize_numbers as settle_numbers, parse_lenient as mended,
+    };
 }
 
 pub mod why {

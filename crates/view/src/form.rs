@@ -17,7 +17,7 @@ use std::borrow::Cow;
 pub use draft::Draft;
 use ha_lab_engine::scenario::{
     Backup, Decision, Dns, Fallback, LENGTHS, Lease, MinReplicas, Proxy, Replication, RetryBudget, Router, Setup,
-    SilenceLimit, Stonith, mended, to_value,
+    SilenceLimit, Stonith, parse_lenient, to_value,
 };
 use ha_lab_systems::sort;
 use ha_lab_text::{self as i18n, Label, Lang, Options, Texts};
@@ -457,7 +457,7 @@ fn failover(form: &mut Form, lang: Lang) {
 
 fn router(form: &mut Form, o: &Options) {
     // A system with balancers has no router. Show one only if it is set, so that you can reset it.
-    let has_balancers = mended(form.document).shape().has_balancers;
+    let has_balancers = parse_lenient(form.document).shape().has_balancers;
     if has_balancers && form.document["router"] == to_value(&Router::default()) {
         return;
     }

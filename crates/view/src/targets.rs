@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use ha_lab_engine::scenario::{Class, Scenario, Target, mended, read_as, to_value};
+use ha_lab_engine::scenario::{Class, Scenario, Target, parse_lenient, read_as, to_value};
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Layout, Shape};
 use ha_lab_text::{Cast, Lang, machine_choice, missing_choice, role_label, short_choice, with_own_name};
@@ -28,7 +28,7 @@ pub(super) struct Targets {
 
 impl Targets {
     pub(super) fn of(document: &Value, lang: Lang) -> Self {
-        let scenario = mended(document);
+        let scenario = parse_lenient(document);
         let layout = scenario.layout();
         let (cast, shape) = (Cast::of(&scenario.system), scenario.shape());
         Self { scenario, layout, cast, shape, lang }

@@ -3,7 +3,7 @@
 //! The order is always the same: the file, then the preset, then each `--set`. Only the result is validated.
 
 use ha_lab_engine::scenario::timings::{Timing, set, timings};
-use ha_lab_engine::scenario::{self, LARGEST, Scenario, VERSION};
+use ha_lab_engine::scenario::{self, MAX_BYTES, Scenario, VERSION};
 use ha_lab_text::{Lang, numbers};
 use ha_lab_typed::{self as typed, Unread, Wanted};
 use serde_json::Value as Json;
@@ -57,7 +57,7 @@ impl Overrides {
         if self.is_empty() {
             return Ok((scenario::parse(text).map_err(invalid(name.to_owned()))?, PresetReport::default()));
         }
-        let written: Json = scenario::read_as(text, LARGEST).map_err(invalid(name.to_owned()))?;
+        let written: Json = scenario::read_as(text, MAX_BYTES).map_err(invalid(name.to_owned()))?;
         let with_preset = match self.preset {
             Some(preset) => preset.over(&with_defaults(&written)),
             None => written.clone(),
@@ -88,7 +88,7 @@ impl Overrides {
 /// Returns the document with all defaults written out, so that setting one option of a group keeps the others. A document
 /// that can't be read is returned as it is: its errors are reported at the end.
 fn with_defaults(document: &Json) -> Json {
-    match scenario::read_as::<Scenario>(&document.to_string(), LARGEST) {
+    match scenario::read_as::<Scenario>(&document.to_string(), MAX_BYTES) {
         Ok(scenario) if document["version"] == VERSION => scenario::to_value(&scenario),
         _ => document.clone(),
     }

@@ -7,7 +7,7 @@ use ha_lab_typed::{Path, Step};
 use serde_json::{Map, Value};
 
 use super::document::Scenario;
-use super::parse::mended;
+use super::parse::parse_lenient;
 use super::write::to_value;
 
 /// A field whose value was replaced.
@@ -38,7 +38,7 @@ pub struct Change {
 /// ```
 pub fn changes(before: &Value, after: &Value) -> Vec<Change> {
     let mut found = Vec::new();
-    let [from, to] = [before, after].map(|document| to_value(&mended(document)));
+    let [from, to] = [before, after].map(|document| to_value(&parse_lenient(document)));
     compare(&from, &to, &Path::default(), &mut |at, from, to| {
         let written = at.get(before);
         found.push(Change {

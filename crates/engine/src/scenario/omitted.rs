@@ -4,14 +4,14 @@ use ha_lab_systems::ha::options::{Field, FieldType, HasOptions};
 use serde_json::Value;
 
 use super::document::Scenario;
-use super::parse::mended;
+use super::parse::parse_lenient;
 use super::write::{to_value, to_value_with_omitted};
 
 /// Adds every option that is omitted because it is off, so that an editor has a value to show and change.
 ///
 /// The document may be invalid or incomplete. Options in lists and in missing objects are not added.
 pub fn add_omitted_options(document: &mut Value) {
-    let scenario = mended(document);
+    let scenario = parse_lenient(document);
     add(document, &to_value(&scenario), &to_value_with_omitted(&scenario), Scenario::OPTIONS);
 }
 

@@ -15,7 +15,7 @@ use super::write::{to_text, to_value};
 use super::{ranges, rules};
 
 /// The maximum document size in bytes.
-pub const LARGEST: usize = 1 << 20;
+pub const MAX_BYTES: usize = 1 << 20;
 
 /// Parses and validates a scenario.
 ///
@@ -35,7 +35,7 @@ pub const LARGEST: usize = 1 << 20;
 ///
 /// Returns up to 50 invalid fields, each with its path, the value found and the value expected.
 pub fn parse(text: &str) -> Result<Scenario, Problems> {
-    let (document, duplicate) = parse_with_duplicate(text, LARGEST)?;
+    let (document, duplicate) = parse_with_duplicate(text, MAX_BYTES)?;
     let mut reader = Reader::new(document);
     reader.check_version();
     let scenario = reader.read();
@@ -46,7 +46,7 @@ pub fn parse(text: &str) -> Result<Scenario, Problems> {
 
 /// Parses a possibly invalid document, using defaults for the fields that can't be read. The result isn't validated, so
 /// use it only to inspect a draft.
-pub fn mended(document: &Value) -> Scenario {
+pub fn parse_lenient(document: &Value) -> Scenario {
     Reader::new(document.clone()).read()
 }
 
@@ -90,7 +90,7 @@ fn parse_with_duplicate(text: &str, max_bytes: usize) -> Result<(Value, Option<P
         }
     };
     let (mut document, duplicate) = json::parse_with_duplicate(text, max_bytes).map_err(describe)?;
-    settle_numbers(&mut document);
+    normalize_numbers(&mut document);
     if !document.is_object() {
         return Err(Mismatch::at(Path::default(), Actual::json(&document), Expected::Object));
     }
@@ -98,7 +98,7 @@ fn parse_with_duplicate(text: &str, max_bytes: usize) -> Result<(Value, Option<P
 }
 
 /// Converts numbers such as `6e7` and `60000000.0` to integers, since both people and programs write integers that way.
-pub fn settle_numbers(value: &mut Value) {
+pub fn normalize_numbers(value: &mut Value) {
     /// An `f64` represents every integer up to this value exactly.
     const EXACT: f64 = (1_u64 << 53) as f64;
     match value {
@@ -108,8 +108,8 @@ pub fn settle_numbers(value: &mut Value) {
                 *value = (whole as i64).into();
             }
         }
-        Value::Array(items) => items.iter_mut().for_each(settle_numbers),
-        Value::Object(fields) => fields.values_mut().for_each(settle_numbers),
+        Value::Array(items) => items.iter_mut().for_each(normalize_numbers),
+        Value::Object(fields) => fields.values_mut().for_each(normalize_numbers),
         _ => {}
     }
 }
@@ -393,7 +393,7 @@ mod tests {
         assert!(chinese[0].starts_with("line 1, column 2"), "characters are counted, not bytes: {chinese:?}");
         assert_eq!(messages("[1]"), ["found [1]; expected an object {…}"]);
         assert!(messages(&"[".repeat(5_000))[0].contains("recursion limit"));
-        assert_eq!(messages(&" ".repeat(LARGEST + 1)), ["found a larger file; expected at most 1048576 bytes"]);
+        assert_eq!(messages(&" ".repeat(MAX_BYTES + 1)), ["found a larger file; expected at most 1048576 bytes"]);
     }
 
     #[test]

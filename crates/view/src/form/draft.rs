@@ -4,7 +4,7 @@
 //! JSON object, the other tabs show no fields, because changing one would discard the text.
 
 use ha_lab_engine::scenario::timings::Timing;
-use ha_lab_engine::scenario::{Problem, Scenario, add_omitted_options, parse, settle_numbers, to_text, to_value};
+use ha_lab_engine::scenario::{Problem, Scenario, add_omitted_options, normalize_numbers, parse, to_text, to_value};
 use ha_lab_text::Lang;
 use serde_json::Value;
 
@@ -58,7 +58,7 @@ impl Draft {
     pub fn type_in(&mut self, text: String) {
         self.problems = check(&text);
         let mut document = serde_json::from_str(&text).ok().filter(Value::is_object);
-        document.iter_mut().for_each(settle_numbers);
+        document.iter_mut().for_each(normalize_numbers);
         self.is_object = document.is_some();
         self.document = document.map_or_else(|| std::mem::take(&mut self.document), with_omitted_options);
         (self.typed, self.is_changed, self.last_preset) = (Some(text), true, None);

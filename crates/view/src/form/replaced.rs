@@ -1,6 +1,6 @@
 //! The settings that a preset replaced, with the names and units of the form.
 
-use ha_lab_engine::scenario::{Change, changes, mended, to_value};
+use ha_lab_engine::scenario::{Change, changes, parse_lenient, to_value};
 use ha_lab_text::Lang;
 use serde_json::Value;
 
@@ -43,7 +43,7 @@ struct Side {
 
 impl Side {
     fn of(document: &Value, lang: Lang) -> Self {
-        let document = to_value(&mended(document));
+        let document = to_value(&parse_lenient(document));
         let fields = Page::ALL.into_iter().flat_map(|page| fields(&document, page, lang)).collect();
         Self { document, fields }
     }

@@ -97,7 +97,7 @@ fn every_value_of_every_built_in_scenario_has_a_field() {
     for (name, document) in test_documents() {
         // A balancer replaces the router, and balancing strategies apply only to local reads.
         let mut hidden = hidden(&document);
-        let has_balancers = !ha_lab_engine::scenario::mended(&document).layout().balancers.is_empty();
+        let has_balancers = !ha_lab_engine::scenario::parse_lenient(&document).layout().balancers.is_empty();
         hidden.retain(|leaf| !(has_balancers && leaf.starts_with("/router")));
         let spread = ["/workers/strategy", "/workers/ejection"];
         let local = document.pointer("/system/cluster/reads") == Some(&json!("local"));
