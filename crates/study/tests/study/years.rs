@@ -19,7 +19,7 @@ fn exponential(mean_us: f64) -> Distribution {
 }
 
 /// Converts a reference model to a system model, if it can be expressed.
-fn plant(params: &Json) -> Option<SystemModel> {
+fn system_model(params: &Json) -> Option<SystemModel> {
     let number = |name: &str| params[name].as_f64();
     let hours = |name: &str| number(name).map(|hours| exponential(hours * HOUR_US));
     let seconds_us = |name: &str| number(name).map(|seconds| (seconds * 1e6).round() as u64);
@@ -78,21 +78,7 @@ fn plant(params: &Json) -> Option<SystemModel> {
         }),
         _ => return None,
     };
-    let node = |part: &Json| NodeDistributions {
-        up: part["mttf_hours"].as_f64().map(|hours| exponential(hours * HOUR_US)),
-        repair: part["mttr_hours"].as_f64().map(|hours| exponential(hours * HOUR_US)),
-    };
-    let each: Vec<NodeDistributions> = match (&params["components"], &params["node_availability"]) {
-        (Json::Array(parts), _) => parts.iter().map(node).collect(),
-        // Repairs take ten hours, and the time to failure follows from the availability.
-        (_, Json::Array(shares)) => {
-            let up = |up: &Json| up.as_f64().map(|up| exponential(10.0 * HOUR_US * up / (1.0 - up)));
-            let ten_hours = Some(exponential(10.0 * HOUR_US));
-            shares.iter().map(|share| NodeDistributions { up: up(share), repair: ten_hours.clone() }).collect()
-        }
-        _ if params["model"] == "pair-hot-unequal" => [&params["master"], &params["slave"]].map(node).to_vec(),
-        _ => Vec::new(),
-    };
+    let each = node_distributions(params);
     let alone = params["model"] == "single";
     let nodes = count("n", count("copies", if alone { 1 } else { 2.max(each.len() as u8) }));
     let manager = || {
@@ -125,6 +111,25 @@ fn plant(params: &Json) -> Option<SystemModel> {
         )
     })
     .map(|plant| SystemModel { each, supports: manager().into_iter().collect(), ..plant })
+}
+
+/// Returns the distributions of each node, if the nodes of a reference model differ.
+fn node_distributions(params: &Json) -> Vec<NodeDistributions> {
+    let node = |part: &Json| NodeDistributions {
+        up: part["mttf_hours"].as_f64().map(|hours| exponential(hours * HOUR_US)),
+        repair: part["mttr_hours"].as_f64().map(|hours| exponential(hours * HOUR_US)),
+    };
+    match (&params["components"], &params["node_availability"]) {
+        (Json::Array(parts), _) => parts.iter().map(node).collect(),
+        // Repairs take ten hours, and the time to failure follows from the availability.
+        (_, Json::Array(shares)) => {
+            let up = |up: &Json| up.as_f64().map(|up| exponential(10.0 * HOUR_US * up / (1.0 - up)));
+            let ten_hours = Some(exponential(10.0 * HOUR_US));
+            shares.iter().map(|share| NodeDistributions { up: up(share), repair: ten_hours.clone() }).collect()
+        }
+        _ if params["model"] == "pair-hot-unequal" => [&params["master"], &params["slave"]].map(node).to_vec(),
+        _ => Vec::new(),
+    }
 }
 
 /// More cases for the models whose outages are rare in the reference. Their nodes fail every four days.
@@ -216,7 +221,7 @@ fn most_failures() -> u64 {
 fn agrees(case: &Json) -> bool {
     let id = case["id"].as_str().unwrap();
     let comparable = id != TOO_RARE && case["family"] != "transient";
-    let Some(plant) = plant(&case["params"]).filter(|_| comparable) else { return false };
+    let Some(plant) = system_model(&case["params"]).filter(|_| comparable) else { return false };
     let outputs = Request::read(case).and_then(|request| request.answer());
     let outputs = outputs.unwrap_or_else(|problems| panic!("{id}: {problems:?}"));
     let exact_of = |name: &str| match outputs.get(name) {

@@ -286,25 +286,9 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
     let mut scenario = fault_free(cell, seed);
     let mut draw = Draw::new(seed, 2);
     let nodes: Vec<Target> = (0..=cell.writes.standbys()).map(Target::Node).collect();
-    let mut others = Vec::new();
-    if cell.decider == Decider::Majority && nodes.len().is_multiple_of(2) {
-        others.push(Target::Witness);
-    }
-    if cell.route == Route::Proxy {
-        others.push(Target::Proxy(0));
-    }
-    if matches!(scenario.router, Router::Dns(_)) {
-        others.push(Target::Dns);
-    }
-    if cell.fence.stonith() {
-        others.push(Target::Fencer);
-    }
-    if cell.fence.stonith() || cell.decider == Decider::Operator {
-        others.push(Target::Operator);
-    }
+    let others = supporting_machines(cell, &scenario, nodes.len());
     let mut disks = nodes.clone();
     if cell.writes == Writes::Shared {
-        others.push(Target::Storage);
         disks.push(Target::Storage);
     }
     let sites = [Target::Site(0), Target::Site(1)];
@@ -358,11 +342,7 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
                 plan.push((until, Action::Heal));
             }
             9 => {
-                let mut groups = vec![Vec::new(), Vec::new(), Vec::new()];
-                for target in &all_machines {
-                    groups[draw.below(3) as usize].push(*target);
-                }
-                groups.retain(|group| !group.is_empty());
+                let groups = random_groups(&mut draw, &all_machines);
                 if groups.len() > 1 {
                     plan.push((at, Action::Partition { groups }));
                     plan.push((until, Action::Heal));
@@ -371,16 +351,7 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
             10 => {
                 let between = (draw.of(&nodes), draw.of(&all_machines));
                 if between.0 != between.1 {
-                    let worse = if draw.one_in(2) {
-                        Action::Loss { between, ppm: draw.of(&[100_000, 500_000, 1_000_000]) }
-                    } else {
-                        Action::Delay {
-                            between,
-                            latency_us: draw.of(&[50_000, 400_000]),
-                            jitter_us: draw.of(&[0, 200_000]),
-                        }
-                    };
-                    plan.push((at, worse));
+                    plan.push((at, link_fault(&mut draw, between)));
                     plan.push((until, Action::Loss { between, ppm: 0 }));
                     plan.push((until, Action::Delay { between, latency_us: 0, jitter_us: 0 }));
                 }
@@ -407,6 +378,49 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
     scenario.faults.scheduled = plan.into_iter().map(|(at, action)| Scheduled::at(at, action)).collect();
     heal(&mut scenario, &all_machines, &disks);
     scenario
+}
+
+/// Returns the machines other than the data nodes and clients.
+fn supporting_machines(cell: Cell, scenario: &Scenario, nodes: usize) -> Vec<Target> {
+    let mut others = Vec::new();
+    if cell.decider == Decider::Majority && nodes.is_multiple_of(2) {
+        others.push(Target::Witness);
+    }
+    if cell.route == Route::Proxy {
+        others.push(Target::Proxy(0));
+    }
+    if matches!(scenario.router, Router::Dns(_)) {
+        others.push(Target::Dns);
+    }
+    if cell.fence.stonith() {
+        others.push(Target::Fencer);
+    }
+    if cell.fence.stonith() || cell.decider == Decider::Operator {
+        others.push(Target::Operator);
+    }
+    if cell.writes == Writes::Shared {
+        others.push(Target::Storage);
+    }
+    others
+}
+
+/// Splits the machines into up to three groups.
+fn random_groups(draw: &mut Draw, all_machines: &[Target]) -> Vec<Vec<Target>> {
+    let mut groups = vec![Vec::new(), Vec::new(), Vec::new()];
+    for target in all_machines {
+        groups[draw.below(3) as usize].push(*target);
+    }
+    groups.retain(|group| !group.is_empty());
+    groups
+}
+
+/// Returns packet loss or a delay on a link.
+fn link_fault(draw: &mut Draw, between: (Target, Target)) -> Action {
+    if draw.one_in(2) {
+        Action::Loss { between, ppm: draw.of(&[100_000, 500_000, 1_000_000]) }
+    } else {
+        Action::Delay { between, latency_us: draw.of(&[50_000, 400_000]), jitter_us: draw.of(&[0, 200_000]) }
+    }
 }
 
 /// Restarts every machine, because a role may have moved since its holder was hit.
