@@ -5,7 +5,7 @@ use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::cluster::{registry, zab};
 use ha_lab_systems::ha::message::{Brief, Kind};
 use ha_lab_systems::ha::note::{Note, StepDown};
-use ha_lab_systems::ha::sentinel;
+use ha_lab_systems::ha::{Ha, sentinel};
 
 use super::CauseKind;
 use super::direct::TimerKind;
@@ -125,7 +125,8 @@ impl Walk<'_> {
 
     /// Returns the last matching note before event `before`.
     fn last_note(&self, before: u64, wanted: impl Fn(MachineId, u8, &Note) -> bool) -> Option<u64> {
-        let is_it = |event: &Event<ha_lab_systems::ha::Ha>| matches!(event, Event::Note { machine, lane, note } if wanted(*machine, *lane, note));
+        let is_it =
+            |event: &Event<Ha>| matches!(event, Event::Note { machine, lane, note } if wanted(*machine, *lane, note));
         self.story(before).find(|record| is_it(&record.event)).map(|record| record.order)
     }
 

@@ -79,7 +79,10 @@ impl Window {
         match *event {
             Event::Sent { from, to, .. } => {
                 // The operating system rejects messages to a machine that has no process.
-                let refuses = |last: &&Replayed| matches!(last.record.event, Event::Lost { to: by, from: whom, .. } if (by, whom) == (from, to));
+                let refuses = |last: &&Replayed| match last.record.event {
+                    Event::Lost { to: receiver, from: sender, .. } => (receiver, sender) == (from, to),
+                    _ => false,
+                };
                 let refused = self.events.back().filter(refuses).map(|last| last.record.order);
                 refused.or_else(|| self.last_handled.get(&from).copied())
             }
