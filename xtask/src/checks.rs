@@ -122,9 +122,10 @@ fn clippy_wasm() -> Result<()> {
     .run()
 }
 
-/// Type-checks all libraries and binaries. Tests are left out, because they may need Linux and would double the time.
+/// Type-checks the libraries and binaries that run natively. To keep this cheap, it leaves out the tests, which may
+/// need Linux, and the UI, which ships only as WebAssembly.
 fn cross_check() -> Result<()> {
-    let mut check = cmd("cargo check --locked --workspace");
+    let mut check = cmd("cargo check --locked --workspace --exclude ha-lab-ui");
     for target in ["x86_64-pc-windows-gnu", "aarch64-apple-darwin"] {
         system::require_target(target)?;
         check.args(["--target", target]);
