@@ -48,7 +48,7 @@ pub fn text_of(bytes: &[u8], gb18030: impl FnOnce(&[u8]) -> Option<String>) -> R
     if bytes.iter().all(u8::is_ascii_whitespace) {
         return Err(NoText::Empty);
     }
-    if let Some(what) = by_its_first_bytes(bytes) {
+    if let Some(what) = detect_binary_format(bytes) {
         return Err(what);
     }
     let (text, is_little) = match bytes {
@@ -101,7 +101,7 @@ fn western(byte: u8) -> char {
     }
 }
 
-fn by_its_first_bytes(bytes: &[u8]) -> Option<NoText> {
+fn detect_binary_format(bytes: &[u8]) -> Option<NoText> {
     const PICTURES: [&[u8]; 6] = [b"\x89PNG", b"\xff\xd8\xff", b"GIF8", b"II*\0", b"MM\0*", b"\0\0\x01\0"];
     const PACKED: [&[u8]; 6] = [b"%PDF", b"PK\x03\x04", b"\x1f\x8b", b"\xd0\xcf\x11\xe0", b"7z\xbc\xaf", b"Rar!"];
     let one_of = |marks: &[&[u8]]| marks.iter().any(|mark| bytes.starts_with(mark));
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_unicode_is_only_guessed_to_be_chinese() {
+    fn gb_18030_is_reported_as_a_guess() {
         let chinese = b"{\"title\": \"\xb2\xe2\xca\xd4\"}";
         let found = text_of(chinese, |bytes| Some(format!("{} bytes", bytes.len())));
         assert_eq!(found, Ok(Found { text: "17 bytes".into(), is_guessed: true }));
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_text_is_told_apart() {
+    fn binary_files_are_recognised() {
         for (bytes, why) in [
             (&b""[..], NoText::Empty),
             (b" \r\n", NoText::Empty),

@@ -85,7 +85,7 @@ impl Decimal {
 
     /// Returns the value if it is an integer that fits.
     pub fn whole(self) -> Option<i128> {
-        let Self { is_negative, digits, power } = self.shortest();
+        let Self { is_negative, digits, power } = self.normalized();
         let whole = digits.checked_mul(10_u128.checked_pow(u32::try_from(power).ok()?)?)?;
         let size = i128::try_from(whole).ok()?;
         Some(if is_negative { -size } else { size })
@@ -102,7 +102,7 @@ impl Decimal {
     #[must_use]
     pub fn times(self, factor: u64) -> Option<Self> {
         // Move the factor's trailing zeros into the exponent to avoid overflow.
-        let factor = Self { is_negative: false, digits: factor.into(), power: 0 }.shortest();
+        let factor = Self { is_negative: false, digits: factor.into(), power: 0 }.normalized();
         Some(Self { digits: self.digits.checked_mul(factor.digits)?, power: self.power + factor.power, ..self })
     }
 
@@ -119,7 +119,7 @@ impl Decimal {
     }
 
     /// Removes trailing zeros from the digits.
-    fn shortest(self) -> Self {
+    fn normalized(self) -> Self {
         let Self { mut digits, mut power, .. } = self;
         while digits > 0 && digits.is_multiple_of(10) {
             (digits, power) = (digits / 10, power + 1);
@@ -131,7 +131,7 @@ impl Decimal {
 impl PartialEq for Decimal {
     fn eq(&self, other: &Self) -> bool {
         let parts = |one: &Self| {
-            let one = one.shortest();
+            let one = one.normalized();
             (one.is_negative, one.digits, one.power)
         };
         parts(self) == parts(other)
@@ -175,7 +175,7 @@ pub fn is_clearly(typed: &str, written: &str) -> bool {
 ///
 /// If the input is empty, invalid, incomplete or ambiguous.
 pub fn read(text: &str, quantity: Quantity) -> Result<Decimal, NumberError> {
-    let letters: Vec<char> = text.trim().chars().map(usual).collect();
+    let letters: Vec<char> = text.trim().chars().map(normalize).collect();
     if letters.is_empty() {
         return Err(NumberError::Empty);
     }
@@ -189,7 +189,7 @@ pub fn read(text: &str, quantity: Quantity) -> Result<Decimal, NumberError> {
 }
 
 /// Normalises look-alike characters: full-width forms, spaces, apostrophes, minus signs and the Chinese full stop.
-fn usual(letter: char) -> char {
+fn normalize(letter: char) -> char {
     match letter {
         '\u{ff01}'..='\u{ff5e}' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter),
         '。' => '.',
@@ -213,8 +213,8 @@ impl Reader<'_> {
         self.letters.get(self.at).copied()
     }
 
-    fn skip(&mut self, is_it: impl Fn(char) -> bool) -> bool {
-        let found = self.peek().is_some_and(is_it);
+    fn skip(&mut self, matches: impl Fn(char) -> bool) -> bool {
+        let found = self.peek().is_some_and(matches);
         self.at += usize::from(found);
         found
     }
@@ -449,16 +449,16 @@ fn digit_of(letter: char) -> Option<i32> {
 
 /// Checks that separators divide the digits into groups of three. After the decimal point, groups count from the point and the
 /// last may be shorter.
-fn groups(letters: &[char], behind_the_point: bool, is_last: bool) -> Result<(), NumberError> {
+fn groups(letters: &[char], is_fraction: bool, is_last: bool) -> Result<(), NumberError> {
     let groups: Vec<usize> = letters.split(|letter| !letter.is_ascii_digit()).map(<[char]>::len).collect();
     let [first, between @ .., last] = groups.as_slice() else { return Ok(()) };
     let signs: Vec<char> = letters.iter().copied().filter(|letter| !letter.is_ascii_digit()).collect();
     let alike = signs.iter().all(|sign| *sign == signs[0]);
-    let first_is_good = if behind_the_point { *first == 3 } else { (1..=3).contains(first) };
+    let first_is_good = if is_fraction { *first == 3 } else { (1..=3).contains(first) };
     if !alike || !first_is_good || between.iter().any(|digits| *digits != 3) || *last > 3 {
         return Err(NO_NUMBER);
     }
-    match (*last, behind_the_point) {
+    match (*last, is_fraction) {
         (3, _) | (1.., true) => Ok(()),
         // "1 00" is an incomplete "1 000".
         _ if is_last => Err(NumberError::Unfinished),

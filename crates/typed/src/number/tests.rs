@@ -60,7 +60,7 @@ fn a_share_is_in_percent_unless_it_says_otherwise() {
 }
 
 #[test]
-fn a_time_may_bring_its_unit() {
+fn a_time_may_have_a_unit() {
     let half_an_hour =
         ["0.5", "0,5", "30 min", "30min", "30 minutes", "30m", "1800 s", "30 分钟", "30分", "0.5小时", "３０ ｍｉｎ"];
     all_mean(1.8e9, HOURS, &half_an_hour);
@@ -74,7 +74,7 @@ fn a_time_may_bring_its_unit() {
 }
 
 #[test]
-fn what_can_mean_two_things_is_asked() {
+fn ambiguous_input_returns_both_readings() {
     for (text, quantity, one, other) in [
         ("1,500", HOURS, "1500", "1.5"),
         ("8,760 h", HOURS, "8760", "8.76"),
@@ -96,7 +96,7 @@ fn what_can_mean_two_things_is_asked() {
 
 /// A prefix of a number is not mistaken for a smaller number, where the two can be distinguished.
 #[test]
-fn half_a_number_is_no_number() {
+fn an_incomplete_number_is_refused() {
     for (whole, unfinished) in [
         ("1,000", &["1,", "1,0", "1,00"][..]),
         ("1 000", &["1 0", "1 00"]),
@@ -118,7 +118,7 @@ fn half_a_number_is_no_number() {
 }
 
 #[test]
-fn what_is_no_number_is_refused() {
+fn other_text_is_refused() {
     for text in [
         "many",
         "1.2.3",
@@ -158,9 +158,9 @@ fn whole_numbers_are_exact() {
 }
 
 /// A generator that needs no crate: `SplitMix64`.
-struct Chance(u64);
+struct Rng(u64);
 
-impl Chance {
+impl Rng {
     fn below(&mut self, limit: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -177,14 +177,14 @@ impl Chance {
 #[test]
 fn any_number_can_be_written_in_any_way() {
     for seed in 0..20_000 {
-        let mut chance = Chance(seed);
-        let digits = chance.below(9) as u32 + 1;
-        let whole = chance.below(10_u64.pow(digits));
-        let part = (0..chance.below(5)).map(|_| chance.one(&['0', '1', '5', '9'])).collect::<String>();
-        let separator = chance.one(&["", "", ",", " ", "'", "\u{a0}", "\u{202f}"]);
+        let mut rng = Rng(seed);
+        let digits = rng.below(9) as u32 + 1;
+        let whole = rng.below(10_u64.pow(digits));
+        let part = (0..rng.below(5)).map(|_| rng.one(&['0', '1', '5', '9'])).collect::<String>();
+        let separator = rng.one(&["", "", ",", " ", "'", "\u{a0}", "\u{202f}"]);
         // Nobody writes only noughts behind a decimal comma.
         let is_nothing = part.chars().all(|digit| digit == '0');
-        let point = if separator == "," || is_nothing { "." } else { chance.one(&[".", ","]) };
+        let point = if separator == "," || is_nothing { "." } else { rng.one(&[".", ","]) };
         let mut text = String::new();
         for (place, digit) in whole.to_string().chars().enumerate() {
             let left = whole.to_string().len() - place;
@@ -196,7 +196,7 @@ fn any_number_can_be_written_in_any_way() {
         if !part.is_empty() {
             text = text + point + &part;
         }
-        if chance.below(4) == 0 {
+        if rng.below(4) == 0 {
             text = text
                 .chars()
                 .map(|one| if one.is_ascii_digit() { char::from_u32(one as u32 + 0xfee0).unwrap() } else { one })
@@ -217,14 +217,14 @@ fn any_number_can_be_written_in_any_way() {
 
 /// Any input is parsed or rejected, without a panic.
 #[test]
-fn nothing_that_is_typed_is_a_defect() {
+fn no_input_panics() {
     let letters: Vec<char> = "0159.,' -+eE%‰×x^³hms年天万百kµİ９．。：\u{a0}\t/".chars().collect();
     let quantity =
         [Quantity::Count, Quantity::Number, Quantity::Share, Quantity::Availability, HOURS, Quantity::Duration];
     for seed in 0..100_000 {
-        let mut chance = Chance(seed);
-        let text: String = (0..chance.below(9)).map(|_| chance.one(&letters)).collect();
-        if let Ok(number) = read(&text, chance.one(&quantity)) {
+        let mut rng = Rng(seed);
+        let text: String = (0..rng.below(9)).map(|_| rng.one(&letters)).collect();
+        if let Ok(number) = read(&text, rng.one(&quantity)) {
             let _ = (number.whole(), number.before_the_point());
             assert!(!number.to_f64().is_nan(), "seed {seed}: '{text}'");
         }
