@@ -172,6 +172,8 @@ impl Config {
     }
 
     /// Whether only members of the in-sync set are promoted. A standby that decides alone asks no one who could enforce that.
+    ///
+    /// Known limitation: this is also true under Sentinels, although they ignore the in-sync set.
     pub fn promotes_only_in_sync(&self) -> bool {
         self.agrees_in_sync() && self.shape().decider != Decider::Standby
     }
