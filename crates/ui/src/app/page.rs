@@ -64,6 +64,6 @@ fn title(lab: &Lab) -> Html {
 }
 
 fn change_button(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    Button { test: "scenario-open".into(), text: text!(lab.lang, change), class: "small-text", ..Button::default() }
+    Button { test_id: "scenario-open".into(), text: text!(lab.lang, change), class: "small-text", ..Button::default() }
         .html(effects, Effect::Open(Dialog::Scenarios))
 }

@@ -23,7 +23,7 @@ use yew::Callback;
 use crate::browser;
 
 /// Most workers of a crew; on larger machines somebody else wants to work, too.
-const MOST: u64 = 8;
+const MAX_WORKERS: u64 = 8;
 
 /// How long the page works for a crew before it is a page again, and how long it then is, at least.
 const SLICE_MS: f64 = 12.0;
@@ -31,65 +31,65 @@ const PAUSE_MS: u32 = 4;
 
 /// What a worker has said, as a message of the page.
 #[derive(Clone, Debug)]
-pub struct Told {
-    crew: u32,
-    hand: usize,
-    what: What,
+pub struct PoolMessage {
+    pool: u32,
+    slot: usize,
+    payload: Payload,
 }
 
 #[derive(Clone, Debug)]
-enum What {
+enum Payload {
     /// This.
-    WorkerMessage(WorkerMessage),
+    Worker(WorkerMessage),
     /// Nothing: its program did not start.
     NotStarted,
     /// It is the page, and has paused.
-    Rested,
+    Resumed,
 }
 
 /// Why a crew has stopped.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Trouble {
+pub enum PoolError {
     /// Their program did not arrive, or does not run here.
     NotStarted,
     /// A defect.
-    Broke(String),
+    Internal(String),
     /// It cannot be done.
     Refused(String),
 }
 
 /// What has become of a task.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Turn {
+pub enum PoolStatus {
     /// Nothing new.
-    Nothing,
+    Unchanged,
     /// More has been answered.
-    Further,
+    Progressed,
     /// Everything is done.
-    Over,
+    Finished,
     /// It does not go on.
-    Stuck(Trouble),
+    Failed(PoolError),
 }
 
-struct Hand {
-    doer: Doer,
+struct Slot {
+    executor: Executor,
     job: Option<u64>,
 }
 
-enum Doer {
-    Worker(Apart),
+enum Executor {
+    Worker(WorkerHandle),
     /// The page itself: what it has of its job, and its pause.
-    Page(Option<IncrementalJob>, Option<Timeout>),
+    MainThread(Option<IncrementalJob>, Option<Timeout>),
 }
 
-struct Apart {
+struct WorkerHandle {
     worker: Worker,
     // They live as long as the worker may call them.
-    _heard: Closure<dyn FnMut(MessageEvent)>,
-    _failed: Closure<dyn FnMut(Event)>,
+    _on_message: Closure<dyn FnMut(MessageEvent)>,
+    _on_error: Closure<dyn FnMut(Event)>,
 }
 
-impl Drop for Apart {
+impl Drop for WorkerHandle {
     fn drop(&mut self) {
         self.worker.set_onmessage(None);
         self.worker.set_onerror(None);
@@ -97,22 +97,22 @@ impl Drop for Apart {
     }
 }
 
-fn next_number() -> u32 {
-    CREWS.with(|crews| crews.replace(crews.get().wrapping_add(1)))
+fn next_id() -> u32 {
+    NEXT_ID.with(|id| id.replace(id.get().wrapping_add(1)))
 }
 
 /// Workers and what they do.
 pub struct Pool {
-    number: u32,
-    course: Scheduler,
-    hands: Vec<Hand>,
-    ask: Callback<Told>,
+    id: u32,
+    scheduler: Scheduler,
+    slots: Vec<Slot>,
+    callback: Callback<PoolMessage>,
     /// None of them has said anything yet, and the page can do what they do.
-    is_replaceable: bool,
+    can_fall_back: bool,
 }
 
 thread_local! {
-    static CREWS: Cell<u32> = const { Cell::new(0) };
+    static NEXT_ID: Cell<u32> = const { Cell::new(0) };
 }
 
 impl Pool {
@@ -121,150 +121,158 @@ impl Pool {
     /// # Errors
     ///
     /// The browser has no workers, or the page does not say where their program is.
-    pub fn start(task: Task, ask: &Callback<Told>) -> Result<Self, Trouble> {
-        let course = Scheduler::new(task);
+    pub fn start(task: Task, callback: &Callback<PoolMessage>) -> Result<Self, PoolError> {
+        let scheduler = Scheduler::new(task);
         let cores = browser::window().navigator().hardware_concurrency().max(1.0) as u64;
-        let count = cores.min(MOST).min(course.jobs()).max(1) as usize;
-        let program = Program::find().ok_or(Trouble::NotStarted)?;
-        let number = next_number();
-        let hands: Result<Vec<_>, _> = (0..count).map(|hand| Hand::start(&program, number, hand, ask)).collect();
-        let mut crew = Self { number, course, hands: Vec::new(), ask: ask.clone(), is_replaceable: program.is_inside };
-        match hands {
-            Ok(hands) => crew.hands = hands,
-            Err(_) if program.is_inside => crew.replace(),
-            Err(_) => return Err(Trouble::NotStarted),
+        let count = cores.min(MAX_WORKERS).min(scheduler.jobs()).max(1) as usize;
+        let script = WorkerScript::find().ok_or(PoolError::NotStarted)?;
+        let id = next_id();
+        let slots: Result<Vec<_>, _> = (0..count).map(|slot| Slot::start(&script, id, slot, callback)).collect();
+        let mut pool =
+            Self { id, scheduler, slots: Vec::new(), callback: callback.clone(), can_fall_back: script.is_inline };
+        match slots {
+            Ok(slots) => pool.slots = slots,
+            Err(_) if script.is_inline => pool.fall_back(),
+            Err(_) => return Err(PoolError::NotStarted),
         }
-        Ok(crew)
+        Ok(pool)
     }
 
     /// The page does it all. What the workers still say is not heard.
-    fn replace(&mut self) {
-        self.is_replaceable = false;
-        self.number = next_number();
-        self.hands = vec![Hand { doer: Doer::Page(None, Some(self.pause())), job: None }];
+    fn fall_back(&mut self) {
+        self.can_fall_back = false;
+        self.id = next_id();
+        self.slots = vec![Slot { executor: Executor::MainThread(None, Some(self.pause())), job: None }];
     }
 
     fn pause(&self) -> Timeout {
-        let (ask, crew) = (self.ask.clone(), self.number);
-        Timeout::new(PAUSE_MS, move || ask.emit(Told { crew, hand: 0, what: What::Rested }))
+        let (callback, pool) = (self.callback.clone(), self.id);
+        Timeout::new(PAUSE_MS, move || callback.emit(PoolMessage { pool, slot: 0, payload: Payload::Resumed }))
     }
 
     /// What it does.
-    pub fn course(&self) -> &Scheduler {
-        &self.course
+    pub fn scheduler(&self) -> &Scheduler {
+        &self.scheduler
     }
 
     /// Hears one of them.
-    pub fn hear(&mut self, told: Told) -> Turn {
-        if told.crew != self.number {
-            return Turn::Nothing;
+    pub fn handle(&mut self, message: PoolMessage) -> PoolStatus {
+        if message.pool != self.id {
+            return PoolStatus::Unchanged;
         }
-        let answer = match told.what {
-            What::NotStarted if self.is_replaceable => {
-                self.replace();
-                return Turn::Nothing;
+        let result = match message.payload {
+            Payload::NotStarted if self.can_fall_back => {
+                self.fall_back();
+                return PoolStatus::Unchanged;
             }
-            What::NotStarted => return Turn::Stuck(Trouble::NotStarted),
-            What::WorkerMessage(WorkerMessage::Broken(why)) => return Turn::Stuck(Trouble::Broke(why)),
-            What::WorkerMessage(WorkerMessage::Ready) => None,
-            What::WorkerMessage(WorkerMessage::Answer(answer)) => Some(answer),
-            What::Rested => self.do_a_little(),
+            Payload::NotStarted => return PoolStatus::Failed(PoolError::NotStarted),
+            Payload::Worker(WorkerMessage::Broken(reason)) => return PoolStatus::Failed(PoolError::Internal(reason)),
+            Payload::Worker(WorkerMessage::Ready) => None,
+            Payload::Worker(WorkerMessage::Answer(result)) => Some(result),
+            Payload::Resumed => self.run_slice(),
         };
-        self.is_replaceable = false;
-        let Some(hand) = self.hands.get_mut(told.hand) else { return Turn::Nothing };
-        let answer = answer.and_then(|answer| hand.job.take().map(|job| (job, answer)));
-        let mut turn = Turn::Nothing;
-        if let Some((job, answer)) = answer {
-            turn = Turn::Further;
-            match self.course.take(job, answer) {
+        self.can_fall_back = false;
+        let Some(slot) = self.slots.get_mut(message.slot) else { return PoolStatus::Unchanged };
+        let result = result.and_then(|result| slot.job.take().map(|job| (job, result)));
+        let mut status = PoolStatus::Unchanged;
+        if let Some((job, result)) = result {
+            status = PoolStatus::Progressed;
+            match self.scheduler.take(job, result) {
                 Ok(()) => {}
-                Err(RejectedResult::Refused(why)) => return Turn::Stuck(Trouble::Refused(why)),
-                Err(RejectedResult::Other) => return Turn::Stuck(Trouble::Broke(RejectedResult::Other.to_string())),
+                Err(RejectedResult::Refused(reason)) => return PoolStatus::Failed(PoolError::Refused(reason)),
+                Err(RejectedResult::Other) => {
+                    return PoolStatus::Failed(PoolError::Internal(RejectedResult::Other.to_string()));
+                }
             }
         }
-        if hand.job.is_none()
-            && let Some((number, job)) = self.course.hand_out()
+        if slot.job.is_none()
+            && let Some((number, job)) = self.scheduler.hand_out()
         {
-            hand.job = Some(number);
-            if !hand.doer.give(job) {
-                return Turn::Stuck(Trouble::NotStarted);
+            slot.job = Some(number);
+            if !slot.executor.send(job) {
+                return PoolStatus::Failed(PoolError::NotStarted);
             }
         }
-        if self.course.is_over() { Turn::Over } else { turn }
+        if self.scheduler.is_over() { PoolStatus::Finished } else { status }
     }
 
     /// The page works for a moment, and pauses.
-    fn do_a_little(&mut self) -> Option<JobResult> {
+    fn run_slice(&mut self) -> Option<JobResult> {
         let pause = self.pause();
-        let Some(Hand { doer: Doer::Page(slices, resting), .. }) = self.hands.first_mut() else { return None };
-        *resting = Some(pause);
+        let Some(Slot { executor: Executor::MainThread(current, timer), .. }) = self.slots.first_mut() else {
+            return None;
+        };
+        *timer = Some(pause);
         let until = browser::now_ms() + SLICE_MS;
-        let mut answer = None;
-        while let Some(job) = slices.as_mut().filter(|_| browser::now_ms() < until) {
-            answer = job.go_on();
-            if answer.is_some() {
-                *slices = None;
+        let mut result = None;
+        while let Some(job) = current.as_mut().filter(|_| browser::now_ms() < until) {
+            result = job.go_on();
+            if result.is_some() {
+                *current = None;
             }
         }
-        answer
+        result
     }
 }
 
-impl Doer {
+impl Executor {
     /// False if it cannot be reached.
-    fn give(&mut self, job: Job) -> bool {
+    fn send(&mut self, job: Job) -> bool {
         match self {
-            Self::Worker(apart) => apart.worker.post_message(&JsValue::from_str(&job.to_json())).is_ok(),
-            Self::Page(slices, _) => {
-                *slices = Some(IncrementalJob::new(job));
+            Self::Worker(handle) => handle.worker.post_message(&JsValue::from_str(&job.to_json())).is_ok(),
+            Self::MainThread(current, _) => {
+                *current = Some(IncrementalJob::new(job));
                 true
             }
         }
     }
 }
 
-impl Hand {
-    fn start(program: &Program, crew: u32, hand: usize, ask: &Callback<Told>) -> Result<Self, JsValue> {
+impl Slot {
+    fn start(script: &WorkerScript, pool: u32, slot: usize, callback: &Callback<PoolMessage>) -> Result<Self, JsValue> {
         let options = WorkerOptions::new();
-        options.set_type(if program.is_inside { WorkerType::Classic } else { WorkerType::Module });
-        let worker = Worker::new_with_options(&program.url, &options)?;
-        if program.is_inside {
+        options.set_type(if script.is_inline { WorkerType::Classic } else { WorkerType::Module });
+        let worker = Worker::new_with_options(&script.url, &options)?;
+        if script.is_inline {
             worker.post_message(&wasm_bindgen::module())?;
         }
-        let hears = ask.clone();
-        let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
-            let word = WorkerMessage::read(&message.data().as_string().unwrap_or_default());
-            hears.emit(Told { crew, hand, what: What::WorkerMessage(word) });
+        let message_callback = callback.clone();
+        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
+            let payload = WorkerMessage::read(&message.data().as_string().unwrap_or_default());
+            message_callback.emit(PoolMessage { pool, slot, payload: Payload::Worker(payload) });
         });
-        let fails = ask.clone();
-        let failed = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
+        let error_callback = callback.clone();
+        let on_error = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
             // What a worker breaks over it has said before; without a word, it did not start.
             event.prevent_default();
-            fails.emit(Told { crew, hand, what: What::NotStarted });
+            error_callback.emit(PoolMessage { pool, slot, payload: Payload::NotStarted });
         });
-        worker.set_onmessage(Some(heard.as_ref().unchecked_ref()));
-        worker.set_onerror(Some(failed.as_ref().unchecked_ref()));
-        Ok(Self { doer: Doer::Worker(Apart { worker, _heard: heard, _failed: failed }), job: None })
+        worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+        worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
+        Ok(Self {
+            executor: Executor::Worker(WorkerHandle { worker, _on_message: on_message, _on_error: on_error }),
+            job: None,
+        })
     }
 }
 
 /// Where their program is.
-struct Program {
+struct WorkerScript {
     url: String,
     /// It is the page's own, which they are given: `tools/page/src/plain.rs` has written the address down.
-    is_inside: bool,
+    is_inline: bool,
 }
 
-impl Program {
+impl WorkerScript {
     /// Beside the page, whatever folder that is in, if not inside of it.
     fn find() -> Option<Self> {
         let meta = browser::document().query_selector("meta[name='ha-lab-worker']").ok()??;
         let name = meta.get_attribute("content")?;
         if name.starts_with("blob:") {
-            return Some(Self { url: name, is_inside: true });
+            return Some(Self { url: name, is_inline: true });
         }
         let base = browser::document().base_uri().ok()??;
         let folder = base.split(['?', '#']).next()?.rsplit_once('/')?.0.to_owned();
-        Some(Self { url: format!("{folder}/{name}"), is_inside: false })
+        Some(Self { url: format!("{folder}/{name}"), is_inline: false })
     }
 }

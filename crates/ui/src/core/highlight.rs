@@ -59,7 +59,7 @@ impl Lab {
     }
 
     pub fn ask_why(&mut self, why: Why) {
-        let ledger = self.player.metrics_recorder();
+        let recorder = self.player.metrics_recorder();
         let event = match why {
             Why::Toggle => return self.highlight.expanded ^= true,
             Why::Follow(event) => {
@@ -69,8 +69,8 @@ impl Lab {
                 return;
             }
             Why::Event(event) => Some(event),
-            Why::Outage => ledger.incidents().get(self.shown_outage()).and_then(|it| outage_began(&self.player, it)),
-            Why::SplitBrain => ledger.split_brain_now().and_then(|split| split_brain_began(&self.player, &split)),
+            Why::Outage => recorder.incidents().get(self.shown_outage()).and_then(|it| outage_began(&self.player, it)),
+            Why::SplitBrain => recorder.split_brain_now().and_then(|split| split_brain_began(&self.player, &split)),
         };
         if event.is_some() {
             self.set_highlight(event);

@@ -235,8 +235,10 @@ impl Lab {
 
     /// Returns the index of the outage in the breakdown: the user's choice, or the most relevant one.
     pub fn shown_outage(&self) -> usize {
-        let ledger = self.player.metrics_recorder();
-        self.outage.filter(|index| *index < ledger.incidents().len()).unwrap_or_else(|| view::focused_outage(ledger))
+        let recorder = self.player.metrics_recorder();
+        self.outage
+            .filter(|index| *index < recorder.incidents().len())
+            .unwrap_or_else(|| view::focused_outage(recorder))
     }
 
     /// Whether a message belongs to a probe. Such messages are not drawn.

@@ -10,7 +10,7 @@ use crate::widgets::text::localized;
 #[derive(Default)]
 pub struct Button<'a> {
     /// Its hook.
-    pub test: String,
+    pub test_id: String,
     /// Classes of the style sheet.
     pub class: &'static str,
     /// Its icon.
@@ -20,7 +20,7 @@ pub struct Button<'a> {
     /// Its name for who cannot see the icon, and its tooltip.
     pub title: &'a str,
     /// It cannot be used now.
-    pub off: bool,
+    pub disabled: bool,
     /// It is pressed in; none: it is no switch.
     pub pressed: Option<bool>,
 }
@@ -35,11 +35,11 @@ impl Button<'_> {
         let title = (!self.title.is_empty()).then(|| AttrValue::from(self.title.to_owned()));
         // What can be read must be part of the name, or who speaks to the page cannot press the button.
         let name = title.clone().filter(|title| title.contains(self.text));
-        let test = (!self.test.is_empty()).then(|| AttrValue::from(self.test));
+        let test_id = (!self.test_id.is_empty()).then(|| AttrValue::from(self.test_id));
         let pressed = self.pressed.map(|pressed| if pressed { "true" } else { "false" });
         html! {
-            <button type="button" class={self.class} data-testid={test} aria-label={name} title={title}
-                aria-pressed={pressed} disabled={self.off} {onclick}>
+            <button type="button" class={self.class} data-testid={test_id} aria-label={name} title={title}
+                aria-pressed={pressed} disabled={self.disabled} {onclick}>
                 { self.icon.map(Icon::html) }
                 { self.text }
             </button>
@@ -57,9 +57,9 @@ pub fn on<M: Clone + 'static>(callback: &Callback<M>, msg: M) -> Callback<MouseE
 }
 
 /// Returns a "Why?" button.
-pub fn why_button(lab: &Lab, effects: &Callback<Effect>, test: &str, why: Why) -> Html {
+pub fn why_button(lab: &Lab, effects: &Callback<Effect>, test_id: &str, why: Why) -> Html {
     let text = ha_lab_text::why::why(lab.lang);
-    Button { class: "text", test: test.to_owned(), text, ..Button::default() }.html(effects, Effect::Why(why))
+    Button { class: "text", test_id: test_id.to_owned(), text, ..Button::default() }.html(effects, Effect::Why(why))
 }
 
 /// Returns a button that starts a built-in scenario.

@@ -1,6 +1,6 @@
 //! Charts as SVG, with a table and a file behind each.
 
-use ha_lab_text::numbers as say;
+use ha_lab_text::numbers as i18n;
 use ha_lab_view::chart::{Bar, Cell, Scale, csv, labels, line};
 use ha_lab_view::{file_name, tenths};
 use yew::{Html, html};
@@ -32,12 +32,12 @@ impl Frame {
     }
 
     /// Where a horizontal axis lies.
-    pub fn across(&self) -> (f64, f64) {
+    pub fn x_range(&self) -> (f64, f64) {
         (LEFT, self.width - RIGHT)
     }
 
     /// Where a vertical axis lies, the smallest value on top.
-    pub fn down(&self) -> (f64, f64) {
+    pub fn y_range(&self) -> (f64, f64) {
         (TOP, self.height - BOTTOM)
     }
 }
@@ -55,7 +55,7 @@ pub struct Curve {
 }
 
 /// A chart of lines.
-pub struct Lines<'a> {
+pub struct LineChart<'a> {
     /// What it shows, for who cannot see it.
     pub title: String,
     /// Where its axes are.
@@ -69,19 +69,19 @@ pub struct Lines<'a> {
     /// Labels of the vertical ticks.
     pub y_label: &'a dyn Fn(f64) -> String,
     /// What the horizontal axis is.
-    pub x_name: String,
+    pub x_title: String,
     /// The lines.
     pub curves: Vec<Curve>,
     /// The present points.
     pub marks: Vec<(f64, f64)>,
 }
 
-impl Lines<'_> {
+impl LineChart<'_> {
     /// Draws it.
     pub fn html(&self) -> Html {
         let Frame { width, height } = self.frame;
-        let (left, right) = self.frame.across();
-        let (top, bottom) = self.frame.down();
+        let (left, right) = self.frame.x_range();
+        let (top, bottom) = self.frame.y_range();
         let at = |point: &(f64, f64)| (self.x.at(point.0), self.y.at(point.1));
         let across = self.x.ticks(if width < 400.0 { 5 } else { 7 });
         let labels = labels(&across, self.x_label);
@@ -112,7 +112,7 @@ impl Lines<'_> {
                     }
                 }) }
                 <line class="axis" x1={left.to_string()} x2={right.to_string()} y1={bottom.to_string()} y2={bottom.to_string()} />
-                <text class="axis-name" x={right.to_string()} y={(height - 6.0).to_string()}>{ self.x_name.clone() }</text>
+                <text class="axis-name" x={right.to_string()} y={(height - 6.0).to_string()}>{ self.x_title.clone() }</text>
                 { for self.curves.iter().map(|curve| html! {
                     <g class={curve.class}>
                         <path class="curve" d={line(curve.points.iter().map(at))} />
@@ -153,13 +153,13 @@ pub fn bar_chart(title: String, width: f64, bars: &[Bar], texts: &[(String, Stri
 }
 
 /// The head of a column of shares, of which the file has fractions.
-pub fn share_head(lab: &Lab, name: &str) -> Cell {
-    Cell::new(name, &say::as_fraction(lab.lang, name))
+pub fn share_header(lab: &Lab, name: &str) -> Cell {
+    Cell::new(name, &i18n::as_fraction(lab.lang, name))
 }
 
 /// The head of a column of times, of which the file has seconds.
-pub fn time_head(lab: &Lab, name: &str) -> Cell {
-    Cell::new(name, &say::in_seconds(lab.lang, name))
+pub fn time_header(lab: &Lab, name: &str) -> Cell {
+    Cell::new(name, &i18n::in_seconds(lab.lang, name))
 }
 
 /// Rows of a table that are shown; the file has them all.
@@ -167,7 +167,7 @@ const ROWS: usize = 24;
 
 /// What a file of figures is called: after the scenario, architecture or diagram that they are of.
 /// `model` is the name of the calculator's model, or `None` for the lab's scenario.
-pub fn saved_as(lab: &Lab, model: Option<&str>, kind: &str, ending: &str) -> String {
+pub fn download_name(lab: &Lab, model: Option<&str>, kind: &str, ending: &str) -> String {
     match model {
         // The article's pair has its own inputs.
         Some(_) if kind == "article" => file_name::of_model("article", "pair", ending),
@@ -195,7 +195,7 @@ pub fn table(lab: &Lab, model: Option<&str>, name: &str, heads: &[Cell], rows: &
                     </table>
                 </div>
             </details>
-            <a class="n-csv" download={saved_as(lab, model, name, "csv")} data-testid={format!("n-{name}-csv")}
+            <a class="n-csv" download={download_name(lab, model, name, "csv")} data-testid={format!("n-{name}-csv")}
                 aria-label={format!("{} ({name})", w.csv_explain)}
                 href={browser::data_url("text/csv", &file)}>{ w.csv }</a>
         </div>

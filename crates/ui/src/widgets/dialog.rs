@@ -19,9 +19,9 @@ pub struct Content<'a> {
     pub class: &'static str,
     pub title: &'a str,
     /// A sentence below the title.
-    pub explain: &'a str,
+    pub description: &'a str,
     pub body: Html,
-    pub foot: Html,
+    pub footer: Html,
     /// Whether closing would discard the user's input. A click on the backdrop then doesn't close the dialog.
     pub has_changes: bool,
 }
@@ -29,7 +29,7 @@ pub struct Content<'a> {
 impl Content<'_> {
     /// Renders the dialog.
     pub fn html(self, lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-        let Self { class, title, explain, body, foot, has_changes } = self;
+        let Self { class, title, description, body, footer, has_changes } = self;
         let close = effects.clone();
         let oncancel = move |event: Event| {
             event.prevent_default();
@@ -44,7 +44,7 @@ impl Content<'_> {
         };
         let close = Button {
             class: "quiet icon",
-            test: "close".into(),
+            test_id: "close".into(),
             icon: Some(Icon::Cross),
             title: lab.lang.texts().close,
             ..Button::default()
@@ -52,11 +52,11 @@ impl Content<'_> {
         html! {
             <dialog id="dialog" {class} aria-label={title.to_owned()} data-testid="dialog" {oncancel} {onmousedown}>
                 <div class="dialog-head">
-                    <div><h2>{ title.to_owned() }</h2>if !explain.is_empty() { <p>{ explain.to_owned() }</p> }</div>
+                    <div><h2>{ title.to_owned() }</h2>if !description.is_empty() { <p>{ description.to_owned() }</p> }</div>
                     { close.html(effects, Effect::CloseTopmost) }
                 </div>
                 { body }
-                { foot }
+                { footer }
                 { slots.top(Slot::Popover) }
             </dialog>
         }

@@ -11,9 +11,9 @@ use crate::widgets::icons::Icon;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EventKind {
     Fault,
-    Order,
-    Rise,
-    Up,
+    Command,
+    Promotion,
+    Recovery,
     Role,
     Other,
 }
@@ -23,13 +23,13 @@ impl EventKind {
         match event {
             Event::Fault { fault, .. } => match Impact::of(fault) {
                 Impact::Harm => Self::Fault,
-                Impact::Repair => Self::Up,
-                Impact::Order => Self::Order,
+                Impact::Repair => Self::Recovery,
+                Impact::Order => Self::Command,
             },
-            Event::Machine { status: Status::Up | Status::Starting | Status::Booting, .. } => Self::Up,
+            Event::Machine { status: Status::Up | Status::Starting | Status::Booting, .. } => Self::Recovery,
             Event::Lost { .. } | Event::Machine { .. } => Self::Fault,
-            Event::Note { note: Note::BecameMaster { .. }, .. } => Self::Rise,
-            Event::Note { note, .. } if is_role(note) => Self::Role,
+            Event::Note { note: Note::BecameMaster { .. }, .. } => Self::Promotion,
+            Event::Note { note, .. } if is_role_change(note) => Self::Role,
             _ => Self::Other,
         }
     }
@@ -37,24 +37,24 @@ impl EventKind {
     pub fn icon(self) -> Icon {
         match self {
             Self::Fault => Icon::Cross,
-            Self::Order => Icon::Person,
-            Self::Rise => Icon::Crown,
-            Self::Up => Icon::Turn,
+            Self::Command => Icon::Person,
+            Self::Promotion => Icon::Crown,
+            Self::Recovery => Icon::Refresh,
             Self::Role => Icon::Right,
-            Self::Other => Icon::Dots,
+            Self::Other => Icon::More,
         }
     }
 
     pub fn class(self) -> &'static str {
         match self {
             Self::Fault => "fault",
-            Self::Rise => "rise",
+            Self::Promotion => "rise",
             _ => "",
         }
     }
 }
 
-pub fn is_role(note: &Note) -> bool {
+pub fn is_role_change(note: &Note) -> bool {
     matches!(
         note,
         Note::Suspected { .. }

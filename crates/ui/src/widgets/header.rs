@@ -22,8 +22,8 @@ pub fn brand(lang: Lang) -> Html {
 /// The links to the views.
 pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.numbers();
-    let link = |to: &'static str, name: &'static str, test: &'static str, here: bool| {
-        html! { <a href={to} data-testid={test} aria-current={here.then_some("page")}>{ name }</a> }
+    let link = |to: &'static str, name: &'static str, test_id: &'static str, here: bool| {
+        html! { <a href={to} data-testid={test_id} aria-current={here.then_some("page")}>{ name }</a> }
     };
     html! {
         <nav class="views" aria-label={w.views}>
@@ -39,8 +39,8 @@ pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
 /// Language, theme and help.
 pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
-    let tool = |test: &str, icon, title| Button {
-        test: test.to_owned(),
+    let tool = |test_id: &str, icon, title| Button {
+        test_id: test_id.to_owned(),
         class: "quiet icon",
         icon: Some(icon),
         title,

@@ -17,7 +17,7 @@ pub enum Icon {
     /// From the beginning.
     Restart,
     /// From the beginning, with other dice.
-    Dice,
+    NewSeed,
     /// Slowly.
     Snail,
     /// Take back.
@@ -33,13 +33,13 @@ pub enum Icon {
     /// Fencing.
     Bolt,
     /// On its way up.
-    Rise,
+    ArrowUp,
     /// Comes back, or starts.
-    Turn,
+    Refresh,
     /// Down, failed, closed.
     Cross,
     /// Frozen.
-    Snow,
+    Snowflake,
     /// Something is odd.
     Alert,
     /// Way to the nodes.
@@ -53,7 +53,7 @@ pub enum Icon {
     /// Screen of a client.
     Screen,
     /// More.
-    Dots,
+    More,
     /// Light and dark.
     Theme,
     /// Help.
@@ -77,17 +77,17 @@ pub enum Icon {
     /// Down in a list.
     Down,
     /// To a page of its own.
-    Leave,
+    ExternalLink,
     /// More, closer.
     Plus,
     /// Less, further away.
     Minus,
     /// All of it.
-    Whole,
+    FitAll,
     /// A picture.
     Image,
     /// Lengths under one another.
-    Bars,
+    BarChart,
 }
 
 impl Icon {
@@ -99,7 +99,7 @@ impl Icon {
             Self::Forward => ("M3 2.5v11", "M6 3v10l7.5-5z"),
             Self::Back => ("M13 2.5v11", "M10 3v10L2.5 8z"),
             Self::Restart => ("M13 8a5 5 0 1 1-1.6-3.7M13.2 1.8v3h-3", ""),
-            Self::Dice => ("M3 3h10v10H3z", "M5 5h2v2H5zM9 9h2v2H9zM9 5h2v2H9zM5 9h2v2H5z"),
+            Self::NewSeed => ("M3 3h10v10H3z", "M5 5h2v2H5zM9 9h2v2H9zM9 5h2v2H9zM5 9h2v2H5z"),
             Self::Snail => {
                 ("M1.5 13.5h9a3 3 0 0 0 3-3V4M6.5 13.5a4.5 4.5 0 1 1 4.5-4.5 2.5 2.5 0 0 1-5 0M13.5 6l-2-2.5", "")
             }
@@ -109,17 +109,19 @@ impl Icon {
             Self::Shield => ("M8 1.8l5 1.9v4c0 3-2.1 5-5 6.3-2.9-1.3-5-3.3-5-6.3v-4z", ""),
             Self::Ballot => ("M8 1.5L14.5 8 8 14.5 1.5 8zM5.5 8l2 2 3-3.5", ""),
             Self::Bolt => ("", "M9.5 1L3 9h4l-1 6 7-8.5H9z"),
-            Self::Rise => ("M8 14V3M3.5 7.2L8 2.7l4.5 4.5", ""),
-            Self::Turn => ("M2.5 8a5.5 5.5 0 0 1 9.5-3.8M13.5 8A5.5 5.5 0 0 1 4 11.8M12.2 1.5v3h-3M3.8 14.5v-3h3", ""),
+            Self::ArrowUp => ("M8 14V3M3.5 7.2L8 2.7l4.5 4.5", ""),
+            Self::Refresh => {
+                ("M2.5 8a5.5 5.5 0 0 1 9.5-3.8M13.5 8A5.5 5.5 0 0 1 4 11.8M12.2 1.5v3h-3M3.8 14.5v-3h3", "")
+            }
             Self::Cross => ("M3.5 3.5l9 9M12.5 3.5l-9 9", ""),
-            Self::Snow => ("M8 1.5v13M2.4 4.8l11.2 6.4M13.6 4.8L2.4 11.2M6 2.5l2 2 2-2M6 13.5l2-2 2 2", ""),
+            Self::Snowflake => ("M8 1.5v13M2.4 4.8l11.2 6.4M13.6 4.8L2.4 11.2M6 2.5l2 2 2-2M6 13.5l2-2 2 2", ""),
             Self::Alert => ("M8 1.8l6.5 12h-13zM8 6.5v3.5M8 11.8v.4", ""),
             Self::Router => ("M1.5 8h4l3-4.5h5M5.5 8l3 4.5h5M11.5 1.5l2 2-2 2M11.5 10.5l2 2-2 2", ""),
             Self::Eye => ("M1.5 8C4 4 12 4 14.5 8 12 12 4 12 1.5 8zM8 6.4a1.6 1.6 0 1 0 .01 0z", ""),
             Self::Person => ("M8 2a2.8 2.8 0 1 0 .01 0zM2.5 14c.5-6 10.5-6 11 0", ""),
             Self::Book => ("M3 2.5h8.5a1.5 1.5 0 0 1 1.5 1.5v9.5H4.5A1.5 1.5 0 0 1 3 12zM6 6h4M6 9h4", ""),
             Self::Screen => ("M1.5 3h13v8h-13zM5.5 14h5", ""),
-            Self::Dots => ("", "M2 6.7h2.6v2.6H2zM6.7 6.7h2.6v2.6H6.7zM11.4 6.7H14v2.6h-2.6z"),
+            Self::More => ("", "M2 6.7h2.6v2.6H2zM6.7 6.7h2.6v2.6H6.7zM11.4 6.7H14v2.6h-2.6z"),
             Self::Theme => ("M8 1.8a6.2 6.2 0 1 0 .01 0z", "M8 1.8a6.2 6.2 0 0 1 0 12.4z"),
             Self::Question => {
                 ("M8 1.8a6.2 6.2 0 1 0 .01 0zM6.2 6.3c.2-2.4 3.9-2.2 3.7.2-.1 1.3-1.9 1.4-1.9 2.7M8 11.3v.4", "")
@@ -135,10 +137,10 @@ impl Icon {
             Self::Down => ("M3 6l5 5 5-5", ""),
             Self::Plus => ("M8 3v10M3 8h10", ""),
             Self::Minus => ("M3 8h10", ""),
-            Self::Whole => ("M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10", ""),
+            Self::FitAll => ("M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10", ""),
             Self::Image => ("M2 3h12v10H2zM2.5 11.5l3.5-3.5 2.5 2.5 2-2 3 3", ""),
-            Self::Bars => ("", "M2 2.5h8v2.6H2zM2 6.7h12v2.6H2zM2 10.9h5v2.6H2z"),
-            Self::Leave => ("M9.5 2.5h4v4M13.5 2.5L7.5 8.5M11.5 9.5v4h-9v-9h4", ""),
+            Self::BarChart => ("", "M2 2.5h8v2.6H2zM2 6.7h12v2.6H2zM2 10.9h5v2.6H2z"),
+            Self::ExternalLink => ("M9.5 2.5h4v4M13.5 2.5L7.5 8.5M11.5 9.5v4h-9v-9h4", ""),
         }
     }
 
@@ -167,10 +169,10 @@ impl From<CardIcon> for Icon {
             CardIcon::Shield => Self::Shield,
             CardIcon::Ballot => Self::Ballot,
             CardIcon::Bolt => Self::Bolt,
-            CardIcon::Rise => Self::Rise,
-            CardIcon::Turn => Self::Turn,
+            CardIcon::Rise => Self::ArrowUp,
+            CardIcon::Turn => Self::Refresh,
             CardIcon::Cross => Self::Cross,
-            CardIcon::Snow => Self::Snow,
+            CardIcon::Snow => Self::Snowflake,
             CardIcon::Alert => Self::Alert,
             CardIcon::Disk => Self::Disk,
             CardIcon::Check => Self::Check,

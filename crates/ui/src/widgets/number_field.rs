@@ -13,14 +13,14 @@ pub struct Props {
     pub id: String,
     /// Its hook for tests, if that is not its id.
     #[prop_or_default]
-    pub test: Option<String>,
+    pub test_id: Option<String>,
     pub label: String,
     pub lang: Lang,
-    pub entry: NumberInput,
+    pub input: NumberInput,
     /// The number that counts.
     pub value: String,
     /// Hears all that is typed.
-    pub ontype: Callback<String>,
+    pub on_input: Callback<String>,
 }
 
 /// The field.
@@ -33,9 +33,9 @@ pub struct NumberField {
 }
 
 impl NumberField {
-    fn complaint(&self, props: &Props) -> Option<String> {
+    fn error(&self, props: &Props) -> Option<String> {
         let text = self.text.as_deref().filter(|text| !text.trim().is_empty())?;
-        props.entry.complaint(props.lang, text)
+        props.input.complaint(props.lang, text)
     }
 }
 
@@ -51,16 +51,16 @@ impl Component for NumberField {
     fn update(&mut self, ctx: &Context<Self>, text: Option<String>) -> bool {
         if let Some(text) = text {
             *self = Self { text: Some(text.clone()), is_typing: true };
-            ctx.props().ontype.emit(text);
-        } else if self.complaint(ctx.props()).is_none() {
+            ctx.props().on_input.emit(text);
+        } else if self.error(ctx.props()).is_none() {
             self.text = None;
         }
         true
     }
 
-    fn changed(&mut self, ctx: &Context<Self>, before: &Props) -> bool {
-        let is_another = ctx.props().value != before.value || ctx.props().id != before.id;
-        if !std::mem::take(&mut self.is_typing) && is_another {
+    fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {
+        let is_replaced = ctx.props().value != old.value || ctx.props().id != old.id;
+        if !std::mem::take(&mut self.is_typing) && is_replaced {
             self.text = None;
         }
         true
@@ -68,19 +68,19 @@ impl Component for NumberField {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
-        let complaint = self.complaint(props);
-        let said = complaint.is_some().then(|| format!("{}-wrong", props.id));
+        let error = self.error(props);
+        let error_id = error.is_some().then(|| format!("{}-wrong", props.id));
         html! {
             <>
                 <input type="text" inputmode="decimal" autocomplete="off" id={props.id.clone()}
-                    data-testid={props.test.as_ref().unwrap_or(&props.id).clone()} aria-label={props.label.clone()}
-                    aria-invalid={said.is_some().then_some("true")} aria-describedby={said.clone()}
+                    data-testid={props.test_id.as_ref().unwrap_or(&props.id).clone()} aria-label={props.label.clone()}
+                    aria-invalid={error_id.is_some().then_some("true")} aria-describedby={error_id.clone()}
                     value={self.text.as_ref().unwrap_or(&props.value).clone()}
                     oninput={ctx.link().callback(|event: InputEvent| Some(input_value(&event)))}
                     onfocus={|event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()}
                     onblur={ctx.link().callback(|_| None)} />
-                if let Some(complaint) = complaint {
-                    <span class="wrong misread" role="status" id={said.clone()} data-testid={said}>{ complaint }</span>
+                if let Some(error) = error {
+                    <span class="wrong misread" role="status" id={error_id.clone()} data-testid={error_id}>{ error }</span>
                 }
             </>
         }

@@ -2,7 +2,7 @@
 
 use yew::{Html, html};
 
-use crate::browser::pool::Trouble;
+use crate::browser::pool::PoolError;
 use crate::core::Lab;
 
 /// A bar with its words.
@@ -16,12 +16,12 @@ pub fn bar(done: u64, all: u64, said: String) -> Html {
 }
 
 /// Returns the message for a task that has failed.
-pub fn error(lab: &Lab, trouble: &Trouble) -> Html {
+pub fn error(lab: &Lab, error: &PoolError) -> Html {
     let t = lab.lang.years();
-    let (said, detail) = match trouble {
-        Trouble::NotStarted => (t.no_worker, None),
-        Trouble::Broke(why) => (t.broke, Some(why)),
-        Trouble::Refused(why) => (t.refused, Some(why)),
+    let (said, detail) = match error {
+        PoolError::NotStarted => (t.no_worker, None),
+        PoolError::Internal(why) => (t.broke, Some(why)),
+        PoolError::Refused(why) => (t.refused, Some(why)),
     };
     html! {
         <div class="error" role="alert" data-testid="y-trouble">

@@ -9,7 +9,7 @@ pub fn view(text: &str, name: &'static str) -> Option<Html> {
 }
 
 /// The same for paper, where it may be larger: style sheets find the number of its squares in `--side`.
-pub fn on_paper(text: &str, name: &'static str) -> Option<Html> {
+pub fn for_print(text: &str, name: &'static str) -> Option<Html> {
     qr::on_paper(text).map(|code| drawn(code, name))
 }
 

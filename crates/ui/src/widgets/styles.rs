@@ -15,18 +15,18 @@ pub struct Styles(JsValue);
 
 /// What is in it.
 #[derive(Clone, PartialEq, Properties)]
-pub struct Sheet {
+pub struct Props {
     /// The rules.
     pub css: &'static str,
 }
 
 impl Component for Styles {
     type Message = ();
-    type Properties = Sheet;
+    type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let sheet = made_of(ctx.props().css).unwrap_or_default();
-        change(|all| {
+        let sheet = new_sheet(ctx.props().css).unwrap_or_default();
+        update_adopted(|all| {
             all.push(&sheet);
         });
         Self(sheet)
@@ -37,11 +37,11 @@ impl Component for Styles {
     }
 
     fn destroy(&mut self, _: &Context<Self>) {
-        change(|all| *all = all.filter(&mut |sheet, _, _| sheet != self.0));
+        update_adopted(|all| *all = all.filter(&mut |sheet, _, _| sheet != self.0));
     }
 }
 
-fn made_of(css: &str) -> Result<JsValue, JsValue> {
+fn new_sheet(css: &str) -> Result<JsValue, JsValue> {
     let constructor: Function = Reflect::get(&browser::window(), &"CSSStyleSheet".into())?.dyn_into()?;
     let sheet = Reflect::construct(&constructor, &Array::new())?;
     let replace: Function = Reflect::get(&sheet, &"replaceSync".into())?.dyn_into()?;
@@ -49,18 +49,18 @@ fn made_of(css: &str) -> Result<JsValue, JsValue> {
     Ok(sheet)
 }
 
-fn change(how: impl FnOnce(&mut Array)) {
+fn update_adopted(update: impl FnOnce(&mut Array)) {
     let document = browser::document();
     let Ok(adopted) = Reflect::get(&document, &ADOPTED.into()) else { return };
     let mut all = Array::from(&adopted);
-    how(&mut all);
+    update(&mut all);
     let _ = Reflect::set(&document, &ADOPTED.into(), &all);
 }
 
 /// Classes from words that hold.
 pub fn class_list(parts: &[(&'static str, bool)]) -> String {
     let mut classes = String::new();
-    for (name, _) in parts.iter().filter(|(name, holds)| *holds && !name.is_empty()) {
+    for (name, _) in parts.iter().filter(|(name, enabled)| *enabled && !name.is_empty()) {
         if !classes.is_empty() {
             classes.push(' ');
         }

@@ -31,7 +31,7 @@ pub fn comma(lang: Lang) -> &'static str {
 }
 
 /// One problem: where, what was found, what would be right.
-pub fn complaint(lab: &Lab, one: &Problem) -> Html {
+pub fn problem_item(lab: &Lab, one: &Problem) -> Html {
     let t = lab.lang.texts();
     html! {
         <li><dl>

@@ -6,7 +6,7 @@ use ha_lab_study::choose::{
     Verdict, sizings,
 };
 use ha_lab_study::predict::Rates;
-use ha_lab_text::{Label, choose as say, numbers};
+use ha_lab_text::{Label, choose as i18n, numbers};
 use ha_lab_theory::explore::{Basis, Input};
 use ha_lab_view::calculator::{Calculator, Field};
 use yew::{Event, Html, html};
@@ -137,7 +137,7 @@ pub fn update(adviser: &mut Adviser, desk: &Calculator, message: Message, link: 
         Message::Open(design, fault) => {
             let needs = adviser.found.as_ref().map_or_else(|| asked.clone(), |(needs, _)| needs.clone());
             let mut scenario = design.scenario(&needs, fault);
-            (scenario.title, scenario.story) = (say::title(design), say::fault_story(fault));
+            (scenario.title, scenario.story) = (i18n::title(design), i18n::fault_story(fault));
             return vec![Effect::Load(Box::new(scenario))];
         }
     }
@@ -177,14 +177,14 @@ fn questions(lab: &Lab, desk: &Calculator, needs: &Requirements, link: &Link<Msg
     };
     let place = |found: Option<usize>| found.unwrap_or_default();
     let counted = |most: usize| (1..=most).map(|one| one.to_string()).collect::<Vec<_>>();
-    let products = Product::ALL.iter().map(|(_, one)| say::product(lang, *one).to_owned());
+    let products = Product::ALL.iter().map(|(_, one)| i18n::product(lang, *one).to_owned());
     let row = |field, label: Label| fields::row(lab, desk, field, label, false, link);
     let label = |input, name| Label { name, ..numbers::input(lang, input, Basis::Mttf) };
     html! {
         <section class="n-inputs" aria-label={w.inputs}>
-            { select(Question::LossTolerance, "c-loss", t.loss, LOSSES.map(|one| say::loss(lang, one).to_owned()).into(),
+            { select(Question::LossTolerance, "c-loss", t.loss, LOSSES.map(|one| i18n::loss(lang, one).to_owned()).into(),
                 place(LOSSES.iter().position(|one| *one == needs.loss))) }
-            { select(Question::Outage, "c-outage", t.outage, OUTAGES_US.map(|us| say::limit(lang, us)).into(),
+            { select(Question::Outage, "c-outage", t.outage, OUTAGES_US.map(|us| i18n::limit(lang, us)).into(),
                 place(OUTAGES_US.iter().position(|us| *us == needs.outage_us))) }
             { select(Question::OnCall, "c-on-call", t.on_call, vec![t.no.into(), t.yes.into()], usize::from(needs.on_call)) }
             { select(Question::Zones, "c-zones", t.zones, counted(MOST_ZONES), usize::from(needs.zones) - 1) }
@@ -208,7 +208,7 @@ fn proposed(lab: &Lab, adviser: &Adviser, needs: &Requirements, link: &Link<Msg>
             <h2>{ t.title }</h2>
             <p class="fine">{ terms(lab, t.explain) }</p>
             if let Some((_, jobs, seen)) = &adviser.playing {
-                { progress::bar(seen.len() as u64, jobs.len() as u64, say::played(lab.lang, seen.len(), jobs.len())) }
+                { progress::bar(seen.len() as u64, jobs.len() as u64, i18n::played(lab.lang, seen.len(), jobs.len())) }
             } else {
                 <p><button type="button" class="primary" data-testid="c-play"
                     onclick={on(link, Msg::Advise(Message::Play))}>{ t.play }</button></p>
@@ -230,21 +230,21 @@ fn proposed(lab: &Lab, adviser: &Adviser, needs: &Requirements, link: &Link<Msg>
 /// A design with what it came to.
 fn one(lab: &Lab, verdict: &Verdict, needs: &Requirements, link: &Link<Msg>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.choose());
-    let note = say::note(lang, verdict.design, needs);
+    let note = i18n::note(lang, verdict.design, needs);
     let loses_in = verdict.double_fault.filter(|(_, seen)| seen.lost > 0).map(|(fault, _)| fault);
     html! {
         <article class="n-card c-design" key={verdict.design.name} data-testid={format!("c-{}", verdict.design.name)}>
-            <h2>{ terms(lab, say::design(lang, verdict.design)) }</h2>
-            <dl>{ for say::results(lang, verdict).into_iter().map(|(name, value)| html! {
+            <h2>{ terms(lab, i18n::design(lang, verdict.design)) }</h2>
+            <dl>{ for i18n::results(lang, verdict).into_iter().map(|(name, value)| html! {
                 <div><dt>{ terms(lab, name) }</dt><dd>{ value }</dd></div>
             }) }</dl>
             if verdict.lacks.is_empty() {
                 <p class="fine"><b>{ t.weak }</b>{ colon(lang) }
-                    { terms(lab, &say::weak(lang, verdict.weak)) }</p>
+                    { terms(lab, &i18n::weak(lang, verdict.weak)) }</p>
             } else {
                 <ul class="c-lacks" aria-label={t.lacks}>
                     { for verdict.lacks.iter().map(|lack| html! {
-                        <li>{ terms(lab, &say::lack(lang, *lack, verdict)) }</li>
+                        <li>{ terms(lab, &i18n::lack(lang, *lack, verdict)) }</li>
                     }) }
                 </ul>
             }
@@ -270,9 +270,9 @@ fn backwards(lab: &Lab, adviser: &Adviser) -> Html {
             <dl class="n-facts">
                 { for adviser.backwards.iter().flat_map(|(_, ways)| ways).map(|way| html! {
                     <div>
-                        <dt>{ say::copies(lang, way.copies) }
+                        <dt>{ i18n::copies(lang, way.copies) }
                             <small>{ terms(lab, if way.by_majority { t.majority } else { t.one_enough }) }</small></dt>
-                        <dd>{ say::way(lang, way) }</dd>
+                        <dd>{ i18n::way(lang, way) }</dd>
                     </div>
                 }) }
             </dl>
@@ -282,9 +282,9 @@ fn backwards(lab: &Lab, adviser: &Adviser) -> Html {
 
 fn everything(lab: &Lab, choice: &Recommendation) -> Html {
     let (lang, t) = (lab.lang, lab.lang.choose());
-    let seen = |seen: Option<FaultImpact>| seen.map_or_else(|| "–".to_owned(), |seen| say::seen(lang, seen));
+    let seen = |seen: Option<FaultImpact>| seen.map_or_else(|| "–".to_owned(), |seen| i18n::seen(lang, seen));
     let double_fault = |verdict: &Verdict| {
-        verdict.double_fault.map_or_else(|| "–".to_owned(), |(_, seen)| say::double_fault(lang, seen))
+        verdict.double_fault.map_or_else(|| "–".to_owned(), |(_, seen)| i18n::double_fault(lang, seen))
     };
     let heads = [t.design, t.replication, t.crash, t.zone, t.split, t.double_fault, t.year, t.count];
     html! {
@@ -298,11 +298,11 @@ fn everything(lab: &Lab, choice: &Recommendation) -> Html {
                     }) }</tr></thead>
                     <tbody>{ for choice.all.iter().map(|verdict| html! {
                         <tr>
-                            <th scope="row">{ say::design(lang, verdict.design) }</th>
-                            <td>{ say::replication(lang, verdict.replication) }</td>
+                            <th scope="row">{ i18n::design(lang, verdict.design) }</th>
+                            <td>{ i18n::replication(lang, verdict.replication) }</td>
                             <td>{ seen(Some(verdict.crash)) }</td><td>{ seen(verdict.zone) }</td><td>{ seen(verdict.split) }</td>
                             <td>{ double_fault(verdict) }</td>
-                            <td>{ say::year(lang, verdict.availability) }</td><td>{ verdict.machines.to_string() }</td>
+                            <td>{ i18n::year(lang, verdict.availability) }</td><td>{ verdict.machines.to_string() }</td>
                         </tr>
                     }) }</tbody>
                 </table>

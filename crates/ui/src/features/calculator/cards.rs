@@ -1,6 +1,6 @@
 //! The result, and the cards below it.
 
-use ha_lab_text::{Label, numbers as say};
+use ha_lab_text::{Label, numbers as i18n};
 use ha_lab_theory::Share;
 use ha_lab_theory::article::Row;
 use ha_lab_theory::explore::{Amount, Period, Scale as Steps, curves};
@@ -10,7 +10,7 @@ use yew::{Event, Html, html};
 
 use super::{Msg, fields, model_name};
 use crate::core::{Lab, Link};
-use crate::widgets::charts::{BAR_ROW, Curve, Frame, Lines, bar_chart, share_head, table, time_head};
+use crate::widgets::charts::{BAR_ROW, Curve, Frame, LineChart, bar_chart, share_header, table, time_header};
 use crate::widgets::form::selected_index;
 use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
@@ -18,7 +18,7 @@ use crate::widgets::text::colon;
 
 /// The availability with its sign.
 pub fn percent(lab: &Lab, share: Share) -> String {
-    format!("{}{}", say::percent(share), lab.lang.texts().percent_sign)
+    format!("{}{}", i18n::percent(share), lab.lang.texts().percent_sign)
 }
 
 /// An availability in percent, and as a fraction with all its digits.
@@ -39,16 +39,16 @@ pub fn spoken(lab: &Lab, desk: &Calculator) -> String {
 }
 
 /// A figure under its name.
-pub fn tile(lab: &Lab, name: &str, value: String, test: &'static str) -> Html {
-    html! { <div><dt>{ terms(lab, name) }</dt><dd data-testid={test}>{ value }</dd></div> }
+pub fn tile(lab: &Lab, name: &str, value: String, test_id: &'static str) -> Html {
+    html! { <div><dt>{ terms(lab, name) }</dt><dd data-testid={test_id}>{ value }</dd></div> }
 }
 
 /// The main result.
 pub fn result(lab: &Lab, desk: &Calculator) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let answer = desk.said();
-    let tile = |name: String, value: String, test: &'static str| tile(lab, &name, value, test);
-    let number = say::percent(answer.availability);
+    let tile = |name: String, value: String, test_id: &'static str| tile(lab, &name, value, test_id);
+    let number = i18n::percent(answer.availability);
     let size = match number.chars().count() {
         0..=9 => "n-big",
         10..=14 => "n-big long",
@@ -56,8 +56,8 @@ pub fn result(lab: &Lab, desk: &Calculator) -> Html {
     };
     let downtime = |period| {
         tile(
-            say::downtime_in(lang, period).into(),
-            say::time(lang, answer.downtime_s(period)),
+            i18n::downtime_in(lang, period).into(),
+            i18n::time(lang, answer.downtime_s(period)),
             match period {
                 Period::Year => "n-downtime",
                 Period::Month => "n-month",
@@ -71,7 +71,7 @@ pub fn result(lab: &Lab, desk: &Calculator) -> Html {
             <h2>{ terms(lab, w.availability) }if desk.is_good() { <span class="n-note">{ w.exact }</span> }</h2>
             <div class="n-head">
                 <p class={size} data-testid="n-availability">{ number }<small>{ lang.texts().percent_sign }</small></p>
-                <p class="n-nines" data-testid="n-nines">{ say::nines(lang, answer.availability) }</p>
+                <p class="n-nines" data-testid="n-nines">{ i18n::nines(lang, answer.availability) }</p>
                 if let Some(share) = answer.in_full {
                     <p class="n-also">{ w.in_full }{ " " }<b data-testid="n-in-full">{ percent(lab, share) }</b></p>
                 }
@@ -79,14 +79,14 @@ pub fn result(lab: &Lab, desk: &Calculator) -> Html {
             if !desk.is_good() {
                 <p class="wrong n-stays" data-testid="n-stays">
                     { w.last_good }
-                    if let Some(wrong) = &desk.wrong { { " " }{ say::wrong(lang, wrong, Amount::Factor) } }
+                    if let Some(wrong) = &desk.wrong { { " " }{ i18n::wrong(lang, wrong, Amount::Factor) } }
                 </p>
             }
             <dl class="n-tiles">
                 { for Period::ALL.into_iter().map(downtime) }
-                { tile(w.outages.into(), say::digits(answer.outages_per_year, 3), "n-outages") }
-                { tile(w.mean_outage.into(), say::time(lang, answer.outage_s()), "n-outage") }
-                { tile(w.mean_up.into(), say::time(lang, answer.up_s()), "n-up") }
+                { tile(w.outages.into(), i18n::digits(answer.outages_per_year, 3), "n-outages") }
+                { tile(w.mean_outage.into(), i18n::time(lang, answer.outage_s()), "n-outage") }
+                { tile(w.mean_up.into(), i18n::time(lang, answer.up_s()), "n-up") }
             </dl>
         </section>
     }
@@ -98,22 +98,22 @@ pub fn causes(lab: &Lab, desk: &Calculator) -> Html {
     let frame = Frame::of(lab);
     let downs: Vec<_> = desk.answer.causes.iter().map(|(_, down)| *down).collect();
     let bars = bars(&downs, frame.width, BAR_ROW);
-    let a_year = |down: f64| say::time(lang, down * Period::Year.seconds());
-    let share = |bar: f64| say::share(lang, bar, 3);
+    let a_year = |down: f64| i18n::time(lang, down * Period::Year.seconds());
+    let share = |bar: f64| i18n::share(lang, bar, 3);
     let texts: Vec<_> = desk
         .answer
         .causes
         .iter()
         .zip(&bars)
         .map(|((cause, down), bar)| {
-            (say::cause(lang, *cause).to_owned(), format!("{} · {}", a_year(*down), share(bar.share)))
+            (i18n::cause(lang, *cause).to_owned(), format!("{} · {}", a_year(*down), share(bar.share)))
         })
         .collect();
     let heads = [
         w.cause.into(),
-        share_head(lab, w.unavailability),
-        time_head(lab, say::downtime_in(lang, Period::Year)),
-        share_head(lab, w.share),
+        share_header(lab, w.unavailability),
+        time_header(lab, i18n::downtime_in(lang, Period::Year)),
+        share_header(lab, w.share),
     ];
     let rows: Vec<_> = desk
         .answer
@@ -122,8 +122,8 @@ pub fn causes(lab: &Lab, desk: &Calculator) -> Html {
         .zip(&bars)
         .map(|((cause, down), bar)| {
             vec![
-                say::cause(lang, *cause).into(),
-                Cell::new(say::digits(*down, 3), down),
+                i18n::cause(lang, *cause).into(),
+                Cell::new(i18n::digits(*down, 3), down),
                 Cell::new(a_year(*down), &(down * Period::Year.seconds())),
                 Cell::new(share(bar.share), &bar.share),
             ]
@@ -158,27 +158,27 @@ pub fn sweep(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
     let frame = Frame::of(lab);
     let points = curves::sweep(&desk.shown, moved);
     let missing: Vec<_> = points.iter().map(|(value, share)| (place(*value), share.down)).collect();
-    let (left, right) = frame.across();
+    let (left, right) = frame.x_range();
     let across = if steps == Steps::Nines { (right, left) } else { (left, right) };
     let x = Scale::around(kind, missing.iter().map(|point| point.0), across);
-    let y = Scale::around(Kind::Log, missing.iter().map(|point| point.1), frame.down());
-    let label = say::input(lang, moved, basis);
+    let y = Scale::around(Kind::Log, missing.iter().map(|point| point.1), frame.y_range());
+    let label = i18n::input(lang, moved, basis);
     let measure = match moved.amount() {
-        Amount::Time => say::bracketed(lang, say::unit(lang, entry.unit)),
-        Amount::Share => say::bracketed(lang, "%"),
+        Amount::Time => i18n::bracketed(lang, i18n::unit(lang, entry.unit)),
+        Amount::Share => i18n::bracketed(lang, "%"),
         _ => String::new(),
     };
     let x_label = move |value: f64, more: usize| match (steps, moved.amount()) {
-        (Steps::Nines, _) => say::axis_percent(lang, value),
-        (_, Amount::Share) => say::digits(value * 100.0, 3 + more),
-        _ => say::tick_number(value, more),
+        (Steps::Nines, _) => i18n::axis_percent(lang, value),
+        (_, Amount::Share) => i18n::digits(value * 100.0, 3 + more),
+        _ => i18n::tick_number(value, more),
     };
     let now = (place(desk.shown.get(moved)), desk.answer.availability.down);
     let heads = [
         format!("{}{measure}", label.name).into(),
-        share_head(lab, w.availability),
-        share_head(lab, w.unavailability),
-        time_head(lab, say::downtime_in(lang, Period::Year)),
+        share_header(lab, w.availability),
+        share_header(lab, w.unavailability),
+        time_header(lab, i18n::downtime_in(lang, Period::Year)),
     ];
     let rows: Vec<_> = points
         .iter()
@@ -188,8 +188,8 @@ pub fn sweep(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
             vec![
                 text.into(),
                 availability(lab, *share),
-                Cell::new(say::digits(share.down, 3), &share.down),
-                Cell::new(say::time(lang, down_s), &down_s),
+                Cell::new(i18n::digits(share.down, 3), &share.down),
+                Cell::new(i18n::time(lang, down_s), &down_s),
             ]
         })
         .collect();
@@ -198,14 +198,14 @@ pub fn sweep(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
         link.emit(Msg::Move(inputs[selected_index(&event).min(inputs.len() - 1)]));
     };
     let here = inputs.iter().position(|one| *one == moved).unwrap_or(0);
-    let lines = Lines {
+    let lines = LineChart {
         title: format!("{}{}{}", w.sweep, colon(lang), label.name),
         // Where percents stand at the axis with their sign, its name needs none.
-        x_name: if steps == Steps::Nines { label.name.into() } else { format!("{}{measure}", label.name) },
+        x_title: if steps == Steps::Nines { label.name.into() } else { format!("{}{measure}", label.name) },
         curves: vec![Curve { points: missing, class: "c0", name: String::new(), dots: kind == Kind::Whole }],
         marks: vec![now],
         x_label: &x_label,
-        y_label: &|down| say::axis_percent(lang, down),
+        y_label: &|down| i18n::axis_percent(lang, down),
         frame,
         x,
         y,
@@ -216,7 +216,7 @@ pub fn sweep(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
                 <h2>{ w.sweep }</h2>
                 <select data-testid="n-moved" aria-label={w.sweep_of} data-index={here.to_string()} {onchange}>
                     { for inputs.iter().map(|one| html! {
-                        <option selected={*one == moved}>{ say::input(lang, *one, basis).name }</option>
+                        <option selected={*one == moved}>{ i18n::input(lang, *one, basis).name }</option>
                     }) }
                 </select>
             </div>
@@ -235,37 +235,41 @@ pub fn nodes(lab: &Lab, desk: &Calculator) -> Html {
     }
     let frame = Frame::of(lab);
     let all: Vec<_> = found.iter().flat_map(|curve| &curve.points).copied().collect();
-    let x = Scale::around(Kind::Whole, all.iter().map(|point| point.0), frame.across());
-    let y = Scale::around(Kind::Log, all.iter().map(|point| point.1.down), frame.down());
+    let x = Scale::around(Kind::Whole, all.iter().map(|point| point.0), frame.x_range());
+    let y = Scale::around(Kind::Log, all.iter().map(|point| point.1.down), frame.y_range());
     let classes = ["c0", "c1"];
     let curves = found.iter().zip(classes).map(|(curve, class)| Curve {
         points: curve.points.iter().map(|(nodes, share)| (*nodes, share.down)).collect(),
         class,
-        name: say::rule(lang, curve.rule),
+        name: i18n::rule(lang, curve.rule),
         dots: true,
     });
-    let heads =
-        [w.nodes.into(), w.number_of_nodes.into(), share_head(lab, w.availability), share_head(lab, w.unavailability)];
+    let heads = [
+        w.nodes.into(),
+        w.number_of_nodes.into(),
+        share_header(lab, w.availability),
+        share_header(lab, w.unavailability),
+    ];
     let rows: Vec<_> = found
         .iter()
         .flat_map(|curve| {
             curve.points.iter().map(move |(nodes, share)| {
                 vec![
-                    say::rule(lang, curve.rule).into(),
+                    i18n::rule(lang, curve.rule).into(),
                     nodes.to_string().into(),
                     availability(lab, *share),
-                    Cell::new(say::digits(share.down, 3), &share.down),
+                    Cell::new(i18n::digits(share.down, 3), &share.down),
                 ]
             })
         })
         .collect();
-    let lines = Lines {
+    let lines = LineChart {
         title: w.nodes.into(),
-        x_name: w.number_of_nodes.into(),
+        x_title: w.number_of_nodes.into(),
         curves: curves.collect(),
         marks: vec![(f64::from(desk.shown.nodes()), desk.answer.availability.down)],
-        x_label: &say::tick_number,
-        y_label: &|down| say::axis_percent(lang, down),
+        x_label: &i18n::tick_number,
+        y_label: &|down| i18n::axis_percent(lang, down),
         frame,
         x,
         y,
@@ -287,7 +291,7 @@ pub fn budget(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
     let burn = budget.burn(availability);
     let label = |name: &'static str| Label { name, explain: w.budget_explain };
     let used = format!("--fill:{}%", ha_lab_view::whole((burn * 100.0).min(100.0)));
-    let tile = |name: &'static str, value: String, test: &'static str| tile(lab, name, value, test);
+    let tile = |name: &'static str, value: String, test_id: &'static str| tile(lab, name, value, test_id);
     html! {
         <section data-testid="n-budget"
             class={class_list(&[("n-card", true), ("wide", desk.board().is_none() && !desk.shown.architecture.has_nodes())])}>
@@ -301,10 +305,10 @@ pub fn budget(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
                 <p class="wrong n-stays">{ w.last_good }</p>
             }
             <dl class="n-tiles four">
-                { tile(w.allowed, say::time(lang, budget.allowed_s()), "n-allowed") }
-                { tile(w.expected, say::time(lang, budget.expected_s(availability)), "n-expected") }
-                { tile(w.burn, format!("{} ×", say::digits(burn, 3)), "n-burn") }
-                { tile(w.failovers_in_budget, say::digits(budget.allowed_s() / desk.said().outage_s(), 3), "n-fit") }
+                { tile(w.allowed, i18n::time(lang, budget.allowed_s()), "n-allowed") }
+                { tile(w.expected, i18n::time(lang, budget.expected_s(availability)), "n-expected") }
+                { tile(w.burn, format!("{} ×", i18n::digits(burn, 3)), "n-burn") }
+                { tile(w.failovers_in_budget, i18n::digits(budget.allowed_s() / desk.said().outage_s(), 3), "n-fit") }
             </dl>
             <div class={if burn > 1.0 { "n-burn over" } else { "n-burn" }} style={used} aria-hidden="true"><i></i></div>
             <p class="fine"><b>{ if burn > 1.0 { w.missed } else { w.kept } }</b></p>
@@ -322,41 +326,41 @@ pub fn article(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
     let hours = unit.seconds() / 3_600.0;
     let points = |curve: &[curves::Point]| curve.iter().map(|(at, share)| (at / hours, share.down)).collect::<Vec<_>>();
     let (wrong_points, real_points) = (points(&wrong), points(&real));
-    let x = Scale::around(Kind::Log, real_points.iter().map(|point| point.0), frame.across());
-    let y = Scale::around(Kind::Log, wrong_points.iter().chain(&real_points).map(|point| point.1), frame.down());
+    let x = Scale::around(Kind::Log, real_points.iter().map(|point| point.0), frame.x_range());
+    let y = Scale::around(Kind::Log, wrong_points.iter().chain(&real_points).map(|point| point.1), frame.y_range());
     let here = row.mtbf_slave_hours / hours;
     let said = curves::article_share(row);
     let label = |name: &'static str| Label { name, explain: w.article_reads };
-    let fact = |name: &'static str, note: &'static str, share: Share, class: &'static str, test: &'static str| {
+    let fact = |name: &'static str, note: &'static str, share: Share, class: &'static str, test_id: &'static str| {
         html! {
             <div class={class}>
-                <dt>{ name }if !note.is_empty() { <small>{ note }</small> }</dt><dd data-testid={test}>{ percent(lab, share) }</dd>
+                <dt>{ name }if !note.is_empty() { <small>{ note }</small> }</dt><dd data-testid={test_id}>{ percent(lab, share) }</dd>
             </div>
         }
     };
-    let measure = format!("{}{}", w.article_standby, say::bracketed(lang, say::unit(lang, unit)));
-    let heads = [measure.clone().into(), share_head(lab, w.article_says), share_head(lab, w.article_real)];
+    let measure = format!("{}{}", w.article_standby, i18n::bracketed(lang, i18n::unit(lang, unit)));
+    let heads = [measure.clone().into(), share_header(lab, w.article_says), share_header(lab, w.article_real)];
     let rows: Vec<_> = wrong
         .iter()
         .zip(&real)
         .map(|((at, wrong), (_, real))| {
             vec![
-                Cell::new(say::digits(at / hours, 6), &(at / hours)),
+                Cell::new(i18n::digits(at / hours, 6), &(at / hours)),
                 availability(lab, *wrong),
                 availability(lab, *real),
             ]
         })
         .collect();
-    let lines = Lines {
+    let lines = LineChart {
         title: w.article.into(),
-        x_name: measure,
+        x_title: measure,
         curves: vec![
             Curve { points: wrong_points, class: "c2", name: w.article_says.into(), dots: false },
             Curve { points: real_points, class: "c0", name: w.article_real.into(), dots: false },
         ],
         marks: vec![(here, said.down), (here, row.pair().down)],
-        x_label: &say::tick_number,
-        y_label: &|down| say::axis_percent(lang, down),
+        x_label: &i18n::tick_number,
+        y_label: &|down| i18n::axis_percent(lang, down),
         frame,
         x,
         y,
@@ -375,7 +379,7 @@ pub fn article(lab: &Lab, desk: &Calculator, link: &Link<Msg>) -> Html {
                         { fact(w.article_alone, "", row.master_alone(), "", "n-article-alone") }
                         { fact(w.article_real, w.article_real_note, row.pair(), "good", "n-article-real") }
                     </dl>
-                    <p class="n-verdict" data-testid="n-verdict">{ say::verdict(lang, said) }</p>
+                    <p class="n-verdict" data-testid="n-verdict">{ i18n::verdict(lang, said) }</p>
                     <p class="fine">{ w.article_reads }</p>
                 </div>
                 <div>

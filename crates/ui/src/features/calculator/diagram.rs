@@ -1,6 +1,6 @@
 //! The diagram as SVG: each block can be reached by the keyboard, and the weakest is marked by shape, word and colour.
 
-use ha_lab_text::{Lang, numbers as say};
+use ha_lab_text::{Lang, numbers as i18n};
 use ha_lab_theory::blocks::Kind;
 use ha_lab_view::blocks::{DiagramLayout, Direction, Edit, Editor, Shape, fit, letters_of};
 use ha_lab_view::{Rect, tenths};
@@ -121,11 +121,11 @@ fn block(lab: &Lab, board: &Editor, shape: &Shape, link: &Link<Msg>) -> Html {
     let figure = own.map_or_else(|| "–".to_owned(), |own| cards::percent(lab, board.answer.blocks[own].availability));
     let selected = board.spot == shape.spot;
     let wrong = board.is_wrong_at(&shape.spot);
-    let name = say::block(lang, block);
+    let name = i18n::block(lang, block);
     let also = match &block.kind {
-        Kind::Parallel { needed, blocks } => say::needed(lang, *needed as usize, blocks.len()),
+        Kind::Parallel { needed, blocks } => i18n::needed(lang, *needed as usize, blocks.len()),
         Kind::Series(_) => w.b_all_short.into(),
-        Kind::Built(inputs) => say::architecture(lang, inputs.architecture).name.into(),
+        Kind::Built(inputs) => i18n::architecture(lang, inputs.architecture).name.into(),
         Kind::Part(_) | Kind::Known(_) => String::new(),
     };
     let mut spoken = vec![name.as_str(), figure.as_str()];

@@ -1,6 +1,6 @@
 //! Editing a diagram: the fields of the block that is looked at, the acts, files, and what is kept for the next visit.
 
-use ha_lab_text::{Label, Lang, numbers as say};
+use ha_lab_text::{Label, Lang, numbers as i18n};
 use ha_lab_theory::blocks::{BlockPath, Kind};
 use ha_lab_theory::explore::{Amount, Basis, Input};
 use ha_lab_theory::limits;
@@ -98,7 +98,7 @@ pub fn focus_fields() {
 }
 
 /// A button that keeps the focus when it cannot be used any more.
-pub fn button(name: &'static str, test: &'static str, can: bool, wish: Do, link: &Link<Msg>) -> Html {
+pub fn button(name: &'static str, test_id: &'static str, can: bool, wish: Do, link: &Link<Msg>) -> Html {
     let link = link.clone();
     let onclick = move |event: MouseEvent| {
         event.stop_propagation();
@@ -107,7 +107,7 @@ pub fn button(name: &'static str, test: &'static str, can: bool, wish: Do, link:
         }
     };
     html! {
-        <button type="button" class="small-text" data-testid={test} aria-disabled={(!can).then_some("true")} {onclick}>{ name }</button>
+        <button type="button" class="small-text" data-testid={test_id} aria-disabled={(!can).then_some("true")} {onclick}>{ name }</button>
     }
 }
 
@@ -126,7 +126,7 @@ pub fn acts(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
     html! {
         <div class="b-acts" role="group" aria-label={w.b_selected}>
             { button(w.b_edit, "b-edit", board.here().is_some(), Do::Edit, link) }
-            { for all.into_iter().map(|(name, test, act)| button(name, test, board.can(&act), Do::Act(act), link)) }
+            { for all.into_iter().map(|(name, test_id, act)| button(name, test_id, board.can(&act), Do::Act(act), link)) }
         </div>
     }
 }
@@ -165,13 +165,13 @@ pub fn fields(lab: &Lab, desk: &Calculator, board: &Editor, link: &Link<Msg>) ->
 
 fn label(lang: Lang, board: &Editor, field: Field) -> Label {
     let w = lang.numbers();
-    let whole = |name: &'static str, input: Input| Label { name, ..say::input(lang, input, Basis::Mttf) };
+    let whole = |name: &'static str, input: Input| Label { name, ..i18n::input(lang, input, Basis::Mttf) };
     match (field, board.is()) {
         (Field::Availability, _) => Label { name: w.b_known_availability, explain: w.b_known_explain },
         // Of a part itself, and of no node in it.
         (Field::Input(Input::Mttf), Some(PartKind::Part)) => whole("MTTF", Input::Mttf),
         (Field::Input(Input::Mttr), Some(PartKind::Part | PartKind::Known)) => whole("MTTR", Input::Mttr),
-        (Field::Input(input), _) => say::input(lang, input, Basis::Mttf),
+        (Field::Input(input), _) => i18n::input(lang, input, Basis::Mttf),
         _ => Label { name: "", explain: "" },
     }
 }
@@ -198,7 +198,7 @@ fn kind(lab: &Lab, board: &Editor, kind: &Kind, link: &Link<Msg>) -> Html {
             PartKind::Part => w.b_part,
             PartKind::Known => w.b_known,
             PartKind::Promised => w.b_promised,
-            PartKind::Built(architecture) => say::architecture(lang, *architecture).name,
+            PartKind::Built(architecture) => i18n::architecture(lang, *architecture).name,
         });
         let here = kinds.iter().position(|one| *one == is).unwrap_or(0);
         (names.collect(), kinds.iter().map(|kind| Act::Become(*kind)).collect(), here)
@@ -207,7 +207,7 @@ fn kind(lab: &Lab, board: &Editor, kind: &Kind, link: &Link<Msg>) -> Html {
         (vec![w.b_all, w.b_some], vec![Act::AllNeeded(true), Act::AllNeeded(false)], here)
     };
     let explain = match board.is() {
-        Some(PartKind::Built(architecture)) => say::architecture(lang, architecture).explain,
+        Some(PartKind::Built(architecture)) => i18n::architecture(lang, architecture).explain,
         Some(PartKind::Known) => w.b_known_explain,
         Some(PartKind::Promised) => w.b_promised_explain,
         _ => "",
@@ -256,7 +256,7 @@ fn files(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
             </div>
             <div class="b-acts">
                 { for [(w.b_again, "b-again", Example::Shop), (w.b_again_zones, "b-again-zones", Example::Zones)].map(
-                    |(name, test, which)| button(name, test, !board.is_example(which), Do::Again(which), link)
+                    |(name, test_id, which)| button(name, test_id, !board.is_example(which), Do::Again(which), link)
                 ) }
             </div>
             <p class="fine">{ w.b_save_explain }</p>
@@ -266,7 +266,7 @@ fn files(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
                     <ul>{ for problems.iter().take(8).map(|problem| html! {
                         <li>
                             if !problem.field.is_empty() { <code>{ problem.field.clone() }</code>{ " " } }
-                            { say::wrong(lang, &problem.wrong, Amount::Factor) }
+                            { i18n::wrong(lang, &problem.wrong, Amount::Factor) }
                         </li>
                     }) }</ul>
                 </div>

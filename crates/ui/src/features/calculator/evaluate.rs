@@ -2,7 +2,7 @@
 
 use ha_lab_study::evaluate::{Alert, Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Mean, Unit};
 use ha_lab_study::limits;
-use ha_lab_text::{Label, Lang, evaluate as say, numbers};
+use ha_lab_text::{Label, Lang, evaluate as i18n, numbers};
 use ha_lab_theory::explore::{Architecture, Input};
 use ha_lab_typed::NoText;
 use ha_lab_view::calculator::{Calculator, Field};
@@ -56,7 +56,7 @@ pub fn update(form: &mut Form, desk: &mut Calculator, message: Message, lang: La
         Message::Write(list) => form.edit(list),
         Message::OpenWorkbook(bytes) => form.open_workbook(&bytes),
         Message::Open(text) => form.open(text),
-        Message::Example => form.write(say::example(lang).to_owned()),
+        Message::Example => form.write(i18n::example(lang).to_owned()),
         Message::Day(end, text) => form.days[end as usize] = text,
         Message::Mean(order) => form.overrides.order = order,
         Message::Assign(role, index) => form.assign(role, index),
@@ -88,7 +88,7 @@ pub fn update(form: &mut Form, desk: &mut Calculator, message: Message, lang: La
 pub fn spoken(lab: &Lab, form: &Form) -> String {
     form.found().map_or_else(String::new, |found| {
         let colon = crate::widgets::text::colon(lab.lang);
-        format!("{}{colon}{}", lab.lang.evaluate().availability, say::percent(lab.lang, found.availability))
+        format!("{}{colon}{}", lab.lang.evaluate().availability, i18n::percent(lab.lang, found.availability))
     })
 }
 
@@ -159,7 +159,7 @@ fn inputs(lab: &Lab, desk: &Calculator, form: &Form, link: &Link<Msg>) -> Html {
                 }
             </div>
             if let Some(why) = form.no_text {
-                <p class="wrong" role="alert" data-testid="e-no-text">{ say::no_table(lang, why) }</p>
+                <p class="wrong" role="alert" data-testid="e-no-text">{ i18n::no_table(lang, why) }</p>
             }
             <div class="n-fields">
                 { fields::row(lab, desk, Field::Objective, label(w.objective), false, link) }
@@ -188,7 +188,7 @@ fn services(lab: &Lab, form: &Form, link: &Link<Msg>) -> Html {
         return html! {};
     }
     let index = services.iter().position(|one| Some(one) == form.service.as_ref());
-    let names = services.iter().map(|name| say::shorten(name, 60)).collect();
+    let names = services.iter().map(|name| i18n::shorten(name, 60)).collect();
     overrides::select("e-service".into(), t.service, t.all_services, names, index, link, Message::Service)
 }
 
@@ -213,7 +213,7 @@ fn refused(lab: &Lab, why: &EvaluationError, link: &Link<Msg>) -> Html {
     let choices: Vec<_> = match why {
         EvaluationError::AmbiguousColumn { role, candidates } => candidates
             .iter()
-            .map(|(index, name)| (say::column(lang, *index, name), Message::Assign(*role, Some(*index))))
+            .map(|(index, name)| (i18n::column(lang, *index, name), Message::Assign(*role, Some(*index))))
             .collect(),
         EvaluationError::AmbiguousSheet { sheets } => {
             sheets.iter().map(|name| (name.clone(), Message::Sheet(Some(name.clone())))).collect()
@@ -226,12 +226,12 @@ fn refused(lab: &Lab, why: &EvaluationError, link: &Link<Msg>) -> Html {
     );
     html! {
         <section class="n-card e-first" id="n-result" tabindex="-1" role="alert" data-testid="e-refused">
-            <p>{ say::refusal(lang, why) }</p>
+            <p>{ i18n::refusal(lang, why) }</p>
             if !readings.is_empty() {
                 <p>{ t.which_order }</p>
                 <p class="b-acts">{ for readings.iter().enumerate().map(|(place, (order, day))| html! {
-                    <button type="button" data-testid={format!("e-order-{place}")} title={say::order(lang, *order)}
-                        onclick={on(link, Msg::Evaluate(Message::Mean(Some(*order))))}>{ say::day(*day) }</button>
+                    <button type="button" data-testid={format!("e-order-{place}")} title={i18n::order(lang, *order)}
+                        onclick={on(link, Msg::Evaluate(Message::Mean(Some(*order))))}>{ i18n::day(*day) }</button>
                 }) }</p>
             }
             if !choices.is_empty() {
@@ -247,10 +247,10 @@ fn refused(lab: &Lab, why: &EvaluationError, link: &Link<Msg>) -> Html {
 
 fn results(lab: &Lab, desk: &Calculator, found: &Evaluation, link: &Link<Msg>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.evaluate());
-    let tile = |name: &'static str, value: String, more: String, test: &'static str| {
+    let tile = |name: &'static str, value: String, more: String, test_id: &'static str| {
         html! {
             <div>
-                <dt>{ terms(lab, name) }if !more.is_empty() { <small>{ more }</small> }</dt><dd data-testid={test}>{ value }</dd>
+                <dt>{ terms(lab, name) }if !more.is_empty() { <small>{ more }</small> }</dt><dd data-testid={test_id}>{ value }</dd>
             </div>
         }
     };
@@ -260,7 +260,7 @@ fn results(lab: &Lab, desk: &Calculator, found: &Evaluation, link: &Link<Msg>) -
             |mean| {
                 let [at, from, to] =
                     [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| numbers::time(lang, s));
-                (at, say::between(lang, &from, &to))
+                (at, i18n::between(lang, &from, &to))
             },
         )
     };
@@ -270,16 +270,16 @@ fn results(lab: &Lab, desk: &Calculator, found: &Evaluation, link: &Link<Msg>) -
         <section class="n-result" id="n-result" tabindex="-1" aria-label={t.availability}>
             <h2>{ terms(lab, t.availability) }</h2>
             <div class="n-head">
-                <p class="n-big" data-testid="e-availability">{ say::percent(lang, found.availability) }</p>
+                <p class="n-big" data-testid="e-availability">{ i18n::percent(lang, found.availability) }</p>
                 <p class="n-also">{ t.interval }{ " " }
-                    <b data-testid="e-interval">{ say::interval(lang, found) }</b></p>
+                    <b data-testid="e-interval">{ i18n::interval(lang, found) }</b></p>
             </div>
             <dl class="n-tiles e-tiles">
                 { tile(t.outages, found.outages.len().to_string(), String::new(), "e-outages") }
-                { tile(t.down, say::length(lang, found.down_s), String::new(), "e-down") }
+                { tile(t.down, i18n::length(lang, found.down_s), String::new(), "e-down") }
                 { tile(t.mttf, mttf, mttf_in, "e-mttf") }
                 { tile(t.mttr, mttr, mttr_in, "e-mttr") }
-                if found.planned.0 > 0 { { tile(t.planned, say::length(lang, found.planned.1), String::new(), "e-planned") } }
+                if found.planned.0 > 0 { { tile(t.planned, i18n::length(lang, found.planned.1), String::new(), "e-planned") } }
             </dl>
             { remarks(lab, found) }
             { assumptions(lab, found) }
@@ -305,7 +305,7 @@ fn remarks(lab: &Lab, found: &Evaluation) -> Html {
     html! {
         <details class="e-remarks" open={found.lost() > 0} data-testid="e-remarks">
             <summary>{ lab.lang.evaluate().left_out }{ " (" }{ found.remarks.len() }{ ")" }</summary>
-            <ul>{ for found.remarks.iter().take(SHOWN).map(|one| html! { <li>{ say::remark(lab.lang, one) }</li> }) }</ul>
+            <ul>{ for found.remarks.iter().take(SHOWN).map(|one| html! { <li>{ i18n::remark(lab.lang, one) }</li> }) }</ul>
         </details>
     }
 }
@@ -316,10 +316,10 @@ fn assumptions(lab: &Lab, found: &Evaluation) -> Html {
     html! {
         <div class="e-used" data-testid="e-used">
             <h3>{ t.columns_used }</h3>
-            <dl>{ for say::columns(lang, &found.layout).into_iter().map(|(role, column)| html! {
+            <dl>{ for i18n::columns(lang, &found.layout).into_iter().map(|(role, column)| html! {
                 <div><dt>{ role }</dt><dd>{ column }</dd></div>
             }) }</dl>
-            <ul>{ for say::assumptions(lang, found).into_iter().map(|(_, sentence)| html! { <li>{ sentence }</li> }) }</ul>
+            <ul>{ for i18n::assumptions(lang, found).into_iter().map(|(_, sentence)| html! { <li>{ sentence }</li> }) }</ul>
             <p class="fine">{ t.change_reading }</p>
         </div>
     }
@@ -333,8 +333,8 @@ fn help(lab: &Lab, found: &Evaluation) -> Html {
             <p class="fine">{ t.help_explain }</p>
             <dl class="n-facts">
                 { for found.levers.iter().take(6).map(|lever| html! {
-                    <div><dt>{ say::help(lang, &lever.help) }</dt>
-                        <dd>{ say::length(lang, lever.saved_s) }<small>{ say::percent(lang, lever.availability) }</small></dd></div>
+                    <div><dt>{ i18n::help(lang, &lever.help) }</dt>
+                        <dd>{ i18n::length(lang, lever.saved_s) }<small>{ i18n::percent(lang, lever.availability) }</small></dd></div>
                 }) }
             </dl>
         </section>
@@ -349,7 +349,7 @@ fn tests(lab: &Lab, found: &Evaluation, link: &Link<Msg>) -> Html {
             <p class="fine">{ t.tests_explain }</p>
             <ul class="e-tests">
                 { for found.tests.iter().map(|test| html! {
-                    <li><span>{ say::shorten(test.cause.as_deref().unwrap_or(t.always), 160) }</span>{ scenario_button(lab, test.scenario, &link.effects) }</li>
+                    <li><span>{ i18n::shorten(test.cause.as_deref().unwrap_or(t.always), 160) }</span>{ scenario_button(lab, test.scenario, &link.effects) }</li>
                 }) }
             </ul>
         </section>
@@ -359,9 +359,9 @@ fn tests(lab: &Lab, found: &Evaluation, link: &Link<Msg>) -> Html {
 /// What the objective allows; with a list, also what was spent.
 fn budget(lab: &Lab, allowed_s: f64, found: Option<&Evaluation>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.evaluate());
-    let row = |name: &'static str, seconds: i64, test: &'static str| {
+    let row = |name: &'static str, seconds: i64, test_id: &'static str| {
         let class = if seconds as f64 > allowed_s { "bad" } else { "good" };
-        html! { <div {class}><dt>{ name }</dt><dd data-testid={test}>{ say::of_budget(lang, seconds, allowed_s) }</dd></div> }
+        html! { <div {class}><dt>{ name }</dt><dd data-testid={test_id}>{ i18n::of_budget(lang, seconds, allowed_s) }</dd></div> }
     };
     html! {
         <section class="n-card" data-testid="e-budget">
@@ -388,8 +388,8 @@ fn causes(lab: &Lab, found: &Evaluation) -> Html {
     let downs: Vec<_> = shown.iter().map(|(_, down_s)| *down_s as f64).collect();
     let texts = shown.iter().map(|(cause, down_s)| {
         let share = numbers::share(lang, *down_s as f64 / found.down_s as f64, 2);
-        let cause = if cause.is_empty() { t.no_cause.to_owned() } else { say::shorten(cause, 40) };
-        (cause, format!("{} · {share}", say::length(lang, *down_s)))
+        let cause = if cause.is_empty() { t.no_cause.to_owned() } else { i18n::shorten(cause, 40) };
+        (cause, format!("{} · {share}", i18n::length(lang, *down_s)))
     });
     html! {
         <section class="n-card" data-testid="e-causes">
@@ -405,7 +405,7 @@ fn alerts(lab: &Lab, desk: &Calculator, alerts: &[Alert], found: Option<&Evaluat
     let heads = [t.windows, t.burn, t.spends, t.after].into_iter().chain(found.map(|_| t.caught));
     let first = |found: &Evaluation, place: Option<usize>| {
         let all = found.outages.len();
-        say::outages(lang, found.outages.iter().filter(|one| one.alert.map(|(alert, _)| alert) == place).count(), all)
+        i18n::outages(lang, found.outages.iter().filter(|one| one.alert.map(|(alert, _)| alert) == place).count(), all)
     };
     html! {
         <section class="n-card wide" data-testid="e-alerts">
@@ -419,11 +419,11 @@ fn alerts(lab: &Lab, desk: &Calculator, alerts: &[Alert], found: Option<&Evaluat
                     <tbody>
                         { for alerts.iter().enumerate().map(|(place, alert)| html! {
                             <tr>
-                                <th scope="row">{ say::windows(lang, alert) }{ " " }
+                                <th scope="row">{ i18n::windows(lang, alert) }{ " " }
                                     <small>{ if alert.pages { t.pages } else { t.ticket } }</small></th>
-                                <td>{ say::times(alert.burn) }</td>
+                                <td>{ i18n::times(alert.burn) }</td>
                                 <td>{ numbers::share(lang, alert.share, 2) }</td>
-                                <td>{ alert.after_s.map_or_else(|| t.never.to_owned(), |after_s| say::length(lang, after_s)) }</td>
+                                <td>{ alert.after_s.map_or_else(|| t.never.to_owned(), |after_s| i18n::length(lang, after_s)) }</td>
                                 if let Some(found) = found { <td>{ first(found, Some(place)) }</td> }
                             </tr>
                         }) }
@@ -453,11 +453,11 @@ fn outages(lab: &Lab, desk: &Calculator, found: &Evaluation) -> Html {
             let after = one.alert.map(|(_, after_s)| after_s);
             vec![
                 one.line.to_string().into(),
-                say::moment(one.from).into(),
-                Cell::new(say::length(lang, length), &length),
+                i18n::moment(one.from).into(),
+                Cell::new(i18n::length(lang, length), &length),
                 one.cause.clone().into(),
                 Cell::new(
-                    after.map_or_else(|| t.never.to_owned(), |after_s| say::length(lang, after_s)),
+                    after.map_or_else(|| t.never.to_owned(), |after_s| i18n::length(lang, after_s)),
                     &after.map_or_else(String::new, |after_s| after_s.to_string()),
                 ),
             ]
@@ -474,10 +474,10 @@ fn rest(lab: &Lab, found: &Evaluation, link: &Link<Msg>) -> Html {
         if let Some(felt) = &found.felt {
             <section class="n-card" data-testid="e-users">
                 <h2>{ t.users }</h2>
-                { for say::felt(lang, felt).into_iter().map(|said| html! { <p>{ said }</p> }) }
+                { for i18n::felt(lang, felt).into_iter().map(|said| html! { <p>{ said }</p> }) }
                 if let Some(availability) = felt.availability {
                     <dl class="n-facts">
-                        <div><dt>{ t.felt }</dt><dd data-testid="e-felt">{ say::percent(lang, availability) }</dd></div>
+                        <div><dt>{ t.felt }</dt><dd data-testid="e-felt">{ i18n::percent(lang, availability) }</dd></div>
                     </dl>
                 }
             </section>

@@ -1,7 +1,7 @@
 //! The controls that override how an incident list is read: its sheet, the role of each column, and formats.
 
 use ha_lab_study::evaluate::{Column, DateOrder, EvaluationError, Layout, Unit};
-use ha_lab_text::evaluate as say;
+use ha_lab_text::evaluate as i18n;
 use ha_lab_view::evaluate::Form;
 use yew::{Event, Html, InputEvent, html};
 
@@ -26,10 +26,10 @@ pub fn view(lab: &Lab, form: &Form, link: &Link<Msg>) -> Html {
     let sheets = form.sheets.clone();
     let sheet = sheets.iter().position(|name| form.layout.as_ref().is_some_and(|layout| layout.sheet == *name));
     let to_sheet = move |index: Option<usize>| Message::Sheet(index.map(|index| sheets[index].clone()));
-    let orders = DateOrder::ALL.map(|order| say::order(lang, order).to_owned()).to_vec();
+    let orders = DateOrder::ALL.map(|order| i18n::order(lang, order).to_owned()).to_vec();
     let order = DateOrder::ALL.iter().position(|order| Some(*order) == set.order);
     let to_order = |index: Option<usize>| Message::Mean(index.map(|index| DateOrder::ALL[index]));
-    let units = Unit::ALL.iter().map(|unit| say::unit(lang, *unit).to_owned()).collect();
+    let units = Unit::ALL.iter().map(|unit| i18n::unit(lang, *unit).to_owned()).collect();
     let unit = Unit::ALL.iter().position(|unit| Some(*unit) == set.unit);
     let to_unit = |index: Option<usize>| Message::Unit(index.map(|index| Unit::ALL[index]));
     let year = TextField {
@@ -68,10 +68,10 @@ pub fn view(lab: &Lab, form: &Form, link: &Link<Msg>) -> Html {
 fn column(lab: &Lab, layout: &Layout, role: Column, link: &Link<Msg>) -> Html {
     let lang = lab.lang;
     let name = |(index, header): (usize, &String)| {
-        if header.is_empty() { say::column(lang, index, header) } else { say::shorten(header, 60) }
+        if header.is_empty() { i18n::column(lang, index, header) } else { i18n::shorten(header, 60) }
     };
     let names = layout.headers.iter().enumerate().map(name).collect();
-    let (id, label) = (format!("e-column-{}", role.key()), say::role(lang, role));
+    let (id, label) = (format!("e-column-{}", role.key()), i18n::role(lang, role));
     select(id, label, lang.evaluate().not_used, names, layout.index(role), link, move |index| {
         Message::Assign(role, index)
     })

@@ -1,6 +1,6 @@
 //! What each block of a diagram contributes, as a table that also stands for the drawing; and what would help most.
 
-use ha_lab_text::numbers as say;
+use ha_lab_text::numbers as i18n;
 use ha_lab_theory::Share;
 use ha_lab_theory::blocks::RankedBlock;
 use ha_lab_theory::explore::Period;
@@ -19,7 +19,7 @@ use crate::widgets::text::colon;
 const SELDOM: f64 = 1e-5;
 
 fn of_hundred(lab: &Lab, share: f64) -> String {
-    say::share(lab.lang, share, 3)
+    i18n::share(lab.lang, share, 3)
 }
 
 /// A figure in a file; nothing where it is not known.
@@ -28,7 +28,7 @@ fn known(figure: f64) -> String {
 }
 
 fn a_year(lab: &Lab, down: f64) -> String {
-    say::time(lab.lang, down * Period::Year.seconds())
+    i18n::time(lab.lang, down * Period::Year.seconds())
 }
 
 /// The availability of the whole, which is all of the time where nothing else can fail.
@@ -37,7 +37,7 @@ fn whole(lab: &Lab, share: Share) -> String {
 }
 
 fn name(lab: &Lab, board: &Editor, one: &RankedBlock) -> String {
-    board.shown.at(&one.spot).map_or_else(String::new, |block| say::block(lab.lang, block))
+    board.shown.at(&one.spot).map_or_else(String::new, |block| i18n::block(lab.lang, block))
 }
 
 /// The weakest block, and what it would bring to improve it.
@@ -46,13 +46,13 @@ pub fn help(lab: &Lab, board: &Editor) -> Html {
     let weakest = &board.answer.blocks[board.answer.weakest];
     let down = board.answer.availability.down;
     let cost = a_year(lab, weakest.of_downtime * down);
-    let row = |name: &'static str, note: &'static str, share: Share, test: &'static str| {
+    let row = |name: &'static str, note: &'static str, share: Share, test_id: &'static str| {
         html! {
-            <div class={class_list(&[("good", test != "b-now")])}>
+            <div class={class_list(&[("good", test_id != "b-now")])}>
                 <dt>{ name }if !note.is_empty() { <small>{ note }</small> }</dt>
-                <dd data-testid={test}>
+                <dd data-testid={test_id}>
                     { whole(lab, share) }
-                    <small>{ say::downtime_in(lang, Period::Year) }{ colon(lang) }{ a_year(lab, share.down) }</small>
+                    <small>{ i18n::downtime_in(lang, Period::Year) }{ colon(lang) }{ a_year(lab, share.down) }</small>
                 </dd>
             </div>
         }
@@ -62,7 +62,7 @@ pub fn help(lab: &Lab, board: &Editor) -> Html {
             <h2>{ w.b_help }</h2>
             <p class="fine">{ w.b_help_explain }</p>
             <p class="b-verdict" data-testid="b-verdict">
-                { say::weakest_is(lang, &name(lab, board, weakest), &of_hundred(lab, weakest.of_downtime), &cost) }
+                { i18n::weakest_is(lang, &name(lab, board, weakest), &of_hundred(lab, weakest.of_downtime), &cost) }
             </p>
             <dl class="n-facts">
                 { row(w.b_now, "", board.answer.availability, "b-now") }
@@ -77,11 +77,11 @@ pub fn help(lab: &Lab, board: &Editor) -> Html {
 pub fn alone(lab: &Lab, board: &Editor) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let Some(piece) = board.shown.unrepaired() else { return html! {} };
-    let mean = say::time(lang, piece.mean_hours() * 3_600.0);
+    let mean = i18n::time(lang, piece.mean_hours() * 3_600.0);
     let after = |days: f64| {
         let alive = piece.survives(days * 24.0).up;
         let alive = if alive < SELDOM { format!("< {}", of_hundred(lab, SELDOM)) } else { of_hundred(lab, alive) };
-        tile(lab, &say::alive_after(lang, &say::time(lang, days * 86_400.0)), alive, "b-alive")
+        tile(lab, &i18n::alive_after(lang, &i18n::time(lang, days * 86_400.0)), alive, "b-alive")
     };
     html! {
         <section class="n-card wide" data-testid="b-alone">
@@ -104,10 +104,10 @@ pub fn card(lab: &Lab, board: &Editor) -> Html {
     let cells = |one: &RankedBlock| {
         [
             percent(lab, one.availability),
-            say::digits(one.per_hour * ha_lab_theory::YEAR_HOURS, 3),
+            i18n::digits(one.per_hour * ha_lab_theory::YEAR_HOURS, 3),
             of_hundred(lab, one.of_downtime),
             of_hundred(lab, one.of_outages),
-            say::digits(one.importance, 3),
+            i18n::digits(one.importance, 3),
             whole(lab, one.without),
         ]
     };
@@ -115,7 +115,7 @@ pub fn card(lab: &Lab, board: &Editor) -> Html {
         .clone()
         .map(|(_, one)| {
             let path = (1..=one.spot.len()).filter_map(|end| board.shown.at(&one.spot[..end]));
-            let path: Vec<_> = path.map(|block| say::block(lang, block)).collect();
+            let path: Vec<_> = path.map(|block| i18n::block(lang, block)).collect();
             let numbers = [
                 one.availability.text(),
                 known(one.per_hour * ha_lab_theory::YEAR_HOURS),

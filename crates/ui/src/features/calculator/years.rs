@@ -10,13 +10,17 @@ use yew::{Html, html};
 use super::{Msg, model_name};
 use crate::core::{Lab, Link};
 use crate::widgets::terms::terms;
-use crate::widgets::years::{AMOUNTS, Drawn, Subject, Years, YearsMsg, controls, results};
+use crate::widgets::years::{DiagramSource, Subject, YEAR_COUNTS, Years, YearsMsg, controls, results};
 
 /// What the fields say, or why it cannot be simulated.
 pub fn subject_of(desk: &Calculator) -> Result<Subject, UnsupportedBlock> {
     if let Some(board) = desk.board() {
         let (block, answer) = (Box::new(board.shown.clone()), Box::new(board.answer.clone()));
-        return Ok(Subject::Diagram(Diagram::of(&block)?, answer.as_ref().into(), Drawn::Board(block, answer)));
+        return Ok(Subject::Diagram(
+            Diagram::of(&block)?,
+            answer.as_ref().into(),
+            DiagramSource::Editor(block, answer),
+        ));
     }
     let diagram = Diagram::of_inputs(&desk.shown).map_err(|why| UnsupportedBlock { spot: BlockPath::new(), why })?;
     if let Diagram::Plant(plant) = diagram {
@@ -27,7 +31,7 @@ pub fn subject_of(desk: &Calculator) -> Result<Subject, UnsupportedBlock> {
     let of_nodes = parts.own * complement(parts.common) / down;
     let of_common = parts.common * complement(parts.own) / down;
     let exact = ExactResults { down, outages_per_year: answer.outages_per_year };
-    Ok(Subject::Diagram(diagram, exact, Drawn::Common(of_nodes, of_common)))
+    Ok(Subject::Diagram(diagram, exact, DiagramSource::Architecture(of_nodes, of_common)))
 }
 
 /// Why something cannot be simulated, and which block.
@@ -52,21 +56,24 @@ pub fn view(lab: &Lab, desk: &Calculator, years: &Years, link: &Link<Msg>) -> Ht
 
     let subject = subject_of(desk);
     // What is shown is not what the fields say, or what nobody could simulate now.
-    let old = years.shown.as_ref().is_some_and(|shown| !subject.as_ref().is_ok_and(|now| shown.subject.is_like(now)));
+    let old = years
+        .results
+        .as_ref()
+        .is_some_and(|shown| !subject.as_ref().is_ok_and(|now| shown.subject.has_same_model(now)));
     html! {
         <section class="n-card n-years" data-testid="n-years">
             <h2>{ t.title }</h2>
             <p class="fine">{ terms(lab, t.explain) }</p>
             { match subject {
-                Ok(_) => controls::controls(lab, years, (true, years.crew.is_some()), controls::progress(lab, years), &link.reform(Msg::Years)),
+                Ok(_) => controls::controls(lab, years, (true, years.pool.is_some()), controls::progress(lab, years), &link.reform(Msg::Years)),
                 Err(why) => html! {
                     <p class="n-cannot" data-testid="y-cannot">{ terms(lab, &cannot(lab, desk, &why)) }</p>
                 },
             } }
-            { controls::trouble(lab, years) }
-            if let Some(shown) = &years.shown {
+            { controls::error(lab, years) }
+            if let Some(shown) = &years.results {
                 if old { <p class="fine n-old" data-testid="y-old">{ t.old_inputs }</p> }
-                { results::view(lab, Some(model_name(desk)), shown, years.crew.is_some()) }
+                { results::view(lab, Some(model_name(desk)), shown, years.pool.is_some()) }
             }
         </section>
     }
@@ -74,14 +81,14 @@ pub fn view(lab: &Lab, desk: &Calculator, years: &Years, link: &Link<Msg>) -> Ht
 
 pub fn update(years: &mut Years, desk: &Calculator, msg: YearsMsg, link: &Link<Msg>) {
     match msg {
-        YearsMsg::Amount(index) => years.amount = index.min(AMOUNTS.len() - 1),
+        YearsMsg::Count(index) => years.count_index = index.min(YEAR_COUNTS.len() - 1),
         YearsMsg::Seed(text) => years.seed = text,
         YearsMsg::Start => {
             if let Ok(subject) = subject_of(desk) {
-                years.start(subject, &link.reform(|told| Msg::Years(YearsMsg::Worker(told))));
+                years.start(subject, &link.reform(|message| Msg::Years(YearsMsg::Worker(message))));
             }
         }
         YearsMsg::Stop => years.stop(),
-        YearsMsg::Worker(told) => years.hear(told),
+        YearsMsg::Worker(message) => years.handle(message),
     }
 }

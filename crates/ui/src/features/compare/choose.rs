@@ -28,7 +28,7 @@ pub fn body(offers: &[Alternative], effects: &Callback<Effect>) -> Html {
 }
 
 /// The ways to any other setting, and to ready scenarios with the same system.
-pub fn foot(lab: &Lab, effects: &Callback<Effect>) -> Html {
+pub fn footer(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.compare();
     let (places, kin): (Vec<usize>, Vec<_>) = similar_scenarios(lab.player.scenario(), builtin_scenarios()).unzip();
     let pick = effects.clone();

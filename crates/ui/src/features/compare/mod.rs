@@ -16,7 +16,7 @@ use yew::Html;
 
 use self::seeds::Worlds;
 use crate::browser;
-use crate::browser::pool::Told;
+use crate::browser::pool::PoolMessage;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Mode, Slot, Slots, Twin};
 use crate::widgets::button::Button;
 use crate::widgets::dialog;
@@ -61,7 +61,7 @@ pub enum Msg {
     /// Runs both scenarios with many seeds.
     StartSeeds,
     StopSeeds,
-    Worker(Told),
+    Worker(PoolMessage),
 }
 
 impl Feature for Compare {
@@ -81,7 +81,7 @@ impl Feature for Compare {
                 comparison.seeds.start([&lab.player, &twin.lab.player], link);
             }
             Msg::StopSeeds => comparison.seeds.stop(),
-            Msg::Worker(told) => comparison.seeds.hear(told),
+            Msg::Worker(message) => comparison.seeds.handle(message),
         }
         Vec::new()
     }
@@ -107,12 +107,13 @@ impl Feature for Compare {
         match (slot, compared) {
             // A presentation can't synchronize a comparison that isn't part of its lesson.
             (Slot::Toolbar, _) if lab.env.mode != Mode::Presenter => {
-                let button = Button { test: "what-if".into(), text: t.open, ..Button::default() };
+                let button = Button { test_id: "what-if".into(), text: t.open, ..Button::default() };
                 Some(button.html(&link.effects, Effect::Open(Dialog::WhatIf)))
             }
             (Slot::Dialog(Dialog::WhatIf), _) => {
-                let (body, foot) = (choose::body(&self.offers, &link.effects), choose::foot(lab, &link.effects));
-                let content = dialog::Content { title: t.title, explain: t.explain, body, foot, ..Default::default() };
+                let (body, footer) = (choose::body(&self.offers, &link.effects), choose::footer(lab, &link.effects));
+                let content =
+                    dialog::Content { title: t.title, description: t.explain, body, footer, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             (Slot::Main, Some((comparison, twin))) => Some(stages::view(comparison, lab, twin, &link.effects, slots)),

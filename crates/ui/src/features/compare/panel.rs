@@ -1,7 +1,7 @@
 //! The panel of a comparison: where the runs part, their figures with the difference, and many worlds.
 
 use ha_lab_engine::compare::{Row, side_by_side};
-use ha_lab_text::{clock, compare as say};
+use ha_lab_text::{clock, compare as i18n};
 use yew::{Html, html};
 
 use super::{Comparison, Msg, STYLE, seeds};
@@ -37,7 +37,7 @@ fn parting(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html 
                 <button type="button" class="small-text" data-testid="to-difference"
                     onclick={on(link, Msg::ShowDivergence)}>{ t.show }</button>
             </h2>
-            <p>{ terms(lab, &say::difference(lab.lang, &first, [&lab.names, &twin.names])) }</p>
+            <p>{ terms(lab, &i18n::difference(lab.lang, &first, [&lab.names, &twin.names])) }</p>
         </section>
     }
 }
@@ -52,7 +52,7 @@ fn figures(lab: &Lab, twin: &Lab) -> Html {
                 <th scope="col">{ t.figure }</th>
                 { for (0..2).map(|place| html! {
                     <th scope="col"><span class="w-number" aria-hidden="true">{ place + 1 }</span>
-                        <span class="sr">{ say::run(lab.lang, place) }</span></th>
+                        <span class="sr">{ i18n::run(lab.lang, place) }</span></th>
                 }) }
                 <th scope="col">{ t.difference }</th>
             </tr></thead>
@@ -63,19 +63,19 @@ fn figures(lab: &Lab, twin: &Lab) -> Html {
 
 fn line(lab: &Lab, row: &Row) -> Html {
     let t = lab.lang.compare();
-    let cell = |place: usize| row.of[place].map_or_else(|| "–".to_owned(), |amount| say::amount(lab.lang, amount));
+    let cell = |place: usize| row.of[place].map_or_else(|| "–".to_owned(), |amount| i18n::amount(lab.lang, amount));
     let (class, sign) = match row.better() {
         Some(0) => ("worse", Some((Icon::Cross, t.worse))),
         Some(_) => ("better", Some((Icon::Check, t.better))),
         None => ("equal", None),
     };
     html! {
-        <tr key={say::measure(lab.lang, row.measure)}>
-            <th scope="row">{ terms(lab, say::measure(lab.lang, row.measure)) }</th>
+        <tr key={i18n::measure(lab.lang, row.measure)}>
+            <th scope="row">{ terms(lab, i18n::measure(lab.lang, row.measure)) }</th>
             <td>{ cell(0) }</td>
             <td>{ cell(1) }</td>
             <td {class} title={sign.map(|(_, word)| word)}>
-                { row.difference().map(|by| say::by(lab.lang, by)) }
+                { row.difference().map(|by| i18n::by(lab.lang, by)) }
                 if let Some((icon, word)) = sign { { icon.sized(11) }<span class="sr">{ word }</span> }
             </td>
         </tr>

@@ -4,13 +4,13 @@ use ha_lab_engine::compare::{Metric, MetricValue};
 use ha_lab_engine::player::Player;
 use ha_lab_study::comparison::{RUNS, Range, SeedResult, SideResult};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_text::compare as say;
+use ha_lab_text::compare as i18n;
 use ha_lab_view::compare::histogram;
 use ha_lab_view::fixed;
 use yew::{Html, html};
 
 use super::Msg;
-use crate::browser::pool::{Pool, Told, Trouble, Turn};
+use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::core::{Lab, Link};
 use crate::widgets::button::on;
 use crate::widgets::progress;
@@ -24,9 +24,9 @@ const AFTER_US: u64 = 30_000_000;
 /// What is played in many worlds, and what came of it.
 #[derive(Default)]
 pub struct Worlds {
-    crew: Option<Pool>,
+    pool: Option<Pool>,
     done: Vec<SeedResult>,
-    trouble: Option<Trouble>,
+    error: Option<PoolError>,
 }
 
 impl Worlds {
@@ -42,30 +42,30 @@ impl Worlds {
         });
         let until_us = ends.max().unwrap_or_default();
         let sides = sides.map(|side| side.to_json());
-        let told = link.reform(Msg::Worker);
+        let message = link.reform(Msg::Worker);
         self.done.clear();
-        match Pool::start(Task::Worlds { sides, seed: 1, runs: RUNS, until_us }, &told) {
-            Ok(crew) => (self.crew, self.trouble) = (Some(crew), None),
-            Err(trouble) => self.trouble = Some(trouble),
+        match Pool::start(Task::Worlds { sides, seed: 1, runs: RUNS, until_us }, &message) {
+            Ok(pool) => (self.pool, self.error) = (Some(pool), None),
+            Err(error) => self.error = Some(error),
         }
     }
 
     /// Lets the workers go, and keeps what there is.
     pub fn stop(&mut self) {
-        self.crew = None;
+        self.pool = None;
     }
 
     /// Hears a worker.
-    pub fn hear(&mut self, told: Told) {
-        let Some(crew) = &mut self.crew else { return };
-        let turn = crew.hear(told);
-        if let MergedResults::Worlds(worlds) = crew.course().sum() {
+    pub fn handle(&mut self, message: PoolMessage) {
+        let Some(pool) = &mut self.pool else { return };
+        let status = pool.handle(message);
+        if let MergedResults::Worlds(worlds) = pool.scheduler().sum() {
             self.done.clone_from(worlds);
         }
-        match turn {
-            Turn::Nothing | Turn::Further => {}
-            Turn::Over => self.crew = None,
-            Turn::Stuck(trouble) => (self.crew, self.trouble) = (None, Some(trouble)),
+        match status {
+            PoolStatus::Unchanged | PoolStatus::Progressed => {}
+            PoolStatus::Finished => self.pool = None,
+            PoolStatus::Failed(error) => (self.pool, self.error) = (None, Some(error)),
         }
     }
 }
@@ -91,9 +91,9 @@ pub fn view(lab: &Lab, worlds: &Worlds, link: &Link<Msg>) -> Html {
     html! {
         <section class="w-worlds" data-testid="worlds">
             <h2 title={t.worlds_explain}>{ t.worlds }</h2>
-            if worlds.crew.is_some() {
+            if worlds.pool.is_some() {
                 <div class="w-progress">
-                    { progress::bar(done, RUNS, say::played(lab.lang, done, RUNS)) }
+                    { progress::bar(done, RUNS, i18n::played(lab.lang, done, RUNS)) }
                     <button type="button" data-testid="worlds-stop" onclick={on(link, Msg::StopSeeds)}>{ t.stop }</button>
                 </div>
             } else if done < RUNS {
@@ -101,7 +101,7 @@ pub fn view(lab: &Lab, worlds: &Worlds, link: &Link<Msg>) -> Html {
                 <button type="button" data-testid="worlds-start"
                     onclick={on(link, Msg::StartSeeds)}>{ t.play_worlds }</button>
             }
-            if let Some(trouble) = &worlds.trouble { { progress::error(lab, trouble) } }
+            if let Some(error) = &worlds.error { { progress::error(lab, error) } }
             if done > 0 { { for SHOWN.iter().filter_map(|(measure, of)| spread(lab, &worlds.done, *measure, *of)) } }
         </section>
     }
@@ -114,7 +114,7 @@ fn spread(lab: &Lab, worlds: &[SeedResult], measure: Metric, of: Of) -> Option<H
     let heap = histogram([&samples[0], &samples[1]], STEPS).filter(|heap| heap.range.1 > 0)?;
     let is_time = !matches!(measure, Metric::LostWrites | Metric::Unserved);
     let said =
-        |value: u64| say::amount(lab.lang, if is_time { MetricValue::Time(value) } else { MetricValue::Count(value) });
+        |value: u64| i18n::amount(lab.lang, if is_time { MetricValue::Time(value) } else { MetricValue::Count(value) });
     let pairs = || worlds.iter().filter_map(|world| Some((of(&world.sides[0])?, of(&world.sides[1])?)));
     let (better, worse) = (pairs().filter(|(a, b)| b < a).count(), pairs().filter(|(a, b)| b > a).count());
     let row = |side: usize| {
@@ -128,18 +128,18 @@ fn spread(lab: &Lab, worlds: &[SeedResult], measure: Metric, of: Of) -> Option<H
                         html! { <i style={format!("height:{}%", fixed(share * 100.0, 1))}></i> }
                     }) }
                 </div>
-                <span class="sr">{ say::run(lab.lang, side) }</span>
+                <span class="sr">{ i18n::run(lab.lang, side) }</span>
                 if let Some(range) = range {
-                    <b title={say::tenths(lab.lang, &said(range.tenth), &said(range.ninth))}>{ said(range.median) }</b>
+                    <b title={i18n::tenths(lab.lang, &said(range.tenth), &said(range.ninth))}>{ said(range.median) }</b>
                 }
             </div>
         }
     };
     Some(html! {
-        <div class="w-spread" key={say::measure(lab.lang, measure)} data-testid={format!("spread-{measure:?}")}>
+        <div class="w-spread" key={i18n::measure(lab.lang, measure)} data-testid={format!("spread-{measure:?}")}>
             <h3>
-                <span>{ terms(lab, say::measure(lab.lang, measure)) }</span>
-                <span class="w-verdict">{ say::in_worlds(lab.lang, better, worse, pairs().count()) }</span>
+                <span>{ terms(lab, i18n::measure(lab.lang, measure)) }</span>
+                <span class="w-verdict">{ i18n::in_worlds(lab.lang, better, worse, pairs().count()) }</span>
             </h3>
             { row(0) }
             { row(1) }

@@ -1,6 +1,6 @@
 //! Both stages, and what happened on each.
 
-use ha_lab_text::{compare as say, tale};
+use ha_lab_text::{compare as i18n, tale};
 use ha_lab_view::compare::changes;
 use ha_lab_view::summarize;
 use yew::{Callback, Html, html};
@@ -22,7 +22,7 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect
     let stages = runs.into_iter().zip([effects, &there]).zip(headings).enumerate().map(|(place, ((run, asks), heading))| {
         let slots = slots.for_run(run, asks);
         html! {
-            <section class="x-run" key={place} data-testid={format!("run-{}", place + 1)} aria-label={say::run(lab.lang, place)}>
+            <section class="x-run" key={place} data-testid={format!("run-{}", place + 1)} aria-label={i18n::run(lab.lang, place)}>
                 <header>
                     <b class="w-number" aria-hidden="true">{ place + 1 }</b>
                     <h2 title={heading.clone()}>{ heading }</h2>
@@ -59,9 +59,9 @@ pub(super) fn headings(runs: [&Lab; 2]) -> [String; 2] {
         return titles;
     }
     match &changes(scenarios, lang)[..] {
-        [] => [0, 1].map(|place| say::run(lang, place)),
+        [] => [0, 1].map(|place| i18n::run(lang, place)),
         [one] => one.of.clone().map(|value| ha_lab_text::about(lang, one.name, &value)),
-        many => [say::run(lang, 0), say::differ(lang, many.len())],
+        many => [i18n::run(lang, 0), i18n::differ(lang, many.len())],
     }
 }
 

@@ -69,7 +69,7 @@ impl Host {
 
     /// Tells what is new. What was seen before the playhead went back is told again when it happens again.
     pub fn tell(&mut self, lab: &Lab, is_over: bool) {
-        let (now, ledger) = (lab.player.now(), lab.player.metrics_recorder());
+        let (now, recorder) = (lab.player.now(), lab.player.metrics_recorder());
         let height = preferred_height(lab);
         if (height - self.height).abs() > 0.5 {
             self.height = height;
@@ -78,22 +78,22 @@ impl Host {
         if !std::mem::replace(&mut self.is_greeted, true) {
             self.say("ready", json!({ "at_s": seconds(now) }));
         }
-        for failover in ledger.failovers().iter().skip(self.failovers) {
+        for failover in recorder.failovers().iter().skip(self.failovers) {
             let layout = &lab.player.world().config().layout;
             let to = to_value(&Target::of(layout, failover.to));
             let name = short_name(layout.part(failover.to));
             let at_s = seconds(failover.at);
             self.say("failover", json!({ "at_s": at_s, "to": to, "name": name, "planned": failover.planned }));
         }
-        self.failovers = ledger.failovers().len();
-        let incidents = ledger.incidents();
+        self.failovers = recorder.failovers().len();
+        let incidents = recorder.incidents();
         let last = (incidents.len(), incidents.last().is_none_or(|last| !last.open()));
         if let Some(incident) = incidents.last().filter(|_| last.0 >= self.outages.0 && last != self.outages) {
             let lasted_s = incident.outage_us(now) as f64 / 1e6;
             self.say("outage", json!({ "at_s": seconds(incident.started), "over": last.1, "lasted_s": lasted_s }));
         }
         self.outages = last;
-        let share = ledger.metrics(now).availability.time;
+        let share = recorder.metrics(now).availability.time;
         let share =
             share.map(|share| u128::from(share.good) * 100_000 / u128::from(share.all.max(1))).map(|it| it as u64);
         if share != self.availability {

@@ -143,10 +143,10 @@ fn bar(lab: &Lab, link: &Link<Msg>) -> Html {
     let (t, f) = (lab.lang.texts(), lab.lang.figures());
     let playing = lab.pace.playing;
     let (icon, title) = if playing { (Icon::Pause, t.pause) } else { (Icon::Play, t.play) };
-    let ledger = lab.player.metrics_recorder();
-    let share = ledger.metrics(lab.player.now()).availability.time;
+    let recorder = lab.player.metrics_recorder();
+    let share = recorder.metrics(lab.player.now()).availability.time;
     let number = share.map_or_else(|| "–".to_owned(), |share| percent(lab.lang, share.good, share.all));
-    let writes = ledger.service(lab.player.now()).writes;
+    let writes = recorder.service(lab.player.now()).writes;
     let full = link.clone();
     let onclick = move |event: MouseEvent| {
         event.prevent_default();
@@ -154,9 +154,9 @@ fn bar(lab: &Lab, link: &Link<Msg>) -> Html {
     };
     html! {
         <>
-            { Button { test: "play".into(), class: "primary play", icon: Some(icon), title, pressed: Some(playing), ..Button::default() }
+            { Button { test_id: "play".into(), class: "primary play", icon: Some(icon), title, pressed: Some(playing), ..Button::default() }
                 .html(&link.effects, Effect::TogglePlay) }
-            { Button { test: "restart".into(), class: "icon", icon: Some(Icon::Restart), title: t.restart_same, ..Button::default() }
+            { Button { test_id: "restart".into(), class: "icon", icon: Some(Icon::Restart), title: t.restart_same, ..Button::default() }
                 .html(link, Msg::Restart) }
             <p class="guest-figure" title={f.availability.explain}>
                 <span>{ lab.lang.predict().availability }</span><b data-testid="availability">{ number }</b>
@@ -164,7 +164,7 @@ fn bar(lab: &Lab, link: &Link<Msg>) -> Html {
             </p>
             <a class="button" data-testid="full" href={browser::page_url()} target="_blank" rel="noopener"
                 title={t.open_full} {onclick}>
-                <span>{ t.open_full }</span>{ Icon::Leave.html() }
+                <span>{ t.open_full }</span>{ Icon::ExternalLink.html() }
             </a>
         </>
     }

@@ -60,7 +60,7 @@ impl Feature for Faults {
         match slot {
             Slot::Toolbar => {
                 let button = Button {
-                    test: "faults-open".into(),
+                    test_id: "faults-open".into(),
                     icon: Some(Icon::Bolt),
                     text: t.actions_more,
                     ..Button::default()
@@ -69,7 +69,7 @@ impl Feature for Faults {
             }
             Slot::Dialog(Dialog::Faults(machine)) => {
                 let (title, body) = (t.actions_more.trim_end_matches('…'), view(self, lab, machine, link));
-                Some(dialog::Content { title, explain: t.actions_explain, body, ..Default::default() }.html(
+                Some(dialog::Content { title, description: t.actions_explain, body, ..Default::default() }.html(
                     lab,
                     &link.effects,
                     slots,
@@ -98,7 +98,7 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
                 here: MachineId,
                 choices: Vec<MachineId>,
                 msg: fn(MachineId) -> Msg,
-                test: &'static str| {
+                test_id: &'static str| {
         let link = link.clone();
         let listed = choices.clone();
         let place = choices.iter().position(|id| *id == here).unwrap_or(0);
@@ -109,7 +109,7 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
         };
         html! {
             <label>{ label }
-                <select {onchange} data-testid={test} aria-label={(label.is_empty()).then_some(t.to)} data-index={place.to_string()}>
+                <select {onchange} data-testid={test_id} aria-label={(label.is_empty()).then_some(t.to)} data-index={place.to_string()}>
                     { for choices.iter().map(|id| html! {
                         <option selected={*id == here}>{ lab.names.heading(lab.lang, *id) }</option>
                     }) }
@@ -152,7 +152,7 @@ fn act_row(state: &Faults, lab: &Lab, act: &ActionButton, link: &Link<Msg>) -> H
         }
     });
     let why_not = lab.player.can(&action).err().map(|why| ha_lab_text::unable_among(lab.lang, &why, &lab.names));
-    let off = why_not.is_some();
+    let disabled = why_not.is_some();
     let go = link.clone();
     let onclick = move |_| {
         go.effects.emit(Effect::CloseTopmost);
@@ -164,7 +164,7 @@ fn act_row(state: &Faults, lab: &Lab, act: &ActionButton, link: &Link<Msg>) -> H
             <p>{ act.label.explain }</p>
             <div class="do">
                 { amount }
-                <button type="button" disabled={off} title={why_not} aria-label={format!("{}: {name}", t.do_it)} {onclick}>
+                <button type="button" disabled={disabled} title={why_not} aria-label={format!("{}: {name}", t.do_it)} {onclick}>
                     { t.do_it }
                 </button>
             </div>

@@ -72,7 +72,7 @@ pub fn view(state: &Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
                 <div class="w-foot">
                     { scenario_button(lab, &term.scenario, &link.effects) }
                     if lab.dialog != Some(Dialog::Glossary) {
-                        { Button { test: "word-all".into(), class: "quiet small-text", text: w.all_words, ..Button::default() }
+                        { Button { test_id: "word-all".into(), class: "quiet small-text", text: w.all_words, ..Button::default() }
                             .html(&link.effects, Effect::Open(Dialog::Glossary)) }
                     }
                 </div>

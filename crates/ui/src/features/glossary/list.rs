@@ -22,7 +22,7 @@ pub fn body(state: &super::Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
         Fetched::Here(glossary) => glossary,
         Fetched::Awaited => return html! { <div class="body"><p role="status">{ w.loading }</p></div> },
         Fetched::Missing => {
-            let again = Button { test: "words-again".into(), text: w.again, ..Button::default() };
+            let again = Button { test_id: "words-again".into(), text: w.again, ..Button::default() };
             return html! {
                 <div class="body"><p role="alert">{ w.no_texts }{ " " }{ again.html(link, Msg::Retry) }</p></div>
             };

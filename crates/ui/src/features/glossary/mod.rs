@@ -116,13 +116,13 @@ impl Feature for Glossary {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         let w = lab.lang.guide();
-        let (title, explain, body) = match slot {
+        let (title, description, body) = match slot {
             Slot::Popover => return self.open.is_some().then(|| card::view(self, lab, link)),
             Slot::Dialog(Dialog::Glossary) => (w.words, w.words_explain, list::body(self, lab, link)),
             Slot::Dialog(Dialog::Designs) => (w.runs, w.runs_explain, designs::body(self, lab, &link.effects)),
             _ => return None,
         };
-        Some(dialog::Content { title, explain, body, ..Default::default() }.html(lab, &link.effects, slots))
+        Some(dialog::Content { title, description, body, ..Default::default() }.html(lab, &link.effects, slots))
     }
 }
 

@@ -64,7 +64,7 @@ fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
             <p>{ t.help_honest }</p>
             <p>{ t.help_time }</p>
             <p class="fine">{ t.mtbf_note }</p>
-            <p>{ Button { test: "words-open".into(), icon: Some(Icon::Book), text: w.words, title: w.words_explain, ..Button::default() }
+            <p>{ Button { test_id: "words-open".into(), icon: Some(Icon::Book), text: w.words, title: w.words_explain, ..Button::default() }
                 .html(effects, Effect::Open(Dialog::Glossary)) }</p>
             <h3 class="section">{ t.keys }</h3>
             <dl class="help">

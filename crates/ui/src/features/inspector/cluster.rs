@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::Action;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::cluster::registry::Registry;
 use ha_lab_systems::ha::cluster::{Gateway, Member, Worker};
-use ha_lab_text::{cluster as say, node_name};
+use ha_lab_text::{cluster as i18n, node_name};
 use ha_lab_view as view;
 use ha_lab_view::cluster::{ShardView, claim, routes, session_time_left, workers};
 use yew::{Callback, Html, html};
@@ -36,7 +36,7 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
         let claim = registrar.claim();
         facts.push((w.claim_number, claim.map_or_else(|| t.none.to_owned(), |(lease, _)| lease.to_string())));
         if let Some((left, _)) = self::claim(world, world.machine(machine)) {
-            facts.push((w.claim_left, say::time_left(lab.lang, left)));
+            facts.push((w.claim_left, i18n::time_left(lab.lang, left)));
         }
         let index = world.config().layout.data_index(machine).unwrap_or_default() as u8;
         if let Some(sequence) = registrar.map().worker(index).and_then(|known| known.sequence) {
@@ -48,7 +48,7 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
             facts.push((w.coordinator, leads.or(waits).unwrap_or_else(|| t.none.to_owned())));
         }
         if let Some(left) = session_time_left(world, index) {
-            facts.push((w.manager_waits, say::time_left(lab.lang, left)));
+            facts.push((w.manager_waits, i18n::time_left(lab.lang, left)));
         }
     }
     facts
@@ -77,12 +77,12 @@ fn ownerless(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.cluster_texts();
     let one = |(shard, known): (u8, &ha_lab_systems::ha::cluster::registry::Shard)| {
         let action = Action::AcceptLoss { shard };
-        let title = format!("{}: {}", lab.lang.actions().accept_loss.explain, say::shard(lab.lang, shard));
-        let test = format!("accept-shard-{}", shard + 1);
-        let button = Button { test, class: "kill", text: w.accept_loss, title: &title, ..Button::default() };
+        let title = format!("{}: {}", lab.lang.actions().accept_loss.explain, i18n::shard(lab.lang, shard));
+        let test_id = format!("accept-shard-{}", shard + 1);
+        let button = Button { test_id, class: "kill", text: w.accept_loss, title: &title, ..Button::default() };
         html! {
             <div class="ownerless" key={shard}>
-                <p class="fine">{ say::why_without_owner(lab.lang, shard, known.is_lost()) }</p>
+                <p class="fine">{ i18n::why_without_owner(lab.lang, shard, known.is_lost()) }</p>
                 { button.html(effects, Effect::Act(action)) }
             </div>
         }
@@ -153,7 +153,7 @@ fn of_manager(lab: &Lab, member: &Member) -> Html {
     });
     let left = |worker: u8| session_time_left(world, worker).filter(|_| leads);
     let workers = registry.workers().map(|(worker, known)| {
-        let left = left(worker).map_or_else(|| "–".to_owned(), |left| say::time_left(lab.lang, left));
+        let left = left(worker).map_or_else(|| "–".to_owned(), |left| i18n::time_left(lab.lang, left));
         let state = if known.draining { w.draining_word } else { "" };
         vec![name(worker), known.lease.to_string(), left, state.to_owned()]
     });

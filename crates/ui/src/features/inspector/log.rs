@@ -11,7 +11,7 @@ use yew::{Callback, Html, Properties, component, html};
 
 use crate::core::{Effect, Lab};
 use crate::widgets::button::on;
-use crate::widgets::event_kind::{EventKind, is_role};
+use crate::widgets::event_kind::{EventKind, is_role_change};
 use crate::widgets::styles::class_list;
 
 /// Which events the log shows.
@@ -73,7 +73,7 @@ impl Filter {
         match self {
             Self::Story => event.tier() == Retention::Story,
             Self::Faults => matches!(event, Event::Fault { .. } | Event::Machine { .. }),
-            Self::Roles => matches!(event, Event::Note { note, .. } if is_role(note)),
+            Self::Roles => matches!(event, Event::Note { note, .. } if is_role_change(note)),
             Self::Messages => {
                 !is_canary && matches!(event, Event::Sent { .. } | Event::Lost { .. } | Event::Held { .. })
             }

@@ -60,7 +60,7 @@ impl Feature for Inspector {
 fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let t = lab.lang.texts();
     let name = lab.names.heading(lab.lang, lab.selected);
-    let tab = |tab, name: &str, test| tab_button(&link.effects, Effect::ShowTab(tab), name, lab.tab == tab, test);
+    let tab = |tab, name: &str, test_id| tab_button(&link.effects, Effect::ShowTab(tab), name, lab.tab == tab, test_id);
     let node = match lab.part(lab.selected) {
         Part::Data(_) if lab.has_shards() => {
             format!("{} {name}", lab.lang.cluster_texts().worker)
@@ -84,7 +84,7 @@ fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                 { tab(Tab::Theory, lab.lang.predict().tab, "tab-theory") }
                 <span class="end">
                     if lab.tab == Tab::Log { { filters(state, lab, link) } }
-                    { Button { test: "tall".into(), class: "raise", icon: Some(if state.is_tall { Icon::Down } else { Icon::Up }),
+                    { Button { test_id: "tall".into(), class: "raise", icon: Some(if state.is_tall { Icon::Down } else { Icon::Up }),
                         title: t.more_room, pressed: Some(state.is_tall), ..Button::default() }.html(link, Msg::ToggleTall) }
                 </span>
             </div>
@@ -129,9 +129,9 @@ fn filters(state: &Inspector, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 /// Tabs of the inspector are buttons.
-fn tab_button(effects: &Callback<Effect>, effect: Effect, name: &str, pressed: bool, test: &str) -> Html {
+fn tab_button(effects: &Callback<Effect>, effect: Effect, name: &str, pressed: bool, test_id: &str) -> Html {
     html! {
-        <button type="button" aria-pressed={pressed.to_string()} data-testid={test.to_owned()} onclick={on(effects, effect)}>
+        <button type="button" aria-pressed={pressed.to_string()} data-testid={test_id.to_owned()} onclick={on(effects, effect)}>
             { name.to_owned() }
         </button>
     }

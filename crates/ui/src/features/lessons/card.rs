@@ -54,16 +54,16 @@ pub fn bar(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> 
     let fold = if state.is_open { w.fold } else { w.unfold };
     html! {
         <div class="l-bar">
-            { Button { test: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: w.back, off: playing.back().is_none(),
+            { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: w.back, disabled: playing.back().is_none(),
                 ..Button::default() }.html(link, Msg::Turn(false)) }
             <button type="button" class="quiet l-place" data-testid="lesson-step" aria-expanded={state.is_open.to_string()}
                 title={fold} onclick={on(link, Msg::Fold)}>{ place }</button>
             if let Some(chapter) = chapter::next(playing).filter(|_| next.is_none() && playing.awaited().is_none()) {
-                { Button { test: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: w.next_chapter,
+                { Button { test_id: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: w.next_chapter,
                     title: chapter::title(lab.lang, chapter), ..Button::default() }.html(link, Msg::Chapter(chapter, 0)) }
             } else {
-                { Button { test: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: next_label,
-                    off: next.is_none() && playing.awaited().is_none(),
+                { Button { test_id: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: next_label,
+                    disabled: next.is_none() && playing.awaited().is_none(),
                     ..Button::default() }.html(link, Msg::Turn(true)) }
             }
         </div>
@@ -73,14 +73,15 @@ pub fn bar(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> 
 /// What else can be done with a lesson.
 fn tools(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> Html {
     let (w, t) = (lab.lang.lesson(), lab.lang.texts());
-    let tool = |test: &str, text, title, wish| {
-        Button { test: test.to_owned(), class: "quiet small-text", text, title, ..Button::default() }.html(link, wish)
+    let tool = |test_id: &str, text, title, wish| {
+        Button { test_id: test_id.to_owned(), class: "quiet small-text", text, title, ..Button::default() }
+            .html(link, wish)
     };
     let asks = playing.step().question.is_some();
     html! {
         <div class="l-tools">
             if asks {
-                { Button { test: "lesson-count".into(), class: "quiet small-text text", text: w.count_hands, pressed: Some(state.counts),
+                { Button { test_id: "lesson-count".into(), class: "quiet small-text text", text: w.count_hands, pressed: Some(state.counts),
                     ..Button::default() }.html(link, Msg::Count) }
             }
             { tool("lesson-present", w.present, "", Msg::Present) }

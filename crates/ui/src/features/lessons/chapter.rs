@@ -100,7 +100,7 @@ pub fn all(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     }
 }
 
-fn shelf(lab: &Lab, title: &'static str, test: &'static str, outages: bool, link: &Link<Msg>) -> Html {
+fn shelf(lab: &Lab, title: &'static str, test_id: &'static str, outages: bool, link: &Link<Msg>) -> Html {
     let read = read();
     let card = |chapter: &'static Chapter| {
         let read = read.get(chapter.name).copied().unwrap_or_default().min(chapter.steps);
@@ -115,5 +115,5 @@ fn shelf(lab: &Lab, title: &'static str, test: &'static str, outages: bool, link
     let chapters = chapters().iter().filter(|chapter| chapter.name.starts_with(OUTAGE) == outages);
     // "Next chapter" leads through them in this order.
     let class = if outages { "cards" } else { "cards l-counted" };
-    html! { <><h3>{ title }</h3><div {class} data-testid={test}>{ for chapters.map(card) }</div></> }
+    html! { <><h3>{ title }</h3><div {class} data-testid={test_id}>{ for chapters.map(card) }</div></> }
 }

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::{Curve, FULL_PERMILLE, ForecastKind, ForecastOutcome, Step};
 use ha_lab_sim::Micros;
-use ha_lab_text::{Lang, forecast as say, unbroken};
+use ha_lab_text::{Lang, forecast as i18n, unbroken};
 use ha_lab_view::fixed;
 use ha_lab_view::lesson::{Answers, Drawing, Grid, PenInput, curve_of};
 use ha_lab_view::number_input::NumberInput;
@@ -69,7 +69,7 @@ fn axes(lang: Lang, grid: &Grid) -> Html {
         let x = fixed(left + width * share, 1);
         let anchor = if share > 0.93 { "end" } else if after == 0 { "start" } else { "middle" };
         html! { <><path class="axis" d={format!("M{x} {}v4", top + height)} />
-            <text x={x.to_string()} y={(SIZE.1 - 4.0).to_string()} text-anchor={anchor}>{ say::later(lang, after) }</text></> }
+            <text x={x.to_string()} y={(SIZE.1 - 4.0).to_string()} text-anchor={anchor}>{ i18n::later(lang, after) }</text></> }
     });
     html! { <g aria-hidden="true">{ for levels }{ for marks }</g> }
 }
@@ -95,7 +95,7 @@ pub fn paper(lang: Lang, step: &Step, came: Option<&ForecastOutcome>) -> Option<
         <div class="l-curve">
             <p class="fine">{ f.available }</p>
             <svg viewBox={view_box()} role="img" aria-label={f.paper}>{ area }{ axes(lang, &grid) }{ line }</svg>
-            if let Some(curve) = curve_of(came) { <p>{ say::real(lang, curve.dip()) }</p> }
+            if let Some(curve) = curve_of(came) { <p>{ i18n::real(lang, curve.dip()) }</p> }
         </div>
     })
 }
@@ -211,7 +211,7 @@ fn field(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, link: &Link<Msg>) -> H
     );
     html! {
         <div id={FIELD} class="l-field" data-testid="curve-field" {style} role="slider" tabindex="0" aria-label={f.draw}
-            aria-valuemin="0" aria-valuemax="100" aria-valuenow={percent.to_string()} aria-valuetext={say::pen(lab.lang, after, percent)}
+            aria-valuemin="0" aria-valuemax="100" aria-valuenow={percent.to_string()} aria-valuetext={i18n::pen(lab.lang, after, percent)}
             onpointerdown={onpointer.clone()} onpointermove={onpointer} onpointerup={onpointerup.clone()} onpointercancel={onpointerup}
             {onkeydown}></div>
     }
@@ -225,9 +225,9 @@ fn typing(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, link: &Link<Msg>) -> 
         |us: Option<Micros>| us.map(|us| fixed(us as f64 / 1e6, 1).to_string().trim_end_matches(".0").to_owned());
     let left = drawn.and_then(|drawn| drawn.left(grid)).map(|left| left.to_string());
     let field = |entry: NumberInput, id: &str, label: &str, value: Option<String>, pen: fn(String) -> PenInput| {
-        let ontype = link.reform(move |text| Msg::Draw(pen(text)));
+        let on_input = link.reform(move |text| Msg::Draw(pen(text)));
         html! {
-            <NumberField id={id.to_owned()} label={label.to_owned()} lang={lab.lang} {entry} {ontype}
+            <NumberField id={id.to_owned()} label={label.to_owned()} lang={lab.lang} input={entry} {on_input}
                 value={value.unwrap_or_default()} />
         }
     };
@@ -257,9 +257,9 @@ pub fn told(lab: &Lab, step: &Step, answers: &Answers) -> Html {
     let sentences: Vec<String> = match &answers.drawn {
         Some(drawn) => {
             let differences = real.differs_from(&drawn.curve(&grid), grid.step_us);
-            differences.into_iter().map(|one| say::difference(lab.lang, one)).collect()
+            differences.into_iter().map(|one| i18n::difference(lab.lang, one)).collect()
         }
-        None => vec![say::real(lab.lang, real.dip())],
+        None => vec![i18n::real(lab.lang, real.dip())],
     };
     html! { <p><b>{ unbroken(&sentences.join(if lab.lang == Lang::En { " " } else { "" })) }</b></p> }
 }

@@ -3,7 +3,7 @@
 
 use ha_lab_engine::lesson::{Choice, Forecast, ForecastKind, ForecastOutcome, Master, Question, Step};
 use ha_lab_engine::scenario::Text;
-use ha_lab_text::{Lang, Names, forecast as say};
+use ha_lab_text::{Lang, Names, forecast as i18n};
 use ha_lab_view::lesson::{Answers, PenInput, Playback, letter};
 use yew::{Html, KeyboardEvent, html};
 
@@ -109,7 +109,8 @@ fn names(step: &Step) -> (Names, usize) {
 /// Those who can be master. Nobody comes last.
 pub fn candidates(lang: Lang, step: &Step) -> Vec<String> {
     let (names, nodes) = names(step);
-    let name = |place| if place < nodes { say::node(lang, &names, place as u8) } else { lang.forecast().nobody.into() };
+    let name =
+        |place| if place < nodes { i18n::node(lang, &names, place as u8) } else { lang.forecast().nobody.into() };
     (0..step.answers()).map(name).collect()
 }
 
@@ -137,8 +138,8 @@ pub fn view(
     let answers = playing.progress.answers.get(&playing.progress.step).unwrap_or(&none);
     let draws = forecast.of == ForecastKind::Availability;
     let has_come = answers.came.is_some();
-    let wish = |test: &str, text, class, wish| {
-        Button { test: test.to_owned(), class, text, ..Button::default() }.html(link, wish)
+    let wish = |test_id: &str, text, class, wish| {
+        Button { test_id: test_id.to_owned(), class, text, ..Button::default() }.html(link, wish)
     };
     html! {
         <div class={class_list(&[("l-ask", true), ("open", !answers.stands), ("answered", has_come)])} role="group"
@@ -167,7 +168,7 @@ pub fn view(
                         { wish("see", if answers.drawn.is_some() { f.done } else { f.see }, "primary", Msg::See) }
                     }
                     if mode == Mode::Counting && !draws && answers.votes.len() < 2 && !has_come {
-                        { Button { test: "vote-again".into(), text: w.vote_again, off: !answers.can_vote_again(), ..Button::default() }
+                        { Button { test_id: "vote-again".into(), text: w.vote_again, disabled: !answers.can_vote_again(), ..Button::default() }
                             .html(link, Msg::Again) }
                     }
                 </div>
@@ -216,7 +217,7 @@ fn told(lab: &Lab, step: &Step, answers: &Answers) -> Html {
     let name = |place: usize| (place < nodes).then(|| names.node(place as u8));
     let was = place_of(answers.came.as_ref(), step).and_then(name);
     let said = answers.chosen.map(name);
-    html! { <p><b>{ say::who(lab.lang, said.as_ref().map(Option::as_deref), was.as_deref()) }</b></p> }
+    html! { <p><b>{ i18n::who(lab.lang, said.as_ref().map(Option::as_deref), was.as_deref()) }</b></p> }
 }
 
 /// On the stage, each machine that can be the answer is a button as large as itself. Afterwards it says which one was chosen.
@@ -255,8 +256,8 @@ pub fn on_stage(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
         };
         html! {
             <button type="button" class="l-pick" key={at} id={id(at)} data-testid={id(at)} style={position_style(lab.plan.rect(*machine))}
-                aria-label={say::pick(lab.lang, &name)} {onkeydown} onclick={on(link, Msg::Choose(at))}>
-                <span>{ say::pick(lab.lang, &name) }</span>
+                aria-label={i18n::pick(lab.lang, &name)} {onkeydown} onclick={on(link, Msg::Choose(at))}>
+                <span>{ i18n::pick(lab.lang, &name) }</span>
             </button>
         }
     };

@@ -42,7 +42,7 @@ pub fn view(lab: &Lab, state: &Lessons, link: &Link<Msg>, slots: Slots) -> Html 
                     <p class="h-clock" data-testid="clock">{ now }</p>
                 </div>
                 <div class="h-corner" data-testid="hash" data-hash={pair::hash(lab)} title={pair::hash(lab)}>
-                    { Button { test: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.end_present,
+                    { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.end_present,
                         ..Button::default() }
                         .html(link, Msg::EndPresent) }
                 </div>

@@ -43,8 +43,8 @@ pub fn view(lab: &Lab, state: &Lessons, what: HandOut, link: &Link<Msg>) -> Opti
     let lesson = &playing.lesson;
     let title = either(lab.lang, &lesson.title);
     let title = if title.is_empty() { w.untitled } else { title };
-    let choose = |test: &str, text, to| {
-        Button { test: test.to_owned(), class: "text", text, pressed: Some(what == to), ..Button::default() }
+    let choose = |test_id: &str, text, to| {
+        Button { test_id: test_id.to_owned(), class: "text", text, pressed: Some(what == to), ..Button::default() }
             .html(link, Msg::HandOut(Some(to)))
     };
     let steps = lesson.steps.iter().zip(&state.addresses).zip(&state.came).enumerate();
@@ -52,11 +52,11 @@ pub fn view(lab: &Lab, state: &Lessons, what: HandOut, link: &Link<Msg>) -> Opti
         <main class="paper" data-testid="hand-out">
             <Styles css={STYLE} />
             <nav class="p-tools">
-                { Button { test: "hand-out-close".into(), text: w.back_to_lab, ..Button::default() }
+                { Button { test_id: "hand-out-close".into(), text: w.back_to_lab, ..Button::default() }
                     .html(link, Msg::HandOut(None)) }
                 { choose("hand-out-students", w.hand_out, HandOut::Students) }
                 { choose("hand-out-lecturer", w.with_answers, HandOut::Lecturer) }
-                { Button { test: "hand-out-print".into(), class: "primary", text: w.print, ..Button::default() }
+                { Button { test_id: "hand-out-print".into(), class: "primary", text: w.print, ..Button::default() }
                     .html(link, Msg::Print) }
             </nav>
             <h1>{ title.to_owned() }</h1>
@@ -141,7 +141,7 @@ fn way(lab: &Lab, address: &str) -> Html {
         if address.len() > TYPED { w.link } else { address.split_once("//").map_or(address, |(_, short)| short) };
     html! {
         <p class="p-way">
-            { qr_code::on_paper(address, lab.lang.share().code).unwrap_or_default() }
+            { qr_code::for_print(address, lab.lang.share().code).unwrap_or_default() }
             <a href={address.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a>
         </p>
     }

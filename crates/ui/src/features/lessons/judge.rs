@@ -6,7 +6,7 @@ use ha_lab_engine::lesson::{Challenge, Condition, Step};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission, machines};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_text::challenge as say;
+use ha_lab_text::challenge as i18n;
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_view::form::Page;
 use ha_lab_view::lesson::Playback;
@@ -14,7 +14,7 @@ use yew::{Html, html};
 
 use super::{Lessons, Msg};
 use crate::browser::Storage;
-use crate::browser::pool::{Pool, Told, Trouble, Turn};
+use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::core::{Dialog, Effect, Lab, Link};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
@@ -40,7 +40,7 @@ struct Hearing {
     failed: u64,
     worst: Option<GradedRun>,
     /// Who plays, until all is played; or why they cannot.
-    crew: Result<Option<Pool>, Trouble>,
+    pool: Result<Option<Pool>, PoolError>,
 }
 
 /// Calls the judge.
@@ -49,20 +49,20 @@ pub fn start(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
     let Some(step) = state.playing.as_ref().map(Playback::step) else { return };
     // A stage that goes on moving would take a core from the workers.
     lab.pace.playing = false;
-    let told = link.reform(Msg::Judged);
+    let message = link.reform(Msg::Judged);
     let hearing = Submission::new(step, &solution).map(|trial| {
-        let crew = Pool::start(Task::Judge(trial.case()), &told).map(Some);
-        Hearing { trial, played: 0, failed: 0, worst: None, crew }
+        let pool = Pool::start(Task::Judge(trial.case()), &message).map(Some);
+        Hearing { trial, played: 0, failed: 0, worst: None, pool }
     });
     state.judging = Some(Judging { challenge: name(step).to_owned(), solution, hearing });
 }
 
 /// Hears a worker.
-pub fn hear(state: &mut Lessons, told: Told) {
+pub fn handle(state: &mut Lessons, message: PoolMessage) {
     let Some(Judging { challenge, hearing: Ok(hearing), .. }) = &mut state.judging else { return };
-    let Ok(Some(crew)) = &mut hearing.crew else { return };
-    let turn = crew.hear(told);
-    let MergedResults::Judged(worlds) = crew.course().sum() else { return };
+    let Ok(Some(pool)) = &mut hearing.pool else { return };
+    let status = pool.handle(message);
+    let MergedResults::Judged(worlds) = pool.scheduler().sum() else { return };
     for judged in worlds.iter().skip(hearing.played as usize).filter(|judged| !judged.holds()) {
         hearing.failed += 1;
         if hearing.worst.as_ref().is_none_or(|worst| worst.miss() < judged.miss()) {
@@ -70,10 +70,10 @@ pub fn hear(state: &mut Lessons, told: Told) {
         }
     }
     hearing.played = worlds.len() as u64;
-    match turn {
-        Turn::Nothing | Turn::Further => {}
-        Turn::Over => hearing.crew = Ok(None),
-        Turn::Stuck(trouble) => hearing.crew = Err(trouble),
+    match status {
+        PoolStatus::Unchanged | PoolStatus::Progressed => {}
+        PoolStatus::Finished => hearing.pool = Ok(None),
+        PoolStatus::Failed(error) => hearing.pool = Err(error),
     }
     if hearing.played == RUNS && hearing.failed == 0 && state.solved.insert(challenge.clone()) {
         Storage::Local.set(SOLVED, &serde_json::to_string(&state.solved).unwrap_or_default());
@@ -109,11 +109,11 @@ pub fn view(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) ->
     let w = lab.lang.challenge();
     let judging = state.judging.as_ref();
     let judging = judging.filter(|one| one.challenge == name(step) && one.solution == *lab.player.scenario());
-    let unfit = judging.and_then(|judging| judging.hearing.as_ref().err()).map(|why| say::unfit(lab.lang, why));
+    let unfit = judging.and_then(|judging| judging.hearing.as_ref().err()).map(|why| i18n::unfit(lab.lang, why));
     let judging = judging.and_then(|judging| judging.hearing.as_ref().ok());
     // After trouble, the judge can be called again.
-    let trouble = judging.and_then(|judging| judging.crew.as_ref().err());
-    let judging = judging.filter(|_| trouble.is_none());
+    let error = judging.and_then(|judging| judging.pool.as_ref().err());
+    let judging = judging.filter(|_| error.is_none());
     let is_over = judging.is_some_and(|judging| judging.played == RUNS);
     let is_solved = judging.is_some_and(|judging| is_over && judging.failed == 0);
     html! {
@@ -127,7 +127,7 @@ pub fn view(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) ->
                 { for challenge.goal.facts.iter().map(|fact| goal(lab, fact, judging.filter(|_| is_over))) }
                 { most(lab, challenge) }
             </ul>
-            if let Some(trouble) = trouble { { progress::error(lab, trouble) } }
+            if let Some(error) = error { { progress::error(lab, error) } }
             if let Some(why) = &unfit { <p class="error" role="status" data-testid="unfit">{ why.clone() }</p> }
             if let Some(judging) = judging.filter(|_| !is_over) {
                 { progress::bar(judging.played, RUNS, ha_lab_text::compare::played(lab.lang, judging.played, RUNS)) }
@@ -136,15 +136,15 @@ pub fn view(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) ->
         </div>
         <div class="l-judge">
             <p aria-live="polite" data-testid="judged">
-                if let Some(judging) = judging.filter(|_| is_over) { { say::judged(lab.lang, judging.failed, RUNS) } }
+                if let Some(judging) = judging.filter(|_| is_over) { { i18n::judged(lab.lang, judging.failed, RUNS) } }
             </p>
             <button type="button" data-testid="change-system" onclick={on(&link.effects, Effect::Open(Dialog::Settings(Page::System)))}>
                 { w.change }</button>
             if is_over && !is_solved {
-                { Button { test: "worst".into(), class: "primary", text: w.worst, ..Button::default() }
+                { Button { test_id: "worst".into(), class: "primary", text: w.worst, ..Button::default() }
                     .html(link, Msg::Worst) }
             } else {
-                { Button { test: "judge".into(), class: "primary", text: w.judge, off: unfit.is_some() || judging.is_some(),
+                { Button { test_id: "judge".into(), class: "primary", text: w.judge, disabled: unfit.is_some() || judging.is_some(),
                     ..Button::default() }.html(link, Msg::Judge) }
             }
         </div>
@@ -161,7 +161,7 @@ fn goal(lab: &Lab, fact: &Condition, judging: Option<&Hearing>) -> Html {
         <li class={mark.as_ref().map_or("", |(class, _)| *class)}>
             if let Some((_, icon)) = mark { { icon.html() } }
             { claimed(lab.lang, fact) }
-            if let Some(verdict) = missed { <b>{ say::instead(lab.lang, &found(lab.lang, verdict)) }</b> }
+            if let Some(verdict) = missed { <b>{ i18n::instead(lab.lang, &found(lab.lang, verdict)) }</b> }
         </li>
     }
 }
@@ -169,5 +169,5 @@ fn goal(lab: &Lab, fact: &Condition, judging: Option<&Hearing>) -> Html {
 fn most(lab: &Lab, challenge: &Challenge) -> Html {
     let Some(most) = challenge.machines else { return html! {} };
     let has = machines(lab.player.world().config());
-    html! { <li>{ say::machines(lab.lang, most, has) }</li> }
+    html! { <li>{ i18n::machines(lab.lang, most, has) }</li> }
 }

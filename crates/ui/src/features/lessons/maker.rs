@@ -16,7 +16,7 @@ use crate::widgets::form::selected_index;
 use crate::widgets::icons::Icon;
 use crate::widgets::number_field::NumberField;
 use crate::widgets::styles::{Styles, class_list};
-use crate::widgets::text::{complaint, localized};
+use crate::widgets::text::{localized, problem_item};
 
 /// The dialog's inside, and its foot.
 pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
@@ -35,11 +35,11 @@ pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
             { field(lab, draft, Field::About, w.about, 2, link) }
         </div>
     };
-    let button = |test: &str, text, class, off, wish| {
-        Button { test: test.to_owned(), class, text, off, ..Button::default() }.html(link, wish)
+    let button = |test_id: &str, text, class, disabled, wish| {
+        Button { test_id: test_id.to_owned(), class, text, disabled, ..Button::default() }.html(link, wish)
     };
     let none = steps.is_empty();
-    let foot = html! {
+    let footer = html! {
         <div class="dialog-foot">
             { button("lesson-add", w.add, "", false, Msg::Add) }
             if draft.has_dropped() { { button("maker-put-back", w.put_back, "quiet", false, Msg::Edit(Edit::PutBack)) } }
@@ -49,7 +49,7 @@ pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
             { button("maker-save", w.save, "primary", none, Msg::Save) }
         </div>
     };
-    (body, foot)
+    (body, footer)
 }
 
 /// What has to be there before the lesson can be saved.
@@ -62,7 +62,7 @@ fn missing(lab: &Lab, state: &Lessons) -> Html {
         <div class="error" role="alert" data-testid="maker-missing">
             <h3>{ lab.lang.lesson().missing }</h3>
             if gaps.is_empty() {
-                <ul>{ for state.missing.iter().map(|problem| complaint(lab, problem)) }</ul>
+                <ul>{ for state.missing.iter().map(|problem| problem_item(lab, problem)) }</ul>
             } else {
                 <ul class="m-gaps">{ for gaps.into_iter().map(|gap| html! { <li>{ gap.text(lab.lang) }</li> }) }</ul>
             }
@@ -87,7 +87,7 @@ fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32,
         };
         html! {
             <textarea rows={rows.to_string()} lang={lang.tag()} aria-label={format!("{label} ({name})")} placeholder={name}
-                maxlength={field.longest().to_string()} value={typed.clone()} data-testid={test(field, lang)} {oninput} />
+                maxlength={field.longest().to_string()} value={typed.clone()} data-testid={test_id(field, lang)} {oninput} />
         }
     };
     html! {
@@ -96,7 +96,7 @@ fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32,
 }
 
 /// The hook of a field.
-fn test(field: Field, lang: Lang) -> String {
+fn test_id(field: Field, lang: Lang) -> String {
     let lang = if lang == Lang::En { "en" } else { "zh" };
     match field {
         Field::Title => format!("maker-title-{lang}"),
@@ -119,9 +119,16 @@ fn entry(lab: &Lab, draft: &Draft, at: usize, step: &Step, link: &Link<Msg>) -> 
     let title = localized(lab.lang, &step.moment.session.scenario.title);
     let said = said.or(asked).filter(|said| !said.is_empty()).unwrap_or(title).to_owned();
     let plays_on = at.checked_sub(1).is_some_and(|before| step.is_ahead_of(&draft.lesson.steps[before]));
-    let tool = |test: &str, icon, title, off, what| {
-        Button { test: format!("{test}-{at}"), class: "quiet icon", icon: Some(icon), title, off, ..Button::default() }
-            .html(link, edit(what))
+    let tool = |test_id: &str, icon, title, disabled, what| {
+        Button {
+            test_id: format!("{test_id}-{at}"),
+            class: "quiet icon",
+            icon: Some(icon),
+            title,
+            disabled,
+            ..Button::default()
+        }
+        .html(link, edit(what))
     };
     html! {
         <li key={at} class={class_list(&[("open", is_open)])}>
@@ -139,7 +146,7 @@ fn entry(lab: &Lab, draft: &Draft, at: usize, step: &Step, link: &Link<Msg>) -> 
                 { field(lab, draft, Field::Text(at), w.text, 2, link) }
                 { field(lab, draft, Field::Notes(at), w.notes, 2, link) }
                 if let Some(question) = &step.question { { asks(lab, draft, at, question, link) } }
-                { Button { test: format!("maker-asks-{at}"), class: "small-text",
+                { Button { test_id: format!("maker-asks-{at}"), class: "small-text",
                     text: if step.question.is_some() { w.no_question } else { w.ask }, ..Button::default() }
                     .html(link, edit(Edit::Asks(at))) }
             }
@@ -171,7 +178,7 @@ fn asks(lab: &Lab, draft: &Draft, at: usize, question: &Question, link: &Link<Ms
                         onchange={move |_| right.emit(Msg::Edit(Edit::Right(at, place)))} />{ w.is_right }</label>
                     <span class="grow"></span>
                     { Button { class: "quiet icon", icon: Some(Icon::Cross), title: w.drop_choice,
-                        off: question.choices.len() <= limits::CHOICES.0,
+                        disabled: question.choices.len() <= limits::CHOICES.0,
                         ..Button::default() }.html(link, edit(Edit::DropChoice(at, place))) }
                 </div>
                 { field(lab, draft, Field::Choice(at, place), w.choice, 1, link) }
@@ -184,8 +191,8 @@ fn asks(lab: &Lab, draft: &Draft, at: usize, question: &Question, link: &Link<Ms
             { kind(lab, draft, at, question, link) }
             { field(lab, draft, Field::Ask(at), w.question, 1, link) }
             <ol>{ for choices }</ol>
-            { Button { test: format!("maker-more-{at}"), class: "small-text", text: w.more_choices,
-                off: question.choices.len() >= limits::CHOICES.1,
+            { Button { test_id: format!("maker-more-{at}"), class: "small-text", text: w.more_choices,
+                disabled: question.choices.len() >= limits::CHOICES.1,
                 ..Button::default() }.html(link, edit(Edit::MoreChoices(at))) }
         </div>
     }
@@ -205,7 +212,7 @@ fn kind(lab: &Lab, draft: &Draft, at: usize, question: &Question, link: &Link<Ms
         let of = kinds.get(selected_index(&event)).copied().flatten();
         picks.emit(Msg::Edit(Edit::Foresee(at, of)));
     };
-    let ontype = link.reform(move |text| Msg::Edit(Edit::After(at, text)));
+    let on_input = link.reform(move |text| Msg::Edit(Edit::After(at, text)));
     html! {
         <p class="m-row">
             <label>{ f.kind }
@@ -215,8 +222,8 @@ fn kind(lab: &Lab, draft: &Draft, at: usize, question: &Question, link: &Link<Ms
             </label>
             if let Some(forecast) = &question.forecast {
                 <label>{ f.after }
-                    <NumberField id={format!("maker-after-{at}")} label={f.after.to_owned()} lang={lab.lang} {ontype}
-                        entry={NumberInput::WAIT} value={((forecast.until.since(now) / 10_000) as f64 / 1e2).to_string()} />
+                    <NumberField id={format!("maker-after-{at}")} label={f.after.to_owned()} lang={lab.lang} {on_input}
+                        input={NumberInput::WAIT} value={((forecast.until.since(now) / 10_000) as f64 / 1e2).to_string()} />
                 </label>
             }
         </p>

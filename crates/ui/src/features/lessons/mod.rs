@@ -33,7 +33,7 @@ use yew::{Html, html};
 use self::hand_out::HandOut;
 use crate::browser;
 use crate::browser::Storage;
-use crate::browser::pool::Told;
+use crate::browser::pool::PoolMessage;
 use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots};
 use crate::widgets::dialog;
 
@@ -107,7 +107,7 @@ pub enum Msg {
     /// Judge the system that stands on the stage.
     Judge,
     /// A worker of the judge has said something.
-    Judged(Told),
+    Judged(PoolMessage),
     /// Show the worst of them.
     Worst,
     /// On to the next step, or back.
@@ -233,13 +233,13 @@ impl Feature for Lessons {
             Slot::Dialog(Dialog::Course) => {
                 let body = chapter::all(self, lab, link);
                 let content =
-                    dialog::Content { title: w.to_course, explain: w.course_explain, body, ..Default::default() };
+                    dialog::Content { title: w.to_course, description: w.course_explain, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             Slot::Dialog(Dialog::LessonEditor) => {
-                let (body, foot) = maker::body(self, lab, link);
+                let (body, footer) = maker::body(self, lab, link);
                 let content =
-                    dialog::Content { title: w.make, explain: w.make_explain, body, foot, ..Default::default() };
+                    dialog::Content { title: w.make, description: w.make_explain, body, footer, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             _ => None,

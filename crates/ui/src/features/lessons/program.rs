@@ -68,10 +68,10 @@ pub fn view(lab: &Lab, playing: &Playback, program: Option<&Program>, link: &Lin
             <textarea id="program-text" data-testid="program-text" spellcheck="false" autocapitalize="off" value={typed.clone()}
                 rows={(typed.lines().count() + 1).to_string()} {oninput} />
             <div>
-                { Button { test: "program-run".into(), class: "primary", text: run, ..Button::default() }
+                { Button { test_id: "program-run".into(), class: "primary", text: run, ..Button::default() }
                     .html(link, Msg::Run) }
                 if typed != written {
-                    { Button { test: "program-reset".into(), class: "quiet", text: w.program_reset, ..Button::default() }
+                    { Button { test_id: "program-reset".into(), class: "quiet", text: w.program_reset, ..Button::default() }
                         .html(link, Msg::Program(written)) }
                 }
             </div>

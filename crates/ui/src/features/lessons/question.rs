@@ -60,10 +60,10 @@ pub fn view(lab: &Lab, playing: &Playback, question: &Question, mode: Mode, link
             }) }</ol>
             if mode == Mode::Counting {
                 <div class="l-votes">
-                    { Button { test: "reveal".into(), text: w.reveal, class: "text", pressed: Some(answers.revealed), ..Button::default() }
+                    { Button { test_id: "reveal".into(), text: w.reveal, class: "text", pressed: Some(answers.revealed), ..Button::default() }
                         .html(link, Msg::Reveal) }
                     if answers.votes.len() < 2 {
-                        { Button { test: "vote-again".into(), text: w.vote_again, off: !answers.can_vote_again(), ..Button::default() }
+                        { Button { test_id: "vote-again".into(), text: w.vote_again, disabled: !answers.can_vote_again(), ..Button::default() }
                             .html(link, Msg::Again) }
                     }
                 </div>
@@ -118,7 +118,7 @@ pub fn item(
 /// How many hands it gets. Enter leads to the next one.
 fn hands(lab: &Lab, place: usize, name: &str, answers: &Answers, link: &Link<Msg>) -> Html {
     let value = answers.votes.last().and_then(|vote| vote.get(place)).copied().unwrap_or_default();
-    let ontype = link.reform(move |text| Msg::Hands(place, text));
+    let on_input = link.reform(move |text| Msg::Hands(place, text));
     let onkeydown = move |event: yew::KeyboardEvent| {
         if event.key() == "Enter" {
             browser::focus(&format!("hands-{}", place + 1));
@@ -126,8 +126,8 @@ fn hands(lab: &Lab, place: usize, name: &str, answers: &Answers, link: &Link<Msg
     };
     html! {
         <span class="l-count" {onkeydown}>
-            <NumberField id={format!("hands-{place}")} test={format!("hands-{name}")}
-                label={format!("{} {name}", lab.lang.lesson().hands)} lang={lab.lang} entry={NumberInput::HANDS} {ontype}
+            <NumberField id={format!("hands-{place}")} test_id={format!("hands-{name}")}
+                label={format!("{} {name}", lab.lang.lesson().hands)} lang={lab.lang} input={NumberInput::HANDS} {on_input}
                 value={if value == 0 { String::new() } else { value.to_string() }} />
         </span>
     }

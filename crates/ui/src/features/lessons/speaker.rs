@@ -71,7 +71,7 @@ fn clocks(lab: &Lab, state: &Lessons, link: &Link<Msg>) -> Html {
         <div class="l-clocks">
             <p>{ w.now }<b data-testid="wall-clock">{ format!("{:02}:{:02}", now.get_hours(), now.get_minutes()) }</b></p>
             <p>{ w.since }<b data-testid="elapsed">{ since }</b></p>
-            { Button { test: "from-zero".into(), class: "quiet small-text", text: w.from_zero, ..Button::default() }
+            { Button { test_id: "from-zero".into(), class: "quiet small-text", text: w.from_zero, ..Button::default() }
                 .html(link, Msg::FromZero) }
         </div>
     }
@@ -93,9 +93,9 @@ fn hall(lab: &Lab, state: &Lessons, link: &Link<Msg>) -> Html {
             <span role="status">{ said }</span>
             if let Some(hash) = hash { <code data-testid="hash" title={hash.clone()}>{ hash[..8].to_owned() }</code> }
             if hall.is_none() {
-                { Button { test: "hall-open".into(), text: w.hall_open, ..Button::default() }.html(link, Msg::OpenHall) }
+                { Button { test_id: "hall-open".into(), text: w.hall_open, ..Button::default() }.html(link, Msg::OpenHall) }
             }
-            { Button { test: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.end_present, ..Button::default() }
+            { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.end_present, ..Button::default() }
                 .html(link, Msg::EndPresent) }
         </div>
     }

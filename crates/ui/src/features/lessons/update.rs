@@ -25,7 +25,7 @@ impl Lessons {
             Msg::Run => program::run(self, lab, link),
             Msg::Answer(answer) => program::hear(self, lab, answer),
             Msg::Judge => judge::start(self, lab, link),
-            Msg::Judged(told) => judge::hear(self, told),
+            Msg::Judged(message) => judge::handle(self, message),
             Msg::Worst => judge::show_worst(self, lab),
 
             Msg::Choose(choice) => forecast::choose(self, lab, choice),

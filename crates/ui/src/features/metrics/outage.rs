@@ -60,16 +60,16 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
     let shown = parts(lab.lang, &phases.map(|(_, _, us)| us));
     let bar = view::parts(&phases.map(|(_, _, us)| us), BAR);
     let pager = (incidents.len() > 1).then(|| {
-        let button = |icon, title, msg, off| {
-            Button { class: "quiet", icon: Some(icon), title, off, ..Button::default() }.html(link, msg)
+        let button = |icon, title, msg, disabled| {
+            Button { class: "quiet", icon: Some(icon), title, disabled, ..Button::default() }.html(link, msg)
         };
         html! {
             <span class="pager">
                 { button(Icon::Left, t.earlier_outage, Msg::EarlierOutage, index == 0) }
                 <span>{ format!("{}/{all}", all - (last - index) as u64) }</span>
                 { button(Icon::Right, t.later_outage, Msg::LaterOutage, index == last) }
-                { Button { test: "compare-outages".into(), class: "quiet", icon: Some(Icon::Bars), title: t.compare_outages,
-                    off: index == 0, pressed: Some(state.compares_outages), ..Button::default() }.html(link, Msg::ToggleComparison) }
+                { Button { test_id: "compare-outages".into(), class: "quiet", icon: Some(Icon::BarChart), title: t.compare_outages,
+                    disabled: index == 0, pressed: Some(state.compares_outages), ..Button::default() }.html(link, Msg::ToggleComparison) }
             </span>
         }
     });
@@ -120,10 +120,10 @@ const BESIDE: usize = 4;
 
 /// The outage under those before it, on one time scale: each phase begins at the same place in all of them.
 fn beside_others(lab: &Lab, index: usize) -> Html {
-    let (ledger, now) = (lab.player.metrics_recorder(), lab.player.now());
-    let shown = &ledger.incidents()[(index + 1).saturating_sub(BESIDE)..=index];
+    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let shown = &recorder.incidents()[(index + 1).saturating_sub(BESIDE)..=index];
     let named: Vec<_> =
-        shown.iter().map(|one| phases(lab, &ledger.phases(one, ledger.counted_until(one, now)))).collect();
+        shown.iter().map(|one| phases(lab, &recorder.phases(one, recorder.counted_until(one, now)))).collect();
     let lengths: Vec<_> = named.iter().map(|phases| phases.map(|(_, _, us)| us)).collect();
     let rows = shown.iter().zip(&named).zip(view::aligned(&lengths)).map(|((outage, phases), bar)| {
         // Shards go down in the same instant.
@@ -140,7 +140,7 @@ fn beside_others(lab: &Lab, index: usize) -> Html {
                         html! { <i key={part.phase} {style} title={said.clone()}><span class="sr">{ said }</span></i> }
                     }) }
                 </span>
-                <b>{ duration(lab.lang, outage.outage_us(ledger.counted_until(outage, now))) }</b>
+                <b>{ duration(lab.lang, outage.outage_us(recorder.counted_until(outage, now))) }</b>
             </li>
         }
     });

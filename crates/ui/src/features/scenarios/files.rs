@@ -16,7 +16,7 @@ use yew::{Html, TargetCast as _, html};
 use super::Msg;
 use crate::browser;
 use crate::core::{Effect, Event, Lab, Link, request};
-use crate::widgets::text::complaint;
+use crate::widgets::text::problem_item;
 
 /// Why a file can't be opened.
 #[derive(Clone, Debug)]
@@ -86,7 +86,7 @@ pub fn errors(lab: &Lab, error: Option<&FileError>) -> Html {
     html! {
         <div class="error" role="alert" data-testid="error-box">
             <h3>{ title }</h3>
-            <ul>{ for problems.iter().map(|one| complaint(lab, one)) }</ul>
+            <ul>{ for problems.iter().map(|one| problem_item(lab, one)) }</ul>
             <p>{ t.file_bad_kept }</p>
         </div>
     }

@@ -65,12 +65,12 @@ impl Feature for Scenarios {
             Slot::Dialog(Dialog::Scenarios) => {
                 let t = lab.lang.texts();
                 let body = catalog::view(self, lab, files::errors(lab, self.error.as_ref()), link);
-                let foot = files::buttons(lab, link);
+                let footer = files::buttons(lab, link);
                 let content = dialog::Content {
                     title: t.choose_scenario,
-                    explain: t.choose_explain,
+                    description: t.choose_explain,
                     body,
-                    foot,
+                    footer,
                     ..Default::default()
                 };
                 Some(content.html(lab, &link.effects, slots))

@@ -41,8 +41,8 @@ pub fn view(here: &Here, lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
     let scenario = lab.player.scenario();
     if scenario.faults.scheduled.is_empty() && *scenario == Scenario::default() {
-        let ledger = lab.player.metrics_recorder();
-        let is_over = ledger.incidents().last().is_some_and(|last| !last.open() && last.promoted.is_some());
+        let recorder = lab.player.metrics_recorder();
+        let is_over = recorder.incidents().last().is_some_and(|last| !last.open() && last.promoted.is_some());
         if !is_over {
             return html! {};
         }

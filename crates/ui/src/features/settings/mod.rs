@@ -73,7 +73,7 @@ impl Feature for Settings {
         match slot {
             Slot::Toolbar => {
                 let button =
-                    Button { test: "settings-open".into(), text: lab.lang.texts().settings, ..Button::default() };
+                    Button { test_id: "settings-open".into(), text: lab.lang.texts().settings, ..Button::default() };
                 Some(button.html(&link.effects, Effect::Open(Dialog::Settings(Page::System))))
             }
             Slot::Dialog(Dialog::Settings(page)) => {

@@ -48,7 +48,7 @@ pub fn view(lab: &Lab, whole: &Draft, open_item: Option<&str>, page: Page, link:
     };
     let is_elsewhere = |one: &&Problem| field_of(&shown, &one.path).is_none();
     let elsewhere = problems.iter().position(|one| is_elsewhere(&one)).filter(|_| page != Page::Document);
-    let foot = html! {
+    let footer = html! {
         <div class="dialog-foot">
             <span class="grow" role="status">
                 { match (elsewhere, problems.is_empty()) {
@@ -76,9 +76,9 @@ pub fn view(lab: &Lab, whole: &Draft, open_item: Option<&str>, page: Page, link:
     dialog::Content {
         class: "",
         title: t.settings,
-        explain: t.settings_explain,
+        description: t.settings_explain,
         body,
-        foot,
+        footer,
         has_changes: whole.is_changed(),
     }
     .html(lab, &link.effects, slots)

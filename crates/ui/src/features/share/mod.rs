@@ -87,7 +87,7 @@ fn view(state: &Share, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
             { sheet(state, lab, &url) }
         </>
     };
-    dialog::Content { class: "sharing", title: s.title, explain: s.explain, body, ..Default::default() }.html(
+    dialog::Content { class: "sharing", title: s.title, description: s.explain, body, ..Default::default() }.html(
         lab,
         &link.effects,
         slots,
@@ -104,7 +104,7 @@ fn address(lab: &Lab, url: &str, link: &Link<Msg>) -> Html {
             <div class="link">
                 <input type="text" readonly=true value={url.to_owned()} aria-label={s.link}
                     data-testid="moment" onfocus={select} />
-                { Button { test: "moment-copy".into(), class: "primary", text: t.link_copy, ..Button::default() }
+                { Button { test_id: "moment-copy".into(), class: "primary", text: t.link_copy, ..Button::default() }
                     .html(&link.effects, Effect::CopyLink(url.to_owned())) }
                 if let Ok(text) = unpack(url) {
                     <a class="button" data-testid="save-moment" download={name}
@@ -152,12 +152,12 @@ fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
         FigureKind::Spacetime => s.spacetime,
     };
     let choice = |what: FigureKind| {
-        let test = format!("figure-{}", what.word());
-        Button { test, text: name(what), pressed: Some(state.figure == what), ..Button::default() }
+        let test_id = format!("figure-{}", what.word());
+        Button { test_id, text: name(what), pressed: Some(state.figure == what), ..Button::default() }
             .html(link, Msg::Figure(what))
     };
-    let button = |test: &str, text: &'static str, wish: Msg| {
-        Button { test: test.to_owned(), text, ..Button::default() }.html(link, wish)
+    let button = |test_id: &str, text: &'static str, wish: Msg| {
+        Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, wish)
     };
     let svg = browser::data_url("image/svg+xml", &drawn(state, lab, Palette::read(browser::style_property)));
     html! {
@@ -175,7 +175,7 @@ fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// What is printed instead of the page: the figure in light colours, what it shows, and the way back to it.
 fn sheet(state: &Share, lab: &Lab, url: &str) -> Html {
-    let code = qr_code::on_paper(url, lab.lang.share().code);
+    let code = qr_code::for_print(url, lab.lang.share().code);
     // A large code takes the room of letters that nobody would type.
     let is_spelled = url.len() <= qr::LONGEST || code.is_none();
     let scenario = lab.player.scenario();

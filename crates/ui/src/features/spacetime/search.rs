@@ -114,13 +114,13 @@ fn through(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
     let all = &shown.it.finds;
     let at = lab.highlight.event.and_then(|order| all.binary_search(&order).ok()).map(|index| index + 1);
     let text = if all.is_empty() { t.nothing.to_owned() } else { finds(lab.lang, at, all.len()) };
-    let button = |test: &str, icon, title, wish| {
+    let button = |test_id: &str, icon, title, wish| {
         Button {
-            test: test.into(),
+            test_id: test_id.into(),
             class: "quiet icon",
             icon: Some(icon),
             title,
-            off: all.is_empty(),
+            disabled: all.is_empty(),
             ..Button::default()
         }
         .html(link, wish)

@@ -24,9 +24,10 @@ const STEP: f64 = 0.5;
 /// Stage or diagram.
 pub fn switch(lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
-    let button = |test: &str, text, view: MainView| {
+    let button = |test_id: &str, text, view: MainView| {
         let pressed = Some(lab.main_view == view);
-        Button { test: test.into(), text, pressed, ..Button::default() }.html(&link.effects, Effect::ShowMainView(view))
+        Button { test_id: test_id.into(), text, pressed, ..Button::default() }
+            .html(&link.effects, Effect::ShowMainView(view))
     };
     html! {
         <div class="st-switch" role="group" aria-label={t.view}>
@@ -50,8 +51,8 @@ pub fn view(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
             <div class="picture" id="picture">
                 { picture(lab, shown, link) }
                 if shown.it.has_gap() {
-                    { Button { test: "st-bring-back".into(), class: "st-gap", text: t.bring_back, title: t.forgotten,
-                        icon: Some(Icon::Turn), ..Button::default() }.html(link, Msg::BringBack) }
+                    { Button { test_id: "st-bring-back".into(), class: "st-gap", text: t.bring_back, title: t.forgotten,
+                        icon: Some(Icon::Refresh), ..Button::default() }.html(link, Msg::BringBack) }
                 }
             </div>
             { said(lab) }
@@ -64,12 +65,13 @@ pub fn view(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
 fn tools(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
     let axis = &shown.it.axis;
-    let tool = |test: &str, icon, title, wish| {
-        Button { test: test.into(), class: "quiet icon", icon: Some(icon), title, ..Button::default() }.html(link, wish)
+    let tool = |test_id: &str, icon, title, wish| {
+        Button { test_id: test_id.into(), class: "quiet icon", icon: Some(icon), title, ..Button::default() }
+            .html(link, wish)
     };
-    let spacing = |test: &str, text, title, spacing| {
+    let spacing = |test_id: &str, text, title, spacing| {
         let pressed = Some(axis.spacing == spacing);
-        Button { test: test.into(), text, title, pressed, ..Button::default() }.html(link, Msg::Space(spacing))
+        Button { test_id: test_id.into(), text, title, pressed, ..Button::default() }.html(link, Msg::Space(spacing))
     };
     let is_away = !axis.sees(shown.it.head(&lab.player));
     html! {
@@ -85,7 +87,7 @@ fn tools(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
             { if is_away {
                 tool("st-follow", Icon::Route, t.to_playhead, Msg::Follow)
             } else {
-                tool("st-fit", Icon::Whole, t.fit, Msg::Fit)
+                tool("st-fit", Icon::FitAll, t.fit, Msg::Fit)
             } }
             { tool("st-picture", Icon::Image, t.picture, Msg::Picture) }
         </div>

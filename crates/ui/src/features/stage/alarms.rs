@@ -17,10 +17,10 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     if !lab.player.world().config().shape().has_roles() {
         return super::pool::alarm(lab);
     }
-    let ledger = lab.player.metrics_recorder();
-    let (class, text) = if ledger.split_brains().last().is_some_and(|split| split.until.is_none()) {
+    let recorder = lab.player.metrics_recorder();
+    let (class, text) = if recorder.split_brains().last().is_some_and(|split| split.until.is_none()) {
         ("alarm split", text!(lab.lang, split_brain_now))
-    } else if ledger.dual_master() {
+    } else if recorder.dual_master() {
         ("alarm", text!(lab.lang, dual_master))
     } else if lab.env.loaded {
         return no_majority(lab);
@@ -32,7 +32,7 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     } else {
         html! { { text } }
     };
-    let has_door = lab.env.loaded && ledger.split_brain_now().is_some();
+    let has_door = lab.env.loaded && recorder.split_brain_now().is_some();
     html! {
         <p {class} role="status">
             { Icon::Alert.html() }{ text }

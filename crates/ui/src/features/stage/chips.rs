@@ -4,7 +4,7 @@ use ha_lab_systems::ha::cluster::{EnsembleConfig, Protocol, Reads};
 use ha_lab_systems::ha::config::{Decision, ReplicationMode};
 use ha_lab_systems::ha::pool::inspect::options;
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_text::{cluster as say, option_name};
+use ha_lab_text::{cluster as i18n, option_name};
 use ha_lab_view::cluster::survives;
 use ha_lab_view::{Quorum, form};
 use yew::{Callback, Html, html};
@@ -139,7 +139,7 @@ fn cluster_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
         <>
             { chip(effects, "", protocol, form::Page::System) }
             { members_chip(lab, effects) }
-            { chip(effects, c.shards.name, &say::cut(lab.lang, cluster.workers.shards, cluster.workers.copies), form::Page::System) }
+            { chip(effects, c.shards.name, &i18n::cut(lab.lang, cluster.workers.shards, cluster.workers.copies), form::Page::System) }
             { chip(effects, o.replication.name, replication, form::Page::Replication) }
         </>
     }
@@ -152,10 +152,10 @@ fn members_chip(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let class = if even { "chip even" } else { "chip" };
     let page = if has_lease(lab) { form::Page::Failover } else { form::Page::System };
     html! {
-        <button type="button" {class} title={say::survives(lab.lang, members, losses, even)}
+        <button type="button" {class} title={i18n::survives(lab.lang, members, losses, even)}
             onclick={on(effects, Effect::Open(Dialog::Settings(page)))}>
             { lab.lang.options().members.name }
-            <b>{ say::survives_briefly(lab.lang, members, losses) }</b>
+            <b>{ i18n::survives_briefly(lab.lang, members, losses) }</b>
             if even { { Icon::Alert.sized(12) } }
         </button>
     }

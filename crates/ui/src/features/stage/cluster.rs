@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_text::{ClusterTexts, cluster as say, doing, node_name};
+use ha_lab_text::{ClusterTexts, cluster as i18n, doing, node_name};
 use ha_lab_view::cluster::{ShardView, WorkerStatus, WorkerView, member_view, routes, workers};
 use ha_lab_view::{CardText, Density, Health, Placement, SLIM};
 use yew::{Callback, Html, html};
@@ -42,7 +42,7 @@ fn marks(lab: &Lab, shards: &[ShardView]) -> Html {
         <ul class="shards">
             { for shards.iter().map(|shard| {
                 let (class, words) = shard_role(w, shard.hold);
-                let title = format!("{}: {words}", say::shard(lab.lang, shard.shard));
+                let title = format!("{}: {words}", i18n::shard(lab.lang, shard.shard));
                 html! {
                     <li key={shard.shard} class={class} title={title.clone()} data-shard={(shard.shard + 1).to_string()}>
                         <span aria-hidden="true">{ shard.shard + 1 }</span><span class="sr">{ title }</span>
@@ -70,8 +70,8 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
         ("chipped", small),
     ]);
     let on_it = Target::of(&lab.player.world().config().layout, machine);
-    let button = |test: String, class: &'static str, text: &'static str, action: Action| {
-        Button { test, class, text, title: &format!("{text}: {name}"), ..Button::default() }
+    let button = |test_id: String, class: &'static str, text: &'static str, action: Action| {
+        Button { test_id, class, text, title: &format!("{text}: {name}"), ..Button::default() }
             .html(effects, Effect::Act(action))
     };
     let kill = if worker.health == Health::Down {
@@ -115,7 +115,7 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
                 { kill }
                 if !small || worker.standing == WorkerStatus::Spare { { second } }
                 if has_menu {
-                    { Button { class: "menu", icon: Some(Icon::Dots), title: &more, ..Button::default() }
+                    { Button { class: "menu", icon: Some(Icon::More), title: &more, ..Button::default() }
                         .html(effects, Effect::Open(Dialog::Faults(machine))) }
                 }
             </div>
@@ -133,7 +133,7 @@ fn sequence(w: &'static ClusterTexts, worker: &WorkerView) -> Html {
             <span class="seq" {title} data-testid={format!("sequence-{}", worker.machine.number())}>{ format!("#{number}") }</span>
             if worker.coordinates {
                 <span class="seq lead" title={w.coordinates}>
-                    { Icon::Rise.sized(11) }<span class="sr">{ w.coordinates }</span>
+                    { Icon::ArrowUp.sized(11) }<span class="sr">{ w.coordinates }</span>
                 </span>
             }
         </>
@@ -154,7 +154,7 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     let words = lab.names.spoken_by(machine);
     let CardText { badge: is, line, .. } = lab.speaker().member(machine, &view, at.rect.w);
     let title = if view.health == Health::Up {
-        let numbers = say::member_numbers(lab.lang, (view.term, view.committed, view.last), &words);
+        let numbers = i18n::member_numbers(lab.lang, (view.term, view.committed, view.last), &words);
         format!("{} · {numbers}", doing(lab.lang, view.doing, &words))
     } else {
         doing(lab.lang, view.doing, &words)
@@ -171,9 +171,9 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     let kill = if view.health == Health::Down {
         let title = format!("{}: {name}", t.restart_node);
         Button {
-            test: format!("restart-{number}"),
+            test_id: format!("restart-{number}"),
             class: "go",
-            icon: Some(Icon::Turn),
+            icon: Some(Icon::Refresh),
             title: &title,
             ..Button::default()
         }
@@ -181,7 +181,7 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     } else {
         let title = format!("{}: {name}", t.kill);
         Button {
-            test: format!("kill-{number}"),
+            test_id: format!("kill-{number}"),
             class: "kill",
             icon: Some(Icon::Cross),
             title: &title,

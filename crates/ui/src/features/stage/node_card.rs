@@ -45,7 +45,7 @@ fn other_acts(lab: &Lab, node: &NodeView, effects: &Callback<Effect>) -> Html {
                     Health::Up => button(text!(lab.lang, freeze), "", Action::Freeze { on: on_it }),
                 } }
             }
-            { Button { class: "menu", icon: Some(Icon::Dots), title: &more, ..Button::default() }
+            { Button { class: "menu", icon: Some(Icon::More), title: &more, ..Button::default() }
                 .html(effects, Effect::Open(Dialog::Faults(machine))) }
         </>
     }
@@ -71,7 +71,7 @@ pub(super) fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callbac
     let on_it = Target::of(layout, machine);
     let kill = if node.health == Health::Down {
         Button {
-            test: format!("restart-{number}"),
+            test_id: format!("restart-{number}"),
             class: "go",
             text: text!(lab.lang, restart_node),
             title: &format!("{}: {name}", text!(lab.lang, restart_node)),
@@ -80,7 +80,7 @@ pub(super) fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callbac
         .html(effects, Effect::Act(Action::Restart { on: on_it }))
     } else {
         Button {
-            test: format!("kill-{number}"),
+            test_id: format!("kill-{number}"),
             class: "kill",
             text: text!(lab.lang, kill),
             title: &format!("{}: {name}", text!(lab.lang, kill)),

@@ -280,7 +280,7 @@ fn device(lab: &Lab, at: &Placement, leads_to: Option<MachineId>, effects: &Call
                 onclick={on(effects, Effect::Select(machine))}>
                 <b>{ title.clone() }</b><span>{ line }</span>
             </button>
-            { Button { class: "menu quiet", icon: Some(Icon::Dots), title: &more, ..Button::default() }
+            { Button { class: "menu quiet", icon: Some(Icon::More), title: &more, ..Button::default() }
                 .html(effects, Effect::Open(Dialog::Faults(machine))) }
         </div>
     }

@@ -56,8 +56,8 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
             Slot::Free => "empty",
         }}></i> }
     });
-    let button = |test: String, class: &'static str, text: &'static str, action: Action| {
-        Button { test, class, text, title: &format!("{text}: {name}"), ..Button::default() }
+    let button = |test_id: String, class: &'static str, text: &'static str, action: Action| {
+        Button { test_id, class, text, title: &format!("{text}: {name}"), ..Button::default() }
             .html(effects, Effect::Act(action))
     };
     let kill = if worker.health == Health::Down {
@@ -95,7 +95,7 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
                 if !small { { drain } }
                 // Beside "restart" a small card has no room for more; "break something" has it all.
                 if !small || worker.health != Health::Down {
-                    { Button { class: "menu", icon: Some(Icon::Dots), title: &more, ..Button::default() }
+                    { Button { class: "menu", icon: Some(Icon::More), title: &more, ..Button::default() }
                         .html(effects, Effect::Open(Dialog::Faults(machine))) }
                 }
             </div>

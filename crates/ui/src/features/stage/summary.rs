@@ -23,7 +23,7 @@ pub fn story(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let width = (!lab.env.narrow && lines > 0).then(|| format!("width:{}px", whole(room.w)));
     let label = if lines > 0 && told.is_none() { t.read_on } else { t.read_story };
     let title = format!("{label}: {}", t.story);
-    let button = Button { test: "story".into(), class: "quiet", text: label, title: &title, ..Button::default() };
+    let button = Button { test_id: "story".into(), class: "quiet", text: label, title: &title, ..Button::default() };
     let has_more = !introduction.is_empty() && (told.is_some() || !is_whole);
     html! {
         <aside class="story" style={width} aria-label={t.story} data-told={told.is_some().to_string()}>

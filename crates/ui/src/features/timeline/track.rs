@@ -34,9 +34,9 @@ fn stroke(&RecordedEvent { at, order, ref event }: &RecordedEvent) -> Option<Str
     match event {
         Event::Fault { fault, .. } => {
             let (class, icon) = match (Impact::of(fault), fault) {
-                (Impact::Repair, _) => ("", Icon::Turn),
+                (Impact::Repair, _) => ("", Icon::Refresh),
                 (Impact::Order, _) => ("", Icon::Person),
-                (_, Fault::Freeze(_)) => ("fault", Icon::Snow),
+                (_, Fault::Freeze(_)) => ("fault", Icon::Snowflake),
                 (_, Fault::Cut(..) | Fault::Partition(_)) => ("fault", Icon::Scissors),
                 _ => ("fault", Icon::Cross),
             };

@@ -14,12 +14,12 @@ use crate::widgets::icons::Icon;
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let playing = lab.pace.playing;
-    let icon = |test: &str, icon, title, off| Button {
-        test: test.to_owned(),
+    let icon = |test_id: &str, icon, title, disabled| Button {
+        test_id: test_id.to_owned(),
         class: "icon",
         icon: Some(icon),
         title,
-        off,
+        disabled,
         ..Button::default()
     };
     let now = clock(lab.player.now().us());
@@ -53,10 +53,10 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! {
         <div class="transport">
             { icon("restart", Icon::Restart, t.restart_same, false).html(effects, Effect::Restart { new_seed: false }) }
-            { icon("restart-new", Icon::Dice, t.restart_new, false).html(effects, Effect::Restart { new_seed: true }) }
+            { icon("restart-new", Icon::NewSeed, t.restart_new, false).html(effects, Effect::Restart { new_seed: true }) }
             <span class="sep"></span>
             { icon("step-back", Icon::Back, t.step_back, lab.player.now() == SimTime::ZERO).html(effects, Effect::StepBack(StepBy::Event)) }
-            { Button { test: "play".into(), class: "primary play", icon: Some(if playing { Icon::Pause } else { Icon::Play }),
+            { Button { test_id: "play".into(), class: "primary play", icon: Some(if playing { Icon::Pause } else { Icon::Play }),
                 title: if playing { t.pause } else { t.play }, pressed: Some(playing), ..Button::default() }.html(effects, Effect::TogglePlay) }
             { icon("step-forward", Icon::Forward, t.step_forward, false).html(effects, Effect::StepForward(StepBy::Event)) }
             <span class="clock" data-testid="clock">{ whole.to_owned() }<small>{ fine.to_owned() }</small></span>
@@ -68,19 +68,19 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                 </select>
             </label>
             if let Some((what, speed)) = note { <span class="note">{ what }{ " " }{ times(speed.into()) }</span> }
-            { Button { class: "text slow", test: "slow-at-faults".into(), icon: Some(Icon::Snail), text: t.slow_at_faults,
+            { Button { class: "text slow", test_id: "slow-at-faults".into(), icon: Some(Icon::Snail), text: t.slow_at_faults,
                 pressed: Some(lab.pace.slow_at_faults), ..Button::default() }
                 .html(effects, Effect::ToggleSlowAtFaults) }
             <span class="sep"></span>
-            { Button { class: "text undo", test: "undo".into(), icon: Some(Icon::Undo), text: t.undo,
-                off: !lab.can_undo(), ..Button::default() }
+            { Button { class: "text undo", test_id: "undo".into(), icon: Some(Icon::Undo), text: t.undo,
+                disabled: !lab.can_undo(), ..Button::default() }
                 .html(effects, Effect::Undo) }
-            { Button { class: "text undo", test: "redo".into(), icon: Some(Icon::Redo), text: t.redo,
-                off: !lab.player.can_redo(), ..Button::default() }
+            { Button { class: "text undo", test_id: "redo".into(), icon: Some(Icon::Redo), text: t.redo,
+                disabled: !lab.player.can_redo(), ..Button::default() }
                 .html(effects, Effect::Redo) }
             <span class="end">
                 if past {
-                    { Button { class: "text", test: "to-end".into(), text: t.back_to_now, ..Button::default() }.html(effects, Effect::SeekEnd) }
+                    { Button { class: "text", test_id: "to-end".into(), text: t.back_to_now, ..Button::default() }.html(effects, Effect::SeekEnd) }
                 }
                 <span>{ format!("{} {}", t.seed, lab.player.seed()) }</span>
                 if !past { <span class="wide">{ "· " }{ t.drag_hint }</span> }

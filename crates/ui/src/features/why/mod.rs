@@ -69,9 +69,9 @@ fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
         <section class="because" id="because" aria-label={why(lab.lang)} data-testid="because">
             <p>
                 { row(lab, first, None, effects) }
-                { Button { class: "text", test: "why".into(), text: why(lab.lang), pressed: Some(lab.highlight.expanded), ..Button::default() }
+                { Button { class: "text", test_id: "why".into(), text: why(lab.lang), pressed: Some(lab.highlight.expanded), ..Button::default() }
                     .html(effects, Effect::Why(Why::Toggle)) }
-                { Button { class: "quiet icon", test: "let-go".into(), icon: Some(Icon::Cross), title: let_go(lab.lang),
+                { Button { class: "quiet icon", test_id: "let-go".into(), icon: Some(Icon::Cross), title: let_go(lab.lang),
                     ..Button::default() }.html(effects, Effect::Highlight(None)) }
             </p>
             if lab.highlight.expanded {

@@ -44,7 +44,7 @@ impl Feature for YearsDialog {
 
     fn update(&mut self, msg: Msg, _: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         let Some(study) = &mut self.study else { return Vec::new() };
-        let workers = link.reform(|told| Msg::Years(YearsMsg::Worker(told)));
+        let workers = link.reform(|message| Msg::Years(YearsMsg::Worker(message)));
         match msg {
             Msg::Mttf(text) => study.mttf = text,
             Msg::Mttr(text) => study.mttr = text,
@@ -54,11 +54,11 @@ impl Feature for YearsDialog {
             Msg::Worst => {
                 return study::longest_outage(study).map(Box::new).map(Effect::StartExcursion).into_iter().collect();
             }
-            Msg::Years(YearsMsg::Amount(index)) => study.years.amount = index,
+            Msg::Years(YearsMsg::Count(index)) => study.years.count_index = index,
             Msg::Years(YearsMsg::Seed(text)) => study.years.seed = text,
             Msg::Years(YearsMsg::Start) => study.start(&workers),
             Msg::Years(YearsMsg::Stop) => study.stop(),
-            Msg::Years(YearsMsg::Worker(told)) => study.hear(told, &workers),
+            Msg::Years(YearsMsg::Worker(message)) => study.handle(message, &workers),
         }
         Vec::new()
     }
@@ -83,7 +83,7 @@ impl Feature for YearsDialog {
             Slot::Dialog(Dialog::Years) => {
                 let (t, body) = (lab.lang.years(), view::body(self.study.as_ref()?, lab, link));
                 let content =
-                    dialog::Content { title: t.lab_title, explain: t.lab_explain, body, ..Default::default() };
+                    dialog::Content { title: t.lab_title, description: t.lab_explain, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             _ => None,
@@ -101,10 +101,10 @@ fn buttons(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! {
         <p class="door">
             if lab.suspended.is_some() {
-                { Button { test: "y-back".into(), class: "go", text: t.back, ..Button::default() }
+                { Button { test_id: "y-back".into(), class: "go", text: t.back, ..Button::default() }
                     .html(effects, Effect::EndExcursion) }
             }
-            { Button { test: "y-open".into(), class: "small-text", text: t.from_lab, title: t.from_lab_explain, ..Button::default() }
+            { Button { test_id: "y-open".into(), class: "small-text", text: t.from_lab, title: t.from_lab_explain, ..Button::default() }
                 .html(effects, Effect::Open(Dialog::Years)) }
         </p>
     }

@@ -5,11 +5,11 @@ use ha_lab_sim::Micros;
 use ha_lab_study::failover::{FIRST_SEED, Measurement, RUNS, victim};
 use ha_lab_study::projection::{ReliabilityAssumptions, Shape, dependencies, replay, shape, system_model_of};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_text::{Cast, Lang, years as say};
+use ha_lab_text::{Cast, Lang, years as i18n};
 use ha_lab_typed as typed;
 use ha_lab_typed::Quantity;
 
-use crate::browser::pool::{Pool, Told, Turn};
+use crate::browser::pool::{Pool, PoolMessage, PoolStatus};
 use crate::core::Excursion;
 use crate::widgets::years::{Subject, Years};
 
@@ -59,7 +59,7 @@ impl FromLab {
             mttr: hours(usual.mttr_us),
             measured: Vec::new(),
             measuring: None,
-            years: Years { amount: 0, ..Years::default() },
+            years: Years { count_index: 0, ..Years::default() },
         }
     }
 
@@ -85,59 +85,59 @@ impl FromLab {
         })
     }
 
-    pub fn start(&mut self, ask: &yew::Callback<Told>) {
+    pub fn start(&mut self, callback: &yew::Callback<PoolMessage>) {
         let Some(assumed) = self.assumed().filter(|_| self.years.seed().is_some()) else { return };
-        self.years.trouble = None;
+        self.years.error = None;
         if victim(&self.scenario).is_some() && self.measured.is_empty() {
             let task = Task::Failovers { scenario: self.scenario.to_json(), seed: FIRST_SEED, runs: RUNS };
-            match Pool::start(task, ask) {
-                Ok(crew) => self.measuring = Some(crew),
-                Err(trouble) => self.years.trouble = Some(trouble),
+            match Pool::start(task, callback) {
+                Ok(pool) => self.measuring = Some(pool),
+                Err(error) => self.years.error = Some(error),
             }
             return;
         }
         let plant = system_model_of(&self.scenario, &self.measured, assumed);
-        self.years.start(Subject::SystemModel(Box::new(plant)), ask);
+        self.years.start(Subject::SystemModel(Box::new(plant)), callback);
     }
 
     pub fn stop(&mut self) {
         self.measuring = None;
-        if self.years.crew.is_some() {
+        if self.years.pool.is_some() {
             self.years.stop();
         }
     }
 
     /// Handles a worker's message.
-    pub fn hear(&mut self, told: Told, ask: &yew::Callback<Told>) {
-        let Some(crew) = &mut self.measuring else { return self.years.hear(told) };
-        match crew.hear(told) {
-            Turn::Nothing | Turn::Further => {}
-            Turn::Over => {
-                if let MergedResults::Failovers(runs) = crew.course().sum() {
+    pub fn handle(&mut self, message: PoolMessage, callback: &yew::Callback<PoolMessage>) {
+        let Some(pool) = &mut self.measuring else { return self.years.handle(message) };
+        match pool.handle(message) {
+            PoolStatus::Unchanged | PoolStatus::Progressed => {}
+            PoolStatus::Finished => {
+                if let MergedResults::Failovers(runs) = pool.scheduler().sum() {
                     self.measured.clone_from(runs);
                 }
                 self.measuring = None;
-                self.start(ask);
+                self.start(callback);
             }
-            Turn::Stuck(trouble) => (self.measuring, self.years.trouble) = (None, Some(trouble)),
+            PoolStatus::Failed(error) => (self.measuring, self.years.error) = (None, Some(error)),
         }
     }
 
     pub fn runs(&self) -> bool {
-        self.measuring.is_some() || self.years.crew.is_some()
+        self.measuring.is_some() || self.years.pool.is_some()
     }
 }
 
 /// Returns the run that replays the longest outage.
 pub fn longest_outage(from: &FromLab) -> Option<Excursion> {
-    let shown = from.years.shown.as_ref()?;
+    let shown = from.years.results.as_ref()?;
     let history = shown.history.as_ref()?;
     let found = replay(&from.scenario, &from.measured, history);
     let (length_us, years) = (history.outage.length_us, shown.tally.years);
     let (down, card, cast) = (found.down(), found.place_among_outages(), Cast::of(&from.scenario.system));
     let mut scenario = found.scenario;
     let text = |say: &dyn Fn(Lang) -> String| Text { en: say(Lang::En), zh: say(Lang::Zh) };
-    scenario.title = text(&|lang| say::worst_title(lang, years));
-    scenario.story = text(&|lang| say::worst_story(lang, years, length_us, down.as_deref().map(|down| (down, cast))));
+    scenario.title = text(&|lang| i18n::worst_title(lang, years));
+    scenario.story = text(&|lang| i18n::worst_story(lang, years, length_us, down.as_deref().map(|down| (down, cast))));
     Some(Excursion { scenario, at: found.at, outage: card })
 }

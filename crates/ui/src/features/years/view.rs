@@ -6,7 +6,7 @@ use ha_lab_study::predict::agrees_in_sync;
 use ha_lab_study::projection::{Shape, manager};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::numbers::not_read;
-use ha_lab_text::{count, duration, years as say};
+use ha_lab_text::{count, duration, years as i18n};
 use ha_lab_typed as typed;
 use ha_lab_typed::NumberError;
 use yew::{Event, Html, InputEvent, html};
@@ -32,8 +32,8 @@ pub fn body(from: &FromLab, lab: &Lab, link: &Link<Msg>) -> Html {
             <Styles css={CHART_STYLE} />
             { inputs(lab, from, shape, link) }
             { controls::controls(lab, &from.years, (from.assumed().is_some(), from.runs()), state(lab, from), &link.reform(Msg::Years)) }
-            { controls::trouble(lab, &from.years) }
-            if let Some(shown) = &from.years.shown {
+            { controls::error(lab, &from.years) }
+            if let Some(shown) = &from.years.results {
                 if !from.runs() && shown.history.is_some() {
                     <p class="y-worst">
                         <button type="button" class="primary" data-testid="y-worst-open"
@@ -41,7 +41,7 @@ pub fn body(from: &FromLab, lab: &Lab, link: &Link<Msg>) -> Html {
                         <span class="fine">{ terms(lab, t.worst_explain) }</span>
                     </p>
                 }
-                { results::view(lab, None, shown, from.years.crew.is_some()) }
+                { results::view(lab, None, shown, from.years.pool.is_some()) }
             }
             { assumptions(lab, from, shape) }
         </div>
@@ -95,7 +95,7 @@ fn inputs(lab: &Lab, from: &FromLab, shape: Shape, link: &Link<Msg>) -> Html {
                 <select id="y-needed" data-testid="y-needed" data-index={(from.needed - 1).to_string()} {onchange}
                     disabled={from.runs()}>
                     { for (1..=shape.nodes).map(|needed| html! {
-                        <option selected={needed == from.needed}>{ say::of(lab.lang, needed, shape.nodes) }</option>
+                        <option selected={needed == from.needed}>{ i18n::of(lab.lang, needed, shape.nodes) }</option>
                     }) }
                 </select>
             </div>
@@ -105,9 +105,9 @@ fn inputs(lab: &Lab, from: &FromLab, shape: Shape, link: &Link<Msg>) -> Html {
 
 /// How far it is.
 fn state(lab: &Lab, from: &FromLab) -> Html {
-    let Some(crew) = &from.measuring else { return controls::progress(lab, &from.years) };
-    let done = (crew.course().answered() * ha_lab_study::RUNS_PER_JOB).min(RUNS);
-    progress::bar(done, RUNS, say::measuring(lab.lang, done, RUNS))
+    let Some(pool) = &from.measuring else { return controls::progress(lab, &from.years) };
+    let done = (pool.scheduler().answered() * ha_lab_study::RUNS_PER_JOB).min(RUNS);
+    progress::bar(done, RUNS, i18n::measuring(lab.lang, done, RUNS))
 }
 
 /// Everything that the years rest on.
@@ -118,7 +118,7 @@ fn assumptions(lab: &Lab, from: &FromLab, shape: Shape) -> Html {
     let summary = Summary::of(from.measured.iter().filter_map(|run| run.outage_us));
     let cost = summary.map(|summary| {
         let [median, p90, most] = [summary.quantiles_us[2], summary.quantiles_us[3], summary.max_us];
-        say::failover_cost(lang, &count(all), &duration(lang, median), &duration(lang, p90), &duration(lang, most))
+        i18n::failover_cost(lang, &count(all), &duration(lang, median), &duration(lang, p90), &duration(lang, most))
     });
     let unmeasured = if victim(&from.scenario).is_some() { t.will_measure } else { t.nobody_takes_over };
     let one_shard = from.scenario.shape().masters == Masters::EachShard;
@@ -127,13 +127,13 @@ fn assumptions(lab: &Lab, from: &FromLab, shape: Shape) -> Html {
             <h3>{ t.assumed }</h3>
             <ul>
                 if let Some(cost) = cost { <li data-testid="y-cost"><b>{ terms(lab, &cost) }</b></li> }
-                if open > 0 { <li>{ terms(lab, &say::nobody(lang, open, all)) }</li> }
+                if open > 0 { <li>{ terms(lab, &i18n::nobody(lang, open, all)) }</li> }
                 if from.measured.is_empty() {
                     <li>{ terms(lab, unmeasured) }</li>
                 }
                 if from.scenario.view.eye_times { <li>{ terms(lab, t.eye_times) }</li> }
                 <li>{ terms(lab, t.independent) }</li>
-                <li>{ terms(lab, &say::crews(lang, shape.nodes)) }</li>
+                <li>{ terms(lab, &i18n::crews(lang, shape.nodes)) }</li>
                 if from.needed > 1 { <li>{ terms(lab, t.needed_note) }</li> }
                 if shape.nodes > 1 && agrees_in_sync(&from.scenario) { <li>{ terms(lab, t.in_sync_note) }</li> }
                 if one_shard { <li data-testid="y-shard">{ terms(lab, t.one_shard) }</li> }

@@ -1,9 +1,9 @@
 //! The controls of a simulation of years, and its progress.
 
-use ha_lab_text::years as say;
+use ha_lab_text::years as i18n;
 use yew::{Callback, Event, Html, InputEvent, html};
 
-use super::{AMOUNTS, Years, YearsMsg};
+use super::{YEAR_COUNTS, Years, YearsMsg};
 use crate::core::Lab;
 use crate::widgets::button::on;
 use crate::widgets::form::{input_value, selected_index};
@@ -19,16 +19,16 @@ pub fn controls(
 ) -> Html {
     let t = lab.lang.years();
     let amount = callback.clone();
-    let onchange = move |event: Event| amount.emit(YearsMsg::Amount(selected_index(&event)));
+    let onchange = move |event: Event| amount.emit(YearsMsg::Count(selected_index(&event)));
     let seed = callback.clone();
     let oninput = move |event: InputEvent| seed.emit(YearsMsg::Seed(input_value(&event)));
     let wrong = years.seed().is_none();
     html! {
         <div class="y-controls">
             <label for="y-amount">{ t.how_many }</label>
-            <select id="y-amount" data-testid="y-amount" data-index={years.amount.to_string()} {onchange} disabled={runs}>
-                { for AMOUNTS.iter().enumerate().map(|(place, amount)| html! {
-                    <option selected={place == years.amount}>{ ha_lab_text::count(*amount) }</option>
+            <select id="y-amount" data-testid="y-amount" data-index={years.count_index.to_string()} {onchange} disabled={runs}>
+                { for YEAR_COUNTS.iter().enumerate().map(|(place, amount)| html! {
+                    <option selected={place == years.count_index}>{ ha_lab_text::count(*amount) }</option>
                 }) }
             </select>
             <span class="y-pair">
@@ -52,19 +52,19 @@ pub fn controls(
 /// How far a study is, or how it ended.
 pub fn progress(lab: &Lab, years: &Years) -> Html {
     let lang = lab.lang;
-    let Some(shown) = &years.shown else { return html! {} };
-    let Some(crew) = &years.crew else {
-        if years.trouble.is_some() {
+    let Some(results) = &years.results else { return html! {} };
+    let Some(pool) = &years.pool else {
+        if years.error.is_some() {
             return html! {};
         }
-        return html! { <p class="y-state fine" data-testid="y-done">{ say::finished(lang, shown.tally.years, shown.years) }</p> };
+        return html! { <p class="y-state fine" data-testid="y-done">{ i18n::finished(lang, results.tally.years, results.years) }</p> };
     };
-    let course = crew.course();
-    let done = shown.years * course.answered() / course.jobs().max(1);
-    progress::bar(done, shown.years, say::progress(lang, done, shown.years))
+    let scheduler = pool.scheduler();
+    let done = results.years * scheduler.answered() / scheduler.jobs().max(1);
+    progress::bar(done, results.years, i18n::progress(lang, done, results.years))
 }
 
 /// Why it does not go on.
-pub fn trouble(lab: &Lab, years: &Years) -> Html {
-    years.trouble.as_ref().map_or_else(|| html! {}, |trouble| progress::error(lab, trouble))
+pub fn error(lab: &Lab, years: &Years) -> Html {
+    years.error.as_ref().map_or_else(|| html! {}, |error| progress::error(lab, error))
 }

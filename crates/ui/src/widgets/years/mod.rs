@@ -2,55 +2,55 @@
 //!
 //! The calculator uses it for its architecture, and the years dialog for the lab's system.
 
-mod blame;
+mod attribution;
 pub mod controls;
 pub mod results;
-mod shown;
+mod study;
 
 use ha_lab_study::years::YEAR_US;
 use ha_lab_typed as typed;
 use ha_lab_typed::Quantity;
-pub use shown::{Drawn, Subject};
+pub use study::{DiagramSource, Subject};
 
-use self::shown::Shown;
-use crate::browser::pool::{Pool, Told, Trouble, Turn};
+use self::study::StudyResults;
+use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 
 /// A message from the [`controls`], or from a worker.
 #[derive(Clone)]
 pub enum YearsMsg {
-    /// Sets the number of years, as an index of [`AMOUNTS`].
-    Amount(usize),
+    /// Sets the number of years, as an index of [`YEAR_COUNTS`].
+    Count(usize),
     /// The text of the seed field.
     Seed(String),
     Start,
     /// Stops, and keeps the results so far.
     Stop,
-    Worker(Told),
+    Worker(PoolMessage),
 }
 
 /// How many years one may choose.
-pub const AMOUNTS: [u64; 4] = [1_000, 10_000, 100_000, 1_000_000];
+pub const YEAR_COUNTS: [u64; 4] = [1_000, 10_000, 100_000, 1_000_000];
 
 /// Greatest seed: what JavaScript reads exactly.
-const GREATEST_SEED: u64 = (1 << 53) - 1;
+const MAX_SEED: u64 = (1 << 53) - 1;
 
 /// What stands in the fields, what runs, and what is shown.
 pub struct Years {
-    /// Place in [`AMOUNTS`].
-    pub amount: usize,
+    /// Place in [`YEAR_COUNTS`].
+    pub count_index: usize,
     /// What stands in the field of the seed.
     pub seed: String,
     /// Who is at it.
-    pub crew: Option<Pool>,
+    pub pool: Option<Pool>,
     /// What has come out.
-    pub shown: Option<Shown>,
+    pub results: Option<StudyResults>,
     /// Why it does not go on.
-    pub trouble: Option<Trouble>,
+    pub error: Option<PoolError>,
 }
 
 impl Default for Years {
     fn default() -> Self {
-        Self { amount: 1, seed: "1".into(), crew: None, shown: None, trouble: None }
+        Self { count_index: 1, seed: "1".into(), pool: None, results: None, error: None }
     }
 }
 
@@ -58,41 +58,41 @@ impl Years {
     /// The seed, if it is one.
     pub fn seed(&self) -> Option<u64> {
         let seed = typed::read(&self.seed, Quantity::Count).ok()?.whole()?;
-        u64::try_from(seed).ok().filter(|seed| *seed <= GREATEST_SEED)
+        u64::try_from(seed).ok().filter(|seed| *seed <= MAX_SEED)
     }
 
     /// Starts to simulate.
-    pub fn start(&mut self, subject: Subject, ask: &yew::Callback<Told>) {
+    pub fn start(&mut self, subject: Subject, callback: &yew::Callback<PoolMessage>) {
         let Some(seed) = self.seed() else { return };
-        let years = AMOUNTS[self.amount.min(AMOUNTS.len() - 1)];
-        self.crew = None;
+        let years = YEAR_COUNTS[self.count_index.min(YEAR_COUNTS.len() - 1)];
+        self.pool = None;
         let task = subject.task(seed, years);
-        self.shown = Some(Shown::new(subject, seed, years));
-        match Pool::start(task, ask) {
-            Ok(crew) => (self.crew, self.trouble) = (Some(crew), None),
-            Err(trouble) => self.trouble = Some(trouble),
+        self.results = Some(StudyResults::new(subject, seed, years));
+        match Pool::start(task, callback) {
+            Ok(pool) => (self.pool, self.error) = (Some(pool), None),
+            Err(error) => self.error = Some(error),
         }
     }
 
     /// Lets the crew go, and keeps what there is.
     pub fn stop(&mut self) {
-        self.crew = None;
-        if let Some(shown) = &mut self.shown {
-            shown.end();
+        self.pool = None;
+        if let Some(results) = &mut self.results {
+            results.end();
         }
     }
 
     /// Handles a worker's message.
-    pub fn hear(&mut self, told: Told) {
-        let Some(crew) = &mut self.crew else { return };
-        let turn = crew.hear(told);
-        if let Some(shown) = self.shown.as_mut().filter(|_| turn != Turn::Nothing) {
-            shown.take(crew.course().sum());
+    pub fn handle(&mut self, message: PoolMessage) {
+        let Some(pool) = &mut self.pool else { return };
+        let status = pool.handle(message);
+        if let Some(results) = self.results.as_mut().filter(|_| status != PoolStatus::Unchanged) {
+            results.take(pool.scheduler().sum());
         }
-        match turn {
-            Turn::Over => self.stop(),
-            Turn::Stuck(trouble) => (self.crew, self.trouble) = (None, Some(trouble)),
-            Turn::Nothing | Turn::Further => {}
+        match status {
+            PoolStatus::Finished => self.stop(),
+            PoolStatus::Failed(error) => (self.pool, self.error) = (None, Some(error)),
+            PoolStatus::Unchanged | PoolStatus::Progressed => {}
         }
     }
 }

@@ -3,17 +3,17 @@
 
 use ha_lab_study::projection::NEVER;
 use ha_lab_study::years::{Cause, Serving};
-use ha_lab_text::{count, numbers as figure, years as say};
+use ha_lab_text::{count, numbers, years as i18n};
 use ha_lab_view::chart::{Cell, Column, Kind, Scale, band, bars, columns, labels, line};
 use ha_lab_view::tenths;
 use yew::{Html, html};
 
-use super::blame::blame;
-use super::shown::{Figures, Known, Shown, Subject};
+use super::attribution::attribution;
+use super::study::{Checkpoint, StudyReport, StudyResults, Subject};
 use super::year_s;
 use crate::browser;
 use crate::core::Lab;
-use crate::widgets::charts::{BAR_ROW, Frame, bar_chart, saved_as, share_head, table, time_head};
+use crate::widgets::charts::{BAR_ROW, Frame, bar_chart, download_name, share_header, table, time_header};
 use crate::widgets::terms::terms;
 use crate::widgets::text::colon;
 
@@ -23,26 +23,26 @@ const COLUMNS: usize = 44;
 const WITHOUT: f64 = 64.0;
 
 /// The whole.
-pub fn view(lab: &Lab, model: Option<&str>, shown: &Shown, runs: bool) -> Html {
-    let Some(found) = shown.figures() else { return html! {} };
+pub fn view(lab: &Lab, model: Option<&str>, results: &StudyResults, runs: bool) -> Html {
+    let Some(found) = results.report() else { return html! {} };
     // Where blocks stand beside the distribution, the interval goes beneath it.
-    let course = (shown.course.len() > 1).then(|| narrowing(lab, model, shown, &found));
-    let (beneath, beside) = match &shown.subject {
-        Subject::Diagram(..) => (course, None),
-        Subject::SystemModel(_) => (None, course),
+    let convergence = (results.convergence.len() > 1).then(|| narrowing(lab, model, results, &found));
+    let (beneath, beside) = match &results.subject {
+        Subject::Diagram(..) => (convergence, None),
+        Subject::SystemModel(_) => (None, convergence),
     };
     html! {
         <>
-            { figures(lab, shown, &found) }
+            { figures(lab, results, &found) }
             <div class="y-charts">
                 <div>
-                    { distribution(lab, model, shown, &found) }
-                    if let Some(course) = beneath { { course } }
+                    { distribution(lab, model, results, &found) }
+                    if let Some(convergence) = beneath { { convergence } }
                 </div>
                 <div>
-                    if let Subject::Diagram(_, _, drawn) = &shown.subject { { blame(lab, model, drawn, &found) } }
-                    if let Some(course) = beside { { course } }
-                    { causes(lab, model, shown, &found) }
+                    if let Subject::Diagram(_, _, drawn) = &results.subject { { attribution(lab, model, drawn, &found) } }
+                    if let Some(convergence) = beside { { convergence } }
+                    { causes(lab, model, results, &found) }
                 </div>
             </div>
             if !runs { { file(lab, model, &found) } }
@@ -52,18 +52,18 @@ pub fn view(lab: &Lab, model: Option<&str>, shown: &Shown, runs: bool) -> Html {
 
 /// A time of so many seconds; nothing is nothing.
 fn time(lab: &Lab, seconds: f64) -> String {
-    if seconds > 0.0 { figure::time(lab.lang, seconds) } else { lab.lang.years().none.into() }
+    if seconds > 0.0 { numbers::time(lab.lang, seconds) } else { lab.lang.years().none.into() }
 }
 
-fn figures(lab: &Lab, shown: &Shown, found: &Figures) -> Html {
+fn figures(lab: &Lab, results: &StudyResults, found: &StudyReport) -> Html {
     let (lang, t) = (lab.lang, lab.lang.years());
     let sign = lang.texts().percent_sign;
-    let (estimate, tally) = (found.estimate(), &shown.tally);
+    let (estimate, tally) = (found.estimate(), &results.tally);
     let error = estimate.standard_error.unwrap_or_default();
-    let percent = |down: f64| format!("{}{sign}", say::percent(down, error));
+    let percent = |down: f64| format!("{}{sign}", i18n::percent(down, error));
     let interval = found.interval();
-    let tile = |name: &'static str, value: String, test: &'static str| {
-        html! { <div><dt>{ terms(lab, name) }</dt><dd data-testid={test}>{ value }</dd></div> }
+    let tile = |name: &'static str, value: String, test_id: &'static str| {
+        html! { <div><dt>{ terms(lab, name) }</dt><dd data-testid={test_id}>{ value }</dd></div> }
     };
     let us = |us: u64| time(lab, us as f64 / 1e6);
     let quantile = |permille| tally.year_quantile_us(permille).unwrap_or_default();
@@ -98,7 +98,7 @@ fn figures(lab: &Lab, shown: &Shown, found: &Figures) -> Html {
             </div>
             if found.is_rare() { <p class="fine" data-testid="y-rare">{ terms(lab, t.rare) }</p> }
             <dl class="n-tiles">
-                { tile(t.outages, figure::digits(estimate.outages_per_year, 3), "y-outages") }
+                { tile(t.outages, numbers::digits(estimate.outages_per_year, 3), "y-outages") }
                 { tile(t.mean_year, time(lab, found.mean_s()), "y-mean") }
                 { tile(t.median_year, us(quantile(500)), "y-median") }
                 { tile(t.bad_year, us(quantile(990)), "y-bad") }
@@ -110,9 +110,9 @@ fn figures(lab: &Lab, shown: &Shown, found: &Figures) -> Html {
 }
 
 /// How many of the years had how much downtime.
-fn distribution(lab: &Lab, model: Option<&str>, shown: &Shown, found: &Figures) -> Html {
+fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &StudyReport) -> Html {
     let (lang, t) = (lab.lang, lab.lang.years());
-    let tally = &shown.tally;
+    let tally = &results.tally;
     let all = tally.years.max(1) as f64;
     let without = tally.years_without_downtime() as f64 / all;
     let classes = [8, 4, 2, 1].map(|of_a_doubling| from_where_it_matters(&tally.years_by_downtime(of_a_doubling)));
@@ -121,7 +121,7 @@ fn distribution(lab: &Lab, model: Option<&str>, shown: &Shown, found: &Figures) 
         classes.iter().map(|(from, to, years)| (*from as f64 / 1e6, *to as f64 / 1e6, *years as f64 / all)).collect();
     let frame = Frame::of(lab);
     let (width, height) = (frame.width, frame.height);
-    let ((left, right), (top, bottom)) = (frame.across(), frame.down());
+    let ((left, right), (top, bottom)) = (frame.x_range(), frame.y_range());
     let most = shares.iter().map(|class| class.2).fold(without, f64::max);
     let y = Scale::new(Kind::Linear, 0.0, most * 1.08, (bottom, top));
     let from = if without > 0.0 { left + WITHOUT } else { left };
@@ -130,8 +130,8 @@ fn distribution(lab: &Lab, model: Option<&str>, shown: &Shown, found: &Figures) 
     let drawn = columns(&shares, &x, &y);
     let none = Column { x: left + 6.0, width: WITHOUT - 18.0, y: y.at(without), height: bottom - y.at(without) };
     let mean_s = found.mean_s();
-    let percent = |share: f64| figure::share(lang, share, 3);
-    let heads = [time_head(lab, t.from), time_head(lab, t.to), t.years.into(), share_head(lab, t.years_share)];
+    let percent = |share: f64| numbers::share(lang, share, 3);
+    let heads = [time_header(lab, t.from), time_header(lab, t.to), t.years.into(), share_header(lab, t.years_share)];
     let row = |times: [Cell; 2], years: u64| {
         let share = years as f64 / all;
         times
@@ -143,7 +143,7 @@ fn distribution(lab: &Lab, model: Option<&str>, shown: &Shown, found: &Figures) 
     let rows: Vec<_> = std::iter::once(row([nothing(), nothing()], tally.years_without_downtime()))
         .chain(classes.iter().map(|(from, to, years)| {
             let seconds = |us: &u64| *us as f64 / 1e6;
-            row([from, to].map(|us| Cell::new(figure::time(lang, seconds(us)), &seconds(us))), *years)
+            row([from, to].map(|us| Cell::new(numbers::time(lang, seconds(us)), &seconds(us))), *years)
         }))
         .collect();
     let column = |column: &Column, class: &'static str| {
@@ -172,7 +172,7 @@ fn distribution(lab: &Lab, model: Option<&str>, shown: &Shown, found: &Figures) 
                     html! {
                         <>
                             <line class="grid faint" y1={top.to_string()} y2={bottom.to_string()} x1={at.clone()} x2={at.clone()} />
-                            <text class="tick middle" x={at} y={(bottom + 14.0).to_string()}>{ figure::time(lang, tick) }</text>
+                            <text class="tick middle" x={at} y={(bottom + 14.0).to_string()}>{ numbers::time(lang, tick) }</text>
                         </>
                     }
                 }) }
@@ -243,31 +243,32 @@ fn round_times(from: f64, to: f64, most: usize) -> Vec<f64> {
 }
 
 /// The interval, as more and more years are counted.
-fn narrowing(lab: &Lab, model: Option<&str>, shown: &Shown, found: &Figures) -> Html {
-    let course = &shown.course;
+fn narrowing(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &StudyReport) -> Html {
+    let convergence = &results.convergence;
     let t = lab.lang.years();
     let frame = Frame::of(lab);
     let (width, height) = (frame.width, frame.height - 34.0);
-    let ((left, right), (top, bottom)) = (frame.across(), (frame.down().0, frame.down().1 - 34.0));
+    let ((left, right), (top, bottom)) = (frame.x_range(), (frame.y_range().0, frame.y_range().1 - 34.0));
     let exact = found.exact();
-    let whole = shown.years as f64;
+    let whole = results.years as f64;
     let x = Scale::new(Kind::Linear, 0.0, whole, (left, right));
-    let ends = course.iter().flat_map(|known| [known.interval.0, known.interval.1]).chain(exact);
+    let ends = convergence.iter().flat_map(|known| [known.interval.0, known.interval.1]).chain(exact);
     let (low, high) = ends.fold((f64::INFINITY, 0.0_f64), |(low, high), end| (low.min(end), high.max(end)));
     let room = (high - low) * 0.06;
     let y = Scale::new(Kind::Linear, low - room, high + room, (bottom, top));
     let up = y.ticks(4);
     let mut across = x.ticks(if lab.env.narrow { 3 } else { 5 });
     across.retain(|tick| *tick > 0.0);
-    let at = |of: fn(&Known) -> f64| -> Vec<(f64, f64)> {
-        course.iter().map(|known| (x.at(known.years as f64), y.at(of(known)))).collect()
+    let at = |of: fn(&Checkpoint) -> f64| -> Vec<(f64, f64)> {
+        convergence.iter().map(|known| (x.at(known.years as f64), y.at(of(known)))).collect()
     };
-    let heads = [t.simulated_years.into(), share_head(lab, t.seen), share_head(lab, t.lower), share_head(lab, t.upper)];
-    let rows: Vec<_> = course
+    let heads =
+        [t.simulated_years.into(), share_header(lab, t.seen), share_header(lab, t.lower), share_header(lab, t.upper)];
+    let rows: Vec<_> = convergence
         .iter()
         .map(|known| {
             let shares = [known.seen, known.interval.0, known.interval.1];
-            let cells = shares.map(|share| Cell::new(figure::digits(share, 4), &share));
+            let cells = shares.map(|share| Cell::new(numbers::digits(share, 4), &share));
             std::iter::once(known.years.to_string().into()).chain(cells).collect()
         })
         .collect();
@@ -276,7 +277,7 @@ fn narrowing(lab: &Lab, model: Option<&str>, shown: &Shown, found: &Figures) -> 
             <h3>{ t.narrowing }</h3>
             <p class="fine">{ terms(lab, t.narrowing_explain) }</p>
             <svg class="n-chart" viewBox={format!("0 0 {width} {height}")} role="img" aria-label={t.narrowing} data-testid="y-narrowing">
-                { for up.iter().zip(labels(&up, |tick, more| figure::share(lab.lang, tick, 3 + more))).map(|(tick, label)| {
+                { for up.iter().zip(labels(&up, |tick, more| numbers::share(lab.lang, tick, 3 + more))).map(|(tick, label)| {
                     let at = tenths(y.at(*tick)).to_string();
                     html! {
                         <>
@@ -285,7 +286,7 @@ fn narrowing(lab: &Lab, model: Option<&str>, shown: &Shown, found: &Figures) -> 
                         </>
                     }
                 }) }
-                { for across.iter().zip(labels(&across, figure::tick_number)).map(|(tick, label)| html! {
+                { for across.iter().zip(labels(&across, numbers::tick_number)).map(|(tick, label)| html! {
                     <text class="tick middle" x={tenths(x.at(*tick)).to_string()} y={(bottom + 14.0).to_string()}>{ label }</text>
                 }) }
                 <path class="y-band" d={band(&at(|known| known.interval.0), &at(|known| known.interval.1))} />
@@ -304,15 +305,15 @@ fn narrowing(lab: &Lab, model: Option<&str>, shown: &Shown, found: &Figures) -> 
 }
 
 /// What each cause has cost.
-fn causes(lab: &Lab, model: Option<&str>, shown: &Shown, figures: &Figures) -> Html {
+fn causes(lab: &Lab, model: Option<&str>, results: &StudyResults, figures: &StudyReport) -> Html {
     let (lang, t) = (lab.lang, lab.lang.years());
     let found = figures.causes();
     // What a single cause costs, a diagram's blocks tell.
-    if found.len() <= usize::from(matches!(shown.subject, Subject::Diagram(..))) {
+    if found.len() <= usize::from(matches!(results.subject, Subject::Diagram(..))) {
         return html! {};
     }
     // Where measured failovers that nobody took over wait for the repair, nobody does it by hand.
-    let waits = match &shown.subject {
+    let waits = match &results.subject {
         Subject::SystemModel(plant) => matches!(&plant.serving, Serving::Leader(takeover) if takeover.by_hand == NEVER),
         Subject::Diagram(..) => false,
     };
@@ -334,13 +335,13 @@ fn causes(lab: &Lab, model: Option<&str>, shown: &Shown, figures: &Figures) -> H
     let frame = Frame::of(lab);
     let downs: Vec<_> = found.iter().map(|(_, share)| *share).collect();
     let drawn = bars(&downs, frame.width, BAR_ROW);
-    let a_year = |share: f64| figure::time(lang, share * figures.estimate().unavailability * year_s());
-    let percent = |share: f64| figure::share(lang, share, 3);
+    let a_year = |share: f64| numbers::time(lang, share * figures.estimate().unavailability * year_s());
+    let percent = |share: f64| numbers::share(lang, share, 3);
     let texts: Vec<_> = found
         .iter()
         .map(|(cause, share)| (name(*cause).to_owned(), format!("{} · {}", a_year(*share), percent(*share))))
         .collect();
-    let heads = [t.cause.into(), time_head(lab, t.mean_year), share_head(lab, t.share)];
+    let heads = [t.cause.into(), time_header(lab, t.mean_year), share_header(lab, t.share)];
     let rows: Vec<_> = found
         .iter()
         .map(|(cause, share)| {
@@ -358,14 +359,14 @@ fn causes(lab: &Lab, model: Option<&str>, shown: &Shown, figures: &Figures) -> H
 }
 
 /// The figures as the command line writes them.
-fn file(lab: &Lab, model: Option<&str>, found: &Figures) -> Html {
+fn file(lab: &Lab, model: Option<&str>, found: &StudyReport) -> Html {
     let t = lab.lang.years();
     // The command line has no diagrams.
-    let explain = matches!(found, Figures::SystemModel(_)).then_some(t.figures_file_explain);
+    let explain = matches!(found, StudyReport::SystemModel(_)).then_some(t.figures_file_explain);
     let json = serde_json::to_string_pretty(&found.to_json()).unwrap_or_default() + "\n";
     html! {
         <p class="y-file">
-            <a class="n-csv" download={saved_as(lab, model, "years-figures", "json")} data-testid="y-json" title={explain}
+            <a class="n-csv" download={download_name(lab, model, "years-figures", "json")} data-testid="y-json" title={explain}
                 href={browser::data_url("application/json", &json)}>{ t.figures_file }</a>
         </p>
     }

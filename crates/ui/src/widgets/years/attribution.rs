@@ -2,15 +2,15 @@
 
 use ha_lab_study::years::{Diagram, DiagramReport};
 use ha_lab_systems::sort;
-use ha_lab_text::{numbers as figure, years as say};
+use ha_lab_text::{numbers, years as i18n};
 use ha_lab_theory::blocks::{Answer, Block};
 use ha_lab_theory::explore::Cause;
 use ha_lab_view::chart::{Cell, bars};
 use yew::{Html, html};
 
-use super::shown::{Drawn, Figures};
+use super::study::{DiagramSource, StudyReport};
 use crate::core::Lab;
-use crate::widgets::charts::{BAR_ROW, Frame, bar_chart, share_head, table};
+use crate::widgets::charts::{BAR_ROW, Frame, bar_chart, share_header, table};
 use crate::widgets::terms::terms;
 
 /// Most blocks of the chart; the table has all.
@@ -20,15 +20,15 @@ const MOST: usize = 8;
 type Row = (String, f64, f64);
 
 /// The chart, and the table behind it.
-pub fn blame(lab: &Lab, model: Option<&str>, drawn: &Drawn, figures: &Figures) -> Html {
+pub fn attribution(lab: &Lab, model: Option<&str>, drawn: &DiagramSource, figures: &StudyReport) -> Html {
     let (lang, t) = (lab.lang, lab.lang.years());
-    let Figures::Diagram(report) = figures else { return html! {} };
+    let StudyReport::Diagram(report) = figures else { return html! {} };
     let rows = match drawn {
-        Drawn::Common(nodes, common) => vec![
+        DiagramSource::Architecture(nodes, common) => vec![
             (t.nodes_alone.to_owned(), report.of_downtime(1), *nodes),
-            (figure::cause(lang, Cause::Common).to_owned(), report.of_downtime(2), *common),
+            (numbers::cause(lang, Cause::Common).to_owned(), report.of_downtime(2), *common),
         ],
-        Drawn::Board(block, answer) => {
+        DiagramSource::Editor(block, answer) => {
             let mut rows = Vec::new();
             of_blocks(lab, block, report.study.diagram, answer, report, &mut (0, 0), &mut rows);
             // The outermost is the whole.
@@ -42,14 +42,14 @@ pub fn blame(lab: &Lab, model: Option<&str>, drawn: &Drawn, figures: &Figures) -
     sort::by(&mut first, |one, other| other.1.total_cmp(&one.1));
     first.truncate(MOST);
     // What was observed is not known to more than two figures.
-    let seen_as = |share: f64| figure::share(lang, share, 2);
-    let percent = |share: f64| figure::share(lang, share, 3);
+    let seen_as = |share: f64| numbers::share(lang, share, 2);
+    let percent = |share: f64| numbers::share(lang, share, 3);
     let frame = Frame::of(lab);
     let shares: Vec<_> = first.iter().map(|row| row.1).collect();
     let drawn = bars(&shares, frame.width, BAR_ROW);
-    let beside = |(name, seen, exact): &&Row| (name.clone(), say::beside(lang, &seen_as(*seen), &percent(*exact)));
+    let beside = |(name, seen, exact): &&Row| (name.clone(), i18n::beside(lang, &seen_as(*seen), &percent(*exact)));
     let texts: Vec<_> = first.iter().map(beside).collect();
-    let heads = [lang.numbers().b_block.into(), share_head(lab, t.seen), share_head(lab, t.exact)];
+    let heads = [lang.numbers().b_block.into(), share_header(lab, t.seen), share_header(lab, t.exact)];
     let all: Vec<_> = rows
         .iter()
         .map(|(name, seen, exact)| {
@@ -78,7 +78,7 @@ fn of_blocks(
     rows: &mut Vec<Row>,
 ) {
     let exact = answer.blocks.get(places.0).map_or(0.0, |ranked| ranked.of_downtime);
-    rows.push((figure::block(lab.lang, block), report.of_downtime(places.1), exact));
+    rows.push((numbers::block(lab.lang, block), report.of_downtime(places.1), exact));
     places.0 += 1;
     if block.blocks().is_empty() {
         places.1 += diagram.count();

@@ -11,7 +11,7 @@ use super::year_s;
 
 /// What was known after so many years: the unavailability, and its interval.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Known {
+pub struct Checkpoint {
     /// Years so far.
     pub years: u64,
     /// What was observed.
@@ -26,22 +26,22 @@ pub enum Subject {
     /// A plant.
     SystemModel(Box<SystemModel>),
     /// Plants put together, with what theory says of the whole.
-    Diagram(Diagram, ExactResults, Drawn),
+    Diagram(Diagram, ExactResults, DiagramSource),
 }
 
 /// What a diagram was made of, for its names.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Drawn {
+pub enum DiagramSource {
     /// An architecture in series with what its nodes have in common, which theory blames for this share of the downtime,
     /// and for this one.
-    Common(f64, f64),
+    Architecture(f64, f64),
     /// A diagram on the board, and theory's answer.
-    Board(Box<Block>, Box<Answer>),
+    Editor(Box<Block>, Box<Answer>),
 }
 
 impl Subject {
     /// Whether the same comes out: what blocks are called makes no difference.
-    pub fn is_like(&self, other: &Self) -> bool {
+    pub fn has_same_model(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::SystemModel(one), Self::SystemModel(other)) => one == other,
             (Self::Diagram(one, ..), Self::Diagram(other, ..)) => one == other,
@@ -59,7 +59,7 @@ impl Subject {
 }
 
 /// What a study has come to so far.
-pub struct Shown {
+pub struct StudyResults {
     /// What was simulated.
     pub subject: Subject,
     /// With which seed.
@@ -73,30 +73,30 @@ pub struct Shown {
     /// What rare states came to, where outages are rare.
     pub rare: Option<RareTally>,
     /// How it became known.
-    pub course: Vec<Known>,
+    pub convergence: Vec<Checkpoint>,
     /// How the longest outage came about, once nothing more is to come.
     pub history: Option<History>,
 }
 
-impl Shown {
+impl StudyResults {
     /// Before anything has happened.
     pub fn new(subject: Subject, seed: u64, years: u64) -> Self {
         let (tally, hung_us) = (Tally::default(), Vec::new());
-        Self { subject, seed, years, tally, hung_us, rare: None, course: Vec::new(), history: None }
+        Self { subject, seed, years, tally, hung_us, rare: None, convergence: Vec::new(), history: None }
     }
 
     /// The figures; none before the first years are over.
-    pub fn figures(&self) -> Option<Figures<'_>> {
+    pub fn report(&self) -> Option<StudyReport<'_>> {
         let (seed, years) = (self.seed, self.years);
         Some(match &self.subject {
             Subject::SystemModel(plant) => {
                 let study = Study { plant, seed, years };
                 let report = Report::of(study, self.tally.clone())?.with_rare(self.rare.clone());
-                Figures::SystemModel(Box::new(Report { history: self.history.clone(), ..report }))
+                StudyReport::SystemModel(Box::new(Report { history: self.history.clone(), ..report }))
             }
             Subject::Diagram(diagram, exact, _) => {
                 let tally = DiagramTally { whole: self.tally.clone(), hung_us: self.hung_us.clone() };
-                Figures::Diagram(Box::new(DiagramStudy { diagram, seed, years }.report(tally, exact)?))
+                StudyReport::Diagram(Box::new(DiagramStudy { diagram, seed, years }.report(tally, exact)?))
             }
         })
     }
@@ -126,23 +126,23 @@ impl Shown {
             return;
         }
         self.tally = tally.clone();
-        let known = self.figures().and_then(|figures| {
+        let known = self.report().and_then(|figures| {
             let (years, seen) = (self.tally.years, figures.estimate().unavailability);
-            figures.interval().map(|interval| Known { years, seen, interval })
+            figures.interval().map(|interval| Checkpoint { years, seen, interval })
         });
-        self.course.extend(known);
+        self.convergence.extend(known);
     }
 }
 
 /// The figures of a study, whatever was simulated.
-pub enum Figures<'a> {
+pub enum StudyReport<'a> {
     /// Of a plant.
     SystemModel(Box<Report<'a>>),
     /// Of a diagram.
     Diagram(Box<DiagramReport<'a>>),
 }
 
-impl Figures<'_> {
+impl StudyReport<'_> {
     /// What they say of the long run.
     pub fn estimate(&self) -> &Estimate {
         match self {
