@@ -126,6 +126,11 @@ fn options_go_anywhere_and_the_last_one_wins() {
 fn a_value_may_start_with_a_dash() {
     assert!(prints(&["link", "crash", "--page", "--help"]).starts_with("--help#m="));
     assert!(refuses(&["run", "crash", "--seed", "-1"]).contains("expected a whole number from 0"));
+}
+
+#[test]
+fn a_double_dash_ends_the_options() {
+    assert_eq!(prints(&["--", "list"]), prints(&["list"]));
     assert!(refuses(&["run", "--", "--json"]).contains("--json: there is no such file"));
 }
 

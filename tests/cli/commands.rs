@@ -313,7 +313,7 @@ fn theory_answers_in_json_what_it_is_asked_in_json() {
     assert_eq!(list[0], answer, "from standard input, in a list");
 }
 
-/// What stands beside params is for whoever asks, such as an id; a parameter there is a slip.
+/// Fields outside `params`, such as an ID, belong to the caller. A model parameter there is a mistake.
 #[test]
 fn a_parameter_beside_params_is_warned_of_and_changes_nothing() {
     let question = r#"{"id": 7, "family": "single", "params": {"model": "single", "mttf_hours": 99, "mttr_hours": 1}}"#;
@@ -564,7 +564,7 @@ fn serve_says_what_is_missing() {
 }
 
 #[test]
-fn two_scenarios_are_compared_in_the_same_worlds() {
+fn two_scenarios_are_compared_with_the_same_seeds() {
     let sync = "system.master_standby.replication.mode=sync";
     let compared = json(&["compare", "async-loss", "--set", sync, "--runs", "8", "--json"]);
     assert_eq!(compared["b"], format!("async-loss {sync}"));

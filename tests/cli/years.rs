@@ -236,7 +236,7 @@ fn shards_that_do_not_belong_together_are_refused() {
         refuses(&["merge", &pair])
             .contains("crews: found 2; expected no such field; known here: format, engine_version")
     );
-    assert!(refuses(&["merge"]).contains("at least one FILE"));
+    assert!(refuses(&["merge"]).contains("<FILE>..."));
 }
 
 /// A thousandth of the interval's meaning is not to be had from a handful of outages.
@@ -505,7 +505,7 @@ fn options_are_checked() {
     }
     assert!(refuses(&["years", &pair, "--until", "1h"]).contains("--until"));
     assert!(refuses(&["years", &pair, &pair]).contains("unexpected argument"));
-    assert!(prints(&["years", "--help"]).contains("--shard I/N") && prints(&["merge", "--help"]).contains("--json"));
+    assert!(prints(&["years", "--help"]).contains("--shard <I/N>") && prints(&["merge", "--help"]).contains("--json"));
 }
 
 /// A scenario's name or file will do: its failovers are measured at message level, and the years are made of them.

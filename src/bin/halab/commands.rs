@@ -76,7 +76,9 @@ pub enum Command {
 impl Command {
     /// Parses the arguments of this process.
     pub fn from_command_line() -> Result<Self, clap::Error> {
-        Self::from_arg_matches(&definition().try_get_matches()?)
+        // Released versions accept `halab -- COMMAND`, which clap rejects.
+        let args = std::env::args_os().enumerate().filter(|(index, arg)| *index != 1 || arg != "--");
+        Self::from_arg_matches(&definition().try_get_matches_from(args.map(|(_, arg)| arg))?)
     }
 
     pub fn execute(&self, out: &mut impl Write) -> Result<ExitCode, Error> {

@@ -128,7 +128,10 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
 }
 
 fn to_json(recommendation: &Recommendation, requirements: &Requirements) -> Json {
-    let outcome = |outcome: FaultImpact| json!({ "outage_us": outcome.outage_us, "lost_writes": outcome.lost, "lost_us": outcome.lost_us() });
+    let outcome = |impact: FaultImpact| {
+        let lost_us = impact.lost_us();
+        json!({ "outage_us": impact.outage_us, "lost_writes": impact.lost, "lost_us": lost_us })
+    };
     let names = |verdicts: &[Verdict]| verdicts.iter().map(|verdict| verdict.design.name).collect::<Vec<_>>();
     let double_fault = |(fault, worst): (InjectedFault, FaultImpact)| {
         let mut json = outcome(worst);

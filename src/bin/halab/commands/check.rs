@@ -160,7 +160,10 @@ impl<'a> Check<'a> {
                 self.steps.iter().zip(&self.results).map(|(step, result)| step_json(step, result)).collect();
         }
         if self.kind == Kind::Lesson {
-            let to_json = |Finding { step, kind, message, holds }: &Finding| json!({ "step": step, "of": kind, "said": message, "holds": holds });
+            let to_json = |finding: &Finding| {
+                let Finding { step, kind, message, holds } = finding;
+                json!({ "step": step, "of": kind, "said": message, "holds": holds })
+            };
             report["text"] = self.findings.iter().map(to_json).collect();
         }
         self.document.preset_report.add_to(&mut report);

@@ -207,7 +207,9 @@ fn to_json(evaluation: &Evaluation, budget: &Budget) -> Json {
         "period_is_assumed": evaluation.period.is_assumed,
         "sheet": Some(&evaluation.layout.sheet).filter(|name| !name.is_empty()),
         "columns": columns_json(&evaluation.layout),
-        "assumptions": say::assumptions(EN, evaluation).iter().map(|(kind, text)| json!({ "kind": kind, "said": text })).collect::<Vec<_>>(),
+        "assumptions": say::assumptions(EN, evaluation).iter().map(|(kind, text)| json!({
+            "kind": kind, "said": text,
+        })).collect::<Vec<_>>(),
         "services": evaluation.services,
         "outages": evaluation.outages.iter().map(|outage| json!({
             "line": outage.line, "from": outage.from, "to": outage.to, "cause": outage.cause,
@@ -221,7 +223,8 @@ fn to_json(evaluation: &Evaluation, budget: &Budget) -> Json {
         "mttr": mean(&evaluation.mttr),
         "budget": {
             "objective": budget.objective, "window_s": budget.window_s, "allowed_s": evaluation.spent.allowed_s,
-            "last_window_s": evaluation.spent.last_s, "worst_window_s": evaluation.spent.worst.0, "worst_window_ends": evaluation.spent.worst.1,
+            "last_window_s": evaluation.spent.last_s,
+            "worst_window_s": evaluation.spent.worst.0, "worst_window_ends": evaluation.spent.worst.1,
         },
         "alerts": alerts_json(&evaluation.alerts),
         "causes": evaluation.causes.iter().map(|(cause, down_s)| json!({ "cause": cause, "down_s": down_s })).collect::<Vec<_>>(),
