@@ -1,50 +1,52 @@
-//! The diagram as SVG: each block can be reached by the keyboard, and the weakest is marked by shape, word and colour.
+//! The block diagram as SVG. Every block is reachable by keyboard, and the weakest is marked by shape, label and colour.
 
 use ha_lab_text::{Lang, numbers as i18n};
 use ha_lab_theory::blocks::Kind;
 use ha_lab_view::blocks::{DiagramLayout, Direction, Edit, Editor, Shape, fit, letters_of};
 use ha_lab_view::{Rect, tenths};
+use wasm_bindgen::JsCast as _;
 use yew::{Callback, FocusEvent, Html, KeyboardEvent, MouseEvent, html};
 
-use super::editor::{Do, acts, focus_fields};
+use super::editor::{EditorMsg, button, edit_buttons, focus_fields};
 use super::{Msg, cards};
 use crate::browser;
 use crate::core::{Lab, Link};
 use crate::widgets::styles::class_list;
 use crate::widgets::text::comma;
 
-/// The widths of a letter of 12.5 and of 11 pixels, about.
-const LETTER: f64 = 6.7;
-const SMALL: f64 = 6.0;
-/// The same of bold letters of 11 pixels.
-const HEAD: f64 = 6.5;
+/// The approximate width of a character at a font size of 12.5 px.
+const CHAR_WIDTH: f64 = 6.7;
+/// The approximate width of a character at 11 px.
+const SMALL_CHAR_WIDTH: f64 = 6.0;
+/// The approximate width of a bold character at 11 px.
+const BOLD_CHAR_WIDTH: f64 = 6.5;
 
-/// The element of a block.
-pub fn id(spot: &[usize]) -> String {
-    spot.iter().fold("b".to_owned(), |id, place| format!("{id}-{place}"))
+/// Returns the ID of a block's element.
+pub fn id(path: &[usize]) -> String {
+    path.iter().fold("b".to_owned(), |id, index| format!("{id}-{index}"))
 }
 
 fn number(value: f64) -> String {
     tenths(value).to_string()
 }
 
-/// The card with the diagram, and what can be done to it.
-pub fn card(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
+/// Renders the diagram with its edit buttons.
+pub fn card(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
-    let picture = DiagramLayout::of(&board.root);
-    let DiagramLayout { width, height, .. } = picture;
-    let keyed = link.clone();
+    let layout = DiagramLayout::of(&editor.root);
+    let DiagramLayout { width, height, .. } = layout;
+    let on_key = link.clone();
     let onkeydown = move |event: KeyboardEvent| {
-        // Alt and an arrow lead back in the browser's history.
+        // Leave the browser's shortcuts alone, such as Alt+Left for going back.
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
-        let wish = match event.key().as_str() {
-            "ArrowLeft" => Do::Walk(Direction::Left),
-            "ArrowRight" => Do::Walk(Direction::Right),
-            "ArrowUp" => Do::Walk(Direction::Up),
-            "ArrowDown" => Do::Walk(Direction::Down),
-            "Delete" | "Backspace" => Do::Act(Edit::Remove),
+        let msg = match event.key().as_str() {
+            "ArrowLeft" => EditorMsg::MoveSelection(Direction::Left),
+            "ArrowRight" => EditorMsg::MoveSelection(Direction::Right),
+            "ArrowUp" => EditorMsg::MoveSelection(Direction::Up),
+            "ArrowDown" => EditorMsg::MoveSelection(Direction::Down),
+            "Delete" | "Backspace" => EditorMsg::Edit(Edit::Remove),
             "Enter" | " " => {
                 event.prevent_default();
                 return focus_fields();
@@ -53,15 +55,15 @@ pub fn card(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
         };
         event.prevent_default();
         event.stop_propagation();
-        keyed.emit(Msg::Board(wish));
+        on_key.emit(Msg::Editor(msg));
     };
-    let wires = picture.wires.iter().map(|wire| {
+    let wires = layout.wires.iter().map(|wire| {
         let points = wire.iter().map(|(x, y)| format!("{},{}", number(*x), number(*y)));
         html! { <polyline class="b-wire" points={points.collect::<Vec<_>>().join(" ")} /> }
     });
-    let marks = picture.marks.iter().map(|((x, y), needed, of)| {
+    let marks = layout.marks.iter().map(|((x, y), needed, of)| {
         let text = format!("{needed}/{of}");
-        let half = 7.0 + text.len() as f64 * SMALL / 2.0;
+        let half = 7.0 + text.len() as f64 * SMALL_CHAR_WIDTH / 2.0;
         html! {
             <g class="b-mark" aria-hidden="true">
                 <rect x={number(x - half)} y={number(y - 10.0)} width={number(half * 2.0)} height="20" rx="10" />
@@ -69,7 +71,7 @@ pub fn card(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
             </g>
         }
     });
-    let ends = picture.ends.iter().zip([w.b_in, w.b_out]).map(|((x, y), name)| {
+    let ends = layout.ends.iter().zip([w.b_in, w.b_out]).map(|((x, y), name)| {
         html! {
             <g class="b-end" aria-hidden="true">
                 <circle cx={number(*x)} cy={number(*y)} r="5" />
@@ -79,17 +81,17 @@ pub fn card(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
     });
     html! {
         <section class="n-card wide b-card" data-testid="b-diagram">
-            <div class="n-title"><h2>{ w.b_diagram }</h2>{ history(lab, board, link) }</div>
-            { acts(lab, board, link) }
-            if let Some(told) = board.says(lang) { <p class="wrong" data-testid="b-told">{ told }</p> }
-            <div class="b-scroll" id="b-scroll" data-spot={id(&board.spot)}>
+            <div class="n-title"><h2>{ w.b_diagram }</h2>{ history(editor, lab, link) }</div>
+            { edit_buttons(editor, lab, link) }
+            if let Some(error) = editor.says(lang) { <p class="wrong" data-testid="b-told">{ error }</p> }
+            <div class="b-scroll" id="b-scroll" data-spot={id(&editor.spot)}>
                 <svg class="b-svg" width={number(width)} height={number(height)} viewBox={format!("0 0 {width} {height}")}
                     role="group" aria-label={w.b_diagram} {onkeydown}>
-                    // The way runs over frames and behind boxes.
-                    { for picture.shapes.iter().filter(|shape| shape.is_frame).map(|shape| block(lab, board, shape, link)) }
+                    // Wires are drawn above frames and below parts.
+                    { for layout.shapes.iter().filter(|shape| shape.is_frame).map(|shape| block(editor, lab, shape, link)) }
                     { for wires }
                     { for ends }
-                    { for picture.shapes.iter().filter(|shape| !shape.is_frame).map(|shape| block(lab, board, shape, link)) }
+                    { for layout.shapes.iter().filter(|shape| !shape.is_frame).map(|shape| block(editor, lab, shape, link)) }
                     { for marks }
                 </svg>
             </div>
@@ -98,97 +100,98 @@ pub fn card(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
     }
 }
 
-/// Undo and redo.
-fn history(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
+/// Renders the undo and redo buttons.
+fn history(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang.numbers();
-    let (undo, redo) = board.can_undo();
+    let (undo, redo) = editor.can_undo();
     html! {
         <div class="b-acts">
-            { super::editor::button(w.b_undo, "b-undo", undo, Do::Undo, link) }
-            { super::editor::button(w.b_redo, "b-redo", redo, Do::Redo, link) }
+            { button(w.b_undo, "b-undo", undo, EditorMsg::Undo, link) }
+            { button(w.b_redo, "b-redo", redo, EditorMsg::Redo, link) }
         </div>
     }
 }
 
-/// A part, or the frame of a group.
-fn block(lab: &Lab, board: &Editor, shape: &Shape, link: &Link<Msg>) -> Html {
+/// Renders a part, or the frame of a group.
+fn block(editor: &Editor, lab: &Lab, shape: &Shape, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
-    let Some(block) = board.root.at(&shape.spot) else { return html! {} };
+    let Some(block) = editor.root.at(&shape.spot) else { return html! {} };
     let Rect { x, y, w: width, h: height } = shape.rect;
-    // Figures are those of the diagram that was answered.
-    let own = (board.shown == board.root).then(|| board.answer.place(&shape.spot)).flatten();
-    let is_weakest = own == Some(board.answer.weakest);
-    let figure = own.map_or_else(|| "–".to_owned(), |own| cards::percent(lab, board.answer.blocks[own].availability));
-    let selected = board.spot == shape.spot;
-    let wrong = board.is_wrong_at(&shape.spot);
+    // The results belong to the last valid diagram, so they are hidden while the edited one differs.
+    let rank = (editor.shown == editor.root).then(|| editor.answer.place(&shape.spot)).flatten();
+    let is_weakest = rank == Some(editor.answer.weakest);
+    let availability =
+        rank.map_or_else(|| "–".to_owned(), |rank| cards::percent(lab, editor.answer.blocks[rank].availability));
+    let selected = editor.spot == shape.spot;
+    let is_invalid = editor.is_wrong_at(&shape.spot);
     let name = i18n::block(lang, block);
-    let also = match &block.kind {
+    let detail = match &block.kind {
         Kind::Parallel { needed, blocks } => i18n::needed(lang, *needed as usize, blocks.len()),
         Kind::Series(_) => w.b_all_short.into(),
         Kind::Built(inputs) => i18n::architecture(lang, inputs.architecture).name.into(),
         Kind::Part(_) | Kind::Known(_) => String::new(),
     };
-    let mut spoken = vec![name.as_str(), figure.as_str()];
-    spoken.extend([also.as_str()].into_iter().filter(|also| !also.is_empty()));
-    spoken.extend(is_weakest.then_some(w.b_weakest));
-    spoken.extend(wrong.then_some(w.b_check));
-    let spoken = spoken.join(comma(lang));
-    // The first block can be reached even if none is selected.
-    let first = board.spot.is_empty() && shape.spot == [0];
+    let mut label = vec![name.as_str(), availability.as_str()];
+    label.extend([detail.as_str()].into_iter().filter(|detail| !detail.is_empty()));
+    label.extend(is_weakest.then_some(w.b_weakest));
+    label.extend(is_invalid.then_some(w.b_check));
+    let label = label.join(comma(lang));
+    // With no selection, the first block is the tab stop.
+    let is_tab_stop = editor.spot.is_empty() && shape.spot == [0];
     let classes =
-        [("b-block", true), ("frame", shape.is_frame), ("on", selected), ("weak", is_weakest), ("bad", wrong)];
-    // The figure is never cut off, the name may be.
-    let room = ((width - 20.0) / HEAD) as usize;
-    let head = format!("{} · {figure}", fit(&name, room.saturating_sub(letters_of(&figure) + 3)));
-    let small = block.name.is_empty() || also.is_empty();
+        [("b-block", true), ("frame", shape.is_frame), ("on", selected), ("weak", is_weakest), ("bad", is_invalid)];
+    // Truncate the name, never the availability.
+    let space = ((width - 20.0) / BOLD_CHAR_WIDTH) as usize;
+    let head = format!("{} · {availability}", fit(&name, space.saturating_sub(letters_of(&availability) + 3)));
+    let is_compact = block.name.is_empty() || detail.is_empty();
     let (link, to) = (link.clone(), shape.spot.clone());
-    let go = Callback::from(move |()| {
-        // Looking at it again would drop what is being typed.
+    let select = Callback::from(move |()| {
+        // Selecting the block again would discard what the user is typing.
         if !selected {
-            link.emit(Msg::Board(Do::Look(to.clone())));
+            link.emit(Msg::Editor(EditorMsg::Select(to.clone())));
         }
     });
-    let focused = go.clone();
+    let on_focus = select.clone();
     let onclick = move |event: MouseEvent| {
         event.stop_propagation();
-        go.emit(());
+        select.emit(());
     };
-    let onfocus = move |_: FocusEvent| focused.emit(());
+    let onfocus = move |_: FocusEvent| on_focus.emit(());
     html! {
         <g class={class_list(&classes)} key={id(&shape.spot)}>
             <g class="b-hit" id={id(&shape.spot)} data-testid={id(&shape.spot)} role="button"
-                tabindex={if selected || first { "0" } else { "-1" }} aria-label={spoken.clone()}
+                tabindex={if selected || is_tab_stop { "0" } else { "-1" }} aria-label={label.clone()}
                 aria-pressed={selected.to_string()} {onclick} {onfocus}>
-                <title>{ spoken }</title>
+                <title>{ label }</title>
                 <rect class="b-box" x={number(x)} y={number(y)} width={number(width)} height={number(height)} rx="8" />
             </g>
-            // Who cannot see the drawing hears the name of the button, which says all of this.
+            // Hidden from screen readers, because the button's label has the same information.
             <g class="b-texts" aria-hidden="true">
                 if shape.is_frame {
                     <text class="b-head" x={number(x + 10.0)} y={number(y + 16.0)}>{ head }</text>
                 } else {
-                    <text class="b-name" x={number(x + width / 2.0)} y={number(y + if small { 24.0 } else { 21.0 })}>
-                        { fit(&name, ((width - 12.0) / LETTER) as usize) }
+                    <text class="b-name" x={number(x + width / 2.0)} y={number(y + if is_compact { 24.0 } else { 21.0 })}>
+                        { fit(&name, ((width - 12.0) / CHAR_WIDTH) as usize) }
                     </text>
-                    <text class="b-figure" x={number(x + width / 2.0)} y={number(y + if small { 42.0 } else { 36.5 })}>
-                        { figure }
+                    <text class="b-figure" x={number(x + width / 2.0)} y={number(y + if is_compact { 42.0 } else { 36.5 })}>
+                        { availability }
                     </text>
-                    if !small {
+                    if !is_compact {
                         <text class="b-also" x={number(x + width / 2.0)} y={number(y + 50.0)}>
-                            { fit(&also, ((width - 6.0) / 5.3) as usize) }
+                            { fit(&detail, ((width - 6.0) / 5.3) as usize) }
                         </text>
                     }
                 }
                 if is_weakest { { badge(w.b_weakest, x, y, "weak") } }
-                if wrong { { badge(w.b_check, x + width - 16.0 - badge_length(w.b_check), y, "bad") } }
+                if is_invalid { { badge(w.b_check, x + width - 16.0 - badge_width(w.b_check), y, "bad") } }
             </g>
         </g>
     }
 }
 
-/// A word on the upper edge of a block, with a mark before it.
+/// Renders a label with an icon on a block's top edge.
 fn badge(text: &str, x: f64, y: f64, class: &'static str) -> Html {
-    let length = badge_length(text);
+    let length = badge_width(text);
     let (left, top) = (x + 8.0, y - 11.0);
     let mark = match class {
         "weak" => format!("M{} {}h8l-4 7z", number(left + 6.0), number(top + 5.5)),
@@ -203,41 +206,41 @@ fn badge(text: &str, x: f64, y: f64, class: &'static str) -> Html {
     }
 }
 
-fn badge_length(text: &str) -> f64 {
-    letters_of(text) as f64 * HEAD + 27.0
+fn badge_width(text: &str) -> f64 {
+    letters_of(text) as f64 * BOLD_CHAR_WIDTH + 27.0
 }
 
-/// Gives the focus to the block that is looked at, once it has been drawn.
-pub fn focus_when_drawn() {
+/// Moves the focus to the selected block after the next render.
+pub fn focus_after_render() {
     if let Some(scroll) = browser::by_id("b-scroll") {
         let _ = scroll.set_attribute("data-focus", "");
     }
 }
 
-fn focus(board: &Editor) {
-    use wasm_bindgen::JsCast as _;
-    if let Some(element) = browser::by_id(&id(&board.spot)) {
-        // SVG elements take the focus as HTML ones do.
+fn focus(editor: &Editor) {
+    if let Some(element) = browser::by_id(&id(&editor.spot)) {
+        // `focus` works on SVG elements too, so the unchecked cast is harmless.
         let _ = element.unchecked_ref::<web_sys::HtmlElement>().focus();
     }
 }
 
-/// Brings a block into the box that scrolls sideways when another is looked at; what the visitor scrolls stays otherwise.
-pub fn bring(board: &Editor) {
+/// Applies a pending focus request, and scrolls a newly selected block into view. Otherwise it keeps the scroll position.
+pub fn reveal_selection(editor: &Editor) {
     let Some(scroll) = browser::by_id("b-scroll") else { return };
     if scroll.has_attribute("data-focus") {
         let _ = scroll.remove_attribute("data-focus");
-        focus(board);
+        focus(editor);
     }
-    let now = id(&board.spot);
-    if scroll.get_attribute("data-brought").as_deref() == Some(now.as_str()) {
+    let selected_id = id(&editor.spot);
+    if scroll.get_attribute("data-brought").as_deref() == Some(selected_id.as_str()) {
         return;
     }
-    let _ = scroll.set_attribute("data-brought", &now);
-    if let Some(Rect { x, w: width, .. }) = DiagramLayout::of(&board.root).shape(&board.spot).map(|shape| shape.rect) {
-        let (left, room) = (f64::from(scroll.scroll_left()), f64::from(scroll.client_width()));
-        if x < left || x + width > left + room {
-            scroll.set_scroll_left((x + width / 2.0 - room / 2.0) as i32);
+    let _ = scroll.set_attribute("data-brought", &selected_id);
+    if let Some(Rect { x, w: width, .. }) = DiagramLayout::of(&editor.root).shape(&editor.spot).map(|shape| shape.rect)
+    {
+        let (left, space) = (f64::from(scroll.scroll_left()), f64::from(scroll.client_width()));
+        if x < left || x + width > left + space {
+            scroll.set_scroll_left((x + width / 2.0 - space / 2.0) as i32);
         }
     }
 }

@@ -1,198 +1,197 @@
-//! Editing a diagram: the fields of the block that is looked at, the acts, files, and what is kept for the next visit.
+//! The block diagram's editor: the selected block's fields, the edit buttons, files, and storage between visits.
 
 use ha_lab_text::{Label, Lang, numbers as i18n};
 use ha_lab_theory::blocks::{BlockPath, Kind};
 use ha_lab_theory::explore::{Amount, Basis, Input};
 use ha_lab_theory::limits;
 use ha_lab_typed::NoText;
-use ha_lab_view::blocks::{Direction, Edit as Act, Editor, Example, PartKind};
+use ha_lab_view::blocks::{Direction, Edit, Editor, Example, PartKind};
 use ha_lab_view::calculator::{Calculator, Field};
 use ha_lab_view::file_name;
 use web_sys::HtmlInputElement;
 use yew::{Event, Html, InputEvent, KeyboardEvent, MouseEvent, TargetCast as _, html};
 
-use super::{Msg, diagram};
+use super::{Msg, diagram, fields};
 use crate::browser;
 use crate::browser::Storage;
 use crate::core::{Lab, Link};
 use crate::widgets::form::{input_value, selected_index};
 
-/// What is wished for the diagram.
+/// The messages of the diagram's editor.
 #[derive(Clone)]
-pub enum Do {
-    /// To look at this block.
-    Look(BlockPath),
-    /// To look at the next in this direction.
-    Walk(Direction),
-    /// To do this to the block that is looked at.
-    Act(Act),
-    /// To take the last act back.
+pub enum EditorMsg {
+    /// Selects this block.
+    Select(BlockPath),
+    /// Selects the next block in this direction.
+    MoveSelection(Direction),
+    /// Edits the selected block.
+    Edit(Edit),
     Undo,
-    /// To do it again.
     Redo,
-    /// An example, again or for the first time.
-    Again(Example),
-    /// A file, or why it has no text.
-    Open(Result<String, NoText>),
-    /// To the fields.
-    Edit,
-    /// Back to the diagram.
-    Leave,
+    /// Replaces the diagram with an example.
+    LoadExample(Example),
+    /// The text of an opened file, or why it couldn't be read.
+    OpenFile(Result<String, NoText>),
+    /// Moves the focus to the selected block's fields.
+    FocusFields,
+    /// Moves the focus back to the diagram.
+    FocusDiagram,
 }
 
-/// Where the diagram is kept between visits.
-const KEPT: &str = "blocks";
-/// Largest file that is read.
-const LARGEST: usize = 1 << 20;
+/// The local storage key of the diagram.
+const STORAGE_KEY: &str = "blocks";
+/// The size of the largest file that can be opened.
+const MAX_FILE_BYTES: usize = 1 << 20;
 
-/// Shows the diagram; the first time the one that was kept.
-pub fn begin(desk: &mut Calculator, lang: Lang) {
-    let kept = Storage::Local.get(KEPT).filter(|_| !desk.has_board());
-    desk.compose(lang);
-    if let (Some(kept), Some(board)) = (kept, desk.board_mut()) {
-        board.resume(&kept);
+/// Switches to the block diagram. The first time, it restores the stored one.
+pub fn open(calculator: &mut Calculator, lang: Lang) {
+    let stored = Storage::Local.get(STORAGE_KEY).filter(|_| !calculator.has_board());
+    calculator.compose(lang);
+    if let (Some(stored), Some(editor)) = (stored, calculator.board_mut()) {
+        editor.resume(&stored);
     }
 }
 
-/// Keeps the diagram for the next visit, if somebody made it.
-pub fn keep(board: &Editor) {
-    if board.is_example(Example::Shop) {
-        Storage::Local.remove(KEPT);
+/// Stores the diagram for the next visit, unless it is the default example.
+pub fn store(editor: &Editor) {
+    if editor.is_example(Example::Shop) {
+        Storage::Local.remove(STORAGE_KEY);
     } else {
-        Storage::Local.set(KEPT, &board.written());
+        Storage::Local.set(STORAGE_KEY, &editor.written());
     }
 }
 
-/// Does what was wished for.
-pub fn update(desk: &mut Calculator, what: Do, lang: Lang) {
-    let Some(board) = desk.board_mut() else { return };
-    let mut with_focus = false;
-    match what {
-        Do::Look(spot) => board.look(spot),
-        Do::Walk(way) => {
-            board.walk(way);
-            with_focus = true;
+pub fn update(calculator: &mut Calculator, msg: EditorMsg, lang: Lang) {
+    let Some(editor) = calculator.board_mut() else { return };
+    let mut focus_diagram = false;
+    match msg {
+        EditorMsg::Select(path) => editor.look(path),
+        EditorMsg::MoveSelection(direction) => {
+            editor.walk(direction);
+            focus_diagram = true;
         }
-        Do::Act(act) => {
-            // Who removes a block by a key stands on it, and then on what comes after it.
-            with_focus =
-                act == Act::Remove && browser::document().active_element().is_some_and(|on| on.tag_name() == "g");
-            board.act(&act);
+        EditorMsg::Edit(edit) => {
+            // If the removed block had the focus, the block that is selected next gets it.
+            focus_diagram = edit == Edit::Remove
+                && browser::document().active_element().is_some_and(|element| element.tag_name() == "g");
+            editor.act(&edit);
         }
-        Do::Undo => board.undo(),
-        Do::Redo => board.redo(),
-        Do::Again(which) => board.begin_again(which, lang),
-        Do::Open(Ok(text)) => board.open(Some(&text)),
-        Do::Open(Err(why)) => board.refuse(why),
-        Do::Edit => focus_fields(),
-        Do::Leave => with_focus = true,
+        EditorMsg::Undo => editor.undo(),
+        EditorMsg::Redo => editor.redo(),
+        EditorMsg::LoadExample(example) => editor.begin_again(example, lang),
+        EditorMsg::OpenFile(Ok(text)) => editor.open(Some(&text)),
+        EditorMsg::OpenFile(Err(error)) => editor.refuse(error),
+        EditorMsg::FocusFields => focus_fields(),
+        EditorMsg::FocusDiagram => focus_diagram = true,
     }
-    if with_focus {
-        diagram::focus_when_drawn();
+    if focus_diagram {
+        diagram::focus_after_render();
     }
 }
 
-/// Goes to the first field of the block that is looked at.
+/// Moves the focus to the selected block's first field.
 pub fn focus_fields() {
     browser::focus("b-name");
 }
 
-/// A button that keeps the focus when it cannot be used any more.
-pub fn button(name: &'static str, test_id: &'static str, can: bool, wish: Do, link: &Link<Msg>) -> Html {
+/// Renders a button that uses `aria-disabled`, so that it keeps the focus when it becomes disabled.
+pub fn button(name: &'static str, test_id: &'static str, is_enabled: bool, msg: EditorMsg, link: &Link<Msg>) -> Html {
     let link = link.clone();
     let onclick = move |event: MouseEvent| {
         event.stop_propagation();
-        if can {
-            link.emit(Msg::Board(wish.clone()));
+        if is_enabled {
+            link.emit(Msg::Editor(msg.clone()));
         }
     };
     html! {
-        <button type="button" class="small-text" data-testid={test_id} aria-disabled={(!can).then_some("true")} {onclick}>{ name }</button>
+        <button type="button" class="small-text" data-testid={test_id} aria-disabled={(!is_enabled).then_some("true")} {onclick}>
+            { name }
+        </button>
     }
 }
 
-/// What can be done to the block that is looked at.
-pub fn acts(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
+/// Renders the buttons that edit the selected block.
+pub fn edit_buttons(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang.numbers();
     let all = [
-        (w.b_after, "b-after", Act::After(board.fresh_name(w.b_new))),
-        (w.b_beside, "b-beside", Act::Beside),
-        (w.b_group, "b-group", Act::Group),
-        (w.b_ungroup, "b-ungroup", Act::Ungroup),
-        (w.b_earlier, "b-earlier", Act::Earlier),
-        (w.b_later, "b-later", Act::Later),
-        (w.b_remove, "b-remove", Act::Remove),
+        (w.b_after, "b-after", Edit::After(editor.fresh_name(w.b_new))),
+        (w.b_beside, "b-beside", Edit::Beside),
+        (w.b_group, "b-group", Edit::Group),
+        (w.b_ungroup, "b-ungroup", Edit::Ungroup),
+        (w.b_earlier, "b-earlier", Edit::Earlier),
+        (w.b_later, "b-later", Edit::Later),
+        (w.b_remove, "b-remove", Edit::Remove),
     ];
     html! {
         <div class="b-acts" role="group" aria-label={w.b_selected}>
-            { button(w.b_edit, "b-edit", board.here().is_some(), Do::Edit, link) }
-            { for all.into_iter().map(|(name, test_id, act)| button(name, test_id, board.can(&act), Do::Act(act), link)) }
+            { button(w.b_edit, "b-edit", editor.here().is_some(), EditorMsg::FocusFields, link) }
+            { for all.into_iter().map(|(name, test_id, edit)| button(name, test_id, editor.can(&edit), EditorMsg::Edit(edit), link)) }
         </div>
     }
 }
 
-/// The fields of the block that is looked at, and the files.
-pub fn fields(lab: &Lab, desk: &Calculator, board: &Editor, link: &Link<Msg>) -> Html {
+/// Renders the selected block's fields, and the file controls.
+pub fn fields(calculator: &Calculator, editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
-    let leave = link.clone();
+    let on_escape = link.clone();
     let onkeydown = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             event.stop_propagation();
-            leave.emit(Msg::Board(Do::Leave));
+            on_escape.emit(Msg::Editor(EditorMsg::FocusDiagram));
         }
     };
     html! {
         <div class="b-edit" {onkeydown}>
             <div class="n-title">
                 <h2>{ w.b_selected }</h2>
-                { button(w.b_back, "b-back", board.here().is_some(), Do::Leave, link) }
+                { button(w.b_back, "b-back", editor.here().is_some(), EditorMsg::FocusDiagram, link) }
             </div>
-            if let Some(here) = board.here() {
-                { name(lab, &here.name, link) }
-                { kind(lab, board, &here.kind, link) }
+            if let Some(block) = editor.here() {
+                { name_input(lab, &block.name, link) }
+                { kind_selector(editor, lab, &block.kind, link) }
                 <div class="n-fields b-fields">
-                    { for board.entries.iter().map(|entry| {
-                        super::fields::row(lab, desk, entry.field, label(lang, board, entry.field), true, link)
+                    { for editor.entries.iter().map(|entry| {
+                        fields::row(calculator, lab, entry.field, label(lang, editor, entry.field), true, link)
                     }) }
                 </div>
             } else {
                 <p class="fine">{ w.b_none }</p>
             }
-            { files(lab, board, link) }
+            { file_controls(editor, lab, link) }
         </div>
     }
 }
 
-fn label(lang: Lang, board: &Editor, field: Field) -> Label {
+fn label(lang: Lang, editor: &Editor, field: Field) -> Label {
     let w = lang.numbers();
-    let whole = |name: &'static str, input: Input| Label { name, ..i18n::input(lang, input, Basis::Mttf) };
-    match (field, board.is()) {
+    let of_part = |name: &'static str, input: Input| Label { name, ..i18n::input(lang, input, Basis::Mttf) };
+    match (field, editor.is()) {
         (Field::Availability, _) => Label { name: w.b_known_availability, explain: w.b_known_explain },
-        // Of a part itself, and of no node in it.
-        (Field::Input(Input::Mttf), Some(PartKind::Part)) => whole("MTTF", Input::Mttf),
-        (Field::Input(Input::Mttr), Some(PartKind::Part | PartKind::Known)) => whole("MTTR", Input::Mttr),
+        // These times are those of the whole part, so their labels don't mention a node.
+        (Field::Input(Input::Mttf), Some(PartKind::Part)) => of_part("MTTF", Input::Mttf),
+        (Field::Input(Input::Mttr), Some(PartKind::Part | PartKind::Known)) => of_part("MTTR", Input::Mttr),
         (Field::Input(input), _) => i18n::input(lang, input, Basis::Mttf),
         _ => Label { name: "", explain: "" },
     }
 }
 
-fn name(lab: &Lab, now: &str, link: &Link<Msg>) -> Html {
+fn name_input(lab: &Lab, value: &str, link: &Link<Msg>) -> Html {
     let w = lab.lang.numbers();
     let link = link.clone();
-    let oninput = move |event: InputEvent| link.emit(Msg::Board(Do::Act(Act::Rename(input_value(&event)))));
+    let oninput = move |event: InputEvent| link.emit(Msg::Editor(EditorMsg::Edit(Edit::Rename(input_value(&event)))));
     html! {
         <>
             <label class="n-label" for="b-name">{ w.b_name }</label>
             <input type="text" class="n-wide b-name-field" id="b-name" data-testid="b-name" autocomplete="off" spellcheck="false"
-                maxlength={limits::NAME_CHARS.to_string()} value={now.to_owned()} {oninput} />
+                maxlength={limits::NAME_CHARS.to_string()} value={value.to_owned()} {oninput} />
         </>
     }
 }
 
-/// What kind of part it is, or how many a group needs.
-fn kind(lab: &Lab, board: &Editor, kind: &Kind, link: &Link<Msg>) -> Html {
+/// Renders the selector for a part's kind, or for whether a group needs all of its blocks.
+fn kind_selector(editor: &Editor, lab: &Lab, kind: &Kind, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
-    let (names, acts, here): (Vec<&'static str>, Vec<Act>, usize) = if let Some(is) = board.is() {
+    let (names, edits, current_index): (Vec<&'static str>, Vec<Edit>, usize) = if let Some(current) = editor.is() {
         let kinds = Editor::kinds();
         let names = kinds.iter().map(|kind| match kind {
             PartKind::Part => w.b_part,
@@ -200,13 +199,13 @@ fn kind(lab: &Lab, board: &Editor, kind: &Kind, link: &Link<Msg>) -> Html {
             PartKind::Promised => w.b_promised,
             PartKind::Built(architecture) => i18n::architecture(lang, *architecture).name,
         });
-        let here = kinds.iter().position(|one| *one == is).unwrap_or(0);
-        (names.collect(), kinds.iter().map(|kind| Act::Become(*kind)).collect(), here)
+        let current_index = kinds.iter().position(|kind| *kind == current).unwrap_or(0);
+        (names.collect(), kinds.iter().map(|kind| Edit::Become(*kind)).collect(), current_index)
     } else {
-        let here = usize::from(matches!(kind, Kind::Parallel { .. }));
-        (vec![w.b_all, w.b_some], vec![Act::AllNeeded(true), Act::AllNeeded(false)], here)
+        let current_index = usize::from(matches!(kind, Kind::Parallel { .. }));
+        (vec![w.b_all, w.b_some], vec![Edit::AllNeeded(true), Edit::AllNeeded(false)], current_index)
     };
-    let explain = match board.is() {
+    let explain = match editor.is() {
         Some(PartKind::Built(architecture)) => i18n::architecture(lang, architecture).explain,
         Some(PartKind::Known) => w.b_known_explain,
         Some(PartKind::Promised) => w.b_promised_explain,
@@ -214,16 +213,16 @@ fn kind(lab: &Lab, board: &Editor, kind: &Kind, link: &Link<Msg>) -> Html {
     };
     let link = link.clone();
     let onchange = move |event: Event| {
-        if let Some(act) = acts.get(selected_index(&event)) {
-            link.emit(Msg::Board(Do::Act(act.clone())));
+        if let Some(edit) = edits.get(selected_index(&event)) {
+            link.emit(Msg::Editor(EditorMsg::Edit(edit.clone())));
         }
     };
     html! {
         <>
             <label class="n-label" for="b-kind">{ w.b_kind }</label>
-            <select id="b-kind" class="n-wide" data-testid="b-kind" data-index={here.to_string()} {onchange}>
-                { for names.iter().enumerate().map(|(place, name)| html! {
-                    <option selected={place == here}>{ *name }</option>
+            <select id="b-kind" class="n-wide" data-testid="b-kind" data-index={current_index.to_string()} {onchange}>
+                { for names.iter().enumerate().map(|(index, name)| html! {
+                    <option selected={index == current_index}>{ *name }</option>
                 }) }
             </select>
             if !explain.is_empty() { <p class="fine">{ explain }</p> }
@@ -231,24 +230,24 @@ fn kind(lab: &Lab, board: &Editor, kind: &Kind, link: &Link<Msg>) -> Html {
     }
 }
 
-/// Save, open, the example again; and what is wrong with the file that was opened.
-fn files(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
+/// Renders the controls to save, open and reset the diagram, and the errors in the last opened file.
+fn file_controls(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
-    let opened = link.clone();
+    let on_open = link.clone();
     let onchange = move |event: Event| {
         let input: HtmlInputElement = event.target_unchecked_into();
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
-            let opened = opened.clone();
-            browser::read_text(&file, LARGEST, move |text| opened.emit(Msg::Board(Do::Open(text))));
+            let on_open = on_open.clone();
+            browser::read_text(&file, MAX_FILE_BYTES, move |text| on_open.emit(Msg::Editor(EditorMsg::OpenFile(text))));
         }
-        // The same file can be opened again after it was changed.
+        // Without this, choosing the same file again wouldn't fire a change event.
         input.set_value("");
     };
     html! {
         <div class="b-files">
             <div class="b-acts">
                 <a class="button" data-testid="b-save" download={file_name::of_model("blocks", "diagram", "json")}
-                    href={browser::data_url("application/json", &board.written())}>{ w.b_save }</a>
+                    href={browser::data_url("application/json", &editor.written())}>{ w.b_save }</a>
                 <label class="file">
                     <input type="file" accept=".json,application/json" data-testid="b-file" aria-label={w.b_open} {onchange} />
                     <span>{ w.b_open }</span>
@@ -256,11 +255,11 @@ fn files(lab: &Lab, board: &Editor, link: &Link<Msg>) -> Html {
             </div>
             <div class="b-acts">
                 { for [(w.b_again, "b-again", Example::Shop), (w.b_again_zones, "b-again-zones", Example::Zones)].map(
-                    |(name, test_id, which)| button(name, test_id, !board.is_example(which), Do::Again(which), link)
+                    |(name, test_id, example)| button(name, test_id, !editor.is_example(example), EditorMsg::LoadExample(example), link)
                 ) }
             </div>
             <p class="fine">{ w.b_save_explain }</p>
-            if let Some(problems) = &board.file {
+            if let Some(problems) = &editor.file {
                 <div class="error" role="alert" data-testid="b-file-wrong">
                     <h3>{ w.b_file_bad }</h3>
                     <ul>{ for problems.iter().take(8).map(|problem| html! {

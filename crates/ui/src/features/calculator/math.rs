@@ -1,4 +1,4 @@
-//! The formula as `MathML`: with symbols, with the present numbers, and what each symbol means.
+//! The formula as `MathML`: with symbols, with the current values, and with a legend of the symbols.
 
 use ha_lab_text::Lang;
 use ha_lab_text::numbers::{digits, share, symbol};
@@ -11,24 +11,28 @@ use yew::{Html, html};
 
 use crate::core::Lab;
 
-/// The card.
-pub fn card(lab: &Lab, desk: &Calculator) -> Html {
+/// Renders the formula of an architecture.
+pub fn card(calculator: &Calculator, lab: &Lab) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
-    let lines = formula(&desk.shown, &desk.answer);
-    let off = desk.answer.parts.approximation().map(|near| near / desk.answer.availability.down - 1.0);
+    let lines = formula(&calculator.shown, &calculator.answer);
+    let relative_error = calculator
+        .answer
+        .parts
+        .approximation()
+        .map(|approximation| approximation / calculator.answer.availability.down - 1.0);
     let space = if lang == Lang::En { " " } else { "" };
-    let sign = if off.is_some_and(|off| off < 0.0) { "−" } else { "+" };
+    let sign = if relative_error.is_some_and(|relative_error| relative_error < 0.0) { "−" } else { "+" };
     html! {
         <section class="n-card n-formula" data-testid="n-formula">
             <h2>{ w.formula }</h2>
             <p class="fine">{ w.formula_explain }</p>
             <div class="n-lines" tabindex="0" role="region" aria-label={w.formula}>
-                { for lines.iter().map(show) }
+                { for lines.iter().map(equation) }
             </div>
-            if let Some(off) = off {
+            if let Some(relative_error) = relative_error {
                 <p class="fine">
                     { w.formula_near }{ space }{ w.formula_off }{ " " }
-                    <b data-testid="n-formula-off">{ format!("{sign}{}", share(lang, off.abs(), 2)) }</b>
+                    <b data-testid="n-formula-off">{ format!("{sign}{}", share(lang, relative_error.abs(), 2)) }</b>
                     { lang.full_stop() }
                 </p>
             }
@@ -38,14 +42,14 @@ pub fn card(lab: &Lab, desk: &Calculator) -> Html {
                     <th scope="col">{ w.unit }</th><th scope="col">{ w.now }</th>
                 </tr></thead>
                 <tbody>
-                    { for symbols(&lines).into_iter().map(|one| html! {
+                    { for symbols(&lines).into_iter().map(|item| html! {
                         <tr>
-                            <td>{ math(&letters(one)) }</td>
-                            <td>{ symbol(lang, one) }</td>
-                            <td>{ if is_time(one) { w.hours } else { w.no_unit } }</td>
-                            <td>{ match one.value(&desk.shown, &desk.answer) {
+                            <td>{ math(&symbol_name(item)) }</td>
+                            <td>{ symbol(lang, item) }</td>
+                            <td>{ if is_time(item) { w.hours } else { w.no_unit } }</td>
+                            <td>{ match item.value(&calculator.shown, &calculator.answer) {
                                 Some(value) => digits(value, 4),
-                                None => String::from(if one == Symbol::J { w.runs } else { w.of_each }),
+                                None => String::from(if item == Symbol::J { w.runs } else { w.of_each }),
                             } }</td>
                         </tr>
                     }) }
@@ -55,15 +59,15 @@ pub fn card(lab: &Lab, desk: &Calculator) -> Html {
     }
 }
 
-/// The formula of a diagram.
-pub fn of_diagram(lab: &Lab, board: &Editor) -> Html {
+/// Renders the formula of a block diagram.
+pub fn of_diagram(editor: &Editor, lab: &Lab) -> Html {
     let w = lab.lang.numbers();
     html! {
         <section class="n-card n-formula" data-testid="n-formula">
             <h2>{ w.formula }</h2>
             <p class="fine">{ w.b_formula_explain }</p>
             <div class="n-lines" tabindex="0" role="region" aria-label={w.formula}>
-                { for blocks::formula(&board.shown, &board.answer).iter().map(show) }
+                { for blocks::formula(&editor.shown, &editor.answer).iter().map(equation) }
             </div>
         </section>
     }
@@ -74,11 +78,11 @@ fn is_time(symbol: Symbol) -> bool {
     matches!(symbol, S::Mttf | S::MttfOwn | S::Mttr | S::Tf | S::Tm | S::Tt | S::Tb | S::Te)
 }
 
-/// A line. Where it is too long for the page it is broken before its equals signs.
-fn show(line: &Line) -> Html {
+/// Renders an equation. Each equals sign after the first starts a new `<math>` element, so that the line can wrap there.
+fn equation(line: &Line) -> Html {
     let equals = || html! { <mo>{ if line.near { "≈" } else { "=" } }</mo> };
-    let first = html! { <mrow>{ draw(&line.left) }{ equals() }{ draw(&line.symbols) }</mrow> };
-    let numbers = line.numbers.iter().map(draw);
+    let first = html! { <mrow>{ expression(&line.left) }{ equals() }{ expression(&line.symbols) }</mrow> };
+    let numbers = line.numbers.iter().map(expression);
     let result = line.result.map(|result| html! { <mn>{ digits(result, 4) }</mn> });
     html! {
         <p class="n-line">
@@ -92,35 +96,37 @@ fn math(body: &Html) -> Html {
     html! { <math>{ body.clone() }</math> }
 }
 
-fn letters(symbol: Symbol) -> Html {
-    let [letters, below] = name(symbol);
+fn symbol_name(symbol: Symbol) -> Html {
+    let [letters, subscript] = name(symbol);
     let letters = html! { <mi>{ letters }</mi> };
-    if below.is_empty() {
+    if subscript.is_empty() {
         letters
     } else {
-        html! { <msub>{ letters }<mi>{ below }</mi></msub> }
+        html! { <msub>{ letters }<mi>{ subscript }</mi></msub> }
     }
 }
 
-/// A piece of a formula as `MathML`.
-fn draw(piece: &Math) -> Html {
-    match piece {
-        Math::Symbol(symbol) => letters(*symbol),
+/// Renders an expression as `MathML`.
+fn expression(term: &Math) -> Html {
+    match term {
+        Math::Symbol(symbol) => symbol_name(*symbol),
         Math::Numbered(symbol, index) => html! { <msub><mi>{ name(*symbol)[0] }</mi><mi>{ *index }</mi></msub> },
         Math::Of(symbol, of) => html! { <msub><mi>{ name(*symbol)[0] }</mi><mtext>{ fit(of, 24) }</mtext></msub> },
         Math::Number(text) => html! { <mn>{ text.clone() }</mn> },
         Math::Op(op) => html! { <mo>{ *op }</mo> },
-        Math::Row(parts) => html! { <mrow>{ for parts.iter().map(draw) }</mrow> },
-        Math::Over(two) => html! { <mfrac>{ one(&two[0]) }{ one(&two[1]) }</mfrac> },
-        Math::Power(two) => html! { <msup>{ one(&two[0]) }{ one(&two[1]) }</msup> },
-        Math::Big(op, ends) => html! { <munderover><mo>{ *op }</mo>{ one(&ends[0]) }{ one(&ends[1]) }</munderover> },
-        Math::Choose(two) => html! {
-            <mrow><mo>{ "(" }</mo><mfrac linethickness="0">{ one(&two[0]) }{ one(&two[1]) }</mfrac><mo>{ ")" }</mo></mrow>
+        Math::Row(parts) => html! { <mrow>{ for parts.iter().map(expression) }</mrow> },
+        Math::Over(operands) => html! { <mfrac>{ grouped(&operands[0]) }{ grouped(&operands[1]) }</mfrac> },
+        Math::Power(operands) => html! { <msup>{ grouped(&operands[0]) }{ grouped(&operands[1]) }</msup> },
+        Math::Big(op, limits) => {
+            html! { <munderover><mo>{ *op }</mo>{ grouped(&limits[0]) }{ grouped(&limits[1]) }</munderover> }
+        }
+        Math::Choose(operands) => html! {
+            <mrow><mo>{ "(" }</mo><mfrac linethickness="0">{ grouped(&operands[0]) }{ grouped(&operands[1]) }</mfrac><mo>{ ")" }</mo></mrow>
         },
     }
 }
 
-/// A piece as exactly one element, as fractions and powers want it.
-fn one(piece: &Math) -> Html {
-    html! { <mrow>{ draw(piece) }</mrow> }
+/// Renders an expression as exactly one element, which fractions and powers require.
+fn grouped(term: &Math) -> Html {
+    html! { <mrow>{ expression(term) }</mrow> }
 }

@@ -21,6 +21,9 @@ use ha_lab_view::calculator::{Calculator, Field};
 use ha_lab_view::evaluate::Form;
 use yew::Html;
 
+use self::adviser::{Adviser, AdviserMsg};
+use self::editor::EditorMsg;
+use self::evaluate::EvaluateMsg;
 use crate::core::{CalculatorTab, Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots};
 use crate::widgets::years::{Years, YearsMsg};
 
@@ -32,31 +35,31 @@ pub struct CalculatorPage {
 
 struct State {
     /// The architecture and its inputs. All tabs share some of them.
-    desk: Calculator,
+    calculator: Calculator,
     evaluation: Form,
-    adviser: adviser::Adviser,
+    adviser: Adviser,
     years: Years,
 }
 
 #[derive(Clone)]
 pub enum Msg {
     /// Chooses an architecture.
-    Choose(Architecture),
+    Architecture(Architecture),
     /// Chooses whether up times are entered as MTTF or as MTBF.
     Basis(Basis),
     /// The text of a field.
-    Type(Field, String),
+    Text(Field, String),
     /// The step of a field's slider.
     Slide(Field, u32),
     /// The index of a field's unit.
     Unit(Field, usize),
     /// Chooses the input that the chart varies.
-    Move(Input),
+    Sweep(Input),
     /// Switches to the block diagram.
-    Compose,
-    Board(editor::Do),
-    Evaluate(evaluate::Message),
-    Advise(adviser::Message),
+    ShowDiagram,
+    Editor(EditorMsg),
+    Evaluate(EvaluateMsg),
+    Adviser(AdviserMsg),
     Years(YearsMsg),
 }
 
@@ -65,25 +68,25 @@ impl Feature for CalculatorPage {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         let Some(state) = &mut self.state else { return Vec::new() };
-        let desk = &mut state.desk;
+        let calculator = &mut state.calculator;
         match msg {
-            Msg::Choose(architecture) => desk.choose(architecture),
-            Msg::Basis(basis) => desk.count_from(basis),
-            Msg::Type(field, text) => desk.type_in(field, text),
-            Msg::Slide(field, step) => desk.slide(field, step),
-            Msg::Unit(field, unit) => desk.measure(field, unit),
-            Msg::Move(input) => desk.moved = input,
-            Msg::Compose => editor::begin(desk, lab.lang),
-            Msg::Board(edit) => editor::update(desk, edit, lab.lang),
-            Msg::Evaluate(msg) => return evaluate::update(&mut state.evaluation, desk, msg, lab.lang),
-            Msg::Advise(msg) => return adviser::update(&mut state.adviser, desk, msg, link),
+            Msg::Architecture(architecture) => calculator.choose(architecture),
+            Msg::Basis(basis) => calculator.count_from(basis),
+            Msg::Text(field, text) => calculator.type_in(field, text),
+            Msg::Slide(field, step) => calculator.slide(field, step),
+            Msg::Unit(field, unit) => calculator.measure(field, unit),
+            Msg::Sweep(input) => calculator.moved = input,
+            Msg::ShowDiagram => editor::open(calculator, lab.lang),
+            Msg::Editor(edit) => editor::update(calculator, edit, lab.lang),
+            Msg::Evaluate(msg) => return evaluate::update(&mut state.evaluation, calculator, msg, lab.lang),
+            Msg::Adviser(msg) => return state.adviser.update(calculator, msg, link),
             Msg::Years(msg) => {
-                years::update(&mut state.years, desk, msg, link);
+                years::update(&mut state.years, calculator, msg, link);
                 return Vec::new();
             }
         }
-        if let Some(board) = desk.board() {
-            editor::keep(board);
+        if let Some(editor) = calculator.board() {
+            editor::store(editor);
         }
         state.recompute(lab.page);
         Vec::new()
@@ -93,9 +96,9 @@ impl Feature for CalculatorPage {
         if matches!(event, Event::PageChanged) && lab.page != Page::Lab {
             self.state.get_or_insert_with(State::new).recompute(lab.page);
         }
-        match (event, self.state.as_mut().and_then(|state| state.desk.board_mut())) {
-            (Event::LanguageChanged, Some(board)) => board.speak(lab.lang),
-            (Event::Rendered, Some(board)) if lab.page != Page::Lab => diagram::bring(board),
+        match (event, self.state.as_mut().and_then(|state| state.calculator.board_mut())) {
+            (Event::LanguageChanged, Some(editor)) => editor.speak(lab.lang),
+            (Event::Rendered, Some(editor)) if lab.page != Page::Lab => diagram::reveal_selection(editor),
             _ => {}
         }
         Vec::new()
@@ -108,10 +111,10 @@ impl Feature for CalculatorPage {
 
     fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
         let has_diagram =
-            lab.page == Page::CALCULATOR && self.state.as_ref().is_some_and(|state| state.desk.board().is_some());
+            lab.page == Page::CALCULATOR && self.state.as_ref().is_some_and(|state| state.calculator.board().is_some());
         match key.name.as_str() {
-            "u" if has_diagram => Shortcut::Send(Msg::Board(editor::Do::Undo)),
-            "U" if has_diagram => Shortcut::Send(Msg::Board(editor::Do::Redo)),
+            "u" if has_diagram => Shortcut::Send(Msg::Editor(EditorMsg::Undo)),
+            "U" if has_diagram => Shortcut::Send(Msg::Editor(EditorMsg::Redo)),
             _ => Shortcut::Unhandled,
         }
     }
@@ -124,9 +127,9 @@ impl Feature for CalculatorPage {
 impl State {
     fn new() -> Self {
         Self {
-            desk: Calculator::new(),
+            calculator: Calculator::new(),
             evaluation: Form::default(),
-            adviser: adviser::Adviser::default(),
+            adviser: Adviser::default(),
             years: Years::default(),
         }
     }
@@ -134,14 +137,14 @@ impl State {
     /// Updates the results of the open tab from the shared inputs.
     fn recompute(&mut self, page: Page) {
         match page {
-            Page::Calculator(CalculatorTab::Evaluate) => self.evaluation.settle(self.desk.budget),
-            Page::Calculator(CalculatorTab::Choose) => adviser::settle(&mut self.adviser, &self.desk),
+            Page::Calculator(CalculatorTab::Evaluate) => self.evaluation.settle(self.calculator.budget),
+            Page::Calculator(CalculatorTab::Choose) => self.adviser.update_sizings(&self.calculator),
             Page::Calculator(CalculatorTab::Compute) | Page::Lab => {}
         }
     }
 }
 
 /// Returns the name of the current model, for the names of saved files.
-fn model_name(desk: &Calculator) -> &'static str {
-    if desk.board().is_some() { "blocks" } else { desk.shown.architecture.name() }
+fn model_name(calculator: &Calculator) -> &'static str {
+    if calculator.board().is_some() { "blocks" } else { calculator.shown.architecture.name() }
 }

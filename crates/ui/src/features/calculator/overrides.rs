@@ -6,45 +6,45 @@ use ha_lab_view::evaluate::Form;
 use yew::{Event, Html, InputEvent, html};
 
 use super::Msg;
-use super::evaluate::Message;
+use super::evaluate::EvaluateMsg;
 use crate::core::{Lab, Link};
 use crate::widgets::form::{input_value, selected_index};
 
-/// The controls. They unfold when the list can't be read without them.
-pub fn view(lab: &Lab, form: &Form, link: &Link<Msg>) -> Html {
+/// Renders the controls. They expand when the list can't be read without them.
+pub fn view(form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, t) = (lab.lang, lab.lang.evaluate());
     if form.layout.is_none() && form.sheets.is_empty() {
         return html! {};
     }
-    let set = &form.overrides;
+    let overrides = &form.overrides;
     let is_needed = matches!(
         form.answer,
         Some(Err(EvaluationError::NoColumns { .. } | EvaluationError::Nothing { .. } | EvaluationError::NoYear { .. }))
     );
     // Once used, they stay open, so that a field doesn't vanish while you type in it.
-    let is_used = !set.columns.is_empty() || !set.year.is_empty();
+    let is_used = !overrides.columns.is_empty() || !overrides.year.is_empty();
     let sheets = form.sheets.clone();
     let sheet = sheets.iter().position(|name| form.layout.as_ref().is_some_and(|layout| layout.sheet == *name));
-    let to_sheet = move |index: Option<usize>| Message::Sheet(index.map(|index| sheets[index].clone()));
+    let to_sheet = move |index: Option<usize>| EvaluateMsg::Sheet(index.map(|index| sheets[index].clone()));
     let orders = DateOrder::ALL.map(|order| i18n::order(lang, order).to_owned()).to_vec();
-    let order = DateOrder::ALL.iter().position(|order| Some(*order) == set.order);
-    let to_order = |index: Option<usize>| Message::Mean(index.map(|index| DateOrder::ALL[index]));
+    let order = DateOrder::ALL.iter().position(|order| Some(*order) == overrides.order);
+    let to_order = |index: Option<usize>| EvaluateMsg::DateOrder(index.map(|index| DateOrder::ALL[index]));
     let units = Unit::ALL.iter().map(|unit| i18n::unit(lang, *unit).to_owned()).collect();
-    let unit = Unit::ALL.iter().position(|unit| Some(*unit) == set.unit);
-    let to_unit = |index: Option<usize>| Message::Unit(index.map(|index| Unit::ALL[index]));
+    let unit = Unit::ALL.iter().position(|unit| Some(*unit) == overrides.unit);
+    let to_unit = |index: Option<usize>| EvaluateMsg::Unit(index.map(|index| Unit::ALL[index]));
     let year = TextField {
         id: "e-year",
         name: t.year,
         hint: "",
-        text: &set.year,
-        error: set.is_year_invalid().then_some(t.year_wrong),
+        text: &overrides.year,
+        error: overrides.is_year_invalid().then_some(t.year_wrong),
     };
     let zone = TextField {
         id: "e-zone",
         name: t.zone,
         hint: "UTC",
-        text: &set.zone,
-        error: set.is_zone_invalid().then_some(t.zone_wrong),
+        text: &overrides.zone,
+        error: overrides.is_zone_invalid().then_some(t.zone_wrong),
     };
     html! {
         <details class="e-overrides" open={is_needed || is_used} data-testid="e-overrides">
@@ -58,8 +58,8 @@ pub fn view(lab: &Lab, form: &Form, link: &Link<Msg>) -> Html {
                 }
                 { select("e-order".into(), t.date_order, t.automatic, orders, order, link, to_order) }
                 { select("e-unit".into(), t.unit, t.automatic, units, unit, link, to_unit) }
-                { year.view(link, Message::Year) }
-                { zone.view(link, Message::Zone) }
+                { year.view(link, EvaluateMsg::Year) }
+                { zone.view(link, EvaluateMsg::Zone) }
             </div>
         </details>
     }
@@ -73,11 +73,11 @@ fn column(lab: &Lab, layout: &Layout, role: Column, link: &Link<Msg>) -> Html {
     let names = layout.headers.iter().enumerate().map(name).collect();
     let (id, label) = (format!("e-column-{}", role.key()), i18n::role(lang, role));
     select(id, label, lang.evaluate().not_used, names, layout.index(role), link, move |index| {
-        Message::Assign(role, index)
+        EvaluateMsg::Column(role, index)
     })
 }
 
-/// A labelled list of options whose first entry, `none`, selects none of them.
+/// Renders a labelled `<select>` whose first entry, `none`, selects none of the options.
 pub fn select(
     id: String,
     label: &'static str,
@@ -85,10 +85,10 @@ pub fn select(
     options: Vec<String>,
     selected: Option<usize>,
     link: &Link<Msg>,
-    to_message: impl Fn(Option<usize>) -> Message + 'static,
+    to_msg: impl Fn(Option<usize>) -> EvaluateMsg + 'static,
 ) -> Html {
     let link = link.clone();
-    let onchange = move |event: Event| link.emit(Msg::Evaluate(to_message(selected_index(&event).checked_sub(1))));
+    let onchange = move |event: Event| link.emit(Msg::Evaluate(to_msg(selected_index(&event).checked_sub(1))));
     let position = selected.map_or(0, |index| index + 1).to_string();
     html! {
         <div class="n-field">
@@ -113,11 +113,11 @@ pub struct TextField<'a> {
 }
 
 impl TextField<'_> {
-    pub fn view(&self, link: &Link<Msg>, to_message: impl Fn(String) -> Message + 'static) -> Html {
+    pub fn view(&self, link: &Link<Msg>, to_msg: impl Fn(String) -> EvaluateMsg + 'static) -> Html {
         let Self { id, name, hint, text, error } = *self;
         let error_id = format!("{id}-wrong");
         let link = link.clone();
-        let oninput = move |event: InputEvent| link.emit(Msg::Evaluate(to_message(input_value(&event))));
+        let oninput = move |event: InputEvent| link.emit(Msg::Evaluate(to_msg(input_value(&event))));
         html! {
             <div class="n-field">
                 <label for={id}>{ name }</label>

@@ -10,33 +10,32 @@ use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms_style;
 use crate::widgets::{dialog, header};
 
-/// What is added to it for the other parts.
-const PARTS_STYLE: &str = include_str!("../../../../../assets/styles/advice.css");
+/// The additional styles of the evaluation and adviser tabs.
+const TABS_STYLE: &str = include_str!("../../../../../assets/styles/advice.css");
 
-/// The links to the parts of this view.
 fn tabs(lab: &Lab, current: CalculatorTab) -> Html {
     let t = lab.lang.evaluate();
-    let name = |part: CalculatorTab| match part {
+    let name = |tab: CalculatorTab| match tab {
         CalculatorTab::Compute => t.compute,
         CalculatorTab::Evaluate => t.nav,
         CalculatorTab::Choose => lab.lang.choose().nav,
     };
     html! {
         <nav class="views n-parts" aria-label={t.ways}>
-            { for CalculatorTab::ALL.into_iter().map(|part| html! {
-                <a href={Page::Calculator(part).hash()} data-testid={format!("part-{}", &Page::Calculator(part).hash()[1..])}
-                    aria-current={(part == current).then_some("page")}>{ name(part) }</a>
+            { for CalculatorTab::ALL.into_iter().map(|tab| html! {
+                <a href={Page::Calculator(tab).hash()} data-testid={format!("part-{}", &Page::Calculator(tab).hash()[1..])}
+                    aria-current={(tab == current).then_some("page")}>{ name(tab) }</a>
             }) }
         </nav>
     }
 }
 
-/// The whole page in this view.
+/// Renders the whole page.
 pub fn view(state: &State, tab: CalculatorTab, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let State { desk, evaluation, adviser, years } = state;
+    let State { calculator, evaluation, adviser, years } = state;
     let w = lab.lang.numbers();
     let skip = |event: MouseEvent| {
-        // A link to the result would lead away from this view.
+        // Following the link would change the fragment, which selects the page.
         event.prevent_default();
         browser::focus("n-result");
     };
@@ -52,43 +51,43 @@ pub fn view(state: &State, tab: CalculatorTab, lab: &Lab, link: &Link<Msg>, slot
                 { tabs(lab, tab) }
                 { header::preferences(lab, &link.effects) }
             </header>
-            if tab != CalculatorTab::Compute { <Styles css={PARTS_STYLE} /> }
+            if tab != CalculatorTab::Compute { <Styles css={TABS_STYLE} /> }
             if tab == CalculatorTab::Evaluate {
-                { evaluate::view(lab, desk, evaluation, link) }
+                { evaluate::view(calculator, evaluation, lab, link) }
             } else if tab == CalculatorTab::Choose {
-                { adviser::view(lab, desk, adviser, link) }
+                { adviser::view(calculator, adviser, lab, link) }
             } else {
-            <main class="numbers">
-                { fields::inputs(lab, desk, link) }
-                <div class="n-out">
-                    { cards::result(lab, desk) }
-                    <div class="n-cards">
-                        if let Some(board) = desk.board() {
-                            { diagram::card(lab, board, link) }
-                            { ranking::help(lab, board) }
-                            { cards::budget(lab, desk, link) }
-                            { ranking::alone(lab, board) }
-                            { ranking::card(lab, board) }
-                            { years::view(lab, desk, years, link) }
-                            { math::of_diagram(lab, board) }
-                        } else {
-                            { cards::causes(lab, desk) }
-                            { cards::sweep(lab, desk, link) }
-                            { cards::nodes(lab, desk) }
-                            { cards::budget(lab, desk, link) }
-                            { years::view(lab, desk, years, link) }
-                            { math::card(lab, desk) }
-                            { cards::article(lab, desk, link) }
-                        }
+                <main class="numbers">
+                    { fields::inputs(calculator, lab, link) }
+                    <div class="n-out">
+                        { cards::result(calculator, lab) }
+                        <div class="n-cards">
+                            if let Some(editor) = calculator.board() {
+                                { diagram::card(editor, lab, link) }
+                                { ranking::improvement(editor, lab) }
+                                { cards::budget(calculator, lab, link) }
+                                { ranking::without_repair(editor, lab) }
+                                { ranking::card(editor, lab) }
+                                { years::view(calculator, years, lab, link) }
+                                { math::of_diagram(editor, lab) }
+                            } else {
+                                { cards::causes(calculator, lab) }
+                                { cards::sweep(calculator, lab, link) }
+                                { cards::nodes(calculator, lab) }
+                                { cards::budget(calculator, lab, link) }
+                                { years::view(calculator, years, lab, link) }
+                                { math::card(calculator, lab) }
+                                { cards::article(calculator, lab, link) }
+                            }
+                        </div>
                     </div>
-                </div>
-            </main>
+                </main>
             }
             { dialog::overlays(lab, slots) }
             <div class="sr" role="status" aria-live="polite">
                 { match tab {
-                    CalculatorTab::Compute => cards::spoken(lab, desk),
-                    CalculatorTab::Evaluate => evaluate::spoken(lab, evaluation),
+                    CalculatorTab::Compute => cards::announcement(calculator, lab),
+                    CalculatorTab::Evaluate => evaluate::announcement(evaluation, lab),
                     CalculatorTab::Choose => String::new(),
                 } }
             </div>

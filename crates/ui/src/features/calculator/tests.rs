@@ -31,33 +31,33 @@ impl Opened {
 #[test]
 fn typed_times_give_the_availability() {
     let mut opened = Opened::at(CalculatorTab::Compute);
-    opened.send(Msg::Choose(Architecture::Single));
-    opened.send(Msg::Type(Field::Input(Input::Mttf), "999 h".into()));
-    opened.send(Msg::Type(Field::Input(Input::Mttr), "1 h".into()));
-    assert!((opened.state().desk.answer.availability.down - 0.001).abs() < 1e-12);
+    opened.send(Msg::Architecture(Architecture::Single));
+    opened.send(Msg::Text(Field::Input(Input::Mttf), "999 h".into()));
+    opened.send(Msg::Text(Field::Input(Input::Mttr), "1 h".into()));
+    assert!((opened.state().calculator.answer.availability.down - 0.001).abs() < 1e-12);
 }
 
 #[test]
-fn an_evaluation_hands_its_means_to_the_first_tab() {
+fn an_evaluation_passes_its_means_to_the_first_tab() {
     let mut opened = Opened::at(CalculatorTab::Evaluate);
-    opened.send(Msg::Evaluate(evaluate::Message::Example));
+    opened.send(Msg::Evaluate(EvaluateMsg::LoadExample));
     let mttr_s = opened.state().evaluation.found().unwrap().mttr.unwrap().mean_s;
 
-    let effects = opened.send(Msg::Evaluate(evaluate::Message::Compute));
+    let effects = opened.send(Msg::Evaluate(EvaluateMsg::UseInCalculator));
     assert!(matches!(effects[..], [Effect::Navigate(Page::CALCULATOR)]));
-    let typed_s = opened.state().desk.entry(Field::Input(Input::Mttr)).value;
+    let typed_s = opened.state().calculator.entry(Field::Input(Input::Mttr)).value;
     assert!((typed_s / mttr_s - 1.0).abs() < 1e-3, "{typed_s} s instead of {mttr_s} s");
 }
 
 #[test]
 fn an_edited_diagram_is_restored_on_the_next_visit() {
     let mut first = Opened::at(CalculatorTab::Compute);
-    first.send(Msg::Compose);
-    first.send(Msg::Board(editor::Do::Look(vec![0])));
-    first.send(Msg::Board(editor::Do::Act(Edit::Rename("Edge".into()))));
+    first.send(Msg::ShowDiagram);
+    first.send(Msg::Editor(EditorMsg::Select(vec![0])));
+    first.send(Msg::Editor(EditorMsg::Edit(Edit::Rename("Edge".into()))));
 
     let mut second = Opened::at(CalculatorTab::Compute);
     second.lab.lang = Lang::Zh;
-    second.send(Msg::Compose);
-    assert_eq!(second.state().desk.board().unwrap().root.at(&[0]).unwrap().name, "Edge");
+    second.send(Msg::ShowDiagram);
+    assert_eq!(second.state().calculator.board().unwrap().root.at(&[0]).unwrap().name, "Edge");
 }

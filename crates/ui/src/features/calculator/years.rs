@@ -12,21 +12,22 @@ use crate::core::{Lab, Link};
 use crate::widgets::terms::terms;
 use crate::widgets::years::{DiagramSource, Subject, YEAR_COUNTS, Years, YearsMsg, controls, results};
 
-/// What the fields say, or why it cannot be simulated.
-pub fn subject_of(desk: &Calculator) -> Result<Subject, UnsupportedBlock> {
-    if let Some(board) = desk.board() {
-        let (block, answer) = (Box::new(board.shown.clone()), Box::new(board.answer.clone()));
+/// Returns the model to simulate for the current inputs, or why it can't be simulated.
+fn subject_of(calculator: &Calculator) -> Result<Subject, UnsupportedBlock> {
+    if let Some(editor) = calculator.board() {
+        let (block, answer) = (Box::new(editor.shown.clone()), Box::new(editor.answer.clone()));
         return Ok(Subject::Diagram(
             Diagram::of(&block)?,
             answer.as_ref().into(),
             DiagramSource::Editor(block, answer),
         ));
     }
-    let diagram = Diagram::of_inputs(&desk.shown).map_err(|why| UnsupportedBlock { spot: BlockPath::new(), why })?;
+    let diagram =
+        Diagram::of_inputs(&calculator.shown).map_err(|why| UnsupportedBlock { spot: BlockPath::new(), why })?;
     if let Diagram::Plant(plant) = diagram {
         return Ok(Subject::SystemModel(plant));
     }
-    let (answer, parts) = (&desk.answer, &desk.answer.parts);
+    let (answer, parts) = (&calculator.answer, &calculator.answer.parts);
     let down = answer.availability.down;
     let of_nodes = parts.own * complement(parts.common) / down;
     let of_common = parts.common * complement(parts.own) / down;
@@ -34,57 +35,58 @@ pub fn subject_of(desk: &Calculator) -> Result<Subject, UnsupportedBlock> {
     Ok(Subject::Diagram(diagram, exact, DiagramSource::Architecture(of_nodes, of_common)))
 }
 
-/// Why something cannot be simulated, and which block.
-fn cannot(lab: &Lab, desk: &Calculator, refused: &UnsupportedBlock) -> String {
+/// Explains why the model can't be simulated, and names the block if there is one.
+fn unsupported_text(calculator: &Calculator, lab: &Lab, unsupported: &UnsupportedBlock) -> String {
     let t = lab.lang.years();
-    let why = match refused.why {
+    let why = match unsupported.why {
         UnsupportedReason::Nodes => t.not_many,
         UnsupportedReason::Coverage => t.not_fine,
         UnsupportedReason::Times => t.not_times,
         UnsupportedReason::Length => t.not_length,
         UnsupportedReason::Other => t.refused,
     };
-    match desk.board().and_then(|board| board.shown.at(&refused.spot)) {
+    match calculator.board().and_then(|editor| editor.shown.at(&unsupported.spot)) {
         Some(block) => numbers::refused(lab.lang, &numbers::block(lab.lang, block), why),
         None => why.into(),
     }
 }
 
-/// The card.
-pub fn view(lab: &Lab, desk: &Calculator, years: &Years, link: &Link<Msg>) -> Html {
+pub fn view(calculator: &Calculator, years: &Years, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.years();
-
-    let subject = subject_of(desk);
-    // What is shown is not what the fields say, or what nobody could simulate now.
-    let old = years
+    let subject = subject_of(calculator);
+    // The results are stale if the inputs describe another model, or one that can't be simulated.
+    let is_stale = years
         .results
         .as_ref()
-        .is_some_and(|shown| !subject.as_ref().is_ok_and(|now| shown.subject.has_same_model(now)));
+        .is_some_and(|study| !subject.as_ref().is_ok_and(|now| study.subject.has_same_model(now)));
     html! {
         <section class="n-card n-years" data-testid="n-years">
             <h2>{ t.title }</h2>
             <p class="fine">{ terms(lab, t.explain) }</p>
             { match subject {
-                Ok(_) => controls::controls(lab, years, (true, years.pool.is_some()), controls::progress(lab, years), &link.reform(Msg::Years)),
+                Ok(_) => {
+                    let progress = controls::progress(lab, years);
+                    controls::controls(lab, years, (true, years.pool.is_some()), progress, &link.reform(Msg::Years))
+                }
                 Err(why) => html! {
-                    <p class="n-cannot" data-testid="y-cannot">{ terms(lab, &cannot(lab, desk, &why)) }</p>
+                    <p class="n-cannot" data-testid="y-cannot">{ terms(lab, &unsupported_text(calculator, lab, &why)) }</p>
                 },
             } }
             { controls::error(lab, years) }
-            if let Some(shown) = &years.results {
-                if old { <p class="fine n-old" data-testid="y-old">{ t.old_inputs }</p> }
-                { results::view(lab, Some(model_name(desk)), shown, years.pool.is_some()) }
+            if let Some(study) = &years.results {
+                if is_stale { <p class="fine n-old" data-testid="y-old">{ t.old_inputs }</p> }
+                { results::view(lab, Some(model_name(calculator)), study, years.pool.is_some()) }
             }
         </section>
     }
 }
 
-pub fn update(years: &mut Years, desk: &Calculator, msg: YearsMsg, link: &Link<Msg>) {
+pub fn update(years: &mut Years, calculator: &Calculator, msg: YearsMsg, link: &Link<Msg>) {
     match msg {
         YearsMsg::Count(index) => years.count_index = index.min(YEAR_COUNTS.len() - 1),
         YearsMsg::Seed(text) => years.seed = text,
         YearsMsg::Start => {
-            if let Ok(subject) = subject_of(desk) {
+            if let Ok(subject) = subject_of(calculator) {
                 years.start(subject, &link.reform(|message| Msg::Years(YearsMsg::Worker(message))));
             }
         }

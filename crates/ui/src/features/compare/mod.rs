@@ -2,7 +2,7 @@
 //!
 //! The core keeps the second run in step with the first: see [`Twin`].
 
-mod choose;
+mod chooser;
 mod panel;
 mod seeds;
 mod stages;
@@ -14,26 +14,25 @@ use ha_lab_view::compare::{Alternative, alternatives};
 use ha_lab_view::fixed;
 use yew::Html;
 
-use self::seeds::Worlds;
+use self::seeds::SeedRuns;
 use crate::browser;
 use crate::browser::pool::PoolMessage;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Mode, Slot, Slots, Twin};
 use crate::widgets::button::Button;
 use crate::widgets::dialog;
 
-/// Its style sheet.
 const STYLE: &str = include_str!("../../../../../assets/styles/compare.css");
 
-/// Real time in one frame for finding the first difference.
-const LOOK_MS: f64 = 3.0;
+/// The real time per frame that the search for the divergence may take.
+const SEARCH_BUDGET_MS: f64 = 3.0;
 
-/// How long before a difference one wants to be to see it come.
-const BEFORE_US: u64 = 500_000;
+/// How long before the divergence the playhead is placed, so that the user can watch it happen.
+const LEAD_IN_US: u64 = 500_000;
 
 #[derive(Default)]
 pub struct Compare {
     /// The changes that the dialog offers.
-    offers: Vec<Alternative>,
+    alternatives: Vec<Alternative>,
     comparison: Option<Comparison>,
 }
 
@@ -42,7 +41,7 @@ struct Comparison {
     /// The versions of the runs that the results are for.
     version: Version,
     divergence: DivergenceSearch,
-    seeds: Worlds,
+    seeds: SeedRuns,
     /// What distinguishes each run, in the page's language.
     headings: [String; 2],
 }
@@ -73,7 +72,7 @@ impl Feature for Compare {
             Msg::ShowDivergence => {
                 let Some(first) = comparison.divergence.first() else { return Vec::new() };
                 lab.pace.playing = false;
-                return vec![Effect::Seek(SimTime::from_us(first.at.us().saturating_sub(BEFORE_US)))];
+                return vec![Effect::Seek(SimTime::from_us(first.at.us().saturating_sub(LEAD_IN_US)))];
             }
             Msg::StartSeeds => {
                 // Two moving stages would use as much of the processor as the workers.
@@ -89,7 +88,7 @@ impl Feature for Compare {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.comparison, &lab.twin) {
             (Event::DialogChanged, ..) if lab.dialog == Some(Dialog::WhatIf) => {
-                self.offers = alternatives(lab.player.scenario(), lab.lang);
+                self.alternatives = alternatives(lab.player.scenario(), lab.lang);
             }
             (Event::TwinChanged, _, twin) => self.comparison = twin.as_ref().map(|twin| Comparison::new(lab, twin)),
             (Event::LanguageChanged, Some(comparison), Some(twin)) => {
@@ -111,7 +110,8 @@ impl Feature for Compare {
                 Some(button.html(&link.effects, Effect::Open(Dialog::WhatIf)))
             }
             (Slot::Dialog(Dialog::WhatIf), _) => {
-                let (body, footer) = (choose::body(&self.offers, &link.effects), choose::footer(lab, &link.effects));
+                let (body, footer) =
+                    (chooser::body(&self.alternatives, &link.effects), chooser::footer(lab, &link.effects));
                 let content =
                     dialog::Content { title: t.title, description: t.explain, body, footer, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
@@ -120,7 +120,7 @@ impl Feature for Compare {
             (Slot::Panel, Some((comparison, twin))) => Some(panel::view(comparison, lab, twin, link)),
             (Slot::TimelineMarks(scale), Some((comparison, _))) => {
                 let share = scale.share(comparison.divergence.first()?.at);
-                Some(stages::mark(lab, format!("left:{}%", fixed(share * 100.0, 3))))
+                Some(stages::divergence_mark(lab, format!("left:{}%", fixed(share * 100.0, 3))))
             }
             _ => None,
         }
@@ -137,7 +137,7 @@ impl Comparison {
         Self {
             version: version(lab, twin),
             divergence: DivergenceSearch::new([lab.player.session(), second]),
-            seeds: Worlds::default(),
+            seeds: SeedRuns::default(),
             headings: stages::headings([lab, &twin.lab]),
         }
     }
@@ -149,7 +149,7 @@ impl Comparison {
         if self.version != version(lab, twin) {
             *self = Self::new(lab, twin);
         }
-        let deadline_ms = browser::now_ms() + LOOK_MS;
+        let deadline_ms = browser::now_ms() + SEARCH_BUDGET_MS;
         self.divergence.look(lab.player.explored().min(twin.lab.player.explored()), || browser::now_ms() > deadline_ms);
         first_at(self) != before
     }

@@ -1,4 +1,4 @@
-//! Both stages, and what happened on each.
+//! The two stages of a comparison, each with its run's summary.
 
 use ha_lab_text::{compare as i18n, tale};
 use ha_lab_view::compare::changes;
@@ -14,44 +14,45 @@ use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
 use crate::widgets::text::localized;
 
-/// In place of the stage.
+/// Renders both stages in the main area.
 pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     let runs = [lab, twin];
-    let there = effects.reform(|msg| Effect::FromTwin(Box::new(msg)));
+    let twin_effects = effects.reform(|effect| Effect::FromTwin(Box::new(effect)));
     let headings = state.headings.clone();
-    let stages = runs.into_iter().zip([effects, &there]).zip(headings).enumerate().map(|(place, ((run, asks), heading))| {
-        let slots = slots.for_run(run, asks);
+    let columns = runs.into_iter().zip([effects, &twin_effects]).zip(headings);
+    let stages = columns.enumerate().map(|(index, ((run, run_effects), heading))| {
+        let slots = slots.for_run(run, run_effects);
         html! {
-            <section class="x-run" key={place} data-testid={format!("run-{}", place + 1)} aria-label={i18n::run(lab.lang, place)}>
+            <section class="x-run" key={index} data-testid={format!("run-{}", index + 1)} aria-label={i18n::run(lab.lang, index)}>
                 <header>
-                    <b class="w-number" aria-hidden="true">{ place + 1 }</b>
+                    <b class="w-number" aria-hidden="true">{ index + 1 }</b>
                     <h2 title={heading.clone()}>{ heading }</h2>
-                    <button type="button" class="small-text" data-testid={format!("keep-{}", place + 1)}
-                        onclick={on(effects, Effect::KeepRun(place))}>{ lab.lang.compare().keep }</button>
+                    <button type="button" class="small-text" data-testid={format!("keep-{}", index + 1)}
+                        onclick={on(effects, Effect::KeepRun(index))}>{ lab.lang.compare().keep }</button>
                 </header>
-                <p class="w-tale" data-testid={format!("tale-{}", place + 1)}>{ terms(lab, &told(run)) }</p>
+                <p class="w-tale" data-testid={format!("tale-{}", index + 1)}>{ terms(lab, &summary(run)) }</p>
                 if lab.env.narrow { { slots.top(Slot::Alarm) } }
                 { slots.top(Slot::Picture) }
             </section>
         }
     });
     html! {
-            <main class="stage w-stage" id="stage" tabindex="-1" data-testid="stage" aria-label={lab.lang.texts().stage}>
-                <Styles css={STYLE} />
+        <main class="stage w-stage" id="stage" tabindex="-1" data-testid="stage" aria-label={lab.lang.texts().stage}>
+            <Styles css={STYLE} />
             <div class="x-runs">{ for stages }</div>
-                { notice(lab, effects) }
-                <ul class="legend" aria-label={lab.lang.texts().legend}>{ slots.top(Slot::Legend) }</ul>
-            </main>
+            { notice(lab, effects) }
+            <ul class="legend" aria-label={lab.lang.texts().legend}>{ slots.top(Slot::Legend) }</ul>
+        </main>
     }
 }
 
-/// What happened in a run so far.
-fn told(run: &Lab) -> String {
-    summarize(&run.player).map_or_else(String::new, |told| tale(run.lang, &told, &run.names))
+/// Returns the summary of a run so far.
+fn summary(run: &Lab) -> String {
+    summarize(&run.player).map_or_else(String::new, |summary| tale(run.lang, &summary, &run.names))
 }
 
-/// What tells the runs apart, in a word or two each: the one setting, or the names of two scenarios.
-pub(super) fn headings(runs: [&Lab; 2]) -> [String; 2] {
+/// Returns a short heading for each run: the scenarios' titles if they differ, and otherwise the changed settings.
+pub fn headings(runs: [&Lab; 2]) -> [String; 2] {
     let lang = runs[0].lang;
     let scenarios = runs.map(|run| run.player.scenario());
     let titles = scenarios.map(|scenario| localized(lang, &scenario.title).to_owned());
@@ -59,14 +60,14 @@ pub(super) fn headings(runs: [&Lab; 2]) -> [String; 2] {
         return titles;
     }
     match &changes(scenarios, lang)[..] {
-        [] => [0, 1].map(|place| i18n::run(lang, place)),
-        [one] => one.of.clone().map(|value| ha_lab_text::about(lang, one.name, &value)),
+        [] => [0, 1].map(|index| i18n::run(lang, index)),
+        [item] => item.of.clone().map(|value| ha_lab_text::about(lang, item.name, &value)),
         many => [i18n::run(lang, 0), i18n::differ(lang, many.len())],
     }
 }
 
-/// Where the runs part, as a mark over both ribbons.
-pub fn mark(lab: &Lab, left: String) -> Html {
+/// Renders the mark for the divergence on the timeline.
+pub fn divergence_mark(lab: &Lab, left: String) -> Html {
     let title = lab.lang.compare().first;
     html! {
         <span class="w-parting" style={left} {title} data-testid="parting">

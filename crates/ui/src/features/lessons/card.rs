@@ -1,93 +1,92 @@
-//! The lesson beside the stage: at which step it is, what is said there, what is asked, and the way on.
+//! The lesson's card: the navigation, the step's text and question, and the tools.
 
 use ha_lab_text::step_of;
 use ha_lab_view::lesson::{Move, Playback, either};
 use yew::{Html, html};
 
-use super::hand_out::HandOut;
-use super::prose::explained;
-use super::{Lessons, Msg, STYLE, chapter, judge, program, question};
+use super::handout::Edition;
+use super::prose::with_terms;
+use super::{EditorMsg, Lessons, Msg, PresentationMsg, QuestionMsg, STYLE, challenge, chapter, program, question};
 use crate::core::{Lab, Link};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 
-/// The card.
-pub fn view(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> Html {
+pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
-    let step = playing.step();
-    let title = either(lab.lang, &playing.lesson.title);
+    let step = playback.step();
+    let title = either(lab.lang, &playback.lesson.title);
     let title = if title.is_empty() { w.untitled } else { title };
-    let mode = if state.counts { question::Mode::Counting } else { question::Mode::Alone };
+    let mode = if state.is_polling { question::Mode::Polling } else { question::Mode::Solo };
     html! {
         <section class="lesson" data-testid="lesson" aria-label={title.to_owned()}>
             <Styles css={STYLE} />
-            { bar(lab, state, playing, link) }
-            if state.is_open {
-                <div class="l-text" tabindex="0" key={playing.progress.step}>
+            { navigation(state, lab, playback, link) }
+            if state.is_expanded {
+                <div class="l-text" tabindex="0" key={playback.progress.step}>
                     <h2>{ title.to_owned() }</h2>
                     <div aria-live="polite" data-testid="lesson-text">
-                        { explained(lab, &step.text, program::written(playing).as_deref()) }
+                        { with_terms(lab, &step.text, program::original(playback).as_deref()) }
                     </div>
-                    { program::view(lab, playing, state.program.as_ref(), link) }
-                    { judge::view(lab, state, playing, link) }
-                    if let Some(asked) = &step.question { { question::view(lab, playing, asked, mode, link) } }
+                    { program::view(lab, playback, state.program.as_ref(), link) }
+                    { challenge::view(state, lab, playback, link) }
+                    if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
                 </div>
-                { tools(lab, state, playing, link) }
+                { tools(state, lab, playback, link) }
             }
         </section>
     }
 }
 
-/// Back, where one is, and on.
-pub fn bar(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> Html {
+/// Renders the step counter between the "Back" and "Next" buttons.
+pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
-    let next = playing.next();
+    let next = playback.next();
     let next_label = match next {
-        _ if playing.awaited().is_some() => w.skip,
+        _ if playback.awaited().is_some() => w.skip,
         None => w.last,
-        Some(_) if playing.progress.on_the_way => w.skip,
+        Some(_) if playback.progress.on_the_way => w.skip,
         Some(Move::Play(_)) => w.play_on,
         Some(_) => w.next,
     };
-    let place = step_of(lab.lang, playing.progress.step + 1, playing.lesson.steps.len());
-    let fold = if state.is_open { w.fold } else { w.unfold };
+    let counter = step_of(lab.lang, playback.progress.step + 1, playback.lesson.steps.len());
+    let toggle_label = if state.is_expanded { w.fold } else { w.unfold };
     html! {
         <div class="l-bar">
-            { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: w.back, disabled: playing.back().is_none(),
-                ..Button::default() }.html(link, Msg::Turn(false)) }
-            <button type="button" class="quiet l-place" data-testid="lesson-step" aria-expanded={state.is_open.to_string()}
-                title={fold} onclick={on(link, Msg::Fold)}>{ place }</button>
-            if let Some(chapter) = chapter::next(playing).filter(|_| next.is_none() && playing.awaited().is_none()) {
+            { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: w.back,
+                disabled: playback.back().is_none(), ..Button::default() }.html(link, Msg::Back) }
+            <button type="button" class="quiet l-place" data-testid="lesson-step" aria-expanded={state.is_expanded.to_string()}
+                title={toggle_label} onclick={on(link, Msg::ToggleExpanded)}>{ counter }</button>
+            if let Some(chapter) = chapter::next(playback).filter(|_| next.is_none() && playback.awaited().is_none()) {
                 { Button { test_id: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: w.next_chapter,
-                    title: chapter::title(lab.lang, chapter), ..Button::default() }.html(link, Msg::Chapter(chapter, 0)) }
+                    title: chapter::title(lab.lang, chapter), ..Button::default() }.html(link, Msg::OpenChapter(chapter, 0)) }
             } else {
                 { Button { test_id: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: next_label,
-                    disabled: next.is_none() && playing.awaited().is_none(),
-                    ..Button::default() }.html(link, Msg::Turn(true)) }
+                    disabled: next.is_none() && playback.awaited().is_none(),
+                    ..Button::default() }.html(link, Msg::Next) }
             }
         </div>
     }
 }
 
-/// What else can be done with a lesson.
-fn tools(lab: &Lab, state: &Lessons, playing: &Playback, link: &Link<Msg>) -> Html {
+/// Renders the buttons to poll, present, print, edit and close the lesson.
+fn tools(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let (w, t) = (lab.lang.lesson(), lab.lang.texts());
-    let tool = |test_id: &str, text, title, wish| {
+    let tool = |test_id: &str, text, title, msg| {
         Button { test_id: test_id.to_owned(), class: "quiet small-text", text, title, ..Button::default() }
-            .html(link, wish)
+            .html(link, msg)
     };
-    let asks = playing.step().question.is_some();
+    let has_question = playback.step().question.is_some();
     html! {
         <div class="l-tools">
-            if asks {
-                { Button { test_id: "lesson-count".into(), class: "quiet small-text text", text: w.count_hands, pressed: Some(state.counts),
-                    ..Button::default() }.html(link, Msg::Count) }
+            if has_question {
+                { Button { test_id: "lesson-count".into(), class: "quiet small-text text", text: w.count_hands,
+                    pressed: Some(state.is_polling), ..Button::default() }.html(link, Msg::Question(QuestionMsg::TogglePolling)) }
             }
-            { tool("lesson-present", w.present, "", Msg::Present) }
-            { tool("lesson-print", w.print, "", Msg::HandOut(Some(HandOut::Students))) }
-            { tool("lesson-edit", w.edit_short, w.edit, Msg::Rework) }
-            { tool("lesson-leave", t.close, w.leave, Msg::Leave) }
+            { tool("lesson-present", w.present, "", Msg::Presentation(PresentationMsg::Start)) }
+            { tool("lesson-print", w.print, "", Msg::ShowHandout(Some(Edition::Students))) }
+            { tool("lesson-edit", w.edit_short, w.edit, Msg::Editor(EditorMsg::EditCurrent)) }
+            { tool("lesson-leave", t.close, w.leave, Msg::Close) }
         </div>
     }
 }

@@ -1,4 +1,4 @@
-//! The course and the famous outages: chapters that are fetched when somebody opens them. The browser remembers how far one is.
+//! The chapters of the course and the famous outages. They are fetched on demand, and the reader's progress is stored.
 
 use std::collections::BTreeMap;
 
@@ -7,113 +7,115 @@ use ha_lab_text::Lang;
 use ha_lab_view::lesson::{Chapter, Playback, Progress, chapters};
 use yew::{Html, html};
 
-use super::{Lessons, Msg, run};
+use super::{Lessons, Msg, builtin};
 use crate::browser::{Storage, texts};
 use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::on;
 
-/// How far each chapter has been read, for all visits.
-const READ: &str = "course";
-/// What begins the name of a famous outage.
-const OUTAGE: &str = "outage-";
+/// The local storage key of the number of steps read in each chapter.
+const PROGRESS_KEY: &str = "course";
+/// The prefix of the names of famous outages.
+const OUTAGE_PREFIX: &str = "outage-";
 
-/// Where a chapter goes on.
+/// Where a chapter starts once it has been fetched.
 #[derive(Clone)]
-pub enum At {
-    /// At this step, whose moment is shown.
+pub enum Start {
+    /// Shows the step with this index.
     Step(usize),
-    /// Where this tab was before it was loaded again: its moment is there already, and so are the answers.
-    Kept(Progress),
+    /// Continues after a reload, with the stored answers. The run has already been restored.
+    Restored(Progress),
 }
 
-/// A chapter that was asked for.
+/// The result of fetching a chapter.
 #[derive(Clone)]
 pub struct Fetched {
     chapter: &'static Chapter,
-    at: At,
-    /// Its English and its Chinese text; none if it cannot be had.
+    start: Start,
+    /// The English and the Chinese text, or `None` if either request failed.
     texts: Option<(String, String)>,
 }
 
-/// A chapter by its name.
-pub fn named(name: &str) -> Option<&'static Chapter> {
+/// Returns the chapter with this name.
+pub fn find(name: &str) -> Option<&'static Chapter> {
     chapters().iter().find(|chapter| chapter.name == name.trim())
 }
 
-/// Fetches it.
-pub fn fetch(chapter: &'static Chapter, at: At, link: &Link<Msg>) {
+/// Fetches a chapter in both languages, and then sends [`Msg::ChapterFetched`].
+pub fn fetch(chapter: &'static Chapter, start: Start, link: &Link<Msg>) {
     let link = link.clone();
-    let tell = move |texts| link.emit(Msg::Fetched(Fetched { chapter, at: at.clone(), texts }));
+    let reply = move |texts| link.emit(Msg::ChapterFetched(Fetched { chapter, start: start.clone(), texts }));
     texts::load(chapter.en, move |en| match en {
-        Some(en) => texts::load(chapter.zh, move |zh| tell(zh.map(|zh| (en, zh)))),
-        None => tell(None),
+        Some(en) => texts::load(chapter.zh, move |zh| reply(zh.map(|zh| (en, zh)))),
+        None => reply(None),
     });
 }
 
-/// It is here, or cannot be had.
-pub fn arrive(state: &mut Lessons, lab: &mut Lab, Fetched { chapter, at, texts }: Fetched) {
+/// Opens a fetched chapter, or reports that it couldn't be loaded.
+pub fn on_fetched(state: &mut Lessons, lab: &mut Lab, Fetched { chapter, start, texts }: Fetched) {
     let name = Some(chapter.name.to_owned());
-    match (texts.and_then(|(en, zh)| Lesson::from_prose(&en, &zh).ok()), at) {
-        (Some(lesson), At::Step(step)) => {
+    match (texts.and_then(|(en, zh)| Lesson::from_prose(&en, &zh).ok()), start) {
+        (Some(lesson), Start::Step(step)) => {
             state.effects.push(Effect::CloseDialog);
-            run::open(state, lab, lesson, name, step);
+            state.open(lab, lesson, name, step);
         }
-        (Some(lesson), At::Kept(progress)) => run::take_up_at(state, lab, Playback::new(lesson, name), progress),
+        (Some(lesson), Start::Restored(progress)) => state.resume_at(lab, Playback::new(lesson, name), progress),
         (None, _) => state.notify(lab.lang.lesson().not_fetched),
     }
 }
 
-fn read() -> BTreeMap<String, usize> {
-    Storage::Local.get(READ).and_then(|kept| ha_lab_engine::scenario::read_back(&kept).ok()).unwrap_or_default()
+fn load_progress() -> BTreeMap<String, usize> {
+    Storage::Local
+        .get(PROGRESS_KEY)
+        .and_then(|stored| ha_lab_engine::scenario::read_back(&stored).ok())
+        .unwrap_or_default()
 }
 
-/// Remembers how far it is.
-pub fn note(playing: &Playback) {
-    let Some(chapter) = playing.name.as_deref().and_then(named) else { return };
-    let (mut read, step) = (read(), playing.progress.step + 1);
-    if read.get(chapter.name).is_none_or(|before| *before < step) {
-        read.insert(chapter.name.to_owned(), step);
-        Storage::Local.set(READ, &serde_json::to_string(&read).unwrap_or_default());
+/// Stores the furthest step that the reader has reached, if the lesson is a chapter.
+pub fn store_progress(playback: &Playback) {
+    let Some(chapter) = playback.name.as_deref().and_then(find) else { return };
+    let (mut steps_read, step) = (load_progress(), playback.progress.step + 1);
+    if steps_read.get(chapter.name).is_none_or(|before| *before < step) {
+        steps_read.insert(chapter.name.to_owned(), step);
+        Storage::Local.set(PROGRESS_KEY, &serde_json::to_string(&steps_read).unwrap_or_default());
     }
 }
 
-/// The one after this.
-pub fn next(playing: &Playback) -> Option<&'static Chapter> {
-    let at = chapters().iter().position(|chapter| Some(chapter.name) == playing.name.as_deref())?;
-    chapters().get(at + 1)
+/// Returns the chapter after the one that is playing.
+pub fn next(playback: &Playback) -> Option<&'static Chapter> {
+    let index = chapters().iter().position(|chapter| Some(chapter.name) == playback.name.as_deref())?;
+    chapters().get(index + 1)
 }
 
-/// Its title.
 pub fn title(lang: Lang, chapter: &Chapter) -> &'static str {
     chapter.title[usize::from(lang == Lang::Zh)]
 }
 
-/// The course, to choose from.
-pub fn all(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+/// Renders the body of the course dialog.
+pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     html! {
         <div class="body w-ways">
-            { shelf(lab, w.course, "course", false, link) }
-            { shelf(lab, w.famous, "famous", true, link) }
-            { super::shelf::shelf(state, lab, link) }
+            { section(lab, w.course, "course", false, link) }
+            { section(lab, w.famous, "famous", true, link) }
+            { builtin::view(state, lab, link) }
         </div>
     }
 }
 
-fn shelf(lab: &Lab, title: &'static str, test_id: &'static str, outages: bool, link: &Link<Msg>) -> Html {
-    let read = read();
+fn section(lab: &Lab, title: &'static str, test_id: &'static str, outages: bool, link: &Link<Msg>) -> Html {
+    let steps_read = load_progress();
     let card = |chapter: &'static Chapter| {
-        let read = read.get(chapter.name).copied().unwrap_or_default().min(chapter.steps);
+        let steps_read = steps_read.get(chapter.name).copied().unwrap_or_default().min(chapter.steps);
         html! {
             <button type="button" key={chapter.name} data-testid={format!("chapter-{}", chapter.name)}
-                onclick={on(link, Msg::Chapter(chapter, 0))}>
+                onclick={on(link, Msg::OpenChapter(chapter, 0))}>
                 <b>{ self::title(lab.lang, chapter) }</b>
-                <span>{ ha_lab_text::read_of(lab.lang, read, chapter.steps) }</span>
+                <span>{ ha_lab_text::read_of(lab.lang, steps_read, chapter.steps) }</span>
             </button>
         }
     };
-    let chapters = chapters().iter().filter(|chapter| chapter.name.starts_with(OUTAGE) == outages);
-    // "Next chapter" leads through them in this order.
+    let chapters = chapters().iter().filter(|chapter| chapter.name.starts_with(OUTAGE_PREFIX) == outages);
+    // The course is numbered, because "Next chapter" follows this order.
     let class = if outages { "cards" } else { "cards l-counted" };
     html! { <><h3>{ title }</h3><div {class} data-testid={test_id}>{ for chapters.map(card) }</div></> }
 }

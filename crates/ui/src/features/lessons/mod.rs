@@ -2,173 +2,185 @@
 //!
 //! The logic that needs no browser is in [`ha_lab_view::lesson`]. Lessons are disabled in an embedded lab.
 
+mod audience;
+mod builtin;
 mod card;
+mod challenge;
 mod chapter;
 mod drawing;
-mod forecast;
-mod hall;
-mod hand_out;
-mod judge;
-mod maker;
-mod pair;
+mod editor;
+mod handout;
+mod playback;
+mod prediction;
+mod presenter;
 mod program;
 mod prose;
 mod question;
-mod run;
-mod shelf;
-mod speaker;
+mod sync;
 #[cfg(test)]
 mod tests;
 mod update;
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::lesson::{ForecastOutcome, Lesson};
+use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::scenario::Problem;
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::program::Answer;
 use ha_lab_view::lesson::{Chapter, Draft, Edit, PenInput, Playback, either};
 use yew::{Html, html};
 
-use self::hand_out::HandOut;
+use self::handout::{Edition, Handout};
 use crate::browser;
 use crate::browser::Storage;
 use crate::browser::pool::PoolMessage;
 use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots};
 use crate::widgets::dialog;
 
-/// Its style sheet.
 const STYLE: &str = include_str!("../../../../../assets/styles/lesson.css");
 
-/// The draft, for all visits: a lesson may take days.
-const DRAFT: &str = "lesson-draft";
+/// The local storage key of the draft. Writing a lesson may take days.
+const DRAFT_KEY: &str = "lesson-draft";
 
-/// Real time between two keepings of it while somebody types.
-const KEEP_MS: f64 = 2_000.0;
+/// The minimum time between two writes of the draft to storage while the user types.
+const STORE_INTERVAL_MS: f64 = 2_000.0;
 
-/// Where main.css has a panel beside the stage although the screen is narrow: it is low, too.
-const LOW: &str = "(max-height: 639px) and (min-width: 601px)";
+/// The media query under which `main.css` keeps the side panel on a narrow screen, because the screen is also short.
+const SHORT_SCREEN: &str = "(max-height: 639px) and (min-width: 601px)";
 
-/// Everything about lessons that the page knows.
+/// The state of the lesson that is playing, the editor, the presentation and the handout.
 #[derive(Default)]
 pub struct Lessons {
-    /// The lesson that is played.
-    playing: Option<Playback>,
-    /// Its text stands where the inspector does otherwise.
-    is_open: bool,
-    /// Hands are counted, also without a second window.
-    counts: bool,
-    /// What the reader lets stand in the operator's place.
+    /// The lesson that is playing.
+    playback: Option<Playback>,
+    /// The time at which playback pauses.
+    pause_at: Option<SimTime>,
+    /// Whether the lesson's text is shown, in place of the inspector.
+    is_expanded: bool,
+    /// Whether questions are answered by a show of hands, even without a presenter window.
+    is_polling: bool,
     program: Option<program::Program>,
-    /// What the reader has made of a system, before its judge.
-    judging: Option<judge::Judging>,
-    /// Challenges that were solved in this browser, by their English names.
+    /// The reader's last solution to a challenge.
+    attempt: Option<challenge::Attempt>,
+    /// The English names of the challenges that were solved in this browser.
     solved: BTreeSet<String>,
-    /// The lesson that is being made.
-    draft: Draft,
-    /// The same lab in another window.
-    pair: Option<pair::Pair>,
-    /// What is missing in it before it can be saved.
-    missing: Vec<Problem>,
-    /// Something was typed that is not kept yet.
-    is_unkept: bool,
-    kept_ms: f64,
-    /// What is to be printed.
-    hand_out: Option<HandOut>,
-    /// How to come to each step from paper.
-    addresses: Vec<String>,
-    /// What each step's run answers, for the lecturer's paper.
-    came: Vec<Option<ForecastOutcome>>,
-    /// The time up to which the lesson plays.
-    goal: Option<SimTime>,
+
+    editor: Editor,
+    /// The handout, while it replaces the page.
+    handout: Option<Handout>,
+
+    /// The connection to the other window, during a presentation.
+    peer: Option<sync::Peer>,
+    /// The state before each effect that is being applied, for sending its changes to the other window.
+    applying: Vec<Option<sync::Baseline>>,
+
     /// Whether the address has been read once.
     has_started: bool,
-    /// The state before each effect that is being applied, for telling the other window what it changed.
-    applying: Vec<Option<pair::Told>>,
     /// The effects of the current update.
     effects: Vec<Effect>,
 }
 
-/// What can be wished for.
+/// The state of the lesson editor.
+#[derive(Default)]
+struct Editor {
+    draft: Draft,
+    /// The problems that prevented the last attempt to save the draft as a file.
+    problems: Vec<Problem>,
+    /// Whether the draft has changed since it was written to storage.
+    is_dirty: bool,
+    stored_at_ms: f64,
+}
+
 #[derive(Clone)]
 pub enum Msg {
-    /// Play this ready lesson.
-    Ready(&'static str),
-    /// Play this chapter from a step on.
-    Chapter(&'static Chapter, usize),
-    /// A chapter is here, or cannot be had.
-    Fetched(chapter::Fetched),
-    /// The program was changed.
-    Program(String),
-    /// Let it run.
-    Run,
-    /// The program has looked.
-    Answer(Answer),
-    /// Judge the system that stands on the stage.
-    Judge,
-    /// A worker of the judge has said something.
-    Judged(PoolMessage),
-    /// Show the worst of them.
-    Worst,
-    /// On to the next step, or back.
-    Turn(bool),
-    /// Show the text, or the inspector.
-    Fold,
-    /// No lesson any more.
-    Leave,
-    /// This is the answer.
-    Choose(usize),
-    /// Draw the answer.
-    Draw(PenInput),
-    /// The answer stands: let the run give its own.
-    See,
-    /// Answer the question anew.
-    Anew,
-    /// So many hands for this choice.
-    Hands(usize, String),
-    /// Count hands, or let everybody choose alone.
-    Count,
-    /// Another vote.
-    Again,
-    /// Show the right answer.
-    Reveal,
-    /// Collect this moment.
-    Add,
-    /// Change the draft.
-    Edit(Edit),
-    /// Play the draft.
-    Try,
-    /// Save the draft as a file.
-    Save,
-    /// Go on with the lesson that is played.
-    Rework,
-    /// Begin another draft.
-    Fresh,
-    /// Open the second window.
-    Present,
-    /// Open the window for the hall again.
-    OpenHall,
-    /// Close the second window.
-    EndPresent,
-    /// The other window has said something.
-    Heard(String),
-    /// A second has passed.
-    Beat,
-    /// Count the time from zero.
-    FromZero,
-    /// Show what is to be printed; none: the lab again.
-    HandOut(Option<HandOut>),
-    /// Print it.
+    /// Opens the built-in lesson with this name.
+    OpenBuiltin(&'static str),
+    /// Fetches a chapter, and opens it at this step.
+    OpenChapter(&'static Chapter, usize),
+    ChapterFetched(chapter::Fetched),
+    Next,
+    Back,
+    /// Switches between the lesson's text and the inspector.
+    ToggleExpanded,
+    /// Closes the lesson.
+    Close,
+
+    /// The source of the reader's program.
+    EditProgram(String),
+    RunProgram,
+    /// The result of a call of the program.
+    ProgramAnswered(Answer),
+
+    /// Grades the current scenario as a solution to the challenge.
+    Grade,
+    /// A message from a worker that is grading.
+    Worker(PoolMessage),
+    ShowWorstRun,
+
+    /// Shows this edition of the handout, or returns to the lab.
+    ShowHandout(Option<Edition>),
     Print,
+
+    Question(QuestionMsg),
+    Editor(EditorMsg),
+    Presentation(PresentationMsg),
+}
+
+#[derive(Clone)]
+pub enum QuestionMsg {
+    /// Picks the choice with this index.
+    Choose(usize),
+    Draw(PenInput),
+    /// Submits a prediction, and plays to its outcome.
+    Submit,
+    /// Returns to the start of the step, to answer again.
+    Retry,
+    /// Switches between a single reader and a show of hands.
+    TogglePolling,
+    /// The text of the field for a choice's votes.
+    Votes(usize, String),
+    /// Starts a second round of voting.
+    VoteAgain,
+    /// Shows or hides the right answer.
+    ToggleReveal,
+}
+
+#[derive(Clone)]
+pub enum EditorMsg {
+    /// Adds the current snapshot to the draft, as a step.
+    AddStep,
+    Edit(Edit),
+    /// Plays the draft.
+    Preview,
+    /// Saves the draft as a file.
+    Save,
+    /// Replaces the draft with the lesson that is playing.
+    EditCurrent,
+    /// Replaces the draft with an empty one.
+    Clear,
+}
+
+#[derive(Clone)]
+pub enum PresentationMsg {
+    /// Opens the presenter window.
+    Start,
+    ReopenAudience,
+    /// Ends the presentation in both windows.
+    End,
+    /// A message from the other window.
+    Received(String),
+    /// A heartbeat is due.
+    Heartbeat,
+    ResetTimer,
 }
 
 impl Feature for Lessons {
     type Msg = Msg;
 
     fn start(&mut self, _: &Lab, _: &Link<Msg>) {
-        self.is_open = true;
-        self.solved = judge::solved();
-        self.draft = Storage::Local.get(DRAFT).and_then(|text| Draft::from_text(&text)).unwrap_or_default();
+        self.is_expanded = true;
+        self.solved = challenge::load_solved();
+        self.editor.draft = Storage::Local.get(DRAFT_KEY).and_then(|text| Draft::from_text(&text)).unwrap_or_default();
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
@@ -182,23 +194,23 @@ impl Feature for Lessons {
         match event {
             _ if lab.is_embedded() => {}
             Event::Frame { played } => {
-                if *played && self.goal.is_some_and(|goal| goal <= lab.player.now()) {
-                    run::arrive(self, lab);
+                if *played && self.pause_at.is_some_and(|pause_at| pause_at <= lab.player.now()) {
+                    self.on_pause_reached(lab);
                 }
-                program::look(self, lab);
+                program::poll(self, lab);
             }
             // A link to another snapshot leaves the lesson that this tab was in.
-            Event::LoadedFromLink => run::forget(),
+            Event::LoadedFromLink => playback::clear_storage(),
             Event::AddressRead => self.read_address(lab, link),
-            Event::LessonChosen(name) => self.handle(Msg::Ready(name), lab, link),
-            Event::LessonOpened(lesson) => run::open(self, lab, Lesson::clone(lesson), None, 0),
-            Event::Applying(effect) => self.applying.push(pair::before(self, lab, effect)),
+            Event::LessonChosen(name) => self.handle(Msg::OpenBuiltin(name), lab, link),
+            Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
+            Event::Applying(effect) => self.applying.push(self.baseline(lab, effect)),
             Event::Applied => {
-                if let Some(before) = self.applying.pop().flatten() {
-                    pair::tell(self, lab, before);
+                if let Some(baseline) = self.applying.pop().flatten() {
+                    self.send_changes(lab, baseline);
                 }
             }
-            Event::Leaving if self.is_unkept => self.store_draft(),
+            Event::Leaving if self.editor.is_dirty => self.store_draft(),
             _ => {}
         }
         std::mem::take(&mut self.effects)
@@ -207,37 +219,35 @@ impl Feature for Lessons {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         let w = lab.lang.lesson();
         match slot {
-            Slot::Page => match self.hand_out {
-                Some(kind) => hand_out::view(lab, self, kind, link),
-                None => lab.is_audience().then(|| hall::view(lab, self, link, slots)),
+            Slot::Page => match &self.handout {
+                Some(handout) => Some(handout::view(handout, lab, self.playback.as_ref()?, link)),
+                None => lab.is_audience().then(|| audience::view(self, lab, link, slots)),
             },
             Slot::Title => self.title(lab).map(|title| html! { <h1 title="">{ title }</h1> }),
             Slot::AboveMain if is_above_stage(lab) => self.card(lab, link),
             // In a step that compares two runs, the metrics of one of them would mislead.
             Slot::Panel
-                if lab.twin.is_some() && self.playing.as_ref()?.step().beside.is_some() && !is_above_stage(lab) =>
+                if lab.twin.is_some() && self.playback.as_ref()?.step().beside.is_some() && !is_above_stage(lab) =>
             {
-                Some(
-                    html! { <aside class="panel l-two" aria-label={lab.lang.compare().panel}>{ self.card(lab, link) }</aside> },
-                )
+                let label = lab.lang.compare().panel;
+                Some(html! { <aside class="panel l-two" aria-label={label}>{ self.card(lab, link) }</aside> })
             }
             Slot::PanelBody if !is_above_stage(lab) => {
                 let card = self.card(lab, link)?;
-                Some(
-                    html! { <>{ card }if self.playing.is_none() || !self.is_open { { slots.all(Slot::PanelSections) } }</> },
-                )
+                let shows_sections = self.playback.is_none() || !self.is_expanded;
+                Some(html! { <>{ card }if shows_sections { { slots.all(Slot::PanelSections) } }</> })
             }
-            Slot::PictureMarks if !lab.is_half() => Some(forecast::on_stage(self, lab, link)),
+            Slot::PictureMarks if !lab.is_half() => Some(prediction::stage_overlay(self, lab, link)),
             // The lesson has its own next step.
-            Slot::NextStep => self.playing.is_some().then(Html::default),
+            Slot::NextStep => self.playback.is_some().then(Html::default),
             Slot::Dialog(Dialog::Course) => {
-                let body = chapter::all(self, lab, link);
+                let body = chapter::view(self, lab, link);
                 let content =
                     dialog::Content { title: w.to_course, description: w.course_explain, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             Slot::Dialog(Dialog::LessonEditor) => {
-                let (body, footer) = maker::body(self, lab, link);
+                let (body, footer) = editor::view(&self.editor, lab, link);
                 let content =
                     dialog::Content { title: w.make, description: w.make_explain, body, footer, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
@@ -247,35 +257,35 @@ impl Feature for Lessons {
     }
 
     fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
-        if self.hand_out.is_some() {
+        if self.handout.is_some() {
             return Shortcut::Blocked;
         }
         // The arrow keys belong to the lesson unless a control has the focus.
         let has_arrows = !key.on_control && !key.shift;
         match key.name.as_str() {
             _ if lab.is_embedded() || lab.page != Page::Lab => Shortcut::Unhandled,
-            "a" if !lab.is_audience() => Shortcut::Send(Msg::Add),
-            _ if self.playing.is_none() => Shortcut::Unhandled,
-            "PageDown" => Shortcut::Send(Msg::Turn(true)),
-            "PageUp" => Shortcut::Send(Msg::Turn(false)),
-            "ArrowRight" | "ArrowDown" if has_arrows => Shortcut::Send(Msg::Turn(true)),
-            "ArrowLeft" | "ArrowUp" if has_arrows => Shortcut::Send(Msg::Turn(false)),
+            "a" if !lab.is_audience() => Shortcut::Send(Msg::Editor(EditorMsg::AddStep)),
+            _ if self.playback.is_none() => Shortcut::Unhandled,
+            "PageDown" => Shortcut::Send(Msg::Next),
+            "PageUp" => Shortcut::Send(Msg::Back),
+            "ArrowRight" | "ArrowDown" if has_arrows => Shortcut::Send(Msg::Next),
+            "ArrowLeft" | "ArrowUp" if has_arrows => Shortcut::Send(Msg::Back),
             _ => Shortcut::Unhandled,
         }
     }
 
     fn play_limit(&self, _: &Lab) -> Option<SimTime> {
-        self.goal.into_iter().chain(self.program.as_ref().and_then(program::Program::next_look)).min()
+        self.pause_at.into_iter().chain(self.program.as_ref().and_then(program::Program::next_call)).min()
     }
 
     fn is_frequent(msg: &Msg) -> bool {
-        matches!(msg, Msg::Judged(_))
+        matches!(msg, Msg::Worker(_))
     }
 }
 
 /// Whether the lesson is above the stage, in a single column, rather than in the side panel.
 fn is_above_stage(lab: &Lab) -> bool {
-    lab.env.narrow && !browser::matches(LOW)
+    lab.env.narrow && !browser::matches(SHORT_SCREEN)
 }
 
 impl Lessons {
@@ -286,15 +296,15 @@ impl Lessons {
     /// Returns the presenter's column, or the card of the lesson that is playing.
     fn card(&self, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
         if lab.env.mode == Mode::Presenter {
-            return Some(speaker::view(lab, self, link));
+            return Some(presenter::view(self, lab, link));
         }
-        self.playing.as_ref().map(|playing| card::view(lab, self, playing, link))
+        self.playback.as_ref().map(|playback| card::view(self, lab, playback, link))
     }
 
     /// Returns the lesson's title while the run is the lesson's. The scenario's own title would give the answer away.
     fn title(&self, lab: &Lab) -> Option<&str> {
-        let playing = self.playing.as_ref()?;
-        let is_its_run = playing.step().moment.session.scenario == *lab.player.scenario();
-        Some(either(lab.lang, &playing.lesson.title)).filter(|title| is_its_run && !title.is_empty())
+        let playback = self.playback.as_ref()?;
+        let is_lesson_run = playback.step().moment.session.scenario == *lab.player.scenario();
+        Some(either(lab.lang, &playback.lesson.title)).filter(|title| is_lesson_run && !title.is_empty())
     }
 }

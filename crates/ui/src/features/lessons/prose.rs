@@ -1,4 +1,4 @@
-//! Rendering a lesson's text: paragraphs, headings, code and tables.
+//! Renders a lesson's text: paragraphs, headings, code and tables.
 
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::unbroken;
@@ -8,57 +8,57 @@ use yew::{Html, html};
 use crate::core::Lab;
 use crate::widgets::terms::terms;
 
-/// The words of a choice: one line, and nothing in it that could be clicked by itself.
-pub fn line_of(lab: &Lab, text: &Text) -> Html {
-    let pieces = lines(either(lab.lang, text)).into_iter().filter_map(|line| match line {
-        Line::Words(pieces) => Some(pieces),
+/// Renders a text as one line without links, so that it can be the label of a choice.
+pub fn inline(lab: &Lab, text: &Text) -> Html {
+    let spans = lines(either(lab.lang, text)).into_iter().filter_map(|line| match line {
+        Line::Words(spans) => Some(spans),
         Line::Heading(_) | Line::Code(_) | Line::Table(_) => None,
     });
-    let pieces = pieces.flatten().map(|piece| match piece {
+    let spans = spans.flatten().map(|span| match span {
         Span::Plain(text) | Span::Link(text, _) => html! { { unbroken(text) } },
         Span::Strong(text) => html! { <strong>{ unbroken(text) }</strong> },
         Span::Code(text) => html! { <code>{ text.to_owned() }</code> },
     });
-    html! { <>{ for pieces }</> }
+    html! { <>{ for spans }</> }
 }
 
-/// A text as paragraphs.
+/// Renders a text as paragraphs.
 pub fn paragraphs(lab: &Lab, text: &Text) -> Html {
-    html! { <>{ for lines(either(lab.lang, text)).into_iter().map(|line| shown(line, &|words| html! { { words } })) }</> }
+    html! { <>{ for lines(either(lab.lang, text)).into_iter().map(|line| render_line(line, &|text| html! { { text } })) }</> }
 }
 
-/// The same beside the stage: terms explain themselves, and the program that can be changed has a place of its own.
-pub fn explained(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
+/// Renders a text as paragraphs with glossary terms. It omits the code block of `program`, which has its own editor.
+pub fn with_terms(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
     let lines = lines(either(lab.lang, text)).into_iter();
     let lines = lines
         .filter(|line| !matches!(line, Line::Code(code) if program.is_some_and(|program| code.starts_with(program))));
-    html! { <>{ for lines.map(|line| shown(line, &|words| terms(lab, &words))) }</> }
+    html! { <>{ for lines.map(|line| render_line(line, &|text| terms(lab, &text))) }</> }
 }
 
-fn shown(line: Line, words: &impl Fn(String) -> Html) -> Html {
-    let all = |pieces: &[Span]| -> Html { pieces.iter().map(|one| piece(*one, words)).collect() };
+fn render_line(line: Line, render_text: &impl Fn(String) -> Html) -> Html {
+    let render_spans = |spans: &[Span]| -> Html { spans.iter().map(|span| render_span(*span, render_text)).collect() };
     match line {
         Line::Heading(title) => html! { <h3>{ title.to_owned() }</h3> },
         Line::Code(code) => html! { <pre tabindex="0"><code>{ code }</code></pre> },
-        Line::Words(pieces) => html! { <p>{ all(&pieces) }</p> },
+        Line::Words(spans) => html! { <p>{ render_spans(&spans) }</p> },
         Line::Table(rows) => html! {
             <table class="table l-table" data-testid="lesson-table">
-                <thead><tr>{ for rows[0].iter().map(|cell| html! { <th scope="col">{ all(cell) }</th> }) }</tr></thead>
+                <thead><tr>{ for rows[0].iter().map(|cell| html! { <th scope="col">{ render_spans(cell) }</th> }) }</tr></thead>
                 <tbody>{ for rows[1..].iter().map(|row| html! {
-                    <tr>{ for row.iter().map(|cell| html! { <td>{ all(cell) }</td> }) }</tr>
+                    <tr>{ for row.iter().map(|cell| html! { <td>{ render_spans(cell) }</td> }) }</tr>
                 }) }</tbody>
             </table>
         },
     }
 }
 
-fn piece(piece: Span, words: &impl Fn(String) -> Html) -> Html {
-    match piece {
-        Span::Plain(text) => words(unbroken(text)),
-        Span::Strong(text) => html! { <strong>{ words(unbroken(text)) }</strong> },
+fn render_span(span: Span, render_text: &impl Fn(String) -> Html) -> Html {
+    match span {
+        Span::Plain(text) => render_text(unbroken(text)),
+        Span::Strong(text) => html! { <strong>{ render_text(unbroken(text)) }</strong> },
         Span::Code(text) => html! { <code>{ text.to_owned() }</code> },
-        Span::Link(text, to) => {
-            html! { <a href={to.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a> }
+        Span::Link(text, url) => {
+            html! { <a href={url.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a> }
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Tests of playing and editing a lesson.
 
 use super::*;
+use crate::core::Controls;
 
 fn started(lab: &Lab) -> Lessons {
     let mut lessons = Lessons::default();
@@ -9,7 +10,7 @@ fn started(lab: &Lab) -> Lessons {
 }
 
 fn step(lessons: &Lessons) -> usize {
-    lessons.playing.as_ref().unwrap().progress.step
+    lessons.playback.as_ref().unwrap().progress.step
 }
 
 #[test]
@@ -18,15 +19,15 @@ fn a_lesson_shows_its_first_step_and_continues_after_a_reload() {
     let mut lessons = started(&lab);
     let effects = lessons.on_event(&Event::LessonChosen("first-ten-minutes"), &mut lab, &Link::noop());
     assert!(matches!(effects[..], [Effect::CloseDialog]));
-    assert_eq!(*lab.player.scenario(), lessons.playing.as_ref().unwrap().step().moment.session.scenario);
+    assert_eq!(*lab.player.scenario(), lessons.playback.as_ref().unwrap().step().moment.session.scenario);
 
-    // The first turn may only start playing towards the next step. The second one then skips there.
-    lessons.update(Msg::Turn(true), &mut lab, &Link::noop());
-    lessons.update(Msg::Turn(true), &mut lab, &Link::noop());
+    // The first "Next" may only start playing towards the next step. The second one then skips there.
+    lessons.update(Msg::Next, &mut lab, &Link::noop());
+    lessons.update(Msg::Next, &mut lab, &Link::noop());
     assert!(step(&lessons) > 0);
 
     let mut reloaded = started(&lab);
-    run::go_on(&mut reloaded, &mut lab, &Link::noop());
+    reloaded.restore(&mut lab, &Link::noop());
     assert_eq!(step(&reloaded), step(&lessons));
 }
 
@@ -34,8 +35,8 @@ fn a_lesson_shows_its_first_step_and_continues_after_a_reload() {
 fn adding_a_step_opens_the_editor_and_stores_the_draft() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
-    let effects = lessons.update(Msg::Add, &mut lab, &Link::noop());
-    let [Effect::Open(Dialog::LessonEditor), Effect::Store(DRAFT, stored)] = &effects[..] else {
+    let effects = lessons.update(Msg::Editor(EditorMsg::AddStep), &mut lab, &Link::noop());
+    let [Effect::Open(Dialog::LessonEditor), Effect::Store(DRAFT_KEY, stored)] = &effects[..] else {
         panic!("{effects:?}")
     };
     assert_eq!(Draft::from_text(stored).unwrap().lesson.steps.len(), 1);
@@ -45,8 +46,8 @@ fn adding_a_step_opens_the_editor_and_stores_the_draft() {
 #[test]
 fn an_embedded_lab_plays_no_lessons() {
     let mut lab = Lab::with_builtin("crash");
-    lab.env.mode = Mode::Embedded(crate::core::Controls::All);
+    lab.env.mode = Mode::Embedded(Controls::All);
     let mut lessons = started(&lab);
-    lessons.update(Msg::Ready("first-ten-minutes"), &mut lab, &Link::noop());
-    assert!(lessons.playing.is_none());
+    lessons.update(Msg::OpenBuiltin("first-ten-minutes"), &mut lab, &Link::noop());
+    assert!(lessons.playback.is_none());
 }

@@ -9,24 +9,24 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
 use crate::browser;
 
-/// The element's name.
+/// The ID of the `<canvas>` element.
 pub const ID: &str = "spacetime";
-/// Lines that are drawn at once. Browsers are slow with paths of thousands.
-const AT_ONCE: usize = 400;
+/// The maximum number of lines in one path. Browsers are slow to stroke paths with thousands.
+const LINES_PER_PATH: usize = 400;
 
-/// A canvas, with the colours that it has asked the style sheet for.
+/// A canvas, with a cache of the colours from the style sheet.
 pub struct Canvas {
     context: CanvasRenderingContext2d,
     colours: Vec<(&'static str, String)>,
     family: String,
-    /// The font that is set: its size and whether it is bold.
+    /// The current font's size, and whether it is bold.
     font: (f64, bool),
-    /// Width and height.
+    /// The width and height, in CSS pixels.
     pub size: (f64, f64),
 }
 
 impl Canvas {
-    /// The canvas of the page, if it is there, at the resolution of the screen.
+    /// Sets up the page's canvas at the screen's resolution. Returns `None` if the element is missing or has no area.
     pub fn new() -> Option<Self> {
         let canvas: HtmlCanvasElement = browser::by_id(ID)?.dyn_into().ok()?;
         let (width, height) = (f64::from(canvas.client_width()), f64::from(canvas.client_height()));
@@ -42,18 +42,18 @@ impl Canvas {
         Some(Self { context, colours: Vec::new(), family, font: (0.0, false), size: (width, height) })
     }
 
-    /// Whether its element still has the size for which it draws.
+    /// Whether the element still has the size that the canvas was set up for. Also true if the element is gone.
     pub fn fits(&self) -> bool {
-        browser::by_id(ID).is_none_or(|it| (f64::from(it.client_width()), f64::from(it.client_height())) == self.size)
+        browser::by_id(ID)
+            .is_none_or(|element| (f64::from(element.client_width()), f64::from(element.client_height())) == self.size)
     }
 
-    /// An empty picture.
     pub fn clear(&self) {
         self.context.clear_rect(0.0, 0.0, self.size.0, self.size.1);
     }
 
     fn colour(&mut self, name: &'static str) -> String {
-        if let Some((_, colour)) = self.colours.iter().find(|(known, _)| *known == name) {
+        if let Some((_, colour)) = self.colours.iter().find(|(cached, _)| *cached == name) {
             return colour.clone();
         }
         let colour = browser::style_property(name);
@@ -63,62 +63,62 @@ impl Canvas {
 }
 
 impl Painter for Canvas {
-    fn lines(&mut self, lines: &[(Point, Point)], ink: Stroke) {
+    fn lines(&mut self, lines: &[(Point, Point)], stroke: Stroke) {
         if lines.is_empty() {
             return;
         }
-        let colour = self.colour(ink.colour);
-        let c = &self.context;
-        c.set_stroke_style_str(&colour);
-        c.set_line_width(ink.width);
-        c.set_global_alpha(ink.strength);
-        if ink.dashed {
-            let _ = c.set_line_dash(&Array::of2(&4.into(), &3.into()));
+        let colour = self.colour(stroke.colour);
+        let context = &self.context;
+        context.set_stroke_style_str(&colour);
+        context.set_line_width(stroke.width);
+        context.set_global_alpha(stroke.strength);
+        if stroke.dashed {
+            let _ = context.set_line_dash(&Array::of2(&4.into(), &3.into()));
         }
-        for some in lines.chunks(AT_ONCE) {
-            c.begin_path();
-            for (from, to) in some {
-                c.move_to(from.x, from.y);
-                c.line_to(to.x, to.y);
+        for chunk in lines.chunks(LINES_PER_PATH) {
+            context.begin_path();
+            for (from, to) in chunk {
+                context.move_to(from.x, from.y);
+                context.line_to(to.x, to.y);
             }
-            c.stroke();
+            context.stroke();
         }
-        if ink.dashed {
-            let _ = c.set_line_dash(&Array::new());
+        if stroke.dashed {
+            let _ = context.set_line_dash(&Array::new());
         }
-        c.set_global_alpha(1.0);
+        context.set_global_alpha(1.0);
     }
 
     fn fill(&mut self, rect: Rect, colour: &'static str, strength: f64) {
         let colour = self.colour(colour);
-        let c = &self.context;
-        c.set_global_alpha(strength);
-        c.set_fill_style_str(&colour);
-        c.fill_rect(rect.x, rect.y, rect.w, rect.h);
-        c.set_global_alpha(1.0);
+        let context = &self.context;
+        context.set_global_alpha(strength);
+        context.set_fill_style_str(&colour);
+        context.fill_rect(rect.x, rect.y, rect.w, rect.h);
+        context.set_global_alpha(1.0);
     }
 
     fn mark(&mut self, at: Point, Mark { shape, tint, size }: Mark) {
         let colour = self.colour(tint.property());
-        let c = &self.context;
-        c.begin_path();
+        let context = &self.context;
+        context.begin_path();
         if shape.is_round() {
-            let _ = c.arc(at.x, at.y, size, 0.0, std::f64::consts::TAU);
+            let _ = context.arc(at.x, at.y, size, 0.0, std::f64::consts::TAU);
         }
         for (index, (x, y)) in shape.corners().iter().enumerate() {
             let (x, y) = (at.x + x * size, at.y + y * size);
-            if index == 0 { c.move_to(x, y) } else { c.line_to(x, y) }
+            if index == 0 { context.move_to(x, y) } else { context.line_to(x, y) }
         }
         if shape.corners().len() > 2 {
-            c.close_path();
+            context.close_path();
         }
         if let Some(width) = shape.outline() {
-            c.set_stroke_style_str(&colour);
-            c.set_line_width(width);
-            c.stroke();
+            context.set_stroke_style_str(&colour);
+            context.set_line_width(width);
+            context.stroke();
         } else {
-            c.set_fill_style_str(&colour);
-            c.fill();
+            context.set_fill_style_str(&colour);
+            context.fill();
         }
     }
 
@@ -130,16 +130,16 @@ impl Painter for Canvas {
         self.lines(&strokes, Stroke::new("--down-line", 2.2));
     }
 
-    fn text(&mut self, at: Point, of: TextStyle, text: &str) {
-        let colour = self.colour(of.colour);
-        let c = &self.context;
-        if self.font != (of.size, of.bold) {
-            let weight = if of.bold { 650 } else { 400 };
-            c.set_font(&format!("{weight} {}px {}", of.size, self.family));
-            self.font = (of.size, of.bold);
+    fn text(&mut self, at: Point, style: TextStyle, text: &str) {
+        let colour = self.colour(style.colour);
+        let context = &self.context;
+        if self.font != (style.size, style.bold) {
+            let weight = if style.bold { 650 } else { 400 };
+            context.set_font(&format!("{weight} {}px {}", style.size, self.family));
+            self.font = (style.size, style.bold);
         }
-        c.set_fill_style_str(&colour);
-        c.set_text_align(of.anchor);
-        let _ = c.fill_text(text, at.x, at.y);
+        context.set_fill_style_str(&colour);
+        context.set_text_align(style.anchor);
+        let _ = context.fill_text(text, at.x, at.y);
     }
 }

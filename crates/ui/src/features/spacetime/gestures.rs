@@ -1,5 +1,7 @@
-//! Mouse and fingers on the diagram: a click chooses, two fingers or a drag move it, the wheel zooms with Ctrl and moves with
-//! Shift. Alone it scrolls the page, and so does a single finger.
+//! Mouse and touch gestures on the diagram.
+//!
+//! A click selects. A mouse drag pans, and two fingers pan and zoom. The wheel zooms with Ctrl and pans with Shift. A plain
+//! wheel or a single finger scrolls the page.
 
 use web_sys::PointerEvent;
 use yew::{Callback, WheelEvent};
@@ -7,135 +9,132 @@ use yew::{Callback, WheelEvent};
 use super::Msg;
 use crate::core::Link;
 
-/// What a pointer does.
+/// The type of a pointer event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Does {
-    /// It comes down.
+pub enum Phase {
     Down,
-    /// It moves, pressed or not.
+    /// The pointer moved, whether or not it is pressed.
     Move,
-    /// It is lifted.
     Up,
-    /// It is gone: the browser scrolls with it, or it has left.
-    Gone,
+    /// The pointer left the canvas, or the browser took it over for scrolling.
+    Cancel,
 }
 
-/// A pointer, as the diagram sees it.
+/// A pointer event, with its position relative to the canvas.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Touch {
-    /// Which.
+pub struct PointerInput {
     pub id: i32,
-    /// What it does.
-    pub does: Does,
-    /// Where.
+    pub phase: Phase,
     pub x: f64,
-    /// Where.
     pub y: f64,
-    /// A mouse, which can point without pressing.
-    pub hovers: bool,
+    /// A mouse can hover, unlike a finger or a pen.
+    pub is_mouse: bool,
 }
 
-/// The pointers that are down.
+/// The pointers that are pressed.
 #[derive(Clone, Debug, Default)]
 pub struct Pointers {
     down: Vec<(i32, f64, f64)>,
-    /// They have moved too far for a click.
+    /// Whether the gesture can't be a click, because a pointer has moved too far or a second one is pressed.
     moved: bool,
 }
 
-/// What a movement means.
+/// A recognized gesture.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Gesture {
-    /// Nothing.
     None,
-    /// Something is pointed at.
+    /// The mouse is at this x and y.
     Hover(f64, f64),
-    /// Something is chosen.
+    /// A click or tap at this x and y.
     Click(f64, f64),
-    /// It is moved by so many pixels.
+    /// Scrolls down by this many pixels.
     Pan(f64),
-    /// So many times as much is to be in sight, around this height; and it is moved.
+    /// Multiplies the visible range by a factor around a y coordinate, and then scrolls down by a number of pixels.
     Pinch(f64, f64, f64),
 }
 
-/// Further than this it is no click.
-const STILL: f64 = 5.0;
+/// The distance in pixels at which a press becomes a drag.
+const DRAG_THRESHOLD: f64 = 5.0;
 
 impl Pointers {
-    /// Takes a movement in.
-    pub fn take(&mut self, touch: Touch) -> Gesture {
-        let Touch { id, does, x, y, hovers } = touch;
-        let index = self.down.iter().position(|(known, ..)| *known == id);
-        match (does, index) {
-            (Does::Down, _) => {
-                self.down.retain(|(known, ..)| *known != id);
+    /// Tracks a pointer event, and returns the gesture that it completes or continues.
+    pub fn track(&mut self, input: PointerInput) -> Gesture {
+        let PointerInput { id, phase, x, y, is_mouse } = input;
+        let index = self.down.iter().position(|(other_id, ..)| *other_id == id);
+        match (phase, index) {
+            (Phase::Down, _) => {
+                self.down.retain(|(other_id, ..)| *other_id != id);
                 self.down.push((id, x, y));
                 self.moved = self.down.len() > 1;
                 Gesture::None
             }
-            (Does::Move, None) => {
-                if hovers {
+            (Phase::Move, None) => {
+                if is_mouse {
                     Gesture::Hover(x, y)
                 } else {
                     Gesture::None
                 }
             }
-            (Does::Move, Some(index)) => {
+            (Phase::Move, Some(index)) => {
                 let (_, old_x, old_y) = self.down[index];
-                if !self.moved && (x - old_x).abs().max((y - old_y).abs()) < STILL {
+                if !self.moved && (x - old_x).abs().max((y - old_y).abs()) < DRAG_THRESHOLD {
                     return Gesture::None;
                 }
                 self.moved = true;
-                let other = self.down.iter().find(|(known, ..)| *known != id).copied();
+                let other = self.down.iter().find(|(other_id, ..)| *other_id != id).copied();
                 self.down[index] = (id, x, y);
                 match other {
                     Some((_, other_x, other_y)) => {
-                        let apart = |x: f64, y: f64| libm::hypot(x - other_x, y - other_y).max(24.0);
-                        Gesture::Pinch(apart(old_x, old_y) / apart(x, y), f64::midpoint(y, other_y), (old_y - y) / 2.0)
+                        let distance = |x: f64, y: f64| libm::hypot(x - other_x, y - other_y).max(24.0);
+                        Gesture::Pinch(
+                            distance(old_x, old_y) / distance(x, y),
+                            f64::midpoint(y, other_y),
+                            (old_y - y) / 2.0,
+                        )
                     }
                     // A single finger scrolls the page.
-                    None if hovers => Gesture::Pan(old_y - y),
+                    None if is_mouse => Gesture::Pan(old_y - y),
                     None => Gesture::None,
                 }
             }
-            (Does::Up | Does::Gone, Some(index)) => {
+            (Phase::Up | Phase::Cancel, Some(index)) => {
                 self.down.remove(index);
-                let is_click = does == Does::Up && !self.moved;
+                let is_click = phase == Phase::Up && !self.moved;
                 if is_click { Gesture::Click(x, y) } else { Gesture::None }
             }
-            (Does::Up | Does::Gone, None) => Gesture::None,
+            (Phase::Up | Phase::Cancel, None) => Gesture::None,
         }
     }
 }
 
-/// Passes on what a pointer does.
-pub fn pointer(link: &Link<Msg>, does: Does) -> Callback<PointerEvent> {
+/// Returns a handler that forwards pointer events. It ignores presses of any button but the primary one.
+pub fn pointer(link: &Link<Msg>, phase: Phase) -> Callback<PointerEvent> {
     let link = link.clone();
     Callback::from(move |event: PointerEvent| {
-        if does == Does::Down && event.button() != 0 {
+        if phase == Phase::Down && event.button() != 0 {
             return;
         }
-        let hovers = event.pointer_type() == "mouse";
+        let is_mouse = event.pointer_type() == "mouse";
         let (x, y) = (f64::from(event.offset_x()), f64::from(event.offset_y()));
-        link.emit(Msg::Touch(Touch { id: event.pointer_id(), does, x, y, hovers }));
+        link.emit(Msg::Pointer(PointerInput { id: event.pointer_id(), phase, x, y, is_mouse }));
     })
 }
 
-/// The wheel: with Ctrl, as a trackpad says for a pinch, it zooms; with Shift it moves.
+/// Returns a wheel handler that zooms with Ctrl and pans with Shift. Browsers report a trackpad pinch as Ctrl+wheel.
 pub fn wheel(link: &Link<Msg>) -> Callback<WheelEvent> {
     let link = link.clone();
     Callback::from(move |event: WheelEvent| {
-        let line = if event.delta_mode() == 0 { 1.0 } else { 30.0 };
-        // With Shift some browsers turn the wheel sideways.
-        let by = if event.delta_y() == 0.0 { event.delta_x() } else { event.delta_y() } * line;
-        let wish = if event.ctrl_key() || event.meta_key() {
-            Msg::Zoom(libm::exp((by / 240.0).clamp(-1.0, 1.0)), Some(f64::from(event.offset_y())))
+        let px_per_unit = if event.delta_mode() == 0 { 1.0 } else { 30.0 };
+        // With Shift, some browsers report the movement as horizontal.
+        let delta = if event.delta_y() == 0.0 { event.delta_x() } else { event.delta_y() } * px_per_unit;
+        let msg = if event.ctrl_key() || event.meta_key() {
+            Msg::Zoom(libm::exp((delta / 240.0).clamp(-1.0, 1.0)), Some(f64::from(event.offset_y())))
         } else if event.shift_key() {
-            Msg::Pan(by)
+            Msg::Pan(delta)
         } else {
             return;
         };
         event.prevent_default();
-        link.emit(wish);
+        link.emit(msg);
     })
 }

@@ -1,7 +1,7 @@
-//! The space-time diagram in the place of the stage: what can be done with it, and one frame of it.
+//! The space-time diagram, which replaces the stage in the main area and shares its playhead.
 //!
-//! It moves with the same playhead as the stage. The picture is painted on a canvas; whoever cannot see it goes from event to
-//! event with the arrow keys, and hears each as the log says it.
+//! It is painted on a canvas. For screen readers, the arrow keys step through the events, and each is announced with its text
+//! from the log.
 
 mod canvas;
 mod gestures;
@@ -14,11 +14,11 @@ use ha_lab_text::clock;
 use ha_lab_view::figure::FigureKind;
 use ha_lab_view::spacetime::{Category, Hit, Query, RenderStats, Renderer, Spacetime, Spacing, find_event};
 use ha_lab_view::{Point, whole};
-use yew::{Callback, FocusEvent, Html};
+use yew::Html;
 
 use self::canvas::Canvas;
-use self::gestures::{Gesture, Pointers, Touch};
-use self::search::Typing;
+use self::gestures::{Gesture, Phase, PointerInput, Pointers};
+use self::search::SearchInput;
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, MainView, Slot, Slots};
 
@@ -28,27 +28,27 @@ const INITIAL_HEIGHT: f64 = 400.0;
 #[derive(Default)]
 pub struct Diagram {
     /// The diagram's state, while it is the main view.
-    shown: Option<Shown>,
+    state: Option<State>,
 }
 
 impl Feature for Diagram {
     type Msg = Msg;
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        self.shown.as_mut().map(|shown| shown.update(msg, lab)).unwrap_or_default()
+        self.state.as_mut().map(|state| state.update(msg, lab)).unwrap_or_default()
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        match (event, &mut self.shown) {
-            (Event::MainViewChanged, _) => self.shown = (lab.main_view == MainView::Spacetime).then(|| Shown::new(lab)),
-            (Event::Paint, Some(shown)) => shown.paint(lab),
-            (Event::RunReplaced, Some(shown)) => shown.is_stale = true,
-            (Event::Seeked, Some(shown)) => shown.it.axis.follows = true,
-            (Event::LayoutChanged, Some(shown)) => shown.canvas = None,
-            // A notice or a longer legend takes space from the canvas. In a squeezed picture, clicks would miss.
-            (Event::Rendered, Some(shown)) => lab.dirty |= shown.canvas.take_if(|canvas| !canvas.fits()).is_some(),
-            (Event::DialogChanged, Some(shown)) if lab.dialog == Some(Dialog::Share) => {
-                return vec![Effect::Publish(Event::DiagramInView(Rc::new(shown.it.clone())))];
+        match (event, &mut self.state) {
+            (Event::MainViewChanged, _) => self.state = (lab.main_view == MainView::Spacetime).then(|| State::new(lab)),
+            (Event::Paint, Some(state)) => state.paint(lab),
+            (Event::RunReplaced, Some(state)) => state.is_stale = true,
+            (Event::Seeked, Some(state)) => state.model.axis.follows = true,
+            (Event::LayoutChanged, Some(state)) => state.canvas = None,
+            // A notice or a longer legend takes space from the canvas. In a scaled picture, clicks would miss.
+            (Event::Rendered, Some(state)) => lab.dirty |= state.canvas.take_if(|canvas| !canvas.fits()).is_some(),
+            (Event::DialogChanged, Some(state)) if lab.dialog == Some(Dialog::Share) => {
+                return vec![Effect::Publish(Event::DiagramInView(Rc::new(state.model.clone())))];
             }
             _ => {}
         }
@@ -58,165 +58,160 @@ impl Feature for Diagram {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         match slot {
             Slot::ViewSwitch => Some(view::switch(lab, link)),
-            Slot::Main if !lab.is_stage_only() => Some(view::view(lab, self.shown.as_ref()?, link)),
+            Slot::Main if !lab.is_stage_only() => Some(view::view(self.state.as_ref()?, lab, link)),
             _ => None,
         }
     }
 
     fn is_frequent(msg: &Msg) -> bool {
-        matches!(msg, Msg::Touch(_) | Msg::Zoom(..) | Msg::Pan(_))
+        matches!(msg, Msg::Pointer(_) | Msg::Zoom(..) | Msg::Pan(_))
     }
 }
 
-/// What can be asked for.
+/// The diagram's messages. Where a `bool` is a direction, `true` means forward.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Msg {
-    /// A mouse or finger does something.
-    Touch(Touch),
-    /// So many times as much in sight, around this height or the middle.
+    Pointer(PointerInput),
+    /// Multiplies the visible range by a factor, around a y coordinate. Without one, it zooms around the playhead or the middle.
     Zoom(f64, Option<f64>),
-    /// Down by so many pixels.
+    /// Scrolls down by this many pixels.
     Pan(f64),
-    /// The whole run in sight.
+    /// Zooms to the whole run.
     Fit,
-    /// Along with the playhead again.
+    /// Scrolls to the playhead, and follows it.
     Follow,
-    /// The other spacing of events.
-    Space(Spacing),
-    /// Messages of this family folded away, or not.
-    Fold(Category),
-    /// The stretch in sight is played once more, so that its messages are known.
-    BringBack,
-    /// The shown event before or after the chosen one.
+    /// Spaces the events by time or by order.
+    Spacing(Spacing),
+    /// Hides or shows a category of messages.
+    ToggleCategory(Category),
+    /// Simulates the visible range again, to recover messages that were dropped from memory.
+    Resimulate,
+    /// Selects the next or the previous visible event.
     Step(bool),
-    /// The other end of the chosen message: where it went, or where it came from.
-    Along(bool),
-    /// Something is typed into the search field.
-    Type(String),
-    /// The list of suggestions is open, or not.
-    Offer(bool),
-    /// The next suggestion, or the one before.
-    Suggestion(bool),
-    /// This suggestion, or the one that is marked.
-    Take(Option<usize>),
-    /// The question without its last part.
-    Shorter,
-    /// Another question.
-    Ask(Query),
-    /// The next find, or the one before.
-    Find(bool),
-    /// As a picture, to take along.
-    Picture,
+    /// Selects the arrival or the sending of the selected message.
+    FollowMessage(bool),
+    /// The text of the search field.
+    SearchText(String),
+    /// Opens or closes the list of suggestions.
+    ShowSuggestions(bool),
+    /// Highlights the next or the previous suggestion.
+    MoveSuggestion(bool),
+    /// Accepts the suggestion with this index, or the highlighted one.
+    AcceptSuggestion(Option<usize>),
+    /// Removes the query's last filter.
+    RemoveLastFilter,
+    SetQuery(Query),
+    /// Selects the next or the previous match.
+    StepMatch(bool),
+    /// Opens the dialog that exports the diagram as an image.
+    Export,
 }
 
-/// The diagram while it is shown.
-pub struct Shown {
-    /// What is in it.
-    pub it: Spacetime,
+/// The state of the diagram while it is the main view.
+struct State {
+    model: Spacetime,
     canvas: Option<Canvas>,
     pointers: Pointers,
-    typing: Typing,
-    /// What was drawn last.
-    seen: RenderStats,
-    /// Another run is played: everything begins anew.
+    search: SearchInput,
+    /// The statistics of the last paint.
+    stats: RenderStats,
+    /// Whether the run was replaced, so that the next paint must rebuild the model.
     is_stale: bool,
 }
 
-/// Asks for something when the focus comes or goes.
-fn when(link: &Link<Msg>, wish: Msg) -> Callback<FocusEvent> {
-    let link = link.clone();
-    Callback::from(move |_| link.emit(wish.clone()))
-}
-
-/// Chooses an event that may be out of sight.
-fn go(lab: &Lab, it: &mut Spacetime, order: Option<u64>) -> Vec<Effect> {
+/// Scrolls to an event, and selects it.
+fn select_event(lab: &Lab, model: &mut Spacetime, order: Option<u64>) -> Vec<Effect> {
     let Some(event) = order else { return Vec::new() };
-    it.go_to(&lab.player, event);
+    model.go_to(&lab.player, event);
     vec![Effect::Highlight(order)]
 }
 
-impl Shown {
+impl State {
     fn new(lab: &Lab) -> Self {
         Self {
-            it: Spacetime::new(&lab.player, lab.plan.width, INITIAL_HEIGHT),
+            model: Spacetime::new(&lab.player, lab.plan.width, INITIAL_HEIGHT),
             canvas: None,
             pointers: Pointers::default(),
-            typing: Typing::default(),
-            seen: RenderStats::default(),
+            search: SearchInput::default(),
+            stats: RenderStats::default(),
             is_stale: false,
         }
     }
 
-    fn update(&mut self, wish: Msg, lab: &mut Lab) -> Vec<Effect> {
-        let it = &mut self.it;
-        match wish {
-            Msg::Touch(touch) => return self.touch(lab, touch).into_iter().collect(),
+    fn update(&mut self, msg: Msg, lab: &mut Lab) -> Vec<Effect> {
+        let model = &mut self.model;
+        match msg {
+            Msg::Pointer(input) => return self.on_pointer(lab, input).into_iter().collect(),
             Msg::Zoom(factor, y) => {
-                let head = it.axis.y(it.head(&lab.player));
-                // With a button, the playhead stays where it is while it is in sight.
-                let middle = if (0.0..=it.axis.height).contains(&head) { head } else { it.axis.height / 2.0 };
-                let end = it.end();
-                it.axis.zoom(factor, y.unwrap_or(middle), end);
+                let playhead = model.axis.y(model.head(&lab.player));
+                // Buttons and keys zoom around the playhead if it is visible.
+                let middle =
+                    if (0.0..=model.axis.height).contains(&playhead) { playhead } else { model.axis.height / 2.0 };
+                let end = model.end();
+                model.axis.zoom(factor, y.unwrap_or(middle), end);
             }
-            Msg::Pan(px) => {
-                self.pan(lab, px);
-            }
+            Msg::Pan(px) => self.pan(lab, px),
             Msg::Fit => {
-                let end = it.end();
-                it.axis.fit(end);
+                let end = model.end();
+                model.axis.fit(end);
             }
             Msg::Follow => {
-                it.axis.follows = true;
-                let head = it.head(&lab.player);
-                it.axis.show(head);
+                model.axis.follows = true;
+                let playhead = model.head(&lab.player);
+                model.axis.show(playhead);
             }
-            Msg::Space(spacing) => it.space(&lab.player, spacing),
-            Msg::Fold(family) => {
-                let is_away = &mut it.folds.away[family as usize];
-                *is_away = !*is_away;
-                it.folds.open.clear();
+            Msg::Spacing(spacing) => model.space(&lab.player, spacing),
+            Msg::ToggleCategory(category) => {
+                let is_hidden = &mut model.folds.away[category as usize];
+                *is_hidden = !*is_hidden;
+                model.folds.open.clear();
             }
-            Msg::BringBack => {
-                let (_, until) = it.in_sight();
+            Msg::Resimulate => {
+                let (_, until) = model.in_sight();
                 lab.pace.playing = false;
                 return vec![Effect::Seek(until)];
             }
-            Msg::Step(forward) => return go(lab, it, it.step(&lab.player, lab.highlight.event, forward)),
-            Msg::Along(forward) => {
-                return go(lab, it, lab.highlight.event.and_then(|order| it.other_end(&lab.player, order, forward)));
+            Msg::Step(forward) => {
+                return select_event(lab, model, model.step(&lab.player, lab.highlight.event, forward));
             }
-            Msg::Type(text) => self.typing = Typing { text, open: true, at: 0 },
-            Msg::Offer(open) => self.typing = Typing { open, at: 0, ..std::mem::take(&mut self.typing) },
-            Msg::Suggestion(next) => {
-                let count = search::suggestions(lab, self).len().max(1);
-                let Typing { open, at, .. } = &mut self.typing;
-                *at = if !*open {
+            Msg::FollowMessage(forward) => {
+                let other_end = lab.highlight.event.and_then(|order| model.other_end(&lab.player, order, forward));
+                return select_event(lab, model, other_end);
+            }
+            Msg::SearchText(text) => self.search = SearchInput { text, open: true, highlighted: 0 },
+            Msg::ShowSuggestions(open) => {
+                self.search = SearchInput { open, highlighted: 0, ..std::mem::take(&mut self.search) };
+            }
+            Msg::MoveSuggestion(next) => {
+                let count = search::suggestions(self, lab).len().max(1);
+                let SearchInput { open, highlighted, .. } = &mut self.search;
+                *highlighted = if !*open {
                     0
                 } else if next {
-                    (*at + 1) % count
+                    (*highlighted + 1) % count
                 } else {
-                    (*at + count - 1) % count
+                    (*highlighted + count - 1) % count
                 };
                 *open = true;
             }
-            Msg::Take(index) => {
-                let mut all = search::suggestions(lab, self);
-                let index = index.unwrap_or(self.typing.at);
-                if index < all.len() {
-                    let taken = all.swap_remove(index);
-                    self.typing = Typing { open: !taken.whole, ..Typing::default() };
-                    self.it.ask(&lab.player, taken.query);
+            Msg::AcceptSuggestion(index) => {
+                let mut suggestions = search::suggestions(self, lab);
+                let index = index.unwrap_or(self.search.highlighted);
+                if index < suggestions.len() {
+                    let accepted = suggestions.swap_remove(index);
+                    self.search = SearchInput { open: !accepted.whole, ..SearchInput::default() };
+                    self.model.ask(&lab.player, accepted.query);
                 }
             }
-            Msg::Shorter => {
-                if let Some(last) = it.query.pieces().last() {
-                    let query = it.query.without(*last);
-                    it.ask(&lab.player, query);
+            Msg::RemoveLastFilter => {
+                if let Some(last) = model.query.pieces().last() {
+                    let query = model.query.without(*last);
+                    model.ask(&lab.player, query);
                 }
             }
-            Msg::Ask(query) => it.ask(&lab.player, query),
-            Msg::Find(forward) => return go(lab, it, it.next_find(lab.highlight.event, forward)),
-            Msg::Picture => {
+            Msg::SetQuery(query) => model.ask(&lab.player, query),
+            Msg::StepMatch(forward) => return select_event(lab, model, model.next_find(lab.highlight.event, forward)),
+            Msg::Export => {
                 return vec![Effect::Publish(Event::FigureChosen(FigureKind::Spacetime)), Effect::Open(Dialog::Share)];
             }
         }
@@ -224,31 +219,31 @@ impl Shown {
     }
 
     fn pan(&mut self, lab: &Lab, px: f64) {
-        let end = self.it.end();
-        self.it.axis.pan(px, end);
-        // Whoever looks elsewhere is left there.
-        self.it.axis.follows = self.it.axis.sees(self.it.head(&lab.player));
+        let end = self.model.end();
+        self.model.axis.pan(px, end);
+        // Stop following the playhead once the user has scrolled it out of view.
+        self.model.axis.follows = self.model.axis.sees(self.model.head(&lab.player));
     }
 
-    fn touch(&mut self, lab: &mut Lab, touch: Touch) -> Option<Effect> {
-        match self.pointers.take(touch) {
+    fn on_pointer(&mut self, lab: &mut Lab, input: PointerInput) -> Option<Effect> {
+        match self.pointers.track(input) {
             Gesture::None => {
-                if touch.does == gestures::Does::Gone {
-                    self.tell(lab, None);
+                if input.phase == Phase::Cancel {
+                    self.show_tooltip(lab, None);
                 }
             }
-            Gesture::Hover(x, y) => self.tell(lab, Some(Point::new(x, y))),
+            Gesture::Hover(x, y) => self.show_tooltip(lab, Some(Point::new(x, y))),
             Gesture::Pan(px) => self.pan(lab, px),
             Gesture::Pinch(factor, y, px) => {
-                let end = self.it.end();
-                self.it.axis.zoom(factor, y, end);
+                let end = self.model.end();
+                self.model.axis.zoom(factor, y, end);
                 self.pan(lab, px);
             }
             Gesture::Click(x, y) => {
-                self.tell(lab, None);
-                match self.it.hit(&lab.player, Point::new(x, y)) {
+                self.show_tooltip(lab, None);
+                match self.model.hit(&lab.player, Point::new(x, y)) {
                     Some(Hit::Event(order)) => return Some(Effect::Highlight(Some(order))),
-                    Some(Hit::Fold(from, to)) => self.it.folds.open.push((from, to)),
+                    Some(Hit::Fold(from, to)) => self.model.folds.open.push((from, to)),
                     None => return Some(Effect::Highlight(None)),
                 }
             }
@@ -256,39 +251,43 @@ impl Shown {
         None
     }
 
-    /// Says what the mouse points at, beside it.
-    fn tell(&self, lab: &Lab, at: Option<Point>) {
+    /// Shows a tooltip for what is at this point, or hides it.
+    fn show_tooltip(&self, lab: &Lab, at: Option<Point>) {
         let Some(tip) = browser::by_id("st-tip") else { return };
-        let hit = at.and_then(|at| Some((at, self.it.hit(&lab.player, at)?)));
-        let text = hit.and_then(|(at, hit)| Some((at, self.says(lab, hit)?)));
+        let hit = at.and_then(|at| Some((at, self.model.hit(&lab.player, at)?)));
+        let text = hit.and_then(|(at, hit)| Some((at, self.tooltip_text(lab, hit)?)));
         let Some((at, text)) = text else {
             let _ = tip.set_attribute("hidden", "");
             return;
         };
         tip.set_text_content(Some(&text));
-        let (width, height) = (self.it.lanes.width, self.it.axis.height);
-        let across = if at.x > width / 2.0 { ("right", width - at.x + 12.0) } else { ("left", at.x + 14.0) };
-        let down =
-            if at.y > height / 2.0 { ("bottom", height - at.y + 10.0) } else { ("top", at.y + 14.0 + view::HEADS) };
-        let style = format!("{}:{}px;{}:{}px", across.0, whole(across.1), down.0, whole(down.1));
+        let (width, height) = (self.model.lanes.width, self.model.axis.height);
+        let horizontal = if at.x > width / 2.0 { ("right", width - at.x + 12.0) } else { ("left", at.x + 14.0) };
+        let vertical = if at.y > height / 2.0 {
+            ("bottom", height - at.y + 10.0)
+        } else {
+            ("top", at.y + 14.0 + view::HEADER_HEIGHT)
+        };
+        let style = format!("{}:{}px;{}:{}px", horizontal.0, whole(horizontal.1), vertical.0, whole(vertical.1));
         let _ = tip.set_attribute("style", &style);
         let _ = tip.remove_attribute("hidden");
     }
 
-    /// An event as the log says it, with its moment.
-    fn says(&self, lab: &Lab, hit: Hit) -> Option<String> {
+    /// Returns the tooltip's text: an event's time and log text, or the description of a fold.
+    fn tooltip_text(&self, lab: &Lab, hit: Hit) -> Option<String> {
         match hit {
             Hit::Event(order) => {
-                let told = find_event(&lab.player, order)?;
-                Some(format!("{} {}", clock(told.at.us()), ha_lab_text::event(lab.lang, &told.event, &lab.names)))
+                let recorded = find_event(&lab.player, order)?;
+                let text = ha_lab_text::event(lab.lang, &recorded.event, &lab.names);
+                Some(format!("{} {text}", clock(recorded.at.us())))
             }
-            Hit::Fold(from, to) => Some(self.drawing(lab, &[]).fold(from, to)),
+            Hit::Fold(from, to) => Some(self.renderer(lab, &[]).fold(from, to)),
         }
     }
 
-    fn drawing<'a>(&'a self, lab: &'a Lab, lit: &'a [u64]) -> Renderer<'a> {
+    fn renderer<'a>(&'a self, lab: &'a Lab, lit: &'a [u64]) -> Renderer<'a> {
         Renderer {
-            it: &self.it,
+            it: &self.model,
             player: &lab.player,
             names: &lab.names,
             lang: lab.lang,
@@ -304,16 +303,16 @@ impl Shown {
         let Some(mut canvas) = self.canvas.take() else { return };
         let (width, height) = canvas.size;
         if std::mem::take(&mut self.is_stale) {
-            self.it = Spacetime::new(&lab.player, width, height);
+            self.model = Spacetime::new(&lab.player, width, height);
         }
-        let (old_width, old_height) = (self.it.lanes.width, self.it.axis.height);
+        let (old_width, old_height) = (self.model.lanes.width, self.model.axis.height);
         if (old_width - width).abs() > 0.5 || (old_height - height).abs() > 0.5 {
-            self.it.resize(&lab.player, width, height);
+            self.model.resize(&lab.player, width, height);
         }
-        self.it.follow(&lab.player);
+        self.model.follow(&lab.player);
         canvas.clear();
         let lit: Vec<u64> = lab.highlight.chain.iter().map(|cause| cause.order).collect();
-        self.seen = self.drawing(lab, &lit).draw(&mut canvas);
+        self.stats = self.renderer(lab, &lit).draw(&mut canvas);
         self.canvas = Some(canvas);
     }
 }

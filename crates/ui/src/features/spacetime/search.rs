@@ -1,106 +1,105 @@
-//! The search field: parts of a question are chosen from what there is, and the finds gone through.
+//! The search field: building a query from suggested filters, and stepping through the matches.
 
 use ha_lab_text::spacetime::finds;
 use ha_lab_view::spacetime::{Suggestion, piece};
-use yew::{Html, InputEvent, KeyboardEvent, PointerEvent, TargetCast as _, html};
+use yew::{Callback, FocusEvent, Html, InputEvent, KeyboardEvent, PointerEvent, TargetCast as _, html};
 
-use super::{Msg, Shown};
+use super::{Msg, State};
 use crate::core::{Lab, Link};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 
-/// The field.
-pub const FIELD: &str = "st-search";
-/// The list below it.
-const LIST: &str = "st-list";
+/// The ID of the input.
+const INPUT_ID: &str = "st-search";
+/// The ID of the list of suggestions.
+const LIST_ID: &str = "st-list";
 
-/// What somebody types, and what is offered for it.
+/// The state of the search field.
 #[derive(Clone, Debug, Default)]
-pub struct Typing {
-    /// What was typed.
+pub struct SearchInput {
     pub text: String,
-    /// The list is open.
+    /// Whether the list of suggestions is open.
     pub open: bool,
-    /// The suggestion that Enter takes.
-    pub at: usize,
+    /// The index of the suggestion that Enter accepts.
+    pub highlighted: usize,
 }
 
-/// What fits now.
-pub fn suggestions(lab: &Lab, shown: &Shown) -> Vec<Suggestion> {
-    shown.it.suggest(&shown.typing.text, &lab.player, lab.lang, &lab.names)
+/// Returns the suggestions for the current text.
+pub fn suggestions(state: &State, lab: &Lab) -> Vec<Suggestion> {
+    state.model.suggest(&state.search.text, &lab.player, lab.lang, &lab.names)
 }
 
-/// The question so far, the field, and the way through what was found.
-pub fn view(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
+/// Renders the query's filters, the input, and the navigation between matches.
+pub fn view(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
-    let it = &shown.it;
-    let parts = it.query.pieces().into_iter().map(|part| {
-        let text = piece(lab.lang, part, &lab.player, &lab.names);
+    let model = &state.model;
+    let filters = model.query.pieces().into_iter().map(|filter| {
+        let text = piece(lab.lang, filter, &lab.player, &lab.names);
         let title = format!("{}: {text}", t.remove);
         html! {
             <button type="button" class="st-part" data-testid="st-part" title={title.clone()} aria-label={title}
-                onclick={on(link, Msg::Ask(it.query.without(part)))}>
+                onclick={on(link, Msg::SetQuery(model.query.without(filter)))}>
                 <span>{ text }</span>{ Icon::Cross.sized(9) }
             </button>
         }
     });
     html! {
         <div class="st-search" role="search" aria-label={t.search}>
-            { for parts }
-            { field(lab, shown, link) }
-            if !it.query.is_empty() { { through(lab, shown, link) } }
+            { for filters }
+            { field(state, lab, link) }
+            if !model.query.is_empty() { { match_navigation(state, lab, link) } }
         </div>
     }
 }
 
-fn field(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
+fn field(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
-    let Typing { text, open, at } = &shown.typing;
-    let all = if *open { suggestions(lab, shown) } else { Vec::new() };
-    let send = |wish: fn(String) -> Msg| {
+    let SearchInput { text, open, highlighted } = &state.search;
+    let all = if *open { suggestions(state, lab) } else { Vec::new() };
+    let send = |msg: fn(String) -> Msg| {
         let link = link.clone();
         move |event: InputEvent| {
             let field: web_sys::HtmlInputElement = event.target_unchecked_into();
-            link.emit(wish(field.value()));
+            link.emit(msg(field.value()));
         }
     };
     let is_empty = text.is_empty();
-    let by_key = link.clone();
+    let on_key = link.clone();
     let onkeydown = move |event: KeyboardEvent| {
-        let wish = match event.key().as_str() {
-            "ArrowDown" => Msg::Suggestion(true),
-            "ArrowUp" => Msg::Suggestion(false),
-            "Enter" => Msg::Take(None),
-            "Escape" => Msg::Offer(false),
-            "Backspace" if is_empty => Msg::Shorter,
+        let msg = match event.key().as_str() {
+            "ArrowDown" => Msg::MoveSuggestion(true),
+            "ArrowUp" => Msg::MoveSuggestion(false),
+            "Enter" => Msg::AcceptSuggestion(None),
+            "Escape" => Msg::ShowSuggestions(false),
+            "Backspace" if is_empty => Msg::RemoveLastFilter,
             _ => return,
         };
         if event.key() != "Backspace" {
             event.prevent_default();
         }
-        by_key.emit(wish);
+        on_key.emit(msg);
     };
-    let option = |(index, one): (usize, &Suggestion)| {
-        let take = link.clone();
-        // Before the field loses the focus, and with it the list.
+    let option = |(index, suggestion): (usize, &Suggestion)| {
+        let on_accept = link.clone();
+        // A click would come too late: the input would lose the focus first, which closes the list.
         let onpointerdown = move |event: PointerEvent| {
             event.prevent_default();
-            take.emit(Msg::Take(Some(index)));
+            on_accept.emit(Msg::AcceptSuggestion(Some(index)));
         };
         html! {
-            <li id={format!("{LIST}-{index}")} role="option" aria-selected={(index == *at).to_string()}
-                class={if one.whole { "whole" } else { "" }} {onpointerdown}>{ one.text.clone() }</li>
+            <li id={format!("{LIST_ID}-{index}")} role="option" aria-selected={(index == *highlighted).to_string()}
+                class={if suggestion.whole { "whole" } else { "" }} {onpointerdown}>{ suggestion.text.clone() }</li>
         }
     };
     let has_any = !all.is_empty();
     html! {
         <div class="st-field">
-            <input type="text" id={FIELD} data-testid="st-search" role="combobox" autocomplete="off" spellcheck="false"
-                aria-label={t.search} placeholder={t.search_hint} aria-autocomplete="list" aria-controls={LIST}
-                aria-expanded={has_any.to_string()} aria-activedescendant={has_any.then(|| format!("{LIST}-{at}"))}
-                value={text.clone()} oninput={send(Msg::Type)} {onkeydown}
-                onfocus={super::when(link, Msg::Offer(true))} onblur={super::when(link, Msg::Offer(false))} />
-            <ul id={LIST} role="listbox" aria-label={t.suggestions} hidden={!has_any}>
+            <input type="text" id={INPUT_ID} data-testid="st-search" role="combobox" autocomplete="off" spellcheck="false"
+                aria-label={t.search} placeholder={t.search_hint} aria-autocomplete="list" aria-controls={LIST_ID}
+                aria-expanded={has_any.to_string()} aria-activedescendant={has_any.then(|| format!("{LIST_ID}-{highlighted}"))}
+                value={text.clone()} oninput={send(Msg::SearchText)} {onkeydown}
+                onfocus={on_focus_change(link, Msg::ShowSuggestions(true))} onblur={on_focus_change(link, Msg::ShowSuggestions(false))} />
+            <ul id={LIST_ID} role="listbox" aria-label={t.suggestions} hidden={!has_any}>
                 { for all.iter().enumerate().map(option) }
             </ul>
             if *open && !has_any && !text.trim().is_empty() { <p class="st-none" role="status">{ t.no_such }</p> }
@@ -108,13 +107,13 @@ fn field(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
     }
 }
 
-/// How many were found, and from one to the next.
-fn through(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
+/// Renders the number of matches, and the buttons for the previous and the next one.
+fn match_navigation(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
-    let all = &shown.it.finds;
-    let at = lab.highlight.event.and_then(|order| all.binary_search(&order).ok()).map(|index| index + 1);
-    let text = if all.is_empty() { t.nothing.to_owned() } else { finds(lab.lang, at, all.len()) };
-    let button = |test_id: &str, icon, title, wish| {
+    let all = &state.model.finds;
+    let position = lab.highlight.event.and_then(|order| all.binary_search(&order).ok()).map(|index| index + 1);
+    let text = if all.is_empty() { t.nothing.to_owned() } else { finds(lab.lang, position, all.len()) };
+    let button = |test_id: &str, icon, title, msg| {
         Button {
             test_id: test_id.into(),
             class: "quiet icon",
@@ -123,13 +122,19 @@ fn through(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
             disabled: all.is_empty(),
             ..Button::default()
         }
-        .html(link, wish)
+        .html(link, msg)
     };
     html! {
         <>
             <span class="st-count" role="status" data-testid="st-count">{ text }</span>
-            { button("st-previous", Icon::Up, t.previous, Msg::Find(false)) }
-            { button("st-next", Icon::Down, t.next, Msg::Find(true)) }
+            { button("st-previous", Icon::Up, t.previous, Msg::StepMatch(false)) }
+            { button("st-next", Icon::Down, t.next, Msg::StepMatch(true)) }
         </>
     }
+}
+
+/// Returns a focus or blur handler that sends `msg`.
+fn on_focus_change(link: &Link<Msg>, msg: Msg) -> Callback<FocusEvent> {
+    let link = link.clone();
+    Callback::from(move |_| link.emit(msg.clone()))
 }

@@ -1,4 +1,4 @@
-//! The elements around the canvas: the switch to the stage, tools, names of the lanes, and what is folded away.
+//! The elements around the canvas: the view switch, the toolbar, the lane headers and the legend.
 
 use ha_lab_text::spacetime::in_sight;
 use ha_lab_text::{clock, event};
@@ -7,8 +7,8 @@ use ha_lab_view::whole;
 use yew::{Html, KeyboardEvent, html};
 
 use super::canvas::ID;
-use super::gestures::{Does, pointer, wheel};
-use super::{Msg, Shown, search};
+use super::gestures::{Phase, pointer, wheel};
+use super::{Msg, State, search};
 use crate::core::{Effect, Lab, Link, MainView};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
@@ -16,12 +16,12 @@ use crate::widgets::notice::notice;
 use crate::widgets::styles::{Styles, class_list};
 
 const STYLE: &str = include_str!("../../../../../assets/styles/spacetime.css");
-/// Height of the names above the lanes, as the style sheet has it.
-pub const HEADS: f64 = 30.0;
-/// How much a button moves or zooms.
+/// The height of the lane headers. It must match the style sheet.
+pub const HEADER_HEIGHT: f64 = 30.0;
+/// The zoom factor of a button, and the share of the height that a button scrolls.
 const STEP: f64 = 0.5;
 
-/// Stage or diagram.
+/// Renders the switch between the stage and the diagram.
 pub fn switch(lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
     let button = |test_id: &str, text, view: MainView| {
@@ -37,43 +37,43 @@ pub fn switch(lab: &Lab, link: &Link<Msg>) -> Html {
     }
 }
 
-/// The diagram in the place of the stage.
-pub fn view(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
+/// Renders the diagram in the main area.
+pub fn view(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
     html! {
         <main class="stage spacetime" id="stage" tabindex="-1" data-testid="stage" aria-label={t.title} key="spacetime">
             <Styles css={STYLE} />
             <div class="st-top">
                 { switch(lab, link) }
-                { search::view(lab, shown, link) }
-                { tools(lab, shown, link) }
+                { search::view(state, lab, link) }
+                { tools(state, lab, link) }
             </div>
             <div class="picture" id="picture">
-                { picture(lab, shown, link) }
-                if shown.it.has_gap() {
+                { picture(state, lab, link) }
+                if state.model.has_gap() {
                     { Button { test_id: "st-bring-back".into(), class: "st-gap", text: t.bring_back, title: t.forgotten,
-                        icon: Some(Icon::Refresh), ..Button::default() }.html(link, Msg::BringBack) }
+                        icon: Some(Icon::Refresh), ..Button::default() }.html(link, Msg::Resimulate) }
                 }
             </div>
-            { said(lab) }
+            { selected_event(lab) }
             { notice(lab, &link.effects) }
-            { legend(lab, shown, link) }
+            { legend(state, lab, link) }
         </main>
     }
 }
 
-fn tools(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
+fn tools(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
-    let axis = &shown.it.axis;
-    let tool = |test_id: &str, icon, title, wish| {
+    let axis = &state.model.axis;
+    let tool = |test_id: &str, icon, title, msg| {
         Button { test_id: test_id.into(), class: "quiet icon", icon: Some(icon), title, ..Button::default() }
-            .html(link, wish)
+            .html(link, msg)
     };
     let spacing = |test_id: &str, text, title, spacing| {
         let pressed = Some(axis.spacing == spacing);
-        Button { test_id: test_id.into(), text, title, pressed, ..Button::default() }.html(link, Msg::Space(spacing))
+        Button { test_id: test_id.into(), text, title, pressed, ..Button::default() }.html(link, Msg::Spacing(spacing))
     };
-    let is_away = !axis.sees(shown.it.head(&lab.player));
+    let is_playhead_hidden = !axis.sees(state.model.head(&lab.player));
     html! {
         <div class="st-tools">
             <div class="st-switch" role="group">
@@ -84,23 +84,23 @@ fn tools(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
             { tool("st-out", Icon::Minus, t.zoom_out, Msg::Zoom(1.0 / STEP, None)) }
             { tool("st-earlier", Icon::Up, t.earlier, Msg::Pan(-STEP * axis.height)) }
             { tool("st-later", Icon::Down, t.later, Msg::Pan(STEP * axis.height)) }
-            { if is_away {
+            { if is_playhead_hidden {
                 tool("st-follow", Icon::Route, t.to_playhead, Msg::Follow)
             } else {
                 tool("st-fit", Icon::FitAll, t.fit, Msg::Fit)
             } }
-            { tool("st-picture", Icon::Image, t.picture, Msg::Picture) }
+            { tool("st-picture", Icon::Image, t.picture, Msg::Export) }
         </div>
     }
 }
 
-/// The names of the lanes, each of which selects its machine, and the canvas below them.
-fn picture(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
+/// Renders the canvas below the lane headers. Clicking a header selects its machine.
+fn picture(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
-    let lanes = &shown.it.lanes;
-    let heads = lanes.machines.iter().map(|machine| {
-        let being = shown.it.spells.at(*machine, lab.player.now());
-        let colour = being.map_or("--wire", |being| colour(being.tone()));
+    let lanes = &state.model.lanes;
+    let headers = lanes.machines.iter().map(|machine| {
+        let lane_state = state.model.spells.at(*machine, lab.player.now());
+        let colour = lane_state.map_or("--wire", |lane_state| colour(lane_state.tone()));
         let style = format!(
             "left:{}px;width:{}px;--c:var({colour})",
             whole(lanes.x(*machine) - lanes.pitch / 2.0 + 1.0),
@@ -114,18 +114,18 @@ fn picture(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
                 onclick={on(&link.effects, Effect::Select(*machine))}>{ name }</button>
         }
     });
-    let (from, until) = shown.it.in_sight();
-    let label = format!("{}: {}", t.title, in_sight(lab.lang, from, until, shown.seen.shown));
+    let (from, until) = state.model.in_sight();
+    let label = format!("{}: {}", t.title, in_sight(lab.lang, from, until, state.stats.shown));
     html! {
         <div class="st-scroll">
-            <div class="st-lanes" style={format!("min-width:{}px", whole(least_width(shown)))}>
-                <div class="st-heads">{ for heads }</div>
+            <div class="st-lanes" style={format!("min-width:{}px", whole(min_width(state)))}>
+                <div class="st-heads">{ for headers }</div>
                 <canvas id={ID} data-testid="spacetime" tabindex="0" role="application" aria-label={label}
-                    aria-describedby="st-how" data-shown={shown.seen.shown.to_string()}
+                    aria-describedby="st-how" data-shown={state.stats.shown.to_string()}
                     data-from={from.us().to_string()} data-until={until.us().to_string()}
-                    onpointerdown={pointer(link, Does::Down)} onpointermove={pointer(link, Does::Move)}
-                    onpointerup={pointer(link, Does::Up)} onpointercancel={pointer(link, Does::Gone)}
-                    onpointerleave={pointer(link, Does::Gone)} onwheel={wheel(link)} onkeydown={keys(shown, link)}></canvas>
+                    onpointerdown={pointer(link, Phase::Down)} onpointermove={pointer(link, Phase::Move)}
+                    onpointerup={pointer(link, Phase::Up)} onpointercancel={pointer(link, Phase::Cancel)}
+                    onpointerleave={pointer(link, Phase::Cancel)} onwheel={wheel(link)} onkeydown={key_handler(state, link)}></canvas>
                 <div id="st-tip" class="st-tip" hidden=true aria-hidden="true"></div>
             </div>
             <p class="sr" id="st-how">{ t.how }</p>
@@ -133,25 +133,25 @@ fn picture(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
     }
 }
 
-/// Narrower, lanes would touch each other.
-fn least_width(shown: &Shown) -> f64 {
-    let lanes = &shown.it.lanes;
+/// Returns the width below which the lanes would touch, or 0 if they have room to spare.
+fn min_width(state: &State) -> f64 {
+    let lanes = &state.model.lanes;
     if lanes.pitch > 26.5 { 0.0 } else { lanes.right() }
 }
 
-/// Keys that belong to the diagram while it has the focus.
-fn keys(shown: &Shown, link: &Link<Msg>) -> impl Fn(KeyboardEvent) + 'static {
+/// Returns the handler for the keys that the canvas uses while it has the focus.
+fn key_handler(state: &State, link: &Link<Msg>) -> impl Fn(KeyboardEvent) + 'static {
     let link = link.clone();
-    let page = shown.it.axis.height * 0.8;
+    let page = state.model.axis.height * 0.8;
     move |event: KeyboardEvent| {
         if event.ctrl_key() || event.meta_key() || event.alt_key() || event.shift_key() && event.key() != "+" {
             return;
         }
-        let wish = match event.key().as_str() {
+        let msg = match event.key().as_str() {
             "ArrowDown" => Msg::Step(true),
             "ArrowUp" => Msg::Step(false),
-            "ArrowRight" => Msg::Along(true),
-            "ArrowLeft" => Msg::Along(false),
+            "ArrowRight" => Msg::FollowMessage(true),
+            "ArrowLeft" => Msg::FollowMessage(false),
             "+" | "=" => Msg::Zoom(STEP, None),
             "-" => Msg::Zoom(1.0 / STEP, None),
             "0" => Msg::Fit,
@@ -160,17 +160,17 @@ fn keys(shown: &Shown, link: &Link<Msg>) -> impl Fn(KeyboardEvent) + 'static {
             _ => return,
         };
         event.prevent_default();
-        link.emit(wish);
+        link.emit(msg);
     }
 }
 
-/// The chosen event, as the log says it.
-fn said(lab: &Lab) -> Html {
-    let told = lab.highlight.event.and_then(|order| find_event(&lab.player, order));
+/// Renders the selected event with its text from the log.
+fn selected_event(lab: &Lab) -> Html {
+    let recorded = lab.highlight.event.and_then(|order| find_event(&lab.player, order));
     html! {
         <p class="st-said" role="status" data-testid="st-said">
-            if let Some(told) = told {
-                <time>{ clock(told.at.us()) }</time>{ " " }{ event(lab.lang, &told.event, &lab.names) }
+            if let Some(recorded) = recorded {
+                <time>{ clock(recorded.at.us()) }</time>{ " " }{ event(lab.lang, &recorded.event, &lab.names) }
             } else {
                 <span>{ lab.lang.spacetime().read }</span>
             }
@@ -178,29 +178,30 @@ fn said(lab: &Lab) -> Html {
     }
 }
 
-/// What messages are about. Each can be folded away; what is folded in sight is counted.
-fn legend(lab: &Lab, shown: &Shown, link: &Link<Msg>) -> Html {
+/// Renders a toggle for each category of messages, with the number of hidden messages in the visible range.
+fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
-    let has = |family: Category| {
-        shown.it.folds.away[family as usize] || shown.it.tape.messages().any(|message| message.family == family)
+    let has = |category: Category| {
+        state.model.folds.away[category as usize]
+            || state.model.tape.messages().any(|message| message.family == category)
     };
-    let item = |family_of: Category| {
-        let is_shown = !shown.it.folds.away[family_of as usize];
-        let folded = shown.seen.folded[family_of as usize];
-        let class = class_list(&[("st-family", true), (word(family_of), true)]);
+    let item = |category: Category| {
+        let is_shown = !state.model.folds.away[category as usize];
+        let folded = state.stats.folded[category as usize];
+        let class = class_list(&[("st-family", true), (category_name(category), true)]);
         html! {
             <li><button type="button" {class} aria-pressed={is_shown.to_string()} title={t.fold_explain}
-                data-testid={format!("fold-{}", word(family_of))} onclick={on(link, Msg::Fold(family_of))}>
-                { family(lab.lang, family_of) }
+                data-testid={format!("fold-{}", category_name(category))} onclick={on(link, Msg::ToggleCategory(category))}>
+                { family(lab.lang, category) }
                 if folded > 0 { <span>{ folded }</span> }
             </button></li>
         }
     };
-    html! { <ul class="legend" aria-label={t.legend}>{ for Category::ALL.into_iter().filter(|of| has(*of)).map(item) }</ul> }
+    html! { <ul class="legend" aria-label={t.legend}>{ for Category::ALL.into_iter().filter(|category| has(*category)).map(item) }</ul> }
 }
 
-fn word(family: Category) -> &'static str {
-    match family {
+fn category_name(category: Category) -> &'static str {
+    match category {
         Category::Request => "request",
         Category::Replication => "replication",
         Category::Vote => "vote",

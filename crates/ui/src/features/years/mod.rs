@@ -10,7 +10,7 @@ mod view;
 
 use yew::{Callback, Html, html};
 
-use self::study::FromLab;
+use self::study::Study;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::dialog;
@@ -19,7 +19,7 @@ use crate::widgets::years::YearsMsg;
 #[derive(Default)]
 pub struct YearsDialog {
     /// The study for the scenario for which the dialog was last opened.
-    study: Option<FromLab>,
+    study: Option<Study>,
 }
 
 #[derive(Clone)]
@@ -29,13 +29,13 @@ pub enum Msg {
     /// The text of the MTTR field.
     Mttr(String),
     /// The text of the field for the share of common-cause failures.
-    Shared(String),
+    CommonCause(String),
     /// Toggles whether routers, storage and the manager fail too.
-    AllFail,
+    ToggleAllFail,
     /// The index of the option for how many nodes must be up.
     Needed(usize),
     /// Replays the longest outage.
-    Worst,
+    ReplayLongestOutage,
     Years(YearsMsg),
 }
 
@@ -48,11 +48,11 @@ impl Feature for YearsDialog {
         match msg {
             Msg::Mttf(text) => study.mttf = text,
             Msg::Mttr(text) => study.mttr = text,
-            Msg::Shared(text) => study.shared = text,
-            Msg::AllFail => study.all_fail ^= true,
+            Msg::CommonCause(text) => study.common_cause = text,
+            Msg::ToggleAllFail => study.all_fail ^= true,
             Msg::Needed(index) => study.needed = index as u8 + 1,
-            Msg::Worst => {
-                return study::longest_outage(study).map(Box::new).map(Effect::StartExcursion).into_iter().collect();
+            Msg::ReplayLongestOutage => {
+                return study.longest_outage().map(Box::new).map(Effect::StartExcursion).into_iter().collect();
             }
             Msg::Years(YearsMsg::Count(index)) => study.years.count_index = index,
             Msg::Years(YearsMsg::Seed(text)) => study.years.seed = text,
@@ -68,7 +68,7 @@ impl Feature for YearsDialog {
             let scenario = lab.player.scenario();
             match (lab.dialog, &mut self.study) {
                 (Some(Dialog::Years), study) if study.as_ref().is_none_or(|study| study.scenario != *scenario) => {
-                    *study = Some(FromLab::new(scenario.clone()));
+                    *study = Some(Study::new(scenario.clone()));
                 }
                 (None, Some(study)) => study.stop(),
                 _ => {}
@@ -95,7 +95,7 @@ impl Feature for YearsDialog {
     }
 }
 
-/// What leads to the dialog, and back from an outage: on the panel.
+/// Renders the side panel's buttons that open the dialog and return from a replayed outage.
 fn buttons(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.years();
     html! {

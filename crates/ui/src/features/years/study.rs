@@ -1,4 +1,4 @@
-//! A study of years for the lab's scenario: its inputs, and its two phases in Web Workers.
+//! A multi-year study of the lab's scenario: its inputs, and its two phases in Web Workers.
 
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_sim::Micros;
@@ -8,136 +8,142 @@ use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::{Cast, Lang, years as i18n};
 use ha_lab_typed as typed;
 use ha_lab_typed::Quantity;
+use yew::Callback;
 
 use crate::browser::pool::{Pool, PoolMessage, PoolStatus};
 use crate::core::Excursion;
 use crate::widgets::years::{Subject, Years};
 
 const HOUR_US: f64 = 3.6e9;
-/// What is typed as a time is in hours, unless it says otherwise.
+/// A time without a unit is in hours.
 pub const HOURS: Quantity = Quantity::Time { unit_us: 3_600_000_000 };
-/// Shortest and longest mean times that are simulated, in hours.
+/// The range of the MTTF that can be simulated, in hours.
 pub const MTTF_HOURS: (f64, f64) = (1.0, 10_000_000.0);
+/// The range of the MTTR that can be simulated, in hours.
 pub const MTTR_HOURS: (f64, f64) = (0.001, 100_000.0);
-/// Fewest and most of a hundred failures that all share.
-const SHARED_PERCENT: (f64, f64) = (0.0, 90.0);
+/// The range of the share of common-cause failures, in percent.
+const COMMON_CAUSE_PERCENT: (f64, f64) = (0.0, 90.0);
 
-/// The way from a scenario to years.
-pub struct FromLab {
-    /// What is measured.
+/// The inputs, the progress and the results of a study.
+pub struct Study {
     pub scenario: Scenario,
-    /// Its nodes.
+    /// The scenario's nodes.
     pub shape: Shape,
     pub mttf: String,
     pub mttr: String,
+    /// How many nodes must be up.
     pub needed: u8,
-    /// There is something beside the nodes that could fail.
-    pub leans: bool,
-    /// Routers, storage and manager fail too.
+    /// Whether the system has dependencies that could fail, besides its nodes.
+    pub has_dependencies: bool,
+    /// Whether routers, storage and the manager fail too.
     pub all_fail: bool,
-    /// Of a hundred failures, those that all share.
-    pub shared: String,
-    /// What the crashes came to.
-    pub measured: Vec<Measurement>,
-    pub measuring: Option<Pool>,
-    /// The years.
+    /// The text of the field for the share of common-cause failures.
+    pub common_cause: String,
+    /// The failover times from the first phase.
+    pub failovers: Vec<Measurement>,
+    /// The workers of the first phase, while it runs.
+    pub failover_pool: Option<Pool>,
+    /// The second phase, which simulates the years.
     pub years: Years,
 }
 
-impl FromLab {
+impl Study {
     pub fn new(scenario: Scenario) -> Self {
-        let usual = ReliabilityAssumptions::usual(&scenario);
+        let defaults = ReliabilityAssumptions::usual(&scenario);
         let hours = |us: Micros| (us as f64 / HOUR_US).to_string();
         Self {
-            needed: usual.needed,
-            leans: !dependencies(&scenario, &usual).is_empty(),
-            all_fail: usual.all_fail,
-            shared: "0".to_owned(),
+            needed: defaults.needed,
+            has_dependencies: !dependencies(&scenario, &defaults).is_empty(),
+            all_fail: defaults.all_fail,
+            common_cause: "0".to_owned(),
             shape: shape(&scenario),
             scenario,
-            mttf: hours(usual.mttf_us),
-            mttr: hours(usual.mttr_us),
-            measured: Vec::new(),
-            measuring: None,
+            mttf: hours(defaults.mttf_us),
+            mttr: hours(defaults.mttr_us),
+            failovers: Vec::new(),
+            failover_pool: None,
             years: Years { count_index: 0, ..Years::default() },
         }
     }
 
-    pub fn hours(text: &str, (least, most): (f64, f64)) -> Option<f64> {
+    pub fn parse_hours(text: &str, (min, max): (f64, f64)) -> Option<f64> {
         let us = typed::read(text, HOURS).ok()?.to_f64();
-        Some(us / HOUR_US).filter(|hours| (least..=most).contains(hours))
+        Some(us / HOUR_US).filter(|hours| (min..=max).contains(hours))
     }
 
-    pub fn percent(text: &str) -> Option<f64> {
-        let (least, most) = SHARED_PERCENT;
+    pub fn parse_percent(text: &str) -> Option<f64> {
+        let (min, max) = COMMON_CAUSE_PERCENT;
         let percent = typed::read(text, Quantity::Share).ok()?.shifted(2).to_f64();
-        Some(percent).filter(|percent| (least..=most).contains(percent))
+        Some(percent).filter(|percent| (min..=max).contains(percent))
     }
 
-    pub fn assumed(&self) -> Option<ReliabilityAssumptions> {
+    /// Returns the parsed inputs, or `None` if one is invalid.
+    pub fn assumptions(&self) -> Option<ReliabilityAssumptions> {
         let us = |hours: f64| (hours * HOUR_US) as Micros;
         Some(ReliabilityAssumptions {
-            mttf_us: us(Self::hours(&self.mttf, MTTF_HOURS)?),
-            mttr_us: us(Self::hours(&self.mttr, MTTR_HOURS)?),
+            mttf_us: us(Self::parse_hours(&self.mttf, MTTF_HOURS)?),
+            mttr_us: us(Self::parse_hours(&self.mttr, MTTR_HOURS)?),
             needed: self.needed,
             all_fail: self.all_fail,
-            common_cause_ppm: (Self::percent(&self.shared)? * 10_000.0) as u32,
+            common_cause_ppm: (Self::parse_percent(&self.common_cause)? * 10_000.0) as u32,
         })
     }
 
-    pub fn start(&mut self, callback: &yew::Callback<PoolMessage>) {
-        let Some(assumed) = self.assumed().filter(|_| self.years.seed().is_some()) else { return };
+    /// Starts the next phase: measuring the failover if that is still needed, and otherwise simulating the years.
+    pub fn start(&mut self, callback: &Callback<PoolMessage>) {
+        let Some(assumptions) = self.assumptions().filter(|_| self.years.seed().is_some()) else { return };
         self.years.error = None;
-        if victim(&self.scenario).is_some() && self.measured.is_empty() {
+        if victim(&self.scenario).is_some() && self.failovers.is_empty() {
             let task = Task::Failovers { scenario: self.scenario.to_json(), seed: FIRST_SEED, runs: RUNS };
             match Pool::start(task, callback) {
-                Ok(pool) => self.measuring = Some(pool),
+                Ok(pool) => self.failover_pool = Some(pool),
                 Err(error) => self.years.error = Some(error),
             }
             return;
         }
-        let plant = system_model_of(&self.scenario, &self.measured, assumed);
-        self.years.start(Subject::SystemModel(Box::new(plant)), callback);
+        let model = system_model_of(&self.scenario, &self.failovers, assumptions);
+        self.years.start(Subject::SystemModel(Box::new(model)), callback);
     }
 
     pub fn stop(&mut self) {
-        self.measuring = None;
+        self.failover_pool = None;
         if self.years.pool.is_some() {
             self.years.stop();
         }
     }
 
     /// Handles a worker's message.
-    pub fn handle(&mut self, message: PoolMessage, callback: &yew::Callback<PoolMessage>) {
-        let Some(pool) = &mut self.measuring else { return self.years.handle(message) };
+    pub fn handle(&mut self, message: PoolMessage, callback: &Callback<PoolMessage>) {
+        let Some(pool) = &mut self.failover_pool else { return self.years.handle(message) };
         match pool.handle(message) {
             PoolStatus::Unchanged | PoolStatus::Progressed => {}
             PoolStatus::Finished => {
                 if let MergedResults::Failovers(runs) = pool.scheduler().sum() {
-                    self.measured.clone_from(runs);
+                    self.failovers.clone_from(runs);
                 }
-                self.measuring = None;
+                self.failover_pool = None;
                 self.start(callback);
             }
-            PoolStatus::Failed(error) => (self.measuring, self.years.error) = (None, Some(error)),
+            PoolStatus::Failed(error) => (self.failover_pool, self.years.error) = (None, Some(error)),
         }
     }
 
-    pub fn runs(&self) -> bool {
-        self.measuring.is_some() || self.years.pool.is_some()
+    pub fn is_running(&self) -> bool {
+        self.failover_pool.is_some() || self.years.pool.is_some()
     }
-}
 
-/// Returns the run that replays the longest outage.
-pub fn longest_outage(from: &FromLab) -> Option<Excursion> {
-    let shown = from.years.results.as_ref()?;
-    let history = shown.history.as_ref()?;
-    let found = replay(&from.scenario, &from.measured, history);
-    let (length_us, years) = (history.outage.length_us, shown.tally.years);
-    let (down, card, cast) = (found.down(), found.place_among_outages(), Cast::of(&from.scenario.system));
-    let mut scenario = found.scenario;
-    let text = |say: &dyn Fn(Lang) -> String| Text { en: say(Lang::En), zh: say(Lang::Zh) };
-    scenario.title = text(&|lang| i18n::worst_title(lang, years));
-    scenario.story = text(&|lang| i18n::worst_story(lang, years, length_us, down.as_deref().map(|down| (down, cast))));
-    Some(Excursion { scenario, at: found.at, outage: card })
+    /// Returns the run that replays the longest outage.
+    pub fn longest_outage(&self) -> Option<Excursion> {
+        let shown = self.years.results.as_ref()?;
+        let history = shown.history.as_ref()?;
+        let replayed = replay(&self.scenario, &self.failovers, history);
+        let (length_us, years) = (history.outage.length_us, shown.tally.years);
+        let (down, outage, cast) = (replayed.down(), replayed.place_among_outages(), Cast::of(&self.scenario.system));
+        let mut scenario = replayed.scenario;
+        let text = |translate: &dyn Fn(Lang) -> String| Text { en: translate(Lang::En), zh: translate(Lang::Zh) };
+        scenario.title = text(&|lang| i18n::worst_title(lang, years));
+        scenario.story =
+            text(&|lang| i18n::worst_story(lang, years, length_us, down.as_deref().map(|down| (down, cast))));
+        Some(Excursion { scenario, at: replayed.at, outage })
+    }
 }

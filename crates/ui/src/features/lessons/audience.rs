@@ -1,11 +1,11 @@
-//! The window for the hall: the stage, one figure, and large type. All the rest is in the lecturer's window.
+//! The audience window: the stage, the availability and the lesson's text in large type. The controls are in the presenter window.
 
 use ha_lab_text::{clock, percent, tale, unbroken};
 use ha_lab_view::summarize;
 use yew::{Html, html};
 
 use super::prose::paragraphs;
-use super::{Lessons, Msg, STYLE, pair, question};
+use super::{Lessons, Msg, PresentationMsg, STYLE, question, sync};
 use crate::browser;
 use crate::core::{Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
@@ -14,13 +14,14 @@ use crate::widgets::styles::Styles;
 use crate::widgets::text::localized;
 use crate::widgets::{dialog, qr_code};
 
-/// The whole page in the hall.
-pub fn view(lab: &Lab, state: &Lessons, link: &Link<Msg>, slots: Slots) -> Html {
+/// Renders the whole page.
+pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let (w, f) = (lab.lang.lesson(), lab.lang.figures());
-    let share = lab.player.metrics_recorder().metrics(lab.player.now()).availability.time;
-    let number = share.map_or_else(|| "–".to_owned(), |share| percent(lab.lang, share.good, share.all));
-    let step = state.playing.as_ref().map(|playing| (playing, playing.step()));
-    let asked = step.and_then(|(playing, step)| Some((playing, step.question.as_ref()?)));
+    let availability = lab.player.metrics_recorder().metrics(lab.player.now()).availability.time;
+    let number = availability
+        .map_or_else(|| "–".to_owned(), |availability| percent(lab.lang, availability.good, availability.all));
+    let step = state.playback.as_ref().map(|playback| (playback, playback.step()));
+    let asked = step.and_then(|(playback, step)| Some((playback, step.question.as_ref()?)));
     let now = clock(lab.player.now().us());
     html! {
         <div class="guest hall" data-testid="hall">
@@ -30,21 +31,21 @@ pub fn view(lab: &Lab, state: &Lessons, link: &Link<Msg>, slots: Slots) -> Html 
             { slots.top(Slot::Main) }
             <footer class="h-foot">
                 <div class="h-text" aria-live={step.map(|_| "polite")}>
-                    if step.is_none() { <p data-testid="hall-tale">{ told(lab) }</p> }
+                    if step.is_none() { <p data-testid="hall-tale">{ summary(lab) }</p> }
                     if let Some((_, step)) = step { <div data-testid="lesson-text">{ paragraphs(lab, &step.text) }</div> }
-                    if let Some((playing, asked)) = asked { { question::view(lab, playing, asked, question::Mode::Shown, link) } }
+                    if let Some((playback, asked)) = asked { { question::view(lab, playback, asked, question::Mode::Audience, link) } }
                 </div>
-                // Nobody draws with a letter.
-                if asked.is_some_and(|(playing, _)| playing.step().answers() > 0) { { phones(lab) } }
+                // The voting page offers only letters, so it can't answer a question that needs a drawing.
+                if asked.is_some_and(|(playback, _)| playback.step().answers() > 0) { { voting_link(lab) } }
                 <div class="h-figure">
                     <b data-testid="availability">{ number }</b>
                     <p title={f.availability.explain}>{ f.availability.name }</p>
                     <p class="h-clock" data-testid="clock">{ now }</p>
                 </div>
-                <div class="h-corner" data-testid="hash" data-hash={pair::hash(lab)} title={pair::hash(lab)}>
+                <div class="h-corner" data-testid="hash" data-hash={sync::trace_hash(lab)} title={sync::trace_hash(lab)}>
                     { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.end_present,
                         ..Button::default() }
-                        .html(link, Msg::EndPresent) }
+                        .html(link, Msg::Presentation(PresentationMsg::End)) }
                 </div>
             </footer>
             { dialog::current(lab, slots) }
@@ -52,14 +53,14 @@ pub fn view(lab: &Lab, state: &Lessons, link: &Link<Msg>, slots: Slots) -> Html 
     }
 }
 
-/// Without a lesson, what happened in this run; until something does, what it is called.
-fn told(lab: &Lab) -> String {
+/// Returns the run's summary, or the scenario's title until something has happened.
+fn summary(lab: &Lab) -> String {
     let title = || localized(lab.lang, &lab.player.scenario().title).to_owned();
-    summarize(&lab.player).map_or_else(title, |told| unbroken(&tale(lab.lang, &told, &lab.names)))
+    summarize(&lab.player).map_or_else(title, |summary| unbroken(&tale(lab.lang, &summary, &lab.names)))
 }
 
-/// How to answer by phone.
-fn phones(lab: &Lab) -> Html {
+/// Renders the QR code and the address for voting by phone.
+fn voting_link(lab: &Lab) -> Html {
     let address = format!("{}?vote", browser::page_url());
     let short = address.split_once("//").map_or(address.as_str(), |(_, short)| short).to_owned();
     html! {

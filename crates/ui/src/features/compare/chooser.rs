@@ -1,0 +1,56 @@
+//! The "What if" dialog, in which the user chooses the second run.
+
+use ha_lab_view::compare::{Alternative, similar_scenarios};
+use ha_lab_view::form::Page;
+use yew::{Callback, Event, Html, html};
+
+use super::STYLE;
+use crate::core::{Dialog, Effect, Lab, builtin_scenarios};
+use crate::widgets::button::on;
+use crate::widgets::form::selected_index;
+use crate::widgets::styles::Styles;
+use crate::widgets::text::localized;
+
+/// Renders the suggested changes, the most instructive first.
+pub fn body(alternatives: &[Alternative], effects: &Callback<Effect>) -> Html {
+    html! {
+        <div class="body" tabindex="0">
+            <div class="cards">
+                { for alternatives.iter().cloned().enumerate().map(|(index, alternative)| html! {
+                    <button type="button" key={alternative.name.clone()} data-testid={format!("offer-{index}")}
+                        onclick={on(effects, Effect::Compare(Box::new(alternative.scenario)))}>
+                        <b>{ alternative.name }</b><span>{ alternative.explain }</span>
+                    </button>
+                }) }
+            </div>
+        </div>
+    }
+}
+
+/// Renders a button for the other settings, and a list of the built-in scenarios with the same system.
+pub fn footer(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.compare();
+    let (indexes, similar): (Vec<usize>, Vec<_>) =
+        similar_scenarios(lab.player.scenario(), builtin_scenarios()).unzip();
+    let on_pick = effects.clone();
+    let onchange = move |event: Event| {
+        // The first option is a placeholder.
+        if let Some(index) = selected_index(&event).checked_sub(1).and_then(|index| indexes.get(index)) {
+            on_pick.emit(Effect::Compare(Box::new(builtin_scenarios()[*index].clone())));
+        }
+    };
+    html! {
+        <div class="dialog-foot">
+            <Styles css={STYLE} />
+            <button type="button" data-testid="what-if-settings" onclick={on(effects, Effect::Open(Dialog::Settings(Page::System)))}>
+                { t.others }
+            </button>
+            if !similar.is_empty() {
+                <select data-testid="what-if-ready" data-index="0" aria-label={t.ready} title={t.ready_explain} {onchange}>
+                    <option selected={true}>{ t.ready }{ "…" }</option>
+                    { for similar.iter().map(|other| html! { <option>{ localized(lab.lang, &other.title) }</option> }) }
+                </select>
+            }
+        </div>
+    }
+}

@@ -1,0 +1,233 @@
+//! The lesson editor: a list of steps, each with a snapshot, a text and an optional question.
+
+use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
+use ha_lab_sim::SimTime;
+use ha_lab_text::{Lang, clock};
+use ha_lab_view::lesson::{Draft, Edit, Field, MissingPart, either, letter};
+use ha_lab_view::number_input::NumberInput;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlTextAreaElement;
+use yew::{Html, InputEvent, html};
+
+use super::{Editor, EditorMsg, Msg, STYLE};
+use crate::core::{Lab, Link};
+use crate::widgets::button::{Button, on};
+use crate::widgets::form::selected_index;
+use crate::widgets::icons::Icon;
+use crate::widgets::number_field::NumberField;
+use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::text::{localized, problem_item};
+
+/// Renders the dialog's body and footer.
+pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
+    let w = lab.lang.lesson();
+    let draft = &editor.draft;
+    let steps = &draft.lesson.steps;
+    let body = html! {
+        <div class="body maker">
+            <Styles css={STYLE} />
+            { problems(editor, lab) }
+            { field(lab, draft, Field::Title, w.title, 1, link) }
+            <ol class="m-steps" data-testid="maker-steps">
+                { for steps.iter().enumerate().map(|(index, step)| step_item(lab, draft, index, step, link)) }
+            </ol>
+            if steps.is_empty() { <p class="m-empty">{ w.nothing_yet }</p> }
+            { field(lab, draft, Field::About, w.about, 2, link) }
+        </div>
+    };
+    let button = |test_id: &str, text, class, disabled, msg| {
+        Button { test_id: test_id.to_owned(), class, text, disabled, ..Button::default() }.html(link, Msg::Editor(msg))
+    };
+    let is_empty = steps.is_empty();
+    let footer = html! {
+        <div class="dialog-foot">
+            { button("lesson-add", w.add, "", false, EditorMsg::AddStep) }
+            if draft.has_dropped() { { button("maker-put-back", w.put_back, "quiet", false, EditorMsg::Edit(Edit::PutBack)) } }
+            <span class="grow"></span>
+            { button("maker-fresh", w.fresh, "quiet", is_empty, EditorMsg::Clear) }
+            { button("maker-try", w.try_it, "", is_empty, EditorMsg::Preview) }
+            { button("maker-save", w.save, "primary", is_empty, EditorMsg::Save) }
+        </div>
+    };
+    (body, footer)
+}
+
+/// Renders the problems that prevented saving.
+fn problems(editor: &Editor, lab: &Lab) -> Html {
+    if editor.problems.is_empty() {
+        return html! {};
+    }
+    let parts = MissingPart::all(&editor.draft.lesson);
+    html! {
+        <div class="error" role="alert" data-testid="maker-missing">
+            <h3>{ lab.lang.lesson().missing }</h3>
+            if parts.is_empty() {
+                <ul>{ for editor.problems.iter().map(|problem| problem_item(lab, problem)) }</ul>
+            } else {
+                <ul class="m-gaps">{ for parts.into_iter().map(|part| html! { <li>{ part.text(lab.lang) }</li> }) }</ul>
+            }
+        </div>
+    }
+}
+
+/// Renders the inputs for a text in both languages, with the page's language first.
+fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let Some(text) = draft.text(field) else { return html! {} };
+    let input = |lang: Lang| {
+        let (name, value) = match lang {
+            Lang::En => (w.en, &text.en),
+            Lang::Zh => (w.zh, &text.zh),
+        };
+        let link = link.clone();
+        let oninput = move |event: InputEvent| {
+            let area = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
+            let value = area.map(|area| area.value()).unwrap_or_default();
+            link.emit(edit(Edit::Type(field, lang, value)));
+        };
+        html! {
+            <textarea rows={rows.to_string()} lang={lang.tag()} aria-label={format!("{label} ({name})")} placeholder={name}
+                maxlength={field.longest().to_string()} value={value.clone()} data-testid={test_id(field, lang)} {oninput} />
+        }
+    };
+    html! {
+        <div class="m-field"><span>{ label }</span><div>{ input(lab.lang) }{ input(lab.lang.other()) }</div></div>
+    }
+}
+
+fn test_id(field: Field, lang: Lang) -> String {
+    let lang = if lang == Lang::En { "en" } else { "zh" };
+    match field {
+        Field::Title => format!("maker-title-{lang}"),
+        Field::About => format!("maker-about-{lang}"),
+        Field::Text(index) => format!("maker-text-{index}-{lang}"),
+        Field::Notes(index) => format!("maker-notes-{index}-{lang}"),
+        Field::Ask(index) => format!("maker-ask-{index}-{lang}"),
+        Field::Choice(index, choice) => format!("maker-choice-{index}-{choice}-{lang}"),
+        Field::Why(index, choice) => format!("maker-why-{index}-{choice}-{lang}"),
+    }
+}
+
+/// Renders a step in the list, with its fields if it is expanded.
+fn step_item(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let is_open = draft.open == Some(index);
+    let excerpt =
+        [&step.text, &step.notes].map(|text| either(lab.lang, text)).into_iter().find(|text| !text.is_empty());
+    let question_text = step.question.as_ref().map(|question| either(lab.lang, &question.ask));
+    let title = localized(lab.lang, &step.moment.session.scenario.title);
+    let excerpt = excerpt.or(question_text).filter(|excerpt| !excerpt.is_empty()).unwrap_or(title).to_owned();
+    let plays_on = index.checked_sub(1).is_some_and(|before| step.is_ahead_of(&draft.lesson.steps[before]));
+    let tool = |test_id: &str, icon, title, disabled, change| {
+        Button {
+            test_id: format!("{test_id}-{index}"),
+            class: "quiet icon",
+            icon: Some(icon),
+            title,
+            disabled,
+            ..Button::default()
+        }
+        .html(link, edit(change))
+    };
+    html! {
+        <li key={index} class={class_list(&[("open", is_open)])}>
+            <div class="m-row">
+                <button type="button" class="quiet m-what" aria-expanded={is_open.to_string()} data-testid={format!("maker-step-{index}")}
+                    onclick={on(link, edit(Edit::Open(index)))}>
+                    <b>{ index + 1 }</b><time>{ clock(step.moment.session.now.us()) }</time><span>{ excerpt }</span>
+                    if plays_on { <em>{ w.pause_point }</em> }
+                </button>
+                { tool("maker-up", Icon::Up, w.up, index == 0, Edit::Move(index, false)) }
+                { tool("maker-down", Icon::Down, w.down, index + 1 == draft.lesson.steps.len(), Edit::Move(index, true)) }
+                { tool("maker-drop", Icon::Cross, w.drop, false, Edit::Drop(index)) }
+            </div>
+            if is_open {
+                { field(lab, draft, Field::Text(index), w.text, 2, link) }
+                { field(lab, draft, Field::Notes(index), w.notes, 2, link) }
+                if let Some(question) = &step.question { { question_fields(lab, draft, index, question, link) } }
+                { Button { test_id: format!("maker-asks-{index}"), class: "small-text",
+                    text: if step.question.is_some() { w.no_question } else { w.ask }, ..Button::default() }
+                    .html(link, edit(Edit::Asks(index))) }
+            }
+        </li>
+    }
+}
+
+/// Renders the fields of a step's question.
+fn question_fields(lab: &Lab, draft: &Draft, index: usize, question: &Question, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    if question.forecast.is_some() {
+        return html! {
+            <div class="m-asks">
+                { kind_selector(lab, draft, index, question, link) }
+                { field(lab, draft, Field::Ask(index), w.question, 1, link) }
+                { field(lab, draft, Field::Why(index, 0), w.why, 1, link) }
+            </div>
+        };
+    }
+    let choices = question.choices.iter().enumerate().map(|(choice_index, choice)| {
+        let name = letter(choice_index);
+        let on_toggle = link.clone();
+        html! {
+            <li key={choice_index}>
+                <div class="m-row">
+                    <b class="l-letter" data-letter={name.to_string()}>{ name.to_string() }</b>
+                    <label><input type="checkbox" checked={choice.right} data-testid={format!("maker-right-{index}-{choice_index}")}
+                        onchange={move |_| on_toggle.emit(edit(Edit::Right(index, choice_index)))} />{ w.is_right }</label>
+                    <span class="grow"></span>
+                    { Button { class: "quiet icon", icon: Some(Icon::Cross), title: w.drop_choice,
+                        disabled: question.choices.len() <= limits::CHOICES.0,
+                        ..Button::default() }.html(link, edit(Edit::DropChoice(index, choice_index))) }
+                </div>
+                { field(lab, draft, Field::Choice(index, choice_index), w.choice, 1, link) }
+                { field(lab, draft, Field::Why(index, choice_index), w.why, 1, link) }
+            </li>
+        }
+    });
+    html! {
+        <div class="m-asks">
+            { kind_selector(lab, draft, index, question, link) }
+            { field(lab, draft, Field::Ask(index), w.question, 1, link) }
+            <ol>{ for choices }</ol>
+            { Button { test_id: format!("maker-more-{index}"), class: "small-text", text: w.more_choices,
+                disabled: question.choices.len() >= limits::CHOICES.1,
+                ..Button::default() }.html(link, edit(Edit::MoreChoices(index))) }
+        </div>
+    }
+}
+
+/// Renders the selector for the kind of question and, for a prediction, the time until its outcome.
+fn kind_selector(lab: &Lab, draft: &Draft, index: usize, question: &Question, link: &Link<Msg>) -> Html {
+    let f = lab.lang.forecast();
+    let kinds =
+        [None, Some(ForecastKind::Master), Some(ForecastKind::MasterOrNobody), Some(ForecastKind::Availability)];
+    let names = [f.by_choice, f.by_master, f.by_master_or_nobody, f.by_drawing];
+    let of = question.forecast.as_ref().map(|forecast| forecast.of);
+    let selected = kinds.iter().position(|kind| *kind == of).unwrap_or_default();
+    let now = draft.lesson.steps.get(index).map_or(SimTime::ZERO, |step| step.moment.session.now);
+    let on_select = link.clone();
+    let onchange = move |event: yew::Event| {
+        let of = kinds.get(selected_index(&event)).copied().flatten();
+        on_select.emit(edit(Edit::Foresee(index, of)));
+    };
+    let on_input = link.reform(move |text| edit(Edit::After(index, text)));
+    html! {
+        <p class="m-row">
+            <label>{ f.kind }
+                <select data-testid={format!("maker-kind-{index}")} data-index={selected.to_string()} {onchange}>
+                    { for names.iter().enumerate().map(|(i, name)| html! { <option selected={i == selected}>{ *name }</option> }) }
+                </select>
+            </label>
+            if let Some(forecast) = &question.forecast {
+                <label>{ f.after }
+                    <NumberField id={format!("maker-after-{index}")} label={f.after.to_owned()} lang={lab.lang} {on_input}
+                        input={NumberInput::WAIT} value={((forecast.until.since(now) / 10_000) as f64 / 1e2).to_string()} />
+                </label>
+            }
+        </p>
+    }
+}
+
+fn edit(edit: Edit) -> Msg {
+    Msg::Editor(EditorMsg::Edit(edit))
+}

@@ -1,0 +1,221 @@
+//! Lesson playback: moving between steps, showing each step's snapshot, and restoring the step after a reload.
+
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
+use ha_lab_sim::SimTime;
+use ha_lab_view::lesson::{Move, Operation, Playback, Progress};
+
+use super::{Lessons, Msg, builtin, chapter, prediction, sync};
+use crate::browser::Storage;
+use crate::core::{Effect, Lab, Link, Page};
+
+/// The tab storage key of the lesson: its JSON, or the name of a built-in lesson or chapter.
+const LESSON_KEY: &str = "lesson";
+/// The tab storage key of the progress.
+const PROGRESS_KEY: &str = "lesson-at";
+/// The tab storage key of the last query string that requested a lesson.
+const REQUEST_KEY: &str = "lesson-asked";
+/// Marks a stored lesson as a name. JSON starts with a brace instead.
+const NAME_PREFIX: char = '=';
+
+/// Records a query string that requests a lesson, and returns whether it differs from the last one in this tab.
+pub fn record_request(search: &str) -> bool {
+    let is_new = Storage::Tab.get(REQUEST_KEY).as_deref() != Some(search);
+    if is_new {
+        Storage::Tab.set(REQUEST_KEY, search);
+    }
+    is_new
+}
+
+impl Lessons {
+    /// Restores the lesson that was playing in this tab before the reload.
+    pub(super) fn restore(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+        let Some(stored) = Storage::Tab.get(LESSON_KEY) else { return };
+        let (lesson, name) = match stored.strip_prefix(NAME_PREFIX) {
+            Some(name) => (builtin::find(name), Some(name.to_owned())),
+            None => (Lesson::parse(&stored).ok(), None),
+        };
+        let progress: Option<Progress> =
+            Storage::Tab.get(PROGRESS_KEY).and_then(|stored| serde_json::from_str(&stored).ok());
+        if let Some(chapter) = name.as_deref().and_then(chapter::find) {
+            return chapter::fetch(chapter, chapter::Start::Restored(progress.unwrap_or_default()), link);
+        }
+        self.resume_at(lab, lesson.and_then(|lesson| Playback::new(lesson, name)), progress.unwrap_or_default());
+    }
+
+    /// Continues a lesson from the given progress.
+    pub(super) fn resume_at(&mut self, lab: &mut Lab, playback: Option<Playback>, progress: Progress) {
+        self.set_playback(lab, playback.map(|playback| playback.at(progress)));
+        lab.dirty = true;
+    }
+
+    /// Sets the current lesson without changing the run. The caller loads the step's snapshot, if necessary.
+    pub(super) fn set_playback(&mut self, lab: &mut Lab, playback: Option<Playback>) {
+        self.pause_at = playback.as_ref().and_then(pause_time);
+        lab.hint &= playback.is_none();
+        self.playback = playback;
+    }
+
+    /// Starts a lesson at a step.
+    pub(super) fn open(&mut self, lab: &mut Lab, lesson: Lesson, name: Option<String>, step: usize) {
+        if lab.page != Page::Lab {
+            self.effects.push(Effect::Navigate(Page::Lab));
+        }
+        let steps = lesson.steps.len();
+        let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang.lesson().empty) };
+        self.set_playback(lab, Some(playback));
+        self.go_to(lab, Move::Show(step.min(steps - 1)));
+        self.store_lesson();
+        self.send_state(lab);
+    }
+
+    /// Stores the lesson and its progress for a reload, or removes them if no lesson is playing.
+    pub(super) fn store_lesson(&mut self) {
+        let Some(playback) = self.playback.as_ref() else { return clear_storage() };
+        let reference = playback.name.as_ref().map(|name| format!("{NAME_PREFIX}{name}"));
+        let is_stored = Storage::Tab.set(LESSON_KEY, &reference.unwrap_or_else(|| playback.lesson.to_json()));
+        self.store_progress();
+        self.effects.extend((!is_stored).then_some(Effect::StorageFailed));
+    }
+
+    /// Closes the lesson, and keeps the run.
+    pub(super) fn close(&mut self, lab: &mut Lab) {
+        self.set_playback(lab, None);
+        self.store_lesson();
+        self.send_state(lab);
+    }
+
+    /// Goes to a step in both windows.
+    pub(super) fn go_to_and_sync(&mut self, lab: &mut Lab, to: Move) {
+        let from = sync::position(lab);
+        self.go_to(lab, to);
+        self.send_operation(lab, from, Operation::Lesson(to));
+    }
+
+    /// Goes to a step in this window.
+    pub(super) fn go_to(&mut self, lab: &mut Lab, to: Move) {
+        let to = match to {
+            Move::Play(step) if self.has_passed_next_step(lab) => Move::Show(step),
+            to => to,
+        };
+        let Some(playback) = &mut self.playback else { return };
+        // If the user has left the run, playback resumes from this time.
+        let before = playback.step().moment.session.now;
+        playback.make(to);
+        self.is_expanded = true;
+        let (current, next) = (playback.step().moment.clone(), playback.ahead().map(|step| step.moment.clone()));
+        self.pause_at = None;
+        match (to, next) {
+            (Move::Play(_), Some(next)) => self.play_to(lab, before, next),
+            (Move::Show(_), _) => show_snapshot(lab, current),
+            _ => {}
+        }
+        self.show_comparison(lab);
+        self.store_progress();
+        lab.dirty = true;
+    }
+
+    /// Starts the comparison that the current step specifies, and ends any other.
+    pub(super) fn show_comparison(&self, lab: &mut Lab) {
+        let Some(playback) = self.playback.as_ref() else { return };
+        let wanted = playback.step().beside.as_deref();
+        if wanted != lab.twin.as_ref().map(|twin| twin.lab.player.scenario()) {
+            let wanted = wanted.map(|scenario| ComparedRun { scenario: scenario.clone(), only: Vec::new() });
+            lab.set_twin(wanted);
+        }
+    }
+
+    /// Stores the progress.
+    pub(super) fn store_progress(&self) {
+        if let Some(playback) = self.playback.as_ref() {
+            chapter::store_progress(playback);
+            Storage::Tab.set(PROGRESS_KEY, &serde_json::to_string(&playback.progress).unwrap_or_default());
+        }
+    }
+
+    /// Whether the run has already played past the next step, so that playing to it would repeat what the user has seen.
+    fn has_passed_next_step(&self, lab: &Lab) -> bool {
+        let next = self.playback.as_ref().and_then(Playback::ahead);
+        next.is_some_and(|step| lab.player.now() >= step.moment.session.now && is_current_run(lab, &step.moment))
+    }
+
+    /// Plays to a later snapshot of the same run. If the user has left that run or passed the snapshot, it restarts at `before`.
+    fn play_to(&mut self, lab: &mut Lab, before: SimTime, next: Snapshot) {
+        let pause_at = next.session.now;
+        if !is_current_run(lab, &next) || lab.player.now() >= pause_at {
+            let mut session = next.session;
+            session.now = before;
+            lab.resume(session);
+        }
+        self.pause_at = Some(pause_at);
+        lab.pace.playing = true;
+    }
+
+    /// Plays from a snapshot to `until`, and restores the snapshot first if the lab has moved away from it.
+    pub(super) fn play_from(&mut self, lab: &mut Lab, snapshot: Snapshot, until: SimTime) {
+        if lab.is_seeking() || lab.player.now() != snapshot.session.now || !is_current_run(lab, &snapshot) {
+            show_snapshot(lab, snapshot);
+            self.show_comparison(lab);
+        }
+        self.pause_at = Some(until);
+        lab.pace.playing = true;
+        lab.dirty = true;
+    }
+
+    /// Pauses, and then records the outcome of a pending prediction or advances to the next step.
+    pub(super) fn on_pause_reached(&mut self, lab: &mut Lab) {
+        self.pause_at = None;
+        lab.pace.playing = false;
+        lab.dirty = true;
+        if !prediction::record_outcome(self, lab)
+            && let Some(playback) = self.playback.as_mut()
+        {
+            playback.arrive();
+        }
+        self.store_progress();
+    }
+
+    /// Returns the progress, or the default if no lesson is playing.
+    pub(super) fn progress(&self) -> Progress {
+        let playback = self.playback.as_ref();
+        playback.map(|playback| playback.progress.clone()).unwrap_or_default()
+    }
+}
+
+/// Returns the time at which playback pauses: when a pending prediction gets its outcome, or else at the next step.
+fn pause_time(playback: &Playback) -> Option<SimTime> {
+    playback.awaited().or_else(|| next_step_time(playback))
+}
+
+fn next_step_time(playback: &Playback) -> Option<SimTime> {
+    playback.ahead().filter(|_| playback.progress.on_the_way).map(|step| step.moment.session.now)
+}
+
+/// Removes the lesson and its progress from tab storage.
+pub fn clear_storage() {
+    Storage::Tab.remove(LESSON_KEY);
+    Storage::Tab.remove(PROGRESS_KEY);
+}
+
+/// Whether the lab has the snapshot's scenario, seed and actions, and isn't seeking.
+fn is_current_run(lab: &Lab, snapshot: &Snapshot) -> bool {
+    let session = &snapshot.session;
+    !lab.is_seeking()
+        && lab.player.seed() == session.seed
+        && lab.player.actions() == session.actions
+        && *lab.player.scenario() == session.scenario
+}
+
+/// Shows a snapshot, paused.
+fn show_snapshot(lab: &mut Lab, snapshot: Snapshot) {
+    let to = snapshot.session.now;
+    if is_current_run(lab, &snapshot) && to <= lab.player.explored() {
+        lab.pace.playing = false;
+        lab.player.seek(to);
+        lab.after_seek();
+    } else {
+        lab.resume(snapshot.session);
+        lab.suspended = None;
+    }
+    lab.restore_view_state(&snapshot.shown);
+}

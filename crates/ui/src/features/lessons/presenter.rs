@@ -1,0 +1,104 @@
+//! The presenter's column: the clocks, the notes, the next step, and the status of the audience window.
+
+use ha_lab_view::lesson::{Playback, either};
+use yew::{Html, html};
+
+use super::prose::paragraphs;
+use super::{Lessons, Msg, PresentationMsg, STYLE, card, question, sync};
+use crate::core::{Lab, Link};
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::{Styles, class_list};
+
+/// Renders the column. Without a lesson, it has only the clocks and the status.
+pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    html! {
+        <section class="lesson speaker" data-testid="speaker" aria-label={w.speaker_title}>
+            <Styles css={STYLE} />
+            { clocks(state, lab, link) }
+            { audience_status(state, lab, link) }
+            if let Some(playback) = &state.playback {
+                { card::navigation(state, lab, playback, link) }
+                if state.is_expanded { { step_and_notes(lab, playback, link) } }
+            }
+        </section>
+    }
+}
+
+/// Renders the current step with its notes, and a preview of the next step.
+fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let step = playback.step();
+    let notes = either(lab.lang, &step.notes);
+    html! {
+        <div class="l-text" tabindex="0" key={playback.progress.step}>
+            <div class="l-seen" data-testid="lesson-text">{ paragraphs(lab, &step.text) }</div>
+            if let Some(question) = &step.question {
+                { question::view(lab, playback, question, question::Mode::Polling, link) }
+            }
+            <h2>{ w.notes }</h2>
+            <div class="l-notes" data-testid="notes">
+                if notes.is_empty() { <p class="fine">{ w.no_notes }</p> } else { { paragraphs(lab, &step.notes) } }
+                if playback.progress.step == 0 { { paragraphs(lab, &playback.lesson.notes) } }
+            </div>
+            <h2>{ w.up_next }</h2>
+            <div class="l-seen" data-testid="up-next">
+                if let Some(next) = playback.ahead() {
+                    { paragraphs(lab, &next.text) }
+                    if let Some(question) = &next.question { { paragraphs(lab, &question.ask) } }
+                } else {
+                    <p>{ w.the_end }</p>
+                }
+            </div>
+        </div>
+    }
+}
+
+/// Renders the time of day and the elapsed time.
+fn clocks(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let now = js_sys::Date::new_0();
+    let started_at_ms = state.peer.as_ref().map_or(now.get_time(), |peer| peer.started_at_ms);
+    let elapsed_s = ((now.get_time() - started_at_ms).max(0.0) / 1_000.0) as u64;
+    let (minutes, seconds) = (elapsed_s / 60, elapsed_s % 60);
+    let elapsed = if minutes < 60 {
+        format!("{minutes}:{seconds:02}")
+    } else {
+        format!("{}:{:02}:{seconds:02}", minutes / 60, minutes % 60)
+    };
+    html! {
+        <div class="l-clocks">
+            <p>{ w.now }<b data-testid="wall-clock">{ format!("{:02}:{:02}", now.get_hours(), now.get_minutes()) }</b></p>
+            <p>{ w.since }<b data-testid="elapsed">{ elapsed }</b></p>
+            { Button { test_id: "from-zero".into(), class: "quiet small-text", text: w.from_zero, ..Button::default() }
+                .html(link, Msg::Presentation(PresentationMsg::ResetTimer)) }
+        </div>
+    }
+}
+
+/// Renders whether the audience window is in sync.
+fn audience_status(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let audience = state.peer.as_ref().and_then(|peer| peer.last_heartbeat());
+    let hash = sync::trace_hash(lab);
+    let is_in_sync = audience.is_some_and(|audience| hash.as_ref() == Some(&audience.hash));
+    let status = match audience {
+        None => w.hall_gone,
+        Some(_) if is_in_sync => w.hall_same,
+        Some(_) => w.hall_moves,
+    };
+    html! {
+        <div class={class_list(&[("l-hall", true), ("gone", audience.is_none())])} data-testid="hall-state"
+            data-same={is_in_sync.to_string()}>
+            <span role="status">{ status }</span>
+            if let Some(hash) = hash { <code data-testid="hash" title={hash.clone()}>{ hash[..8].to_owned() }</code> }
+            if audience.is_none() {
+                { Button { test_id: "hall-open".into(), text: w.hall_open, ..Button::default() }
+                    .html(link, Msg::Presentation(PresentationMsg::ReopenAudience)) }
+            }
+            { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.end_present,
+                ..Button::default() }.html(link, Msg::Presentation(PresentationMsg::End)) }
+        </div>
+    }
+}

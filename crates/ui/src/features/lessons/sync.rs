@@ -1,0 +1,415 @@
+//! Keeps the audience window and the presenter window in sync.
+//!
+//! Each window runs its own simulation. They exchange [`SyncMessage`]s over a `BroadcastChannel`, which only pages of the
+//! same origin can join, and whose name only these two windows have.
+
+use gloo_timers::callback::Interval;
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::player::StepBy;
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::snapshot::Snapshot;
+use ha_lab_sim::SimTime;
+use ha_lab_view::lesson::{
+    Correction, Heartbeat, Operation, Playback, Position, Speed, SyncMessage, SyncMonitor, SyncState,
+};
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::js_sys::{Array, Date, Function, Reflect};
+use web_sys::{EventTarget, MessageEvent};
+
+use super::{Lessons, Msg, PresentationMsg};
+use crate::browser;
+use crate::browser::Storage;
+use crate::core::{Effect, Lab, Link, Mode};
+
+/// The role of a window.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Role {
+    /// Shows the stage in large type, without notes.
+    Audience,
+    /// Shows the notes and all controls.
+    Presenter,
+}
+
+/// The tab storage key under which the audience window stores the channel's name.
+const CHANNEL_KEY: &str = "hall";
+/// The tab storage key of the wall-clock time at which the lecture started.
+const STARTED_KEY: &str = "lecture-began";
+/// The time without a heartbeat after which the other window counts as closed. Browsers wake hidden pages once a second.
+const TIMEOUT_MS: f64 = 3_500.0;
+const HEARTBEAT_MS: u32 = 1_000;
+
+/// The connection to the other window.
+pub struct Peer {
+    /// The role of this window.
+    role: Role,
+    name: String,
+    channel: EventTarget,
+    monitor: SyncMonitor,
+    /// The other window's last heartbeat, and when it arrived.
+    received: Option<(Heartbeat, f64)>,
+    /// Whether this window has just opened, and is waiting for the other one's state.
+    awaits_state: bool,
+    /// When the lecture started, in milliseconds since the Unix epoch.
+    pub started_at_ms: f64,
+    _on_message: Closure<dyn FnMut(MessageEvent)>,
+    _heartbeats: Interval,
+}
+
+impl Drop for Peer {
+    fn drop(&mut self) {
+        self.call("close", &Array::new());
+    }
+}
+
+impl Peer {
+    fn join(role: Role, name: String, link: &Link<Msg>) -> Option<Self> {
+        let constructor: Function =
+            Reflect::get(&browser::window(), &"BroadcastChannel".into()).ok()?.dyn_into().ok()?;
+        let channel =
+            Reflect::construct(&constructor, &Array::of1(&JsValue::from_str(&format!("ha-lab.{name}")))).ok()?;
+        let channel: EventTarget = channel.dyn_into().ok()?;
+        let messages = link.clone();
+        let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
+            if let Some(text) = event.data().as_string() {
+                messages.emit(Msg::Presentation(PresentationMsg::Received(text)));
+            }
+        });
+        channel
+            .add_event_listener_with_callback("message", on_message.as_ref().unchecked_ref::<JsValue>().unchecked_ref())
+            .ok()?;
+        let messages = link.clone();
+        let heartbeats =
+            Interval::new(HEARTBEAT_MS, move || messages.emit(Msg::Presentation(PresentationMsg::Heartbeat)));
+        let started = Storage::Tab.get(STARTED_KEY).and_then(|stored| stored.parse().ok());
+        let started_at_ms = started.unwrap_or_else(Date::now);
+        Storage::Tab.set(STARTED_KEY, &started_at_ms.to_string());
+        let monitor = SyncMonitor::default();
+        let peer = Self {
+            role,
+            name,
+            channel,
+            monitor,
+            received: None,
+            awaits_state: true,
+            started_at_ms,
+            _on_message: on_message,
+            _heartbeats: heartbeats,
+        };
+        peer.send(&SyncMessage::Hello);
+        Some(peer)
+    }
+
+    fn send(&self, message: &SyncMessage) {
+        self.call("postMessage", &Array::of1(&JsValue::from_str(&message.to_text())));
+    }
+
+    fn call(&self, method: &str, args: &Array) {
+        let method = Reflect::get(&self.channel, &method.into()).unwrap_or_default();
+        if let Some(method) = method.dyn_ref::<Function>() {
+            let _ = method.apply(&self.channel, args);
+        }
+    }
+
+    /// Returns the other window's last heartbeat, unless it has timed out.
+    pub fn last_heartbeat(&self) -> Option<&Heartbeat> {
+        self.received.as_ref().filter(|(_, at)| browser::now_ms() - at < TIMEOUT_MS).map(|(heartbeat, _)| heartbeat)
+    }
+}
+
+impl Lessons {
+    /// Opens the window for the other role, with the same language and theme. Returns false if the browser blocks the popup.
+    fn open_other_window(&self, lab: &Lab) -> bool {
+        let Some(peer) = self.peer.as_ref() else { return true };
+        let role = if peer.role == Role::Audience { "speaker" } else { "hall" };
+        let theme = lab.env.theme();
+        let page = browser::page_url();
+        let address = format!("{page}?{role}={}&lang={}&theme={theme}", peer.name, lab.lang.tag());
+        browser::open_popup(&address, &format!("ha-lab-{role}"))
+    }
+
+    /// Joins a presentation if the address or tab storage names one.
+    pub(super) fn restore_presentation(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+        let presenter = browser::query("speaker").map(|name| (Role::Presenter, name));
+        let audience =
+            || browser::query("hall").or_else(|| Storage::Tab.get(CHANNEL_KEY)).map(|name| (Role::Audience, name));
+        let Some((role, name)) = presenter.or_else(audience) else { return };
+        if role == Role::Presenter {
+            // A popup inherits a copy of its opener's tab storage.
+            Storage::Tab.remove(CHANNEL_KEY);
+        }
+        self.join_presentation(lab, role, name, link);
+    }
+
+    fn join_presentation(&mut self, lab: &mut Lab, role: Role, name: String, link: &Link<Msg>) {
+        if role == Role::Audience {
+            Storage::Tab.set(CHANNEL_KEY, &name);
+        }
+        let peer = Peer::join(role, name, link);
+        if peer.is_none() {
+            self.notify(lab.lang.lesson().no_channel);
+        }
+        if peer.is_some() {
+            lab.env.mode = if role == Role::Audience { Mode::Audience } else { Mode::Presenter };
+        }
+        self.peer = peer;
+    }
+
+    /// Opens the presenter window, and makes this window the audience's.
+    pub(super) fn start_presentation(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+        Storage::Tab.remove(STARTED_KEY);
+        self.join_presentation(lab, Role::Audience, format!("{:x}", (browser::random() * 1e15) as u64), link);
+        let Some(peer) = self.peer.as_mut() else { return };
+        // This window has the state, and the new one will request it.
+        peer.awaits_state = false;
+        if !self.open_other_window(lab) {
+            self.leave_presentation(lab);
+            self.notify(lab.lang.lesson().blocked);
+        }
+    }
+
+    /// Reopens the audience window.
+    pub(super) fn reopen_audience(&mut self, lab: &Lab) {
+        if !self.open_other_window(lab) {
+            self.notify(lab.lang.lesson().blocked);
+        }
+    }
+
+    /// Ends the presentation in both windows.
+    pub(super) fn end_presentation(&mut self, lab: &mut Lab) {
+        if let Some(peer) = self.peer.as_ref() {
+            peer.send(&SyncMessage::Bye);
+        }
+        self.leave_presentation(lab);
+    }
+
+    /// Returns this window to standalone mode. The presenter window also closes, which browsers allow because a script opened it.
+    fn leave_presentation(&mut self, lab: &mut Lab) {
+        Storage::Tab.remove(CHANNEL_KEY);
+        lab.env.mode = Mode::Standalone;
+        let peer = self.peer.take();
+        if peer.is_some_and(|peer| peer.role == Role::Presenter) {
+            browser::close();
+        }
+    }
+
+    /// Resets the lecture's timer.
+    pub(super) fn reset_timer(&mut self) {
+        if let Some(peer) = self.peer.as_mut() {
+            peer.started_at_ms = Date::now();
+            Storage::Tab.set(STARTED_KEY, &peer.started_at_ms.to_string());
+        }
+    }
+
+    /// Sends an operation that this window has performed to the other window.
+    pub(super) fn send_operation(&self, lab: &Lab, from: Position, operation: Operation) {
+        if let Some(peer) = self.peer.as_ref() {
+            peer.send(&SyncMessage::Did { from, operation, speed: speed(lab), progress: self.progress() });
+        }
+    }
+
+    /// Sends the full state to the other window.
+    pub(super) fn send_state(&self, lab: &mut Lab) {
+        if self.peer.is_none() {
+            return;
+        }
+        // A snapshot can't represent a position between two events of the same microsecond.
+        if !lab.is_seeking() {
+            lab.player.seek(lab.player.now());
+        }
+        let mut snapshot = Snapshot::of(&lab.player);
+        snapshot.session.now = lab.destination();
+        let playback = self.playback.as_ref();
+        let lesson = playback.map(|playback| (playback.lesson.to_json(), playback.name.clone()));
+        let state = SyncState { moment: snapshot.to_text(), speed: speed(lab), lesson, progress: self.progress() };
+        if let Some(peer) = self.peer.as_ref() {
+            peer.send(&SyncMessage::Whole(Box::new(state)));
+        }
+    }
+
+    /// Captures the state before an effect is applied. Returns `None` outside a presentation.
+    pub(super) fn baseline(&self, lab: &Lab, effect: &Effect) -> Option<Baseline> {
+        self.peer.as_ref()?;
+        let kind = match effect {
+            Effect::StepForward(by) => EffectKind::Step(*by, true),
+            Effect::StepBack(by) => EffectKind::Step(*by, false),
+            Effect::Undo => EffectKind::Undo,
+            Effect::Redo => EffectKind::Redo,
+            Effect::Restart { .. } => EffectKind::Restart,
+            Effect::Act(_) | Effect::ToggleLink(_) => EffectKind::Act,
+            _ => EffectKind::Other,
+        };
+        let (actions_done, scenario) = (lab.player.actions_done(), lab.player.scenario().clone());
+        Some(Baseline { from: position(lab), speed: speed(lab), actions_done, scenario, kind })
+    }
+
+    /// Sends what an effect has changed to the other window.
+    pub(super) fn send_changes(&self, lab: &mut Lab, baseline: Baseline) {
+        let Baseline { from, speed: old_speed, actions_done, scenario, kind } = baseline;
+        if scenario != *lab.player.scenario() {
+            return self.send_state(lab);
+        }
+        let operation = match kind {
+            EffectKind::Step(by, forward) => Operation::Step { story: by == StepBy::Story, forward },
+            EffectKind::Undo => Operation::Undo,
+            EffectKind::Redo => Operation::Redo,
+            EffectKind::Restart => Operation::Restart(lab.player.seed()),
+            EffectKind::Act => {
+                let new = lab.player.actions().get(actions_done..).unwrap_or_default();
+                Operation::Act(new.iter().map(|(_, action)| action.clone()).collect())
+            }
+            EffectKind::Other if position(lab) == from && speed(lab) == old_speed => return,
+            EffectKind::Other => Operation::Go(lab.player.now().us()),
+        };
+        self.send_operation(lab, from, operation);
+    }
+
+    /// Handles a message from the other window.
+    pub(super) fn receive(&mut self, lab: &mut Lab, text: &str) {
+        let Some(message) = SyncMessage::from_text(text) else { return };
+        match message {
+            SyncMessage::Hello => {
+                // If both windows have just opened, the audience window's state wins.
+                let has_state =
+                    self.peer.as_ref().is_some_and(|peer| !peer.awaits_state || peer.role == Role::Audience);
+                if has_state {
+                    self.send_state(lab);
+                }
+            }
+            SyncMessage::Whole(state) => self.apply_state(lab, *state),
+            SyncMessage::Did { from, operation, speed, progress } => {
+                // A window that is seeking skips the operation. The next heartbeat detects the difference.
+                if !lab.is_seeking() || matches!(operation, Operation::Lesson(_)) {
+                    if !lab.is_seeking() && position(lab) != from {
+                        lab.player.seek(SimTime::from_us(from.at_us));
+                    }
+                    self.apply_operation(lab, operation);
+                    set_speed(lab, speed);
+                }
+                let playback = self.playback.take();
+                self.set_playback(lab, playback.map(|playback| playback.at(progress)));
+                self.store_progress();
+            }
+            SyncMessage::Beat(heartbeat) => self.receive_heartbeat(lab, heartbeat),
+            SyncMessage::Bye => self.leave_presentation(lab),
+        }
+    }
+
+    fn apply_state(&mut self, lab: &mut Lab, state: SyncState) {
+        let Ok(snapshot) = Snapshot::from_text(&state.moment) else { return };
+        if let Some(peer) = self.peer.as_mut() {
+            peer.awaits_state = false;
+        }
+        lab.resume(snapshot.session);
+        set_speed(lab, state.speed);
+        let lesson = state.lesson.and_then(|(json, name)| Playback::new(Lesson::parse(&json).ok()?, name));
+        self.set_playback(lab, lesson.map(|playback| playback.at(state.progress)));
+        self.show_comparison(lab);
+        self.store_lesson();
+    }
+
+    fn apply_operation(&mut self, lab: &mut Lab, operation: Operation) {
+        match operation {
+            Operation::Go(to) => lab.player.seek(SimTime::from_us(to)),
+            Operation::Step { story, forward } => {
+                let by = if story { StepBy::Story } else { StepBy::Event };
+                let _ = if forward { lab.player.step_forward(by) } else { lab.player.step_back(by) };
+            }
+            Operation::Act(actions) => {
+                for action in actions {
+                    // An action that fails here also failed in the other window. If it didn't, the trace hashes will differ.
+                    let _ = lab.player.act(action);
+                }
+            }
+            Operation::Undo => lab.undo_actions(),
+            Operation::Redo => lab.redo_actions(),
+            Operation::Restart(seed) => _ = lab.player.restart(Some(seed)),
+            Operation::Lesson(to) => return self.go_to(lab, to),
+        }
+        lab.after_seek();
+    }
+
+    fn heartbeat(&self, lab: &Lab) -> Heartbeat {
+        Heartbeat {
+            at_us: lab.player.now().us(),
+            hash: format!("{:016x}", lab.player.hash()),
+            actions: lab.player.actions_done(),
+            speed: speed(lab),
+            step: self.progress().step,
+            is_on_its_way: lab.is_seeking(),
+        }
+    }
+
+    /// Sends a heartbeat, and requests the state again if the other window hasn't responded.
+    pub(super) fn send_heartbeat(&mut self, lab: &Lab) {
+        let heartbeat = self.heartbeat(lab);
+        if let Some(peer) = self.peer.as_mut() {
+            peer.send(&SyncMessage::Beat(heartbeat));
+            if peer.awaits_state && peer.last_heartbeat().is_none() {
+                peer.send(&SyncMessage::Hello);
+            }
+        }
+    }
+
+    /// Records the other window's heartbeat. The presenter window also corrects the audience window if they have diverged.
+    fn receive_heartbeat(&mut self, lab: &mut Lab, theirs: Heartbeat) {
+        let mine = self.heartbeat(lab);
+        let Some(peer) = self.peer.as_mut() else { return };
+        let correction = if peer.role == Role::Presenter && !peer.awaits_state {
+            peer.monitor.compare(&mine, &theirs)
+        } else {
+            None
+        };
+        peer.received = Some((theirs, browser::now_ms()));
+        match correction {
+            Some(Correction::Go(to)) => self.send_operation(lab, position(lab), Operation::Go(to.us())),
+            Some(Correction::Whole) => {
+                self.send_state(lab);
+                self.notify(lab.lang.lesson().mended);
+            }
+            None => {}
+        }
+    }
+}
+
+/// Returns the position of the playhead.
+pub fn position(lab: &Lab) -> Position {
+    Position { at_us: lab.player.now().us(), events: lab.player.world().events() }
+}
+
+fn speed(lab: &Lab) -> Speed {
+    let pace = &lab.pace;
+    Speed { playing: pace.playing, permille: pace.speed_permille, slow_at_faults: pace.slow_at_faults }
+}
+
+/// The state before an effect is applied.
+pub struct Baseline {
+    from: Position,
+    speed: Speed,
+    actions_done: usize,
+    scenario: Scenario,
+    kind: EffectKind,
+}
+
+/// The effects that are sent as operations of their own. For any other, the resulting time and speed are sent.
+enum EffectKind {
+    Step(StepBy, bool),
+    Undo,
+    Redo,
+    Restart,
+    Act,
+    Other,
+}
+
+fn set_speed(lab: &mut Lab, speed: Speed) {
+    lab.pace.playing = speed.playing;
+    lab.pace.slow_at_faults = speed.slow_at_faults;
+    if lab.pace.speed_permille != speed.permille {
+        lab.pace.set_speed(speed.permille);
+    }
+}
+
+/// Returns the hash of the trace while playback is paused. Both windows show it.
+pub fn trace_hash(lab: &Lab) -> Option<String> {
+    (!lab.pace.playing && !lab.is_seeking()).then(|| format!("{:016x}", lab.player.hash()))
+}
