@@ -1,4 +1,4 @@
-//! Actions and their targets in words: for buttons, for undo and redo, and for why one cannot be done.
+//! Names of actions and their targets, for buttons, undo and redo, and the reasons why an action is refused.
 
 use ha_lab_engine::scenario::{Action, ActionError, Target};
 use ha_lab_sim::Detail;
@@ -8,7 +8,7 @@ use ha_lab_systems::ha::message::Command;
 
 use super::{Lang, Names, about, action_label, length, ppm, problem, times};
 
-/// Whom an action is for: "A", "the master".
+/// Returns the name of an action's target: "A", "the master".
 pub fn target(lang: Lang, target: Target) -> String {
     let numbered = |index: u8| u32::from(index) + 1;
     match target {
@@ -36,12 +36,12 @@ pub fn target(lang: Lang, target: Target) -> String {
     }
 }
 
-/// An action with its target and its numbers: "Slow down: A, 10×". No sentence, no full stop.
+/// Describes an action with its target and amount, without a full stop: "Slow down: A, 10×".
 pub fn action(lang: Lang, action: &Action) -> String {
     action_among(lang, action, &Names::PLAIN)
 }
 
-/// The same with the names of a system's machines.
+/// Like [`action`], but uses the system's machine names.
 pub fn action_among(lang: Lang, action: &Action, names: &Names) -> String {
     let mut done = action.clone();
     let row = done.row(ANY, ANY);
@@ -51,7 +51,7 @@ pub fn action_among(lang: Lang, action: &Action, names: &Names) -> String {
     about(lang, action_label(lang, action).name, &details.join(words!(lang, ", ", "，")))
 }
 
-/// Whom an action is for: "A → B"; nothing if that goes without saying.
+/// Returns an action's targets, such as "A → B", or an empty string if they are implied.
 pub(super) fn whom(lang: Lang, whom: TargetsMut<'_>, names: &Names) -> String {
     let of = |whom: &Target| names.target(lang, *whom);
     match whom {
@@ -79,7 +79,7 @@ pub(super) fn whom(lang: Lang, whom: TargetsMut<'_>, names: &Names) -> String {
     }
 }
 
-/// How much: "10×", "+5.00 s".
+/// Returns a fault's amount: "10×", "+5.00 s".
 pub(super) fn amount(lang: Lang, detail: Detail<Ha>) -> String {
     let sign = |number: i64| if number < 0 { "−" } else { "+" };
     match detail {
@@ -95,12 +95,12 @@ pub(super) fn amount(lang: Lang, detail: Detail<Ha>) -> String {
     }
 }
 
-/// Why an action cannot be done, as a sentence.
+/// Returns a sentence that says why an action can't be applied.
 pub fn unable(lang: Lang, why: &ActionError) -> String {
     unable_among(lang, why, &Names::PLAIN)
 }
 
-/// The same with the names of a system's machines.
+/// Like [`unable`], but uses the system's machine names.
 pub fn unable_among(lang: Lang, why: &ActionError, names: &Names) -> String {
     let of = |whom: Target| names.target(lang, whom);
     let text = match why {

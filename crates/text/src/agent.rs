@@ -1,4 +1,4 @@
-//! Sentences about agents that supervise a database, and about monitors that hold a failover back.
+//! Log messages about agents that supervise a database, and about monitors that defer a failover.
 
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::note::{AgentNote, Deferral};
@@ -6,7 +6,7 @@ use ha_lab_systems::ha::note::{AgentNote, Deferral};
 use super::card::rough;
 use super::{Lang, length};
 
-/// What the agent on `who` reports.
+/// Returns the log message for a note of the agent on `who`.
 pub(super) fn note(lang: Lang, who: &str, note: AgentNote) -> String {
     match note {
         AgentNote::Crashed => {
@@ -34,7 +34,7 @@ pub(super) fn note(lang: Lang, who: &str, note: AgentNote) -> String {
     }
 }
 
-/// Why a lagging standby is not promoted.
+/// Explains why a lagging standby is not promoted.
 pub(super) fn lagging(lang: Lang, who: &str, behind: u32) -> String {
     say!(
         lang,
@@ -43,7 +43,7 @@ pub(super) fn lagging(lang: Lang, who: &str, behind: u32) -> String {
     )
 }
 
-/// Why `who` doesn't start a failover yet.
+/// Explains why `who` doesn't start a failover yet.
 pub(super) fn deferred(lang: Lang, who: &str, why: Deferral, left_us: Micros) -> String {
     let left = rough(lang, left_us);
     if why == Deferral::Cooldown {

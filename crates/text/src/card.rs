@@ -1,110 +1,110 @@
-//! The line on a node's card: what it is doing, and what it waits for.
+//! The status line on a node's card, and the short texts next to metrics.
 
 use ha_lab_sim::{MachineId, Micros};
 
 use super::ensemble::{Membership, membership};
 use super::{Dialect, Lang, Names, duration, length, nines, percent, ppm};
 
-/// What a node is doing, with the numbers that matter.
+/// What a node is doing, with the numbers for its status line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Doing {
-    /// Takes writes; the next heartbeat leaves in so long, its lease runs for so long.
+    /// The node is master and accepts writes.
     Master {
-        /// In this epoch.
+        /// The master's epoch.
         epoch: u32,
-        /// Until the next heartbeat.
+        /// Time until the next heartbeat.
         beat_us: Micros,
-        /// Until the lease runs out, if it has one.
+        /// Time until the lease expires, if there is one.
         lease_us: Option<Micros>,
     },
-    /// Follows a master.
+    /// The node follows a master.
     Follows {
-        /// Whom.
+        /// The master.
         master: MachineId,
-        /// Since the last heartbeat.
+        /// Time since the last heartbeat.
         silent_us: Micros,
-        /// When that is too long.
+        /// The heartbeat timeout.
         limit_us: Micros,
     },
-    /// Holds its master for dead.
+    /// The node suspects that its master has failed.
     Suspects {
-        /// Whom.
+        /// The suspected master.
         master: MachineId,
-        /// Since the last heartbeat.
+        /// Time since the last heartbeat.
         silent_us: Micros,
     },
-    /// Came up, and waits for a master.
+    /// The node has started and has not heard from a master.
     Alone {
-        /// Until it looks for one itself.
+        /// Time until it looks for a master itself.
         left_us: Micros,
     },
-    /// Asks the voters.
+    /// The node is requesting votes.
     Asks {
-        /// In this epoch.
+        /// The epoch of the election.
         epoch: u32,
-        /// Who agreed.
+        /// The number of votes granted.
         votes: u32,
-        /// How many have to.
+        /// The number of votes needed.
         needed: usize,
     },
-    /// Waits until the old master cannot write.
+    /// The node waits until the old master is fenced.
     Fences {
-        /// In preparation of this epoch.
+        /// The epoch in which it will be master.
         epoch: u32,
-        /// Until its own timer, if one runs.
+        /// Time until its fencing timer fires, or 0 if none is running.
         left_us: Micros,
     },
-    /// Starts the service and replays its log.
+    /// The node starts the service and replays its log.
     Replays {
-        /// For this epoch.
+        /// The epoch in which it will be master.
         epoch: u32,
-        /// Until it opens.
+        /// Time until it accepts writes.
         left_us: Micros,
     },
-    /// Reads its log from the shared storage, as soon as that answers.
+    /// The node reads the log from shared storage.
     Reads {
-        /// For which epoch.
+        /// The epoch in which it will be master.
         epoch: u32,
     },
-    /// Copies all data from the master.
+    /// The node does a full resync from the master.
     Copies {
-        /// Until it is done.
+        /// Time until the resync ends.
         left_us: Micros,
     },
-    /// Gets a backup back.
+    /// The node restores a backup.
     Restores {
-        /// Until it is done.
+        /// Time until the restore ends.
         left_us: Micros,
     },
-    /// Hands the role over.
+    /// The node is switching over to a standby.
     HandsOver {
-        /// To whom.
+        /// The next master.
         to: MachineId,
     },
-    /// Does not run.
+    /// The node is down.
     Gone {
-        /// It was master when it went, in this epoch.
+        /// Its epoch, if it was master when it went down.
         master_in: Option<u32>,
-        /// For so long.
+        /// Time since it went down.
         since_us: Micros,
     },
-    /// Belongs to an ensemble.
+    /// The node is a member of an ensemble.
     Member(Membership),
-    /// Is on its way up.
+    /// The node is starting.
     Starts,
-    /// Its database is down, while its agent runs.
+    /// The node's database is down, but its agent is running.
     DatabaseDown {
-        /// The agent has noticed, and restarts it.
+        /// Whether the agent has noticed and is restarting the database.
         restarting: bool,
     },
-    /// Stands still.
+    /// The node is frozen.
     Frozen {
-        /// For so long.
+        /// Time since it froze.
         since_us: Micros,
     },
 }
 
-/// A length of time that changes while one looks: in tenths of a second, or finer if it is short.
+/// Formats a running timer in tenths of a second, or more precisely if it is short.
 pub(super) fn rough(lang: Lang, us: Micros) -> String {
     if us < 100_000 && us > 0 {
         return length(lang, us / 1_000 * 1_000);
@@ -116,7 +116,7 @@ pub(super) fn rough(lang: Lang, us: Micros) -> String {
     say!(lang, "{whole}.{tenth} s", "{whole}.{tenth} 秒")
 }
 
-/// The line.
+/// Returns the status line of a node's card.
 pub fn doing(lang: Lang, doing: Doing, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     match doing {
@@ -204,7 +204,7 @@ pub fn doing(lang: Lang, doing: Doing, names: &Names) -> String {
     }
 }
 
-/// The same where there is no room for it.
+/// Like [`doing`], but short enough for a small card.
 pub fn doing_briefly(lang: Lang, what: Doing, names: &Names) -> String {
     match what {
         Doing::Master { epoch, .. } => say!(lang, "epoch {epoch}", "纪元 {epoch}"),
@@ -236,19 +236,19 @@ pub fn doing_briefly(lang: Lang, what: Doing, names: &Names) -> String {
     }
 }
 
-/// Behind what a request usually takes: how long nearly all of them take at most.
+/// Formats the 99th percentile that follows a typical response time.
 pub fn slowest(lang: Lang, p99_us: Micros) -> String {
     let time = duration(lang, p99_us);
     say!(lang, "(99 %: {time})", "（99%：{time}）")
 }
 
-/// What an outage comes to in a year: "46 s a year, 5.8 nines".
+/// Formats the yearly downtime and the nines that an outage amounts to.
 pub fn cost(lang: Lang, yearly_us: Micros, with_nines: f64) -> String {
     let (time, nines) = (duration(lang, yearly_us), nines(lang, Some(with_nines)));
     say!(lang, "→ {time} a year, {nines}", "一次：每年 {time}，{nines}")
 }
 
-/// What the fencing device is doing: whose power it is cutting.
+/// Returns the fencing device's status line, which names the machines that it is powering off.
 pub fn cuts_power(lang: Lang, targets: impl Iterator<Item = MachineId>, names: &Names) -> String {
     let targets = names.list(lang, targets);
     if targets.is_empty() {
@@ -258,7 +258,7 @@ pub fn cuts_power(lang: Lang, targets: impl Iterator<Item = MachineId>, names: &
     }
 }
 
-/// What the operator is doing: who has called.
+/// Returns the operator's status line, which names the machines that have called.
 pub fn was_called(lang: Lang, callers: impl Iterator<Item = MachineId>, names: &Names) -> String {
     let callers = names.list(lang, callers);
     if callers.is_empty() {
@@ -268,7 +268,7 @@ pub fn was_called(lang: Lang, callers: impl Iterator<Item = MachineId>, names: &
     }
 }
 
-/// What the shared storage has, and for which epoch it is reserved, where that counts.
+/// Returns the shared storage's status line: the end of its log, and the epoch that it is reserved for.
 pub fn holds(lang: Lang, last: u32, reserved: Option<u32>) -> String {
     match reserved {
         Some(epoch) => say!(lang, "log {last} · epoch ≥ {epoch}", "日志 {last} · 纪元 ≥ {epoch}"),
@@ -276,12 +276,12 @@ pub fn holds(lang: Lang, last: u32, reserved: Option<u32>) -> String {
     }
 }
 
-/// Only what concerns one machine.
+/// Returns the label of a filter for one machine.
 pub fn only(lang: Lang, name: &str) -> String {
     say!(lang, "Only {name}", "只看 {name}")
 }
 
-/// What an objective allows in a month, and what of it is used.
+/// Describes an objective's monthly error budget, and how much of it is used.
 pub fn budget(lang: Lang, objective_ppm: u32, used_us: Micros, allowed_us: Micros) -> String {
     let (objective, allowed) = (ppm(lang, objective_ppm), duration(lang, allowed_us));
     let used = percent(lang, used_us.min(allowed_us), allowed_us.max(1));

@@ -1,4 +1,4 @@
-//! The words around challenges and their judge.
+//! Texts about challenges and their grading.
 
 use ha_lab_study::judge::InvalidSolution;
 
@@ -6,7 +6,7 @@ use super::texts::texts;
 use super::{Lang, count};
 
 texts! {
-    /// Every fixed text about challenges.
+    /// The fixed texts about challenges.
     ChallengeTexts;
 
     goal: "Goal", "目标";
@@ -19,7 +19,7 @@ texts! {
 }
 
 impl Lang {
-    /// The texts about challenges.
+    /// Returns the fixed texts about challenges.
     pub fn challenge(self) -> &'static ChallengeTexts {
         match self {
             Self::En => &ChallengeTexts::EN,
@@ -28,7 +28,7 @@ impl Lang {
     }
 }
 
-/// What the judge has found.
+/// Reports whether a solution met the goal, or in how many runs it missed it.
 pub fn judged(lang: Lang, failed: u64, worlds: u64) -> String {
     match failed {
         0 => say!(lang, "Solved: the goal is kept in all of {worlds} runs.", "已解决：{worlds} 次运行全部达到目标。"),
@@ -40,18 +40,18 @@ pub fn judged(lang: Lang, failed: u64, worlds: u64) -> String {
     }
 }
 
-/// What was found instead of what is asked for.
+/// Formats the actual value that follows a missed goal.
 pub fn instead(lang: Lang, found: &str) -> String {
     say!(lang, " (was {found})", "（实际：{found}）")
 }
 
-/// How many machines there may be, and are.
+/// Formats the limit on the number of machines, with the current number.
 pub fn machines(lang: Lang, most: usize, has: usize) -> String {
     let (most, has) = (count(most as u64), count(has as u64));
     say!(lang, "Machines: at most {most} (now {has})", "机器：至多 {most} 台（现有 {has} 台）")
 }
 
-/// Why a solution is not even tried.
+/// Explains why a solution is rejected without being run.
 pub fn unfit(lang: Lang, why: &InvalidSolution) -> String {
     match why {
         InvalidSolution::NoChallenge => words!(lang, "This step is no challenge.", "这一步不是挑战。").into(),

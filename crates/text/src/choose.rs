@@ -1,4 +1,4 @@
-//! Which design fits, in both languages: on the page, and on the command line in English.
+//! Texts of the adviser, which recommends a design. The command line uses the English ones.
 
 use ha_lab_engine::scenario::{Fallback, Text};
 use ha_lab_sim::Micros;
@@ -12,7 +12,7 @@ use super::texts::texts;
 use super::{Lang, duration, evaluate, numbers, predict};
 
 texts! {
-    /// The fixed texts of a choice.
+    /// The fixed texts of the adviser.
     ChooseTexts;
 
     nav: "Choose", "选型";
@@ -64,7 +64,7 @@ texts! {
 }
 
 impl Lang {
-    /// The fixed texts of a choice.
+    /// Returns the fixed texts of the adviser.
     pub fn choose(self) -> &'static ChooseTexts {
         match self {
             Self::En => &ChooseTexts::EN,
@@ -73,7 +73,7 @@ impl Lang {
     }
 }
 
-/// What may be lost.
+/// Returns the label of a tolerated amount of data loss.
 pub fn loss(lang: Lang, loss: LossTolerance) -> &'static str {
     match loss {
         LossTolerance::Nothing => words!(lang, "Nothing", "一点也不能丢"),
@@ -82,7 +82,7 @@ pub fn loss(lang: Lang, loss: LossTolerance) -> &'static str {
     }
 }
 
-/// A product, by its own name.
+/// Returns a product's name.
 pub fn product(lang: Lang, product: Product) -> &'static str {
     match product {
         Product::Postgres => "PostgreSQL",
@@ -94,7 +94,7 @@ pub fn product(lang: Lang, product: Product) -> &'static str {
     }
 }
 
-/// What a design is.
+/// Describes a design in a few words.
 pub fn design(lang: Lang, design: &Design) -> &'static str {
     match design.name {
         "single" => words!(lang, "One machine that is repaired", "单台机器，坏了就修"),
@@ -115,7 +115,7 @@ pub fn design(lang: Lang, design: &Design) -> &'static str {
     }
 }
 
-/// The same in both languages, as the title of its scenario.
+/// Returns the title of a design's scenario, in both languages.
 pub fn title(of: &Design) -> Text {
     Text { en: design(Lang::En, of).into(), zh: design(Lang::Zh, of).into() }
 }
@@ -239,7 +239,7 @@ pub fn note(lang: Lang, design: &Design, needs: &Requirements) -> Option<&'stati
     })
 }
 
-/// What a blow cost.
+/// Describes the outage and data loss that an injected fault caused.
 pub fn seen(lang: Lang, seen: FaultImpact) -> String {
     let down = match seen.outage_us {
         None => lang.choose().repaired.into(),
@@ -253,13 +253,13 @@ pub fn seen(lang: Lang, seen: FaultImpact) -> String {
     say!(lang, "{down}; {writes} of writes lost", "{down}，丢失 {writes}的写入")
 }
 
-/// A year in one line.
+/// Formats an availability with its yearly downtime.
 pub fn year(lang: Lang, availability: Share) -> String {
     let (share, down) = (evaluate::percent(lang, availability), numbers::time(lang, availability.down * 31_536_000.0));
     say!(lang, "{share}, {down} down", "{share}，停机 {down}")
 }
 
-/// What a design lacks.
+/// Describes a requirement that a design misses.
 pub fn lack(lang: Lang, lack: Shortfall, of: &Verdict) -> String {
     let cost = |blow: Option<FaultImpact>| blow.map_or_else(String::new, |blow| seen(lang, blow));
     match lack {
@@ -318,7 +318,7 @@ pub fn lack(lang: Lang, lack: Shortfall, of: &Verdict) -> String {
     }
 }
 
-/// Where a design is weakest.
+/// Describes a design's main weakness.
 pub fn weak(lang: Lang, weak: Weakness) -> String {
     match weak {
         Weakness::Loses => words!(lang, "What was confirmed last can be lost.", "最后确认的写入可能丢失。").into(),
@@ -345,7 +345,7 @@ pub fn weak(lang: Lang, weak: Weakness) -> String {
     }
 }
 
-/// How fast a failover has to be.
+/// Describes how fast a failover has to be.
 pub fn way(lang: Lang, way: &Sizing) -> String {
     let t = lang.choose();
     match way.failover_s {
@@ -356,17 +356,17 @@ pub fn way(lang: Lang, way: &Sizing) -> String {
     }
 }
 
-/// So long may an outage last.
+/// Formats the longest acceptable outage.
 pub fn limit(lang: Lang, us: Micros) -> String {
     super::length(lang, us)
 }
 
-/// How many runs have been played.
+/// Reports how many runs have finished.
 pub fn played(lang: Lang, done: usize, all: usize) -> String {
     say!(lang, "{done} of {all} runs played", "已演练 {done} 次，共 {all} 次")
 }
 
-/// So many copies.
+/// Formats a number of replicas.
 pub fn copies(lang: Lang, copies: u32) -> String {
     if copies == 1 {
         return words!(lang, "1 copy", "1 份副本").into();

@@ -1,4 +1,4 @@
-//! The words on the cards of a cluster, and which shard a sentence is about.
+//! Texts for the cards of a cluster, and the shard numbers in its log messages.
 
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::Part;
@@ -8,7 +8,8 @@ use super::card::rough;
 use super::registry::claim;
 use super::{Dialect, Lang, Names, note as say_note};
 
-/// What a machine says, in the words of its tier; a data node or balancer says which shard it is about.
+/// Returns a note's log message in the terms of the machine's tier. A data node's or balancer's message names its
+/// shard.
 #[inline(never)]
 pub fn note(lang: Lang, (machine, lane): (MachineId, u8), note: &Note, names: &Names) -> String {
     let said = say_note(lang, machine, note, &names.spoken_by(machine));
@@ -20,19 +21,19 @@ pub fn note(lang: Lang, (machine, lane): (MachineId, u8), note: &Note, names: &N
     say!(lang, "shard {number}: {said}", "分片 {number}：{said}")
 }
 
-/// Shards are counted from 1.
+/// Formats a list of shards, numbered from 1.
 fn numbers(lang: Lang, shards: &[u8]) -> String {
     let numbers: Vec<String> = shards.iter().map(|shard| (u32::from(*shard) + 1).to_string()).collect();
     numbers.join(words!(lang, ", ", "、"))
 }
 
-/// A shard as a heading.
+/// Returns a shard's heading.
 pub fn shard(lang: Lang, shard: u8) -> String {
     let number = u32::from(shard) + 1;
     say!(lang, "Shard {number}", "分片 {number}")
 }
 
-/// Several shards, for a tooltip.
+/// Names several shards, for a tooltip.
 pub fn shards(lang: Lang, shards: &[u8]) -> String {
     let numbers = numbers(lang, shards);
     if shards.len() == 1 {
@@ -42,7 +43,7 @@ pub fn shards(lang: Lang, shards: &[u8]) -> String {
     }
 }
 
-/// What a worker owns, or holds if it owns nothing.
+/// Lists the shards that a worker owns or, if it owns none, those that it has replicas of.
 pub fn owns(lang: Lang, owned: &[u8], held: &[u8]) -> String {
     let (mine, copies) = (numbers(lang, owned), numbers(lang, held));
     match (owned.len(), held.len()) {
@@ -53,13 +54,13 @@ pub fn owns(lang: Lang, owned: &[u8], held: &[u8]) -> String {
     }
 }
 
-/// Shards that nobody owns, on the card of a worker that holds them.
+/// Lists the shards without an owner, for the card of a worker that has replicas of them.
 pub fn without_owner(lang: Lang, shards: &[u8]) -> String {
     let numbers = numbers(lang, shards);
     say!(lang, "no owner: shard {numbers}", "分片 {numbers} 无归属")
 }
 
-/// Why nobody owns a shard, and what an operator can do.
+/// Explains why a shard has no owner, and what an operator can do.
 pub fn why_without_owner(lang: Lang, shard: u8, lost: bool) -> String {
     let number = u32::from(shard) + 1;
     if lost {
@@ -77,18 +78,18 @@ pub fn why_without_owner(lang: Lang, shard: u8, lost: bool) -> String {
     }
 }
 
-/// How long a claim lasts.
+/// Formats the time left on a worker's lease or session, with its label.
 pub fn claim_left(lang: Lang, left_us: Micros, names: &Names) -> String {
     let (claim, left) = (claim(lang, names), rough(lang, left_us));
     say!(lang, "{claim} {left}", "{claim} {left}")
 }
 
-/// The same as a number with its unit, for an inspector.
+/// Formats the time left without a label, for the inspector.
 pub fn time_left(lang: Lang, left_us: Micros) -> String {
     rough(lang, left_us)
 }
 
-/// What the manager does about a worker that does not run.
+/// Describes what the manager does about a worker that is down.
 pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: usize) -> String {
     match left_us {
         Some(left) => {
@@ -101,7 +102,7 @@ pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: u
     }
 }
 
-/// The same where there is little room.
+/// Like [`manager_waits`], but short enough for a small card.
 pub fn waits(lang: Lang, left_us: Option<Micros>) -> String {
     left_us.map_or_else(String::new, |left| {
         let left = rough(lang, left);
@@ -109,13 +110,13 @@ pub fn waits(lang: Lang, left_us: Option<Micros>) -> String {
     })
 }
 
-/// The member that a worker talks to.
+/// Names the member that a worker is connected to.
 pub fn via(lang: Lang, member: MachineId, names: &Names) -> String {
     let member = names.name(lang, member);
     say!(lang, "via {member}", "经 {member}")
 }
 
-/// A member's term and log: what is committed, and where it ends.
+/// Formats a member's term, commit index and last log index.
 pub fn member_line(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
     match names.dialect {
         Dialect::Raft => say!(lang, "term {term} · {committed}/{last}", "任期 {term} · {committed}/{last}"),
@@ -123,13 +124,13 @@ pub fn member_line(lang: Lang, (term, committed, last): (u32, u32, u32), names: 
     }
 }
 
-/// The same where there is little room.
+/// Like [`member_line`], but short enough for a small card.
 pub fn member_line_briefly(_: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
     let era = if names.dialect == Dialect::Raft { 'T' } else { 'E' };
     format!("{era}{term} · {committed}/{last}")
 }
 
-/// What these numbers are.
+/// Explains the numbers of [`member_line`].
 pub fn member_numbers(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
     match names.dialect {
         Dialect::Raft => say!(
@@ -145,7 +146,7 @@ pub fn member_numbers(lang: Lang, (term, committed, last): (u32, u32, u32), name
     }
 }
 
-/// How many losses an ensemble survives, in short.
+/// Like [`survives`], but short enough for a heading.
 pub fn survives_briefly(lang: Lang, members: usize, losses: usize) -> String {
     match losses {
         0 => say!(lang, "{members} · survive no loss", "{members} · 一个都不能坏"),
@@ -153,7 +154,7 @@ pub fn survives_briefly(lang: Lang, members: usize, losses: usize) -> String {
     }
 }
 
-/// How many losses an ensemble survives; an even one no more than one with a member less.
+/// Says how many failures an ensemble tolerates. An even size tolerates no more than the odd size below it.
 pub fn survives(lang: Lang, members: usize, losses: usize, even: bool) -> String {
     let less = members.saturating_sub(1);
     match (losses, even) {
@@ -181,7 +182,7 @@ pub fn survives(lang: Lang, members: usize, losses: usize, even: bool) -> String
     }
 }
 
-/// Why nothing is decided: too few of those who would have to are up.
+/// Explains that too few voters are up for a majority, and what that blocks.
 pub fn no_majority(lang: Lang, of: Deciding, up: usize, voters: usize) -> String {
     let needed = voters / 2 + 1;
     match of {
@@ -203,18 +204,18 @@ pub fn no_majority(lang: Lang, of: Deciding, up: usize, voters: usize) -> String
     }
 }
 
-/// What a majority decides.
+/// The decisions that need a majority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Deciding {
     /// Every write.
     Everything,
-    /// Who owns a shard, or is master.
+    /// The owner of a shard, or the master.
     Owners,
-    /// Who is promoted.
+    /// The promotion of a standby.
     Promotions,
 }
 
-/// What a cluster is cut into: "3 × 2".
+/// Formats a cluster's numbers of shards and replicas: "3 × 2 copies".
 pub fn cut(lang: Lang, shards: u8, copies: u8) -> String {
     say!(lang, "{shards} × {copies} copies", "{shards} × {copies} 副本")
 }

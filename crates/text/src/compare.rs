@@ -1,4 +1,4 @@
-//! Two runs side by side: what differs, and by how much.
+//! Texts for the comparison of two runs.
 
 use std::cmp::Ordering;
 
@@ -11,7 +11,7 @@ use super::texts::texts;
 use super::{Lang, Names, count, duration, length, percent, percent_number};
 
 texts! {
-    /// Words around a comparison.
+    /// The fixed texts of a comparison.
     CompareTexts;
 
     open: "What if…", "对比…";
@@ -52,7 +52,7 @@ texts! {
 }
 
 impl Lang {
-    /// Words around a comparison.
+    /// Returns the fixed texts of a comparison.
     pub fn compare(self) -> &'static CompareTexts {
         match self {
             Self::En => &CompareTexts::EN,
@@ -61,18 +61,18 @@ impl Lang {
     }
 }
 
-/// A run by its place: 1 or 2.
+/// Names a run by its position: "Run 1" or "Run 2".
 pub fn run(lang: Lang, place: usize) -> String {
     let number = place + 1;
     say!(lang, "Run {number}", "运行 {number}")
 }
 
-/// So many settings differ.
+/// Says how many settings differ.
 pub fn differ(lang: Lang, settings: usize) -> String {
     say!(lang, "{settings} settings differ", "{settings} 项设置不同")
 }
 
-/// What a difference is at its beginning, and on which side.
+/// Describes where two runs first diverge.
 #[inline(never)]
 pub fn difference(lang: Lang, difference: &Divergence, names: [&Names; 2]) -> String {
     let [one, other] = [0, 1].map(|place| run(lang, place));
@@ -118,7 +118,7 @@ pub fn difference(lang: Lang, difference: &Divergence, names: [&Names; 2]) -> St
     }
 }
 
-/// A machine by the part that it plays: the other run may have others in between.
+/// Names a machine by its function, because its ID can differ between the runs.
 fn machine(lang: Lang, part: Part, names: &Names) -> String {
     let found = names.machines().find(|machine| names.part(*machine) == Some(part));
     found.map_or_else(String::new, |machine| names.name(lang, machine))
@@ -132,7 +132,7 @@ fn outcome(lang: Lang, outcome: Outcome) -> &'static str {
     }
 }
 
-/// What is measured, in a word or two.
+/// Returns a metric's short name.
 pub fn measure(lang: Lang, measure: Metric) -> &'static str {
     let t = lang.compare();
     match measure {
@@ -151,7 +151,7 @@ pub fn measure(lang: Lang, measure: Metric) -> &'static str {
     }
 }
 
-/// So much of it.
+/// Formats a metric's value.
 pub fn amount(lang: Lang, amount: MetricValue) -> String {
     match amount {
         MetricValue::Count(number) => count(number),
@@ -165,7 +165,7 @@ pub fn amount(lang: Lang, amount: MetricValue) -> String {
     }
 }
 
-/// How much more or less the second run has: "+3.2 s", "−4".
+/// Formats the second run's difference from the first: "+3.2 s", "−4".
 pub fn by(lang: Lang, (way, by): (Ordering, MetricValue)) -> String {
     let by = amount(lang, by);
     match way {
@@ -175,12 +175,12 @@ pub fn by(lang: Lang, (way, by): (Ordering, MetricValue)) -> String {
     }
 }
 
-/// How many worlds are done.
+/// Reports how many seeds have finished.
 pub fn played(lang: Lang, done: u64, all: u64) -> String {
     say!(lang, "{done} of {all}", "{done}/{all}")
 }
 
-/// Where the middle of many worlds lies.
+/// Explains a median over many seeds, with its 10th and 90th percentiles.
 pub fn tenths(lang: Lang, tenth: &str, ninth: &str) -> String {
     say!(
         lang,
@@ -189,7 +189,7 @@ pub fn tenths(lang: Lang, tenth: &str, ninth: &str) -> String {
     )
 }
 
-/// In how many worlds the second run was better, and in how many worse.
+/// Says for how many seeds the second run was better, and for how many it was worse.
 pub fn in_worlds(lang: Lang, better: usize, worse: usize, all: usize) -> String {
     let one = run(lang, 0);
     let other = run(lang, 1);

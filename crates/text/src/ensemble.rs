@@ -1,4 +1,4 @@
-//! What is said of an ensemble: its leaders and followers, terms and votes, in the words of Raft and Zab.
+//! Texts about ensembles, in the terms of Raft and Zab: log messages, roles and the status lines of members.
 
 mod facts;
 mod protocols;
@@ -14,7 +14,7 @@ use protocols::{raft_note, zab_note};
 use super::card::rough;
 use super::{Lang, Names, duration, length, refusal};
 
-/// Which words a system has for its master and for the time of one.
+/// The terms that a system uses for its roles and epochs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Dialect {
     /// Master, standby, epoch.
@@ -26,7 +26,7 @@ pub enum Dialect {
     Zab,
 }
 
-/// What Raft calls a term and Zab an epoch.
+/// Returns "term" for Raft, and "epoch" otherwise.
 fn era(lang: Lang, names: &Names) -> &'static str {
     match names.dialect {
         Dialect::Raft => words!(lang, "term", "任期"),
@@ -34,12 +34,12 @@ fn era(lang: Lang, names: &Names) -> &'static str {
     }
 }
 
-/// What Raft calls an epoch, as the heading of a number.
+/// Returns the heading for a Raft term.
 pub fn term_heading(lang: Lang) -> &'static str {
     words!(lang, "Term", "任期")
 }
 
-/// What a member says, if an ensemble has words of its own for it.
+/// Returns a note's log message in an ensemble's terms, or `None` if the master and standby wording applies.
 #[inline(never)]
 pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Option<String> {
     let name = |machine| names.name(lang, machine);
@@ -57,7 +57,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Optio
                 "{who} 拒绝来自 {from} 的消息：{era} {epoch} 已过时，最新是 {newest}。"
             )
         }
-        // Nobody was silent: the operating system closed the connection.
+        // No timeout expired: the operating system closed the connection.
         Note::Suspected { master, silent_us: 0 } => {
             let leader = name(master);
             say!(
@@ -212,7 +212,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Optio
     })
 }
 
-/// What only an ensemble says.
+/// Returns the log message for a note that only ensembles produce.
 #[inline(never)]
 pub fn own_note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> String {
     let who = names.name(lang, machine);
@@ -274,7 +274,7 @@ fn vote_refused(lang: Lang, why: Refusal) -> &'static str {
     }
 }
 
-/// A kind of message that only an ensemble has, in a word or two.
+/// Returns the short name of a message kind that only ensembles send.
 #[inline(never)]
 pub fn kind(lang: Lang, kind: Kind) -> &'static str {
     match kind {
@@ -321,7 +321,7 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
     }
 }
 
-/// A message of an ensemble with the numbers that matter in it, if it is one.
+/// Describes an ensemble's message with its key fields. Returns `None` for other messages.
 #[inline(never)]
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     let Brief { kind: what, epoch, number, count, .. } = *brief;
@@ -381,7 +381,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     Some(say!(lang, "{name} ({details})", "{name}（{details}）"))
 }
 
-/// What a member waits for.
+/// Returns the name of a member's timer.
 #[inline(never)]
 pub fn timer(lang: Lang, timer: Timer) -> &'static str {
     match timer {
@@ -406,82 +406,82 @@ pub fn timer(lang: Lang, timer: Timer) -> &'static str {
     }
 }
 
-/// What a member is doing, with the numbers that matter.
+/// What a member is doing, with the numbers for its status line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Membership {
-    /// Leads and serves; the next heartbeat leaves in so long.
+    /// The member is leader and serves clients.
     Leads {
-        /// In this term or epoch.
+        /// Its term or epoch.
         term: u32,
-        /// Members that it has heard, or that follow, itself included.
+        /// The number of members that are in contact with it, including itself.
         with: u32,
-        /// All who have a say.
+        /// The number of voters.
         of: u32,
-        /// Until its next heartbeat.
+        /// Time until the next heartbeat.
         beat_us: Micros,
     },
-    /// Was elected, and brings the others to its history.
+    /// The member has been elected, and is synchronizing its followers.
     Takes {
-        /// In this term or epoch.
+        /// Its term or epoch.
         term: u32,
     },
-    /// Follows a leader.
+    /// The member follows a leader.
     Follows {
-        /// Whom.
+        /// The leader.
         leader: MachineId,
-        /// In this term or epoch.
+        /// The leader's term or epoch.
         term: u32,
-        /// Until its patience ends.
+        /// Time until the member's timeout expires.
         left_us: Micros,
     },
-    /// Follows nobody.
+    /// The member is a follower without a leader.
     Waits {
-        /// In this term.
+        /// Its term.
         term: u32,
-        /// Until it campaigns.
+        /// Time until it starts an election.
         left_us: Micros,
     },
-    /// Asks for votes.
+    /// The member is a candidate.
     Stands {
-        /// In this term.
+        /// The term of the election.
         term: u32,
-        /// Only whether it would get them.
+        /// Whether this is a pre-vote.
         pre: bool,
-        /// Who agreed.
+        /// The number of votes granted.
         votes: u32,
-        /// How many have to.
+        /// The number of votes needed.
         needed: u32,
     },
-    /// Looks for a leader.
+    /// The member is in Zab's leader election.
     Looks {
-        /// Votes for this one.
+        /// The member that it votes for.
         vote: MachineId,
-        /// In this round.
+        /// The election round.
         round: u32,
-        /// Who shares its vote.
+        /// The number of members with the same vote.
         votes: u32,
-        /// How many have to.
+        /// The number of votes needed.
         needed: u32,
     },
-    /// Is brought to its leader's history.
+    /// The member is synchronizing with its leader.
     Joins {
-        /// Whose.
+        /// The leader.
         leader: MachineId,
     },
-    /// Takes no part.
+    /// The server is not a member of the ensemble.
     Outside,
-    /// Stands by, to be added.
+    /// The server is a spare that can be added.
     Spare,
-    /// Belonged to the ensemble, and does no more.
+    /// The server has been removed from the ensemble.
     Removed,
-    /// Has given up, and is started again in so long.
+    /// The member has stopped itself, and will be restarted.
     Halted {
-        /// Until then.
+        /// Time until the restart.
         left_us: Micros,
     },
 }
 
-/// The line on its card.
+/// Returns the status line of a member's card.
 #[inline(never)]
 pub fn membership(lang: Lang, what: Membership, names: &Names, brief: bool) -> String {
     let name = |machine| names.name(lang, machine);
@@ -507,7 +507,7 @@ pub fn membership(lang: Lang, what: Membership, names: &Names, brief: bool) -> S
                 "{era} {term} · {members} 个成员中联系得上 {with} 个 · {beat}后发下一次心跳"
             )
         }
-        // Zab's new epoch is found only when a quorum has said which ones it has promised.
+        // A Zab leader has no new epoch until a quorum has reported its accepted epochs.
         Membership::Takes { term: 0 } => {
             words!(lang, "elected; its epoch is not decided yet", "已当选；新纪元尚未确定").to_owned()
         }
@@ -566,13 +566,13 @@ pub fn membership(lang: Lang, what: Membership, names: &Names, brief: bool) -> S
     }
 }
 
-/// The same on a small card.
+/// Like [`role`], but short enough for a small card.
 #[inline(never)]
 pub fn role_briefly(lang: Lang, of: Role) -> &'static str {
     if of == Role::PreCandidate { words!(lang, "Pre-vote", "预投票") } else { role(lang, of) }
 }
 
-/// The role of a member in a word or two.
+/// Returns the name of a member's role.
 #[inline(never)]
 pub fn role(lang: Lang, role: Role) -> &'static str {
     match role {

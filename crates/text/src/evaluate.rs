@@ -1,4 +1,4 @@
-//! A real system evaluated, in both languages: on the page, and on the command line in English.
+//! Texts for the evaluation of a real system's incident list. The command line uses the English ones.
 
 use ha_lab_study::evaluate::{
     Alert, Column, DAY_S, DateOrder, Evaluation, EvaluationError, Improvement, Layout, Remark, RemarkKind, Unit,
@@ -102,7 +102,7 @@ texts! {
 }
 
 impl Lang {
-    /// The fixed texts of an evaluation.
+    /// Returns the fixed texts of an evaluation.
     pub fn evaluate(self) -> &'static EvaluateTexts {
         match self {
             Self::En => &EvaluateTexts::EN,
@@ -111,7 +111,7 @@ impl Lang {
     }
 }
 
-/// A list to try, in this language: a year of a shop.
+/// Returns a sample list, with one year of a shop's incidents.
 pub fn example(lang: Lang) -> &'static str {
     words!(
         lang,
@@ -138,35 +138,35 @@ start,end,cause,monitoring noticed,users reported
     )
 }
 
-/// A day that is counted from 1970, as it can be typed too.
+/// Formats a day, counted from 1970, in a form that is also accepted as input.
 pub fn day(day: i64) -> String {
     let (year, month, day) = civil(day);
     format!("{year}-{month:02}-{day:02}")
 }
 
-/// A moment, in seconds since 1970.
+/// Formats a Unix timestamp.
 pub fn moment(at: i64) -> String {
     let second = at.rem_euclid(DAY_S);
     format!("{} {:02}:{:02}", day(at.div_euclid(DAY_S)), second / 3_600, second / 60 % 60)
 }
 
-/// A length of so many seconds.
+/// Formats a duration given in seconds.
 pub fn length(lang: Lang, seconds: i64) -> String {
     if seconds == 0 { words!(lang, "0 s", "0 秒").into() } else { numbers::time(lang, seconds as f64) }
 }
 
-/// An availability in percent, with its sign.
+/// Formats an availability as a percentage, with the percent sign.
 pub fn percent(lang: Lang, share: Share) -> String {
     let number = if share.down > 0.0 { numbers::percent(share) } else { "100".into() };
     format!("{number}{}", lang.texts().percent_sign)
 }
 
-/// From one to another, the smaller first.
+/// Formats a range.
 pub fn between(lang: Lang, from: &str, to: &str) -> String {
     say!(lang, "{from} to {to}", "{from} 至 {to}")
 }
 
-/// How an order of dates looks.
+/// Returns the pattern of a date order: "day/month/year".
 pub fn order(lang: Lang, order: DateOrder) -> &'static str {
     match order {
         DateOrder::DayFirst => words!(lang, "day/month/year", "日/月/年"),
@@ -175,7 +175,7 @@ pub fn order(lang: Lang, order: DateOrder) -> &'static str {
     }
 }
 
-/// Why a file has no table, and what to do.
+/// Explains why a file can't be read as a table, and how to fix that.
 pub fn no_table(lang: Lang, why: NoText) -> String {
     match why {
         NoText::Packed | NoText::Picture => words!(
@@ -265,7 +265,7 @@ fn quoted(lang: Lang, names: &[String]) -> String {
     list(lang, names.iter().map(|name| format!("“{}”", shorten(name, 60))))
 }
 
-/// Why a list cannot be evaluated, and what would help.
+/// Explains why a list can't be evaluated, and how to fix it.
 pub fn refusal(lang: Lang, why: &EvaluationError) -> String {
     match why {
         EvaluationError::Empty => words!(lang, "There is nothing in this list.", "清单是空的。").into(),
@@ -377,7 +377,7 @@ pub fn refusal(lang: Lang, why: &EvaluationError) -> String {
     }
 }
 
-/// What is said of a row.
+/// Formats a remark about one row.
 pub fn remark(lang: Lang, remark: &Remark) -> String {
     let line = remark.line;
     let why = match &remark.why {
@@ -424,7 +424,7 @@ pub fn remark(lang: Lang, remark: &Remark) -> String {
     say!(lang, "Line {line}: {why}", "第 {line} 行：{why}")
 }
 
-/// What would have helped.
+/// Describes an improvement that would have reduced the downtime.
 pub fn help(lang: Lang, help: &Improvement) -> String {
     match help {
         Improvement::Half => lang.evaluate().half.into(),
@@ -440,29 +440,29 @@ pub fn help(lang: Lang, help: &Improvement) -> String {
     }
 }
 
-/// The windows of an alert.
+/// Formats the long and short windows of a burn rate alert.
 pub fn windows(lang: Lang, alert: &Alert) -> String {
     let (long, short) = (length(lang, alert.long_s), length(lang, alert.short_s));
     say!(lang, "{long} and {short}", "{long}和 {short}")
 }
 
-/// So much of a budget.
+/// Formats the time spent, with its share of the error budget.
 pub fn of_budget(lang: Lang, spent_s: i64, allowed_s: f64) -> String {
     let (spent, share) = (length(lang, spent_s), numbers::share(lang, spent_s as f64 / allowed_s, 2));
     say!(lang, "{spent}, {share} of it", "{spent}，占 {share}")
 }
 
-/// How many times so fast.
+/// Formats a burn rate as a factor.
 pub fn times(rate: f64) -> String {
     format!("{} ×", digits(rate, 3))
 }
 
-/// So many of so many outages.
+/// Formats a number of outages out of all of them.
 pub fn outages(lang: Lang, some: usize, all: usize) -> String {
     say!(lang, "{some} of {all}", "{all} 次中的 {some} 次")
 }
 
-/// What users said, in sentences.
+/// Returns sentences about the users' reports.
 pub fn felt(lang: Lang, felt: &UserReports) -> Vec<String> {
     let UserReports { known, first, earlier_s, reports, .. } = felt;
     let mut said = Vec::new();
@@ -487,7 +487,7 @@ pub fn felt(lang: Lang, felt: &UserReports) -> Vec<String> {
     said
 }
 
-/// The 95 % interval of the availability.
+/// Formats the 95 % confidence interval of the availability.
 pub fn interval(lang: Lang, found: &Evaluation) -> String {
     let [low, high] = [found.interval.1, found.interval.0].map(|down| percent(lang, Share::but(down)));
     if found.outages.is_empty() { lang.evaluate().no_interval.into() } else { between(lang, &low, &high) }

@@ -1,4 +1,4 @@
-//! Any event of a trace as a sentence.
+//! Log messages for the events of a trace.
 
 use ha_lab_sim::{CloseReason, Event, Loss, Status};
 use ha_lab_systems::ha::Ha;
@@ -7,7 +7,7 @@ use ha_lab_systems::ha::note::{FencedBy, Note, Stale};
 
 use super::{Lang, Names, clock, cluster, fault, message_between, note, timer_among};
 
-/// What happened, in one sentence that ends with a full stop.
+/// Returns an event's log message, which ends with a full stop.
 pub fn event(lang: Lang, event: &Event<Ha>, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     let text = match event {
@@ -94,7 +94,7 @@ fn machine_is(lang: Lang, who: &str, status: Status, lost_writes: u32) -> String
     }
 }
 
-/// What a machine is doing, in a word.
+/// Returns the name of a machine's status.
 pub fn status(lang: Lang, status: Status) -> &'static str {
     match status {
         Status::Up => words!(lang, "Up", "运行"),
@@ -124,7 +124,7 @@ fn close(lang: Lang, reason: CloseReason) -> &'static str {
     }
 }
 
-/// What a live region reads out: only the turns of the story, with their time left out.
+/// Returns the text that a screen reader announces for a key event, without its time. Returns `None` for other events.
 pub fn announcement(lang: Lang, what: &Event<Ha>, names: &Names) -> Option<String> {
     let is_turn = match what {
         Event::Fault { .. } => true,

@@ -1,7 +1,8 @@
-//! A moment explained in a few sentences: how clients fare, who is wrong, what comes next, and why.
+//! Explains the current state of a run: whether clients are served, which nodes have a wrong view, and what happens
+//! next.
 //!
-//! For somebody who hears of this for the first time: short sentences with names and numbers, no more than four, the most
-//! important first. What the page calls something, they call it too.
+//! The explanation is for beginners. It has at most four short sentences, the most important first, and uses the same
+//! names as the page.
 
 mod forecast;
 mod next;
@@ -14,22 +15,22 @@ pub use reason::{guard, obstacle, waiting};
 use super::card::rough;
 use super::{Dialect, Lang, Names};
 
-/// The fixed texts around them.
+/// The fixed texts of the explanation panel.
 #[derive(Debug)]
 pub struct ExplainTexts {
-    /// Above the sentences.
+    /// The panel's heading.
     pub heading: &'static str,
-    /// Before the condition of a node's last step.
+    /// The label for the condition that triggered a node's last step.
     pub condition: &'static str,
-    /// Before the reason why a node is not master.
+    /// The label for the reason why a node is not master.
     pub why_not_master: &'static str,
-    /// Before the reason why a member does not lead.
+    /// The label for the reason why a member is not leader.
     pub why_not_leader: &'static str,
-    /// Before the reason why a site waits for an answer.
+    /// The label for the reason why a client group is waiting for a response.
     pub why_no_answer: &'static str,
-    /// Opens the code.
+    /// The label of the control that shows the source code.
     pub code: &'static str,
-    /// Says what it is.
+    /// The introduction to the source code.
     pub code_explain: &'static str,
 }
 
@@ -55,7 +56,7 @@ impl ExplainTexts {
 }
 
 impl Lang {
-    /// The fixed texts around the explanation of a moment.
+    /// Returns the fixed texts of the explanation panel.
     pub fn explain(self) -> &'static ExplainTexts {
         match self {
             Self::En => &ExplainTexts::EN,
@@ -64,12 +65,12 @@ impl Lang {
     }
 }
 
-/// Most sentences about one moment.
+/// The maximum number of sentences in an explanation.
 const MOST: usize = 4;
-/// Machines that are named one by one.
+/// The number of machines that are named when a long list is shortened.
 const NAMED: usize = 3;
 
-/// The moment in at most four sentences. `complete`: what comes was looked at to the end.
+/// Explains the current state in at most four sentences. `complete` says whether the forecast has finished.
 #[inline(never)]
 pub fn explanation(lang: Lang, now: &Explanation, complete: bool, names: &Names) -> Vec<String> {
     let teller = Teller { lang, names, at: now.at };
@@ -78,14 +79,14 @@ pub fn explanation(lang: Lang, now: &Explanation, complete: bool, names: &Names)
     all.into_iter().map(|sentence| names.finish(lang, sentence)).collect()
 }
 
-/// Who finds the words.
+/// Writes the sentences of an explanation.
 struct Teller<'a> {
     lang: Lang,
     names: &'a Names,
     at: SimTime,
 }
 
-/// What the one who takes the writes is called in a system, or among a machine's peers.
+/// Returns "master" or "leader", whichever the tier of the machine `among` uses.
 fn chief(lang: Lang, names: &Names, among: MachineId) -> &'static str {
     match names.spoken_by(among).dialect {
         Dialect::Pair => words!(lang, "master", "主节点"),
@@ -93,7 +94,7 @@ fn chief(lang: Lang, names: &Names, among: MachineId) -> &'static str {
     }
 }
 
-/// Several machines in a sentence: "A, B and C".
+/// Lists machines for a sentence: "A, B and C".
 fn list(lang: Lang, names: &Names, who: &[MachineId]) -> String {
     let shown = if who.len() > NAMED + 1 { NAMED } else { who.len() };
     let mut said: Vec<String> = who[..shown].iter().map(|id| names.name(lang, *id)).collect();
@@ -124,17 +125,17 @@ impl Teller<'_> {
         chief(self.lang, self.names, among)
     }
 
-    /// From now until then.
+    /// Formats the time from now until `at`.
     fn until(&self, at: SimTime) -> String {
         rough(self.lang, at.since(self.at))
     }
 
-    /// From then until now.
+    /// Formats the time from `at` until now.
     fn since(&self, at: SimTime) -> String {
         rough(self.lang, self.at.since(at))
     }
 
-    /// Nothing is wrong.
+    /// Explains a healthy system.
     fn calm(&self, now: &Explanation) -> Vec<String> {
         let lang = self.lang;
         let Some(leader) = now.leader else {
@@ -161,10 +162,10 @@ impl Teller<'_> {
         all
     }
 
-    /// Something is wrong, or about to change.
+    /// Explains a system that has a problem or is about to change.
     fn trouble(&self, now: &Explanation, complete: bool) -> Vec<String> {
         let mut causes: Vec<String> = now.split.iter().map(|split| self.split(split.nodes)).collect();
-        // Who is wrong about a machine that somebody else is wrong about, too, can wait.
+        // If several nodes are wrong about the same machine, only the first has priority.
         let mut known = Vec::new();
         for belief in &now.beliefs {
             let is_said = now.split.is_some() && matches!(belief, Belief::Rule { .. });
@@ -192,7 +193,7 @@ impl Teller<'_> {
         all
     }
 
-    /// Served is not the same as correct.
+    /// Reports lost writes, which matter even while clients are being served.
     fn lost(&self, lost: u64) -> Option<String> {
         let (count, writes) = (super::count(lost), if lost == 1 { "write has" } else { "writes have" });
         (lost > 0)
@@ -209,7 +210,7 @@ impl Teller<'_> {
         )
     }
 
-    /// What clients notice, if they do.
+    /// Describes how clients are affected, if they are.
     fn fare(&self, now: &Explanation) -> Option<String> {
         let lang = self.lang;
         Some(match now.fare {
@@ -232,7 +233,7 @@ impl Teller<'_> {
                 say!(lang, "{leader} is the {chief}.", "{leader} 是{chief}。")
             }
             ServiceStatus::Unknown | ServiceStatus::Served => return None,
-            // Each goes its own way there, and one that waits says nothing of the others.
+            // In a pool or with several shards, one waiting request says nothing about the others.
             ServiceStatus::Unanswered { since } if self.names.stateless || self.names.shards > 1 => {
                 let since = self.since(since);
                 say!(lang, "Some writes have had no answer for {since}.", "一部分写请求已有 {since}没有得到响应。")
@@ -265,7 +266,7 @@ impl Teller<'_> {
         })
     }
 
-    /// What somebody is in truth: the second half of a sentence.
+    /// Describes a machine's actual state, as the second half of a sentence.
     fn reality(&self, who: MachineId, reality: ActualState) -> String {
         let (lang, whom, chief) = (self.lang, self.name(who), self.chief(who));
         match reality {
@@ -300,7 +301,7 @@ impl Teller<'_> {
                     "{who} 已冻结：醒来时它仍会以为自己是{chief}，其实 {by} 已经接替。"
                 )
             }
-            // Elected is not yet in office: the forecast may still have that to tell.
+            // An elected leader may not be serving yet. The forecast reports when it does.
             Belief::Rule { who, over: Some((by, _)), .. } if self.names.spoken_by(*who).dialect != Dialect::Pair => {
                 let (who, by) = (self.name(*who), self.name(*by));
                 say!(
@@ -330,7 +331,7 @@ impl Teller<'_> {
             Belief::Ask { who, whom, reality } => {
                 let is_one = who.len() == 1;
                 let reality = match reality {
-                    // It may well be the sender who is cut off from everybody else.
+                    // Don't blame either end: the sender may be the one that is isolated.
                     ActualState::CutOff => words!(lang, "the network between them is cut", "它们之间的网络不通").into(),
                     _ => format!("{}{}", words!(lang, "", " "), self.reality(*whom, *reality)),
                 };
@@ -384,7 +385,7 @@ impl Teller<'_> {
         }
     }
 
-    /// Who seems well and is not.
+    /// Describes machines with a gray failure, which look healthy but fail requests.
     fn gray(&self, who: &[MachineId], hangs: bool) -> String {
         let (verb, them) = if who.len() == 1 { ("shows", "it looks") } else { ("show", "they look") };
         let who = self.list(who);
@@ -403,7 +404,7 @@ impl Teller<'_> {
         }
     }
 
-    /// What is wrong beside what was said of the machines that are known.
+    /// Describes a further problem, leaving out the machines in `known`, which earlier sentences have covered.
     fn and_more(&self, trouble: &Trouble, known: &[MachineId]) -> Option<String> {
         let lang = self.lang;
         let news: Vec<MachineId> = trouble.who().iter().copied().filter(|id| !known.contains(id)).collect();
@@ -412,7 +413,7 @@ impl Teller<'_> {
         let is_one = trouble.who().len() == 1;
         Some(match trouble {
             Trouble::Load(load) => super::pool::pressure(lang, *load).to_owned(),
-            // Nobody is wrong about these, so no other sentence has named them.
+            // No node has a wrong view of these machines, so no other sentence has named them.
             Trouble::Slow(_) => {
                 let works = if is_one { "works" } else { "work" };
                 say!(lang, "{whole} {works} more slowly than usual.", "{whole} 比平时慢。")

@@ -1,4 +1,4 @@
-//! Faults, their undoing, and orders: their names on buttons, and as sentences.
+//! Labels and log messages for faults, repairs and operator commands.
 
 use ha_lab_engine::scenario::Action;
 use ha_lab_sim::{Fault, MachineId, Origin};
@@ -11,7 +11,7 @@ use super::labels::labels;
 use super::{Label, Lang, Names, length, ppm, times};
 
 labels! {
-    /// What can be done to the system, by hand or by schedule.
+    /// The labels of all actions, manual or scheduled.
     Actions;
 
     stop: "Stop the process", "The process is told to end (SIGTERM). A master or leader gives up its role first."; "正常停止进程", "让进程自行退出（SIGTERM）。主节点或领导者会先让出角色。";
@@ -59,7 +59,7 @@ labels! {
     switchover: "Planned switchover", "The master stops taking writes, lets a standby catch up, and hands over without loss."; "计划切换", "主节点停止写入，等备节点追平后移交，不丢数据。";
 }
 
-/// Name and explanation of an action.
+/// Returns an action's name and explanation.
 pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
     let labels = lang.actions();
     match action {
@@ -108,12 +108,12 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
     }
 }
 
-/// An action as one of several that differ in how much, or in which direction.
+/// Returns the label that tells an action from others of its kind, such as its amount or direction.
 pub fn choice(lang: Lang, action: &Action) -> String {
     choice_among(lang, action, &Names::PLAIN)
 }
 
-/// The same with the names of a system's machines.
+/// Like [`choice`], but uses the system's machine names.
 pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
     let mut done = action.clone();
     let row = done.row(ANY, ANY);
@@ -132,7 +132,7 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
     }
 }
 
-/// What was done to the system, and by whom.
+/// Returns a fault's log message, which also says what injected it.
 #[inline(never)]
 pub fn fault(lang: Lang, origin: Origin, fault: &Fault<Ha>, names: &Names) -> String {
     let what = what(lang, fault, names);
@@ -261,7 +261,7 @@ pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
     }
 }
 
-/// The sides of a partition: "A, P1 | B, C".
+/// Lists the sides of a partition: "A, P1 | B, C".
 fn sides(lang: Lang, groups: u64, names: &Names) -> String {
     let group = |machine: MachineId| groups >> (2 * machine.index()) & 3;
     let sides: Vec<String> = (0..4)
@@ -298,7 +298,7 @@ fn command(lang: Lang, m: &str, order: Command, names: &Names) -> String {
         Command::Restore => say!(lang, "{m} is told to restore the last good backup", "{m} 开始恢复最近的完好备份"),
         Command::Drain(node) => {
             let node = names.name(lang, node);
-            // A worker of a cluster is told itself, a pool's balancer is told of another.
+            // In a cluster the command goes to the worker itself. In a pool it goes to the balancer.
             if m == node {
                 return say!(lang, "{m} is to be drained", "开始排空 {m}");
             }
@@ -358,7 +358,7 @@ fn command(lang: Lang, m: &str, order: Command, names: &Names) -> String {
     }
 }
 
-/// A fault in two or three words, for the space-time diagram.
+/// Names a fault in two or three words, for the space-time diagram.
 pub(super) fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
     match *fault {
         Fault::ProcessCrash(_) => words!(lang, "process crash", "进程崩溃").into(),

@@ -1,4 +1,4 @@
-//! What a reader foresaw, and what came of it.
+//! Texts for prediction questions, which compare the reader's prediction with the result of the run.
 
 use ha_lab_engine::lesson::{Difference, ForecastKind, ForecastOutcome, Master, OutageSummary};
 use ha_lab_sim::Micros;
@@ -7,7 +7,7 @@ use super::texts::texts;
 use super::{Lang, Names, duration, length, ppm};
 
 texts! {
-    /// The fixed texts about questions that the run answers.
+    /// The fixed texts of prediction questions.
     ForecastTexts;
 
     point: "Click the machine in the picture, or its letter here. Then the run goes on.", "点击图中的机器，或下面对应的字母。选定后继续播放。";
@@ -43,7 +43,7 @@ texts! {
 }
 
 impl Lang {
-    /// The fixed texts about questions that the run answers.
+    /// Returns the fixed texts of prediction questions.
     pub fn forecast(self) -> &'static ForecastTexts {
         match self {
             Self::En => &ForecastTexts::EN,
@@ -52,7 +52,7 @@ impl Lang {
     }
 }
 
-/// Who was said to be master, and who was: names, or none if nobody.
+/// Compares the predicted master with the actual one. A name of `None` means that there is no master.
 pub fn who(lang: Lang, said: Option<Option<&str>>, was: Option<&str>) -> String {
     match was {
         Some(name) if said == Some(was) => {
@@ -76,18 +76,18 @@ pub fn who(lang: Lang, said: Option<Option<&str>>, was: Option<&str>) -> String 
     said + &was
 }
 
-/// A machine that can be chosen: "Node B", or the name that somebody has given to it.
+/// Names a node that the reader can pick: "Node B", or its custom name.
 pub fn node(lang: Lang, names: &Names, place: u8) -> String {
     let (name, plain) = (names.node(place), Names::data(place));
     if name == plain.to_string() { say!(lang, "Node {name}", "节点 {name}") } else { name }
 }
 
-/// Chooses a machine.
+/// Returns the label of the button that picks a machine.
 pub fn pick(lang: Lang, name: &str) -> String {
     say!(lang, "Choose {name}", "选 {name}")
 }
 
-/// What the run did, for who has drawn nothing.
+/// Describes the actual outage, for a reader who has drawn no prediction.
 pub fn real(lang: Lang, dip: Option<OutageSummary>) -> String {
     match dip {
         None => words!(lang, "There was no outage.", "没有中断。").into(),
@@ -102,7 +102,7 @@ pub fn real(lang: Lang, dip: Option<OutageSummary>) -> String {
     }
 }
 
-/// What the run answers to a question, for its author.
+/// Describes the correct answer to a question, for the lesson's author.
 pub fn answer(lang: Lang, of: ForecastKind, came: &ForecastOutcome) -> String {
     match came {
         ForecastOutcome::Availability(curve) => real(lang, curve.dip()),
@@ -120,18 +120,18 @@ pub fn answer(lang: Lang, of: ForecastKind, came: &ForecastOutcome) -> String {
     }
 }
 
-/// So much after the moment of the question.
+/// Formats a time relative to the question.
 pub fn later(lang: Lang, us: Micros) -> String {
     if us == 0 { lang.forecast().now.to_owned() } else { format!("+{}", length(lang, us)) }
 }
 
-/// Where the pen is on the chart: "5 s: 100 %".
+/// Formats the pen's position on the chart: "5 s: 100 %".
 pub fn pen(lang: Lang, after_us: Micros, percent: u8) -> String {
     let (after, height) = (length(lang, after_us), ppm(lang, u32::from(percent) * 10_000));
     say!(lang, "{after}: {height}", "{after}：{height}")
 }
 
-/// How the run differs from what was drawn, in a sentence.
+/// Returns a sentence that says how the run differs from the drawn prediction.
 pub fn difference(lang: Lang, difference: Difference) -> String {
     let share = |permille: u16| ppm(lang, u32::from(permille + 5) / 10 * 10_000);
     match difference {
@@ -166,7 +166,7 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
                 "你以为会中断 {drawn}，结果过了 {us}还没有恢复。"
             )
         }
-        // It had begun before.
+        // The outage began before the question.
         Difference::Length(drawn_us, OutageSummary { us, after_us: 0, .. }) => {
             let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
             say!(

@@ -1,4 +1,4 @@
-//! The words around the glossary, the search for scenarios, and the way on.
+//! Texts for the glossary, the scenario search and the suggestions.
 
 use ha_lab_sim::Micros;
 
@@ -6,7 +6,7 @@ use super::texts::texts;
 use super::{Lang, duration};
 
 texts! {
-    /// Every fixed text of what helps visitors along.
+    /// The fixed texts of the guide.
     GuideTexts;
 
     // The glossary.
@@ -21,7 +21,7 @@ texts! {
     again: "Try again", "重试";
     loading: "Loading…", "正在加载…";
 
-    // Scenarios by what people ask.
+    // The scenario search.
     find_scenario: "Find a scenario: two masters, lost writes, Redis…", "查找场景：双主、丢数据、Redis……";
     no_scenario: "No scenario fits. Try a symptom or the name of a system.", "没有匹配的场景。可以试试故障现象或系统名称。";
     found: "Found", "查找结果";
@@ -33,7 +33,7 @@ texts! {
     first_steps: "This was a failover. Go on with split brain, lost writes and majorities.", "这就是故障切换。接着看脑裂、丢失的写入和多数派。";
     ten_minutes: "Ten-minute lesson", "十分钟课程";
 
-    // One machine dies.
+    // The comparison of five systems after the same crash.
     runs: "One machine dies, five times", "同样坏一台机器，五种结果";
     runs_explain: "High availability, fault tolerance, load balancing, distributed system: what each is, and is not.", "高可用、容错、负载均衡、分布式系统：各是什么，又不是什么。";
     runs_compare: "Compare", "对比";
@@ -42,14 +42,14 @@ texts! {
     failed: "Failed requests", "失败的请求";
     playing: "playing…", "正在运行…";
 
-    // How many may fail.
+    // The number of failures that an ensemble tolerates.
     members: "Members", "成员数";
     majority: "Majority", "多数派";
     may_fail: "May fail", "允许坏";
 }
 
 impl Lang {
-    /// The fixed texts of what helps visitors along.
+    /// Returns the fixed texts of the guide.
     pub fn guide(self) -> &'static GuideTexts {
         match self {
             Self::En => &GuideTexts::EN,
@@ -58,7 +58,7 @@ impl Lang {
     }
 }
 
-/// For whom a scenario is.
+/// Returns the name of a scenario's difficulty level.
 pub fn level(lang: Lang, level: u8) -> &'static str {
     let w = lang.guide();
     match level {
@@ -68,17 +68,17 @@ pub fn level(lang: Lang, level: u8) -> &'static str {
     }
 }
 
-/// How long it takes to watch.
+/// Formats the time that a scenario takes to watch.
 pub fn minutes(lang: Lang, minutes: u64) -> String {
     say!(lang, "{minutes} min", "{minutes} 分钟")
 }
 
-/// Failed requests among all.
+/// Formats the number of failed requests out of all of them.
 pub fn failed_of(lang: Lang, failed: u64, all: u64) -> String {
     say!(lang, "{failed} of {all}", "{failed} / {all}")
 }
 
-/// When it was down, for who cannot see the strip: "down for 15.2 s".
+/// Returns the text alternative of a timeline: "down for 15.2 s".
 pub fn down_for(lang: Lang, us: Micros) -> String {
     match us {
         0 => words!(lang, "never down", "没有中断").into(),
@@ -89,7 +89,7 @@ pub fn down_for(lang: Lang, us: Micros) -> String {
     }
 }
 
-/// How many members of an ensemble are up, and how many more may fail.
+/// Says how many members of an ensemble are up, and how many more can fail.
 pub fn now_up(lang: Lang, up: usize, all: usize, more: Option<usize>) -> String {
     let more = match more {
         None => words!(lang, "no majority", "已没有多数派").to_owned(),

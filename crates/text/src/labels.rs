@@ -1,13 +1,13 @@
-//! Names and one-sentence explanations: of every option, every action, and every figure.
+//! The names and one-sentence explanations of options and metrics.
 
 use super::{Lang, ScheduleOptions};
 
-/// A name, and what it means in one sentence.
+/// A name with a one-sentence explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Label {
-    /// Short, for a control or a heading.
+    /// A short name, for a control or a heading.
     pub name: &'static str,
-    /// One sentence.
+    /// The explanation, in one sentence.
     pub explain: &'static str,
 }
 
@@ -23,11 +23,11 @@ macro_rules! labels {
         }
 
         impl $name {
-            /// In English.
+            /// The English labels.
             pub const EN: Self = Self { $($field: Label { name: $en, explain: $en_explain },)* };
-            /// In Chinese.
+            /// The Chinese labels.
             pub const ZH: Self = Self { $($field: Label { name: $zh, explain: $zh_explain },)* };
-            /// All of them, each with the options that it names, if these are called otherwise.
+            /// Every label: its field name, the options listed after `of`, and its text in both languages.
             #[allow(clippy::large_stack_arrays, reason = "the array is static")]
             pub const ALL: &'static [(&'static str, &'static [&'static str], [Label; 2])] =
                 &[$((stringify!($field), &[$($($option),+)?], [Self::EN.$field, Self::ZH.$field]),)*];
@@ -38,7 +38,7 @@ macro_rules! labels {
 pub(super) use labels;
 
 labels! {
-    /// The options of a scenario and their choices.
+    /// The labels of a scenario's options and their values.
     Options;
 
     // The system.
@@ -164,7 +164,7 @@ labels! {
     lease_drift: "Clock drift allowed for", "Clocks are trusted to differ by no more than this; a worse clock breaks the lease."; "容许的时钟漂移", "假定各机器的时钟误差不超过该值；超过时租约就不可靠。";
     epochs: "Epochs", "Whoever knows a newer epoch refuses messages of an older one."; "纪元", "知道更新纪元的节点会拒绝旧纪元的消息。";
 
-    // Promotion and afterwards.
+    // Promotion and failback.
     recovery: "Log recovery", "Time to replay the log before a promoted node opens."; "日志恢复", "节点提升后、开放服务前重放日志的时间。";
     recovery_alone of "single_node_recovery": "Log recovery", "Time to replay the log before the node serves again."; "日志恢复", "节点重新开放服务之前重放日志的时间。";
     failback of "has_failback_after": "Failback", "Whether the preferred master gets its role back."; "回切", "首选主节点恢复后是否收回角色。";
@@ -206,7 +206,7 @@ labels! {
     backoff: "Back-off", "Pause before the second attempt; it doubles from then on."; "退避", "第二次尝试之前的等待；此后每次加倍。";
     canary: "Canary every", "Pause between two probes of a site, from which availability by time is measured; they take no capacity."; "探测间隔", "站点两次探测之间的时间，按时间的可用性由此测得；探测不占容量。";
 
-    // Machines and wires.
+    // Machines and the network.
     write_time of "write": "Time for a write", "Service time of a write at a node."; "写处理时间", "节点处理一次写请求的时间。";
     read_time of "read": "Time for a read", "Service time of a read at a node."; "读处理时间", "节点处理一次读请求的时间。";
     sync_time of "machines_sync": "Disk sync", "How long it takes until a write is safe on the disk."; "落盘时间", "写入安全落到磁盘需要多久。";
@@ -240,7 +240,7 @@ labels! {
 }
 
 labels! {
-    /// The options of a load-balanced pool and their choices.
+    /// The labels of a load-balanced pool's options and their values.
     PoolOptions;
 
     pool: "Load-balanced pool", "Stateless nodes behind a balancer: any of them answers any request, and none is master."; "负载均衡节点池", "负载均衡器后面的无状态节点：任何一个都能响应任何请求，没有主节点。";
@@ -282,7 +282,7 @@ labels! {
 }
 
 labels! {
-    /// The options of workers under a manager, and of what is set for an ensemble only.
+    /// The labels of the options of clusters and ensembles.
     ClusterOptions;
 
     data_path: "Data", "Where the clients' data are."; "数据", "客户端的数据存在哪里。";
@@ -328,7 +328,7 @@ labels! {
 }
 
 labels! {
-    /// What is measured.
+    /// The labels of metrics.
     Figures;
 
     availability: "Availability of the service", "The share of time in which writes could be done, measured by a probe at every client site."; "服务可用性", "能够完成写入的时间占比，由每个客户端站点的探测测得。";
@@ -374,7 +374,7 @@ labels! {
     resume: "Resume", "Until a canary succeeds again."; "恢复服务", "直到探测重新成功。";
     repair: "Repair", "No promotion ended the outage: this is the time until the fault itself was gone."; "修复", "中断并非因提升而结束：这是故障本身消除所用的时间。";
 
-    // Why there was an outage.
+    // The causes of an outage.
     cause_fault: "Fault", "Something broke."; "故障", "有部件发生了故障。";
     cause_planned: "Planned", "A switchover or other planned work."; "计划内", "计划切换或其他计划内的操作。";
     cause_overload: "Overload", "More requests than the nodes can serve."; "过载", "请求超出了节点的处理能力。";
@@ -382,10 +382,10 @@ labels! {
     cause_unknown: "Unknown", "No fault was active when it began."; "未知", "中断开始时没有已知的故障。";
 }
 
-/// The name of an option, and what it means: of a field, by its own name and that of what it belongs to.
+/// Returns the label of the option `field`, whose parent in the scenario is `part`.
 ///
-/// A label is called as its option, without the unit: `heartbeat_us` is `heartbeat`. Where that could be another's, it begins
-/// with what the option belongs to: `stonith_delay`. A label that is called otherwise names its options behind `of`.
+/// A label has its option's name without the unit: `heartbeat` for `heartbeat_us`. If that is ambiguous, it starts with
+/// the parent's name: `stonith_delay`. A label with any other name lists its options after `of`.
 pub fn option(lang: Lang, part: &str, field: &str) -> Option<Label> {
     let field = ["_us", "_ppm", "_permille", "_milli", "_ppb"]
         .iter()

@@ -1,10 +1,10 @@
-//! What a lesson claims of a run, and what came of it.
+//! Texts for a lesson's assertions about a run, and their results.
 
 use ha_lab_engine::lesson::{Bounds, Condition, Master, Metric, MetricUnit, ObservedValue, Verdict};
 
 use super::{Lang, Names, count, duration, length, percent, ppm};
 
-/// What is claimed of, in a word or two.
+/// Returns the short name of the metric that an assertion checks.
 pub fn figure(lang: Lang, figure: Metric) -> &'static str {
     let f = lang.figures();
     match figure {
@@ -20,7 +20,7 @@ pub fn figure(lang: Lang, figure: Metric) -> &'static str {
     }
 }
 
-/// What is claimed: "Failovers: at least 1".
+/// Formats an assertion: "Failovers: at least 1".
 pub fn claimed(lang: Lang, fact: &Condition) -> String {
     let (what, how) = match *fact {
         Condition::Master(who) => (lang.texts().master, master(lang, who)),
@@ -29,7 +29,7 @@ pub fn claimed(lang: Lang, fact: &Condition) -> String {
     say!(lang, "{what}: {how}", "{what}：{how}")
 }
 
-/// What was found when the run was played: "2".
+/// Formats the actual value that the run produced: "2".
 pub fn found(lang: Lang, verdict: &Verdict) -> String {
     match (verdict.found, verdict.fact) {
         (ObservedValue::Master(who), _) => master(lang, who),

@@ -1,18 +1,18 @@
-//! What a lesson still lacks before it can be saved.
+//! Messages about what is missing before a lesson can be saved.
 
 use super::Lang;
 
-/// A step asks, but not what.
+/// Reports a question without text.
 pub fn question(lang: Lang, step: usize) -> String {
     say!(lang, "Step {step}: the question has no text.", "第 {step} 步：问题还没有内容。")
 }
 
-/// An answer has no text.
+/// Reports an answer without text.
 pub fn choice(lang: Lang, step: usize, letter: char) -> String {
     say!(lang, "Step {step}: answer {letter} has no text.", "第 {step} 步：选项 {letter} 还没有内容。")
 }
 
-/// No answer is the right one.
+/// Reports that no answer is marked as correct.
 pub fn right(lang: Lang, step: usize) -> String {
     say!(lang, "Step {step}: mark the right answer.", "第 {step} 步：请标出正确答案。")
 }

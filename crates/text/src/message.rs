@@ -1,4 +1,4 @@
-//! Messages and timers in words.
+//! Names and descriptions of messages and timers.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
@@ -6,7 +6,7 @@ use ha_lab_systems::ha::message::{Brief, Kind, Refusal, Timer};
 
 use super::{Dialect, Lang, Names, ensemble, refusal, registry, sentinel};
 
-/// A kind of message, in a word or two: for legends, filters and the log.
+/// Returns the short name of a message kind, for legends, filters and the log.
 pub fn kind(lang: Lang, kind: Kind) -> &'static str {
     match kind {
         Kind::ReadRequest => words!(lang, "read request", "读请求"),
@@ -47,7 +47,7 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
     }
 }
 
-/// A message with the numbers that matter in it.
+/// Describes a message with its key fields.
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
     if names.dialect != Dialect::Pair
         && let Some(said) = ensemble::message(lang, brief, names)
@@ -64,7 +64,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
             } else {
                 say!(lang, "no. {number}", "编号 {number}")
             };
-            // Attempts are counted from 0; the first is not worth a word.
+            // Attempts are numbered from 0, and only retries are mentioned.
             match count {
                 0 => no,
                 again => say!(lang, "{no}, retry {again}", "{no}，第 {again} 次重试"),
@@ -140,8 +140,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
     say!(lang, "{name} ({details})", "{name}（{details}）")
 }
 
-/// The same between two machines: members of a manager have the words of its protocol, and workers say which shard a
-/// message is about.
+/// Like [`message`], but uses the protocol's terms between members of the manager, and names the shard between workers.
 pub fn message_between(lang: Lang, brief: &Brief, (from, to): (MachineId, MachineId), names: &Names) -> String {
     if names.manager.is_none() {
         return message(lang, brief, names);
@@ -157,18 +156,18 @@ pub fn message_between(lang: Lang, brief: &Brief, (from, to): (MachineId, Machin
     }
 }
 
-/// The reason that a brief carries as a number.
+/// Decodes the refusal that a message summary stores as a number.
 fn refusal_from(number: u32) -> Refusal {
     let all = [Refusal::HearsMaster, Refusal::AlreadyVoted, Refusal::BehindMe, Refusal::NotInSync, Refusal::Amnesia];
     all.into_iter().find(|reason| *reason as u32 == number).unwrap_or(Refusal::None)
 }
 
-/// What a machine waits for.
+/// Returns the name of a timer.
 pub fn timer(lang: Lang, timer: Timer) -> String {
     timer_among(lang, timer, &Names::PLAIN)
 }
 
-/// The same with the names of a system's machines.
+/// Like [`timer`], but uses the system's machine names.
 pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
     let node = |node: u8| names.node(node);
     match timer {

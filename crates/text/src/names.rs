@@ -1,4 +1,4 @@
-//! What machines are called.
+//! The display names of machines.
 
 use std::borrow::Cow;
 
@@ -11,34 +11,34 @@ use ha_lab_systems::ha::{Config, Layout, Part};
 use super::action::target;
 use super::{Dialect, Lang};
 
-/// The names of a layout's machines, and what else a sentence wants to know about the system.
+/// The names of a system's machines, and the properties of the system that affect wording.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Names {
     parts: Vec<Part>,
-    /// What machines are called by those who run them.
+    /// The custom names from the scenario.
     own: Vec<Own>,
-    /// How many may vote on a promotion.
+    /// The number of voters in a promotion.
     pub voters: usize,
     /// Whether all data nodes share one storage.
     pub shared_storage: bool,
-    /// Whether a master that goes on alone has it recorded with who decides that nobody else may be promoted, and
-    /// acknowledges only what is on its disk.
+    /// Whether a master that loses its standbys first records that none of them may be promoted, and acknowledges only
+    /// writes that are on its disk.
     pub alone_is_recorded: bool,
-    /// Whether a standby becomes master without anybody's vote or word.
+    /// Whether a standby promotes itself without a vote or an order.
     pub decides_alone: bool,
-    /// The words for master, standby and epoch.
+    /// The system's terms for its roles and epochs.
     pub dialect: Dialect,
-    /// Whether nothing is stored: any node answers any request.
+    /// Whether the system stores no data, so that any node can serve any request.
     pub stateless: bool,
-    /// Whether a worker's claim is a session (ZooKeeper), not a lease.
+    /// Whether workers hold sessions, as in ZooKeeper, instead of leases.
     pub sessions: bool,
-    /// How many shards the data are cut into.
+    /// The number of shards.
     pub shards: u8,
-    /// The words of the manager, where it is not the manager that clients talk to, and how many members it has.
+    /// The manager's terms and number of members, if it is a separate tier that clients don't talk to.
     pub manager: Option<(Dialect, usize)>,
 }
 
-/// A name that somebody has given to a machine.
+/// A machine's custom name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Own {
     machine: MachineId,
@@ -62,7 +62,7 @@ impl Names {
         manager: None,
     };
 
-    /// The names of a scenario's machines, with those that its author has given them.
+    /// Returns the names of a scenario's machines, including its custom names.
     pub fn in_scenario(scenario: &Scenario, config: &Config) -> Self {
         let place = |(machine, _)| (machine, Target::of(&config.layout, machine));
         let own = scenario.machines.names.iter().filter_map(|named| {
@@ -73,7 +73,7 @@ impl Names {
         Self { own: own.collect(), ..Self::of(config) }
     }
 
-    /// The names of these machines.
+    /// Returns the default names of a layout's machines.
     pub fn new(layout: &Layout) -> Self {
         Self {
             parts: layout.parts().into_iter().map(|(_, part)| part).collect(),
@@ -90,7 +90,7 @@ impl Names {
         }
     }
 
-    /// The names of a system's machines, and its words.
+    /// Returns the default names and the terms of a configured system.
     pub fn of(config: &Config) -> Self {
         let words = |protocol: &Protocol| match protocol {
             Protocol::Raft(_) => Dialect::Raft,
@@ -107,7 +107,7 @@ impl Names {
         Self { alone_is_recorded, decides_alone, dialect, sessions, shards, manager, ..Self::new(&config.layout) }
     }
 
-    /// The words that a machine has for what it does: a member of the manager has those of its protocol.
+    /// Returns the names with the terms of `machine`'s tier. A member of the manager uses those of its protocol.
     #[inline(never)]
     pub fn spoken_by(&self, machine: MachineId) -> Cow<'_, Self> {
         match (self.manager, self.part(machine)) {
@@ -116,40 +116,41 @@ impl Names {
         }
     }
 
-    /// The number of the shard that a message between these two, or a note of the first, is about, if there are several.
+    /// Returns the number of the shard that a message from `from` to `to`, or a note of `from`, is about. Returns
+    /// `None` if there is no need to name one.
     pub fn shard(&self, lane: u8, from: MachineId, to: MachineId) -> Option<u32> {
         let holds = |machine| matches!(self.part(machine), Some(Part::Data(_)));
         (self.shards > 1 && holds(from) && holds(to)).then_some(u32::from(lane) + 1)
     }
 
-    /// Every machine.
+    /// Returns all machines.
     pub fn machines(&self) -> impl Iterator<Item = MachineId> {
         (0..self.parts.len()).map(MachineId::from_index)
     }
 
-    /// What a machine is for.
+    /// Returns a machine's function in the system.
     pub fn part(&self, machine: MachineId) -> Option<Part> {
         self.parts.get(machine.index()).copied()
     }
 
-    /// The name that somebody has given to a machine.
+    /// Returns a machine's custom name, if it has one.
     pub fn own(&self, machine: MachineId) -> Option<&str> {
         self.own.iter().find(|own| own.machine == machine).map(|own| own.name.as_str())
     }
 
-    /// What a place or a role is called within a sentence.
+    /// Returns a target's name for use within a sentence.
     pub(super) fn target(&self, lang: Lang, whom: Target) -> String {
         let own = self.own.iter().find(|own| own.place == whom);
         own.map_or_else(|| target(lang, whom), |own| own.name.clone())
     }
 
-    /// A data node's name by its index.
+    /// Returns the name of the data node with this index.
     pub fn node(&self, index: u8) -> String {
         let own = self.own.iter().find(|own| own.place == Target::Node(index));
         own.map_or_else(|| Self::data(index).into(), |own| own.name.clone())
     }
 
-    /// Finishes a sentence; a name at its beginning stays as it was given.
+    /// Like [`finish`], but doesn't capitalize a custom name at the start.
     pub(super) fn finish(&self, lang: Lang, text: String) -> String {
         if lang == Lang::En && self.own.iter().any(|own| text.starts_with(&own.name)) {
             text
@@ -158,7 +159,7 @@ impl Names {
         }
     }
 
-    /// A machine's name within a sentence: "B", "site 1", "the operator".
+    /// Returns a machine's name for use within a sentence: "B", "site 1", "the operator".
     pub fn name(&self, lang: Lang, machine: MachineId) -> String {
         if let Some(own) = self.own(machine) {
             own.to_owned()
@@ -170,7 +171,7 @@ impl Names {
         }
     }
 
-    /// A machine's name as a heading: "B", "Site 1", "Operator".
+    /// Returns a machine's name for use as a heading: "B", "Site 1", "Operator".
     pub fn heading(&self, lang: Lang, machine: MachineId) -> String {
         let name = self.name(lang, machine);
         if self.own(machine).is_some() {
@@ -179,18 +180,18 @@ impl Names {
         finish(lang, name.strip_prefix("the ").unwrap_or(&name).to_owned())
     }
 
-    /// A data node's or member's name by its index: A, B, C and so on.
+    /// Returns the default name of the data node or member with this index: A, B, C and so on.
     pub fn data(index: u8) -> char {
         char::from(b'A' + index)
     }
 
-    /// Several names in a row.
+    /// Lists the names of several machines.
     pub fn list(&self, lang: Lang, machines: impl Iterator<Item = MachineId>) -> String {
         let names: Vec<String> = machines.map(|machine| self.name(lang, machine)).collect();
         names.join(words!(lang, ", ", "、"))
     }
 
-    /// The data nodes of a bit set, such as an in-sync set.
+    /// Lists the data nodes in a bit set, such as an in-sync set.
     pub fn members(&self, lang: Lang, bits: u8) -> String {
         let is_member = |machine: &MachineId| matches!(self.part(*machine), Some(Part::Data(i)) if bits >> i & 1 == 1);
         self.list(lang, self.machines().filter(is_member))
@@ -219,8 +220,8 @@ fn part_name(lang: Lang, part: Part) -> String {
     }
 }
 
-/// Finishes a sentence that was put together with names: it begins with a capital in English, and in Chinese
-/// no space is left between two Han characters ("收到 站点 1 的" becomes "收到站点 1 的").
+/// Tidies a sentence after names have been inserted. In English, it capitalizes the first letter. In Chinese, it
+/// removes spaces between Han characters: "收到 站点 1 的" becomes "收到站点 1 的".
 pub(super) fn finish(lang: Lang, mut text: String) -> String {
     match lang {
         Lang::En => {

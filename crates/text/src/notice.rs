@@ -1,4 +1,4 @@
-//! What the page says about itself.
+//! Notices about the page's own state: undo and redo, new settings, and invalid links or input.
 
 use ha_lab_engine::scenario::Action;
 use ha_lab_engine::snapshot::SnapshotError;
@@ -6,7 +6,7 @@ use ha_lab_typed::Wanted;
 
 use super::{Lang, action, count, length};
 
-/// Acting in the past has moved later actions out of the way.
+/// Reports that an action in the past has moved later actions to the redo stack.
 pub fn moved_to_redo(lang: Lang, actions: usize) -> String {
     match actions {
         1 => words!(
@@ -23,10 +23,10 @@ pub fn moved_to_redo(lang: Lang, actions: usize) -> String {
     }
 }
 
-/// Actions that are named one by one, at most.
+/// The maximum number of dropped actions that a notice names.
 const NAMED: usize = 3;
 
-/// New settings have been applied: so many actions by hand are done again, and these are not.
+/// Reports, after new settings are applied, how many manual actions were kept and which were dropped.
 pub fn carried_over(lang: Lang, kept: usize, dropped: &[Action]) -> String {
     let again = match kept {
         0 => String::new(),
@@ -56,17 +56,17 @@ pub fn carried_over(lang: Lang, kept: usize, dropped: &[Action]) -> String {
     if again.is_empty() { left_out } else { format!("{again}{}{left_out}", words!(lang, " ", "")) }
 }
 
-/// What has been undone or redone.
+/// Reports an undone action.
 pub fn undone(lang: Lang, action: &str) -> String {
     say!(lang, "Undone: {action}", "已撤销：{action}")
 }
 
-/// What has been done again.
+/// Reports a redone action.
 pub fn redone(lang: Lang, action: &str) -> String {
     say!(lang, "Redone: {action}", "已重做：{action}")
 }
 
-/// Why a link leads nowhere.
+/// Explains why a link's snapshot can't be opened.
 pub fn no_moment(lang: Lang, why: &SnapshotError) -> String {
     let reason = match why {
         SnapshotError::Newer(_) => {
@@ -84,7 +84,7 @@ pub fn no_moment(lang: Lang, why: &SnapshotError) -> String {
     say!(lang, "This link cannot be opened: {reason}.", "无法打开此链接：{reason}。")
 }
 
-/// A number is none of those that its field takes.
+/// Explains which numbers a field accepts.
 pub fn out_of_range(lang: Lang, wanted: Wanted, least: u64, most: u64) -> String {
     let is_time = matches!(wanted, Wanted::Time { .. });
     let [least, most] = [least, most].map(|end| if is_time { length(lang, end) } else { count(end) });
@@ -95,7 +95,7 @@ pub fn out_of_range(lang: Lang, wanted: Wanted, least: u64, most: u64) -> String
     }
 }
 
-/// A field of the address cannot be used, and why.
+/// Reports that a parameter in the URL was ignored, and why.
 pub fn passed_over(lang: Lang, field: &str, why: &str) -> String {
     say!(lang, "“{field}” in the address was ignored. {why}", "已忽略网址中的参数“{field}”：{why}")
 }

@@ -1,4 +1,4 @@
-//! Times, shares and counts as people write them.
+//! Formatting of durations, times, percentages and counts.
 
 use ha_lab_sim::Micros;
 use ha_lab_systems::sort;
@@ -11,7 +11,7 @@ const MINUTE: Micros = 60 * SECOND;
 const HOUR: Micros = 60 * MINUTE;
 const DAY: Micros = 24 * HOUR;
 
-/// A measured length of time, with about three digits that matter: "3.78 s", "2 min 05 s", "3.78 秒".
+/// Formats a measured duration with about three significant digits: "3.78 s", "2 min 05 s", "3.78 秒".
 pub fn duration(lang: Lang, us: Micros) -> String {
     match us {
         0..MS => say!(lang, "{us} µs", "{us} 微秒"),
@@ -38,7 +38,7 @@ pub fn duration(lang: Lang, us: Micros) -> String {
     }
 }
 
-/// `us` in units of `unit`, rounded to three digits.
+/// Formats `us` as a multiple of `unit`, rounded to three digits.
 fn three_digits(us: Micros, unit: Micros) -> String {
     let digits = match us / unit {
         0..10 => 2,
@@ -48,7 +48,7 @@ fn three_digits(us: Micros, unit: Micros) -> String {
     decimal(us, unit, digits)
 }
 
-/// `us` in units of `unit` with this many digits behind the point, rounded to the nearest.
+/// Formats `us` as a multiple of `unit`, rounded to `digits` decimal places.
 fn decimal(us: Micros, unit: Micros, digits: u32) -> String {
     let scale = 10_u64.pow(digits);
     let rest = (us % unit * scale + unit / 2) / unit;
@@ -56,7 +56,7 @@ fn decimal(us: Micros, unit: Micros, digits: u32) -> String {
     if digits == 0 { whole.to_string() } else { format!("{whole}.{rest:0width$}", width = digits as usize) }
 }
 
-/// A configured length of time, exactly and without noughts at the end: "3 s", "1.5 s", "150 ms".
+/// Formats a configured duration exactly, without trailing zeros: "3 s", "1.5 s", "150 ms".
 pub fn length(lang: Lang, us: Micros) -> String {
     let exact = |unit: Micros| {
         let text = decimal(us, unit, 6);
@@ -88,7 +88,7 @@ pub fn length(lang: Lang, us: Micros) -> String {
     }
 }
 
-/// A moment on a time axis, exactly, in the units in which it is said: "40 s", "1 min 10 s", "2 h 30 min".
+/// Formats a tick on a time axis exactly, in mixed units: "40 s", "1 min 10 s", "2 h 30 min".
 pub fn on_axis(lang: Lang, us: Micros) -> String {
     let units = [(DAY, "d", "天"), (HOUR, "h", "小时"), (MINUTE, "min", "分"), (SECOND, "s", "秒")];
     let mut rest = us;
@@ -100,13 +100,13 @@ pub fn on_axis(lang: Lang, us: Micros) -> String {
             rest %= unit;
         }
     }
-    // A single unit, or less than a second.
+    // Mixed units are used only for whole seconds.
     if said.len() < 2 || rest > 0 { length(lang, us) } else { said.join(" ") }
 }
 
-/// The parts of a whole in one common unit, rounded so that the shown parts add up to the shown whole.
+/// Formats a total and its parts in one unit, rounded so that the displayed parts add up to the displayed total.
 ///
-/// Gives the whole first. The largest remainders are rounded up, as seats are given in parliaments.
+/// The total comes first. Rounding uses the largest remainder method.
 pub fn parts(lang: Lang, parts: &[Micros]) -> Vec<String> {
     let whole: Micros = parts.iter().sum();
     let (unit, digits) = match whole {
@@ -135,7 +135,7 @@ pub fn parts(lang: Lang, parts: &[Micros]) -> Vec<String> {
     std::iter::once(shown_whole).chain(steps).map(show).collect()
 }
 
-/// A moment of the run as a clock shows it: "01:01.540", with hours when there are some.
+/// Formats a time in the run like a clock: "01:01.540", with hours if there are any.
 pub fn clock(us: Micros) -> String {
     let (hours, minutes, seconds, ms) = (us / HOUR, us % HOUR / MINUTE, us % MINUTE / SECOND, us % SECOND / MS);
     if hours == 0 {
@@ -145,15 +145,15 @@ pub fn clock(us: Micros) -> String {
     }
 }
 
-/// The same to the microsecond: "01:01.540 012".
+/// Like [`clock`], but with microseconds: "01:01.540 012".
 pub fn clock_fine(us: Micros) -> String {
     format!("{} {:03}", clock(us), us % MS)
 }
 
-/// A share as the number before the percent sign, with enough digits to tell nines apart and no more.
+/// Formats a ratio as a percentage without the sign, with just enough digits to show its nines.
 ///
-/// What is missing to 100 gets two digits that matter, but a few requests do not give a long number. It is
-/// cut off, not rounded up: 99.999 % is never shown for less, and 100 only for all. Without a sample: "–".
+/// The distance to 100 gets two significant digits, or fewer if the sample is small. The result is truncated, so it
+/// never shows a nine that wasn't reached, and shows 100 only if `good == all`. An empty sample gives "–".
 pub fn percent_number(good: u64, all: u64) -> String {
     if all == 0 {
         return "–".into();
@@ -163,12 +163,12 @@ pub fn percent_number(good: u64, all: u64) -> String {
     }
     let bad = u128::from(all - good);
     let all = u128::from(all);
-    // Digits behind the point until two of the missing share are there: 6.14 → 2, 0.0123 → 3.
+    // Add decimal places until the distance to 100 has two significant digits: 6.14 → 2, 0.0123 → 3.
     let mut digits = 2_u32;
     while digits < 7 && bad * 100 * 10_u128.pow(digits - 1) < all {
         digits += 1;
     }
-    // One failure more or less among `all` moves the share by 100 / all: no digits far behind that.
+    // One failure changes the percentage by 100 / all, so much finer digits would be meaningless.
     let mut sample = 0_u32;
     while sample < 7 && 10_u128.pow(sample + 1) < all {
         sample += 1;
@@ -179,20 +179,20 @@ pub fn percent_number(good: u64, all: u64) -> String {
     format!("{}.{:0width$}", scaled / scale, scaled % scale, width = digits as usize)
 }
 
-/// A share with its percent sign: "99.95 %", in Chinese "99.95%".
+/// Like [`percent_number`], but with the sign: "99.95 %", or "99.95%" in Chinese.
 pub fn percent(lang: Lang, good: u64, all: u64) -> String {
     let number = percent_number(good, all);
     if all == 0 { number } else { say!(lang, "{number} %", "{number}%") }
 }
 
-/// Parts in a million as a percentage, exactly: "0.5 %".
+/// Formats parts per million as an exact percentage: "0.5 %".
 pub fn ppm(lang: Lang, ppm: u32) -> String {
     let text = decimal(ppm.into(), 10_000, 4);
     let number = text.trim_end_matches('0').trim_end_matches('.');
     say!(lang, "{number} %", "{number}%")
 }
 
-/// So many nines: "2.4 nines", cut off so that none is claimed before it is reached. None: "–".
+/// Formats a number of nines, truncated so that it never overstates: "2.4 nines". `None` gives "–".
 pub fn nines(lang: Lang, nines: Option<f64>) -> String {
     match nines {
         Some(value) if value.is_finite() => {
@@ -204,7 +204,7 @@ pub fn nines(lang: Lang, nines: Option<f64>) -> String {
     }
 }
 
-/// A factor of speed: "2×", "1/10×".
+/// Formats a factor given in thousandths: "2×", "1/10×".
 pub fn times(permille: u64) -> String {
     match permille {
         0 => "0×".into(),
@@ -216,7 +216,7 @@ pub fn times(permille: u64) -> String {
     }
 }
 
-/// A whole number in groups of three: "12,345"; Chinese writes it the same way.
+/// Formats an integer with thousands separators, in either language: "12,345".
 pub fn count(n: u64) -> String {
     let digits = n.to_string();
     let mut text = String::with_capacity(digits.len() * 4 / 3);
@@ -229,7 +229,7 @@ pub fn count(n: u64) -> String {
     text
 }
 
-/// Keeps numbers with what they count: no line ends between "3.78" and "s".
+/// Joins numbers to their units with non-breaking spaces, so that no line ends between "3.78" and "s".
 pub fn unbroken(text: &str) -> String {
     let mut kept = String::with_capacity(text.len() + 8);
     let mut before = ' ';

@@ -1,10 +1,10 @@
-//! The service and its outages in a few words.
+//! Short texts about the state of the service and its outages.
 
 use ha_lab_systems::measure::{Cause, Health, Service, State};
 
 use super::{Label, Lang, clock};
 
-/// Why there was an outage.
+/// Returns the label of an outage's cause.
 pub fn cause(lang: Lang, cause: Cause) -> &'static Label {
     let figures = lang.figures();
     match cause {
@@ -16,7 +16,7 @@ pub fn cause(lang: Lang, cause: Cause) -> &'static Label {
     }
 }
 
-/// How the service looks at this moment, in a word or two.
+/// Describes the current health of the service in a word or two.
 pub fn live(lang: Lang, live: Health) -> String {
     let texts = lang.texts();
     match live {
@@ -31,7 +31,8 @@ pub fn live(lang: Lang, live: Health) -> String {
     }
 }
 
-/// What a live region says when the service begins to look like this; nothing that the story tells anyway.
+/// Returns the text that a screen reader announces when the service enters this state. Returns `None` if a key event
+/// already announces it.
 pub fn service_turns(lang: Lang, service: Service) -> Option<String> {
     match service.writes {
         Health::Unanswered { since } => {
@@ -44,7 +45,7 @@ pub fn service_turns(lang: Lang, service: Service) -> Option<String> {
     }
 }
 
-/// The state of the service in a stretch of the ribbon, in a word or two.
+/// Returns the name of a state on the timeline.
 pub fn state(lang: Lang, state: State) -> &'static str {
     let texts = lang.texts();
     match state {

@@ -1,4 +1,4 @@
-//! What balancers and workers of a pool say, as sentences that give the reason, and the lines on their cards.
+//! Log messages and card texts for a pool's balancers and workers.
 
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::pool::inspect::{BackendStatus, Load, Pressure};
@@ -6,7 +6,7 @@ use ha_lab_systems::ha::pool::inspect::{BackendStatus, Load, Pressure};
 use super::card::rough;
 use super::{Lang, Names, length, ppm};
 
-/// What `who` says.
+/// Returns the log message for a note of `who`, or an empty string if pools don't produce that note.
 #[inline(never)]
 pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     match *note {
@@ -89,12 +89,12 @@ pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
             "{who} can breathe again: {waiting} requests wait.",
             "{who} 得到缓解：还有 {waiting} 个请求在排队。"
         ),
-        // What others say is not said here.
+        // Other modules handle the remaining notes.
         _ => String::new(),
     }
 }
 
-/// What a balancer holds of a worker, in a line.
+/// Describes a worker's status at the balancer, in one line.
 pub fn standing(lang: Lang, standing: BackendStatus) -> String {
     match standing {
         BackendStatus::In => words!(lang, "gets its share of requests", "正常接收请求").into(),
@@ -121,7 +121,7 @@ pub fn standing(lang: Lang, standing: BackendStatus) -> String {
     }
 }
 
-/// The same where there is no room for it.
+/// Like [`standing`], but short enough for a small card.
 pub fn standing_briefly(lang: Lang, what: BackendStatus) -> String {
     match what {
         BackendStatus::In => words!(lang, "in rotation", "未摘除").into(),
@@ -141,9 +141,9 @@ pub fn standing_briefly(lang: Lang, what: BackendStatus) -> String {
     }
 }
 
-/// How near a pool is to its limit: "68 % busy, one less: 90 %".
+/// Formats a pool's utilization, now and with one worker fewer: "68 % busy, one less: 90 %".
 pub fn load(lang: Lang, load: Load) -> String {
-    // To whole per cent: it is a figure of the last seconds.
+    // Round up to a whole percent, because the load is measured over only a few seconds.
     let percent = |permille: u32| ppm(lang, permille.div_ceil(10) * 10_000);
     let now = percent(load.permille);
     match load.one_less_permille {
@@ -156,7 +156,7 @@ pub fn load(lang: Lang, load: Load) -> String {
     }
 }
 
-/// What that means, in a sentence.
+/// Returns a sentence that says how much headroom the pool has.
 pub fn pressure(lang: Lang, load: Load) -> &'static str {
     match load.pressure() {
         Pressure::Calm => words!(lang, "One node can be lost.", "允许再坏一个节点。"),
@@ -173,12 +173,12 @@ pub fn pressure(lang: Lang, load: Load) -> &'static str {
     }
 }
 
-/// Servers at work: "2 of 2 busy".
+/// Formats the number of a worker's busy servers: "2 of 2 busy".
 pub fn busy(lang: Lang, busy: u8, servers: u8) -> String {
     say!(lang, "{busy} of {servers} busy", "忙 {busy}/{servers}")
 }
 
-/// Requests that wait: "7 of 10 wait".
+/// Formats the length of a worker's queue: "7 of 10 wait".
 pub fn waiting(lang: Lang, queued: u16, queue: u16) -> String {
     say!(lang, "{queued} of {queue} wait", "排队 {queued}/{queue}")
 }

@@ -1,5 +1,5 @@
-//! What theory says of the running scenario, in words: the model, the parts of a failover with their formulas, and what the
-//! prediction rests on.
+//! Texts for a scenario's analytical prediction: the model, the formula of each part of a failover, and the
+//! assumptions.
 
 use ha_lab_sim::Micros;
 use ha_lab_study::predict::{Assumption, Model, Part, Phase, Term, Verdict, Violation};
@@ -38,7 +38,7 @@ texts! {
 }
 
 impl Lang {
-    /// The fixed texts about predictions.
+    /// Returns the fixed texts about predictions.
     pub fn predict(self) -> &'static PredictTexts {
         match self {
             Self::En => &PredictTexts::EN,
@@ -47,7 +47,7 @@ impl Lang {
     }
 }
 
-/// The model that a scenario is, in a sentence.
+/// Returns a sentence that describes a scenario's availability model.
 pub fn model(lang: Lang, model: &Model) -> String {
     match model {
         Model::Single(_) => {
@@ -86,7 +86,7 @@ pub fn model(lang: Lang, model: &Model) -> String {
     }
 }
 
-/// What a phase is called.
+/// Returns a failover phase's label.
 pub fn phase(lang: Lang, phase: Phase) -> &'static Label {
     let figures = lang.figures();
     match phase {
@@ -99,13 +99,13 @@ pub fn phase(lang: Lang, phase: Phase) -> &'static Label {
     }
 }
 
-/// A number with at most one digit behind the point.
+/// Formats `number / of` with at most one decimal place.
 fn permille_as(number: u32, of: u32) -> String {
     let tenths = u64::from(number) * 10 / u64::from(of);
     if tenths.is_multiple_of(10) { count(tenths / 10) } else { format!("{}.{}", count(tenths / 10), tenths % 10) }
 }
 
-/// The formula of a part, with its numbers.
+/// Returns the formula for a part of a failover, with its numbers filled in.
 pub fn part(lang: Lang, part: &Part) -> String {
     let time = |us: Micros| length(lang, us);
     let mean = duration(lang, part.us.max(0.0).round() as Micros);
@@ -293,7 +293,7 @@ pub fn part(lang: Lang, part: &Part) -> String {
     }
 }
 
-/// What is assumed, in a few words, and what follows if it does not hold.
+/// Returns an assumption's name, and the consequence if it doesn't hold.
 pub fn assumption(lang: Lang, what: Assumption) -> Label {
     macro_rules! label {
         ($en:literal, $en_explain:literal, $zh:literal, $zh_explain:literal) => {
@@ -397,7 +397,7 @@ pub fn assumption(lang: Lang, what: Assumption) -> Label {
     }
 }
 
-/// Whether an assumption holds.
+/// Says whether an assumption holds.
 pub fn breach(lang: Lang, broken: Option<Violation>) -> &'static str {
     let t = lang.predict();
     match broken {
@@ -407,7 +407,7 @@ pub fn breach(lang: Lang, broken: Option<Violation>) -> &'static str {
     }
 }
 
-/// What the two come to, in a word or two.
+/// Says in a few words whether the prediction and the measurement agree.
 pub fn verdict(lang: Lang, verdict: Verdict) -> &'static str {
     match verdict {
         Verdict::ByHand => words!(lang, "faults by hand", "手动故障"),
@@ -417,7 +417,7 @@ pub fn verdict(lang: Lang, verdict: Verdict) -> &'static str {
     }
 }
 
-/// The same as a sentence, with the reason if there is one.
+/// Like [`verdict`], but as a sentence, with the reason if there is one.
 pub fn conclusion(lang: Lang, what: Verdict, outages: u64, reason: Option<Assumption>) -> String {
     match (what, reason) {
         (Verdict::ByHand, _) => lang.predict().no_year.into(),
@@ -445,7 +445,7 @@ pub fn conclusion(lang: Lang, what: Verdict, outages: u64, reason: Option<Assump
     }
 }
 
-/// What is reckoned with where nothing fails by chance.
+/// States the MTTF and MTTR that are assumed for a scenario without random faults.
 pub fn reckoned(lang: Lang, mttf_us: Micros, mttr_us: Micros) -> String {
     let (every, repair) = (length(lang, mttf_us), length(lang, mttr_us));
     say!(
@@ -455,18 +455,18 @@ pub fn reckoned(lang: Lang, mttf_us: Micros, mttr_us: Micros) -> String {
     )
 }
 
-/// What is wrong with how often outages were said to come.
+/// Returns the error message for an invalid outage frequency.
 pub fn once_wrong(lang: Lang) -> &'static str {
     words!(lang, "Take a number from 0.01 to 100,000.", "请输入 0.01 到 100,000 之间的数。")
 }
 
-/// How often outages come, between two bounds.
+/// Formats a range of outages per year.
 pub fn a_year(lang: Lang, low: f64, high: f64) -> String {
     let (low, high) = (few(low), few(high));
     say!(lang, "{low} to {high}", "{low} 到 {high}")
 }
 
-/// A number of outages: whole if there are many.
+/// Formats an expected number of outages, without decimals if it is large.
 pub fn few(number: f64) -> String {
     if number >= 10.0 {
         return count(number.round() as u64);

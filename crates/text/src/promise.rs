@@ -1,10 +1,10 @@
-//! A promise of a protocol that did not hold, in words.
+//! The message for a violation of a protocol's invariant.
 
 use ha_lab_systems::measure::{Assumption, Invariant, Violation};
 
 use super::{Lang, Names, clock};
 
-/// What was promised and did not hold, and because of what; two or three sentences.
+/// Explains in two or three sentences which invariant was violated, and why.
 #[inline(never)]
 pub fn breach(lang: Lang, breach: &Violation, seed: u64, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);

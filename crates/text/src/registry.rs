@@ -1,11 +1,11 @@
-//! What is said of a cluster's registry: claims, owners, watches, as sentences that give the reason.
+//! Log messages for a cluster's registry: leases and sessions, shard owners, and watches.
 
 use ha_lab_systems::ha::cluster::registry::{Note, Timer};
 use ha_lab_systems::ha::message::{Brief, Kind};
 
 use super::{Lang, Names, duration, tree};
 
-/// What `who` says.
+/// Returns the log message for a note of `who`.
 #[inline(never)]
 pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     let (worker, claim) = (|index| names.node(index), claim(lang, names));
@@ -104,7 +104,7 @@ pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     }
 }
 
-/// Who owns a shard from now on.
+/// Returns the log message for a change of a shard's owner.
 fn owner(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     match *note {
         Note::Assigned { shard, worker, token } => {
@@ -171,7 +171,7 @@ fn owner(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     }
 }
 
-/// How the sessions of workers and balancers fare.
+/// Returns the log message for a change in a worker's or balancer's session.
 fn session(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     let claim = claim(lang, names);
     match *note {
@@ -219,22 +219,22 @@ fn session(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     }
 }
 
-/// The name of a worker's ephemeral sequence node, as ZooKeeper makes it: the counter of the parent in ten digits.
+/// Returns the name of a worker's ephemeral sequential znode. As in ZooKeeper, the sequence number has ten digits.
 pub fn node_name(sequence: u32) -> String {
     format!("worker-{sequence:010}")
 }
 
-/// What a worker's claim is called.
+/// Returns "lease" or "session", whichever the system uses.
 pub(super) fn claim(lang: Lang, names: &Names) -> &'static str {
     if names.sessions { words!(lang, "session", "会话") } else { words!(lang, "lease", "租约") }
 }
 
-/// Shards are counted from 1.
+/// Returns a shard's displayed number, which starts at 1.
 fn number(shard: u8) -> u32 {
     u32::from(shard) + 1
 }
 
-/// A kind of message, in a word or two.
+/// Returns the short name of a message kind.
 #[inline(never)]
 pub fn kind(lang: Lang, kind: Kind) -> &'static str {
     match kind {
@@ -254,7 +254,7 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
     }
 }
 
-/// A message about the registry with the numbers that matter in it, if it is one.
+/// Describes a registry message with its key fields. Returns `None` for other messages.
 #[inline(never)]
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     let Brief { kind: what, epoch, number: which, count, .. } = *brief;
@@ -277,7 +277,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     Some(say!(lang, "{name} ({details})", "{name}（{details}）"))
 }
 
-/// What an order asks for: its brief has its kind in `count`.
+/// Describes a registry command. The message summary stores the command's kind in `count`.
 fn order(lang: Lang, (token, which, kind): (u32, u8, u32), claim: &str) -> String {
     let (worker, shard) = (char::from(b'A'.saturating_add(which)), number(which));
     match kind {
@@ -297,7 +297,7 @@ fn order(lang: Lang, (token, which, kind): (u32, u8, u32), claim: &str) -> Strin
     }
 }
 
-/// What a process waits for.
+/// Returns the name of a registry timer.
 #[inline(never)]
 pub fn timer(lang: Lang, timer: Timer, names: &Names) -> String {
     match timer {

@@ -1,4 +1,4 @@
-//! Names for what is filled in as a list: what happens when, and to whom; zones, clocks, and what a scenario is about.
+//! Labels for the settings that are lists or free text: scheduled faults, zones, clocks, and a scenario's title.
 
 use ha_lab_engine::scenario::{Setup, Target};
 use ha_lab_systems::ha::shape::{Decider, Masters};
@@ -10,10 +10,10 @@ use super::texts::texts;
 use super::{Label, Lang};
 
 labels! {
-    /// What is scheduled, whom it is for, and the machines that need a word of their own.
+    /// The labels of scheduled faults, their targets, and per-machine settings.
     ScheduleOptions;
 
-    // When.
+    // The time of a fault.
     when: "When", "At a time that you set, or at a random one."; "时间", "在设定的时间，或在随机的时间。";
     at_fixed: "At a fixed time", "It happens after everything else of that instant."; "固定时间", "在该时刻的其他事情都发生之后执行。";
     at_random: "At a random time", "The seed decides when; every instant of the stretch is equally likely."; "随机时间", "由种子决定；区间内的每个时刻机会均等。";
@@ -21,7 +21,7 @@ labels! {
     earliest: "Earliest", "Not before this time."; "最早", "不早于该时刻。";
     latest: "Latest", "Not after this time."; "最晚", "不晚于该时刻。";
 
-    // What.
+    // The action.
     what: "What is done", "A fault, its undoing, or an order."; "操作", "故障、故障的解除，或一道命令。";
     on: "To whom", "A machine, or whoever has a role at that moment."; "对象", "某台机器，或届时担任某个角色的节点。";
     from: "From", "Who sends."; "发送方", "消息从哪里发出。";
@@ -68,7 +68,7 @@ labels! {
     manager_leader: "The manager's leader", "Who leads the manager ensemble."; "集群管理器的领导者", "领导集群管理器各成员的服务器。";
     whom_machine: "A machine", "The same machine, whatever its role then."; "某台机器", "固定的机器，不论届时是什么角色。";
 
-    // Zones, clocks, and who is down.
+    // Zones, clocks, and machines that start down.
     zones: "Zones", "Machines that share power: a zone outage takes them down together."; "可用区", "共用电源的机器：可用区断电时一起停机。";
     zone_of: "Machines in it", "A machine belongs to one zone at most."; "包含的机器", "一台机器最多属于一个可用区。";
     clocks: "Clocks", "A machine whose own clock starts ahead or runs wrong; the clocks of all others are right."; "时钟", "自身时钟有偏移或走不准的机器；其余机器的时钟都准确。";
@@ -79,7 +79,7 @@ labels! {
     own_name: "Name", "As in your own system, such as db-1; no other machine has it."; "名称", "与你的系统一致，例如 db-1；不能与其他机器重名。";
     down: "Down at the start", "Machines that are off until somebody starts them."; "启动时停机", "一开始处于停机状态、需要有人启动的机器。";
 
-    // What a scenario is about.
+    // The scenario's title and description.
     title_en: "Title in English", "What the scenario is called."; "英文标题", "场景的英文名称。";
     title_zh: "Title in Chinese", "What it is called on a Chinese page."; "中文标题", "场景的名称。";
     story_en: "Story in English", "What to look at, in a few sentences."; "英文说明", "用几句话说明看点（英文）。";
@@ -90,7 +90,7 @@ labels! {
 }
 
 texts! {
-    /// Words around lists, and headings in long choices.
+    /// The fixed texts of list editors, and the group headings in long menus.
     ScheduleTexts;
 
     add: "Add", "添加";
@@ -105,10 +105,10 @@ texts! {
     is_wrong: "something is wrong here", "此处有误";
 }
 
-/// Which roles a system has, and in whose words.
+/// The set of roles that a system has, which decides what its targets are called.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cast {
-    /// A master, perhaps with standbys.
+    /// A master, with or without standbys.
     Pair,
     /// Members of an ensemble that hold the data.
     Ensemble,
@@ -119,7 +119,7 @@ pub enum Cast {
 }
 
 impl Cast {
-    /// Of a system.
+    /// Returns the roles of a system.
     pub fn of(system: &Setup) -> Self {
         let shape = system.shape();
         match shape.masters {
@@ -131,7 +131,7 @@ impl Cast {
     }
 }
 
-/// What a role is called in a system; none for a place.
+/// Returns a role's label in a system, or `None` if the target is a specific machine.
 pub fn role_label(lang: Lang, role: Target, cast: Cast) -> Option<Label> {
     let o = lang.schedule_options();
     Some(match (role, cast) {
@@ -149,7 +149,7 @@ pub fn role_label(lang: Lang, role: Target, cast: Cast) -> Option<Label> {
     })
 }
 
-/// A machine's name as a choice, with what it is: "Node A", "Proxy P1", "Site 1".
+/// Returns a machine's name with its kind, for a menu: "Node A", "Proxy P1", "Site 1".
 pub fn machine_choice(lang: Lang, place: Target, cast: Cast) -> String {
     let name = short_choice(lang, place);
     match (place, cast) {
@@ -163,23 +163,23 @@ pub fn machine_choice(lang: Lang, place: Target, cast: Cast) -> String {
     }
 }
 
-/// The same with the name that somebody has given to it.
+/// Combines a machine's default name with its custom name.
 pub fn with_own_name(lang: Lang, name: &str, own: &str) -> String {
     say!(lang, "{name} ({own})", "{name}（{own}）")
 }
 
-/// A target's name on a small button: "A", "P1", "Name server".
+/// Returns a target's name for a small button: "A", "P1", "Name server".
 pub fn short_choice(lang: Lang, place: Target) -> String {
     let name = target(lang, place);
     finish(lang, name.strip_prefix("the ").unwrap_or(&name).to_owned())
 }
 
-/// The name of something that this system has not.
+/// Marks a name as missing from this system.
 pub fn missing_choice(lang: Lang, name: &str) -> String {
     say!(lang, "{name} (not in this system)", "{name}（该系统中没有）")
 }
 
-/// A zone by its number and its machines.
+/// Names a zone by its number and its machines.
 pub fn zone_choice(lang: Lang, number: usize, machines: &[String]) -> String {
     let machines = machines.join(words!(lang, ", ", "、"));
     match (machines.is_empty(), lang) {
@@ -188,12 +188,12 @@ pub fn zone_choice(lang: Lang, number: usize, machines: &[String]) -> String {
     }
 }
 
-/// A heading and what it is about.
+/// Joins a heading and its details.
 pub fn about(lang: Lang, name: &str, details: &str) -> String {
     if details.is_empty() { name.to_owned() } else { say!(lang, "{name}: {details}", "{name}：{details}") }
 }
 
-/// A range of numbers with their unit: what would be right in a field.
+/// Formats the range that a field accepts, with its unit.
 pub fn number_between(lang: Lang, min: &str, max: &str, unit: &str) -> String {
     let gap = if unit.is_empty() || unit == "%" && lang == Lang::Zh { "" } else { " " };
     match lang {
@@ -202,7 +202,7 @@ pub fn number_between(lang: Lang, min: &str, max: &str, unit: &str) -> String {
     }
 }
 
-/// A choice's name within a line: "the master".
+/// Adapts a label for use within a sentence: "the master".
 pub fn within(lang: Lang, name: &str) -> String {
     match (lang, name.strip_prefix("The ")) {
         (Lang::En, Some(rest)) => format!("the {rest}"),
@@ -210,7 +210,7 @@ pub fn within(lang: Lang, name: &str) -> String {
     }
 }
 
-/// A remedy as a sentence at a field.
+/// Returns a sentence that says what a field's value should be.
 pub fn should_be(lang: Lang, what: &str) -> String {
     say!(lang, "Should be {what}.", "应为：{what}。")
 }

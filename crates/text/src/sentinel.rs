@@ -1,4 +1,4 @@
-//! What Sentinels say to the log, and their messages.
+//! Log messages, message names and card texts for Redis Sentinel.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::message::{Brief, Kind};
@@ -6,7 +6,7 @@ use ha_lab_systems::ha::sentinel::{Abort, Note, Phase, Sentinel};
 
 use super::{Lang, Names, length};
 
-/// What `who` says.
+/// Returns the log message for a note of `who`.
 #[inline(never)]
 pub fn note(lang: Lang, who: &str, note: Note, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
@@ -91,7 +91,7 @@ pub fn note(lang: Lang, who: &str, note: Note, names: &Names) -> String {
     }
 }
 
-/// A kind of message, in a word or two; none if Sentinels do not send it.
+/// Returns the short name of a message kind, or `None` if Sentinels don't use it.
 pub fn kind(lang: Lang, kind: Kind) -> Option<&'static str> {
     Some(match kind {
         Kind::Ping => words!(lang, "PING", "PING"),
@@ -106,7 +106,7 @@ pub fn kind(lang: Lang, kind: Kind) -> Option<&'static str> {
     })
 }
 
-/// What matters in a message; none if the name says it all.
+/// Describes a message's key fields. Returns `None` if its name is enough.
 #[inline(never)]
 pub fn details(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     let Brief { epoch, number, count, .. } = *brief;
@@ -137,7 +137,7 @@ pub fn details(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     })
 }
 
-/// What a Sentinel believes, in a line for its card.
+/// Returns the status line of a Sentinel's card, which shows its view of the master.
 #[inline(never)]
 pub fn sentinel_believes(lang: Lang, sentinel: &Sentinel, names: &Names) -> String {
     let master = names.name(lang, sentinel.master());
@@ -150,7 +150,7 @@ pub fn sentinel_believes(lang: Lang, sentinel: &Sentinel, names: &Names) -> Stri
     }
 }
 
-/// How far its failover is.
+/// Returns the name of the current phase of a Sentinel's failover.
 fn phase(lang: Lang, sentinel: &Sentinel, names: &Names) -> String {
     let node = |index: usize| names.name(lang, MachineId::from_index(index));
     match sentinel.failover().map(|failover| failover.phase) {
@@ -168,7 +168,7 @@ fn phase(lang: Lang, sentinel: &Sentinel, names: &Names) -> String {
     }
 }
 
-/// What the inspector says of a Sentinel.
+/// Returns the name and value of each of a Sentinel's state variables, for the inspector.
 #[inline(never)]
 pub fn sentinel_facts(lang: Lang, sentinel: &Sentinel, names: &Names) -> Vec<(&'static str, String)> {
     let memory = sentinel.memory();

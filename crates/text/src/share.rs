@@ -1,10 +1,10 @@
-//! The words around a moment that is shared: its link, its code, and its figures.
+//! Texts for sharing a snapshot as a link, a QR code or an image.
 
 use super::texts::texts;
 use super::{Lang, count};
 
 texts! {
-    /// The fixed texts of what is shared.
+    /// The fixed texts for sharing.
     ShareTexts;
 
     title: "Share this moment", "分享这一刻";
@@ -29,7 +29,7 @@ texts! {
 }
 
 impl Lang {
-    /// The fixed texts of what is shared.
+    /// Returns the fixed texts for sharing.
     pub fn share(self) -> &'static ShareTexts {
         match self {
             Self::En => &ShareTexts::EN,
@@ -38,7 +38,7 @@ impl Lang {
     }
 }
 
-/// Why a link has no code: it has so many letters, and a code holds so many.
+/// Explains that a link of `length` characters is too long for a QR code, which holds at most `most`.
 pub fn no_code(lang: Lang, length: usize, most: usize) -> String {
     let (length, most) = (count(length as u64), count(most as u64));
     say!(

@@ -1,4 +1,4 @@
-//! The words of the space-time diagram: short names of events beside their marks, and the parts of questions.
+//! Texts for the space-time diagram: event labels, and the parts of search queries.
 
 use ha_lab_sim::{Event, MachineId, SimTime};
 use ha_lab_systems::ha::Ha;
@@ -61,7 +61,7 @@ texts! {
 }
 
 impl Lang {
-    /// The fixed texts of the space-time diagram.
+    /// Returns the fixed texts of the space-time diagram.
     pub fn spacetime(self) -> &'static SpacetimeTexts {
         match self {
             Self::En => &SpacetimeTexts::EN,
@@ -70,7 +70,7 @@ impl Lang {
     }
 }
 
-/// So many events are folded away.
+/// Says how many events are collapsed.
 pub fn folded(lang: Lang, count: u32) -> String {
     if count == 1 {
         return words!(lang, "1 event is folded away here.", "这里折叠了 1 个事件。").into();
@@ -78,7 +78,7 @@ pub fn folded(lang: Lang, count: u32) -> String {
     say!(lang, "{count} events are folded away here.", "这里折叠了 {count} 个事件。")
 }
 
-/// So many messages are in sight, from one moment to another.
+/// Describes the visible time range and the number of messages in it.
 pub fn in_sight(lang: Lang, from: SimTime, until: SimTime, messages: u32) -> String {
     let (from, until) = (clock(from.us()), clock(until.us()));
     if messages == 1 {
@@ -87,7 +87,7 @@ pub fn in_sight(lang: Lang, from: SimTime, until: SimTime, messages: u32) -> Str
     say!(lang, "{from} to {until}, {messages} messages", "{from} 至 {until}，{messages} 条消息")
 }
 
-/// One of the finds, by its number, or how many there are.
+/// Formats the position among the search results, or their number if none is selected.
 pub fn finds(lang: Lang, at: Option<usize>, of: usize) -> String {
     match at {
         Some(at) => say!(lang, "{at} of {of}", "第 {at} 个，共 {of} 个"),
@@ -95,76 +95,76 @@ pub fn finds(lang: Lang, at: Option<usize>, of: usize) -> String {
     }
 }
 
-/// Messages from somebody.
+/// Returns the filter label for messages from a machine.
 pub fn from(lang: Lang, who: MachineId, names: &Names) -> String {
     let who = names.name(lang, who);
     say!(lang, "from {who}", "来自 {who}")
 }
 
-/// Messages to somebody.
+/// Returns the filter label for messages to a machine.
 pub fn to(lang: Lang, who: MachineId, names: &Names) -> String {
     let who = names.name(lang, who);
     say!(lang, "to {who}", "发给 {who}")
 }
 
-/// Votes that somebody gets.
+/// Returns the filter label for votes for a machine.
 pub fn votes_for(lang: Lang, who: MachineId, names: &Names) -> String {
     let who = names.name(lang, who);
     say!(lang, "votes for {who}", "投给 {who} 的票")
 }
 
-/// After something that happened, with its moment.
+/// Returns the filter label for the time after an event.
 pub fn after(lang: Lang, at: SimTime, what: &Event<Ha>, names: &Names) -> String {
     let (at, what) = (clock(at.us()), turn(lang, what, names));
     say!(lang, "after {at}: {what}", "{at} 之后：{what}")
 }
 
-/// Before something that happened, with its moment.
+/// Returns the filter label for the time before an event.
 pub fn before(lang: Lang, at: SimTime, what: &Event<Ha>, names: &Names) -> String {
     let (at, what) = (clock(at.us()), turn(lang, what, names));
     say!(lang, "before {at}: {what}", "{at} 之前：{what}")
 }
 
-/// What happened, without the full stop.
+/// Returns an event's log message without the full stop.
 fn turn(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
     sentence(lang, what, names).trim_end_matches(['.', '。']).to_owned()
 }
 
-/// A ready-made question: every vote for somebody.
+/// Returns the name of the built-in query for all votes for a machine.
 pub fn ask_votes(lang: Lang, who: MachineId, names: &Names) -> String {
     let who = names.name(lang, who);
     say!(lang, "Every vote for {who}", "投给 {who} 的每一票")
 }
 
-/// What reached somebody after its lease had run out.
+/// Returns the name of the built-in query for messages that reached a machine after its lease expired.
 pub fn ask_after_lease(lang: Lang, who: MachineId, names: &Names) -> String {
     let who = names.name(lang, who);
     say!(lang, "What reached {who} after its lease ran out", "租约到期后，{who} 还收到了什么")
 }
 
-/// What a master sent after another one had been promoted.
+/// Returns the name of the built-in query for messages that a master sent after it was replaced.
 pub fn ask_after_superseded(lang: Lang, who: MachineId, names: &Names) -> String {
     let who = names.name(lang, who);
     say!(lang, "What {who} sent after another became master", "别的节点成为主节点后，{who} 还发出了什么")
 }
 
-/// What was sent to somebody who was down.
+/// Returns the name of the built-in query for messages to a machine that was down.
 pub fn ask_after_down(lang: Lang, who: MachineId, names: &Names) -> String {
     let who = names.name(lang, who);
     say!(lang, "What was sent to {who} after it went down", "{who} 停止后，还有什么发给它")
 }
 
-/// What was lost.
+/// Returns the name of the built-in query for lost messages.
 pub fn ask_lost(lang: Lang) -> &'static str {
     words!(lang, "What was lost on its way", "哪些消息在途中丢失")
 }
 
-/// Every change of master.
+/// Returns the name of the built-in query for all changes of master.
 pub fn ask_promotions(lang: Lang) -> &'static str {
     words!(lang, "Who became master or leader", "谁成为了主节点或领导者")
 }
 
-/// A turn of the story in two or three words, to stand on the lane of whoever it is about; none if its mark is enough.
+/// Labels a key event in two or three words, for its machine's lane. Returns `None` if the event's mark is enough.
 pub fn turn_briefly(lang: Lang, what: &Event<Ha>, names: &Names) -> Option<String> {
     Some(match what {
         Event::Fault { fault, .. } => fault_briefly(lang, fault, names),

@@ -1,4 +1,4 @@
-//! What happened in a run, in one or two sentences.
+//! The summary of a run, in one or two sentences.
 
 use ha_lab_sim::{Fault, MachineId, Micros};
 use ha_lab_systems::ha::Ha;
@@ -6,65 +6,65 @@ use ha_lab_systems::ha::Ha;
 use super::fault::what;
 use super::{Lang, Names, count, duration};
 
-/// A run in two sentences.
+/// The facts that a run's summary reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tale {
-    /// What broke before; none: nothing that anybody did.
+    /// The injected fault that the summary starts with, if there is one.
     pub fault: Option<Fault<Ha>>,
-    /// What became of the service.
+    /// What happened to the service.
     pub service: Service,
-    /// Who cannot be served in an outage.
+    /// The clients that an outage affects.
     pub whom: Whom,
-    /// What became of the data.
+    /// What happened to the data.
     pub data: Data,
 }
 
-/// What becomes of the service.
+/// What happened to the service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Service {
-    /// It is too early to say.
+    /// It is too early to tell.
     Unsure,
-    /// Clients have noticed nothing.
+    /// Clients were not affected.
     Unhurt,
-    /// It has been down for so long.
+    /// The service has been down for this long.
     Down(Micros),
-    /// It is back after about so long; what ended the outage is not booked yet.
+    /// The service is back after about this long, and what ended the outage is not recorded yet.
     Back(Micros),
-    /// It was back after so long, because this node took over.
+    /// The service came back after this long, because this node took over.
     TakenOver(MachineId, Micros),
-    /// It was back after so long, and this node is master, as somebody had planned.
+    /// The service came back after this long, following a planned switchover to this node.
     HandedOver(Option<MachineId>, Micros),
-    /// It was back after so long, when what was broken worked again.
+    /// The service came back after this long, because the fault was repaired.
     Mended(Micros),
-    /// There were so many outages, which took so long together.
+    /// There were several outages: their number and total length.
     Often(u64, Micros),
 }
 
-/// Whom an outage hits.
+/// The clients that an outage affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Whom {
-    /// Everybody who writes.
+    /// All clients that write.
     Writers,
-    /// Who writes to some of the shards.
+    /// The clients that write to some of the shards.
     SomeWriters,
-    /// Everybody: nothing is stored, and all requests are alike.
+    /// All clients, because the system is stateless and treats all requests alike.
     Everybody,
 }
 
-/// What becomes of the data.
+/// What happened to the data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Data {
-    /// Nothing that is worth a sentence.
+    /// There is nothing to report.
     Untold,
-    /// Another node went on with all that was acknowledged.
+    /// Another node took over with all acknowledged writes.
     Kept,
-    /// So many acknowledged writes are gone.
+    /// The number of acknowledged writes that were lost.
     Lost(u64),
-    /// Two masters could confirm conflicting writes for so long, and so many acknowledged ones are gone.
+    /// There was a split brain: its duration, and the number of acknowledged writes that were lost.
     Split(Micros, u64),
 }
 
-/// The whole tale.
+/// Returns the summary of a run.
 #[inline(never)]
 pub fn tale(lang: Lang, tale: &Tale, names: &Names) -> String {
     let service = service(lang, tale, names);
@@ -74,7 +74,7 @@ pub fn tale(lang: Lang, tale: &Tale, names: &Names) -> String {
             if service.is_empty() {
                 say!(lang, "{what}.", "{what}。")
             } else if what.contains([':', '：']) {
-                // One colon is enough for a sentence.
+                // Start a new sentence to avoid a second colon.
                 let service = names.finish(lang, service);
                 say!(lang, "{what}. {service}.", "{what}。{service}。")
             } else {
@@ -90,7 +90,7 @@ pub fn tale(lang: Lang, tale: &Tale, names: &Names) -> String {
 }
 
 fn service(lang: Lang, tale: &Tale, names: &Names) -> String {
-    // What clients can do again, and could not do.
+    // The phrases for a recovery and for an outage.
     let (again, able) = match tale.whom {
         Whom::Writers => (words!(lang, "clients can write again", "客户端恢复写入"), words!(lang, "write", "写入")),
         Whom::SomeWriters => (
@@ -105,7 +105,7 @@ fn service(lang: Lang, tale: &Tale, names: &Names) -> String {
     match tale.service {
         Service::Unsure => String::new(),
         Service::Unhurt => words!(lang, "clients notice nothing", "客户端没有受到影响").into(),
-        // One bad node of a pool is enough for an outage, while the others go on.
+        // One bad node in a pool counts as an outage although the others keep serving, so don't call the service down.
         Service::Down(us) if tale.whom == Whom::Everybody => {
             let us = time(us);
             say!(lang, "requests have been failing for {us}", "请求失败已持续 {us}")

@@ -1,13 +1,13 @@
-//! The words around lessons: to play, make, present and print them.
+//! Texts for playing, editing, presenting and printing lessons.
 
 use super::Lang;
 use super::texts::texts;
 
 texts! {
-    /// Every fixed text about lessons.
+    /// The fixed texts about lessons.
     LessonTexts;
 
-    // To choose and to play.
+    // Choosing and playing.
     lessons: "Lessons for lectures, and your own", "现成的讲座与自制课程";
     untitled: "A lesson without a title", "未命名的课程";
     back: "Previous step", "上一步";
@@ -35,7 +35,7 @@ texts! {
     next_chapter: "Next chapter", "下一章";
     not_fetched: "This chapter could not be loaded. Are you offline?", "这一章无法加载。是不是断网了？";
 
-    // A program in the operator's place.
+    // Programs that act as the operator.
     program: "The program that decides. Change it, and let it run.", "由这段程序来决定。改一改，再运行。";
     program_run: "Run it", "运行";
     program_again: "Run it again", "重新运行";
@@ -43,7 +43,7 @@ texts! {
     program_silent: "The program did not respond for two seconds and was stopped. Is there an infinite loop?", "程序两秒没有回应，已被终止。是不是有死循环？";
     program_not_allowed: "Your program could not start: the browser blocked it. If this site has a content security policy, it needs worker-src 'self' data:", "程序被浏览器拦截，未能启动。如果本站设置了内容安全策略（CSP），需要加上 worker-src 'self' data:";
 
-    // Questions in a hall.
+    // Audience polls.
     count_hands: "Count hands", "统计举手";
     hands: "Hands", "人数";
     hands_explain: "Type how many hands each answer gets.", "输入每个选项的举手人数。";
@@ -56,7 +56,7 @@ texts! {
     advice_go_on: "Most know it: a word on why, and go on.", "大多数人答对了：简要说明原因即可继续。";
     vote_here: "Answer by phone", "用手机作答";
 
-    // To make one.
+    // Editing.
     make: "Make a lesson", "制作课程";
     make_explain: "Collect moments, write what is to be said, and save it all as one file.", "收集关键时刻，写下要讲的内容，并保存为一个文件。";
     add: "Add this moment", "添加此刻";
@@ -87,7 +87,7 @@ texts! {
     en: "English", "英文";
     zh: "Chinese", "中文";
 
-    // To present one.
+    // Presenting.
     present: "Present", "演示";
     present_explain: "This window is for the hall. A second one has your notes and all controls.", "此窗口投影给观众；另一个窗口显示备注和全部控制。";
     blocked: "The browser has blocked the second window. Allow pop-up windows for this page and press Present again.", "浏览器拦截了第二个窗口。请允许此页面弹出窗口，然后再次点击“演示”。";
@@ -106,7 +106,7 @@ texts! {
     hall_open: "Open it", "打开";
     mended: "The hall showed something else. It has been sent the whole moment.", "大屏画面曾出现差异，已重新发送完整状态。";
 
-    // On paper.
+    // Printing.
     print: "Print", "打印";
     hand_out: "For students", "学生版";
     with_answers: "With answers and notes", "教师版（含答案与备注）";
@@ -118,7 +118,7 @@ texts! {
 }
 
 impl Lang {
-    /// The fixed texts about lessons.
+    /// Returns the fixed texts about lessons.
     pub fn lesson(self) -> &'static LessonTexts {
         match self {
             Self::En => &LessonTexts::EN,
@@ -127,12 +127,12 @@ impl Lang {
     }
 }
 
-/// Where one is: "Step 3 of 12".
+/// Formats the position in a lesson: "Step 3 of 12".
 pub fn step_of(lang: Lang, step: usize, all: usize) -> String {
     say!(lang, "Step {step} of {all}", "第 {step} 步，共 {all} 步")
 }
 
-/// How long a lesson is: "12 steps".
+/// Formats the length of a lesson: "12 steps".
 pub fn steps(lang: Lang, steps: usize) -> String {
     match steps {
         1 => words!(lang, "1 step", "1 个步骤").into(),
@@ -140,7 +140,7 @@ pub fn steps(lang: Lang, steps: usize) -> String {
     }
 }
 
-/// How far a chapter has been read.
+/// Says how many sections of a chapter have been read.
 pub fn read_of(lang: Lang, read: usize, all: usize) -> String {
     match read {
         0 => say!(lang, "{all} sections", "{all} 节"),
@@ -148,7 +148,7 @@ pub fn read_of(lang: Lang, read: usize, all: usize) -> String {
     }
 }
 
-/// There is no ready lesson of this name.
+/// Reports that there is no built-in lesson with this name.
 pub fn no_lesson(lang: Lang, name: &str) -> String {
     let name: String = name.chars().take(40).collect();
     say!(lang, "There is no lesson “{name}” here.", "这里没有名为“{name}”的课程。")

@@ -1,4 +1,4 @@
-//! Every sentence exists in both languages and is well formed.
+//! Checks that every text exists in both languages and is well formed.
 
 mod cluster;
 mod ensembles;
@@ -35,7 +35,7 @@ fn is_han(c: char) -> bool {
     ('\u{4e00}'..='\u{9fff}').contains(&c)
 }
 
-/// What is wrong with a text in a language, if anything.
+/// Returns the first typographic error in a text, if there is one.
 fn flaw(lang: Lang, text: &str) -> Option<String> {
     let chars: Vec<char> = text.chars().collect();
     if text.contains(['{', '}']) {
@@ -206,7 +206,7 @@ const REFUSALS: [Refusal; 8] = [
 fn every_note_is_a_sentence_in_both_languages() {
     let names = names();
     for what in notes() {
-        // By a data node, by the candidate itself, and by those whose names are words.
+        // Try a data node, the candidate itself, and machines whose names are words instead of letters.
         for machine in [0, 1, 9, 10, 11] {
             let told = Event::Note { machine: m(machine), lane: 0, note: what };
             check_sentence(&format!("{told:?}"), |lang| event(lang, &told, &names));
@@ -417,7 +417,7 @@ fn who_goes_on_alone_says_what_can_be_lost() {
         event(Lang::En, &told, &names)
     };
     let (semi, alone) = (r#"{"semi_sync": {"standbys": 1}}"#, r#"{"alone": {}}"#);
-    // The agreed set costs availability, not data; agreed with nobody, it keeps nothing.
+    // An in-sync set that a majority has recorded prevents data loss. Without voters, it prevents nothing.
     assert!(said(r#""sync""#, r#""majority""#).ends_with("is lost only with its disk."));
     for (mode, decision) in [(semi, r#""majority""#), (r#""sync""#, alone)] {
         assert!(said(mode, decision).ends_with("so they can be lost."), "{mode} {decision}");
@@ -463,11 +463,11 @@ fn the_story_of_a_failover_can_be_read() {
     run.act(&Action::MachineCrash { on: Target::Master }, &mut told).unwrap();
     run.run_until(SimTime::from_us(20_000_000), &mut told);
 
-    // All that was said is well formed, also of messages and timers.
+    // Every log message is well formed, including those for messages and timers.
     for (_, what) in &told {
         check_sentence(&format!("{what:?}"), |lang| event(lang, what, &names));
     }
-    // The turns come in this order, each with its reason.
+    // The key events appear in this order, each with its reason.
     let story = |lang| -> Vec<String> {
         let turns = told.iter().filter(|(_, what)| what.tier() == Retention::Story);
         turns.map(|(_, what)| event(lang, what, &names)).collect()

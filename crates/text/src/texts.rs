@@ -1,4 +1,4 @@
-//! The fixed texts of the page: one field each, in both languages side by side.
+//! The page's fixed texts. Each is one field, with its English and Chinese side by side.
 
 macro_rules! texts {
     ($(#[$meta:meta])* $name:ident; $($field:ident: $en:literal, $zh:literal;)*) => {
@@ -9,9 +9,9 @@ macro_rules! texts {
         }
 
         impl $name {
-            /// In English.
+            /// The English texts.
             pub const EN: Self = Self { $($field: $en,)* };
-            /// In Chinese.
+            /// The Chinese texts.
             pub const ZH: Self = Self { $($field: $zh,)* };
             #[cfg(test)]
             pub(super) const ALL: &'static [(&'static str, [&'static str; 2])] =
@@ -22,7 +22,7 @@ macro_rules! texts {
 pub(super) use texts;
 
 texts! {
-    /// Every fixed text of the page.
+    /// The fixed texts of the page.
     Texts;
 
     // Header.
@@ -210,7 +210,7 @@ texts! {
     target_standby: "the most advanced standby", "日志最新的备节点";
     target_old_master: "the old master", "旧主节点";
 
-    // Figures.
+    // Metrics.
     figures: "Figures", "指标";
     since_start: "since the start", "从开始到现在";
     writes: "Writes", "写";
@@ -357,10 +357,10 @@ texts! {
     renew_explain: "The page loads again, and your experiment goes on where it is.", "页面会重新加载，实验从当前进度继续。";
     later: "Later", "以后再说";
 
-    // When something goes wrong inside.
+    // Internal errors.
     panic_title: "The simulator has stopped", "模拟器已停止";
 
-    // Live region.
+    // Screen reader announcements.
     live: "What happens", "实时播报";
 
     // Released fields that the page does not use.

@@ -1,10 +1,10 @@
-//! The headings of the ready scenarios.
+//! The headings that group the built-in scenarios.
 
 use ha_lab_engine::scenario::Topic;
 
 use super::Lang;
 
-/// What scenarios are about.
+/// Returns a topic's heading.
 pub fn topic(lang: Lang, topic: Topic) -> &'static str {
     match topic {
         Topic::Failover => words!(lang, "One node fails", "一个节点失效"),

@@ -1,4 +1,4 @@
-//! What is said of ZooKeeper's tree of nodes, and of the election on it.
+//! Log messages for ZooKeeper's znodes and the election recipe that uses them.
 
 use ha_lab_systems::ha::cluster::registry::Note;
 use ha_lab_systems::ha::cluster::tree::{Change, Event, Path};
@@ -6,7 +6,7 @@ use ha_lab_systems::ha::message::{Brief, Kind};
 
 use super::{Lang, Names};
 
-/// What `who` says of a node.
+/// Returns the log message for a note of `who` about a znode.
 pub(super) fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     match *note {
         Note::Znode { path: at, change: Change::Created { owner: Some(worker) } } => {
@@ -75,7 +75,7 @@ fn happened(lang: Lang, event: Event) -> &'static str {
     }
 }
 
-/// What a question, an answer or a watch is about, from its brief.
+/// Describes the key fields of a request, response or watch event.
 pub(super) fn details(lang: Lang, brief: &Brief) -> String {
     let Brief { kind, number, count, .. } = *brief;
     let at = number.checked_sub(1).map_or(Path::ELECTION, |number| Path::CANDIDATE.numbered(number));

@@ -1,4 +1,4 @@
-//! The links of a chain of causes as sentences.
+//! Sentences for the causal chain that explains an event.
 
 use ha_lab_engine::why::{Cause, CauseKind};
 use ha_lab_sim::{Event, Micros, SimTime};
@@ -6,20 +6,20 @@ use ha_lab_systems::ha::note::Note;
 
 use super::{Dialect, Lang, Names, clock, event};
 
-/// Two times that differ by less read alike.
+/// Times that differ by less than this are treated as equal.
 const SAME_US: Micros = 10_000;
 
-/// The question.
+/// Returns the label of the button that shows an event's causes.
 pub fn why(lang: Lang) -> &'static str {
     words!(lang, "Why?", "为什么？")
 }
 
-/// What puts a chosen event away.
+/// Returns the label of the button that deselects an event.
 pub fn let_go(lang: Lang) -> &'static str {
     words!(lang, "Let go of this event (Esc)", "取消选择（Esc）")
 }
 
-/// What a link of a chain comes to. Where something did not come, it says so; the trace has no event for that.
+/// Describes one link of a causal chain. This includes messages that never arrived, for which the trace has no event.
 pub fn link(lang: Lang, cause: &Cause, names: &Names) -> String {
     let CauseKind::Missing { from, since, last } = cause.how else { return event(lang, &cause.event, names) };
     let from = names.name(lang, from);
@@ -30,12 +30,12 @@ pub fn link(lang: Lang, cause: &Cause, names: &Names) -> String {
         say!(lang, "Nothing has come from {from} since {since}.", "自 {since} 起没有再收到 {from} 的消息。")
     };
     let missing = names.finish(lang, missing);
-    // A timer that runs out says no more than that.
+    // A timer's expiry needs no further description.
     if matches!(cause.event, Event::Fired { .. }) {
         return missing;
     }
     let said = event(lang, &cause.event, names);
-    // Otherwise the two times would seem to contradict each other.
+    // Without this, the two times would seem to contradict each other.
     let others = match cause.event {
         Event::Note { machine, note: Note::Suspected { silent_us, .. }, .. }
             if silent_us > cause.at.since(since) + SAME_US && names.spoken_by(machine).dialect == Dialect::Pair =>

@@ -1,4 +1,4 @@
-//! Years by simulation, in both languages: in the Numbers view, and from the lab.
+//! Texts for simulating years of operation, from the calculator or from a scenario.
 
 use ha_lab_engine::scenario::Target;
 use ha_lab_sim::Micros;
@@ -7,7 +7,7 @@ use super::texts::texts;
 use super::{Cast, Lang, count, duration, machine_choice};
 
 texts! {
-    /// The fixed texts of years.
+    /// The fixed texts for simulating years.
     YearsTexts;
 
     title: "Simulate years", "模拟多年";
@@ -115,7 +115,7 @@ texts! {
 }
 
 impl Lang {
-    /// The fixed texts of years.
+    /// Returns the fixed texts for simulating years.
     pub fn years(self) -> &'static YearsTexts {
         match self {
             Self::En => &YearsTexts::EN,
@@ -124,19 +124,19 @@ impl Lang {
     }
 }
 
-/// So many years.
+/// Formats a number of years.
 pub fn years(lang: Lang, years: u64) -> String {
     let number = count(years);
     if years == 1 { say!(lang, "{number} year", "{number} 年") } else { say!(lang, "{number} years", "{number} 年") }
 }
 
-/// How far it has come.
+/// Reports how many years have been simulated.
 pub fn progress(lang: Lang, done: u64, all: u64) -> String {
     let (done, all) = (count(done), count(all));
     say!(lang, "{done} of {all} years", "已模拟 {done} 年，共 {all} 年")
 }
 
-/// What is said when it is over, or was stopped.
+/// Reports that the simulation has finished or was stopped.
 pub fn finished(lang: Lang, done: u64, all: u64) -> String {
     let (years, wanted) = (self::years(lang, done), self::years(lang, all));
     if done < all {
@@ -146,7 +146,8 @@ pub fn finished(lang: Lang, done: u64, all: u64) -> String {
     }
 }
 
-/// An observed availability in percent without the sign, from what is missing, with two of the digits that are in doubt.
+/// Formats a measured availability as a percentage without the sign, given the unavailability and its error. The result
+/// includes two uncertain digits.
 ///
 /// ```
 /// use ha_lab_text::years::percent;
@@ -167,22 +168,22 @@ pub fn percent(down: f64, error: f64) -> String {
     format!("{whole}.{}", groups.join(" "))
 }
 
-/// So many of so many.
+/// Formats a count out of a total.
 pub fn of(lang: Lang, some: u8, all: u8) -> String {
     say!(lang, "{some} of {all}", "{all} 个中的 {some} 个")
 }
 
-/// What was observed, and what is exact.
+/// Formats a measured value next to the exact one.
 pub fn beside(lang: Lang, seen: &str, exact: &str) -> String {
     say!(lang, "{seen} · exactly {exact}", "{seen} · 精确值 {exact}")
 }
 
-/// How many crashes have been measured.
+/// Reports how many crashes have been measured.
 pub fn measuring(lang: Lang, done: u64, all: u64) -> String {
     say!(lang, "{done} of {all} crashes measured", "已测量 {done} 次崩溃，共 {all} 次")
 }
 
-/// What the failovers cost that were measured.
+/// Summarizes the measured failover times.
 pub fn failover_cost(lang: Lang, runs: &str, median: &str, p90: &str, most: &str) -> String {
     say!(
         lang,
@@ -191,7 +192,7 @@ pub fn failover_cost(lang: Lang, runs: &str, median: &str, p90: &str, most: &str
     )
 }
 
-/// How often nobody took over.
+/// Reports how many crashes ended without a failover.
 pub fn nobody(lang: Lang, open: u64, all: u64) -> String {
     say!(
         lang,
@@ -200,7 +201,7 @@ pub fn nobody(lang: Lang, open: u64, all: u64) -> String {
     )
 }
 
-/// Everybody is repaired at once.
+/// States the assumption that every failed node's repair starts at once.
 pub fn crews(lang: Lang, nodes: u8) -> String {
     if nodes == 1 {
         return words!(lang, "The repair begins at once.", "修复立即开始。").into();
@@ -212,13 +213,14 @@ pub fn crews(lang: Lang, nodes: u8) -> String {
     )
 }
 
-/// What the scenario of the longest outage is called.
+/// Returns the title of the scenario that replays the longest outage.
 pub fn worst_title(lang: Lang, years: u64) -> String {
     let years = self::years(lang, years);
     say!(lang, "The worst outage of {years}", "{years}里最严重的一次中断")
 }
 
-/// Its story: the very run that was measured, or which machines were down when it began.
+/// Returns that scenario's description, which names the measured run or the machines that were down when the outage
+/// began.
 pub fn worst_story(lang: Lang, years: u64, length_us: Micros, down: Option<(&[Target], Cast)>) -> String {
     let (years, length) = (self::years(lang, years), duration(lang, length_us));
     let Some((down, cast)) = down else {

@@ -1,4 +1,4 @@
-//! The variables of a member, for the inspector.
+//! A member's state variables, for the inspector.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::cluster::member::CoreRef;
@@ -6,7 +6,7 @@ use ha_lab_systems::ha::cluster::{Member, raft, zab};
 
 use super::super::{Lang, Names};
 
-/// The variables of a member, each with its name.
+/// Returns the name and value of each of a member's state variables.
 #[inline(never)]
 pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static str, String)> {
     let name = |machine| names.name(lang, machine);
@@ -50,7 +50,7 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
     all
 }
 
-/// How far the others are, as their leader sees it: whom, and what it knows of them. Empty unless it leads.
+/// Returns each follower's name and replication progress, as the leader sees it. Empty if `member` is not the leader.
 #[inline(never)]
 pub fn progress(lang: Lang, member: &Member, names: &Names) -> Vec<(String, String)> {
     let name = |machine| names.name(lang, machine);

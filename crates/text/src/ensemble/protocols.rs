@@ -1,4 +1,4 @@
-//! What Raft and Zab say of themselves.
+//! Log messages for the notes of the Raft and Zab state machines.
 
 use ha_lab_systems::ha::cluster::{raft, zab};
 

@@ -1,4 +1,4 @@
-//! What comes next if nobody does anything more, and how it ends.
+//! The forecast in an explanation: what happens next without further actions, and whether the service recovers.
 
 use ha_lab_engine::explain::{Explanation, Forecast, ServiceStatus, WriteBlocker};
 use ha_lab_engine::player::RecordedEvent;
@@ -6,16 +6,16 @@ use ha_lab_sim::{MachineId, Micros, SimTime};
 
 use super::{Teller, next, obstacle, waiting};
 
-/// A service that has settled sooner than this only stumbles as it recovers.
+/// A service is reported as flapping only if it is still unstable after this long.
 const RESTLESS_US: Micros = 20_000_000;
 
-/// Whether some writes may still be answered.
+/// Whether some writes can still succeed.
 fn is_partly(now: &Explanation) -> bool {
     matches!(now.fare, ServiceStatus::Partly | ServiceStatus::Failing)
 }
 
 impl Teller<'_> {
-    /// What comes next, and how it ends.
+    /// Describes what happens next, and how the incident ends.
     pub(super) fn forecast(&self, now: &Explanation, complete: bool) -> Vec<String> {
         let Forecast { next, master, served, partly, relapses, until, .. } = now.forecast;
         let mut all = Vec::new();
@@ -29,7 +29,7 @@ impl Teller<'_> {
         let is_it = |told: &RecordedEvent, (at, who)| told.at == at && told.event.machine() == Some(who);
         let is_said = next.zip(master).is_some_and(|(next, master)| is_it(&next, master));
         match (master.filter(|_| !is_said), served) {
-            // The last recovery in sight is not the end of it, so its time says nothing.
+            // The service keeps flapping, so the time of the last known recovery would mislead.
             _ if relapses > 2 && until.since(self.at) >= RESTLESS_US => {
                 let span = self.until(until);
                 all.push(say!(
@@ -83,7 +83,7 @@ impl Teller<'_> {
         all
     }
 
-    /// Writes are served, and will not always be.
+    /// Warns that writes, which succeed now, will be interrupted.
     fn relapse(&self, now: &Explanation, served: Option<SimTime>) -> Option<String> {
         let from = self.until(now.forecast.unserved?);
         Some(match served.map(|served| self.until(served)) {
@@ -134,13 +134,13 @@ impl Teller<'_> {
         }
     }
 
-    /// Nothing gets better by itself: what is missing.
+    /// Explains what is missing when the service can't recover by itself.
     fn stuck(&self, now: &Explanation) -> String {
         let lang = self.lang;
         let why = match (&now.obstacle, &now.write) {
-            // Where somebody is about to take over, a missing master is not what keeps it down.
+            // If a node is about to take over, the missing master is not what blocks the service.
             (Some((who, why)), _) if now.forecast.master.is_none() => obstacle(lang, *who, why, self.names),
-            // Where some are served, the oldest write may be one of those.
+            // If some writes are served, the oldest pending write may be one of them.
             (None, Some(write))
                 if !is_partly(now) && matches!(write.why, WriteBlocker::Copies { .. } | WriteBlocker::Disk { .. }) =>
             {

@@ -1,4 +1,4 @@
-//! What is about to happen, as the second half of a sentence that begins with when.
+//! Descriptions of upcoming events. Each is the second half of a sentence that starts with the time.
 
 use ha_lab_sim::{Event, MachineId, Status};
 use ha_lab_systems::ha::cluster::registry;
@@ -8,7 +8,7 @@ use ha_lab_systems::ha::{Ha, sentinel};
 use super::{chief, rough};
 use crate::{Dialect, Lang, Names, agent, event};
 
-/// A turn of the story that is still to come.
+/// Describes an upcoming key event.
 pub(super) fn turn(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
     let name = |id| names.name(lang, id);
     match what {

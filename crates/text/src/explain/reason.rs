@@ -1,4 +1,4 @@
-//! Reasons: what keeps a node from being master, what a write waits for, and the numbers behind a node's last step.
+//! Explains why a node is not master, what a write is waiting for, and which condition triggered a node's last step.
 
 use ha_lab_engine::explain::{ActualState, LagReason, Obstacle, PendingWrite, StopReason, Votes, WriteBlocker};
 use ha_lab_sim::{MachineId, Micros};
@@ -10,7 +10,7 @@ use ha_lab_systems::ha::{Config, Part};
 use super::{chief, list, rough};
 use crate::{Lang, Names, agent, length, refusal};
 
-/// Why `who` is not master, as a sentence.
+/// Returns a sentence that says why `who` is not master.
 #[inline(never)]
 pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> String {
     let name = |id| names.name(lang, id);
@@ -165,7 +165,7 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
     names.finish(lang, said)
 }
 
-/// Too few agree.
+/// Explains that a candidate can't get enough votes.
 fn votes(lang: Lang, me: &str, votes: &Votes, names: &Names) -> String {
     let Votes { needed, agree, refuse, silent } = votes;
     let has = agree.len();
@@ -190,13 +190,13 @@ fn votes(lang: Lang, me: &str, votes: &Votes, names: &Names) -> String {
 
 fn why_not(lang: Lang, why: Refusal, chief: &str) -> String {
     match why {
-        // It may be dead by now: whoever asks too early is refused all the same.
+        // The master may be dead already, but a voter refuses until its own timeout expires.
         Refusal::HearsMaster => say!(lang, "it has not given up on the {chief} yet", "它还没有认定{chief}已失效"),
         _ => refusal(lang, why).to_owned(),
     }
 }
 
-/// What the oldest write waits for, as a sentence.
+/// Returns a sentence that says what the oldest pending write is waiting for.
 #[inline(never)]
 pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
     let name = |id| names.name(lang, id);
@@ -263,7 +263,7 @@ fn lack(lang: Lang, who: &str, why: LagReason) -> String {
     }
 }
 
-/// The condition behind a node's last step, in numbers; none where there is nothing to measure.
+/// Describes the condition that triggered a node's last step, with its numbers. Returns `None` if it has no numbers.
 #[inline(never)]
 pub fn guard(lang: Lang, who: MachineId, note: &Note, config: &Config, names: &Names) -> Option<String> {
     let nodes = &config.nodes;

@@ -1,4 +1,5 @@
-//! Exact figures as people write them: enough digits to tell seven nines from eight, and no nine that is not reached.
+//! Formatting of the calculator's results and input errors. Availabilities keep enough digits to tell seven nines from
+//! eight, and are never rounded up.
 
 use ha_lab_theory::explore::Amount;
 use ha_lab_theory::{Kind, Share, Wrong};
@@ -7,10 +8,10 @@ use ha_lab_typed::Unread;
 use crate::problem::{compat, syntax_error};
 use crate::{Lang, no_text};
 
-/// More nines than this are not written out.
+/// The largest number of nines that is displayed.
 const MOST_NINES: f64 = 13.0;
 
-/// A number with so many digits that matter, in powers of ten where it is very large or very small.
+/// Formats a number with `count` significant digits, in scientific notation if it is very large or very small.
 ///
 /// ```
 /// use ha_lab_text::numbers::digits;
@@ -28,7 +29,7 @@ pub fn digits(value: f64, count: usize) -> String {
     }
     let text = format!("{value:.*e}", count.saturating_sub(1));
     let rounded: f64 = text.parse().unwrap_or(value);
-    // Whole numbers keep all their digits: 8760 is not 8.76 thousand.
+    // Keep every digit before the decimal point, even if there are more than `count`.
     match rounded.abs() {
         size if size >= libm::pow(10.0, count as f64 - 1.0) && size < 1e7 => return libm::round(value).to_string(),
         size if (1e-4..1e7).contains(&size) => return rounded.to_string(),
@@ -50,8 +51,8 @@ fn superscript(power: &str) -> String {
     power.chars().map(raised).collect()
 }
 
-/// A share in percent without the sign, cut off and never rounded up: two digits of what is missing follow the nines, in
-/// groups of three.
+/// Formats a share as a percentage without the sign, truncated and in groups of three digits. The nines are followed by
+/// the significant digits of the complement.
 ///
 /// ```
 /// use ha_lab_text::numbers::percent;
@@ -70,7 +71,7 @@ pub fn percent(share: Share) -> String {
     if nines > MOST_NINES {
         return format!("100 − {}", digits(share.down * 100.0, 3));
     }
-    // "0.99999…": behind the point, two digits are whole percents.
+    // The text is "0.99999…", so its first two decimal places are the whole percent.
     let text = share.text();
     let mut behind: String = text.split_once('.').map_or("0", |(_, behind)| behind).into();
     while behind.len() < 2 {
@@ -85,7 +86,7 @@ pub fn percent(share: Share) -> String {
     if rest.is_empty() { whole.to_owned() } else { format!("{whole}.{}", groups.join(" ")) }
 }
 
-/// The availability at a tick of an axis, by what is missing, with its sign: "99.98 %".
+/// Formats the availability at an axis tick, given the unavailability: "99.98 %".
 pub fn axis_percent(lang: Lang, down: f64) -> String {
     let sign = lang.texts().percent_sign;
     if down >= 1.0 {
@@ -94,7 +95,7 @@ pub fn axis_percent(lang: Lang, down: f64) -> String {
     if down < 1e-9 {
         return format!("1 − {}", digits(down, 2).replace("1 × ", ""));
     }
-    // Ticks have one digit that matters, so nothing is cut off here.
+    // A tick has one significant digit, so nothing needs truncating.
     let text = Share::but(down).text();
     let behind = text.split_once('.').map_or("0", |(_, behind)| behind);
     let padded = format!("{behind:0<2}");
@@ -104,14 +105,14 @@ pub fn axis_percent(lang: Lang, down: f64) -> String {
     if rest.is_empty() { format!("{whole}{sign}") } else { format!("{whole}.{rest}{sign}") }
 }
 
-/// So many nines, to a hundredth, cut off.
+/// Formats the number of nines, truncated to two decimal places.
 pub fn nines(lang: Lang, share: Share) -> String {
     let cut = libm::floor(share.nines().max(0.0) * 100.0 + 1e-9) / 100.0;
     let text = format!("{cut:.2}");
     say!(lang, "{text} nines", "{text} 个 9")
 }
 
-/// A time of so many seconds, with three digits that matter, in the unit in which it reads best.
+/// Formats a duration with three significant digits, in the most readable unit.
 ///
 /// ```
 /// use ha_lab_text::{Lang, numbers::time};
@@ -144,12 +145,12 @@ fn scientific(value: f64) -> String {
     format!("{number} × 10{}", superscript(power))
 }
 
-/// A number at a tick of an axis, short: "1000", "10⁶".
+/// Formats a number compactly for an axis tick: "1000", "10⁶".
 pub fn axis_number(value: f64) -> String {
     tick_number(value, 0)
 }
 
-/// The same with so many digits more, where others at the axis begin alike.
+/// Like [`axis_number`], but with `more` additional digits, for ticks that would otherwise look the same.
 pub fn tick_number(value: f64, more: usize) -> String {
     if value != 0.0 && !(1e-3..1e5).contains(&value.abs()) {
         let text = format!("{value:.more$e}");
@@ -161,7 +162,7 @@ pub fn tick_number(value: f64, more: usize) -> String {
     digits(value, 3 + more)
 }
 
-/// What the article's formula really computes.
+/// Explains what the article's formula actually computes.
 pub fn verdict(lang: Lang, figure: Share) -> String {
     let number = digits(figure.up * 100.0, 3);
     say!(
@@ -171,13 +172,13 @@ pub fn verdict(lang: Lang, figure: Share) -> String {
     )
 }
 
-/// A share in percent, with its sign and so many figures: "6.01 %".
+/// Formats a share as a percentage with `figures` significant digits: "6.01 %".
 pub fn share(lang: Lang, share: f64, figures: usize) -> String {
     let sign = if share.is_nan() { "" } else { lang.texts().percent_sign };
     format!("{}{sign}", digits(share * 100.0, figures))
 }
 
-/// What is wrong with a field, and what would be right: one sentence.
+/// Returns a sentence that says what is wrong with a field and which values it accepts.
 pub fn wrong(lang: Lang, wrong: &Wrong, amount: Amount) -> String {
     let show = |value: f64| {
         let sign = if value < 0.0 { "−" } else { "" };
@@ -189,7 +190,7 @@ pub fn wrong(lang: Lang, wrong: &Wrong, amount: Amount) -> String {
         };
         format!("{sign}{size}")
     };
-    // Chinese has a space behind digits, and none between its own words.
+    // Chinese has a space after digits, but not between Han characters.
     let show = |value: f64| {
         let text = show(value);
         let ends_in_words = text.ends_with(|last: char| ('\u{4e00}'..='\u{9fff}').contains(&last));
@@ -241,7 +242,7 @@ pub fn wrong(lang: Lang, wrong: &Wrong, amount: Amount) -> String {
     }
 }
 
-/// Why something typed is no number for a field: one sentence.
+/// Returns a sentence that says why the input can't be read as a number.
 pub fn not_read(lang: Lang, why: &Unread) -> String {
     match why {
         Unread::Empty => words!(lang, "A number is missing.", "请填写数字。").into(),
@@ -256,7 +257,7 @@ pub fn not_read(lang: Lang, why: &Unread) -> String {
     }
 }
 
-/// What can be wrong in a file only.
+/// Describes the errors that occur only in files.
 fn of_file(lang: Lang, wrong: &Wrong) -> String {
     match wrong {
         Wrong::Missing => words!(lang, "It is missing.", "缺少此项。").into(),
@@ -312,7 +313,7 @@ fn of_file(lang: Lang, wrong: &Wrong) -> String {
     }
 }
 
-/// What a field of a file holds.
+/// Returns the name of a JSON field's type.
 fn kind(lang: Lang, kind: Kind) -> &'static str {
     match kind {
         Kind::Number => words!(lang, "a number", "数字"),

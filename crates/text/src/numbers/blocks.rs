@@ -1,16 +1,16 @@
-//! What is said of a diagram of blocks.
+//! Texts for reliability block diagrams.
 
 use ha_lab_theory::blocks::{Block, Kind};
 
 use super::labels::architecture;
 use crate::Lang;
 
-/// How many of how many are needed.
+/// Formats the k and n of a k-out-of-n block.
 pub fn needed(lang: Lang, needed: usize, of: usize) -> String {
     say!(lang, "{needed} of {of} needed", "{of} 中取 {needed}")
 }
 
-/// What a block is called: its name, or what it is.
+/// Returns a block's name, or its kind if it has no name.
 pub fn block(lang: Lang, block: &Block) -> String {
     if !block.name.is_empty() {
         return block.name.clone();
@@ -29,7 +29,7 @@ pub fn block(lang: Lang, block: &Block) -> String {
     }
 }
 
-/// Which block is the weakest, and what it costs.
+/// Names the weakest block and the downtime that it causes.
 pub fn weakest_is(lang: Lang, name: &str, share: &str, downtime: &str) -> String {
     say!(
         lang,
@@ -38,17 +38,17 @@ pub fn weakest_is(lang: Lang, name: &str, share: &str, downtime: &str) -> String
     )
 }
 
-/// Heading of how likely something is alive then.
+/// Returns the heading for the probability of surviving until `time`.
 pub fn alive_after(lang: Lang, time: &str) -> String {
     say!(lang, "Still works after {time}", "{time}后仍在工作")
 }
 
-/// What is wrong with a block.
+/// Formats an error in a block.
 pub fn refused(lang: Lang, name: &str, wrong: &str) -> String {
     say!(lang, "{name}: {wrong}", "{name}：{wrong}")
 }
 
-/// A field of a block that is not looked at has something wrong in it.
+/// Warns that a block has an invalid field.
 pub fn unused(lang: Lang, name: &str) -> String {
     say!(
         lang,

@@ -1,11 +1,11 @@
-//! What the things of the Numbers view are called.
+//! The calculator's labels for architectures, inputs, causes, units and symbols.
 
 use ha_lab_theory::explore::curves::Rule;
 use ha_lab_theory::explore::{Architecture, Basis, Cause, Input, Period, Symbol, Time};
 
 use crate::{Label, Lang};
 
-/// A name and a sentence in both languages.
+/// Builds the [`Label`] for a language from its name and explanation in both.
 macro_rules! label {
     ($lang:expr, $en:literal, $en_explain:literal; $zh:literal, $zh_explain:literal) => {
         match $lang {
@@ -15,7 +15,7 @@ macro_rules! label {
     };
 }
 
-/// An architecture.
+/// Returns an architecture's label.
 pub fn architecture(lang: Lang, architecture: Architecture) -> Label {
     match architecture {
         Architecture::Single => {
@@ -54,7 +54,7 @@ pub fn architecture(lang: Lang, architecture: Architecture) -> Label {
     }
 }
 
-/// An input. Up times say what they are.
+/// Returns an input's label. The label of an uptime says whether it is an MTTF or an MTBF.
 pub fn input(lang: Lang, input: Input, basis: Basis) -> Label {
     let mtbf = basis == Basis::Mtbf;
     match input {
@@ -140,7 +140,7 @@ pub fn input(lang: Lang, input: Input, basis: Basis) -> Label {
     }
 }
 
-/// A cause of downtime.
+/// Returns the name of a cause of downtime.
 pub fn cause(lang: Lang, cause: Cause) -> &'static str {
     match cause {
         Cause::NodeDown => words!(lang, "The node is in repair", "节点在修复"),
@@ -162,7 +162,7 @@ pub fn cause(lang: Lang, cause: Cause) -> &'static str {
     }
 }
 
-/// Downtime in a period.
+/// Returns the heading for the downtime in a period.
 pub fn downtime_in(lang: Lang, period: Period) -> &'static str {
     match period {
         Period::Year => words!(lang, "Downtime a year", "每年停机"),
@@ -172,22 +172,22 @@ pub fn downtime_in(lang: Lang, period: Period) -> &'static str {
     }
 }
 
-/// A unit behind a name.
+/// Formats a unit in brackets, to follow a name.
 pub fn bracketed(lang: Lang, unit: &str) -> String {
     say!(lang, " ({unit})", "（{unit}）")
 }
 
-/// The head of a column of plain numbers in a file: times in seconds.
+/// Returns the header of an exported column of times in seconds.
 pub fn in_seconds(lang: Lang, name: &str) -> String {
     say!(lang, "{name} (s)", "{name}（秒）")
 }
 
-/// The same for shares, which are fractions there.
+/// Returns the header of an exported column of fractions.
 pub fn as_fraction(lang: Lang, name: &str) -> String {
     say!(lang, "{name} (0 to 1)", "{name}（0 到 1）")
 }
 
-/// A unit of time in a list.
+/// Returns the name of a unit of time, for a menu.
 pub fn unit(lang: Lang, unit: Time) -> &'static str {
     match unit {
         Time::Second => words!(lang, "s", "秒"),
@@ -198,7 +198,7 @@ pub fn unit(lang: Lang, unit: Time) -> &'static str {
     }
 }
 
-/// How many nodes a curve asks for.
+/// Describes how many nodes a curve's quorum rule requires.
 pub fn rule(lang: Lang, rule: Rule) -> String {
     match rule {
         Rule::Same(k) => say!(lang, "{k} needed", "需要 {k} 个"),
@@ -210,7 +210,7 @@ pub fn rule(lang: Lang, rule: Rule) -> String {
     }
 }
 
-/// What a symbol means.
+/// Returns the meaning of a symbol in a formula.
 pub fn symbol(lang: Lang, symbol: Symbol) -> &'static str {
     match symbol {
         Symbol::A => words!(lang, "availability", "可用性"),

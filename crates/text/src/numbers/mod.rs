@@ -1,5 +1,4 @@
-//! The Numbers view in both languages: its texts, what architectures, inputs, causes and symbols are called, figures as
-//! people write them, and what is wrong with an input.
+//! Texts for the calculator: fixed texts, labels, formatted results and input errors.
 
 mod amounts;
 mod blocks;
@@ -16,12 +15,12 @@ pub use words::Words;
 use super::Lang;
 
 impl Lang {
-    /// The end of a sentence.
+    /// Returns this language's full stop.
     pub fn full_stop(self) -> &'static str {
         words!(self, ".", "。")
     }
 
-    /// The fixed texts of the Numbers view.
+    /// Returns the fixed texts of the calculator.
     pub fn numbers(self) -> &'static Words {
         match self {
             Self::En => &Words::EN,

@@ -1,4 +1,4 @@
-//! The fixed texts of the Numbers view.
+//! The fixed texts of the calculator.
 
 macro_rules! table {
     ($($field:ident: $en:literal, $zh:literal;)*) => {

@@ -1,11 +1,11 @@
-//! In a cluster every tier has its own words, and who speaks of a shard says which.
+//! Checks that each tier of a cluster uses its own terms, and that messages about a shard name it.
 
 use ha_lab_engine::scenario::parse;
 
 use super::*;
 use crate::cluster::{self, Deciding};
 
-/// A cluster's layout and names.
+/// Returns a cluster's layout and names.
 fn cluster_of(manager: &str) -> (Layout, Names) {
     let system = format!(r#"{{ "cluster": {{ "manager": {manager}, "data": {{ "workers": {{}} }} }} }}"#);
     let config = parse(&format!(r#"{{ "version": 1, "system": {system} }}"#)).unwrap().config(1);
@@ -48,7 +48,7 @@ fn who_speaks_of_a_shard_says_which() {
         ]
     );
     assert_eq!(said(balancer, Note::Routed { to: worker, epoch: 5 })[0], "Shard 2: L1 now sends writes to B, epoch 5.");
-    // The manager knows no shards of its own, and has the words of Raft.
+    // The manager's members use Raft's terms, and name no shard.
     assert_eq!(
         said(member, Note::Follows { master: layout.members[0], epoch: 3 })[0],
         "M2 follows the leader M1 in term 3."

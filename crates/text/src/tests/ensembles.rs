@@ -1,4 +1,4 @@
-//! What ensembles say is well formed, too, in the words of Raft and of Zab.
+//! Checks the texts about ensembles, for both Raft and Zab.
 
 use ha_lab_systems::ha::cluster::{raft, zab};
 
@@ -162,7 +162,7 @@ fn a_raft_ensemble_has_a_leader_and_terms() {
     }
 }
 
-/// Whether a member of a Raft ensemble, or a client of one, can say it.
+/// Whether a member or client of a Raft ensemble can produce this note.
 fn raft_only(note: &Note) -> bool {
     matches!(
         note,

@@ -1,4 +1,4 @@
-//! What is said of a real system, and of a design that is chosen.
+//! Checks the texts for incident lists and for the adviser.
 
 use ha_lab_study::choose::{DESIGNS, FaultImpact, Job, Recommendation, Requirements, Shortfall, Weakness};
 use ha_lab_study::evaluate::{Column, DateOrder, EvaluationError, Query, Remark, RemarkKind, Unit};

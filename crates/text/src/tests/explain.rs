@@ -1,4 +1,4 @@
-//! What is said of a moment.
+//! Checks the explanations of a run's current state.
 
 use ha_lab_engine::explain::Explanation;
 use ha_lab_engine::player::Player;
@@ -34,7 +34,7 @@ fn no_recovery_is_promised_to_a_service_that_comes_and_goes() {
     assert!(said.contains("comes and goes") && !said.contains("answered again"), "{said}");
 }
 
-/// What a reader of each of these moments has to be told, and what would mislead.
+/// Each case lists the phrases that its explanation must contain, and those that would mislead.
 #[test]
 fn what_matters_is_said_and_nothing_worse_than_it_is() {
     for (name, second, wanted, misleading) in [
@@ -50,7 +50,7 @@ fn what_matters_is_said_and_nothing_worse_than_it_is() {
     }
 }
 
-/// `MOMENTS=30 cargo test -p ha-lab-page reads -- --nocapture` prints so many moments, to be read.
+/// To read 30 of the explanations, run `MOMENTS=30 cargo test -p ha-lab-text four_sentences -- --nocapture`.
 #[test]
 fn whatever_happens_it_reads_as_at_most_four_sentences() {
     let wanted = std::env::var("MOMENTS").ok().and_then(|count| count.parse().ok()).unwrap_or(0_usize);
@@ -80,7 +80,7 @@ fn a_member_of_the_manager_becomes_leader_and_owns_no_shard() {
     assert!(zh.contains("M1 成为新的领导者"), "?scenario=worker-crash&at=0s: {zh}");
 }
 
-/// The first lesson without its own faults, some time after these.
+/// Runs the first scenario with these actions instead of its own faults, and stops `us` after them.
 fn after(actions: &[&str], us: u64) -> Player {
     let mut scenario = parse(preset("crash").expect("it is ready").json).expect("it is valid");
     scenario.faults.scheduled.clear();

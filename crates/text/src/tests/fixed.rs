@@ -1,11 +1,11 @@
-//! Texts that are always the same: titles, labels and what explains them.
+//! Checks the fixed texts and labels.
 
 use super::super::*;
 use super::flaw;
 
 #[test]
 fn fixed_texts_are_well_formed() {
-    // Words that are the same in both languages, or belong to the other one on purpose.
+    // These texts are the same in both languages, or are in the other language on purpose.
     let foreign = ["other_language", "percent_sign", "unit_percent", "unit_ms", "key_shift"];
     let most = [
         Texts::ALL,
@@ -49,7 +49,7 @@ fn every_label_has_a_name_and_one_sentence_that_explains_it() {
     {
         for (lang, label) in Lang::ALL.into_iter().zip(labels) {
             assert!(label.name.chars().count() <= 32, "{field} is too long for a control: {}", label.name);
-            // Abbreviations such as DNS are names in every language.
+            // An abbreviation such as DNS is a valid name in Chinese too.
             let name = flaw(lang, label.name).filter(|flaw| flaw != "no Han in Chinese");
             assert_eq!(name, None, "{field}: {}", label.name);
             assert_eq!(flaw(lang, label.explain), None, "{field}: {}", label.explain);

@@ -1,4 +1,4 @@
-//! What is said about questions that the run answers.
+//! Checks the texts for prediction questions.
 
 use ha_lab_engine::lesson::{Difference, OutageSummary};
 

@@ -1,4 +1,4 @@
-//! What is written in files, for teachers to change, reads as well as what is written in the program.
+//! Checks the editable texts in `assets` by the same rules as the texts in this crate.
 
 use serde_json::Value;
 
@@ -12,7 +12,7 @@ const FILES: [(&str, &str); 3] = [
     ("assets/questions.json", include_str!("../../../../assets/questions.json")),
 ];
 
-/// Every pair of texts in a document, with its path.
+/// Collects every pair of English and Chinese texts in a document, with its path.
 fn pairs(place: &str, value: &Value, found: &mut Vec<(String, [String; 2])>) {
     match value {
         Value::Object(fields) => {
@@ -41,7 +41,7 @@ fn texts_in_files_are_in_both_languages_and_well_formed() {
         assert!(found.len() > 4, "{file}: {} texts", found.len());
         for (place, texts) in found {
             for (lang, text) in Lang::ALL.into_iter().zip(&texts) {
-                // Abbreviations such as DNS are names in every language.
+                // An abbreviation such as DNS is a valid name in Chinese too.
                 let is_name = place.rsplit('.').next() == Some("name");
                 let flaw = flaw(lang, text).filter(|flaw| !(is_name && flaw == "no Han in Chinese"));
                 wrong.extend(flaw.map(|flaw| format!("{place}: {flaw}: {text}")));

@@ -1,4 +1,4 @@
-//! The words of the Numbers view.
+//! Checks the calculator's texts.
 
 use ha_lab_theory::blocks::Block;
 use ha_lab_theory::explore::{Amount, Architecture, Basis, Inputs, Symbol};

@@ -1,4 +1,4 @@
-//! What is said of predictions.
+//! Checks the texts for analytical predictions.
 
 use ha_lab_engine::scenario::{parse, presets};
 use ha_lab_study::predict::{Assumption, Prediction, Rates, Verdict, Violation};
@@ -9,7 +9,7 @@ use crate::predict::{
     PredictTexts, a_year, assumption, breach, conclusion, model, once_wrong, part, phase, reckoned, verdict,
 };
 
-/// Good in both languages.
+/// Asserts that a text is well formed in both languages.
 #[track_caller]
 fn check(what: &str, say: impl Fn(Lang) -> String) {
     for lang in Lang::ALL {

@@ -1,4 +1,4 @@
-//! A bad file is explained in both languages.
+//! Checks that errors in files and input are explained in both languages.
 
 use ha_lab_typed::{Cause, NoText, Unread};
 
@@ -14,12 +14,12 @@ fn a_bad_file_is_explained_in_both_languages() {
         assert_eq!(expected(Lang::En, &problem.expected), problem.expected.to_string());
         let zh = expected(Lang::Zh, &problem.expected);
         assert!(zh.chars().any(is_han), "{zh}");
-        // Names of fields are quoted as they are, with their own punctuation.
+        // Field names are quoted verbatim, so the punctuation rules don't apply.
         assert!(!zh.contains("expected") && zh.trim() == zh, "{zh}");
     }
 }
 
-/// Of what stands there, only JSON may be left as it is; the reader of JSON speaks English, and is translated.
+/// Only quoted JSON may stay untranslated. The JSON parser's own messages must be in Chinese.
 #[test]
 fn what_was_found_in_a_bad_file_is_said_in_chinese_too() {
     let all = |text: &str| {
@@ -54,7 +54,7 @@ fn what_was_found_in_a_bad_file_is_said_in_chinese_too() {
     assert_eq!(found(Lang::En, &english.0[0]), "nothing");
 }
 
-/// Every mistake in a file, every file without a text and every number that is none is explained in both languages.
+/// Covers invalid files, files that aren't text, and input that isn't a number.
 #[test]
 fn what_is_typed_and_opened_is_explained_in_both_languages() {
     for cause in Cause::ALL {

@@ -1,4 +1,4 @@
-//! What a cluster's manager and its clients say is well formed, too, with leases and with sessions.
+//! Checks the texts about a cluster's registry, with both leases and sessions.
 
 use ha_lab_systems::ha::cluster::registry::{Note as Said, Timer as Waits};
 use ha_lab_systems::ha::cluster::tree::{Change, Event as Fired, Path};

@@ -1,4 +1,4 @@
-//! What Sentinels say, and what is said of them.
+//! Checks the texts about Redis Sentinel.
 
 use ha_lab_engine::scenario::{Run, parse};
 use ha_lab_systems::ha::Node;

@@ -1,11 +1,11 @@
-//! What the log tells of ready scenarios.
+//! Checks the logs of built-in scenarios.
 
 use ha_lab_engine::scenario::Run;
 use ha_lab_sim::{Retention, SimTime};
 
 use super::super::{Lang, Names, event};
 
-/// What the log says of a ready scenario, at its turns.
+/// Returns the log messages for the key events of a built-in scenario.
 fn told_of(name: &str, lang: Lang) -> Vec<String> {
     let scenario = ha_lab_engine::scenario::parse(ha_lab_engine::scenario::preset(name).unwrap().json).unwrap();
     let mut run = Run::new(&scenario, scenario.seed);
