@@ -101,6 +101,7 @@ pub fn unable(lang: Lang, why: &ActionError) -> String {
 }
 
 /// Like [`unable`], but uses the system's machine names.
+#[expect(clippy::too_many_lines, reason = "a flat table with one sentence for each error")]
 pub fn unable_among(lang: Lang, why: &ActionError, names: &Names) -> String {
     let of = |whom: Target| names.target(lang, whom);
     let text = match why {

@@ -57,6 +57,89 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Optio
                 "{who} 拒绝来自 {from} 的消息：{era} {epoch} 已过时，最新是 {newest}。"
             )
         }
+        Note::BecameMaster { epoch, base, .. } => {
+            let at = base.index;
+            say!(
+                lang,
+                "{who} is leader of {era} {epoch} and serves: a majority has what it inherited, up to log {at}.",
+                "{who} 成为{era} {epoch} 的领导者并开始服务：它继承的日志（到 {at} 为止）已在多数派上。"
+            )
+        }
+        Note::SteppedDown { epoch, why } => {
+            let why = step_down(lang, why, names);
+            say!(
+                lang,
+                "{who} is leader of {era} {epoch} no longer: {why}.",
+                "{who} 不再是{era} {epoch} 的领导者：{why}。"
+            )
+        }
+        Note::Follows { master, epoch } => {
+            let leader = name(master);
+            say!(
+                lang,
+                "{who} follows the leader {leader} in {era} {epoch}.",
+                "{who} 在{era} {epoch} 跟随领导者 {leader}。"
+            )
+        }
+        Note::Acknowledged { id, pos, standbys } => {
+            let (number, site, at) = (id.ordinal, u32::from(id.site) + 1, pos.index);
+            let have = u32::from(standbys) + 1;
+            say!(
+                lang,
+                "{who} acknowledges request {number} of site {site} at log {at}: {have} of {members} members have it.",
+                "{who} 确认站点 {site} 的请求 {number}，日志 {at}：{members} 个成员中 {have} 个已落盘。"
+            )
+        }
+        Note::Rewound { to, dropped } => {
+            let at = to.index;
+            say!(
+                lang,
+                "{who} throws away log entries that its leader does not have, {dropped} in number; its log ends at {at} \
+                 now.",
+                "{who} 丢弃领导者没有的日志条目，共 {dropped} 条；它的日志现在到 {at} 为止。"
+            )
+        }
+        Note::Copied { pos } => {
+            let at = pos.index;
+            say!(
+                lang,
+                "{who} was too far behind: it has taken over its leader's snapshot up to log {at}.",
+                "{who} 落后太多：已接收领导者到日志 {at} 为止的快照。"
+            )
+        }
+        Note::SwitchoverBegan { to } => {
+            let to = name(to);
+            say!(
+                lang,
+                "{who} hands the leadership over to {to}: it takes no more writes.",
+                "{who} 把领导权移交给 {to}：不再接受写入。"
+            )
+        }
+        Note::SwitchoverFailed { to } if names.dialect == Dialect::Zab => {
+            let to = name(to);
+            say!(
+                lang,
+                "{who} cannot hand over to {to}: Zab knows no transfer of leadership.",
+                "{who} 无法移交给 {to}：Zab 不支持领导权移交。"
+            )
+        }
+        Note::SwitchoverFailed { to } => {
+            let to = name(to);
+            say!(
+                lang,
+                "{who} gives up handing over to {to} and goes on as leader.",
+                "{who} 放弃移交给 {to}，继续担任领导者。"
+            )
+        }
+        _ => return election_note(lang, &who, note, names),
+    })
+}
+
+/// Returns the log message for a note about failure detection or an election, and `None` for any other note.
+fn election_note(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<String> {
+    let name = |machine| names.name(lang, machine);
+    let (era, members) = (era(lang, names), names.voters);
+    Some(match *note {
         // No timeout expired: the operating system closed the connection.
         Note::Suspected { master, silent_us: 0 } => {
             let leader = name(master);
@@ -132,80 +215,6 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Optio
                 lang,
                 "{who} is not elected in {era} {epoch}: {votes} of {members} votes, {needed} were needed.",
                 "{who} 在{era} {epoch} 未能当选：{members} 票中得到 {votes} 票，需要 {needed} 票。"
-            )
-        }
-        Note::BecameMaster { epoch, base, .. } => {
-            let at = base.index;
-            say!(
-                lang,
-                "{who} is leader of {era} {epoch} and serves: a majority has what it inherited, up to log {at}.",
-                "{who} 成为{era} {epoch} 的领导者并开始服务：它继承的日志（到 {at} 为止）已在多数派上。"
-            )
-        }
-        Note::SteppedDown { epoch, why } => {
-            let why = step_down(lang, why, names);
-            say!(
-                lang,
-                "{who} is leader of {era} {epoch} no longer: {why}.",
-                "{who} 不再是{era} {epoch} 的领导者：{why}。"
-            )
-        }
-        Note::Follows { master, epoch } => {
-            let leader = name(master);
-            say!(
-                lang,
-                "{who} follows the leader {leader} in {era} {epoch}.",
-                "{who} 在{era} {epoch} 跟随领导者 {leader}。"
-            )
-        }
-        Note::Acknowledged { id, pos, standbys } => {
-            let (number, site, at) = (id.ordinal, u32::from(id.site) + 1, pos.index);
-            let have = u32::from(standbys) + 1;
-            say!(
-                lang,
-                "{who} acknowledges request {number} of site {site} at log {at}: {have} of {members} members have it.",
-                "{who} 确认站点 {site} 的请求 {number}，日志 {at}：{members} 个成员中 {have} 个已落盘。"
-            )
-        }
-        Note::Rewound { to, dropped } => {
-            let at = to.index;
-            say!(
-                lang,
-                "{who} throws away log entries that its leader does not have, {dropped} in number; its log ends at {at} \
-                 now.",
-                "{who} 丢弃领导者没有的日志条目，共 {dropped} 条；它的日志现在到 {at} 为止。"
-            )
-        }
-        Note::Copied { pos } => {
-            let at = pos.index;
-            say!(
-                lang,
-                "{who} was too far behind: it has taken over its leader's snapshot up to log {at}.",
-                "{who} 落后太多：已接收领导者到日志 {at} 为止的快照。"
-            )
-        }
-        Note::SwitchoverBegan { to } => {
-            let to = name(to);
-            say!(
-                lang,
-                "{who} hands the leadership over to {to}: it takes no more writes.",
-                "{who} 把领导权移交给 {to}：不再接受写入。"
-            )
-        }
-        Note::SwitchoverFailed { to } if names.dialect == Dialect::Zab => {
-            let to = name(to);
-            say!(
-                lang,
-                "{who} cannot hand over to {to}: Zab knows no transfer of leadership.",
-                "{who} 无法移交给 {to}：Zab 不支持领导权移交。"
-            )
-        }
-        Note::SwitchoverFailed { to } => {
-            let to = name(to);
-            say!(
-                lang,
-                "{who} gives up handing over to {to} and goes on as leader.",
-                "{who} 放弃移交给 {to}，继续担任领导者。"
             )
         }
         _ => return None,

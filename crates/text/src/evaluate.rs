@@ -271,20 +271,7 @@ pub fn refusal(lang: Lang, why: &EvaluationError) -> String {
         EvaluationError::Empty => words!(lang, "There is nothing in this list.", "清单是空的。").into(),
         EvaluationError::TooLong => words!(lang, "The list is longer than 2 MB.", "清单超过 2 MB。").into(),
         EvaluationError::TooMany => words!(lang, "The list has more than 10,000 rows.", "清单超过 10000 行。").into(),
-        EvaluationError::NoColumns { known } if known.is_empty() => words!(
-            lang,
-            "No row names the columns. The list needs a header with names such as start, end and cause.",
-            "没有找到列名。故障清单上方应有一行列名，例如：开始时间、恢复时间、原因。"
-        )
-        .into(),
-        EvaluationError::NoColumns { known } => {
-            let known = list(lang, known.iter().map(|one| role(lang, *one).to_lowercase()));
-            say!(
-                lang,
-                "The list needs a start, and an end or a duration. Only these columns were recognised: {known}.",
-                "只认出了这些列：{known}。需要“开始时间”，以及“恢复时间”或“时长”。"
-            )
-        }
+EvaluationError::NoColumns { known } => no_columns(lang, known),
         EvaluationError::AmbiguousColumn { role: wanted, candidates } => {
             let wanted = role(lang, *wanted).to_lowercase();
             let candidates = list(lang, candidates.iter().map(|(index, header)| column(lang, *index, header)));
@@ -298,38 +285,12 @@ pub fn refusal(lang: Lang, why: &EvaluationError) -> String {
             let known = list(lang, headers.iter().enumerate().map(|(index, header)| column(lang, index, header)));
             say!(lang, "There is no column “{name}”. The list has {known}.", "没有“{name}”这一列。清单中有：{known}。")
         }
-        EvaluationError::UnknownService { name, services } if services.is_empty() => say!(
-            lang,
-            "The list has no service column, so it can't be filtered by “{name}”.",
-            "清单中没有服务列，无法按“{name}”筛选。"
-        ),
-        EvaluationError::UnknownService { name, services } => {
-            let known = quoted(lang, services);
-            say!(
-                lang,
-                "No row has the service “{name}”. The list has {known}.",
-                "没有“{name}”这个服务。清单中有：{known}。"
-            )
-        }
+EvaluationError::UnknownService { name, services } => unknown_service(lang, name, services),
         EvaluationError::AmbiguousSheet { sheets } => {
             let sheets = quoted(lang, sheets);
             say!(lang, "The file has several incident lists: {sheets}.", "文件中有多份故障清单：{sheets}。")
         }
-        EvaluationError::UnknownSheet { name, sheets } if sheets.is_empty() => {
-            say!(
-                lang,
-                "There is no sheet “{name}”: the file is a single table.",
-                "没有“{name}”这个工作表：文件中只有一张表。"
-            )
-        }
-        EvaluationError::UnknownSheet { name, sheets } => {
-            let known = quoted(lang, sheets);
-            say!(
-                lang,
-                "There is no sheet “{name}”. The file has {known}.",
-                "没有“{name}”这个工作表。文件中有：{known}。"
-            )
-        }
+EvaluationError::UnknownSheet { name, sheets } => unknown_sheet(lang, name, sheets),
         EvaluationError::NoYear { line, found } => say!(
             lang,
             "Line {line}: “{found}” has no year, and neither the title nor the period gives one.",
@@ -375,6 +336,54 @@ pub fn refusal(lang: Lang, why: &EvaluationError) -> String {
             words!(lang, "What was watched ends before it begins.", "统计截止日早于起始日。").into()
         }
     }
+}
+
+fn no_columns(lang: Lang, known: &[Column]) -> String {
+    if known.is_empty() {
+        return words!(
+            lang,
+            "No row names the columns. The list needs a header with names such as start, end and cause.",
+            "没有找到列名。故障清单上方应有一行列名，例如：开始时间、恢复时间、原因。"
+        ).into();
+    }
+    let known = list(lang, known.iter().map(|one| role(lang, *one).to_lowercase()));
+    say!(
+                lang,
+                "The list needs a start, and an end or a duration. Only these columns were recognised: {known}.",
+                "只认出了这些列：{known}。需要“开始时间”，以及“恢复时间”或“时长”。"
+            )
+}
+
+fn unknown_service(lang: Lang, name: &str, services: &[String]) -> String {
+    if services.is_empty() {
+        return say!(
+            lang,
+            "The list has no service column, so it can't be filtered by “{name}”.",
+            "清单中没有服务列，无法按“{name}”筛选。"
+        );
+    }
+    let known = quoted(lang, services);
+    say!(
+                lang,
+                "No row has the service “{name}”. The list has {known}.",
+                "没有“{name}”这个服务。清单中有：{known}。"
+            )
+}
+
+fn unknown_sheet(lang: Lang, name: &str, sheets: &[String]) -> String {
+    if sheets.is_empty() {
+        return say!(
+                lang,
+                "There is no sheet “{name}”: the file is a single table.",
+                "没有“{name}”这个工作表：文件中只有一张表。"
+            );
+    }
+    let known = quoted(lang, sheets);
+    say!(
+                lang,
+                "There is no sheet “{name}”. The file has {known}.",
+                "没有“{name}”这个工作表。文件中有：{known}。"
+            )
 }
 
 /// Formats a remark about one row.
@@ -501,9 +510,20 @@ pub fn premises(lang: Lang, found: &Evaluation) -> Vec<String> {
 
 /// The assumptions made in reading a list, each with its key in JSON.
 pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)> {
-    let (period, assumed) = (found.period, &found.assumptions);
+    let mut all = vec![("period", Some(period_assumption(lang, found)))];
+    all.extend(format_assumptions(lang, found));
+    all.extend(time_zone_assumptions(lang, found));
+    all.extend(row_assumptions(lang, found));
+    all.into_iter().filter_map(|(key, sentence)| Some((key, sentence?))).collect()
+}
+
+/// An assumption's key in JSON, and its sentence if the assumption was made.
+type Assumption = (&'static str, Option<String>);
+
+fn period_assumption(lang: Lang, found: &Evaluation) -> String {
+    let period = found.period;
     let (from, until) = (day(period.from.div_euclid(DAY_S)), day((period.until - 1).div_euclid(DAY_S)));
-    let period = if period.is_assumed {
+    if period.is_assumed {
         say!(
             lang,
             "The period is {from} to {until}: whole months around the incidents. Set it if you monitored for longer, because months without an outage count too.",
@@ -511,11 +531,12 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
         )
     } else {
         say!(lang, "The period is {from} to {until}.", "统计时间为 {from} 至 {until}。")
-    };
-    let when = |applies: bool, sentence: &str| applies.then(|| sentence.to_owned());
-    let count = |count: usize| (count > 0).then_some(count);
-    let all = [
-        ("period", Some(period)),
+    }
+}
+
+fn format_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
+    let assumed = &found.assumptions;
+    vec![
         (
             "columns_by_content",
             when(
@@ -557,6 +578,12 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
                     .into(),
             }),
         ),
+    ]
+}
+
+fn time_zone_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
+    let assumed = &found.assumptions;
+    vec![
         (
             "default_zone",
             assumed
@@ -577,7 +604,7 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
         ),
         (
             "unknown_zones",
-            count(assumed.unknown_zones.len()).map(|_| quoted(lang, &assumed.unknown_zones)).map(|zones| {
+            nonzero(assumed.unknown_zones.len()).map(|_| quoted(lang, &assumed.unknown_zones)).map(|zones| {
                 say!(lang, "Unknown or ambiguous time zones are ignored: {zones}.", "已忽略无法确定的时区：{zones}。")
             }),
         ),
@@ -588,6 +615,12 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
                 words!(lang, "The period and all reported times are in UTC.", "统计时间和结果中的时间均为 UTC。"),
             ),
         ),
+    ]
+}
+
+fn row_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
+    let assumed = &found.assumptions;
+    vec![
         (
             "event_log",
             when(
@@ -601,7 +634,7 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
         ),
         (
             "up_rows",
-            count(assumed.up_rows).map(|rows| {
+            nonzero(assumed.up_rows).map(|rows| {
                 say!(
                     lang,
                     "Up or paused rows, not counted as outages: {rows}.",
@@ -611,7 +644,7 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
         ),
         (
             "zero_rows",
-            count(assumed.zero_rows).map(|rows| {
+            nonzero(assumed.zero_rows).map(|rows| {
                 say!(
                     lang,
                     "Rows with a duration of zero, not counted as outages: {rows}.",
@@ -621,12 +654,12 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
         ),
         (
             "summary_rows",
-            count(assumed.summary_rows)
+            nonzero(assumed.summary_rows)
                 .map(|rows| say!(lang, "Summary rows, skipped: {rows}.", "已跳过 {rows} 行汇总数据。")),
         ),
         (
             "date_only_rows",
-            count(assumed.date_only_rows).map(|rows| {
+            nonzero(assumed.date_only_rows).map(|rows| {
                 say!(
                     lang,
                     "Rows without a time of day, counted from the start or to the end of the day: {rows}.",
@@ -636,7 +669,7 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
         ),
         (
             "conflicting_rows",
-            count(assumed.conflicting_rows).map(|rows| {
+            nonzero(assumed.conflicting_rows).map(|rows| {
                 say!(
                     lang,
                     "The duration doesn't match the start and end in {rows} of the rows. Start and end were used.",
@@ -646,7 +679,7 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
         ),
         (
             "merged_services",
-            count(assumed.merged_services).map(|services| {
+            nonzero(assumed.merged_services).map(|services| {
                 say!(
                     lang,
                     "The {services} services count as one system, which is down whenever one of them is.",
@@ -654,8 +687,15 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
                 )
             }),
         ),
-    ];
-    all.into_iter().filter_map(|(key, sentence)| Some((key, sentence?))).collect()
+    ]
+}
+
+fn when(applies: bool, sentence: &str) -> Option<String> {
+    applies.then(|| sentence.to_owned())
+}
+
+fn nonzero(count: usize) -> Option<usize> {
+    (count > 0).then_some(count)
 }
 
 fn utc_offset(seconds: i64) -> String {

@@ -144,6 +144,7 @@ pub fn fault(lang: Lang, origin: Origin, fault: &Fault<Ha>, names: &Names) -> St
     }
 }
 
+/// Describes a fault in a clause, without saying what injected it.
 pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
     let one = |machine: MachineId| names.name(lang, machine);
     match *fault {
@@ -220,44 +221,37 @@ pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
             let (a, b, share) = (one(a), one(b), ppm(lang, share));
             say!(lang, "the link between {a} and {b} loses {share} of all datagrams", "{a} 与 {b} 之间丢包 {share}")
         }
-        Fault::Delay(a, b, 0, 0) => {
-            let (a, b) = (one(a), one(b));
-            say!(lang, "the link between {a} and {b} is as fast as before", "{a} 与 {b} 之间的延迟恢复正常")
-        }
-        Fault::Delay(a, b, latency, 0) => {
-            let (a, b, latency) = (one(a), one(b), length(lang, latency.into()));
-            say!(lang, "the link between {a} and {b} takes {latency} longer", "{a} 与 {b} 之间的延迟增加 {latency}")
-        }
-        Fault::Delay(a, b, latency, jitter) => {
-            let (a, b) = (one(a), one(b));
-            let (latency, jitter) = (length(lang, latency.into()), length(lang, jitter.into()));
-            say!(
+Fault::Delay(a, b, latency_us, jitter_us) => delay(lang, &one(a), &one(b), latency_us, jitter_us),
+Fault::ClockJump(m, by_us) => clock_jump(lang, &one(m), by_us),
+Fault::ClockRate(m, ppb) => clock_rate(lang, &one(m), ppb),
+        Fault::Command(m, order) => command(lang, &one(m), order, names),
+    }
+}
+
+fn delay(lang: Lang, a: &str, b: &str, latency_us: u32, jitter_us: u32) -> String {
+    let (latency, jitter) = (length(lang, latency_us.into()), length(lang, jitter_us.into()));
+    match (latency_us, jitter_us) {
+        (0, 0) => say!(lang, "the link between {a} and {b} is as fast as before", "{a} 与 {b} 之间的延迟恢复正常"),
+        (_, 0) => say!(lang, "the link between {a} and {b} takes {latency} longer", "{a} 与 {b} 之间的延迟增加 {latency}"),
+        _ => say!(
                 lang,
                 "the link between {a} and {b} takes {latency} longer, with {jitter} of jitter",
                 "{a} 与 {b} 之间的延迟增加 {latency}，抖动 {jitter}"
-            )
-        }
-        Fault::ClockJump(m, by_us) => {
-            let (m, by) = (one(m), length(lang, by_us.unsigned_abs()));
-            if by_us < 0 {
-                say!(lang, "the clock of {m} jumps back by {by}", "{m} 的时钟向后跳 {by}")
-            } else {
-                say!(lang, "the clock of {m} jumps ahead by {by}", "{m} 的时钟向前跳 {by}")
-            }
-        }
-        Fault::ClockRate(m, 0) => {
-            let m = one(m);
-            say!(lang, "the clock of {m} runs true again", "{m} 的时钟恢复准确")
-        }
-        Fault::ClockRate(m, ppb) => {
-            let (m, by) = (one(m), ppm(lang, (ppb.unsigned_abs() / 1_000) as u32));
-            if ppb < 0 {
-                say!(lang, "the clock of {m} runs {by} slow", "{m} 的时钟走慢 {by}")
-            } else {
-                say!(lang, "the clock of {m} runs {by} fast", "{m} 的时钟走快 {by}")
-            }
-        }
-        Fault::Command(m, order) => command(lang, &one(m), order, names),
+            ),
+    }
+}
+
+fn clock_jump(lang: Lang, m: &str, by_us: i64) -> String {
+    let by = length(lang, by_us.unsigned_abs());
+    if by_us < 0 { say!(lang, "the clock of {m} jumps back by {by}", "{m} 的时钟向后跳 {by}") } else { say!(lang, "the clock of {m} jumps ahead by {by}", "{m} 的时钟向前跳 {by}") }
+}
+
+fn clock_rate(lang: Lang, m: &str, ppb: i64) -> String {
+    let by = ppm(lang, (ppb.unsigned_abs() / 1_000) as u32);
+    match ppb {
+        0 => say!(lang, "the clock of {m} runs true again", "{m} 的时钟恢复准确"),
+        ..0 => say!(lang, "the clock of {m} runs {by} slow", "{m} 的时钟走慢 {by}"),
+        1.. => say!(lang, "the clock of {m} runs {by} fast", "{m} 的时钟走快 {by}"),
     }
 }
 

@@ -106,6 +106,7 @@ fn permille_as(number: u32, of: u32) -> String {
 }
 
 /// Returns the formula for a part of a failover, with its numbers filled in.
+#[expect(clippy::too_many_lines, reason = "a flat table with one formula for each term")]
 pub fn part(lang: Lang, part: &Part) -> String {
     let time = |us: Micros| length(lang, us);
     let mean = duration(lang, part.us.max(0.0).round() as Micros);

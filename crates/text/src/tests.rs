@@ -82,11 +82,13 @@ fn check_sentence(what: &str, of: impl Fn(Lang) -> String) {
 }
 
 fn notes() -> Vec<Note> {
-    let id = RequestId { site: 1, ordinal: 12, canary: false };
-    let canary = RequestId { canary: true, ..id };
+    [single_notes(), note_variations()].concat()
+}
+
+fn single_notes() -> Vec<Note> {
     let at = Pos { epoch: 2, index: 128 };
     let set = InSync { epoch: 2, version: 3, members: 0b0111 };
-    let mut notes = vec![
+    vec![
         Note::Routed { to: m(1), epoch: 2 },
         Note::Tries { node: m(1) },
         Note::Health { node: m(1), up: true },
@@ -154,7 +156,15 @@ fn notes() -> Vec<Note> {
         Note::QueueFull { waiting: 0 },
         Note::QueueFull { waiting: 25 },
         Note::QueueEased { waiting: 12 },
-    ];
+    ]
+}
+
+/// Returns notes for each value of the enums that they contain.
+fn note_variations() -> Vec<Note> {
+    let id = RequestId { site: 1, ordinal: 12, canary: false };
+    let canary = RequestId { canary: true, ..id };
+    let at = Pos { epoch: 2, index: 128 };
+    let mut notes = Vec::new();
     for kind in [OpKind::Read, OpKind::Write, OpKind::Poison] {
         for id in [id, canary] {
             notes.push(Note::Issued { id, kind, key: 3 });

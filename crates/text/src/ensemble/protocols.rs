@@ -4,11 +4,12 @@ use ha_lab_systems::ha::cluster::{raft, zab};
 
 use super::super::{Lang, Names};
 
-pub(super) fn raft_note(lang: Lang, who: &str, said: &raft::Note, names: &Names) -> String {
+#[expect(clippy::too_many_lines, reason = "a flat table with one sentence for each note")]
+pub(super) fn raft_note(lang: Lang, who: &str, note: &raft::Note, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
-    match *said {
+    match *note {
         raft::Note::BecameFollower { term, why, .. } => {
-            let why = raft_why(lang, why);
+            let why = role_change_reason(lang, why);
             say!(
                 lang,
                 "{who} is a follower in term {term}, and knows no leader: {why}.",
@@ -36,7 +37,7 @@ pub(super) fn raft_note(lang: Lang, who: &str, said: &raft::Note, names: &Names)
             )
         }
         raft::Note::SteppedDown { term, why } => {
-            let why = raft_why(lang, why);
+            let why = role_change_reason(lang, why);
             say!(
                 lang,
                 "{who} leads term {term} no longer, and has never served in it: {why}.",
@@ -145,11 +146,11 @@ pub(super) fn raft_note(lang: Lang, who: &str, said: &raft::Note, names: &Names)
     }
 }
 
-pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -> String {
+pub(super) fn zab_note(lang: Lang, who: &str, note: &zab::Note, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
-    match *said {
+    match *note {
         zab::Note::Looking { round, why } => {
-            let why = zab_why(lang, why);
+            let why = looking_reason(lang, why);
             say!(
                 lang,
                 "{who} looks for a leader, round {round}: {why}.",
@@ -164,48 +165,13 @@ pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -
                 "{who} 把选票投给 {leader}，其历史到 zxid {epoch}.{counter} 为止。"
             )
         }
-        zab::Note::Elected { leader, round, how: zab::LeaderDiscovery::Joined } => {
-            let leader = name(leader);
-            say!(
-                lang,
-                "{who} finds an ensemble that has its leader already, round {round}: {leader}.",
-                "{who} 发现集群已有领导者，第 {round} 轮：{leader}。"
-            )
-        }
-        zab::Note::Elected { leader, round, how: zab::LeaderDiscovery::Voted } => {
-            let leader = name(leader);
-            say!(
-                lang,
-                "{who} has finished its election, round {round}: a quorum votes for {leader}.",
-                "{who} 的选举结束，第 {round} 轮：法定人数的成员投给 {leader}。"
-            )
-        }
-        zab::Note::Elected { leader, how: zab::LeaderDiscovery::Designated, .. } => {
-            let leader = name(leader);
-            say!(
-                lang,
-                "{who} is told who leads from now on: {leader}. Nobody has to vote.",
-                "{who} 得知继任的领导者：{leader}，无需投票。"
-            )
-        }
+zab::Note::Elected { leader, round, how } => zab_elected(lang, who, &name(leader), round, how),
         zab::Note::Reconfigured { members } => {
             let members = names.list(lang, members.iter());
             say!(lang, "{who} goes by new members from now on: {members}.", "{who} 开始采用新的成员名单：{members}。")
         }
         zab::Note::ReconfigRefused { why } => {
-            let why = match why {
-                zab::Refusal::ReconfigInProgress => {
-                    words!(lang, "another change is under way", "另一次变更还在进行")
-                }
-                zab::Refusal::NewConfigNoQuorum => {
-                    words!(lang, "too few of the new ones are in step with it", "新成员中与它同步的不足法定人数")
-                }
-                _ => words!(
-                    lang,
-                    "nothing would change, or fewer than two would remain",
-                    "名单没有变化，或剩下的成员不足两个"
-                ),
-            };
+            let why = reconfig_refusal(lang, why);
             say!(lang, "{who} does not change the members: {why}.", "{who} 不变更成员：{why}。")
         }
         zab::Note::EpochProposed { epoch } => {
@@ -220,13 +186,7 @@ pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -
         }
         zab::Note::Synchronising { follower, mode, from } => {
             let (follower, epoch, counter) = (name(follower), from.epoch(), from.counter());
-            let how = match mode {
-                zab::SyncMode::Diff => words!(lang, "sends what it lacks (DIFF)", "发送缺少的部分（DIFF）"),
-                zab::SyncMode::Trunc => {
-                    words!(lang, "has it truncate what goes beyond that (TRUNC)", "让它丢弃多余的部分（TRUNC）")
-                }
-                zab::SyncMode::Snap => words!(lang, "sends a snapshot (SNAP)", "发送快照（SNAP）"),
-            };
+            let how = sync_mode(lang, mode);
             say!(
                 lang,
                 "{who} brings {follower} from zxid {epoch}.{counter} to its own history: it {how}.",
@@ -234,21 +194,12 @@ pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -
             )
         }
         zab::Note::LostLeader { leader, why } => {
-            let (leader, why) = (name(leader), zab_why(lang, why));
+            let (leader, why) = (name(leader), looking_reason(lang, why));
             say!(lang, "{who} does not follow {leader}: {why}.", "{who} 不再跟随 {leader}：{why}。")
         }
         zab::Note::FollowerDropped { follower, why } => {
             let follower = name(follower);
-            let why = match why {
-                zab::DropReason::Closed => words!(lang, "its connection is closed", "它的连接已关闭"),
-                zab::DropReason::Silent => words!(lang, "it was silent for too long", "它太久没有消息"),
-                zab::DropReason::Slow => {
-                    words!(lang, "it did not acknowledge a proposal in time", "它没有及时确认提案")
-                }
-                zab::DropReason::Ahead => {
-                    words!(lang, "its history is newer than the leader's", "它的历史比领导者的更新")
-                }
-            };
+            let why = drop_reason(lang, why);
             say!(lang, "{who} gives up its follower {follower}: {why}.", "{who} 放弃跟随者 {follower}：{why}。")
         }
         zab::Note::RequestDropped { follower } => {
@@ -260,7 +211,7 @@ pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -
             )
         }
         zab::Note::SteppedDown { why, .. } => {
-            let why = zab_why(lang, why);
+            let why = looking_reason(lang, why);
             say!(lang, "{who} leads no longer, and has never served: {why}.", "{who} 卸任，任内没有提供过服务：{why}。")
         }
         zab::Note::Truncated { dropped, .. } => {
@@ -295,6 +246,65 @@ pub(super) fn zab_note(lang: Lang, who: &str, said: &zab::Note, names: &Names) -
     }
 }
 
+fn zab_elected(lang: Lang, who: &str, leader: &str, round: u32, how: zab::LeaderDiscovery) -> String {
+    match how {
+        zab::LeaderDiscovery::Joined => say!(
+                lang,
+                "{who} finds an ensemble that has its leader already, round {round}: {leader}.",
+                "{who} 发现集群已有领导者，第 {round} 轮：{leader}。"
+            ),
+        zab::LeaderDiscovery::Voted => say!(
+                lang,
+                "{who} has finished its election, round {round}: a quorum votes for {leader}.",
+                "{who} 的选举结束，第 {round} 轮：法定人数的成员投给 {leader}。"
+            ),
+        zab::LeaderDiscovery::Designated => say!(
+                lang,
+                "{who} is told who leads from now on: {leader}. Nobody has to vote.",
+                "{who} 得知继任的领导者：{leader}，无需投票。"
+            ),
+    }
+}
+
+fn reconfig_refusal(lang: Lang, why: zab::Refusal) -> &'static str {
+match why {
+                zab::Refusal::ReconfigInProgress => {
+                    words!(lang, "another change is under way", "另一次变更还在进行")
+                }
+                zab::Refusal::NewConfigNoQuorum => {
+                    words!(lang, "too few of the new ones are in step with it", "新成员中与它同步的不足法定人数")
+                }
+                _ => words!(
+                    lang,
+                    "nothing would change, or fewer than two would remain",
+                    "名单没有变化，或剩下的成员不足两个"
+                ),
+            }
+}
+
+fn sync_mode(lang: Lang, mode: zab::SyncMode) -> &'static str {
+match mode {
+                zab::SyncMode::Diff => words!(lang, "sends what it lacks (DIFF)", "发送缺少的部分（DIFF）"),
+                zab::SyncMode::Trunc => {
+                    words!(lang, "has it truncate what goes beyond that (TRUNC)", "让它丢弃多余的部分（TRUNC）")
+                }
+                zab::SyncMode::Snap => words!(lang, "sends a snapshot (SNAP)", "发送快照（SNAP）"),
+            }
+}
+
+fn drop_reason(lang: Lang, why: zab::DropReason) -> &'static str {
+match why {
+                zab::DropReason::Closed => words!(lang, "its connection is closed", "它的连接已关闭"),
+                zab::DropReason::Silent => words!(lang, "it was silent for too long", "它太久没有消息"),
+                zab::DropReason::Slow => {
+                    words!(lang, "it did not acknowledge a proposal in time", "它没有及时确认提案")
+                }
+                zab::DropReason::Ahead => {
+                    words!(lang, "its history is newer than the leader's", "它的历史比领导者的更新")
+                }
+            }
+}
+
 fn raft_refusal(lang: Lang, why: raft::Refusal) -> &'static str {
     match why {
         raft::Refusal::OlderTerm => words!(lang, "it knows a newer term", "它已知更新的任期"),
@@ -305,7 +315,7 @@ fn raft_refusal(lang: Lang, why: raft::Refusal) -> &'static str {
     }
 }
 
-fn raft_why(lang: Lang, why: raft::RoleChangeReason) -> &'static str {
+fn role_change_reason(lang: Lang, why: raft::RoleChangeReason) -> &'static str {
     match why {
         raft::RoleChangeReason::Started => words!(lang, "it has just started", "它刚刚启动"),
         raft::RoleChangeReason::Timeout => {
@@ -343,7 +353,7 @@ fn busy(lang: Lang, why: raft::Busy) -> &'static str {
     }
 }
 
-fn zab_why(lang: Lang, why: zab::LookingReason) -> &'static str {
+fn looking_reason(lang: Lang, why: zab::LookingReason) -> &'static str {
     match why {
         zab::LookingReason::Started => words!(lang, "it has just started", "它刚刚启动"),
         zab::LookingReason::LeaderClosed => {

@@ -20,7 +20,7 @@ pub(super) fn turn(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
             let who = name(*machine);
             say!(lang, "{who} goes down", "{who} 停机")
         }
-        Event::Note { machine, lane, note: said } => note(lang, *machine, *lane, said, names),
+        Event::Note { machine, lane, note: traced } => note(lang, *machine, *lane, traced, names),
         other => event(lang, other, names).trim_end_matches(['.', '。']).to_owned(),
     }
 }
@@ -87,22 +87,6 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
         }
         Note::BecameMaster { .. } => say!(lang, "{who} becomes the new {chief}", "{who} 成为新的{chief}"),
         Note::SteppedDown { why, .. } => steps_down(lang, &who, chief, why),
-        Note::Routed { to, .. } => {
-            let to = name(to);
-            say!(lang, "{who} sends writes to {to}", "{who} 改把写请求发给 {to}")
-        }
-        Note::Health { node, up: true } => {
-            let node = name(node);
-            say!(lang, "{who} sends requests to {node} again", "{who} 重新把请求发给 {node}")
-        }
-        Note::Health { node, up: false } => {
-            let node = name(node);
-            say!(
-                lang,
-                "{who} gives up on {node}: it has failed its health checks",
-                "{who} 摘除 {node}，因为它没有通过健康检查"
-            )
-        }
         Note::Degraded { on: true, .. } => {
             say!(
                 lang,
@@ -116,16 +100,6 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
                 "{who} has enough standbys again and waits for them before it confirms a write",
                 "{who} 又有了足够的备节点，写入重新等它们确认"
             )
-        }
-        Note::Panics { on: true } => {
-            say!(
-                lang,
-                "{who} sends requests to all nodes, healthy or not",
-                "{who} 不再区分健康与否，把请求分给所有节点"
-            )
-        }
-        Note::Panics { on: false } => {
-            say!(lang, "{who} sends requests to healthy nodes only", "{who} 恢复为只把请求分给健康的节点")
         }
         Note::ShortOfStandbys { on: true } => {
             say!(
@@ -146,6 +120,46 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             let to = name(to);
             say!(lang, "{who} gives up handing over to {to}", "{who} 放弃移交给 {to}")
         }
+        Note::Agent(note) => agent::note(lang, &who, note).trim_end_matches(['.', '。']).to_owned(),
+        Note::Registry(note) => registry(lang, &who, &note, names),
+        Note::Sentinel(note) => sentinel(lang, &who, note, names),
+        _ => routing(lang, &who, note, names).unwrap_or_else(|| {
+            let traced = Event::Note { machine, lane, note: *note };
+            event(lang, &traced, names).trim_end_matches(['.', '。']).to_owned()
+        }),
+    }
+}
+
+/// Describes a change in where a client, proxy or balancer sends requests. Returns `None` for any other note.
+fn routing(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<String> {
+    let name = |id| names.name(lang, id);
+    Some(match *note {
+        Note::Routed { to, .. } => {
+            let to = name(to);
+            say!(lang, "{who} sends writes to {to}", "{who} 改把写请求发给 {to}")
+        }
+        Note::Health { node, up: true } => {
+            let node = name(node);
+            say!(lang, "{who} sends requests to {node} again", "{who} 重新把请求发给 {node}")
+        }
+        Note::Health { node, up: false } => {
+            let node = name(node);
+            say!(
+                lang,
+                "{who} gives up on {node}: it has failed its health checks",
+                "{who} 摘除 {node}，因为它没有通过健康检查"
+            )
+        }
+        Note::Panics { on: true } => {
+            say!(
+                lang,
+                "{who} sends requests to all nodes, healthy or not",
+                "{who} 不再区分健康与否，把请求分给所有节点"
+            )
+        }
+        Note::Panics { on: false } => {
+            say!(lang, "{who} sends requests to healthy nodes only", "{who} 恢复为只把请求分给健康的节点")
+        }
         Note::Ejected { node, .. } => {
             let node = name(node);
             say!(
@@ -159,14 +173,8 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             say!(lang, "{who} gives {node} another chance", "{who} 让 {node} 重新接受请求")
         }
         Note::NobodyIn => say!(lang, "{who} has nobody left to send requests to", "{who} 已没有可用的节点"),
-        Note::Agent(said) => agent::note(lang, &who, said).trim_end_matches(['.', '。']).to_owned(),
-        Note::Registry(said) => registry(lang, &who, &said, names),
-        Note::Sentinel(said) => sentinel(lang, &who, said, names),
-        _ => {
-            let said = Event::Note { machine, lane, note: *note };
-            event(lang, &said, names).trim_end_matches(['.', '。']).to_owned()
-        }
-    }
+        _ => return None,
+    })
 }
 
 fn steps_down(lang: Lang, who: &str, chief: &str, why: StepDown) -> String {
@@ -203,10 +211,10 @@ fn steps_down(lang: Lang, who: &str, chief: &str, why: StepDown) -> String {
     }
 }
 
-fn registry(lang: Lang, who: &str, said: &registry::Note, names: &Names) -> String {
+fn registry(lang: Lang, who: &str, note: &registry::Note, names: &Names) -> String {
     let is_session = names.manager.is_some_and(|(dialect, _)| dialect == Dialect::Zab);
     let claim = if is_session { words!(lang, "session", "会话") } else { words!(lang, "lease", "租约") };
-    match *said {
+    match *note {
         registry::Note::Expired { worker, silent_us, .. } => {
             let (worker, silent) = (names.node(worker), rough(lang, silent_us));
             say!(
@@ -253,10 +261,10 @@ fn registry(lang: Lang, who: &str, said: &registry::Note, names: &Names) -> Stri
     }
 }
 
-fn sentinel(lang: Lang, who: &str, said: sentinel::Note, names: &Names) -> String {
+fn sentinel(lang: Lang, who: &str, note: sentinel::Note, names: &Names) -> String {
     use sentinel::Note as Said;
     let name = |id| names.name(lang, id);
-    match said {
+    match note {
         Said::ObjectivelyDown { master, agree, .. } => {
             let master = name(master);
             say!(lang, "{agree} Sentinels agree that {master} is down", "{agree} 个哨兵一致认为 {master} 已下线")

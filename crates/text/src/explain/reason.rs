@@ -20,25 +20,7 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
         Obstacle::Still(StopReason::Down) => say!(lang, "{me} is down.", "{me} 已宕机。"),
         Obstacle::Still(StopReason::Frozen) => say!(lang, "{me} is frozen.", "{me} 已冻结。"),
         Obstacle::Still(StopReason::Starting) => say!(lang, "{me} is starting up.", "{me} 正在启动。"),
-        Obstacle::Follows { master, silence: Some((silent_us, limit_us)), .. } => {
-            let (master, silent, limit) = (name(*master), rough(lang, *silent_us), length(lang, *limit_us));
-            say!(
-                lang,
-                "{me} heard from its {chief}, {master}, {silent} ago, and suspects it only after {limit} of silence.",
-                "{me} 的{chief}是 {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
-            )
-        }
-        Obstacle::Follows { master, left_us, .. } => {
-            let master = name(*master);
-            match left(*left_us) {
-                Some(left) => say!(
-                    lang,
-                    "{me} follows {master}; it would stand for election if it heard nothing for {left} more.",
-                    "{me} 正跟随 {master}；如果再有 {left}收不到它的消息，才会参选。"
-                ),
-                None => say!(lang, "{me} follows {master}.", "{me} 正跟随 {master}。"),
-            }
-        }
+Obstacle::Follows { master, silence, left_us } => follows(lang, &me, chief, &name(*master), *silence, left(*left_us)),
         Obstacle::Amnesia => say!(
             lang,
             "{me} has lost its disk and does not know what it had promised: first it has to get the data back.",
@@ -62,24 +44,7 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
             )
         }
         Obstacle::Votes(of) => votes(lang, &me, of, names),
-        Obstacle::Asks { votes: of, left_us } => {
-            let needed = of.needed;
-            match (left(*left_us), needed) {
-                (Some(left), 0 | 1) => {
-                    say!(
-                        lang,
-                        "{me} tries to take over in {left}, without asking anybody.",
-                        "{me} 无需征得同意，{left}后尝试接任。"
-                    )
-                }
-                (Some(left), _) => say!(
-                    lang,
-                    "{me} can get the {needed} votes that it needs; it goes on in {left}.",
-                    "{me} 能得到所需的 {needed} 票，{left}后继续。"
-                ),
-                (None, _) => say!(lang, "{me} is about to take over.", "{me} 即将接任。"),
-            }
-        }
+Obstacle::Asks { votes, left_us } => candidate(lang, &me, votes.needed, left(*left_us)),
         Obstacle::Lease { left_us } => {
             let left = rough(lang, *left_us);
             say!(
@@ -140,29 +105,68 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
                 "由哨兵决定，它们认定的主节点是 {master}。"
             )
         }
-        Obstacle::Manager { leaderless: true, .. } => say!(
+Obstacle::Manager { owner, left_us, leaderless } => manager(lang, &me, *leaderless, owner.map(name), left(*left_us)),
+    };
+    names.finish(lang, said)
+}
+
+/// Explains that a node still follows `master`. `silence` is the time since the last heartbeat, and the timeout.
+fn follows(lang: Lang, me: &str, chief: &str, master: &str, silence: Option<(Micros, Micros)>, left: Option<String>) -> String {
+    match (silence, left) {
+        (Some((silent_us, limit_us)), _) => {
+            let (silent, limit) = (rough(lang, silent_us), length(lang, limit_us));
+            say!(
+                lang,
+                "{me} heard from its {chief}, {master}, {silent} ago, and suspects it only after {limit} of silence.",
+                "{me} 的{chief}是 {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
+            )
+        }
+        (None, Some(left)) => say!(
+                    lang,
+                    "{me} follows {master}; it would stand for election if it heard nothing for {left} more.",
+                    "{me} 正跟随 {master}；如果再有 {left}收不到它的消息，才会参选。"
+                ),
+        (None, None) => say!(lang, "{me} follows {master}.", "{me} 正跟随 {master}。"),
+    }
+}
+
+/// Explains that a node can get the votes that it needs, and when it will try.
+fn candidate(lang: Lang, me: &str, needed: usize, left: Option<String>) -> String {
+    match (left, needed) {
+        (Some(left), 0 | 1) => say!(
+                        lang,
+                        "{me} tries to take over in {left}, without asking anybody.",
+                        "{me} 无需征得同意，{left}后尝试接任。"
+                    ),
+        (Some(left), _) => say!(
+                    lang,
+                    "{me} can get the {needed} votes that it needs; it goes on in {left}.",
+                    "{me} 能得到所需的 {needed} 票，{left}后继续。"
+                ),
+        (None, _) => say!(lang, "{me} is about to take over.", "{me} 即将接任。"),
+    }
+}
+
+/// Explains why the manager doesn't promote a node.
+fn manager(lang: Lang, me: &str, leaderless: bool, owner: Option<String>, left: Option<String>) -> String {
+    match (owner, left) {
+        _ if leaderless => say!(
             lang,
             "Only the manager can promote {me}, and the manager has no leader to decide that.",
             "{me} 要由集群管理器指定，而管理器没有领导者，无法作决定。"
         ),
-        Obstacle::Manager { owner: Some(owner), left_us, .. } => {
-            let owner = name(*owner);
-            match left(*left_us) {
-                Some(left) => say!(
+        (Some(owner), Some(left)) => say!(
                     lang,
                     "The manager has made {owner} the master, and gives it {left} more to show that it is alive.",
                     "集群管理器指定的主节点是 {owner}，还会再等它 {left}。"
                 ),
-                None => say!(lang, "The manager has made {owner} the master.", "集群管理器指定的主节点是 {owner}。"),
-            }
-        }
-        Obstacle::Manager { .. } => say!(
+        (Some(owner), None) => say!(lang, "The manager has made {owner} the master.", "集群管理器指定的主节点是 {owner}。"),
+        (None, _) => say!(
             lang,
             "The manager finds no running node that is sure to have all the data.",
             "集群管理器找不到确定拥有全部数据、又在运行的节点。"
         ),
-    };
-    names.finish(lang, said)
+    }
 }
 
 /// Explains that a candidate can't get enough votes.

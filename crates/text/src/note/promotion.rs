@@ -1,0 +1,168 @@
+//! Log messages about fencing, promotion, stepping down and switchovers.
+
+use ha_lab_sim::Micros;
+use ha_lab_systems::ha::note::{FencedBy, StepDown};
+
+use super::election::logs_compared;
+use crate::{Lang, Names, length};
+
+pub(super) fn fence_ordered(lang: Lang, who: &str, target: &str, order: u32) -> String {
+    say!(
+                lang,
+                "{who} orders the power of {target} to be cut, try {order}.",
+                "{who} 命令切断 {target} 的电源，第 {order} 次。"
+            )
+}
+
+pub(super) fn fence_failed(lang: Lang, who: &str, target: &str, order: u32) -> String {
+    say!(
+                lang,
+                "{who} has no confirmation that {target} is off, try {order}: it must not be promoted yet.",
+                "{who} 没有得到 {target} 已断电的确认，第 {order} 次：还不能提升。"
+            )
+}
+
+pub(super) fn fenced(lang: Lang, who: &str, epoch: u32, by: FencedBy, names: &Names) -> String {
+    match by {
+_ if names.voters == 1 => say!(
+            lang,
+            "{who} goes on to epoch {epoch}: there is no other master to be fenced.",
+            "{who} 进入纪元 {epoch}：没有别的主节点需要隔离。"
+        ),
+        FencedBy::Nothing => say!(
+            lang,
+            "{who} goes on to epoch {epoch} without fencing: nothing keeps the old master from writing.",
+            "{who} 未经隔离就进入纪元 {epoch}：旧主节点如果还在运行，仍可继续写入。"
+        ),
+        FencedBy::PowerCut => say!(
+            lang,
+            "the old master is fenced before epoch {epoch}: its power is off, and {who} has the confirmation.",
+            "旧主节点在纪元 {epoch} 之前已被隔离：电源已切断，{who} 得到了确认。"
+        ),
+        FencedBy::Lease => say!(
+            lang,
+            "the old master is fenced before epoch {epoch}: {who} has waited until its lease has surely run out.",
+            "旧主节点在纪元 {epoch} 之前已被隔离：{who} 已等到它的租约必定过期。"
+        ),
+        FencedBy::Epoch => say!(
+            lang,
+            "{who} relies on epochs: whoever knows epoch {epoch} refuses the old master.",
+            "{who} 依靠纪元隔离：凡知道纪元 {epoch} 的机器都会拒绝旧主节点。"
+        ),
+        FencedBy::Operator => say!(
+            lang,
+            "the operator says that the old master is off; {who} goes on to epoch {epoch}.",
+            "值班人员确认旧主节点已关机；{who} 进入纪元 {epoch}。"
+        ),
+        FencedBy::SameNode => say!(
+            lang,
+            "{who} was the last master itself, so there is nobody to fence before epoch {epoch}.",
+            "{who} 自己就是上一任主节点，进入纪元 {epoch} 之前无需隔离。"
+        ),
+        FencedBy::Handover => say!(
+            lang,
+            "the old master has handed over and writes no more; {who} goes on to epoch {epoch}.",
+            "旧主节点已主动移交，不再写入；{who} 进入纪元 {epoch}。"
+        ),
+    }
+}
+
+pub(super) fn promoting(lang: Lang, who: &str, epoch: u32, at: u32, takes_us: Micros, names: &Names) -> String {
+    let takes = length(lang, takes_us);
+    if names.shared_storage { say!(
+                lang,
+                "{who} is being promoted for epoch {epoch}: it starts the service and reads the log from the shared \
+                 storage, which takes at least {takes}.",
+                "{who} 正在为纪元 {epoch} 提升：启动服务并从共享存储读取日志，至少需要 {takes}。"
+            ) } else { say!(
+                lang,
+                "{who} is being promoted for epoch {epoch}: it starts its service and replays its log up to {at}, which \
+                 takes {takes}.",
+                "{who} 正在为纪元 {epoch} 提升：启动服务并重放到 {at} 为止的日志，需要 {takes}。"
+            ) }
+}
+
+pub(super) fn became_master(lang: Lang, who: &str, epoch: u32, at: u32, logs_read: u8) -> String {
+    if at == 0 {
+        say!(
+                lang,
+                "{who} is master now, epoch {epoch}: it starts with an empty log.",
+                "{who} 成为主节点，纪元 {epoch}：从空日志开始。"
+            )
+    } else if logs_read > 1 {
+        let logs = logs_compared(lang, logs_read);
+        say!(
+                    lang,
+                    "{who} is master now, epoch {epoch}: it starts from log {at}; {logs}.",
+                    "{who} 成为主节点，纪元 {epoch}：从日志 {at} 开始；{logs}。"
+                )
+    } else {
+        say!(
+                    lang,
+                    "{who} is master now, epoch {epoch}: it starts from log {at}.",
+                    "{who} 成为主节点，纪元 {epoch}：从日志 {at} 开始。"
+                )
+    }
+}
+
+pub(super) fn follows(lang: Lang, who: &str, master: &str, epoch: u32) -> String {
+    say!(lang, "{who} follows {master} in epoch {epoch}.", "{who} 在纪元 {epoch} 跟随 {master}。")
+}
+
+pub(super) fn failsafe(lang: Lang, who: &str, epoch: u32) -> String {
+    say!(
+            lang,
+            "{who} has lost its claim at the manager and goes on as master, epoch {epoch}: all other holders of its data \
+             hear it (failsafe mode).",
+            "{who} 与集群管理器失联，但其他副本都还能收到它的心跳，于是继续担任主节点，纪元 {epoch}（故障保护模式）。"
+        )
+}
+
+pub(super) fn switchover_began(lang: Lang, who: &str, to: &str) -> String {
+    say!(
+                lang,
+                "{who} begins a planned switchover to {to}: it takes no more writes.",
+                "{who} 开始计划切换到 {to}：不再接受写入。"
+            )
+}
+
+pub(super) fn switchover_failed(lang: Lang, who: &str, to: &str) -> String {
+    say!(
+                lang,
+                "{who} gives up the switchover to {to} and goes on as master.",
+                "{who} 放弃切换到 {to}，继续担任主节点。"
+            )
+}
+
+pub(super) fn stepped_down(lang: Lang, who: &str, epoch: u32, why: StepDown) -> String {
+    let why = step_down_reason(lang, why);
+    say!(
+                lang,
+                "{who} is master of epoch {epoch} no longer: {why}.",
+                "{who} 不再是纪元 {epoch} 的主节点：{why}。"
+            )
+}
+
+fn step_down_reason(lang: Lang, why: StepDown) -> &'static str {
+    match why {
+        StepDown::NewerEpoch => words!(lang, "it has met a newer epoch", "它遇到了更新的纪元"),
+        StepDown::LeaseLost => words!(lang, "its lease ran out before it was renewed", "租约没有及时续约，已经过期"),
+        StepDown::Handover => words!(lang, "it hands the role over as planned", "按计划移交角色"),
+        StepDown::Outranked => {
+            words!(lang, "it has met another master, and rank decides", "它遇到了另一个主节点，由优先级决定去留")
+        }
+        StepDown::Restore => words!(lang, "a backup is being restored on it", "它正在恢复备份"),
+        StepDown::NoQuorum => words!(lang, "it does not hear a majority", "它联系不上多数派"),
+        StepDown::DiskFailed => words!(lang, "its disk takes no writes", "它的磁盘无法写入"),
+        StepDown::Replaced => words!(lang, "a Sentinel has made it a replica", "哨兵已把它改为副本"),
+        StepDown::Stopped => words!(lang, "it is shutting down", "它正在正常停止"),
+        StepDown::DatabaseCrashed => words!(lang, "its database has crashed", "它的数据库已崩溃"),
+        StepDown::RenewalFailed => {
+            words!(lang, "it could not renew its lease within the retry timeout", "重试超时之内没能续约")
+        }
+        StepDown::StandbyUnreachable => {
+            words!(lang, "a standby doesn't answer the failsafe check", "有备节点没有响应故障保护检查")
+        }
+        StepDown::Removed => words!(lang, "it no longer belongs to the system", "它已不属于该系统"),
+    }
+}
