@@ -16,14 +16,19 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Runs a master and two standbys for 30 s with this replication mode, and crashes the master at 10 s.
+/// Runs a master and two standbys for 30 s with this replication mode. The master is cut off from its standbys at 9 s,
+/// and crashes at 10 s.
 fn crash_master(mode: &str) -> Result<Metrics, Box<dyn Error>> {
     let scenario = serde_json::json!({
         "version": 1,
         "system": { "master_standby": { "replication": { "mode": mode } } },
-        "clients": { "mean_gap_us": 50_000 },
+        "clients": { "mean_gap_us": 100_000 },
     });
     let mut player = Player::new(parse_scenario(&scenario.to_string())?);
+    player.seek(SimTime::from_secs(9));
+    for standby in [1, 2] {
+        player.act(Action::Cut { from: Target::Master, to: Target::Node(standby), both_ways: true })?;
+    }
     player.seek(SimTime::from_secs(10));
     player.act(Action::MachineCrash { on: Target::Master })?;
     player.seek(SimTime::from_secs(30));
