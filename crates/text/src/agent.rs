@@ -3,7 +3,7 @@
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::note::{AgentNote, Deferral};
 
-use super::card::rough;
+use super::card::countdown;
 use super::{Lang, length};
 
 /// Returns the log message for a note of the agent on `who`.
@@ -45,7 +45,7 @@ pub(super) fn lagging(lang: Lang, who: &str, behind: u32) -> String {
 
 /// Explains why `who` doesn't start a failover yet.
 pub(super) fn deferred(lang: Lang, who: &str, why: Deferral, left_us: Micros) -> String {
-    let left = rough(lang, left_us);
+    let left = countdown(lang, left_us);
     if why == Deferral::Cooldown {
         say!(
             lang,

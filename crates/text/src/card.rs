@@ -2,12 +2,12 @@
 
 use ha_lab_sim::{MachineId, Micros};
 
-use super::ensemble::{Membership, membership};
-use super::{Dialect, Lang, Names, duration, length, nines, percent, ppm};
+use super::ensemble::{MemberActivity, membership};
+use super::{Lang, Names, Terminology, duration, length, nines, percent, ppm};
 
 /// What a node is doing, with the numbers for its status line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Doing {
+pub enum NodeActivity {
     /// The node is master and accepts writes.
     Master {
         /// The master's epoch.
@@ -89,7 +89,7 @@ pub enum Doing {
         since_us: Micros,
     },
     /// The node is a member of an ensemble.
-    Member(Membership),
+    Member(MemberActivity),
     /// The node is starting.
     Starts,
     /// The node's database is down, but its agent is running.
@@ -105,7 +105,7 @@ pub enum Doing {
 }
 
 /// Formats a running timer in tenths of a second, or more precisely if it is short.
-pub(super) fn rough(lang: Lang, us: Micros) -> String {
+pub(super) fn countdown(lang: Lang, us: Micros) -> String {
     if us < 100_000 && us > 0 {
         return length(lang, us / 1_000 * 1_000);
     }
@@ -117,122 +117,130 @@ pub(super) fn rough(lang: Lang, us: Micros) -> String {
 }
 
 /// Returns the status line of a node's card.
-pub fn doing(lang: Lang, doing: Doing, names: &Names) -> String {
+pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     match doing {
-        Doing::Master { epoch, beat_us, lease_us: None } => {
-            let beat = rough(lang, beat_us);
+        NodeActivity::Master { epoch, beat_us, lease_us: None } => {
+            let beat = countdown(lang, beat_us);
             say!(lang, "epoch {epoch} · next heartbeat in {beat}", "纪元 {epoch} · {beat}后发下一次心跳")
         }
-        Doing::Master { epoch, lease_us: Some(left), .. } => {
-            let left = rough(lang, left);
+        NodeActivity::Master { epoch, lease_us: Some(left), .. } => {
+            let left = countdown(lang, left);
             say!(lang, "epoch {epoch} · its lease runs for {left} more", "纪元 {epoch} · 租约还剩 {left}")
         }
-        Doing::Follows { master, silent_us, limit_us } => {
-            let (master, silent, limit) = (name(master), rough(lang, silent_us), rough(lang, limit_us));
+        NodeActivity::Follows { master, silent_us, limit_us } => {
+            let (master, silent, limit) = (name(master), countdown(lang, silent_us), countdown(lang, limit_us));
             say!(
                 lang,
                 "follows {master} · heard {silent} ago, limit {limit}",
                 "跟随 {master} · {silent}前收到心跳，上限 {limit}"
             )
         }
-        Doing::Suspects { master, silent_us } => {
-            let (master, silent) = (name(master), rough(lang, silent_us));
+        NodeActivity::Suspects { master, silent_us } => {
+            let (master, silent) = (name(master), countdown(lang, silent_us));
             say!(lang, "suspects {master}: silent for {silent}", "怀疑 {master} 失效：已静默 {silent}")
         }
-        Doing::Alone { left_us } => {
-            let left = rough(lang, left_us);
+        NodeActivity::Alone { left_us } => {
+            let left = countdown(lang, left_us);
             say!(lang, "has heard no master; looks for one in {left}", "尚无主节点消息；{left}后自行寻找")
         }
-        Doing::Asks { epoch, votes, needed } => {
+        NodeActivity::Asks { epoch, votes, needed } => {
             say!(
                 lang,
                 "asks for votes in epoch {epoch}: has {votes} of {needed}",
                 "在纪元 {epoch} 拉票：已有 {votes} 票，需 {needed} 票"
             )
         }
-        Doing::Fences { epoch, left_us: 0 } => {
+        NodeActivity::Fences { epoch, left_us: 0 } => {
             say!(lang, "fences the old master, for epoch {epoch}", "为纪元 {epoch} 隔离旧主节点")
         }
-        Doing::Fences { epoch, left_us } => {
-            let left = rough(lang, left_us);
+        NodeActivity::Fences { epoch, left_us } => {
+            let left = countdown(lang, left_us);
             say!(lang, "fences the old master, for epoch {epoch}: {left}", "为纪元 {epoch} 隔离旧主节点：还需 {left}")
         }
-        Doing::Replays { epoch, left_us } => {
-            let left = rough(lang, left_us);
+        NodeActivity::Replays { epoch, left_us } => {
+            let left = countdown(lang, left_us);
             say!(lang, "starts up for epoch {epoch}: {left} to go", "为纪元 {epoch} 启动：还需 {left}")
         }
-        Doing::Reads { epoch } => {
+        NodeActivity::Reads { epoch } => {
             say!(lang, "reads the shared storage, for epoch {epoch}", "为纪元 {epoch} 读取共享存储")
         }
-        Doing::Copies { left_us } => {
-            let left = rough(lang, left_us);
+        NodeActivity::Copies { left_us } => {
+            let left = countdown(lang, left_us);
             say!(lang, "copies all data: {left} to go", "正在全量复制数据：还需 {left}")
         }
-        Doing::Restores { left_us } => {
-            let left = rough(lang, left_us);
+        NodeActivity::Restores { left_us } => {
+            let left = countdown(lang, left_us);
             say!(lang, "restores its backup: {left} to go", "正在恢复备份：还需 {left}")
         }
-        Doing::HandsOver { to } => {
+        NodeActivity::HandsOver { to } => {
             let to = name(to);
             say!(lang, "takes no more writes: hands over to {to}", "不再接受写入：正在移交给 {to}")
         }
-        Doing::Gone { master_in: Some(epoch), since_us } if names.dialect == Dialect::Raft => {
-            let since = rough(lang, since_us);
+        NodeActivity::Gone { master_in: Some(epoch), since_us } if names.dialect == Terminology::Raft => {
+            let since = countdown(lang, since_us);
             say!(lang, "was leader of term {epoch} · down for {since}", "曾是任期 {epoch} 的领导者 · 已宕机 {since}")
         }
-        Doing::Gone { master_in: Some(epoch), since_us } if names.dialect == Dialect::Zab => {
-            let since = rough(lang, since_us);
+        NodeActivity::Gone { master_in: Some(epoch), since_us } if names.dialect == Terminology::Zab => {
+            let since = countdown(lang, since_us);
             say!(lang, "was leader of epoch {epoch} · down for {since}", "曾是纪元 {epoch} 的领导者 · 已宕机 {since}")
         }
-        Doing::Gone { master_in: Some(epoch), since_us } => {
-            let since = rough(lang, since_us);
+        NodeActivity::Gone { master_in: Some(epoch), since_us } => {
+            let since = countdown(lang, since_us);
             say!(lang, "was master of epoch {epoch} · down for {since}", "曾是纪元 {epoch} 的主节点 · 已宕机 {since}")
         }
-        Doing::Gone { master_in: None, since_us } => {
-            let since = rough(lang, since_us);
+        NodeActivity::Gone { master_in: None, since_us } => {
+            let since = countdown(lang, since_us);
             say!(lang, "down for {since}", "已宕机 {since}")
         }
-        Doing::Member(what) => membership(lang, what, names, false),
-        Doing::DatabaseDown { restarting: true } => words!(lang, "agent restarts it", "守护进程正在重启它").into(),
-        Doing::DatabaseDown { .. } => words!(lang, "agent hasn't noticed", "守护进程尚未发现").into(),
-        Doing::Starts => words!(lang, "is starting", "正在启动").into(),
-        Doing::Frozen { since_us } => {
-            let since = rough(lang, since_us);
+        NodeActivity::Member(what) => membership(lang, what, names, false),
+        NodeActivity::DatabaseDown { restarting: true } => {
+            words!(lang, "agent restarts it", "守护进程正在重启它").into()
+        }
+        NodeActivity::DatabaseDown { .. } => words!(lang, "agent hasn't noticed", "守护进程尚未发现").into(),
+        NodeActivity::Starts => words!(lang, "is starting", "正在启动").into(),
+        NodeActivity::Frozen { since_us } => {
+            let since = countdown(lang, since_us);
             say!(lang, "frozen for {since}; still believes what it did", "已冻结 {since}；以为一切如旧")
         }
     }
 }
 
 /// Like [`doing`], but short enough for a small card.
-pub fn doing_briefly(lang: Lang, what: Doing, names: &Names) -> String {
+pub fn doing_briefly(lang: Lang, what: NodeActivity, names: &Names) -> String {
     match what {
-        Doing::Master { epoch, .. } => say!(lang, "epoch {epoch}", "纪元 {epoch}"),
-        Doing::Follows { silent_us, .. } => {
-            let silent = rough(lang, silent_us);
+        NodeActivity::Master { epoch, .. } => say!(lang, "epoch {epoch}", "纪元 {epoch}"),
+        NodeActivity::Follows { silent_us, .. } => {
+            let silent = countdown(lang, silent_us);
             say!(lang, "heard {silent} ago", "{silent}前有心跳")
         }
-        Doing::Suspects { silent_us, .. } => {
-            let silent = rough(lang, silent_us);
+        NodeActivity::Suspects { silent_us, .. } => {
+            let silent = countdown(lang, silent_us);
             say!(lang, "silent for {silent}", "已静默 {silent}")
         }
-        Doing::Alone { .. } => words!(lang, "hears no master", "没有主节点").into(),
-        Doing::Asks { votes, needed, .. } => say!(lang, "{votes} of {needed} votes", "已得 {votes}/{needed} 票"),
-        Doing::Fences { epoch, .. } | Doing::Reads { epoch } => say!(lang, "for epoch {epoch}", "为纪元 {epoch}"),
-        Doing::Replays { left_us, .. } | Doing::Copies { left_us } | Doing::Restores { left_us } => {
-            let left = rough(lang, left_us);
+        NodeActivity::Alone { .. } => words!(lang, "hears no master", "没有主节点").into(),
+        NodeActivity::Asks { votes, needed, .. } => say!(lang, "{votes} of {needed} votes", "已得 {votes}/{needed} 票"),
+        NodeActivity::Fences { epoch, .. } | NodeActivity::Reads { epoch } => {
+            say!(lang, "for epoch {epoch}", "为纪元 {epoch}")
+        }
+        NodeActivity::Replays { left_us, .. }
+        | NodeActivity::Copies { left_us }
+        | NodeActivity::Restores { left_us } => {
+            let left = countdown(lang, left_us);
             say!(lang, "{left} to go", "还需 {left}")
         }
-        Doing::Gone { since_us, .. } => {
-            let since = rough(lang, since_us);
+        NodeActivity::Gone { since_us, .. } => {
+            let since = countdown(lang, since_us);
             say!(lang, "down for {since}", "已宕机 {since}")
         }
-        Doing::Frozen { since_us } => {
-            let since = rough(lang, since_us);
+        NodeActivity::Frozen { since_us } => {
+            let since = countdown(lang, since_us);
             say!(lang, "frozen for {since}", "已冻结 {since}")
         }
-        Doing::Member(what) => membership(lang, what, names, true),
-        Doing::HandsOver { .. } | Doing::Starts | Doing::DatabaseDown { .. } => doing(lang, what, names),
+        NodeActivity::Member(what) => membership(lang, what, names, true),
+        NodeActivity::HandsOver { .. } | NodeActivity::Starts | NodeActivity::DatabaseDown { .. } => {
+            doing(lang, what, names)
+        }
     }
 }
 
@@ -317,10 +325,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_card_says_what_its_node_waits_for() {
+    fn a_follower_card_shows_the_last_heartbeat_and_the_timeout() {
         let names = Names::new(&Layout::new(3, false, 0, false, false, false, 1));
         let a = MachineId::from_index(0);
-        let follows = Doing::Follows { master: a, silent_us: 640_000, limit_us: 3_000_000 };
+        let follows = NodeActivity::Follows { master: a, silent_us: 640_000, limit_us: 3_000_000 };
         assert_eq!(doing(Lang::En, follows, &names), "follows A · heard 0.6 s ago, limit 3.0 s");
         assert_eq!(doing(Lang::Zh, follows, &names), "跟随 A · 0.6 秒前收到心跳，上限 3.0 秒");
     }

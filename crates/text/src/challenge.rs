@@ -29,13 +29,13 @@ impl Lang {
 }
 
 /// Reports whether a solution met the goal, or in how many runs it missed it.
-pub fn judged(lang: Lang, failed: u64, worlds: u64) -> String {
+pub fn judged(lang: Lang, failed: u64, runs: u64) -> String {
     match failed {
-        0 => say!(lang, "Solved: the goal is kept in all of {worlds} runs.", "已解决：{worlds} 次运行全部达到目标。"),
+        0 => say!(lang, "Solved: the goal is kept in all of {runs} runs.", "已解决：{runs} 次运行全部达到目标。"),
         _ => say!(
             lang,
-            "Not yet: it is missed in {failed} of {worlds} runs.",
-            "还没有：{worlds} 次运行中有 {failed} 次未达到目标。"
+            "Not yet: it is missed in {failed} of {runs} runs.",
+            "还没有：{runs} 次运行中有 {failed} 次未达到目标。"
         ),
     }
 }

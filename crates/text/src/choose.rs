@@ -9,7 +9,7 @@ use ha_lab_study::choose::{
 use ha_lab_theory::Share;
 
 use super::texts::texts;
-use super::{Lang, duration, evaluate, numbers, predict};
+use super::{Lang, calculator, duration, evaluate, predict};
 
 texts! {
     /// The fixed texts of the adviser.
@@ -255,13 +255,14 @@ pub fn seen(lang: Lang, seen: FaultImpact) -> String {
 
 /// Formats an availability with its yearly downtime.
 pub fn year(lang: Lang, availability: Share) -> String {
-    let (share, down) = (evaluate::percent(lang, availability), numbers::time(lang, availability.down * 31_536_000.0));
+    let (share, down) =
+        (evaluate::percent(lang, availability), calculator::time(lang, availability.down * 31_536_000.0));
     say!(lang, "{share}, {down} down", "{share}，停机 {down}")
 }
 
 /// Describes a requirement that a design misses.
 pub fn lack(lang: Lang, lack: Shortfall, of: &Verdict) -> String {
-    let cost = |blow: Option<FaultImpact>| blow.map_or_else(String::new, |blow| seen(lang, blow));
+    let cost = |impact: Option<FaultImpact>| impact.map_or_else(String::new, |impact| seen(lang, impact));
     match lack {
         Shortfall::OnCall => words!(lang, "Somebody has to be on call.", "需要有人昼夜值班。").into(),
         Shortfall::Machines => {
@@ -345,14 +346,14 @@ pub fn weak(lang: Lang, weak: Weakness) -> String {
     }
 }
 
-/// Describes how fast a failover has to be.
+/// Formats the longest failover time that still meets the objective.
 pub fn way(lang: Lang, way: &Sizing) -> String {
     let t = lang.choose();
     match way.failover_s {
         None => t.impossible.into(),
         Some(_) if way.copies == 1 => "–".into(),
         Some(seconds) if seconds >= 86_400.0 => t.anything.into(),
-        Some(seconds) => numbers::time(lang, seconds),
+        Some(seconds) => calculator::time(lang, seconds),
     }
 }
 

@@ -4,21 +4,20 @@ use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::note::Note;
 
-use super::card::rough;
+use super::card::countdown;
 use super::registry::claim;
-use super::{Dialect, Lang, Names, note as say_note};
+use super::{Lang, Names, Terminology, note as say_note};
 
 /// Returns a note's log message in the terms of the machine's tier. A data node's or balancer's message names its
 /// shard.
-#[inline(never)]
 pub fn note(lang: Lang, (machine, lane): (MachineId, u8), note: &Note, names: &Names) -> String {
-    let said = say_note(lang, machine, note, &names.spoken_by(machine));
+    let rendered = say_note(lang, machine, note, &names.spoken_by(machine));
     let of_shard = matches!(names.part(machine), Some(Part::Data(_) | Part::Balancer(_)));
     if names.shards < 2 || !of_shard || matches!(note, Note::Registry(_)) {
-        return said;
+        return rendered;
     }
     let number = u32::from(lane) + 1;
-    say!(lang, "shard {number}: {said}", "分片 {number}：{said}")
+    say!(lang, "shard {number}: {rendered}", "分片 {number}：{rendered}")
 }
 
 /// Formats a list of shards, numbered from 1.
@@ -80,20 +79,20 @@ pub fn why_without_owner(lang: Lang, shard: u8, lost: bool) -> String {
 
 /// Formats the time left on a worker's lease or session, with its label.
 pub fn claim_left(lang: Lang, left_us: Micros, names: &Names) -> String {
-    let (claim, left) = (claim(lang, names), rough(lang, left_us));
+    let (claim, left) = (claim(lang, names), countdown(lang, left_us));
     say!(lang, "{claim} {left}", "{claim} {left}")
 }
 
 /// Formats the time left without a label, for the inspector.
 pub fn time_left(lang: Lang, left_us: Micros) -> String {
-    rough(lang, left_us)
+    countdown(lang, left_us)
 }
 
 /// Describes what the manager does about a worker that is down.
 pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: usize) -> String {
     match left_us {
         Some(left) => {
-            let left = rough(lang, left);
+            let left = countdown(lang, left);
             say!(lang, "manager waits {left}", "管理器再等 {left}")
         }
         None if claimed => words!(lang, "nobody can replace it", "谁也不能接替它").into(),
@@ -105,7 +104,7 @@ pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: u
 /// Like [`manager_waits`], but short enough for a small card.
 pub fn waits(lang: Lang, left_us: Option<Micros>) -> String {
     left_us.map_or_else(String::new, |left| {
-        let left = rough(lang, left);
+        let left = countdown(lang, left);
         say!(lang, "waits {left}", "再等 {left}")
     })
 }
@@ -119,21 +118,21 @@ pub fn via(lang: Lang, member: MachineId, names: &Names) -> String {
 /// Formats a member's term, commit index and last log index.
 pub fn member_line(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
     match names.dialect {
-        Dialect::Raft => say!(lang, "term {term} · {committed}/{last}", "任期 {term} · {committed}/{last}"),
+        Terminology::Raft => say!(lang, "term {term} · {committed}/{last}", "任期 {term} · {committed}/{last}"),
         _ => say!(lang, "epoch {term} · {committed}/{last}", "纪元 {term} · {committed}/{last}"),
     }
 }
 
 /// Like [`member_line`], but short enough for a small card.
 pub fn member_line_briefly(_: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
-    let era = if names.dialect == Dialect::Raft { 'T' } else { 'E' };
-    format!("{era}{term} · {committed}/{last}")
+    let epoch_word = if names.dialect == Terminology::Raft { 'T' } else { 'E' };
+    format!("{epoch_word}{term} · {committed}/{last}")
 }
 
 /// Explains the numbers of [`member_line`].
 pub fn member_numbers(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
     match names.dialect {
-        Dialect::Raft => say!(
+        Terminology::Raft => say!(
             lang,
             "term {term}, log committed up to {committed} of {last}",
             "任期 {term}，日志共 {last} 条，已提交 {committed} 条"
@@ -183,20 +182,20 @@ pub fn survives(lang: Lang, members: usize, losses: usize, even: bool) -> String
 }
 
 /// Explains that too few voters are up for a majority, and what that blocks.
-pub fn no_majority(lang: Lang, of: Deciding, up: usize, voters: usize) -> String {
+pub fn no_majority(lang: Lang, of: MajorityDecides, up: usize, voters: usize) -> String {
     let needed = voters / 2 + 1;
     match of {
-        Deciding::Everything => say!(
+        MajorityDecides::Everything => say!(
             lang,
             "{up} of {voters} up, {needed} needed: nothing can be decided",
             "{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：无法作出任何决定"
         ),
-        Deciding::Owners => say!(
+        MajorityDecides::Owners => say!(
             lang,
             "Manager: {up} of {voters} up, {needed} needed: nobody can take over",
             "管理器：{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：谁也不能接管"
         ),
-        Deciding::Promotions => say!(
+        MajorityDecides::Promotions => say!(
             lang,
             "{up} of {voters} voters up, {needed} needed: nobody can be promoted",
             "{voters} 个投票成员中有 {up} 个在运行，需要 {needed} 个：无法提升任何节点"
@@ -206,7 +205,7 @@ pub fn no_majority(lang: Lang, of: Deciding, up: usize, voters: usize) -> String
 
 /// The decisions that need a majority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Deciding {
+pub enum MajorityDecides {
     /// Every write.
     Everything,
     /// The owner of a shard, or the master.
@@ -219,3 +218,6 @@ pub enum Deciding {
 pub fn cut(lang: Lang, shards: u8, copies: u8) -> String {
     say!(lang, "{shards} × {copies} copies", "{shards} × {copies} 副本")
 }
+
+#[doc(hidden)]
+pub use MajorityDecides as Deciding;

@@ -73,7 +73,6 @@ pub fn differ(lang: Lang, settings: usize) -> String {
 }
 
 /// Describes where two runs first diverge.
-#[inline(never)]
 pub fn difference(lang: Lang, difference: &Divergence, names: [&Names; 2]) -> String {
     let [one, other] = [0, 1].map(|place| run(lang, place));
     let here = usize::from(difference.of[0].is_none());

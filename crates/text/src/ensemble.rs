@@ -1,22 +1,22 @@
 //! Texts about ensembles, in the terms of Raft and Zab: log messages, roles and the status lines of members.
 
-mod facts;
 mod protocols;
+mod variables;
 
-pub use facts::{progress, variables};
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::cluster::{raft, zab};
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::message::{Brief, Kind, Refusal, Timer};
 use ha_lab_systems::ha::note::{Note, StepDown};
 use protocols::{raft_note, zab_note};
+pub use variables::{progress, variables};
 
-use super::card::rough;
+use super::card::countdown;
 use super::{Lang, Names, duration, length, refusal};
 
 /// The terms that a system uses for its roles and epochs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Dialect {
+pub enum Terminology {
     /// Master, standby, epoch.
     #[default]
     Pair,
@@ -27,10 +27,10 @@ pub enum Dialect {
 }
 
 /// Returns "term" for Raft, and "epoch" otherwise.
-fn era(lang: Lang, names: &Names) -> &'static str {
+fn epoch_word(lang: Lang, names: &Names) -> &'static str {
     match names.dialect {
-        Dialect::Raft => words!(lang, "term", "任期"),
-        Dialect::Pair | Dialect::Zab => words!(lang, "epoch", "纪元"),
+        Terminology::Raft => words!(lang, "term", "任期"),
+        Terminology::Pair | Terminology::Zab => words!(lang, "epoch", "纪元"),
     }
 }
 
@@ -40,45 +40,48 @@ pub fn term_heading(lang: Lang) -> &'static str {
 }
 
 /// Returns a note's log message in an ensemble's terms, or `None` if the master and standby wording applies.
-#[inline(never)]
 pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Option<String> {
     let name = |machine| names.name(lang, machine);
-    let (who, era, members) = (name(machine), era(lang, names), names.voters);
+    let (who, epoch_word, members) = (name(machine), epoch_word(lang, names), names.voters);
     Some(match *note {
         Note::Routed { to, epoch } if epoch > 0 => {
             let to = name(to);
-            say!(lang, "{who} now sends writes to {to}, {era} {epoch}.", "{who} 现在把写请求发往 {to}，{era} {epoch}。")
+            say!(
+                lang,
+                "{who} now sends writes to {to}, {epoch_word} {epoch}.",
+                "{who} 现在把写请求发往 {to}，{epoch_word} {epoch}。"
+            )
         }
         Note::StaleRefused { from, epoch, newest, .. } => {
             let from = name(from);
             say!(
                 lang,
-                "{who} refuses what comes from {from}: its {era} {epoch} is over, the newest is {newest}.",
-                "{who} 拒绝来自 {from} 的消息：{era} {epoch} 已过时，最新是 {newest}。"
+                "{who} refuses what comes from {from}: its {epoch_word} {epoch} is over, the newest is {newest}.",
+                "{who} 拒绝来自 {from} 的消息：{epoch_word} {epoch} 已过时，最新是 {newest}。"
             )
         }
         Note::BecameMaster { epoch, base, .. } => {
             let at = base.index;
             say!(
                 lang,
-                "{who} is leader of {era} {epoch} and serves: a majority has what it inherited, up to log {at}.",
-                "{who} 成为{era} {epoch} 的领导者并开始服务：它继承的日志（到 {at} 为止）已在多数派上。"
+                "{who} is leader of {epoch_word} {epoch} and serves: a majority has what it inherited, up to log {at}.",
+                "{who} 成为{epoch_word} {epoch} 的领导者并开始服务：它继承的日志（到 {at} 为止）已在多数派上。"
             )
         }
         Note::SteppedDown { epoch, why } => {
             let why = step_down(lang, why, names);
             say!(
                 lang,
-                "{who} is leader of {era} {epoch} no longer: {why}.",
-                "{who} 不再是{era} {epoch} 的领导者：{why}。"
+                "{who} is leader of {epoch_word} {epoch} no longer: {why}.",
+                "{who} 不再是{epoch_word} {epoch} 的领导者：{why}。"
             )
         }
         Note::Follows { master, epoch } => {
             let leader = name(master);
             say!(
                 lang,
-                "{who} follows the leader {leader} in {era} {epoch}.",
-                "{who} 在{era} {epoch} 跟随领导者 {leader}。"
+                "{who} follows the leader {leader} in {epoch_word} {epoch}.",
+                "{who} 在{epoch_word} {epoch} 跟随领导者 {leader}。"
             )
         }
         Note::Acknowledged { id, pos, standbys } => {
@@ -115,7 +118,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Optio
                 "{who} 把领导权移交给 {to}：不再接受写入。"
             )
         }
-        Note::SwitchoverFailed { to } if names.dialect == Dialect::Zab => {
+        Note::SwitchoverFailed { to } if names.dialect == Terminology::Zab => {
             let to = name(to);
             say!(
                 lang,
@@ -138,7 +141,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Optio
 /// Returns the log message for a note about failure detection or an election, and `None` for any other note.
 fn election_note(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<String> {
     let name = |machine| names.name(lang, machine);
-    let (era, members) = (era(lang, names), names.voters);
+    let (epoch_word, members) = (epoch_word(lang, names), names.voters);
     Some(match *note {
         // No timeout expired: the operating system closed the connection.
         Note::Suspected { master, silent_us: 0 } => {
@@ -174,28 +177,28 @@ fn election_note(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<St
             let at = last.index;
             say!(
                 lang,
-                "{who} is a candidate: it raises its {era} to {epoch}, votes for itself and asks the others; its log ends \
+                "{who} is a candidate: it raises its {epoch_word} to {epoch}, votes for itself and asks the others; its log ends \
                  at {at}.",
-                "{who} 成为候选人：把{era}升到 {epoch}，投票给自己并向其他成员拉票；它的日志到 {at} 为止。"
+                "{who} 成为候选人：把{epoch_word}升到 {epoch}，投票给自己并向其他成员拉票；它的日志到 {at} 为止。"
             )
         }
         Note::Voted { candidate, epoch, why: Refusal::None } => {
             let candidate = name(candidate);
             say!(
                 lang,
-                "{who} votes for {candidate} in {era} {epoch}.",
-                "{who} 在{era} {epoch} 把选票投给 {candidate}。"
+                "{who} votes for {candidate} in {epoch_word} {epoch}.",
+                "{who} 在{epoch_word} {epoch} 把选票投给 {candidate}。"
             )
         }
         Note::Voted { candidate, epoch, why } => {
             let (candidate, why) = (name(candidate), vote_refused(lang, why));
             say!(
                 lang,
-                "{who} refuses {candidate} its vote in {era} {epoch}: {why}.",
-                "{who} 在{era} {epoch} 拒绝投票给 {candidate}：{why}。"
+                "{who} refuses {candidate} its vote in {epoch_word} {epoch}: {why}.",
+                "{who} 在{epoch_word} {epoch} 拒绝投票给 {candidate}：{why}。"
             )
         }
-        Note::Decided { epoch, votes, .. } if names.dialect == Dialect::Zab => {
+        Note::Decided { epoch, votes, .. } if names.dialect == Terminology::Zab => {
             say!(
                 lang,
                 "{who} has a quorum that follows it, {votes} of {members}: it proposes epoch {epoch}.",
@@ -205,16 +208,16 @@ fn election_note(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<St
         Note::Decided { epoch, votes, .. } => {
             say!(
                 lang,
-                "{who} is elected in {era} {epoch} with {votes} of {members} votes; it cannot commit before an entry of its \
+                "{who} is elected in {epoch_word} {epoch} with {votes} of {members} votes; it cannot commit before an entry of its \
                  own has a majority.",
-                "{who} 在{era} {epoch} 当选，{members} 票中得到 {votes} 票；自己的日志条目复制到多数派之前，还不能提交。"
+                "{who} 在{epoch_word} {epoch} 当选，{members} 票中得到 {votes} 票；自己的日志条目复制到多数派之前，还不能提交。"
             )
         }
         Note::CanvassFailed { epoch, votes, needed } => {
             say!(
                 lang,
-                "{who} is not elected in {era} {epoch}: {votes} of {members} votes, {needed} were needed.",
-                "{who} 在{era} {epoch} 未能当选：{members} 票中得到 {votes} 票，需要 {needed} 票。"
+                "{who} is not elected in {epoch_word} {epoch}: {votes} of {members} votes, {needed} were needed.",
+                "{who} 在{epoch_word} {epoch} 未能当选：{members} 票中得到 {votes} 票，需要 {needed} 票。"
             )
         }
         _ => return None,
@@ -222,7 +225,6 @@ fn election_note(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<St
 }
 
 /// Returns the log message for a note that only ensembles produce.
-#[inline(never)]
 pub fn own_note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> String {
     let who = names.name(lang, machine);
     match *note {
@@ -250,15 +252,15 @@ pub fn own_note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> S
             "{who} has lost its disk and what it promised: it takes no part until it is replaced as a new member.",
             "{who} 的磁盘已损坏，做过的承诺也随之丢失：必须移除后作为新成员加入，才能重新参与。"
         ),
-        Note::Raft(said) => raft_note(lang, &who, &said, names),
-        Note::Zab(said) => zab_note(lang, &who, &said, names),
+        Note::Raft(note) => raft_note(lang, &who, &note, names),
+        Note::Zab(note) => zab_note(lang, &who, &note, names),
         _ => who,
     }
 }
 
 fn step_down(lang: Lang, why: StepDown, names: &Names) -> &'static str {
     match why {
-        StepDown::NoQuorum if names.dialect == Dialect::Zab => {
+        StepDown::NoQuorum if names.dialect == Terminology::Zab => {
             words!(lang, "a quorum of followers is gone", "跟随者已不足法定人数")
         }
         StepDown::NoQuorum => {
@@ -267,7 +269,7 @@ fn step_down(lang: Lang, why: StepDown, names: &Names) -> &'static str {
         StepDown::DiskFailed => words!(lang, "its disk takes no writes", "它的磁盘无法写入"),
         StepDown::Removed => words!(lang, "it belongs to the ensemble no more", "它已不属于该集群"),
         StepDown::Handover => words!(lang, "it hands the role over as planned", "按计划移交角色"),
-        _ if names.dialect == Dialect::Raft => words!(lang, "it has met a newer term", "它遇到了更新的任期"),
+        _ if names.dialect == Terminology::Raft => words!(lang, "it has met a newer term", "它遇到了更新的任期"),
         _ => words!(lang, "it has met a newer epoch", "它遇到了更新的纪元"),
     }
 }
@@ -284,7 +286,6 @@ fn vote_refused(lang: Lang, why: Refusal) -> &'static str {
 }
 
 /// Returns the short name of a message kind that only ensembles send.
-#[inline(never)]
 pub fn kind(lang: Lang, kind: Kind) -> &'static str {
     match kind {
         Kind::ReadIndex => words!(lang, "read index query", "读索引请求"),
@@ -331,38 +332,47 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 }
 
 /// Describes an ensemble's message with its key fields. Returns `None` for other messages.
-#[inline(never)]
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     let Brief { kind: what, epoch, number, count, .. } = *brief;
-    let era = era(lang, names);
+    let epoch_word = epoch_word(lang, names);
     let name = kind(lang, what);
     let details = match what {
         Kind::Canvass | Kind::VoteGranted | Kind::VoteRefused if count == 1 => {
-            say!(lang, "pre-vote for {era} {epoch}", "预投票，{era} {epoch}")
+            say!(lang, "pre-vote for {epoch_word} {epoch}", "预投票，{epoch_word} {epoch}")
         }
-        Kind::Canvass => say!(lang, "{era} {epoch}, log {number}", "{era} {epoch}，日志 {number}"),
+        Kind::Canvass => say!(lang, "{epoch_word} {epoch}, log {number}", "{epoch_word} {epoch}，日志 {number}"),
         Kind::VoteGranted | Kind::VoteRefused | Kind::Handover | Kind::ReadIndex => {
-            say!(lang, "{era} {epoch}", "{era} {epoch}")
+            say!(lang, "{epoch_word} {epoch}", "{epoch_word} {epoch}")
         }
-        Kind::Heartbeat | Kind::HeartbeatReply if names.dialect == Dialect::Zab => return Some(name.into()),
+        Kind::Heartbeat | Kind::HeartbeatReply if names.dialect == Terminology::Zab => return Some(name.into()),
         Kind::Heartbeat => {
-            say!(lang, "{era} {epoch}, committed {count}", "{era} {epoch}，已提交 {count}")
+            say!(lang, "{epoch_word} {epoch}, committed {count}", "{epoch_word} {epoch}，已提交 {count}")
         }
-        Kind::HeartbeatReply => say!(lang, "{era} {epoch}", "{era} {epoch}"),
+        Kind::HeartbeatReply => say!(lang, "{epoch_word} {epoch}", "{epoch_word} {epoch}"),
         Kind::Append if count == 0 => {
-            say!(lang, "{era} {epoch}, nothing new after log {number}", "{era} {epoch}，日志 {number} 之后无新内容")
+            say!(
+                lang,
+                "{epoch_word} {epoch}, nothing new after log {number}",
+                "{epoch_word} {epoch}，日志 {number} 之后无新内容"
+            )
         }
         Kind::Append => {
             let (first, last) = (number + 1, number + count);
             if first == last {
-                say!(lang, "{era} {epoch}, log {last}", "{era} {epoch}，日志 {last}")
+                say!(lang, "{epoch_word} {epoch}, log {last}", "{epoch_word} {epoch}，日志 {last}")
             } else {
-                say!(lang, "{era} {epoch}, log {first} to {last}", "{era} {epoch}，日志 {first} 至 {last}")
+                say!(
+                    lang,
+                    "{epoch_word} {epoch}, log {first} to {last}",
+                    "{epoch_word} {epoch}，日志 {first} 至 {last}"
+                )
             }
         }
-        Kind::AppendReply => say!(lang, "{era} {epoch}, has {number} on disk", "{era} {epoch}，{number} 已落盘"),
+        Kind::AppendReply => {
+            say!(lang, "{epoch_word} {epoch}, has {number} on disk", "{epoch_word} {epoch}，{number} 已落盘")
+        }
         Kind::AppendRefused | Kind::Copy => {
-            say!(lang, "{era} {epoch}, log {number}", "{era} {epoch}，日志 {number}")
+            say!(lang, "{epoch_word} {epoch}, log {number}", "{epoch_word} {epoch}，日志 {number}")
         }
         Kind::ReadIndexReply if count == 0 => words!(lang, "not leader", "不是领导者").into(),
         Kind::ReadIndexReply => say!(lang, "log {number}", "日志 {number}"),
@@ -391,7 +401,6 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
 }
 
 /// Returns the name of a member's timer.
-#[inline(never)]
 pub fn timer(lang: Lang, timer: Timer) -> &'static str {
     match timer {
         Timer::Raft(raft::Timer::Election) => words!(lang, "its election timeout", "选举超时"),
@@ -417,7 +426,7 @@ pub fn timer(lang: Lang, timer: Timer) -> &'static str {
 
 /// What a member is doing, with the numbers for its status line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Membership {
+pub enum MemberActivity {
     /// The member is leader and serves clients.
     Leads {
         /// Its term or epoch.
@@ -491,69 +500,68 @@ pub enum Membership {
 }
 
 /// Returns the status line of a member's card.
-#[inline(never)]
-pub fn membership(lang: Lang, what: Membership, names: &Names, brief: bool) -> String {
+pub fn membership(lang: Lang, what: MemberActivity, names: &Names, brief: bool) -> String {
     let name = |machine| names.name(lang, machine);
-    let era = era(lang, names);
+    let epoch_word = epoch_word(lang, names);
     match what {
-        Membership::Takes { term: 0 } if brief => words!(lang, "no epoch yet", "纪元未定").into(),
-        Membership::Leads { term, .. } | Membership::Takes { term } if brief => {
-            say!(lang, "{era} {term}", "{era} {term}")
+        MemberActivity::Takes { term: 0 } if brief => words!(lang, "no epoch yet", "纪元未定").into(),
+        MemberActivity::Leads { term, .. } | MemberActivity::Takes { term } if brief => {
+            say!(lang, "{epoch_word} {term}", "{epoch_word} {term}")
         }
-        Membership::Follows { term, left_us, .. } | Membership::Waits { term, left_us } if brief => {
-            let left = rough(lang, left_us);
-            say!(lang, "{era} {term} · {left} left", "{era} {term} · 还剩 {left}")
+        MemberActivity::Follows { term, left_us, .. } | MemberActivity::Waits { term, left_us } if brief => {
+            let left = countdown(lang, left_us);
+            say!(lang, "{epoch_word} {term} · {left} left", "{epoch_word} {term} · 还剩 {left}")
         }
-        Membership::Stands { votes, needed, .. } | Membership::Looks { votes, needed, .. } if brief => {
+        MemberActivity::Stands { votes, needed, .. } | MemberActivity::Looks { votes, needed, .. } if brief => {
             say!(lang, "{votes} of {needed} votes", "已得 {votes}/{needed} 票")
         }
-        Membership::Spare | Membership::Removed if brief => words!(lang, "has no vote", "没有投票权").into(),
-        Membership::Leads { term, with, of: members, beat_us } => {
-            let beat = rough(lang, beat_us);
+        MemberActivity::Spare | MemberActivity::Removed if brief => words!(lang, "has no vote", "没有投票权").into(),
+        MemberActivity::Leads { term, with, of: members, beat_us } => {
+            let beat = countdown(lang, beat_us);
             say!(
                 lang,
-                "{era} {term} · hears {with} of {members} · next heartbeat in {beat}",
-                "{era} {term} · {members} 个成员中联系得上 {with} 个 · {beat}后发下一次心跳"
+                "{epoch_word} {term} · hears {with} of {members} · next heartbeat in {beat}",
+                "{epoch_word} {term} · {members} 个成员中联系得上 {with} 个 · {beat}后发下一次心跳"
             )
         }
         // A Zab leader has no new epoch until a quorum has reported its accepted epochs.
-        Membership::Takes { term: 0 } => {
+        MemberActivity::Takes { term: 0 } => {
             words!(lang, "elected; its epoch is not decided yet", "已当选；新纪元尚未确定").to_owned()
         }
-        Membership::Takes { term } => {
-            say!(lang, "elected in {era} {term}; cannot commit yet", "在{era} {term} 当选；还不能提交")
+        MemberActivity::Takes { term } => {
+            say!(lang, "elected in {epoch_word} {term}; cannot commit yet", "在{epoch_word} {term} 当选；还不能提交")
         }
-        Membership::Follows { leader, term, left_us } => {
-            let (leader, left) = (name(leader), rough(lang, left_us));
+        MemberActivity::Follows { leader, term, left_us } => {
+            let (leader, left) = (name(leader), countdown(lang, left_us));
             say!(
                 lang,
-                "{era} {term} · follows {leader} · patience for {left}",
-                "{era} {term} · 跟随 {leader} · 还能等 {left}"
+                "{epoch_word} {term} · follows {leader} · patience for {left}",
+                "{epoch_word} {term} · 跟随 {leader} · 还能等 {left}"
             )
         }
-        Membership::Waits { term, left_us } => {
-            let left = rough(lang, left_us);
+        MemberActivity::Waits { term, left_us } => {
+            let left = countdown(lang, left_us);
             say!(
                 lang,
-                "{era} {term} · knows no leader · campaigns in {left}",
-                "{era} {term} · 不知道领导者 · {left}后参选"
+                "{epoch_word} {term} · knows no leader · campaigns in {left}",
+                "{epoch_word} {term} · 不知道领导者 · {left}后参选"
             )
         }
-        Membership::Stands { term, pre: true, votes, needed } => {
+        MemberActivity::Stands { term, pre: true, votes, needed } => {
             say!(
                 lang,
-                "asks who would vote for it in {era} {term}: {votes} of {needed}",
-                "询问谁会在{era} {term} 投给它：{votes} / {needed}"
+                "asks who would vote for it in {epoch_word} {term}: {votes} of {needed}",
+                "询问谁会在{epoch_word} {term} 投给它：{votes} / {needed}"
             )
         }
-        Membership::Stands { term, votes, needed, .. } => {
+        MemberActivity::Stands { term, votes, needed, .. } => {
             say!(
                 lang,
-                "asks for votes in {era} {term}: has {votes} of {needed}",
-                "在{era} {term} 拉票：已有 {votes} 票，需 {needed} 票"
+                "asks for votes in {epoch_word} {term}: has {votes} of {needed}",
+                "在{epoch_word} {term} 拉票：已有 {votes} 票，需 {needed} 票"
             )
         }
-        Membership::Looks { vote, round, votes, needed } => {
+        MemberActivity::Looks { vote, round, votes, needed } => {
             let vote = name(vote);
             say!(
                 lang,
@@ -561,14 +569,14 @@ pub fn membership(lang: Lang, what: Membership, names: &Names, brief: bool) -> S
                 "第 {round} 轮 · 投给 {vote}：{votes} / {needed} 同意"
             )
         }
-        Membership::Joins { leader } => {
+        MemberActivity::Joins { leader } => {
             let leader = name(leader);
             say!(lang, "is brought to the history of {leader}", "正在与 {leader} 的历史同步")
         }
-        Membership::Outside => words!(lang, "lost its disk; must be replaced", "磁盘已损坏；需要替换").into(),
-        Membership::Spare => words!(lang, "stands by; has no vote", "待命；没有投票权").into(),
-        Membership::Removed => words!(lang, "no longer a member; has no vote", "已不是成员；没有投票权").into(),
-        Membership::Halted { left_us } => {
+        MemberActivity::Outside => words!(lang, "lost its disk; must be replaced", "磁盘已损坏；需要替换").into(),
+        MemberActivity::Spare => words!(lang, "stands by; has no vote", "待命；没有投票权").into(),
+        MemberActivity::Removed => words!(lang, "no longer a member; has no vote", "已不是成员；没有投票权").into(),
+        MemberActivity::Halted { left_us } => {
             let left = length(lang, left_us / 100_000 * 100_000);
             say!(lang, "its disk failed; starts again in {left}", "磁盘故障；{left}后重新启动")
         }
@@ -576,13 +584,11 @@ pub fn membership(lang: Lang, what: Membership, names: &Names, brief: bool) -> S
 }
 
 /// Like [`role`], but short enough for a small card.
-#[inline(never)]
 pub fn role_briefly(lang: Lang, of: Role) -> &'static str {
     if of == Role::PreCandidate { words!(lang, "Pre-vote", "预投票") } else { role(lang, of) }
 }
 
 /// Returns the name of a member's role.
-#[inline(never)]
 pub fn role(lang: Lang, role: Role) -> &'static str {
     match role {
         Role::Leader => words!(lang, "Leader", "领导者"),

@@ -7,7 +7,7 @@ use ha_lab_study::evaluate::{
 use ha_lab_theory::Share;
 use ha_lab_typed::{NoText, Unread};
 
-use super::numbers::{self, digits};
+use super::calculator::{self, digits};
 use super::texts::texts;
 use super::{Lang, no_text};
 
@@ -152,12 +152,12 @@ pub fn moment(at: i64) -> String {
 
 /// Formats a duration given in seconds.
 pub fn length(lang: Lang, seconds: i64) -> String {
-    if seconds == 0 { words!(lang, "0 s", "0 秒").into() } else { numbers::time(lang, seconds as f64) }
+    if seconds == 0 { words!(lang, "0 s", "0 秒").into() } else { calculator::time(lang, seconds as f64) }
 }
 
 /// Formats an availability as a percentage, with the percent sign.
 pub fn percent(lang: Lang, share: Share) -> String {
-    let number = if share.down > 0.0 { numbers::percent(share) } else { "100".into() };
+    let number = if share.down > 0.0 { calculator::percent(share) } else { "100".into() };
     format!("{number}{}", lang.texts().percent_sign)
 }
 
@@ -271,7 +271,7 @@ pub fn refusal(lang: Lang, why: &EvaluationError) -> String {
         EvaluationError::Empty => words!(lang, "There is nothing in this list.", "清单是空的。").into(),
         EvaluationError::TooLong => words!(lang, "The list is longer than 2 MB.", "清单超过 2 MB。").into(),
         EvaluationError::TooMany => words!(lang, "The list has more than 10,000 rows.", "清单超过 10000 行。").into(),
-EvaluationError::NoColumns { known } => no_columns(lang, known),
+        EvaluationError::NoColumns { known } => no_columns(lang, known),
         EvaluationError::AmbiguousColumn { role: wanted, candidates } => {
             let wanted = role(lang, *wanted).to_lowercase();
             let candidates = list(lang, candidates.iter().map(|(index, header)| column(lang, *index, header)));
@@ -285,12 +285,12 @@ EvaluationError::NoColumns { known } => no_columns(lang, known),
             let known = list(lang, headers.iter().enumerate().map(|(index, header)| column(lang, index, header)));
             say!(lang, "There is no column “{name}”. The list has {known}.", "没有“{name}”这一列。清单中有：{known}。")
         }
-EvaluationError::UnknownService { name, services } => unknown_service(lang, name, services),
+        EvaluationError::UnknownService { name, services } => unknown_service(lang, name, services),
         EvaluationError::AmbiguousSheet { sheets } => {
             let sheets = quoted(lang, sheets);
             say!(lang, "The file has several incident lists: {sheets}.", "文件中有多份故障清单：{sheets}。")
         }
-EvaluationError::UnknownSheet { name, sheets } => unknown_sheet(lang, name, sheets),
+        EvaluationError::UnknownSheet { name, sheets } => unknown_sheet(lang, name, sheets),
         EvaluationError::NoYear { line, found } => say!(
             lang,
             "Line {line}: “{found}” has no year, and neither the title nor the period gives one.",
@@ -344,14 +344,15 @@ fn no_columns(lang: Lang, known: &[Column]) -> String {
             lang,
             "No row names the columns. The list needs a header with names such as start, end and cause.",
             "没有找到列名。故障清单上方应有一行列名，例如：开始时间、恢复时间、原因。"
-        ).into();
+        )
+        .into();
     }
     let known = list(lang, known.iter().map(|one| role(lang, *one).to_lowercase()));
     say!(
-                lang,
-                "The list needs a start, and an end or a duration. Only these columns were recognised: {known}.",
-                "只认出了这些列：{known}。需要“开始时间”，以及“恢复时间”或“时长”。"
-            )
+        lang,
+        "The list needs a start, and an end or a duration. Only these columns were recognised: {known}.",
+        "只认出了这些列：{known}。需要“开始时间”，以及“恢复时间”或“时长”。"
+    )
 }
 
 fn unknown_service(lang: Lang, name: &str, services: &[String]) -> String {
@@ -363,27 +364,19 @@ fn unknown_service(lang: Lang, name: &str, services: &[String]) -> String {
         );
     }
     let known = quoted(lang, services);
-    say!(
-                lang,
-                "No row has the service “{name}”. The list has {known}.",
-                "没有“{name}”这个服务。清单中有：{known}。"
-            )
+    say!(lang, "No row has the service “{name}”. The list has {known}.", "没有“{name}”这个服务。清单中有：{known}。")
 }
 
 fn unknown_sheet(lang: Lang, name: &str, sheets: &[String]) -> String {
     if sheets.is_empty() {
         return say!(
-                lang,
-                "There is no sheet “{name}”: the file is a single table.",
-                "没有“{name}”这个工作表：文件中只有一张表。"
-            );
+            lang,
+            "There is no sheet “{name}”: the file is a single table.",
+            "没有“{name}”这个工作表：文件中只有一张表。"
+        );
     }
     let known = quoted(lang, sheets);
-    say!(
-                lang,
-                "There is no sheet “{name}”. The file has {known}.",
-                "没有“{name}”这个工作表。文件中有：{known}。"
-            )
+    say!(lang, "There is no sheet “{name}”. The file has {known}.", "没有“{name}”这个工作表。文件中有：{known}。")
 }
 
 /// Formats a remark about one row.
@@ -411,7 +404,7 @@ pub fn remark(lang: Lang, remark: &Remark) -> String {
             words!(lang, "the state column says that the service was up.", "状态列显示服务正常。").into()
         }
         RemarkKind::TwoMeanings { found, readings } => {
-            numbers::not_read(lang, &Unread::Ambiguous { found: found.clone(), readings: readings.clone() })
+            calculator::not_read(lang, &Unread::Ambiguous { found: found.clone(), readings: readings.clone() })
         }
         RemarkKind::Open => words!(lang, "nobody says when it was over.", "没有恢复时间。").into(),
         RemarkKind::OpenUntilNow => words!(
@@ -457,7 +450,7 @@ pub fn windows(lang: Lang, alert: &Alert) -> String {
 
 /// Formats the time spent, with its share of the error budget.
 pub fn of_budget(lang: Lang, spent_s: i64, allowed_s: f64) -> String {
-    let (spent, share) = (length(lang, spent_s), numbers::share(lang, spent_s as f64 / allowed_s, 2));
+    let (spent, share) = (length(lang, spent_s), calculator::share(lang, spent_s as f64 / allowed_s, 2));
     say!(lang, "{spent}, {share} of it", "{spent}，占 {share}")
 }
 
@@ -474,12 +467,12 @@ pub fn outages(lang: Lang, some: usize, all: usize) -> String {
 /// Returns sentences about the users' reports.
 pub fn felt(lang: Lang, felt: &UserReports) -> Vec<String> {
     let UserReports { known, first, earlier_s, reports, .. } = felt;
-    let mut said = Vec::new();
+    let mut rendered = Vec::new();
     if let Some(reports) = reports {
-        said.push(say!(lang, "{reports} reports in {known} outages.", "{known} 次中断共收到 {reports} 条反馈。"));
+        rendered.push(say!(lang, "{reports} reports in {known} outages.", "{known} 次中断共收到 {reports} 条反馈。"));
     }
     if reports.is_none() {
-        said.push(say!(
+        rendered.push(say!(
             lang,
             "In {first} of {known} outages users knew before the monitoring did.",
             "{known} 次中断里，有 {first} 次是用户先于监控发现的。"
@@ -487,13 +480,13 @@ pub fn felt(lang: Lang, felt: &UserReports) -> Vec<String> {
     }
     if let Some(earlier_s) = earlier_s {
         let by = length(lang, earlier_s.abs());
-        said.push(match earlier_s {
+        rendered.push(match earlier_s {
             0 => words!(lang, "In the median outage both came at the same time.", "中位情况下，两者同时发现。").into(),
             1.. => say!(lang, "In the median outage they were {by} earlier.", "中位情况下，用户早 {by}。"),
             _ => say!(lang, "In the median outage they were {by} later.", "中位情况下，用户晚 {by}。"),
         });
     }
-    said
+    rendered
 }
 
 /// Formats the 95 % confidence interval of the availability.

@@ -67,7 +67,6 @@ pub fn event(lang: Lang, event: &Event<Ha>, names: &Names) -> String {
     names.finish(lang, text)
 }
 
-#[inline(never)]
 fn machine_is(lang: Lang, who: &str, status: Status, lost_writes: u32) -> String {
     let text = match status {
         Status::Up => say!(lang, "{who} is up.", "{who} 正在运行。"),
@@ -126,7 +125,7 @@ fn close(lang: Lang, reason: CloseReason) -> &'static str {
 
 /// Returns the text that a screen reader announces for a key event, without its time. Returns `None` for other events.
 pub fn announcement(lang: Lang, what: &Event<Ha>, names: &Names) -> Option<String> {
-    let is_turn = match what {
+    let is_key_event = match what {
         Event::Fault { .. } => true,
         Event::Machine { status, .. } => matches!(status, Status::Up | Status::Down | Status::Crashed),
         Event::Note { note, .. } => matches!(
@@ -162,5 +161,5 @@ pub fn announcement(lang: Lang, what: &Event<Ha>, names: &Names) -> Option<Strin
         ),
         _ => false,
     };
-    is_turn.then(|| event(lang, what, names))
+    is_key_event.then(|| event(lang, what, names))
 }

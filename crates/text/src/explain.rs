@@ -12,8 +12,8 @@ use ha_lab_engine::explain::{ActualState, Belief, Explanation, ServiceStatus, St
 use ha_lab_sim::{MachineId, SimTime};
 pub use reason::{guard, obstacle, waiting};
 
-use super::card::rough;
-use super::{Dialect, Lang, Names};
+use super::card::countdown;
+use super::{Lang, Names, Terminology};
 
 /// The fixed texts of the explanation panel.
 #[derive(Debug)]
@@ -66,53 +66,52 @@ impl Lang {
 }
 
 /// The maximum number of sentences in an explanation.
-const MOST: usize = 4;
+const MAX_SENTENCES: usize = 4;
 /// The number of machines that are named when a long list is shortened.
-const NAMED: usize = 3;
+const MAX_NAMED: usize = 3;
 
 /// Explains the current state in at most four sentences. `complete` says whether the forecast has finished.
-#[inline(never)]
 pub fn explanation(lang: Lang, now: &Explanation, complete: bool, names: &Names) -> Vec<String> {
-    let teller = Teller { lang, names, at: now.at };
-    let mut all = if now.is_calm() { teller.calm(now) } else { teller.trouble(now, complete) };
-    all.truncate(MOST);
+    let explainer = Explainer { lang, names, at: now.at };
+    let mut all = if now.is_calm() { explainer.healthy(now) } else { explainer.trouble(now, complete) };
+    all.truncate(MAX_SENTENCES);
     all.into_iter().map(|sentence| names.finish(lang, sentence)).collect()
 }
 
 /// Writes the sentences of an explanation.
-struct Teller<'a> {
+struct Explainer<'a> {
     lang: Lang,
     names: &'a Names,
     at: SimTime,
 }
 
 /// Returns "master" or "leader", whichever the tier of the machine `among` uses.
-fn chief(lang: Lang, names: &Names, among: MachineId) -> &'static str {
+fn master_word(lang: Lang, names: &Names, among: MachineId) -> &'static str {
     match names.spoken_by(among).dialect {
-        Dialect::Pair => words!(lang, "master", "主节点"),
-        Dialect::Raft | Dialect::Zab => words!(lang, "leader", "领导者"),
+        Terminology::Pair => words!(lang, "master", "主节点"),
+        Terminology::Raft | Terminology::Zab => words!(lang, "leader", "领导者"),
     }
 }
 
 /// Lists machines for a sentence: "A, B and C".
 fn list(lang: Lang, names: &Names, who: &[MachineId]) -> String {
-    let shown = if who.len() > NAMED + 1 { NAMED } else { who.len() };
-    let mut said: Vec<String> = who[..shown].iter().map(|id| names.name(lang, *id)).collect();
+    let shown = if who.len() > MAX_NAMED + 1 { MAX_NAMED } else { who.len() };
+    let mut rendered: Vec<String> = who[..shown].iter().map(|id| names.name(lang, *id)).collect();
     let more = who.len() - shown;
     match lang {
-        Lang::Zh if more > 0 => format!("{} 等 {} 台机器", said.join("、"), who.len()),
-        Lang::Zh => said.join("、"),
+        Lang::Zh if more > 0 => format!("{} 等 {} 台机器", rendered.join("、"), who.len()),
+        Lang::Zh => rendered.join("、"),
         Lang::En => {
             if more > 0 {
-                said.push(format!("{more} more"));
+                rendered.push(format!("{more} more"));
             }
-            let last = said.pop().unwrap_or_default();
-            if said.is_empty() { last } else { format!("{} and {last}", said.join(", ")) }
+            let last = rendered.pop().unwrap_or_default();
+            if rendered.is_empty() { last } else { format!("{} and {last}", rendered.join(", ")) }
         }
     }
 }
 
-impl Teller<'_> {
+impl Explainer<'_> {
     fn name(&self, id: MachineId) -> String {
         self.names.name(self.lang, id)
     }
@@ -121,22 +120,22 @@ impl Teller<'_> {
         list(self.lang, self.names, who)
     }
 
-    fn chief(&self, among: MachineId) -> &'static str {
-        chief(self.lang, self.names, among)
+    fn master_word(&self, among: MachineId) -> &'static str {
+        master_word(self.lang, self.names, among)
     }
 
     /// Formats the time from now until `at`.
     fn until(&self, at: SimTime) -> String {
-        rough(self.lang, at.since(self.at))
+        countdown(self.lang, at.since(self.at))
     }
 
     /// Formats the time from `at` until now.
     fn since(&self, at: SimTime) -> String {
-        rough(self.lang, self.at.since(at))
+        countdown(self.lang, self.at.since(at))
     }
 
     /// Explains a healthy system.
-    fn calm(&self, now: &Explanation) -> Vec<String> {
+    fn healthy(&self, now: &Explanation) -> Vec<String> {
         let lang = self.lang;
         let Some(leader) = now.leader else {
             return vec![
@@ -144,15 +143,15 @@ impl Teller<'_> {
                     .into(),
             ];
         };
-        let (chief, who) = (self.chief(leader), self.name(leader));
+        let (master_word, who) = (self.master_word(leader), self.name(leader));
         let mut all = vec![say!(
             lang,
-            "{who} is the {chief}, all the others know that, and clients are served.",
-            "{who} 是{chief}，其他机器也都知道，客户端的请求正常得到响应。"
+            "{who} is the {master_word}, all the others know that, and clients are served.",
+            "{who} 是{master_word}，其他机器也都知道，客户端的请求正常得到响应。"
         )];
         all.extend(self.lost(now.lost));
         if let Some(notice_us) = now.notice_us {
-            let limit = rough(lang, notice_us);
+            let limit = countdown(lang, notice_us);
             all.push(say!(
                 lang,
                 "If {who} fell silent now, the others would notice after {limit}.",
@@ -165,11 +164,11 @@ impl Teller<'_> {
     /// Explains a system that has a problem or is about to change.
     fn trouble(&self, now: &Explanation, complete: bool) -> Vec<String> {
         let mut causes: Vec<String> = now.split.iter().map(|split| self.split(split.nodes)).collect();
-        // If several nodes are wrong about the same machine, only the first has priority.
+        // If several nodes are wrong about the same machine, mention only the first.
         let mut known = Vec::new();
         for belief in &now.beliefs {
-            let is_said = now.split.is_some() && matches!(belief, Belief::Rule { .. });
-            if is_said || known.contains(&belief.about()) {
+            let is_covered = now.split.is_some() && matches!(belief, Belief::Rule { .. });
+            if is_covered || known.contains(&belief.about()) {
                 continue;
             }
             if let Belief::Healthy { hangs, .. } = belief {
@@ -182,12 +181,12 @@ impl Teller<'_> {
                 known.push(belief.about());
             }
         }
-        let unknown = now.troubles.iter().filter_map(|trouble| self.and_more(trouble, &known));
+        let unknown = now.troubles.iter().filter_map(|trouble| self.further_problem(trouble, &known));
         causes.extend(unknown.collect::<Vec<_>>());
         causes.extend(self.lost(now.lost));
         let coming = self.forecast(now, complete);
-        let mut all: Vec<String> = self.fare(now).into_iter().collect();
-        let room = MOST - all.len() - coming.len().min(2);
+        let mut all: Vec<String> = self.client_impact(now).into_iter().collect();
+        let room = MAX_SENTENCES - all.len() - coming.len().min(2);
         all.extend(causes.into_iter().take(room));
         all.extend(coming.into_iter().take(2));
         all
@@ -211,16 +210,16 @@ impl Teller<'_> {
     }
 
     /// Describes how clients are affected, if they are.
-    fn fare(&self, now: &Explanation) -> Option<String> {
+    fn client_impact(&self, now: &Explanation) -> Option<String> {
         let lang = self.lang;
         Some(match now.fare {
             ServiceStatus::Served if now.split.is_none() => match now.leader {
                 Some(leader) => {
-                    let (leader, chief) = (self.name(leader), self.chief(leader));
+                    let (leader, master_word) = (self.name(leader), self.master_word(leader));
                     say!(
                         lang,
-                        "{leader} is the {chief}, and clients are served.",
-                        "{leader} 是{chief}，客户端的请求正常得到响应。"
+                        "{leader} is the {master_word}, and clients are served.",
+                        "{leader} 是{master_word}，客户端的请求正常得到响应。"
                     )
                 }
                 None if now.forecast.unserved.is_some() => {
@@ -229,8 +228,8 @@ impl Teller<'_> {
                 None => words!(lang, "Clients are served.", "客户端的请求正常得到响应。").into(),
             },
             ServiceStatus::Unknown if now.split.is_none() => {
-                let (leader, chief) = now.leader.map(|leader| (self.name(leader), self.chief(leader)))?;
-                say!(lang, "{leader} is the {chief}.", "{leader} 是{chief}。")
+                let (leader, master_word) = now.leader.map(|leader| (self.name(leader), self.master_word(leader)))?;
+                say!(lang, "{leader} is the {master_word}.", "{leader} 是{master_word}。")
             }
             ServiceStatus::Unknown | ServiceStatus::Served => return None,
             // In a pool or with several shards, one waiting request says nothing about the others.
@@ -268,7 +267,7 @@ impl Teller<'_> {
 
     /// Describes a machine's actual state, as the second half of a sentence.
     fn reality(&self, who: MachineId, reality: ActualState) -> String {
-        let (lang, whom, chief) = (self.lang, self.name(who), self.chief(who));
+        let (lang, whom, master_word) = (self.lang, self.name(who), self.master_word(who));
         match reality {
             ActualState::Gone(StopReason::Down) => say!(lang, "{whom} is down", "{whom} 已宕机"),
             ActualState::Gone(StopReason::Frozen) => say!(lang, "{whom} is frozen", "{whom} 已冻结"),
@@ -276,7 +275,7 @@ impl Teller<'_> {
                 say!(lang, "{whom} has not finished starting up", "{whom} 还在启动")
             }
             ActualState::CutOff => say!(lang, "{whom} is cut off by the network", "{whom} 的网络不通"),
-            ActualState::NotMaster => say!(lang, "{whom} is not {chief} any more", "{whom} 已不是{chief}"),
+            ActualState::NotMaster => say!(lang, "{whom} is not {master_word} any more", "{whom} 已不是{master_word}"),
         }
     }
 
@@ -285,24 +284,26 @@ impl Teller<'_> {
         match belief {
             Belief::Follow { who, whom, reality, .. } => {
                 let (reality, is_one) = (self.reality(*whom, *reality), who.len() == 1);
-                let (chief, who, whom) = (self.chief(*whom), self.list(who), self.name(*whom));
+                let (master_word, who, whom) = (self.master_word(*whom), self.list(who), self.name(*whom));
                 let verb = if is_one { "believes" } else { "believe" };
                 say!(
                     lang,
-                    "{reality}, but {who} still {verb} {whom} is the {chief}.",
-                    "{reality}，但 {who} 还把它当作{chief}。"
+                    "{reality}, but {who} still {verb} {whom} is the {master_word}.",
+                    "{reality}，但 {who} 还把它当作{master_word}。"
                 )
             }
             Belief::Rule { who, over: Some((by, _)), frozen: true, .. } => {
-                let (who, by, chief) = (self.name(*who), self.name(*by), self.chief(*who));
+                let (who, by, master_word) = (self.name(*who), self.name(*by), self.master_word(*who));
                 say!(
                     lang,
-                    "{who} is frozen: when it wakes up, it will still believe it is the {chief}, but {by} has taken its place.",
-                    "{who} 已冻结：醒来时它仍会以为自己是{chief}，其实 {by} 已经接替。"
+                    "{who} is frozen: when it wakes up, it will still believe it is the {master_word}, but {by} has taken its place.",
+                    "{who} 已冻结：醒来时它仍会以为自己是{master_word}，其实 {by} 已经接替。"
                 )
             }
             // An elected leader may not be serving yet. The forecast reports when it does.
-            Belief::Rule { who, over: Some((by, _)), .. } if self.names.spoken_by(*who).dialect != Dialect::Pair => {
+            Belief::Rule { who, over: Some((by, _)), .. }
+                if self.names.spoken_by(*who).dialect != Terminology::Pair =>
+            {
                 let (who, by) = (self.name(*who), self.name(*by));
                 say!(
                     lang,
@@ -311,21 +312,21 @@ impl Teller<'_> {
                 )
             }
             Belief::Rule { who, over: Some((by, _)), .. } => {
-                let (who, by, chief) = (self.name(*who), self.name(*by), self.chief(*who));
+                let (who, by, master_word) = (self.name(*who), self.name(*by), self.master_word(*who));
                 say!(
                     lang,
-                    "{who} still believes it is the {chief}, but {by} has taken its place.",
-                    "{who} 仍以为自己是{chief}，其实 {by} 已经接替它。"
+                    "{who} still believes it is the {master_word}, but {by} has taken its place.",
+                    "{who} 仍以为自己是{master_word}，其实 {by} 已经接替它。"
                 )
             }
             Belief::Rule { who, hears, .. } => {
-                let (who, chief) = (self.name(*who), self.chief(*who));
+                let (who, master_word) = (self.name(*who), self.master_word(*who));
                 let (heard, needed) = hears.unwrap_or_default();
                 say!(
                     lang,
-                    "{who} still believes it is the {chief}, but it has lost its majority: it needs {needed} voters, itself \
+                    "{who} still believes it is the {master_word}, but it has lost its majority: it needs {needed} voters, itself \
                      included, and can reach only {heard}.",
-                    "{who} 仍以为自己是{chief}，却已联系不上多数派：至少要有 {needed} 个投票成员（含自己），现在只有 {heard} 个。"
+                    "{who} 仍以为自己是{master_word}，却已联系不上多数派：至少要有 {needed} 个投票成员（含自己），现在只有 {heard} 个。"
                 )
             }
             Belief::Ask { who, whom, reality } => {
@@ -343,24 +344,7 @@ impl Teller<'_> {
                     "{who} 仍把请求发给 {whom}，但{reality}。"
                 )
             }
-            Belief::Miss { who, whom, is_cut } => {
-                let is_one = who.len() == 1;
-                let (who, whom) = (self.list(who), self.name(*whom));
-                let verb = if is_one { "thinks" } else { "think" };
-                if *is_cut {
-                    say!(
-                        lang,
-                        "{who} {verb} {whom} is dead, but {whom} is running: only the network between them is cut.",
-                        "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是它们之间的网络断了。"
-                    )
-                } else {
-                    say!(
-                        lang,
-                        "{who} {verb} {whom} is dead, but {whom} is running: nothing came from it for too long.",
-                        "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是太久没有收到它的消息。"
-                    )
-                }
-            }
+            Belief::Miss { who, whom, is_cut } => self.false_suspicion(who, *whom, *is_cut),
             Belief::Claim { manager: None, worker, reality, .. } => {
                 let reality = self.reality(*worker, *reality);
                 say!(
@@ -385,6 +369,27 @@ impl Teller<'_> {
         }
     }
 
+    /// Describes machines that suspect `whom`, although it is running.
+    fn false_suspicion(&self, who: &[MachineId], whom: MachineId, is_cut: bool) -> String {
+        let lang = self.lang;
+        let is_one = who.len() == 1;
+        let (who, whom) = (self.list(who), self.name(whom));
+        let verb = if is_one { "thinks" } else { "think" };
+        if is_cut {
+            say!(
+                lang,
+                "{who} {verb} {whom} is dead, but {whom} is running: only the network between them is cut.",
+                "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是它们之间的网络断了。"
+            )
+        } else {
+            say!(
+                lang,
+                "{who} {verb} {whom} is dead, but {whom} is running: nothing came from it for too long.",
+                "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是太久没有收到它的消息。"
+            )
+        }
+    }
+
     /// Describes machines with a gray failure, which look healthy but fail requests.
     fn gray(&self, who: &[MachineId], hangs: bool) -> String {
         let (verb, them) = if who.len() == 1 { ("shows", "it looks") } else { ("show", "they look") };
@@ -405,7 +410,7 @@ impl Teller<'_> {
     }
 
     /// Describes a further problem, leaving out the machines in `known`, which earlier sentences have covered.
-    fn and_more(&self, trouble: &Trouble, known: &[MachineId]) -> Option<String> {
+    fn further_problem(&self, trouble: &Trouble, known: &[MachineId]) -> Option<String> {
         let lang = self.lang;
         let news: Vec<MachineId> = trouble.who().iter().copied().filter(|id| !known.contains(id)).collect();
         let (who, whole) = (self.list(&news), self.list(trouble.who()));

@@ -133,7 +133,6 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
 }
 
 /// Returns a fault's log message, which also says what injected it.
-#[inline(never)]
 pub fn fault(lang: Lang, origin: Origin, fault: &Fault<Ha>, names: &Names) -> String {
     let what = what(lang, fault, names);
     match origin {
@@ -221,9 +220,9 @@ pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
             let (a, b, share) = (one(a), one(b), ppm(lang, share));
             say!(lang, "the link between {a} and {b} loses {share} of all datagrams", "{a} 与 {b} 之间丢包 {share}")
         }
-Fault::Delay(a, b, latency_us, jitter_us) => delay(lang, &one(a), &one(b), latency_us, jitter_us),
-Fault::ClockJump(m, by_us) => clock_jump(lang, &one(m), by_us),
-Fault::ClockRate(m, ppb) => clock_rate(lang, &one(m), ppb),
+        Fault::Delay(a, b, latency_us, jitter_us) => delay(lang, &one(a), &one(b), latency_us, jitter_us),
+        Fault::ClockJump(m, by_us) => clock_jump(lang, &one(m), by_us),
+        Fault::ClockRate(m, ppb) => clock_rate(lang, &one(m), ppb),
         Fault::Command(m, order) => command(lang, &one(m), order, names),
     }
 }
@@ -232,18 +231,24 @@ fn delay(lang: Lang, a: &str, b: &str, latency_us: u32, jitter_us: u32) -> Strin
     let (latency, jitter) = (length(lang, latency_us.into()), length(lang, jitter_us.into()));
     match (latency_us, jitter_us) {
         (0, 0) => say!(lang, "the link between {a} and {b} is as fast as before", "{a} 与 {b} 之间的延迟恢复正常"),
-        (_, 0) => say!(lang, "the link between {a} and {b} takes {latency} longer", "{a} 与 {b} 之间的延迟增加 {latency}"),
+        (_, 0) => {
+            say!(lang, "the link between {a} and {b} takes {latency} longer", "{a} 与 {b} 之间的延迟增加 {latency}")
+        }
         _ => say!(
-                lang,
-                "the link between {a} and {b} takes {latency} longer, with {jitter} of jitter",
-                "{a} 与 {b} 之间的延迟增加 {latency}，抖动 {jitter}"
-            ),
+            lang,
+            "the link between {a} and {b} takes {latency} longer, with {jitter} of jitter",
+            "{a} 与 {b} 之间的延迟增加 {latency}，抖动 {jitter}"
+        ),
     }
 }
 
 fn clock_jump(lang: Lang, m: &str, by_us: i64) -> String {
     let by = length(lang, by_us.unsigned_abs());
-    if by_us < 0 { say!(lang, "the clock of {m} jumps back by {by}", "{m} 的时钟向后跳 {by}") } else { say!(lang, "the clock of {m} jumps ahead by {by}", "{m} 的时钟向前跳 {by}") }
+    if by_us < 0 {
+        say!(lang, "the clock of {m} jumps back by {by}", "{m} 的时钟向后跳 {by}")
+    } else {
+        say!(lang, "the clock of {m} jumps ahead by {by}", "{m} 的时钟向前跳 {by}")
+    }
 }
 
 fn clock_rate(lang: Lang, m: &str, ppb: i64) -> String {

@@ -53,12 +53,12 @@ impl Lang {
 }
 
 /// Compares the predicted master with the actual one. A name of `None` means that there is no master.
-pub fn who(lang: Lang, said: Option<Option<&str>>, was: Option<&str>) -> String {
+pub fn who(lang: Lang, predicted: Option<Option<&str>>, was: Option<&str>) -> String {
     match was {
-        Some(name) if said == Some(was) => {
+        Some(name) if predicted == Some(was) => {
             return say!(lang, "You said {name}, and so it was.", "你选的是 {name}，这次运行中也正是 {name}。");
         }
-        None if said == Some(None) => {
+        None if predicted == Some(None) => {
             return words!(lang, "You said nobody, and so it was.", "你选的是“没有”，这次运行中果然没有主节点。")
                 .into();
         }
@@ -68,12 +68,12 @@ pub fn who(lang: Lang, said: Option<Option<&str>>, was: Option<&str>) -> String 
         Some(name) => say!(lang, "In this run it was {name}.", "这次运行中是 {name}。"),
         None => words!(lang, "In this run it was nobody.", "这次运行中没有主节点。").into(),
     };
-    let said = match said {
+    let rendered = match predicted {
         Some(Some(name)) => say!(lang, "You said {name}. ", "你选的是 {name}。"),
         Some(None) => words!(lang, "You said nobody. ", "你选的是“没有”。").into(),
         None => String::new(),
     };
-    said + &was
+    rendered + &was
 }
 
 /// Names a node that the reader can pick: "Node B", or its custom name.

@@ -329,7 +329,7 @@ labels! {
 
 labels! {
     /// The labels of metrics.
-    Figures;
+    MetricLabels;
 
     availability: "Availability of the service", "The share of time in which writes could be done, measured by a probe at every client site."; "服务可用性", "能够完成写入的时间占比，由每个客户端站点的探测测得。";
     availability_reads: "Availability for reads", "The share of time in which reads could be done."; "读可用性", "能够完成读取的时间占比。";

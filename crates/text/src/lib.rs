@@ -1,13 +1,13 @@
-//! Every sentence of the lab, in English and Chinese.
+//! All user-facing text of the lab, in English and Chinese.
 //!
-//! Texts that never change are fields of structs ([`Texts`], [`Options`], [`Actions`], [`Figures`]): one that is
-//! missing in a language does not compile. Sentences about what happened are functions of the event: [`event`]
-//! turns any [`Event`](ha_lab_sim::Event) of a trace into prose that says what happened *and why*.
+//! Fixed texts are struct fields ([`Texts`], [`Options`], [`Actions`], [`MetricLabels`]), so a missing translation is a
+//! compile error. Other texts are functions. For example, [`event`] returns the log message for any
+//! [`Event`](ha_lab_sim::Event) of a trace.
 //!
-//! What always holds:
+//! Every text follows these rules:
 //!
-//! - Terms are those of the design's list of words, the same in interface, log and documents.
-//! - Log sentences begin with who did it, end with a full stop, and need no knowledge of the code.
+//! - The interface, the log and the documentation use the same terms.
+//! - A log message starts with its subject, says what happened and why, and ends with a full stop.
 //! - Chinese uses full-width punctuation, and a space between Han characters and Latin letters or digits.
 //!
 //! ```
@@ -22,7 +22,7 @@
 //! assert_eq!(event(Lang::Zh, &suspicion, &names), "B 怀疑 A 已失效：已有 3.00 秒没有收到心跳。");
 //! ```
 
-/// The same sentence in both languages; each can name the variables in scope.
+/// Formats the English or Chinese template, which can name the variables in scope.
 macro_rules! say {
     ($lang:expr, $en:literal, $zh:literal) => {
         match $lang {
@@ -32,7 +32,7 @@ macro_rules! say {
     };
 }
 
-/// The same words in both languages, without variables.
+/// Picks the English or Chinese literal.
 macro_rules! words {
     ($lang:expr, $en:literal, $zh:literal) => {
         match $lang {
@@ -42,7 +42,7 @@ macro_rules! words {
     };
 }
 
-/// The name of one option. What [`Lang::options`] returns brings every name and explanation along, and the first visit needs a few.
+/// Returns the name of one option. Unlike [`Lang::options`], it doesn't pull all the labels into the page's first load.
 #[macro_export]
 macro_rules! option_name {
     ($lang:expr, $field:ident) => {
@@ -53,7 +53,7 @@ macro_rules! option_name {
     };
 }
 
-/// One fixed text, for the same reason: what [`Lang::texts`] returns brings all of them along.
+/// Returns one fixed text. Unlike [`Lang::texts`], it doesn't pull all the texts into the page's first load.
 #[macro_export]
 macro_rules! text {
     ($lang:expr, $field:ident) => {
@@ -66,11 +66,13 @@ macro_rules! text {
 
 mod action;
 mod agent;
+pub mod calculator;
 mod card;
 pub mod challenge;
 pub mod choose;
 pub mod cluster;
 pub mod compare;
+mod compat;
 mod ensemble;
 pub mod evaluate;
 mod event;
@@ -78,27 +80,26 @@ pub mod explain;
 mod fault;
 pub mod forecast;
 pub mod guide;
+mod invariant;
 mod labels;
 pub mod lesson;
 pub mod lesson_gap;
+mod lesson_texts;
 mod message;
 mod names;
 mod note;
 mod notice;
 mod number;
-pub mod numbers;
 mod outage;
 pub mod pool;
 pub mod predict;
 mod problem;
-mod promise;
 mod registry;
 mod schedule;
 mod sentinel;
 mod share;
 pub mod spacetime;
-mod tale;
-mod teaching;
+mod summary;
 mod texts;
 mod topic;
 mod tree;
@@ -110,13 +111,16 @@ mod tests;
 
 pub use action::{action, action_among, target, unable, unable_among};
 pub use card::{
-    Doing, budget, cost, cuts_power, doing, doing_briefly, holds, objective_missed, objective_not_measured, only,
-    slowest, was_called,
+    NodeActivity, budget, cost, cuts_power, doing, doing_briefly, holds, objective_missed, objective_not_measured,
+    only, slowest, was_called,
 };
-pub use ensemble::{Dialect, Membership, progress, role, role_briefly, term_heading, variables};
+pub use compat::*;
+pub use ensemble::{MemberActivity, Terminology, progress, role, role_briefly, term_heading, variables};
 pub use event::{announcement, event, status};
 pub use fault::{Actions, action_label, choice, choice_among, fault};
-pub use labels::{ClusterOptions, Figures, Label, Options, PoolOptions, option};
+pub use invariant::breach;
+pub use labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
+pub use lesson_texts::{LessonTexts, no_lesson, read_of, step_of, steps};
 pub use message::{kind, message, message_between, timer, timer_among};
 pub use names::Names;
 pub use note::{note, refusal};
@@ -128,17 +132,15 @@ pub use outage::{cause, live, service_turns, state};
 #[doc(hidden)]
 pub use problem::compat::{place, unread};
 pub use problem::{expected, found, location, no_text};
-pub use promise::breach;
 pub use registry::node_name;
 pub use schedule::{
-    Cast, ScheduleOptions, ScheduleTexts, about, machine_choice, missing_choice, number_between, role_label,
+    ScheduleOptions, ScheduleTexts, SystemRoles, about, machine_choice, missing_choice, number_between, role_label,
     short_choice, should_be, with_own_name, within, zone_choice,
 };
 pub use sentinel::{sentinel_believes, sentinel_facts};
 pub use share::{ShareTexts, no_code};
 pub use spacetime::SpacetimeTexts;
-pub use tale::{Data, Service, Tale, Whom, tale};
-pub use teaching::{LessonTexts, no_lesson, read_of, step_of, steps};
+pub use summary::{AffectedClients, Data, RunSummary, Service, summary};
 pub use texts::{ClusterTexts, Texts};
 pub use topic::topic;
 pub use years::YearsTexts;
@@ -148,25 +150,25 @@ pub use years::YearsTexts;
 pub enum Lang {
     /// English.
     En,
-    /// Chinese, simplified.
+    /// Simplified Chinese.
     Zh,
 }
 
 impl Lang {
-    /// Both.
+    /// All languages.
     pub const ALL: [Self; 2] = [Self::En, Self::Zh];
 
-    /// Its tag for `<html lang>` (BCP 47).
+    /// Returns the language tag for `<html lang>` (BCP 47).
     pub fn tag(self) -> &'static str {
         words!(self, "en", "zh-CN")
     }
 
-    /// The language for a browser's or a stored tag: Chinese for `zh` in any form, else English.
+    /// Returns Chinese for any tag that starts with `zh`, and English for all others.
     pub fn from_tag(tag: &str) -> Self {
         if tag.get(..2).is_some_and(|start| start.eq_ignore_ascii_case("zh")) { Self::Zh } else { Self::En }
     }
 
-    /// The other one: what the switch in the header goes to.
+    /// Returns the other language.
     #[must_use]
     pub fn other(self) -> Self {
         match self {
@@ -175,7 +177,7 @@ impl Lang {
         }
     }
 
-    /// The fixed texts of the page.
+    /// Returns the fixed texts of the page.
     pub fn texts(self) -> &'static Texts {
         match self {
             Self::En => &Texts::EN,
@@ -183,7 +185,7 @@ impl Lang {
         }
     }
 
-    /// The fixed texts of a cluster.
+    /// Returns the fixed texts of a cluster.
     pub fn cluster_texts(self) -> &'static ClusterTexts {
         match self {
             Self::En => &ClusterTexts::EN,
@@ -191,7 +193,7 @@ impl Lang {
         }
     }
 
-    /// Every option of a scenario.
+    /// Returns the labels of a scenario's options.
     pub fn options(self) -> &'static Options {
         match self {
             Self::En => &Options::EN,
@@ -199,7 +201,7 @@ impl Lang {
         }
     }
 
-    /// Every option of a pool.
+    /// Returns the labels of a pool's options.
     pub fn pool_options(self) -> &'static PoolOptions {
         match self {
             Self::En => &PoolOptions::EN,
@@ -207,7 +209,7 @@ impl Lang {
         }
     }
 
-    /// Every option of workers under a manager.
+    /// Returns the labels of a cluster's options.
     pub fn cluster_options(self) -> &'static ClusterOptions {
         match self {
             Self::En => &ClusterOptions::EN,
@@ -215,7 +217,7 @@ impl Lang {
         }
     }
 
-    /// What is filled in as a list.
+    /// Returns the labels of scheduled faults and other list settings.
     pub fn schedule_options(self) -> &'static ScheduleOptions {
         match self {
             Self::En => &ScheduleOptions::EN,
@@ -223,7 +225,7 @@ impl Lang {
         }
     }
 
-    /// The words around lists.
+    /// Returns the fixed texts of list editors.
     pub fn schedule_texts(self) -> &'static ScheduleTexts {
         match self {
             Self::En => &ScheduleTexts::EN,
@@ -231,7 +233,7 @@ impl Lang {
         }
     }
 
-    /// Everything that can be done to the system.
+    /// Returns the labels of actions.
     pub fn actions(self) -> &'static Actions {
         match self {
             Self::En => &Actions::EN,
@@ -239,11 +241,11 @@ impl Lang {
         }
     }
 
-    /// Everything that is measured.
-    pub fn figures(self) -> &'static Figures {
+    /// Returns the labels of metrics.
+    pub fn figures(self) -> &'static MetricLabels {
         match self {
-            Self::En => &Figures::EN,
-            Self::Zh => &Figures::ZH,
+            Self::En => &MetricLabels::EN,
+            Self::Zh => &MetricLabels::ZH,
         }
     }
 }

@@ -4,7 +4,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::message::{Brief, Kind, Refusal, Timer};
 
-use super::{Dialect, Lang, Names, ensemble, refusal, registry, sentinel};
+use super::{Lang, Names, Terminology, ensemble, refusal, registry, sentinel};
 
 /// Returns the short name of a message kind, for legends, filters and the log.
 pub fn kind(lang: Lang, kind: Kind) -> &'static str {
@@ -49,10 +49,10 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 
 /// Describes a message with its key fields.
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
-    if names.dialect != Dialect::Pair
-        && let Some(said) = ensemble::message(lang, brief, names)
+    if names.dialect != Terminology::Pair
+        && let Some(rendered) = ensemble::message(lang, brief, names)
     {
-        return said;
+        return rendered;
     }
     let name = kind(lang, brief.kind);
     let Brief { epoch, number, count, canary, .. } = *brief;
@@ -149,10 +149,10 @@ pub fn message_between(lang: Lang, brief: &Brief, (from, to): (MachineId, Machin
     if is_member(from) && is_member(to) {
         return message(lang, brief, &names.spoken_by(from));
     }
-    let said = message(lang, brief, names);
+    let rendered = message(lang, brief, names);
     match names.shard(brief.lane, from, to) {
-        Some(number) => say!(lang, "shard {number}, {said}", "分片 {number}，{said}"),
-        None => said,
+        Some(number) => say!(lang, "shard {number}, {rendered}", "分片 {number}，{rendered}"),
+        None => rendered,
     }
 }
 

@@ -9,14 +9,14 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Layout, Part};
 
 use super::action::target;
-use super::{Dialect, Lang};
+use super::{Lang, Terminology};
 
 /// The names of a system's machines, and the properties of the system that affect wording.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Names {
     parts: Vec<Part>,
     /// The custom names from the scenario.
-    own: Vec<Own>,
+    own: Vec<CustomName>,
     /// The number of voters in a promotion.
     pub voters: usize,
     /// Whether all data nodes share one storage.
@@ -27,7 +27,7 @@ pub struct Names {
     /// Whether a standby promotes itself without a vote or an order.
     pub decides_alone: bool,
     /// The system's terms for its roles and epochs.
-    pub dialect: Dialect,
+    pub dialect: Terminology,
     /// Whether the system stores no data, so that any node can serve any request.
     pub stateless: bool,
     /// Whether workers hold sessions, as in ZooKeeper, instead of leases.
@@ -35,12 +35,12 @@ pub struct Names {
     /// The number of shards.
     pub shards: u8,
     /// The manager's terms and number of members, if it is a separate tier that clients don't talk to.
-    pub manager: Option<(Dialect, usize)>,
+    pub manager: Option<(Terminology, usize)>,
 }
 
 /// A machine's custom name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Own {
+struct CustomName {
     machine: MachineId,
     place: Target,
     name: String,
@@ -55,7 +55,7 @@ impl Names {
         shared_storage: false,
         alone_is_recorded: false,
         decides_alone: false,
-        dialect: Dialect::Pair,
+        dialect: Terminology::Pair,
         stateless: false,
         sessions: false,
         shards: 1,
@@ -68,7 +68,7 @@ impl Names {
         let own = scenario.machines.names.iter().filter_map(|named| {
             let (machine, place) =
                 config.layout.parts().into_iter().map(place).find(|(_, place)| *place == named.on)?;
-            Some(Own { machine, place, name: named.name.clone() })
+            Some(CustomName { machine, place, name: named.name.clone() })
         });
         Self { own: own.collect(), ..Self::of(config) }
     }
@@ -82,7 +82,7 @@ impl Names {
             shared_storage: layout.storage.is_some(),
             alone_is_recorded: false,
             decides_alone: false,
-            dialect: Dialect::Pair,
+            dialect: Terminology::Pair,
             stateless: layout.is_pool(),
             sessions: false,
             shards: 1,
@@ -93,14 +93,14 @@ impl Names {
     /// Returns the default names and the terms of a configured system.
     pub fn of(config: &Config) -> Self {
         let words = |protocol: &Protocol| match protocol {
-            Protocol::Raft(_) => Dialect::Raft,
-            Protocol::Zab(_) => Dialect::Zab,
+            Protocol::Raft(_) => Terminology::Raft,
+            Protocol::Zab(_) => Terminology::Zab,
         };
         let shape = config.shape();
         let ensemble = config.ensemble().map(|ensemble| words(&ensemble.protocol));
-        let dialect = ensemble.filter(|_| !shape.is_managed()).unwrap_or(Dialect::Pair);
+        let dialect = ensemble.filter(|_| !shape.is_managed()).unwrap_or(Terminology::Pair);
         let manager = ensemble.filter(|_| shape.is_managed()).map(|dialect| (dialect, config.layout.members.len()));
-        let sessions = manager.is_some_and(|(dialect, _)| dialect == Dialect::Zab);
+        let sessions = manager.is_some_and(|(dialect, _)| dialect == Terminology::Zab);
         let decides_alone = shape.decider == Decider::Standby;
         let alone_is_recorded = config.keeps_degraded_writes();
         let shards = config.shards();
@@ -108,7 +108,6 @@ impl Names {
     }
 
     /// Returns the names with the terms of `machine`'s tier. A member of the manager uses those of its protocol.
-    #[inline(never)]
     pub fn spoken_by(&self, machine: MachineId) -> Cow<'_, Self> {
         match (self.manager, self.part(machine)) {
             (Some((dialect, voters)), Some(Part::Member(_))) => Cow::Owned(Self { voters, dialect, ..self.clone() }),
@@ -256,7 +255,7 @@ mod tests {
     use crate::{action_among, event};
 
     #[test]
-    fn a_machine_is_called_as_its_owner_calls_it() {
+    fn custom_names_replace_default_names() {
         let text = r#"{"version": 1, "machines": {"names": [{"on": {"node": 1}, "name": "db-2"}]}}"#;
         let scenario = parse(text).unwrap();
         let names = Names::in_scenario(&scenario, &scenario.config(1));

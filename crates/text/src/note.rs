@@ -14,11 +14,11 @@ pub use election::refusal;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::note::Note;
 
-use super::{Dialect, Lang, Names, agent, ensemble, pool, registry, sentinel};
+use super::{Lang, Names, Terminology, agent, ensemble, pool, registry, sentinel};
 
 /// Returns the log message for a note that `machine` wrote, in one or two sentences.
 pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> String {
-    if names.dialect != Dialect::Pair
+    if names.dialect != Terminology::Pair
         && let Some(message) = ensemble::note(lang, machine, note, names)
     {
         return message;
@@ -28,12 +28,16 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
     let tally = |votes, needed| Tally { votes, needed, voters: names.voters };
     match *note {
         Note::Issued { id, kind, key } => requests::issued(lang, who, id, kind, key),
-        Note::Finished { id, kind, key, outcome, version } => requests::finished(lang, who, id, (kind, key), outcome, version, names),
+        Note::Finished { id, kind, key, outcome, version } => {
+            requests::finished(lang, who, id, (kind, key), outcome, version, names)
+        }
         Note::Acknowledged { id, pos, standbys } => requests::acknowledged(lang, who, id, pos.index, standbys, names),
         Note::Routed { to, epoch } => requests::routed(lang, who, &name(to), epoch),
         Note::Tries { node } => requests::tries(lang, who, &name(node)),
         Note::Health { node, up } => requests::health(lang, who, &name(node), up),
-        Note::StaleRefused { from, epoch, newest, what } => requests::stale_refused(lang, who, &name(from), what, epoch, newest),
+        Note::StaleRefused { from, epoch, newest, what } => {
+            requests::stale_refused(lang, who, &name(from), what, epoch, newest)
+        }
         Note::TurnedGray { hang } => requests::turned_gray(lang, who, hang),
         Note::Recovered => say!(lang, "{who} serves well again.", "{who} 恢复正常服务。"),
 
@@ -44,16 +48,24 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
         Note::WaitsForAll => election::waits_for_all(lang, who),
         Note::Canvassing { epoch, last } => election::canvassing(lang, who, epoch, last.index, names),
         Note::Voted { candidate, epoch, why } => election::voted(lang, machine, candidate, epoch, why, names),
-        Note::Decided { epoch, votes, needed, logs_read } => election::decided(lang, who, epoch, tally(votes, needed), logs_read),
-        Note::CanvassFailed { epoch, votes, needed } => election::canvass_failed(lang, who, epoch, tally(votes, needed)),
+        Note::Decided { epoch, votes, needed, logs_read } => {
+            election::decided(lang, who, epoch, tally(votes, needed), logs_read)
+        }
+        Note::CanvassFailed { epoch, votes, needed } => {
+            election::canvass_failed(lang, who, epoch, tally(votes, needed))
+        }
         Note::OperatorCalled { by, fencing } => election::operator_called(lang, &name(by), fencing),
         Note::OperatorActs { node, epoch } => election::operator_acts(lang, &name(node), epoch),
 
         Note::FenceOrdered { target, order } => promotion::fence_ordered(lang, who, &name(target), order),
         Note::FenceFailed { target, order } => promotion::fence_failed(lang, who, &name(target), order),
         Note::Fenced { epoch, by } => promotion::fenced(lang, who, epoch, by, names),
-        Note::Promoting { epoch, last, takes_us } => promotion::promoting(lang, who, epoch, last.index, takes_us, names),
-        Note::BecameMaster { epoch, base, logs_read } => promotion::became_master(lang, who, epoch, base.index, logs_read),
+        Note::Promoting { epoch, last, takes_us } => {
+            promotion::promoting(lang, who, epoch, last.index, takes_us, names)
+        }
+        Note::BecameMaster { epoch, base, logs_read } => {
+            promotion::became_master(lang, who, epoch, base.index, logs_read)
+        }
         Note::Follows { master, epoch } => promotion::follows(lang, who, &name(master), epoch),
         Note::Failsafe { epoch } => promotion::failsafe(lang, who, epoch),
         Note::SwitchoverBegan { to } => promotion::switchover_began(lang, who, &name(to)),
@@ -81,7 +93,9 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
         Note::Agent(note) => agent::note(lang, who, note),
         Note::Registry(note) => registry::note(lang, who, &note, names),
         Note::Sentinel(note) => sentinel::note(lang, who, note, names),
-        Note::Repeated { .. } | Note::Outside | Note::Raft(_) | Note::Zab(_) => ensemble::own_note(lang, machine, note, names),
+        Note::Repeated { .. } | Note::Outside | Note::Raft(_) | Note::Zab(_) => {
+            ensemble::own_note(lang, machine, note, names)
+        }
         Note::Ejected { .. }
         | Note::Reinstated { .. }
         | Note::Draining { .. }

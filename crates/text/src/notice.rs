@@ -24,7 +24,7 @@ pub fn moved_to_redo(lang: Lang, actions: usize) -> String {
 }
 
 /// The maximum number of dropped actions that a notice names.
-const NAMED: usize = 3;
+const MAX_NAMED: usize = 3;
 
 /// Reports, after new settings are applied, how many manual actions were kept and which were dropped.
 pub fn carried_over(lang: Lang, kept: usize, dropped: &[Action]) -> String {
@@ -43,9 +43,9 @@ pub fn carried_over(lang: Lang, kept: usize, dropped: &[Action]) -> String {
     }
     let mut names: Vec<String> = dropped.iter().map(|one| action(lang, one)).collect();
     names.dedup();
-    let more = names.len().saturating_sub(NAMED);
+    let more = names.len().saturating_sub(MAX_NAMED);
     let all = names.len();
-    names.truncate(NAMED);
+    names.truncate(MAX_NAMED);
     let names = names.join(words!(lang, "; ", "；"));
     let others = if more == 0 { String::new() } else { say!(lang, " and {more} more", " 等共 {all} 项") };
     let left_out = say!(

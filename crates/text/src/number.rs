@@ -92,16 +92,16 @@ pub fn length(lang: Lang, us: Micros) -> String {
 pub fn on_axis(lang: Lang, us: Micros) -> String {
     let units = [(DAY, "d", "天"), (HOUR, "h", "小时"), (MINUTE, "min", "分"), (SECOND, "s", "秒")];
     let mut rest = us;
-    let mut said = Vec::new();
+    let mut rendered = Vec::new();
     for (unit, en, zh) in units {
         let value = rest / unit;
         if value > 0 {
-            said.push(say!(lang, "{value} {en}", "{value} {zh}"));
+            rendered.push(say!(lang, "{value} {en}", "{value} {zh}"));
             rest %= unit;
         }
     }
     // Mixed units are used only for whole seconds.
-    if said.len() < 2 || rest > 0 { length(lang, us) } else { said.join(" ") }
+    if rendered.len() < 2 || rest > 0 { length(lang, us) } else { rendered.join(" ") }
 }
 
 /// Formats a total and its parts in one unit, rounded so that the displayed parts add up to the displayed total.
@@ -246,7 +246,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn measured_times_have_three_digits_that_matter() {
+    fn measured_times_have_three_significant_digits() {
         let cases = [
             (0, "0 µs", "0 微秒"),
             (850, "850 µs", "850 微秒"),
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn no_line_ends_between_a_number_and_its_unit() {
+    fn numbers_and_units_are_joined_by_non_breaking_spaces() {
         assert_eq!(unbroken("At 8 s A dies: 99.5 % of 3, 4."), "At 8\u{a0}s A dies: 99.5\u{a0}% of 3, 4.");
         assert_eq!(unbroken("第 8 秒"), "第 8\u{a0}秒");
     }
@@ -331,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn speeds_and_counts_read_well() {
+    fn speeds_and_counts_are_formatted() {
         assert_eq!(
             [1, 100, 500, 1_000, 1_500, 1_000_000].map(times),
             ["1/1000×", "1/10×", "1/2×", "1×", "1.5×", "1000×"]

@@ -3,11 +3,10 @@
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::pool::inspect::{BackendStatus, Load, Pressure};
 
-use super::card::rough;
+use super::card::countdown;
 use super::{Lang, Names, length, ppm};
 
 /// Returns the log message for a note of `who`, or an empty string if pools don't produce that note.
-#[inline(never)]
 pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     match *note {
         Note::Ejected { node, failures, for_us } => {
@@ -110,7 +109,7 @@ pub fn standing(lang: Lang, standing: BackendStatus) -> String {
         )
         .into(),
         BackendStatus::Ejected(left_us) => {
-            let left = rough(lang, left_us);
+            let left = countdown(lang, left_us);
             say!(lang, "ejected for {left} more: it failed requests", "已被动摘除，还剩 {left}：它让请求失败")
         }
         BackendStatus::Draining(0) => words!(lang, "drained: can be stopped", "已排空：可以停止").into(),
@@ -132,7 +131,7 @@ pub fn standing_briefly(lang: Lang, what: BackendStatus) -> String {
         BackendStatus::Out => words!(lang, "checks fail", "检查失败").into(),
         BackendStatus::Regardless => words!(lang, "gets requests (panic)", "照发请求（恐慌）").into(),
         BackendStatus::Ejected(left_us) => {
-            let left = rough(lang, left_us);
+            let left = countdown(lang, left_us);
             say!(lang, "out for {left}", "还要摘除 {left}")
         }
         BackendStatus::Draining(0) => words!(lang, "drained", "已排空").into(),

@@ -253,8 +253,8 @@ pub fn part(lang: Lang, part: &Part) -> String {
             say!(lang, "clients ask {nodes} nodes in turn", "客户端依次询问 {nodes} 个节点")
         }
         Term::Timeout { timeout_us } => {
-            let patience = time(timeout_us);
-            say!(lang, "clients' requests time out after {patience}", "客户端请求 {patience}后超时")
+            let timeout = time(timeout_us);
+            say!(lang, "clients' requests time out after {timeout}", "客户端请求 {timeout}后超时")
         }
         Term::NextCanary { canary_us } => {
             let pace = time(canary_us);

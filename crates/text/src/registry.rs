@@ -6,7 +6,6 @@ use ha_lab_systems::ha::message::{Brief, Kind};
 use super::{Lang, Names, duration, tree};
 
 /// Returns the log message for a note of `who`.
-#[inline(never)]
 pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
     let (worker, claim) = (|index| names.node(index), claim(lang, names));
     match *note {
@@ -235,7 +234,6 @@ fn number(shard: u8) -> u32 {
 }
 
 /// Returns the short name of a message kind.
-#[inline(never)]
 pub fn kind(lang: Lang, kind: Kind) -> &'static str {
     match kind {
         Kind::Watch => words!(lang, "watch request", "监听请求"),
@@ -255,7 +253,6 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 }
 
 /// Describes a registry message with its key fields. Returns `None` for other messages.
-#[inline(never)]
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     let Brief { kind: what, epoch, number: which, count, .. } = *brief;
     let claim = claim(lang, names);
@@ -298,7 +295,6 @@ fn order(lang: Lang, (token, which, kind): (u32, u8, u32), claim: &str) -> Strin
 }
 
 /// Returns the name of a registry timer.
-#[inline(never)]
 pub fn timer(lang: Lang, timer: Timer, names: &Names) -> String {
     match timer {
         Timer::KeepAlive => words!(lang, "its next keep-alive", "发送下一次保活").into(),

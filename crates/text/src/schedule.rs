@@ -107,7 +107,7 @@ texts! {
 
 /// The set of roles that a system has, which decides what its targets are called.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Cast {
+pub enum SystemRoles {
     /// A master, with or without standbys.
     Pair,
     /// Members of an ensemble that hold the data.
@@ -118,7 +118,7 @@ pub enum Cast {
     Pool,
 }
 
-impl Cast {
+impl SystemRoles {
     /// Returns the roles of a system.
     pub fn of(system: &Setup) -> Self {
         let shape = system.shape();
@@ -132,15 +132,15 @@ impl Cast {
 }
 
 /// Returns a role's label in a system, or `None` if the target is a specific machine.
-pub fn role_label(lang: Lang, role: Target, cast: Cast) -> Option<Label> {
+pub fn role_label(lang: Lang, role: Target, cast: SystemRoles) -> Option<Label> {
     let o = lang.schedule_options();
     Some(match (role, cast) {
-        (Target::Master | Target::Leader, Cast::Ensemble) => o.leader,
-        (Target::Standby, Cast::Ensemble) => o.follower,
-        (Target::OldMaster, Cast::Ensemble) => o.old_leader,
-        (Target::Master, Cast::Workers) => o.owner,
-        (Target::Standby, Cast::Workers) => o.holder,
-        (Target::OldMaster, Cast::Workers) => o.old_owner,
+        (Target::Master | Target::Leader, SystemRoles::Ensemble) => o.leader,
+        (Target::Standby, SystemRoles::Ensemble) => o.follower,
+        (Target::OldMaster, SystemRoles::Ensemble) => o.old_leader,
+        (Target::Master, SystemRoles::Workers) => o.owner,
+        (Target::Standby, SystemRoles::Workers) => o.holder,
+        (Target::OldMaster, SystemRoles::Workers) => o.old_owner,
         (Target::Master, _) => o.master,
         (Target::Standby, _) => o.standby,
         (Target::OldMaster, _) => o.old_master,
@@ -150,11 +150,11 @@ pub fn role_label(lang: Lang, role: Target, cast: Cast) -> Option<Label> {
 }
 
 /// Returns a machine's name with its kind, for a menu: "Node A", "Proxy P1", "Site 1".
-pub fn machine_choice(lang: Lang, place: Target, cast: Cast) -> String {
+pub fn machine_choice(lang: Lang, place: Target, cast: SystemRoles) -> String {
     let name = short_choice(lang, place);
     match (place, cast) {
-        (Target::Node(_), Cast::Workers) => say!(lang, "Worker {name}", "工作节点 {name}"),
-        (Target::Node(_), Cast::Ensemble) | (Target::Member(_), _) => say!(lang, "Member {name}", "成员 {name}"),
+        (Target::Node(_), SystemRoles::Workers) => say!(lang, "Worker {name}", "工作节点 {name}"),
+        (Target::Node(_), SystemRoles::Ensemble) | (Target::Member(_), _) => say!(lang, "Member {name}", "成员 {name}"),
         (Target::Node(_), _) => say!(lang, "Node {name}", "节点 {name}"),
         (Target::Witness, _) => say!(lang, "Witness {name}", "见证节点 {name}"),
         (Target::Proxy(_), _) => say!(lang, "Proxy {name}", "代理 {name}"),

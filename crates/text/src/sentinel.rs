@@ -7,7 +7,6 @@ use ha_lab_systems::ha::sentinel::{Abort, Note, Phase, Sentinel};
 use super::{Lang, Names, length};
 
 /// Returns the log message for a note of `who`.
-#[inline(never)]
 pub fn note(lang: Lang, who: &str, note: Note, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     match note {
@@ -107,7 +106,6 @@ pub fn kind(lang: Lang, kind: Kind) -> Option<&'static str> {
 }
 
 /// Describes a message's key fields. Returns `None` if its name is enough.
-#[inline(never)]
 pub fn details(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     let Brief { epoch, number, count, .. } = *brief;
     let name = |number: u32| names.name(lang, MachineId::from_index(number as usize));
@@ -138,7 +136,6 @@ pub fn details(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
 }
 
 /// Returns the status line of a Sentinel's card, which shows its view of the master.
-#[inline(never)]
 pub fn sentinel_believes(lang: Lang, sentinel: &Sentinel, names: &Names) -> String {
     let master = names.name(lang, sentinel.master());
     match sentinel.finds_down() {
@@ -169,7 +166,6 @@ fn phase(lang: Lang, sentinel: &Sentinel, names: &Names) -> String {
 }
 
 /// Returns the name and value of each of a Sentinel's state variables, for the inspector.
-#[inline(never)]
 pub fn sentinel_facts(lang: Lang, sentinel: &Sentinel, names: &Names) -> Vec<(&'static str, String)> {
     let memory = sentinel.memory();
     let yes = |is: bool| if is { words!(lang, "yes", "是") } else { words!(lang, "no", "否") }.to_owned();

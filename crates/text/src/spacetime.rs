@@ -7,7 +7,7 @@ use ha_lab_systems::ha::note::{FencedBy, Note, StepDown};
 
 use super::fault::fault_briefly;
 use super::texts::texts;
-use super::{Dialect, Lang, Names, clock, event as sentence, status};
+use super::{Lang, Names, Terminology, clock, event as sentence, status};
 
 texts! {
     /// The fixed texts of the space-time diagram.
@@ -115,18 +115,18 @@ pub fn votes_for(lang: Lang, who: MachineId, names: &Names) -> String {
 
 /// Returns the filter label for the time after an event.
 pub fn after(lang: Lang, at: SimTime, what: &Event<Ha>, names: &Names) -> String {
-    let (at, what) = (clock(at.us()), turn(lang, what, names));
+    let (at, what) = (clock(at.us()), event_clause(lang, what, names));
     say!(lang, "after {at}: {what}", "{at} 之后：{what}")
 }
 
 /// Returns the filter label for the time before an event.
 pub fn before(lang: Lang, at: SimTime, what: &Event<Ha>, names: &Names) -> String {
-    let (at, what) = (clock(at.us()), turn(lang, what, names));
+    let (at, what) = (clock(at.us()), event_clause(lang, what, names));
     say!(lang, "before {at}: {what}", "{at} 之前：{what}")
 }
 
 /// Returns an event's log message without the full stop.
-fn turn(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
+fn event_clause(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
     sentence(lang, what, names).trim_end_matches(['.', '。']).to_owned()
 }
 
@@ -171,9 +171,9 @@ pub fn turn_briefly(lang: Lang, what: &Event<Ha>, names: &Names) -> Option<Strin
         Event::Machine { status: now, .. } => status(lang, *now).to_lowercase(),
         Event::Note { machine, note: Note::BecameMaster { epoch, .. }, .. } => {
             match names.spoken_by(*machine).dialect {
-                Dialect::Pair => say!(lang, "master, epoch {epoch}", "主节点，纪元 {epoch}"),
-                Dialect::Raft => say!(lang, "leader, term {epoch}", "领导者，任期 {epoch}"),
-                Dialect::Zab => say!(lang, "leader, epoch {epoch}", "领导者，纪元 {epoch}"),
+                Terminology::Pair => say!(lang, "master, epoch {epoch}", "主节点，纪元 {epoch}"),
+                Terminology::Raft => say!(lang, "leader, term {epoch}", "领导者，任期 {epoch}"),
+                Terminology::Zab => say!(lang, "leader, epoch {epoch}", "领导者，纪元 {epoch}"),
             }
         }
         Event::Note { note, .. } => return note_briefly(lang, note, names),

@@ -1,5 +1,6 @@
 //! Checks that every text exists in both languages and is well formed.
 
+mod calculator;
 mod cluster;
 mod ensembles;
 mod evaluate;
@@ -7,12 +8,11 @@ mod explain;
 mod fixed;
 mod forecast;
 mod guide;
-mod numbers;
+mod log;
 mod predict;
 mod problem;
 mod registry;
 mod sentinels;
-mod told;
 
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, presets};
 use ha_lab_sim::{CloseReason, Event, Fault, Loss, MachineId, Origin, Retention, SimTime, Status, Ticket, Wire};
@@ -218,8 +218,8 @@ fn every_note_is_a_sentence_in_both_languages() {
     for what in notes() {
         // Try a data node, the candidate itself, and machines whose names are words instead of letters.
         for machine in [0, 1, 9, 10, 11] {
-            let told = Event::Note { machine: m(machine), lane: 0, note: what };
-            check_sentence(&format!("{told:?}"), |lang| event(lang, &told, &names));
+            let traced = Event::Note { machine: m(machine), lane: 0, note: what };
+            check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
         }
     }
 }
@@ -276,8 +276,8 @@ fn every_fault_is_a_sentence_in_both_languages() {
     ];
     for what in faults {
         for origin in [Origin::Hand, Origin::Schedule, Origin::Random, Origin::Process] {
-            let told = Event::Fault { origin, fault: what };
-            check_sentence(&format!("{told:?}"), |lang| event(lang, &told, &names));
+            let traced = Event::Fault { origin, fault: what };
+            check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
         }
     }
 }
@@ -315,8 +315,8 @@ fn every_message_and_wire_event_is_a_sentence_in_both_languages() {
         }
     }
     all.extend(TIMERS.map(|timer| Event::Fired { machine: from, timer }));
-    for told in all {
-        check_sentence(&format!("{told:?}"), |lang| event(lang, &told, &names));
+    for traced in all {
+        check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
     }
 }
 
@@ -386,35 +386,38 @@ const TIMERS: [Timer; 30] = [
 ];
 
 #[test]
-fn the_reason_is_in_the_sentence() {
+fn log_messages_include_the_reason() {
     let names = names();
-    let said = |machine, note| {
-        let told = Event::Note { machine: m(machine), lane: 0, note };
-        Lang::ALL.map(|lang| event(lang, &told, &names))
+    let rendered = |machine, note| {
+        let traced = Event::Note { machine: m(machine), lane: 0, note };
+        Lang::ALL.map(|lang| event(lang, &traced, &names))
     };
     assert_eq!(
-        said(1, Note::Decided { epoch: 2, votes: 4, needed: 4, logs_read: 3 }),
+        rendered(1, Note::Decided { epoch: 2, votes: 4, needed: 4, logs_read: 3 }),
         [
             "B is to be master in epoch 2: 4 of 6 voters agreed, 4 were needed; 3 standby logs were read, its own included.",
             "决定由 B 在纪元 2 成为主节点：6 个投票成员中 4 个同意，需要 4 个；共比较了 3 个备节点的日志（含自己的）。",
         ]
     );
     assert_eq!(
-        said(5, Note::Voted { candidate: m(1), epoch: 2, why: Refusal::HearsMaster }),
+        rendered(5, Note::Voted { candidate: m(1), epoch: 2, why: Refusal::HearsMaster }),
         [
             "W refuses B its vote in epoch 2: it still hears the master.",
             "W 在纪元 2 拒绝投票给 B：它仍能收到主节点的心跳。",
         ]
     );
     assert_eq!(
-        said(11, Note::Issued { id: RequestId { site: 0, ordinal: 12, canary: false }, kind: OpKind::Write, key: 3 }),
+        rendered(
+            11,
+            Note::Issued { id: RequestId { site: 0, ordinal: 12, canary: false }, kind: OpKind::Write, key: 3 }
+        ),
         ["Site 1 issues request 12: write of key 3.", "站点 1 发出请求 12：写键 3。"]
     );
 }
 
 #[test]
-fn who_goes_on_alone_says_what_can_be_lost() {
-    let said = |mode: &str, decision: &str| {
+fn a_degraded_master_reports_whether_writes_can_be_lost() {
+    let rendered = |mode: &str, decision: &str| {
         let system = format!(
             r#"{{"master_standby": {{"decision": {decision},
                 "replication": {{"mode": {mode}, "fallback": {{"degrade": {{}}}}}}}}}}"#
@@ -422,20 +425,20 @@ fn who_goes_on_alone_says_what_can_be_lost() {
         let scenario =
             ha_lab_engine::scenario::parse(&format!(r#"{{"version": 1, "system": {system}}}"#)).expect("it is valid");
         let names = Names::of(&scenario.config(1));
-        let told = Event::Note { machine: m(0), lane: 0, note: Note::Degraded { on: true, needed: 1 } };
-        check_sentence("alone", |lang| event(lang, &told, &names));
-        event(Lang::En, &told, &names)
+        let traced = Event::Note { machine: m(0), lane: 0, note: Note::Degraded { on: true, needed: 1 } };
+        check_sentence("alone", |lang| event(lang, &traced, &names));
+        event(Lang::En, &traced, &names)
     };
     let (semi, alone) = (r#"{"semi_sync": {"standbys": 1}}"#, r#"{"alone": {}}"#);
     // An in-sync set that a majority has recorded prevents data loss. Without voters, it prevents nothing.
-    assert!(said(r#""sync""#, r#""majority""#).ends_with("is lost only with its disk."));
+    assert!(rendered(r#""sync""#, r#""majority""#).ends_with("is lost only with its disk."));
     for (mode, decision) in [(semi, r#""majority""#), (r#""sync""#, alone)] {
-        assert!(said(mode, decision).ends_with("so they can be lost."), "{mode} {decision}");
+        assert!(rendered(mode, decision).ends_with("so they can be lost."), "{mode} {decision}");
     }
 }
 
 #[test]
-fn machines_are_called_by_their_part() {
+fn machines_are_named_after_their_function() {
     let names = names();
     let en: Vec<String> = names.machines().map(|machine| names.name(Lang::En, machine)).collect();
     assert_eq!(en[..8], ["A", "B", "C", "D", "E", "W", "P1", "P2"]);
@@ -446,15 +449,15 @@ fn machines_are_called_by_their_part() {
 }
 
 #[test]
-fn a_live_region_tells_the_turns_only() {
+fn only_key_events_are_announced() {
     let names = names();
-    let told = |note| announcement(Lang::En, &Event::Note { machine: m(1), lane: 0, note }, &names);
-    assert!(told(Note::Suspected { master: m(0), silent_us: 3_000_000 }).is_some());
-    assert!(told(Note::CaughtUp { pos: Pos::default() }).is_none());
+    let traced = |note| announcement(Lang::En, &Event::Note { machine: m(1), lane: 0, note }, &names);
+    assert!(traced(Note::Suspected { master: m(0), silent_us: 3_000_000 }).is_some());
+    assert!(traced(Note::CaughtUp { pos: Pos::default() }).is_none());
 }
 
 #[test]
-fn tags_of_languages_are_understood() {
+fn language_tags_are_parsed() {
     assert_eq!(
         ["zh", "zh-TW", "ZH-hans", "en", "de", ""].map(Lang::from_tag).map(Lang::tag),
         ["zh-CN", "zh-CN", "zh-CN", "en", "en", "en"]
@@ -462,27 +465,27 @@ fn tags_of_languages_are_understood() {
 }
 
 #[test]
-fn the_story_of_a_failover_can_be_read() {
+fn the_log_of_a_failover_lists_its_steps_in_order() {
     let scenario = Scenario::default();
     let mut run = Run::new(&scenario, 1);
     let names = Names::new(run.layout());
-    let mut told = Vec::new();
+    let mut traced = Vec::new();
 
-    run.start(&mut told);
-    run.run_until(SimTime::from_us(8_000_000), &mut told);
-    run.act(&Action::MachineCrash { on: Target::Master }, &mut told).unwrap();
-    run.run_until(SimTime::from_us(20_000_000), &mut told);
+    run.start(&mut traced);
+    run.run_until(SimTime::from_us(8_000_000), &mut traced);
+    run.act(&Action::MachineCrash { on: Target::Master }, &mut traced).unwrap();
+    run.run_until(SimTime::from_us(20_000_000), &mut traced);
 
     // Every log message is well formed, including those for messages and timers.
-    for (_, what) in &told {
+    for (_, what) in &traced {
         check_sentence(&format!("{what:?}"), |lang| event(lang, what, &names));
     }
     // The key events appear in this order, each with its reason.
-    let story = |lang| -> Vec<String> {
-        let turns = told.iter().filter(|(_, what)| what.tier() == Retention::Story);
-        turns.map(|(_, what)| event(lang, what, &names)).collect()
+    let log = |lang| -> Vec<String> {
+        let key_events = traced.iter().filter(|(_, what)| what.tier() == Retention::Story);
+        key_events.map(|(_, what)| event(lang, what, &names)).collect()
     };
-    let turns = [
+    let key_events = [
         ("A crashes (by hand).", "A 整机崩溃（手动）。"),
         ("suspects A: no heartbeat for ", "怀疑 A 已失效：已有 "),
         ("asks the voters whether it may be master in epoch 2", "向投票成员征询能否在纪元 2 成为主节点"),
@@ -491,29 +494,33 @@ fn the_story_of_a_failover_can_be_read() {
         ("P1 now sends writes to ", "P1 现在把写请求发往 "),
     ];
     for lang in Lang::ALL {
-        let story = story(lang);
-        let mut rest = story.iter().skip_while(|said| !said.contains(words!(lang, "(by hand)", "（手动）")));
-        for (en, zh) in turns {
-            let turn = match lang {
+        let log = log(lang);
+        let mut rest = log.iter().skip_while(|rendered| !rendered.contains(words!(lang, "(by hand)", "（手动）")));
+        for (en, zh) in key_events {
+            let expected = match lang {
                 Lang::En => en,
                 Lang::Zh => zh,
             };
-            assert!(rest.any(|said| said.contains(turn)), "“{turn}” is not in its place:\n{}", story.join("\n"));
+            assert!(
+                rest.any(|rendered| rendered.contains(expected)),
+                "“{expected}” is not in its place:\n{}",
+                log.join("\n")
+            );
         }
     }
 }
 
 #[test]
-fn the_stories_of_all_ready_scenarios_can_be_told() {
+fn the_logs_of_all_built_in_scenarios_are_well_formed() {
     for preset in presets() {
         let scenario = ha_lab_engine::scenario::parse(preset.json).unwrap();
         let mut run = Run::new(&scenario, scenario.seed);
         let names = Names::of(run.world().config());
-        let mut told = Vec::new();
+        let mut traced = Vec::new();
 
-        run.start(&mut told);
-        run.run_until(SimTime::from_us(40_000_000), &mut told);
-        for (index, (_, what)) in told.iter().enumerate() {
+        run.start(&mut traced);
+        run.run_until(SimTime::from_us(40_000_000), &mut traced);
+        for (index, (_, what)) in traced.iter().enumerate() {
             if what.tier() == Retention::Story || index % 50 == 0 {
                 check_sentence(&format!("{}: {what:?}", preset.name), |lang| event(lang, what, &names));
             }
@@ -522,7 +529,7 @@ fn the_stories_of_all_ready_scenarios_can_be_told() {
 }
 
 #[test]
-fn what_is_told_of_the_whole_is_in_both_languages() {
+fn notices_and_service_announcements_are_in_both_languages() {
     for count in [1, 3] {
         check_sentence("moved", |lang| moved_to_redo(lang, count));
     }
@@ -541,7 +548,7 @@ fn what_is_told_of_the_whole_is_in_both_languages() {
 }
 
 #[test]
-fn every_action_can_be_named_and_refused() {
+fn actions_and_action_errors_are_well_formed() {
     let on = Target::Node(0);
     let between = (Target::Master, Target::Site(1));
     let actions = [

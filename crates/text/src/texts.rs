@@ -14,7 +14,7 @@ macro_rules! texts {
             /// The Chinese texts.
             pub const ZH: Self = Self { $($field: $zh,)* };
             #[cfg(test)]
-            pub(super) const ALL: &'static [(&'static str, [&'static str; 2])] =
+            pub(crate) const ALL: &'static [(&'static str, [&'static str; 2])] =
                 &[$((stringify!($field), [$en, $zh]),)*];
         }
     };

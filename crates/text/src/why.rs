@@ -4,7 +4,7 @@ use ha_lab_engine::why::{Cause, CauseKind};
 use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
 
-use super::{Dialect, Lang, Names, clock, event};
+use super::{Lang, Names, Terminology, clock, event};
 
 /// Times that differ by less than this are treated as equal.
 const SAME_US: Micros = 10_000;
@@ -34,15 +34,15 @@ pub fn link(lang: Lang, cause: &Cause, names: &Names) -> String {
     if matches!(cause.event, Event::Fired { .. }) {
         return missing;
     }
-    let said = event(lang, &cause.event, names);
+    let rendered = event(lang, &cause.event, names);
     // Without this, the two times would seem to contradict each other.
     let others = match cause.event {
         Event::Note { machine, note: Note::Suspected { silent_us, .. }, .. }
-            if silent_us > cause.at.since(since) + SAME_US && names.spoken_by(machine).dialect == Dialect::Pair =>
+            if silent_us > cause.at.since(since) + SAME_US && names.spoken_by(machine).dialect == Terminology::Pair =>
         {
             words!(lang, " Only heartbeats count as a sign of life.", "判断存活只看心跳，其他消息不算。")
         }
         _ => "",
     };
-    say!(lang, "{said} {missing}{others}", "{said}{missing}{others}")
+    say!(lang, "{rendered} {missing}{others}", "{rendered}{missing}{others}")
 }

@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::Target;
 use ha_lab_sim::Micros;
 
 use super::texts::texts;
-use super::{Cast, Lang, count, duration, machine_choice};
+use super::{Lang, SystemRoles, count, duration, machine_choice};
 
 texts! {
     /// The fixed texts for simulating years.
@@ -221,7 +221,7 @@ pub fn worst_title(lang: Lang, years: u64) -> String {
 
 /// Returns that scenario's description, which names the measured run or the machines that were down when the outage
 /// began.
-pub fn worst_story(lang: Lang, years: u64, length_us: Micros, down: Option<(&[Target], Cast)>) -> String {
+pub fn worst_story(lang: Lang, years: u64, length_us: Micros, down: Option<(&[Target], SystemRoles)>) -> String {
     let (years, length) = (self::years(lang, years), duration(lang, length_us));
     let Some((down, cast)) = down else {
         return say!(

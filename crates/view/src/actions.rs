@@ -5,7 +5,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::action::{ANY, Menu, TargetsMut};
 use ha_lab_systems::ha::cluster::EnsembleConfig;
 use ha_lab_systems::ha::{Config, Layout};
-use ha_lab_text::{Dialect, Label, Lang, Names, action_label, choice_among};
+use ha_lab_text::{Label, Lang, Names, Terminology, action_label, choice_among};
 
 /// The buttons for one kind of action.
 #[derive(Clone, Debug, PartialEq)]
@@ -81,7 +81,8 @@ pub fn between(layout: &Layout, from: MachineId, to: MachineId, names: &Names, l
 /// Returns the buttons for the whole system.
 pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Vec<ActionButton> {
     let menu = Menu { zones: zones as u8, ..Menu::of(Target::Master) };
-    let is_like_etcd = [Some(names.dialect), names.manager.map(|(dialect, _)| dialect)].contains(&Some(Dialect::Raft));
+    let is_like_etcd =
+        [Some(names.dialect), names.manager.map(|(dialect, _)| dialect)].contains(&Some(Terminology::Raft));
     let mut buttons = buttons(menu, layout, (lang, names), |_, whom| {
         is_like_etcd && matches!(whom, TargetsMut::Manager)
             || matches!(

@@ -9,8 +9,8 @@ use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::pool::inspect::BackendStatus as InPool;
 use ha_lab_text::{
-    Dialect, Doing, Lang, Membership, Names, cluster as say, doing, doing_briefly, pool, role, role_briefly, status,
-    text,
+    Lang, MemberActivity, Names, NodeActivity, Terminology, cluster as say, doing, doing_briefly, pool, role,
+    role_briefly, status, text,
 };
 
 use super::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as Holder};
@@ -173,11 +173,11 @@ impl CardFormatter<'_> {
     fn role(&self, node: &NodeView) -> Badge {
         let lang = self.lang;
         match node.role {
-            _ if matches!(node.doing, Doing::DatabaseDown { .. }) => {
+            _ if matches!(node.doing, NodeActivity::DatabaseDown { .. }) => {
                 badge(Icon::Cross, text!(lang, database_down), Tone::Warn)
             }
             _ if node.poisoned => badge(Icon::Alert, text!(lang, poisoned), Tone::Warn),
-            Some(role) if self.names.dialect != Dialect::Pair => self.member_role(role, node.doing),
+            Some(role) if self.names.dialect != Terminology::Pair => self.member_role(role, node.doing),
             Some(Role::Master) => badge(Icon::Crown, text!(lang, master), Tone::Master),
             Some(Role::SteppingDown) => badge(Icon::Crown, text!(lang, role_stepping_down), Tone::Busy),
             Some(Role::Suspecting) => badge(Icon::Alert, text!(lang, role_suspecting), Tone::Suspects),
@@ -191,11 +191,11 @@ impl CardFormatter<'_> {
     }
 
     /// Returns the badge of an ensemble member.
-    fn member_role(&self, now: Role, doing: Doing) -> Badge {
+    fn member_role(&self, now: Role, doing: NodeActivity) -> Badge {
         let w = self.lang.cluster_texts();
         match doing {
-            Doing::Member(Membership::Spare) => return badge(Icon::Person, w.standing_spare, Tone::Spare),
-            Doing::Member(Membership::Removed) => return badge(Icon::Cross, w.removed, Tone::Spare),
+            NodeActivity::Member(MemberActivity::Spare) => return badge(Icon::Person, w.standing_spare, Tone::Spare),
+            NodeActivity::Member(MemberActivity::Removed) => return badge(Icon::Cross, w.removed, Tone::Spare),
             _ => {}
         }
         let (sign, tone) = match now {

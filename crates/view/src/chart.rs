@@ -299,7 +299,7 @@ mod tests {
 
     #[test]
     fn tick_labels_are_distinct() {
-        use ha_lab_text::numbers::{digits, tick_number};
+        use ha_lab_text::calculator::{digits, tick_number};
         let years = [50_000.0, 100_000.0, 150_000.0, 200_000.0];
         assert_eq!(labels(&years, tick_number), ["50000", "10⁵", "1.5·10⁵", "2·10⁵"]);
         let narrow = Scale::new(Kind::Linear, 0.001_234_1, 0.001_234_8, (0.0, 1.0)).ticks(5);

@@ -18,7 +18,7 @@ use ha_lab_systems::ha::message::{NodeTimer, Timer};
 use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::sort;
-use ha_lab_text::Doing;
+use ha_lab_text::NodeActivity;
 
 use super::node_state::{Health, displayed_role, doing, membership, since_status_change};
 
@@ -208,10 +208,10 @@ pub(super) fn log_of_shard(machine: &Machine<Ha>, shard: u8) -> LogRef<'_> {
 }
 
 /// Returns the activity of a single-shard worker that runs under a manager's lease.
-pub(super) fn activity(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode) -> Doing {
+pub(super) fn activity(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode) -> NodeActivity {
     let database = machine.process().and_then(Node::holder).map_or(Database::Running, Worker::database);
     if database != Database::Running {
-        return Doing::DatabaseDown { restarting: database != Database::Crashed };
+        return NodeActivity::DatabaseDown { restarting: database != Database::Crashed };
     }
     let wanted = match data.state() {
         State::Promoting(promotion) if matches!(promotion.stage, Stage::Reading) => None,
@@ -224,8 +224,8 @@ pub(super) fn activity(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode
     let armed = wanted.and_then(|timer| machine.timers().iter().find(|armed| armed.timer == Timer::Shard(0, timer)));
     let left_us = armed.map_or(0, |armed| armed.deadline.since(now));
     match doing(world, machine, data, left_us) {
-        Doing::Master { epoch, beat_us, .. } => {
-            Doing::Master { epoch, beat_us, lease_us: claim(world, machine).map(|(left, _)| left) }
+        NodeActivity::Master { epoch, beat_us, .. } => {
+            NodeActivity::Master { epoch, beat_us, lease_us: claim(world, machine).map(|(left, _)| left) }
         }
         other => other,
     }
@@ -239,7 +239,7 @@ pub struct MemberView {
     /// Its role, or `None` if it has no process.
     pub role: Option<Role>,
     /// Its current activity.
-    pub doing: Doing,
+    pub doing: NodeActivity,
     /// Its term or epoch.
     pub term: u32,
     /// Index of its last entry.
@@ -259,9 +259,9 @@ pub fn member_view(player: &Player, id: MachineId) -> MemberView {
     let (since_us, master_in) = since_status_change(world.now(), id, player.story());
     let doing = match health {
         Health::Up => membership(player, machine),
-        Health::Frozen => Doing::Frozen { since_us },
-        Health::Starting => Doing::Starts,
-        Health::Down => Doing::Gone { master_in, since_us },
+        Health::Frozen => NodeActivity::Frozen { since_us },
+        Health::Starting => NodeActivity::Starts,
+        Health::Down => NodeActivity::Gone { master_in, since_us },
     };
     MemberView {
         health,
@@ -384,7 +384,7 @@ mod tests {
         let cards = crate::nodes(&player);
         let roles: Vec<_> = cards.iter().map(crate::NodeView::role_word).collect();
         assert_eq!(roles, ["master", "standby", "standby"]);
-        assert!(matches!(cards[0].doing, Doing::Master { epoch: 1, lease_us: Some(1..), .. }), "{:?}", cards[0]);
+        assert!(matches!(cards[0].doing, NodeActivity::Master { epoch: 1, lease_us: Some(1..), .. }), "{:?}", cards[0]);
         assert!(cards[1].log.last > 0);
         player.act(Action::MachineCrash { on: Target::Master }).unwrap();
         player.seek(at(25));
@@ -404,7 +404,7 @@ mod tests {
         player.seek(at(20));
         assert!(manager(player.world()).is_some_and(|new| new != leader));
         let dead = member_view(&player, leader);
-        assert!(matches!(dead.doing, Doing::Gone { master_in: Some(1), .. }), "{dead:?}");
+        assert!(matches!(dead.doing, NodeActivity::Gone { master_in: Some(1), .. }), "{dead:?}");
     }
 
     #[test]

@@ -12,7 +12,7 @@
 //! assert_eq!(symbols(&lines).len(), 3, "A, MTTF and MTTR are explained");
 //! ```
 
-use ha_lab_text::numbers::digits;
+use ha_lab_text::calculator::digits;
 use ha_lab_theory::explore::{Answer, Architecture, Input, Inputs, Symbol};
 
 /// A node of an expression tree.

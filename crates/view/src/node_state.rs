@@ -9,7 +9,7 @@ use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure, Promotion, Stage
 use ha_lab_systems::ha::message::{Brief, Kind, Timer};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Node};
-use ha_lab_text::{Doing, Membership};
+use ha_lab_text::{MemberActivity, NodeActivity};
 
 use super::card::LogView;
 use super::cluster;
@@ -60,7 +60,7 @@ pub struct NodeView {
     /// Its role, or `None` if it has no process.
     pub role: Option<Role>,
     /// Its current activity.
-    pub doing: Doing,
+    pub doing: NodeActivity,
     /// Its log.
     pub log: LogView,
     /// The number of client writes in its log that aren't committed yet.
@@ -177,11 +177,11 @@ fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView 
         (Health::Up, None) if member.is_some() => membership(player, machine),
         (Health::Up, Some(data)) if world.config().shape().is_managed() => cluster::activity(world, machine, data),
         (Health::Up, Some(data)) => activity(world, machine, data),
-        (Health::Frozen, _) => Doing::Frozen { since_us: since_status_change(world.now(), id, events).0 },
-        (Health::Starting, _) => Doing::Starts,
+        (Health::Frozen, _) => NodeActivity::Frozen { since_us: since_status_change(world.now(), id, events).0 },
+        (Health::Starting, _) => NodeActivity::Starts,
         _ => {
             let (since_us, master_in) = since_status_change(world.now(), id, events);
-            Doing::Gone { master_in, since_us }
+            NodeActivity::Gone { master_in, since_us }
         }
     };
     let role = |process: &Node| data.filter(|_| process.holder().is_some()).map_or(process.role(), DataNode::role);
@@ -222,19 +222,19 @@ fn diverged(log: LogRef<'_>, reference: LogRef<'_>) -> Option<u32> {
     })
 }
 
-fn activity(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode) -> Doing {
+fn activity(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode) -> NodeActivity {
     let left_us = countdown(machine).map_or(0, |armed| armed.deadline.since(machine.local(world.now())));
     doing(world, machine, data, left_us)
 }
 
 /// Returns a data node's activity. `left_us` is the time left on its timer.
-pub(super) fn doing(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode, left_us: Micros) -> Doing {
+pub(super) fn doing(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode, left_us: Micros) -> NodeActivity {
     let now: LocalTime = machine.local(world.now());
     let voter = data.voter();
     match data.state() {
         State::Master(master) => match master.switching_to {
-            Some(to) => Doing::HandsOver { to },
-            None => Doing::Master {
+            Some(to) => NodeActivity::HandsOver { to },
+            None => NodeActivity::Master {
                 epoch: master.epoch,
                 beat_us: left_us,
                 lease_us: master.lease_until.map(|until| until.since(now)),
@@ -243,22 +243,22 @@ pub(super) fn doing(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode, l
         State::Candidate(candidate) => {
             let layout = &world.config().layout;
             let needed = if world.config().votes() { layout.majority() } else { 1 };
-            Doing::Asks { epoch: candidate.epoch, votes: candidate.votes.count_ones(), needed }
+            NodeActivity::Asks { epoch: candidate.epoch, votes: candidate.votes.count_ones(), needed }
         }
-        State::Fencing(fencing) => Doing::Fences { epoch: fencing.epoch, left_us },
-        State::Promoting(Promotion { stage: Stage::Reading, epoch, .. }) => Doing::Reads { epoch: *epoch },
-        State::Promoting(promotion) => Doing::Replays { epoch: promotion.epoch, left_us },
-        State::Restoring(..) => Doing::Restores { left_us },
-        State::Standby if data.is_copying() => Doing::Copies { left_us },
+        State::Fencing(fencing) => NodeActivity::Fences { epoch: fencing.epoch, left_us },
+        State::Promoting(Promotion { stage: Stage::Reading, epoch, .. }) => NodeActivity::Reads { epoch: *epoch },
+        State::Promoting(promotion) => NodeActivity::Replays { epoch: promotion.epoch, left_us },
+        State::Restoring(..) => NodeActivity::Restores { left_us },
+        State::Standby if data.is_copying() => NodeActivity::Copies { left_us },
         State::Standby => {
             let detection = &world.config().nodes.detection;
             let silent_us = now.since(voter.detector.heard_at());
             match voter.master {
-                None => Doing::Alone { left_us },
-                Some(master) if voter.suspects => Doing::Suspects { master, silent_us },
+                None => NodeActivity::Alone { left_us },
+                Some(master) if voter.suspects => NodeActivity::Suspects { master, silent_us },
                 Some(master) => {
                     let deferred = data.deferral(now).map(|(_, left_us)| silent_us + left_us);
-                    Doing::Follows {
+                    NodeActivity::Follows {
                         master,
                         silent_us,
                         limit_us: deferred.unwrap_or(voter.detector.limit_us(detection)),
@@ -270,20 +270,20 @@ pub(super) fn doing(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode, l
 }
 
 /// Returns an ensemble member's activity.
-pub(super) fn membership(player: &Player, machine: &Machine<Ha>) -> Doing {
-    let Some(member) = machine.process().and_then(Node::member) else { return Doing::Starts };
+pub(super) fn membership(player: &Player, machine: &Machine<Ha>) -> NodeActivity {
+    let Some(member) = machine.process().and_then(Node::member) else { return NodeActivity::Starts };
     let left_us = countdown(machine).map_or(0, |armed| armed.deadline.since(machine.local(player.now())));
     match member.handing_to() {
-        Some(to) => Doing::HandsOver { to },
-        None => Doing::Member(member_state(player, member, left_us)),
+        Some(to) => NodeActivity::HandsOver { to },
+        None => NodeActivity::Member(member_state(player, member, left_us)),
     }
 }
 
 /// Returns the role to display for a member. A removed member may not know that it was removed.
-pub(super) fn displayed_role(role: Role, doing: Doing) -> Role {
+pub(super) fn displayed_role(role: Role, doing: NodeActivity) -> Role {
     match doing {
-        Doing::Member(Membership::Spare | Membership::Removed) => Role::Outside,
-        Doing::Member(Membership::Joins { .. }) => Role::Joining,
+        NodeActivity::Member(MemberActivity::Spare | MemberActivity::Removed) => Role::Outside,
+        NodeActivity::Member(MemberActivity::Joins { .. }) => Role::Joining,
         _ => role,
     }
 }
@@ -349,7 +349,11 @@ mod tests {
         player.seek(at(20));
         let after = nodes(&player);
         assert_eq!(after[0].health, Health::Down);
-        assert!(matches!(after[0].doing, Doing::Gone { master_in: Some(1), since_us: 17_000_000 }), "{:?}", after[0]);
+        assert!(
+            matches!(after[0].doing, NodeActivity::Gone { master_in: Some(1), since_us: 17_000_000 }),
+            "{:?}",
+            after[0]
+        );
         assert_eq!(after.iter().filter(|node| node.role_word() == "master").count(), 1);
         let master = after.iter().find(|node| node.role_word() == "master").unwrap();
         assert_eq!(after[0].lag, master.log.last - after[0].log.last, "the others went on without it");
@@ -374,7 +378,7 @@ mod tests {
             player.seek(SimTime::from_us(tenth * 100_000));
             let leader = nodes(&player).swap_remove(0);
             assert!(
-                matches!(leader.doing, Doing::Member(Membership::Leads { with: 3, of: 3, .. })),
+                matches!(leader.doing, NodeActivity::Member(MemberActivity::Leads { with: 3, of: 3, .. })),
                 "{tenth}: {leader:?}"
             );
         }
@@ -386,11 +390,19 @@ mod tests {
             let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
             let voters = |player: &Player| Quorum::of(player.world()).unwrap().voters;
             player.seek(at(9));
-            assert_eq!((voters(&player), nodes(&player)[3].doing), (3, Doing::Member(Membership::Spare)), "{name}");
+            assert_eq!(
+                (voters(&player), nodes(&player)[3].doing),
+                (3, NodeActivity::Member(MemberActivity::Spare)),
+                "{name}"
+            );
             player.seek(at(20));
             assert_eq!((voters(&player), nodes(&player)[3].role_word()), (4, "follower"), "{name}");
             player.seek(at(45));
-            assert_eq!((voters(&player), nodes(&player)[0].doing), (3, Doing::Member(Membership::Removed)), "{name}");
+            assert_eq!(
+                (voters(&player), nodes(&player)[0].doing),
+                (3, NodeActivity::Member(MemberActivity::Removed)),
+                "{name}"
+            );
         }
     }
 

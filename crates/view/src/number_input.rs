@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::limits;
 use ha_lab_engine::snapshot::MAX_TIME_US;
-use ha_lab_text::numbers::not_read;
+use ha_lab_text::calculator::not_read;
 use ha_lab_text::{self as i18n, Lang};
 use ha_lab_typed::{self as typed, Quantity};
 

@@ -5,7 +5,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::DataNode;
-use ha_lab_text::{Dialect, Lang, Names, role};
+use ha_lab_text::{Lang, Names, Terminology, role};
 
 use super::node_state::only_node;
 use super::state_diagram::{Diagram, State, diagram, raft_diagram, zab_diagram};
@@ -19,7 +19,7 @@ pub struct StateMachine {
     pub here: Option<State>,
     /// The last transition, if the trace shows it.
     pub last: Option<(State, State)>,
-    dialect: Dialect,
+    dialect: Terminology,
 }
 
 impl StateMachine {
@@ -32,9 +32,9 @@ impl StateMachine {
         }
         let dialect = names.spoken_by(machine).dialect;
         let diagram = match dialect {
-            Dialect::Pair => diagram(width),
-            Dialect::Raft => raft_diagram(width),
-            Dialect::Zab => zab_diagram(width),
+            Terminology::Pair => diagram(width),
+            Terminology::Raft => raft_diagram(width),
+            Terminology::Zab => zab_diagram(width),
         };
         let role_of = |process: &Node| only_node(process).map_or(process.role(), DataNode::role);
         let here = player.world().machine(machine).process().and_then(|process| State::of(role_of(process)));
@@ -55,7 +55,7 @@ impl StateMachine {
     pub fn name(&self, lang: Lang, state: State) -> &'static str {
         let t = lang.texts();
         match state {
-            State::Candidate if self.dialect != Dialect::Pair => role(lang, Role::Candidate),
+            State::Candidate if self.dialect != Terminology::Pair => role(lang, Role::Candidate),
             State::Follower => role(lang, Role::Follower),
             State::PreCandidate => role(lang, Role::PreCandidate),
             State::Elected => role(lang, Role::Elected),

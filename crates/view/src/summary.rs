@@ -9,12 +9,12 @@ use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{Cause, Health, Incident, Remedy};
 use ha_lab_systems::sort;
-use ha_lab_text::{Data, Service, Tale, Whom};
+use ha_lab_text::{AffectedClients, Data, RunSummary, Service};
 
 use super::focused_outage;
 
 /// Summarizes the run up to the playhead. Returns `None` while nothing has gone wrong.
-pub fn summarize(player: &Player) -> Option<Tale> {
+pub fn summarize(player: &Player) -> Option<RunSummary> {
     let (recorder, now) = (player.metrics_recorder(), player.now());
     let metrics = recorder.metrics(now);
     let shape = player.world().config().shape();
@@ -46,9 +46,9 @@ pub fn summarize(player: &Player) -> Option<Tale> {
         _ => return None,
     };
     let whom = match shape.masters {
-        Masters::Nobody => Whom::Everybody,
-        Masters::EachShard => Whom::SomeWriters,
-        Masters::One => Whom::Writers,
+        Masters::Nobody => AffectedClients::Everybody,
+        Masters::EachShard => AffectedClients::SomeWriters,
+        Masters::One => AffectedClients::Writers,
     };
     let data = match metrics.writes.lost {
         _ if !shape.stores_data => Data::Untold,
@@ -57,7 +57,7 @@ pub fn summarize(player: &Player) -> Option<Tale> {
         0 => Data::Untold,
         lost => Data::Lost(lost),
     };
-    Some(Tale { fault, service, whom, data })
+    Some(RunSummary { fault, service, whom, data })
 }
 
 /// Returns the last harmful fault and its time.
@@ -96,7 +96,7 @@ fn service_in(incident: &Incident, now: SimTime, is_served: bool) -> Service {
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::{Scenario, parse, preset, presets, to_value};
-    use ha_lab_text::{Lang, Names, tale};
+    use ha_lab_text::{Lang, Names, summary};
 
     use super::*;
     use crate::compare::alternatives;
@@ -105,7 +105,7 @@ mod tests {
         let mut player = Player::new(scenario);
         player.seek(SimTime::from_us(second * 1_000_000));
         let names = Names::of(player.world().config());
-        summarize(&player).map_or_else(String::new, |summary| tale(lang, &summary, &names))
+        summarize(&player).map_or_else(String::new, |facts| summary(lang, &facts, &names))
     }
 
     fn built_in(name: &str) -> Scenario {
@@ -164,7 +164,7 @@ mod tests {
                 let (recorder, summary) = (player.metrics_recorder(), summarize(&player));
                 let metrics = recorder.metrics(at);
                 let place = format!("{} at {} s: {summary:?}", preset.name, at.us() / 1_000_000);
-                let Some(Tale { service, data, .. }) = summary else {
+                let Some(RunSummary { service, data, .. }) = summary else {
                     assert_eq!((metrics.outages, metrics.failovers), (0, 0), "{place}");
                     continue;
                 };

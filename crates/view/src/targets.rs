@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use ha_lab_engine::scenario::{Class, Scenario, Target, parse_lenient, read_as, to_value};
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Layout, Shape};
-use ha_lab_text::{Cast, Lang, machine_choice, missing_choice, role_label, short_choice, with_own_name};
+use ha_lab_text::{Lang, SystemRoles, machine_choice, missing_choice, role_label, short_choice, with_own_name};
 use serde_json::Value;
 
 use super::form::Choice;
@@ -20,7 +20,7 @@ pub(super) struct Targets {
     /// Its machines.
     pub(super) layout: Layout,
     /// Its roles.
-    pub(super) cast: Cast,
+    pub(super) cast: SystemRoles,
     /// The general properties of its system.
     pub(super) shape: Shape,
     lang: Lang,
@@ -30,7 +30,7 @@ impl Targets {
     pub(super) fn of(document: &Value, lang: Lang) -> Self {
         let scenario = parse_lenient(document);
         let layout = scenario.layout();
-        let (cast, shape) = (Cast::of(&scenario.system), scenario.shape());
+        let (cast, shape) = (SystemRoles::of(&scenario.system), scenario.shape());
         Self { scenario, layout, cast, shape, lang }
     }
 

@@ -4,7 +4,7 @@
 
 use ha_lab_engine::scenario::timings::{Timing, set, timings};
 use ha_lab_engine::scenario::{self, MAX_BYTES, Scenario, VERSION};
-use ha_lab_text::{Lang, numbers};
+use ha_lab_text::{Lang, calculator};
 use ha_lab_typed::{self as typed, Unread, Wanted};
 use serde_json::Value as Json;
 
@@ -132,7 +132,7 @@ impl Unit {
         };
         let invalid = || format!("found '{text}'; expected {examples}, or a whole number in the field's own unit.");
         let number = typed::read(text, wanted).map_err(|error| match error {
-            Unread::Ambiguous { .. } => numbers::not_read(Lang::En, &error),
+            Unread::Ambiguous { .. } => calculator::not_read(Lang::En, &error),
             _ => invalid(),
         })?;
         let whole = number.shifted(places).whole().and_then(|whole| i64::try_from(whole).ok());

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use ha_lab_study::limits;
-use ha_lab_text::{Lang, numbers};
+use ha_lab_text::{Lang, calculator};
 use ha_lab_typed::{self as typed, Decimal, Unread, Wanted};
 
 /// The largest seed, 2⁵³ − 1: JavaScript represents every integer up to it exactly.
@@ -72,7 +72,7 @@ pub fn number<T>(
     convert: impl FnOnce(Decimal) -> Option<T>,
 ) -> Result<T, String> {
     match typed::read(text, wanted) {
-        Err(error @ Unread::Ambiguous { .. }) => Err(numbers::not_read(Lang::En, &error)),
+        Err(error @ Unread::Ambiguous { .. }) => Err(calculator::not_read(Lang::En, &error)),
         result => result.ok().and_then(convert).ok_or_else(|| format!("expected {expected}")),
     }
 }

@@ -165,7 +165,7 @@ pub(super) fn zab_note(lang: Lang, who: &str, note: &zab::Note, names: &Names) -
                 "{who} 把选票投给 {leader}，其历史到 zxid {epoch}.{counter} 为止。"
             )
         }
-zab::Note::Elected { leader, round, how } => zab_elected(lang, who, &name(leader), round, how),
+        zab::Note::Elected { leader, round, how } => zab_elected(lang, who, &name(leader), round, how),
         zab::Note::Reconfigured { members } => {
             let members = names.list(lang, members.iter());
             say!(lang, "{who} goes by new members from now on: {members}.", "{who} 开始采用新的成员名单：{members}。")
@@ -249,60 +249,56 @@ zab::Note::Elected { leader, round, how } => zab_elected(lang, who, &name(leader
 fn zab_elected(lang: Lang, who: &str, leader: &str, round: u32, how: zab::LeaderDiscovery) -> String {
     match how {
         zab::LeaderDiscovery::Joined => say!(
-                lang,
-                "{who} finds an ensemble that has its leader already, round {round}: {leader}.",
-                "{who} 发现集群已有领导者，第 {round} 轮：{leader}。"
-            ),
+            lang,
+            "{who} finds an ensemble that has its leader already, round {round}: {leader}.",
+            "{who} 发现集群已有领导者，第 {round} 轮：{leader}。"
+        ),
         zab::LeaderDiscovery::Voted => say!(
-                lang,
-                "{who} has finished its election, round {round}: a quorum votes for {leader}.",
-                "{who} 的选举结束，第 {round} 轮：法定人数的成员投给 {leader}。"
-            ),
+            lang,
+            "{who} has finished its election, round {round}: a quorum votes for {leader}.",
+            "{who} 的选举结束，第 {round} 轮：法定人数的成员投给 {leader}。"
+        ),
         zab::LeaderDiscovery::Designated => say!(
-                lang,
-                "{who} is told who leads from now on: {leader}. Nobody has to vote.",
-                "{who} 得知继任的领导者：{leader}，无需投票。"
-            ),
+            lang,
+            "{who} is told who leads from now on: {leader}. Nobody has to vote.",
+            "{who} 得知继任的领导者：{leader}，无需投票。"
+        ),
     }
 }
 
 fn reconfig_refusal(lang: Lang, why: zab::Refusal) -> &'static str {
-match why {
-                zab::Refusal::ReconfigInProgress => {
-                    words!(lang, "another change is under way", "另一次变更还在进行")
-                }
-                zab::Refusal::NewConfigNoQuorum => {
-                    words!(lang, "too few of the new ones are in step with it", "新成员中与它同步的不足法定人数")
-                }
-                _ => words!(
-                    lang,
-                    "nothing would change, or fewer than two would remain",
-                    "名单没有变化，或剩下的成员不足两个"
-                ),
-            }
+    match why {
+        zab::Refusal::ReconfigInProgress => {
+            words!(lang, "another change is under way", "另一次变更还在进行")
+        }
+        zab::Refusal::NewConfigNoQuorum => {
+            words!(lang, "too few of the new ones are in step with it", "新成员中与它同步的不足法定人数")
+        }
+        _ => words!(lang, "nothing would change, or fewer than two would remain", "名单没有变化，或剩下的成员不足两个"),
+    }
 }
 
 fn sync_mode(lang: Lang, mode: zab::SyncMode) -> &'static str {
-match mode {
-                zab::SyncMode::Diff => words!(lang, "sends what it lacks (DIFF)", "发送缺少的部分（DIFF）"),
-                zab::SyncMode::Trunc => {
-                    words!(lang, "has it truncate what goes beyond that (TRUNC)", "让它丢弃多余的部分（TRUNC）")
-                }
-                zab::SyncMode::Snap => words!(lang, "sends a snapshot (SNAP)", "发送快照（SNAP）"),
-            }
+    match mode {
+        zab::SyncMode::Diff => words!(lang, "sends what it lacks (DIFF)", "发送缺少的部分（DIFF）"),
+        zab::SyncMode::Trunc => {
+            words!(lang, "has it truncate what goes beyond that (TRUNC)", "让它丢弃多余的部分（TRUNC）")
+        }
+        zab::SyncMode::Snap => words!(lang, "sends a snapshot (SNAP)", "发送快照（SNAP）"),
+    }
 }
 
 fn drop_reason(lang: Lang, why: zab::DropReason) -> &'static str {
-match why {
-                zab::DropReason::Closed => words!(lang, "its connection is closed", "它的连接已关闭"),
-                zab::DropReason::Silent => words!(lang, "it was silent for too long", "它太久没有消息"),
-                zab::DropReason::Slow => {
-                    words!(lang, "it did not acknowledge a proposal in time", "它没有及时确认提案")
-                }
-                zab::DropReason::Ahead => {
-                    words!(lang, "its history is newer than the leader's", "它的历史比领导者的更新")
-                }
-            }
+    match why {
+        zab::DropReason::Closed => words!(lang, "its connection is closed", "它的连接已关闭"),
+        zab::DropReason::Silent => words!(lang, "it was silent for too long", "它太久没有消息"),
+        zab::DropReason::Slow => {
+            words!(lang, "it did not acknowledge a proposal in time", "它没有及时确认提案")
+        }
+        zab::DropReason::Ahead => {
+            words!(lang, "its history is newer than the leader's", "它的历史比领导者的更新")
+        }
+    }
 }
 
 fn raft_refusal(lang: Lang, why: raft::Refusal) -> &'static str {

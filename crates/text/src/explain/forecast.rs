@@ -4,33 +4,33 @@ use ha_lab_engine::explain::{Explanation, Forecast, ServiceStatus, WriteBlocker}
 use ha_lab_engine::player::RecordedEvent;
 use ha_lab_sim::{MachineId, Micros, SimTime};
 
-use super::{Teller, next, obstacle, waiting};
+use super::{Explainer, next, obstacle, waiting};
 
 /// A service is reported as flapping only if it is still unstable after this long.
-const RESTLESS_US: Micros = 20_000_000;
+const FLAPPING_US: Micros = 20_000_000;
 
 /// Whether some writes can still succeed.
 fn is_partly(now: &Explanation) -> bool {
     matches!(now.fare, ServiceStatus::Partly | ServiceStatus::Failing)
 }
 
-impl Teller<'_> {
+impl Explainer<'_> {
     /// Describes what happens next, and how the incident ends.
     pub(super) fn forecast(&self, now: &Explanation, complete: bool) -> Vec<String> {
         let Forecast { next, master, served, partly, relapses, until, .. } = now.forecast;
         let mut all = Vec::new();
         if let Some(next) = next {
-            let (when, what) = (self.until(next.at), next::turn(self.lang, &next.event, self.names));
+            let (when, what) = (self.until(next.at), next::key_event(self.lang, &next.event, self.names));
             all.push(say!(self.lang, "In {when}, {what}.", "{when}后，{what}。"));
         }
         if !complete {
             return all;
         }
-        let is_it = |told: &RecordedEvent, (at, who)| told.at == at && told.event.machine() == Some(who);
-        let is_said = next.zip(master).is_some_and(|(next, master)| is_it(&next, master));
-        match (master.filter(|_| !is_said), served) {
+        let is_it = |traced: &RecordedEvent, (at, who)| traced.at == at && traced.event.machine() == Some(who);
+        let is_covered = next.zip(master).is_some_and(|(next, master)| is_it(&next, master));
+        match (master.filter(|_| !is_covered), served) {
             // The service keeps flapping, so the time of the last known recovery would mislead.
-            _ if relapses > 2 && until.since(self.at) >= RESTLESS_US => {
+            _ if relapses > 2 && until.since(self.at) >= FLAPPING_US => {
                 let span = self.until(until);
                 all.push(say!(
                     self.lang,
@@ -105,12 +105,12 @@ impl Teller<'_> {
         })
     }
 
-    fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>, fare: ServiceStatus) -> String {
-        let (who, chief, when) = (self.name(who), self.chief(who), self.until(at));
+    fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>, client_impact: ServiceStatus) -> String {
+        let (who, master_word, when) = (self.name(who), self.master_word(who), self.until(at));
         let rises = if self.names.shards > 1 {
             words!(self.lang, "takes over a shard", "接管分片").into()
         } else {
-            say!(self.lang, "becomes {chief}", "成为{chief}")
+            say!(self.lang, "becomes {master_word}", "成为{master_word}")
         };
         match served {
             Some(served) if served > at => {
@@ -121,7 +121,7 @@ impl Teller<'_> {
                     "如果不再发生别的事，{when}后 {who} {rises}，{later}后写请求恢复响应。"
                 )
             }
-            None if !matches!(fare, ServiceStatus::Served | ServiceStatus::Unknown) => say!(
+            None if !matches!(client_impact, ServiceStatus::Served | ServiceStatus::Unknown) => say!(
                 self.lang,
                 "If nothing else happens, {who} {rises} in {when}, but that does not end the outage.",
                 "如果不再发生别的事，{when}后 {who} {rises}，但中断不会因此结束。"

@@ -1,15 +1,15 @@
 //! Descriptions of upcoming events. Each is the second half of a sentence that starts with the time.
 
-use ha_lab_sim::{Event, MachineId, Status};
+use ha_lab_sim::{Event, MachineId, Micros, Status};
 use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::note::{FencedBy, Note, StepDown};
 use ha_lab_systems::ha::{Ha, sentinel};
 
-use super::{chief, rough};
-use crate::{Dialect, Lang, Names, agent, event};
+use super::{countdown, master_word};
+use crate::{Lang, Names, Terminology, agent, event};
 
 /// Describes an upcoming key event.
-pub(super) fn turn(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
+pub(super) fn key_event(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
     let name = |id| names.name(lang, id);
     match what {
         Event::Machine { machine, status: Status::Up, .. } => {
@@ -27,26 +27,15 @@ pub(super) fn turn(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
 
 fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) -> String {
     let name = |id| names.name(lang, id);
-    let (who, chief) = (name(machine), chief(lang, names, machine));
+    let (who, master_word) = (name(machine), master_word(lang, names, machine));
     match *note {
-        Note::Suspected { master, silent_us: 0 } => {
-            let master = name(master);
-            say!(lang, "{who} finds its connection to {master} closed", "{who} 发现与 {master} 的连接已断开")
-        }
-        Note::Suspected { master, silent_us } => {
-            let (master, silent) = (name(master), rough(lang, silent_us));
-            say!(
-                lang,
-                "{who} gives up on {master}, after {silent} without a word from it",
-                "{who} 因为 {silent}没收到 {master} 的消息，认定它已失效"
-            )
-        }
+        Note::Suspected { master, silent_us } => suspects(lang, &who, &name(master), silent_us),
         Note::NoMaster { silent_us } => {
-            let silent = rough(lang, silent_us);
+            let silent = countdown(lang, silent_us);
             say!(
                 lang,
-                "{who} stops waiting for a {chief}, after {silent} without one",
-                "{who} 等满 {silent}仍不见{chief}，不再等下去"
+                "{who} stops waiting for a {master_word}, after {silent} without one",
+                "{who} 等满 {silent}仍不见{master_word}，不再等下去"
             )
         }
         Note::Trusted { master } => {
@@ -75,18 +64,18 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             )
         }
         Note::Fenced { by: FencedBy::PowerCut | FencedBy::Operator, .. } => {
-            say!(lang, "{who} knows that the old {chief} is off", "{who} 确认旧{chief}已断电")
+            say!(lang, "{who} knows that the old {master_word} is off", "{who} 确认旧{master_word}已断电")
         }
         Note::Fenced { .. } => say!(
             lang,
-            "the old {chief}'s lease has surely run out, so {who} may take over",
-            "旧{chief}的租约必定已过期，{who} 可以接任"
+            "the old {master_word}'s lease has surely run out, so {who} may take over",
+            "旧{master_word}的租约必定已过期，{who} 可以接任"
         ),
         Note::BecameMaster { .. } if let Some(shard) = names.shard(lane, machine, machine) => {
             say!(lang, "{who} takes over shard {shard}", "{who} 接管分片 {shard}")
         }
-        Note::BecameMaster { .. } => say!(lang, "{who} becomes the new {chief}", "{who} 成为新的{chief}"),
-        Note::SteppedDown { why, .. } => steps_down(lang, &who, chief, why),
+        Note::BecameMaster { .. } => say!(lang, "{who} becomes the new {master_word}", "{who} 成为新的{master_word}"),
+        Note::SteppedDown { why, .. } => steps_down(lang, &who, master_word, why),
         Note::Degraded { on: true, .. } => {
             say!(
                 lang,
@@ -128,6 +117,18 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             event(lang, &traced, names).trim_end_matches(['.', '。']).to_owned()
         }),
     }
+}
+
+fn suspects(lang: Lang, who: &str, master: &str, silent_us: Micros) -> String {
+    if silent_us == 0 {
+        return say!(lang, "{who} finds its connection to {master} closed", "{who} 发现与 {master} 的连接已断开");
+    }
+    let silent = countdown(lang, silent_us);
+    say!(
+        lang,
+        "{who} gives up on {master}, after {silent} without a word from it",
+        "{who} 因为 {silent}没收到 {master} 的消息，认定它已失效"
+    )
 }
 
 /// Describes a change in where a client, proxy or balancer sends requests. Returns `None` for any other note.
@@ -177,7 +178,7 @@ fn routing(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<String> 
     })
 }
 
-fn steps_down(lang: Lang, who: &str, chief: &str, why: StepDown) -> String {
+fn steps_down(lang: Lang, who: &str, master_word: &str, why: StepDown) -> String {
     match why {
         StepDown::LeaseLost => {
             say!(lang, "{who}'s lease runs out, and it stops taking writes", "{who} 的租约到期，停止接受写入")
@@ -188,8 +189,8 @@ fn steps_down(lang: Lang, who: &str, chief: &str, why: StepDown) -> String {
         StepDown::NewerEpoch | StepDown::Replaced | StepDown::Outranked => {
             say!(
                 lang,
-                "{who} learns that there is another {chief}, and steps down",
-                "{who} 得知已有别的{chief}，主动退位"
+                "{who} learns that there is another {master_word}, and steps down",
+                "{who} 得知已有别的{master_word}，主动退位"
             )
         }
         StepDown::Handover => say!(lang, "{who} hands over", "{who} 移交角色"),
@@ -206,17 +207,17 @@ fn steps_down(lang: Lang, who: &str, chief: &str, why: StepDown) -> String {
         | StepDown::Removed
         | StepDown::Stopped
         | StepDown::DatabaseCrashed => {
-            say!(lang, "{who} is no longer {chief}", "{who} 不再是{chief}")
+            say!(lang, "{who} is no longer {master_word}", "{who} 不再是{master_word}")
         }
     }
 }
 
 fn registry(lang: Lang, who: &str, note: &registry::Note, names: &Names) -> String {
-    let is_session = names.manager.is_some_and(|(dialect, _)| dialect == Dialect::Zab);
+    let is_session = names.manager.is_some_and(|(dialect, _)| dialect == Terminology::Zab);
     let claim = if is_session { words!(lang, "session", "会话") } else { words!(lang, "lease", "租约") };
     match *note {
         registry::Note::Expired { worker, silent_us, .. } => {
-            let (worker, silent) = (names.node(worker), rough(lang, silent_us));
+            let (worker, silent) = (names.node(worker), countdown(lang, silent_us));
             say!(
                 lang,
                 "the manager ends {worker}'s {claim}, after {silent} without a word from it",

@@ -7,20 +7,21 @@ use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::{FencedBy, Note, StepDown};
 use ha_lab_systems::ha::{Config, Part};
 
-use super::{chief, list, rough};
+use super::{countdown, list, master_word};
 use crate::{Lang, Names, agent, length, refusal};
 
 /// Returns a sentence that says why `who` is not master.
-#[inline(never)]
 pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> String {
     let name = |id| names.name(lang, id);
-    let (me, chief) = (name(who), chief(lang, names, who));
-    let left = |left_us: Option<Micros>| left_us.map(|us| rough(lang, us));
-    let said = match why {
+    let (me, master_word) = (name(who), master_word(lang, names, who));
+    let left = |left_us: Option<Micros>| left_us.map(|us| countdown(lang, us));
+    let rendered = match why {
         Obstacle::Still(StopReason::Down) => say!(lang, "{me} is down.", "{me} 已宕机。"),
         Obstacle::Still(StopReason::Frozen) => say!(lang, "{me} is frozen.", "{me} 已冻结。"),
         Obstacle::Still(StopReason::Starting) => say!(lang, "{me} is starting up.", "{me} 正在启动。"),
-Obstacle::Follows { master, silence, left_us } => follows(lang, &me, chief, &name(*master), *silence, left(*left_us)),
+        Obstacle::Follows { master, silence, left_us } => {
+            follows(lang, &me, master_word, &name(*master), *silence, left(*left_us))
+        }
         Obstacle::Amnesia => say!(
             lang,
             "{me} has lost its disk and does not know what it had promised: first it has to get the data back.",
@@ -32,7 +33,7 @@ Obstacle::Follows { master, silence, left_us } => follows(lang, &me, chief, &nam
         Obstacle::Barred => say!(
             lang,
             "{me} is never promoted by itself: only an operator can order it.",
-            "{me} 被设为从不自动提升：只有人工下令才会成为{chief}。"
+            "{me} 被设为从不自动提升：只有人工下令才会成为{master_word}。"
         ),
         Obstacle::Voteless => say!(lang, "{me} has no vote in the ensemble.", "{me} 在集群中没有投票权。"),
         Obstacle::NotInSync(members) => {
@@ -44,13 +45,13 @@ Obstacle::Follows { master, silence, left_us } => follows(lang, &me, chief, &nam
             )
         }
         Obstacle::Votes(of) => votes(lang, &me, of, names),
-Obstacle::Asks { votes, left_us } => candidate(lang, &me, votes.needed, left(*left_us)),
+        Obstacle::Asks { votes, left_us } => candidate(lang, &me, votes.needed, left(*left_us)),
         Obstacle::Lease { left_us } => {
-            let left = rough(lang, *left_us);
+            let left = countdown(lang, *left_us);
             say!(
                 lang,
-                "{me} is chosen, but waits {left} more: until then the old {chief}'s lease might still let it write.",
-                "{me} 已被选定，但还要等 {left}：在此之前，旧{chief}可能仍凭租约写入。"
+                "{me} is chosen, but waits {left} more: until then the old {master_word}'s lease might still let it write.",
+                "{me} 已被选定，但还要等 {left}：在此之前，旧{master_word}可能仍凭租约写入。"
             )
         }
         Obstacle::Power { targets, .. } => {
@@ -73,21 +74,21 @@ Obstacle::Asks { votes, left_us } => candidate(lang, &me, votes.needed, left(*le
             let left = left(*left_us).unwrap_or_default();
             say!(
                 lang,
-                "{me} copies all data from the {chief}, for {left} more.",
-                "{me} 正在从{chief}全量复制数据，还要 {left}。"
+                "{me} copies all data from the {master_word}, for {left} more.",
+                "{me} 正在从{master_word}全量复制数据，还要 {left}。"
             )
         }
         Obstacle::Outdated => say!(
             lang,
-            "{me} needs a whole copy of the data, and there is no {chief} to copy from.",
-            "{me} 需要全量复制数据，但现在没有{chief}可以复制。"
+            "{me} needs a whole copy of the data, and there is no {master_word} to copy from.",
+            "{me} 需要全量复制数据，但现在没有{master_word}可以复制。"
         ),
         Obstacle::Restores { left_us } => {
             let left = left(*left_us).unwrap_or_default();
             say!(lang, "{me} restores a backup, for {left} more.", "{me} 正在恢复备份，还要 {left}。")
         }
         Obstacle::Operator { left_us: Some(us) } => {
-            let left = rough(lang, *us);
+            let left = countdown(lang, *us);
             say!(
                 lang,
                 "{me} waits for the operator, who has been called and is there in {left}.",
@@ -105,27 +106,36 @@ Obstacle::Asks { votes, left_us } => candidate(lang, &me, votes.needed, left(*le
                 "由哨兵决定，它们认定的主节点是 {master}。"
             )
         }
-Obstacle::Manager { owner, left_us, leaderless } => manager(lang, &me, *leaderless, owner.map(name), left(*left_us)),
+        Obstacle::Manager { owner, left_us, leaderless } => {
+            manager(lang, &me, *leaderless, owner.map(name), left(*left_us))
+        }
     };
-    names.finish(lang, said)
+    names.finish(lang, rendered)
 }
 
 /// Explains that a node still follows `master`. `silence` is the time since the last heartbeat, and the timeout.
-fn follows(lang: Lang, me: &str, chief: &str, master: &str, silence: Option<(Micros, Micros)>, left: Option<String>) -> String {
+fn follows(
+    lang: Lang,
+    me: &str,
+    master_word: &str,
+    master: &str,
+    silence: Option<(Micros, Micros)>,
+    left: Option<String>,
+) -> String {
     match (silence, left) {
         (Some((silent_us, limit_us)), _) => {
-            let (silent, limit) = (rough(lang, silent_us), length(lang, limit_us));
+            let (silent, limit) = (countdown(lang, silent_us), length(lang, limit_us));
             say!(
                 lang,
-                "{me} heard from its {chief}, {master}, {silent} ago, and suspects it only after {limit} of silence.",
-                "{me} 的{chief}是 {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
+                "{me} heard from its {master_word}, {master}, {silent} ago, and suspects it only after {limit} of silence.",
+                "{me} 的{master_word}是 {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
             )
         }
         (None, Some(left)) => say!(
-                    lang,
-                    "{me} follows {master}; it would stand for election if it heard nothing for {left} more.",
-                    "{me} 正跟随 {master}；如果再有 {left}收不到它的消息，才会参选。"
-                ),
+            lang,
+            "{me} follows {master}; it would stand for election if it heard nothing for {left} more.",
+            "{me} 正跟随 {master}；如果再有 {left}收不到它的消息，才会参选。"
+        ),
         (None, None) => say!(lang, "{me} follows {master}.", "{me} 正跟随 {master}。"),
     }
 }
@@ -134,15 +144,15 @@ fn follows(lang: Lang, me: &str, chief: &str, master: &str, silence: Option<(Mic
 fn candidate(lang: Lang, me: &str, needed: usize, left: Option<String>) -> String {
     match (left, needed) {
         (Some(left), 0 | 1) => say!(
-                        lang,
-                        "{me} tries to take over in {left}, without asking anybody.",
-                        "{me} 无需征得同意，{left}后尝试接任。"
-                    ),
+            lang,
+            "{me} tries to take over in {left}, without asking anybody.",
+            "{me} 无需征得同意，{left}后尝试接任。"
+        ),
         (Some(left), _) => say!(
-                    lang,
-                    "{me} can get the {needed} votes that it needs; it goes on in {left}.",
-                    "{me} 能得到所需的 {needed} 票，{left}后继续。"
-                ),
+            lang,
+            "{me} can get the {needed} votes that it needs; it goes on in {left}.",
+            "{me} 能得到所需的 {needed} 票，{left}后继续。"
+        ),
         (None, _) => say!(lang, "{me} is about to take over.", "{me} 即将接任。"),
     }
 }
@@ -156,11 +166,13 @@ fn manager(lang: Lang, me: &str, leaderless: bool, owner: Option<String>, left: 
             "{me} 要由集群管理器指定，而管理器没有领导者，无法作决定。"
         ),
         (Some(owner), Some(left)) => say!(
-                    lang,
-                    "The manager has made {owner} the master, and gives it {left} more to show that it is alive.",
-                    "集群管理器指定的主节点是 {owner}，还会再等它 {left}。"
-                ),
-        (Some(owner), None) => say!(lang, "The manager has made {owner} the master.", "集群管理器指定的主节点是 {owner}。"),
+            lang,
+            "The manager has made {owner} the master, and gives it {left} more to show that it is alive.",
+            "集群管理器指定的主节点是 {owner}，还会再等它 {left}。"
+        ),
+        (Some(owner), None) => {
+            say!(lang, "The manager has made {owner} the master.", "集群管理器指定的主节点是 {owner}。")
+        }
         (None, _) => say!(
             lang,
             "The manager finds no running node that is sure to have all the data.",
@@ -181,7 +193,7 @@ fn votes(lang: Lang, me: &str, votes: &Votes, names: &Names) -> String {
         reasons.push(say!(lang, "{who} {verb} not answer", "{who} 没有回应"));
     }
     for (who, why) in refuse {
-        let (who, why) = (names.name(lang, *who), why_not(lang, *why, chief(lang, names, *who)));
+        let (who, why) = (names.name(lang, *who), why_not(lang, *why, master_word(lang, names, *who)));
         reasons.push(say!(lang, "{who} refuses, because {why}", "{who} 不同意，因为{why}"));
     }
     let reasons = reasons.join(words!(lang, "; ", "；"));
@@ -192,19 +204,20 @@ fn votes(lang: Lang, me: &str, votes: &Votes, names: &Names) -> String {
     )
 }
 
-fn why_not(lang: Lang, why: Refusal, chief: &str) -> String {
+fn why_not(lang: Lang, why: Refusal, master_word: &str) -> String {
     match why {
         // The master may be dead already, but a voter refuses until its own timeout expires.
-        Refusal::HearsMaster => say!(lang, "it has not given up on the {chief} yet", "它还没有认定{chief}已失效"),
+        Refusal::HearsMaster => {
+            say!(lang, "it has not given up on the {master_word} yet", "它还没有认定{master_word}已失效")
+        }
         _ => refusal(lang, why).to_owned(),
     }
 }
 
 /// Returns a sentence that says what the oldest pending write is waiting for.
-#[inline(never)]
 pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
     let name = |id| names.name(lang, id);
-    let (site, since) = (name(write.site), rough(lang, write.since_us));
+    let (site, since) = (name(write.site), countdown(lang, write.since_us));
     let why = match &write.why {
         WriteBlocker::Pause => words!(lang, "it failed, and is tried again soon", "刚刚失败，稍后重试").to_owned(),
         WriteBlocker::Unanswerable { to, reality } => {
@@ -252,9 +265,9 @@ pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
             )
         }
     };
-    let said =
+    let rendered =
         say!(lang, "a write from {site} has waited for {since}: {why}.", "{site} 的一个写请求已等了 {since}：{why}。");
-    names.finish(lang, said)
+    names.finish(lang, rendered)
 }
 
 fn lack(lang: Lang, who: &str, why: LagReason) -> String {
@@ -268,12 +281,11 @@ fn lack(lang: Lang, who: &str, why: LagReason) -> String {
 }
 
 /// Describes the condition that triggered a node's last step, with its numbers. Returns `None` if it has no numbers.
-#[inline(never)]
 pub fn guard(lang: Lang, who: MachineId, note: &Note, config: &Config, names: &Names) -> Option<String> {
     let nodes = &config.nodes;
-    let said = match *note {
+    let rendered = match *note {
         Note::Suspected { silent_us, .. } | Note::NoMaster { silent_us } if silent_us > 0 => {
-            let silent = rough(lang, silent_us);
+            let silent = countdown(lang, silent_us);
             match (names.part(who)?, nodes.detection.limit, &nodes.decision) {
                 (Part::Sentinel(_), _, Decision::Sentinels(sentinels)) => {
                     let limit = length(lang, sentinels.down_after_us);
@@ -320,5 +332,5 @@ pub fn guard(lang: Lang, who: MachineId, note: &Note, config: &Config, names: &N
         }
         _ => return None,
     };
-    Some(said)
+    Some(rendered)
 }

@@ -16,24 +16,28 @@ pub(super) struct Tally {
 
 pub(super) fn suspected(lang: Lang, machine: MachineId, master: &str, silent_us: Micros, names: &Names) -> String {
     let (who, silent) = (names.name(lang, machine), duration(lang, silent_us));
-    if matches!(names.part(machine), Some(Part::Sentinel(_))) { say!(
-                lang,
-                "{who} finds {master} subjectively down: its ping has not been answered for {silent}.",
-                "{who} 判定 {master} 主观下线：PING 已有 {silent}没有得到响应。"
-            ) } else { say!(
-                lang,
-                "{who} suspects {master}: no heartbeat for {silent}.",
-                "{who} 怀疑 {master} 已失效：已有 {silent}没有收到心跳。"
-            ) }
+    if matches!(names.part(machine), Some(Part::Sentinel(_))) {
+        say!(
+            lang,
+            "{who} finds {master} subjectively down: its ping has not been answered for {silent}.",
+            "{who} 判定 {master} 主观下线：PING 已有 {silent}没有得到响应。"
+        )
+    } else {
+        say!(
+            lang,
+            "{who} suspects {master}: no heartbeat for {silent}.",
+            "{who} 怀疑 {master} 已失效：已有 {silent}没有收到心跳。"
+        )
+    }
 }
 
 pub(super) fn no_master(lang: Lang, who: &str, silent_us: Micros) -> String {
     let silent = duration(lang, silent_us);
     say!(
-                lang,
-                "{who} knows no master, and has heard of none for {silent}.",
-                "{who} 不知道谁是主节点，已有 {silent}没有收到任何主节点的消息。"
-            )
+        lang,
+        "{who} knows no master, and has heard of none for {silent}.",
+        "{who} 不知道谁是主节点，已有 {silent}没有收到任何主节点的消息。"
+    )
 }
 
 pub(super) fn trusted(lang: Lang, who: &str, master: &str) -> String {
@@ -42,39 +46,54 @@ pub(super) fn trusted(lang: Lang, who: &str, master: &str) -> String {
 
 pub(super) fn master_stopped(lang: Lang, who: &str, master: &str) -> String {
     say!(
-                lang,
-                "{who} learns that {master} has shut down, and doesn't wait for a timeout.",
-                "{who} 得知 {master} 已正常停止，不再等待超时。"
-            )
+        lang,
+        "{who} learns that {master} has shut down, and doesn't wait for a timeout.",
+        "{who} 得知 {master} 已正常停止，不再等待超时。"
+    )
 }
 
 pub(super) fn waits_for_all(lang: Lang, who: &str) -> String {
     say!(
-            lang,
-            "{who} has booted and hears nobody: it decides nothing before it has heard every other node once.",
-            "{who} 重启后联系不上其他节点：与每个节点都联系上一次之前，它不作任何决定。"
-        )
+        lang,
+        "{who} has booted and hears nobody: it decides nothing before it has heard every other node once.",
+        "{who} 重启后联系不上其他节点：与每个节点都联系上一次之前，它不作任何决定。"
+    )
 }
 
 pub(super) fn canvassing(lang: Lang, who: &str, epoch: u32, at: u32, names: &Names) -> String {
-    if names.decides_alone { say!(
-                lang,
-                "{who} means to be master in epoch {epoch}: it asks the others how far their logs reach, not for votes; its \
+    if names.decides_alone {
+        say!(
+            lang,
+            "{who} means to be master in epoch {epoch}: it asks the others how far their logs reach, not for votes; its \
                  own ends at {at}.",
-                "{who} 打算在纪元 {epoch} 成为主节点：只询问其他节点的日志进度，不需要投票；自己的日志到 {at} 为止。"
-            ) } else { say!(
-                lang,
-                "{who} asks the voters whether it may be master in epoch {epoch}; its log ends at {at}.",
-                "{who} 向投票成员征询能否在纪元 {epoch} 成为主节点；它的日志到 {at} 为止。"
-            ) }
+            "{who} 打算在纪元 {epoch} 成为主节点：只询问其他节点的日志进度，不需要投票；自己的日志到 {at} 为止。"
+        )
+    } else {
+        say!(
+            lang,
+            "{who} asks the voters whether it may be master in epoch {epoch}; its log ends at {at}.",
+            "{who} 向投票成员征询能否在纪元 {epoch} 成为主节点；它的日志到 {at} 为止。"
+        )
+    }
 }
 
-pub(super) fn voted(lang: Lang, voter: MachineId, candidate: MachineId, epoch: u32, why: Refusal, names: &Names) -> String {
+pub(super) fn voted(
+    lang: Lang,
+    voter: MachineId,
+    candidate: MachineId,
+    epoch: u32,
+    why: Refusal,
+    names: &Names,
+) -> String {
     let for_itself = candidate == voter;
     let (who, candidate) = (names.name(lang, voter), names.name(lang, candidate));
     match why {
-        Refusal::None if for_itself => say!(lang, "{who} votes for itself in epoch {epoch}.", "{who} 在纪元 {epoch} 投票给自己。"),
-        Refusal::None => say!(lang, "{who} votes for {candidate} in epoch {epoch}.", "{who} 在纪元 {epoch} 投票给 {candidate}。"),
+        Refusal::None if for_itself => {
+            say!(lang, "{who} votes for itself in epoch {epoch}.", "{who} 在纪元 {epoch} 投票给自己。")
+        }
+        Refusal::None => {
+            say!(lang, "{who} votes for {candidate} in epoch {epoch}.", "{who} 在纪元 {epoch} 投票给 {candidate}。")
+        }
         _ => {
             let why = refusal(lang, why);
             say!(
@@ -86,7 +105,13 @@ pub(super) fn voted(lang: Lang, voter: MachineId, candidate: MachineId, epoch: u
     }
 }
 
-pub(super) fn decided(lang: Lang, who: &str, epoch: u32, Tally { votes, needed, voters }: Tally, logs_read: u8) -> String {
+pub(super) fn decided(
+    lang: Lang,
+    who: &str,
+    epoch: u32,
+    Tally { votes, needed, voters }: Tally,
+    logs_read: u8,
+) -> String {
     let logs = logs_compared(lang, logs_read);
     match needed {
         0 => say!(
@@ -95,44 +120,48 @@ pub(super) fn decided(lang: Lang, who: &str, epoch: u32, Tally { votes, needed, 
             "集群管理器指定 {who} 为归属节点，隔离令牌 {epoch}。"
         ),
         1 => say!(
-                    lang,
-                    "{who} is to be master in epoch {epoch}: that takes no votes; {logs}.",
-                    "决定由 {who} 在纪元 {epoch} 成为主节点：无需投票；{logs}。"
-                ),
+            lang,
+            "{who} is to be master in epoch {epoch}: that takes no votes; {logs}.",
+            "决定由 {who} 在纪元 {epoch} 成为主节点：无需投票；{logs}。"
+        ),
         _ => say!(
-                    lang,
-                    "{who} is to be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed; {logs}.",
-                    "决定由 {who} 在纪元 {epoch} 成为主节点：{voters} 个投票成员中 {votes} 个同意，需要 {needed} 个；{logs}。"
-                ),
+            lang,
+            "{who} is to be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed; {logs}.",
+            "决定由 {who} 在纪元 {epoch} 成为主节点：{voters} 个投票成员中 {votes} 个同意，需要 {needed} 个；{logs}。"
+        ),
     }
 }
 
 pub(super) fn canvass_failed(lang: Lang, who: &str, epoch: u32, Tally { votes, needed, voters }: Tally) -> String {
     say!(
-                lang,
-                "{who} may not be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed.",
-                "{who} 未能在纪元 {epoch} 成为主节点：{voters} 个投票成员中只有 {votes} 个同意，需要 {needed} 个。"
-            )
+        lang,
+        "{who} may not be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed.",
+        "{who} 未能在纪元 {epoch} 成为主节点：{voters} 个投票成员中只有 {votes} 个同意，需要 {needed} 个。"
+    )
 }
 
 pub(super) fn operator_called(lang: Lang, by: &str, fencing: bool) -> String {
-    if fencing { say!(
-                lang,
-                "{by} calls the operator: somebody has to make sure that the old master is off.",
-                "{by} 呼叫值班人员：需要有人确认旧主节点已关机。"
-            ) } else { say!(
-                lang,
-                "{by} calls the operator: somebody has to decide who is master.",
-                "{by} 呼叫值班人员：需要有人决定谁来当主节点。"
-            ) }
+    if fencing {
+        say!(
+            lang,
+            "{by} calls the operator: somebody has to make sure that the old master is off.",
+            "{by} 呼叫值班人员：需要有人确认旧主节点已关机。"
+        )
+    } else {
+        say!(
+            lang,
+            "{by} calls the operator: somebody has to decide who is master.",
+            "{by} 呼叫值班人员：需要有人决定谁来当主节点。"
+        )
+    }
 }
 
 pub(super) fn operator_acts(lang: Lang, node: &str, epoch: u32) -> String {
     say!(
-                lang,
-                "the operator orders {node} to become master: the master of epoch {epoch} is lost.",
-                "纪元 {epoch} 的主节点已失去联系，值班人员命令 {node} 接任主节点。"
-            )
+        lang,
+        "the operator orders {node} to become master: the master of epoch {epoch} is lost.",
+        "纪元 {epoch} 的主节点已失去联系，值班人员命令 {node} 接任主节点。"
+    )
 }
 
 /// Says how many standbys' logs were compared before a promotion.

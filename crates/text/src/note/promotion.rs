@@ -8,23 +8,23 @@ use crate::{Lang, Names, length};
 
 pub(super) fn fence_ordered(lang: Lang, who: &str, target: &str, order: u32) -> String {
     say!(
-                lang,
-                "{who} orders the power of {target} to be cut, try {order}.",
-                "{who} 命令切断 {target} 的电源，第 {order} 次。"
-            )
+        lang,
+        "{who} orders the power of {target} to be cut, try {order}.",
+        "{who} 命令切断 {target} 的电源，第 {order} 次。"
+    )
 }
 
 pub(super) fn fence_failed(lang: Lang, who: &str, target: &str, order: u32) -> String {
     say!(
-                lang,
-                "{who} has no confirmation that {target} is off, try {order}: it must not be promoted yet.",
-                "{who} 没有得到 {target} 已断电的确认，第 {order} 次：还不能提升。"
-            )
+        lang,
+        "{who} has no confirmation that {target} is off, try {order}: it must not be promoted yet.",
+        "{who} 没有得到 {target} 已断电的确认，第 {order} 次：还不能提升。"
+    )
 }
 
 pub(super) fn fenced(lang: Lang, who: &str, epoch: u32, by: FencedBy, names: &Names) -> String {
     match by {
-_ if names.voters == 1 => say!(
+        _ if names.voters == 1 => say!(
             lang,
             "{who} goes on to epoch {epoch}: there is no other master to be fenced.",
             "{who} 进入纪元 {epoch}：没有别的主节点需要隔离。"
@@ -69,39 +69,43 @@ _ if names.voters == 1 => say!(
 
 pub(super) fn promoting(lang: Lang, who: &str, epoch: u32, at: u32, takes_us: Micros, names: &Names) -> String {
     let takes = length(lang, takes_us);
-    if names.shared_storage { say!(
-                lang,
-                "{who} is being promoted for epoch {epoch}: it starts the service and reads the log from the shared \
+    if names.shared_storage {
+        say!(
+            lang,
+            "{who} is being promoted for epoch {epoch}: it starts the service and reads the log from the shared \
                  storage, which takes at least {takes}.",
-                "{who} 正在为纪元 {epoch} 提升：启动服务并从共享存储读取日志，至少需要 {takes}。"
-            ) } else { say!(
-                lang,
-                "{who} is being promoted for epoch {epoch}: it starts its service and replays its log up to {at}, which \
+            "{who} 正在为纪元 {epoch} 提升：启动服务并从共享存储读取日志，至少需要 {takes}。"
+        )
+    } else {
+        say!(
+            lang,
+            "{who} is being promoted for epoch {epoch}: it starts its service and replays its log up to {at}, which \
                  takes {takes}.",
-                "{who} 正在为纪元 {epoch} 提升：启动服务并重放到 {at} 为止的日志，需要 {takes}。"
-            ) }
+            "{who} 正在为纪元 {epoch} 提升：启动服务并重放到 {at} 为止的日志，需要 {takes}。"
+        )
+    }
 }
 
 pub(super) fn became_master(lang: Lang, who: &str, epoch: u32, at: u32, logs_read: u8) -> String {
     if at == 0 {
         say!(
-                lang,
-                "{who} is master now, epoch {epoch}: it starts with an empty log.",
-                "{who} 成为主节点，纪元 {epoch}：从空日志开始。"
-            )
+            lang,
+            "{who} is master now, epoch {epoch}: it starts with an empty log.",
+            "{who} 成为主节点，纪元 {epoch}：从空日志开始。"
+        )
     } else if logs_read > 1 {
         let logs = logs_compared(lang, logs_read);
         say!(
-                    lang,
-                    "{who} is master now, epoch {epoch}: it starts from log {at}; {logs}.",
-                    "{who} 成为主节点，纪元 {epoch}：从日志 {at} 开始；{logs}。"
-                )
+            lang,
+            "{who} is master now, epoch {epoch}: it starts from log {at}; {logs}.",
+            "{who} 成为主节点，纪元 {epoch}：从日志 {at} 开始；{logs}。"
+        )
     } else {
         say!(
-                    lang,
-                    "{who} is master now, epoch {epoch}: it starts from log {at}.",
-                    "{who} 成为主节点，纪元 {epoch}：从日志 {at} 开始。"
-                )
+            lang,
+            "{who} is master now, epoch {epoch}: it starts from log {at}.",
+            "{who} 成为主节点，纪元 {epoch}：从日志 {at} 开始。"
+        )
     }
 }
 
@@ -111,36 +115,32 @@ pub(super) fn follows(lang: Lang, who: &str, master: &str, epoch: u32) -> String
 
 pub(super) fn failsafe(lang: Lang, who: &str, epoch: u32) -> String {
     say!(
-            lang,
-            "{who} has lost its claim at the manager and goes on as master, epoch {epoch}: all other holders of its data \
+        lang,
+        "{who} has lost its claim at the manager and goes on as master, epoch {epoch}: all other holders of its data \
              hear it (failsafe mode).",
-            "{who} 与集群管理器失联，但其他副本都还能收到它的心跳，于是继续担任主节点，纪元 {epoch}（故障保护模式）。"
-        )
+        "{who} 与集群管理器失联，但其他副本都还能收到它的心跳，于是继续担任主节点，纪元 {epoch}（故障保护模式）。"
+    )
 }
 
 pub(super) fn switchover_began(lang: Lang, who: &str, to: &str) -> String {
     say!(
-                lang,
-                "{who} begins a planned switchover to {to}: it takes no more writes.",
-                "{who} 开始计划切换到 {to}：不再接受写入。"
-            )
+        lang,
+        "{who} begins a planned switchover to {to}: it takes no more writes.",
+        "{who} 开始计划切换到 {to}：不再接受写入。"
+    )
 }
 
 pub(super) fn switchover_failed(lang: Lang, who: &str, to: &str) -> String {
     say!(
-                lang,
-                "{who} gives up the switchover to {to} and goes on as master.",
-                "{who} 放弃切换到 {to}，继续担任主节点。"
-            )
+        lang,
+        "{who} gives up the switchover to {to} and goes on as master.",
+        "{who} 放弃切换到 {to}，继续担任主节点。"
+    )
 }
 
 pub(super) fn stepped_down(lang: Lang, who: &str, epoch: u32, why: StepDown) -> String {
     let why = step_down_reason(lang, why);
-    say!(
-                lang,
-                "{who} is master of epoch {epoch} no longer: {why}.",
-                "{who} 不再是纪元 {epoch} 的主节点：{why}。"
-            )
+    say!(lang, "{who} is master of epoch {epoch} no longer: {why}.", "{who} 不再是纪元 {epoch} 的主节点：{why}。")
 }
 
 fn step_down_reason(lang: Lang, why: StepDown) -> &'static str {

@@ -10,35 +10,41 @@ pub(super) fn issued(lang: Lang, who: &str, id: RequestId, kind: OpKind, key: u8
     say!(lang, "{who} issues {what}: {op}.", "{who} 发出{what}：{op}。")
 }
 
-pub(super) fn finished(lang: Lang, who: &str, id: RequestId, (kind, key): (OpKind, u8), outcome: Outcome, version: Pos, names: &Names) -> String {
+pub(super) fn finished(
+    lang: Lang,
+    who: &str,
+    id: RequestId,
+    (kind, key): (OpKind, u8),
+    outcome: Outcome,
+    version: Pos,
+    names: &Names,
+) -> String {
     let (what, op, at) = (request(lang, id), operation(lang, kind, key), version.index);
     match (outcome, kind) {
-        (Outcome::Done, _) if names.stateless => say!(lang, "{what} of {who} succeeded: {op}.", "{who} 的{what} 成功：{op}。"),
+        (Outcome::Done, _) if names.stateless => {
+            say!(lang, "{what} of {who} succeeded: {op}.", "{who} 的{what} 成功：{op}。")
+        }
         (Outcome::Done, OpKind::Read) => say!(
-                        lang,
-                        "{what} of {who} succeeded: {op} gave the version of log {at}.",
-                        "{who} 的{what} 成功：{op}，读到日志 {at} 的版本。"
-                    ),
-        (Outcome::Done, _) => say!(
-                        lang,
-                        "{what} of {who} succeeded: {op} is log {at}.",
-                        "{who} 的{what} 成功：{op}，位于日志 {at}。"
-                    ),
+            lang,
+            "{what} of {who} succeeded: {op} gave the version of log {at}.",
+            "{who} 的{what} 成功：{op}，读到日志 {at} 的版本。"
+        ),
+        (Outcome::Done, _) => {
+            say!(lang, "{what} of {who} succeeded: {op} is log {at}.", "{who} 的{what} 成功：{op}，位于日志 {at}。")
+        }
         (Outcome::Failed, _) => say!(
-                        lang,
-                        "{what} of {who} failed: {op}; surely without effect.",
-                        "{who} 的{what} 失败：{op}；确定没有生效。"
-                    ),
-        (Outcome::Unknown, OpKind::Read) => say!(
-                        lang,
-                        "{what} of {who} was not answered in time: {op}.",
-                        "{who} 的{what} 超时，没有得到响应：{op}。"
-                    ),
+            lang,
+            "{what} of {who} failed: {op}; surely without effect.",
+            "{who} 的{what} 失败：{op}；确定没有生效。"
+        ),
+        (Outcome::Unknown, OpKind::Read) => {
+            say!(lang, "{what} of {who} was not answered in time: {op}.", "{who} 的{what} 超时，没有得到响应：{op}。")
+        }
         (Outcome::Unknown, _) => say!(
-                        lang,
-                        "{what} of {who} was not answered in time: {op} may or may not have been done.",
-                        "{who} 的{what} 超时，没有得到响应：{op} 可能已生效，也可能没有。"
-                    ),
+            lang,
+            "{what} of {who} was not answered in time: {op} may or may not have been done.",
+            "{who} 的{what} 超时，没有得到响应：{op} 可能已生效，也可能没有。"
+        ),
     }
 }
 
@@ -51,14 +57,18 @@ pub(super) fn acknowledged(lang: Lang, who: &str, id: RequestId, at: u32, standb
         n => say!(lang, "{n} standbys have it", "{n} 个备节点已收到"),
     };
     say!(
-                lang,
-                "{who} acknowledges {what} of site {site} at log {at}: {have}.",
-                "{who} 确认站点 {site} 的{what}，日志 {at}：{have}。"
-            )
+        lang,
+        "{who} acknowledges {what} of site {site} at log {at}: {have}.",
+        "{who} 确认站点 {site} 的{what}，日志 {at}：{have}。"
+    )
 }
 
 pub(super) fn routed(lang: Lang, who: &str, to: &str, epoch: u32) -> String {
-    if epoch == 0 { say!(lang, "{who} now sends writes to {to}.", "{who} 现在把写请求发往 {to}。") } else { say!(lang, "{who} now sends writes to {to}, epoch {epoch}.", "{who} 现在把写请求发往 {to}，纪元 {epoch}。") }
+    if epoch == 0 {
+        say!(lang, "{who} now sends writes to {to}.", "{who} 现在把写请求发往 {to}。")
+    } else {
+        say!(lang, "{who} now sends writes to {to}, epoch {epoch}.", "{who} 现在把写请求发往 {to}，纪元 {epoch}。")
+    }
 }
 
 pub(super) fn tries(lang: Lang, who: &str, node: &str) -> String {
@@ -66,32 +76,36 @@ pub(super) fn tries(lang: Lang, who: &str, node: &str) -> String {
 }
 
 pub(super) fn health(lang: Lang, who: &str, node: &str, up: bool) -> String {
-    if up { say!(
-                lang,
-                "{who} takes {node} in again: its health checks succeed.",
-                "{who} 重新启用 {node}：健康检查通过。"
-            ) } else { say!(lang, "{who} takes {node} out: its health checks fail.", "{who} 摘除 {node}：健康检查失败。") }
+    if up {
+        say!(lang, "{who} takes {node} in again: its health checks succeed.", "{who} 重新启用 {node}：健康检查通过。")
+    } else {
+        say!(lang, "{who} takes {node} out: its health checks fail.", "{who} 摘除 {node}：健康检查失败。")
+    }
 }
 
 pub(super) fn stale_refused(lang: Lang, who: &str, from: &str, what: Stale, epoch: u32, newest: u32) -> String {
     let what = stale(lang, what);
     say!(
-                lang,
-                "{who} refuses {what} from {from}: its epoch {epoch} is over, the newest is {newest}.",
-                "{who} 拒绝来自 {from} 的{what}：纪元 {epoch} 已过时，最新纪元是 {newest}。"
-            )
+        lang,
+        "{who} refuses {what} from {from}: its epoch {epoch} is over, the newest is {newest}.",
+        "{who} 拒绝来自 {from} 的{what}：纪元 {epoch} 已过时，最新纪元是 {newest}。"
+    )
 }
 
 pub(super) fn turned_gray(lang: Lang, who: &str, hang: bool) -> String {
-    if hang { say!(
-                lang,
-                "{who} turns gray: requests hang, though it answers heartbeats.",
-                "{who} 出现灰色故障：请求挂起，但仍响应心跳。"
-            ) } else { say!(
-                lang,
-                "{who} turns gray: requests fail, though it answers heartbeats.",
-                "{who} 出现灰色故障：请求出错，但仍响应心跳。"
-            ) }
+    if hang {
+        say!(
+            lang,
+            "{who} turns gray: requests hang, though it answers heartbeats.",
+            "{who} 出现灰色故障：请求挂起，但仍响应心跳。"
+        )
+    } else {
+        say!(
+            lang,
+            "{who} turns gray: requests fail, though it answers heartbeats.",
+            "{who} 出现灰色故障：请求出错，但仍响应心跳。"
+        )
+    }
 }
 
 fn request(lang: Lang, id: RequestId) -> String {

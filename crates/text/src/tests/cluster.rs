@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::parse;
 
 use super::*;
-use crate::cluster::{self, Deciding};
+use crate::cluster::{self, MajorityDecides};
 
 /// Returns a cluster's layout and names.
 fn cluster_of(manager: &str) -> (Layout, Names) {
@@ -15,50 +15,53 @@ fn cluster_of(manager: &str) -> (Layout, Names) {
 const MANAGERS: [&str; 2] = [r#"{ "etcd": {} }"#, r#"{ "zookeeper": {} }"#];
 
 #[test]
-fn every_tier_of_a_cluster_speaks_in_sentences() {
+fn log_messages_of_every_tier_are_well_formed() {
     for manager in MANAGERS {
         let (layout, names) = cluster_of(manager);
         for machine in [layout.data[0], layout.members[1], layout.balancers[0]] {
             for note in notes().into_iter().chain([Note::Decided { epoch: 3, votes: 0, needed: 0, logs_read: 0 }]) {
-                let told = Event::Note { machine, lane: 1, note };
-                check_sentence(&format!("{told:?}"), |lang| event(lang, &told, &names));
+                let traced = Event::Note { machine, lane: 1, note };
+                check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
             }
         }
         for (from, to) in [(0, 1), (1, 0)].map(|(a, b)| (layout.data[a], layout.data[b])) {
             let brief = Brief { kind: Kind::Append, canary: false, epoch: 3, number: 4, count: 1, lane: 1 };
-            let told = Event::Arrived { id: 1, from, to, brief };
-            check_sentence("replication", |lang| event(lang, &told, &names));
+            let traced = Event::Arrived { id: 1, from, to, brief };
+            check_sentence("replication", |lang| event(lang, &traced, &names));
         }
     }
 }
 
 #[test]
-fn who_speaks_of_a_shard_says_which() {
+fn log_messages_name_their_shard() {
     let (layout, names) = cluster_of(MANAGERS[0]);
-    let said = |machine, note| {
-        let told = Event::Note { machine, lane: 1, note };
-        Lang::ALL.map(|lang| event(lang, &told, &names))
+    let rendered = |machine, note| {
+        let traced = Event::Note { machine, lane: 1, note };
+        Lang::ALL.map(|lang| event(lang, &traced, &names))
     };
     let (worker, balancer, member) = (layout.data[1], layout.balancers[0], layout.members[1]);
     assert_eq!(
-        said(worker, Note::Decided { epoch: 5, votes: 0, needed: 0, logs_read: 0 }),
+        rendered(worker, Note::Decided { epoch: 5, votes: 0, needed: 0, logs_read: 0 }),
         [
             "Shard 2: the manager has made B the owner, under fencing token 5.",
             "分片 2：集群管理器指定 B 为归属节点，隔离令牌 5。"
         ]
     );
-    assert_eq!(said(balancer, Note::Routed { to: worker, epoch: 5 })[0], "Shard 2: L1 now sends writes to B, epoch 5.");
+    assert_eq!(
+        rendered(balancer, Note::Routed { to: worker, epoch: 5 })[0],
+        "Shard 2: L1 now sends writes to B, epoch 5."
+    );
     // The manager's members use Raft's terms, and name no shard.
     assert_eq!(
-        said(member, Note::Follows { master: layout.members[0], epoch: 3 })[0],
+        rendered(member, Note::Follows { master: layout.members[0], epoch: 3 })[0],
         "M2 follows the leader M1 in term 3."
     );
 }
 
 #[test]
-fn the_words_on_the_cards_are_in_both_languages() {
+fn card_texts_are_in_both_languages() {
     let (layout, names) = cluster_of(MANAGERS[1]);
-    let spoken = names.spoken_by(layout.members[0]);
+    let tier_names = names.spoken_by(layout.members[0]);
     for lang in Lang::ALL {
         let mut words = vec![
             cluster::shard(lang, 0),
@@ -66,8 +69,8 @@ fn the_words_on_the_cards_are_in_both_languages() {
             cluster::claim_left(lang, 3_400_000, &names),
             cluster::via(lang, layout.members[0], &names),
             cluster::waits(lang, Some(3_400_000)),
-            cluster::member_line(lang, (3, 40, 41), &spoken),
-            cluster::member_numbers(lang, (3, 40, 41), &spoken),
+            cluster::member_line(lang, (3, 40, 41), &tier_names),
+            cluster::member_numbers(lang, (3, 40, 41), &tier_names),
             cluster::cut(lang, 3, 2),
         ];
         for (owned, held) in [(&[][..], &[][..]), (&[], &[1]), (&[0], &[1]), (&[0, 2], &[])] {
@@ -76,7 +79,7 @@ fn the_words_on_the_cards_are_in_both_languages() {
         for (left, claimed, held) in [(Some(2_000_000), true, 1), (None, true, 1), (None, false, 1), (None, false, 0)] {
             words.push(cluster::manager_waits(lang, left, claimed, held));
         }
-        for of in [Deciding::Everything, Deciding::Owners, Deciding::Promotions] {
+        for of in [MajorityDecides::Everything, MajorityDecides::Owners, MajorityDecides::Promotions] {
             words.push(cluster::no_majority(lang, of, 1, 2));
         }
         for (members, losses, even) in [(1, 0, false), (2, 0, true), (3, 1, false), (4, 1, true)] {

@@ -5,7 +5,7 @@ use ha_lab_systems::ha::cluster::{raft, zab};
 use super::*;
 
 fn dialects() -> [Names; 2] {
-    [Dialect::Raft, Dialect::Zab].map(|dialect| {
+    [Terminology::Raft, Terminology::Zab].map(|dialect| {
         let mut names = names();
         names.dialect = dialect;
         names
@@ -16,7 +16,7 @@ fn raft_notes() -> Vec<raft::Note> {
     use raft::{Busy, Members, Note, Pos, Refusal, RoleChangeReason};
     let at = Pos { term: 2, index: 128 };
     let members = Members::of([m(0), m(1), m(2)]);
-    let whys = [
+    let reasons = [
         RoleChangeReason::Started,
         RoleChangeReason::Timeout,
         RoleChangeReason::TimeoutNow,
@@ -64,8 +64,8 @@ fn raft_notes() -> Vec<raft::Note> {
         Note::DiskFailed,
         Note::DiskRecovered,
     ];
-    notes.extend(whys.map(|why| Note::SteppedDown { term: 2, why }));
-    notes.extend(whys.map(|why| Note::BecameFollower { term: 2, leader: None, why }));
+    notes.extend(reasons.map(|why| Note::SteppedDown { term: 2, why }));
+    notes.extend(reasons.map(|why| Note::BecameFollower { term: 2, leader: None, why }));
     notes.extend(refusals.map(|why| Note::VoteRefused { candidate: m(1), term: 2, pre: true, why }));
     notes.extend(busy.map(|why| Note::Refused { why }));
     notes
@@ -74,7 +74,7 @@ fn raft_notes() -> Vec<raft::Note> {
 fn zab_notes() -> Vec<zab::Note> {
     use zab::{DropReason, LeaderDiscovery, LookingReason, Members, Note, Refusal, SyncMode, Zxid};
     let at = Zxid::new(2, 128);
-    let whys = [
+    let reasons = [
         LookingReason::Started,
         LookingReason::LeaderClosed,
         LookingReason::LeaderSilent,
@@ -109,9 +109,9 @@ fn zab_notes() -> Vec<zab::Note> {
         }),
     );
     notes.extend(refusals.map(|why| Note::ReconfigRefused { why }));
-    notes.extend(whys.map(|why| Note::Looking { round: 3, why }));
-    notes.extend(whys.map(|why| Note::LostLeader { leader: m(1), why }));
-    notes.extend(whys.map(|why| Note::SteppedDown { epoch: 2, why }));
+    notes.extend(reasons.map(|why| Note::Looking { round: 3, why }));
+    notes.extend(reasons.map(|why| Note::LostLeader { leader: m(1), why }));
+    notes.extend(reasons.map(|why| Note::SteppedDown { epoch: 2, why }));
     notes.extend([SyncMode::Diff, SyncMode::Trunc, SyncMode::Snap].map(|mode| Note::Synchronising {
         follower: m(1),
         mode,
@@ -139,8 +139,8 @@ fn every_note_of_an_ensemble_is_a_sentence_in_both_languages() {
     for names in dialects() {
         for what in &all {
             for machine in [0, 1] {
-                let told = Event::Note { machine: m(machine), lane: 0, note: *what };
-                check_sentence(&format!("{told:?}"), |lang| event(lang, &told, &names));
+                let traced = Event::Note { machine: m(machine), lane: 0, note: *what };
+                check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
             }
         }
     }
@@ -225,34 +225,36 @@ fn every_message_and_timer_of_an_ensemble_is_a_sentence_in_both_languages() {
         }
     }
     for names in dialects().into_iter().chain([names()]) {
-        for told in &all {
-            check_sentence(&format!("{told:?}"), |lang| event(lang, told, &names));
+        for traced in &all {
+            check_sentence(&format!("{traced:?}"), |lang| event(lang, traced, &names));
         }
     }
 }
 
 #[test]
-fn a_member_says_on_its_card_what_it_waits_for() {
+fn a_member_card_shows_its_activity() {
     let (a, b) = (m(0), m(1));
     let all = [
-        Membership::Leads { term: 3, with: 2, of: 3, beat_us: 400_000 },
-        Membership::Takes { term: 3 },
-        Membership::Follows { leader: a, term: 3, left_us: 2_400_000 },
-        Membership::Waits { term: 3, left_us: 2_400_000 },
-        Membership::Stands { term: 4, pre: true, votes: 1, needed: 2 },
-        Membership::Stands { term: 4, pre: false, votes: 1, needed: 2 },
-        Membership::Looks { vote: b, round: 3, votes: 1, needed: 2 },
-        Membership::Joins { leader: a },
-        Membership::Outside,
-        Membership::Spare,
-        Membership::Removed,
-        Membership::Halted { left_us: 4_200_000 },
+        MemberActivity::Leads { term: 3, with: 2, of: 3, beat_us: 400_000 },
+        MemberActivity::Takes { term: 3 },
+        MemberActivity::Follows { leader: a, term: 3, left_us: 2_400_000 },
+        MemberActivity::Waits { term: 3, left_us: 2_400_000 },
+        MemberActivity::Stands { term: 4, pre: true, votes: 1, needed: 2 },
+        MemberActivity::Stands { term: 4, pre: false, votes: 1, needed: 2 },
+        MemberActivity::Looks { vote: b, round: 3, votes: 1, needed: 2 },
+        MemberActivity::Joins { leader: a },
+        MemberActivity::Outside,
+        MemberActivity::Spare,
+        MemberActivity::Removed,
+        MemberActivity::Halted { left_us: 4_200_000 },
     ];
     for names in dialects() {
         for what in all {
             for lang in Lang::ALL {
-                for text in [doing(lang, Doing::Member(what), &names), doing_briefly(lang, Doing::Member(what), &names)]
-                {
+                for text in [
+                    doing(lang, NodeActivity::Member(what), &names),
+                    doing_briefly(lang, NodeActivity::Member(what), &names),
+                ] {
                     let flaw = flaw(lang, &text).filter(|flaw| flaw != "no Han in Chinese");
                     assert_eq!(flaw, None, "{what:?}: {text}");
                 }
@@ -260,5 +262,5 @@ fn a_member_says_on_its_card_what_it_waits_for() {
         }
     }
     let [raft, _] = dialects();
-    assert_eq!(doing(Lang::En, Doing::Member(all[2]), &raft), "term 3 · follows A · patience for 2.4 s");
+    assert_eq!(doing(Lang::En, NodeActivity::Member(all[2]), &raft), "term 3 · follows A · patience for 2.4 s");
 }

@@ -8,7 +8,7 @@ use super::check_sentence;
 use crate::{Lang, choose, evaluate};
 
 #[test]
-fn whatever_is_wrong_with_a_list_is_a_sentence_in_both_languages() {
+fn every_error_in_a_list_is_a_sentence_in_both_languages() {
     let unread = || RemarkKind::Unread { found: "soon".into() };
     let names = || vec!["a".to_owned(), "b".to_owned()];
     let refusals = [
@@ -40,7 +40,7 @@ fn whatever_is_wrong_with_a_list_is_a_sentence_in_both_languages() {
     for refusal in refusals {
         check_sentence(&format!("{refusal:?}"), |lang| evaluate::refusal(lang, &refusal));
     }
-    let whys = [
+    let reasons = [
         RemarkKind::NoStart,
         unread(),
         RemarkKind::Open,
@@ -53,7 +53,7 @@ fn whatever_is_wrong_with_a_list_is_a_sentence_in_both_languages() {
         RemarkKind::UnknownZone { found: "IST".into() },
         RemarkKind::NotDown,
     ];
-    for why in whys {
+    for why in reasons {
         let remark = Remark { line: 7, why };
         check_sentence(&format!("{remark:?}"), |lang| evaluate::remark(lang, &remark));
     }
@@ -76,7 +76,7 @@ fn every_assumption_about_a_list_is_a_sentence_in_both_languages() {
 }
 
 #[test]
-fn whatever_a_design_lacks_is_a_sentence_in_both_languages() {
+fn every_shortfall_of_a_design_is_a_sentence_in_both_languages() {
     let needs = Requirements { zones: 2, ..Requirements::default() };
     let jobs = Job::all(&needs);
     let seen = vec![FaultImpact { outage_us: Some(3_600_000_000), lost: 12 }; jobs.len()];

@@ -8,7 +8,7 @@ use ha_lab_sim::{Domain, Rng, SimTime};
 use crate::explain::explanation;
 use crate::{Lang, Names};
 
-fn said(lang: Lang, player: &Player) -> Vec<String> {
+fn rendered(lang: Lang, player: &Player) -> Vec<String> {
     let names = Names::in_scenario(player.scenario(), player.world().config());
     explanation(lang, &Explanation::of(player), true, &names)
 }
@@ -20,23 +20,23 @@ fn playing(name: &str, us: u64) -> Player {
 }
 
 #[test]
-fn a_crash_is_explained_by_who_is_wrong_and_what_comes_next() {
+fn a_crash_is_explained_with_wrong_views_and_a_forecast() {
     let player = playing("crash", 11_000_000);
-    let said = [Lang::En, Lang::Zh].map(|lang| said(lang, &player).join("\n"));
-    println!("{}\n{}", said[0], said[1]);
-    assert!(said[0].contains("A is down, but B and C still believe A is the master."), "{}", said[0]);
-    assert!(said[1].contains("A 已宕机，但 B、C 还把它当作主节点。"), "{}", said[1]);
+    let rendered = [Lang::En, Lang::Zh].map(|lang| rendered(lang, &player).join("\n"));
+    println!("{}\n{}", rendered[0], rendered[1]);
+    assert!(rendered[0].contains("A is down, but B and C still believe A is the master."), "{}", rendered[0]);
+    assert!(rendered[1].contains("A 已宕机，但 B、C 还把它当作主节点。"), "{}", rendered[1]);
 }
 
 #[test]
-fn no_recovery_is_promised_to_a_service_that_comes_and_goes() {
-    let said = said(Lang::En, &playing("passive-ejection", 17_548_000)).join(" ");
-    assert!(said.contains("comes and goes") && !said.contains("answered again"), "{said}");
+fn no_recovery_is_forecast_for_a_flapping_service() {
+    let rendered = rendered(Lang::En, &playing("passive-ejection", 17_548_000)).join(" ");
+    assert!(rendered.contains("comes and goes") && !rendered.contains("answered again"), "{rendered}");
 }
 
 /// Each case lists the phrases that its explanation must contain, and those that would mislead.
 #[test]
-fn what_matters_is_said_and_nothing_worse_than_it_is() {
+fn explanations_have_the_key_facts_and_do_not_exaggerate() {
     for (name, second, wanted, misleading) in [
         ("no-interruption", 13, "none fails", "failing"),
         ("no-interruption", 14, "Some writes have had no answer", "failing"),
@@ -45,27 +45,30 @@ fn what_matters_is_said_and_nothing_worse_than_it_is() {
         ("split-brain", 16, "it stays that way", "answered again"),
         ("async-loss", 20, "acknowledged writes have been lost", "failing"),
     ] {
-        let said = said(Lang::En, &playing(name, second * 1_000_000)).join(" ");
-        assert!(said.contains(wanted) && !said.contains(misleading), "?scenario={name}&at={second}s: {said}");
+        let rendered = rendered(Lang::En, &playing(name, second * 1_000_000)).join(" ");
+        assert!(
+            rendered.contains(wanted) && !rendered.contains(misleading),
+            "?scenario={name}&at={second}s: {rendered}"
+        );
     }
 }
 
 /// To read 30 of the explanations, run `MOMENTS=30 cargo test -p ha-lab-text four_sentences -- --nocapture`.
 #[test]
-fn whatever_happens_it_reads_as_at_most_four_sentences() {
+fn every_explanation_has_at_most_four_sentences() {
     let wanted = std::env::var("MOMENTS").ok().and_then(|count| count.parse().ok()).unwrap_or(0_usize);
     let mut read = 0;
     for (number, preset) in presets().iter().enumerate() {
-        let mut dice = Rng::keyed(wanted as u64, Domain::Step, number as u64, 1);
-        let player = playing(preset.name, 8_000_000 + dice.below(30_000_000));
+        let mut rng = Rng::keyed(wanted as u64, Domain::Step, number as u64, 1);
+        let player = playing(preset.name, 8_000_000 + rng.below(30_000_000));
         for lang in Lang::ALL {
-            let said = said(lang, &player);
-            assert!((1..=4).contains(&said.len()), "{}: {said:?}", preset.name);
-            for sentence in &said {
+            let rendered = rendered(lang, &player);
+            assert!((1..=4).contains(&rendered.len()), "{}: {rendered:?}", preset.name);
+            for sentence in &rendered {
                 assert_eq!(super::flaw(lang, sentence), None, "{}: {sentence}", preset.name);
             }
             if read < 2 * wanted {
-                println!("{} at {} ms: {}", preset.name, player.now().us() / 1_000, said.join(" | "));
+                println!("{} at {} ms: {}", preset.name, player.now().us() / 1_000, rendered.join(" | "));
                 read += 1;
             }
         }
@@ -75,7 +78,7 @@ fn whatever_happens_it_reads_as_at_most_four_sentences() {
 #[test]
 fn a_member_of_the_manager_becomes_leader_and_owns_no_shard() {
     let player = playing("worker-crash", 0);
-    let [en, zh] = [Lang::En, Lang::Zh].map(|lang| said(lang, &player).join(" "));
+    let [en, zh] = [Lang::En, Lang::Zh].map(|lang| rendered(lang, &player).join(" "));
     assert!(en.contains("M1 becomes the new leader"), "?scenario=worker-crash&at=0s: {en}");
     assert!(zh.contains("M1 成为新的领导者"), "?scenario=worker-crash&at=0s: {zh}");
 }
@@ -94,7 +97,7 @@ fn after(actions: &[&str], us: u64) -> Player {
 }
 
 #[test]
-fn what_is_slow_or_loses_messages_is_named() {
+fn slow_machines_and_lossy_links_are_named() {
     for (action, en, zh) in [
         (r#"{"slow":{"on":{"node":1},"permille":5000}}"#, "B works more slowly than usual.", "B 比平时慢。"),
         (r#"{"slow_disk":{"on":{"node":1},"permille":10000}}"#, "B has a slow disk.", "B 的磁盘很慢。"),
@@ -111,18 +114,18 @@ fn what_is_slow_or_loses_messages_is_named() {
     ] {
         let player = after(&[action], 1_000_000);
         for (lang, wanted) in [(Lang::En, en), (Lang::Zh, zh)] {
-            let said = said(lang, &player).join(" ");
-            assert!(said.contains(wanted), "{action}: {said}");
+            let rendered = rendered(lang, &player).join(" ");
+            assert!(rendered.contains(wanted), "{action}: {rendered}");
         }
     }
 }
 
 #[test]
-fn a_failover_that_will_not_help_is_not_told_as_the_way_out() {
+fn a_failover_that_will_not_help_is_not_forecast_as_a_recovery() {
     let both = [r#"{"machine_crash":{"on":{"node":0}}}"#, r#"{"machine_crash":{"on":{"proxy":0}}}"#];
-    let early = said(Lang::En, &after(&both, 1_500_000)).join(" ");
+    let early = rendered(Lang::En, &after(&both, 1_500_000)).join(" ");
     assert!(early.contains("becomes master") && early.contains("does not end the outage"), "{early}");
-    let late = said(Lang::En, &after(&both, 3_300_000)).join(" ");
+    let late = rendered(Lang::En, &after(&both, 3_300_000)).join(" ");
     assert!(late.contains("becomes the new master") && late.ends_with("not get better by itself."), "{late}");
 }
 
@@ -136,8 +139,8 @@ fn a_deferred_failover_is_forecast_to_its_end() {
         let mut player = Player::new(parse(&text).expect("it is valid"));
         for at_us in [3_000_000, 20_000_000] {
             player.seek(SimTime::from_us(at_us));
-            let said = said(Lang::En, &player).join(" ");
-            assert!(said.contains("writes are answered again"), "{timeout_s} s, at {at_us} µs: {said}");
+            let rendered = rendered(Lang::En, &player).join(" ");
+            assert!(rendered.contains("writes are answered again"), "{timeout_s} s, at {at_us} µs: {rendered}");
         }
     }
 }

@@ -45,7 +45,7 @@ fn every_label_has_a_name_and_one_sentence_that_explains_it() {
         .chain(ClusterOptions::ALL)
         .chain(ScheduleOptions::ALL)
         .chain(Actions::ALL)
-        .chain(Figures::ALL)
+        .chain(MetricLabels::ALL)
     {
         for (lang, label) in Lang::ALL.into_iter().zip(labels) {
             assert!(label.name.chars().count() <= 32, "{field} is too long for a control: {}", label.name);

@@ -6,7 +6,7 @@ use super::super::forecast::{answer, difference, real, who};
 use super::check_sentence;
 
 #[test]
-fn what_came_is_said_beside_what_was_expected() {
+fn the_result_is_compared_with_the_prediction() {
     let dip = OutageSummary { after_us: 2_000_000, us: 11_200_000, least: 0, is_open: false };
     let open = OutageSummary { is_open: true, ..dip };
     let begun = OutageSummary { after_us: 0, ..dip };
@@ -30,10 +30,10 @@ fn what_came_is_said_beside_what_was_expected() {
         check_sentence(&format!("{dip:?}"), |lang| real(lang, dip));
     }
     let node = Some("B");
-    for (said, was) in
+    for (rendered, was) in
         [(None, node), (Some(node), node), (Some(Some("C")), node), (Some(None), None), (Some(node), None)]
     {
-        check_sentence(&format!("{said:?}, {was:?}"), |lang| who(lang, said, was));
+        check_sentence(&format!("{rendered:?}, {was:?}"), |lang| who(lang, rendered, was));
     }
     assert_eq!(difference(super::Lang::En, differences[5]), "You expected 5 s of outage; it lasted 11.2 s.");
     let nobody = ha_lab_engine::lesson::ForecastOutcome::Master(ha_lab_engine::lesson::Master::Nobody);

@@ -63,14 +63,14 @@ fn every_term_is_explained_in_two_sentences() {
 }
 
 #[test]
-fn the_fixed_texts_around_them_are_well_formed() {
+fn fixed_texts_of_the_guide_are_well_formed() {
     for (field, texts) in GuideTexts::ALL {
         for (lang, text) in Lang::ALL.into_iter().zip(texts) {
             assert_eq!(flaw(lang, text), None, "{field}: {text}");
         }
     }
     for lang in Lang::ALL {
-        let said = [
+        let rendered = [
             level(lang, 2).to_owned(),
             minutes(lang, 2),
             down_for(lang, 0),
@@ -79,7 +79,7 @@ fn the_fixed_texts_around_them_are_well_formed() {
             now_up(lang, 5, 5, Some(2)),
             now_up(lang, 1, 3, None),
         ];
-        for text in said {
+        for text in rendered {
             assert_eq!(flaw(lang, &text), None, "{text}");
         }
         assert!(failed_of(lang, 3, 120).contains("120"));

@@ -32,7 +32,7 @@ fn fixed_texts_of_predictions_are_well_formed() {
 }
 
 #[test]
-fn every_ready_scenario_has_a_prediction_that_can_be_read() {
+fn predictions_for_built_in_scenarios_are_well_formed() {
     for preset in presets() {
         let scenario = parse(preset.json).unwrap();
         let prediction = Prediction::of(&scenario, Rates { mttf_us: 720.0 * 3_600e6, mttr_us: 600e6 });
@@ -53,7 +53,7 @@ fn every_ready_scenario_has_a_prediction_that_can_be_read() {
 }
 
 #[test]
-fn every_assumption_is_explained_and_every_verdict_said() {
+fn every_assumption_and_verdict_has_a_text() {
     for one in Assumption::ALL {
         check("assumption", |lang| assumption(lang, one).name.into());
         check("assumption", |lang| assumption(lang, one).explain.into());

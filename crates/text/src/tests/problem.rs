@@ -21,13 +21,13 @@ fn a_bad_file_is_explained_in_both_languages() {
 
 /// Only quoted JSON may stay untranslated. The JSON parser's own messages must be in Chinese.
 #[test]
-fn what_was_found_in_a_bad_file_is_said_in_chinese_too() {
+fn found_values_and_syntax_errors_are_translated() {
     let all = |text: &str| {
         let problems = ha_lab_engine::scenario::parse(text).unwrap_err();
-        let said = problems.0.iter().map(|one| {
+        let rendered = problems.0.iter().map(|one| {
             format!("{}：{}；{}", location(Lang::Zh, one), found(Lang::Zh, one), expected(Lang::Zh, &one.expected))
         });
-        said.collect::<Vec<_>>().join("\n")
+        rendered.collect::<Vec<_>>().join("\n")
     };
     assert_eq!(all(""), "：空白；JSON 文档（没有任何内容）");
     assert_eq!(
@@ -46,7 +46,7 @@ fn what_was_found_in_a_bad_file_is_said_in_chinese_too() {
     assert!(all(triple).contains("[1,2,3]；包含两项的列表"), "{}", all(triple));
     let request = &ha_lab_theory::answer("{\"mttf_hours\": .5}").unwrap_err()[0].wrong;
     assert_eq!(
-        crate::numbers::wrong(Lang::Zh, request, ha_lab_theory::explore::Amount::Count),
+        crate::calculator::wrong(Lang::Zh, request, ha_lab_theory::explore::Amount::Count),
         "这不是 JSON：第 1 行第 16 列，mttf_hours：数字写法有误，应如 0.5 或 -20。"
     );
     assert_eq!(place(Lang::Zh, "line 3, column 7"), "第 3 行第 7 列");
@@ -56,10 +56,10 @@ fn what_was_found_in_a_bad_file_is_said_in_chinese_too() {
 
 /// Covers invalid files, files that aren't text, and input that isn't a number.
 #[test]
-fn what_is_typed_and_opened_is_explained_in_both_languages() {
+fn input_and_file_errors_are_explained_in_both_languages() {
     for cause in Cause::ALL {
-        let said = format!("{cause} at line 3 column 14");
-        let chinese = unread(&said);
+        let rendered = format!("{cause} at line 3 column 14");
+        let chinese = unread(&rendered);
         assert!(chinese.starts_with("第 3 行第 14 列，") && !chinese.contains("at line"), "{chinese}");
         assert_ne!(chinese, format!("第 3 行第 14 列，{cause}"), "it is still English");
     }
@@ -77,12 +77,12 @@ fn what_is_typed_and_opened_is_explained_in_both_languages() {
         Unread::Ambiguous { found: found(), readings: ["1500".into(), "1.5".into()] },
         Unread::Unit { found: "kg".into() },
     ] {
-        check_sentence("not read", |lang| crate::numbers::not_read(lang, &why));
+        check_sentence("not read", |lang| crate::calculator::not_read(lang, &why));
     }
 }
 
 #[test]
-fn a_bad_lesson_and_what_came_of_a_claim_are_explained_in_both_languages() {
+fn lesson_errors_and_assertion_results_are_in_both_languages() {
     use ha_lab_engine::lesson::Lesson;
 
     use crate::lesson::{claimed, found};
@@ -101,11 +101,11 @@ fn a_bad_lesson_and_what_came_of_a_claim_are_explained_in_both_languages() {
     let claims = r#"{"lesson": 1, "steps": [{"moment": {"scenario": "crash", "at": "5s"}, "claim": {"master": "nobody",
         "failovers": {"at_least": 1}, "longest_outage": {"at_most": "8s"}, "availability": {"at_least": "99%"}}}]}"#;
     let played = Lesson::parse(claims).unwrap().steps[0].play(|| false).unwrap();
-    let said = |lang| {
+    let rendered = |lang| {
         played.verdicts.iter().map(|one| [claimed(lang, &one.fact), found(lang, one)].join(" / ")).collect::<Vec<_>>()
     };
     assert_eq!(
-        said(Lang::En),
+        rendered(Lang::En),
         [
             "Master: nobody / A",
             "Longest outage: at most 8 s / 0 s",
@@ -113,5 +113,5 @@ fn a_bad_lesson_and_what_came_of_a_claim_are_explained_in_both_languages() {
             "Failovers: at least 1 / 0"
         ]
     );
-    assert_eq!(said(Lang::Zh)[..2], ["主节点：无 / A", "最长的一次中断：至多 8 秒 / 0 秒"]);
+    assert_eq!(rendered(Lang::Zh)[..2], ["主节点：无 / A", "最长的一次中断：至多 8 秒 / 0 秒"]);
 }

@@ -11,7 +11,7 @@ fn names_with(sessions: bool) -> Names {
     names
 }
 
-fn said() -> Vec<Said> {
+fn rendered() -> Vec<Said> {
     let set = InSync { epoch: 7, version: 2, members: 0b101 };
     vec![
         Said::Registered { worker: 1, lease: 7, sequence: None },
@@ -53,15 +53,15 @@ fn said() -> Vec<Said> {
 #[test]
 fn every_note_of_the_registry_is_a_sentence_in_both_languages() {
     for names in [names_with(false), names_with(true)] {
-        for what in said() {
-            let told = Event::Note { machine: m(0), lane: 0, note: Note::Registry(what) };
-            check_sentence(&format!("{told:?}"), |lang| event(lang, &told, &names));
+        for what in rendered() {
+            let traced = Event::Note { machine: m(0), lane: 0, note: Note::Registry(what) };
+            check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
         }
     }
 }
 
 #[test]
-fn a_claim_is_a_lease_or_a_session() {
+fn messages_say_lease_or_session_to_match_the_manager() {
     let lost = Said::ClaimLost { lease: 7, told: false };
     let lost = Event::Note { machine: m(1), lane: 0, note: Note::Registry(lost) };
     let say = |lang, sessions| event(lang, &lost, &names_with(sessions));
@@ -98,7 +98,7 @@ fn every_message_and_timer_of_the_registry_is_a_sentence_in_both_languages() {
             all.push(Event::Arrived { id: 1, from: m(0), to: m(1), brief });
         }
     }
-    for told in &all {
-        check_sentence(&format!("{told:?}"), |lang| event(lang, told, &names_with(false)));
+    for traced in &all {
+        check_sentence(&format!("{traced:?}"), |lang| event(lang, traced, &names_with(false)));
     }
 }

@@ -14,7 +14,7 @@ fn redis() -> Run {
     run
 }
 
-fn said() -> Vec<Note> {
+fn rendered() -> Vec<Note> {
     let aborted = [Abort::NotElected, Abort::NoGoodReplica, Abort::ReplicaTimeout].map(|why| Said::Aborted { why });
     let others = [
         Said::ObjectivelyDown { master: m(0), agree: 2, quorum: 2 },
@@ -39,22 +39,22 @@ fn every_note_and_message_of_a_sentinel_is_a_sentence_in_both_languages() {
     let (config, names) = (run.world().config(), Names::of(run.world().config()));
     let sentinel = config.layout.sentinels[0];
     let suspected = Note::Suspected { master: m(0), silent_us: 1_050_000 };
-    for note in said().into_iter().chain([suspected]) {
-        let told = Event::Note { machine: sentinel, lane: 0, note };
-        check_sentence(&format!("{told:?}"), |lang| event(lang, &told, &names));
+    for note in rendered().into_iter().chain([suspected]) {
+        let traced = Event::Note { machine: sentinel, lane: 0, note };
+        check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
     }
     let kinds = [Kind::Ping, Kind::Pong, Kind::Info, Kind::Report, Kind::ReplicaOf, Kind::IsMasterDown];
     for kind in kinds.into_iter().chain([Kind::MasterDown, Kind::Hello]) {
         for (number, count) in [(0, 0), (2, 0), (0, 1), (2, 1)] {
             let brief = Brief { kind, canary: false, epoch: 1, number, count, lane: 0 };
-            let told = Event::Arrived { id: 1, from: sentinel, to: m(0), brief };
-            check_sentence(&format!("{told:?}"), |lang| event(lang, &told, &names));
+            let traced = Event::Arrived { id: 1, from: sentinel, to: m(0), brief };
+            check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
         }
     }
 }
 
 #[test]
-fn a_card_says_what_its_sentinel_believes() {
+fn a_sentinel_card_shows_its_view_of_the_master() {
     let mut run = redis();
     let names = Names::of(run.world().config());
     let mut lines = std::collections::BTreeSet::new();

@@ -4,7 +4,7 @@
 //! An invalid value stays in its field with an error, while the diagram keeps the last valid one. The invalid text
 //! follows its block through other edits until the user corrects it or undoes it.
 
-use ha_lab_text::{Lang, numbers};
+use ha_lab_text::{Lang, calculator};
 use ha_lab_theory::blocks::{ARCHITECTURES, Answer, Block, BlockError, BlockPath, Kind, KnownPart, to_request};
 use ha_lab_theory::explore::{self, Amount, FormulaParts, Input, Time};
 use ha_lab_theory::models::Model;
@@ -135,16 +135,16 @@ impl Editor {
         let w = lang.numbers();
         let Some(told) = &self.told else {
             let unused = self.root.at(self.drafts.first()?)?;
-            return Some(numbers::unused(lang, &numbers::block(lang, unused)));
+            return Some(calculator::unused(lang, &calculator::block(lang, unused)));
         };
         Some(match told {
             EditorError::Empty => w.b_empty.into(),
             EditorError::TooMany => w.b_too_many.into(),
             EditorError::TooDeep => w.b_too_deep.into(),
             EditorError::Refused(BlockError { spot, wrong }) => {
-                let wrong = numbers::wrong(lang, wrong, Amount::Factor);
+                let wrong = calculator::wrong(lang, wrong, Amount::Factor);
                 match self.root.at(spot).filter(|_| !spot.is_empty()) {
-                    Some(block) => numbers::refused(lang, &numbers::block(lang, block), &wrong),
+                    Some(block) => calculator::refused(lang, &calculator::block(lang, block), &wrong),
                     None => wrong,
                 }
             }

@@ -1,7 +1,7 @@
 //! The example diagrams.
 
 use ha_lab_text::Lang;
-use ha_lab_text::numbers::Words;
+use ha_lab_text::calculator::CalculatorTexts;
 use ha_lab_theory::blocks::Block;
 use ha_lab_theory::explore::{Architecture, Inputs};
 
@@ -26,7 +26,7 @@ impl Example {
 
 /// Each zone is in series with its node. A monthly 15-minute maintenance window is in series with everything.
 fn zones(lang: Lang) -> Block {
-    let w: &Words = lang.numbers();
+    let w: &CalculatorTexts = lang.numbers();
     let zone = |letter: char| {
         let facility = Block::part(&format!("{} {letter}", w.b_site), 17_520.0, 4.0);
         let node = Block::part(&format!("{} {letter}", w.b_node), 1_000.0, 2.0);
@@ -39,7 +39,7 @@ fn zones(lang: Lang) -> Block {
 /// Builds the default diagram: two load balancers, two out of three application nodes, a database with failover, and a
 /// network.
 pub fn example(lang: Lang) -> Block {
-    let w: &Words = lang.numbers();
+    let w: &CalculatorTexts = lang.numbers();
     let replicas = |name: &str, count: u32, mttf: f64, mttr: f64| -> Vec<Block> {
         (1..=count).map(|number| Block::part(&format!("{name} {number}"), mttf, mttr)).collect()
     };

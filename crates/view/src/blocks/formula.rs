@@ -1,6 +1,6 @@
 //! The formula of a block diagram: one line per group, innermost first.
 
-use ha_lab_text::numbers::digits;
+use ha_lab_text::calculator::digits;
 use ha_lab_theory::blocks::{Answer, Block, Kind};
 use ha_lab_theory::explore::Symbol;
 

@@ -1,7 +1,7 @@
 //! Converts between the integers of a scenario (microseconds, parts per million) and the numbers that people read and type.
 
 use ha_lab_systems::ha::options;
-use ha_lab_text::numbers::not_read;
+use ha_lab_text::calculator::not_read;
 use ha_lab_text::{Lang, Texts, number_between};
 use ha_lab_typed::{self as typed, NumberError, Quantity};
 use serde_json::{Value, json};

@@ -212,7 +212,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use ha_lab_engine::scenario::preset;
-    use ha_lab_text::{ClusterOptions, Figures, Options, PoolOptions};
+    use ha_lab_text::{ClusterOptions, MetricLabels, Options, PoolOptions};
 
     use super::*;
 
@@ -276,7 +276,7 @@ mod tests {
         let explained = |lang, text| glossary.marks(lang, text).iter().map(|mark| mark.term).collect::<BTreeSet<_>>();
         let options = [Options::ALL, PoolOptions::ALL, ClusterOptions::ALL].concat();
         for (is_metric, (field, _, [en, zh])) in
-            Figures::ALL.iter().map(|one| (true, one)).chain(options.iter().map(|one| (false, one)))
+            MetricLabels::ALL.iter().map(|one| (true, one)).chain(options.iter().map(|one| (false, one)))
         {
             let terms = explained(Lang::En, en.name);
             assert!(!is_metric || !terms.is_empty() || PLAIN.contains(&en.name), "nothing explains “{}”", en.name);

@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
-use ha_lab_text::Doing;
+use ha_lab_text::NodeActivity;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -84,7 +84,7 @@ pub fn report(player: &Player) -> String {
     let layout = &player.world().config().layout;
     let seconds = |us: Micros| us as f64 / 1e6;
     let silence = nodes(player).into_iter().filter_map(|node| match node.doing {
-        Doing::Follows { silent_us, .. } | Doing::Suspects { silent_us, .. } => {
+        NodeActivity::Follows { silent_us, .. } | NodeActivity::Suspects { silent_us, .. } => {
             Some((short_name(layout.part(node.machine)), seconds(silent_us).into()))
         }
         _ => None,

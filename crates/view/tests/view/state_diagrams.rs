@@ -8,7 +8,7 @@ use ha_lab_sim::{Domain, Event, MachineId, Rng, SimTime, Sink};
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::{Ha, Part};
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds, times};
-use ha_lab_text::{Dialect, Lang, Names};
+use ha_lab_text::{Lang, Names, Terminology};
 use ha_lab_view::{Diagram, State, actions, diagram, only_node, raft_diagram, zab_diagram};
 
 /// The number of events per run.
@@ -31,7 +31,7 @@ impl Sink<Ha> for Recorder {
 /// A node that has a diagram.
 struct Node {
     id: MachineId,
-    dialect: Dialect,
+    dialect: Terminology,
     diagram: Diagram,
     state: Option<State>,
     /// The transitions that it has made since it started.
@@ -42,19 +42,19 @@ struct Node {
 
 type Transitions = BTreeMap<&'static str, BTreeSet<(State, State)>>;
 
-fn name(dialect: Dialect) -> &'static str {
+fn name(dialect: Terminology) -> &'static str {
     match dialect {
-        Dialect::Pair => "master and standby",
-        Dialect::Raft => "Raft",
-        Dialect::Zab => "Zab",
+        Terminology::Pair => "master and standby",
+        Terminology::Raft => "Raft",
+        Terminology::Zab => "Zab",
     }
 }
 
-fn drawn(dialect: Dialect) -> Diagram {
+fn drawn(dialect: Terminology) -> Diagram {
     match dialect {
-        Dialect::Pair => diagram(352.0),
-        Dialect::Raft => raft_diagram(352.0),
-        Dialect::Zab => zab_diagram(352.0),
+        Terminology::Pair => diagram(352.0),
+        Terminology::Raft => raft_diagram(352.0),
+        Terminology::Zab => zab_diagram(352.0),
     }
 }
 
@@ -144,7 +144,8 @@ fn the_diagrams_show_exactly_the_transitions_that_nodes_make() {
         let mut all = all.lock().expect("the lock is not poisoned");
         for (kind, transitions) in made {
             for transition in &transitions {
-                let diagram = [Dialect::Pair, Dialect::Raft, Dialect::Zab].into_iter().find(|one| name(*one) == kind);
+                let diagram =
+                    [Terminology::Pair, Terminology::Raft, Terminology::Zab].into_iter().find(|one| name(*one) == kind);
                 let arrows = diagram.map(drawn).expect("a kind that has a diagram").arrows;
                 let shown = arrows.iter().any(|arrow| (arrow.from, arrow.to) == *transition);
                 assert!(
@@ -159,7 +160,7 @@ fn the_diagrams_show_exactly_the_transitions_that_nodes_make() {
         return;
     }
     let all = all.into_inner().expect("the lock is not poisoned");
-    for dialect in [Dialect::Pair, Dialect::Raft, Dialect::Zab] {
+    for dialect in [Terminology::Pair, Terminology::Raft, Terminology::Zab] {
         let never: Vec<_> = drawn(dialect).arrows.into_iter().map(|arrow| (arrow.from, arrow.to)).collect();
         let never: Vec<_> = never.into_iter().filter(|transition| !all[name(dialect)].contains(transition)).collect();
         assert!(never.is_empty(), "{}: no node made the transitions {never:?}", name(dialect));

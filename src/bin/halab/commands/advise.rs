@@ -8,7 +8,7 @@ use ha_lab_study::choose::{
     Shortfall, Verdict, sizings,
 };
 use ha_lab_text::evaluate::percent;
-use ha_lab_text::{Lang, choose as say, numbers};
+use ha_lab_text::{Lang, calculator, choose as say};
 use ha_lab_theory::{Share, complement};
 use serde_json::{Value as Json, json};
 
@@ -183,7 +183,8 @@ fn print(recommendation: &Recommendation, requirements: &Requirements, out: &mut
         print_design(near, requirements, out)?;
     }
     let objective = percent(EN, Share::but(complement(requirements.objective)));
-    let [mttf, mttr] = [requirements.rates.mttf_us, requirements.rates.mttr_us].map(|us| numbers::time(EN, us / 1e6));
+    let [mttf, mttr] =
+        [requirements.rates.mttf_us, requirements.rates.mttr_us].map(|us| calculator::time(EN, us / 1e6));
     writeln!(out, "\nFor {objective}, with machines that are up for {mttf} and down for {mttr}, a failover may take:")?;
     for sizing in sizings(requirements.objective, requirements.rates) {
         let needed = if sizing.by_majority { texts.majority } else { texts.one_enough };

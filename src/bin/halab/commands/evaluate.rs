@@ -8,7 +8,7 @@ use ha_lab_study::evaluate::{
     parse_timestamp, parse_year,
 };
 use ha_lab_study::limits;
-use ha_lab_text::{Lang, evaluate as say, numbers};
+use ha_lab_text::{Lang, calculator, evaluate as say};
 use ha_lab_theory::explore::Budget;
 use serde_json::{Value as Json, json};
 
@@ -244,8 +244,8 @@ fn to_json(evaluation: &Evaluation, budget: &Budget) -> Json {
 }
 
 fn allowed(budget: &Budget) -> String {
-    let objective = numbers::share(EN, budget.objective, 6);
-    let [window, allowed] = [budget.window_s, budget.allowed_s()].map(|seconds| numbers::time(EN, seconds));
+    let objective = calculator::share(EN, budget.objective, 6);
+    let [window, allowed] = [budget.window_s, budget.allowed_s()].map(|seconds| calculator::time(EN, seconds));
     format!("{objective} of {window} allows {allowed}")
 }
 
@@ -285,7 +285,7 @@ fn print(name: &str, evaluation: &Evaluation, budget: &Budget, out: &mut impl Wr
     writeln!(out, "{:14}{availability}; 95 % interval {}", "availability", say::interval(EN, evaluation))?;
     for (title, mean) in [("MTTF", evaluation.mttf), ("MTTR", evaluation.mttr)] {
         let Some(mean) = mean else { continue };
-        let [at, from, to] = [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| numbers::time(EN, s));
+        let [at, from, to] = [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| calculator::time(EN, s));
         writeln!(out, "{title:14}{at}; {}", say::between(EN, &from, &to))?;
     }
     if evaluation.planned.0 > 0 {

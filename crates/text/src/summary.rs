@@ -8,13 +8,13 @@ use super::{Lang, Names, count, duration};
 
 /// The facts that a run's summary reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Tale {
+pub struct RunSummary {
     /// The injected fault that the summary starts with, if there is one.
     pub fault: Option<Fault<Ha>>,
     /// What happened to the service.
     pub service: Service,
     /// The clients that an outage affects.
-    pub whom: Whom,
+    pub whom: AffectedClients,
     /// What happened to the data.
     pub data: Data,
 }
@@ -42,7 +42,7 @@ pub enum Service {
 
 /// The clients that an outage affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Whom {
+pub enum AffectedClients {
     /// All clients that write.
     Writers,
     /// The clients that write to some of the shards.
@@ -65,10 +65,9 @@ pub enum Data {
 }
 
 /// Returns the summary of a run.
-#[inline(never)]
-pub fn tale(lang: Lang, tale: &Tale, names: &Names) -> String {
-    let service = service(lang, tale, names);
-    let service = match &tale.fault {
+pub fn summary(lang: Lang, summary: &RunSummary, names: &Names) -> String {
+    let service = service(lang, summary, names);
+    let service = match &summary.fault {
         Some(fault) => {
             let what = what(lang, fault, names);
             if service.is_empty() {
@@ -81,36 +80,38 @@ pub fn tale(lang: Lang, tale: &Tale, names: &Names) -> String {
                 say!(lang, "{what}: {service}.", "{what}：{service}。")
             }
         }
-        None if service.is_empty() => return data(lang, tale.data),
+        None if service.is_empty() => return data(lang, summary.data),
         None => say!(lang, "{service}.", "{service}。"),
     };
-    let data = data(lang, tale.data);
+    let data = data(lang, summary.data);
     let gap = if data.is_empty() { "" } else { words!(lang, " ", "") };
     names.finish(lang, service) + gap + &data
 }
 
-fn service(lang: Lang, tale: &Tale, names: &Names) -> String {
+fn service(lang: Lang, summary: &RunSummary, names: &Names) -> String {
     // The phrases for a recovery and for an outage.
-    let (again, able) = match tale.whom {
-        Whom::Writers => (words!(lang, "clients can write again", "客户端恢复写入"), words!(lang, "write", "写入")),
-        Whom::SomeWriters => (
+    let (again, able) = match summary.whom {
+        AffectedClients::Writers => {
+            (words!(lang, "clients can write again", "客户端恢复写入"), words!(lang, "write", "写入"))
+        }
+        AffectedClients::SomeWriters => (
             words!(lang, "all shards take writes again", "全部分片恢复写入"),
             words!(lang, "write to some shards", "写入部分分片"),
         ),
-        Whom::Everybody => {
+        AffectedClients::Everybody => {
             (words!(lang, "requests are served again", "请求恢复处理"), words!(lang, "use the service", "使用服务"))
         }
     };
     let time = |us| duration(lang, us);
-    match tale.service {
+    match summary.service {
         Service::Unsure => String::new(),
         Service::Unhurt => words!(lang, "clients notice nothing", "客户端没有受到影响").into(),
         // One bad node in a pool counts as an outage although the others keep serving, so don't call the service down.
-        Service::Down(us) if tale.whom == Whom::Everybody => {
+        Service::Down(us) if summary.whom == AffectedClients::Everybody => {
             let us = time(us);
             say!(lang, "requests have been failing for {us}", "请求失败已持续 {us}")
         }
-        Service::Often(outages, us) if tale.whom == Whom::Everybody => {
+        Service::Often(outages, us) if summary.whom == AffectedClients::Everybody => {
             let (outages, us) = (count(outages), time(us));
             say!(lang, "{outages} outages so far, {us} in all", "共中断 {outages} 次，累计 {us}")
         }

@@ -9,12 +9,12 @@ use crate::problem::{compat, syntax_error};
 use crate::{Lang, no_text};
 
 /// The largest number of nines that is displayed.
-const MOST_NINES: f64 = 13.0;
+const MAX_NINES: f64 = 13.0;
 
 /// Formats a number with `count` significant digits, in scientific notation if it is very large or very small.
 ///
 /// ```
-/// use ha_lab_text::numbers::digits;
+/// use ha_lab_text::calculator::digits;
 ///
 /// assert_eq!(digits(8760.0, 3), "8760");
 /// assert_eq!(digits(0.000_123_4, 3), "0.000123");
@@ -51,11 +51,11 @@ fn superscript(power: &str) -> String {
     power.chars().map(raised).collect()
 }
 
-/// Formats a share as a percentage without the sign, truncated and in groups of three digits. The nines are followed by
-/// the significant digits of the complement.
+/// Formats a share as a percentage without the sign, in groups of three digits. It is truncated three digits after
+/// the leading nines.
 ///
 /// ```
-/// use ha_lab_text::numbers::percent;
+/// use ha_lab_text::calculator::percent;
 /// use ha_lab_theory::Share;
 ///
 /// assert_eq!(percent(Share::but(1.23e-7)), "99.999 987 7");
@@ -68,17 +68,17 @@ pub fn percent(share: Share) -> String {
         return digits(share.up * 100.0, 3);
     }
     let nines = share.nines();
-    if nines > MOST_NINES {
+    if nines > MAX_NINES {
         return format!("100 − {}", digits(share.down * 100.0, 3));
     }
     // The text is "0.99999…", so its first two decimal places are the whole percent.
     let text = share.text();
-    let mut behind: String = text.split_once('.').map_or("0", |(_, behind)| behind).into();
-    while behind.len() < 2 {
-        behind.push('0');
+    let mut decimals: String = text.split_once('.').map_or("0", |(_, decimals)| decimals).into();
+    while decimals.len() < 2 {
+        decimals.push('0');
     }
     let keep = (libm::floor(nines) as usize + 1).max(2);
-    let (whole, rest) = behind.split_at(2);
+    let (whole, rest) = decimals.split_at(2);
     let rest = rest.get(..keep.min(rest.len())).unwrap_or_default().trim_end_matches('0');
     let groups: Vec<_> = rest.as_bytes().chunks(3).map(|three| String::from_utf8_lossy(three).into_owned()).collect();
     let whole = whole.trim_start_matches('0');
@@ -97,8 +97,8 @@ pub fn axis_percent(lang: Lang, down: f64) -> String {
     }
     // A tick has one significant digit, so nothing needs truncating.
     let text = Share::but(down).text();
-    let behind = text.split_once('.').map_or("0", |(_, behind)| behind);
-    let padded = format!("{behind:0<2}");
+    let decimals = text.split_once('.').map_or("0", |(_, decimals)| decimals);
+    let padded = format!("{decimals:0<2}");
     let (whole, rest) = padded.split_at(2);
     let whole = whole.trim_start_matches('0');
     let whole = if whole.is_empty() { "0" } else { whole };
@@ -115,7 +115,7 @@ pub fn nines(lang: Lang, share: Share) -> String {
 /// Formats a duration with three significant digits, in the most readable unit.
 ///
 /// ```
-/// use ha_lab_text::{Lang, numbers::time};
+/// use ha_lab_text::{Lang, calculator::time};
 ///
 /// assert_eq!(time(Lang::En, 3_348.0), "55.8 min");
 /// assert_eq!(time(Lang::Zh, 0.0042), "4.2 毫秒");
@@ -354,7 +354,7 @@ mod tests {
     }
 
     #[test]
-    fn times_read_well() {
+    fn durations_use_the_most_readable_unit() {
         let of = |seconds| time(Lang::En, seconds);
         assert_eq!(of(31_536_000.0), "365 days");
         assert_eq!(of(86_400.0 * 3.5), "3.5 days");
@@ -365,7 +365,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_said_in_both_languages() {
+    fn input_errors_are_in_both_languages() {
         let wrong_time = Input::Mttf.check(-5.0).expect_err("negative");
         assert!(wrong(Lang::En, &wrong_time, Amount::Time).starts_with("−5 s is not possible here"));
         assert!(wrong(Lang::Zh, &wrong_time, Amount::Time).contains("超出范围"));

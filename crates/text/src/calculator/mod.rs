@@ -1,16 +1,16 @@
 //! Texts for the calculator: fixed texts, labels, formatted results and input errors.
 
-mod amounts;
 mod blocks;
+mod format;
 mod labels;
-mod words;
+mod texts;
 
-pub use amounts::{
+pub use blocks::{alive_after, block, needed, refused, unused, weakest_is};
+pub use format::{
     axis_number, axis_percent, digits, nines, not_read, percent, share, tick_number, time, verdict, wrong,
 };
-pub use blocks::{alive_after, block, needed, refused, unused, weakest_is};
 pub use labels::{architecture, as_fraction, bracketed, cause, downtime_in, in_seconds, input, rule, symbol, unit};
-pub use words::Words;
+pub use texts::CalculatorTexts;
 
 use super::Lang;
 
@@ -21,10 +21,14 @@ impl Lang {
     }
 
     /// Returns the fixed texts of the calculator.
-    pub fn numbers(self) -> &'static Words {
+    pub fn numbers(self) -> &'static CalculatorTexts {
         match self {
-            Self::En => &Words::EN,
-            Self::Zh => &Words::ZH,
+            Self::En => &CalculatorTexts::EN,
+            Self::Zh => &CalculatorTexts::ZH,
         }
     }
 }
+
+#[doc(hidden)]
+#[deprecated = "use `CalculatorTexts`"]
+pub type Words = CalculatorTexts;

@@ -6,11 +6,11 @@ use ha_lab_theory::{Kind, Wrong};
 
 use super::{check_sentence, flaw};
 use crate::Lang;
-use crate::numbers::{Words, architecture, block, cause, input, needed, symbol, weakest_is, wrong};
+use crate::calculator::{CalculatorTexts, architecture, block, cause, input, needed, symbol, weakest_is, wrong};
 
 #[test]
-fn fixed_texts_of_the_numbers_are_well_formed() {
-    for (field, texts) in Words::ALL {
+fn fixed_texts_of_the_calculator_are_well_formed() {
+    for (field, texts) in CalculatorTexts::ALL {
         for (lang, text) in Lang::ALL.into_iter().zip(texts) {
             let flaw = flaw(lang, text).filter(|_| *field != "csv");
             assert_eq!(flaw, None, "{field}: {text}");
@@ -19,7 +19,7 @@ fn fixed_texts_of_the_numbers_are_well_formed() {
 }
 
 #[test]
-fn what_is_said_of_blocks_is_well_formed() {
+fn block_diagram_texts_are_well_formed() {
     check_sentence("the weakest", |lang| {
         weakest_is(lang, words!(lang, "Database", "数据库"), "63 %", words!(lang, "2 h", "2 小时"))
     });
@@ -56,7 +56,7 @@ fn what_is_said_of_blocks_is_well_formed() {
 }
 
 #[test]
-fn everything_that_has_a_name_is_explained() {
+fn every_calculator_label_has_an_explanation() {
     for one in Architecture::ALL {
         check_sentence("architecture", |lang| architecture(lang, one).explain.into());
         for lang in Lang::ALL {

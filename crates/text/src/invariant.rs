@@ -5,7 +5,6 @@ use ha_lab_systems::measure::{Assumption, Invariant, Violation};
 use super::{Lang, Names, clock};
 
 /// Explains in two or three sentences which invariant was violated, and why.
-#[inline(never)]
 pub fn breach(lang: Lang, breach: &Violation, seed: u64, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     let what = match breach.promise {
@@ -91,16 +90,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_says_what_broke_and_what_it_rests_on() {
+    fn a_violation_names_the_invariant_and_the_broken_assumption() {
         let names = Names::new(&Layout::new(3, false, 0, false, false, false, 1));
         let [a, b] = [0, 1].map(MachineId::from_index);
         let promise = Invariant::OneLeader { epoch: 4, first: a, second: b };
         let because = Some(Assumption::DiskKeeps(a));
-        let told = |because| Violation { at: SimTime::from_us(12_000_000), promise, because };
-        let explained = breach(Lang::En, &told(because), 7, &names);
+        let violation = |because| Violation { at: SimTime::from_us(12_000_000), promise, because };
+        let explained = breach(Lang::En, &violation(because), 7, &names);
         assert!(explained.starts_with("A and B both led in term 4. The protocol relies"), "{explained}");
-        let ours = breach(Lang::En, &told(None), 7, &names);
-        assert!(ours.contains("seed 7") && ours.contains("00:12"), "{ours}");
-        assert!(!breach(Lang::Zh, &told(None), 7, &names).contains(". "), "full-width punctuation");
+        let report = breach(Lang::En, &violation(None), 7, &names);
+        assert!(report.contains("seed 7") && report.contains("00:12"), "{report}");
+        assert!(!breach(Lang::Zh, &violation(None), 7, &names).contains(". "), "full-width punctuation");
     }
 }

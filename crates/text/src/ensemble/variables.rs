@@ -7,7 +7,6 @@ use ha_lab_systems::ha::cluster::{Member, raft, zab};
 use super::super::{Lang, Names};
 
 /// Returns the name and value of each of a member's state variables.
-#[inline(never)]
 pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static str, String)> {
     let name = |machine| names.name(lang, machine);
     let none = || words!(lang, "none", "无").to_owned();
@@ -31,7 +30,11 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
             ));
             all.push((words!(lang, "Election round", "选举轮次"), server.round().to_string()));
             all.push((words!(lang, "Vote", "选票"), name(vote.leader)));
-            let agree = server.received().into_iter().flatten().filter(|(_, said)| said.vote.leader == vote.leader);
+            let agree = server
+                .received()
+                .into_iter()
+                .flatten()
+                .filter(|(_, notification)| notification.vote.leader == vote.leader);
             let agree: Vec<String> = agree.map(|(who, _)| name(*who)).collect();
             if !agree.is_empty() {
                 all.push((words!(lang, "Share its vote", "同样投票的成员"), agree.join(words!(lang, ", ", "、"))));
@@ -44,14 +47,13 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
     let waiting = (member.waiting_writes(), member.waiting_reads());
     if waiting != (0, 0) {
         let (writes, reads) = waiting;
-        let said = say!(lang, "{writes} writes, {reads} reads", "{writes} 个写，{reads} 个读");
-        all.push((words!(lang, "Waiting clients", "等待中的请求"), said));
+        let notification = say!(lang, "{writes} writes, {reads} reads", "{writes} 个写，{reads} 个读");
+        all.push((words!(lang, "Waiting clients", "等待中的请求"), notification));
     }
     all
 }
 
 /// Returns each follower's name and replication progress, as the leader sees it. Empty if `member` is not the leader.
-#[inline(never)]
 pub fn progress(lang: Lang, member: &Member, names: &Names) -> Vec<(String, String)> {
     let name = |machine| names.name(lang, machine);
     match member.inside() {

@@ -1,26 +1,11 @@
 //! The fixed texts of the calculator.
 
-macro_rules! table {
-    ($($field:ident: $en:literal, $zh:literal;)*) => {
-        /// Every fixed text of the Numbers view.
-        #[derive(Debug)]
-        pub struct Words {
-            $(#[doc = $en] pub $field: &'static str,)*
-        }
+use crate::texts::texts;
 
-        impl Words {
-            /// In English.
-            pub const EN: Self = Self { $($field: $en,)* };
-            /// In Chinese.
-            pub const ZH: Self = Self { $($field: $zh,)* };
-            #[cfg(test)]
-            pub(in crate) const ALL: &'static [(&'static str, [&'static str; 2])] =
-                &[$((stringify!($field), [$en, $zh]),)*];
-        }
-    };
-}
+texts! {
+    /// The fixed texts of the calculator.
+    CalculatorTexts;
 
-table! {
     lab: "Lab", "实验";
     numbers: "Numbers", "可用性计算";
     views: "Views", "视图";
