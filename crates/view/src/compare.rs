@@ -191,7 +191,7 @@ mod compat {
     #[doc(hidden)]
     pub use super::histogram as heap;
     #[doc(hidden)]
-    pub use super::similar_scenarios as similar;
+    pub use super::similar_scenarios as kin;
 }
 pub use compat::*;
 

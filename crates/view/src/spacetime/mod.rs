@@ -294,6 +294,6 @@ mod compat {
     #[doc(hidden)]
     pub use super::Subject as What;
     #[doc(hidden)]
-    pub use super::find_event as record;
+    pub use super::find_event as told;
 }
 pub use compat::*;
