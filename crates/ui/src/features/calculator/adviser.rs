@@ -6,7 +6,7 @@ use ha_lab_study::choose::{
     Verdict, sizings,
 };
 use ha_lab_study::predict::Rates;
-use ha_lab_text::{Label, choose as i18n, numbers};
+use ha_lab_text::{Label, calculator, choose as i18n};
 use ha_lab_theory::explore::{Basis, Input};
 use ha_lab_view::calculator::{Calculator, Field};
 use yew::{Event, Html, html};
@@ -178,7 +178,7 @@ fn questions(calculator: &Calculator, lab: &Lab, requirements: &Requirements, li
     let numbers_up_to = |most: usize| (1..=most).map(|item| item.to_string()).collect::<Vec<_>>();
     let products = Product::ALL.iter().map(|(_, item)| i18n::product(lang, *item).to_owned());
     let row = |field, label: Label| fields::row(calculator, lab, field, label, false, link);
-    let label = |input, name| Label { name, ..numbers::input(lang, input, Basis::Mttf) };
+    let label = |input, name| Label { name, ..calculator::input(lang, input, Basis::Mttf) };
     html! {
         <section class="n-inputs" aria-label={w.inputs}>
             { select(Question::LossTolerance, "c-loss", t.loss, LOSSES.map(|item| i18n::loss(lang, item).to_owned()).into(),

@@ -1,6 +1,6 @@
 //! The calculator's main result, and the cards below it.
 
-use ha_lab_text::{Label, numbers as i18n};
+use ha_lab_text::{Label, calculator as i18n};
 use ha_lab_theory::Share;
 use ha_lab_theory::article::Row;
 use ha_lab_theory::explore::{Amount, Period, Scale as SliderScale, curves};

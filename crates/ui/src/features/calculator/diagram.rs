@@ -1,6 +1,6 @@
 //! The block diagram as SVG. Every block is reachable by keyboard, and the weakest is marked by shape, label and colour.
 
-use ha_lab_text::{Lang, numbers as i18n};
+use ha_lab_text::{Lang, calculator as i18n};
 use ha_lab_theory::blocks::Kind;
 use ha_lab_view::blocks::{DiagramLayout, Direction, Edit, Editor, Shape, fit, letters_of};
 use ha_lab_view::{Rect, tenths};

@@ -1,6 +1,6 @@
 //! The block diagram's editor: the selected block's fields, the edit buttons, files, and storage between visits.
 
-use ha_lab_text::{Label, Lang, numbers as i18n};
+use ha_lab_text::{Label, Lang, calculator as i18n};
 use ha_lab_theory::blocks::{BlockPath, Kind};
 use ha_lab_theory::explore::{Amount, Basis, Input};
 use ha_lab_theory::limits;

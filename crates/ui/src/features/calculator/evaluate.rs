@@ -2,7 +2,7 @@
 
 use ha_lab_study::evaluate::{Alert, Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Mean, Unit};
 use ha_lab_study::limits;
-use ha_lab_text::{Label, Lang, evaluate as i18n, numbers};
+use ha_lab_text::{Label, Lang, calculator, evaluate as i18n};
 use ha_lab_theory::explore::{Architecture, Input};
 use ha_lab_typed::NoText;
 use ha_lab_view::calculator::{Calculator, Field};
@@ -73,7 +73,7 @@ pub fn update(form: &mut Form, calculator: &mut Calculator, msg: EvaluateMsg, la
             if let Some((mttf_s, mttr_s)) = means {
                 calculator.choose(Architecture::Single);
                 for (input, seconds) in [(Input::Mttf, mttf_s), (Input::Mttr, mttr_s)] {
-                    let hours = numbers::digits(seconds / 3_600.0, 4);
+                    let hours = calculator::digits(seconds / 3_600.0, 4);
                     calculator.type_in(Field::Input(input), format!("{hours} h"));
                 }
                 effects.push(Effect::Navigate(Page::CALCULATOR));
@@ -262,7 +262,7 @@ fn results(calculator: &Calculator, lab: &Lab, evaluation: &Evaluation, link: &L
             || ("–".to_owned(), String::new()),
             |mean| {
                 let [at, from, to] =
-                    [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| numbers::time(lang, s));
+                    [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| calculator::time(lang, s));
                 (at, i18n::between(lang, &from, &to))
             },
         )
@@ -375,7 +375,7 @@ fn budget(lab: &Lab, allowed_s: f64, evaluation: Option<&Evaluation>) -> Html {
         <section class="n-card" data-testid="e-budget">
             <h2>{ terms(lab, t.budget) }</h2>
             <dl class="n-facts">
-                <div><dt>{ t.allowed }</dt><dd data-testid="e-allowed">{ numbers::time(lang, allowed_s) }</dd></div>
+                <div><dt>{ t.allowed }</dt><dd data-testid="e-allowed">{ calculator::time(lang, allowed_s) }</dd></div>
                 if let Some(evaluation) = evaluation {
                     { row(t.last, evaluation.spent.last_s, "e-last") }
                     { row(t.worst, evaluation.spent.worst.0, "e-worst") }
@@ -395,7 +395,7 @@ fn causes(lab: &Lab, evaluation: &Evaluation) -> Html {
     let shown = &evaluation.causes[..evaluation.causes.len().min(MAX_SHOWN)];
     let downs: Vec<_> = shown.iter().map(|(_, down_s)| *down_s as f64).collect();
     let texts = shown.iter().map(|(cause, down_s)| {
-        let share = numbers::share(lang, *down_s as f64 / evaluation.down_s as f64, 2);
+        let share = calculator::share(lang, *down_s as f64 / evaluation.down_s as f64, 2);
         let cause = if cause.is_empty() { t.no_cause.to_owned() } else { i18n::shorten(cause, 40) };
         (cause, format!("{} · {share}", i18n::length(lang, *down_s)))
     });
@@ -434,7 +434,7 @@ fn alerts(calculator: &Calculator, lab: &Lab, alerts: &[Alert], evaluation: Opti
                                 <th scope="row">{ i18n::windows(lang, alert) }{ " " }
                                     <small>{ if alert.pages { t.pages } else { t.ticket } }</small></th>
                                 <td>{ i18n::times(alert.burn) }</td>
-                                <td>{ numbers::share(lang, alert.share, 2) }</td>
+                                <td>{ calculator::share(lang, alert.share, 2) }</td>
                                 <td>{ alert.after_s.map_or_else(|| t.never.to_owned(), |after_s| i18n::length(lang, after_s)) }</td>
                                 if let Some(evaluation) = evaluation { <td>{ caught_by(evaluation, Some(index)) }</td> }
                             </tr>

@@ -1,7 +1,7 @@
 //! The calculator's inputs: each has a text field, a unit, an optional slider and a validation message.
 
 use ha_lab_text::Label;
-use ha_lab_text::numbers::{architecture, input, unit, wrong};
+use ha_lab_text::calculator::{architecture, input, unit, wrong};
 use ha_lab_theory::explore::{Amount, Architecture, Basis, TIMES};
 use ha_lab_view::calculator::{Calculator, Field, STEPS};
 use yew::{Event, Html, InputEvent, html};

@@ -1,7 +1,7 @@
 //! The formula as `MathML`: with symbols, with the current values, and with a legend of the symbols.
 
 use ha_lab_text::Lang;
-use ha_lab_text::numbers::{digits, share, symbol};
+use ha_lab_text::calculator::{digits, share, symbol};
 use ha_lab_theory::explore::Symbol;
 use ha_lab_view::blocks;
 use ha_lab_view::blocks::{Editor, fit};

@@ -2,7 +2,7 @@
 //!
 //! The table of blocks is also the diagram's text alternative.
 
-use ha_lab_text::numbers as i18n;
+use ha_lab_text::calculator as i18n;
 use ha_lab_theory::Share;
 use ha_lab_theory::blocks::RankedBlock;
 use ha_lab_theory::explore::Period;

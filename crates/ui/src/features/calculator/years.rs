@@ -1,7 +1,7 @@
 //! The card that simulates years of the calculator's architecture.
 
 use ha_lab_study::years::{Diagram, ExactResults, UnsupportedBlock, UnsupportedReason};
-use ha_lab_text::numbers;
+use ha_lab_text::calculator;
 use ha_lab_theory::blocks::BlockPath;
 use ha_lab_theory::complement;
 use ha_lab_view::calculator::Calculator;
@@ -46,7 +46,7 @@ fn unsupported_text(calculator: &Calculator, lab: &Lab, unsupported: &Unsupporte
         UnsupportedReason::Other => t.refused,
     };
     match calculator.board().and_then(|editor| editor.shown.at(&unsupported.spot)) {
-        Some(block) => numbers::refused(lab.lang, &numbers::block(lab.lang, block), why),
+        Some(block) => calculator::refused(lab.lang, &calculator::block(lab.lang, block), why),
         None => why.into(),
     }
 }

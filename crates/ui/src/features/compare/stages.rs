@@ -1,6 +1,6 @@
 //! The two stages of a comparison, each with its run's summary.
 
-use ha_lab_text::{compare as i18n, tale};
+use ha_lab_text::{compare as i18n, summary};
 use ha_lab_view::compare::changes;
 use ha_lab_view::summarize;
 use yew::{Callback, Html, html};
@@ -30,7 +30,7 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect
                     <button type="button" class="small-text" data-testid={format!("keep-{}", index + 1)}
                         onclick={on(effects, Effect::KeepRun(index))}>{ lab.lang.compare().keep }</button>
                 </header>
-                <p class="w-tale" data-testid={format!("tale-{}", index + 1)}>{ terms(lab, &summary(run)) }</p>
+                <p class="w-tale" data-testid={format!("tale-{}", index + 1)}>{ terms(lab, &summary_text(run)) }</p>
                 if lab.env.narrow { { slots.top(Slot::Alarm) } }
                 { slots.top(Slot::Picture) }
             </section>
@@ -47,8 +47,8 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect
 }
 
 /// Returns the summary of a run so far.
-fn summary(run: &Lab) -> String {
-    summarize(&run.player).map_or_else(String::new, |summary| tale(run.lang, &summary, &run.names))
+fn summary_text(run: &Lab) -> String {
+    summarize(&run.player).map_or_else(String::new, |run_summary| summary(run.lang, &run_summary, &run.names))
 }
 
 /// Returns a short heading for each run: the scenarios' titles if they differ, and otherwise the changed settings.

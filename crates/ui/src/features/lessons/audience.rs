@@ -1,6 +1,6 @@
 //! The audience window: the stage, the availability and the lesson's text in large type. The controls are in the presenter window.
 
-use ha_lab_text::{clock, percent, tale, unbroken};
+use ha_lab_text::{clock, percent, summary, unbroken};
 use ha_lab_view::summarize;
 use yew::{Html, html};
 
@@ -31,7 +31,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
             { slots.top(Slot::Main) }
             <footer class="h-foot">
                 <div class="h-text" aria-live={step.map(|_| "polite")}>
-                    if step.is_none() { <p data-testid="hall-tale">{ summary(lab) }</p> }
+                    if step.is_none() { <p data-testid="hall-tale">{ summary_text(lab) }</p> }
                     if let Some((_, step)) = step { <div data-testid="lesson-text">{ paragraphs(lab, &step.text) }</div> }
                     if let Some((playback, asked)) = asked { { question::view(lab, playback, asked, question::Mode::Audience, link) } }
                 </div>
@@ -54,9 +54,9 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
 }
 
 /// Returns the run's summary, or the scenario's title until something has happened.
-fn summary(lab: &Lab) -> String {
+fn summary_text(lab: &Lab) -> String {
     let title = || localized(lab.lang, &lab.player.scenario().title).to_owned();
-    summarize(&lab.player).map_or_else(title, |summary| unbroken(&tale(lab.lang, &summary, &lab.names)))
+    summarize(&lab.player).map_or_else(title, |run_summary| unbroken(&summary(lab.lang, &run_summary, &lab.names)))
 }
 
 /// Renders the QR code and the address for voting by phone.

@@ -5,7 +5,7 @@ use ha_lab_sim::Micros;
 use ha_lab_study::failover::{FIRST_SEED, Measurement, RUNS, victim};
 use ha_lab_study::projection::{ReliabilityAssumptions, Shape, dependencies, replay, shape, system_model_of};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_text::{Cast, Lang, years as i18n};
+use ha_lab_text::{Lang, SystemRoles, years as i18n};
 use ha_lab_typed as typed;
 use ha_lab_typed::Quantity;
 use yew::Callback;
@@ -138,12 +138,13 @@ impl Study {
         let history = shown.history.as_ref()?;
         let replayed = replay(&self.scenario, &self.failovers, history);
         let (length_us, years) = (history.outage.length_us, shown.tally.years);
-        let (down, outage, cast) = (replayed.down(), replayed.place_among_outages(), Cast::of(&self.scenario.system));
+        let (down, outage, roles) =
+            (replayed.down(), replayed.place_among_outages(), SystemRoles::of(&self.scenario.system));
         let mut scenario = replayed.scenario;
         let text = |translate: &dyn Fn(Lang) -> String| Text { en: translate(Lang::En), zh: translate(Lang::Zh) };
         scenario.title = text(&|lang| i18n::worst_title(lang, years));
         scenario.story =
-            text(&|lang| i18n::worst_story(lang, years, length_us, down.as_deref().map(|down| (down, cast))));
+            text(&|lang| i18n::worst_story(lang, years, length_us, down.as_deref().map(|down| (down, roles))));
         Some(Excursion { scenario, at: replayed.at, outage })
     }
 }

@@ -5,7 +5,7 @@ use ha_lab_study::failover::{RUNS, victim};
 use ha_lab_study::predict::agrees_in_sync;
 use ha_lab_study::projection::{Shape, manager};
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_text::numbers::not_read;
+use ha_lab_text::calculator::not_read;
 use ha_lab_text::{count, duration, years as i18n};
 use ha_lab_typed as typed;
 use ha_lab_typed::NumberError;
