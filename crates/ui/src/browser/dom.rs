@@ -3,22 +3,19 @@
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{Document, Element, HtmlElement, Window};
 
-/// The window.
 pub fn window() -> Window {
     web_sys::window().expect("the page runs in a window")
 }
 
-/// The document.
 pub fn document() -> Document {
     window().document().expect("a window shows a document")
 }
 
-/// `<html>`.
+/// Returns the `<html>` element.
 pub fn root() -> Element {
     document().document_element().expect("a document has a root")
 }
 
-/// The element with this id, if it is there now.
 pub fn by_id(id: &str) -> Option<Element> {
     document().get_element_by_id(id)
 }
@@ -30,7 +27,7 @@ pub fn focus(id: &str) {
     }
 }
 
-/// Moves the focus to an element and leaves the page where it is.
+/// Focuses an element without scrolling.
 pub fn focus_in_place(element: Option<Element>) {
     if let Some(element) = element.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
         let options = web_sys::FocusOptions::new();
@@ -39,18 +36,19 @@ pub fn focus_in_place(element: Option<Element>) {
     }
 }
 
-/// After a click the keys belong to the stage again: Space plays and pauses, and does not press the same button once more.
-/// What a dialog shows keeps the focus.
-pub fn refocus_stage(from: &str) {
+/// Moves the focus to the stage if the focused element matches `selector` and is not in a dialog.
+///
+/// After a click, Space then toggles playback instead of pressing the same button again.
+pub fn refocus_stage(selector: &str) {
     let has_focus = |element: &Element| {
-        element.matches(from).unwrap_or_default() && element.closest("dialog").is_ok_and(|dialog| dialog.is_none())
+        element.matches(selector).unwrap_or_default() && element.closest("dialog").is_ok_and(|dialog| dialog.is_none())
     };
     if document().active_element().is_some_and(|element| has_focus(&element)) {
         focus_in_place(by_id("stage"));
     }
 }
 
-/// A number from 0 up to 1, another one each time, however coarse the browser's clock is.
+/// Returns a random number in `0..1`. Unlike the browser's coarse clock, it differs on every call.
 pub fn random() -> f64 {
     web_sys::js_sys::Math::random()
 }
@@ -60,7 +58,7 @@ pub fn matches(query: &str) -> bool {
     window().match_media(query).ok().flatten().is_some_and(|list| list.matches())
 }
 
-/// Width and height that the page would give the inside of an element if its own style asked for none; zeros if it is not there.
+/// Returns the inner width and height that an element has without its inline style, or zeros if it doesn't exist.
 pub fn free_size_of(id: &str) -> (f64, f64) {
     let Some(element) = by_id(id) else { return (0.0, 0.0) };
     let style = element.get_attribute("style");
@@ -72,37 +70,37 @@ pub fn free_size_of(id: &str) -> (f64, f64) {
     (f64::from(width), f64::from(height))
 }
 
-/// A custom property of the style sheet as it is in force now.
+/// Returns the computed value of a CSS custom property.
 pub fn style_property(name: &str) -> String {
     let style = window().get_computed_style(&root()).ok().flatten();
     style.and_then(|style| style.get_property_value(name).ok()).unwrap_or_default().trim().to_owned()
 }
 
-/// What a question about the style sheet has for an answer while the page is light, as paper is.
-pub fn with_light_theme<T>(ask: impl FnOnce() -> T) -> T {
+/// Runs a function with the light theme applied, for example to read the colours for printing.
+pub fn with_light_theme<T>(read: impl FnOnce() -> T) -> T {
     let theme = root().get_attribute("data-theme").unwrap_or_default();
     let _ = root().set_attribute("data-theme", "light");
-    let answer = ask();
+    let result = read();
     let _ = root().set_attribute("data-theme", &theme);
-    answer
+    result
 }
 
-/// Tells the rest of the page that something happened, by an event on the window.
+/// Dispatches an event on the window.
 pub fn dispatch_event(name: &str) {
     if let Ok(event) = web_sys::Event::new(name) {
         let _ = window().dispatch_event(&event);
     }
 }
 
-/// Width and height of what is seen of the page.
+/// Returns the width and height of the viewport.
 pub fn viewport() -> (f64, f64) {
     let number = |value: Result<JsValue, JsValue>| value.ok().and_then(|value| value.as_f64()).unwrap_or_default();
     (number(window().inner_width()), number(window().inner_height()))
 }
 
-/// Listens to an event of the window for as long as the page lives.
-pub fn listen(name: &str, heard: impl FnMut(web_sys::Event) + 'static) {
-    let closure = wasm_bindgen::closure::Closure::<dyn FnMut(web_sys::Event)>::new(heard);
+/// Adds an event listener to the window for the lifetime of the page.
+pub fn listen(name: &str, listener: impl FnMut(web_sys::Event) + 'static) {
+    let closure = wasm_bindgen::closure::Closure::<dyn FnMut(web_sys::Event)>::new(listener);
     let _ =
         window().add_event_listener_with_callback(name, closure.as_ref().unchecked_ref::<JsValue>().unchecked_ref());
     closure.forget();

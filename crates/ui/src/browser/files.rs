@@ -8,41 +8,41 @@ use web_sys::{FileReader, HtmlElement, TextDecoder, TextDecoderOptions};
 
 use super::{document, window};
 
-/// Reads a file, at most so many bytes of it, and tells the text in it.
-pub fn read_text(file: &web_sys::File, most: usize, tell: impl FnOnce(Result<String, NoText>) + 'static) {
-    read_bytes(file, most, move |bytes| {
-        tell(bytes.and_then(|bytes| decode(&bytes, most, |bytes| text_of(bytes, gb18030))));
+/// Reads at most `max_bytes` of a file, and passes the decoded text to the callback.
+pub fn read_text(file: &web_sys::File, max_bytes: usize, callback: impl FnOnce(Result<String, NoText>) + 'static) {
+    read_bytes(file, max_bytes, move |bytes| {
+        callback(bytes.and_then(|bytes| decode(&bytes, max_bytes, |bytes| text_of(bytes, gb18030))));
     });
 }
 
-/// The text of a table, in the encodings that spreadsheets save. `bytes` are at most `most` bytes of the file.
-pub fn table_text(bytes: &[u8], most: usize) -> Result<String, NoText> {
-    decode(bytes, most, |bytes| table_text_of(bytes, gb18030))
+/// Decodes a table in one of the encodings that spreadsheets use. `bytes` are the first `max_bytes` of the file, at most.
+pub fn table_text(bytes: &[u8], max_bytes: usize) -> Result<String, NoText> {
+    decode(bytes, max_bytes, |bytes| table_text_of(bytes, gb18030))
 }
 
-fn decode(bytes: &[u8], most: usize, decoder: fn(&[u8]) -> Result<Found, NoText>) -> Result<String, NoText> {
-    // A cut file may end in half a character. It is refused for its length later.
-    if bytes.len() >= most {
+fn decode(bytes: &[u8], max_bytes: usize, decoder: fn(&[u8]) -> Result<Found, NoText>) -> Result<String, NoText> {
+    // A truncated file can end in the middle of a character. It is rejected later for its length.
+    if bytes.len() >= max_bytes {
         Ok(String::from_utf8_lossy(bytes).into_owned())
     } else {
         decoder(bytes).map(|found| found.text)
     }
 }
 
-/// Reads the first `most` bytes of a file.
-pub fn read_bytes(file: &web_sys::File, most: usize, tell: impl FnOnce(Result<Vec<u8>, NoText>) + 'static) {
-    let part = file.slice_with_f64_and_f64(0.0, most as f64);
-    let (Ok(part), Ok(reader)) = (part, FileReader::new()) else { return tell(Err(NoText::Unreadable)) };
+/// Reads the first `max_bytes` of a file.
+pub fn read_bytes(file: &web_sys::File, max_bytes: usize, callback: impl FnOnce(Result<Vec<u8>, NoText>) + 'static) {
+    let part = file.slice_with_f64_and_f64(0.0, max_bytes as f64);
+    let (Ok(part), Ok(reader)) = (part, FileReader::new()) else { return callback(Err(NoText::Unreadable)) };
     let done = reader.clone();
-    let heard = Closure::once_into_js(move || {
+    let on_load_end = Closure::once_into_js(move || {
         let bytes = done.result().ok().filter(|bytes| !bytes.is_null()).map(|bytes| Uint8Array::new(&bytes).to_vec());
-        tell(bytes.ok_or(NoText::Unreadable));
+        callback(bytes.ok_or(NoText::Unreadable));
     });
-    reader.set_onloadend(Some(heard.unchecked_ref()));
+    reader.set_onloadend(Some(on_load_end.unchecked_ref()));
     let _ = reader.read_as_array_buffer(&part);
 }
 
-/// The browser knows this encoding, which would be a large table in the program.
+/// Decodes GB 18030 with the browser's decoder, which keeps a large table out of the binary.
 fn gb18030(bytes: &[u8]) -> Option<String> {
     let options = TextDecoderOptions::new();
     options.set_fatal(true);
@@ -50,19 +50,19 @@ fn gb18030(bytes: &[u8]) -> Option<String> {
     decoder.decode_with_u8_array(bytes).ok()
 }
 
-/// Saves a file, given as an address, under this name.
-pub fn download(name: &str, file: &str) {
+/// Downloads a URL as a file with this name.
+pub fn download(name: &str, url: &str) {
     let link = document().create_element("a").ok().and_then(|link| link.dyn_into::<HtmlElement>().ok());
     if let Some(link) = link {
         let _ = link.set_attribute("download", name);
-        let _ = link.set_attribute("href", file);
+        let _ = link.set_attribute("href", url);
         link.click();
     }
 }
 
-/// A text as a file to be downloaded, as an address; `kind` is its media type.
-pub fn data_url(kind: &str, text: &str) -> String {
-    let mut url = format!("data:{kind};charset=utf-8,");
+/// Returns a data URL for a text.
+pub fn data_url(media_type: &str, text: &str) -> String {
+    let mut url = format!("data:{media_type};charset=utf-8,");
     for byte in text.bytes() {
         if byte.is_ascii_alphanumeric() || b"-_.,:".contains(&byte) {
             url.push(char::from(byte));
@@ -76,21 +76,21 @@ pub fn data_url(kind: &str, text: &str) -> String {
     url
 }
 
-/// Puts a text into the clipboard; false where the browser refuses, or has none for pages, as over plain HTTP.
+/// Copies a text to the clipboard. Resolves to `false` if the browser refuses or has no clipboard API, as over plain HTTP.
 pub fn copy(text: &str) -> impl Future<Output = bool> + use<> {
     let navigator: JsValue = window().navigator().into();
-    let has_one = web_sys::js_sys::Reflect::get(&navigator, &"clipboard".into()).is_ok_and(|found| found.is_object());
-    // It is asked at once: browsers allow it only during the click.
-    let asked = has_one.then(|| window().navigator().clipboard().write_text(text));
+    let has_clipboard =
+        web_sys::js_sys::Reflect::get(&navigator, &"clipboard".into()).is_ok_and(|found| found.is_object());
+    // Browsers allow this only during the click, so it must not wait until the future is polled.
+    let pending = has_clipboard.then(|| window().navigator().clipboard().write_text(text));
     async move {
-        match asked {
-            Some(answer) => answer.await.is_ok(),
+        match pending {
+            Some(promise) => promise.await.is_ok(),
             None => false,
         }
     }
 }
 
-/// Prints the page.
 pub fn print() {
     let _ = window().print();
 }

@@ -1,15 +1,14 @@
-//! A crew of Web Workers, one for each core, that do a task job by job.
+//! A pool of Web Workers, one for each core, that runs the jobs of a task.
 //!
-//! 1. [`Pool::start`] starts them. Their program is fetched now, if it has not been before: the first visit does without.
-//! 2. Each says that it is ready, and is given a job; for each answer it is given the next. They know nothing of each other.
-//! 3. The [`Course`] puts the answers together in the order of the jobs, so that nobody sees who was first.
-//! 4. A crew that is dropped is gone, in the middle of whatever it does. That is how one cancels.
+//! 1. [`Pool::start`] spawns the workers. Their script is fetched only then, which keeps it out of the first load.
+//! 2. A worker gets a job when it reports that it is ready, and another after each result. Workers share no state.
+//! 3. The [`Scheduler`] merges the results in job order, so the outcome doesn't depend on which worker finishes first.
+//! 4. Dropping the pool terminates the workers, which cancels the task.
 //!
-//! A page that was opened from a disk has their program inside of itself. If the browser gives such a page no workers, the page
-//! does the jobs, a little at a time.
+//! The single-file page has the workers' script inline. If the browser refuses workers to such a page, the jobs run on the main thread,
+//! in time slices.
 //!
-//! What they say comes as messages of the page, with the number of their crew: what a crew that was dropped still says is
-//! not heard.
+//! Each [`PoolMessage`] carries the id of its pool, so late messages from a dropped pool are ignored.
 
 use std::cell::Cell;
 
@@ -22,14 +21,14 @@ use yew::Callback;
 
 use crate::browser;
 
-/// Most workers of a crew; on larger machines somebody else wants to work, too.
+/// The maximum size of a pool, which leaves cores for other programs on a large machine.
 const MAX_WORKERS: u64 = 8;
 
-/// How long the page works for a crew before it is a page again, and how long it then is, at least.
+/// On the main thread: the length of a time slice, and the shortest pause between two slices.
 const SLICE_MS: f64 = 12.0;
 const PAUSE_MS: u32 = 4;
 
-/// What a worker has said, as a message of the page.
+/// A message from a worker. Pass it to [`Pool::handle`].
 #[derive(Clone, Debug)]
 pub struct PoolMessage {
     pool: u32,
@@ -39,35 +38,31 @@ pub struct PoolMessage {
 
 #[derive(Clone, Debug)]
 enum Payload {
-    /// This.
     Worker(WorkerMessage),
-    /// Nothing: its program did not start.
+    /// The worker's script did not start.
     NotStarted,
-    /// It is the page, and has paused.
+    /// The main thread's pause between two time slices is over.
     Resumed,
 }
 
-/// Why a crew has stopped.
+/// Why a task failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PoolError {
-    /// Their program did not arrive, or does not run here.
+    /// The workers' script could not be fetched or run.
     NotStarted,
-    /// A defect.
+    /// A bug, such as a panic in a worker.
     Internal(String),
-    /// It cannot be done.
+    /// A job was refused, for this reason.
     Refused(String),
 }
 
-/// What has become of a task.
+/// The state of a task after a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PoolStatus {
-    /// Nothing new.
     Unchanged,
-    /// More has been answered.
+    /// A job's result has arrived.
     Progressed,
-    /// Everything is done.
     Finished,
-    /// It does not go on.
     Failed(PoolError),
 }
 
@@ -78,13 +73,13 @@ struct Slot {
 
 enum Executor {
     Worker(WorkerHandle),
-    /// The page itself: what it has of its job, and its pause.
+    /// The fallback: the current job, and the timer for the next time slice.
     MainThread(Option<IncrementalJob>, Option<Timeout>),
 }
 
 struct WorkerHandle {
     worker: Worker,
-    // They live as long as the worker may call them.
+    // The closures must live as long as the worker can call them.
     _on_message: Closure<dyn FnMut(MessageEvent)>,
     _on_error: Closure<dyn FnMut(Event)>,
 }
@@ -101,13 +96,13 @@ fn next_id() -> u32 {
     NEXT_ID.with(|id| id.replace(id.get().wrapping_add(1)))
 }
 
-/// Workers and what they do.
+/// A running task and its workers.
 pub struct Pool {
     id: u32,
     scheduler: Scheduler,
     slots: Vec<Slot>,
     callback: Callback<PoolMessage>,
-    /// None of them has said anything yet, and the page can do what they do.
+    /// Whether the main thread may take over: the script is inline, and no worker has responded yet.
     can_fall_back: bool,
 }
 
@@ -116,11 +111,11 @@ thread_local! {
 }
 
 impl Pool {
-    /// Starts as many workers as there are cores, or jobs.
+    /// Starts a task, with one worker for each core, but no more workers than jobs.
     ///
     /// # Errors
     ///
-    /// The browser has no workers, or the page does not say where their program is.
+    /// If the browser has no workers, or the page doesn't name their script.
     pub fn start(task: Task, callback: &Callback<PoolMessage>) -> Result<Self, PoolError> {
         let scheduler = Scheduler::new(task);
         let cores = browser::window().navigator().hardware_concurrency().max(1.0) as u64;
@@ -138,7 +133,7 @@ impl Pool {
         Ok(pool)
     }
 
-    /// The page does it all. What the workers still say is not heard.
+    /// Moves the task to the main thread. The new id makes the pool ignore the old workers.
     fn fall_back(&mut self) {
         self.can_fall_back = false;
         self.id = next_id();
@@ -150,12 +145,12 @@ impl Pool {
         Timeout::new(PAUSE_MS, move || callback.emit(PoolMessage { pool, slot: 0, payload: Payload::Resumed }))
     }
 
-    /// What it does.
+    /// Returns the scheduler, which has the progress and the merged results.
     pub fn scheduler(&self) -> &Scheduler {
         &self.scheduler
     }
 
-    /// Hears one of them.
+    /// Handles a worker's message, and gives the worker its next job.
     pub fn handle(&mut self, message: PoolMessage) -> PoolStatus {
         if message.pool != self.id {
             return PoolStatus::Unchanged;
@@ -186,9 +181,9 @@ impl Pool {
             }
         }
         if slot.job.is_none()
-            && let Some((number, job)) = self.scheduler.hand_out()
+            && let Some((index, job)) = self.scheduler.hand_out()
         {
-            slot.job = Some(number);
+            slot.job = Some(index);
             if !slot.executor.send(job) {
                 return PoolStatus::Failed(PoolError::NotStarted);
             }
@@ -196,7 +191,7 @@ impl Pool {
         if self.scheduler.is_over() { PoolStatus::Finished } else { status }
     }
 
-    /// The page works for a moment, and pauses.
+    /// Runs the current job on the main thread for one time slice, and schedules the next slice.
     fn run_slice(&mut self) -> Option<JobResult> {
         let pause = self.pause();
         let Some(Slot { executor: Executor::MainThread(current, timer), .. }) = self.slots.first_mut() else {
@@ -216,7 +211,7 @@ impl Pool {
 }
 
 impl Executor {
-    /// False if it cannot be reached.
+    /// Sends a job, and returns whether that succeeded.
     fn send(&mut self, job: Job) -> bool {
         match self {
             Self::Worker(handle) => handle.worker.post_message(&JsValue::from_str(&job.to_json())).is_ok(),
@@ -243,7 +238,7 @@ impl Slot {
         });
         let error_callback = callback.clone();
         let on_error = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
-            // What a worker breaks over it has said before; without a word, it did not start.
+            // A worker reports a panic in a message first, so an error event on its own means that the worker did not start.
             event.prevent_default();
             error_callback.emit(PoolMessage { pool, slot, payload: Payload::NotStarted });
         });
@@ -256,15 +251,15 @@ impl Slot {
     }
 }
 
-/// Where their program is.
+/// The location of the workers' script.
 struct WorkerScript {
     url: String,
-    /// It is the page's own, which they are given: `tools/page/src/plain.rs` has written the address down.
+    /// Whether the script is a blob URL from the single-file build. The workers then get the page's own WebAssembly module.
     is_inline: bool,
 }
 
 impl WorkerScript {
-    /// Beside the page, whatever folder that is in, if not inside of it.
+    /// Finds the script. Unless it is inline, it is in the same folder as the page.
     fn find() -> Option<Self> {
         let meta = browser::document().query_selector("meta[name='ha-lab-worker']").ok()??;
         let name = meta.get_attribute("content")?;

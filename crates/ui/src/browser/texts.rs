@@ -1,41 +1,41 @@
-//! Texts on demand: the files of `assets/texts`, fetched when somebody wants to read them.
+//! Fetches the files in `assets/texts` on demand.
 //!
-//! The browser keeps them, and `assets/offline.js` as well. A page that may fetch nothing (opened from a disk, or locked out of its
-//! own origin) has them packed inside of its plain script, which `tools/page` writes.
+//! The browser and `assets/offline.js` cache them. For a page that can't fetch (it was opened from disk, or has no access to its own
+//! origin), the build packs them into the page's script.
 
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::js_sys::{Function, Promise, Reflect};
 
 use crate::browser;
 
-/// What the plain script calls the function that unpacks them all.
-const INSIDE: &str = "haLabTexts";
+/// The name of the global function that unpacks the inline texts.
+const UNPACK_FUNCTION: &str = "haLabTexts";
 
-/// Gets a text by the name of its file, such as `glossary.json`, and tells it; nothing if it cannot be had.
-pub fn load(name: &'static str, tell: impl FnOnce(Option<String>) + 'static) {
-    yew::platform::spawn_local(async move { tell(get(name).await.ok().and_then(|text| text.as_string())) });
+/// Loads a text by its file name, such as `glossary.json`. The callback gets `None` if that fails.
+pub fn load(name: &'static str, callback: impl FnOnce(Option<String>) + 'static) {
+    yew::platform::spawn_local(async move { callback(get(name).await.ok().and_then(|text| text.as_string())) });
 }
 
 async fn get(name: &str) -> Result<JsValue, JsValue> {
     let window = browser::window();
-    if let Ok(unpack) = Reflect::get(&window, &INSIDE.into())?.dyn_into::<Function>() {
+    if let Ok(unpack) = Reflect::get(&window, &UNPACK_FUNCTION.into())?.dyn_into::<Function>() {
         let all = unpack.call0(&JsValue::NULL)?.dyn_into::<Promise>()?.await?;
         return Reflect::get(&all, &name.into());
     }
-    let answer: JsValue = window.fetch_with_str(&address(name)).await?;
-    if Reflect::get(&answer, &"ok".into())? != true {
+    let response: JsValue = window.fetch_with_str(&url(name)).await?;
+    if Reflect::get(&response, &"ok".into())? != true {
         return Err(JsValue::NULL);
     }
-    Reflect::get(&answer, &"text".into())?.dyn_into::<Function>()?.call0(&answer)?.dyn_into::<Promise>()?.await
+    Reflect::get(&response, &"text".into())?.dyn_into::<Function>()?.call0(&response)?.dyn_into::<Promise>()?.await
 }
 
 /// Returns the name under which a text is shipped. `tools/page` adds a checksum and renames `.md` to `.txt`; Trunk does neither.
-fn address(name: &str) -> String {
+fn url(name: &str) -> String {
     let meta = browser::document().query_selector("meta[name=ha-lab-texts]").ok().flatten();
     let checksum = meta.and_then(|meta| meta.get_attribute("content")).unwrap_or_default();
-    let (stem, end) = name.split_once('.').unwrap_or((name, ""));
-    match end.strip_suffix(".md") {
+    let (stem, extension) = name.split_once('.').unwrap_or((name, ""));
+    match extension.strip_suffix(".md") {
         Some(language) if !checksum.is_empty() => format!("{stem}{checksum}.{language}.txt"),
-        _ => format!("{stem}{checksum}.{end}"),
+        _ => format!("{stem}{checksum}.{extension}"),
     }
 }

@@ -6,22 +6,18 @@ use crate::core::{Effect, Lab, Why, builtin_index, builtin_scenarios};
 use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
 
-/// A button with an icon, a text, or both. `test` is its hook for tests; `title` names it if it has no text.
+/// A button with an icon, a text, or both.
 #[derive(Default)]
 pub struct Button<'a> {
-    /// Its hook.
+    /// The `data-testid`.
     pub test_id: String,
-    /// Classes of the style sheet.
     pub class: &'static str,
-    /// Its icon.
     pub icon: Option<Icon>,
-    /// Its text.
     pub text: &'a str,
-    /// Its name for who cannot see the icon, and its tooltip.
+    /// The tooltip. It is also the accessible name if it contains the text.
     pub title: &'a str,
-    /// It cannot be used now.
     pub disabled: bool,
-    /// It is pressed in; none: it is no switch.
+    /// The state of a toggle button, or `None` for an ordinary button.
     pub pressed: Option<bool>,
 }
 
@@ -33,7 +29,7 @@ impl Button<'_> {
 
     fn with_handler(self, onclick: Callback<MouseEvent>) -> Html {
         let title = (!self.title.is_empty()).then(|| AttrValue::from(self.title.to_owned()));
-        // What can be read must be part of the name, or who speaks to the page cannot press the button.
+        // Voice control needs the visible text to be part of the accessible name.
         let name = title.clone().filter(|title| title.contains(self.text));
         let test_id = (!self.test_id.is_empty()).then(|| AttrValue::from(self.test_id));
         let pressed = self.pressed.map(|pressed| if pressed { "true" } else { "false" });

@@ -79,19 +79,19 @@ pub fn overlays(lab: &Lab, slots: Slots) -> Html {
     }
 }
 
-/// Opens the dialog that has just been rendered above everything else, with the focus in it.
+/// Shows the dialog that has just been rendered as a modal, which moves the focus into it.
 pub fn show_modal() {
     let dialog = browser::by_id("dialog").and_then(|element| element.dyn_into::<HtmlDialogElement>().ok());
     let Some(dialog) = dialog else { return };
     if !dialog.open() {
         let _ = dialog.show_modal();
     }
-    offer_search();
+    focus_search_once();
 }
 
-/// Who opens a search begins to type, so its field gets the focus: once, when it has come. Under a finger the keyboard would
-/// come up and hide the list.
-fn offer_search() {
+/// Focuses the dialog's search field once, when it first appears. On a touch screen it doesn't, because the on-screen keyboard would
+/// hide the list.
+fn focus_search_once() {
     const OFFERED: &str = "data-offered";
     let Some(field) = browser::by_id(SEARCH).filter(|field| !field.has_attribute(OFFERED)) else { return };
     let _ = field.set_attribute(OFFERED, "");

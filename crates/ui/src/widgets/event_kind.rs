@@ -7,7 +7,7 @@ use ha_lab_view::Impact;
 
 use crate::widgets::icons::Icon;
 
-/// What an event is to the eye.
+/// The category of an event, which determines its icon and style.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EventKind {
     Fault,

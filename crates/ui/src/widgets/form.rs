@@ -6,19 +6,19 @@ use yew::{Event, InputEvent};
 
 use crate::browser;
 
-/// The text of an input field.
+/// Returns the text of the event's input field.
 pub fn input_value(event: &InputEvent) -> String {
     let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
     input.map_or_else(String::new, |input| input.value())
 }
 
-/// A select's chosen place.
+/// Returns the selected index of the event's `<select>`.
 pub fn selected_index(event: &Event) -> usize {
     let select = event.target().and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
     select.map_or(0, |select| select.selected_index().unsigned_abs() as usize)
 }
 
-/// A select shows what it was told last, also after the visitor has used it: browsers keep their own mind then.
+/// Sets each `<select>` to its `data-index`. Browsers ignore the `selected` attribute after the user has changed the selection.
 pub fn sync_selects() {
     let Ok(selects) = browser::document().query_selector_all("select[data-index]") else { return };
     for index in 0..selects.length() {

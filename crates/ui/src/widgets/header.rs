@@ -7,7 +7,7 @@ use crate::core::{Dialog, Effect, Lab, Page};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 
-/// The mark and the name.
+/// Renders the logo and the name.
 pub fn brand(lang: Lang) -> Html {
     html! {
         <div class="brand">
@@ -19,11 +19,11 @@ pub fn brand(lang: Lang) -> Html {
     }
 }
 
-/// The links to the views.
+/// Renders the links to the lab, the calculator and the course.
 pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.numbers();
-    let link = |to: &'static str, name: &'static str, test_id: &'static str, here: bool| {
-        html! { <a href={to} data-testid={test_id} aria-current={here.then_some("page")}>{ name }</a> }
+    let link = |to: &'static str, name: &'static str, test_id: &'static str, is_current: bool| {
+        html! { <a href={to} data-testid={test_id} aria-current={is_current.then_some("page")}>{ name }</a> }
     };
     html! {
         <nav class="views" aria-label={w.views}>
@@ -36,7 +36,7 @@ pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
 }
 
-/// Language, theme and help.
+/// Renders the buttons for the language, sharing, the theme and help.
 pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let tool = |test_id: &str, icon, title| Button {

@@ -1,97 +1,56 @@
-//! Icons as inline SVG: glyphs of this kind are missing on many machines.
+//! Icons as inline SVG, because many systems have no font with such glyphs.
 
 use ha_lab_view::Icon as CardIcon;
 use yew::{AttrValue, Html, html};
 
-/// An icon of 16 × 16, drawn in the colour of its text.
+/// A 16 × 16 icon in the current text colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Icon {
-    /// Go on.
     Play,
-    /// Stop the time.
     Pause,
-    /// One event on.
     Forward,
-    /// One event back.
     Back,
-    /// From the beginning.
     Restart,
-    /// From the beginning, with other dice.
     NewSeed,
-    /// Slowly.
     Snail,
-    /// Take back.
     Undo,
-    /// Do again.
     Redo,
-    /// Master.
     Crown,
-    /// Standby.
     Shield,
-    /// Asks for votes.
     Ballot,
-    /// Fencing.
     Bolt,
-    /// On its way up.
     ArrowUp,
-    /// Comes back, or starts.
     Refresh,
-    /// Down, failed, closed.
     Cross,
-    /// Frozen.
     Snowflake,
-    /// Something is odd.
     Alert,
-    /// Way to the nodes.
     Router,
-    /// Eye: a witness.
     Eye,
-    /// Person.
     Person,
-    /// Name server.
     Book,
-    /// Screen of a client.
     Screen,
-    /// More.
     More,
-    /// Light and dark.
     Theme,
-    /// Help.
     Question,
-    /// Cut.
     Scissors,
-    /// Whole again.
     Chain,
-    /// Data.
     Disk,
-    /// Way of requests.
     Route,
-    /// Good.
     Check,
-    /// To the left.
     Left,
-    /// To the right.
     Right,
-    /// Up in a list.
     Up,
-    /// Down in a list.
     Down,
-    /// To a page of its own.
     ExternalLink,
-    /// More, closer.
     Plus,
-    /// Less, further away.
     Minus,
-    /// All of it.
     FitAll,
-    /// A picture.
     Image,
-    /// Lengths under one another.
     BarChart,
 }
 
 impl Icon {
-    /// Strokes, and filled shapes.
+    /// Returns the path to stroke and the path to fill.
     fn paths(self) -> (&'static str, &'static str) {
         match self {
             Self::Play => ("", "M4 2.5v11l10-5.5z"),
@@ -144,12 +103,12 @@ impl Icon {
         }
     }
 
-    /// At its size on a button.
+    /// Renders the icon at the size for a button.
     pub fn html(self) -> Html {
         self.sized(14)
     }
 
-    /// At another size.
+    /// Renders the icon at a size in pixels.
     pub fn sized(self, size: u32) -> Html {
         let (strokes, fills) = self.paths();
         let size = AttrValue::from(size.to_string());
@@ -163,8 +122,8 @@ impl Icon {
 }
 
 impl From<CardIcon> for Icon {
-    fn from(sign: CardIcon) -> Self {
-        match sign {
+    fn from(icon: CardIcon) -> Self {
+        match icon {
             CardIcon::Crown => Self::Crown,
             CardIcon::Shield => Self::Shield,
             CardIcon::Ballot => Self::Ballot,

@@ -4,9 +4,9 @@ use ha_lab_systems::ha::pool::Strategy;
 use ha_lab_text::{ClusterTexts, PoolOptions};
 use ha_lab_view::cluster::ShardRole;
 
-/// What a worker is to a shard: the class of its mark, and the words.
-pub fn shard_role(w: &'static ClusterTexts, hold: ShardRole) -> (&'static str, &'static str) {
-    match hold {
+/// Returns the CSS class and the label for a worker's role in a shard.
+pub fn shard_role(w: &'static ClusterTexts, role: ShardRole) -> (&'static str, &'static str) {
+    match role {
         ShardRole::Owner => ("owner", w.hold_owner),
         ShardRole::Opening => ("opening", w.hold_opening),
         ShardRole::HandingOver => ("handing", w.hold_handing),

@@ -6,7 +6,7 @@ use yew::{Callback, Html, html};
 use crate::core::{Effect, Lab};
 use crate::widgets::button::Button;
 
-/// A short message to the visitor.
+/// Renders the current notice, if there is one.
 pub fn notice(lab: &Lab, effects: &Callback<Effect>) -> Html {
     match lab.notice() {
         Some(notice) => html! {

@@ -1,4 +1,4 @@
-//! A field for one number. What is typed stays as it is while somebody types; what cannot be read says why.
+//! A text field for a number. It keeps the text as the user types it, and shows why invalid text is rejected.
 
 use ha_lab_text::Lang;
 use ha_lab_view::number_input::NumberInput;
@@ -7,28 +7,26 @@ use yew::{Callback, Component, Context, FocusEvent, Html, InputEvent, Properties
 
 use crate::widgets::form::input_value;
 
-/// What the field is for.
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub id: String,
-    /// Its hook for tests, if that is not its id.
+    /// The `data-testid`, if it differs from the id.
     #[prop_or_default]
     pub test_id: Option<String>,
     pub label: String,
     pub lang: Lang,
     pub input: NumberInput,
-    /// The number that counts.
+    /// The current value.
     pub value: String,
-    /// Hears all that is typed.
+    /// Receives the text after every edit, valid or not.
     pub on_input: Callback<String>,
 }
 
-/// The field.
 #[derive(Default)]
 pub struct NumberField {
-    /// What stands in the place of the value.
+    /// The typed text, which is shown instead of the value.
     text: Option<String>,
-    /// The next value comes of that text.
+    /// Whether the next change of the value was caused by typing.
     is_typing: bool,
 }
 
@@ -40,7 +38,7 @@ impl NumberField {
 }
 
 impl Component for NumberField {
-    /// What was typed; none: the field is left.
+    /// The typed text, or `None` when the field loses the focus.
     type Message = Option<String>;
     type Properties = Props;
 

@@ -5,12 +5,12 @@ use yew::{Html, html};
 use crate::browser::pool::PoolError;
 use crate::core::Lab;
 
-/// A bar with its words.
-pub fn bar(done: u64, all: u64, said: String) -> Html {
+/// Renders a progress bar with a label.
+pub fn bar(done: u64, total: u64, label: String) -> Html {
     html! {
         <div class="y-state">
-            <progress max={all.to_string()} value={done.to_string()} aria-label={said.clone()}></progress>
-            <span data-testid="y-progress">{ said }</span>
+            <progress max={total.to_string()} value={done.to_string()} aria-label={label.clone()}></progress>
+            <span data-testid="y-progress">{ label }</span>
         </div>
     }
 }
@@ -18,14 +18,14 @@ pub fn bar(done: u64, all: u64, said: String) -> Html {
 /// Returns the message for a task that has failed.
 pub fn error(lab: &Lab, error: &PoolError) -> Html {
     let t = lab.lang.years();
-    let (said, detail) = match error {
+    let (label, detail) = match error {
         PoolError::NotStarted => (t.no_worker, None),
-        PoolError::Internal(why) => (t.broke, Some(why)),
-        PoolError::Refused(why) => (t.refused, Some(why)),
+        PoolError::Internal(reason) => (t.broke, Some(reason)),
+        PoolError::Refused(reason) => (t.refused, Some(reason)),
     };
     html! {
         <div class="error" role="alert" data-testid="y-trouble">
-            <p>{ said }</p>
+            <p>{ label }</p>
             if let Some(detail) = detail { <pre>{ detail.clone() }</pre> }
         </div>
     }

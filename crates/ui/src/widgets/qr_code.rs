@@ -1,20 +1,20 @@
-//! A QR code on the page.
+//! QR codes as SVG.
 
 use ha_lab_view::qr;
 use yew::{Html, html};
 
-/// The code of a text; none if it is too long for one.
+/// Renders a QR code, or returns `None` if the text is too long.
 pub fn view(text: &str, name: &'static str) -> Option<Html> {
-    qr::code(text).map(|code| drawn(code, name))
+    qr::code(text).map(|code| render(code, name))
 }
 
-/// The same for paper, where it may be larger: style sheets find the number of its squares in `--side`.
+/// Like [`view`], but allows the larger codes that work in print. CSS gets the number of modules per side in `--side`.
 pub fn for_print(text: &str, name: &'static str) -> Option<Html> {
-    qr::on_paper(text).map(|code| drawn(code, name))
+    qr::on_paper(text).map(|code| render(code, name))
 }
 
-fn drawn(qr::Code { side, path }: qr::Code, name: &'static str) -> Html {
-    // A square is three pixels wide at least, or a phone's camera cannot tell it from the next.
+fn render(qr::Code { side, path }: qr::Code, name: &'static str) -> Html {
+    // A phone's camera needs at least three pixels per module.
     let width = (side * 3).max(200);
     html! {
         <svg class="qr" style={format!("width:{width}px;--side:{side}")} viewBox={format!("0 0 {side} {side}")}

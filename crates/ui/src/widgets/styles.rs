@@ -1,4 +1,6 @@
-//! Style sheets that come with a part of the page and go with it. They are made by a script: strict policies refuse `<style>`.
+//! Style sheets that are mounted and unmounted with a component, and helpers for classes and inline styles.
+//!
+//! The sheets are constructed in script, because a strict content security policy blocks `<style>`.
 
 use ha_lab_view::{Rect, whole};
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -7,16 +9,14 @@ use yew::{Component, Context, Html, Properties, html};
 
 use crate::browser;
 
-/// Where a document keeps such sheets.
+/// The document's property for constructed style sheets.
 const ADOPTED: &str = "adoptedStyleSheets";
 
-/// A style sheet for as long as this stands on the page.
+/// Applies a style sheet while it is mounted.
 pub struct Styles(JsValue);
 
-/// What is in it.
 #[derive(Clone, PartialEq, Properties)]
 pub struct Props {
-    /// The rules.
     pub css: &'static str,
 }
 
@@ -57,7 +57,7 @@ fn update_adopted(update: impl FnOnce(&mut Array)) {
     let _ = Reflect::set(&document, &ADOPTED.into(), &all);
 }
 
-/// Classes from words that hold.
+/// Joins the class names whose condition is true.
 pub fn class_list(parts: &[(&'static str, bool)]) -> String {
     let mut classes = String::new();
     for (name, _) in parts.iter().filter(|(name, enabled)| *enabled && !name.is_empty()) {

@@ -1,4 +1,4 @@
-//! A term of the field, where it stands on the page: a dotted line below it, and a card about it when it is chosen.
+//! Links from technical terms to the glossary. A term has a dotted underline, and opens a card.
 
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
@@ -9,12 +9,12 @@ use crate::widgets::styles::Styles;
 
 const STYLE: &str = include_str!("../../../../assets/styles/guide.css");
 
-/// The style sheet of everything here, for as long as the page is drawn.
+/// Mounts the style sheet for terms and the glossary.
 pub fn terms_style() -> Html {
     html! { <Styles css={STYLE} /> }
 }
 
-/// A text of the page with its terms marked.
+/// Renders a text with its glossary terms linked.
 pub fn terms(lab: &Lab, text: &str) -> Html {
     let Some(TermLinks { glossary, explain }) = lab.terms.as_ref().filter(|_| !lab.is_audience()) else {
         return html! { { text.to_owned() } };
@@ -34,7 +34,7 @@ pub fn terms(lab: &Lab, text: &str) -> Html {
     html! { <>{ for parts }</> }
 }
 
-/// One of them. It is no `<button>`, because it may stand in the label of a field, and must not use the field then.
+/// Renders one term. It isn't a `<button>`, because it can be inside a field's label and must not activate that field.
 fn term(text: &str, term: usize, open_card: &Callback<(usize, Element, bool)>) -> Html {
     let explain = {
         let open_card = open_card.clone();

@@ -6,7 +6,7 @@ use yew::{Html, html};
 
 use crate::core::Lab;
 
-/// The text of a scenario in the page's language.
+/// Returns a text in the given language.
 pub fn localized(lang: Lang, text: &ha_lab_engine::scenario::Text) -> &str {
     match lang {
         Lang::En => &text.en,
@@ -14,7 +14,7 @@ pub fn localized(lang: Lang, text: &ha_lab_engine::scenario::Text) -> &str {
     }
 }
 
-/// A colon with its space.
+/// Returns a colon, with a space if the language needs one.
 pub fn colon(lang: Lang) -> &'static str {
     match lang {
         Lang::En => ": ",
@@ -22,7 +22,7 @@ pub fn colon(lang: Lang) -> &'static str {
     }
 }
 
-/// A comma with its space.
+/// Returns a comma, with a space if the language needs one.
 pub fn comma(lang: Lang) -> &'static str {
     match lang {
         Lang::En => ", ",
@@ -30,14 +30,14 @@ pub fn comma(lang: Lang) -> &'static str {
     }
 }
 
-/// One problem: where, what was found, what would be right.
-pub fn problem_item(lab: &Lab, one: &Problem) -> Html {
+/// Renders a problem as a list item: its path, the value that was found, and what was expected.
+pub fn problem_item(lab: &Lab, problem: &Problem) -> Html {
     let t = lab.lang.texts();
     html! {
         <li><dl>
-            if !one.path.is_empty() { <dt>{ t.problem_path }</dt><dd><code>{ place(lab.lang, &one.path) }</code></dd> }
-            if !one.found.is_empty() { <dt>{ t.problem_found }</dt><dd><code>{ found(lab.lang, one) }</code></dd> }
-            <dt>{ t.problem_expected }</dt><dd>{ expected(lab.lang, &one.expected) }</dd>
+            if !problem.path.is_empty() { <dt>{ t.problem_path }</dt><dd><code>{ place(lab.lang, &problem.path) }</code></dd> }
+            if !problem.found.is_empty() { <dt>{ t.problem_found }</dt><dd><code>{ found(lab.lang, problem) }</code></dd> }
+            <dt>{ t.problem_expected }</dt><dd>{ expected(lab.lang, &problem.expected) }</dd>
         </dl></li>
     }
 }

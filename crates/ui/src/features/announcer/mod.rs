@@ -65,8 +65,10 @@ impl Feature for Announcer {
 impl Announcer {
     /// Queues the sentences for new events, and for a change in the status of writes.
     fn collect(&mut self, lab: &Lab) {
-        let new = lab.player.story().iter().rev().take_while(|told| told.order >= self.next_event).take(MAX_EVENTS);
-        let sentences: Vec<_> = new.filter_map(|told| announcement(lab.lang, &told.event, &lab.names)).collect();
+        let new =
+            lab.player.story().iter().rev().take_while(|recorded| recorded.order >= self.next_event).take(MAX_EVENTS);
+        let sentences: Vec<_> =
+            new.filter_map(|recorded| announcement(lab.lang, &recorded.event, &lab.names)).collect();
         self.queue.extend(sentences.into_iter().rev());
         self.next_event = lab.player.world().events();
         let service = lab.player.metrics_recorder().service(lab.player.now());

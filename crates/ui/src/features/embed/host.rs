@@ -1,7 +1,7 @@
-//! What is said between the lab and the page around it, in messages of version 1.
+//! The `postMessage` protocol between the lab and the embedding page, version 1.
 //!
-//! Each message is an object with `"ha-lab": 1`. Those from outside have `do`, those from here `event`. Whoever is not the page
-//! around, or has another origin than the address said, is not heard and is told nothing.
+//! Each message is an object with `"ha-lab": 1`. Commands have the field `do`, and events have `event`. The lab exchanges messages only
+//! with its parent window, and only if that has the origin named in the lab's URL.
 
 use ha_lab_engine::scenario::{Action, Target, read_back, to_value};
 use ha_lab_sim::SimTime;
@@ -18,79 +18,78 @@ use super::Embed;
 use crate::browser;
 use crate::core::{EMBED_BAR_HEIGHT, Lab, request};
 
-/// The version that is spoken.
 const VERSION: u64 = 1;
-/// Nothing that can be asked for is longer, in letters.
-const LONGEST: usize = 20_000;
-/// Most commands that wait.
-const WAITING: usize = 100;
+/// The maximum length of a command as JSON, in bytes. No valid command is longer.
+const MAX_COMMAND_BYTES: usize = 20_000;
+/// The maximum number of queued commands.
+const MAX_QUEUED: usize = 100;
 /// The smallest scale at which the text on the stage is legible.
 const MIN_SCALE: f64 = 0.8;
 
-/// The page around.
+/// The embedding page, and what has been reported to it.
 pub struct Host {
     origin: String,
-    is_greeted: bool,
+    has_sent_ready: bool,
     failovers: usize,
-    /// How many outages there were, and whether the last one is over.
+    /// The number of outages, and whether the last one is over.
     outages: (usize, bool),
-    /// Thousandths of a percent.
+    /// In thousandths of a percent.
     availability: Option<u64>,
     height: f64,
-    /// Commands for the moment to which the lab is on its way, and all that came after them.
-    waiting: Vec<Value>,
+    /// The commands that wait for a seek to end, and all that arrived after them.
+    queue: Vec<Value>,
 }
 
 impl Host {
     pub fn new(origin: String) -> Self {
         Self {
             origin,
-            is_greeted: false,
+            has_sent_ready: false,
             failovers: 0,
             outages: (0, true),
             availability: None,
             height: 0.0,
-            waiting: Vec::new(),
+            queue: Vec::new(),
         }
     }
 
-    /// Says something.
-    fn say(&self, event: &str, mut what: Value) {
-        what["ha-lab"] = VERSION.into();
-        what["event"] = event.into();
+    /// Posts an event to the embedding page.
+    fn post(&self, event: &str, mut payload: Value) {
+        payload["ha-lab"] = VERSION.into();
+        payload["event"] = event.into();
         let parent = browser::window().parent().ok().flatten();
-        let message = JSON::parse(&what.to_string()).unwrap_or_default();
-        // A page without an origin cannot be named.
+        let message = JSON::parse(&payload.to_string()).unwrap_or_default();
+        // An opaque origin can't be named as the target.
         let origin = if self.origin == "null" { "*" } else { &self.origin };
         if let Some(parent) = parent {
             let _ = parent.post_message(&message, origin);
         }
     }
 
-    /// Tells what is new. What was seen before the playhead went back is told again when it happens again.
-    pub fn tell(&mut self, lab: &Lab, is_over: bool) {
+    /// Posts the events since the last call. After a seek backwards, events are posted again when they happen again.
+    pub fn report(&mut self, lab: &Lab, is_over: bool) {
         let (now, recorder) = (lab.player.now(), lab.player.metrics_recorder());
         let height = preferred_height(lab);
         if (height - self.height).abs() > 0.5 {
             self.height = height;
-            self.say("size", json!({ "height": height }));
+            self.post("size", json!({ "height": height }));
         }
-        if !std::mem::replace(&mut self.is_greeted, true) {
-            self.say("ready", json!({ "at_s": seconds(now) }));
+        if !std::mem::replace(&mut self.has_sent_ready, true) {
+            self.post("ready", json!({ "at_s": seconds(now) }));
         }
         for failover in recorder.failovers().iter().skip(self.failovers) {
             let layout = &lab.player.world().config().layout;
             let to = to_value(&Target::of(layout, failover.to));
             let name = short_name(layout.part(failover.to));
             let at_s = seconds(failover.at);
-            self.say("failover", json!({ "at_s": at_s, "to": to, "name": name, "planned": failover.planned }));
+            self.post("failover", json!({ "at_s": at_s, "to": to, "name": name, "planned": failover.planned }));
         }
         self.failovers = recorder.failovers().len();
         let incidents = recorder.incidents();
         let last = (incidents.len(), incidents.last().is_none_or(|last| !last.open()));
         if let Some(incident) = incidents.last().filter(|_| last.0 >= self.outages.0 && last != self.outages) {
             let lasted_s = incident.outage_us(now) as f64 / 1e6;
-            self.say("outage", json!({ "at_s": seconds(incident.started), "over": last.1, "lasted_s": lasted_s }));
+            self.post("outage", json!({ "at_s": seconds(incident.started), "over": last.1, "lasted_s": lasted_s }));
         }
         self.outages = last;
         let share = recorder.metrics(now).availability.time;
@@ -98,10 +97,13 @@ impl Host {
             share.map(|share| u128::from(share.good) * 100_000 / u128::from(share.all.max(1))).map(|it| it as u64);
         if share != self.availability {
             self.availability = share;
-            self.say("availability", json!({ "at_s": seconds(now), "percent": share.map(|share| share as f64 / 1e3) }));
+            self.post(
+                "availability",
+                json!({ "at_s": seconds(now), "percent": share.map(|share| share as f64 / 1e3) }),
+            );
         }
         if is_over {
-            self.say("end", json!({ "at_s": seconds(now) }));
+            self.post("end", json!({ "at_s": seconds(now) }));
         }
     }
 }
@@ -126,16 +128,16 @@ pub fn receive(embed: &mut Embed, lab: &mut Lab, event: &MessageEvent) {
     }
     let text = JSON::stringify(&event.data()).ok().and_then(|text| text.as_string()).unwrap_or_default();
     let command: Value =
-        if text.len() > LONGEST { Value::Null } else { serde_json::from_str(&text).unwrap_or_default() };
+        if text.len() > MAX_COMMAND_BYTES { Value::Null } else { serde_json::from_str(&text).unwrap_or_default() };
     if command["ha-lab"] == VERSION {
         submit(embed, lab, command);
     }
 }
 
 /// Runs the commands that were waiting for a seek to end.
-pub fn run_waiting(embed: &mut Embed, lab: &mut Lab) {
+pub fn run_queued(embed: &mut Embed, lab: &mut Lab) {
     if !lab.is_seeking() {
-        for command in embed.host.as_mut().map(|host| std::mem::take(&mut host.waiting)).unwrap_or_default() {
+        for command in embed.host.as_mut().map(|host| std::mem::take(&mut host.queue)).unwrap_or_default() {
             submit(embed, lab, command);
         }
     }
@@ -144,40 +146,43 @@ pub fn run_waiting(embed: &mut Embed, lab: &mut Lab) {
 /// Runs a command, or queues it: a kill that follows a seek must happen at the seek's target. A refusal is sent with its reason.
 fn submit(embed: &mut Embed, lab: &mut Lab, command: Value) {
     let Some(host) = &mut embed.host else { return };
-    let waits = match command["do"].as_str() {
+    let must_wait = match command["do"].as_str() {
         Some("load" | "look") => false,
         Some("kill" | "restart") if lab.is_seeking() => true,
-        _ => !host.waiting.is_empty(),
+        _ => !host.queue.is_empty(),
     };
-    if waits && host.waiting.len() < WAITING {
-        return host.waiting.push(command);
+    if must_wait && host.queue.len() < MAX_QUEUED {
+        return host.queue.push(command);
     }
-    let result =
-        if waits { Err(format!("{WAITING} commands are waiting already")) } else { obey(embed, lab, &command) };
+    let result = if must_wait {
+        Err(format!("{MAX_QUEUED} commands are waiting already"))
+    } else {
+        execute(embed, lab, &command)
+    };
     if let (Err(why), Some(host)) = (result, &embed.host) {
-        host.say("refused", json!({ "do": command["do"], "why": why }));
+        host.post("refused", json!({ "do": command["do"], "why": why }));
     }
     lab.dirty = true;
 }
 
-fn obey(embed: &mut Embed, lab: &mut Lab, said: &Value) -> Result<(), String> {
-    let field = |name: &str| match &said[name] {
+fn execute(embed: &mut Embed, lab: &mut Lab, command: &Value) -> Result<(), String> {
+    let field = |name: &str| match &command[name] {
         Value::Null => None,
         Value::String(text) => Some(text.clone()),
-        // 1.125 is not to be taken for thousands.
+        // Six decimals keep the parser from reading the point in 1.125 as a thousands separator.
         Value::Number(number) if number.is_f64() => number.as_f64().map(|number| format!("{number:.6}")),
         other => Some(other.to_string()),
     };
-    // Whoever is not named is the master.
-    let on = || match &said["on"] {
+    // The default target is the master.
+    let on = || match &command["on"] {
         Value::Null => Ok(Target::Master),
         on => read_back(&on.to_string()).map_err(|_| format!("there is no machine {on}")),
     };
-    match said["do"].as_str().unwrap_or_default() {
+    match command["do"].as_str().unwrap_or_default() {
         "play" => lab.pace.playing = true,
         "pause" => lab.pace.playing = false,
         "seek" => {
-            let at_s = said["at_s"].as_f64().filter(|at_s| (0.0..=1e9).contains(at_s)).ok_or("at_s is no time")?;
+            let at_s = command["at_s"].as_f64().filter(|at_s| (0.0..=1e9).contains(at_s)).ok_or("at_s is no time")?;
             lab.seek_far(SimTime::from_us((at_s * 1e6) as u64));
         }
         "kill" => act(lab, Action::MachineCrash { on: on()? })?,
@@ -186,17 +191,17 @@ fn obey(embed: &mut Embed, lab: &mut Lab, said: &Value) -> Result<(), String> {
             if let Some((name, why)) = request::invalid_fields(lab.lang, field).next() {
                 return Err(format!("{name}: {why}"));
             }
-            let moment = request::from_fields(field).map_err(|why| i18n::no_moment(lab.lang, &why))?;
+            let snapshot = request::from_fields(field).map_err(|why| i18n::no_moment(lab.lang, &why))?;
             if let Some(host) = &mut embed.host {
-                host.waiting.clear();
+                host.queue.clear();
             }
-            embed.load(lab, moment);
+            embed.load(lab, snapshot);
         }
         "look" => {
-            if let Some(theme) = said["theme"].as_str() {
+            if let Some(theme) = command["theme"].as_str() {
                 lab.env.dark = theme == "dark";
             }
-            if let Some(lang) = said["lang"].as_str() {
+            if let Some(lang) = command["lang"].as_str() {
                 lab.lang = Lang::from_tag(lang);
             }
         }

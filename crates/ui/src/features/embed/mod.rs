@@ -112,7 +112,7 @@ impl Embed {
 
     /// Pauses or loops at the end, and sends the new events to the embedding page.
     fn tick(&mut self, lab: &mut Lab) {
-        host::run_waiting(self, lab);
+        host::run_queued(self, lab);
         if lab.is_seeking() {
             return;
         }
@@ -125,7 +125,7 @@ impl Embed {
             lab.after_seek();
         }
         if let Some(host) = &mut self.host {
-            host.tell(lab, end.is_some());
+            host.report(lab, end.is_some());
         }
         // A reader who has injected a fault wants to see its result, so the run doesn't loop.
         let has_acted =

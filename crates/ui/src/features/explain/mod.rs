@@ -17,23 +17,21 @@ use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
 
-/// What only this needs of the style sheet.
 const STYLES: &str = include_str!("../../../../../assets/styles/explain.css");
-/// Under this name the browser remembers whether it is folded.
-const KEPT: &str = "explain";
-/// Real time between two tellings while it plays.
-const TELL_MS: f64 = 500.0;
-/// Time of one frame that goes into looking ahead.
+/// The storage key for whether the explanation is expanded.
+const STORAGE_KEY: &str = "explain";
+/// The shortest real time between two updates during playback.
+const UPDATE_MS: f64 = 500.0;
+/// The time budget per frame for looking ahead.
 const SLICE_MS: f64 = 3.0;
 
-/// What the page knows of the moment that it explains.
 #[derive(Default)]
 pub struct Explainer {
     outlook: Option<Outlook>,
-    /// The sentences, and when and for what they were made.
     sentences: Vec<String>,
-    told_at: f64,
-    told: Option<(u64, u64, Lang, bool)>,
+    updated_ms: f64,
+    /// What the sentences were made from: the time, the event count, the language, and whether the look-ahead was complete.
+    inputs: Option<(u64, u64, Lang, bool)>,
     /// The user's choice to expand or collapse it.
     expanded: Option<bool>,
 }
@@ -47,13 +45,13 @@ impl Feature for Explainer {
     type Msg = Msg;
 
     fn start(&mut self, _: &Lab, _: &Link<Msg>) {
-        self.expanded = Storage::Local.get(KEPT).map(|stored| stored == "1");
+        self.expanded = Storage::Local.get(STORAGE_KEY).map(|stored| stored == "1");
     }
 
     fn update(&mut self, Msg::Toggle: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         let expanded = !self.is_open(lab);
         self.expanded = Some(expanded);
-        vec![Effect::Store(KEPT, u8::from(expanded).to_string())]
+        vec![Effect::Store(STORAGE_KEY, u8::from(expanded).to_string())]
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
@@ -62,7 +60,7 @@ impl Feature for Explainer {
             && !lab.is_seeking()
             && self.is_open(lab)
         {
-            lab.dirty |= self.tell(at_ms, &lab.player, &lab.names, lab.lang, is_moving);
+            lab.dirty |= self.refresh(at_ms, &lab.player, &lab.names, lab.lang, is_moving);
         }
         Vec::new()
     }
@@ -78,27 +76,28 @@ impl Explainer {
         self.expanded.unwrap_or_else(|| lab.env.narrow || corners(&lab.plan).1.h >= CAPTION_MIN_HEIGHT)
     }
 
-    /// Finds new words if it is time; tells whether there are any. While it plays, it looks ahead anew only when it is to tell.
-    fn tell(&mut self, at: f64, player: &Player, names: &Names, lang: Lang, plays: bool) -> bool {
+    /// Updates the sentences if an update is due, and returns whether they changed. During playback, a new look-ahead starts only when
+    /// an update is due.
+    fn refresh(&mut self, at: f64, player: &Player, names: &Names, lang: Lang, is_playing: bool) -> bool {
         let start = browser::now_ms();
-        let is_due = !plays || at - self.told_at >= TELL_MS;
-        let known = self.outlook.take().filter(|outlook| outlook.holds_for(player));
-        if known.is_none() && !is_due {
+        let is_due = !is_playing || at - self.updated_ms >= UPDATE_MS;
+        let cached = self.outlook.take().filter(|outlook| outlook.holds_for(player));
+        if cached.is_none() && !is_due {
             return false;
         }
-        let outlook = self.outlook.insert(known.unwrap_or_else(|| Outlook::begin(player)));
+        let outlook = self.outlook.insert(cached.unwrap_or_else(|| Outlook::begin(player)));
         let is_complete = outlook.look(|| browser::now_ms() - start > SLICE_MS);
         let key = (player.now().us(), player.world().events(), lang, is_complete);
-        if !is_due || self.told == Some(key) {
+        if !is_due || self.inputs == Some(key) {
             return false;
         }
         let sentences = explanation(lang, &Explanation::with(player, outlook), is_complete, names);
-        (self.told, self.told_at) = (Some(key), at);
+        (self.inputs, self.updated_ms) = (Some(key), at);
         std::mem::replace(&mut self.sentences, sentences) != self.sentences
     }
 }
 
-/// The sentences, in the free corner of the stage; at its lower edge on a phone.
+/// Renders the explanation, which goes in a free corner of the stage, or below the picture on a phone.
 fn card(state: &Explainer, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.explain();
     let is_open = state.is_open(lab);

@@ -69,11 +69,8 @@ impl Feature for Faults {
             }
             Slot::Dialog(Dialog::Faults(machine)) => {
                 let (title, body) = (t.actions_more.trim_end_matches('…'), view(self, lab, machine, link));
-                Some(dialog::Content { title, description: t.actions_explain, body, ..Default::default() }.html(
-                    lab,
-                    &link.effects,
-                    slots,
-                ))
+                let content = dialog::Content { title, description: t.actions_explain, body, ..Default::default() };
+                Some(content.html(lab, &link.effects, slots))
             }
             _ => None,
         }
@@ -95,13 +92,13 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
     let layout = &config.layout;
     let machines: Vec<_> = layout.parts().into_iter().map(|(id, _)| id).collect();
     let pick = |label: &'static str,
-                here: MachineId,
+                selected: MachineId,
                 choices: Vec<MachineId>,
                 msg: fn(MachineId) -> Msg,
                 test_id: &'static str| {
         let link = link.clone();
         let listed = choices.clone();
-        let place = choices.iter().position(|id| *id == here).unwrap_or(0);
+        let position = choices.iter().position(|id| *id == selected).unwrap_or(0);
         let onchange = move |event: yew::Event| {
             if let Some(id) = listed.get(selected_index(&event)) {
                 link.emit(msg(*id));
@@ -109,9 +106,9 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
         };
         html! {
             <label>{ label }
-                <select {onchange} data-testid={test_id} aria-label={(label.is_empty()).then_some(t.to)} data-index={place.to_string()}>
+                <select {onchange} data-testid={test_id} aria-label={(label.is_empty()).then_some(t.to)} data-index={position.to_string()}>
                     { for choices.iter().map(|id| html! {
-                        <option selected={*id == here}>{ lab.names.heading(lab.lang, *id) }</option>
+                        <option selected={*id == selected}>{ lab.names.heading(lab.lang, *id) }</option>
                     }) }
                 </select>
             </label>
@@ -119,7 +116,9 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
     };
     let others: Vec<_> = machines.iter().copied().filter(|id| *id != machine).collect();
     let name = lab.names.name(lab.lang, machine);
-    let list = |acts: Vec<ActionButton>| html! { <div class="acts-list">{ for acts.iter().map(|act| act_row(state, lab, act, link)) }</div> };
+    let list = |buttons: Vec<ActionButton>| {
+        html! { <div class="acts-list">{ for buttons.iter().map(|button| action_row(state, lab, button, link)) }</div> }
+    };
     html! {
         <div class="body">
             <h3 class="section">{ pick(t.act_on, machine, machines, Msg::Target, "act-on") }</h3>
@@ -135,36 +134,36 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
     }
 }
 
-fn act_row(state: &Faults, lab: &Lab, act: &ActionButton, link: &Link<Msg>) -> Html {
+fn action_row(state: &Faults, lab: &Lab, button: &ActionButton, link: &Link<Msg>) -> Html {
     let t = lab.lang.texts();
-    let name = act.label.name;
-    let index = state.amounts.get(name).copied().unwrap_or(0).min(act.amounts.len().saturating_sub(1));
-    let action = act.amounts[index].1.clone();
-    let amount = (act.amounts.len() > 1).then(|| {
+    let name = button.label.name;
+    let index = state.amounts.get(name).copied().unwrap_or(0).min(button.amounts.len().saturating_sub(1));
+    let action = button.amounts[index].1.clone();
+    let amount = (button.amounts.len() > 1).then(|| {
         let link = link.clone();
         let onchange = move |event: yew::Event| link.emit(Msg::Amount(name, selected_index(&event)));
         html! {
             <select {onchange} data-index={index.to_string()} aria-label={format!("{}: {name}", t.how_much)}>
-                { for act.amounts.iter().enumerate().map(|(place, (amount, _))| html! {
-                    <option selected={place == index}>{ amount.clone() }</option>
+                { for button.amounts.iter().enumerate().map(|(position, (amount, _))| html! {
+                    <option selected={position == index}>{ amount.clone() }</option>
                 }) }
             </select>
         }
     });
-    let why_not = lab.player.can(&action).err().map(|why| ha_lab_text::unable_among(lab.lang, &why, &lab.names));
-    let disabled = why_not.is_some();
-    let go = link.clone();
+    let refusal = lab.player.can(&action).err().map(|why| ha_lab_text::unable_among(lab.lang, &why, &lab.names));
+    let disabled = refusal.is_some();
+    let on_click = link.clone();
     let onclick = move |_| {
-        go.effects.emit(Effect::CloseTopmost);
-        go.effects.emit(Effect::Act(action.clone()));
+        on_click.effects.emit(Effect::CloseTopmost);
+        on_click.effects.emit(Effect::Act(action.clone()));
     };
     html! {
         <div class="act" key={name}>
             <b>{ name }</b>
-            <p>{ act.label.explain }</p>
+            <p>{ button.label.explain }</p>
             <div class="do">
                 { amount }
-                <button type="button" disabled={disabled} title={why_not} aria-label={format!("{}: {name}", t.do_it)} {onclick}>
+                <button type="button" disabled={disabled} title={refusal} aria-label={format!("{}: {name}", t.do_it)} {onclick}>
                     { t.do_it }
                 </button>
             </div>

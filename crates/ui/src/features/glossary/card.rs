@@ -12,50 +12,50 @@ use crate::widgets::button::{Button, on, scenario_button};
 use crate::widgets::terms::terms;
 use crate::widgets::text::localized;
 
-/// How wide it is, if the window is no narrower; and how far it keeps from the edges, and from its term.
+/// The card's maximum width, its distance from the window's edges, and its distance from the term.
 const WIDTH: f64 = 348.0;
 const EDGE: f64 = 8.0;
 const GAP: f64 = 6.0;
 
-/// A card that is open.
-pub struct Open {
+/// An open card.
+pub struct OpenCard {
     pub term: usize,
-    /// The term that was chosen; the focus goes back there, if it came from there.
-    from: Element,
+    /// The term's element, which gets the focus back if the keyboard opened the card or the term is in a dialog.
+    anchor: Element,
     by_key: bool,
     style: String,
 }
 
-impl Open {
+impl OpenCard {
     /// Returns the card for the term in the element `from`.
-    pub fn new(term: usize, from: Element, by_key: bool) -> Self {
-        Self { term, style: place(&from), from, by_key }
+    pub fn new(term: usize, anchor: Element, by_key: bool) -> Self {
+        Self { term, style: position_style(&anchor), anchor, by_key }
     }
 
-    /// The card is closed.
-    pub fn leave(self) {
-        let is_in_dialog = self.from.closest("dialog").is_ok_and(|dialog| dialog.is_some());
-        // After a click the keys belong to the stage again.
-        let to = if self.by_key || is_in_dialog { Some(self.from) } else { browser::by_id("stage") };
+    /// Restores the focus when the card closes.
+    pub fn restore_focus(self) {
+        let is_in_dialog = self.anchor.closest("dialog").is_ok_and(|dialog| dialog.is_some());
+        // After a click, the focus goes to the stage, so that the shortcuts work.
+        let to = if self.by_key || is_in_dialog { Some(self.anchor) } else { browser::by_id("stage") };
         browser::focus_in_place(to);
     }
 }
 
-/// Below the term or above it, where there is more room, and inside of the window.
-fn place(from: &Element) -> String {
-    let (at, (width, height)) = (from.get_bounding_client_rect(), browser::viewport());
-    let own = WIDTH.min(width - 2.0 * EDGE);
-    let left = at.left().clamp(EDGE, (width - own - EDGE).max(EDGE));
+/// Returns the style that places the card inside the window: below or above the term, wherever there is more room.
+fn position_style(anchor: &Element) -> String {
+    let (at, (width, height)) = (anchor.get_bounding_client_rect(), browser::viewport());
+    let card_width = WIDTH.min(width - 2.0 * EDGE);
+    let left = at.left().clamp(EDGE, (width - card_width - EDGE).max(EDGE));
     let (above, below) = (at.top(), height - at.bottom());
     let (side, offset, room) =
         if below >= above { ("top", at.bottom() + GAP, below) } else { ("bottom", height - at.top() + GAP, above) };
-    let [left, own, offset, room] = [left, own, offset, room - GAP - EDGE].map(whole);
-    format!("left:{left}px;width:{own}px;{side}:{offset}px;max-height:{room}px")
+    let [left, card_width, offset, room] = [left, card_width, offset, room - GAP - EDGE].map(whole);
+    format!("left:{left}px;width:{card_width}px;{side}:{offset}px;max-height:{room}px")
 }
 
-/// The card, if one is open. It belongs to the dialog that is open, or to the page.
+/// Renders the card, if one is open.
 pub fn view(state: &Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
-    let found = state.open.as_ref().zip(state.terms.here());
+    let found = state.open.as_ref().zip(state.terms.get());
     let Some((open, term)) = found.and_then(|(open, glossary)| Some((open, glossary.terms.get(open.term)?))) else {
         return html! {};
     };
@@ -81,12 +81,12 @@ pub fn view(state: &Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
     }
 }
 
-/// What is said of a term, here and in the list.
+/// Renders a term's definition, illustration and names in real systems, for the card and the list.
 pub fn about(lab: &Lab, term: &Term) -> Html {
     let called: Vec<_> = SYSTEMS.iter().filter_map(|system| Some((*system, term.called.get(*system)?))).collect();
     html! {
         <>
-            <p>{ others(lab, term) }</p>
+            <p>{ definition(lab, term) }</p>
             if !term.picture.is_empty() { { picture(&term.picture) } }
             if !called.is_empty() {
                 <dl class="w-called" aria-label={lab.lang.guide().called}>
@@ -97,19 +97,19 @@ pub fn about(lab: &Lab, term: &Term) -> Html {
     }
 }
 
-/// Its text, in which other terms are marked, as long as a card can follow a card.
-fn others(lab: &Lab, term: &Term) -> Html {
-    let said = ha_lab_text::unbroken(localized(lab.lang, &term.text));
+/// Renders a term's definition. Other terms in it are linked, except in the list of all terms.
+fn definition(lab: &Lab, term: &Term) -> Html {
+    let text = ha_lab_text::unbroken(localized(lab.lang, &term.text));
     if lab.dialog == Some(Dialog::Glossary) {
-        html! { { said } }
+        html! { { text } }
     } else {
-        terms(lab, &said)
+        terms(lab, &text)
     }
 }
 
-/// A tiny picture: a line for each machine. Words beside it say the same.
+/// Renders a small illustration with one row per machine. Screen readers skip it, because the definition says the same.
 fn picture(lines: &[String]) -> Html {
-    let cell = |sign: PictureCell| match sign {
+    let cell = |symbol: PictureCell| match symbol {
         PictureCell::Empty => html! { <i></i> },
         PictureCell::Well => html! { <i class="well"></i> },
         PictureCell::Down => html! { <i class="down"></i> },
@@ -120,8 +120,8 @@ fn picture(lines: &[String]) -> Html {
     html! {
         <div class="w-picture" aria-hidden="true">
             { for lines.iter().map(|line| {
-                let (whose, cells) = signs(line);
-                html! { <p><b>{ whose.to_owned() }</b>{ for cells.into_iter().map(cell) }</p> }
+                let (machine, cells) = signs(line);
+                html! { <p><b>{ machine.to_owned() }</b>{ for cells.into_iter().map(cell) }</p> }
             }) }
         </div>
     }

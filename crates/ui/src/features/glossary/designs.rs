@@ -21,14 +21,14 @@ const PAUSE_MS: u32 = 20;
 #[derive(Default)]
 pub struct Designs {
     runs: Option<Fetched<Demos>>,
-    seen: Vec<DemoResult>,
+    results: Vec<DemoResult>,
 }
 
 impl Designs {
     /// Fetches the list of runs, unless it is already there.
     pub fn fetch(&mut self, link: &Link<Msg>) {
-        if !matches!(self.runs, Some(Fetched::Here(_))) {
-            self.runs = Some(Fetched::Awaited);
+        if !matches!(self.runs, Some(Fetched::Loaded(_))) {
+            self.runs = Some(Fetched::Loading);
             let link = link.clone();
             texts::load(FILE, move |text| link.emit(Msg::DesignsFetched(text)));
         }
@@ -36,16 +36,16 @@ impl Designs {
 
     pub fn receive(&mut self, text: Option<String>, link: &Link<Msg>) {
         let runs = text.and_then(|text| ha_lab_engine::scenario::read_back(&text).ok());
-        self.runs = Some(runs.map_or(Fetched::Missing, Fetched::Here));
+        self.runs = Some(runs.map_or(Fetched::Failed, Fetched::Loaded));
         schedule_next(link);
     }
 
     /// Simulates the next run, if one is left.
     pub fn simulate_next(&mut self, link: &Link<Msg>) {
-        let Some(Fetched::Here(runs)) = &self.runs else { return };
-        if let Some(next) = runs.runs.get(self.seen.len()) {
+        let Some(Fetched::Loaded(runs)) = &self.runs else { return };
+        if let Some(next) = runs.runs.get(self.results.len()) {
             let scenario = preset(&next.scenario).and_then(|preset| parse(preset.json).ok());
-            self.seen.push(scenario.map(|scenario| observe(&scenario)).unwrap_or_default());
+            self.results.push(scenario.map(|scenario| observe(&scenario)).unwrap_or_default());
             schedule_next(link);
         }
     }
@@ -56,46 +56,48 @@ fn schedule_next(link: &Link<Msg>) {
     gloo_timers::callback::Timeout::new(PAUSE_MS, move || link.emit(Msg::SimulateNext)).forget();
 }
 
-/// What the dialog shows.
+/// Renders the dialog's body.
 pub fn body(state: &Glossary, lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.guide();
-
     let runs = match &state.designs.runs {
-        Some(Fetched::Here(runs)) => runs,
-        Some(Fetched::Missing) => return html! { <div class="body"><p role="alert">{ w.no_texts }</p></div> },
+        Some(Fetched::Loaded(runs)) => runs,
+        Some(Fetched::Failed) => return html! { <div class="body"><p role="alert">{ w.no_texts }</p></div> },
         _ => return html! { <div class="body"><p role="status">{ w.loading }</p></div> },
     };
-    let glossary = state.terms.here();
-    let words =
+    let glossary = state.terms.get();
+    let terms =
         runs.words.iter().filter_map(|id| glossary.and_then(|glossary| glossary.terms.get(glossary.place(id)?)));
     html! {
         <div class="body w-runs" tabindex="0" data-testid="runs">
             <dl class="w-four">
-                { for words.map(|term| html! {
-                    <div><dt>{ localized(lab.lang, &term.name).to_owned() }</dt><dd>{ localized(lab.lang, &term.text).to_owned() }</dd></div>
+                { for terms.map(|term| html! {
+                    <div>
+                        <dt>{ localized(lab.lang, &term.name).to_owned() }</dt>
+                        <dd>{ localized(lab.lang, &term.text).to_owned() }</dd>
+                    </div>
                 }) }
             </dl>
-            <ol>{ for runs.runs.iter().enumerate().map(|(place, one)| row(lab, one, state.designs.seen.get(place), effects)) }</ol>
+            <ol>{ for runs.runs.iter().enumerate().map(|(index, demo)| row(lab, demo, state.designs.results.get(index), effects)) }</ol>
         </div>
     }
 }
 
-/// A run: what was seen in it, and what it shows.
-fn row(lab: &Lab, one: &Demo, seen: Option<&DemoResult>, effects: &Callback<Effect>) -> Html {
+/// Renders one run: what it demonstrates, and its results once it has been simulated.
+fn row(lab: &Lab, demo: &Demo, result: Option<&DemoResult>, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.guide();
     html! {
-        <li key={one.scenario.clone()} data-testid={format!("run-{}", one.scenario)}>
-            <div class="w-run">{ scenario_button(lab, &one.scenario, effects) }<p>{ localized(lab.lang, &one.shows).to_owned() }</p></div>
-            if let Some(seen) = seen {
+        <li key={demo.scenario.clone()} data-testid={format!("run-{}", demo.scenario)}>
+            <div class="w-run">{ scenario_button(lab, &demo.scenario, effects) }<p>{ localized(lab.lang, &demo.shows).to_owned() }</p></div>
+            if let Some(result) = result {
                 <div class="w-seen">
-                    { strip(lab, seen) }
+                    { strip(lab, result) }
                     <p>
                         { w.interruption }{ " " }
                         <b data-testid="downtime">
-                            { if seen.downtime_us == 0 { w.no_interruption.to_owned() } else { duration(lab.lang, seen.downtime_us) } }
+                            { if result.downtime_us == 0 { w.no_interruption.to_owned() } else { duration(lab.lang, result.downtime_us) } }
                         </b>
                     </p>
-                    <p>{ w.failed }{ " " }<b>{ failed_of(lab.lang, seen.failed, seen.requests) }</b></p>
+                    <p>{ w.failed }{ " " }<b>{ failed_of(lab.lang, result.failed, result.requests) }</b></p>
                 </div>
             } else {
                 <p class="w-seen" role="status">{ w.playing }</p>
@@ -104,13 +106,13 @@ fn row(lab: &Lab, one: &Demo, seen: Option<&DemoResult>, effects: &Callback<Effe
     }
 }
 
-/// The time of the run from left to right, with its outages.
-fn strip(lab: &Lab, seen: &DemoResult) -> Html {
-    let share = |us: u64| fixed(100.0 * us as f64 / seen.until_us.max(1) as f64, 2);
-    let label = format!("{}, {}", length(lab.lang, seen.until_us), down_for(lab.lang, seen.downtime_us));
+/// Renders a small timeline with the run's outages.
+fn strip(lab: &Lab, result: &DemoResult) -> Html {
+    let share = |us: u64| fixed(100.0 * us as f64 / result.until_us.max(1) as f64, 2);
+    let label = format!("{}, {}", length(lab.lang, result.until_us), down_for(lab.lang, result.downtime_us));
     html! {
         <div class="w-strip" role="img" aria-label={label}>
-            { for seen.down.iter().map(|(from, to)| html! {
+            { for result.down.iter().map(|(from, to)| html! {
                 <i style={format!("left:{}%;width:{}%", share(*from), share(to - from))}></i>
             }) }
         </div>

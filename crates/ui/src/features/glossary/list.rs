@@ -14,23 +14,22 @@ use crate::widgets::dialog;
 use crate::widgets::form::input_value;
 use crate::widgets::text::localized;
 
-/// What the dialog shows.
+/// Renders the dialog's body.
 pub fn body(state: &super::Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang.guide();
-
     let glossary = match &state.terms {
-        Fetched::Here(glossary) => glossary,
-        Fetched::Awaited => return html! { <div class="body"><p role="status">{ w.loading }</p></div> },
-        Fetched::Missing => {
-            let again = Button { test_id: "words-again".into(), text: w.again, ..Button::default() };
+        Fetched::Loaded(glossary) => glossary,
+        Fetched::Loading => return html! { <div class="body"><p role="status">{ w.loading }</p></div> },
+        Fetched::Failed => {
+            let retry = Button { test_id: "words-again".into(), text: w.again, ..Button::default() };
             return html! {
-                <div class="body"><p role="alert">{ w.no_texts }{ " " }{ again.html(link, Msg::Retry) }</p></div>
+                <div class="body"><p role="alert">{ w.no_texts }{ " " }{ retry.html(link, Msg::Retry) }</p></div>
             };
         }
     };
-    let typing = link.clone();
-    let oninput = move |event: InputEvent| typing.emit(Msg::Search(input_value(&event)));
-    let found = in_order(lab, glossary, &state.query);
+    let on_search = link.clone();
+    let oninput = move |event: InputEvent| on_search.emit(Msg::Search(input_value(&event)));
+    let found = sorted_matches(lab, glossary, &state.query);
     html! {
         <>
             <div class="w-seek">
@@ -39,10 +38,10 @@ pub fn body(state: &super::Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
             </div>
             <div class="body w-list" tabindex="0" data-testid="words">
                 if found.is_empty() { <p class="fine" role="status">{ w.no_word }</p> }
-                { for found.into_iter().map(|place| {
-                    let term = &glossary.terms[place];
+                { for found.into_iter().map(|index| {
+                    let term = &glossary.terms[index];
                     html! {
-                        <section key={place}>
+                        <section key={index}>
                             <h3>{ localized(lab.lang, &term.name).to_owned() }</h3>
                             { about(lab, term) }
                             { scenario_button(lab, &term.scenario, &link.effects) }
@@ -54,17 +53,17 @@ pub fn body(state: &super::Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
     }
 }
 
-/// By name; who searches gets the best ones first.
-fn in_order(lab: &Lab, glossary: &Glossary, query: &str) -> Vec<usize> {
+/// Returns the indices of the matching terms, by relevance, or by name if the query is empty.
+fn sorted_matches(lab: &Lab, glossary: &Glossary, query: &str) -> Vec<usize> {
     let mut found = glossary.find(query);
     if query.trim().is_empty() {
-        let name = |place: &usize| localized(lab.lang, &glossary.terms[*place].name);
+        let name = |index: &usize| localized(lab.lang, &glossary.terms[*index].name);
         found.sort_by(|a, b| compare(name(a), name(b), lab.lang.tag()));
     }
     found
 }
 
-/// As a dictionary of the language has them: Chinese by its sounds, which only the browser knows.
+/// Compares with the browser's collation, which sorts Chinese by pronunciation.
 fn compare(a: &str, b: &str, tag: &str) -> Ordering {
     let locales = Array::of1(&tag.into());
     JsString::from(a).locale_compare(b, &locales, &Object::new()).cmp(&0)

@@ -21,7 +21,7 @@ const FILE: &str = "glossary.json";
 pub struct Glossary {
     terms: Fetched<Rc<guide::Glossary>>,
     /// The open card.
-    open: Option<card::Open>,
+    open: Option<card::OpenCard>,
     /// The text of the list's search field.
     query: String,
     designs: designs::Designs,
@@ -31,15 +31,15 @@ pub struct Glossary {
 #[derive(Default)]
 enum Fetched<T> {
     #[default]
-    Awaited,
-    Here(T),
-    Missing,
+    Loading,
+    Loaded(T),
+    Failed,
 }
 
 impl<T> Fetched<T> {
-    fn here(&self) -> Option<&T> {
+    fn get(&self) -> Option<&T> {
         match self {
-            Self::Here(text) => Some(text),
+            Self::Loaded(text) => Some(text),
             _ => None,
         }
     }
@@ -50,7 +50,7 @@ pub enum Msg {
     /// The glossary's text, or `None` if it could not be fetched.
     Fetched(Option<String>),
     Retry,
-    /// Opens a term's card. It has the term's index, its element, and whether the keyboard was used.
+    /// Opens a term's card, given the term's index, its element, and whether the keyboard was used.
     Explain(usize, Element, bool),
     Search(String),
     DesignsFetched(Option<String>),
@@ -73,15 +73,15 @@ impl Feature for Glossary {
                 let glossary = text.and_then(|text| guide::Glossary::parse(&text).ok()).map(Rc::new);
                 let explain = link.reform(|(term, element, by_key)| Msg::Explain(term, element, by_key));
                 lab.terms = glossary.clone().map(|glossary| TermLinks { glossary, explain });
-                self.terms = glossary.map_or(Fetched::Missing, Fetched::Here);
+                self.terms = glossary.map_or(Fetched::Failed, Fetched::Loaded);
             }
             Msg::Retry => {
-                self.terms = Fetched::Awaited;
+                self.terms = Fetched::Loading;
                 fetch(link);
             }
             Msg::Explain(term, element, by_key) => {
                 // A term inside the card replaces the card's content, and the card stays in its place.
-                self.open.get_or_insert_with(|| card::Open::new(term, element, by_key)).term = term;
+                self.open.get_or_insert_with(|| card::OpenCard::new(term, element, by_key)).term = term;
                 lab.popover = true;
                 gloo_timers::callback::Timeout::new(0, || browser::focus_in_place(browser::by_id("word"))).forget();
             }
@@ -96,13 +96,13 @@ impl Feature for Glossary {
         match event {
             Event::PopoverClosed => {
                 if let Some(card) = self.open.take() {
-                    card.leave();
+                    card.restore_focus();
                 }
             }
             Event::DialogChanged => {
                 self.open = None;
                 self.query.clear();
-                if matches!(lab.dialog, Some(Dialog::Glossary | Dialog::Designs)) && self.terms.here().is_none() {
+                if matches!(lab.dialog, Some(Dialog::Glossary | Dialog::Designs)) && self.terms.get().is_none() {
                     fetch(link);
                 }
                 if lab.dialog == Some(Dialog::Designs) {

@@ -23,11 +23,11 @@ impl Feature for Help {
     }
 }
 
-/// What a key does, among the texts of a language.
-type What = fn(&ha_lab_text::Texts) -> &'static str;
+/// Looks up the description of a shortcut.
+type Description = fn(&ha_lab_text::Texts) -> &'static str;
 
-/// The keys and what they do, for the help.
-const KEYS: [(&str, What); 25] = [
+/// The shortcuts and their descriptions.
+const KEYS: [(&str, Description); 25] = [
     ("␣", |t| t.key_play),
     ("← →", |t| t.key_step),
     ("⇧ ← →", |t| t.key_story),
@@ -68,8 +68,8 @@ fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
                 .html(effects, Effect::Open(Dialog::Glossary)) }</p>
             <h3 class="section">{ t.keys }</h3>
             <dl class="help">
-                { for KEYS.iter().map(|(keys, what)| html! {
-                    <div><dt>{ what(t) }</dt><dd>{ for keys.split(' ').map(|key| html! {
+                { for KEYS.iter().map(|(keys, description)| html! {
+                    <div><dt>{ description(t) }</dt><dd>{ for keys.split(' ').map(|key| html! {
                         <><kbd>{ if key == "␣" { t.key_space } else { key } }</kbd>{ " " }</>
                     }) }</dd></div>
                 }) }

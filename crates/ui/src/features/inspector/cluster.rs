@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::Action;
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::cluster::registry::Registry;
+use ha_lab_systems::ha::cluster::registry::{Registry, Shard};
 use ha_lab_systems::ha::cluster::{Gateway, Member, Worker};
 use ha_lab_text::{cluster as i18n, node_name};
 use ha_lab_view as view;
@@ -14,7 +14,7 @@ use crate::widgets::button::Button;
 use crate::widgets::labels::shard_role;
 use crate::widgets::terms::terms;
 
-/// What the inspector says first of a worker, member or balancer of a cluster.
+/// Returns the variables of a cluster's worker, member or balancer, as names and values.
 pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
     let t = lab.lang.texts();
     let w = lab.lang.cluster_texts();
@@ -33,13 +33,13 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
         facts.push((w.open_requests, gateway.open_requests().to_string()));
     }
     if process.holder().is_some() {
-        let claim = registrar.claim();
-        facts.push((w.claim_number, claim.map_or_else(|| t.none.to_owned(), |(lease, _)| lease.to_string())));
-        if let Some((left, _)) = self::claim(world, world.machine(machine)) {
+        let lease = registrar.claim();
+        facts.push((w.claim_number, lease.map_or_else(|| t.none.to_owned(), |(lease, _)| lease.to_string())));
+        if let Some((left, _)) = claim(world, world.machine(machine)) {
             facts.push((w.claim_left, i18n::time_left(lab.lang, left)));
         }
         let index = world.config().layout.data_index(machine).unwrap_or_default() as u8;
-        if let Some(sequence) = registrar.map().worker(index).and_then(|known| known.sequence) {
+        if let Some(sequence) = registrar.map().worker(index).and_then(|entry| entry.sequence) {
             facts.push((w.sequence_node, node_name(sequence)));
         }
         if let Some(contender) = process.holder().and_then(Worker::contender) {
@@ -54,63 +54,63 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
     facts
 }
 
-/// What else the inspector says of them.
+/// Renders the tables of a cluster's worker, member or balancer.
 pub fn tables(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html {
     let Some(process) = lab.player.world().machine(machine).process() else { return html! {} };
-    if let Some(holder) = process.holder() {
-        return html! { <>if lab.has_shards() { { shards_of(lab, holder, machine) } } { ownerless(lab, effects) }</> };
+    if let Some(worker) = process.holder() {
+        return html! { <>if lab.has_shards() { { shard_table(lab, worker, machine) } } { ownerless(lab, effects) }</> };
     }
     if process.gateway().is_some() {
-        return html! { <>{ way_of(lab, machine) } { ownerless(lab, effects) }</> };
+        return html! { <>{ route_table(lab, machine) } { ownerless(lab, effects) }</> };
     }
     match process.member() {
         Some(member) if lab.names.manager.is_some() => {
-            html! { <>{ of_manager(lab, member) } { ownerless(lab, effects) }</> }
+            html! { <>{ registry_tables(lab, member) } { ownerless(lab, effects) }</> }
         }
         _ => html! {},
     }
 }
 
-/// The shards that nobody owns: why, and the operator's way out.
+/// Renders each shard that has no owner, with the reason and a button to accept the data loss.
 fn ownerless(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let Some(registry) = view::cluster::registry(lab.player.world()) else { return html! {} };
     let w = lab.lang.cluster_texts();
-    let one = |(shard, known): (u8, &ha_lab_systems::ha::cluster::registry::Shard)| {
+    let item = |(shard, entry): (u8, &Shard)| {
         let action = Action::AcceptLoss { shard };
         let title = format!("{}: {}", lab.lang.actions().accept_loss.explain, i18n::shard(lab.lang, shard));
         let test_id = format!("accept-shard-{}", shard + 1);
         let button = Button { test_id, class: "kill", text: w.accept_loss, title: &title, ..Button::default() };
         html! {
             <div class="ownerless" key={shard}>
-                <p class="fine">{ i18n::why_without_owner(lab.lang, shard, known.is_lost()) }</p>
+                <p class="fine">{ i18n::why_without_owner(lab.lang, shard, entry.is_lost()) }</p>
                 { button.html(effects, Effect::Act(action)) }
             </div>
         }
     };
-    html! { <>{ for view::cluster::ownerless(&registry).map(one) }</> }
+    html! { <>{ for view::cluster::ownerless(&registry).map(item) }</> }
 }
 
-fn table(lab: &Lab, title: &'static str, heads: &[&'static str], rows: impl Iterator<Item = Vec<String>>) -> Html {
+fn table(lab: &Lab, title: &'static str, headers: &[&'static str], rows: impl Iterator<Item = Vec<String>>) -> Html {
     let row = |cells: Vec<String>| html! { <tr>{ for cells.into_iter().map(|cell| html! { <td>{ cell }</td> }) }</tr> };
     html! {
         <>
             <h2 class="sub">{ terms(lab, title) }</h2>
             <table class="table">
-                <thead><tr>{ for heads.iter().map(|head| html! { <th scope="col">{ terms(lab, head) }</th> }) }</tr></thead>
+                <thead><tr>{ for headers.iter().map(|header| html! { <th scope="col">{ terms(lab, header) }</th> }) }</tr></thead>
                 <tbody>{ for rows.map(row) }</tbody>
             </table>
         </>
     }
 }
 
-/// The data nodes of a worker, one for each shard.
-fn shards_of(lab: &Lab, holder: &Worker, machine: MachineId) -> Html {
+/// Renders the state of a worker's copy of each shard.
+fn shard_table(lab: &Lab, worker: &Worker, machine: MachineId) -> Html {
     let t = lab.lang.texts();
     let w = lab.lang.cluster_texts();
-    let worker = workers(lab.player.world()).into_iter().find(|worker| worker.machine == machine);
+    let card = workers(lab.player.world()).into_iter().find(|worker| worker.machine == machine);
     let sync = lab.player.world().config().agrees_in_sync();
     let row = |shard: &ShardView| {
-        let node = holder.node(shard.shard)?;
+        let node = worker.node(shard.shard)?;
         let mut row = vec![
             (shard.shard + 1).to_string(),
             shard_role(w, shard.hold).1.to_owned(),
@@ -122,13 +122,13 @@ fn shards_of(lab: &Lab, holder: &Worker, machine: MachineId) -> Html {
         }
         Some(row)
     };
-    let shards = worker.map(|worker| worker.shards).unwrap_or_default();
-    let heads = [w.shard, t.status, w.token, t.log_tail, t.in_sync];
-    table(lab, w.shards, &heads[..if sync { 5 } else { 4 }], shards.iter().filter_map(row))
+    let shards = card.map(|card| card.shards).unwrap_or_default();
+    let headers = [w.shard, t.status, w.token, t.log_tail, t.in_sync];
+    table(lab, w.shards, &headers[..if sync { 5 } else { 4 }], shards.iter().filter_map(row))
 }
 
-/// Where a balancer leads requests.
-fn way_of(lab: &Lab, machine: MachineId) -> Html {
+/// Renders a balancer's route for each shard.
+fn route_table(lab: &Lab, machine: MachineId) -> Html {
     let w = lab.lang.cluster_texts();
     let name = |to: Option<MachineId>| to.map_or_else(|| w.no_route.to_owned(), |to| lab.names.name(lab.lang, to));
     let routes = routes(lab.player.world(), machine);
@@ -136,8 +136,8 @@ fn way_of(lab: &Lab, machine: MachineId) -> Html {
     table(lab, w.shards, &[w.shard, w.owner], rows)
 }
 
-/// What a member knows of the cluster.
-fn of_manager(lab: &Lab, member: &Member) -> Html {
+/// Renders a member's registry: the shards, the workers and any znodes.
+fn registry_tables(lab: &Lab, member: &Member) -> Html {
     let t = lab.lang.texts();
     let w = lab.lang.cluster_texts();
     let world = lab.player.world();
@@ -152,10 +152,10 @@ fn of_manager(lab: &Lab, member: &Member) -> Html {
         vec![number.to_string(), owner, shard.token.to_string(), holders, in_sync]
     });
     let left = |worker: u8| session_time_left(world, worker).filter(|_| leads);
-    let workers = registry.workers().map(|(worker, known)| {
+    let workers = registry.workers().map(|(worker, entry)| {
         let left = left(worker).map_or_else(|| "–".to_owned(), |left| i18n::time_left(lab.lang, left));
-        let state = if known.draining { w.draining_word } else { "" };
-        vec![name(worker), known.lease.to_string(), left, state.to_owned()]
+        let state = if entry.draining { w.draining_word } else { "" };
+        vec![name(worker), entry.lease.to_string(), left, state.to_owned()]
     });
     let nodes: Vec<Vec<String>> = member
         .applied()

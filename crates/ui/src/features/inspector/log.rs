@@ -1,4 +1,4 @@
-//! The log: events as sentences, newest first; a click chooses one and leads to its moment.
+//! The event log, newest first. A click highlights an event and seeks to it.
 
 use std::rc::Rc;
 
@@ -17,43 +17,39 @@ use crate::widgets::styles::class_list;
 /// Which events the log shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Filter {
-    /// Turns of the story.
+    /// The main events of the run.
     #[default]
     Story,
-    /// Faults and machines.
+    /// Faults, and changes of a machine's status.
     Faults,
-    /// Changes of role.
+    /// Failure detection, elections and role changes.
     Roles,
-    /// Messages.
     Messages,
-    /// Requests of the clients.
+    /// Client requests.
     Requests,
-    /// Everything there is.
     All,
 }
 
-/// Rows that are shown at most.
-const ROWS: usize = 120;
-/// Events that are looked through for them at most.
-const LOOK_THROUGH: usize = 20_000;
+const MAX_ROWS: usize = 120;
+/// The maximum number of recent events that are searched for matching rows.
+const MAX_SCANNED: usize = 20_000;
 
-/// One event.
+/// An event in the log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {
     order: u64,
     at: SimTime,
     text: String,
     kind: EventKind,
-    /// It is the chosen event.
-    is_chosen: bool,
-    /// It led to it.
-    is_lit: bool,
+    is_highlighted: bool,
+    /// Whether the event is in the highlighted chain of causes.
+    is_cause: bool,
 }
 
-/// What nobody wants to read: everything coming up at the very start, and the replication of the probe's writes.
-fn is_noise(lab: &Lab, filter: Filter, told: &RecordedEvent) -> bool {
-    match told.event {
-        Event::Machine { status: Status::Up, .. } => told.at == SimTime::ZERO,
+/// Whether an event is noise: a machine starting at time zero, or the replication of the probe's writes.
+fn is_noise(lab: &Lab, filter: Filter, recorded: &RecordedEvent) -> bool {
+    match recorded.event {
+        Event::Machine { status: Status::Up, .. } => recorded.at == SimTime::ZERO,
         Event::Sent { from, to, brief, .. } | Event::Arrived { from, to, brief, .. } => {
             filter != Filter::All && ha_lab_view::is_probe_message(lab.player.world(), from, to, &brief)
         }
@@ -62,8 +58,8 @@ fn is_noise(lab: &Lab, filter: Filter, told: &RecordedEvent) -> bool {
 }
 
 impl Filter {
-    fn lets_pass(self, event: &Event<Ha>) -> bool {
-        let is_canary = match event {
+    fn accepts(self, event: &Event<Ha>) -> bool {
+        let is_probe = match event {
             Event::Sent { brief, .. } | Event::Arrived { brief, .. } => brief.canary,
             Event::Note { note, .. } => {
                 matches!(note, Note::Issued { id, .. } | Note::Finished { id, .. } | Note::Acknowledged { id, .. } if id.canary)
@@ -75,10 +71,10 @@ impl Filter {
             Self::Faults => matches!(event, Event::Fault { .. } | Event::Machine { .. }),
             Self::Roles => matches!(event, Event::Note { note, .. } if is_role_change(note)),
             Self::Messages => {
-                !is_canary && matches!(event, Event::Sent { .. } | Event::Lost { .. } | Event::Held { .. })
+                !is_probe && matches!(event, Event::Sent { .. } | Event::Lost { .. } | Event::Held { .. })
             }
             Self::Requests => {
-                !is_canary
+                !is_probe
                     && matches!(
                         event,
                         Event::Note {
@@ -90,7 +86,7 @@ impl Filter {
                         }
                     )
             }
-            Self::All => !is_canary,
+            Self::All => !is_probe,
         }
     }
 
@@ -99,42 +95,39 @@ impl Filter {
     }
 }
 
-/// The rows of the log as it is now.
+/// Returns the rows that match the filter, newest first.
 pub fn rows(lab: &Lab, filter: Filter, only_selected: bool) -> Rc<Vec<Row>> {
-    let wanted = |told: &&RecordedEvent| {
-        let passes = filter.lets_pass(&told.event) && !is_noise(lab, filter, told);
-        passes && (!only_selected || told.event.machine() == Some(lab.selected))
+    let is_shown = |recorded: &&RecordedEvent| {
+        let passes = filter.accepts(&recorded.event) && !is_noise(lab, filter, recorded);
+        passes && (!only_selected || recorded.event.machine() == Some(lab.selected))
     };
-    let row = |told: &RecordedEvent| Row {
-        order: told.order,
-        at: told.at,
-        text: unbroken(&event(lab.lang, &told.event, &lab.names)),
-        kind: EventKind::of(&told.event),
-        is_chosen: lab.highlight.event == Some(told.order),
-        is_lit: lab.highlight.chain.iter().any(|cause| cause.order == told.order),
+    let row = |recorded: &RecordedEvent| Row {
+        order: recorded.order,
+        at: recorded.at,
+        text: unbroken(&event(lab.lang, &recorded.event, &lab.names)),
+        kind: EventKind::of(&recorded.event),
+        is_highlighted: lab.highlight.event == Some(recorded.order),
+        is_cause: lab.highlight.chain.iter().any(|cause| cause.order == recorded.order),
     };
     let rows = if filter.is_story() {
-        lab.player.story().iter().rev().filter(wanted).take(ROWS).map(row).collect()
+        lab.player.story().iter().rev().filter(is_shown).take(MAX_ROWS).map(row).collect()
     } else {
-        lab.player.wire().rev().take(LOOK_THROUGH).filter(wanted).take(ROWS).map(row).collect()
+        lab.player.wire().rev().take(MAX_SCANNED).filter(is_shown).take(MAX_ROWS).map(row).collect()
     };
     Rc::new(rows)
 }
 
-/// Rows, and whom to ask.
 #[derive(Properties, PartialEq)]
 pub struct LogProps {
     /// Newest first.
     pub rows: Rc<Vec<Row>>,
-    /// What is said when there are none.
+    /// The text to show if there are no rows.
     pub empty: &'static str,
-    /// What a click does.
-    pub go: &'static str,
-    /// Whom to ask.
+    /// The tooltip of each row.
+    pub tooltip: &'static str,
     pub effects: Callback<Effect>,
 }
 
-/// The list.
 #[component]
 pub fn Log(props: &LogProps) -> Html {
     if props.rows.is_empty() {
@@ -143,8 +136,8 @@ pub fn Log(props: &LogProps) -> Html {
     html! {
         <ol class="log">
             { for props.rows.iter().map(|row| html! {
-                <li key={row.order} class={class_list(&[(row.kind.class(), true), ("lit", row.is_lit)])}>
-                    <button type="button" title={props.go} aria-current={row.is_chosen.then_some("true")}
+                <li key={row.order} class={class_list(&[(row.kind.class(), true), ("lit", row.is_cause)])}>
+                    <button type="button" title={props.tooltip} aria-current={row.is_highlighted.then_some("true")}
                         onclick={on(&props.effects, Effect::Highlight(Some(row.order)))}>
                         <time>{ clock(row.at.us()) }</time>
                         { row.kind.icon().sized(12) }

@@ -1,11 +1,11 @@
 //! The state of the selected machine: its state diagram, variables, timers and log.
 
-use ha_lab_sim::Event as Told;
+use ha_lab_sim::Event;
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::cluster::Member;
 use ha_lab_systems::ha::inspect::{Role, log_of};
 use ha_lab_systems::ha::master_standby::DataNode;
-use ha_lab_systems::ha::message::OpKind;
+use ha_lab_systems::ha::message::{OpKind, Timer};
 use ha_lab_systems::sort;
 use ha_lab_text::{
     Dialect, clock, duration, event, progress, role, sentinel_facts, status, term_heading, timer_among, variables,
@@ -17,15 +17,16 @@ use yew::{Callback, Html, html};
 
 use super::majority::majorities;
 use super::reasons::reasons;
+use super::{cluster, pool};
 use crate::core::{Effect, Lab, Why};
 use crate::widgets::button::why_button;
 use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
 
-/// The width to which a state's name is squeezed, if a wide font would let it reach out of its box.
-fn squeezed(name: &str, box_width: f64) -> Option<String> {
-    let room = box_width - 6.0;
-    (name.is_ascii() && name.len() as f64 * 5.4 > room).then(|| view::whole(room).to_string())
+/// Returns the `textLength` for a state's name, if the name could overflow its box in a wide font.
+fn text_length(name: &str, box_width: f64) -> Option<String> {
+    let available = box_width - 6.0;
+    (name.is_ascii() && name.len() as f64 * 5.4 > available).then(|| view::whole(available).to_string())
 }
 
 fn diagram(lab: &Lab) -> Html {
@@ -35,9 +36,10 @@ fn diagram(lab: &Lab) -> Html {
     let name = |state: State| machine.name(lab.lang, state);
     let state = || status(lab.lang, lab.player.world().machine(lab.selected).status());
     let label = here.map_or_else(state, name);
-    let event = just_now(&lab.player, lab.highlight.event).filter(|told| told.event.machine() == Some(lab.selected));
-    let step = event.and_then(|told| machine.step_of(&lab.player, told));
-    let (is_chosen, last) = (step.is_some(), step.or(*last));
+    let event =
+        just_now(&lab.player, lab.highlight.event).filter(|recorded| recorded.event.machine() == Some(lab.selected));
+    let step = event.and_then(|recorded| machine.step_of(&lab.player, recorded));
+    let (is_highlighted, last) = (step.is_some(), step.or(*last));
     html! {
         <svg class="machine" width="100%" viewBox={format!("0 0 352 {}", view::whole(diagram.height))} role="img"
             aria-label={format!("{}: {label}", t.state_machine)}>
@@ -53,17 +55,17 @@ fn diagram(lab: &Lab) -> Html {
                 { for diagram.arrows.iter().map(|arrow| html! {
                     <path d={arrow.d.clone()} marker-end="url(#tip)" />
                 }) }
-                // What happened lies above what can happen.
+                // The last transition is drawn again, on top of the others.
                 { for diagram.arrows.iter().filter(|arrow| last == Some((arrow.from, arrow.to))).map(|arrow| html! {
                     <path d={arrow.d.clone()} marker-end="url(#taken)"
-                        class={class_list(&[("taken", true), ("chosen", is_chosen)])} data-testid="last-step" />
+                        class={class_list(&[("taken", true), ("chosen", is_highlighted)])} data-testid="last-step" />
                 }) }
                 { for diagram.states.iter().map(|(state, rect)| html! {
                     <g class={if *here == Some(*state) { "here" } else { "" }}>
                         <rect x={tenths(rect.x).to_string()} y={tenths(rect.y).to_string()} width={tenths(rect.w).to_string()}
                             height={tenths(rect.h).to_string()} rx="7" />
                         <text x={tenths(rect.x + rect.w / 2.0).to_string()} y={tenths(rect.y + 17.0).to_string()}
-                            textLength={squeezed(name(*state), rect.w)} lengthAdjust="spacingAndGlyphs">{ name(*state) }</text>
+                            textLength={text_length(name(*state), rect.w)} lengthAdjust="spacingAndGlyphs">{ name(*state) }</text>
                     </g>
                 }) }
             </g>
@@ -71,22 +73,22 @@ fn diagram(lab: &Lab) -> Html {
     }
 }
 
-/// The selected machine's last change as a sentence with its moment, with the reasons, and a way to what led to it.
-fn last_change_told(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Some(told) = last_change(&lab.player, lab.selected, lab.highlight.event) else {
+/// Renders the selected machine's last state change, with its time, its reasons and a "Why?" button.
+fn last_change_view(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let Some(recorded) = last_change(&lab.player, lab.selected, lab.highlight.event) else {
         return reasons(lab, None, None);
     };
-    // A machine knows the code of its newest step only.
-    let is_newest = last_change(&lab.player, lab.selected, None).is_some_and(|newest| newest.order == told.order);
+    // A machine records the source location of its latest transition only.
+    let is_newest = last_change(&lab.player, lab.selected, None).is_some_and(|newest| newest.order == recorded.order);
     let code = lab.player.world().machine(lab.selected).turned_at().filter(|_| is_newest);
     let t = lab.lang.texts();
-    let note = if let Told::Note { note, .. } = &told.event { Some(note) } else { None };
+    let note = if let Event::Note { note, .. } = &recorded.event { Some(note) } else { None };
     html! {
         <>
             <p class="why">
-                <b>{ t.last_change }{ " " }{ clock(told.at.us()) }</b>{ " " }
-                { terms(lab, &event(lab.lang, &told.event, &lab.names)) }{ " " }
-                { why_button(lab, effects, "why-changed", Why::Event(told.order)) }
+                <b>{ t.last_change }{ " " }{ clock(recorded.at.us()) }</b>{ " " }
+                { terms(lab, &event(lab.lang, &recorded.event, &lab.names)) }{ " " }
+                { why_button(lab, effects, "why-changed", Why::Event(recorded.order)) }
             </p>
             { reasons(lab, note, note.and(code)) }
         </>
@@ -101,7 +103,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let layout = &world.config().layout;
     let has_log = layout.data_index(lab.selected).is_some() && world.config().shape().stores_data && !lab.has_shards();
     let local = machine.local(lab.player.now());
-    let yes = |is: bool| if is { t.yes } else { t.no }.to_owned();
+    let yes_or_no = |is_true: bool| if is_true { t.yes } else { t.no }.to_owned();
     let mut facts: Vec<(&str, String)> = vec![(t.status, status(lab.lang, machine.status()).to_owned())];
     if let Some(process) = machine.process().filter(|process| process.epoch() > 0 && !has_revision(process)) {
         let raft = lab.names.spoken_by(lab.selected).dialect == Dialect::Raft;
@@ -109,9 +111,10 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
         facts.push((heading, process.epoch().to_string()));
     }
     if let Some(data) = data {
-        let known = data.voter().master.map_or_else(|| t.none.to_owned(), |master| lab.names.name(lab.lang, master));
-        facts.push((t.knows_master, known));
-        facts.push((t.takes_writes, yes(data.as_master().is_some_and(|master| master.switching_to.is_none()))));
+        let master_name =
+            data.voter().master.map_or_else(|| t.none.to_owned(), |master| lab.names.name(lab.lang, master));
+        facts.push((t.knows_master, master_name));
+        facts.push((t.takes_writes, yes_or_no(data.as_master().is_some_and(|master| master.switching_to.is_none()))));
         facts.push((t.log_end, data.log_end().index.to_string()));
         facts.push((t.committed, data.committed().to_string()));
         facts.push((t.synced_to, data.synced_index().to_string()));
@@ -126,8 +129,8 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     facts.extend(member.into_iter().flat_map(|member| variables(lab.lang, member, &lab.names)));
     let sentinel = machine.process().and_then(Node::sentinel);
     facts.extend(sentinel.into_iter().flat_map(|sentinel| sentinel_facts(lab.lang, sentinel, &lab.names)));
-    facts.extend(super::pool::facts(lab, lab.selected));
-    facts.extend(super::cluster::facts(lab, lab.selected));
+    facts.extend(pool::facts(lab, lab.selected));
+    facts.extend(cluster::facts(lab, lab.selected));
     facts.push((t.local_clock, clock(local.us())));
     if machine.waiting() > 0 {
         facts.push((t.waiting_inputs, machine.waiting().to_string()));
@@ -138,25 +141,25 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! {
         <div data-testid="inspector">
             { diagram(lab) }
-            { last_change_told(lab, effects) }
+            { last_change_view(lab, effects) }
             <h3 class="sr">{ t.variables }</h3>
             <dl class="facts">
                 { for facts.into_iter().map(|(name, value)| html! { <><dt>{ terms(lab, name) }</dt><dd>{ value }</dd></> }) }
             </dl>
             { member.map_or_else(|| html! {}, |member| html! { <>{ followers(lab, member) }{ majorities(lab) }</> }) }
-            { super::cluster::tables(lab, lab.selected, effects) }
+            { cluster::tables(lab, lab.selected, effects) }
             { timers(lab) }
-            if has_log { { tail(lab) } }
+            if has_log { { log_tail(lab) } }
         </div>
     }
 }
 
-/// Whether its newest number is a revision of the registry, not an epoch.
+/// Whether the process's `epoch()` is a revision of the registry instead of an epoch.
 fn has_revision(process: &Node) -> bool {
     process.holder().is_some() || process.gateway().is_some()
 }
 
-/// How far the others are, as their leader sees it.
+/// Renders the progress of the followers, as their leader sees it.
 fn followers(lab: &Lab, member: &Member) -> Html {
     let rows = progress(lab.lang, member, &lab.names);
     if rows.is_empty() {
@@ -166,7 +169,7 @@ fn followers(lab: &Lab, member: &Member) -> Html {
         <>
             <h2 class="sub">{ role(lab.lang, Role::Follower) }</h2>
             <table class="table"><tbody>
-                { for rows.into_iter().map(|(who, how)| html! { <tr><td>{ who }</td><td>{ how }</td></tr> }) }
+                { for rows.into_iter().map(|(name, position)| html! { <tr><td>{ name }</td><td>{ position }</td></tr> }) }
             </tbody></table>
         </>
     }
@@ -176,7 +179,7 @@ fn timers(lab: &Lab) -> Html {
     let t = lab.lang.texts();
     let machine = lab.player.world().machine(lab.selected);
     let now = machine.local(lab.player.now());
-    let mut armed: Vec<_> = machine.timers().iter().filter(|armed| !is_of_probe(armed.timer)).collect();
+    let mut armed: Vec<_> = machine.timers().iter().filter(|armed| !is_probe_timer(armed.timer)).collect();
     sort::by_key(&mut armed, |armed| armed.deadline);
     html! {
         <>
@@ -197,31 +200,29 @@ fn timers(lab: &Lab) -> Html {
     }
 }
 
-/// Timers of the probe come and go twenty times a second.
-fn is_of_probe(timer: ha_lab_systems::ha::message::Timer) -> bool {
-    use ha_lab_systems::ha::message::Timer;
+/// Whether a timer belongs to a probe or a request. These are hidden, because they change twenty times a second.
+fn is_probe_timer(timer: Timer) -> bool {
     matches!(timer, Timer::Canary | Timer::Request(_))
 }
 
-fn tail(lab: &Lab) -> Html {
+fn log_tail(lab: &Lab) -> Html {
     let t = lab.lang.texts();
-    let o = lab.lang.texts();
     let machine = lab.player.world().machine(lab.selected);
     let process = machine.process();
     let data = process.and_then(only_node).map(DataNode::committed);
     let log = log_of(machine);
     let committed = data.or(process.and_then(Node::member).map(Member::committed)).unwrap_or(log.base_index());
     let entries = log.newest_first().take(8).map(|(pos, entry)| {
-        let what = match (entry.request, entry.op.kind) {
+        let content = match (entry.request, entry.op.kind) {
             (None, _) => t.entry_opens.to_owned(),
-            (Some(id), OpKind::Poison) => format!("{} ({} {})", t.poisoned, site(lab, id.site), id.ordinal),
-            (Some(id), _) if id.canary => format!("{} {}", t.entry_canary, site(lab, id.site)),
-            (Some(id), _) => format!("{} {} = {} {}", t.entry_key, entry.op.key, site(lab, id.site), id.ordinal),
+            (Some(id), OpKind::Poison) => format!("{} ({} {})", t.poisoned, client_name(lab, id.site), id.ordinal),
+            (Some(id), _) if id.canary => format!("{} {}", t.entry_canary, client_name(lab, id.site)),
+            (Some(id), _) => format!("{} {} = {} {}", t.entry_key, entry.op.key, client_name(lab, id.site), id.ordinal),
         };
-        let state = if pos.index <= committed { o.acknowledged } else { o.unacknowledged };
-        let era = if lab.names.dialect == Dialect::Raft { term_heading(lab.lang) } else { t.epoch };
-        let epoch = format!("{era} {}", pos.epoch);
-        html! { <tr><td>{ pos.index }</td><td>{ epoch }</td><td>{ what }</td><td class="right">{ state }</td></tr> }
+        let state = if pos.index <= committed { t.acknowledged } else { t.unacknowledged };
+        let epoch_label = if lab.names.dialect == Dialect::Raft { term_heading(lab.lang) } else { t.epoch };
+        let epoch = format!("{epoch_label} {}", pos.epoch);
+        html! { <tr><td>{ pos.index }</td><td>{ epoch }</td><td>{ content }</td><td class="right">{ state }</td></tr> }
     });
     html! {
         <>
@@ -231,7 +232,7 @@ fn tail(lab: &Lab) -> Html {
     }
 }
 
-fn site(lab: &Lab, site: u8) -> String {
+fn client_name(lab: &Lab, site: u8) -> String {
     let sites = &lab.player.world().config().layout.clients;
     sites.get(usize::from(site)).map_or_else(String::new, |id| lab.names.name(lab.lang, *id))
 }

@@ -1,4 +1,4 @@
-//! Members, majority, losses survived: the table that every cluster is built by, with the ensemble that runs marked in it.
+//! The table of majorities and tolerated failures for each ensemble size, with the current size marked.
 
 use ha_lab_text::guide::now_up;
 use ha_lab_view::Quorum;
@@ -8,19 +8,18 @@ use yew::{Html, html};
 use crate::core::Lab;
 use crate::widgets::terms::terms;
 
-/// Ensembles have no more members.
-const MOST: usize = 7;
+const MAX_MEMBERS: usize = 7;
 
-/// The table; nothing where no majority decides.
+/// Renders the table, or nothing if the system has no quorum.
 pub fn majorities(lab: &Lab) -> Html {
     let Some(quorum) = Quorum::of(lab.player.world()) else { return html! {} };
     let w = lab.lang.guide();
-    let more = quorum.up.checked_sub(quorum.needed());
+    let spare = quorum.up.checked_sub(quorum.needed());
     let line = |name: &'static str, number: fn(usize) -> usize| {
         html! {
             <tr>
                 <th scope="row">{ terms(lab, name) }</th>
-                { for (1..=MOST).map(|voters| html! {
+                { for (1..=MAX_MEMBERS).map(|voters| html! {
                     <td aria-current={(voters == quorum.voters).then_some("true")}>{ number(voters) }</td>
                 }) }
             </tr>
@@ -33,7 +32,7 @@ pub fn majorities(lab: &Lab) -> Html {
                 { line(w.majority, |voters| Quorum { voters, up: voters }.needed()) }
                 { line(w.may_fail, |voters| survives(voters).0) }
             </tbody></table>
-            <p class="fine" role="status">{ now_up(lab.lang, quorum.up, quorum.voters, more) }</p>
+            <p class="fine" role="status">{ now_up(lab.lang, quorum.up, quorum.voters, spare) }</p>
         </div>
     }
 }

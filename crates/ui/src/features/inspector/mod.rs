@@ -56,7 +56,6 @@ impl Feature for Inspector {
     }
 }
 
-/// The inspector.
 fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let t = lab.lang.texts();
     let name = lab.names.heading(lab.lang, lab.selected);
@@ -69,7 +68,7 @@ fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
         Part::Member(_) => format!("{} {name}", lab.lang.cluster_texts().member),
         _ => name,
     };
-    let shown = match lab.tab {
+    let tab_name = match lab.tab {
         Tab::Log => t.log_heading.to_owned(),
         Tab::Node => node.clone(),
         Tab::Messages => t.messages.to_owned(),
@@ -88,12 +87,13 @@ fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                         title: t.more_room, pressed: Some(state.is_tall), ..Button::default() }.html(link, Msg::ToggleTall) }
                 </span>
             </div>
-            <div class="tab" tabindex="0" role="region" aria-label={shown}>
+            <div class="tab" tabindex="0" role="region" aria-label={tab_name}>
                 { match lab.tab {
                     Tab::Log => html! {
                         <div data-testid="log">
                             { slots.all(Slot::InspectorTab(Tab::Log)) }
-                            <Log rows={rows(lab, state.filter, state.only_selected)} empty={t.log_empty} go={t.go_to_moment} effects={link.effects.clone()} />
+                            <Log rows={rows(lab, state.filter, state.only_selected)} empty={t.log_empty} tooltip={t.go_to_moment}
+                                effects={link.effects.clone()} />
                         </div>
                     },
                     Tab::Node => machine::view(lab, &link.effects),
@@ -111,24 +111,22 @@ const FILTERS: [Filter; 6] =
 fn filters(state: &Inspector, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.texts();
     let names = [t.filter_story, t.filter_faults, t.filter_roles, t.filter_messages, t.filter_requests, t.filter_all];
-    let for_one = link.clone();
-    let link = link.clone();
-    let onchange = move |event: yew::Event| link.emit(Msg::Filter(FILTERS[selected_index(&event).min(5)]));
-    let here = FILTERS.iter().position(|filter| *filter == state.filter).unwrap_or(0);
+    let on_filter = link.clone();
+    let onchange = move |event: yew::Event| on_filter.emit(Msg::Filter(FILTERS[selected_index(&event).min(5)]));
+    let selected = FILTERS.iter().position(|filter| *filter == state.filter).unwrap_or(0);
     html! {
         <>
-            <select aria-label={t.filter} data-index={here.to_string()} {onchange}>
+            <select aria-label={t.filter} data-index={selected.to_string()} {onchange}>
                 { for FILTERS.iter().zip(names).map(|(filter, name)| html! {
                     <option selected={state.filter == *filter}>{ name }</option>
                 }) }
             </select>
             { Button { class: "text", text: &only(lab.lang, &lab.names.heading(lab.lang, lab.selected)), title: t.filter_node,
-                pressed: Some(state.only_selected), ..Button::default() }.html(&for_one, Msg::ToggleOnlySelected) }
+                pressed: Some(state.only_selected), ..Button::default() }.html(link, Msg::ToggleOnlySelected) }
         </>
     }
 }
 
-/// Tabs of the inspector are buttons.
 fn tab_button(effects: &Callback<Effect>, effect: Effect, name: &str, pressed: bool, test_id: &str) -> Html {
     html! {
         <button type="button" aria-pressed={pressed.to_string()} data-testid={test_id.to_owned()} onclick={on(effects, effect)}>

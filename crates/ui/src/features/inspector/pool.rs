@@ -9,7 +9,7 @@ use ha_lab_view::pool::workers;
 use crate::core::Lab;
 use crate::widgets::labels::strategy_name;
 
-/// What the inspector says of a node or a balancer.
+/// Returns the variables of a node or a balancer, as names and values.
 pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
     let t = lab.lang.texts();
     let world = lab.player.world();
@@ -31,8 +31,8 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
         facts.push((t.utilisation, percent(permille)));
         facts.push((t.one_node_less, one_less_permille.map_or_else(|| t.none.to_owned(), percent)));
     }
-    let lately = balancer.sent_lately() / WINDOW as u32;
-    facts.push((t.requests_a_second, lately.to_string()));
+    let per_second = balancer.sent_lately() / WINDOW as u32;
+    facts.push((t.requests_a_second, per_second.to_string()));
     facts.push((t.retries_made, balancer.retries().to_string()));
     if let Some(tokens) = balancer.tokens() {
         facts.push((t.retry_tokens, tokens.left().to_string()));

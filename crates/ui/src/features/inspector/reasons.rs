@@ -13,15 +13,16 @@ use crate::widgets::terms::terms;
 
 const CODE_STYLES: &str = include_str!("../../../../../assets/styles/code.css");
 
-/// The reasons of the selected machine: the condition behind its last step, its code, and why it is not master.
+/// Renders the reasons. `last` and `code` are the note and the source location of the machine's last transition.
 pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::SourceLocation>) -> Html {
     let t = lab.lang.explain();
     let world = lab.player.world();
-    let who = lab.selected;
-    let condition = last.and_then(|note| guard(lab.lang, who, note, world.config(), &lab.names.spoken_by(who)));
-    let obstacle = why_not_master(world, who).map(|why| obstacle(lab.lang, who, &why, &lab.names.spoken_by(who)));
-    let waits = oldest_write_of(world, &[who]).map(|write| waiting(lab.lang, &write, &lab.names));
-    let is_pair = lab.names.spoken_by(who).dialect == Dialect::Pair;
+    let machine = lab.selected;
+    let condition = last.and_then(|note| guard(lab.lang, machine, note, world.config(), &lab.names.spoken_by(machine)));
+    let obstacle =
+        why_not_master(world, machine).map(|why| obstacle(lab.lang, machine, &why, &lab.names.spoken_by(machine)));
+    let waits = oldest_write_of(world, &[machine]).map(|write| waiting(lab.lang, &write, &lab.names));
+    let is_pair = lab.names.spoken_by(machine).dialect == Dialect::Pair;
     let question = if is_pair { t.why_not_master } else { t.why_not_leader };
     html! {
         <>
@@ -34,50 +35,50 @@ pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::SourceLocation>
             if let Some(waits) = waits {
                 <p class="why" data-testid="why-waits"><b>{ t.why_no_answer }</b>{ " " }{ terms(lab, &waits) }</p>
             }
-            if let Some(place) = code {
+            if let Some(location) = code {
                 <Styles css={CODE_STYLES} />
                 <details class="code" data-testid="code">
                     <summary>{ t.code }</summary>
-                    <Source {place} explain={t.code_explain} />
+                    <Source {location} caption={t.code_explain} />
                 </details>
             }
         </>
     }
 }
 
-/// The function around a place in the source; unpacked once, and not with every figure that changes.
+/// The source of the function around a location. It is a component so that the code is unpacked once, not on every render.
 struct Source(Option<Code>);
 
 #[derive(Clone, PartialEq, Properties)]
-struct Wanted {
-    place: sim::SourceLocation,
-    explain: &'static str,
+struct SourceProps {
+    location: sim::SourceLocation,
+    caption: &'static str,
 }
 
 impl Component for Source {
     type Message = ();
-    type Properties = Wanted;
+    type Properties = SourceProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        Self(code_at(ctx.props().place))
+        Self(code_at(ctx.props().location))
     }
 
-    fn changed(&mut self, ctx: &Context<Self>, before: &Wanted) -> bool {
-        if before.place != ctx.props().place {
-            self.0 = code_at(ctx.props().place);
+    fn changed(&mut self, ctx: &Context<Self>, old: &SourceProps) -> bool {
+        if old.location != ctx.props().location {
+            self.0 = code_at(ctx.props().location);
         }
-        *before != *ctx.props()
+        *old != *ctx.props()
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Some(code) = &self.0 else { return html! {} };
-        let line = |(place, line): (usize, &String)| {
-            let class = if place == code.told_at { Some("told") } else { None };
+        let line = |(index, line): (usize, &String)| {
+            let class = if index == code.told_at { Some("told") } else { None };
             html! { <span {class}>{ line.clone() }{ "\n" }</span> }
         };
         html! {
             <>
-                <p class="fine">{ format!("{} {}:{}", ctx.props().explain, code.file, code.first_line) }</p>
+                <p class="fine">{ format!("{} {}:{}", ctx.props().caption, code.file, code.first_line) }</p>
                 <pre tabindex="0">{ for code.lines.iter().enumerate().map(line) }</pre>
             </>
         }

@@ -10,7 +10,7 @@ use crate::widgets::terms::terms_style;
 
 #[derive(Default)]
 pub struct Metrics {
-    /// Whether the outage is shown below those before it.
+    /// Whether the breakdown compares the outage with earlier ones.
     compares_outages: bool,
 }
 

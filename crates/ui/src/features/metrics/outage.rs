@@ -14,10 +14,10 @@ use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
 use crate::widgets::text::colon;
 
-/// Width of the bar that takes an outage apart.
-const BAR: f64 = 352.0;
+/// The width of the bar of phases.
+const BAR_WIDTH: f64 = 352.0;
 
-/// The phases with their labels, in order.
+/// Returns the id, label and duration of each phase, in order.
 fn phases(lab: &Lab, phases: &Phases) -> [(&'static str, Label, Micros); 7] {
     let f = lab.lang.figures();
     [
@@ -47,18 +47,18 @@ pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
     }
 }
 
-/// An outage with its phases.
+/// Renders an outage with its phases.
 fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: Slots) -> Html {
     let (t, f) = (lab.lang.texts(), lab.lang.figures());
     let incidents = lab.player.metrics_recorder().incidents();
     let last = incidents.len() - 1;
-    // Of very many outages the oldest are forgotten, but not that they were.
-    let all = lab.player.metrics_recorder().metrics(lab.player.now()).outages.max(incidents.len() as u64);
+    // The recorder drops the oldest outages if there are very many, but still counts them.
+    let total = lab.player.metrics_recorder().metrics(lab.player.now()).outages.max(incidents.len() as u64);
     let incident = &incidents[index];
     let until = lab.player.metrics_recorder().counted_until(incident, lab.player.now());
     let phases = phases(lab, &lab.player.metrics_recorder().phases(incident, until));
     let shown = parts(lab.lang, &phases.map(|(_, _, us)| us));
-    let bar = view::parts(&phases.map(|(_, _, us)| us), BAR);
+    let bar = view::parts(&phases.map(|(_, _, us)| us), BAR_WIDTH);
     let pager = (incidents.len() > 1).then(|| {
         let button = |icon, title, msg, disabled| {
             Button { class: "quiet", icon: Some(icon), title, disabled, ..Button::default() }.html(link, msg)
@@ -66,7 +66,7 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
         html! {
             <span class="pager">
                 { button(Icon::Left, t.earlier_outage, Msg::EarlierOutage, index == 0) }
-                <span>{ format!("{}/{all}", all - (last - index) as u64) }</span>
+                <span>{ format!("{}/{total}", total - (last - index) as u64) }</span>
                 { button(Icon::Right, t.later_outage, Msg::LaterOutage, index == last) }
                 { Button { test_id: "compare-outages".into(), class: "quiet", icon: Some(Icon::BarChart), title: t.compare_outages,
                     disabled: index == 0, pressed: Some(state.compares_outages), ..Button::default() }.html(link, Msg::ToggleComparison) }
@@ -75,11 +75,11 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
     });
     let cause = cause(lab.lang, incident.cause);
     let title = if incident.open() { t.this_outage } else { t.latest_outage };
-    // Where there are several shards, which one was down says more, and there is no room for both.
+    // The shard's name says more than the title, and there is no room for both.
     let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang, incident.shard));
     let heading = match shard {
         Some(shard) => html! { <span data-testid="incident-shard" title={title}>{ shard }</span> },
-        // Which one it is stands beside it.
+        // The pager already shows which outage this is.
         None if incidents.len() > 1 => html! { { t.one_outage } },
         None => html! { { title } },
     };
@@ -91,14 +91,16 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
                 { why_button(lab, &link.effects, "why-outage", Why::Outage) }
                 { pager }
             </h2>
-            if state.compares_outages && index > 0 { { beside_others(lab, index) } } else {
-            <div class="phases" aria-hidden="true">
-                { for bar.iter().map(|part| {
-                    let style = format!("--c:var(--p{});flex:{}", part.phase, view::fixed(part.share, 4));
-                    let label = shown[part.phase + 1].clone();
-                    html! { <i key={part.phase} style={style} title={phases[part.phase].1.name}><span>{ label }</span></i> }
-                }) }
-            </div>
+            if state.compares_outages && index > 0 {
+                { comparison(lab, index) }
+            } else {
+                <div class="phases" aria-hidden="true">
+                    { for bar.iter().map(|part| {
+                        let style = format!("--c:var(--p{});flex:{}", part.phase, view::fixed(part.share, 4));
+                        let label = shown[part.phase + 1].clone();
+                        html! { <i key={part.phase} style={style} title={phases[part.phase].1.name}><span>{ label }</span></i> }
+                    }) }
+                </div>
             }
             <ul class="parts">
                 { for phases.iter().enumerate().filter(|(_, (_, _, us))| *us > 0).map(|(index, (name, label, _))| html! {
@@ -115,18 +117,20 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
     }
 }
 
-/// Most outages under one another.
-const BESIDE: usize = 4;
+/// The maximum number of outages in a comparison.
+const MAX_COMPARED: usize = 4;
 
-/// The outage under those before it, on one time scale: each phase begins at the same place in all of them.
-fn beside_others(lab: &Lab, index: usize) -> Html {
+/// Renders an outage below the earlier ones, on one time scale. Each phase starts at the same position in all rows.
+fn comparison(lab: &Lab, index: usize) -> Html {
     let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
-    let shown = &recorder.incidents()[(index + 1).saturating_sub(BESIDE)..=index];
-    let named: Vec<_> =
-        shown.iter().map(|one| phases(lab, &recorder.phases(one, recorder.counted_until(one, now)))).collect();
+    let shown = &recorder.incidents()[(index + 1).saturating_sub(MAX_COMPARED)..=index];
+    let named: Vec<_> = shown
+        .iter()
+        .map(|incident| phases(lab, &recorder.phases(incident, recorder.counted_until(incident, now))))
+        .collect();
     let lengths: Vec<_> = named.iter().map(|phases| phases.map(|(_, _, us)| us)).collect();
     let rows = shown.iter().zip(&named).zip(view::aligned(&lengths)).map(|((outage, phases), bar)| {
-        // Shards go down in the same instant.
+        // Several shards can go down at the same time.
         let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang, outage.shard) + " · ");
         html! {
             <li key={format!("{}-{}", outage.started.us(), outage.shard)}>
@@ -135,9 +139,9 @@ fn beside_others(lab: &Lab, index: usize) -> Html {
                     { for bar.iter().map(|part| {
                         let (_, label, us) = phases[part.phase];
                         let [from, share] = [part.from, part.share].map(|share| view::fixed(share * 100.0, 2));
-                        let said = format!("{} {}", label.name, duration(lab.lang, us));
+                        let text = format!("{} {}", label.name, duration(lab.lang, us));
                         let style = format!("--c:var(--p{});left:{from}%;width:{share}%", part.phase);
-                        html! { <i key={part.phase} {style} title={said.clone()}><span class="sr">{ said }</span></i> }
+                        html! { <i key={part.phase} {style} title={text.clone()}><span class="sr">{ text }</span></i> }
                     }) }
                 </span>
                 <b>{ duration(lab.lang, outage.outage_us(recorder.counted_until(outage, now))) }</b>
@@ -147,7 +151,7 @@ fn beside_others(lab: &Lab, index: usize) -> Html {
     html! { <ol class="outages" data-testid="outages">{ for rows }</ol> }
 }
 
-/// What the objective allows in a month, and what is used.
+/// Renders the monthly error budget, and how much of it is used.
 fn budget(lab: &Lab) -> Html {
     let f = lab.lang.figures();
     let text = view::objective(lab.lang, &lab.player);

@@ -16,97 +16,96 @@ use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
 
-/// What only this needs of the style sheet.
 const STYLES: &str = include_str!("../../../../../assets/styles/predict.css");
-/// Width of the scale on which the two are shown.
+/// The width of the confidence interval's chart.
 const WIDTH: f64 = 352.0;
-/// A share of the time in so many parts.
-const PARTS: f64 = 1e12;
+/// The denominator for converting an `f64` share to a ratio of integers.
+const DENOMINATOR: f64 = 1e12;
 
-/// Both, and what they come to.
-struct Both {
+/// The prediction, the observation, and whether they agree.
+struct Comparison {
     prediction: Rc<Prediction>,
     observed: Observed,
     verdict: Verdict,
-    premises: Vec<CheckedAssumption>,
+    assumptions: Vec<CheckedAssumption>,
 }
 
-impl Both {
+impl Comparison {
     fn of(state: &Predict, lab: &Lab) -> Self {
         let now = lab.player.now();
         let prediction = state.prediction(lab);
         let observed = Observed::of(lab.player.metrics_recorder(), now);
         let verdict = observed.verdict(&prediction, Z_95);
-        let premises = prediction.premises_after(lab.player.metrics_recorder().incidents().iter().map(|one| &**one));
-        Self { prediction, observed, verdict, premises }
+        let assumptions = prediction.premises_after(lab.player.metrics_recorder().incidents().iter().map(|one| &**one));
+        Self { prediction, observed, verdict, assumptions }
     }
 
-    /// Why the two may part.
+    /// Returns the first violated assumption, which may explain a difference.
     fn reason(&self) -> Option<Assumption> {
-        self.premises.iter().find(|premise| premise.broken.is_some()).map(|premise| premise.assumption)
+        self.assumptions.iter().find(|checked| checked.broken.is_some()).map(|checked| checked.assumption)
     }
 }
 
-/// A share of the time that is up, as a percentage; `down` is its rest.
+/// Formats the availability for the unavailability `down`.
 fn share(lab: &Lab, down: f64) -> String {
-    let missing = (down * PARTS).round().clamp(0.0, PARTS) as u64;
-    percent(lab.lang, PARTS as u64 - missing, PARTS as u64)
+    let missing = (down * DENOMINATOR).round().clamp(0.0, DENOMINATOR) as u64;
+    percent(lab.lang, DENOMINATOR as u64 - missing, DENOMINATOR as u64)
 }
 
 fn time(lab: &Lab, us: Option<f64>) -> String {
     us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang, us.round() as Micros))
 }
 
-fn mark(lab: &Lab, what: Verdict) -> Html {
-    let (icon, class) = match what {
+fn verdict_badge(lab: &Lab, outcome: Verdict) -> Html {
+    let (icon, class) = match outcome {
         Verdict::Agrees => (Icon::Check, "ok"),
         Verdict::Parts => (Icon::Alert, "bad"),
         Verdict::TooFew | Verdict::ByHand => (Icon::Question, "open"),
     };
-    html! { <span class={format!("p-mark {class}")}>{ icon.sized(12) }{ verdict(lab.lang, what) }</span> }
+    html! { <span class={format!("p-mark {class}")}>{ icon.sized(12) }{ verdict(lab.lang, outcome) }</span> }
 }
 
-/// One row for the panel: what theory says, what was seen, and whether that is the same.
+/// Renders the panel's row: the prediction, the observation and the verdict.
 pub fn row(state: &Predict, lab: &Lab, effects: &Callback<Effect>) -> Html {
     let p = lab.lang.predict();
-    let both = Both::of(state, lab);
-    let Both { prediction, observed, verdict, .. } = &both;
-    // Without failures by chance there is no availability to compare; a failover has a length all the same.
-    let [said, seen, shown] = if *verdict == Verdict::ByHand {
-        // The outage above is dressed by the same styles.
-        let Some(said) = prediction.failover_us() else { return html! { <Styles css={STYLES} /> } };
-        [time(lab, Some(said)), time(lab, observed.failover_us), p.failover.to_owned()]
+    let comparison = Comparison::of(state, lab);
+    let Comparison { prediction, observed, verdict, .. } = &comparison;
+    // Without random failures there is no availability to compare, but a failover still has a duration.
+    let [predicted, measured, metric] = if *verdict == Verdict::ByHand {
+        // The outage breakdown above needs this style sheet too.
+        let Some(predicted) = prediction.failover_us() else { return html! { <Styles css={STYLES} /> } };
+        [time(lab, Some(predicted)), time(lab, observed.failover_us), p.failover.to_owned()]
     } else {
-        let seen = (observed.outages > 0).then(|| share(lab, observed.unavailability));
-        [share(lab, prediction.availability.down), seen.unwrap_or_else(|| "–".into()), p.availability.to_owned()]
+        let measured = (observed.outages > 0).then(|| share(lab, observed.unavailability));
+        [share(lab, prediction.availability.down), measured.unwrap_or_else(|| "–".into()), p.availability.to_owned()]
     };
     html! {
         <>
             <Styles css={STYLES} />
             <button type="button" class="p-row" data-testid="predict-row" title={p.compare}
                 aria-pressed={(lab.tab == Tab::Theory).to_string()} onclick={on(effects, Effect::ShowTab(Tab::Theory))}>
-                if *verdict == Verdict::ByHand { <span class="p-what">{ shown }</span> }
-                <span>{ p.predicted }<b data-testid="predicted">{ said }</b></span>
-                <span>{ p.observed }<b data-testid="observed">{ seen }</b></span>
-                if *verdict != Verdict::ByHand { { mark(lab, *verdict) } }
+                if *verdict == Verdict::ByHand { <span class="p-what">{ metric }</span> }
+                <span>{ p.predicted }<b data-testid="predicted">{ predicted }</b></span>
+                <span>{ p.observed }<b data-testid="observed">{ measured }</b></span>
+                if *verdict != Verdict::ByHand { { verdict_badge(lab, *verdict) } }
             </button>
         </>
     }
 }
 
-/// The tab.
+/// Renders the inspector's tab.
 pub fn tab(state: &Predict, lab: &Lab) -> Html {
     let p = lab.lang.predict();
-    let both = Both::of(state, lab);
-    let prediction = &both.prediction;
+    let comparison = Comparison::of(state, lab);
+    let prediction = &comparison.prediction;
     let steps = if prediction.failover.is_empty() { &prediction.again } else { &prediction.failover };
     let heading = if prediction.failover.is_empty() { p.parts_again } else { p.parts };
     html! {
         <div class="p-tab" data-testid="theory">
-            { table(lab, &both) }
-            { scale(lab, &both) }
+            { table(lab, &comparison) }
+            { interval_chart(lab, &comparison) }
             <p class="p-said" data-testid="conclusion">
-                { terms(lab, &conclusion(lab.lang, both.verdict, both.observed.outages, both.reason())) }
+                { terms(lab, &conclusion(lab.lang, comparison.verdict, comparison.observed.outages, comparison.reason())) }
             </p>
             if prediction.by_hand {
                 <p class="fine">{ terms(lab, &reckoned(lab.lang, state.interval.every_us, REPAIR_US)) }</p>
@@ -115,60 +114,60 @@ pub fn tab(state: &Predict, lab: &Lab) -> Html {
             <p>{ terms(lab, &model(lab.lang, &prediction.model)) }</p>
             if !steps.is_empty() {
                 <h3>{ heading }</h3>
-                { made_of(lab, steps) }
+                { phase_breakdown(lab, steps) }
             }
             <h3>{ p.rests_on }</h3>
-            { rests_on(lab, &both.premises) }
+            { assumption_list(lab, &comparison.assumptions) }
         </div>
     }
 }
 
-fn table(lab: &Lab, both: &Both) -> Html {
+fn table(lab: &Lab, comparison: &Comparison) -> Html {
     let p = lab.lang.predict();
-    let Both { prediction, observed, .. } = both;
-    let chance = !prediction.by_hand && observed.outages > 0;
-    let seen_share = chance.then(|| share(lab, observed.unavailability));
-    let a_year_seen = observed.outages_per_year_bounds().filter(|_| chance);
-    let row = |name: &'static str, said: String, seen: String| {
-        html! { <tr><th scope="row">{ terms(lab, name) }</th><td>{ said }</td><td>{ seen }</td></tr> }
+    let Comparison { prediction, observed, .. } = comparison;
+    let has_random_outages = !prediction.by_hand && observed.outages > 0;
+    let observed_share = has_random_outages.then(|| share(lab, observed.unavailability));
+    let observed_per_year = observed.outages_per_year_bounds().filter(|_| has_random_outages);
+    let row = |name: &'static str, predicted: String, measured: String| {
+        html! { <tr><th scope="row">{ terms(lab, name) }</th><td>{ predicted }</td><td>{ measured }</td></tr> }
     };
     let failover = prediction.failover_us();
     html! {
         <table aria-label={p.title}>
             <thead><tr><td></td><th scope="col">{ p.predicted }</th><th scope="col">{ p.observed }</th></tr></thead>
             <tbody>
-                { row(p.availability, share(lab, prediction.availability.down), seen_share.unwrap_or_else(|| "–".into())) }
+                { row(p.availability, share(lab, prediction.availability.down), observed_share.unwrap_or_else(|| "–".into())) }
                 if failover.is_some() { { row(p.failover, time(lab, failover), time(lab, observed.failover_us)) } }
                 { row(
                     p.outages_a_year,
                     few(prediction.outages_per_year),
-                    a_year_seen.map_or_else(|| "–".into(), |(low, high)| a_year(lab.lang, low, high)),
+                    observed_per_year.map_or_else(|| "–".into(), |(low, high)| a_year(lab.lang, low, high)),
                 ) }
             </tbody>
         </table>
     }
 }
 
-/// The interval of the observed availability as a bar, and the predicted one on it.
-fn scale(lab: &Lab, both: &Both) -> Html {
+/// Renders the confidence interval of the observed availability as a bar, with a mark for the prediction.
+fn interval_chart(lab: &Lab, comparison: &Comparison) -> Html {
     let p = lab.lang.predict();
-    let Some((low, high)) = both.observed.interval(Z_95).filter(|_| !both.prediction.by_hand) else {
+    let Some((low, high)) = comparison.observed.interval(Z_95).filter(|_| !comparison.prediction.by_hand) else {
         return html! {};
     };
-    let said = both.prediction.availability.down;
-    let (from, to) = (low.min(said), high.max(said));
+    let predicted = comparison.prediction.availability.down;
+    let (from, to) = (low.min(predicted), high.max(predicted));
     let margin = (to - from).max(1e-12) * 0.12;
-    // More available stands to the right.
+    // Availability increases to the right.
     let at = |down: f64| (to + margin - down) / (to - from + 2.0 * margin) * WIDTH;
-    let (left, right, seen, said) = (at(high), at(low), at(both.observed.unavailability), at(said));
-    let diamond = format!("M{x} 5l6 7-6 7-6-7z", x = fixed(said, 1));
-    let [left, width, seen] = [left, (right - left).max(2.0), seen].map(|place| fixed(place, 1).to_string());
+    let (left, right, measured, predicted) = (at(high), at(low), at(comparison.observed.unavailability), at(predicted));
+    let diamond = format!("M{x} 5l6 7-6 7-6-7z", x = fixed(predicted, 1));
+    let [left, width, measured] = [left, (right - left).max(2.0), measured].map(|place| fixed(place, 1).to_string());
     html! {
         <figure>
             <svg viewBox="0 0 352 24" width="100%" height="24" role="img" aria-label={p.interval}>
                 <line class="p-axis" x1="0" x2="352" y1="12" y2="12" />
                 <rect class="p-bar" x={left} y="8" width={width} height="8" rx="4" />
-                <line class="p-seen" x1={seen.clone()} x2={seen} y1="4" y2="20" />
+                <line class="p-seen" x1={measured.clone()} x2={measured} y1="4" y2="20" />
                 <path class="p-said" d={diamond} />
             </svg>
             <figcaption>
@@ -179,7 +178,7 @@ fn scale(lab: &Lab, both: &Both) -> Html {
     }
 }
 
-fn made_of(lab: &Lab, steps: &[Step]) -> Html {
+fn phase_breakdown(lab: &Lab, steps: &[Step]) -> Html {
     let all: f64 = steps.iter().map(Step::us).sum();
     let place = |step: &Step| step.phase as usize;
     html! {
@@ -207,23 +206,23 @@ fn made_of(lab: &Lab, steps: &[Step]) -> Html {
     }
 }
 
-/// The premises, the broken ones first.
-fn rests_on(lab: &Lab, premises: &[CheckedAssumption]) -> Html {
-    let (broken, kept): (Vec<&CheckedAssumption>, Vec<&CheckedAssumption>) =
-        premises.iter().partition(|premise| premise.broken.is_some());
+/// Renders the assumptions, the violated ones first.
+fn assumption_list(lab: &Lab, assumptions: &[CheckedAssumption]) -> Html {
+    let (broken, holding): (Vec<&CheckedAssumption>, Vec<&CheckedAssumption>) =
+        assumptions.iter().partition(|checked| checked.broken.is_some());
     html! {
         <ul class="p-premises">
-            { for broken.into_iter().chain(kept).map(|premise| {
-                let label = assumption(lab.lang, premise.assumption);
-                let (icon, class) = if premise.broken.is_some() { (Icon::Alert, "bad") } else { (Icon::Check, "ok") };
+            { for broken.into_iter().chain(holding).map(|checked| {
+                let label = assumption(lab.lang, checked.assumption);
+                let (icon, class) = if checked.broken.is_some() { (Icon::Alert, "bad") } else { (Icon::Check, "ok") };
                 html! {
                     <li title={label.explain}>
                         <span class={class}>{ icon.sized(12) }</span>
                         <span>
                             { terms(lab, label.name) }
-                            if premise.broken.is_some() { <small>{ terms(lab, label.explain) }</small> }
+                            if checked.broken.is_some() { <small>{ terms(lab, label.explain) }</small> }
                         </span>
-                        <em class={class}>{ breach(lab.lang, premise.broken) }</em>
+                        <em class={class}>{ breach(lab.lang, checked.broken) }</em>
                     </li>
                 }
             }) }

@@ -14,7 +14,7 @@ use yew::Html;
 use crate::browser::Storage;
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
 
-/// How long a repair is assumed to take where nothing fails by chance.
+/// The assumed repair time for scenarios without random failures.
 const REPAIR_US: Micros = 600_000_000;
 
 /// The storage key of the interval between outages.

@@ -11,11 +11,11 @@ use super::Msg;
 use crate::core::{Lab, Link};
 use crate::widgets::form::{input_value, selected_index};
 
-/// What an outage comes to in a year, if one like it happens every so often. One that goes on counts as it is so far: the field
-/// must not go away under who types in it.
+/// Renders the yearly downtime if an outage like this one happens at the given interval.
+///
+/// An ongoing outage counts with its duration so far, so that the field doesn't disappear while the user types in it.
 pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Link<Msg>) -> Html {
     let (t, p) = (lab.lang.texts(), lab.lang.predict());
-
     let outage_us = incident.outage_us(lab.player.metrics_recorder().counted_until(incident, lab.player.now()));
     let year_us: u128 = 365 * 86_400_000_000;
     let yearly_us = year_us * u128::from(outage_us) / u128::from(interval.every_us + outage_us).max(1);
@@ -26,7 +26,7 @@ pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Li
     let onchange = move |event: Event| on_unit.emit(Msg::Unit(selected_index(&event)));
     let units = [p.per_hours, p.per_days, p.per_months];
     let width = format!("--chars:{}", interval.text.chars().count().clamp(2, 7));
-    let place = view::IntervalUnit::ALL.iter().position(|unit| *unit == interval.unit).unwrap_or(0);
+    let unit_index = view::IntervalUnit::ALL.iter().position(|unit| *unit == interval.unit).unwrap_or(0);
     html! {
         <div class="fine p-once">
             <label>
@@ -35,7 +35,7 @@ pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Li
                     title={p.once_label} value={interval.text.clone()} aria-invalid={interval.wrong.then_some("true")}
                     aria-describedby={interval.wrong.then_some("once-wrong")} style={width} {oninput} />
             </label>
-            <select aria-label={p.once_unit} data-testid="once-unit" data-index={place.to_string()} {onchange}>
+            <select aria-label={p.once_unit} data-testid="once-unit" data-index={unit_index.to_string()} {onchange}>
                 { for view::IntervalUnit::ALL.iter().zip(units).map(|(unit, name)| html! {
                     <option selected={*unit == interval.unit}>{ name }</option>
                 }) }

@@ -5,7 +5,7 @@ use ha_lab_text::guide::{level, minutes};
 use ha_lab_view::guide::{CatalogEntry, catalog_entry, minutes as minutes_of, questions};
 use yew::{Callback, Html, InputEvent, html};
 
-use super::next_step::Here;
+use super::next_step::Position;
 use super::{Msg, Scenarios};
 use crate::core::{Dialog, Effect, Lab, Link, builtin_index, builtin_scenarios};
 use crate::widgets::button::on;
@@ -14,16 +14,16 @@ use crate::widgets::form::input_value;
 use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
 
-/// Most results that are shown: whoever has to read more had better ask for something else.
-const RESULTS: usize = 12;
+/// The maximum number of search results. Beyond that, a more specific query is the better way to find one.
+const MAX_RESULTS: usize = 12;
 
-/// What the dialog shows; `errors` says what is wrong with the file that was opened.
+/// Renders the dialog's body. `errors` lists the problems of the last opened file.
 pub fn view(state: &Scenarios, lab: &Lab, errors: Html, link: &Link<Msg>) -> Html {
     let w = lab.lang.guide();
     let effects = &link.effects;
-    let typing = link.clone();
-    let oninput = move |event: InputEvent| typing.emit(Msg::Search(input_value(&event)));
-    let is_searched = !state.query.trim().is_empty();
+    let on_search = link.clone();
+    let oninput = move |event: InputEvent| on_search.emit(Msg::Search(input_value(&event)));
+    let has_query = !state.query.trim().is_empty();
     html! {
         <>
             <div class="w-seek">
@@ -32,30 +32,30 @@ pub fn view(state: &Scenarios, lab: &Lab, errors: Html, link: &Link<Msg>) -> Htm
             </div>
             <div class="body w-ways" data-testid="scenarios">
                 { errors }
-                if is_searched { { found(state, lab, effects) } } else { { all(state.here(lab), lab, effects) } }
+                if has_query { { search_results(state, lab, effects) } } else { { groups(state.position(lab), lab, effects) } }
             </div>
         </>
     }
 }
 
-/// The best ones, with their stories: one has to be chosen among them.
-fn found(state: &Scenarios, lab: &Lab, effects: &Callback<Effect>) -> Html {
+/// Renders the best matches, with their descriptions to help the user choose.
+fn search_results(state: &Scenarios, lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.guide();
     let found = state.index.as_ref().map(|index| index.find(&state.query)).unwrap_or_default();
     html! {
         <>
             <h3><span role="status">{ if found.is_empty() { w.no_scenario } else { w.found } }</span></h3>
             <div class="cards w-told" data-testid="found">
-                { for found.into_iter().take(RESULTS).map(|place| card(lab, place, true, effects)) }
+                { for found.into_iter().take(MAX_RESULTS).map(|index| card(lab, index, true, effects)) }
             </div>
         </>
     }
 }
 
-fn all(current: &Here, lab: &Lab, effects: &Callback<Effect>) -> Html {
+fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.guide();
     let next = current.next.as_ref().map(|(index, _)| *index);
-    let here = current.place.map(|place| presets()[place].name);
+    let current_name = current.index.map(|index| presets()[index].name);
     html! {
         <>
             if let Some(next) = next {
@@ -63,15 +63,18 @@ fn all(current: &Here, lab: &Lab, effects: &Callback<Effect>) -> Html {
                 <div class="cards w-told">{ card(lab, next, true, effects) }</div>
             }
             { for questions().iter().enumerate().map(|(number, question)| {
-                let is_here = question.scenarios.iter().any(|way| Some(&*way.name) == here);
-                let ways = question.scenarios.iter().filter_map(|way| builtin_index(&way.name));
+                let is_current = question.scenarios.iter().any(|entry| Some(&*entry.name) == current_name);
+                let indices = question.scenarios.iter().filter_map(|entry| builtin_index(&entry.name));
                 html! {
-                    // On a phone all of them together would be a wall again.
-                    <details key={number} open={!lab.env.narrow || is_here} data-testid={format!("question-{number}")}>
-                        <summary><h3>{ localized(lab.lang, &question.ask).to_owned() }</h3><span>{ question.scenarios.len() }</span></summary>
+                    // On a phone, only the current group is expanded, because the whole list would be too long.
+                    <details key={number} open={!lab.env.narrow || is_current} data-testid={format!("question-{number}")}>
+                        <summary>
+                            <h3>{ localized(lab.lang, &question.ask).to_owned() }</h3>
+                            <span>{ question.scenarios.len() }</span>
+                        </summary>
                         <div class="cards">
-                            { for ways.map(|place| card(lab, place, false, effects)) }
-                            if question.scenarios.iter().any(|way| way.name == "no-copies") { { compare(lab, effects) } }
+                            { for indices.map(|index| card(lab, index, false, effects)) }
+                            if question.scenarios.iter().any(|entry| entry.name == "no-copies") { { compare(lab, effects) } }
                         </div>
                     </details>
                 }
@@ -80,40 +83,42 @@ fn all(current: &Here, lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
 }
 
-/// The way to the runs that are compared.
+/// Renders the button that opens the comparison of five designs.
 fn compare(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.guide();
     html! {
-        <button type="button" class="w-compare" data-testid="runs-open" title={w.runs_explain} onclick={on(effects, Effect::Open(Dialog::Designs))}>
+        <button type="button" class="w-compare" data-testid="runs-open" title={w.runs_explain}
+            onclick={on(effects, Effect::Open(Dialog::Designs))}>
             <b>{ w.runs }</b><span class="w-facts">{ w.runs_compare }{ Icon::Right.sized(12) }</span>
         </button>
     }
 }
 
-/// A scenario to choose.
-fn card(lab: &Lab, place: usize, tells: bool, effects: &Callback<Effect>) -> Html {
-    let (Some(preset), Some(scenario)) = (presets().get(place), builtin_scenarios().get(place)) else {
+/// Renders the button for the built-in scenario with this index.
+fn card(lab: &Lab, index: usize, shows_description: bool, effects: &Callback<Effect>) -> Html {
+    let (Some(preset), Some(scenario)) = (presets().get(index), builtin_scenarios().get(index)) else {
         return html! {};
     };
-    let story = localized(lab.lang, &scenario.story);
+    let description = localized(lab.lang, &scenario.story);
     html! {
-        <button type="button" key={preset.name} data-testid={format!("preset-{}", preset.name)} title={(!tells).then(|| story.to_owned())}
-            aria-current={(scenario == lab.player.scenario()).then_some("true")} onclick={on(effects, Effect::LoadBuiltin(place))}>
+        <button type="button" key={preset.name} data-testid={format!("preset-{}", preset.name)}
+            title={(!shows_description).then(|| description.to_owned())}
+            aria-current={(scenario == lab.player.scenario()).then_some("true")} onclick={on(effects, Effect::LoadBuiltin(index))}>
             <b>{ localized(lab.lang, &scenario.title).to_owned() }</b>
-            if tells { <span>{ story.to_owned() }</span> }
-            { catalog_entry(preset.name).map_or_else(|| html! {}, |way| facts(lab, way, scenario)) }
+            if shows_description { <span>{ description.to_owned() }</span> }
+            { catalog_entry(preset.name).map_or_else(|| html! {}, |entry| facts(lab, entry, scenario)) }
         </button>
     }
 }
 
-/// How difficult it is, and how long.
-fn facts(lab: &Lab, way: &CatalogEntry, scenario: &Scenario) -> Html {
+/// Renders a scenario's difficulty and duration.
+fn facts(lab: &Lab, entry: &CatalogEntry, scenario: &Scenario) -> Html {
     html! {
         <span class="w-facts">
             <i class="w-level" aria-hidden="true">
-                { for (1..=3).map(|step| html! { <i class={if step <= way.level { "on" } else { "" }}></i> }) }
+                { for (1..=3).map(|step| html! { <i class={if step <= entry.level { "on" } else { "" }}></i> }) }
             </i>
-            { level(lab.lang, way.level) }{ " · " }{ minutes(lab.lang, minutes_of(scenario)) }
+            { level(lab.lang, entry.level) }{ " · " }{ minutes(lab.lang, minutes_of(scenario)) }
         </span>
     }
 }

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use ha_lab_engine::lesson;
 use ha_lab_engine::lesson::Lesson;
-use ha_lab_engine::scenario::{LARGEST, Problem, Problems, parse, read_as};
+use ha_lab_engine::scenario::{Problem, Problems, parse, read_as};
 use ha_lab_engine::snapshot::{ComparedRun, MAX_BYTES, Snapshot, SnapshotError, unpack};
+use ha_lab_engine::{lesson, scenario};
 use ha_lab_text::{Lang, no_text};
 use ha_lab_typed::NoText;
 use ha_lab_view::file_name;
@@ -57,7 +57,7 @@ fn is_lesson(text: &str) -> bool {
     }
 }
 
-/// What the file holds; none if it is not meant as a moment.
+/// Returns a snapshot's JSON, or `None` if the file isn't meant as a snapshot.
 fn snapshot_document(text: &str) -> Option<Result<Value, Problems>> {
     let text = text.trim_start_matches('\u{feff}').trim();
     let Some(fields) = text.strip_prefix('{') else {
@@ -65,15 +65,15 @@ fn snapshot_document(text: &str) -> Option<Result<Value, Problems>> {
         return (unpacked.is_ok() || text.contains(request::SNAPSHOT_PREFIX)).then(|| read_as(&unpacked?, MAX_BYTES));
     };
     let document: Result<Value, _> = read_as(text, MAX_BYTES);
-    let is_one = match &document {
+    let is_snapshot = match &document {
         Ok(document) => document.get("moment").is_some(),
-        // What is damaged is told by how it begins.
+        // Invalid JSON is judged by its first key.
         Err(_) => ["\"moment\"", "\"at\""].iter().any(|first| fields.trim_start().starts_with(first)),
     };
-    is_one.then_some(document)
+    is_snapshot.then_some(document)
 }
 
-/// Everything that is wrong with the file that was opened.
+/// Renders the problems of the last opened file.
 pub fn errors(lab: &Lab, error: Option<&FileError>) -> Html {
     let t = lab.lang.texts();
     let (title, problems) = match error {
@@ -86,7 +86,7 @@ pub fn errors(lab: &Lab, error: Option<&FileError>) -> Html {
     html! {
         <div class="error" role="alert" data-testid="error-box">
             <h3>{ title }</h3>
-            <ul>{ for problems.iter().map(|one| problem_item(lab, one)) }</ul>
+            <ul>{ for problems.iter().map(|problem| problem_item(lab, problem)) }</ul>
             <p>{ t.file_bad_kept }</p>
         </div>
     }
@@ -99,12 +99,12 @@ pub fn buttons(lab: &Lab, link: &Link<Msg>) -> Html {
         let input: HtmlInputElement = event.target_unchecked_into();
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
             let link = link.clone();
-            // Far too large: its first bytes are enough for the readers to say so.
-            browser::read_text(&file, LARGEST.max(lesson::limits::DOCUMENT_BYTES) * 2, move |text| {
+            // The start of an oversized file is enough for the parsers to reject it.
+            browser::read_text(&file, scenario::MAX_BYTES.max(lesson::limits::DOCUMENT_BYTES) * 2, move |text| {
                 link.emit(Msg::File(text));
             });
         }
-        // The same file can be opened again after it was changed.
+        // Clearing the input lets the user open the same file again after editing it.
         input.set_value("");
     };
     let kind = format!("scenario-seed-{}", lab.player.seed());

@@ -11,7 +11,7 @@ use ha_lab_view::guide::{Index, search};
 use yew::Html;
 
 use self::files::FileError;
-use self::next_step::Here;
+use self::next_step::Position;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, builtin_scenarios};
 use crate::widgets::dialog;
 
@@ -23,7 +23,7 @@ pub struct Scenarios {
     index: Option<Index>,
     /// Why the last file could not be opened.
     error: Option<FileError>,
-    here: OnceCell<Here>,
+    position: OnceCell<Position>,
 }
 
 #[derive(Clone)]
@@ -53,7 +53,7 @@ impl Feature for Scenarios {
     fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
             Event::DialogChanged => (self.query, self.error) = (String::new(), None),
-            Event::RunReplaced => _ = self.here.take(),
+            Event::RunReplaced => _ = self.position.take(),
             _ => {}
         }
         Vec::new()
@@ -61,7 +61,7 @@ impl Feature for Scenarios {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         match slot {
-            Slot::NextStep => Some(next_step::view(self.here(lab), lab, &link.effects)),
+            Slot::NextStep => Some(next_step::view(self.position(lab), lab, &link.effects)),
             Slot::Dialog(Dialog::Scenarios) => {
                 let t = lab.lang.texts();
                 let body = catalog::view(self, lab, files::errors(lab, self.error.as_ref()), link);
@@ -81,7 +81,7 @@ impl Feature for Scenarios {
 }
 
 impl Scenarios {
-    fn here(&self, lab: &Lab) -> &Here {
-        self.here.get_or_init(|| Here::find(lab.player.scenario()))
+    fn position(&self, lab: &Lab) -> &Position {
+        self.position.get_or_init(|| Position::find(lab.player.scenario()))
     }
 }

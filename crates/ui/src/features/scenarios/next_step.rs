@@ -9,32 +9,32 @@ use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
 
-/// Which ready scenario is played, and what comes after it: found once, because the page is drawn ten times a second.
-pub struct Here {
-    pub place: Option<usize>,
+/// The indices of the running built-in scenario and of the next one. They are cached, because the page renders ten times a second.
+pub struct Position {
+    pub index: Option<usize>,
     pub next: Option<(usize, Text)>,
 }
 
-/// The lesson that leads on from the first visit.
-const FIRST: &str = "first-ten-minutes";
+/// The lesson that is suggested after the first failover.
+const FIRST_LESSON: &str = "first-ten-minutes";
 
-impl Here {
+impl Position {
     pub fn find(scenario: &Scenario) -> Self {
         let (title, story) = (&scenario.title.en, &scenario.story.en);
-        // To read them all would hold up a frame.
-        let mut ready = presets().iter();
-        let place = ready.position(|preset| {
-            preset.json.contains(title.as_str()) && parse(preset.json).is_ok_and(|read| read.story.en == *story)
+        // The substring test comes first, because parsing every scenario would delay a frame.
+        let mut builtins = presets().iter();
+        let index = builtins.position(|preset| {
+            preset.json.contains(title.as_str()) && parse(preset.json).is_ok_and(|parsed| parsed.story.en == *story)
         });
-        let place = place.filter(|_| !story.is_empty());
-        let next = place.and_then(|place| builtin_index(next(presets()[place].name)?));
-        let next = next.and_then(|place| Some((place, parse(presets()[place].json).ok()?.title)));
-        Self { place, next }
+        let index = index.filter(|_| !story.is_empty());
+        let next = index.and_then(|index| builtin_index(next(presets()[index].name)?));
+        let next = next.and_then(|index| Some((index, parse(presets()[index].json).ok()?.title)));
+        Self { index, next }
     }
 }
 
-/// Below the stage, when there is something to go on to.
-pub fn view(here: &Here, lab: &Lab, effects: &Callback<Effect>) -> Html {
+/// Renders the suggestion, if there is one.
+pub fn view(position: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang.guide();
     if lab.is_embedded() || lab.is_seeking() {
         return html! {};
@@ -47,18 +47,19 @@ pub fn view(here: &Here, lab: &Lab, effects: &Callback<Effect>) -> Html {
             return html! {};
         }
         return html! {
-                <aside class="w-on" data-testid="way-on">
-                    <span>{ w.first_steps }</span>
-                    <button type="button" data-testid="first-lesson" onclick={on(effects, Effect::Publish(Event::LessonChosen(FIRST)))}>
-                        { w.ten_minutes }{ Icon::Right.sized(12) }
-                    </button>
-                </aside>
+            <aside class="w-on" data-testid="way-on">
+                <span>{ w.first_steps }</span>
+                <button type="button" data-testid="first-lesson"
+                    onclick={on(effects, Effect::Publish(Event::LessonChosen(FIRST_LESSON)))}>
+                    { w.ten_minutes }{ Icon::Right.sized(12) }
+                </button>
+            </aside>
         };
     }
     if lab.player.now().us() < scenario.until_us {
         return html! {};
     }
-    let Some((next, title)) = &here.next else { return html! {} };
+    let Some((next, title)) = &position.next else { return html! {} };
     let (next, title) = (*next, localized(lab.lang, title).to_owned());
     html! {
         <aside class="w-on" data-testid="way-on">

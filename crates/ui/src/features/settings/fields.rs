@@ -1,4 +1,4 @@
-//! The fields of a page: one below the other, and the items of lists as cards, of which one is open at a time.
+//! The fields of a settings page. List items are cards, of which one is expanded at a time.
 
 use gloo_timers::callback::Timeout;
 use ha_lab_engine::scenario::{Expected, Problem};
@@ -7,10 +7,10 @@ use ha_lab_view::form::{Choice, Control, Field, Item, Unit, change_list, chosen,
 use serde_json::{Value, json};
 use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
-use yew::{Event, Html, InputEvent, MouseEvent, Properties, TargetCast as _, component, html, use_state};
+use yew::{Callback, Event, Html, InputEvent, MouseEvent, Properties, TargetCast as _, component, html, use_state};
 
 use super::Msg;
-use super::pages::mark;
+use super::pages::error_icon;
 use crate::browser;
 use crate::core::{Lab, Link};
 use crate::widgets::form::{input_value, selected_index};
@@ -18,45 +18,45 @@ use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
 
-/// What the fields are about, and where wishes go.
-struct Sheet<'a> {
+/// The context for rendering the fields of a page.
+struct Form<'a> {
     lab: &'a Lab,
     fields: &'a [Field],
     draft: &'a Value,
-    /// What is wrong, each with the field at which it is shown.
+    /// The problems, each with the index of the field that shows it.
     problems: Vec<(Option<usize>, &'a Problem)>,
     open_item: Option<&'a str>,
     link: &'a Link<Msg>,
 }
 
-/// All of them.
-pub(super) fn view(
+/// Renders all fields of a page.
+pub fn view(
     lab: &Lab,
     fields: &[Field],
     (draft, problems): (&Value, &[Problem]),
     open_item: Option<&str>,
     link: &Link<Msg>,
 ) -> Html {
-    let problems = problems.iter().map(|one| (field_of(fields, &one.path), one)).collect();
-    let sheet = Sheet { lab, fields, draft, problems, open_item, link };
+    let problems = problems.iter().map(|problem| (field_of(fields, &problem.path), problem)).collect();
+    let form = Form { lab, fields, draft, problems, open_item, link };
     let mut rows = Vec::new();
-    let mut place = 0;
-    while let Some(field) = fields.get(place) {
-        let inner = fields[place + 1..].iter().take_while(|field| field.inner).count();
+    let mut index = 0;
+    while let Some(field) = fields.get(index) {
+        let inner = fields[index + 1..].iter().take_while(|field| field.inner).count();
         if let Control::Item(item) = &field.control {
-            rows.push(sheet.entry(place, item, inner));
-            place += inner;
+            rows.push(form.entry(index, item, inner));
+            index += inner;
         } else {
-            rows.push(sheet.row(place));
+            rows.push(form.row(index));
         }
-        place += 1;
+        index += 1;
     }
     rows.into_iter().collect()
 }
 
-/// What would be right at a field, in its unit.
-fn said(lab: &Lab, wrong: &Problem, field: &Field) -> String {
-    match (&wrong.expected, &field.control) {
+/// Describes the valid values of a field, in its unit.
+fn valid_values(lab: &Lab, problem: &Problem, field: &Field) -> String {
+    match (&problem.expected, &field.control) {
         (Expected::Number { min, max }, Control::Number(unit)) if *unit != Unit::Count => {
             unit.between((*min, *max), lab.lang)
         }
@@ -64,26 +64,26 @@ fn said(lab: &Lab, wrong: &Problem, field: &Field) -> String {
     }
 }
 
-/// What is said at a field: what would be right; or what else is to be said of what was typed.
-pub(super) fn advice(lab: &Lab, wrong: &Problem, field: &Field) -> Result<String, String> {
-    let typed = serde_json::from_str::<String>(&wrong.found).ok();
+/// Returns the valid values of a field as `Ok`, or the reason why its text can't be parsed as `Err`.
+pub fn advice(lab: &Lab, problem: &Problem, field: &Field) -> Result<String, String> {
+    let typed = serde_json::from_str::<String>(&problem.found).ok();
     match (&field.control, typed) {
         (Control::Number(unit), Some(text)) => {
-            unit.not_read(&text, lab.lang).map_or_else(|| Ok(said(lab, wrong, field)), Err)
+            unit.not_read(&text, lab.lang).map_or_else(|| Ok(valid_values(lab, problem, field)), Err)
         }
-        _ => Ok(said(lab, wrong, field)),
+        _ => Ok(valid_values(lab, problem, field)),
     }
 }
 
-/// What stands between two sentences.
-fn gap(lang: Lang) -> &'static str {
+/// Returns the separator between two sentences.
+fn sentence_gap(lang: Lang) -> &'static str {
     match lang {
         Lang::En => " ",
         Lang::Zh => "",
     }
 }
 
-/// How a field is found in the page.
+/// Returns the id of a field's element.
 fn id_of(field: &Field) -> String {
     let kind = match field.control {
         Control::Item(_) => "item",
@@ -93,7 +93,7 @@ fn id_of(field: &Field) -> String {
     format!("{kind}{}", field.pointer.replace('/', "-"))
 }
 
-/// Puts the focus there when the page has been drawn again.
+/// Focuses an element after the next render.
 fn focus_soon(id: String) {
     let focus = move || {
         if let Some(element) = browser::by_id(&id).and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
@@ -103,19 +103,19 @@ fn focus_soon(id: String) {
     Timeout::new(0, focus).forget();
 }
 
-impl Sheet<'_> {
-    /// What is wrong at a field.
-    fn wrong(&self, place: usize) -> Option<&Problem> {
-        self.problems.iter().find(|(at, _)| *at == Some(place)).map(|(_, one)| *one)
+impl Form<'_> {
+    /// Returns the problem of the field with this index.
+    fn problem(&self, index: usize) -> Option<&Problem> {
+        self.problems.iter().find(|(at, _)| *at == Some(index)).map(|(_, problem)| *problem)
     }
 
-    /// An item of a list: what it says in a line, and its fields if it is open, or if something is wrong with them.
-    fn entry(&self, place: usize, item: &Item, inner: usize) -> Html {
-        let field = &self.fields[place];
+    /// Renders a list item: its summary line, and its fields if it is expanded or one of them is invalid.
+    fn entry(&self, index: usize, item: &Item, inner: usize) -> Html {
+        let field = &self.fields[index];
         let (t, id) = (self.lab.lang.schedule_texts(), id_of(field));
-        let fields = place + 1..=place + inner;
-        let is_wrong = fields.clone().any(|place| self.wrong(place).is_some());
-        let is_open = !item.folds || is_wrong || self.open_item == Some(&field.pointer);
+        let fields = index + 1..=index + inner;
+        let has_problem = fields.clone().any(|index| self.problem(index).is_some());
+        let is_open = !item.folds || has_problem || self.open_item == Some(&field.pointer);
         let body = format!("{id}-fields");
         let toggle = {
             let (link, pointer) = (self.link.clone(), field.pointer.clone());
@@ -133,7 +133,7 @@ impl Sheet<'_> {
         let lead = html! { if !item.lead.is_empty() { <span class="lead">{ item.lead.clone() }</span> } };
         let title = html! { <span class="title">{ item.title.clone() }</span> };
         html! {
-            <section class={class_list(&[("entry", true), ("open", is_open), ("bad", is_wrong)])} key={id.clone()}
+            <section class={class_list(&[("entry", true), ("open", is_open), ("bad", has_problem)])} key={id.clone()}
                 aria-label={item.title.clone()}>
                 <div class="entry-head">
                     if item.folds {
@@ -141,7 +141,7 @@ impl Sheet<'_> {
                             aria-expanded={is_open.to_string()} aria-controls={is_open.then(|| body.clone())} onclick={toggle}>
                             <svg class="fold" width="12" height="12" viewBox="0 0 12 12" aria-hidden="true"><path d="M4 2l4 4-4 4" /></svg>
                             { lead }{ title }
-                            if is_wrong { { mark(self.lab) } }
+                            if has_problem { { error_icon(self.lab) } }
                         </button>
                     } else {
                         <h3 {id} tabindex="-1">{ lead }{ title }</h3>
@@ -149,23 +149,24 @@ impl Sheet<'_> {
                     <button type="button" class="quiet icon" title={t.remove} data-testid={format!("remove{}", field.pointer)}
                         aria-label={about(self.lab.lang, t.remove, &item.title)} onclick={remove}>{ Icon::Cross.html() }</button>
                 </div>
-                if is_open { <div class="entry-fields" id={body}>{ for fields.map(|place| self.row(place)) }</div> }
+                if is_open { <div class="entry-fields" id={body}>{ for fields.map(|index| self.row(index)) }</div> }
             </section>
         }
     }
 
-    fn row(&self, place: usize) -> Html {
-        let field = &self.fields[place];
+    fn row(&self, index: usize) -> Html {
+        let field = &self.fields[index];
         let lang = self.lab.lang;
         let value = self.draft.pointer(&field.pointer).cloned().unwrap_or_default();
         let id = id_of(field);
-        let wrong = self.wrong(place);
+        let problem = self.problem(index);
         let explain = match &field.control {
-            Control::Choice(choices) => chosen(choices, &value).map_or("", |place| choices[place].explain),
+            Control::Choice(choices) => chosen(choices, &value).map_or("", |index| choices[index].explain),
             _ => "",
         };
-        let said =
-            wrong.map(|wrong| advice(self.lab, wrong, field).map_or_else(|said| said, |right| should_be(lang, &right)));
+        let message = problem.map(|problem| {
+            advice(self.lab, problem, field).map_or_else(|message| message, |valid| should_be(lang, &valid))
+        });
         let wide = matches!(field.control, Control::Set(..) | Control::Text(_));
         let class = [
             ("field", true),
@@ -183,28 +184,28 @@ impl Sheet<'_> {
                 { name }
                 <p class="explain">
                     { field.label.explain }
-                    if !explain.is_empty() { { gap(lang) }<em>{ explain }</em> }
+                    if !explain.is_empty() { { sentence_gap(lang) }<em>{ explain }</em> }
                 </p>
-                <div class="input">{ self.control(field, &value, &id, wrong.is_some()) }</div>
-                if let Some(said) = said { <p class="wrong" id={format!("{id}-wrong")}>{ said }</p> }
+                <div class="input">{ self.control(field, &value, &id, problem.is_some()) }</div>
+                if let Some(message) = message { <p class="wrong" id={format!("{id}-wrong")}>{ message }</p> }
             </div>
         }
     }
 
-    fn control(&self, field: &Field, value: &Value, id: &str, wrong: bool) -> Html {
+    fn control(&self, field: &Field, value: &Value, id: &str, is_invalid: bool) -> Html {
         let t = self.lab.lang.texts();
         let link = self.link.clone();
         let pointer = field.pointer.clone();
         let id = id.to_owned();
-        let invalid = wrong.then_some("true");
-        let described = wrong.then(|| format!("{id}-wrong"));
+        let invalid = is_invalid.then_some("true");
+        let described = is_invalid.then(|| format!("{id}-wrong"));
         match &field.control {
             Control::Number(unit) => {
                 let unit = *unit;
-                let onvalue = yew::Callback::from(move |value| link.emit(Msg::Set(pointer.clone(), value)));
+                let onvalue = Callback::from(move |value| link.emit(Msg::Set(pointer.clone(), value)));
                 html! {
                     <>
-                        <Number {id} {unit} value={value.clone()} {wrong} {onvalue} />
+                        <Number {id} {unit} value={value.clone()} {is_invalid} {onvalue} />
                         <span class="unit">{ unit.name(t) }</span>
                     </>
                 }
@@ -216,16 +217,16 @@ impl Sheet<'_> {
             }
             Control::Text(is_long) => {
                 let text = value.as_str().unwrap_or_default().to_owned();
-                let said = move |text: String| link.emit(Msg::Set(pointer.clone(), json!(text)));
+                let set_text = move |text: String| link.emit(Msg::Set(pointer.clone(), json!(text)));
                 if *is_long {
                     let oninput =
-                        move |event: InputEvent| said(event.target_unchecked_into::<HtmlTextAreaElement>().value());
+                        move |event: InputEvent| set_text(event.target_unchecked_into::<HtmlTextAreaElement>().value());
                     html! {
                         <textarea class="prose" rows="4" {id} value={text}
                             aria-invalid={invalid} aria-describedby={described} {oninput} />
                     }
                 } else {
-                    let oninput = move |event: InputEvent| said(input_value(&event));
+                    let oninput = move |event: InputEvent| set_text(input_value(&event));
                     html! {
                         <input type="text" class="prose" {id} value={text}
                             aria-invalid={invalid} aria-describedby={described} {oninput} />
@@ -243,27 +244,27 @@ impl Sheet<'_> {
                 };
                 html! { <input type="checkbox" {id} checked={is_on} {onchange} /> }
             }
-            Control::Choice(choices) => choice(self.link, choices, (&pointer, value), (id, wrong)),
+            Control::Choice(choices) => choice(self.link, choices, (&pointer, value), (id, is_invalid)),
             Control::Set(choices, _) => self.set(field, choices, value, &id),
             Control::List(_) => self.add(field),
             Control::Item(_) => html! {},
         }
     }
 
-    /// Machines that are switched on and off one by one.
+    /// Renders a set of machines as toggle buttons.
     fn set(&self, field: &Field, choices: &[Choice], value: &Value, id: &str) -> Html {
         let has = |choice: &Choice| value.as_array().is_some_and(|set| set.contains(&choice.contents));
         html! {
             <div class="set" role="group" id={id.to_owned()} aria-labelledby={format!("{id}-label")}>
-                { for choices.iter().enumerate().map(|(place, choice)| {
-                    let (link, changed) = (self.link.clone(), toggled(self.draft, field, place));
+                { for choices.iter().enumerate().map(|(index, choice)| {
+                    let (link, changed) = (self.link.clone(), toggled(self.draft, field, index));
                     let onclick = move |_: MouseEvent| {
                         if let Some((at, value)) = changed.clone() {
                             link.emit(Msg::Set(at, value));
                         }
                     };
                     html! {
-                        <button type="button" key={place} aria-pressed={has(choice).to_string()} title={choice.explain} {onclick}>
+                        <button type="button" key={index} aria-pressed={has(choice).to_string()} title={choice.explain} {onclick}>
                             { &*choice.name }
                         </button>
                     }
@@ -272,7 +273,7 @@ impl Sheet<'_> {
         }
     }
 
-    /// The button that makes a list longer, and opens what is new.
+    /// Renders the button that appends an item to a list and expands it.
     fn add(&self, field: &Field) -> Html {
         let t = self.lab.lang.schedule_texts();
         let (link, changed) = (self.link.clone(), change_list(self.draft, field));
@@ -294,9 +295,14 @@ impl Sheet<'_> {
     }
 }
 
-/// One of several; those under one heading stand together.
-fn choice(link: &Link<Msg>, choices: &[Choice], (pointer, value): (&str, &Value), (id, wrong): (String, bool)) -> Html {
-    let here = chosen(choices, value);
+/// Renders a `<select>`. Consecutive choices of the same group share an `<optgroup>`.
+fn choice(
+    link: &Link<Msg>,
+    choices: &[Choice],
+    (pointer, value): (&str, &Value),
+    (id, is_invalid): (String, bool),
+) -> Html {
+    let selected = chosen(choices, value);
     let (link, pointer) = (link.clone(), pointer.to_owned());
     let contents: Vec<Value> = choices.iter().map(|choice| choice.contents.clone()).collect();
     let onchange = move |event: Event| {
@@ -305,16 +311,16 @@ fn choice(link: &Link<Msg>, choices: &[Choice], (pointer, value): (&str, &Value)
         }
     };
     let mut groups: Vec<(&'static str, Vec<Html>)> = Vec::new();
-    for (place, choice) in choices.iter().enumerate() {
-        let option = html! { <option selected={here == Some(place)}>{ &*choice.name }</option> };
+    for (index, choice) in choices.iter().enumerate() {
+        let option = html! { <option selected={selected == Some(index)}>{ &*choice.name }</option> };
         match groups.last_mut().filter(|(group, _)| *group == choice.group) {
             Some((_, options)) => options.push(option),
             None => groups.push((choice.group, vec![option])),
         }
     }
-    let described = wrong.then(|| format!("{id}-wrong"));
+    let described = is_invalid.then(|| format!("{id}-wrong"));
     html! {
-        <select {id} data-index={here.unwrap_or(0).to_string()} aria-invalid={wrong.then_some("true")}
+        <select {id} data-index={selected.unwrap_or(0).to_string()} aria-invalid={is_invalid.then_some("true")}
             aria-describedby={described} {onchange}>
             { for groups.into_iter().map(|(group, options)| if group.is_empty() {
                 html! { <>{ for options }</> }
@@ -325,18 +331,16 @@ fn choice(link: &Link<Msg>, choices: &[Choice], (pointer, value): (&str, &Value)
     }
 }
 
-/// A number and its field.
 #[derive(Properties, PartialEq)]
 struct NumberProps {
     id: String,
     unit: Unit,
     value: Value,
-    wrong: bool,
-    onvalue: yew::Callback<Value>,
+    is_invalid: bool,
+    onvalue: Callback<Value>,
 }
 
-/// A field for a number. It keeps what was typed as long as that means the value: "1." is not made "1" under the
-/// visitor's hands.
+/// A field for a number. It keeps the typed text while that parses to the value, so "1." doesn't turn into "1" during typing.
 #[component]
 fn Number(props: &NumberProps) -> Html {
     let text = use_state(String::new);
@@ -347,12 +351,12 @@ fn Number(props: &NumberProps) -> Html {
         onvalue.emit(unit.read(&typed));
         text.set(typed);
     };
-    let described = props.wrong.then(|| format!("{}-wrong", props.id));
+    let described = props.is_invalid.then(|| format!("{}-wrong", props.id));
     let understood = unit.understood(&shown);
     html! {
         <>
             <input type="text" inputmode="decimal" autocomplete="off" class="number" id={props.id.clone()} value={shown}
-                aria-invalid={props.wrong.then_some("true")} aria-describedby={described} {oninput} />
+                aria-invalid={props.is_invalid.then_some("true")} aria-describedby={described} {oninput} />
             if let Some(understood) = understood { <output class="unit">{ "= " }{ understood }</output> }
         </>
     }

@@ -1,4 +1,4 @@
-//! The defaults of real systems, each with its sources and with what the lab leaves out of it.
+//! The default timings of real systems, each with its sources and with what the lab doesn't model.
 
 use ha_lab_engine::scenario::timings::{Sourced, Status, timings};
 use ha_lab_view::form::{Draft, Replaced};
@@ -9,7 +9,7 @@ use crate::core::{Lab, Link};
 use crate::widgets::button::on;
 use crate::widgets::text::localized;
 
-/// All of them; the one that the draft already follows is marked.
+/// Renders all presets, and marks those that the draft already matches.
 pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
     let t = lab.lang.texts();
     let cards = timings().iter().enumerate().map(|(index, timing)| {
@@ -24,7 +24,7 @@ pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
                     </button>
                 </div>
                 <div aria-live="polite">{ replaced(lab, &draft.replaced_by(timing, lab.lang)) }</div>
-                <table class="table"><tbody>{ for timing.values.iter().map(|one| row(lab, one)) }</tbody></table>
+                <table class="table"><tbody>{ for timing.values.iter().map(|entry| row(lab, entry)) }</tbody></table>
                 <p class="fine"><b>{ t.timing_leaves_out }</b>{ " " }{ localized(lab.lang, &timing.leaves_out).to_owned() }</p>
             </section>
         }
@@ -32,7 +32,7 @@ pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
     html! { <><p class="explain">{ t.timings_explain }</p>{ for cards }</> }
 }
 
-/// The settings that a preset has just replaced.
+/// Renders the settings that a preset has just replaced.
 fn replaced(lab: &Lab, rows: &[Replaced]) -> Html {
     if rows.is_empty() {
         return html! {};
@@ -57,20 +57,20 @@ fn replaced(lab: &Lab, rows: &[Replaced]) -> Html {
     }
 }
 
-fn row(lab: &Lab, one: &Sourced) -> Html {
+fn row(lab: &Lab, entry: &Sourced) -> Html {
     let t = lab.lang.texts();
-    let (mark, class) = match one.status {
+    let (mark, class) = match entry.status {
         Status::Verified => (t.timing_verified, "fine"),
         Status::Secondary => (t.timing_secondary, "fine wrong"),
         Status::Unverified => (t.timing_unverified, "fine wrong"),
     };
     html! {
         <tr>
-            <td>{ localized(lab.lang, &one.what).to_owned() }</td>
-            <td>{ localized(lab.lang, &one.value).to_owned() }</td>
+            <td>{ localized(lab.lang, &entry.what).to_owned() }</td>
+            <td>{ localized(lab.lang, &entry.value).to_owned() }</td>
             <td class={class} title={format!("{}: {}", t.timing_source, mark)}>
-                { localized(lab.lang, &one.source).to_owned() }
-                if one.status != Status::Verified { <b>{ " · " }{ mark }</b> }
+                { localized(lab.lang, &entry.source).to_owned() }
+                if entry.status != Status::Verified { <b>{ " · " }{ mark }</b> }
             </td>
         </tr>
     }

@@ -10,7 +10,7 @@ use ha_lab_view::{file_name, qr};
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::js_sys::{Array, Function, Reflect};
 use web_sys::{HtmlCanvasElement, HtmlInputElement};
-use yew::{Html, TargetCast as _, html};
+use yew::{Callback, Html, TargetCast as _, html};
 
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
@@ -41,7 +41,7 @@ impl Feature for Share {
         match msg {
             Msg::Figure(figure) => self.figure = figure,
             // If the browser can't paint it, the SVG file is still on offer.
-            Msg::Png => _ = save_png(&file(self, lab, "png")),
+            Msg::Png => _ = save_png(&download_name(self, lab, "png")),
             Msg::Print => return vec![Effect::Print],
         }
         Vec::new()
@@ -63,16 +63,14 @@ impl Feature for Share {
     }
 }
 
-/// What only this dialog and its printed sheet need of the style sheet.
 const STYLES: &str = include_str!("../../../../../assets/styles/share.css");
-/// Letters of an address that every program passes on whole.
-const HANDY: usize = 2_000;
+/// The longest URL that all programs pass on without truncating it.
+const MAX_SAFE_URL: usize = 2_000;
 /// Width and height that a figure fits into, in pixels.
 const SIZE: (f64, f64) = (960.0, 600.0);
-/// The figure on the page, from which the PNG is painted.
-const FIGURE: &str = "figure";
+/// The id of the `<img>` from which the PNG is painted.
+const FIGURE_ID: &str = "figure";
 
-/// The dialog.
 fn view(state: &Share, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let s = lab.lang.share();
     let url = lab.url();
@@ -80,22 +78,20 @@ fn view(state: &Share, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
         <>
             <Styles css={STYLES} />
             <div class="body share">
-                { address(lab, &url, link) }
+                { link_field(lab, &url, &link.effects) }
                 { figure(state, lab, link) }
-                <div class="code">{ code_or_why(lab, &url) }</div>
+                <div class="code">{ qr_code_or_reason(lab, &url) }</div>
             </div>
             { sheet(state, lab, &url) }
         </>
     };
-    dialog::Content { class: "sharing", title: s.title, description: s.explain, body, ..Default::default() }.html(
-        lab,
-        &link.effects,
-        slots,
-    )
+    let content =
+        dialog::Content { class: "sharing", title: s.title, description: s.explain, body, ..Default::default() };
+    content.html(lab, &link.effects, slots)
 }
 
-/// The address of this moment, ready to be copied.
-fn address(lab: &Lab, url: &str, link: &Link<Msg>) -> Html {
+/// Renders the link to the snapshot, with buttons to copy it and to save it as a file.
+fn link_field(lab: &Lab, url: &str, effects: &Callback<Effect>) -> Html {
     let (t, s) = (lab.lang.texts(), lab.lang.share());
     let select = |event: yew::FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
     let name = file_name::of_scenario(lab.player.scenario(), lab.lang, "moment", Some(lab.player.now()), "json");
@@ -105,67 +101,68 @@ fn address(lab: &Lab, url: &str, link: &Link<Msg>) -> Html {
                 <input type="text" readonly=true value={url.to_owned()} aria-label={s.link}
                     data-testid="moment" onfocus={select} />
                 { Button { test_id: "moment-copy".into(), class: "primary", text: t.link_copy, ..Button::default() }
-                    .html(&link.effects, Effect::CopyLink(url.to_owned())) }
+                    .html(effects, Effect::CopyLink(url.to_owned())) }
                 if let Ok(text) = unpack(url) {
                     <a class="button" data-testid="save-moment" download={name}
                         href={browser::data_url("application/json", &text)}>{ s.save_moment }</a>
                 }
             </div>
-            if url.len() > HANDY { <p data-testid="moment-long">{ t.link_long }</p> }
+            if url.len() > MAX_SAFE_URL { <p data-testid="moment-long">{ t.link_long }</p> }
         </div>
     }
 }
 
-/// The code of the link, or why it has none.
-fn code_or_why(lab: &Lab, url: &str) -> Html {
+/// Renders the link's QR code, or the reason why there is none.
+fn qr_code_or_reason(lab: &Lab, url: &str) -> Html {
     let s = lab.lang.share();
     if let Some(code) = qr_code::view(url, s.code) {
         return html! { <>{ code }<p class="fine">{ s.code_explain }</p></> };
     }
-    let most = qr::LONGEST_ON_PAPER;
-    let why = if url.len() <= most { s.code_on_paper.to_owned() } else { no_code(lab.lang, url.len(), most) };
-    html! { <p data-testid="no-code">{ why }</p> }
+    let max_length = qr::LONGEST_ON_PAPER;
+    let reason =
+        if url.len() <= max_length { s.code_on_paper.to_owned() } else { no_code(lab.lang, url.len(), max_length) };
+    html! { <p data-testid="no-code">{ reason }</p> }
 }
 
-/// The chosen figure as an SVG, in this theme.
-fn drawn(state: &Share, lab: &Lab, palette: Palette) -> String {
-    let look = FigureOptions { lang: lab.lang, palette, width: SIZE.0, height: SIZE.1 };
-    // Whoever has it open gets what is in sight there.
+/// Returns the selected figure as SVG.
+fn figure_svg(state: &Share, lab: &Lab, palette: Palette) -> String {
+    let options = FigureOptions { lang: lab.lang, palette, width: SIZE.0, height: SIZE.1 };
+    // If the space-time diagram is open, the figure shows the part that is in view.
     if let Some(shown) = state.diagram.as_ref().filter(|_| state.figure == FigureKind::Spacetime) {
-        return spacetime_as(&lab.player, shown, &look);
+        return spacetime_as(&lab.player, shown, &options);
     }
-    state.figure.draw(&lab.player, lab.selected, &look)
+    state.figure.draw(&lab.player, lab.selected, &options)
 }
 
-fn file(state: &Share, lab: &Lab, ending: &str) -> String {
-    file_name::of_scenario(lab.player.scenario(), lab.lang, state.figure.word(), Some(lab.player.now()), ending)
+fn download_name(state: &Share, lab: &Lab, extension: &str) -> String {
+    file_name::of_scenario(lab.player.scenario(), lab.lang, state.figure.word(), Some(lab.player.now()), extension)
 }
 
-/// Figures to choose from, and what can be done with the chosen one.
+/// Renders the choice of figures, the preview and the export buttons.
 fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
     let s = lab.lang.share();
-    let name = |what: FigureKind| match what {
+    let name = |figure_kind: FigureKind| match figure_kind {
         FigureKind::Stage => s.stage,
         FigureKind::Anatomy => s.anatomy,
         FigureKind::Diagram => s.diagram,
         FigureKind::Numbers => s.numbers,
         FigureKind::Spacetime => s.spacetime,
     };
-    let choice = |what: FigureKind| {
-        let test_id = format!("figure-{}", what.word());
-        Button { test_id, text: name(what), pressed: Some(state.figure == what), ..Button::default() }
-            .html(link, Msg::Figure(what))
+    let choice = |figure_kind: FigureKind| {
+        let test_id = format!("figure-{}", figure_kind.word());
+        Button { test_id, text: name(figure_kind), pressed: Some(state.figure == figure_kind), ..Button::default() }
+            .html(link, Msg::Figure(figure_kind))
     };
-    let button = |test_id: &str, text: &'static str, wish: Msg| {
-        Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, wish)
+    let button = |test_id: &str, text: &'static str, msg: Msg| {
+        Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, msg)
     };
-    let svg = browser::data_url("image/svg+xml", &drawn(state, lab, Palette::read(browser::style_property)));
+    let svg = browser::data_url("image/svg+xml", &figure_svg(state, lab, Palette::read(browser::style_property)));
     html! {
         <div class="figures">
             <div class="choices" role="group" aria-label={s.figure}>{ for FigureKind::ALL.map(choice) }</div>
-            <img id={FIGURE} data-testid="figure" alt={format!("{}: {}", s.figure, name(state.figure))} src={svg.clone()} />
+            <img id={FIGURE_ID} data-testid="figure" alt={format!("{}: {}", s.figure, name(state.figure))} src={svg.clone()} />
             <div class="choices">
-                <a class="button" data-testid="save-svg" download={file(state, lab, "svg")} href={svg}>{ s.save_svg }</a>
+                <a class="button" data-testid="save-svg" download={download_name(state, lab, "svg")} href={svg}>{ s.save_svg }</a>
                 { button("save-png", s.save_png, Msg::Png) }
                 { button("print", s.print, Msg::Print) }
             </div>
@@ -173,17 +170,17 @@ fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
     }
 }
 
-/// What is printed instead of the page: the figure in light colours, what it shows, and the way back to it.
+/// Renders the sheet that is printed instead of the page: the figure in the light theme, its description and its link.
 fn sheet(state: &Share, lab: &Lab, url: &str) -> Html {
     let code = qr_code::for_print(url, lab.lang.share().code);
-    // A large code takes the room of letters that nobody would type.
-    let is_spelled = url.len() <= qr::LONGEST || code.is_none();
+    // A large QR code replaces the URL, which would be too long to type anyway.
+    let shows_url = url.len() <= qr::LONGEST || code.is_none();
     let scenario = lab.player.scenario();
     let title = localized(lab.lang, &scenario.title);
     let title = if title.is_empty() { lab.lang.texts().own_system } else { title };
     let svg = browser::data_url(
         "image/svg+xml",
-        &drawn(state, lab, browser::with_light_theme(|| Palette::read(browser::style_property))),
+        &figure_svg(state, lab, browser::with_light_theme(|| Palette::read(browser::style_property))),
     );
     html! {
         <section class="sheet" aria-hidden="true" data-testid="sheet">
@@ -192,7 +189,7 @@ fn sheet(state: &Share, lab: &Lab, url: &str) -> Html {
                 <div>
                     <h2>{ format!("{title} · {}", clock(lab.player.now().us())) }</h2>
                     <p class="told">{ localized(lab.lang, &scenario.story) }</p>
-                    if is_spelled { <p class="where">{ url.to_owned() }</p> }
+                    if shows_url { <p class="where">{ url.to_owned() }</p> }
                 </div>
                 { code.unwrap_or_default() }
             </div>
@@ -200,9 +197,9 @@ fn sheet(state: &Share, lab: &Lab, url: &str) -> Html {
     }
 }
 
-/// Paints the figure at twice its size, and hands it over as a file.
+/// Paints the figure at twice its size, and downloads it as a PNG file.
 fn save_png(name: &str) -> Result<(), JsValue> {
-    let picture = browser::by_id(FIGURE).ok_or(JsValue::NULL)?;
+    let picture = browser::by_id(FIGURE_ID).ok_or(JsValue::NULL)?;
     let size = |side: &str| Reflect::get(&picture, &side.into()).map(|size| size.as_f64().unwrap_or_default() * 2.0);
     let (width, height) = (size("naturalWidth")?, size("naturalHeight")?);
     let canvas: HtmlCanvasElement = browser::document().create_element("canvas")?.dyn_into()?;

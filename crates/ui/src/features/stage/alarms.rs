@@ -7,15 +7,16 @@ use ha_lab_text::text;
 use ha_lab_view::{Quorum, whole};
 use yew::{Callback, Html, html};
 
+use super::pool;
 use crate::core::{Effect, Lab, Why};
 use crate::widgets::button::why_button;
 use crate::widgets::icons::Icon;
 use crate::widgets::terms::terms;
 
-/// Two masters at once, and worse.
+/// Renders the warning of a split brain, two masters, a lost majority or an overloaded pool.
 pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     if !lab.player.world().config().shape().has_roles() {
-        return super::pool::alarm(lab);
+        return pool::alarm(lab);
     }
     let recorder = lab.player.metrics_recorder();
     let (class, text) = if recorder.split_brains().last().is_some_and(|split| split.until.is_none()) {
@@ -32,16 +33,16 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     } else {
         html! { { text } }
     };
-    let has_door = lab.env.loaded && recorder.split_brain_now().is_some();
+    let has_why_button = lab.env.loaded && recorder.split_brain_now().is_some();
     html! {
         <p {class} role="status">
             { Icon::Alert.html() }{ text }
-            if has_door { { why_button(lab, effects, "why-split", Why::SplitBrain) } }
+            if has_why_button { { why_button(lab, effects, "why-split", Why::SplitBrain) } }
         </p>
     }
 }
 
-/// Why nothing goes on although machines are up.
+/// Renders the warning that a lost majority blocks progress, although some machines are up.
 fn no_majority(lab: &Lab) -> Html {
     let world = lab.player.world();
     let Some(quorum) = Quorum::of(world).filter(|quorum| quorum.is_lost()) else { return html! {} };
@@ -51,14 +52,14 @@ fn no_majority(lab: &Lab) -> Html {
         _ => Deciding::Promotions,
     };
     let text = ha_lab_text::cluster::no_majority(lab.lang, of, quorum.up, quorum.voters);
-    // Beside the last client, where the stage has room.
+    // The warning goes in the free space beside the last client.
     let clients = lab.plan.places.iter().filter(|place| matches!(place.part, Part::Client(_)));
-    let room = lab.plan.width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 32.0;
-    let style = (!lab.env.narrow).then(|| format!("max-width:{}px", whole(room.clamp(130.0, 300.0))));
+    let free_width = lab.plan.width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 32.0;
+    let style = (!lab.env.narrow).then(|| format!("max-width:{}px", whole(free_width.clamp(130.0, 300.0))));
     html! { <p class="alarm pressure" {style} role="status" data-testid="no-majority">{ Icon::Alert.html() }{ text }</p> }
 }
 
-/// The only hint of the first visit: at the master's kill button.
+/// Renders the first visit's hint, at the master's kill button.
 pub fn hint(lab: &Lab) -> Html {
     let Some(master) = lab.master().filter(|_| lab.hint) else { return html! {} };
     let rect = lab.plan.rect(master);

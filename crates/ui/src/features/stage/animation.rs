@@ -12,12 +12,12 @@ use super::painter::Painter;
 use crate::browser::by_id;
 use crate::core::Lab;
 
-/// Real time for which a lost message leaves its cross.
+/// How long the cross for a lost message is visible, in real time.
 const CROSS_MS: f64 = 1_400.0;
-/// Length of the circle of a countdown ring.
-const RING: f64 = std::f64::consts::TAU * 7.0;
-/// How far beside a line messages travel.
-const LANE: f64 = 4.0;
+/// The circumference of a countdown ring.
+const RING_LENGTH: f64 = std::f64::consts::TAU * 7.0;
+/// The distance between a link and the messages that travel along it.
+const LANE_OFFSET: f64 = 4.0;
 
 /// The canvas of one run's stage.
 pub struct Animation {
@@ -41,7 +41,7 @@ impl Animation {
 
     /// Paints the messages and the countdown rings at the playhead.
     pub fn paint(&mut self, lab: &Lab) {
-        turn_rings(lab);
+        update_rings(lab);
         let Self { painter, routes } = self;
         painter.clear();
         let now = lab.player.now();
@@ -58,30 +58,30 @@ impl Animation {
 
         let is_cut = |link: &view::Link| lab.is_cut(link);
         for ((from, to), flights) in &groups {
-            let way = route(*from, *to);
-            let (path, reversed) = (&way.0, way.1);
-            let free: Vec<_> = flights.iter().filter(|flight| !flight.held).collect();
-            let flight_us: u64 = free.iter().map(|flight| flight.arrives.since(flight.sent)).sum();
-            let mean_us = flight_us.checked_div(free.len() as u64).unwrap_or(0);
-            if view::is_crowded(free.len(), mean_us, speed) {
-                let tint = free.first().map_or(Tint::Line, |flight| view::mark(flight.brief.kind).tint);
-                let per_s = free.len() as f64 * speed as f64 * 1_000.0 / mean_us.max(1) as f64;
+            let cached = route(*from, *to);
+            let (path, reversed) = (&cached.0, cached.1);
+            let moving: Vec<_> = flights.iter().filter(|flight| !flight.held).collect();
+            let flight_us: u64 = moving.iter().map(|flight| flight.arrives.since(flight.sent)).sum();
+            let mean_us = flight_us.checked_div(moving.len() as u64).unwrap_or(0);
+            if view::is_crowded(moving.len(), mean_us, speed) {
+                let tint = moving.first().map_or(Tint::Line, |flight| view::mark(flight.brief.kind).tint);
+                let per_s = moving.len() as f64 * speed as f64 * 1_000.0 / mean_us.max(1) as f64;
                 painter.stream(path, tint, per_s);
             } else {
-                for flight in free {
+                for flight in moving {
                     let mut share = view::progress(now, flight.sent, flight.arrives);
                     if lab.env.reduced_motion {
                         share = ((share * 3.0).floor().min(2.0) + 0.5) / 3.0;
                     }
-                    painter.mark(path.lane(share, reversed, LANE), view::mark(flight.brief.kind), false);
+                    painter.mark(path.lane(share, reversed, LANE_OFFSET), view::mark(flight.brief.kind), false);
                 }
             }
-            for (place, flight) in flights.iter().filter(|flight| flight.held).take(6).enumerate() {
-                // A queue before the barrier, as cars stand on their side of the road.
+            for (position, flight) in flights.iter().filter(|flight| flight.held).take(6).enumerate() {
+                // Held messages queue up in their lane, in front of the cut.
                 let barrier = plan.cut_point(*from, *to, is_cut).map_or(0.5, |at| path.nearest(at));
                 let barrier = if reversed { 1.0 - barrier } else { barrier };
-                let back = (14.0 + 12.0 * place as f64) / path.length().max(1.0);
-                let at = path.lane((barrier - back).max(0.02), reversed, LANE);
+                let back = (14.0 + 12.0 * position as f64) / path.length().max(1.0);
+                let at = path.lane((barrier - back).max(0.02), reversed, LANE_OFFSET);
                 painter.mark(at, view::mark(flight.brief.kind), true);
             }
         }
@@ -91,14 +91,14 @@ impl Animation {
             if age >= 1.0 {
                 continue;
             }
-            let way = route(lost.flight.from, lost.flight.to);
-            let (path, reversed) = (&way.0, way.1);
+            let cached = route(lost.flight.from, lost.flight.to);
+            let (path, reversed) = (&cached.0, cached.1);
             let end = 1.0 - 12.0 / path.length().max(24.0);
             let share = view::progress(lost.at, lost.flight.sent, lost.flight.arrives).clamp(0.08, end);
-            let on_the_way = path.lane(share, reversed, LANE);
+            let in_flight = path.lane(share, reversed, LANE_OFFSET);
             let at = match lost.why {
-                Loss::Cut => plan.cut_point(lost.flight.from, lost.flight.to, is_cut).unwrap_or(on_the_way),
-                _ => on_the_way,
+                Loss::Cut => plan.cut_point(lost.flight.from, lost.flight.to, is_cut).unwrap_or(in_flight),
+                _ => in_flight,
             };
             painter.cross(at, age);
         }
@@ -106,7 +106,7 @@ impl Animation {
 }
 
 /// Sets the countdown ring on each card. This writes to the DOM directly, because it changes in every frame.
-fn turn_rings(lab: &Lab) {
+fn update_rings(lab: &Lab) {
     let world = lab.player.world();
     let layout = &world.config().layout;
     let timer = |id: MachineId| {
@@ -116,7 +116,7 @@ fn turn_rings(lab: &Lab) {
     };
     let set = |id: MachineId, elapsed: f64| {
         if let Some(ring) = by_id(&lab.id(&format!("ring-{}", id.number()))) {
-            let dashes = format!("{} {}", view::tenths(elapsed * RING), view::tenths(RING));
+            let dashes = format!("{} {}", view::tenths(elapsed * RING_LENGTH), view::tenths(RING_LENGTH));
             let _ = ring.set_attribute("stroke-dasharray", &dashes);
         }
     };

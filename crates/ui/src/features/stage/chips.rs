@@ -15,7 +15,7 @@ use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::labels::strategy_name;
 
-/// What is configured, in a word each; a click leads to the options.
+/// Renders the main settings as chips. A click on one opens its settings page.
 pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let (t, lang) = (lab.lang.texts(), lab.lang);
     let config = lab.player.world().config();
@@ -59,7 +59,7 @@ pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
                 { chip(effects, t.chip_fencing, &fencing, form::Page::Failover) }
                 if shape.is_managed() { { members_chip(lab, effects) } }
             }
-            // A tier of deciders leaves no room for two rows; the stage shows the router anyway.
+            // A row of deciders leaves no room for a second row of chips, and the stage shows the router anyway.
             if config.layout.deciders().is_empty() {
                 { chip(effects, option_name!(lang, router), router, form::Page::Router) }
             }
@@ -67,7 +67,7 @@ pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
 }
 
-/// How the members of an ensemble agree, and what their clients may read. The router would take a second row; the stage shows it.
+/// Renders an ensemble's protocol, size and read level. The router would need a second row, and the stage shows it anyway.
 fn ensemble_chips(lab: &Lab, ensemble: &EnsembleConfig, effects: &Callback<Effect>) -> Html {
     let o = lab.lang.options();
     let protocol = match ensemble.protocol {
@@ -87,7 +87,7 @@ fn ensemble_chips(lab: &Lab, ensemble: &EnsembleConfig, effects: &Callback<Effec
     }
 }
 
-/// One of them. The protocol goes without a name: with it, the row would be too long.
+/// Renders one chip. The protocol's chip has an empty `name`, because the row would otherwise be too long.
 fn chip(effects: &Callback<Effect>, name: &'static str, value: &str, page: form::Page) -> Html {
     html! {
         <button type="button" class="chip" onclick={on(effects, Effect::Open(Dialog::Settings(page)))}>
@@ -96,7 +96,6 @@ fn chip(effects: &Callback<Effect>, name: &'static str, value: &str, page: form:
     }
 }
 
-/// What is configured, in a word each.
 fn pool_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let Some(options) = options(lab.player.world()) else { return html! {} };
     let p = lab.lang.pool_options();
@@ -107,7 +106,7 @@ fn pool_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
         Some(check) if check.deep => p.deep.name,
         Some(_) => t.yes,
     };
-    let yes = |is: bool| if is { t.yes } else { t.none };
+    let yes_or_none = |is_on: bool| if is_on { t.yes } else { t.none };
     let client_budget = lab.player.world().config().clients.retry_budget;
     let budget = client_budget.or(balancer.retries.and_then(|retries| retries.budget));
     let page = form::Page::Balancer;
@@ -115,13 +114,12 @@ fn pool_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
         <>
             { chip(effects, p.strategy.name, strategy_name(p, balancer.strategy), page) }
             { chip(effects, p.check.name, checks, page) }
-            { chip(effects, p.ejection.name, yes(balancer.ejection.is_some()), page) }
-            { chip(effects, p.budget.name, yes(budget.is_some()), page) }
+            { chip(effects, p.ejection.name, yes_or_none(balancer.ejection.is_some()), page) }
+            { chip(effects, p.budget.name, yes_or_none(budget.is_some()), page) }
         </>
     }
 }
 
-/// What is configured, in a word each.
 fn cluster_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let config = lab.player.world().config();
     let (o, c) = (lab.lang.options(), lab.lang.cluster_options());
@@ -145,7 +143,7 @@ fn cluster_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
 }
 
-/// How many members the ensemble has, and how many losses it survives.
+/// Renders the size of the ensemble, and how many failures it tolerates.
 fn members_chip(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let members = Quorum::of(lab.player.world()).map_or(0, |quorum| quorum.voters);
     let (losses, even) = survives(members);
@@ -161,7 +159,7 @@ fn members_chip(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
 }
 
-/// A master and its standbys under the manager's lease.
+/// Whether the system has one master, which holds a lease from the manager.
 fn has_lease(lab: &Lab) -> bool {
     let shape = lab.player.world().config().shape();
     shape.is_managed() && shape.masters == Masters::One

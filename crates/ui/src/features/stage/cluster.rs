@@ -15,17 +15,16 @@ use crate::widgets::icons::Icon;
 use crate::widgets::labels::shard_role;
 use crate::widgets::styles::{Styles, class_list, position_style};
 
-/// What only a cluster needs of the style sheet.
 const STYLES: &str = include_str!("../../../../../assets/styles/cluster.css");
 
-/// The cards of all workers.
+/// Renders the cards of all workers.
 pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! { <>{ for workers(lab.player.world()).iter().map(|worker| card(lab, worker, effects)) }</> }
 }
 
-/// For tests.
-fn word(standing: WorkerStatus) -> &'static str {
-    match standing {
+/// Returns the value of `data-standing`, which the browser tests read.
+fn status_id(status: WorkerStatus) -> &'static str {
+    match status {
         WorkerStatus::Owner => "owner",
         WorkerStatus::Holder => "holder",
         WorkerStatus::Idle => "idle",
@@ -36,13 +35,13 @@ fn word(standing: WorkerStatus) -> &'static str {
     }
 }
 
-fn marks(lab: &Lab, shards: &[ShardView]) -> Html {
+fn shard_list(lab: &Lab, shards: &[ShardView]) -> Html {
     let w = lab.lang.cluster_texts();
     html! {
         <ul class="shards">
             { for shards.iter().map(|shard| {
-                let (class, words) = shard_role(w, shard.hold);
-                let title = format!("{}: {words}", i18n::shard(lab.lang, shard.shard));
+                let (class, wording) = shard_role(w, shard.hold);
+                let title = format!("{}: {wording}", i18n::shard(lab.lang, shard.shard));
                 html! {
                     <li key={shard.shard} class={class} title={title.clone()} data-shard={(shard.shard + 1).to_string()}>
                         <span aria-hidden="true">{ shard.shard + 1 }</span><span class="sr">{ title }</span>
@@ -59,44 +58,45 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     let machine = worker.machine;
     let number = machine.number();
     let name = lab.names.heading(lab.lang, machine);
-    let CardText { badge: is, line, ends: [left, right], flags: odd } = lab.speaker().holder(worker);
+    let CardText { badge: role_badge, line, ends: [left, right], flags: card_flags } = lab.speaker().holder(worker);
     let small = lab.plan.density == Density::Chip;
     let selected = lab.selected == machine;
     let classes = class_list(&[
         ("box node worker", true),
-        (is.tone.word(), true),
+        (role_badge.tone.word(), true),
         ("selected", selected),
         ("compact", !small),
         ("chipped", small),
     ]);
-    let on_it = Target::of(&lab.player.world().config().layout, machine);
+    let target = Target::of(&lab.player.world().config().layout, machine);
     let button = |test_id: String, class: &'static str, text: &'static str, action: Action| {
         Button { test_id, class, text, title: &format!("{text}: {name}"), ..Button::default() }
             .html(effects, Effect::Act(action))
     };
     let kill = if worker.health == Health::Down {
-        button(format!("restart-{number}"), "go", t.restart_node, Action::Restart { on: on_it })
+        button(format!("restart-{number}"), "go", t.restart_node, Action::Restart { on: target })
     } else {
-        button(format!("kill-{number}"), "kill", t.kill, Action::MachineCrash { on: on_it })
+        button(format!("kill-{number}"), "kill", t.kill, Action::MachineCrash { on: target })
     };
     let second = if let Some(shard) = worker.ownerless.first().filter(|_| worker.health != Health::Down) {
         button(format!("accept-{number}"), "kill", w.accept_loss, Action::AcceptLoss { shard: *shard })
     } else if worker.standing == WorkerStatus::Spare {
-        button(format!("join-{number}"), "go", w.join, Action::Join { on: on_it })
+        button(format!("join-{number}"), "go", w.join, Action::Join { on: target })
     } else if worker.leaving {
-        button(format!("ready-{number}"), "go", t.undrain, Action::Ready { on: on_it })
+        button(format!("ready-{number}"), "go", t.undrain, Action::Ready { on: target })
     } else if worker.health == Health::Up {
-        button(format!("drain-{number}"), "", t.drain, Action::Drain { on: on_it })
+        button(format!("drain-{number}"), "", t.drain, Action::Drain { on: target })
     } else {
         html! {}
     };
     let more = format!("{}: {name}", t.more_about);
-    // A small card has no room for more beside "restart", nor a large one beside "accept loss"; "break something" has it all.
+    // The menu doesn't fit beside "restart" on a small card, or beside "accept loss" on a large one. The toolbar opens the same dialog.
     let has_menu = if small { worker.health != Health::Down } else { worker.ownerless.is_empty() };
     html! {
         <article class={classes} style={position_style(lab.plan.rect(machine))} key={format!("m{machine:?}")}
             data-testid={format!("node-{number}")} data-role="holder" data-state={worker.health.word()}
-            data-standing={word(worker.standing)} aria-label={format!("{name}: {}", is.word)} onclick={on(effects, Effect::Select(machine))}>
+            data-standing={status_id(worker.standing)} aria-label={format!("{name}: {}", role_badge.word)}
+            onclick={on(effects, Effect::Select(machine))}>
             <div class="top">
                 <button type="button" class="name" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
                     title={format!("{}: {name}", w.worker)} onclick={on(effects, Effect::Select(machine))}>
@@ -106,10 +106,10 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
                     <span>{ name.clone() }</span>
                 </button>
                 { sequence(w, worker) }
-                { badge(is, 12) }
+                { badge(role_badge, 12) }
             </div>
             <p class="line" title={line.clone()}>{ line.clone() }</p>
-            { marks(lab, &worker.shards) }
+            { shard_list(lab, &worker.shards) }
             <div class="ends" title={line}><span>{ left }</span><span>{ right }</span></div>
             <div class="acts">
                 { kill }
@@ -119,12 +119,12 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
                         .html(effects, Effect::Open(Dialog::Faults(machine))) }
                 }
             </div>
-            { flags(odd) }
+            { flags(card_flags) }
         </article>
     }
 }
 
-/// The number of its ephemeral node, and whether it coordinates the others.
+/// Renders the sequence number of a worker's ephemeral node, and a mark if the worker is the coordinator.
 fn sequence(w: &'static ClusterTexts, worker: &WorkerView) -> Html {
     let Some(number) = worker.sequence else { return html! {} };
     let title = format!("{}: {}", w.sequence_node, node_name(number));
@@ -140,10 +140,10 @@ fn sequence(w: &'static ClusterTexts, worker: &WorkerView) -> Html {
     }
 }
 
-/// Below this width a member's box has a shorter role; below [`SLIM`] no ring, and fewer letters.
+/// Below this width, a member's box shows a shorter role. Below [`SLIM`], it also has no ring and less text.
 const TIGHT: f64 = 186.0;
 
-/// A member of the manager.
+/// Renders the box of an ensemble member.
 pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let w = lab.lang.cluster_texts();
@@ -151,23 +151,23 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     let number = machine.number();
     let view = member_view(&lab.player, machine);
     let name = lab.names.heading(lab.lang, machine);
-    let words = lab.names.spoken_by(machine);
-    let CardText { badge: is, line, .. } = lab.speaker().member(machine, &view, at.rect.w);
+    let wording = lab.names.spoken_by(machine);
+    let CardText { badge: role_badge, line, .. } = lab.speaker().member(machine, &view, at.rect.w);
     let title = if view.health == Health::Up {
-        let numbers = i18n::member_numbers(lab.lang, (view.term, view.committed, view.last), &words);
-        format!("{} · {numbers}", doing(lab.lang, view.doing, &words))
+        let numbers = i18n::member_numbers(lab.lang, (view.term, view.committed, view.last), &wording);
+        format!("{} · {numbers}", doing(lab.lang, view.doing, &wording))
     } else {
-        doing(lab.lang, view.doing, &words)
+        doing(lab.lang, view.doing, &wording)
     };
     let selected = lab.selected == machine;
     let classes = class_list(&[
         ("box small node member", true),
-        (is.tone.word(), true),
+        (role_badge.tone.word(), true),
         ("selected", selected),
         ("tight", at.rect.w < TIGHT),
         ("slim", at.rect.w < SLIM),
     ]);
-    let on_it = Target::of(&lab.player.world().config().layout, machine);
+    let target = Target::of(&lab.player.world().config().layout, machine);
     let kill = if view.health == Health::Down {
         let title = format!("{}: {name}", t.restart_node);
         Button {
@@ -177,7 +177,7 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
             title: &title,
             ..Button::default()
         }
-        .html(effects, Effect::Act(Action::Restart { on: on_it }))
+        .html(effects, Effect::Act(Action::Restart { on: target }))
     } else {
         let title = format!("{}: {name}", t.kill);
         Button {
@@ -187,38 +187,38 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
             title: &title,
             ..Button::default()
         }
-        .html(effects, Effect::Act(Action::MachineCrash { on: on_it }))
+        .html(effects, Effect::Act(Action::MachineCrash { on: target }))
     };
     let role_word = view.role.map_or("none", |role| if role == Role::Leader { "leader" } else { "member" });
     html! {
         <article class={classes} style={position_style(at.rect)} key={format!("m{machine:?}")}
             data-testid={format!("node-{number}")} data-role={role_word} data-state={view.health.word()}
-            aria-label={format!("{} {name}: {}", w.member, is.word)} title={title} onclick={on(effects, Effect::Select(machine))}>
+            aria-label={format!("{} {name}: {}", w.member, role_badge.word)} title={title} onclick={on(effects, Effect::Select(machine))}>
             <svg class="ring" width="19" height="19" viewBox="-9.5 -9.5 19 19" aria-hidden="true">
                 <circle r="7" /><circle class="run" r="7" id={lab.id(&format!("ring-{number}"))} />
             </svg>
             <button type="button" class="who" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
                 onclick={on(effects, Effect::Select(machine))}>
-                <b>{ name }{ badge(is, 11) }</b><span>{ line }</span>
+                <b>{ name }{ badge(role_badge, 11) }</b><span>{ line }</span>
             </button>
             { kill }
         </article>
     }
 }
 
-/// Where a balancer leads the requests of each shard: "1 → A · 2 → B", or "1→A 2→B" in a narrow box.
+/// Returns a balancer's route for each shard: "1 → A · 2 → B", or "1→A 2→B" in a narrow box.
 pub fn balancer_line(lab: &Lab, machine: MachineId) -> String {
     let name = |to: Option<MachineId>| to.map_or_else(|| "?".to_owned(), |to| lab.names.name(lab.lang, to));
     let routes = routes(lab.player.world(), machine);
-    let (arrow, then) = if lab.plan.rect(machine).w < 200.0 { ("→", " ") } else { (" → ", " · ") };
+    let (arrow, separator) = if lab.plan.rect(machine).w < 200.0 { ("→", " ") } else { (" → ", " · ") };
     let routes: Vec<String> = (1..).zip(routes).map(|(shard, (_, to))| format!("{shard}{arrow}{}", name(to))).collect();
-    routes.join(then)
+    routes.join(separator)
 }
 
-/// The line between workers and manager, and its name.
+/// Renders the network between the workers and the manager.
 pub fn network(lab: &Lab) -> Html {
     let Some(network) = &lab.plan.network else { return html! {} };
-    // Within the picture, so that it comes and goes with it.
+    // The style sheet is mounted here, so that it applies exactly while a cluster is drawn.
     let lines = network.lines.iter().map(|line| html! { <path class="wire" d={line.d.clone()} /> });
     html! { <><Styles css={STYLES} /><g class="net">{ for lines }</g></> }
 }

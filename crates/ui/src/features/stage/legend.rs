@@ -5,7 +5,7 @@ use yew::{Html, html};
 use crate::core::Lab;
 use crate::widgets::terms::terms;
 
-/// What the moving marks mean, and how time is shown.
+/// Renders the meaning of each message symbol, and whether the timings are realistic or slowed down.
 pub fn view(lab: &Lab) -> Html {
     let t = lab.lang.texts();
     let item = |shape: Html, name: &'static str| {

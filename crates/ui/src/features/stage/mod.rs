@@ -91,17 +91,14 @@ impl Feature for StageDetails {
         match slot {
             Slot::Chips => Some(chips::chips(lab, &link.effects)),
             Slot::Legend => Some(legend::view(lab)),
-            Slot::Summary => Some(summary::story(lab, &link.effects)),
+            Slot::Summary => Some(summary::view(lab, &link.effects)),
             Slot::Dialog(Dialog::Description) => {
                 let scenario = lab.player.scenario();
                 let description = terms(lab, &unbroken(localized(lab.lang, &scenario.story)));
                 let body = html! { <div class="body tale" tabindex="0"><p>{ description }</p></div> };
                 let title = localized(lab.lang, &scenario.title);
-                Some(dialog::Content { class: "slim", title, body, ..Default::default() }.html(
-                    lab,
-                    &link.effects,
-                    slots,
-                ))
+                let content = dialog::Content { class: "slim", title, body, ..Default::default() };
+                Some(content.html(lab, &link.effects, slots))
             }
             _ => None,
         }

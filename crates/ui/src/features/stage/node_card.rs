@@ -6,14 +6,14 @@ use ha_lab_view as view;
 use ha_lab_view::{CardText, Cell, Density, Health, NodeView};
 use yew::{Callback, Html, html};
 
-use super::picture::{badge, flags, is_selected};
+use super::picture::{badge, flags};
 use crate::core::{Dialog, Effect, Lab};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 
-/// The newest entries of its log, beside those of the others.
-fn bar(node: &NodeView, window: &[u32]) -> Html {
+/// Renders the newest entries of a node's log, aligned with those of the other nodes.
+fn log_bar(node: &NodeView, window: &[u32]) -> Html {
     let cells = view::cells(window, node.log).map(|cell| {
         html! { <i class={match cell {
             Cell::Committed => "",
@@ -26,13 +26,13 @@ fn bar(node: &NodeView, window: &[u32]) -> Html {
     html! { <>{ for cells }</> }
 }
 
-/// What can be done to a node besides killing it.
-fn other_acts(lab: &Lab, node: &NodeView, effects: &Callback<Effect>) -> Html {
+/// Renders the buttons other than kill and restart.
+fn other_buttons(lab: &Lab, node: &NodeView, effects: &Callback<Effect>) -> Html {
     let machine = node.machine;
     let name = lab.names.heading(lab.lang, machine);
-    let on_it = Target::of(&lab.player.world().config().layout, machine);
-    let button = |word: &'static str, class: &'static str, action: Action| {
-        Button { text: word, class, title: &format!("{word}: {name}"), ..Button::default() }
+    let target = Target::of(&lab.player.world().config().layout, machine);
+    let button = |label: &'static str, class: &'static str, action: Action| {
+        Button { text: label, class, title: &format!("{label}: {name}"), ..Button::default() }
             .html(effects, Effect::Act(action))
     };
     let more = format!("{}: {name}", text!(lab.lang, more_about));
@@ -41,8 +41,8 @@ fn other_acts(lab: &Lab, node: &NodeView, effects: &Callback<Effect>) -> Html {
             if lab.plan.density != Density::Chip {
                 { match node.health {
                     Health::Down | Health::Starting => html! {},
-                    Health::Frozen => button(text!(lab.lang, thaw), "go", Action::Thaw { on: on_it }),
-                    Health::Up => button(text!(lab.lang, freeze), "", Action::Freeze { on: on_it }),
+                    Health::Frozen => button(text!(lab.lang, thaw), "go", Action::Thaw { on: target }),
+                    Health::Up => button(text!(lab.lang, freeze), "", Action::Freeze { on: target }),
                 } }
             }
             { Button { class: "menu", icon: Some(Icon::More), title: &more, ..Button::default() }
@@ -51,24 +51,25 @@ fn other_acts(lab: &Lab, node: &NodeView, effects: &Callback<Effect>) -> Html {
     }
 }
 
-pub(super) fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callback<Effect>) -> Html {
+pub fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callback<Effect>) -> Html {
     let machine = node.machine;
     let number = machine.number();
     let name = lab.names.heading(lab.lang, machine);
-    let CardText { badge: is, line, ends: [log, right], flags: odd } = lab.speaker().node(node);
-    let uneasy = matches!(node.doing, Doing::Follows { silent_us, limit_us, .. } if silent_us * 100 > limit_us * 55);
-    let dense = lab.plan.density;
-    let selected = is_selected(lab, machine);
+    let CardText { badge: role_badge, line, ends: [log, right], flags: card_flags } = lab.speaker().node(node);
+    let is_near_timeout =
+        matches!(node.doing, Doing::Follows { silent_us, limit_us, .. } if silent_us * 100 > limit_us * 55);
+    let density = lab.plan.density;
+    let selected = lab.selected == machine;
     let classes = class_list(&[
         ("box node", true),
-        (is.tone.word(), true),
-        ("uneasy", uneasy),
+        (role_badge.tone.word(), true),
+        ("uneasy", is_near_timeout),
         ("selected", selected),
-        ("compact", dense == Density::Compact),
-        ("chipped", dense == Density::Chip),
+        ("compact", density == Density::Compact),
+        ("chipped", density == Density::Chip),
     ]);
     let layout = &lab.player.world().config().layout;
-    let on_it = Target::of(layout, machine);
+    let target = Target::of(layout, machine);
     let kill = if node.health == Health::Down {
         Button {
             test_id: format!("restart-{number}"),
@@ -77,7 +78,7 @@ pub(super) fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callbac
             title: &format!("{}: {name}", text!(lab.lang, restart_node)),
             ..Button::default()
         }
-        .html(effects, Effect::Act(Action::Restart { on: on_it }))
+        .html(effects, Effect::Act(Action::Restart { on: target }))
     } else {
         Button {
             test_id: format!("kill-{number}"),
@@ -86,12 +87,12 @@ pub(super) fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callbac
             title: &format!("{}: {name}", text!(lab.lang, kill)),
             ..Button::default()
         }
-        .html(effects, Effect::Act(Action::MachineCrash { on: on_it }))
+        .html(effects, Effect::Act(Action::MachineCrash { on: target }))
     };
     html! {
         <article class={classes} style={position_style(lab.plan.rect(machine))} key={format!("m{machine:?}")}
             data-testid={format!("node-{number}")} data-role={node.role_word()} data-state={node.health.word()}
-            aria-label={format!("{name}: {}", is.word)} onclick={on(effects, Effect::Select(machine))}>
+            aria-label={format!("{name}: {}", role_badge.word)} onclick={on(effects, Effect::Select(machine))}>
             <div class="top">
                 <button type="button" class="name" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
                     title={format!("{}: {name}", text!(lab.lang, node))}
@@ -101,16 +102,16 @@ pub(super) fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callbac
                     </svg>
                     <span>{ name.clone() }</span>
                 </button>
-                { badge(is, 12) }
+                { badge(role_badge, 12) }
             </div>
             <p class="line">{ unbroken(&line) }</p>
-            <div class="bar" aria-hidden="true">if lab.env.loaded { { bar(node, window) } }</div>
+            <div class="bar" aria-hidden="true">if lab.env.loaded { { log_bar(node, window) } }</div>
             <div class="ends"><span>{ log }</span><span>{ right }</span></div>
             <div class="acts">
                 { kill }
-                if lab.env.loaded { { other_acts(lab, node, effects) } }
+                if lab.env.loaded { { other_buttons(lab, node, effects) } }
             </div>
-            { flags(odd) }
+            { flags(card_flags) }
         </article>
     }
 }

@@ -1,4 +1,4 @@
-//! Everything that moves, drawn on one canvas over the still parts of the stage.
+//! Draws messages on the canvas that lies above the static parts of the stage.
 
 use ha_lab_view::{Mark, Path, Point, Tint};
 use wasm_bindgen::JsCast as _;
@@ -15,7 +15,7 @@ pub struct Painter {
 }
 
 impl Painter {
-    /// Paints on the canvas with this id, if it is there.
+    /// Returns a painter for the canvas with this id, if it exists.
     pub fn new(id: &str) -> Option<Self> {
         let canvas: HtmlCanvasElement = browser::by_id(id)?.dyn_into().ok()?;
         let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
@@ -37,7 +37,6 @@ impl Painter {
         self.canvas.is_connected()
     }
 
-    /// An empty picture.
     pub fn clear(&self) {
         self.context.clear_rect(0.0, 0.0, self.size.0, self.size.1);
     }
@@ -46,7 +45,7 @@ impl Painter {
         &self.colours[tint as usize]
     }
 
-    /// A message.
+    /// Draws a message.
     pub fn mark(&self, at: Point, mark: Mark, faded: bool) {
         let c = &self.context;
         let Mark { shape, tint, size: s } = mark;
@@ -81,7 +80,7 @@ impl Painter {
         }
     }
 
-    /// The cross of a message that was lost here; `age` runs from 0 to 1.
+    /// Draws the cross for a lost message. It fades as `age` goes from 0 to 1.
     pub fn cross(&self, at: Point, age: f64) {
         let c = &self.context;
         c.set_global_alpha((1.0 - age).clamp(0.0, 1.0));
@@ -97,7 +96,7 @@ impl Painter {
         c.set_global_alpha(1.0);
     }
 
-    /// Traffic that is too dense for dots: the denser, the broader.
+    /// Draws traffic that is too dense for single messages as a line, which is wider at a higher rate.
     pub fn stream(&self, path: &Path, tint: Tint, messages_per_s: f64) {
         let c = &self.context;
         c.set_stroke_style_str(self.colour(tint));

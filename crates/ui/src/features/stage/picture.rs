@@ -13,14 +13,15 @@ use yew::{Callback, Html, html};
 
 use super::alarms::{alarm, hint};
 use super::node_card::card;
+use super::{cluster, pool};
 use crate::core::{CAPTION_MIN_HEIGHT, Dialog, Effect, Lab, Slot, Slots};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 
-/// The system with all that moves in it.
+/// Renders the system, and the canvas for its messages.
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-    // A window that is too low is scrolled; what stands below the picture stays below it.
+    // The minimum height makes a short window scroll, so that the picture doesn't overlap what is below it.
     let height = if lab.env.narrow { lab.plan.height } else { lab.plan.least_height };
     let size = if lab.is_stage_only() || lab.is_half() && !lab.env.narrow {
         let [width, height] = [lab.plan.width, lab.plan.height].map(whole);
@@ -29,14 +30,14 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     } else {
         format!("{}height:{}px", if lab.env.narrow { "" } else { "min-" }, whole(height.ceil()))
     };
-    let ways = view::current_routes(lab.player.world());
+    let routes = view::current_routes(lab.player.world());
     html! {
         <div class="picture" id={lab.id("picture")} style={size}>
-            { wires(lab, &ways, effects) }
+            { wires(lab, &routes, effects) }
             <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>
             { for lab.plan.places.iter().filter(|place| !matches!(place.part, Part::Data(_)))
-                .map(|place| helper(lab, place, &ways, effects)) }
-            { hub(lab, &ways) }
+                .map(|place| machine_box(lab, place, &routes, effects)) }
+            { hub(lab, &routes) }
             { cards(lab, effects) }
             { slots.all(Slot::PictureMarks) }
             if !lab.env.narrow { { captions(lab, effects, slots) } }
@@ -64,21 +65,21 @@ fn captions(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     }
 }
 
-/// The nodes that clients are led to.
+/// Renders the cards of the data nodes.
 fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let world = lab.player.world();
     if !world.config().shape().has_roles() {
-        return super::pool::cards(lab, effects);
+        return pool::cards(lab, effects);
     }
     if lab.has_shards() {
-        return super::cluster::cards(lab, effects);
+        return cluster::cards(lab, effects);
     }
     let window = if lab.env.loaded { view::window(view::leading_log(world)) } else { Vec::new() };
     let nodes = view::nodes(&lab.player);
     html! { <>{ for nodes.iter().map(|node| card(lab, node, &window, effects)) }</> }
 }
 
-/// How clients find the master, in a word.
+/// Returns a short name for how clients find the master.
 pub fn router_name(lang: Lang, router: Router) -> &'static str {
     match router {
         Router::Proxy { .. } => option_name!(lang, proxy),
@@ -88,25 +89,26 @@ pub fn router_name(lang: Lang, router: Router) -> &'static str {
     }
 }
 
-type Ways = [(MachineId, Option<MachineId>)];
+/// Each client or router, and the machine to which it currently sends requests.
+type Routes = [(MachineId, Option<MachineId>)];
 
-/// Whether a link is part of the way that requests take now.
-fn is_used(lab: &Lab, link: &view::Link, ways: &Ways) -> bool {
+/// Whether requests are currently routed over a link.
+fn is_used(lab: &Lab, link: &view::Link, routes: &Routes) -> bool {
     match link.ends {
         (a, Some(b)) => {
-            ways.contains(&(a, Some(b)))
+            routes.contains(&(a, Some(b)))
                 || matches!(
                     (lab.part(a), lab.part(b)),
                     (Part::Client(_), Part::Proxy(_) | Part::Balancer(_)) if is_next_hop(lab, a, b)
                 )
         }
         _ if link.net => false,
-        (a, None) => matches!(lab.part(a), Part::Client(_)) || ways.iter().any(|(_, to)| *to == Some(a)),
+        (a, None) => matches!(lab.part(a), Part::Client(_)) || routes.iter().any(|(_, to)| *to == Some(a)),
     }
 }
 
-fn is_next_hop(lab: &Lab, site: MachineId, to: MachineId) -> bool {
-    let process = lab.player.world().machine(site).process();
+fn is_next_hop(lab: &Lab, client: MachineId, to: MachineId) -> bool {
+    let process = lab.player.world().machine(client).process();
     let next = process.and_then(|process| match &process.kind {
         NodeKind::Client(client) => client.next_hop(),
         _ => None,
@@ -114,14 +116,14 @@ fn is_next_hop(lab: &Lab, site: MachineId, to: MachineId) -> bool {
     next == Some(to)
 }
 
-fn wires(lab: &Lab, ways: &Ways, effects: &Callback<Effect>) -> Html {
+fn wires(lab: &Lab, routes: &Routes, effects: &Callback<Effect>) -> Html {
     let world = lab.player.world();
     let is_dead = |id: MachineId| !world.machine(id).status().has_process();
     let (w, h) = (lab.plan.width, lab.plan.height);
     let lines = lab.plan.links.iter().enumerate().map(|(index, link)| {
         let (cut, impaired) = lab.link_state(link);
         let dead = is_dead(link.ends.0) || link.ends.1.is_some_and(is_dead);
-        let used = is_used(lab, link, ways);
+        let used = is_used(lab, link, routes);
         let class =
             class_list(&[("wire", true), ("used", used && !cut), ("dead", dead), ("cut", cut), ("impaired", impaired)]);
         html! {
@@ -134,7 +136,7 @@ fn wires(lab: &Lab, ways: &Ways, effects: &Callback<Effect>) -> Html {
     html! {
         <>
             <svg viewBox={format!("0 0 {} {}", whole(w), whole(h))} aria-hidden="true">
-                if lab.plan.network.is_some() { { super::cluster::network(lab) } }
+                if lab.plan.network.is_some() { { cluster::network(lab) } }
                 { for lines }
             </svg>
             if lab.env.loaded { { handles(lab, effects) } }
@@ -142,7 +144,7 @@ fn wires(lab: &Lab, ways: &Ways, effects: &Callback<Effect>) -> Html {
     }
 }
 
-/// A button on each link.
+/// Renders a button on each link that cuts or repairs it.
 fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let handles = lab.plan.links.iter().enumerate().map(|(index, link)| {
@@ -150,7 +152,7 @@ fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
         let name = |id| lab.names.name(lab.lang, id);
         let other = if link.net { lab.lang.cluster_texts().net_label } else { t.clients };
         let other = link.ends.1.map_or_else(|| other.to_owned(), name);
-        let what = if cut || impaired { t.mend_link } else { t.cut_link };
+        let verb = if cut || impaired { t.mend_link } else { t.cut_link };
         let state = if cut {
             t.link_cut
         } else if impaired {
@@ -158,7 +160,7 @@ fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
         } else {
             ""
         };
-        let title = format!("{what}: {} – {other} {state}", name(link.ends.0)).trim_end().to_owned();
+        let title = format!("{verb}: {} – {other} {state}", name(link.ends.0)).trim_end().to_owned();
         let style = format!("left:{}px;top:{}px", whole(link.handle.x), whole(link.handle.y));
         html! {
             <button type="button" key={link.name.clone()} id={lab.id(&format!("link-{index}"))}
@@ -173,18 +175,14 @@ fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! { <>{ for handles }</> }
 }
 
-pub(super) fn is_selected(lab: &Lab, machine: MachineId) -> bool {
-    lab.selected == machine
-}
-
-/// A machine without data: client site, proxy, witness, name server, fencing device, operator.
-fn helper(lab: &Lab, at: &Placement, ways: &Ways, effects: &Callback<Effect>) -> Html {
+/// Renders a machine other than a data node: clients, an ensemble member or a [`device`].
+fn machine_box(lab: &Lab, at: &Placement, routes: &Routes, effects: &Callback<Effect>) -> Html {
     let machine = at.machine;
     let world = lab.player.world();
     let health = Health::of(world.machine(machine).status());
     let name = lab.names.heading(lab.lang, machine);
-    let leads_to = ways.iter().find(|(who, _)| *who == machine).and_then(|(_, to)| *to);
-    let selected = is_selected(lab, machine);
+    let target = routes.iter().find(|(from, _)| *from == machine).and_then(|(_, to)| *to);
+    let selected = lab.selected == machine;
     if let Part::Client(_) = at.part {
         return html! {
             <div class={class_list(&[("box site", true), ("failing", health == Health::Down)])} style={position_style(at.rect)}
@@ -199,20 +197,20 @@ fn helper(lab: &Lab, at: &Placement, ways: &Ways, effects: &Callback<Effect>) ->
         };
     }
     if let Part::Member(_) = at.part {
-        return super::cluster::member(lab, at, effects);
+        return cluster::member(lab, at, effects);
     }
-    device(lab, at, leads_to, effects)
+    device(lab, at, target, effects)
 }
 
-/// What is neither client nor data node.
-fn device(lab: &Lab, at: &Placement, leads_to: Option<MachineId>, effects: &Callback<Effect>) -> Html {
+/// Renders a proxy, balancer, witness, Sentinel, DNS server, fencing device, storage or operator.
+fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callback<Effect>) -> Html {
     let machine = at.machine;
     let world = lab.player.world();
     let health = Health::of(world.machine(machine).status());
     let name = lab.names.heading(lab.lang, machine);
     let state = status(lab.lang, world.machine(machine).status());
     let process = world.machine(machine).process();
-    let selected = is_selected(lab, machine);
+    let selected = lab.selected == machine;
     let (icon, kind, role) = match at.part {
         Part::Witness => (Icon::Eye, text!(lab.lang, witness), "witness"),
         Part::Dns => (Icon::Book, text!(lab.lang, dns), "dns"),
@@ -232,15 +230,15 @@ fn device(lab: &Lab, at: &Placement, leads_to: Option<MachineId>, effects: &Call
     let (pool_line, pressure) = if !is_balancer {
         (String::new(), Pressure::Calm)
     } else if !world.config().shape().has_roles() {
-        super::pool::balancer_line(lab)
+        pool::balancer_line(lab)
     } else {
-        (super::cluster::balancer_line(lab, machine), Pressure::Calm)
+        (cluster::balancer_line(lab, machine), Pressure::Calm)
     };
     let line = if health != Health::Up {
         state.to_owned()
     } else if is_balancer {
         pool_line
-    } else if let (Part::Proxy(_), Some(to)) = (at.part, leads_to) {
+    } else if let (Part::Proxy(_), Some(to)) = (at.part, target) {
         format!("→ {}", lab.names.name(lab.lang, to))
     } else if let Part::Proxy(_) = at.part {
         text!(lab.lang, no_target).to_owned()
@@ -248,8 +246,8 @@ fn device(lab: &Lab, at: &Placement, leads_to: Option<MachineId>, effects: &Call
         match process.map(|process| &process.kind) {
             Some(NodeKind::Fencer(fencer)) => {
                 let data = &world.config().layout.data;
-                let at_work = data.iter().enumerate().filter(|(index, _)| fencer.is_at_work(*index)).map(|(_, id)| *id);
-                cuts_power(lab.lang, at_work, &lab.names)
+                let fenced = data.iter().enumerate().filter(|(index, _)| fencer.is_at_work(*index)).map(|(_, id)| *id);
+                cuts_power(lab.lang, fenced, &lab.names)
             }
             Some(NodeKind::Operator(operator)) => {
                 was_called(lab.lang, operator.calls().iter().map(|call| call.node), &lab.names)
@@ -286,14 +284,14 @@ fn device(lab: &Lab, at: &Placement, leads_to: Option<MachineId>, effects: &Call
     }
 }
 
-/// Where the clients' ways meet.
-fn hub(lab: &Lab, ways: &Ways) -> Html {
+/// Renders the point where the clients' routes meet, such as a virtual IP.
+fn hub(lab: &Lab, routes: &Routes) -> Html {
     let Some(rect) = lab.plan.hub else { return html! {} };
     let name = match lab.player.world().config().router {
         Router::Vip => option_name!(lab.lang, vip),
         other => router_name(lab.lang, other),
     };
-    let targets = sort::distinct(ways.iter().filter_map(|(_, to)| *to));
+    let targets = sort::distinct(routes.iter().filter_map(|(_, to)| *to));
     let to = lab.names.list(lab.lang, targets.into_iter());
     let to = if to.is_empty() { "→ ?".to_owned() } else { format!("→ {to}") };
     html! {
@@ -304,13 +302,13 @@ fn hub(lab: &Lab, ways: &Ways) -> Html {
     }
 }
 
-/// Its badge: a sign and a word.
-pub(super) fn badge(badge: Badge, size: u32) -> Html {
+/// Renders a card's badge: an icon and a label.
+pub fn badge(badge: Badge, size: u32) -> Html {
     html! { <span class="badge">{ Icon::from(badge.sign).sized(size) }<span>{ badge.word }</span></span> }
 }
 
-/// What is special about it, or odd.
-pub(super) fn flags(flags: [Option<Flag>; 2]) -> Html {
+/// Renders a card's notes and warnings.
+pub fn flags(flags: [Option<Flag>; 2]) -> Html {
     let flag = |Flag { word, is_bad }: Flag| {
         if is_bad {
             html! { <span class="flag bad">{ Icon::Alert.sized(11) }{ word }</span> }

@@ -14,14 +14,14 @@ use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 
-/// The cards of all nodes.
+/// Renders the cards of all nodes.
 pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! { <>{ for workers(lab.player.world()).iter().map(|worker| card(lab, worker, effects)) }</> }
 }
 
-/// For tests.
-fn word(standing: BackendStatus) -> &'static str {
-    match standing {
+/// Returns the value of `data-standing`, which the browser tests read.
+fn status_id(state: BackendStatus) -> &'static str {
+    match state {
         BackendStatus::In => "in",
         BackendStatus::Warming(_) => "warming",
         BackendStatus::Out => "out",
@@ -37,19 +37,19 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     let machine = worker.machine;
     let number = machine.number();
     let name = lab.names.heading(lab.lang, machine);
-    let CardText { badge: is, line, ends: [busy, waiting], flags: odd } = lab.speaker().worker(worker);
-    let dense = lab.plan.density;
+    let CardText { badge: role_badge, line, ends: [busy, waiting], flags: card_flags } = lab.speaker().worker(worker);
+    let density = lab.plan.density;
     let selected = lab.selected == machine;
     let classes = class_list(&[
         ("box node", true),
-        (is.tone.word(), true),
+        (role_badge.tone.word(), true),
         ("selected", selected),
-        ("compact", dense == Density::Compact),
-        ("chipped", dense == Density::Chip),
+        ("compact", density == Density::Compact),
+        ("chipped", density == Density::Chip),
     ]);
-    let on_it = Target::of(&lab.player.world().config().layout, machine);
-    let cells = slots(worker).map(|place| {
-        html! { <i class={match place {
+    let target = Target::of(&lab.player.world().config().layout, machine);
+    let cells = slots(worker).map(|slot| {
+        html! { <i class={match slot {
             Slot::Busy => "",
             Slot::Taken => "queued",
             Slot::Idle => "missing",
@@ -61,16 +61,16 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
             .html(effects, Effect::Act(action))
     };
     let kill = if worker.health == Health::Down {
-        button(format!("restart-{number}"), "go", t.restart_node, Action::Restart { on: on_it })
+        button(format!("restart-{number}"), "go", t.restart_node, Action::Restart { on: target })
     } else {
-        button(format!("kill-{number}"), "kill", t.kill, Action::MachineCrash { on: on_it })
+        button(format!("kill-{number}"), "kill", t.kill, Action::MachineCrash { on: target })
     };
     let drain = if worker.draining {
-        button(format!("ready-{number}"), "go", t.undrain, Action::Ready { on: on_it })
+        button(format!("ready-{number}"), "go", t.undrain, Action::Ready { on: target })
     } else {
-        button(format!("drain-{number}"), "", t.drain, Action::Drain { on: on_it })
+        button(format!("drain-{number}"), "", t.drain, Action::Drain { on: target })
     };
-    let small = dense == Density::Chip;
+    let small = density == Density::Chip;
     let more = format!("{}: {name}", t.more_about);
     let load = format!(
         "{} · {}",
@@ -80,12 +80,13 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     html! {
         <article class={classes} style={position_style(lab.plan.rect(machine))} key={format!("m{machine:?}")}
             data-testid={format!("node-{number}")} data-role="worker" data-state={worker.health.word()}
-            data-standing={word(worker.standing)} aria-label={format!("{name}: {}", is.word)} onclick={on(effects, Effect::Select(machine))}>
+            data-standing={status_id(worker.standing)} aria-label={format!("{name}: {}", role_badge.word)}
+            onclick={on(effects, Effect::Select(machine))}>
             <div class="top">
                 <button type="button" class="name" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
                     title={format!("{}: {name}", t.node)}
                     onclick={on(effects, Effect::Select(machine))}><span>{ name.clone() }</span></button>
-                { badge(is, 12) }
+                { badge(role_badge, 12) }
             </div>
             <p class="line">{ line }</p>
             <div class="bar" aria-hidden="true">{ for cells }</div>
@@ -93,18 +94,18 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
             <div class="acts">
                 { kill }
                 if !small { { drain } }
-                // Beside "restart" a small card has no room for more; "break something" has it all.
+                // The menu doesn't fit beside "restart" on a small card. The toolbar opens the same dialog.
                 if !small || worker.health != Health::Down {
                     { Button { class: "menu", icon: Some(Icon::More), title: &more, ..Button::default() }
                         .html(effects, Effect::Open(Dialog::Faults(machine))) }
                 }
             </div>
-            { flags(odd) }
+            { flags(card_flags) }
         </article>
     }
 }
 
-/// What a balancer says of the pool: its line, and how it is to be taken.
+/// Returns the status line of a balancer, and how close the pool is to overload.
 pub fn balancer_line(lab: &Lab) -> (String, Pressure) {
     match load(lab.player.world()) {
         Some(now) => (pool::load(lab.lang, now), now.pressure()),
@@ -112,7 +113,7 @@ pub fn balancer_line(lab: &Lab) -> (String, Pressure) {
     }
 }
 
-/// A warning before anything breaks, and while it does.
+/// Renders the warning that the pool is overloaded, or close to it.
 pub fn alarm(lab: &Lab) -> Html {
     let Some(now) = load(lab.player.world()) else { return html! {} };
     let class = match now.pressure() {
@@ -120,7 +121,7 @@ pub fn alarm(lab: &Lab) -> Html {
         Pressure::Tight => "alarm pressure",
         Pressure::Over => "alarm pressure split",
     };
-    // Beside the last balancer, where there is room: it may stand there for long.
+    // The warning can stay for a long time, so it goes in the free space beside the last balancer if it fits.
     let last = lab.player.world().config().layout.balancers.last();
     let style = last
         .map(|id| lab.plan.rect(*id))

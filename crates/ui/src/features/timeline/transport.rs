@@ -4,7 +4,7 @@ use ha_lab_engine::player::{SPEEDS, StepBy};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::sort;
 use ha_lab_text::{clock, times};
-use yew::{Callback, Event as DomEvent, Html, html};
+use yew::{Callback, Event, Html, html};
 
 use crate::core::{Effect, Lab};
 use crate::widgets::button::Button;
@@ -23,7 +23,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
         ..Button::default()
     };
     let now = clock(lab.player.now().us());
-    let (whole, fine) = now.split_at(now.len() - 3);
+    let (coarse, fine) = now.split_at(now.len() - 3);
     let speed = lab.pace.speed_permille;
     let mut speeds: Vec<u32> = SPEEDS.to_vec();
     if !speeds.contains(&speed) {
@@ -31,14 +31,14 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
         sort::by_key(&mut speeds, |one| *one);
     }
     let options = speeds.clone();
-    let here = speeds.iter().position(|option| *option == speed).unwrap_or(0);
-    let pick = effects.clone();
-    let onchange = move |event: DomEvent| {
+    let selected = speeds.iter().position(|option| *option == speed).unwrap_or(0);
+    let on_speed = effects.clone();
+    let onchange = move |event: Event| {
         if let Some(speed) = speeds.get(selected_index(&event)) {
-            pick.emit(Effect::SetSpeed(*speed));
+            on_speed.emit(Effect::SetSpeed(*speed));
         }
     };
-    // Beyond tenfold, fractions of the reached speed are noise.
+    // Above 10×, the fractions of the measured speed are noise.
     let rounded = |reached: u32| {
         let step = if reached > 10_000 { 1_000 } else { 100 };
         if reached > step { reached / step * step } else { reached }
@@ -55,19 +55,21 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
             { icon("restart", Icon::Restart, t.restart_same, false).html(effects, Effect::Restart { new_seed: false }) }
             { icon("restart-new", Icon::NewSeed, t.restart_new, false).html(effects, Effect::Restart { new_seed: true }) }
             <span class="sep"></span>
-            { icon("step-back", Icon::Back, t.step_back, lab.player.now() == SimTime::ZERO).html(effects, Effect::StepBack(StepBy::Event)) }
+            { icon("step-back", Icon::Back, t.step_back, lab.player.now() == SimTime::ZERO)
+                .html(effects, Effect::StepBack(StepBy::Event)) }
             { Button { test_id: "play".into(), class: "primary play", icon: Some(if playing { Icon::Pause } else { Icon::Play }),
-                title: if playing { t.pause } else { t.play }, pressed: Some(playing), ..Button::default() }.html(effects, Effect::TogglePlay) }
+                title: if playing { t.pause } else { t.play }, pressed: Some(playing), ..Button::default() }
+                .html(effects, Effect::TogglePlay) }
             { icon("step-forward", Icon::Forward, t.step_forward, false).html(effects, Effect::StepForward(StepBy::Event)) }
-            <span class="clock" data-testid="clock">{ whole.to_owned() }<small>{ fine.to_owned() }</small></span>
+            <span class="clock" data-testid="clock">{ coarse.to_owned() }<small>{ fine.to_owned() }</small></span>
             <label><span>{ t.speed }</span>
-                <select data-testid="speed" aria-label={t.speed} data-index={here.to_string()} {onchange}>
+                <select data-testid="speed" aria-label={t.speed} data-index={selected.to_string()} {onchange}>
                     { for options.iter().map(|option| html! {
                         <option selected={*option == speed}>{ times((*option).into()) }</option>
                     }) }
                 </select>
             </label>
-            if let Some((what, speed)) = note { <span class="note">{ what }{ " " }{ times(speed.into()) }</span> }
+            if let Some((label, speed)) = note { <span class="note">{ label }{ " " }{ times(speed.into()) }</span> }
             { Button { class: "text slow", test_id: "slow-at-faults".into(), icon: Some(Icon::Snail), text: t.slow_at_faults,
                 pressed: Some(lab.pace.slow_at_faults), ..Button::default() }
                 .html(effects, Effect::ToggleSlowAtFaults) }
@@ -80,7 +82,8 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                 .html(effects, Effect::Redo) }
             <span class="end">
                 if past {
-                    { Button { class: "text", test_id: "to-end".into(), text: t.back_to_now, ..Button::default() }.html(effects, Effect::SeekEnd) }
+                    { Button { class: "text", test_id: "to-end".into(), text: t.back_to_now, ..Button::default() }
+                        .html(effects, Effect::SeekEnd) }
                 }
                 <span>{ format!("{} {}", t.seed, lab.player.seed()) }</span>
                 if !past { <span class="wide">{ "· " }{ t.drag_hint }</span> }

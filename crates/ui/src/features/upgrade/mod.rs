@@ -41,7 +41,8 @@ fn banner(lab: &Lab, link: &Link<Msg>) -> Html {
     html! {
         <div class="notice renewal" role="status" data-testid="renewal">
             <span>{ t.new_version }</span>
-            { Button { test_id: "renew".into(), text: t.renew, title: t.renew_explain, ..Button::default() }.html(&link.effects, Effect::Upgrade) }
+            { Button { test_id: "renew".into(), text: t.renew, title: t.renew_explain, ..Button::default() }
+                .html(&link.effects, Effect::Upgrade) }
             { Button { text: t.later, ..Button::default() }.html(link, Msg::Hide) }
         </div>
     }

@@ -32,7 +32,7 @@ impl Feature for Causes {
         if matches!(event, Event::Rendered) {
             let explained = lab.highlight.chain.first().map(|cause| cause.order);
             if std::mem::replace(&mut self.rendered, explained) != explained {
-                bring_into_sight();
+                scroll_into_view();
             }
         }
         Vec::new()
@@ -51,32 +51,32 @@ impl Feature for Causes {
 
 const STYLES: &str = include_str!("../../../../../assets/styles/why.css");
 
-/// It stands above the log, which may have been scrolled to choose it.
-fn bring_into_sight() {
-    let Some(tab) = browser::by_id("because").and_then(|it| it.closest(".tab").ok()?) else { return };
-    // The row that the keyboard chose may go out of sight, and the focus must not.
+/// Scrolls to the causes. They are above the log, which the user may have scrolled to pick the event.
+fn scroll_into_view() {
+    let Some(tab) = browser::by_id("because").and_then(|element| element.closest(".tab").ok()?) else { return };
+    // The focused row may scroll out of view, and the keyboard focus must stay visible.
     if let Ok(Some(_)) = tab.query_selector(":focus-visible") {
         browser::focus_in_place(tab.query_selector(".because .text").ok().flatten());
     }
     tab.set_scroll_top(0);
 }
 
-/// The event, and what led to it.
+/// Renders the highlighted event and its causes.
 fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let Some(first) = lab.highlight.event.and(lab.highlight.chain.first()) else { return html! {} };
-    let links = lab.highlight.chain.iter().skip(1);
+    let causes = lab.highlight.chain.iter().skip(1);
     html! {
         <section class="because" id="because" aria-label={why(lab.lang)} data-testid="because">
             <p>
                 { row(lab, first, None, effects) }
-                { Button { class: "text", test_id: "why".into(), text: why(lab.lang), pressed: Some(lab.highlight.expanded), ..Button::default() }
-                    .html(effects, Effect::Why(Why::Toggle)) }
+                { Button { class: "text", test_id: "why".into(), text: why(lab.lang), pressed: Some(lab.highlight.expanded),
+                    ..Button::default() }.html(effects, Effect::Why(Why::Toggle)) }
                 { Button { class: "quiet icon", test_id: "let-go".into(), icon: Some(Icon::Cross), title: let_go(lab.lang),
                     ..Button::default() }.html(effects, Effect::Highlight(None)) }
             </p>
             if lab.highlight.expanded {
                 <ol class="log">
-                    { for links.map(|cause| {
+                    { for causes.map(|cause| {
                         let kind = EventKind::of(&cause.event);
                         html! {
                             <li key={cause.order} class={kind.class()}>{ row(lab, cause, Some(kind.icon()), effects) }</li>
@@ -88,29 +88,29 @@ fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     }
 }
 
-/// A link of the chain. A click anywhere leads to it, but only its time is a button: terms cannot stand in one.
+/// Renders one cause. The whole row is clickable, but only the time is a `<button>`, because a button can't contain term links.
 fn row(lab: &Lab, cause: &Cause, icon: Option<Icon>, effects: &Callback<Effect>) -> Html {
-    let (time, said) = (clock(cause.at.us()), unbroken(&ha_lab_text::why::link(lab.lang, cause, &lab.names)));
-    let label = format!("{time} {said}");
+    let (time, text) = (clock(cause.at.us()), unbroken(&ha_lab_text::why::link(lab.lang, cause, &lab.names)));
+    let label = format!("{time} {text}");
     html! {
         <span class="led" aria-current={(lab.highlight.event == Some(cause.order)).then_some("true")}
             onclick={on(effects, Effect::Why(Why::Follow(cause.order)))}>
             <button type="button" aria-label={label}><time>{ time }</time></button>
             { icon.map(|icon| icon.sized(12)) }
-            <span>{ terms(lab, &said) }</span>
+            <span>{ terms(lab, &text) }</span>
         </span>
     }
 }
 
-/// At its moment, its marks on the stage: frames around the machines of the chain and the ways of its messages, those of the
-/// chosen event in full.
+/// Outlines the machines and message routes of the chain, while the playhead is at the highlighted event. The event's own are
+/// emphasized.
 fn on_stage(lab: &Lab) -> Html {
-    let Some(chosen) = lab.highlight.current().filter(|link| link.at == lab.player.now()) else { return html! {} };
+    let Some(highlighted) = lab.highlight.current().filter(|link| link.at == lab.player.now()) else { return html! {} };
     let is_drawn = |machine: &MachineId| lab.plan.places.iter().any(|place| place.machine == *machine);
-    let mut frames: Vec<MachineId> = Vec::new();
-    let mut ways: Vec<(MachineId, MachineId)> = Vec::new();
-    let here = std::iter::once(chosen).chain(lab.highlight.chain.iter());
-    let marks = here.enumerate().flat_map(|(index, cause)| {
+    let mut outlined: Vec<MachineId> = Vec::new();
+    let mut routes: Vec<(MachineId, MachineId)> = Vec::new();
+    let chain = std::iter::once(highlighted).chain(lab.highlight.chain.iter());
+    let marks = chain.enumerate().flat_map(|(index, cause)| {
         let class = if index == 0 { "here" } else { "" };
         let place = place(&cause.event);
         let (one, other) = match place {
@@ -118,15 +118,16 @@ fn on_stage(lab: &Lab) -> Html {
             Location::Between(a, b) => (Some(a), Some(b)),
             Location::All => (None, None),
         };
-        // What befalls the whole network is marked on everybody, but not where that would hide the rest of a chain.
+        // A network-wide event marks every machine, but only if it is the highlighted one. Otherwise it would hide the rest of the
+        // chain.
         let all = lab.plan.places.iter().map(|drawn| drawn.machine).filter(|_| index == 0 && place == Location::All);
         let (one, other) = (one.filter(is_drawn), other.filter(is_drawn));
-        let way = one.zip(other).filter(|(a, b)| !ways.contains(&(*a, *b)) && !ways.contains(&(*b, *a)));
-        ways.extend(way);
-        let way = way.map(|(from, to)| html! { <path {class} d={lab.plan.route(from, to).0.d} /> });
+        let route = one.zip(other).filter(|(a, b)| !routes.contains(&(*a, *b)) && !routes.contains(&(*b, *a)));
+        routes.extend(route);
+        let route = route.map(|(from, to)| html! { <path {class} d={lab.plan.route(from, to).0.d} /> });
         let new = one.into_iter().chain(other).chain(all).filter(|machine| {
-            let is_new = !frames.contains(machine);
-            frames.extend(is_new.then_some(*machine));
+            let is_new = !outlined.contains(machine);
+            outlined.extend(is_new.then_some(*machine));
             is_new
         });
         let boxes = new.map(|machine| {
@@ -135,14 +136,14 @@ fn on_stage(lab: &Lab) -> Html {
             let [w, h] = [rect.w, rect.h].map(|side| tenths(side + 14.0).to_string());
             html! { <rect {class} {x} {y} width={w} height={h} rx="14" data-machine={machine.number().to_string()} /> }
         });
-        way.into_iter().chain(boxes).collect::<Vec<_>>()
+        route.into_iter().chain(boxes).collect::<Vec<_>>()
     });
     let size = format!("0 0 {} {}", whole(lab.plan.width), whole(lab.plan.height));
     html! { <svg class="chosen" viewBox={size} data-testid="chosen" aria-hidden="true">{ for marks }</svg> }
 }
 
-/// The chain on the ribbon: a dot for each link. The ribbon is there beside the stage and beside the diagram, so it brings the
-/// style of all marks along.
+/// Renders a dot on the timeline for each cause. This also mounts the feature's style sheet, because the timeline is shown with both
+/// the stage and the space-time diagram.
 fn on_timeline(lab: &Lab, scale: &Scale) -> Html {
     html! { <>
         <Styles css={STYLES} />

@@ -28,23 +28,21 @@ pub enum YearsMsg {
     Worker(PoolMessage),
 }
 
-/// How many years one may choose.
+/// The numbers of years that the user can choose from.
 pub const YEAR_COUNTS: [u64; 4] = [1_000, 10_000, 100_000, 1_000_000];
 
-/// Greatest seed: what JavaScript reads exactly.
+/// The largest integer that JavaScript represents exactly.
 const MAX_SEED: u64 = (1 << 53) - 1;
 
-/// What stands in the fields, what runs, and what is shown.
+/// The inputs, the workers and the results of a study.
 pub struct Years {
-    /// Place in [`YEAR_COUNTS`].
+    /// The index in [`YEAR_COUNTS`].
     pub count_index: usize,
-    /// What stands in the field of the seed.
+    /// The text of the seed field.
     pub seed: String,
-    /// Who is at it.
+    /// The workers, while the study runs.
     pub pool: Option<Pool>,
-    /// What has come out.
     pub results: Option<StudyResults>,
-    /// Why it does not go on.
     pub error: Option<PoolError>,
 }
 
@@ -55,13 +53,13 @@ impl Default for Years {
 }
 
 impl Years {
-    /// The seed, if it is one.
+    /// Returns the seed, if the field has a valid one.
     pub fn seed(&self) -> Option<u64> {
         let seed = typed::read(&self.seed, Quantity::Count).ok()?.whole()?;
         u64::try_from(seed).ok().filter(|seed| *seed <= MAX_SEED)
     }
 
-    /// Starts to simulate.
+    /// Starts a study and cancels the previous one. Does nothing if the seed is invalid.
     pub fn start(&mut self, subject: Subject, callback: &yew::Callback<PoolMessage>) {
         let Some(seed) = self.seed() else { return };
         let years = YEAR_COUNTS[self.count_index.min(YEAR_COUNTS.len() - 1)];
@@ -74,11 +72,11 @@ impl Years {
         }
     }
 
-    /// Lets the crew go, and keeps what there is.
+    /// Terminates the workers, and keeps the results so far.
     pub fn stop(&mut self) {
         self.pool = None;
         if let Some(results) = &mut self.results {
-            results.end();
+            results.finish();
         }
     }
 
@@ -87,7 +85,7 @@ impl Years {
         let Some(pool) = &mut self.pool else { return };
         let status = pool.handle(message);
         if let Some(results) = self.results.as_mut().filter(|_| status != PoolStatus::Unchanged) {
-            results.take(pool.scheduler().sum());
+            results.update(pool.scheduler().sum());
         }
         match status {
             PoolStatus::Finished => self.stop(),
@@ -97,7 +95,7 @@ impl Years {
     }
 }
 
-/// Seconds of a year.
+/// Returns the length of a year in seconds.
 pub fn year_s() -> f64 {
     YEAR_US as f64 / 1e6
 }

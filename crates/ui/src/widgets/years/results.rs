@@ -1,5 +1,5 @@
-//! What a study of years has come to: figures beside the exact ones, causes, the downtime of a year, and the interval as it
-//! narrows. The same in the Numbers view and in the lab.
+//! The results of a study of years: simulated and exact metrics, the causes of downtime, its distribution over the years, and the
+//! convergence of the confidence interval.
 
 use ha_lab_study::projection::NEVER;
 use ha_lab_study::years::{Cause, Serving};
@@ -17,58 +17,58 @@ use crate::widgets::charts::{BAR_ROW, Frame, bar_chart, download_name, share_hea
 use crate::widgets::terms::terms;
 use crate::widgets::text::colon;
 
-/// Most columns of the histogram.
-const COLUMNS: usize = 44;
-/// Room for the years without downtime, left of the others.
-const WITHOUT: f64 = 64.0;
+/// The maximum number of histogram columns.
+const MAX_COLUMNS: usize = 44;
+/// The width reserved at the left of the histogram for years without downtime.
+const ZERO_COLUMN_WIDTH: f64 = 64.0;
 
-/// The whole.
-pub fn view(lab: &Lab, model: Option<&str>, results: &StudyResults, runs: bool) -> Html {
-    let Some(found) = results.report() else { return html! {} };
-    // Where blocks stand beside the distribution, the interval goes beneath it.
-    let convergence = (results.convergence.len() > 1).then(|| narrowing(lab, model, results, &found));
+/// Renders the results so far. `model` names the downloads, as in [`download_name`].
+pub fn view(lab: &Lab, model: Option<&str>, results: &StudyResults, is_running: bool) -> Html {
+    let Some(report) = results.report() else { return html! {} };
+    // For a diagram, the chart of blocks takes the second column, so the convergence chart goes below the histogram.
+    let convergence = (results.convergence.len() > 1).then(|| convergence_chart(lab, model, results, &report));
     let (beneath, beside) = match &results.subject {
         Subject::Diagram(..) => (convergence, None),
         Subject::SystemModel(_) => (None, convergence),
     };
     html! {
         <>
-            { figures(lab, results, &found) }
+            { metrics(lab, results, &report) }
             <div class="y-charts">
                 <div>
-                    { distribution(lab, model, results, &found) }
+                    { distribution(lab, model, results, &report) }
                     if let Some(convergence) = beneath { { convergence } }
                 </div>
                 <div>
-                    if let Subject::Diagram(_, _, drawn) = &results.subject { { attribution(lab, model, drawn, &found) } }
+                    if let Subject::Diagram(_, _, source) = &results.subject { { attribution(lab, model, source, &report) } }
                     if let Some(convergence) = beside { { convergence } }
-                    { causes(lab, model, results, &found) }
+                    { causes(lab, model, results, &report) }
                 </div>
             </div>
-            if !runs { { file(lab, model, &found) } }
+            if !is_running { { json_link(lab, model, &report) } }
         </>
     }
 }
 
-/// A time of so many seconds; nothing is nothing.
+/// Formats a duration in seconds, or "none" for zero.
 fn time(lab: &Lab, seconds: f64) -> String {
     if seconds > 0.0 { numbers::time(lab.lang, seconds) } else { lab.lang.years().none.into() }
 }
 
-fn figures(lab: &Lab, results: &StudyResults, found: &StudyReport) -> Html {
+fn metrics(lab: &Lab, results: &StudyResults, report: &StudyReport) -> Html {
     let (lang, t) = (lab.lang, lab.lang.years());
     let sign = lang.texts().percent_sign;
-    let (estimate, tally) = (found.estimate(), &results.tally);
+    let (estimate, tally) = (report.estimate(), &results.tally);
     let error = estimate.standard_error.unwrap_or_default();
     let percent = |down: f64| format!("{}{sign}", i18n::percent(down, error));
-    let interval = found.interval();
+    let interval = report.interval();
     let tile = |name: &'static str, value: String, test_id: &'static str| {
         html! { <div><dt>{ terms(lab, name) }</dt><dd data-testid={test_id}>{ value }</dd></div> }
     };
     let us = |us: u64| time(lab, us as f64 / 1e6);
     let quantile = |permille| tally.year_quantile_us(permille).unwrap_or_default();
     let longest = tally.longest.map_or(0, |longest| longest.length_us);
-    let exact = found.exact().map(|down| {
+    let exact = report.exact().map(|down| {
         let verdict = interval.map(|(low, high)| if (low..=high).contains(&down) { t.inside } else { t.outside });
         (percent(down), verdict)
     });
@@ -96,10 +96,10 @@ fn figures(lab: &Lab, results: &StudyResults, found: &StudyReport) -> Html {
                     }
                 </div>
             </div>
-            if found.is_rare() { <p class="fine" data-testid="y-rare">{ terms(lab, t.rare) }</p> }
+            if report.is_rare() { <p class="fine" data-testid="y-rare">{ terms(lab, t.rare) }</p> }
             <dl class="n-tiles">
                 { tile(t.outages, numbers::digits(estimate.outages_per_year, 3), "y-outages") }
-                { tile(t.mean_year, time(lab, found.mean_s()), "y-mean") }
+                { tile(t.mean_year, time(lab, report.mean_s()), "y-mean") }
                 { tile(t.median_year, us(quantile(500)), "y-median") }
                 { tile(t.bad_year, us(quantile(990)), "y-bad") }
                 { tile(t.worst_year, us(tally.worst_year_us), "y-worst") }
@@ -109,29 +109,30 @@ fn figures(lab: &Lab, results: &StudyResults, found: &StudyReport) -> Html {
     }
 }
 
-/// How many of the years had how much downtime.
-fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &StudyReport) -> Html {
+/// Renders the histogram of downtime per year.
+fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &StudyReport) -> Html {
     let (lang, t) = (lab.lang, lab.lang.years());
     let tally = &results.tally;
     let all = tally.years.max(1) as f64;
     let without = tally.years_without_downtime() as f64 / all;
-    let classes = [8, 4, 2, 1].map(|of_a_doubling| from_where_it_matters(&tally.years_by_downtime(of_a_doubling)));
-    let classes = classes.iter().find(|classes| classes.len() <= COLUMNS).unwrap_or(&classes[3]);
+    let bins = [8, 4, 2, 1].map(|per_doubling| merge_outliers(&tally.years_by_downtime(per_doubling)));
+    let bins = bins.iter().find(|bins| bins.len() <= MAX_COLUMNS).unwrap_or(&bins[3]);
     let shares: Vec<_> =
-        classes.iter().map(|(from, to, years)| (*from as f64 / 1e6, *to as f64 / 1e6, *years as f64 / all)).collect();
+        bins.iter().map(|(from, to, years)| (*from as f64 / 1e6, *to as f64 / 1e6, *years as f64 / all)).collect();
     let frame = Frame::of(lab);
     let (width, height) = (frame.width, frame.height);
     let ((left, right), (top, bottom)) = (frame.x_range(), frame.y_range());
-    let most = shares.iter().map(|class| class.2).fold(without, f64::max);
-    let y = Scale::new(Kind::Linear, 0.0, most * 1.08, (bottom, top));
-    let from = if without > 0.0 { left + WITHOUT } else { left };
+    let max_share = shares.iter().map(|class| class.2).fold(without, f64::max);
+    let y = Scale::new(Kind::Linear, 0.0, max_share * 1.08, (bottom, top));
+    let from = if without > 0.0 { left + ZERO_COLUMN_WIDTH } else { left };
     let (first, last) = (shares.first().map_or(1.0, |class| class.0), shares.last().map_or(10.0, |class| class.1));
     let x = Scale::new(Kind::Log, first, last, (from, right));
-    let drawn = columns(&shares, &x, &y);
-    let none = Column { x: left + 6.0, width: WITHOUT - 18.0, y: y.at(without), height: bottom - y.at(without) };
-    let mean_s = found.mean_s();
+    let shapes = columns(&shares, &x, &y);
+    let none =
+        Column { x: left + 6.0, width: ZERO_COLUMN_WIDTH - 18.0, y: y.at(without), height: bottom - y.at(without) };
+    let mean_s = report.mean_s();
     let percent = |share: f64| numbers::share(lang, share, 3);
-    let heads = [time_header(lab, t.from), time_header(lab, t.to), t.years.into(), share_header(lab, t.years_share)];
+    let headers = [time_header(lab, t.from), time_header(lab, t.to), t.years.into(), share_header(lab, t.years_share)];
     let row = |times: [Cell; 2], years: u64| {
         let share = years as f64 / all;
         times
@@ -141,7 +142,7 @@ fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &
     };
     let nothing = || Cell::new(t.without, &0);
     let rows: Vec<_> = std::iter::once(row([nothing(), nothing()], tally.years_without_downtime()))
-        .chain(classes.iter().map(|(from, to, years)| {
+        .chain(bins.iter().map(|(from, to, years)| {
             let seconds = |us: &u64| *us as f64 / 1e6;
             row([from, to].map(|us| Cell::new(numbers::time(lang, seconds(us)), &seconds(us))), *years)
         }))
@@ -180,7 +181,7 @@ fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &
                     { column(&none, "column y-none") }
                     <text class="tick middle" x={middle.to_string()} y={(bottom + 14.0).to_string()}>{ t.without }</text>
                 }
-                { for drawn.iter().map(|one| column(one, "column")) }
+                { for shapes.iter().map(|one| column(one, "column")) }
                 if mean_s > first && mean_s < last {
                     <line class="y-mean" x1={tenths(x.at(mean_s)).to_string()} x2={tenths(x.at(mean_s)).to_string()}
                         y1={top.to_string()} y2={bottom.to_string()} />
@@ -191,27 +192,27 @@ fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &
                 <line class="axis" x1={left.to_string()} x2={right.to_string()} y1={bottom.to_string()} y2={bottom.to_string()} />
                 <text class="axis-name" x={right.to_string()} y={(height - 6.0).to_string()}>{ t.downtime }</text>
             </svg>
-            { table(lab, model, "years", &heads, &rows) }
+            { table(lab, model, "years", &headers, &rows) }
         </>
     }
 }
 
-/// The best years are few, and far from all others on the axis: one in a thousand goes to the class above.
-fn from_where_it_matters(classes: &[(u64, u64, u64)]) -> Vec<(u64, u64, u64)> {
-    let all: u64 = classes.iter().map(|(_, _, years)| years).sum();
+/// Merges the best 0.1% of the years into the next bin, because these outliers would stretch the axis.
+fn merge_outliers(bins: &[(u64, u64, u64)]) -> Vec<(u64, u64, u64)> {
+    let all: u64 = bins.iter().map(|(_, _, years)| years).sum();
     let mut before = 0;
-    let first = classes.iter().position(|(_, _, years)| {
+    let first = bins.iter().position(|(_, _, years)| {
         before += years;
         before * 1_000 > all
     });
-    let Some(first) = first else { return classes.to_vec() };
-    let mut rest = classes[first..].to_vec();
+    let Some(first) = first else { return bins.to_vec() };
+    let mut rest = bins[first..].to_vec();
     rest[0].2 = before;
     rest
 }
 
-/// Times at which people put a mark, in seconds, within a stretch; no more than so many.
-fn round_times(from: f64, to: f64, most: usize) -> Vec<f64> {
+/// Returns at most `max` round durations between `from` and `to`, in seconds, for the ticks of an axis.
+fn round_times(from: f64, to: f64, max: usize) -> Vec<f64> {
     let marks = [
         0.001,
         0.01,
@@ -238,38 +239,38 @@ fn round_times(from: f64, to: f64, most: usize) -> Vec<f64> {
     if fits.is_empty() {
         return vec![from, to];
     }
-    let every = fits.len().div_ceil(most.max(1));
+    let every = fits.len().div_ceil(max.max(1));
     fits.into_iter().step_by(every).collect()
 }
 
-/// The interval, as more and more years are counted.
-fn narrowing(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &StudyReport) -> Html {
+/// Renders how the confidence interval narrows as more years are simulated.
+fn convergence_chart(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &StudyReport) -> Html {
     let convergence = &results.convergence;
     let t = lab.lang.years();
     let frame = Frame::of(lab);
     let (width, height) = (frame.width, frame.height - 34.0);
     let ((left, right), (top, bottom)) = (frame.x_range(), (frame.y_range().0, frame.y_range().1 - 34.0));
-    let exact = found.exact();
+    let exact = report.exact();
     let whole = results.years as f64;
     let x = Scale::new(Kind::Linear, 0.0, whole, (left, right));
-    let ends = convergence.iter().flat_map(|known| [known.interval.0, known.interval.1]).chain(exact);
+    let ends = convergence.iter().flat_map(|checkpoint| [checkpoint.interval.0, checkpoint.interval.1]).chain(exact);
     let (low, high) = ends.fold((f64::INFINITY, 0.0_f64), |(low, high), end| (low.min(end), high.max(end)));
-    let room = (high - low) * 0.06;
-    let y = Scale::new(Kind::Linear, low - room, high + room, (bottom, top));
-    let up = y.ticks(4);
-    let mut across = x.ticks(if lab.env.narrow { 3 } else { 5 });
-    across.retain(|tick| *tick > 0.0);
+    let margin = (high - low) * 0.06;
+    let y = Scale::new(Kind::Linear, low - margin, high + margin, (bottom, top));
+    let y_ticks = y.ticks(4);
+    let mut x_ticks = x.ticks(if lab.env.narrow { 3 } else { 5 });
+    x_ticks.retain(|tick| *tick > 0.0);
     let at = |of: fn(&Checkpoint) -> f64| -> Vec<(f64, f64)> {
-        convergence.iter().map(|known| (x.at(known.years as f64), y.at(of(known)))).collect()
+        convergence.iter().map(|checkpoint| (x.at(checkpoint.years as f64), y.at(of(checkpoint)))).collect()
     };
-    let heads =
+    let headers =
         [t.simulated_years.into(), share_header(lab, t.seen), share_header(lab, t.lower), share_header(lab, t.upper)];
     let rows: Vec<_> = convergence
         .iter()
-        .map(|known| {
-            let shares = [known.seen, known.interval.0, known.interval.1];
+        .map(|checkpoint| {
+            let shares = [checkpoint.unavailability, checkpoint.interval.0, checkpoint.interval.1];
             let cells = shares.map(|share| Cell::new(numbers::digits(share, 4), &share));
-            std::iter::once(known.years.to_string().into()).chain(cells).collect()
+            std::iter::once(checkpoint.years.to_string().into()).chain(cells).collect()
         })
         .collect();
     html! {
@@ -277,7 +278,7 @@ fn narrowing(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &Stu
             <h3>{ t.narrowing }</h3>
             <p class="fine">{ terms(lab, t.narrowing_explain) }</p>
             <svg class="n-chart" viewBox={format!("0 0 {width} {height}")} role="img" aria-label={t.narrowing} data-testid="y-narrowing">
-                { for up.iter().zip(labels(&up, |tick, more| numbers::share(lab.lang, tick, 3 + more))).map(|(tick, label)| {
+                { for y_ticks.iter().zip(labels(&y_ticks, |tick, more| numbers::share(lab.lang, tick, 3 + more))).map(|(tick, label)| {
                     let at = tenths(y.at(*tick)).to_string();
                     html! {
                         <>
@@ -286,11 +287,11 @@ fn narrowing(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &Stu
                         </>
                     }
                 }) }
-                { for across.iter().zip(labels(&across, numbers::tick_number)).map(|(tick, label)| html! {
+                { for x_ticks.iter().zip(labels(&x_ticks, numbers::tick_number)).map(|(tick, label)| html! {
                     <text class="tick middle" x={tenths(x.at(*tick)).to_string()} y={(bottom + 14.0).to_string()}>{ label }</text>
                 }) }
-                <path class="y-band" d={band(&at(|known| known.interval.0), &at(|known| known.interval.1))} />
-                <g class="c0"><path class="curve" d={line(at(|known| known.seen).into_iter())} /></g>
+                <path class="y-band" d={band(&at(|checkpoint| checkpoint.interval.0), &at(|checkpoint| checkpoint.interval.1))} />
+                <g class="c0"><path class="curve" d={line(at(|checkpoint| checkpoint.unavailability).into_iter())} /></g>
                 if let Some(exact) = exact {
                     <line class="y-exact" x1={left.to_string()} x2={right.to_string()}
                         y1={tenths(y.at(exact)).to_string()} y2={tenths(y.at(exact)).to_string()} />
@@ -299,27 +300,29 @@ fn narrowing(lab: &Lab, model: Option<&str>, results: &StudyResults, found: &Stu
                 <line class="axis" x1={left.to_string()} x2={right.to_string()} y1={bottom.to_string()} y2={bottom.to_string()} />
                 <text class="axis-name" x={right.to_string()} y={(height - 6.0).to_string()}>{ t.simulated_years }</text>
             </svg>
-            { table(lab, model, "interval", &heads, &rows) }
+            { table(lab, model, "interval", &headers, &rows) }
         </>
     }
 }
 
-/// What each cause has cost.
-fn causes(lab: &Lab, model: Option<&str>, results: &StudyResults, figures: &StudyReport) -> Html {
+/// Renders the downtime by cause.
+fn causes(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &StudyReport) -> Html {
     let (lang, t) = (lab.lang, lab.lang.years());
-    let found = figures.causes();
-    // What a single cause costs, a diagram's blocks tell.
-    if found.len() <= usize::from(matches!(results.subject, Subject::Diagram(..))) {
+    let shares = report.causes();
+    // If a diagram has a single cause, its chart of blocks already shows the same.
+    if shares.len() <= usize::from(matches!(results.subject, Subject::Diagram(..))) {
         return html! {};
     }
-    // Where measured failovers that nobody took over wait for the repair, nobody does it by hand.
-    let waits = match &results.subject {
-        Subject::SystemModel(plant) => matches!(&plant.serving, Serving::Leader(takeover) if takeover.by_hand == NEVER),
+    // In a model without manual failover, these outages last until the repair.
+    let waits_for_repair = match &results.subject {
+        Subject::SystemModel(system) => {
+            matches!(&system.serving, Serving::Leader(takeover) if takeover.by_hand == NEVER)
+        }
         Subject::Diagram(..) => false,
     };
     let name = |cause: Cause| match cause {
         Cause::Automatic => t.automatic,
-        Cause::ByHand if waits => t.by_repair,
+        Cause::ByHand if waits_for_repair => t.by_repair,
         Cause::ByHand => t.by_hand,
         Cause::InVain => t.in_vain,
         Cause::Restart => t.restart,
@@ -333,37 +336,37 @@ fn causes(lab: &Lab, model: Option<&str>, results: &StudyResults, figures: &Stud
         Cause::Manager => t.manager,
     };
     let frame = Frame::of(lab);
-    let downs: Vec<_> = found.iter().map(|(_, share)| *share).collect();
-    let drawn = bars(&downs, frame.width, BAR_ROW);
-    let a_year = |share: f64| numbers::time(lang, share * figures.estimate().unavailability * year_s());
+    let downs: Vec<_> = shares.iter().map(|(_, share)| *share).collect();
+    let shapes = bars(&downs, frame.width, BAR_ROW);
+    let per_year = |share: f64| numbers::time(lang, share * report.estimate().unavailability * year_s());
     let percent = |share: f64| numbers::share(lang, share, 3);
-    let texts: Vec<_> = found
+    let texts: Vec<_> = shares
         .iter()
-        .map(|(cause, share)| (name(*cause).to_owned(), format!("{} · {}", a_year(*share), percent(*share))))
+        .map(|(cause, share)| (name(*cause).to_owned(), format!("{} · {}", per_year(*share), percent(*share))))
         .collect();
-    let heads = [t.cause.into(), time_header(lab, t.mean_year), share_header(lab, t.share)];
-    let rows: Vec<_> = found
+    let headers = [t.cause.into(), time_header(lab, t.mean_year), share_header(lab, t.share)];
+    let rows: Vec<_> = shares
         .iter()
         .map(|(cause, share)| {
-            let down_s = share * figures.estimate().unavailability * year_s();
-            vec![name(*cause).into(), Cell::new(a_year(*share), &down_s), Cell::new(percent(*share), share)]
+            let down_s = share * report.estimate().unavailability * year_s();
+            vec![name(*cause).into(), Cell::new(per_year(*share), &down_s), Cell::new(percent(*share), share)]
         })
         .collect();
     html! {
         <>
             <h3>{ t.causes }</h3>
-            { bar_chart(t.causes.into(), frame.width, &drawn, &texts) }
-            { table(lab, model, "year-causes", &heads, &rows) }
+            { bar_chart(t.causes.into(), frame.width, &shapes, &texts) }
+            { table(lab, model, "year-causes", &headers, &rows) }
         </>
     }
 }
 
-/// The figures as the command line writes them.
-fn file(lab: &Lab, model: Option<&str>, found: &StudyReport) -> Html {
+/// Renders the link to the results as JSON, in the command line's format.
+fn json_link(lab: &Lab, model: Option<&str>, report: &StudyReport) -> Html {
     let t = lab.lang.years();
-    // The command line has no diagrams.
-    let explain = matches!(found, StudyReport::SystemModel(_)).then_some(t.figures_file_explain);
-    let json = serde_json::to_string_pretty(&found.to_json()).unwrap_or_default() + "\n";
+    // The tooltip refers to the command line, which can't simulate diagrams.
+    let explain = matches!(report, StudyReport::SystemModel(_)).then_some(t.figures_file_explain);
+    let json = serde_json::to_string_pretty(&report.to_json()).unwrap_or_default() + "\n";
     html! {
         <p class="y-file">
             <a class="n-csv" download={download_name(lab, model, "years-figures", "json")} data-testid="y-json" title={explain}

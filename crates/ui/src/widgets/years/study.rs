@@ -1,4 +1,4 @@
-//! What is simulated, and what a study has come to so far: of a plant, or of a diagram of plants.
+//! The subject of a study of years, and its results so far.
 
 use ha_lab_study::years::{
     Cause, Diagram, DiagramReport, DiagramStudy, DiagramTally, Estimate, ExactResults, History, RareTally, Report,
@@ -9,38 +9,34 @@ use ha_lab_theory::blocks::{Answer, Block};
 
 use super::year_s;
 
-/// What was known after so many years: the unavailability, and its interval.
+/// The estimated unavailability after some number of years.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Checkpoint {
-    /// Years so far.
     pub years: u64,
-    /// What was observed.
-    pub seen: f64,
-    /// The interval of 95 %.
+    pub unavailability: f64,
+    /// The 95% confidence interval.
     pub interval: (f64, f64),
 }
 
 /// What is simulated.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Subject {
-    /// A plant.
     SystemModel(Box<SystemModel>),
-    /// Plants put together, with what theory says of the whole.
+    /// A diagram of system models, with its exact results.
     Diagram(Diagram, ExactResults, DiagramSource),
 }
 
-/// What a diagram was made of, for its names.
+/// What a diagram was built from, which provides the names of its blocks.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DiagramSource {
-    /// An architecture in series with what its nodes have in common, which theory blames for this share of the downtime,
-    /// and for this one.
+    /// An architecture in series with a common cause, with the exact shares of the downtime of the nodes and of that cause.
     Architecture(f64, f64),
-    /// A diagram on the board, and theory's answer.
+    /// A diagram from the editor, and its exact answer.
     Editor(Box<Block>, Box<Answer>),
 }
 
 impl Subject {
-    /// Whether the same comes out: what blocks are called makes no difference.
+    /// Whether both give the same results. The names of blocks don't matter.
     pub fn has_same_model(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::SystemModel(one), Self::SystemModel(other)) => one == other,
@@ -49,7 +45,7 @@ impl Subject {
         }
     }
 
-    /// Years of it.
+    /// Returns the task that simulates this subject.
     pub fn task(&self, seed: u64, years: u64) -> Task {
         match self {
             Self::SystemModel(plant) => Task::Years { plant: plant.clone(), seed, years },
@@ -58,34 +54,31 @@ impl Subject {
     }
 }
 
-/// What a study has come to so far.
+/// The results of a study so far.
 pub struct StudyResults {
-    /// What was simulated.
     pub subject: Subject,
-    /// With which seed.
     pub seed: u64,
-    /// How many years were asked for.
+    /// The number of years requested.
     pub years: u64,
-    /// What those came to that are over.
+    /// The totals of the finished years.
     pub tally: Tally,
-    /// For how long a diagram was down and hung on each of its blocks.
+    /// The downtime attributed to each block of a diagram.
     pub hung_us: Vec<u128>,
-    /// What rare states came to, where outages are rare.
+    /// The results of rare-event sampling, if it is used.
     pub rare: Option<RareTally>,
-    /// How it became known.
+    /// The estimate after each batch of years.
     pub convergence: Vec<Checkpoint>,
-    /// How the longest outage came about, once nothing more is to come.
+    /// The events that led to the longest outage. It is set when the study ends.
     pub history: Option<History>,
 }
 
 impl StudyResults {
-    /// Before anything has happened.
     pub fn new(subject: Subject, seed: u64, years: u64) -> Self {
         let (tally, hung_us) = (Tally::default(), Vec::new());
         Self { subject, seed, years, tally, hung_us, rare: None, convergence: Vec::new(), history: None }
     }
 
-    /// The figures; none before the first years are over.
+    /// Returns the report, or `None` until the first years have finished.
     pub fn report(&self) -> Option<StudyReport<'_>> {
         let (seed, years) = (self.seed, self.years);
         Some(match &self.subject {
@@ -101,17 +94,17 @@ impl StudyResults {
         })
     }
 
-    /// Nothing more is to come.
-    pub fn end(&mut self) {
-        // How the longest outage of a diagram came about would be a history of many plants; nobody asks for it.
+    /// Ends the study, and reconstructs the history of the longest outage.
+    pub fn finish(&mut self) {
+        // A diagram's history would span many system models, and nothing displays it.
         let Subject::SystemModel(plant) = &self.subject else { return };
         let study = Study { plant, seed: self.seed, years: self.years };
         self.history = self.tally.longest.and_then(|longest| study.history(longest).ok());
     }
 
-    /// Takes what has been put together so far.
-    pub fn take(&mut self, sum: &MergedResults) {
-        let tally = match sum {
+    /// Updates the results from those that the scheduler has merged so far.
+    pub fn update(&mut self, merged: &MergedResults) {
+        let tally = match merged {
             MergedResults::Years(tally, rare) => {
                 self.rare = rare.as_deref().cloned();
                 tally.as_ref()
@@ -126,24 +119,22 @@ impl StudyResults {
             return;
         }
         self.tally = tally.clone();
-        let known = self.report().and_then(|figures| {
-            let (years, seen) = (self.tally.years, figures.estimate().unavailability);
-            figures.interval().map(|interval| Checkpoint { years, seen, interval })
+        let checkpoint = self.report().and_then(|report| {
+            let (years, unavailability) = (self.tally.years, report.estimate().unavailability);
+            report.interval().map(|interval| Checkpoint { years, unavailability, interval })
         });
-        self.convergence.extend(known);
+        self.convergence.extend(checkpoint);
     }
 }
 
-/// The figures of a study, whatever was simulated.
+/// The report for either kind of [`Subject`].
 pub enum StudyReport<'a> {
-    /// Of a plant.
     SystemModel(Box<Report<'a>>),
-    /// Of a diagram.
     Diagram(Box<DiagramReport<'a>>),
 }
 
 impl StudyReport<'_> {
-    /// What they say of the long run.
+    /// Returns the long-run estimate.
     pub fn estimate(&self) -> &Estimate {
         match self {
             Self::SystemModel(report) => &report.estimate,
@@ -151,7 +142,7 @@ impl StudyReport<'_> {
         }
     }
 
-    /// The unavailability's interval of 95 %; none if there is too little to tell.
+    /// Returns the 95% confidence interval of the unavailability, or `None` if there is too little data.
     pub fn interval(&self) -> Option<(f64, f64)> {
         match self {
             Self::SystemModel(report) => report.interval(),
@@ -159,7 +150,7 @@ impl StudyReport<'_> {
         }
     }
 
-    /// The exact unavailability, where theory knows it.
+    /// Returns the exact unavailability, if the theory has a model for it.
     pub fn exact(&self) -> Option<f64> {
         match self {
             Self::SystemModel(report) => report.theory.as_ref().map(|theory| theory.availability.down),
@@ -167,7 +158,7 @@ impl StudyReport<'_> {
         }
     }
 
-    /// Mean downtime of a year, in seconds.
+    /// Returns the mean downtime per year, in seconds.
     pub fn mean_s(&self) -> f64 {
         match self {
             Self::SystemModel(report) => report.mean_us() / 1e6,
@@ -175,7 +166,7 @@ impl StudyReport<'_> {
         }
     }
 
-    /// The causes that cost time, each with its share.
+    /// Returns the causes of downtime, each with its share.
     pub fn causes(&self) -> Vec<(Cause, f64)> {
         match self {
             Self::SystemModel(report) => report.causes(),
@@ -183,12 +174,11 @@ impl StudyReport<'_> {
         }
     }
 
-    /// Whether rare states were sampled more often.
+    /// Whether rare-event sampling was used.
     pub fn is_rare(&self) -> bool {
         matches!(self, Self::SystemModel(report) if report.rare.is_some())
     }
 
-    /// As JSON.
     pub fn to_json(&self) -> serde_json::Value {
         match self {
             Self::SystemModel(report) => report.to_json(),
