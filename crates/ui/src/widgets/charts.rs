@@ -1,6 +1,6 @@
 //! SVG charts, each with a data table and a CSV download.
 
-use ha_lab_text::numbers as i18n;
+use ha_lab_text::calculator as i18n;
 use ha_lab_view::chart::{Bar, Cell, Scale, csv, labels, line};
 use ha_lab_view::{file_name, tenths};
 use yew::{Html, html};

@@ -1,7 +1,7 @@
 //! Small pieces of text.
 
 use ha_lab_engine::scenario::Problem;
-use ha_lab_text::{Lang, expected, found, place};
+use ha_lab_text::{Lang, expected, found, location};
 use yew::{Html, html};
 
 use crate::core::Lab;
@@ -35,7 +35,7 @@ pub fn problem_item(lab: &Lab, problem: &Problem) -> Html {
     let t = lab.lang.texts();
     html! {
         <li><dl>
-            if !problem.path.is_empty() { <dt>{ t.problem_path }</dt><dd><code>{ place(lab.lang, &problem.path) }</code></dd> }
+            if !problem.path.is_empty() { <dt>{ t.problem_path }</dt><dd><code>{ location(lab.lang, problem) }</code></dd> }
             if !problem.found.is_empty() { <dt>{ t.problem_found }</dt><dd><code>{ found(lab.lang, problem) }</code></dd> }
             <dt>{ t.problem_expected }</dt><dd>{ expected(lab.lang, &problem.expected) }</dd>
         </dl></li>

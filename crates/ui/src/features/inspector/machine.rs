@@ -8,7 +8,7 @@ use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::{OpKind, Timer};
 use ha_lab_systems::sort;
 use ha_lab_text::{
-    Dialect, clock, duration, event, progress, role, sentinel_facts, status, term_heading, timer_among, variables,
+    Terminology, clock, duration, event, progress, role, sentinel_facts, status, term_heading, timer_among, variables,
 };
 use ha_lab_view as view;
 use ha_lab_view::selection::{just_now, last_change};
@@ -106,7 +106,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let yes_or_no = |is_true: bool| if is_true { t.yes } else { t.no }.to_owned();
     let mut facts: Vec<(&str, String)> = vec![(t.status, status(lab.lang, machine.status()).to_owned())];
     if let Some(process) = machine.process().filter(|process| process.epoch() > 0 && !has_revision(process)) {
-        let raft = lab.names.spoken_by(lab.selected).dialect == Dialect::Raft;
+        let raft = lab.names.spoken_by(lab.selected).dialect == Terminology::Raft;
         let heading = if raft { term_heading(lab.lang) } else { t.epoch_heading };
         facts.push((heading, process.epoch().to_string()));
     }
@@ -220,7 +220,7 @@ fn log_tail(lab: &Lab) -> Html {
             (Some(id), _) => format!("{} {} = {} {}", t.entry_key, entry.op.key, client_name(lab, id.site), id.ordinal),
         };
         let state = if pos.index <= committed { t.acknowledged } else { t.unacknowledged };
-        let epoch_label = if lab.names.dialect == Dialect::Raft { term_heading(lab.lang) } else { t.epoch };
+        let epoch_label = if lab.names.dialect == Terminology::Raft { term_heading(lab.lang) } else { t.epoch };
         let epoch = format!("{epoch_label} {}", pos.epoch);
         html! { <tr><td>{ pos.index }</td><td>{ epoch }</td><td>{ content }</td><td class="right">{ state }</td></tr> }
     });

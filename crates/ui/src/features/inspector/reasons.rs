@@ -3,7 +3,7 @@
 use ha_lab_engine::explain::{Code, code_at, oldest_write_of, why_not_master};
 use ha_lab_sim as sim;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_text::Dialect;
+use ha_lab_text::Terminology;
 use ha_lab_text::explain::{guard, obstacle, waiting};
 use yew::{Component, Context, Html, Properties, html};
 
@@ -22,7 +22,7 @@ pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::SourceLocation>
     let obstacle =
         why_not_master(world, machine).map(|why| obstacle(lab.lang, machine, &why, &lab.names.spoken_by(machine)));
     let waits = oldest_write_of(world, &[machine]).map(|write| waiting(lab.lang, &write, &lab.names));
-    let is_pair = lab.names.spoken_by(machine).dialect == Dialect::Pair;
+    let is_pair = lab.names.spoken_by(machine).dialect == Terminology::Pair;
     let question = if is_pair { t.why_not_master } else { t.why_not_leader };
     html! {
         <>

@@ -2,7 +2,7 @@
 
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_text::cluster::Deciding;
+use ha_lab_text::cluster::MajorityDecides;
 use ha_lab_text::text;
 use ha_lab_view::{Quorum, whole};
 use yew::{Callback, Html, html};
@@ -47,9 +47,9 @@ fn no_majority(lab: &Lab) -> Html {
     let world = lab.player.world();
     let Some(quorum) = Quorum::of(world).filter(|quorum| quorum.is_lost()) else { return html! {} };
     let of = match world.config().shape().decider {
-        Decider::Members => Deciding::Everything,
-        Decider::Manager => Deciding::Owners,
-        _ => Deciding::Promotions,
+        Decider::Members => MajorityDecides::Everything,
+        Decider::Manager => MajorityDecides::Owners,
+        _ => MajorityDecides::Promotions,
     };
     let text = ha_lab_text::cluster::no_majority(lab.lang, of, quorum.up, quorum.voters);
     // The warning goes in the free space beside the last client.

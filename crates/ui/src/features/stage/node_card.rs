@@ -1,7 +1,7 @@
 //! Draws a node on the stage: name, role, log and buttons.
 
 use ha_lab_engine::scenario::{Action, Target};
-use ha_lab_text::{Doing, text, unbroken};
+use ha_lab_text::{NodeActivity, text, unbroken};
 use ha_lab_view as view;
 use ha_lab_view::{CardText, Cell, Density, Health, NodeView};
 use yew::{Callback, Html, html};
@@ -57,7 +57,7 @@ pub fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callback<Effec
     let name = lab.names.heading(lab.lang, machine);
     let CardText { badge: role_badge, line, ends: [log, right], flags: card_flags } = lab.speaker().node(node);
     let is_near_timeout =
-        matches!(node.doing, Doing::Follows { silent_us, limit_us, .. } if silent_us * 100 > limit_us * 55);
+        matches!(node.doing, NodeActivity::Follows { silent_us, limit_us, .. } if silent_us * 100 > limit_us * 55);
     let density = lab.plan.density;
     let selected = lab.selected == machine;
     let classes = class_list(&[

@@ -1,6 +1,6 @@
 //! The summary of the run, in a corner of the stage.
 
-use ha_lab_text::{tale, unbroken};
+use ha_lab_text::{summary, unbroken};
 use ha_lab_view::{caption, summarize, whole};
 use yew::{Callback, Html, html};
 
@@ -14,7 +14,7 @@ use crate::widgets::text::localized;
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let description = localized(lab.lang, &lab.player.scenario().story);
-    let summary = summarize(&lab.player).map(|summary| tale(lab.lang, &summary, &lab.names));
+    let summary = summarize(&lab.player).map(|run| summary(lab.lang, &run, &lab.names));
     let text = unbroken(summary.as_deref().unwrap_or(description));
     if text.is_empty() {
         return html! {};

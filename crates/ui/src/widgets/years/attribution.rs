@@ -2,7 +2,7 @@
 
 use ha_lab_study::years::{Diagram, DiagramReport};
 use ha_lab_systems::sort;
-use ha_lab_text::{numbers, years as i18n};
+use ha_lab_text::{calculator, years as i18n};
 use ha_lab_theory::blocks::{Answer, Block};
 use ha_lab_theory::explore::Cause;
 use ha_lab_view::chart::{Cell, bars};
@@ -26,7 +26,7 @@ pub fn attribution(lab: &Lab, model: Option<&str>, source: &DiagramSource, repor
     let rows = match source {
         DiagramSource::Architecture(nodes, common) => vec![
             (t.nodes_alone.to_owned(), report.of_downtime(1), *nodes),
-            (numbers::cause(lang, Cause::Common).to_owned(), report.of_downtime(2), *common),
+            (calculator::cause(lang, Cause::Common).to_owned(), report.of_downtime(2), *common),
         ],
         DiagramSource::Editor(block, answer) => {
             let mut rows = Vec::new();
@@ -42,8 +42,8 @@ pub fn attribution(lab: &Lab, model: Option<&str>, source: &DiagramSource, repor
     sort::by(&mut largest, |one, other| other.1.total_cmp(&one.1));
     largest.truncate(MAX_BARS);
     // Simulated shares are only accurate to two significant digits.
-    let rounded = |share: f64| numbers::share(lang, share, 2);
-    let percent = |share: f64| numbers::share(lang, share, 3);
+    let rounded = |share: f64| calculator::share(lang, share, 2);
+    let percent = |share: f64| calculator::share(lang, share, 3);
     let frame = Frame::of(lab);
     let shares: Vec<_> = largest.iter().map(|row| row.1).collect();
     let shapes = bars(&shares, frame.width, BAR_ROW);
@@ -81,7 +81,7 @@ fn push_rows(
     rows: &mut Vec<Row>,
 ) {
     let exact = answer.blocks.get(indices.0).map_or(0.0, |ranked| ranked.of_downtime);
-    rows.push((numbers::block(lab.lang, block), report.of_downtime(indices.1), exact));
+    rows.push((calculator::block(lab.lang, block), report.of_downtime(indices.1), exact));
     indices.0 += 1;
     if block.blocks().is_empty() {
         indices.1 += diagram.count();

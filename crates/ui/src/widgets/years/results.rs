@@ -3,7 +3,7 @@
 
 use ha_lab_study::projection::NEVER;
 use ha_lab_study::years::{Cause, Serving};
-use ha_lab_text::{count, numbers, years as i18n};
+use ha_lab_text::{calculator, count, years as i18n};
 use ha_lab_view::chart::{Cell, Column, Kind, Scale, band, bars, columns, labels, line};
 use ha_lab_view::tenths;
 use yew::{Html, html};
@@ -52,7 +52,7 @@ pub fn view(lab: &Lab, model: Option<&str>, results: &StudyResults, is_running: 
 
 /// Formats a duration in seconds, or "none" for zero.
 fn time(lab: &Lab, seconds: f64) -> String {
-    if seconds > 0.0 { numbers::time(lab.lang, seconds) } else { lab.lang.years().none.into() }
+    if seconds > 0.0 { calculator::time(lab.lang, seconds) } else { lab.lang.years().none.into() }
 }
 
 fn metrics(lab: &Lab, results: &StudyResults, report: &StudyReport) -> Html {
@@ -98,7 +98,7 @@ fn metrics(lab: &Lab, results: &StudyResults, report: &StudyReport) -> Html {
             </div>
             if report.is_rare() { <p class="fine" data-testid="y-rare">{ terms(lab, t.rare) }</p> }
             <dl class="n-tiles">
-                { tile(t.outages, numbers::digits(estimate.outages_per_year, 3), "y-outages") }
+                { tile(t.outages, calculator::digits(estimate.outages_per_year, 3), "y-outages") }
                 { tile(t.mean_year, time(lab, report.mean_s()), "y-mean") }
                 { tile(t.median_year, us(quantile(500)), "y-median") }
                 { tile(t.bad_year, us(quantile(990)), "y-bad") }
@@ -131,7 +131,7 @@ fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, report: 
     let none =
         Column { x: left + 6.0, width: ZERO_COLUMN_WIDTH - 18.0, y: y.at(without), height: bottom - y.at(without) };
     let mean_s = report.mean_s();
-    let percent = |share: f64| numbers::share(lang, share, 3);
+    let percent = |share: f64| calculator::share(lang, share, 3);
     let headers = [time_header(lab, t.from), time_header(lab, t.to), t.years.into(), share_header(lab, t.years_share)];
     let row = |times: [Cell; 2], years: u64| {
         let share = years as f64 / all;
@@ -144,7 +144,7 @@ fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, report: 
     let rows: Vec<_> = std::iter::once(row([nothing(), nothing()], tally.years_without_downtime()))
         .chain(bins.iter().map(|(from, to, years)| {
             let seconds = |us: &u64| *us as f64 / 1e6;
-            row([from, to].map(|us| Cell::new(numbers::time(lang, seconds(us)), &seconds(us))), *years)
+            row([from, to].map(|us| Cell::new(calculator::time(lang, seconds(us)), &seconds(us))), *years)
         }))
         .collect();
     let column = |column: &Column, class: &'static str| {
@@ -173,7 +173,7 @@ fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, report: 
                     html! {
                         <>
                             <line class="grid faint" y1={top.to_string()} y2={bottom.to_string()} x1={at.clone()} x2={at.clone()} />
-                            <text class="tick middle" x={at} y={(bottom + 14.0).to_string()}>{ numbers::time(lang, tick) }</text>
+                            <text class="tick middle" x={at} y={(bottom + 14.0).to_string()}>{ calculator::time(lang, tick) }</text>
                         </>
                     }
                 }) }
@@ -269,7 +269,7 @@ fn convergence_chart(lab: &Lab, model: Option<&str>, results: &StudyResults, rep
         .iter()
         .map(|checkpoint| {
             let shares = [checkpoint.unavailability, checkpoint.interval.0, checkpoint.interval.1];
-            let cells = shares.map(|share| Cell::new(numbers::digits(share, 4), &share));
+            let cells = shares.map(|share| Cell::new(calculator::digits(share, 4), &share));
             std::iter::once(checkpoint.years.to_string().into()).chain(cells).collect()
         })
         .collect();
@@ -278,7 +278,7 @@ fn convergence_chart(lab: &Lab, model: Option<&str>, results: &StudyResults, rep
             <h3>{ t.narrowing }</h3>
             <p class="fine">{ terms(lab, t.narrowing_explain) }</p>
             <svg class="n-chart" viewBox={format!("0 0 {width} {height}")} role="img" aria-label={t.narrowing} data-testid="y-narrowing">
-                { for y_ticks.iter().zip(labels(&y_ticks, |tick, more| numbers::share(lab.lang, tick, 3 + more))).map(|(tick, label)| {
+                { for y_ticks.iter().zip(labels(&y_ticks, |tick, more| calculator::share(lab.lang, tick, 3 + more))).map(|(tick, label)| {
                     let at = tenths(y.at(*tick)).to_string();
                     html! {
                         <>
@@ -287,7 +287,7 @@ fn convergence_chart(lab: &Lab, model: Option<&str>, results: &StudyResults, rep
                         </>
                     }
                 }) }
-                { for x_ticks.iter().zip(labels(&x_ticks, numbers::tick_number)).map(|(tick, label)| html! {
+                { for x_ticks.iter().zip(labels(&x_ticks, calculator::tick_number)).map(|(tick, label)| html! {
                     <text class="tick middle" x={tenths(x.at(*tick)).to_string()} y={(bottom + 14.0).to_string()}>{ label }</text>
                 }) }
                 <path class="y-band" d={band(&at(|checkpoint| checkpoint.interval.0), &at(|checkpoint| checkpoint.interval.1))} />
@@ -338,8 +338,8 @@ fn causes(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &Study
     let frame = Frame::of(lab);
     let downs: Vec<_> = shares.iter().map(|(_, share)| *share).collect();
     let shapes = bars(&downs, frame.width, BAR_ROW);
-    let per_year = |share: f64| numbers::time(lang, share * report.estimate().unavailability * year_s());
-    let percent = |share: f64| numbers::share(lang, share, 3);
+    let per_year = |share: f64| calculator::time(lang, share * report.estimate().unavailability * year_s());
+    let percent = |share: f64| calculator::share(lang, share, 3);
     let texts: Vec<_> = shares
         .iter()
         .map(|(cause, share)| (name(*cause).to_owned(), format!("{} · {}", per_year(*share), percent(*share))))
