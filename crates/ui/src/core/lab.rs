@@ -242,7 +242,7 @@ impl Lab {
     }
 
     /// Whether a message belongs to a probe. Such messages are not drawn.
-    pub fn is_of_probe(&self, flight: &Flight) -> bool {
+    pub fn is_probe(&self, flight: &Flight) -> bool {
         view::is_probe_message(self.player.world(), flight.from, flight.to, &flight.brief)
     }
 }

@@ -51,7 +51,7 @@ impl Lab {
     }
 
     /// Returns the source of the text on the cards. The audience window has less text, in larger type.
-    pub fn speaker(&self) -> view::CardFormatter<'_> {
+    pub fn card_formatter(&self) -> view::CardFormatter<'_> {
         let density = match self.plan.density {
             view::Density::Full if self.is_audience() => view::Density::Compact,
             density => density,

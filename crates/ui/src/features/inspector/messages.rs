@@ -27,7 +27,7 @@ pub fn view(lab: &Lab) -> Html {
         .player
         .flights()
         .rev()
-        .filter(|flight| is_involved(flight.from, flight.to) && !lab.is_of_probe(flight))
+        .filter(|flight| is_involved(flight.from, flight.to) && !lab.is_probe(flight))
         .take(8);
     let in_flight = in_flight.map(|flight| {
         let when = if flight.held {

@@ -52,7 +52,7 @@ impl Animation {
             Rc::clone(routes.entry((from.number(), to.number())).or_insert_with(|| Rc::new(plan.route(from, to))))
         };
         let mut groups: LiteMap<(MachineId, MachineId), Vec<&Flight>> = LiteMap::new();
-        for flight in lab.player.flights().filter(|flight| !lab.is_of_probe(flight)) {
+        for flight in lab.player.flights().filter(|flight| !lab.is_probe(flight)) {
             groups.entry((flight.from, flight.to)).or_default().push(flight);
         }
 
@@ -86,7 +86,7 @@ impl Animation {
             }
         }
         let lasting_us = CROSS_MS * speed as f64;
-        for lost in lab.player.losses().filter(|lost| !lab.is_of_probe(&lost.flight)) {
+        for lost in lab.player.losses().filter(|lost| !lab.is_probe(&lost.flight)) {
             let age = now.since(lost.at) as f64 / lasting_us.max(1.0);
             if age >= 1.0 {
                 continue;

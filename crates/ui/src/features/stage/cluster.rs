@@ -58,7 +58,8 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     let machine = worker.machine;
     let number = machine.number();
     let name = lab.names.heading(lab.lang, machine);
-    let CardText { badge: role_badge, line, ends: [left, right], flags: card_flags } = lab.speaker().holder(worker);
+    let CardText { badge: role_badge, line, ends: [left, right], flags: card_flags } =
+        lab.card_formatter().holder(worker);
     let small = lab.plan.density == Density::Chip;
     let selected = lab.selected == machine;
     let classes = class_list(&[
@@ -152,7 +153,7 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     let view = member_view(&lab.player, machine);
     let name = lab.names.heading(lab.lang, machine);
     let wording = lab.names.spoken_by(machine);
-    let CardText { badge: role_badge, line, .. } = lab.speaker().member(machine, &view, at.rect.w);
+    let CardText { badge: role_badge, line, .. } = lab.card_formatter().member(machine, &view, at.rect.w);
     let title = if view.health == Health::Up {
         let numbers = i18n::member_numbers(lab.lang, (view.term, view.committed, view.last), &wording);
         format!("{} · {numbers}", doing(lab.lang, view.doing, &wording))

@@ -55,7 +55,7 @@ pub fn card(lab: &Lab, node: &NodeView, window: &[u32], effects: &Callback<Effec
     let machine = node.machine;
     let number = machine.number();
     let name = lab.names.heading(lab.lang, machine);
-    let CardText { badge: role_badge, line, ends: [log, right], flags: card_flags } = lab.speaker().node(node);
+    let CardText { badge: role_badge, line, ends: [log, right], flags: card_flags } = lab.card_formatter().node(node);
     let is_near_timeout =
         matches!(node.doing, NodeActivity::Follows { silent_us, limit_us, .. } if silent_us * 100 > limit_us * 55);
     let density = lab.plan.density;

@@ -37,7 +37,8 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     let machine = worker.machine;
     let number = machine.number();
     let name = lab.names.heading(lab.lang, machine);
-    let CardText { badge: role_badge, line, ends: [busy, waiting], flags: card_flags } = lab.speaker().worker(worker);
+    let CardText { badge: role_badge, line, ends: [busy, waiting], flags: card_flags } =
+        lab.card_formatter().worker(worker);
     let density = lab.plan.density;
     let selected = lab.selected == machine;
     let classes = class_list(&[
