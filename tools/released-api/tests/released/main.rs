@@ -1,6 +1,6 @@
 //! Checks that the public API of every release still exists, with the same types. The check passes if this crate compiles.
 //!
-//! Each included file is generated from one release. If a line in it fails to compile, restore the item that it names.
+//! Each module is generated from one release. If a line in it fails to compile, restore the item that it names.
 #![allow(
     unused,
     deprecated,
@@ -38,7 +38,7 @@ macro_rules! variant {
         let _ = [&$value, &$enum::$variant];
     };
     ($value:ident, $enum:ident::$variant:ident($($type:ty),*)) => {
-        let _ = [&$value, &$enum::$variant($(any::<$type>()),*)];
+        let _ = [&$value, &$enum::$variant($(crate::any::<$type>()),*)];
     };
     ($value:ident, $enum:ident::$variant:ident { $($field:ident: $type:ty),* }) => {
         if let $enum::$variant { $($field,)* .. } = &$value {
@@ -51,12 +51,7 @@ fn any<T>() -> T {
     unreachable!("the checks are compiled, but never run")
 }
 
-mod b5d24c8 {
-    use super::any;
-    include!("b5d24c8.rs");
-}
-
-mod bf3ef34 {
-    use super::any;
-    include!("bf3ef34.rs");
-}
+#[rustfmt::skip]
+mod b5d24c8;
+#[rustfmt::skip]
+mod bf3ef34;
