@@ -1,11 +1,11 @@
-// Keeps the page for use without a network: every file of one build, or none. By hand, because libraries for service workers are
-// larger than this and know files, not builds.
+// The service worker for offline use. It caches all files of one build, or none. Service worker libraries are larger than
+// this file, and track single files rather than builds.
 //
-// 1. assets/start.js asks for it once the page has all that it needs. What the browser has then is not fetched again.
-// 2. A page gets the files of its own build, also after another one has taken over.
-// 3. A newer build is fetched beside the old one. It waits until the visitor wants it, or until no page is open.
-// 4. The host decides what lives at the address: if that is no lab any more, this goes away. On a machine of one's own, the same
-//    port belongs to something else tomorrow. Only 200 with another page, 404 and 410 mean that: other errors keep the copy.
+// 1. assets/start.js registers it once the page has loaded. Files in the HTTP cache are not fetched again.
+// 2. A page gets the files of its own build, even after a newer build is activated.
+// 3. A newer build is cached beside the old one, and is activated when the user asks for it or no page is open.
+// 4. If the URL stops serving the lab, the worker unregisters itself, because ports on localhost get reused.
+//    Only 404, 410 and a 200 with a different page count. Other errors keep the cache.
 
 // tools/page fills in this line.
 const BUILD = '', FILES = [];
@@ -20,7 +20,7 @@ addEventListener('install', (event) => event.waitUntil((async () => {
   if (!page.ok || !text.includes(BUILD)) throw new Error('the host is between two builds');
   const cache = await caches.open(cacheName);
   await cache.addAll(FILES.map((name) => new Request(name, { cache: hasChecksum(name) ? 'default' : 'no-cache' })));
-  // Written anew, because browsers refuse a page that came by a redirection.
+  // Copies the response, because browsers reject a redirected response for a navigation.
   await cache.put(home, new Response(text, page));
 })()));
 
@@ -44,7 +44,7 @@ async function part(request) {
   return await caches.match(request, { ...how, cacheName }) ?? await caches.match(request, how) ?? fetch(request);
 }
 
-// A guest in another page is of the build that its host has: so is the script around it.
+// An embedded lab uses the build on the server, so that it matches the embedding script.
 async function page(event, isGuest) {
   const kept = await caches.match(home, { cacheName, ignoreVary: true });
   if (!kept) return fetch(event.request);
@@ -61,7 +61,7 @@ async function page(event, isGuest) {
   return Promise.race([asked, new Promise((late) => setTimeout(late, IN_TIME_MS, kept))]);
 }
 
-// Builds before this one go when no page can be one of theirs; all go with the lab. A newer one may be on its way.
+// Deletes older builds if no page is open, or all builds if the lab is gone. A newer build may be installing.
 async function forget(isLab) {
   const pages = await clients.matchAll({ includeUncontrolled: true });
   if (isLab && pages.some(({ url }) => url.startsWith(home))) return;

@@ -1,17 +1,17 @@
-// What runs before the program: theme and language, so that neither flickers; the start of the program; and, whatever happens to
-// it later, plain words instead of an empty page. It is a file because strict policies run no script in the page itself.
+// Runs before the program. Sets the theme and language so that they don't flicker, starts the program, and shows an error
+// message if it fails. It is a separate file because strict content security policies forbid inline scripts.
 (() => {
   const root = document.documentElement, query = new URLSearchParams(location.search);
-  // A phone that answers in a hall needs nothing of the program: whatever is on its way is left there.
+  // The voting page doesn't need the program, so leave before it loads.
   if (query.has('vote')) return location.replace('vote.html');
   const kept = (name) => { try { return localStorage.getItem('ha-lab.' + name) } catch { return null } };
-  // What a tab keeps for itself, frames of one page share: each has a name of its own there. Those of <ha-lab> are not counted.
+  // The frames of a page share sessionStorage, so each uses its position as a key prefix. <ha-lab> frames use their name.
   let place = '';
   for (let frame = window; frame !== frame.parent; frame = frame.parent) {
     place += ([...Array(frame.parent.length).keys()].find((index) => frame.parent[index] === frame) ?? window.name) + '.';
   }
   root.dataset.frame = place;
-  // Whether the address leads to a moment: newcomers need nothing of the program that reads those.
+  // Whether the URL names a scenario or snapshot. Other visits don't need the code that parses those.
   if (location.hash.startsWith('#m=') || /[?&](scenario|seed|start|at)=/.test(location.search)) root.dataset.moment = '';
   const inTab = (name) => 'ha-lab.' + place + name;
   const dark = matchMedia('(prefers-color-scheme: dark)').matches;
@@ -19,7 +19,7 @@
   root.lang = /^zh/i.test(query.get('lang') || kept('lang') || navigator.language) ? 'zh-CN' : 'en';
   const say = (en, zh) => root.lang === 'en' ? en : zh;
 
-  // A guest in another page stands still while nobody can see it. Slides say themselves which of them is shown.
+  // An embedded lab pauses while it isn't visible. Slide decks report the current slide by message.
   if (query.has('embed')) {
     const wanted = query.get('controls');
     root.dataset.embed = ['all', 'none'].includes(wanted) ? wanted : 'few';
@@ -33,21 +33,21 @@
     addEventListener('message', ({ source, data }) => {
       if (source === parent && /^slide:(start|stop)$/.test(data)) tell('slide', data === 'slide:start');
     });
-    // After a click the keys belong to the page around again: its arrows turn slides.
+    // Returns the focus to the host page after a click, so that the arrow keys still change slides.
     addEventListener('mouseup', () => setTimeout(() => {
       if (!document.activeElement?.closest('input, select, textarea, dialog')) parent.focus();
     }));
   }
 
-  // A file that was opened from a disk, and a frame that is locked out of its own origin, get plain scripts and nothing else.
+  // Pages opened from disk and sandboxed frames can load only non-module scripts.
   const plain = origin === 'null';
 
-  // What keeps the page for use without a network (assets/offline.js), if it is ours: hosts may have such a thing of their own.
+  // Returns our service worker's registration (assets/offline.js). The host site may have a service worker of its own.
   const keeper = async () => {
     const found = plain ? null : await navigator.serviceWorker?.getRegistration(document.baseURI);
     return [found?.active, found?.waiting, found?.installing].some((one) => one?.scriptURL.endsWith('/offline.js')) ? found : null;
   };
-  // Loads the page again, in a newer version if there is one.
+  // Reloads the page, with the newer build if one is waiting.
   const renew = async () => {
     const waiting = (await keeper().catch(() => {}))?.waiting;
     if (!waiting) return location.reload();
@@ -74,7 +74,7 @@
       const row = add(page, 'p', '', { className: 'row' });
       const next = (resume) => { try { sessionStorage.setItem(inTab('resume'), resume) } catch {} };
       const again = (resume) => () => { next(resume); renew() };
-      next('1'); // also for who reloads the page without asking
+      next('1'); // also applies to a manual reload
       add(row, 'button', say('Restart and go to just before it', '重启并回到出错前一刻'), { className: 'primary', onclick: again('1') });
       add(row, 'button', say('Start afresh', '从头开始'), { onclick: again('0') });
     } else {
@@ -98,7 +98,7 @@
   const cannotLoad = (detail) => { if (!root.dataset.ready) missing(detail) };
   addEventListener('ha-lab-missing', (e) => missing(e.detail));
   addEventListener('error', (e) => {
-    // What could not be fetched early is asked for again.
+    // A failed preload is fetched again later.
     if (!/preload/.test(e.target.rel)) cannotLoad(e.message || e.target.src || e.target.href || e.type);
   }, true);
   addEventListener('unhandledrejection', (e) => cannotLoad(e.reason));
@@ -107,24 +107,24 @@
       ? say('The seed and your actions are saved.', '种子和你的操作已保存。')
       : say('Your experiment could not be saved.', '你的实验未能保存。')), root.dataset.panic));
 
-  // Strict policies refuse a style in an attribute, but not one that a script sets: all that the program writes goes that way.
+  // Strict content security policies block style attributes but allow style.cssText, so redirect the program's writes.
   const write = Element.prototype.setAttribute;
   Element.prototype.setAttribute = function (name, value) {
     if (name === 'style') this.style.cssText = value;
     else write.call(this, name, value);
   };
 
-  // The program is compiled while it arrives. A browser that cannot do that gets its address.
+  // Compiles the program while it downloads. If that fails, returns its URL instead.
   const compile = async () => {
     const link = document.querySelector('link[as=fetch]');
     try { return await WebAssembly.compileStreaming(fetch(link.href)) } catch { return link?.href }
   };
-  // ./dev puts the link before this script, Trunk behind it.
+  // ./dev puts the link before this script, and Trunk puts it after.
   const early = !plain && document.querySelector('link[as=fetch]') && compile();
   addEventListener('DOMContentLoaded', async () => {
     if (typeof WebAssembly !== 'object') return missing('no WebAssembly');
     const script = document.querySelector('link[rel=modulepreload]');
-    if (!script) return; // The page is one file, and the program stands at its end.
+    if (!script) return; // In the single-file page, the program is inline at the end.
     if (plain) {
       const src = document.querySelector('meta[name=ha-lab-plain]').content;
       return document.head.append(Object.assign(document.createElement('script'), { src }));
@@ -134,7 +134,7 @@
     dispatchEvent(new CustomEvent('TrunkApplicationStarted', { detail: { wasm } }));
   });
 
-  // Everything is here. Now the browser may keep it for use without a network, and offer to install it; but not a guest.
+  // Registers the service worker and the manifest once everything has loaded. Not for embedded labs.
   const settle = async () => {
     const add = (tag, more) => document.head.appendChild(Object.assign(document.createElement(tag), more));
     const colour = add('meta', { name: 'theme-color' });
@@ -145,7 +145,7 @@
 
     const { serviceWorker } = navigator, home = new URL('.', document.baseURI).href;
     const there = await serviceWorker.getRegistration(home);
-    if (there?.scope === home && !await keeper()) return; // The host has one of its own for this folder.
+    if (there?.scope === home && !await keeper()) return; // The host site has its own service worker for this folder.
     const kept = await serviceWorker.register('offline.js');
     const look = () => { if (kept.waiting && serviceWorker.controller) dispatchEvent(new Event('ha-lab-renewal')) };
     const watch = () => kept.installing?.addEventListener('statechange', look);
@@ -156,11 +156,11 @@
   new MutationObserver((_, watch) => {
     if (!root.dataset.ready || root.dataset.part) return;
     watch.disconnect();
-    // Only ./dev build names a build. Where a policy or the browser refuses, the page is as it was.
+    // Only ./dev build sets a build ID. If registration is refused, the page still works online.
     if (self === top && !plain && !query.has('embed') && document.querySelector('meta[name=ha-lab-build]')?.content) settle().catch(() => {});
   }).observe(root, { attributeFilter: ['data-ready', 'data-part'] });
 
-  // Usually the machines are there before anybody could read this, and laying it out would only keep them waiting.
+  // The program usually starts within a second, and laying out this message earlier would delay it.
   setTimeout(() => {
     const start = document.getElementById('start');
     if (!start) return;
