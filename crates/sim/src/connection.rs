@@ -151,7 +151,7 @@ pub(super) struct Pair(MachineId, MachineId);
 impl Pair {
     #[inline]
     pub(super) fn new(a: MachineId, b: MachineId) -> Self {
-        assert_ne!(a, b, "a machine needs no connection with itself");
+        assert_ne!(a, b, "a machine cannot connect to itself");
         if a < b { Self(a, b) } else { Self(b, a) }
     }
 

@@ -103,7 +103,7 @@ impl<T> Queue<T> {
         let entry = self.free.pop().unwrap_or_else(|| {
             self.slab.push(None);
             self.slots.push(Slot { position, next: NONE });
-            u32::try_from(self.slab.len() - 1).expect("everything that is due comes from a buffer with a limit")
+            u32::try_from(self.slab.len() - 1).expect("the number of pending events is bounded")
         });
         let next = if position.tick().wrapping_sub(self.tick) < BUCKETS as u64 {
             self.link(entry, position)
@@ -207,7 +207,7 @@ impl<T> Queue<T> {
         self.tick = self.tick.max(position.tick());
         self.head = self.find_head();
         self.free.push(entry);
-        let what = self.slab[entry as usize].take().expect("what is in line lies on its shelf");
+        let what = self.slab[entry as usize].take().expect("a queued event is in the slab");
         Some((position, what))
     }
 

@@ -85,7 +85,7 @@ impl Rng {
     /// Uniform in `0..n`, by Lemire's multiplication; the bias is below 2⁻³² for every `n` used here.
     #[inline]
     pub fn below(&mut self, n: u64) -> u64 {
-        assert!(n > 0, "a die needs at least one face");
+        assert!(n > 0, "the range must not be empty");
         wide::product(self.word(), n).1
     }
 

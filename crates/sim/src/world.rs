@@ -23,7 +23,7 @@ pub struct MachineId(u8);
 impl MachineId {
     /// Machine number `index` of the world.
     pub const fn from_index(index: usize) -> Self {
-        assert!(index < limits::MACHINES, "more machines than a world holds");
+        assert!(index < limits::MACHINES, "too many machines");
         Self(index as u8)
     }
 
@@ -164,7 +164,7 @@ impl<S: System> World<S> {
     /// A world at time zero in which nothing has started yet.
     pub fn new(seed: u64, spec: WorldSpec<S>) -> Self {
         let count = spec.machines.len();
-        assert!(count <= limits::MACHINES, "a world holds at most {} machines", limits::MACHINES);
+        assert!(count <= limits::MACHINES, "a world supports at most {} machines", limits::MACHINES);
         assert_eq!(spec.links.len(), count * count, "one link for each ordered pair of machines");
         let machines = spec
             .machines
@@ -293,7 +293,7 @@ impl<S: System> World<S> {
     pub fn advance(&mut self, sink: &mut impl Sink<S>) -> bool {
         let Some((position, due)) = self.queue.pop() else { return false };
         let at = position.at;
-        debug_assert!(at >= self.now, "time does not go back");
+        debug_assert!(at >= self.now, "time must not go backwards");
         if at > self.now {
             self.steps_this_instant = 0;
         }

@@ -45,7 +45,7 @@ fn theory_answers_with_the_same_digits() {
 fn years_come_to_the_same_sums() {
     use ha_lab_study::years::{Distribution, FailoverConfig, Serving, Study, SystemModel};
     let hour_us = 3_600_000_000;
-    let plant = SystemModel {
+    let model = SystemModel {
         nodes: 3,
         needed: 1,
         crews: 1,
@@ -65,7 +65,7 @@ fn years_come_to_the_same_sums() {
             ..FailoverConfig::lasting(Distribution::Empirical(vec![9_000_000, 11_000_000, 30_000_000]))
         }),
     };
-    let tally = Study { plant: &plant, seed: 11, years: 3_000 }.run(1).expect("a plant that can be simulated");
+    let tally = Study { plant: &model, seed: 11, years: 3_000 }.run(1).expect("a valid system model");
     let sums = (tally.failures, tally.outages, tally.down_in_all_us(), tally.year_squared);
     assert_eq!(sums, (46_380, 19_235, 44_873_042_059_285, 5_974_984_206_509_404_621_634_831));
 }

@@ -15,10 +15,10 @@
 //! let task = Task::Failovers { scenario: Scenario::default().to_json(), seed: 1, runs: 6 };
 //! let mut scheduler = Scheduler::new(task);
 //! while let Some((number, job)) = scheduler.hand_out() {
-//!     let WorkerMessage::Answer(answer) = WorkerMessage::to(&job.to_json()) else { panic!("it was answered") };
+//!     let WorkerMessage::Answer(answer) = WorkerMessage::to(&job.to_json()) else { panic!("the job has a result") };
 //!     scheduler.take(number, answer).unwrap();
 //! }
-//! let MergedResults::Failovers(runs) = scheduler.sum() else { panic!("those were asked for") };
+//! let MergedResults::Failovers(runs) = scheduler.sum() else { panic!("the result matches the job") };
 //! assert_eq!((runs.len(), runs[5].seed, scheduler.is_over()), (6, 6, true));
 //! ```
 

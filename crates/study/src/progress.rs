@@ -115,7 +115,7 @@ mod tests {
                 parallel_sum(1_000, threads, &progress, piece, |sum, mut more| sum.append(&mut more)).unwrap();
             found.sort_unstable();
             assert!((21..=20 + threads as u64).contains(&done) && progress.done() == done);
-            assert_eq!(found, (0..done).collect::<Vec<_>>(), "no piece is missing before the last");
+            assert_eq!(found, (0..done).collect::<Vec<_>>(), "no earlier result is missing");
         }
     }
 }

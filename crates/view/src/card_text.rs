@@ -7,13 +7,13 @@ use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_systems::ha::pool::inspect::BackendStatus as InPool;
+use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_text::{
     Lang, MemberActivity, Names, NodeActivity, Terminology, cluster as say, doing, doing_briefly, pool, role,
     role_briefly, status, text,
 };
 
-use super::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as Holder};
+use super::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as ClusterWorkerView};
 use super::node_state::{Health, NodeView};
 use super::pool::WorkerView;
 use super::stage_layout::Density;
@@ -241,11 +241,11 @@ impl CardFormatter<'_> {
         let (t, lang) = (self.lang.texts(), self.lang);
         let standing = || match worker.standing {
             _ if worker.overflows => badge(Icon::Alert, t.worker_overloaded, Tone::Warn),
-            InPool::Draining(_) => badge(Icon::Turn, t.worker_draining, Tone::Busy),
-            InPool::Ejected(_) => badge(Icon::Alert, t.worker_ejected, Tone::Warn),
-            InPool::Out | InPool::Regardless => badge(Icon::Alert, t.worker_out, Tone::Warn),
-            InPool::Warming(_) => badge(Icon::Rise, t.worker_warming, Tone::Busy),
-            InPool::In | InPool::Unknown => badge(Icon::Check, t.worker_in, Tone::Standby),
+            BackendStatus::Draining(_) => badge(Icon::Turn, t.worker_draining, Tone::Busy),
+            BackendStatus::Ejected(_) => badge(Icon::Alert, t.worker_ejected, Tone::Warn),
+            BackendStatus::Out | BackendStatus::Regardless => badge(Icon::Alert, t.worker_out, Tone::Warn),
+            BackendStatus::Warming(_) => badge(Icon::Rise, t.worker_warming, Tone::Busy),
+            BackendStatus::In | BackendStatus::Unknown => badge(Icon::Check, t.worker_in, Tone::Standby),
         };
         let line = match worker.health {
             Health::Up if self.density == Density::Full => pool::standing(lang, worker.standing),
@@ -267,7 +267,7 @@ impl CardFormatter<'_> {
     }
 
     /// Returns the text for a cluster worker.
-    pub fn holder(&self, worker: &Holder) -> CardText {
+    pub fn holder(&self, worker: &ClusterWorkerView) -> CardText {
         let (t, w, lang) = (self.lang.texts(), self.lang.cluster_texts(), self.lang);
         let standing = || match worker.standing {
             _ if worker.poisoned => badge(Icon::Alert, t.poisoned, Tone::Warn),

@@ -356,7 +356,7 @@ mod tests {
         );
         assert_eq!(after.iter().filter(|node| node.role_word() == "master").count(), 1);
         let master = after.iter().find(|node| node.role_word() == "master").unwrap();
-        assert_eq!(after[0].lag, master.log.last - after[0].log.last, "the others went on without it");
+        assert_eq!(after[0].lag, master.log.last - after[0].log.last, "the other nodes have moved ahead");
     }
 
     #[test]

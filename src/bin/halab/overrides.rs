@@ -5,7 +5,7 @@
 use ha_lab_engine::scenario::timings::{Timing, set, timings};
 use ha_lab_engine::scenario::{self, MAX_BYTES, Scenario, VERSION};
 use ha_lab_text::{Lang, calculator};
-use ha_lab_typed::{self as typed, Unread, Wanted};
+use ha_lab_typed::{self as typed, NumberError, Quantity};
 use serde_json::Value as Json;
 
 use crate::document::Kind;
@@ -120,19 +120,19 @@ impl Unit {
     /// Converts `500ms`, `5%` or `2x` to the field's unit. A number without a unit is in that unit already.
     fn read(self, text: &str) -> Result<i64, String> {
         let (wanted, places, examples) = match self {
-            Self::Microseconds => (Wanted::Time { unit_us: 1 }, 0, "a time such as 500ms or 30s"),
+            Self::Microseconds => (Quantity::Time { unit_us: 1 }, 0, "a time such as 500ms or 30s"),
             Self::Parts(places) => {
                 let examples = "a percentage such as 5% or a factor such as 2x";
                 if text.ends_with(['%', '％', '‰']) || text.ends_with("ppm") {
-                    (Wanted::Share, places, examples)
+                    (Quantity::Share, places, examples)
                 } else {
-                    (Wanted::Number, if text.ends_with(['x', '×']) { places } else { 0 }, examples)
+                    (Quantity::Number, if text.ends_with(['x', '×']) { places } else { 0 }, examples)
                 }
             }
         };
         let invalid = || format!("found '{text}'; expected {examples}, or a whole number in the field's own unit.");
         let number = typed::read(text, wanted).map_err(|error| match error {
-            Unread::Ambiguous { .. } => calculator::not_read(Lang::En, &error),
+            NumberError::Ambiguous { .. } => calculator::not_read(Lang::En, &error),
             _ => invalid(),
         })?;
         let whole = number.shifted(places).whole().and_then(|whole| i64::try_from(whole).ok());

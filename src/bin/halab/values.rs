@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use ha_lab_study::limits;
 use ha_lab_text::{Lang, calculator};
-use ha_lab_typed::{self as typed, Decimal, Unread, Wanted};
+use ha_lab_typed::{self as typed, Decimal, NumberError, Quantity};
 
 /// The largest seed, 2⁵³ − 1: JavaScript represents every integer up to it exactly.
 const MAX_SEED: u64 = (1 << 53) - 1;
@@ -46,14 +46,14 @@ pub fn mean_us(text: &str) -> Result<u64, String> {
 /// Parses `--slo` to a fraction.
 pub fn slo(text: &str) -> Result<f64, String> {
     let fraction = |share: Decimal| Some(share.to_f64()).filter(|share| *share > 0.0 && *share < 1.0);
-    number(text, Wanted::Availability, "a share between 0 and 100 %, such as 99.9%", fraction)
+    number(text, Quantity::Availability, "a share between 0 and 100 %, such as 99.9%", fraction)
 }
 
 /// Parses an integer in a range.
 pub fn integer(text: &str, range: RangeInclusive<u64>) -> Result<u64, String> {
     let expected = format!("a whole number from {} to {}", range.start(), range.end());
     let in_range = |number: Decimal| u64::try_from(number.whole()?).ok().filter(|number| range.contains(number));
-    number(text, Wanted::Count, &expected, in_range)
+    number(text, Quantity::Count, &expected, in_range)
 }
 
 /// Parses a duration such as `500ms`, `10 min` or `1.5h` to microseconds.
@@ -61,18 +61,18 @@ pub fn duration_us(text: &str, (min_text, min_us): (&str, u64), max_hours: u64) 
     let expected = format!("a time from {min_text} to {max_hours}h, such as 500ms, 30s, 10m or 2h");
     let range = min_us..=max_hours * 3_600_000_000;
     let in_range = |time: Decimal| u64::try_from(time.before_the_point()?).ok().filter(|us| range.contains(us));
-    number(text, Wanted::Duration, &expected, in_range)
+    number(text, Quantity::Duration, &expected, in_range)
 }
 
 /// Parses a number, which `convert` may reject. The error for an ambiguous number, such as `1,500s`, gives both readings.
 pub fn number<T>(
     text: &str,
-    wanted: Wanted,
+    wanted: Quantity,
     expected: &str,
     convert: impl FnOnce(Decimal) -> Option<T>,
 ) -> Result<T, String> {
     match typed::read(text, wanted) {
-        Err(error @ Unread::Ambiguous { .. }) => Err(calculator::not_read(Lang::En, &error)),
+        Err(error @ NumberError::Ambiguous { .. }) => Err(calculator::not_read(Lang::En, &error)),
         result => result.ok().and_then(convert).ok_or_else(|| format!("expected {expected}")),
     }
 }

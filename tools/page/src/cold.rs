@@ -352,7 +352,7 @@ impl CallSite {
                         Exit::Fall => past,
                     })
                     .collect();
-                let default = labels.pop().expect("there are several");
+                let default = labels.pop().expect("a branch table has a default label");
                 body.push(plain(BrTable { blocks: labels.into(), default }));
                 for (seq, exit) in [(back, Exit::Return), (past, Exit::Fall)] {
                     if several.contains(&exit) {
@@ -396,7 +396,7 @@ impl Copy<'_> {
                 }
                 Instr::Return(_) if self.returns.is_some() => {
                     copied.extend(self.results.iter().rev().map(|local| plain(LocalSet { local: *local })));
-                    Br { block: self.returns.expect("just seen") }.into()
+                    Br { block: self.returns.expect("checked by the match guard") }.into()
                 }
                 other => other.clone(),
             };

@@ -50,7 +50,10 @@ impl<C: Command> Raft<C> {
     /// Makes this server the leader at the start of the run, without an election. Every server's disk, including its own, must
     /// record a vote for it in this term.
     pub(super) fn bootstrap_as_leader(&mut self, out: &mut Outbox<C>) {
-        assert!(self.vote == Some(self.me) && self.members().is_voter(self.me), "nobody voted for it");
+        assert!(
+            self.vote == Some(self.me) && self.members().is_voter(self.me),
+            "a bootstrapped leader must be a voter that voted for itself"
+        );
         self.become_leader(out);
     }
 

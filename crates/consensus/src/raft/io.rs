@@ -235,7 +235,7 @@ mod tests {
         }
         assert_eq!(under_way.synced(tickets[1]), Some(WriteId(2)));
         assert_eq!(under_way.synced(tickets[1]), None);
-        assert_eq!(under_way.failed(tickets[3]), None, "not a write of this server");
+        assert_eq!(under_way.failed(tickets[3]), None, "this server did not issue the write");
         assert_eq!(under_way.failed(tickets[2]), Some(WriteId(3)));
         assert_eq!(under_way, InFlight::default());
     }

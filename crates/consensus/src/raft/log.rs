@@ -98,7 +98,7 @@ impl<C: Command> Log<C> {
 
     /// Returns the position of the last entry.
     pub fn last(&self) -> Pos {
-        self.pos(self.last_index()).expect("a log knows its end")
+        self.pos(self.last_index()).expect("the last index has a position")
     }
 
     /// Index of the last entry.
@@ -137,7 +137,7 @@ impl<C: Command> Log<C> {
     /// Returns up to `limit` entries after `index`.
     pub fn after(&self, index: u32, limit: u32) -> Rc<[Entry<C>]> {
         let upto = self.last_index().min(index.saturating_add(limit));
-        (index + 1..=upto).map(|index| self.get(index).expect("it is behind the snapshot").clone()).collect()
+        (index + 1..=upto).map(|index| self.get(index).expect("the entry is after the snapshot").clone()).collect()
     }
 
     /// Returns the last index up to `index` whose term is at most `term`: the last point at which this log can match one that has
@@ -177,7 +177,7 @@ impl<C: Command> Log<C> {
 
     /// Replaces the entries up to `index` with a snapshot of `state` (§5.1). The log must contain `index`.
     pub fn compact(&mut self, index: u32, state: C::State) {
-        let pos = self.pos(index).expect("a snapshot is of a place in the log");
+        let pos = self.pos(index).expect("the snapshot index is in the log");
         let members = self.changes.iter().rev().find(|(at, _)| *at <= index);
         let members = members.map_or(self.snapshot.members, |(_, members)| *members);
         self.snapshot = Rc::new(Snapshot { pos, members, state });

@@ -100,7 +100,7 @@ impl<C: Command> Raft<C> {
         let dropped = self.log.truncate(after);
         let after = self.log.last();
         if dropped > 0 {
-            assert!(after.index >= self.commit, "a committed entry is thrown away");
+            assert!(after.index >= self.commit, "a committed entry must not be truncated");
             self.persister.truncated(after.index);
             out.note(Note::ConflictRepaired { after, dropped });
             let (index, members) = self.log.members();
@@ -168,7 +168,7 @@ impl<C: Command> Raft<C> {
             DiskState::Healthy => {
                 let before = self.persister.synced;
                 while self.persister.pending.front().is_some_and(|waiting| waiting.write <= write) {
-                    let waiting = self.persister.pending.pop_front().expect("there is one");
+                    let waiting = self.persister.pending.pop_front().expect("a write is pending");
                     self.persister.synced = self.persister.synced.max(waiting.last);
                     match waiting.after_sync {
                         AfterSync::Nothing => {}

@@ -185,7 +185,7 @@ impl<C: Command> Raft<C> {
             return;
         }
         for at in self.commit + 1..=index {
-            let entry = self.log.get(at).expect("what is committed is in the log");
+            let entry = self.log.get(at).expect("committed entries are in the log");
             if let Some(members) = entry.members() {
                 out.note(Note::MembersCommitted { index: at, members });
             }

@@ -14,7 +14,7 @@ use super::note::Note;
 impl<C: Command> Raft<C> {
     /// §5.1: compacts the log, given the embedder's state after `index`.
     pub(super) fn compact(&mut self, index: u32, state: C::State, out: &mut Outbox<C>) {
-        assert!(index <= self.commit, "only what is committed is in the state");
+        assert!(index <= self.commit, "only committed entries are applied");
         if index <= self.log.base() {
             return;
         }

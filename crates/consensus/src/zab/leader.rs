@@ -216,7 +216,7 @@ impl Leading {
     /// Chooses the new epoch once a quorum has reported, and persists it before announcing it.
     fn propose_epoch<A: Service>(&mut self, core: &mut Core<A>, out: &mut Outbox<A>) {
         if core.voters().have_quorum(self.connecting) {
-            self.epoch = self.epoch.checked_add(1).expect("no ensemble has four billion leaders");
+            self.epoch = self.epoch.checked_add(1).expect("the epoch fits in a u32");
             out.note(Note::EpochProposed { epoch: self.epoch });
             let ticket = core.storage.write(Write::AcceptedEpoch(self.epoch), out);
             self.phase = LeaderPhase::AcceptingEpoch(ticket);

@@ -159,6 +159,6 @@ mod tests {
         let reached = |machine: MachineId| [9, 7, 5, 3, 1][machine.index()];
         assert_eq!(voters(&[0, 1, 2], None).agreed(reached), 7);
         assert_eq!(voters(&[0, 1, 2], Some(&[0, 1, 2, 3, 4])).agreed(reached), 5);
-        assert_eq!(voters(&[0, 1, 2], Some(&[1, 2])).agreed(reached), 5, "a majority of two is both");
+        assert_eq!(voters(&[0, 1, 2], Some(&[1, 2])).agreed(reached), 5, "a majority of two needs both members");
     }
 }

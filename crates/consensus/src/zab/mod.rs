@@ -249,7 +249,7 @@ impl<A: Service> Zab<A> {
             Input::Propose(txn) => self.propose(txn, out),
             Input::Sync(ctx) => self.sync(ctx, out),
             Input::Checkpoint { zxid, state } => {
-                assert!(zxid <= self.core.delivered, "only what is delivered is in a snapshot");
+                assert!(zxid <= self.core.delivered, "a snapshot contains only delivered transactions");
                 let keep = self.core.config.log_tail;
                 let configuration = self.core.storage.ahead().log.configuration_at(zxid);
                 let snapshot = Snapshot { zxid, configuration, state };
@@ -271,7 +271,7 @@ impl<A: Service> Zab<A> {
     /// Starts the member in an established ensemble, as if UPTODATE had reached every follower.
     fn start_established(&mut self, leader: MachineId, epoch: u32, out: &mut Outbox<A>) {
         let ahead = self.core.storage.ahead();
-        assert!((ahead.accepted_epoch, ahead.current_epoch) == (epoch, epoch), "its disk knows nothing of that");
+        assert!((ahead.accepted_epoch, ahead.current_epoch) == (epoch, epoch), "the epoch is not on disk");
         self.core.vote = Vote { leader, zxid: ahead.log.last(), peer_epoch: epoch, round: 1, stands: true };
         self.core.install_snapshot(out);
         self.role = if leader == self.core.me {

@@ -91,7 +91,7 @@ impl Leading {
         }
         let able = self.learners.iter().filter(|(id, learner)| members.contains(**id) && learner.counts());
         let (successor, _) =
-            able.max_by_key(|(id, learner)| (learner.acked, **id)).expect("a quorum of them is in step");
+            able.max_by_key(|(id, learner)| (learner.acked, **id)).expect("a quorum of the new members is in sync");
         for (id, _) in self.learners.iter().filter(|(_, learner)| learner.is_forwarded_to()) {
             out.send(*id, Message::Designate(*successor));
         }

@@ -61,7 +61,7 @@ impl<S: System> World<S> {
 
     pub(super) fn hold(&mut self, pair: Pair, side: usize, segment: Segment<S>, sink: &mut impl Sink<S>) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
-        let known = self.connections.get_mut(pair).expect("it was just opened");
+        let known = self.connections.get_mut(pair).expect("the connection was just opened");
         let connection = known.id;
         let direction = &mut known.directions[side];
         let id = segment.id;
@@ -106,7 +106,7 @@ impl<S: System> World<S> {
     /// Sends the handshake, retrying on loss until the connection timeout.
     fn send_syn(&mut self, pair: Pair, side: usize) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
-        let known = self.connections.get(pair).expect("an end that calls has a connection");
+        let known = self.connections.get(pair).expect("the connecting side has a connection");
         let (connection, gives_up) = (known.id, known.opened_at.after(self.connection_timeout_us));
         match self.segment_latency(from, to) {
             Some(duration_us) if self.now.after(duration_us) < gives_up => {
@@ -131,7 +131,7 @@ impl<S: System> World<S> {
             return self.send_close(id, to, from, CloseReason::Refused);
         }
         let answer = self.segment_latency(to, from).map(|duration_us| self.now.after(duration_us));
-        let connection = self.connections.get_mut(pair).expect("just seen");
+        let connection = self.connections.get_mut(pair).expect("the connection exists");
         let was_stale = std::mem::take(&mut connection.stale[called]);
         let was_open = std::mem::replace(&mut connection.ends[called], EndState::Open) == EndState::Open;
         match answer {
@@ -181,7 +181,7 @@ impl<S: System> World<S> {
             return;
         }
         let mut first = if self.machines[to.index()].status.has_os() { self.segment_latency(from, to) } else { None };
-        let direction = &mut self.connections.get_mut(pair).expect("just seen").directions[side];
+        let direction = &mut self.connections.get_mut(pair).expect("the connection exists").directions[side];
         if first.is_none() {
             let gives_up =
                 direction.stalled_since.is_some_and(|since| self.now.since(since) >= self.connection_timeout_us);
@@ -193,7 +193,7 @@ impl<S: System> World<S> {
         direction.reset_backoff();
         for segment in std::mem::take(&mut direction.held) {
             let duration_us = first.take().or_else(|| self.segment_latency(from, to)).unwrap_or(0);
-            let direction = &mut self.connections.get_mut(pair).expect("just seen").directions[side];
+            let direction = &mut self.connections.get_mut(pair).expect("the connection exists").directions[side];
             let arrives = self.now.after(duration_us).max(direction.last_arrival);
             direction.last_arrival = arrives;
             self.emit(sink, Event::Resent { id: segment.id, from, to, arrives });
@@ -210,7 +210,7 @@ impl<S: System> World<S> {
     #[cold]
     fn schedule_retransmit(&mut self, pair: Pair, side: usize) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
-        let known = self.connections.get_mut(pair).expect("it is tried on a connection");
+        let known = self.connections.get_mut(pair).expect("a retransmission belongs to a connection");
         let connection = known.id;
         let direction = &mut known.directions[side];
         let since = *direction.stalled_since.get_or_insert(self.now);

@@ -487,7 +487,7 @@ mod tests {
             let classes = tally.years_by_downtime(of_a_doubling);
             assert_eq!(classes.iter().map(|(_, _, count)| count).sum::<u64>(), 6, "{of_a_doubling}");
             assert!(classes.windows(2).all(|two| two[0].1 == two[1].0), "{of_a_doubling}: {classes:?}");
-            assert!(classes[0].2 > 0 && classes.last().unwrap().2 > 0, "nothing empty at the ends");
+            assert!(classes[0].2 > 0 && classes.last().unwrap().2 > 0, "the first and last bins are not empty");
         }
         assert_eq!(Tally::default().years_by_downtime(2), []);
     }

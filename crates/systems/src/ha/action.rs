@@ -569,7 +569,7 @@ mod tests {
         let repair_action = Action::Mend { from: on, to: Target::Master, both_ways: false };
         assert_eq!((cut.undo(), repair_action.undo()), (Some(repair_action), None));
         assert_eq!(Action::WipeDisk { on }.undo(), Some(Action::Restart { on }));
-        assert_eq!(Action::ClockJump { on, by_us: i64::MIN }.undo(), None, "there is no such jump back");
+        assert_eq!(Action::ClockJump { on, by_us: i64::MIN }.undo(), None, "the reverse jump would overflow");
     }
 
     #[test]

@@ -280,7 +280,7 @@ impl Layout {
     pub fn epoch_after(&self, newest: u32, index: usize) -> u32 {
         let nodes = self.data.len() as u32;
         let mine = (index as u32 + 1) % nodes;
-        (newest + 1..=newest + nodes).find(|epoch| epoch % nodes == mine).expect("one in every few epochs is its own")
+        (newest + 1..=newest + nodes).find(|epoch| epoch % nodes == mine).expect("each node owns one of every N epochs")
     }
 
     /// Returns a data node's index.

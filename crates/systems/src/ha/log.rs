@@ -29,7 +29,7 @@ impl Log {
 
     /// Returns the position of the last entry.
     pub fn last(&self) -> Pos {
-        self.pos(self.last_index()).expect("a log knows its end")
+        self.pos(self.last_index()).expect("the last index has a position")
     }
 
     /// Returns the index of the last entry.
@@ -109,7 +109,7 @@ impl Log {
 
     /// Returns the data as of `index`, which must not be before the compacted position.
     pub fn snapshot(&self, index: u32) -> Snapshot {
-        assert!(index >= self.base.pos.index, "the past is folded up");
+        assert!(index >= self.base.pos.index, "the index has been compacted");
         let mut snapshot = self.base.clone();
         for (pos, entry) in self.entries().take_while(|(pos, _)| pos.index <= index) {
             snapshot.pos = pos;

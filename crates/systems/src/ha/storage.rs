@@ -247,7 +247,7 @@ impl Storage {
     fn retry_disk(&mut self, out: &mut Outbox<Ha>) {
         let promise = Write::Promise { epoch: self.reserved, voted_for: None };
         self.pending.persist(promise, AfterSync::Log(0), out);
-        let after = self.log.pos(self.synced).expect("what is on the disk is not folded behind");
+        let after = self.log.pos(self.synced).expect("the log is not compacted past the synced index");
         let entries = self.log.entries().filter(|(pos, _)| pos.index > after.index).map(|(_, entry)| *entry).collect();
         let write = Write::Entries { after, entries, committed: self.committed.min(self.synced) };
         self.pending.persist(write, AfterSync::Recovered(self.log.last_index()), out);

@@ -25,7 +25,7 @@ pub(super) struct Archive<T> {
 impl<T: Clone> Capped<T> {
     /// Creates a list. A quarter of `limit` must be a whole number of chunks.
     pub(super) fn new(limit: usize) -> Self {
-        assert!((limit / 4).is_multiple_of(CHUNK), "items go by whole pieces");
+        assert!((limit / 4).is_multiple_of(CHUNK), "a quarter of the limit must be a multiple of the chunk size");
         Self { items: Rc::default(), dropped: 0, limit }
     }
 

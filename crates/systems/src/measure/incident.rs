@@ -65,7 +65,7 @@ pub struct Incident {
     pub promoted: Option<(MachineId, u32)>,
     /// What ended the outage. `None` while it lasts.
     pub remedy: Option<Remedy>,
-    /// The outage's breakdown. All zero while it lasts; [`Ledger::phases`](super::MetricsRecorder::phases) gives the breakdown
+    /// The outage's breakdown. All zero while it lasts; [`phases`](super::MetricsRecorder::phases) gives the breakdown
     /// so far.
     pub phases: Phases,
     /// When a node of the system first detected the outage, if any did.

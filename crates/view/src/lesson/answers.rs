@@ -137,7 +137,7 @@ mod tests {
             ("29", "71", Advice::GoOn),
         ] {
             let mut answers = Answers::new(2);
-            assert_eq!(answers.advice(&question()), None, "nobody has voted");
+            assert_eq!(answers.advice(&question()), None, "there are no votes");
             answers.count(0, wrong);
             answers.count(1, right);
             assert_eq!(answers.advice(&question()), Some(advice), "{right} of {wrong} + {right}");

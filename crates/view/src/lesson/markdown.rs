@@ -88,7 +88,7 @@ fn link(text: &str) -> Option<(Span<'_>, &str)> {
 #[cfg(test)]
 mod tests {
     use super::Line::{Code, Heading, Words};
-    use super::Span::{Code as Word, Link, Plain, Strong};
+    use super::Span::{Code as InlineCode, Link, Plain, Strong};
     use super::lines;
 
     #[test]
@@ -104,7 +104,7 @@ mod tests {
                     Plain("The "),
                     Strong("master"),
                     Plain(" calls "),
-                    Word("fail()"),
+                    InlineCode("fail()"),
                     Plain("; "),
                     report,
                     Plain(".")

@@ -19,15 +19,15 @@ pub const EVERY_US: Micros = 100_000;
 /// The wrapper around the reader's code. It calls `look` with the [`report`], and provides `promote`, `kill` and
 /// `stop`.
 const SCRIPT: &str = "
-let wishes;
-const promote = (node) => { wishes.promote.push(String(node)); };
-const kill = (node) => { wishes.kill.push(String(node)); };
-const stop = (node) => { wishes.stop.push(String(node)); };
+let labCommands;
+const promote = (node) => { labCommands.promote.push(String(node)); };
+const kill = (node) => { labCommands.kill.push(String(node)); };
+const stop = (node) => { labCommands.stop.push(String(node)); };
 onmessage = ({ data }) => {
-  wishes = { promote: [], kill: [], stop: [] };
+  labCommands = { promote: [], kill: [], stop: [] };
   let error = null;
   try { const { silence, now } = JSON.parse(data); look(silence, now); } catch (wrong) { error = String(wrong); }
-  postMessage(JSON.stringify({ ...wishes, error }));
+  postMessage(JSON.stringify({ ...labCommands, error }));
 };
 ";
 

@@ -65,7 +65,7 @@ fn parse_challenge(text: &str) -> Result<usize, &'static str> {
 /// Returns the steps of the lesson, or of the course, that contain a challenge.
 fn challenges(lesson: Option<&str>) -> Result<Vec<Step>, Error> {
     let Lesson { steps, .. } = match lesson {
-        None => Lesson::from_prose(COURSE[0], COURSE[1]).expect("the course is valid: a test reads it"),
+        None => Lesson::from_prose(COURSE[0], COURSE[1]).expect("the built-in course is valid"),
         Some(name) => match open(name, &Overrides::default())?.content {
             Content::Lesson(lesson) => lesson,
             _ => return Err(Error::Usage(format!("{name} is not a lesson."))),

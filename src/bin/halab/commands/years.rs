@@ -15,7 +15,7 @@ use ha_lab_study::years::{
     ModelError, Report, Shard, ShardResult, Study, SystemModel, read_diagram, read_system_model,
 };
 use ha_lab_text::{self as i18n, Lang};
-use ha_lab_typed::{Decimal, Wanted};
+use ha_lab_typed::{Decimal, Quantity};
 use serde_json::Value as Json;
 
 use self::summary::{Exact, Summary};
@@ -95,7 +95,7 @@ fn parse_mttf_us(text: &str) -> Result<Micros, String> {
 /// Parses a percentage to parts per million.
 fn parse_ppm(text: &str) -> Result<u32, String> {
     let fraction = |share: Decimal| Some(share.to_f64()).filter(|share| (0.0..1.0).contains(share));
-    Ok((values::number(text, Wanted::Share, "a percentage from 0 to below 100", fraction)? * 1e6).round() as u32)
+    Ok((values::number(text, Quantity::Share, "a percentage from 0 to below 100", fraction)? * 1e6).round() as u32)
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {

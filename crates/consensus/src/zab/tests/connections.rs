@@ -47,7 +47,7 @@ impl Net {
             connection.ends[side] = Some(connection.newest);
             connection.joined[side] = true;
         }
-        let id = connection.ends[side].expect("it was just opened");
+        let id = connection.ends[side].expect("the connection was just opened");
         let takes_us = self.draw(self.latency_us);
         let arrives = self.now + takes_us;
         let (connection, side) = self.connection(from, to);

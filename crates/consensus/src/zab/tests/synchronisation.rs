@@ -171,7 +171,7 @@ fn a_leader_that_dies_before_it_is_established_leaves_its_epoch_unused() {
     assert!(!net.nodes[1].serves() && net.nodes[0].disk.accepted_epoch == 2 && net.nodes[0].disk.current_epoch == 1);
     net.start(2);
     assert!(net.run_until(20 * S, |net| net.leader().is_some()), "{}", net.format_notes());
-    let leader = net.leader().expect("there is one");
+    let leader = net.leader().expect("a write is pending");
     assert_eq!(net.nodes[leader].disk.current_epoch, 3, "{}", net.format_notes());
     net.start(1);
     all_serve(&mut net);

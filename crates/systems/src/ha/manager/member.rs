@@ -178,7 +178,7 @@ impl Member {
     fn raft_config(&self) -> super::raft::Config {
         match self.options().protocol {
             Protocol::Raft(config) => config,
-            Protocol::Zab(_) => unreachable!("only Raft's core asks for it"),
+            Protocol::Zab(_) => unreachable!("only Raft calls this"),
         }
     }
 

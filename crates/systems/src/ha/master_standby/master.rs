@@ -502,7 +502,7 @@ impl DataNode {
         let last = self.log.last();
         let State::Master(master) = &self.state else { return };
         let Some(to) = master.switching_to else { return };
-        let index = self.config.layout.data_index(to).expect("it was checked when the switchover began");
+        let index = self.config.layout.data_index(to).expect("the target was checked when the switchover began");
         let peer = master.peers[index];
         let eligible = !self.config.agrees_in_sync() || master.in_sync.has(index);
         let has = if self.storage().is_some() { master.stored.has } else { peer.has };

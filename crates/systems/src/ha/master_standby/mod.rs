@@ -434,7 +434,7 @@ impl DataNode {
         if self.synced < base {
             self.pending.persist(Write::Replace(Rc::new(self.log.snapshot(base))), AfterSync::Log(base), out);
         }
-        let after = self.log.pos(self.synced.max(base)).expect("it is kept from its base on");
+        let after = self.log.pos(self.synced.max(base)).expect("the log has every entry from its base on");
         let entries = self.log.entries().filter(|(pos, _)| pos.index > after.index).map(|(_, entry)| *entry).collect();
         let write = Write::Entries { after, entries, committed: self.compactable() };
         self.pending.persist(write, AfterSync::Recovered(self.log.last_index()), out);

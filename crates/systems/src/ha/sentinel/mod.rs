@@ -272,12 +272,12 @@ impl Sentinel {
     fn options(&self) -> Sentinels {
         match self.config.nodes.decision {
             Decision::Sentinels(options) => options,
-            _ => unreachable!("there are Sentinels only where they decide"),
+            _ => unreachable!("Sentinels are booted only under Sentinel failover"),
         }
     }
 
     fn index(&self, node: MachineId) -> usize {
-        self.config.layout.data_index(node).expect("it is a data node")
+        self.config.layout.data_index(node).expect("the node is a data node")
     }
 
     fn node(&self, node: MachineId) -> &Instance {

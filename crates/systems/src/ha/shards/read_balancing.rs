@@ -67,13 +67,13 @@ impl Readers {
     }
 
     /// Counts a request sent to a worker.
-    pub(super) fn sent(&mut self, worker: usize, canary: bool) {
-        self.active[worker][usize::from(canary)] += 1;
+    pub(super) fn sent(&mut self, worker: usize, is_probe: bool) {
+        self.active[worker][usize::from(is_probe)] += 1;
     }
 
     /// Counts a request as finished.
-    pub(super) fn ended(&mut self, worker: usize, canary: bool) {
-        let active = &mut self.active[worker][usize::from(canary)];
+    pub(super) fn ended(&mut self, worker: usize, is_probe: bool) {
+        let active = &mut self.active[worker][usize::from(is_probe)];
         *active = active.saturating_sub(1);
     }
 

@@ -239,7 +239,7 @@ impl ShardRecorder {
     }
 
     fn outage_ends(&mut self, ended: SimTime, by: Option<MachineId>, records: &mut Records) {
-        let OpenOutage { onset, incident, number } = self.open.take().expect("an outage that ends has begun");
+        let OpenOutage { onset, incident, number } = self.open.take().expect("an outage is open");
         let mut incident = Rc::unwrap_or_clone(incident);
         let started = incident.started;
         let since = self.related_since(incident.fault_at, started);

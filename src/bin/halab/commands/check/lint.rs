@@ -11,7 +11,7 @@ use ha_lab_study::Progress;
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::{self as i18n, Lang, Names};
 use ha_lab_theory as theory;
-use ha_lab_typed::{Wanted, read};
+use ha_lab_typed::{Quantity, read};
 use ha_lab_view::lesson::chapters;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
@@ -101,7 +101,7 @@ fn is_valid_link(target: &str) -> bool {
         let step = field("step").map_or(Some(1), |step| step.parse().ok());
         return step.zip(step_count(name)).is_some_and(|(step, steps)| (1..=steps).contains(&step));
     }
-    let is_time = |at: &str| read(&at.replace('+', " "), Wanted::Time { unit_us: 1_000_000 }).is_ok();
+    let is_time = |at: &str| read(&at.replace('+', " "), Quantity::Time { unit_us: 1_000_000 }).is_ok();
     match field("scenario") {
         Some(name) => preset(name).is_some() && field("at").is_none_or(is_time),
         None => query == "vote" || VIEWS.contains(&view),

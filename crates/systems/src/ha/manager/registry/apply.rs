@@ -25,7 +25,7 @@ impl Registry {
     /// Like `apply`, given the most up-to-date replicas of each shard.
     pub fn apply_knowing(&mut self, order: RegistryCommand, ahead: MostUpToDate) -> Outcome {
         let mut next = self.clone();
-        next.revision = self.revision.checked_add(1).expect("nobody waits for four billion changes");
+        next.revision = self.revision.checked_add(1).expect("the revision fits in a u32");
         if next.execute(order, ahead).is_none() {
             return Outcome::Refused;
         }

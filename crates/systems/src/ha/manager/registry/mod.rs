@@ -372,7 +372,7 @@ impl Registry {
     /// Takes the next sequence number. The counter belongs to the parent znode, so deleting children doesn't reset it.
     fn take_sequence(&mut self) -> Option<u32> {
         let number = self.next_sequence?;
-        self.next_sequence = Some(number.checked_add(1).expect("nobody registers four billion times"));
+        self.next_sequence = Some(number.checked_add(1).expect("the sequence number fits in a u32"));
         Some(number)
     }
 

@@ -41,7 +41,7 @@ impl Registry {
                 return;
             }
         }
-        debug_assert!(false, "it never comes to rest");
+        debug_assert!(false, "placement does not converge");
     }
 
     /// Whether a worker is registered.

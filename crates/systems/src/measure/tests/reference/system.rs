@@ -13,7 +13,7 @@ use crate::measure::{Availability, MeansByRemedy, Metrics, Reads, Response, Shar
 fn bucket_of(us: u64) -> u64 {
     let mut alone = Responses::default();
     alone.add(us);
-    alone.figures().expect("there is one").median_us
+    alone.figures().expect("a write is pending").median_us
 }
 
 /// The events of each shard, from which the system's metrics are computed.

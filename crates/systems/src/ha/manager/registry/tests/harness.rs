@@ -75,7 +75,8 @@ impl System for TestSystem {
 
     fn provision(config: &Rc<Config>, machine: MachineId) -> Durable {
         let index = config.members().iter().position(|member| *member == machine);
-        let disk = index.map(|index| MemberDisk::provision(config, config.ensemble().expect("there is one"), index));
+        let disk =
+            index.map(|index| MemberDisk::provision(config, config.ensemble().expect("a write is pending"), index));
         Durable { provisioned: true, member: disk.map(Box::new), ..Durable::default() }
     }
 

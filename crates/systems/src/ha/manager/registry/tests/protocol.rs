@@ -16,13 +16,13 @@ fn done(registry: &mut Registry, order: RegistryCommand) -> Revision {
 
 /// Records an in-sync set on behalf of the shard's owner.
 fn record(registry: &mut Registry, shard: u8, members: u8) -> Outcome {
-    let known = *registry.shard(shard).expect("there is one");
+    let known = *registry.shard(shard).expect("a write is pending");
     let set = InSync { epoch: known.token, version: known.in_sync.version + 1, members };
     registry.apply(RegistryCommand::Record { shard, token: known.token, set, seen: registry.revision() })
 }
 
 fn hand_over(registry: &mut Registry, shard: u8) -> Revision {
-    let known = *registry.shard(shard).expect("there is one");
+    let known = *registry.shard(shard).expect("a write is pending");
     let to = known.successor.expect("the shard has a successor");
     done(registry, RegistryCommand::HandOver { shard, token: known.token, to })
 }
@@ -55,7 +55,7 @@ fn an_in_sync_replica_replaces_a_dead_owner_under_a_new_token() {
     let mut registry = Registry::of(3, 0, 3, 2, true).started(3);
     assert_eq!(done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 }), 2);
     assert_eq!(owners(&registry), [Some(1), Some(1), Some(2)]);
-    let shard = registry.shard(0).expect("there is one");
+    let shard = registry.shard(0).expect("a write is pending");
     assert_eq!((shard.token, shard.holders), (2, 0b011), "the dead worker keeps its replica, since it may return soon");
 }
 
@@ -71,7 +71,7 @@ fn an_out_of_sync_replica_never_becomes_owner() {
     done(&mut registry, RegistryCommand::Grant { worker: 2, lost: 0 });
     assert_eq!(owners(&registry), [None]);
     let lease = done(&mut registry, RegistryCommand::Grant { worker: 0, lost: 0 });
-    let shard = registry.shard(0).expect("there is one");
+    let shard = registry.shard(0).expect("a write is pending");
     assert_eq!((shard.owner, shard.token), (Some(0), lease), "the shard waited for its in-sync replica");
 }
 
@@ -136,7 +136,7 @@ fn repeated_commands_change_nothing() {
 fn a_worker_that_registers_again_loses_its_old_tokens() {
     let mut registry = Registry::of(3, 0, 3, 2, true).started(3);
     let lease = done(&mut registry, RegistryCommand::Grant { worker: 0, lost: 0 });
-    let shard = registry.shard(0).expect("there is one");
+    let shard = registry.shard(0).expect("a write is pending");
     assert_eq!((shard.owner, shard.token), (Some(0), lease), "it owns the fewest, so it gets its shard back");
 }
 
@@ -162,13 +162,13 @@ fn a_spare_that_joins_is_given_data_first_and_then_a_shard() {
     let mut registry = Registry::of(3, 1, 4, 2, true).started(2);
     assert_eq!(owners(&registry), [Some(0), Some(1), Some(0), Some(1)]);
     done(&mut registry, RegistryCommand::Grant { worker: 2, lost: 0 });
-    let shard = *registry.shard(0).expect("there is one");
+    let shard = *registry.shard(0).expect("a write is pending");
     assert_eq!((shard.holders, shard.successor), (0b111, None), "one copy at a time");
     assert!(registry.shards()[1..].iter().all(|shard| shard.holders == 0b011));
     record(&mut registry, 0, 0b111);
     assert_eq!(registry.shard(0).and_then(|shard| shard.successor), Some(2));
     hand_over(&mut registry, 0);
-    let shard = registry.shard(0).expect("there is one");
+    let shard = registry.shard(0).expect("a write is pending");
     assert_eq!((shard.owner, shard.holders.count_ones()), (Some(2), 2), "the surplus replica is removed");
 }
 
@@ -176,12 +176,12 @@ fn a_spare_that_joins_is_given_data_first_and_then_a_shard() {
 fn draining_a_worker_keeps_the_replication_factor() {
     let mut registry = Registry::of(3, 0, 1, 2, true).started(3);
     done(&mut registry, RegistryCommand::Drain { worker: 0, on: true });
-    let shard = *registry.shard(0).expect("there is one");
+    let shard = *registry.shard(0).expect("a write is pending");
     assert_eq!((shard.owner, shard.holders, shard.successor), (Some(0), 0b111, Some(1)));
     hand_over(&mut registry, 0);
     assert!(!registry.is_drained(0), "the new replica is not in sync yet, and the replication factor is two");
     record(&mut registry, 0, 0b111);
-    let shard = *registry.shard(0).expect("there is one");
+    let shard = *registry.shard(0).expect("a write is pending");
     assert_eq!((shard.owner, shard.holders), (Some(1), 0b110));
     assert!(registry.is_drained(0));
     done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
@@ -337,7 +337,7 @@ fn accepting_data_loss_gives_a_lost_shard_an_owner() {
         Outcome::Done(token) => token,
         Outcome::Refused => panic!("the shard has no owner"),
     };
-    let shard = *registry.shard(0).expect("there is one");
+    let shard = *registry.shard(0).expect("a write is pending");
     assert_eq!(
         (shard.owner, shard.token, shard.in_sync.members),
         (Some(1), token, 0b010),
@@ -354,7 +354,7 @@ fn accepting_data_loss_without_a_live_replica_starts_an_empty_shard() {
     done(&mut registry, RegistryCommand::Revoke { worker: 0, lease: 1 });
     assert_eq!(owners(&registry), [None], "it may come back");
     done(&mut registry, RegistryCommand::AcceptLoss { shard: 0 });
-    let shard = *registry.shard(0).expect("there is one");
+    let shard = *registry.shard(0).expect("a write is pending");
     assert_eq!((shard.owner, shard.in_sync.members), (Some(1), 0b010));
     done(&mut registry, RegistryCommand::Grant { worker: 0, lost: 0 });
     assert_eq!(owners(&registry), [Some(1)], "the returning replica is discarded");

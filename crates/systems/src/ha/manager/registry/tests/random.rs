@@ -15,7 +15,7 @@ fn workers(registry: &Registry) -> u8 {
 fn random_command(registry: &Registry, rng: &mut Rng) -> RegistryCommand {
     let worker = rng.below(workers(registry).into()) as u8;
     let shard = rng.below(registry.shards().len() as u64) as u8;
-    let known = *registry.shard(shard).expect("there is one");
+    let known = *registry.shard(shard).expect("a write is pending");
     // Some commands are delayed.
     let token = if rng.below(8) == 0 { known.token.saturating_sub(1) } else { known.token };
     match rng.below(16) {
@@ -144,7 +144,7 @@ fn converge(registry: &mut Registry) -> bool {
     for _ in 0..200 {
         let before = registry.clone();
         for shard in 0..registry.shards().len() as u8 {
-            let known = *registry.shard(shard).expect("there is one");
+            let known = *registry.shard(shard).expect("a write is pending");
             let Some(owner) = known.owner else { continue };
             let live = registry.workers().fold(0, |bits, (worker, _)| bits | 1 << worker);
             let members = known.holders & live;
@@ -153,7 +153,7 @@ fn converge(registry: &mut Registry) -> bool {
                     InSync { epoch: known.token, version: known.in_sync.version + 1, members: members | 1 << owner };
                 registry.apply(RegistryCommand::Record { shard, token: known.token, set, seen: registry.revision() });
             }
-            let known = *registry.shard(shard).expect("there is one");
+            let known = *registry.shard(shard).expect("a write is pending");
             if let Some(to) = known.successor {
                 registry.apply(RegistryCommand::HandOver { shard, token: known.token, to });
             }
