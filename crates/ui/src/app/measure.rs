@@ -1,6 +1,7 @@
 //! Measuring the space that the page leaves for the drawn system.
 
-use web_sys::Element;
+use wasm_bindgen::JsCast as _;
+use web_sys::{Element, HtmlElement};
 
 use crate::browser;
 use crate::core::{Controls, EMBED_BAR_HEIGHT, Environment, Lab, Mode};
@@ -15,16 +16,23 @@ const AROUND_PICTURE: (f64, f64) = (384.0, 217.0);
 pub struct Measurement {
     mode: Mode,
     picture: Option<Element>,
-    /// The sizes of the picture and of its parent. A scaled picture has a fixed size, so only the parent's changes.
-    sizes: [Option<(i32, i32)>; 2],
+    /// The widths of the picture and of its parent. A scaled picture has a fixed size, so only the parent's changes.
+    widths: [Option<i32>; 2],
+    /// Their heights, and the top edge of each run's picture. In a single column, the plan doesn't depend on them.
+    heights: Option<[Option<i32>; 4]>,
 }
 
 impl Measurement {
     pub fn take(lab: &Lab) -> Self {
         let picture = browser::by_id("picture");
-        let size = |element: &Element| (element.client_width(), element.client_height());
-        let parent = picture.as_ref().and_then(|picture| picture.parent_element());
-        Self { mode: lab.env.mode, sizes: [picture.as_ref().map(size), parent.as_ref().map(size)], picture }
+        let boxes = [picture.clone(), picture.as_ref().and_then(|picture| picture.parent_element())];
+        let top = |run: &Lab| Some(browser::by_id(&run.id("picture"))?.dyn_ref::<HtmlElement>()?.offset_top());
+        let heights = (!lab.env.narrow).then(|| {
+            let [own, parent] = boxes.each_ref().map(|element| element.as_ref().map(Element::client_height));
+            [own, parent, top(lab), lab.twin.as_ref().and_then(|twin| top(&twin.lab))]
+        });
+        let widths = boxes.map(|element| element.as_ref().map(Element::client_width));
+        Self { mode: lab.env.mode, picture, widths, heights }
     }
 }
 

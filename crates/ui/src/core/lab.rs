@@ -22,7 +22,9 @@ use super::{Dialog, Event, Excursion, MainView, Mode, Page, Tab, Twin};
 
 /// The run, the selection and the layout.
 pub struct Lab {
+    /// The simulation: its scenario, machines, trace and metrics.
     pub player: Player,
+    /// Whether the run is playing, and how fast.
     pub pace: Pace,
     /// The names of the run's machines.
     pub names: Names,
@@ -32,6 +34,8 @@ pub struct Lab {
     pub suspended: Option<Box<Session>>,
     /// Whether the playhead is being dragged, which holds playback.
     pub scrubbing: bool,
+    /// The length of the trace when the playhead last jumped. The user has watched the later events happen.
+    pub events_at_last_seek: u64,
     pub(super) pending_seek: Option<PendingSeek>,
     /// Whether this is the lab of a [`Twin`].
     pub(super) is_twin: bool,
@@ -104,6 +108,7 @@ impl Lab {
             twin: None,
             suspended: None,
             scrubbing: false,
+            events_at_last_seek: player.world().events(),
             pending_seek: None,
             is_twin: false,
             selected: config.layout.data[0],
@@ -171,6 +176,11 @@ impl Lab {
 
     pub(super) fn replace_run(&mut self, player: Player) {
         self.player = player;
+        self.events_at_last_seek = 0;
+        // The dialog refers to a machine that the new run may not have.
+        if matches!(self.dialog, Some(Dialog::Faults(_))) {
+            self.set_dialog(None);
+        }
         self.pending_seek = None;
         let slow_at_faults = self.pace.slow_at_faults;
         self.pace = Pace::new(self.player.scenario().view.speed_permille);

@@ -108,6 +108,7 @@ impl Lab {
     /// Resets what depends on the playhead. Call it after moving the player directly.
     pub fn after_seek(&mut self) {
         self.pending_seek = None;
+        self.events_at_last_seek = self.player.world().events();
         self.pace.hurry();
         self.outage = None;
         self.hint = false;

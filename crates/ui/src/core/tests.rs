@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::SimTime;
 
-use super::{Advance, Effect, Excursion, Lab, MainView, Tab, builtin_index, builtin_scenarios};
+use super::{Advance, Dialog, Effect, Excursion, Lab, MainView, Tab, builtin_index, builtin_scenarios};
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -71,6 +71,14 @@ fn a_snapshot_with_another_trace_is_reported() {
     lab.open_snapshot(snapshot);
     lab.advance(0, None);
     assert_eq!(lab.notice(), Some(lab.lang.texts().link_differs));
+}
+
+#[test]
+fn replacing_the_run_closes_the_faults_of_its_machines() {
+    let mut lab = Lab::with_builtin("worker-crash");
+    lab.set_dialog(Some(Dialog::Faults(lab.plan.places.last().unwrap().machine)));
+    lab.open_snapshot(lab_at(1).snapshot());
+    assert_eq!(lab.dialog, None);
 }
 
 #[test]

@@ -32,7 +32,8 @@ impl Feature for Announcer {
     type Msg = Infallible;
 
     fn start(&mut self, lab: &Lab, _: &Link<Infallible>) {
-        self.next_event = lab.player.world().events();
+        // The user may have killed a machine before this feature loaded.
+        self.next_event = lab.events_at_last_seek;
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {

@@ -31,7 +31,8 @@ pub enum FileError {
 pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
     if is_lesson(text) {
         let lesson = Lesson::parse(text).map_err(|problems| FileError::Lesson(problems.0))?;
-        return Ok(vec![Effect::CloseDialog, Effect::Publish(Event::LessonOpened(Rc::new(lesson)))]);
+        let notice = Effect::Notify(lang.lesson().opened.into());
+        return Ok(vec![Effect::CloseDialog, notice, Effect::Publish(Event::LessonOpened(Rc::new(lesson)))]);
     }
     if let Some(document) = snapshot_document(text) {
         let document = document.map_err(|problems| FileError::Snapshot(problems.0))?;
@@ -132,7 +133,7 @@ mod tests {
         let effects = |text: &str| open(text, Lang::En).unwrap();
         assert!(matches!(effects(&lab.player.scenario().to_json())[0], Effect::Load(_)));
         assert!(matches!(effects(&lab.snapshot().to_text())[0], Effect::OpenSnapshot(_, None)));
-        assert!(matches!(effects(lesson::built_in_lessons()[0].json)[1], Effect::Publish(Event::LessonOpened(_))));
+        assert!(matches!(effects(lesson::built_in_lessons()[0].json)[2], Effect::Publish(Event::LessonOpened(_))));
     }
 
     #[test]

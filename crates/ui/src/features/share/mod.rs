@@ -50,7 +50,7 @@ impl Feature for Share {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
             Event::DialogChanged if lab.dialog == Some(Dialog::Share) => lab.pace.playing = false,
-            Event::DialogChanged => self.diagram = None,
+            Event::DialogChanged | Event::RunReplaced | Event::MainViewChanged => self.diagram = None,
             Event::FigureChosen(figure) => self.figure = *figure,
             Event::DiagramInView(diagram) => self.diagram = Some(Rc::clone(diagram)),
             _ => {}

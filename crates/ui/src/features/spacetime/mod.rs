@@ -47,12 +47,12 @@ impl Feature for Diagram {
             (Event::LayoutChanged, Some(state)) => state.canvas = None,
             // A notice or a longer legend takes space from the canvas. In a scaled picture, clicks would miss.
             (Event::Rendered, Some(state)) => lab.dirty |= state.canvas.take_if(|canvas| !canvas.fits()).is_some(),
-            (Event::DialogChanged, Some(state)) if lab.dialog == Some(Dialog::Share) => {
-                return vec![Effect::Publish(Event::DiagramInView(Rc::new(state.model.clone())))];
-            }
             _ => {}
         }
-        Vec::new()
+        // The share dialog exports the part of the diagram that is in view.
+        let is_shared = lab.dialog == Some(Dialog::Share) && matches!(event, Event::DialogChanged | Event::Paint);
+        let shared = self.state.as_ref().filter(|state| is_shared && !state.is_stale);
+        shared.map(|state| Effect::Publish(Event::DiagramInView(Rc::new(state.model.clone())))).into_iter().collect()
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {

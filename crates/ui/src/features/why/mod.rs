@@ -43,7 +43,7 @@ impl Feature for Causes {
         match slot {
             Slot::InspectorTab(Tab::Log) => Some(view(lab, &link.effects)),
             Slot::PictureMarks => Some(on_stage(lab)),
-            Slot::TimelineMarks(scale) => Some(on_timeline(lab, &scale)),
+            Slot::TimelineMarks(scale) => Some(on_timeline(lab, scale)),
             _ => None,
         }
     }
@@ -144,7 +144,7 @@ fn on_stage(lab: &Lab) -> Html {
 
 /// Renders a dot on the timeline for each cause. This also mounts the feature's style sheet, because the timeline is shown with both
 /// the stage and the space-time diagram.
-fn on_timeline(lab: &Lab, scale: &Scale) -> Html {
+fn on_timeline(lab: &Lab, scale: Scale) -> Html {
     html! { <>
         <Styles css={STYLES} />
         { for lab.highlight.chain.iter().map(|cause| {
