@@ -201,17 +201,17 @@ mod tests {
     use super::*;
 
     fn send(server: &Server, request: &str) -> String {
-        let mut stream = TcpStream::connect(server.address).expect("it listens");
-        write!(stream, "{request}\r\nConnection: close\r\n\r\n").expect("it reads");
-        stream.shutdown(std::net::Shutdown::Write).expect("the request is over");
+        let mut stream = TcpStream::connect(server.address).expect("the server accepts connections");
+        write!(stream, "{request}\r\nConnection: close\r\n\r\n").expect("the request can be sent");
+        stream.shutdown(std::net::Shutdown::Write).expect("the write half can be closed");
         let mut response = String::new();
-        stream.read_to_string(&mut response).expect("it answers");
+        stream.read_to_string(&mut response).expect("the server responds");
         response
     }
 
     #[test]
     fn only_files_inside_the_folder_are_served() {
-        let server = Server::start(0, folder(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src"))).expect("a port");
+        let server = Server::start(0, folder(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src"))).expect("a free port");
         let file = send(&server, "GET /lib.rs?lang=zh HTTP/1.1");
         assert!(file.starts_with("HTTP/1.1 200 OK\r\n") && file.contains("\r\nCache-Control: no-cache\r\n"), "{file}");
         assert!(file.ends_with(include_str!("lib.rs")));
@@ -224,7 +224,7 @@ mod tests {
     #[test]
     fn compressed_files_go_to_clients_that_accept_gzip() {
         let find = |request: Request| Some(Body { bytes: b"?".into(), is_gzip: request.accepts_gzip });
-        let server = Server::start(0, find).expect("a port");
+        let server = Server::start(0, find).expect("a free port");
         let compressed = send(&server, "HEAD /app-0123456789abcdef_bg.wasm HTTP/1.1\r\nAccept-Encoding: gzip, br");
         for header in ["Content-Encoding: gzip", "Content-Type: application/wasm", "immutable", "Content-Length: 1"] {
             assert!(compressed.contains(header), "no {header}: {compressed}");
@@ -236,7 +236,7 @@ mod tests {
     #[test]
     fn a_path_without_an_extension_is_served_as_html() {
         let find = |_: Request| Some(Body { bytes: b"?".into(), is_gzip: false });
-        let server = Server::start(0, find).expect("a port");
+        let server = Server::start(0, find).expect("a free port");
         for (path, mime) in
             [("v1.2/lab?embed", "text/html"), ("lab.js", "text/javascript"), ("lab.bin", "application/octet-stream")]
         {
@@ -248,7 +248,7 @@ mod tests {
     #[test]
     fn a_port_that_is_taken_is_an_error() {
         let find = |_: Request| None;
-        let server = Server::start(0, find).expect("a port");
+        let server = Server::start(0, find).expect("a free port");
         let error = Server::start(server.address.port(), find).expect_err("it is taken");
         assert_eq!(error.kind(), ErrorKind::AddrInUse);
     }

@@ -1,7 +1,7 @@
 //! The player's limits, which keep memory bounded however long a session runs.
 
 use ha_lab_sim::Micros;
-pub use ha_lab_systems::measure::limits::{FLIGHTS, LOSSES, RING, STORY};
+pub use ha_lab_systems::measure::limits::{FLIGHTS, LOSSES, RING, KEY_EVENTS};
 
 /// The initial interval between checkpoints, in simulated time.
 pub const CHECKPOINT_US: Micros = 30_000_000;
@@ -27,3 +27,7 @@ pub const SLICE_US: Micros = 1_000_000;
 pub const TROUBLE_US: Micros = 10_000;
 /// How far ahead a step searches for the next event.
 pub const STEP_US: Micros = 60_000_000;
+
+// Released names.
+#[doc(hidden)]
+pub use self::KEY_EVENTS as STORY;

@@ -215,7 +215,7 @@ impl Player {
         self.branch
     }
 
-    /// Returns the key events up to the playhead, oldest first; see [`limits::STORY`].
+    /// Returns the key events up to the playhead, oldest first; see [`limits::KEY_EVENTS`].
     pub fn story(&self) -> &[RecordedEvent] {
         let (key_events, now) = self.recorder.memory.story(self.world().events());
         &key_events[..now]

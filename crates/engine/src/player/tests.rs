@@ -299,7 +299,7 @@ fn memory_is_bounded_in_a_long_session() {
     let (checkpoints, every_us) = player.checkpoints.size();
     assert!(checkpoints <= limits::CHECKPOINTS, "{checkpoints} checkpoints");
     assert_eq!(every_us, 4 * limits::CHECKPOINT_US, "thinned twice in eighteen hours");
-    assert!(player.wire().len() == limits::RING && player.story().len() <= limits::STORY);
+    assert!(player.wire().len() == limits::RING && player.story().len() <= limits::KEY_EVENTS);
     assert!(player.flights().len() <= limits::FLIGHTS && player.losses().count() <= limits::LOSSES);
 }
 

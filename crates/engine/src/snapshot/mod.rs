@@ -102,7 +102,7 @@ pub enum SnapshotError {
     #[error("it was made by a newer release (format {0}; this one reads up to {VERSION})")]
     Newer(u64),
     /// The snapshot names an unknown built-in scenario.
-    #[error("there is no ready scenario '{0}'")]
+    #[error("there is no built-in scenario '{0}'")]
     Unknown(String),
     /// The session in the snapshot is invalid.
     #[error("{0}")]

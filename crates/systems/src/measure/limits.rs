@@ -16,7 +16,7 @@ pub const FAILOVERS: usize = 2_048;
 /// Split brains that are kept.
 pub const SPLIT_BRAINS: usize = 2_048;
 /// Change points of the timeline that are kept.
-pub const RIBBON: usize = 8_192;
+pub const TIMELINE: usize = 8_192;
 /// Promotions whose milestones are remembered until an outage ends.
 pub const PROMOTIONS: usize = 32;
 /// Suspicions that are remembered until an outage ends.
@@ -50,8 +50,12 @@ pub const AUDITED: u32 = 16;
 /// Newest events of all kinds that are kept.
 pub const RING: usize = 65_536;
 /// Summary events that are kept. A quarter is dropped at a time.
-pub const STORY: usize = 16_384;
+pub const KEY_EVENTS: usize = 16_384;
 /// Messages in flight that are drawn.
 pub const FLIGHTS: usize = 8_192;
 /// Lost messages that are remembered for drawing.
 pub const LOSSES: usize = 64;
+
+// Released names.
+#[doc(hidden)]
+pub use self::{KEY_EVENTS as STORY, TIMELINE as RIBBON};

@@ -33,7 +33,7 @@ pub(super) struct Overall {
 
 impl Overall {
     pub(super) fn new(shards: usize, lead: usize) -> Self {
-        let mut timeline = Capped::new(limits::RIBBON);
+        let mut timeline = Capped::new(limits::TIMELINE);
         timeline.push(StateChange { from: SimTime::ZERO, state: State::Up });
         Self {
             shards,

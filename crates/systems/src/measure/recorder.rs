@@ -142,8 +142,8 @@ impl EventLog {
         if recorded.order >= self.key_events_next {
             self.key_events_next = recorded.order + 1;
             if is_story {
-                if self.key_events.len() == limits::STORY {
-                    self.key_events.drain(..limits::STORY / 4);
+                if self.key_events.len() == limits::KEY_EVENTS {
+                    self.key_events.drain(..limits::KEY_EVENTS / 4);
                     self.story_cut = true;
                 }
                 self.key_events.push(recorded);
