@@ -211,7 +211,8 @@ mod tests {
 
     #[test]
     fn only_files_inside_the_folder_are_served() {
-        let server = Server::start(0, folder(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src"))).expect("a free port");
+        let server =
+            Server::start(0, folder(PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src"))).expect("a free port");
         let file = send(&server, "GET /lib.rs?lang=zh HTTP/1.1");
         assert!(file.starts_with("HTTP/1.1 200 OK\r\n") && file.contains("\r\nCache-Control: no-cache\r\n"), "{file}");
         assert!(file.ends_with(include_str!("lib.rs")));

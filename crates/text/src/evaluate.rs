@@ -5,7 +5,7 @@ use ha_lab_study::evaluate::{
     UserReports, civil,
 };
 use ha_lab_theory::Share;
-use ha_lab_typed::{NoText, Unread};
+use ha_lab_typed::{NoText, NumberError};
 
 use super::calculator::{self, digits};
 use super::texts::texts;
@@ -404,7 +404,7 @@ pub fn remark(lang: Lang, remark: &Remark) -> String {
             words!(lang, "the state column says that the service was up.", "状态列显示服务正常。").into()
         }
         RemarkKind::TwoMeanings { found, readings } => {
-            calculator::not_read(lang, &Unread::Ambiguous { found: found.clone(), readings: readings.clone() })
+            calculator::not_read(lang, &NumberError::Ambiguous { found: found.clone(), readings: readings.clone() })
         }
         RemarkKind::Open => words!(lang, "nobody says when it was over.", "没有恢复时间。").into(),
         RemarkKind::OpenUntilNow => words!(

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::Action;
 use ha_lab_engine::snapshot::SnapshotError;
-use ha_lab_typed::Wanted;
+use ha_lab_typed::Quantity;
 
 use super::{Lang, action, count, length};
 
@@ -85,8 +85,8 @@ pub fn no_moment(lang: Lang, why: &SnapshotError) -> String {
 }
 
 /// Explains which numbers a field accepts.
-pub fn out_of_range(lang: Lang, wanted: Wanted, least: u64, most: u64) -> String {
-    let is_time = matches!(wanted, Wanted::Time { .. });
+pub fn out_of_range(lang: Lang, wanted: Quantity, least: u64, most: u64) -> String {
+    let is_time = matches!(wanted, Quantity::Time { .. });
     let [least, most] = [least, most].map(|end| if is_time { length(lang, end) } else { count(end) });
     if is_time {
         say!(lang, "It must be a time from {least} to {most}.", "时间应在 {least}到 {most}之间。")

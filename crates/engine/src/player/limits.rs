@@ -1,7 +1,7 @@
 //! The player's limits, which keep memory bounded however long a session runs.
 
 use ha_lab_sim::Micros;
-pub use ha_lab_systems::measure::limits::{FLIGHTS, LOSSES, RING, KEY_EVENTS};
+pub use ha_lab_systems::measure::limits::{FLIGHTS, KEY_EVENTS, LOSSES, RING};
 
 /// The initial interval between checkpoints, in simulated time.
 pub const CHECKPOINT_US: Micros = 30_000_000;

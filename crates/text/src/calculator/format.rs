@@ -2,8 +2,8 @@
 //! eight, and are never rounded up.
 
 use ha_lab_theory::explore::Amount;
-use ha_lab_theory::{Kind, Share, Wrong};
-use ha_lab_typed::Unread;
+use ha_lab_theory::{Kind, Share, ValidationError};
+use ha_lab_typed::NumberError;
 
 use crate::problem::{compat, syntax_error};
 use crate::{Lang, no_text};
@@ -179,7 +179,7 @@ pub fn share(lang: Lang, share: f64, figures: usize) -> String {
 }
 
 /// Returns a sentence that says what is wrong with a field and which values it accepts.
-pub fn wrong(lang: Lang, wrong: &Wrong, amount: Amount) -> String {
+pub fn wrong(lang: Lang, wrong: &ValidationError, amount: Amount) -> String {
     let show = |value: f64| {
         let sign = if value < 0.0 { "−" } else { "" };
         let size = match amount {
@@ -197,7 +197,7 @@ pub fn wrong(lang: Lang, wrong: &Wrong, amount: Amount) -> String {
         if lang == Lang::En || ends_in_words { text } else { text + " " }
     };
     match wrong {
-        Wrong::Range { found, expected } => {
+        ValidationError::Range { found, expected } => {
             let (found, from, to) = (show(*found), show(expected.from), show(expected.to));
             if expected.closed {
                 say!(
@@ -214,7 +214,7 @@ pub fn wrong(lang: Lang, wrong: &Wrong, amount: Amount) -> String {
                 )
             }
         }
-        Wrong::Order { found, limit, .. } => {
+        ValidationError::Order { found, limit, .. } => {
             let (found, limit) = (show(*found), show(*limit));
             let limit = limit.trim_end();
             say!(
@@ -223,16 +223,18 @@ pub fn wrong(lang: Lang, wrong: &Wrong, amount: Amount) -> String {
                 "按 MTBF 计时，修复时间必须短于它：{found}并不小于 {limit}。"
             )
         }
-        Wrong::Kind { found, expected: Kind::Whole } => {
+        ValidationError::Kind { found, expected: Kind::Whole } => {
             say!(lang, "{found} is not a whole number.", "{found} 不是整数。")
         }
-        Wrong::Kind { found, .. } if found.is_empty() => words!(lang, "A number is missing.", "请填写数字。").into(),
-        Wrong::Kind { found, expected: Kind::Number } => {
+        ValidationError::Kind { found, .. } if found.is_empty() => {
+            words!(lang, "A number is missing.", "请填写数字。").into()
+        }
+        ValidationError::Kind { found, expected: Kind::Number } => {
             say!(lang, "“{found}” is not a number.", "“{found}”不是数字。")
         }
-        Wrong::Typed(why) => not_read(lang, why),
-        Wrong::NoText(why) => no_text(lang, *why),
-        Wrong::Digits => words!(
+        ValidationError::Typed(why) => not_read(lang, why),
+        ValidationError::NoText(why) => no_text(lang, *why),
+        ValidationError::Digits => words!(
             lang,
             "The result is too close to 0 or 1 for its digits to hold; take fewer nodes or less extreme times.",
             "结果过于接近 0 或 1，无法保证数字准确；请减少节点或采用不那么极端的时间。"
@@ -243,73 +245,75 @@ pub fn wrong(lang: Lang, wrong: &Wrong, amount: Amount) -> String {
 }
 
 /// Returns a sentence that says why the input can't be read as a number.
-pub fn not_read(lang: Lang, why: &Unread) -> String {
+pub fn not_read(lang: Lang, why: &NumberError) -> String {
     match why {
-        Unread::Empty => words!(lang, "A number is missing.", "请填写数字。").into(),
-        Unread::Unfinished => words!(lang, "The number is incomplete.", "数字还没有输完。").into(),
-        Unread::NoNumber { found } => say!(lang, "“{found}” is not a number.", "“{found}”不是数字。"),
-        Unread::Ambiguous { found, readings: [one, other] } => say!(
+        NumberError::Empty => words!(lang, "A number is missing.", "请填写数字。").into(),
+        NumberError::Unfinished => words!(lang, "The number is incomplete.", "数字还没有输完。").into(),
+        NumberError::NoNumber { found } => say!(lang, "“{found}” is not a number.", "“{found}”不是数字。"),
+        NumberError::Ambiguous { found, readings: [one, other] } => say!(
             lang,
             "“{found}” can mean {one} or {other}: type the one that you mean.",
             "“{found}”可能是 {one}，也可能是 {other}，请改写成其中一种。"
         ),
-        Unread::Unit { found } => say!(lang, "“{found}” is not a unit here.", "此处不能用“{found}”作单位。"),
+        NumberError::Unit { found } => say!(lang, "“{found}” is not a unit here.", "此处不能用“{found}”作单位。"),
     }
 }
 
 /// Describes the errors that occur only in files.
-fn of_file(lang: Lang, wrong: &Wrong) -> String {
+fn of_file(lang: Lang, wrong: &ValidationError) -> String {
     match wrong {
-        Wrong::Missing => words!(lang, "It is missing.", "缺少此项。").into(),
-        Wrong::Twice => words!(lang, "It appears twice.", "该字段重复出现。").into(),
-        Wrong::Unknown { known } => {
+        ValidationError::Missing => words!(lang, "It is missing.", "缺少此项。").into(),
+        ValidationError::Twice => words!(lang, "It appears twice.", "该字段重复出现。").into(),
+        ValidationError::Unknown { known } => {
             let known = known.join(", ");
             say!(lang, "There is no such field here; there are: {known}.", "没有这个字段；可用的有：{known}。")
         }
-        Wrong::Mtbf => words!(
+        ValidationError::Mtbf => words!(
             lang,
             "Give the mean up time, mttf_hours, not an MTBF.",
             "这里需要平均无故障时间 mttf_hours，而不是 MTBF。"
         )
         .into(),
-        Wrong::Kind { found, expected } => {
+        ValidationError::Kind { found, expected } => {
             let right = kind(lang, *expected);
             say!(lang, "Found {found}; expected {right}.", "这里是 {found}，应为{right}。")
         }
-        Wrong::Word { found, known } => {
+        ValidationError::Word { found, known } => {
             let known = known.join(", ");
             say!(lang, "Found {found}; expected one of {known}.", "这里是 {found}，应为以下之一：{known}。")
         }
-        Wrong::Items { found, most } => {
+        ValidationError::Items { found, most } => {
             say!(lang, "Found {found} items; expected 1 to {most}.", "共 {found} 项，应为 1 到 {most} 项。")
         }
-        Wrong::Deep { found, most } => say!(
+        ValidationError::Deep { found, most } => say!(
             lang,
             "Found {found} levels of nested blocks; at most {most} are allowed.",
             "方块嵌套了 {found} 层，最多 {most} 层。"
         ),
-        Wrong::Long { found, most } => {
+        ValidationError::Long { found, most } => {
             say!(lang, "Found {found} characters; at most {most} fit.", "共 {found} 个字符，最多 {most} 个。")
         }
-        Wrong::Family { found, right } => {
+        ValidationError::Family { found, right } => {
             let right = right.join(", ");
             say!(lang, "This file is about {found}; expected {right}.", "该文件的内容是 {found}，应为 {right}。")
         }
-        Wrong::Json { found } => {
+        ValidationError::Json { found } => {
             let why = if lang == Lang::Zh { compat::unread(found) } else { found.clone() };
             say!(lang, "This is not JSON: {why}.", "这不是 JSON：{why}。")
         }
-        Wrong::Syntax { error, field } => {
+        ValidationError::Syntax { error, field } => {
             let why = syntax_error(lang, error, field.as_deref());
             say!(lang, "This is not JSON: {why}.", "这不是 JSON：{why}。")
         }
-        Wrong::TooLarge { max_bytes } => {
+        ValidationError::TooLarge { max_bytes } => {
             say!(lang, "This is not JSON: longer than {max_bytes} bytes.", "这不是 JSON：文档过长。")
         }
         // The caller translates these. They are listed so that a new variant doesn't compile without a translation.
-        Wrong::Range { .. } | Wrong::Order { .. } | Wrong::Typed(_) | Wrong::NoText(_) | Wrong::Digits => {
-            wrong.to_string()
-        }
+        ValidationError::Range { .. }
+        | ValidationError::Order { .. }
+        | ValidationError::Typed(_)
+        | ValidationError::NoText(_)
+        | ValidationError::Digits => wrong.to_string(),
     }
 }
 

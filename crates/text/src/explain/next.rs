@@ -263,37 +263,37 @@ fn registry(lang: Lang, who: &str, note: &registry::Note, names: &Names) -> Stri
 }
 
 fn sentinel(lang: Lang, who: &str, note: sentinel::Note, names: &Names) -> String {
-    use sentinel::Note as Said;
+    use sentinel::Note as SentinelNote;
     let name = |id| names.name(lang, id);
     match note {
-        Said::ObjectivelyDown { master, agree, .. } => {
+        SentinelNote::ObjectivelyDown { master, agree, .. } => {
             let master = name(master);
             say!(lang, "{agree} Sentinels agree that {master} is down", "{agree} 个哨兵一致认为 {master} 已下线")
         }
-        Said::Elected { .. } => {
+        SentinelNote::Elected { .. } => {
             say!(lang, "{who} is elected to carry out the failover", "{who} 当选，由它执行故障切换")
         }
-        Said::Selected { node } => {
+        SentinelNote::Selected { node } => {
             let node = name(node);
             say!(lang, "{who} chooses {node} as the new master", "{who} 选中 {node} 作为新的主节点")
         }
-        Said::Promoted { node } => {
+        SentinelNote::Promoted { node } => {
             let node = name(node);
             say!(lang, "{who} tells clients that {node} is the master", "{who} 告诉客户端 {node} 是主节点")
         }
-        Said::Switched { to, .. } => {
+        SentinelNote::Switched { to, .. } => {
             let to = name(to);
             say!(lang, "{who} learns that {to} is the master", "{who} 得知 {to} 是主节点")
         }
-        Said::Waits { .. } => {
+        SentinelNote::Waits { .. } => {
             say!(lang, "{who} waits, because the last attempt was too recent", "{who} 因为距上次尝试太近而先等待")
         }
-        Said::Aborted { .. } => say!(lang, "{who} gives up its failover", "{who} 放弃本次故障切换"),
-        Said::Tilt { on: true } => {
+        SentinelNote::Aborted { .. } => say!(lang, "{who} gives up its failover", "{who} 放弃本次故障切换"),
+        SentinelNote::Tilt { on: true } => {
             say!(lang, "{who} distrusts its own clock and only watches", "{who} 不再信任自己的时钟，只监视、不行动")
         }
-        Said::Tilt { on: false } => say!(lang, "{who} acts again", "{who} 恢复行动"),
-        Said::TriesFailover { .. } | Said::MadeReplica { .. } => {
+        SentinelNote::Tilt { on: false } => say!(lang, "{who} acts again", "{who} 恢复行动"),
+        SentinelNote::TriesFailover { .. } | SentinelNote::MadeReplica { .. } => {
             say!(lang, "{who} goes on with its failover", "{who} 继续故障切换")
         }
     }

@@ -2,7 +2,7 @@
 
 use ha_lab_theory::blocks::Block;
 use ha_lab_theory::explore::{Amount, Architecture, Basis, Inputs, Symbol};
-use ha_lab_theory::{Kind, Wrong};
+use ha_lab_theory::{Kind, ValidationError};
 
 use super::{check_sentence, flaw};
 use crate::Lang;
@@ -36,17 +36,17 @@ fn block_diagram_texts_are_well_formed() {
         assert_eq!(flaw(lang, &needed(lang, 2, 3)), None);
     }
     let wrongs = [
-        Wrong::Missing,
-        Wrong::Twice,
-        Wrong::Json { found: "mttf_hours: expected value at line 1 column 60".into() },
-        Wrong::Unknown { known: vec!["mttf_hours"] },
-        Wrong::Mtbf,
-        Wrong::Word { found: "\"x\"".into(), known: vec!["pair"] },
-        Wrong::Items { found: 0, most: 100 },
-        Wrong::Deep { found: 11, most: 10 },
-        Wrong::Long { found: 41, most: 40 },
-        Wrong::Family { found: "\"single\"".into(), right: vec!["composite"] },
-        Wrong::Kind { found: "\"x\"".into(), expected: Kind::Availability },
+        ValidationError::Missing,
+        ValidationError::Twice,
+        ValidationError::Json { found: "mttf_hours: expected value at line 1 column 60".into() },
+        ValidationError::Unknown { known: vec!["mttf_hours"] },
+        ValidationError::Mtbf,
+        ValidationError::Word { found: "\"x\"".into(), known: vec!["pair"] },
+        ValidationError::Items { found: 0, most: 100 },
+        ValidationError::Deep { found: 11, most: 10 },
+        ValidationError::Long { found: 41, most: 40 },
+        ValidationError::Family { found: "\"single\"".into(), right: vec!["composite"] },
+        ValidationError::Kind { found: "\"x\"".into(), expected: Kind::Availability },
     ];
     for one in &wrongs {
         let chinese = wrong(Lang::Zh, one, Amount::Factor);
@@ -71,7 +71,7 @@ fn every_calculator_label_has_an_explanation() {
             }
         }
         let inputs = Inputs::of(one);
-        let answer = inputs.answer().expect("good");
+        let answer = inputs.answer().expect("valid inputs");
         for lang in Lang::ALL {
             for (of, _) in &answer.causes {
                 assert_eq!(flaw(lang, cause(lang, *of)), None);

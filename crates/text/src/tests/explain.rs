@@ -90,7 +90,7 @@ fn after(actions: &[&str], us: u64) -> Player {
     let mut player = Player::new(scenario);
     player.seek(SimTime::from_us(8_000_000));
     for action in actions {
-        player.act(serde_json::from_str(action).expect("an action")).expect("it can be done");
+        player.act(serde_json::from_str(action).expect("an action")).expect("the action applies");
     }
     player.seek(player.now().after(us));
     player

@@ -1,6 +1,6 @@
 //! Checks that errors in files and input are explained in both languages.
 
-use ha_lab_typed::{Cause, NoText, Unread};
+use ha_lab_typed::{Cause, NoText, NumberError};
 
 use super::*;
 
@@ -71,11 +71,11 @@ fn input_and_file_errors_are_explained_in_both_languages() {
     }
     let found = || "1,500".to_owned();
     for why in [
-        Unread::Empty,
-        Unread::Unfinished,
-        Unread::NoNumber { found: found() },
-        Unread::Ambiguous { found: found(), readings: ["1500".into(), "1.5".into()] },
-        Unread::Unit { found: "kg".into() },
+        NumberError::Empty,
+        NumberError::Unfinished,
+        NumberError::NoNumber { found: found() },
+        NumberError::Ambiguous { found: found(), readings: ["1500".into(), "1.5".into()] },
+        NumberError::Unit { found: "kg".into() },
     ] {
         check_sentence("not read", |lang| crate::calculator::not_read(lang, &why));
     }

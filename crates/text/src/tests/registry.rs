@@ -1,7 +1,7 @@
 //! Checks the texts about a cluster's registry, with both leases and sessions.
 
-use ha_lab_systems::ha::cluster::registry::{Note as Said, Timer as Waits};
-use ha_lab_systems::ha::cluster::tree::{Change, Event as Fired, Path};
+use ha_lab_systems::ha::cluster::registry::{Note as RegistryNote, Timer as RegistryTimer};
+use ha_lab_systems::ha::cluster::tree::{Change, Event as WatchEvent, Path};
 
 use super::*;
 
@@ -11,42 +11,42 @@ fn names_with(sessions: bool) -> Names {
     names
 }
 
-fn rendered() -> Vec<Said> {
+fn rendered() -> Vec<RegistryNote> {
     let set = InSync { epoch: 7, version: 2, members: 0b101 };
     vec![
-        Said::Registered { worker: 1, lease: 7, sequence: None },
-        Said::Registered { worker: 1, lease: 7, sequence: Some(12) },
-        Said::Emptied { worker: 1 },
-        Said::Lost { shard: 0 },
-        Said::LossAccepted { shard: 0, worker: 2 },
-        Said::Expired { worker: 1, lease: 7, silent_us: 10_200_000 },
-        Said::Revoked { worker: 1, lease: 7 },
-        Said::Assigned { shard: 0, worker: 2, token: 8 },
-        Said::Vacant { shard: 0, token: 7 },
-        Said::Spared { shard: 0, worker: 2, token: 7 },
-        Said::HandedOver { shard: 2, from: 1, to: 0, token: 9 },
-        Said::Recorded { shard: 1, set },
-        Said::Placed { shard: 1, holders: 0b110 },
-        Said::Moving { shard: 1, to: 2 },
-        Said::Draining { worker: 1 },
-        Said::Drained { worker: 1 },
-        Said::Ready { worker: 1 },
-        Said::WatchFired { revision: 9 },
-        Said::SessionMoved { member: m(1) },
-        Said::TooNew { client: m(0), seen: 9, mine: 8 },
-        Said::ClaimLost { lease: 7, told: true },
-        Said::ClaimLost { lease: 7, told: false },
-        Said::RenewalFailed { lease: 7, tried_us: 10_000_000 },
-        Said::Znode { path: Path::ELECTION, change: Change::Created { owner: None } },
-        Said::Znode { path: Path::CANDIDATE.numbered(3), change: Change::Created { owner: Some(1) } },
-        Said::Znode { path: Path::ELECTION, change: Change::Set { version: 2 } },
-        Said::Znode { path: Path::CANDIDATE.numbered(3), change: Change::Deleted },
-        Said::Waits { on: Path::ELECTION },
-        Said::Waits { on: Path::CANDIDATE.numbered(3) },
-        Said::NodeFired { path: Path::CANDIDATE.numbered(3), event: Fired::Deleted },
-        Said::NodeFired { path: Path::ELECTION, event: Fired::Children },
-        Said::Coordinates { node: Path::CANDIDATE.numbered(3), on: true },
-        Said::Coordinates { node: Path::CANDIDATE.numbered(3), on: false },
+        RegistryNote::Registered { worker: 1, lease: 7, sequence: None },
+        RegistryNote::Registered { worker: 1, lease: 7, sequence: Some(12) },
+        RegistryNote::Emptied { worker: 1 },
+        RegistryNote::Lost { shard: 0 },
+        RegistryNote::LossAccepted { shard: 0, worker: 2 },
+        RegistryNote::Expired { worker: 1, lease: 7, silent_us: 10_200_000 },
+        RegistryNote::Revoked { worker: 1, lease: 7 },
+        RegistryNote::Assigned { shard: 0, worker: 2, token: 8 },
+        RegistryNote::Vacant { shard: 0, token: 7 },
+        RegistryNote::Spared { shard: 0, worker: 2, token: 7 },
+        RegistryNote::HandedOver { shard: 2, from: 1, to: 0, token: 9 },
+        RegistryNote::Recorded { shard: 1, set },
+        RegistryNote::Placed { shard: 1, holders: 0b110 },
+        RegistryNote::Moving { shard: 1, to: 2 },
+        RegistryNote::Draining { worker: 1 },
+        RegistryNote::Drained { worker: 1 },
+        RegistryNote::Ready { worker: 1 },
+        RegistryNote::WatchFired { revision: 9 },
+        RegistryNote::SessionMoved { member: m(1) },
+        RegistryNote::TooNew { client: m(0), seen: 9, mine: 8 },
+        RegistryNote::ClaimLost { lease: 7, told: true },
+        RegistryNote::ClaimLost { lease: 7, told: false },
+        RegistryNote::RenewalFailed { lease: 7, tried_us: 10_000_000 },
+        RegistryNote::Znode { path: Path::ELECTION, change: Change::Created { owner: None } },
+        RegistryNote::Znode { path: Path::CANDIDATE.numbered(3), change: Change::Created { owner: Some(1) } },
+        RegistryNote::Znode { path: Path::ELECTION, change: Change::Set { version: 2 } },
+        RegistryNote::Znode { path: Path::CANDIDATE.numbered(3), change: Change::Deleted },
+        RegistryNote::Waits { on: Path::ELECTION },
+        RegistryNote::Waits { on: Path::CANDIDATE.numbered(3) },
+        RegistryNote::NodeFired { path: Path::CANDIDATE.numbered(3), event: WatchEvent::Deleted },
+        RegistryNote::NodeFired { path: Path::ELECTION, event: WatchEvent::Children },
+        RegistryNote::Coordinates { node: Path::CANDIDATE.numbered(3), on: true },
+        RegistryNote::Coordinates { node: Path::CANDIDATE.numbered(3), on: false },
     ]
 }
 
@@ -62,7 +62,7 @@ fn every_note_of_the_registry_is_a_sentence_in_both_languages() {
 
 #[test]
 fn messages_say_lease_or_session_to_match_the_manager() {
-    let lost = Said::ClaimLost { lease: 7, told: false };
+    let lost = RegistryNote::ClaimLost { lease: 7, told: false };
     let lost = Event::Note { machine: m(1), lane: 0, note: Note::Registry(lost) };
     let say = |lang, sessions| event(lang, &lost, &names_with(sessions));
     assert_eq!(say(Lang::Zh, false), "B 放弃自己的租约 7：按本机时钟它已到期，且未能续期。");
@@ -89,7 +89,13 @@ fn every_message_and_timer_of_the_registry_is_a_sentence_in_both_languages() {
         Kind::Found,
         Kind::NodeFired,
     ];
-    let timers = [Waits::KeepAlive, Waits::Claim, Waits::Look, Waits::Lease(1), Waits::Tick];
+    let timers = [
+        RegistryTimer::KeepAlive,
+        RegistryTimer::Claim,
+        RegistryTimer::Look,
+        RegistryTimer::Lease(1),
+        RegistryTimer::Tick,
+    ];
     let timers = timers.map(|timer| Event::Fired { machine: m(0), timer: Timer::Registry(timer) });
     let mut all: Vec<Event<Ha>> = timers.into();
     for kind in kinds {

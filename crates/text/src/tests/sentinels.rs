@@ -2,32 +2,33 @@
 
 use ha_lab_engine::scenario::{Run, parse};
 use ha_lab_systems::ha::Node;
-use ha_lab_systems::ha::sentinel::{Abort, Note as Said};
+use ha_lab_systems::ha::sentinel::{Abort, Note as SentinelNote};
 
 use super::*;
 use crate::{sentinel_believes, sentinel_facts};
 
 fn redis() -> Run {
-    let scenario = parse(include_str!("../../../../assets/scenarios/redis-sentinel.json")).expect("a valid one");
+    let scenario = parse(include_str!("../../../../assets/scenarios/redis-sentinel.json")).expect("a valid scenario");
     let mut run = Run::new(&scenario, scenario.seed);
     run.start(&mut ());
     run
 }
 
 fn rendered() -> Vec<Note> {
-    let aborted = [Abort::NotElected, Abort::NoGoodReplica, Abort::ReplicaTimeout].map(|why| Said::Aborted { why });
+    let aborted =
+        [Abort::NotElected, Abort::NoGoodReplica, Abort::ReplicaTimeout].map(|why| SentinelNote::Aborted { why });
     let others = [
-        Said::ObjectivelyDown { master: m(0), agree: 2, quorum: 2 },
-        Said::TriesFailover { epoch: 1 },
-        Said::Waits { for_us: 39_000_000 },
-        Said::Elected { epoch: 1, votes: 2, needed: 2 },
-        Said::Elected { epoch: 1, votes: 0, needed: 0 },
-        Said::Selected { node: m(1) },
-        Said::Promoted { node: m(1) },
-        Said::MadeReplica { node: m(2), of: m(1) },
-        Said::Switched { to: m(1), epoch: 1 },
-        Said::Tilt { on: true },
-        Said::Tilt { on: false },
+        SentinelNote::ObjectivelyDown { master: m(0), agree: 2, quorum: 2 },
+        SentinelNote::TriesFailover { epoch: 1 },
+        SentinelNote::Waits { for_us: 39_000_000 },
+        SentinelNote::Elected { epoch: 1, votes: 2, needed: 2 },
+        SentinelNote::Elected { epoch: 1, votes: 0, needed: 0 },
+        SentinelNote::Selected { node: m(1) },
+        SentinelNote::Promoted { node: m(1) },
+        SentinelNote::MadeReplica { node: m(2), of: m(1) },
+        SentinelNote::Switched { to: m(1), epoch: 1 },
+        SentinelNote::Tilt { on: true },
+        SentinelNote::Tilt { on: false },
     ];
     let own = [true, false].map(|on| Note::ShortOfStandbys { on });
     aborted.into_iter().chain(others).map(Note::Sentinel).chain(own).collect()
@@ -61,7 +62,8 @@ fn a_sentinel_card_shows_its_view_of_the_master() {
     for tenth in 90..200 {
         run.run_until(SimTime::from_us(tenth * 100_000), &mut ());
         for id in &run.world().config().layout.sentinels {
-            let sentinel = run.world().machine(*id).process().and_then(Node::sentinel).expect("it runs");
+            let sentinel =
+                run.world().machine(*id).process().and_then(Node::sentinel).expect("the Sentinel is running");
             lines.insert(sentinel_believes(Lang::En, sentinel, &names));
             for lang in Lang::ALL {
                 let line = sentinel_believes(lang, sentinel, &names);
