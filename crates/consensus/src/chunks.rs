@@ -160,21 +160,26 @@ mod tests {
     fn truncation_at_either_end_matches_a_plain_list() {
         for base in [0, 1, 63, 64, 65, 200] {
             for last in [base, base + 1, base + 64, base + 130] {
-                let mut whole = Chunks::behind(base);
-                (base + 1..=last).for_each(|i| assert_eq!(whole.push(i), i));
+                let mut original = Chunks::behind(base);
+                (base + 1..=last).for_each(|i| assert_eq!(original.push(i), i));
                 for front in base..=last {
                     for back in [front, front + 1, last.saturating_sub(1).max(front), last] {
                         let back = back.min(last);
-                        let mut cut = whole.clone();
-                        cut.drop_through(front);
-                        assert_eq!(cut.truncate(back), last - back, "{base}..{last} cut to {front}..{back}");
-                        let mut made = Chunks::behind(front);
-                        (front + 1..=back).for_each(|i| assert_eq!(made.push(i), i));
-                        assert_eq!(cut, made, "{base}..{last} cut to {front}..{back}");
+                        let mut truncated = original.clone();
+                        truncated.drop_through(front);
+                        assert_eq!(truncated.truncate(back), last - back, "{base}..{last} cut to {front}..{back}");
+                        let mut expected = Chunks::behind(front);
+                        (front + 1..=back).for_each(|i| assert_eq!(expected.push(i), i));
+                        assert_eq!(truncated, expected, "{base}..{last} cut to {front}..{back}");
                         assert!(
-                            cut.iter().map(|(index, entry)| (index, *entry)).eq((front + 1..=back).map(|i| (i, i)))
+                            truncated
+                                .iter()
+                                .map(|(index, entry)| (index, *entry))
+                                .eq((front + 1..=back).map(|i| (i, i)))
                         );
-                        assert!((front + 1..=back).all(|i| cut.get(i) == Some(&i)) && cut.get(front).is_none());
+                        assert!(
+                            (front + 1..=back).all(|i| truncated.get(i) == Some(&i)) && truncated.get(front).is_none()
+                        );
                     }
                 }
             }

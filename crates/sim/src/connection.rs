@@ -121,23 +121,23 @@ impl<S: System> Connections<S> {
     }
 
     pub(super) fn get_mut(&mut self, pair: Pair) -> Option<&mut Connection<S>> {
-        let position = self.slot_index(pair);
-        self.slots[position].as_deref_mut()
+        let index = self.slot_index(pair);
+        self.slots[index].as_deref_mut()
     }
 
     /// Inserts a connection and returns the one it replaces.
     pub(super) fn insert(&mut self, pair: Pair, connection: Connection<S>) -> Option<Box<Connection<S>>> {
-        let position = self.slot_index(pair);
-        self.slots[position].replace(Box::new(connection))
+        let index = self.slot_index(pair);
+        self.slots[index].replace(Box::new(connection))
     }
 
     pub(super) fn remove(&mut self, pair: Pair) {
-        let position = self.slot_index(pair);
-        self.slots[position] = None;
+        let index = self.slot_index(pair);
+        self.slots[index] = None;
     }
 
     /// Returns the connections of one machine, ordered by pair.
-    pub(super) fn of(&self, machine: MachineId) -> impl Iterator<Item = (Pair, &Connection<S>)> {
+    pub(super) fn of_machine(&self, machine: MachineId) -> impl Iterator<Item = (Pair, &Connection<S>)> {
         let others = (0..self.machines).map(MachineId::from_index).filter(move |other| *other != machine);
         let pairs = others.map(move |other| Pair::new(machine, other));
         pairs.filter_map(|pair| Some((pair, self.get(pair)?)))

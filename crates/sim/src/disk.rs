@@ -101,7 +101,7 @@ impl<S: System> Disk<S> {
         last
     }
 
-    /// The operating system writes out everything: a process died, the machine did not.
+    /// Applies all pending writes, as the operating system does after a process crash.
     pub(super) fn flush(&mut self) {
         self.end_sync();
         std::mem::swap(&mut self.syncing, &mut self.waiting);

@@ -21,7 +21,7 @@ pub struct MachineSpec {
     pub start_us: Micros,
     /// Duration of one disk sync.
     pub sync_us: Micros,
-    /// Where the local clock starts.
+    /// The initial value of the local clock.
     pub clock_offset_us: Micros,
     /// Clock drift in parts per billion.
     pub clock_rate_ppb: i64,
@@ -35,7 +35,7 @@ impl Default for MachineSpec {
     }
 }
 
-/// What a machine is doing.
+/// The status of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[repr(u8)]
@@ -114,7 +114,7 @@ pub struct Machine<S: System> {
     pub(super) inbox: VecDeque<InboxItem<S>>,
     /// The number of messages (probes) spending their service time in parallel before they enter the inbox.
     pub(super) parallel_messages: u32,
-    /// Effects of the step under way, and when it ends; they are kept while the machine is frozen.
+    /// The effects of the step in progress, and when it ends; they are kept while the machine is frozen.
     pub(super) held: Option<HeldEffects<S>>,
     pub(super) slow_permille: u32,
     pub(super) next_ticket: Ticket,

@@ -6,7 +6,7 @@
 
 use super::time::SimTime;
 
-/// How long a bucket lasts.
+/// The time span of a bucket.
 const BUCKET_US: u64 = 2_048;
 /// The number of buckets. Kept small because every checkpoint copies the wheel.
 const BUCKETS: usize = 1_024;
@@ -52,7 +52,7 @@ pub(super) struct Queue<T> {
     free: Vec<u32>,
     /// The last entry of each bucket, because most insertions append.
     tails: Box<[u32; BUCKETS]>,
-    /// Which buckets hold anything.
+    /// A bitmap of the non-empty buckets.
     occupied: [u64; WORDS],
     /// The start of the wheel: the tick of the last popped event.
     tick: u64,
@@ -79,9 +79,9 @@ impl<T> Queue<T> {
     }
 
     #[inline(always)]
-    pub(super) fn push(&mut self, at: SimTime, what: T) {
+    pub(super) fn push(&mut self, at: SimTime, event: T) {
         let position = self.reserve(at);
-        self.push_at(position, what);
+        self.push_at(position, event);
     }
 
     /// Reserves the next position at this time, for an event that may be inserted later.
@@ -93,9 +93,9 @@ impl<T> Queue<T> {
 
     /// Inserts at a reserved position that has not passed yet. Inlined so that the event is built in place.
     #[inline(always)]
-    pub(super) fn push_at(&mut self, position: Position, what: T) {
+    pub(super) fn push_at(&mut self, position: Position, event: T) {
         let entry = self.allocate(position);
-        self.slab[entry as usize].get_or_insert(what);
+        self.slab[entry as usize].get_or_insert(event);
     }
 
     /// Allocates an empty slab entry and queues it at this position.
@@ -108,8 +108,8 @@ impl<T> Queue<T> {
         let next = if position.tick().wrapping_sub(self.tick) < BUCKETS as u64 {
             self.link(entry, position)
         } else {
-            let later = self.overflow.partition_point(|other| self.slot(*other).position > position);
-            self.overflow.insert(later, entry);
+            let index = self.overflow.partition_point(|other| self.slot(*other).position > position);
+            self.overflow.insert(index, entry);
             NONE
         };
         self.slots[entry as usize] = Slot { position, next };
@@ -176,9 +176,9 @@ impl<T> Queue<T> {
     /// Returns the first non-empty bucket, scanning once around the wheel from its start.
     fn first_bucket(&self) -> Option<usize> {
         let from = bucket_of(self.tick);
-        let ahead = self.occupied[from / 64] >> (from % 64);
-        if ahead != 0 {
-            return Some(from + ahead.trailing_zeros() as usize);
+        let remaining = self.occupied[from / 64] >> (from % 64);
+        if remaining != 0 {
+            return Some(from + remaining.trailing_zeros() as usize);
         }
         let word = (0..WORDS).map(|step| (from / 64 + 1 + step) % WORDS).find(|word| self.occupied[*word] != 0)?;
         Some(word * 64 + self.occupied[word].trailing_zeros() as usize)
@@ -207,8 +207,8 @@ impl<T> Queue<T> {
         self.tick = self.tick.max(position.tick());
         self.head = self.find_head();
         self.free.push(entry);
-        let what = self.slab[entry as usize].take().expect("a queued event is in the slab");
-        Some((position, what))
+        let event = self.slab[entry as usize].take().expect("a queued event is in the slab");
+        Some((position, event))
     }
 
     /// Cancels the event at this position.
@@ -237,16 +237,16 @@ impl<T> Queue<T> {
 
     /// Frees the capacity left over from peak load, without changing the pending events or their order.
     pub(super) fn shrink(&mut self) {
-        let mut tight = Self { tick: self.tick, next_order: self.next_order, ..Self::new() };
-        while let Some((position, what)) = self.pop() {
-            tight.push_at(position, what);
+        let mut compacted = Self { tick: self.tick, next_order: self.next_order, ..Self::new() };
+        while let Some((position, event)) = self.pop() {
+            compacted.push_at(position, event);
         }
-        *self = tight;
+        *self = compacted;
     }
 
     /// Iterates over pending events in no particular order. Use it for display only, never for decisions.
     pub(super) fn iter(&self) -> impl Iterator<Item = (SimTime, &T)> {
-        self.slots.iter().zip(&self.slab).filter_map(|(slot, what)| Some((slot.position.at, what.as_ref()?)))
+        self.slots.iter().zip(&self.slab).filter_map(|(slot, event)| Some((slot.position.at, event.as_ref()?)))
     }
 }
 
@@ -259,26 +259,26 @@ mod tests {
 
     #[test]
     fn random_pushes_and_removals_match_a_sorted_set() {
-        let turn_us = BUCKET_US * BUCKETS as u64;
+        let revolution_us = BUCKET_US * BUCKETS as u64;
         for seed in 0..100 {
             let mut rng = Rng::keyed(seed, Domain::Timer, 0, 0);
-            let (mut queue, mut sorted, mut ever) = (Queue::new(), BTreeSet::new(), Vec::new());
+            let (mut queue, mut sorted, mut pushed) = (Queue::new(), BTreeSet::new(), Vec::new());
             let mut now = SimTime::ZERO;
             for _ in 0..2_000 {
                 match rng.below(100) {
                     0..50 => {
                         // Due now, in the same bucket, on the wheel, near its end, or several revolutions ahead.
-                        let end = (turn_us - 2 * BUCKET_US, turn_us + BUCKET_US);
-                        let ranges = [(0, 0), (0, BUCKET_US), (0, turn_us), end, (0, 5 * turn_us)];
+                        let end = (revolution_us - 2 * BUCKET_US, revolution_us + BUCKET_US);
+                        let ranges = [(0, 0), (0, BUCKET_US), (0, revolution_us), end, (0, 5 * revolution_us)];
                         let (lo, hi) = ranges[rng.below(5) as usize];
                         let position = queue.reserve(now.after(rng.between(lo, hi)));
                         queue.push_at(position, position);
                         sorted.insert(position);
-                        ever.push(position);
+                        pushed.push(position);
                     }
                     50..65 => {
                         // Some entries have already been popped or removed.
-                        let Some(position) = ever.iter().nth_back(rng.below(20) as usize) else { continue };
+                        let Some(position) = pushed.iter().nth_back(rng.below(20) as usize) else { continue };
                         queue.remove(*position);
                         sorted.remove(position);
                     }
@@ -298,10 +298,10 @@ mod tests {
     #[test]
     fn equal_times_are_first_in_first_out() {
         let mut queue = Queue::new();
-        for (at, what) in [(5, 'b'), (1, 'a'), (5, 'c'), (5, 'd')] {
-            queue.push(SimTime::from_us(at), what);
+        for (at, event) in [(5, 'b'), (1, 'a'), (5, 'c'), (5, 'd')] {
+            queue.push(SimTime::from_us(at), event);
         }
-        let order: String = std::iter::from_fn(|| queue.pop()).map(|(_, what)| what).collect();
+        let order: String = std::iter::from_fn(|| queue.pop()).map(|(_, event)| event).collect();
         assert_eq!(order, "abcd");
     }
 
@@ -314,14 +314,14 @@ mod tests {
         for _ in 0..990 {
             queue.pop();
         }
-        let mut same = queue.clone();
+        let mut unshrunk = queue.clone();
         queue.shrink();
-        assert_eq!((same.slab.len(), queue.slab.len()), (1_000, 10));
-        for queue in [&mut queue, &mut same] {
+        assert_eq!((unshrunk.slab.len(), queue.slab.len()), (1_000, 10));
+        for queue in [&mut queue, &mut unshrunk] {
             queue.push(SimTime::from_us(995), 0);
         }
         let rest = |queue: &mut Queue<u64>| std::iter::from_fn(|| queue.pop()).collect::<Vec<_>>();
-        assert_eq!(rest(&mut queue), rest(&mut same));
+        assert_eq!(rest(&mut queue), rest(&mut unshrunk));
     }
 
     #[test]
@@ -331,9 +331,9 @@ mod tests {
         let position = queue.reserve(at(5));
         queue.push(at(5), 'b');
         queue.push(at(1), 'x');
-        assert_eq!(queue.pop().map(|(_, what)| what), Some('x'));
+        assert_eq!(queue.pop().map(|(_, event)| event), Some('x'));
         queue.push_at(position, 'a');
-        let order: String = std::iter::from_fn(|| queue.pop()).map(|(_, what)| what).collect();
+        let order: String = std::iter::from_fn(|| queue.pop()).map(|(_, event)| event).collect();
         assert_eq!(order, "ab");
     }
 }

@@ -6,7 +6,7 @@
 use super::time::Micros;
 use super::wide;
 
-/// What a key is for. Part of the key, so that equal ordinals of different things stay independent.
+/// The purpose of a key. Part of the key, so that equal ordinals of different things stay independent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Domain {
@@ -54,10 +54,10 @@ const fn mix(word: u64) -> u64 {
 }
 
 impl KeyPrefix {
-    /// Mixes the common prefix of the keys (`seed`, `domain`, `who`, …).
+    /// Mixes the common prefix of the keys (`seed`, `domain`, `owner`, …).
     #[inline]
-    pub(super) const fn new(seed: u64, domain: Domain, who: u64) -> Self {
-        Self(mix(mix(seed ^ ((domain as u64) << 56)) ^ who))
+    pub(super) const fn new(seed: u64, domain: Domain, owner: u64) -> Self {
+        Self(mix(mix(seed ^ ((domain as u64) << 56)) ^ owner))
     }
 
     /// Returns the generator for this ordinal.
@@ -68,10 +68,10 @@ impl KeyPrefix {
 }
 
 impl Rng {
-    /// Returns the generator for the key (`seed`, `domain`, `who`, `ordinal`).
+    /// Returns the generator for the key (`seed`, `domain`, `owner`, `ordinal`).
     #[inline]
-    pub fn keyed(seed: u64, domain: Domain, who: u64, ordinal: u64) -> Self {
-        KeyPrefix::new(seed, domain, who).rng(ordinal)
+    pub fn keyed(seed: u64, domain: Domain, owner: u64, ordinal: u64) -> Self {
+        KeyPrefix::new(seed, domain, owner).rng(ordinal)
     }
 
     /// 64 random bits.

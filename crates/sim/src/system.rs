@@ -211,19 +211,19 @@ impl<S: System> Outbox<S> {
 
     /// Runs a step of one component and maps its effects through `lane`.
     pub fn within(&mut self, lane: &impl Lane<S>, step: impl FnOnce(&mut Self)) {
-        let before = self.items.len();
+        let start = self.items.len();
         step(self);
-        for item in &mut self.items[before..] {
-            let inside = std::mem::replace(item, Output::Close(MachineId::from_index(0)));
-            *item = match inside {
+        for item in &mut self.items[start..] {
+            let inner = std::mem::replace(item, Output::Close(MachineId::from_index(0)));
+            *item = match inner {
                 Output::Datagram(to, body) => Output::Datagram(to, lane.message(to, body)),
                 Output::Stream(to, body) => Output::Stream(to, lane.message(to, body)),
                 Output::SetTimer(timer, lo, hi) => Output::SetTimer(lane.timer(timer), lo, hi),
-                Output::Work(timer, takes_us) => Output::Work(lane.timer(timer), takes_us),
+                Output::Work(timer, duration_us) => Output::Work(lane.timer(timer), duration_us),
                 Output::CancelTimer(timer) => Output::CancelTimer(lane.timer(timer)),
                 Output::Persist(ticket, write) => Output::Persist(ticket, lane.write(write)),
                 Output::Note(_, note) => Output::Note(lane.number(), note),
-                Output::Close(_) | Output::PowerOff(_) | Output::PowerOn(_) | Output::Exit | Output::ExitIdle => inside,
+                Output::Close(_) | Output::PowerOff(_) | Output::PowerOn(_) | Output::Exit | Output::ExitIdle => inner,
             };
         }
     }
@@ -258,10 +258,10 @@ impl<S: System> Outbox<S> {
         self.put(|| Output::SetTimer(timer, lo, hi));
     }
 
-    /// Sets or resets a timer for background work that takes `takes_us` on a machine of normal speed. Unlike service time, this
+    /// Sets or resets a timer for background work that takes `duration_us` on a machine of normal speed. Unlike service time, this
     /// leaves the process free to handle other inputs.
-    pub fn work(&mut self, timer: S::Timer, takes_us: Micros) {
-        self.put(|| Output::Work(timer, takes_us));
+    pub fn work(&mut self, timer: S::Timer, duration_us: Micros) {
+        self.put(|| Output::Work(timer, duration_us));
     }
 
     /// Cancels a timer, if it is set.

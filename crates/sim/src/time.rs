@@ -91,12 +91,12 @@ impl Clock {
 
     #[inline]
     pub(super) fn local(&self, sim: SimTime) -> LocalTime {
-        let passed = sim.since(self.sim_base);
+        let elapsed = sim.since(self.sim_base);
         if self.rate_ppb == 0 {
-            return self.local_base.after(passed);
+            return self.local_base.after(elapsed);
         }
-        let passed = i128::from(passed) * (BILLION + i128::from(self.rate_ppb)) / BILLION;
-        self.local_base.after(passed as u64)
+        let elapsed = i128::from(elapsed) * (BILLION + i128::from(self.rate_ppb)) / BILLION;
+        self.local_base.after(elapsed as u64)
     }
 
     /// The first simulated instant at which the local clock shows at least `local`.

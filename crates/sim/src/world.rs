@@ -240,7 +240,7 @@ impl<S: System> World<S> {
         &self.network
     }
 
-    /// How many events the trace has.
+    /// Returns the number of events in the trace.
     pub fn events(&self) -> u64 {
         self.order
     }
@@ -257,7 +257,7 @@ impl<S: System> World<S> {
 
     /// Returns the messages in flight, in no particular order.
     pub fn in_flight(&self) -> impl Iterator<Item = InFlight<S::Brief>> {
-        self.queue.iter().filter_map(|(arrives, due)| match due {
+        self.queue.iter().filter_map(|(arrives, scheduled)| match scheduled {
             Scheduled::Datagram { id, from, to, body } => {
                 Some(InFlight { id: *id, from: *from, to: *to, arrives, brief: body.brief() })
             }
@@ -289,9 +289,9 @@ impl<S: System> World<S> {
     }
 
     /// Runs the next event; false if there is none.
-    #[inline(never)] // it is long: one copy for each sink is enough
+    #[inline(never)] // the function is large, so keep one copy per sink type
     pub fn advance(&mut self, sink: &mut impl Sink<S>) -> bool {
-        let Some((position, due)) = self.queue.pop() else { return false };
+        let Some((position, scheduled)) = self.queue.pop() else { return false };
         let at = position.at;
         debug_assert!(at >= self.now, "time must not go backwards");
         if at > self.now {
@@ -300,7 +300,7 @@ impl<S: System> World<S> {
         self.steps_this_instant += 1;
         assert!(self.steps_this_instant < limits::STEPS_PER_INSTANT, "livelock at {} µs", at.us());
         self.now = at;
-        match due {
+        match scheduled {
             Scheduled::Datagram { id, from, to, body } => self.datagram_arrives(id, from, to, body, sink),
             Scheduled::Segment { connection, from, to, segment } => {
                 self.segment_arrives(connection, from, to, segment, sink);
@@ -312,7 +312,7 @@ impl<S: System> World<S> {
             Scheduled::SynAck { connection, from, to } => self.syn_ack_arrives(connection, from, to, sink),
             Scheduled::Close { connection, peer, to, reason } => self.close_end(connection, peer, to, reason, sink),
             Scheduled::CloseRetransmit { connection, from, to, reason } => {
-                if self.connections.get(Pair::new(from, to)).is_some_and(|known| known.id == connection) {
+                if self.connections.get(Pair::new(from, to)).is_some_and(|current| current.id == connection) {
                     self.send_close(connection, from, to, reason);
                 }
             }
@@ -364,13 +364,13 @@ impl<S: System> World<S> {
     /// Runs a machine's steps until one takes time or the inbox is empty.
     fn run_steps(&mut self, id: MachineId, sink: &mut impl Sink<S>) {
         while self.machines[id.index()].is_idle() {
-            let Some(what) = self.machines[id.index()].inbox.pop_front() else { return };
-            self.take(id, what, sink);
+            let Some(item) = self.machines[id.index()].inbox.pop_front() else { return };
+            self.handle_inbox_item(id, item, sink);
         }
     }
 
-    fn take(&mut self, id: MachineId, what: InboxItem<S>, sink: &mut impl Sink<S>) {
-        match what {
+    fn handle_inbox_item(&mut self, id: MachineId, item: InboxItem<S>, sink: &mut impl Sink<S>) {
+        match item {
             InboxItem::Input(input, cause) => self.step(id, input, cause, sink),
             InboxItem::Timer(timer, generation) => {
                 let machine = &mut self.machines[id.index()];
@@ -426,9 +426,9 @@ impl<S: System> World<S> {
                 Output::Stream(to, body) => self.send_stream(id, to, body, sink),
                 Output::Close(peer) => self.close(id, peer, sink),
                 Output::SetTimer(timer, lo, hi) => self.set_timer(id, timer, lo, hi),
-                Output::Work(timer, takes_us) => {
-                    let takes_us = self.machines[id.index()].slowed_us(takes_us);
-                    self.set_timer(id, timer, takes_us, takes_us);
+                Output::Work(timer, duration_us) => {
+                    let duration_us = self.machines[id.index()].slowed_us(duration_us);
+                    self.set_timer(id, timer, duration_us, duration_us);
                 }
                 Output::CancelTimer(timer) => self.cancel_timer(id, timer),
                 Output::Persist(ticket, write) => {
@@ -441,7 +441,7 @@ impl<S: System> World<S> {
                 Output::PowerOff(target) => {
                     self.apply(Origin::Process, &Fault::PowerLoss(target), sink);
                     if target == id {
-                        break; // the rest never leaves
+                        break; // the remaining effects are discarded
                     }
                 }
                 Output::PowerOn(target) => self.apply(Origin::Process, &Fault::Restart(target), sink),
@@ -472,12 +472,12 @@ impl<S: System> World<S> {
         let set_at = machine.clock.local(self.now);
         let deadline = set_at.after(wait);
         let due = self.queue.reserve(machine.clock.sim(deadline).max(self.now));
-        let known = machine.timers.iter_mut().find(|known| known.timer == timer);
+        let existing = machine.timers.iter_mut().find(|existing| existing.timer == timer);
         // Most timers are reset long before they expire, so the existing queue entry is reused.
-        let entry = known.as_ref().and_then(|known| known.entry).filter(|entry| *entry < due);
+        let entry = existing.as_ref().and_then(|existing| existing.entry).filter(|entry| *entry < due);
         let armed = ArmedTimer { timer, set_at, deadline, generation, due, entry: entry.or(Some(due)) };
-        match known {
-            Some(known) => *known = armed,
+        match existing {
+            Some(existing) => *existing = armed,
             None => machine.timers.push(armed),
         }
         if entry.is_none() {

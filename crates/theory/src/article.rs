@@ -55,10 +55,10 @@ impl Row {
 }
 
 impl HasFields for Row {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mtbf_master_hours", &mut self.mtbf_master_hours);
-        at.hours("mtbf_slave_hours", &mut self.mtbf_slave_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mtbf_master_hours", &mut self.mtbf_master_hours);
+        visitor.hours("mtbf_slave_hours", &mut self.mtbf_slave_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
     }
 }
 
@@ -70,8 +70,8 @@ pub struct Article {
 }
 
 impl HasFields for Article {
-    fn fields(&mut self, at: &mut Fields) {
-        at.parts("rows", &mut self.rows, limits::ROWS);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.parts("rows", &mut self.rows, limits::ROWS);
     }
 }
 

@@ -39,15 +39,15 @@ impl Chain {
         next: impl Fn(S) -> Vec<(S, f64)>,
     ) -> Self {
         let mut chain = Self::new();
-        let mut known = vec![first];
+        let mut states = vec![first];
         let mut arcs = Vec::new();
-        while let Some(now) = known.get(chain.len()).copied() {
-            let (name, is_up) = describe(now);
+        while let Some(current) = states.get(chain.len()).copied() {
+            let (name, is_up) = describe(current);
             let from = chain.state(name.into(), is_up);
-            for (after, per_hour) in next(now) {
-                let to = known.iter().position(|other| *other == after).unwrap_or_else(|| {
-                    known.push(after);
-                    known.len() - 1
+            for (successor, per_hour) in next(current) {
+                let to = states.iter().position(|other| *other == successor).unwrap_or_else(|| {
+                    states.push(successor);
+                    states.len() - 1
                 });
                 if from != to {
                     arcs.push((from, to, per_hour));
@@ -153,11 +153,11 @@ impl Matrix {
 
     /// Returns the identity matrix.
     pub fn one(size: usize) -> Self {
-        let mut one = Self::zero(size);
-        for (at, row) in one.rows.iter_mut().enumerate() {
-            row[at] = 1.0;
+        let mut identity = Self::zero(size);
+        for (index, row) in identity.rows.iter_mut().enumerate() {
+            row[index] = 1.0;
         }
-        one
+        identity
     }
 
     /// This matrix times another.
@@ -190,9 +190,9 @@ impl Matrix {
     }
 }
 
-/// Divides every entry by `by`.
-pub(super) fn divide(entries: &mut [f64], by: f64) {
+/// Divides every entry by `divisor`.
+pub(super) fn divide(entries: &mut [f64], divisor: f64) {
     for entry in entries {
-        *entry /= by;
+        *entry /= divisor;
     }
 }

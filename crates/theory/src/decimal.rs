@@ -11,17 +11,17 @@ pub fn complement(share: f64) -> f64 {
 
 /// Returns 1 − a decimal from 0 to 1, such as `0.9995`, exactly. `None` if the text is not such a number.
 pub fn complement_of(text: &str) -> Option<String> {
-    let (whole, part) = text.split_once('.').unwrap_or((text, ""));
-    if whole.is_empty() || !whole.bytes().chain(part.bytes()).all(|digit| digit.is_ascii_digit()) {
+    let (integer, fraction) = text.split_once('.').unwrap_or((text, ""));
+    if integer.is_empty() || !integer.bytes().chain(fraction.bytes()).all(|digit| digit.is_ascii_digit()) {
         return None;
     }
-    let part = part.trim_end_matches('0');
-    match (whole.trim_start_matches('0'), part) {
+    let fraction = fraction.trim_end_matches('0');
+    match (integer.trim_start_matches('0'), fraction) {
         ("", "") => Some("1.0".to_owned()),
         ("1", "") => Some("0.0".to_owned()),
         ("", _) => {
             // Nine minus each digit, and ten minus the last, which is not 0.
-            let (last, others) = part.as_bytes().split_last()?;
+            let (last, others) = fraction.as_bytes().split_last()?;
             let others = others.iter().map(|digit| char::from(b'9' - digit + b'0'));
             Some("0.".chars().chain(others).chain([char::from(b'9' + 1 - last + b'0')]).collect())
         }
@@ -64,8 +64,8 @@ mod tests {
         ] {
             assert_eq!(complement_of(share).as_deref(), Some(rest), "1 - {share}");
         }
-        for wrong in ["", ".5", "1.5", "-0.5", "1e-3", "0.5x", "2", "nan"] {
-            assert_eq!(complement_of(wrong), None, "{wrong}");
+        for invalid in ["", ".5", "1.5", "-0.5", "1e-3", "0.5x", "2", "nan"] {
+            assert_eq!(complement_of(invalid), None, "{invalid}");
         }
         assert_eq!(complement(0.999_999).to_bits(), 1e-6_f64.to_bits());
         assert_eq!(complement(1e-12).to_string(), "0.999999999999");

@@ -22,7 +22,7 @@ pub struct Fields<'a> {
 }
 
 /// The value that a document gives for a field.
-enum Given<'a> {
+enum FieldValue<'a> {
     /// The field's JSON value.
     Json(&'a Json),
     /// The field is absent.
@@ -34,7 +34,7 @@ enum Given<'a> {
 /// A part of a model that has fields of its own.
 pub trait HasFields: Default {
     /// Visits its fields.
-    fn fields(&mut self, at: &mut Fields);
+    fn fields(&mut self, visitor: &mut Fields);
 }
 
 impl<'a> Fields<'a> {
@@ -127,13 +127,13 @@ impl<'a> Fields<'a> {
 
     /// A number in a range.
     pub fn number(&mut self, name: &'static str, value: &mut f64, range: Range) {
-        match self.given(name) {
-            Given::Json(json) => match json.as_f64() {
+        match self.lookup(name) {
+            FieldValue::Json(json) => match json.as_f64() {
                 Some(number) => *value = number,
                 None => return self.type_error(name, json, Kind::Number),
             },
-            Given::Missing => return self.wrong(name, ValidationError::Missing),
-            Given::Checked => {}
+            FieldValue::Missing => return self.wrong(name, ValidationError::Missing),
+            FieldValue::Checked => {}
         }
         if !range.has(*value) {
             self.wrong(name, ValidationError::Range { found: *value, expected: range });
@@ -152,8 +152,8 @@ impl<'a> Fields<'a> {
     }
 
     /// An optional number with only one valid value.
-    pub fn only(&mut self, name: &'static str, right: f64) {
-        self.optional_number(name, &mut None, Range::closed("", (right, right)));
+    pub fn only(&mut self, name: &'static str, expected: f64) {
+        self.optional_number(name, &mut None, Range::closed("", (expected, expected)));
     }
 
     /// A whole number in a range.
@@ -200,8 +200,8 @@ impl<'a> Fields<'a> {
     /// One of a set of keywords. Unless `needed`, it may be omitted, which keeps the current value.
     pub fn word<T: Copy>(&mut self, name: &'static str, value: &mut T, needed: bool, words: &[(&'static str, T)]) {
         let Some(json) = self.optional(name, needed) else { return };
-        if let Some((_, meant)) = words.iter().find(|(word, _)| json.as_str() == Some(*word)) {
-            *value = *meant;
+        if let Some((_, parsed)) = words.iter().find(|(word, _)| json.as_str() == Some(*word)) {
+            *value = *parsed;
         } else {
             let known = words.iter().map(|(word, _)| *word).collect();
             self.wrong(name, ValidationError::Word { found: quote(json), known });
@@ -220,10 +220,10 @@ impl<'a> Fields<'a> {
     /// A part with fields of its own.
     pub fn part<T: HasFields>(&mut self, name: &'static str, part: &mut T) {
         let path = self.path.key(name);
-        match self.given(name) {
-            Given::Missing => self.wrong(name, ValidationError::Missing),
-            Given::Json(json) => self.visit_part(path, Some(json), part),
-            Given::Checked => self.visit_part(path, None, part),
+        match self.lookup(name) {
+            FieldValue::Missing => self.wrong(name, ValidationError::Missing),
+            FieldValue::Json(json) => self.visit_part(path, Some(json), part),
+            FieldValue::Checked => self.visit_part(path, None, part),
         }
     }
 
@@ -257,10 +257,10 @@ impl<'a> Fields<'a> {
 
     /// An availability: a number or a decimal text.
     pub fn availability(&mut self, name: &'static str, share: &mut Share) {
-        let json = match self.given(name) {
-            Given::Missing => return self.wrong(name, ValidationError::Missing),
-            Given::Json(json) => Some(json),
-            Given::Checked => None,
+        let json = match self.lookup(name) {
+            FieldValue::Missing => return self.wrong(name, ValidationError::Missing),
+            FieldValue::Json(json) => Some(json),
+            FieldValue::Checked => None,
         };
         let path = self.path.key(name);
         self.problems.extend(read_availability(json, share, path));
@@ -307,17 +307,17 @@ impl<'a> Fields<'a> {
 
     /// Sizes `values` for the document's list. Returns `None` if the field is not a list or has an invalid length.
     fn list<T: Default>(&mut self, name: &'static str, values: &mut Vec<T>, most: usize) -> Option<&'a Vec<Json>> {
-        let items = match self.given(name) {
-            Given::Missing => {
+        let items = match self.lookup(name) {
+            FieldValue::Missing => {
                 self.wrong(name, ValidationError::Missing);
                 return None;
             }
-            Given::Json(Json::Array(items)) => Some(items),
-            Given::Json(json) => {
+            FieldValue::Json(Json::Array(items)) => Some(items),
+            FieldValue::Json(json) => {
                 self.type_error(name, json, Kind::List);
                 return None;
             }
-            Given::Checked => None,
+            FieldValue::Checked => None,
         };
         let found = items.map_or(values.len(), Vec::len);
         if found == 0 || found > most {
@@ -344,20 +344,20 @@ impl<'a> Fields<'a> {
         self.problems.append(&mut inner.finish());
     }
 
-    fn given(&mut self, name: &'static str) -> Given<'a> {
+    fn lookup(&mut self, name: &'static str) -> FieldValue<'a> {
         self.known.push(name);
         match self.document.map(|document| document.get(name)) {
-            None => Given::Checked,
-            Some(None) => Given::Missing,
-            Some(Some(json)) => Given::Json(json),
+            None => FieldValue::Checked,
+            Some(None) => FieldValue::Missing,
+            Some(Some(json)) => FieldValue::Json(json),
         }
     }
 
     fn optional(&mut self, name: &'static str, needed: bool) -> Option<&'a Json> {
-        match self.given(name) {
-            Given::Json(json) => return Some(json),
-            Given::Missing if needed => self.wrong(name, ValidationError::Missing),
-            Given::Missing | Given::Checked => {}
+        match self.lookup(name) {
+            FieldValue::Json(json) => return Some(json),
+            FieldValue::Missing if needed => self.wrong(name, ValidationError::Missing),
+            FieldValue::Missing | FieldValue::Checked => {}
         }
         None
     }
@@ -375,7 +375,7 @@ fn read_availability(json: Option<&Json>, share: &mut Share, path: Path) -> Opti
         let up = text.and_then(|text| text.parse().ok());
         *share = up.zip(down).map_or(Share { up: 0.0, down: 0.0 }, |(up, down)| Share { up, down });
     }
-    let fine = share.up > 0.0 && share.down > 0.0 && share.up <= 1.0 && share.down <= 1.0;
+    let is_valid = share.up > 0.0 && share.down > 0.0 && share.up <= 1.0 && share.down <= 1.0;
     let found = || json.map_or_else(|| decimal::number(share.up), quote);
-    (!fine).then(|| Problem { path, kind: ValidationError::Kind { found: found(), expected: Kind::Availability } })
+    (!is_valid).then(|| Problem { path, kind: ValidationError::Kind { found: found(), expected: Kind::Availability } })
 }

@@ -32,16 +32,16 @@ pub fn gamma_quantile(shape: f64, below: f64) -> f64 {
 /// The regularised incomplete gamma function P(shape, x): its series for small x, its continued fraction for large ones (Press and
 /// others, *Numerical Recipes*, ch. 6.2).
 fn probability(shape: f64, x: f64) -> f64 {
-    const CLOSE: f64 = 1e-16;
+    const EPSILON: f64 = 1e-16;
     if x <= 0.0 {
         return 0.0;
     }
     let factor = libm::exp(shape * libm::log(x) - x - libm::lgamma(shape));
     if x < shape + 1.0 {
-        let (mut term, mut sum, mut at) = (1.0 / shape, 1.0 / shape, shape);
-        while term > sum * CLOSE {
-            at += 1.0;
-            term *= x / at;
+        let (mut term, mut sum, mut denominator) = (1.0 / shape, 1.0 / shape, shape);
+        while term > sum * EPSILON {
+            denominator += 1.0;
+            term *= x / denominator;
             sum += term;
         }
         return factor * sum;

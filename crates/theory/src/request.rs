@@ -47,7 +47,7 @@ impl Request {
         let Some(json) = json.as_object() else {
             return fail("", ValidationError::Kind { found: quote(json), expected: Kind::Object });
         };
-        let family = match word(json, "family") {
+        let family = match string_field(json, "family") {
             Ok(family) => family,
             Err(kind) => return fail("family", kind),
         };
@@ -62,12 +62,12 @@ impl Request {
                 return fail("params", ValidationError::Kind { found: quote(other), expected: Kind::Object });
             }
         };
-        let name = match word(params, "model") {
+        let name = match string_field(params, "model") {
             Ok(name) => name,
             Err(kind) => return fail("params.model", kind),
         };
         let Some(mut model) = Model::named(name) else {
-            let known = Model::ALL.iter().filter(|(_, of)| *of == family || family == TRANSIENT);
+            let known = Model::ALL.iter().filter(|(_, model_family)| *model_family == family || family == TRANSIENT);
             let known = known.map(|(name, _)| *name).collect();
             return fail("params.model", ValidationError::Word { found: quote(&name.into()), known });
         };
@@ -75,14 +75,14 @@ impl Request {
             let right = vec![model.family()];
             return fail("family", ValidationError::Family { found: quote(&family.into()), right });
         }
-        let mut at = Fields::reading(params, "params");
-        at.known("model");
-        model.fields(&mut at);
+        let mut visitor = Fields::reading(params, "params");
+        visitor.known("model");
+        model.fields(&mut visitor);
         let mut t_hours = Vec::new();
         if family == TRANSIENT {
-            at.numbers("t_hours", &mut t_hours, limits::TIMES, Range::closed("hours", limits::HOURS));
+            visitor.numbers("t_hours", &mut t_hours, limits::TIMES, Range::closed("hours", limits::HOURS));
         }
-        let problems = at.finish();
+        let problems = visitor.finish();
         if !problems.is_empty() {
             return Err(problems);
         }
@@ -97,12 +97,12 @@ impl Request {
         let chain = self.model.chain().filter(|_| !self.t_hours.is_empty());
         let Some(chain) = chain else { return self.model.answer() };
         let rows = self.t_hours.iter().map(|&hours| {
-            let moment = TransientState::of(&chain, hours);
+            let state = TransientState::of(&chain, hours);
             Outputs::new()
                 .number("t_hours", hours)
-                .share("point_availability", moment.now)
-                .share("interval_availability_0_t", moment.so_far)
-                .number("expected_downtime_minutes_0_t", moment.so_far.down * hours * 60.0)
+                .share("point_availability", state.now)
+                .share("interval_availability_0_t", state.so_far)
+                .number("expected_downtime_minutes_0_t", state.so_far.down * hours * 60.0)
         });
         check_precision(Outputs::table(rows.collect()))
     }
@@ -169,11 +169,11 @@ fn misplaced(request: &Json) -> impl Iterator<Item = String> {
     let model = params.and_then(|params| Model::named(params.get("model")?.as_str()?));
     let mut known = Vec::new();
     if let (Some(params), Some(mut model)) = (params, model) {
-        let mut at = Fields::reading(params, "params");
-        model.fields(&mut at);
-        at.known("model");
-        at.known("t_hours");
-        known = at.names();
+        let mut visitor = Fields::reading(params, "params");
+        model.fields(&mut visitor);
+        visitor.known("model");
+        visitor.known("t_hours");
+        known = visitor.names();
     }
     let names = request.as_object().into_iter().flat_map(Map::keys);
     names.filter(|name| known.contains(&name.as_str())).cloned().collect::<Vec<_>>().into_iter()
@@ -209,7 +209,7 @@ fn families() -> Vec<&'static str> {
     families
 }
 
-fn word<'a>(object: &'a Map<String, Json>, name: &str) -> Result<&'a str, ValidationError> {
+fn string_field<'a>(object: &'a Map<String, Json>, name: &str) -> Result<&'a str, ValidationError> {
     let json = object.get(name).ok_or(ValidationError::Missing)?;
     json.as_str().ok_or_else(|| ValidationError::Kind { found: quote(json), expected: Kind::Text })
 }

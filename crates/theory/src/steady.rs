@@ -36,8 +36,8 @@ impl<'a> SteadyState<'a> {
 
     /// Returns the rate of transitions from up to down.
     pub fn outages_per_hour(&self) -> f64 {
-        let breaks = |(from, to): (State, State)| self.chain.is_up(from) && !self.chain.is_up(to);
-        let arcs = self.chain.arcs().iter().filter(|(from, to, _)| breaks((*from, *to)));
+        let is_failure = |(from, to): (State, State)| self.chain.is_up(from) && !self.chain.is_up(to);
+        let arcs = self.chain.arcs().iter().filter(|(from, to, _)| is_failure((*from, *to)));
         arcs.map(|(from, _, per_hour)| self.probabilities[*from] * per_hour).sum()
     }
 
@@ -55,10 +55,10 @@ impl<'a> SteadyState<'a> {
 /// Returns the mean time from the start to the first failure. The failed state is made to return to the start after one hour; the
 /// ratio of up to down probability is then the mean time in hours, at GTH's full precision.
 pub fn mean_hours_to_failure(chain: &Chain) -> f64 {
-    let mut again = chain.until_failure();
-    let failed = again.len() - 1;
-    again.arc(failed, 0, 1.0);
-    let probabilities = stationary(&again);
+    let mut cyclic = chain.until_failure();
+    let failed = cyclic.len() - 1;
+    cyclic.arc(failed, 0, 1.0);
+    let probabilities = stationary(&cyclic);
     probabilities[..failed].iter().sum::<f64>() / probabilities[failed]
 }
 
@@ -67,15 +67,15 @@ fn stationary(chain: &Chain) -> Vec<f64> {
     // Eliminate states from the last, redirecting transitions into each one to its successors.
     for last in (1..chain.len()).rev() {
         let (above, below) = rates.split_at_mut(last);
-        let leaves = &below[0][..last];
-        let leaving: f64 = leaves.iter().sum();
-        assert!(leaving > 0.0, "'{}' does not lead back to the first state", chain.name(last));
+        let outgoing = &below[0][..last];
+        let exit_rate: f64 = outgoing.iter().sum();
+        assert!(exit_rate > 0.0, "'{}' does not lead back to the first state", chain.name(last));
         for row in above {
-            let share = row[last] / leaving;
+            let share = row[last] / exit_rate;
             row[last] = share;
             // This also updates the diagonal, which is never read.
-            for (rate, leaves) in row.iter_mut().zip(leaves) {
-                *rate += share * leaves;
+            for (rate, outgoing) in row.iter_mut().zip(outgoing) {
+                *rate += share * outgoing;
             }
         }
     }
@@ -89,7 +89,7 @@ fn stationary(chain: &Chain) -> Vec<f64> {
             divide(&mut weights, weight);
         }
     }
-    let all: f64 = weights.iter().sum();
-    divide(&mut weights, all);
+    let total: f64 = weights.iter().sum();
+    divide(&mut weights, total);
     weights
 }

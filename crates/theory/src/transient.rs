@@ -33,8 +33,8 @@ impl TransientState {
         for _ in 0..halvings {
             // Double the interval: add the same sum again, starting from the distribution at its end.
             for sum in &mut sums {
-                let again = step.times_column(sum);
-                sum.iter_mut().zip(again).for_each(|(sum, again)| *sum += again);
+                let second_half = step.times_column(sum);
+                sum.iter_mut().zip(second_half).for_each(|(sum, second_half)| *sum += second_half);
             }
             step = step.times(&step).with_rows_of_one();
         }
@@ -71,41 +71,41 @@ struct Span<const N: usize> {
 
 impl<const N: usize> Span<N> {
     fn start(chain: &Chain, hours: f64, columns: [Vec<f64>; N]) -> Self {
-        let mut once = chain.rates();
-        let fastest = once.rows.iter().map(|row| row.iter().sum::<f64>()).fold(0.0, f64::max);
-        assert!(fastest > 0.0 && hours > 0.0, "the chain needs a transition and a positive time");
-        for (state, row) in once.rows.iter_mut().enumerate() {
-            divide(row, fastest);
+        let mut single_step = chain.rates();
+        let max_rate = single_step.rows.iter().map(|row| row.iter().sum::<f64>()).fold(0.0, f64::max);
+        assert!(max_rate > 0.0 && hours > 0.0, "the chain needs a transition and a positive time");
+        for (state, row) in single_step.rows.iter_mut().enumerate() {
+            divide(row, max_rate);
             row[state] = (1.0 - row.iter().sum::<f64>()).max(0.0);
         }
-        let (mut steps, mut halvings) = (fastest * hours, 0);
+        let (mut steps, mut halvings) = (max_rate * hours, 0);
         while steps > 1.0 {
             (steps, halvings) = (steps / 2.0, halvings + 1);
         }
         let terms = TERMS + chain.len();
         let mut step = Matrix::one(chain.len());
         for term in (1..=terms).rev() {
-            step = once.times(&step);
+            step = single_step.times(&step);
             for (state, row) in step.rows.iter_mut().enumerate() {
                 divide(row, term as f64 / steps);
                 row[state] += 1.0;
             }
         }
         // Weight the state after k steps by the probability that more than k steps occur.
-        let mut more = vec![0.0; terms + 1];
+        let mut tail = vec![0.0; terms + 1];
         let mut exactly = libm::exp(-steps);
         for count in 1..=terms {
             exactly *= steps / count as f64;
-            more[count - 1] = exactly;
+            tail[count - 1] = exactly;
         }
         for count in (0..terms).rev() {
-            more[count] += more[count + 1];
+            tail[count] += tail[count + 1];
         }
         let sums = columns.map(|mut column| {
             let mut sum = vec![0.0; chain.len()];
-            for more in &more[..terms] {
-                sum.iter_mut().zip(&column).for_each(|(sum, entry)| *sum += more / fastest * entry);
-                column = once.times_column(&column);
+            for tail in &tail[..terms] {
+                sum.iter_mut().zip(&column).for_each(|(sum, entry)| *sum += tail / max_rate * entry);
+                column = single_step.times_column(&column);
             }
             sum
         });

@@ -44,14 +44,14 @@ pub enum NoText {
 ///
 /// If the file is not text in a supported encoding.
 pub fn text_of(bytes: &[u8], gb18030: impl FnOnce(&[u8]) -> Option<String>) -> Result<Found, NoText> {
-    let sure = |text: String| Ok(Found { text, is_guessed: false });
+    let unicode = |text: String| Ok(Found { text, is_guessed: false });
     if bytes.iter().all(u8::is_ascii_whitespace) {
         return Err(NoText::Empty);
     }
-    if let Some(what) = detect_binary_format(bytes) {
-        return Err(what);
+    if let Some(format) = detect_binary_format(bytes) {
+        return Err(format);
     }
-    let (text, is_little) = match bytes {
+    let (text, is_little_endian) = match bytes {
         [0xff, 0xfe, text @ ..] => (text, Some(true)),
         [0xfe, 0xff, text @ ..] => (text, Some(false)),
         // JSON starts with an ASCII character, whose other byte is 0 in UTF-16.
@@ -60,12 +60,12 @@ pub fn text_of(bytes: &[u8], gb18030: impl FnOnce(&[u8]) -> Option<String>) -> R
         [0xef, 0xbb, 0xbf, text @ ..] => (text, None),
         _ => (bytes, None),
     };
-    if let Some(is_little) = is_little {
-        return utf_16(text, is_little).map_or(Err(NoText::Unknown { byte: 0 }), sure);
+    if let Some(is_little_endian) = is_little_endian {
+        return utf_16(text, is_little_endian).map_or(Err(NoText::Unknown { byte: 0 }), unicode);
     }
     let error = match std::str::from_utf8(text) {
         Ok(text) if text.trim().is_empty() => return Err(NoText::Empty),
-        Ok(text) => return sure(text.to_owned()),
+        Ok(text) => return unicode(text.to_owned()),
         Err(error) => error,
     };
     let byte = error.valid_up_to();
@@ -83,14 +83,14 @@ pub fn table_text_of(bytes: &[u8], gb18030: impl FnOnce(&[u8]) -> Option<String>
     match text_of(bytes, gb18030) {
         // A file with NUL bytes is not single-byte text.
         Err(NoText::Unknown { .. }) if !bytes.contains(&0) => {
-            Ok(Found { text: bytes.iter().map(|byte| western(*byte)).collect(), is_guessed: false })
+            Ok(Found { text: bytes.iter().map(|byte| decode_windows_1252(*byte)).collect(), is_guessed: false })
         }
         other => other,
     }
 }
 
 /// Decodes a Windows-1252 byte. Of its additions to Latin-1, only commonly typed characters are mapped.
-fn western(byte: u8) -> char {
+fn decode_windows_1252(byte: u8) -> char {
     match byte {
         0x80 => '€',
         0x91 | 0x92 => '’',
@@ -104,29 +104,29 @@ fn western(byte: u8) -> char {
 fn detect_binary_format(bytes: &[u8]) -> Option<NoText> {
     const PICTURES: [&[u8]; 6] = [b"\x89PNG", b"\xff\xd8\xff", b"GIF8", b"II*\0", b"MM\0*", b"\0\0\x01\0"];
     const PACKED: [&[u8]; 6] = [b"%PDF", b"PK\x03\x04", b"\x1f\x8b", b"\xd0\xcf\x11\xe0", b"7z\xbc\xaf", b"Rar!"];
-    let one_of = |marks: &[&[u8]]| marks.iter().any(|mark| bytes.starts_with(mark));
+    let starts_with_any = |signatures: &[&[u8]]| signatures.iter().any(|signature| bytes.starts_with(signature));
     let is_container = |kinds: &[&[u8]], at: usize| bytes.get(at..at + 4).is_some_and(|kind| kinds.contains(&kind));
-    let is_picture = one_of(&PICTURES)
+    let is_picture = starts_with_any(&PICTURES)
         || (bytes.starts_with(b"BM") && bytes.contains(&0))
         || (bytes.starts_with(b"RIFF") && is_container(&[b"WEBP"], 8))
         || (is_container(&[b"ftyp"], 4) && is_container(&[b"heic", b"heix", b"mif1", b"avif"], 8));
-    if is_picture { Some(NoText::Picture) } else { one_of(&PACKED).then_some(NoText::Packed) }
+    if is_picture { Some(NoText::Picture) } else { starts_with_any(&PACKED).then_some(NoText::Packed) }
 }
 
-fn utf_16(bytes: &[u8], is_little: bool) -> Option<String> {
+fn utf_16(bytes: &[u8], is_little_endian: bool) -> Option<String> {
     let pairs = bytes.chunks_exact(2);
     if !pairs.remainder().is_empty() {
         return None;
     }
     let units = pairs.map(|pair| [pair[0], pair[1]]);
-    let units = units.map(|pair| if is_little { u16::from_le_bytes(pair) } else { u16::from_be_bytes(pair) });
+    let units = units.map(|pair| if is_little_endian { u16::from_le_bytes(pair) } else { u16::from_be_bytes(pair) });
     char::decode_utf16(units).collect::<Result<String, _>>().ok()
 }
 
 /// Whether the non-ASCII bytes look like Chinese rather than Western text, where they occur singly between letters. The decoder
 /// would accept both, and turn Western text into nonsense.
 fn may_be_chinese(bytes: &[u8]) -> bool {
-    let (mut pairs, mut odd, mut at) = (0, 0, 0);
+    let (mut pairs, mut others, mut at) = (0, 0, 0);
     while let Some(&first) = bytes.get(at) {
         if first < 0x80 {
             at += 1;
@@ -137,11 +137,11 @@ fn may_be_chinese(bytes: &[u8]) -> bool {
         if first > 0xa0 && second > 0xa0 {
             pairs += 1;
         } else {
-            odd += 1;
+            others += 1;
         }
         at += 2;
     }
-    pairs > odd
+    pairs > others
 }
 
 #[cfg(test)]
@@ -165,7 +165,7 @@ mod tests {
             utf_16_of(&marked, u16::to_le_bytes),
             utf_16_of(&marked, u16::to_be_bytes),
         ] {
-            let found = text_of(&bytes, |_| panic!("it is Unicode"));
+            let found = text_of(&bytes, |_| panic!("Unicode must not be decoded as GB 18030"));
             assert_eq!(found, Ok(Found { text: TEXT.into(), is_guessed: false }), "{bytes:x?}");
         }
     }
@@ -176,13 +176,16 @@ mod tests {
         let found = text_of(chinese, |bytes| Some(format!("{} bytes", bytes.len())));
         assert_eq!(found, Ok(Found { text: "17 bytes".into(), is_guessed: true }));
         let french = b"{\"title\": \"caf\xe9s\"}";
-        assert_eq!(text_of(french, |_| panic!("it is French")), Err(NoText::Unknown { byte: 14 }));
+        assert_eq!(
+            text_of(french, |_| panic!("French must not be decoded as GB 18030")),
+            Err(NoText::Unknown { byte: 14 })
+        );
         assert_eq!(text_of(chinese, |_| None), Err(NoText::Unknown { byte: 11 }));
     }
 
     #[test]
     fn a_table_may_be_saved_by_a_western_spreadsheet() {
-        let found = table_text_of(b"Ausf\xe4lle;Ende\n1;2", |_| panic!("it is German"));
+        let found = table_text_of(b"Ausf\xe4lle;Ende\n1;2", |_| panic!("German must not be decoded as GB 18030"));
         assert_eq!(found.unwrap().text, "Ausfälle;Ende\n1;2");
         assert_eq!(table_text_of(b"PK\x03\x04\x14\0", |_| None), Err(NoText::Packed));
         assert!(table_text_of(b"a\xff\0b", |_| None).is_err());

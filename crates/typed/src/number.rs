@@ -17,9 +17,9 @@
 //! ```
 
 /// Maximum input length, in characters.
-const LONGEST: usize = 64;
+const MAX_CHARS: usize = 64;
 /// Maximum significant digits.
-const DIGITS: usize = 24;
+const MAX_DIGITS: usize = 24;
 
 /// The kind of value that a field expects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,8 +79,8 @@ pub struct Decimal {
 impl Decimal {
     /// Returns the integer part.
     pub fn before_the_point(self) -> Option<i128> {
-        let lost = 10_u128.checked_pow(self.power.min(0).unsigned_abs());
-        Self { digits: lost.map_or(0, |lost| self.digits / lost), power: self.power.max(0), ..self }.whole()
+        let divisor = 10_u128.checked_pow(self.power.min(0).unsigned_abs());
+        Self { digits: divisor.map_or(0, |divisor| self.digits / divisor), power: self.power.max(0), ..self }.whole()
     }
 
     /// Returns the value if it is an integer that fits.
@@ -114,8 +114,9 @@ impl Decimal {
 
     fn plus(self, other: Self) -> Option<Self> {
         let power = self.power.min(other.power);
-        let raised = |one: Self| one.digits.checked_mul(10_u128.checked_pow((one.power - power).unsigned_abs())?);
-        Some(Self { digits: raised(self)?.checked_add(raised(other)?)?, power, ..self })
+        let scaled =
+            |decimal: Self| decimal.digits.checked_mul(10_u128.checked_pow((decimal.power - power).unsigned_abs())?);
+        Some(Self { digits: scaled(self)?.checked_add(scaled(other)?)?, power, ..self })
     }
 
     /// Removes trailing zeros from the digits.
@@ -130,16 +131,16 @@ impl Decimal {
 
 impl PartialEq for Decimal {
     fn eq(&self, other: &Self) -> bool {
-        let parts = |one: &Self| {
-            let one = one.normalized();
-            (one.is_negative, one.digits, one.power)
+        let parts = |decimal: &Self| {
+            let decimal = decimal.normalized();
+            (decimal.is_negative, decimal.digits, decimal.power)
         };
         parts(self) == parts(other)
     }
 }
 
 /// Units of time with their names, in microseconds.
-const TIMES: [(u64, &[&str]); 9] = [
+const TIME_UNITS: [(u64, &[&str]); 9] = [
     (1, &["us", "µs", "μs", "usec", "microseconds", "微秒"]),
     (1_000, &["ms", "msec", "milliseconds", "毫秒"]),
     (1_000_000, &["s", "sec", "secs", "seconds", "秒", "秒钟"]),
@@ -151,7 +152,7 @@ const TIMES: [(u64, &[&str]); 9] = [
     (365 * 86_400_000_000, &["y", "yr", "yrs", "years", "年"]),
 ];
 /// Units for fractions, with their powers of ten.
-const PARTS: [(i32, &[&str]); 3] = [(-2, &["%", "percent"]), (-3, &["‰"]), (-6, &["ppm"])];
+const FRACTION_UNITS: [(i32, &[&str]); 3] = [(-2, &["%", "percent"]), (-3, &["‰"]), (-6, &["ppm"])];
 /// Names of powers of ten.
 const POWERS: [(i32, &[&str]); 5] = [
     (3, &["k", "thousand", "千"]),
@@ -175,13 +176,13 @@ pub fn is_clearly(typed: &str, written: &str) -> bool {
 ///
 /// If the input is empty, invalid, incomplete or ambiguous.
 pub fn read(text: &str, quantity: Quantity) -> Result<Decimal, NumberError> {
-    let letters: Vec<char> = text.trim().chars().map(normalize).collect();
-    if letters.is_empty() {
+    let chars: Vec<char> = text.trim().chars().map(normalize).collect();
+    if chars.is_empty() {
         return Err(NumberError::Empty);
     }
     let found = || text.trim().chars().take(24).collect::<String>();
-    let reader = Reader { letters: &letters, at: 0, quantity };
-    reader.all().map_err(|why| match why {
+    let reader = Reader { chars: &chars, at: 0, quantity };
+    reader.parse().map_err(|error| match error {
         NumberError::NoNumber { .. } => NumberError::NoNumber { found: found() },
         NumberError::Ambiguous { readings, .. } => NumberError::Ambiguous { found: found(), readings },
         other => other,
@@ -189,9 +190,9 @@ pub fn read(text: &str, quantity: Quantity) -> Result<Decimal, NumberError> {
 }
 
 /// Normalises look-alike characters: full-width forms, spaces, apostrophes, minus signs and the Chinese full stop.
-fn normalize(letter: char) -> char {
-    match letter {
-        '\u{ff01}'..='\u{ff5e}' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter),
+fn normalize(ch: char) -> char {
+    match ch {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(ch as u32 - 0xfee0).unwrap_or(ch),
         '。' => '.',
         '’' | '‘' | 'ʼ' | '_' => '\'',
         '−' | '–' => '-',
@@ -203,14 +204,14 @@ fn normalize(letter: char) -> char {
 const NO_NUMBER: NumberError = NumberError::NoNumber { found: String::new() };
 
 struct Reader<'a> {
-    letters: &'a [char],
+    chars: &'a [char],
     at: usize,
     quantity: Quantity,
 }
 
 impl Reader<'_> {
     fn peek(&self) -> Option<char> {
-        self.letters.get(self.at).copied()
+        self.chars.get(self.at).copied()
     }
 
     fn skip(&mut self, matches: impl Fn(char) -> bool) -> bool {
@@ -219,12 +220,12 @@ impl Reader<'_> {
         found
     }
 
-    fn all(mut self) -> Result<Decimal, NumberError> {
-        if self.letters.len() > LONGEST {
+    fn parse(mut self) -> Result<Decimal, NumberError> {
+        if self.chars.len() > MAX_CHARS {
             return Err(NO_NUMBER);
         }
         let is_negative = self.peek() == Some('-');
-        if self.skip(|letter| "+-".contains(letter)) && self.peek().is_none() {
+        if self.skip(|ch| "+-".contains(ch)) && self.peek().is_none() {
             return Err(NumberError::Unfinished);
         }
         let (mut sum, mut last_us) = (None::<Decimal>, u64::MAX);
@@ -251,108 +252,108 @@ impl Reader<'_> {
     /// Parses digits with their separators and an optional power of ten.
     fn number(&mut self) -> Result<Decimal, NumberError> {
         let from = self.at;
-        while self.peek().is_some_and(|letter| letter.is_ascii_digit() || ".,' ".contains(letter)) {
+        while self.peek().is_some_and(|ch| ch.is_ascii_digit() || ".,' ".contains(ch)) {
             self.at += 1;
         }
         // A space belongs to the number only between digits.
-        while self.at > from && self.letters[self.at - 1] == ' ' {
+        while self.at > from && self.chars[self.at - 1] == ' ' {
             self.at -= 1;
         }
-        let is_last = self.at == self.letters.len();
-        let number = self.digits(&self.letters[from..self.at], is_last)?;
+        let is_last = self.at == self.chars.len();
+        let number = self.digits(&self.chars[from..self.at], is_last)?;
         let power = self.power()?;
         Ok(number.shifted(power))
     }
 
-    fn digits(&self, letters: &[char], is_last: bool) -> Result<Decimal, NumberError> {
-        let point = self.point(letters, is_last)?;
-        let (whole, part) = match point {
-            Some(at) => (&letters[..at], &letters[at + 1..]),
-            None => (letters, &letters[..0]),
+    fn digits(&self, chars: &[char], is_last: bool) -> Result<Decimal, NumberError> {
+        let point = self.point(chars, is_last)?;
+        let (integer, fraction) = match point {
+            Some(at) => (&chars[..at], &chars[at + 1..]),
+            None => (chars, &chars[..0]),
         };
-        groups(whole, false, is_last && point.is_none())?;
-        groups(part, true, is_last)?;
-        let count = |letters: &[char]| letters.iter().filter(|letter| letter.is_ascii_digit()).count();
-        let digits = whole.iter().chain(part).filter_map(|letter| letter.to_digit(10));
+        check_groups(integer, false, is_last && point.is_none())?;
+        check_groups(fraction, true, is_last)?;
+        let count = |chars: &[char]| chars.iter().filter(|ch| ch.is_ascii_digit()).count();
+        let digits = integer.iter().chain(fraction).filter_map(|ch| ch.to_digit(10));
         let digits: Vec<_> = digits.skip_while(|digit| *digit == 0).collect();
-        if count(whole) + count(part) == 0 || digits.len() > DIGITS {
-            return Err(if is_last && letters == ['.'] { NumberError::Unfinished } else { NO_NUMBER });
+        if count(integer) + count(fraction) == 0 || digits.len() > MAX_DIGITS {
+            return Err(if is_last && chars == ['.'] { NumberError::Unfinished } else { NO_NUMBER });
         }
         let digits = digits.into_iter().fold(0, |sum: u128, digit| sum * 10 + u128::from(digit));
         // The input length is limited, so this cannot overflow.
-        let places = i32::try_from(count(part)).unwrap_or_default();
+        let places = i32::try_from(count(fraction)).unwrap_or_default();
         Ok(Decimal { is_negative: false, digits, power: -places })
     }
 
     /// Finds the decimal point or comma. Other points and commas are thousands separators.
-    fn point(&self, letters: &[char], is_last: bool) -> Result<Option<usize>, NumberError> {
-        let all = |sign: char| letters.iter().filter(|letter| **letter == sign).count();
-        let last = letters.iter().rposition(|letter| ".,".contains(*letter));
+    fn point(&self, chars: &[char], is_last: bool) -> Result<Option<usize>, NumberError> {
+        let count = |symbol: char| chars.iter().filter(|ch| **ch == symbol).count();
+        let last = chars.iter().rposition(|ch| ".,".contains(*ch));
         let Some(at) = last else { return Ok(None) };
-        if at + 1 == letters.len() {
+        if at + 1 == chars.len() {
             // "1," and "1." may still be completed; "1. h" cannot.
             return Err(if is_last { NumberError::Unfinished } else { NO_NUMBER });
         }
-        let (points, commas) = (all('.'), all(','));
+        let (points, commas) = (count('.'), count(','));
         if points + commas > 1 {
-            let alone = all(letters[at]) == 1;
-            return Ok(alone.then_some(at));
+            let is_unique = count(chars[at]) == 1;
+            return Ok(is_unique.then_some(at));
         }
         if points == 1 {
             return Ok(Some(at));
         }
         // A single comma: a thousands separator in English and Chinese, a decimal separator elsewhere.
-        let (before, behind) = (&letters[..at], &letters[at + 1..]);
-        let begins_thousands = (1..=3).contains(&before.len()) && before[0] != '0' && all('\'') + all(' ') == 0;
-        let noughts = behind.iter().all(|digit| *digit == '0');
+        let (before, after) = (&chars[..at], &chars[at + 1..]);
+        let begins_thousands = (1..=3).contains(&before.len()) && before[0] != '0' && count('\'') + count(' ') == 0;
+        let all_zeros = after.iter().all(|digit| *digit == '0');
         match self.quantity {
             Quantity::Share | Quantity::Availability => Ok(Some(at)),
             // Possibly an incomplete 1,000.
-            _ if begins_thousands && noughts && behind.len() < 3 && is_last => Err(NumberError::Unfinished),
-            Quantity::Count if behind.len() < 3 && is_last => Err(NumberError::Unfinished),
+            _ if begins_thousands && all_zeros && after.len() < 3 && is_last => Err(NumberError::Unfinished),
+            Quantity::Count if after.len() < 3 && is_last => Err(NumberError::Unfinished),
             Quantity::Count => Ok(None),
             // Chinese counts in groups of four digits, but does not write them with commas.
-            _ if begins_thousands && noughts && behind.len() > 3 => Err(NO_NUMBER),
-            _ if !begins_thousands || behind.len() != 3 => Ok(Some(at)),
-            _ if noughts => Ok(None),
+            _ if begins_thousands && all_zeros && after.len() > 3 => Err(NO_NUMBER),
+            _ if !begins_thousands || after.len() != 3 => Ok(Some(at)),
+            _ if all_zeros => Ok(None),
             _ => {
-                let text = |letters: &[char]| letters.iter().collect::<String>();
-                let (before, behind) = (text(before), text(behind));
-                let part = behind.trim_end_matches('0');
+                let text = |chars: &[char]| chars.iter().collect::<String>();
+                let (before, after) = (text(before), text(after));
+                let fraction = after.trim_end_matches('0');
                 Err(NumberError::Ambiguous {
                     found: String::new(),
-                    readings: [format!("{before}{behind}"), format!("{before}.{part}")],
+                    readings: [format!("{before}{after}"), format!("{before}.{fraction}")],
                 })
             }
         }
     }
 
-    /// A power of ten: `e3`, `× 10⁶`, or a word for it.
+    /// Parses a power of ten: `e3`, `× 10⁶`, or a word for it.
     fn power(&mut self) -> Result<i32, NumberError> {
         let from = self.at;
-        if self.skip(|letter| "eE".contains(letter)) {
+        if self.skip(|ch| "eE".contains(ch)) {
             if let Some(power) = self.exponent()? {
                 return Ok(power);
             }
             self.at = from;
         }
-        self.skip(|letter| letter == ' ');
-        if self.skip(|letter| "×·*xX".contains(letter)) {
-            self.skip(|letter| letter == ' ');
-            if self.skip(|letter| letter == '1') && self.skip(|letter| letter == '0') {
-                self.skip(|letter| letter == '^');
+        self.skip(|ch| ch == ' ');
+        if self.skip(|ch| "×·*xX".contains(ch)) {
+            self.skip(|ch| ch == ' ');
+            if self.skip(|ch| ch == '1') && self.skip(|ch| ch == '0') {
+                self.skip(|ch| ch == '^');
                 return self.exponent()?.ok_or(NO_NUMBER);
             }
             self.at = from;
         }
-        self.skip(|letter| letter == ' ');
+        self.skip(|ch| ch == ' ');
         let word = self.word();
         let named = |names: &[&str]| names.iter().find(|name| word == **name).map(|name| name.chars().count());
-        let glued = |names: &[&str]| {
+        let prefixed = |names: &[&str]| {
             let name = names.iter().find(|name| is_chinese(name) && word.starts_with(**name));
             name.map(|name| name.chars().count())
         };
-        let found = POWERS.iter().find_map(|(power, names)| Some((*power, named(names).or_else(|| glued(names))?)));
+        let found = POWERS.iter().find_map(|(power, names)| Some((*power, named(names).or_else(|| prefixed(names))?)));
         let Some((power, length)) = found else { return Ok(0) };
         self.at += length;
         Ok(power)
@@ -360,8 +361,8 @@ impl Reader<'_> {
 
     /// Parses the exponent after `e`. Returns `None` if the `e` starts a word.
     fn exponent(&mut self) -> Result<Option<i32>, NumberError> {
-        let is_negative = self.peek().is_some_and(|letter| "-⁻".contains(letter));
-        let signed = self.skip(|letter| "+-⁻⁺".contains(letter));
+        let is_negative = self.peek().is_some_and(|ch| "-⁻".contains(ch));
+        let signed = self.skip(|ch| "+-⁻⁺".contains(ch));
         let (mut power, mut count) = (0, 0);
         while let Some(digit) = self.peek().and_then(digit_of) {
             (power, count, self.at) = (power * 10 + digit, count + 1, self.at + 1);
@@ -379,48 +380,49 @@ impl Reader<'_> {
 
     /// Returns the word at the current position, in lower case.
     fn word(&self) -> String {
-        let rest = self.letters[self.at..].iter();
-        let word = rest.take_while(|letter| !letter.is_ascii_digit() && !" .,+-".contains(**letter));
+        let rest = self.chars[self.at..].iter();
+        let word = rest.take_while(|ch| !ch.is_ascii_digit() && !" .,+-".contains(**ch));
         word.map(char::to_ascii_lowercase).collect()
     }
 
     /// Parses the unit. Returns the converted value and, for a time, the unit in microseconds.
     fn with_unit(&mut self, number: Decimal) -> Result<(Decimal, u64), NumberError> {
-        self.skip(|letter| letter == ' ');
+        self.skip(|ch| ch == ' ');
         let word = self.word();
         self.at += word.chars().count();
-        self.skip(|letter| letter == ' ');
+        self.skip(|ch| ch == ' ');
         let is_last = self.peek().is_none();
         if word.is_empty() {
             return if is_last { Ok((self.bare(number)?, 0)) } else { Err(NO_NUMBER) };
         }
-        let one_of = |name: &str| name.len() > 3 && Some(&*word) == name.strip_suffix('s');
-        let is_named = |names: &[&str]| names.iter().any(|name| word == *name || one_of(name));
+        let is_singular = |name: &str| name.len() > 3 && Some(&*word) == name.strip_suffix('s');
+        let is_named = |names: &[&str]| names.iter().any(|name| word == *name || is_singular(name));
         match self.quantity {
             Quantity::Time { .. } | Quantity::Duration => {
-                if let Some((us, _)) = TIMES.iter().find(|(_, names)| is_named(names)) {
+                if let Some((us, _)) = TIME_UNITS.iter().find(|(_, names)| is_named(names)) {
                     return Ok((number.times(*us).ok_or(NO_NUMBER)?, *us));
                 }
             }
             Quantity::Share | Quantity::Availability => {
-                if let Some((places, _)) = PARTS.iter().find(|(_, names)| is_named(names)).filter(|_| is_last) {
+                if let Some((places, _)) = FRACTION_UNITS.iter().find(|(_, names)| is_named(names)).filter(|_| is_last)
+                {
                     return Ok((number.shifted(*places), 0));
                 }
             }
             Quantity::Number if is_last && FACTORS.contains(&&*word) => return Ok((number, 0)),
             Quantity::Number | Quantity::Count => {}
         }
-        let begins = |names: &[&str]| names.iter().any(|name| name.starts_with(&*word));
-        let could_go_on = match self.quantity {
-            Quantity::Time { .. } | Quantity::Duration => TIMES.iter().any(|(_, names)| begins(names)),
-            Quantity::Share | Quantity::Availability => PARTS.iter().any(|(_, names)| begins(names)),
+        let has_prefix = |names: &[&str]| names.iter().any(|name| name.starts_with(&*word));
+        let is_prefix = match self.quantity {
+            Quantity::Time { .. } | Quantity::Duration => TIME_UNITS.iter().any(|(_, names)| has_prefix(names)),
+            Quantity::Share | Quantity::Availability => FRACTION_UNITS.iter().any(|(_, names)| has_prefix(names)),
             _ => false,
         };
-        let could_go_on = could_go_on || POWERS.iter().any(|(_, names)| begins(names));
-        Err(if could_go_on && is_last { NumberError::Unfinished } else { NumberError::Unit { found: word } })
+        let is_prefix = is_prefix || POWERS.iter().any(|(_, names)| has_prefix(names));
+        Err(if is_prefix && is_last { NumberError::Unfinished } else { NumberError::Unit { found: word } })
     }
 
-    /// A number without a unit.
+    /// Interprets a number that has no unit.
     fn bare(&self, number: Decimal) -> Result<Decimal, NumberError> {
         let one = Decimal { is_negative: false, digits: 1, power: 0 };
         match self.quantity {
@@ -437,25 +439,28 @@ impl Reader<'_> {
 }
 
 fn is_chinese(word: &str) -> bool {
-    word.starts_with(|letter: char| ('\u{4e00}'..='\u{9fff}').contains(&letter))
+    word.starts_with(|ch: char| ('\u{4e00}'..='\u{9fff}').contains(&ch))
 }
 
 /// Returns the value of a normal or superscript digit.
-fn digit_of(letter: char) -> Option<i32> {
-    let raised = ['⁰', '¹', '²', '³', '⁴', '⁵', '⁶', '⁷', '⁸', '⁹'];
-    let place = letter.to_digit(10).map(|digit| digit as usize).or(raised.iter().position(|one| *one == letter))?;
-    i32::try_from(place).ok()
+fn digit_of(ch: char) -> Option<i32> {
+    let superscripts = ['⁰', '¹', '²', '³', '⁴', '⁵', '⁶', '⁷', '⁸', '⁹'];
+    let value = ch
+        .to_digit(10)
+        .map(|digit| digit as usize)
+        .or(superscripts.iter().position(|superscript| *superscript == ch))?;
+    i32::try_from(value).ok()
 }
 
 /// Checks that separators divide the digits into groups of three. After the decimal point, groups count from the point and the
 /// last may be shorter.
-fn groups(letters: &[char], is_fraction: bool, is_last: bool) -> Result<(), NumberError> {
-    let groups: Vec<usize> = letters.split(|letter| !letter.is_ascii_digit()).map(<[char]>::len).collect();
+fn check_groups(chars: &[char], is_fraction: bool, is_last: bool) -> Result<(), NumberError> {
+    let groups: Vec<usize> = chars.split(|ch| !ch.is_ascii_digit()).map(<[char]>::len).collect();
     let [first, between @ .., last] = groups.as_slice() else { return Ok(()) };
-    let signs: Vec<char> = letters.iter().copied().filter(|letter| !letter.is_ascii_digit()).collect();
-    let alike = signs.iter().all(|sign| *sign == signs[0]);
-    let first_is_good = if is_fraction { *first == 3 } else { (1..=3).contains(first) };
-    if !alike || !first_is_good || between.iter().any(|digits| *digits != 3) || *last > 3 {
+    let separators: Vec<char> = chars.iter().copied().filter(|ch| !ch.is_ascii_digit()).collect();
+    let same_separator = separators.iter().all(|symbol| *symbol == separators[0]);
+    let first_is_valid = if is_fraction { *first == 3 } else { (1..=3).contains(first) };
+    if !same_separator || !first_is_valid || between.iter().any(|digits| *digits != 3) || *last > 3 {
         return Err(NO_NUMBER);
     }
     match (*last, is_fraction) {

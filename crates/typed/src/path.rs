@@ -93,31 +93,31 @@ impl Path {
     /// Calls `found` for every value that matches a pattern such as `faults.scheduled[].at_us`, where `[]` matches any
     /// index.
     pub fn visit(value: &Value, pattern: &str, found: &mut impl FnMut(&Path, &Value)) {
-        fn go(value: &Value, pattern: &str, at: &Path, found: &mut impl FnMut(&Path, &Value)) {
+        fn walk(value: &Value, pattern: &str, path: &Path, found: &mut impl FnMut(&Path, &Value)) {
             let pattern = pattern.strip_prefix('.').unwrap_or(pattern);
             if pattern.is_empty() {
-                found(at, value);
+                found(path, value);
             } else if let Some(rest) = pattern.strip_prefix("[]") {
                 for (index, item) in value.as_array().into_iter().flatten().enumerate() {
-                    go(item, rest, &at.index(index), found);
+                    walk(item, rest, &path.index(index), found);
                 }
             } else {
                 let end = pattern.find(['.', '[']).unwrap_or(pattern.len());
                 let (key, rest) = pattern.split_at(end);
                 if let Some(field) = value.get(key) {
-                    go(field, rest, &at.key(key), found);
+                    walk(field, rest, &path.key(key), found);
                 }
             }
         }
-        go(value, pattern, &Path::default(), found);
+        walk(value, pattern, &Path::default(), found);
     }
 }
 
 impl fmt::Display for Path {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, step) in self.0.iter().enumerate() {
+        for (position, step) in self.0.iter().enumerate() {
             match step {
-                Step::Key(key) => write!(f, "{}{key}", if place == 0 { "" } else { "." })?,
+                Step::Key(key) => write!(f, "{}{key}", if position == 0 { "" } else { "." })?,
                 Step::Index(index) => write!(f, "[{index}]")?,
             }
         }
@@ -134,9 +134,9 @@ mod tests {
     #[test]
     fn a_pattern_matches_every_item() {
         let document = json!({"a": [{"b": [1, 2]}, {"c": 0}, {"b": [3]}]});
-        let mut met = Vec::new();
-        Path::visit(&document, "a[].b[]", &mut |path, value| met.push(format!("{path}={value}")));
-        assert_eq!(met, ["a[0].b[0]=1", "a[0].b[1]=2", "a[2].b[0]=3"]);
+        let mut visited = Vec::new();
+        Path::visit(&document, "a[].b[]", &mut |path, value| visited.push(format!("{path}={value}")));
+        assert_eq!(visited, ["a[0].b[0]=1", "a[0].b[1]=2", "a[2].b[0]=3"]);
     }
 
     #[test]

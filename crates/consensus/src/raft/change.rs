@@ -55,8 +55,8 @@ impl<C: Command> Raft<C> {
         let (me, next, members) = (self.me, self.log.last_index().max(1), self.members());
         let Role::Leader(leader) = &mut self.role else { return };
         let catching_up = leader.catch_up.map(|catch_up| catch_up.server);
-        let also = catching_up.filter(|server| !members.contains(*server));
-        leader.progress.set_members(members.everyone().chain(also).filter(|server| *server != me), |server| {
+        let non_member = catching_up.filter(|server| !members.contains(*server));
+        leader.progress.set_members(members.everyone().chain(non_member).filter(|server| *server != me), |server| {
             // Count a new follower as heard, because it has had no time to respond (§6.2).
             leader.heard |= bit(server);
             Progress::probing(next)

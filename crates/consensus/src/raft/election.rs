@@ -1,7 +1,7 @@
 //! Leader election (§3.4), with pre-vote (§9.6) and protection from disruptive servers (§4.2.3).
 //!
 //! A pre-vote compares logs. As in etcd, a voter that has a current leader also refuses only if check-quorum is on. With the
-//! timers of hashicorp/raft it refuses until its own election timeout, so a majority has to time out before anybody wins.
+//! timers of hashicorp/raft it refuses until its own election timeout, so a majority has to time out before any candidate wins.
 //!
 //! A newer term alone does not reset the election timer, except with tick-based timing, as in etcd. This is needed to match the
 //! published election times (`crates/study/tests/study/elections.rs`).
@@ -27,7 +27,7 @@ pub(super) struct VoteRequest {
 }
 
 impl<C: Command> Raft<C> {
-    /// A server begins as a follower (§3.4).
+    /// Starts the server as a follower (§3.4).
     pub(super) fn start(&mut self, out: &mut Outbox<C>) {
         self.become_follower(self.term, None, RoleChangeReason::Started, out);
         if self.config.advances_ticks && matches!(self.config.timing, Timing::Ticks { .. }) {
@@ -132,18 +132,18 @@ impl<C: Command> Raft<C> {
     /// Handles a vote request, whether or not the candidate is in this server's configuration (§4.1).
     pub(super) fn on_request_vote(&mut self, from: MachineId, request: VoteRequest, out: &mut Outbox<C>) {
         let VoteRequest { term, last, pre, transfer } = request;
-        let protects = self.protects_leader_from(from) && !transfer && term > self.term;
-        if term > self.term && !pre && !protects {
+        let protects_leader = self.protects_leader_from(from) && !transfer && term > self.term;
+        if term > self.term && !pre && !protects_leader {
             self.become_follower(term, None, RoleChangeReason::NewerTerm, out);
         }
-        let future = pre && term > self.term;
-        let refusal = if protects {
+        let is_future_pre_vote = pre && term > self.term;
+        let refusal = if protects_leader {
             Some(if self.keeps_leader_until_timeout() { Refusal::HasLeader } else { Refusal::HearsLeader })
         } else if term < self.term {
             Some(Refusal::OlderTerm)
-        } else if !future && self.vote.is_some_and(|vote| vote != from) {
+        } else if !is_future_pre_vote && self.vote.is_some_and(|vote| vote != from) {
             Some(Refusal::AlreadyVoted)
-        } else if !future && self.vote.is_none() && self.leader.is_some() {
+        } else if !is_future_pre_vote && self.vote.is_none() && self.leader.is_some() {
             Some(Refusal::HasLeader)
         } else if last < self.log.last().max(self.floor) {
             Some(Refusal::BehindMe)
@@ -249,8 +249,8 @@ impl<C: Command> Raft<C> {
         out: &mut Outbox<C>,
     ) {
         self.forget_leader(out);
-        let led = self.is_leader();
-        let followed = self.role == Role::Follower;
+        let was_leader = self.is_leader();
+        let was_follower = self.role == Role::Follower;
         if let Role::Leader(mut old) = std::mem::replace(&mut self.role, Role::Follower) {
             out.note(Note::SteppedDown { term: self.term, why });
             end_transfer(old.transfer.take(), why, out);
@@ -272,9 +272,9 @@ impl<C: Command> Raft<C> {
         let resets_timer = match self.config.timing {
             Timing::Continuous { .. } => false,
             Timing::Ticks { .. } => true,
-            Timing::Hashicorp { .. } => !followed && why == RoleChangeReason::NewerTerm,
+            Timing::Hashicorp { .. } => !was_follower && why == RoleChangeReason::NewerTerm,
         };
-        if led || leader.is_some() || resets_timer || why == RoleChangeReason::Started {
+        if was_leader || leader.is_some() || resets_timer || why == RoleChangeReason::Started {
             self.arm_election(out);
         }
     }
@@ -286,10 +286,10 @@ impl<C: Command> Raft<C> {
             self.in_leader_lease = false;
             out.cancel_timer(Timer::Lease);
         }
-        let (safe, lost) = self.forwarded_reads.iter().partition(|(_, index)| index.is_some());
-        self.forwarded_reads = safe;
-        let lost: Vec<_> = lost;
-        for (ctx, _) in lost {
+        let (answered, unanswered) = self.forwarded_reads.iter().partition(|(_, index)| index.is_some());
+        self.forwarded_reads = answered;
+        let unanswered: Vec<_> = unanswered;
+        for (ctx, _) in unanswered {
             out.push(Effect::ReadRefused { ctx, hint: None });
         }
     }
@@ -319,8 +319,8 @@ impl<C: Command> Raft<C> {
     pub(super) fn check_quorum(&mut self, out: &mut Outbox<C>) {
         let members = self.members();
         if let Role::Leader(leader) = &mut self.role {
-            let heard = std::mem::take(&mut leader.heard) | bit(self.me);
-            if members.is_quorum(heard) {
+            let responders = std::mem::take(&mut leader.heard) | bit(self.me);
+            if members.is_quorum(responders) {
                 self.arm_quorum(out);
             } else {
                 self.become_follower(self.term, None, RoleChangeReason::NoQuorum, out);

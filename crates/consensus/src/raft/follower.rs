@@ -32,11 +32,11 @@ impl<C: Command> Raft<C> {
         // Truncate only on a real conflict: the message may be old, and later entries may already be acknowledged.
         let position =
             |(offset, entry): (usize, &Entry<C>)| Pos { term: entry.term, index: prev.index + 1 + offset as u32 };
-        let known = entries.iter().enumerate().map(position).take_while(|pos| self.log.has(*pos)).count();
+        let existing = entries.iter().enumerate().map(position).take_while(|pos| self.log.has(*pos)).count();
         let matched = prev.index + entries.len() as u32;
-        if known < entries.len() {
-            let new = if known == 0 { entries } else { entries[known..].into() };
-            self.append_after(prev.index + known as u32, new, out);
+        if existing < entries.len() {
+            let new = if existing == 0 { entries } else { entries[existing..].into() };
+            self.append_after(prev.index + existing as u32, new, out);
         }
         self.commit_to(commit.min(matched), out);
         self.send_after_sync(from, Message::Appended { term, matched }, out);

@@ -228,15 +228,15 @@ mod tests {
     #[test]
     fn a_sync_covers_all_writes_up_to_its_ticket() {
         let mut world = Outbox::<Echo>::detached();
-        let mut under_way = InFlight::default();
+        let mut in_flight = InFlight::default();
         let tickets: Vec<_> = (1..=4).map(|_| world.persist(Default::default())).collect();
         for (ticket, write) in tickets.iter().zip([1, 2, 3]) {
-            under_way.sent(*ticket, WriteId(write));
+            in_flight.sent(*ticket, WriteId(write));
         }
-        assert_eq!(under_way.synced(tickets[1]), Some(WriteId(2)));
-        assert_eq!(under_way.synced(tickets[1]), None);
-        assert_eq!(under_way.failed(tickets[3]), None, "this server did not issue the write");
-        assert_eq!(under_way.failed(tickets[2]), Some(WriteId(3)));
-        assert_eq!(under_way, InFlight::default());
+        assert_eq!(in_flight.synced(tickets[1]), Some(WriteId(2)));
+        assert_eq!(in_flight.synced(tickets[1]), None);
+        assert_eq!(in_flight.failed(tickets[3]), None, "this server did not issue the write");
+        assert_eq!(in_flight.failed(tickets[2]), Some(WriteId(3)));
+        assert_eq!(in_flight, InFlight::default());
     }
 }

@@ -31,10 +31,10 @@ pub struct Pos {
     pub index: u32,
 }
 
-/// What an entry carries.
+/// The contents of an entry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Payload<C> {
-    /// Nothing: a new leader's first entry, so that what it inherited can be committed (§3.6.2, §6.4).
+    /// A no-op: a new leader's first entry, which lets it commit the entries of earlier terms (§3.6.2, §6.4).
     Noop,
     /// A command of the state machine.
     Command(C),
@@ -45,18 +45,18 @@ pub enum Payload<C> {
 /// One entry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Entry<C> {
-    /// The term of the leader that made it.
+    /// The term of the leader that created the entry.
     pub term: u32,
-    /// What it carries.
+    /// The entry's contents.
     pub payload: Payload<C>,
 }
 
 /// The state after all entries up to a position (§5.1).
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Snapshot<C: Command> {
-    /// The last entry that it holds.
+    /// The position of the last entry in the snapshot.
     pub pos: Pos,
-    /// The configuration in force there.
+    /// The configuration at that position.
     pub members: Members,
     /// The state.
     pub state: C::State,
@@ -214,27 +214,31 @@ mod tests {
     #[test]
     fn membership_survives_compaction_and_truncation() {
         let m = MachineId::from_index;
-        let mut in_force = vec![Members::of([m(0), m(1)])];
-        let first = Snapshot { pos: Pos::default(), members: in_force[0], state: () };
+        let mut configurations = vec![Members::of([m(0), m(1)])];
+        let first = Snapshot { pos: Pos::default(), members: configurations[0], state: () };
         let mut log = Log::<Nothing>::from_snapshot(Rc::new(first));
         for index in 1..=12 {
-            let before = in_force[index - 1];
+            let before = configurations[index - 1];
             let change = before.after(Change::AddLearner(m(index + 1))).filter(|_| index % 3 == 0 && index < 10);
             log.push(Entry { term: 1, payload: change.map_or(Payload::Noop, Payload::Members) });
-            in_force.push(change.unwrap_or(before));
+            configurations.push(change.unwrap_or(before));
         }
         for base in 0..=12 {
-            let mut folded = log.clone();
-            folded.compact(base, ());
+            let mut compacted = log.clone();
+            compacted.compact(base, ());
             let pos = log.pos(base).expect("the entry exists");
-            let snapshot = Snapshot { pos, members: in_force[base as usize], state: () };
-            let mut begun = Log::from_snapshot(Rc::new(snapshot));
-            log.entries().filter(|(index, _)| *index > base).for_each(|(_, entry)| _ = begun.push(entry.clone()));
-            assert_eq!(folded, begun, "compacted up to {base}");
+            let snapshot = Snapshot { pos, members: configurations[base as usize], state: () };
+            let mut restored = Log::from_snapshot(Rc::new(snapshot));
+            log.entries().filter(|(index, _)| *index > base).for_each(|(_, entry)| _ = restored.push(entry.clone()));
+            assert_eq!(compacted, restored, "compacted up to {base}");
             for end in base..=12 {
-                let mut cut = folded.clone();
-                cut.truncate(end);
-                assert_eq!(cut.members().1, in_force[end as usize], "compacted up to {base}, truncated after {end}");
+                let mut truncated = compacted.clone();
+                truncated.truncate(end);
+                assert_eq!(
+                    truncated.members().1,
+                    configurations[end as usize],
+                    "compacted up to {base}, truncated after {end}"
+                );
             }
         }
     }

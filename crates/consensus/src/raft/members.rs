@@ -93,17 +93,17 @@ impl Members {
     pub fn after(self, change: Change) -> Option<Self> {
         let mut next = self;
         match change {
-            Change::AddLearner(who) => {
-                next.voters &= !bit(who);
-                next.learners |= bit(who);
+            Change::AddLearner(server) => {
+                next.voters &= !bit(server);
+                next.learners |= bit(server);
             }
-            Change::AddVoter(who) => {
-                next.voters |= bit(who);
-                next.learners &= !bit(who);
+            Change::AddVoter(server) => {
+                next.voters |= bit(server);
+                next.learners &= !bit(server);
             }
-            Change::Remove(who) => {
-                next.voters &= !bit(who);
-                next.learners &= !bit(who);
+            Change::Remove(server) => {
+                next.voters &= !bit(server);
+                next.learners &= !bit(server);
             }
         }
         let voters = next.voters.count_ones();
@@ -121,7 +121,7 @@ impl Change {
     /// Returns the server that the change concerns.
     pub fn server(self) -> MachineId {
         match self {
-            Self::AddLearner(who) | Self::AddVoter(who) | Self::Remove(who) => who,
+            Self::AddLearner(server) | Self::AddVoter(server) | Self::Remove(server) => server,
         }
     }
 }
@@ -137,16 +137,16 @@ mod tests {
     /// §4.1: with one voter more or less, every two majorities share a server. With two more they need not.
     #[test]
     fn majorities_before_and_after_a_single_change_overlap() {
-        let share = |a: Members, b: Members| {
+        let overlap = |a: Members, b: Members| {
             (0..256_u32).all(|x| (0..256_u32).all(|y| !a.is_quorum(x) || !b.is_quorum(y) || x & y != 0))
         };
         for n in 1..6 {
             let before = Members::of((0..n).map(m));
             let after = before.after(Change::AddVoter(m(n))).expect("a new voter");
-            assert!(share(before, after) && share(after, before));
+            assert!(overlap(before, after) && overlap(after, before));
         }
         let (two, four) = (Members::of((0..2).map(m)), Members::of((0..4).map(m)));
-        assert!(share(two, two) && !share(Members::of([m(0)]), Members::of((0..3).map(m))) && share(two, four));
+        assert!(overlap(two, two) && !overlap(Members::of([m(0)]), Members::of((0..3).map(m))) && overlap(two, four));
     }
 
     #[test]

@@ -253,14 +253,14 @@ impl Note {
 impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let id = |machine: MachineId| u64::from(machine.number());
-        let some = |machine: Option<MachineId>| machine.map_or(0xff, id);
+        let optional_id = |machine: Option<MachineId>| machine.map_or(0xff, id);
         let at = |pos: Pos| u64::from(pos.term) << 32 | u64::from(pos.index);
         let set = |members: Members| {
             let (voters, learners) = members.bits();
             u64::from(voters) << 32 | u64::from(learners)
         };
         let (tag, a, b): (u64, u64, u64) = match *self {
-            Self::BecameFollower { term, leader, why } => (1, some(leader) | (why as u64) << 8, term.into()),
+            Self::BecameFollower { term, leader, why } => (1, optional_id(leader) | (why as u64) << 8, term.into()),
             Self::BecamePreCandidate { term, why } => (2, why as u64, term.into()),
             Self::BecameCandidate { term, why } => (3, why as u64, term.into()),
             Self::BecameLeader { term, last } => (4, term.into(), at(last)),
@@ -282,7 +282,7 @@ impl StableHash for Note {
             Self::TransferBegan { to } => (18, id(to), 0),
             Self::TransferDone { to } => (19, id(to), 0),
             Self::TransferFailed { to } => (20, id(to), 0),
-            Self::ReadRefused { term, leader } => (21, some(leader), term.into()),
+            Self::ReadRefused { term, leader } => (21, optional_id(leader), term.into()),
             Self::Refused { why } => (22, why as u64, 0),
             Self::DiskFailed => (23, 0, 0),
             Self::DiskRecovered => (24, 0, 0),

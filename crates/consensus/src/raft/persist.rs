@@ -78,8 +78,8 @@ impl<C: Command> Persister<C> {
     /// Records a truncation after `index`, so that pending writes do not mark later indexes as synced.
     fn truncated(&mut self, index: u32) {
         self.synced = self.synced.min(index);
-        for waiting in &mut self.pending {
-            waiting.last = waiting.last.min(index);
+        for pending in &mut self.pending {
+            pending.last = pending.last.min(index);
         }
     }
 }
@@ -163,14 +163,14 @@ impl<C: Command> Raft<C> {
     pub(super) fn synced(&mut self, write: WriteId, out: &mut Outbox<C>) {
         match self.persister.disk {
             DiskState::Failed => return,
-            DiskState::Rewriting(everything) if write < everything => return,
+            DiskState::Rewriting(rewrite) if write < rewrite => return,
             DiskState::Rewriting(_) => self.persister.disk = DiskState::Healthy,
             DiskState::Healthy => {
                 let before = self.persister.synced;
-                while self.persister.pending.front().is_some_and(|waiting| waiting.write <= write) {
-                    let waiting = self.persister.pending.pop_front().expect("a write is pending");
-                    self.persister.synced = self.persister.synced.max(waiting.last);
-                    match waiting.after_sync {
+                while self.persister.pending.front().is_some_and(|pending| pending.write <= write) {
+                    let pending = self.persister.pending.pop_front().expect("a write is pending");
+                    self.persister.synced = self.persister.synced.max(pending.last);
+                    match pending.after_sync {
                         AfterSync::Nothing => {}
                         AfterSync::Send(to, message) => out.send(to, message),
                         AfterSync::RequestVotes(term) => self.request_votes(term, out),
@@ -192,7 +192,7 @@ impl<C: Command> Raft<C> {
         match self.persister.disk {
             // The failure is already being handled.
             DiskState::Failed => return,
-            DiskState::Rewriting(everything) if write < everything => return,
+            DiskState::Rewriting(rewrite) if write < rewrite => return,
             DiskState::Rewriting(_) => {}
             DiskState::Healthy => {
                 self.become_follower(self.term, None, RoleChangeReason::DiskFailed, out);
@@ -209,11 +209,11 @@ impl<C: Command> Raft<C> {
     /// Rewrites the whole durable state.
     pub(super) fn rewrite_state(&mut self, out: &mut Outbox<C>) {
         if self.persister.disk == DiskState::Failed {
-            let everything = Durable { term: self.term, vote: self.vote, log: self.log.clone(), floor: self.floor };
+            let state = Durable { term: self.term, vote: self.vote, log: self.log.clone(), floor: self.floor };
             self.persister.last_write = WriteId(self.persister.last_write.0 + 1);
             self.persister.disk = DiskState::Rewriting(self.persister.last_write);
             self.persister.term_changed = false;
-            out.push(Effect::Persist(self.persister.last_write, Write::All(Box::new(everything))));
+            out.push(Effect::Persist(self.persister.last_write, Write::All(Box::new(state))));
         }
     }
 }

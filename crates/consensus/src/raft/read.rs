@@ -53,15 +53,15 @@ impl<C: Command> Raft<C> {
 
     /// Assigns a read index and heartbeat round to waiting reads, once an entry of this term is committed.
     pub(super) fn begin_reads(&mut self, out: &mut Outbox<C>) {
-        let waits = |read: &Read| read.asked.is_none();
-        if !matches!(&self.role, Role::Leader(leader) if leader.reads.back().is_some_and(waits))
+        let is_unassigned = |read: &Read| read.asked.is_none();
+        if !matches!(&self.role, Role::Leader(leader) if leader.reads.back().is_some_and(is_unassigned))
             || !self.has_committed_in_term()
         {
             return;
         }
         let round = self.send_heartbeats(out);
         if let Role::Leader(leader) = &mut self.role {
-            for read in leader.reads.iter_mut().rev().take_while(|read| waits(read)) {
+            for read in leader.reads.iter_mut().rev().take_while(|read| is_unassigned(read)) {
                 read.asked = Some((self.commit, round));
             }
         }
@@ -102,14 +102,16 @@ impl<C: Command> Raft<C> {
 
     /// Handles the leader's reply to a forwarded read.
     pub(super) fn on_read_index_response(&mut self, ctx: u64, index: Option<u32>, out: &mut Outbox<C>) {
-        let Some(at) = self.forwarded_reads.iter().position(|(asked, known)| *asked == ctx && known.is_none()) else {
+        let Some(position) =
+            self.forwarded_reads.iter().position(|(read_ctx, read_index)| *read_ctx == ctx && read_index.is_none())
+        else {
             return;
         };
         if index.is_some() {
-            self.forwarded_reads[at].1 = index;
+            self.forwarded_reads[position].1 = index;
             self.release_reads(out);
         } else {
-            self.forwarded_reads.remove(at);
+            self.forwarded_reads.remove(position);
             self.refuse_read(ctx, out);
         }
     }

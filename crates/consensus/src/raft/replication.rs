@@ -155,7 +155,7 @@ impl<C: Command> Raft<C> {
     pub(super) fn advance_commit(&mut self, out: &mut Outbox<C>) {
         let Role::Leader(leader) = &self.role else { return };
         let members = self.members();
-        let has = |voter: MachineId| match leader.progress.get(voter) {
+        let match_index = |voter: MachineId| match leader.progress.get(voter) {
             _ if voter == self.me => self.persister.synced(),
             Some(progress) => progress.matched,
             None => 0,
@@ -163,7 +163,7 @@ impl<C: Command> Raft<C> {
         // Unused slots stay 0, at the end.
         let mut matched = [0; MACHINES];
         for (matched, voter) in matched.iter_mut().zip(members.voters()) {
-            *matched = has(voter);
+            *matched = match_index(voter);
         }
         matched[..members.voters().count()].sort_unstable_by_key(|index| std::cmp::Reverse(*index));
         let index = matched[members.quorum() as usize - 1];
@@ -205,13 +205,13 @@ impl<C: Command> Raft<C> {
         out.set_timer(Timer::Heartbeat, self.config.timing.heartbeat_range_us());
     }
 
-    /// Calls `act` for each follower. `act` must not change the set of followers.
-    fn for_each_follower(&mut self, mut act: impl FnMut(&mut Self, MachineId)) {
+    /// Calls `action` for each follower. `action` must not change the set of followers.
+    fn for_each_follower(&mut self, mut action: impl FnMut(&mut Self, MachineId)) {
         let mut position = 0;
         while let Role::Leader(leader) = &self.role
             && let Some(to) = leader.progress.machine(position)
         {
-            act(self, to);
+            action(self, to);
             position += 1;
         }
     }

@@ -77,11 +77,11 @@ impl Followers {
         wanted: impl Iterator<Item = MachineId>,
         mut new: impl FnMut(MachineId) -> Progress,
     ) {
-        let mut before = std::mem::take(&mut self.0);
+        let mut previous = std::mem::take(&mut self.0);
         self.0 = wanted
             .map(|machine| {
-                let known = before.iter().position(|(follower, _)| *follower == machine);
-                (machine, known.map_or_else(|| new(machine), |known| before.swap_remove(known).1))
+                let existing = previous.iter().position(|(follower, _)| *follower == machine);
+                (machine, existing.map_or_else(|| new(machine), |existing| previous.swap_remove(existing).1))
             })
             .collect();
         self.0.sort_unstable_by_key(|(follower, _)| *follower);
@@ -175,16 +175,16 @@ impl Progress {
     #[inline]
     pub(super) fn accepted(&mut self, matched: u32) {
         self.matched = self.matched.max(matched);
-        let again = self.matched + 1;
+        let next_index = self.matched + 1;
         match &mut self.flow {
-            Flow::Probe { .. } => self.replicate_from(again),
-            Flow::Snapshot { index, .. } if self.matched >= *index => self.replicate_from(again),
+            Flow::Probe { .. } => self.replicate_from(next_index),
+            Flow::Snapshot { index, .. } if self.matched >= *index => self.replicate_from(next_index),
             Flow::Snapshot { .. } => {}
             Flow::Replicate { inflight } => {
                 while inflight.front().is_some_and(|sent| *sent <= matched) {
                     inflight.pop_front();
                 }
-                self.next = self.next.max(again);
+                self.next = self.next.max(next_index);
             }
         }
     }

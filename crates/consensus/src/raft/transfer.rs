@@ -67,8 +67,8 @@ impl<C: Command> Raft<C> {
 /// Records the outcome of a transfer when the leader steps down.
 pub(super) fn end_transfer<C: Command>(transfer: Option<Transfer>, why: RoleChangeReason, out: &mut Outbox<C>) {
     if let Some(Transfer { to, told }) = transfer {
-        let stepped_aside = told && why == RoleChangeReason::NewerTerm;
-        out.note(if stepped_aside { Note::TransferDone { to } } else { Note::TransferFailed { to } });
+        let succeeded = told && why == RoleChangeReason::NewerTerm;
+        out.note(if succeeded { Note::TransferDone { to } } else { Note::TransferFailed { to } });
         out.cancel_timer(Timer::Transfer);
     }
 }

@@ -112,8 +112,8 @@ impl Leading {
             out.send(*id, Message::Commit(committed));
         }
         core.deliver(committed, out);
-        while let Some((_, asked_by, ctx)) = self.syncs.pop_front_if(|(zxid, ..)| *zxid <= committed) {
-            answer(asked_by, ctx, out);
+        while let Some((_, requester, ctx)) = self.syncs.pop_front_if(|(zxid, ..)| *zxid <= committed) {
+            complete_sync(requester, ctx, out);
         }
         if core.voters().now == voters.now {
             return Transition::Stay;
@@ -129,15 +129,15 @@ impl Leading {
     pub(super) fn sync<A: Service>(
         &mut self,
         core: &Core<A>,
-        asked_by: Option<MachineId>,
+        requester: Option<MachineId>,
         ctx: u64,
         out: &mut Outbox<A>,
     ) {
         if self.serves() && self.outstanding(core) == 0 {
-            answer(asked_by, ctx, out);
+            complete_sync(requester, ctx, out);
         } else if self.serves() && self.syncs.len() < limits::WAITING_SYNCS {
-            self.syncs.push_back((core.storage.history().last(), asked_by, ctx));
-        } else if asked_by.is_none() {
+            self.syncs.push_back((core.storage.history().last(), requester, ctx));
+        } else if requester.is_none() {
             out.push(Effect::SyncDropped(ctx));
         }
     }
@@ -147,7 +147,7 @@ impl Leading {
         out.set_timer(Timer::HalfTick, core.config.tick_us / 2);
         let (init_limit, sync_limit) = (2 * core.config.init_limit, 2 * core.config.sync_limit);
         let proposed = core.storage.history().last();
-        let mut lost = Vec::new();
+        let mut dropped = Vec::new();
         for (id, learner) in &mut self.learners {
             learner.silent_half_ticks += 1;
             if !learner.counts() || learner.acked >= learner.awaited_ack {
@@ -157,17 +157,17 @@ impl Leading {
             }
             let limit = if learner.counts() { sync_limit } else { init_limit };
             if learner.silent_half_ticks >= limit {
-                lost.push((*id, DropReason::Silent));
+                dropped.push((*id, DropReason::Silent));
             } else if learner.awaited_half_ticks >= sync_limit {
-                lost.push((*id, DropReason::Slow));
+                dropped.push((*id, DropReason::Slow));
             }
         }
-        for (id, why) in lost {
+        for (id, why) in dropped {
             self.drop_follower(id, why, out);
         }
-        let full = self.second_half;
-        self.second_half = !full;
-        if full && !core.voters().have_quorum(Members::of(self.learners.keys().copied().chain([core.me]))) {
+        let is_full_tick = self.second_half;
+        self.second_half = !is_full_tick;
+        if is_full_tick && !core.voters().have_quorum(Members::of(self.learners.keys().copied().chain([core.me]))) {
             return Transition::Look(LookingReason::QuorumLost);
         }
         for (id, learner) in &self.learners {
@@ -180,8 +180,8 @@ impl Leading {
 }
 
 /// Completes a `sync`. The commits of earlier proposals have already been sent on the same connection.
-fn answer<A: Service>(asked_by: Option<MachineId>, ctx: u64, out: &mut Outbox<A>) {
-    match asked_by {
+fn complete_sync<A: Service>(requester: Option<MachineId>, ctx: u64, out: &mut Outbox<A>) {
+    match requester {
         Some(follower) => out.send(follower, Message::SyncReply(ctx)),
         None => out.push(Effect::SyncDone(ctx)),
     }

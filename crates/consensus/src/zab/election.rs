@@ -153,27 +153,27 @@ impl Looking {
         &mut self,
         core: &mut Core<A>,
         from: MachineId,
-        heard: Notification,
+        incoming: Notification,
         out: &mut Outbox<A>,
     ) -> Transition {
-        if core.learn_configuration(heard.configuration) {
+        if core.learn_configuration(incoming.configuration) {
             return Transition::Look(LookingReason::NewMembers);
         }
-        let looking = heard.state == PeerState::Looking;
-        if looking && heard.vote.round < core.vote.round {
+        let looking = incoming.state == PeerState::Looking;
+        if looking && incoming.vote.round < core.vote.round {
             out.send(from, core.notification(PeerState::Looking));
         }
         if self.finalizing {
             // As in ZooKeeper, only a better vote matters during `finalizeWait`. Unlike there, other votes do not extend the
             // wait, or a member that keeps sending could stop this one from ever finishing.
-            if !heard.vote.beats(&core.vote) {
+            if !incoming.vote.beats(&core.vote) {
                 return Transition::Stay;
             }
             self.finalizing = false;
             out.cancel_timer(Timer::Finalize);
         }
         out.set_timer(Timer::Notify, self.notify_us);
-        if looking { self.on_vote(core, from, heard, out) } else { self.on_settled(core, from, heard) }
+        if looking { self.on_vote(core, from, incoming, out) } else { self.on_settled(core, from, incoming) }
     }
 
     /// Handles a notification from a member that is also looking.
@@ -181,20 +181,20 @@ impl Looking {
         &mut self,
         core: &mut Core<A>,
         from: MachineId,
-        heard: Notification,
+        incoming: Notification,
         out: &mut Outbox<A>,
     ) -> Transition {
-        if heard.vote.round < core.vote.round {
+        if incoming.vote.round < core.vote.round {
             return Transition::Stay;
         }
-        if heard.vote.round > core.vote.round {
+        if incoming.vote.round > core.vote.round {
             self.received.clear();
-            let own = Vote { round: heard.vote.round, ..core.own_vote() };
-            self.vote(core, if heard.vote.beats(&own) { heard.vote } else { own }, out);
-        } else if heard.vote.beats(&core.vote) {
-            self.vote(core, heard.vote, out);
+            let own = Vote { round: incoming.vote.round, ..core.own_vote() };
+            self.vote(core, if incoming.vote.beats(&own) { incoming.vote } else { own }, out);
+        } else if incoming.vote.beats(&core.vote) {
+            self.vote(core, incoming.vote, out);
         }
-        let is_new = self.received.insert(from, heard).is_none();
+        let is_new = self.received.insert(from, incoming).is_none();
         if is_new && !core.voters().all().contains(from) {
             // The sender is not a voter, so it gets no notifications unless it asks.
             out.send(from, core.notification(PeerState::Looking));
@@ -204,15 +204,15 @@ impl Looking {
     }
 
     /// Handles a notification from a member that already has a leader.
-    fn on_settled<A: Service>(&mut self, core: &mut Core<A>, from: MachineId, heard: Notification) -> Transition {
+    fn on_settled<A: Service>(&mut self, core: &mut Core<A>, from: MachineId, incoming: Notification) -> Transition {
         let mut joins = false;
-        if heard.vote.round == core.vote.round {
-            self.received.insert(from, heard);
-            joins = confirms_leader(core, &self.received, &heard);
+        if incoming.vote.round == core.vote.round {
+            self.received.insert(from, incoming);
+            joins = confirms_leader(core, &self.received, &incoming);
         }
-        self.settled.insert(from, heard);
-        if joins || confirms_leader(core, &self.settled, &heard) {
-            core.vote = heard.vote;
+        self.settled.insert(from, incoming);
+        if joins || confirms_leader(core, &self.settled, &incoming) {
+            core.vote = incoming.vote;
             return core.elected(LeaderDiscovery::Joined);
         }
         Transition::Stay
@@ -262,7 +262,7 @@ impl Looking {
     /// Notifies all voters and any other server that has sent a vote.
     fn notify<A: Service>(&self, core: &Core<A>, out: &mut Outbox<A>) {
         let mut peers = core.voters().all();
-        self.received.keys().for_each(|asked| peers.insert(*asked));
+        self.received.keys().for_each(|sender| peers.insert(*sender));
         for peer in peers.iter().filter(|peer| *peer != core.me) {
             out.send(peer, core.notification(PeerState::Looking));
         }
@@ -270,8 +270,8 @@ impl Looking {
 
     /// Starts `finalizeWait` if a quorum shares this member's vote.
     fn await_finalize<A: Service>(&mut self, core: &Core<A>, out: &mut Outbox<A>) {
-        let mine = core.ballot(PeerState::Looking);
-        if core.voters().have_quorum(supporters(&self.received, &mine)) {
+        let own = core.ballot(PeerState::Looking);
+        if core.voters().have_quorum(supporters(&self.received, &own)) {
             self.finalizing = true;
             out.set_timer(Timer::Finalize, core.config.finalize_wait_us);
             out.cancel_timer(Timer::Notify);
@@ -279,32 +279,32 @@ impl Looking {
     }
 }
 
-/// Returns the members whose notifications agree with `what`.
-fn supporters(ballots: &Ballots, what: &Notification) -> Members {
-    Members::of(ballots.iter().filter(|(_, ballot)| ballot.agrees(what)).map(|(member, _)| *member))
+/// Returns the members whose notifications agree with `notification`.
+fn supporters(ballots: &Ballots, notification: &Notification) -> Members {
+    Members::of(ballots.iter().filter(|(_, ballot)| ballot.agrees(notification)).map(|(member, _)| *member))
 }
 
 /// Whether a quorum names this leader and the leader itself confirms (`checkLeader`). A pending reconfiguration that only this
 /// member knows of is ignored, because the others have moved on without it.
-fn confirms_leader<A: Service>(core: &Core<A>, ballots: &Ballots, heard: &Notification) -> bool {
-    let leader = heard.vote.leader;
+fn confirms_leader<A: Service>(core: &Core<A>, ballots: &Ballots, incoming: &Notification) -> bool {
+    let leader = incoming.vote.leader;
     let leads = if leader == core.me {
         // The others name this member as leader. That holds unless it was elected before its last restart.
-        heard.vote.round == core.vote.round
+        incoming.vote.round == core.vote.round
     } else {
         ballots.get(&leader).is_some_and(|ballot| ballot.state == PeerState::Leading)
     };
-    leads && core.voters().now.members.has_quorum(supporters(ballots, heard))
+    leads && core.voters().now.members.has_quorum(supporters(ballots, incoming))
 }
 
 impl<A: Service> Core<A> {
     /// Returns this member's vote for itself.
     pub(super) fn own_vote(&self) -> Vote {
-        let ahead = self.storage.ahead();
+        let latest = self.storage.ahead();
         Vote {
             leader: self.me,
-            zxid: ahead.log.last(),
-            peer_epoch: ahead.current_epoch,
+            zxid: latest.log.last(),
+            peer_epoch: latest.current_epoch,
             round: self.vote.round,
             stands: self.voters().all().contains(self.me),
         }

@@ -213,8 +213,8 @@ impl Following {
     }
 
     fn on_leader_info<A: Service>(&mut self, core: &mut Core<A>, epoch: u32, out: &mut Outbox<A>) -> Transition {
-        let ahead = core.storage.ahead();
-        let (accepted_epoch, current_epoch) = (ahead.accepted_epoch, ahead.current_epoch);
+        let latest = core.storage.ahead();
+        let (accepted_epoch, current_epoch) = (latest.accepted_epoch, latest.current_epoch);
         if epoch < accepted_epoch {
             // This member accepted an epoch that was never established, so it cannot join until the next one. ZooKeeper restarts
             // the election at once, finds the same leader, and loops as fast as the network allows.

@@ -232,11 +232,11 @@ impl<A: Service> Outbox<A> {
     }
 
     /// Starts a processing delay; a member has at most one at a time. Returns false if the delay is zero.
-    pub(super) fn start_delay(&mut self, takes_us: Micros, spread_us: Micros) -> bool {
-        if takes_us > 0 {
-            self.push(Effect::SetTimer(Timer::Restart, takes_us - spread_us, takes_us + spread_us));
+    pub(super) fn start_delay(&mut self, duration_us: Micros, spread_us: Micros) -> bool {
+        if duration_us > 0 {
+            self.push(Effect::SetTimer(Timer::Restart, duration_us - spread_us, duration_us + spread_us));
         }
-        takes_us > 0
+        duration_us > 0
     }
 
     pub(super) fn cancel_timer(&mut self, timer: Timer) {

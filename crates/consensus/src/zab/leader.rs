@@ -107,9 +107,9 @@ pub struct Leading {
 
 impl Leading {
     pub(super) fn start<A: Service>(core: &mut Core<A>, out: &mut Outbox<A>) -> Self {
-        let prepares = out.start_delay(core.config.work.listen_us, core.config.work.listen_us / 2);
+        let is_delayed = out.start_delay(core.config.work.listen_us, core.config.work.listen_us / 2);
         let mut leading = Self {
-            phase: if prepares { LeaderPhase::Preparing } else { LeaderPhase::Gathering },
+            phase: if is_delayed { LeaderPhase::Preparing } else { LeaderPhase::Gathering },
             epoch: core.storage.ahead().accepted_epoch,
             connecting: Members::of([core.me]),
             electing: Members::default(),
@@ -118,7 +118,7 @@ impl Leading {
             syncs: VecDeque::new(),
         };
         out.set_timer(Timer::Stage, core.config.init_us());
-        if !prepares {
+        if !is_delayed {
             leading.propose_epoch(core, out);
         }
         leading
@@ -247,8 +247,8 @@ impl Leading {
         match self.phase {
             LeaderPhase::AwaitingEpochs => {
                 let Some(current_epoch) = current_epoch else { return };
-                let ahead = core.storage.ahead();
-                if (current_epoch, last) > (ahead.current_epoch, ahead.log.last()) {
+                let latest = core.storage.ahead();
+                if (current_epoch, last) > (latest.current_epoch, latest.log.last()) {
                     return self.drop_follower(from, DropReason::Ahead, out);
                 }
                 self.electing.insert(from);
@@ -402,8 +402,8 @@ impl Leading {
                 out.close(*id);
             }
         }
-        for (_, asked_by, ctx) in self.syncs.drain(..) {
-            if asked_by.is_none() {
+        for (_, requester, ctx) in self.syncs.drain(..) {
+            if requester.is_none() {
                 out.push(Effect::SyncDropped(ctx));
             }
         }

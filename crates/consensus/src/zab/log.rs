@@ -24,7 +24,7 @@ const CHUNK: usize = 32;
 /// A transaction and its zxid.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Record<A: Service> {
-    /// Its id.
+    /// The transaction's zxid.
     pub zxid: Zxid,
     /// The transaction.
     pub txn: A::Txn,
@@ -87,12 +87,12 @@ impl<A: Service> TxnLog<A> {
         self.chunks.back().and_then(|chunk| chunk.last()).map_or(self.floor, |record| record.zxid)
     }
 
-    /// How many transactions are kept.
+    /// Returns the number of retained transactions.
     pub fn len(&self) -> u32 {
         self.len
     }
 
-    /// Whether only the snapshot is there.
+    /// Whether the log has only a snapshot.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -134,8 +134,8 @@ impl<A: Service> TxnLog<A> {
 
     /// Returns the number of retained transactions up to and including `zxid`.
     pub fn place_behind(&self, zxid: Zxid) -> u32 {
-        let begun = self.chunks.partition_point(|chunk| chunk.first().is_some_and(|record| record.zxid <= zxid));
-        let Some(last) = begun.checked_sub(1) else { return 0 };
+        let chunk_count = self.chunks.partition_point(|chunk| chunk.first().is_some_and(|record| record.zxid <= zxid));
+        let Some(last) = chunk_count.checked_sub(1) else { return 0 };
         (last * CHUNK + self.chunks[last].partition_point(|record| record.zxid <= zxid)) as u32
     }
 
@@ -143,12 +143,12 @@ impl<A: Service> TxnLog<A> {
     pub fn share(&mut self, other: &Self) {
         for chunk in &mut self.chunks {
             let first = chunk.first().map(|record| record.zxid);
-            let twin = first.and_then(|first| {
+            let matching = first.and_then(|first| {
                 let at = other.chunks.partition_point(|chunk| chunk.last().is_some_and(|record| record.zxid < first));
                 other.chunks.get(at)
             });
-            if let Some(twin) = twin.filter(|twin| !Rc::ptr_eq(chunk, twin) && chunk == *twin) {
-                *chunk = Rc::clone(twin);
+            if let Some(matching) = matching.filter(|matching| !Rc::ptr_eq(chunk, matching) && chunk == *matching) {
+                *chunk = Rc::clone(matching);
             }
         }
     }
@@ -160,7 +160,7 @@ impl<A: Service> TxnLog<A> {
 
     /// Appends a transaction.
     pub fn push(&mut self, record: Record<A>) {
-        debug_assert!(record.zxid > self.last(), "{:?} behind {:?}", record.zxid, self.last());
+        debug_assert!(record.zxid > self.last(), "{:?} is not after {:?}", record.zxid, self.last());
         if let Some(members) = A::members(&record.txn) {
             self.changes.push(Configuration { version: record.zxid, members });
         }
@@ -238,10 +238,10 @@ mod tests {
     fn a_zxid_is_found_anywhere_in_the_log() {
         let log = log(&[100, 0, 50]);
         assert_eq!((log.len(), log.last()), (150, Zxid::new(3, 50)));
-        for behind in [Zxid::ZERO, Zxid::new(1, 31), Zxid::new(1, 32), Zxid::new(1, 33), Zxid::new(1, 100)] {
-            let rest: Vec<_> = log.after(behind).map(|record| record.zxid).collect();
-            assert!(log.contains(behind) && rest[0].follows(behind), "{behind:?}");
-            assert_eq!(rest.len() as u32, 150 - behind.counter());
+        for after in [Zxid::ZERO, Zxid::new(1, 31), Zxid::new(1, 32), Zxid::new(1, 33), Zxid::new(1, 100)] {
+            let rest: Vec<_> = log.after(after).map(|record| record.zxid).collect();
+            assert!(log.contains(after) && rest[0].follows(after), "{after:?}");
+            assert_eq!(rest.len() as u32, 150 - after.counter());
         }
         assert_eq!(log.after(log.last()).count(), 0);
         // 1.101 was proposed, but is not in this history.
@@ -252,16 +252,16 @@ mod tests {
 
     #[test]
     fn positions_count_retained_transactions_and_equal_chunks_are_shared() {
-        let (mut one, other) = (log(&[40, 0, 60]), log(&[40, 0, 60]));
-        let all: Vec<_> = one.after(Zxid::ZERO).map(|record| record.zxid).collect();
+        let (mut ours, other) = (log(&[40, 0, 60]), log(&[40, 0, 60]));
+        let all: Vec<_> = ours.after(Zxid::ZERO).map(|record| record.zxid).collect();
         assert!(
-            all.iter().zip(0..).all(|(zxid, position)| one.get(position).is_some_and(|record| record.zxid == *zxid))
+            all.iter().zip(0..).all(|(zxid, position)| ours.get(position).is_some_and(|record| record.zxid == *zxid))
         );
-        assert!(all.iter().zip(1..).all(|(zxid, behind)| one.place_behind(*zxid) == behind));
-        assert_eq!((one.get(100), one.place_behind(Zxid::ZERO)), (None, 0));
-        one.share(&other);
-        assert_eq!(one, other);
-        assert!(one.chunks.iter().zip(&other.chunks).all(|(mine, theirs)| Rc::ptr_eq(mine, theirs)));
+        assert!(all.iter().zip(1..).all(|(zxid, after)| ours.place_behind(*zxid) == after));
+        assert_eq!((ours.get(100), ours.place_behind(Zxid::ZERO)), (None, 0));
+        ours.share(&other);
+        assert_eq!(ours, other);
+        assert!(ours.chunks.iter().zip(&other.chunks).all(|(mine, theirs)| Rc::ptr_eq(mine, theirs)));
     }
 
     #[test]

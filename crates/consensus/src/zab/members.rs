@@ -118,13 +118,13 @@ impl Voters {
 
     /// Returns the greatest value that a quorum has reached. `reached` returns one member's value.
     pub fn agreed<T: Copy + Ord>(self, reached: impl Fn(MachineId) -> T) -> T {
-        let of = |members: Members| {
-            let mut all: Vec<T> = members.iter().map(&reached).collect();
-            all.sort_unstable_by(|a, b| b.cmp(a));
-            all[members.quorum() as usize - 1]
+        let quorum_value = |members: Members| {
+            let mut values: Vec<T> = members.iter().map(&reached).collect();
+            values.sort_unstable_by(|a, b| b.cmp(a));
+            values[members.quorum() as usize - 1]
         };
-        let now = of(self.now.members);
-        self.next.map_or(now, |next| now.min(of(next.members)))
+        let committed = quorum_value(self.now.members);
+        self.next.map_or(committed, |next| committed.min(quorum_value(next.members)))
     }
 }
 
@@ -136,10 +136,10 @@ mod tests {
         Members::of(machines.iter().copied().map(MachineId::from_index))
     }
 
-    fn voters(now: &[usize], next: Option<&[usize]>) -> Voters {
+    fn voters(current: &[usize], next: Option<&[usize]>) -> Voters {
         let configuration =
             |counter, machines| Configuration { version: Zxid::new(1, counter), members: members(machines) };
-        Voters { now: configuration(1, now), next: next.map(|machines| configuration(2, machines)) }
+        Voters { now: configuration(1, current), next: next.map(|machines| configuration(2, machines)) }
     }
 
     #[test]

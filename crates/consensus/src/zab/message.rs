@@ -139,8 +139,8 @@ impl StableHash for Brief {
 impl<A: Service> MessageBrief<Brief> for Message<A> {
     fn brief(&self) -> Brief {
         let zero = Brief { kind: Kind::Ping, detail: 0, epoch: 0, zxid: Zxid::ZERO, vote: 0 };
-        let of = |kind| Brief { kind, ..zero };
-        let at = |kind, zxid: Zxid| Brief { kind, zxid, epoch: zxid.epoch(), ..zero };
+        let plain = |kind| Brief { kind, ..zero };
+        let with_zxid = |kind, zxid: Zxid| Brief { kind, zxid, epoch: zxid.epoch(), ..zero };
         match self {
             Self::Notification(n) => Brief {
                 kind: Kind::Notification,
@@ -149,30 +149,30 @@ impl<A: Service> MessageBrief<Brief> for Message<A> {
                 zxid: n.vote.zxid,
                 vote: u64::from(n.vote.leader.number()) | u64::from(n.vote.round) << 8,
             },
-            Self::FollowerInfo { accepted_epoch } => Brief { epoch: *accepted_epoch, ..of(Kind::FollowerInfo) },
-            Self::Refused => of(Kind::Refused),
-            Self::LeaderInfo { epoch } => Brief { epoch: *epoch, ..of(Kind::LeaderInfo) },
+            Self::FollowerInfo { accepted_epoch } => Brief { epoch: *accepted_epoch, ..plain(Kind::FollowerInfo) },
+            Self::Refused => plain(Kind::Refused),
+            Self::LeaderInfo { epoch } => Brief { epoch: *epoch, ..plain(Kind::LeaderInfo) },
             Self::AckEpoch { current_epoch, last } => {
-                Brief { epoch: current_epoch.unwrap_or(0), zxid: *last, ..of(Kind::AckEpoch) }
+                Brief { epoch: current_epoch.unwrap_or(0), zxid: *last, ..plain(Kind::AckEpoch) }
             }
-            Self::Diff { upto } => at(Kind::Diff, *upto),
-            Self::Trunc { upto } => at(Kind::Trunc, *upto),
-            Self::Snap { snapshot, .. } => at(Kind::Snap, snapshot.zxid),
+            Self::Diff { upto } => with_zxid(Kind::Diff, *upto),
+            Self::Trunc { upto } => with_zxid(Kind::Trunc, *upto),
+            Self::Snap { snapshot, .. } => with_zxid(Kind::Snap, snapshot.zxid),
             Self::History(records) => Brief {
                 detail: u8::try_from(records.len()).unwrap_or(u8::MAX),
-                ..at(Kind::History, records.last().map_or(Zxid::ZERO, |record| record.zxid))
+                ..with_zxid(Kind::History, records.last().map_or(Zxid::ZERO, |record| record.zxid))
             },
-            Self::NewLeader { epoch } => at(Kind::NewLeader, Zxid::new(*epoch, 0)),
-            Self::UpToDate => of(Kind::UpToDate),
-            Self::Propose(record) => at(Kind::Propose, record.zxid),
-            Self::Ack(zxid) => at(Kind::Ack, *zxid),
-            Self::Commit(zxid) => at(Kind::Commit, *zxid),
-            Self::Designate(leader) => Brief { vote: leader.number().into(), ..of(Kind::Designate) },
-            Self::Ping => of(Kind::Ping),
-            Self::Pong(_) => of(Kind::Pong),
-            Self::Request(_) => of(Kind::Request),
-            Self::SyncRequest(_) => of(Kind::SyncRequest),
-            Self::SyncReply(_) => of(Kind::SyncReply),
+            Self::NewLeader { epoch } => with_zxid(Kind::NewLeader, Zxid::new(*epoch, 0)),
+            Self::UpToDate => plain(Kind::UpToDate),
+            Self::Propose(record) => with_zxid(Kind::Propose, record.zxid),
+            Self::Ack(zxid) => with_zxid(Kind::Ack, *zxid),
+            Self::Commit(zxid) => with_zxid(Kind::Commit, *zxid),
+            Self::Designate(leader) => Brief { vote: leader.number().into(), ..plain(Kind::Designate) },
+            Self::Ping => plain(Kind::Ping),
+            Self::Pong(_) => plain(Kind::Pong),
+            Self::Request(_) => plain(Kind::Request),
+            Self::SyncRequest(_) => plain(Kind::SyncRequest),
+            Self::SyncReply(_) => plain(Kind::SyncReply),
         }
     }
 }

@@ -156,7 +156,7 @@ pub(crate) struct Core<A: Service> {
     snapshot_after: u32,
     /// The member's vote while looking, otherwise the winning vote. Its round is the election clock.
     vote: Vote,
-    /// What the embedder has gathered for the next ping.
+    /// The data that the embedder has collected for the next ping.
     touched: A::Touched,
     /// A committed configuration learned from a peer and not yet known from the local log.
     learned_configuration: Option<Configuration>,
@@ -172,7 +172,7 @@ pub(crate) enum Transition {
     Halt,
 }
 
-/// Between half of `snapCount` and all of it, so that members do not write their snapshots at the same time
+/// Returns the next snapshot interval: between half of `snapCount` and all of it, so that members don't snapshot at the same time
 /// (`SyncRequestProcessor.shouldSnapshot`).
 fn snapshot_after(config: &Config, me: MachineId, zxid: Zxid) -> u32 {
     let half = config.snapshot_every / 2;
@@ -181,7 +181,7 @@ fn snapshot_after(config: &Config, me: MachineId, zxid: Zxid) -> u32 {
 }
 
 impl<A: Service> Core<A> {
-    /// Delivers what is committed.
+    /// Delivers the transactions up to `committed`.
     fn deliver(&mut self, committed: Zxid, out: &mut Outbox<A>) {
         let before = self.delivered;
         for record in self.storage.history().after(before).take_while(|record| record.zxid <= committed) {
@@ -270,9 +270,9 @@ impl<A: Service> Zab<A> {
 
     /// Starts the member in an established ensemble, as if UPTODATE had reached every follower.
     fn start_established(&mut self, leader: MachineId, epoch: u32, out: &mut Outbox<A>) {
-        let ahead = self.core.storage.ahead();
-        assert!((ahead.accepted_epoch, ahead.current_epoch) == (epoch, epoch), "the epoch is not on disk");
-        self.core.vote = Vote { leader, zxid: ahead.log.last(), peer_epoch: epoch, round: 1, stands: true };
+        let latest = self.core.storage.ahead();
+        assert!((latest.accepted_epoch, latest.current_epoch) == (epoch, epoch), "the epoch is not on disk");
+        self.core.vote = Vote { leader, zxid: latest.log.last(), peer_epoch: epoch, round: 1, stands: true };
         self.core.install_snapshot(out);
         self.role = if leader == self.core.me {
             Role::Leading(Leading::established(&mut self.core, epoch, out))
@@ -290,11 +290,11 @@ impl<A: Service> Zab<A> {
             return Transition::Stay;
         }
         match (&mut self.role, body) {
-            (Role::Looking(looking), Message::Notification(heard)) => {
-                looking.on_notification(&mut self.core, from, heard, out)
+            (Role::Looking(looking), Message::Notification(notification)) => {
+                looking.on_notification(&mut self.core, from, notification, out)
             }
-            (_, Message::Notification(heard)) => {
-                if heard.state == PeerState::Looking {
+            (_, Message::Notification(notification)) => {
+                if notification.state == PeerState::Looking {
                     out.send(from, self.core.notification(self.peer_state()));
                 }
                 Transition::Stay

@@ -25,40 +25,43 @@ const MIN_MEMBERS: u32 = 2;
 impl<A: Service> Core<A> {
     /// Returns the voters in this member's view.
     pub(super) fn voters(&self) -> Voters {
-        let ahead = self.storage.ahead();
-        let (newest, before) = ahead.log.configurations();
-        let first = Configuration { version: Zxid::ZERO, members: self.config.members };
-        let newest = newest.unwrap_or(first);
-        let is_committed = newest.version <= ahead.in_force.max(ahead.log.snapshot().zxid);
-        let known = if is_committed { newest } else { before.unwrap_or(first) };
-        let now = self.learned_configuration.filter(|heard| heard.version > known.version).unwrap_or(known);
-        Voters { now, next: (newest.version > now.version).then_some(newest) }
+        let latest = self.storage.ahead();
+        let (newest, previous) = latest.log.configurations();
+        let initial = Configuration { version: Zxid::ZERO, members: self.config.members };
+        let newest = newest.unwrap_or(initial);
+        let is_committed = newest.version <= latest.in_force.max(latest.log.snapshot().zxid);
+        let known = if is_committed { newest } else { previous.unwrap_or(initial) };
+        let current = self.learned_configuration.filter(|learned| learned.version > known.version).unwrap_or(known);
+        Voters { now: current, next: (newest.version > current.version).then_some(newest) }
     }
 
     /// Records a committed configuration reported by a peer. Returns whether it is newer.
-    pub(super) fn learn_configuration(&mut self, of: Configuration) -> bool {
-        let is_newer = of.version > self.voters().now.version;
+    pub(super) fn learn_configuration(&mut self, configuration: Configuration) -> bool {
+        let is_newer = configuration.version > self.voters().now.version;
         if is_newer {
-            self.learned_configuration = Some(of);
+            self.learned_configuration = Some(configuration);
         }
         is_newer
     }
 
     /// Activates a reconfiguration that has just been delivered, if any.
     pub(super) fn activate_configuration(&mut self, out: &mut Outbox<A>) {
-        let ahead = self.storage.ahead();
-        let known = ahead.in_force.max(ahead.log.snapshot().zxid);
-        let Some(now) = ahead.log.configuration_at(self.delivered).filter(|now| now.version > known) else { return };
-        self.storage.write(Write::InForce(now.version), out);
-        out.note(Note::Reconfigured { members: now.members });
+        let latest = self.storage.ahead();
+        let known = latest.in_force.max(latest.log.snapshot().zxid);
+        let Some(current) = latest.log.configuration_at(self.delivered).filter(|current| current.version > known)
+        else {
+            return;
+        };
+        self.storage.write(Write::InForce(current.version), out);
+        out.note(Note::Reconfigured { members: current.members });
     }
 
     /// Whether this member's epoch acknowledgement may count for a leader that is not established yet. A server that was added
     /// later and has never synchronised may have lost earlier promises with a previous disk.
     pub(super) fn may_ack_epoch(&self) -> bool {
-        let ahead = self.storage.ahead();
-        let began = ahead.log.snapshot().configuration.map_or(self.config.members, |first| first.members);
-        ahead.current_epoch > 0 || began.contains(self.me)
+        let latest = self.storage.ahead();
+        let initial = latest.log.snapshot().configuration.map_or(self.config.members, |first| first.members);
+        latest.current_epoch > 0 || initial.contains(self.me)
     }
 
     /// Switches to the successor that the old leader designated.
@@ -89,9 +92,10 @@ impl Leading {
         if members.contains(core.me) {
             return Transition::Stay;
         }
-        let able = self.learners.iter().filter(|(id, learner)| members.contains(**id) && learner.counts());
-        let (successor, _) =
-            able.max_by_key(|(id, learner)| (learner.acked, **id)).expect("a quorum of the new members is in sync");
+        let candidates = self.learners.iter().filter(|(id, learner)| members.contains(**id) && learner.counts());
+        let (successor, _) = candidates
+            .max_by_key(|(id, learner)| (learner.acked, **id))
+            .expect("a quorum of the new members is in sync");
         for (id, _) in self.learners.iter().filter(|(_, learner)| learner.is_forwarded_to()) {
             out.send(*id, Message::Designate(*successor));
         }

@@ -3,11 +3,11 @@
 //! | the follower's last transaction | it is sent |
 //! | --- | --- |
 //! | is the leader's last committed one | DIFF, with nothing |
-//! | lacks no more than the newest `commitLogCount` | DIFF, and what comes behind it |
+//! | lacks no more than the newest `commitLogCount` | DIFF, and the later transactions |
 //! | is beyond it: an old leader's proposal | TRUNC back to it |
-//! | lacks more | SNAP, and what comes behind the snapshot |
-//! | is not in the leader's history, which has gone on in a newer epoch | SNAP, too: as in ZooKeeper, a log is not
-//!   truncated across the border of an epoch |
+//! | lacks more | SNAP, and the transactions after the snapshot |
+//! | is not in the leader's history, which continued in a newer epoch | SNAP, too: as in ZooKeeper, a log is not
+//!   truncated across an epoch boundary |
 //!
 //! The outstanding proposals follow as ordinary proposals, then NEWLEADER. From then on the follower receives every broadcast.
 //! Before the leader is established, its whole history is treated as committed here: either it will commit or the leader will
@@ -23,12 +23,12 @@ use super::note::{Note, SyncMode};
 use super::zxid::Zxid;
 use super::{Core, Service, limits};
 
-/// Chooses how to synchronise a follower whose history ends at `theirs` up to `upto`. ZooKeeper sends transactions from its
+/// Chooses how to synchronise a follower whose history ends at `follower_last` up to `upto`. ZooKeeper sends transactions from its
 /// on-disk log only if they are smaller than a third of a snapshot, which the lab's few keys rule out.
-pub(super) fn mode<A: Service>(log: &TxnLog<A>, tail: u32, upto: Zxid, theirs: Zxid) -> SyncMode {
-    if theirs > upto {
+pub(super) fn mode<A: Service>(log: &TxnLog<A>, tail: u32, upto: Zxid, follower_last: Zxid) -> SyncMode {
+    if follower_last > upto {
         SyncMode::Trunc
-    } else if log.contains(theirs) && log.place_behind(upto) - log.place_behind(theirs) <= tail {
+    } else if log.contains(follower_last) && log.place_behind(upto) - log.place_behind(follower_last) <= tail {
         SyncMode::Diff
     } else {
         SyncMode::Snap
@@ -37,16 +37,22 @@ pub(super) fn mode<A: Service>(log: &TxnLog<A>, tail: u32, upto: Zxid, theirs: Z
 
 impl Leading {
     /// Sends a follower the leader's history, followed by NEWLEADER.
-    pub(super) fn synchronise<A: Service>(&mut self, core: &Core<A>, id: MachineId, theirs: Zxid, out: &mut Outbox<A>) {
+    pub(super) fn synchronise<A: Service>(
+        &mut self,
+        core: &Core<A>,
+        id: MachineId,
+        follower_last: Zxid,
+        out: &mut Outbox<A>,
+    ) {
         let Some(learner) = self.learners.get_mut(&id) else { return };
         let log = core.storage.history();
         let upto = if self.phase == LeaderPhase::Broadcasting { core.delivered } else { log.last() };
-        let mode = mode(log, core.config.log_tail, upto, theirs);
-        out.note(Note::Synchronising { follower: id, mode, from: theirs });
+        let mode = mode(log, core.config.log_tail, upto, follower_last);
+        out.note(Note::Synchronising { follower: id, mode, from: follower_last });
         match mode {
             SyncMode::Diff => {
                 out.send(id, Message::Diff { upto });
-                send_history(log, theirs, upto, id, out);
+                send_history(log, follower_last, upto, id, out);
             }
             SyncMode::Trunc => out.send(id, Message::Trunc { upto }),
             SyncMode::Snap => {

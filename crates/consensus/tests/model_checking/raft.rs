@@ -105,8 +105,8 @@ pub struct World {
     servers: Vec<Rc<Server>>,
     /// Messages in flight, sorted by digest.
     packets: Vec<Rc<Packet>>,
-    left: Budget,
-    seen: Rc<Observed>,
+    budget: Budget,
+    observed: Rc<Observed>,
 }
 
 /// The remaining budget for each kind of action.
@@ -124,8 +124,8 @@ impl Hash for World {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.servers.iter().for_each(|server| server.digest.hash(hasher));
         self.packets.iter().for_each(|packet| packet.digest.hash(hasher));
-        self.left.hash(hasher);
-        self.seen.hash(hasher);
+        self.budget.hash(hasher);
+        self.observed.hash(hasher);
     }
 }
 
@@ -153,7 +153,7 @@ enum Action {
 type SearchState = ha_lab_test_support::model::SearchState<World>;
 
 impl Server {
-    fn sealed(mut self) -> Rc<Self> {
+    fn with_digest(mut self) -> Rc<Self> {
         self.digest = digest(&(&self.raft, &self.disk, &self.unsynced, &self.timers));
         Rc::new(self)
     }
@@ -163,12 +163,12 @@ impl World {
     fn new(bounds: &Bounds) -> Self {
         let members = Members::of((0..bounds.servers).map(MachineId::from_index));
         let Bounds { timeouts, proposals, reads, crashes, heartbeats, duplicates, .. } = *bounds;
-        let seen = Observed { leaders: vec![0; bounds.terms as usize + 1], ..Observed::default() };
+        let observed = Observed { leaders: vec![0; bounds.terms as usize + 1], ..Observed::default() };
         let mut world = Self {
             servers: Vec::new(),
             packets: Vec::new(),
-            left: Budget { timeouts, proposals, reads, crashes, heartbeats, duplicates },
-            seen: Rc::new(seen),
+            budget: Budget { timeouts, proposals, reads, crashes, heartbeats, duplicates },
+            observed: Rc::new(observed),
         };
         for index in 0..bounds.servers {
             let disk = Durable::new(members);
@@ -186,9 +186,9 @@ impl World {
         let before = (server.raft.is_leader(), server.raft.term(), server.raft.log().last());
         let mut out = Outbox::default();
         server.raft.step(input, &mut out);
-        let mut quiet = true;
+        let mut is_no_op = true;
         out.each(|effect, out| {
-            quiet &= matches!(effect, Effect::Note(_) | Effect::SetTimer(..) | Effect::NotLeader { .. });
+            is_no_op &= matches!(effect, Effect::Note(_) | Effect::SetTimer(..) | Effect::NotLeader { .. });
             match effect {
                 Effect::Send(to, message) => self.send(server.raft.me(), to, message),
                 Effect::SetTimer(timer, ..) => _ = server.timers.insert(timer),
@@ -200,29 +200,29 @@ impl World {
                 }
                 Effect::Committed(pos, payload) => self.applied(server.raft.term(), pos, payload),
                 Effect::ReadReady { ctx, index } => {
-                    let seen = Rc::make_mut(&mut self.seen);
-                    seen.stale |= index < seen.reads[ctx as usize];
-                    seen.answered = true;
+                    let observed = Rc::make_mut(&mut self.observed);
+                    observed.stale |= index < observed.reads[ctx as usize];
+                    observed.answered = true;
                 }
                 Effect::Note(Note::BecameLeader { term, .. }) => {
-                    Rc::make_mut(&mut self.seen).leaders[term as usize] |= 1 << index;
+                    Rc::make_mut(&mut self.observed).leaders[term as usize] |= 1 << index;
                 }
-                Effect::Note(Note::ConflictRepaired { .. }) => Rc::make_mut(&mut self.seen).overwritten = true,
+                Effect::Note(Note::ConflictRepaired { .. }) => Rc::make_mut(&mut self.observed).overwritten = true,
                 _ => {}
             }
         });
         let (led, term, last) = before;
         if led && server.raft.is_leader() && server.raft.term() == term && !server.raft.log().has(last) {
-            Rc::make_mut(&mut self.seen).shortened = true;
+            Rc::make_mut(&mut self.observed).shortened = true;
         }
-        let server = server.sealed();
-        quiet &= server.digest == self.servers[index].digest;
+        let server = server.with_digest();
+        is_no_op &= server.digest == self.servers[index].digest;
         self.servers[index] = server;
-        if !quiet {
+        if !is_no_op {
             let servers = &self.servers;
-            self.packets.retain(|packet| !is_dead(&packet.message, &servers[packet.to.index()]));
+            self.packets.retain(|packet| !is_obsolete(&packet.message, &servers[packet.to.index()]));
         }
-        !quiet
+        !is_no_op
     }
 
     fn send(&mut self, from: MachineId, to: MachineId, message: Message<Value>) {
@@ -233,10 +233,10 @@ impl World {
 
     fn applied(&mut self, term: u32, pos: Pos, payload: Payload<Value>) {
         let at = pos.index as usize - 1;
-        match self.seen.applied.get(at) {
-            Some((known, what, _)) if *known == pos && *what == payload => {}
-            Some(_) => Rc::make_mut(&mut self.seen).forked = true,
-            None => Rc::make_mut(&mut self.seen).applied.push((pos, payload, term)),
+        match self.observed.applied.get(at) {
+            Some((known, known_payload, _)) if *known == pos && *known_payload == payload => {}
+            Some(_) => Rc::make_mut(&mut self.observed).forked = true,
+            None => Rc::make_mut(&mut self.observed).applied.push((pos, payload, term)),
         }
     }
 
@@ -257,52 +257,53 @@ impl World {
 
     fn can_time_out(&self, bounds: &Bounds, index: usize) -> bool {
         let raft = &self.servers[index].raft;
-        let first = self.servers.iter().all(|server| server.raft.term() == 0) && self.left.timeouts == bounds.timeouts;
-        self.left.timeouts > 0 && raft.term() < bounds.terms && (index == 0 || !first)
+        let first =
+            self.servers.iter().all(|server| server.raft.term() == 0) && self.budget.timeouts == bounds.timeouts;
+        self.budget.timeouts > 0 && raft.term() < bounds.terms && (index == 0 || !first)
     }
 
-    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Action>) {
+    fn actions(&self, bounds: &Bounds, actions: &mut Vec<Action>) {
         // After a violation, Raft's own assertions would panic before the checker reports it.
         if bounds.lying_disks && !(self.election_safety() && self.leader_completeness() && self.log_matching()) {
             return;
         }
         for (at, packet) in self.packets.iter().enumerate() {
             if at == 0 || self.packets[at - 1] != *packet {
-                acts.push(Action::Deliver(Rc::clone(packet)));
-                if self.left.duplicates > 0 {
-                    acts.push(Action::Duplicate(Rc::clone(packet)));
+                actions.push(Action::Deliver(Rc::clone(packet)));
+                if self.budget.duplicates > 0 {
+                    actions.push(Action::Duplicate(Rc::clone(packet)));
                 }
             }
         }
         for (index, server) in self.servers.iter().enumerate() {
             for timer in &server.timers {
-                let may = match timer {
+                let enabled = match timer {
                     Timer::Election => self.can_time_out(bounds, index),
-                    Timer::Heartbeat => self.left.heartbeats > 0,
+                    Timer::Heartbeat => self.budget.heartbeats > 0,
                     _ => true,
                 };
-                acts.extend(may.then_some(Action::Timer(index, *timer)));
+                actions.extend(enabled.then_some(Action::Timer(index, *timer)));
             }
-            acts.extend((!server.unsynced.is_empty()).then_some(Action::Sync(index)));
-            if self.left.crashes > 0 {
-                acts.extend((0..=server.unsynced.len()).map(|kept| Action::CrashAndRestart(index, kept)));
+            actions.extend((!server.unsynced.is_empty()).then_some(Action::Sync(index)));
+            if self.budget.crashes > 0 {
+                actions.extend((0..=server.unsynced.len()).map(|kept| Action::CrashAndRestart(index, kept)));
             }
-            acts.extend((self.left.proposals > 0 && server.raft.is_leader()).then_some(Action::Propose(index)));
-            acts.extend((self.left.reads > 0 && server.raft.leader().is_some()).then_some(Action::Read(index)));
+            actions.extend((self.budget.proposals > 0 && server.raft.is_leader()).then_some(Action::Propose(index)));
+            actions.extend((self.budget.reads > 0 && server.raft.leader().is_some()).then_some(Action::Read(index)));
         }
     }
 
-    fn apply(&mut self, bounds: &Bounds, act: Action) -> bool {
-        match act {
+    fn apply(&mut self, bounds: &Bounds, action: Action) -> bool {
+        match action {
             Action::Begin => return false,
             Action::Deliver(packet) => {
-                let at = self.packets.iter().position(|other| *other == packet).expect("it is under way");
+                let at = self.packets.iter().position(|other| *other == packet).expect("the packet is in flight");
                 self.packets.remove(at);
                 let input = Input::Message { from: packet.from, body: packet.message.clone() };
                 return self.step(bounds, packet.to.index(), input);
             }
             Action::Duplicate(packet) => {
-                self.left.duplicates -= 1;
+                self.budget.duplicates -= 1;
                 let input = Input::Message { from: packet.from, body: packet.message.clone() };
                 return self.step(bounds, packet.to.index(), input);
             }
@@ -311,33 +312,33 @@ impl World {
                 server.timers.remove(&timer);
                 self.servers[index] = Rc::new(server);
                 match timer {
-                    Timer::Election => self.left.timeouts -= 1,
-                    Timer::Heartbeat => self.left.heartbeats -= 1,
+                    Timer::Election => self.budget.timeouts -= 1,
+                    Timer::Heartbeat => self.budget.heartbeats -= 1,
                     _ => {}
                 }
                 self.step(bounds, index, Input::Timer(timer));
             }
             Action::Sync(index) => {
                 let mut server = Server::clone(&self.servers[index]);
-                let (id, write) = server.unsynced.pop_front().expect("one waits");
+                let (id, write) = server.unsynced.pop_front().expect("a write is pending");
                 server.disk.apply(write);
                 self.servers[index] = Rc::new(server);
                 self.step(bounds, index, Input::Synced(id));
             }
             Action::CrashAndRestart(index, kept) => {
-                self.left.crashes -= 1;
+                self.budget.crashes -= 1;
                 self.crash_and_restart(bounds, index, kept);
             }
             Action::Propose(index) => {
-                let value = Value(self.left.proposals);
-                self.left.proposals -= 1;
+                let value = Value(self.budget.proposals);
+                self.budget.proposals -= 1;
                 self.step(bounds, index, Input::Propose(value));
             }
             Action::Read(index) => {
-                self.left.reads -= 1;
-                let seen = Rc::make_mut(&mut self.seen);
-                let ctx = seen.reads.len() as u64;
-                seen.reads.push(seen.applied.len() as u32);
+                self.budget.reads -= 1;
+                let observed = Rc::make_mut(&mut self.observed);
+                let ctx = observed.reads.len() as u64;
+                observed.reads.push(observed.applied.len() as u32);
                 self.step(bounds, index, Input::ReadIndex(ctx));
             }
         }
@@ -347,61 +348,64 @@ impl World {
     // Safety properties (figure 3.2).
 
     fn election_safety(&self) -> bool {
-        self.seen.leaders.iter().all(|who| who.count_ones() <= 1)
+        self.observed.leaders.iter().all(|leaders| leaders.count_ones() <= 1)
     }
 
     fn leader_append_only(&self) -> bool {
-        !self.seen.shortened
+        !self.observed.shortened
     }
 
     /// If two logs have the same entry at an index, they are identical up to that index.
     fn log_matching(&self) -> bool {
         let logs: Vec<&Log<Value>> =
             self.servers.iter().flat_map(|server| [server.raft.log(), &server.disk.log]).collect();
-        logs.iter().enumerate().all(|(at, one)| logs[..at].iter().all(|other| match_up(one, other)))
+        logs.iter().enumerate().all(|(at, one)| logs[..at].iter().all(|other| logs_match(one, other)))
     }
 
     fn leader_completeness(&self) -> bool {
         self.servers.iter().filter(|server| server.raft.is_leader()).all(|leader| {
-            let before = self.seen.applied.iter().filter(|(.., term)| *term < leader.raft.term());
+            let before = self.observed.applied.iter().filter(|(.., term)| *term < leader.raft.term());
             before.into_iter().all(|(pos, ..)| leader.raft.log().has(*pos))
         })
     }
 
     fn state_machine_safety(&self) -> bool {
-        !self.seen.forked
+        !self.observed.forked
     }
 
     fn reads_are_fresh(&self) -> bool {
-        !self.seen.stale
+        !self.observed.stale
     }
 
     // Reachability properties, which show that the search isn't vacuous.
 
     fn a_value_is_applied_everywhere(&self) -> bool {
-        let value = self.seen.applied.iter().find(|(_, payload, _)| matches!(payload, Payload::Command(_)));
+        let value = self.observed.applied.iter().find(|(_, payload, _)| matches!(payload, Payload::Command(_)));
         value.is_some_and(|(pos, ..)| self.servers.iter().all(|server| server.raft.commit() >= pos.index))
     }
 
     fn a_value_outlives_its_leader(&self) -> bool {
-        let value = self.seen.applied.iter().find(|(_, payload, _)| matches!(payload, Payload::Command(_)));
-        value.is_some_and(|(pos, ..)| self.seen.leaders.iter().skip(pos.term as usize + 1).any(|who| *who != 0))
+        let value = self.observed.applied.iter().find(|(_, payload, _)| matches!(payload, Payload::Command(_)));
+        value.is_some_and(|(pos, ..)| {
+            self.observed.leaders.iter().skip(pos.term as usize + 1).any(|leaders| *leaders != 0)
+        })
     }
 }
 
 /// Whether a reply can't have any effect, because its term or its campaign is over. A persisted term never decreases.
-fn is_dead(message: &Message<Value>, to: &Server) -> bool {
-    let over = message.term() < to.disk.term;
+fn is_obsolete(message: &Message<Value>, to: &Server) -> bool {
+    let is_old_term = message.term() < to.disk.term;
     match message {
         Message::Vote { pre: false, term, .. } => {
-            over || (to.disk.term == *term && to.raft.term() == *term && !matches!(to.raft.role(), Role::Candidate(_)))
+            is_old_term
+                || (to.disk.term == *term && to.raft.term() == *term && !matches!(to.raft.role(), Role::Candidate(_)))
         }
-        Message::Appended { .. } | Message::AppendRefused { .. } | Message::HeartbeatReply { .. } => over,
+        Message::Appended { .. } | Message::AppendRefused { .. } | Message::HeartbeatReply { .. } => is_old_term,
         _ => false,
     }
 }
 
-fn match_up(one: &Log<Value>, other: &Log<Value>) -> bool {
+fn logs_match(one: &Log<Value>, other: &Log<Value>) -> bool {
     let upto = one.last_index().min(other.last_index());
     let common = (1..=upto).rev().find(|index| one.pos(*index) == other.pos(*index));
     common.is_none_or(|common| (1..=common).all(|index| one.get(index) == other.get(index)))
@@ -415,22 +419,22 @@ impl Model for Bounds {
         vec![SearchState::Initial]
     }
 
-    fn actions(&self, state: &SearchState, acts: &mut Vec<Action>) {
+    fn actions(&self, state: &SearchState, actions: &mut Vec<Action>) {
         match state {
-            SearchState::Initial => acts.push(Action::Begin),
-            SearchState::At(world) => world.get().acts(self, acts),
+            SearchState::Initial => actions.push(Action::Begin),
+            SearchState::At(world) => world.get().actions(self, actions),
         }
     }
 
-    fn next_state(&self, state: &SearchState, act: Action) -> Option<SearchState> {
+    fn next_state(&self, state: &SearchState, action: Action) -> Option<SearchState> {
         let SearchState::At(world) = state else { return Some(SearchState::At(Local::new(World::new(self)))) };
         let mut world = World::clone(&world.get());
         // Delivering a message that changes nothing is equivalent to losing it.
-        world.apply(self, act).then(|| SearchState::At(Local::new(world)))
+        world.apply(self, action).then(|| SearchState::At(Local::new(world)))
     }
 
-    fn format_action(&self, act: &Action) -> String {
-        match act {
+    fn format_action(&self, action: &Action) -> String {
+        match action {
             Action::Deliver(packet) | Action::Duplicate(packet) => {
                 let Packet { from, to, message, .. } = &**packet;
                 format!("from {} to {}: {:?}", from.index(), to.index(), message.brief())
@@ -457,13 +461,13 @@ impl Model for Bounds {
                     holds(state, World::a_value_outlives_its_leader, false)
                 }),
                 Property::sometimes("a log is repaired", |_, state| {
-                    holds(state, |w: &World| w.seen.overwritten, false)
+                    holds(state, |w: &World| w.observed.overwritten, false)
                 }),
             ]);
         }
         if self.reads > 0 {
             properties.push(Property::sometimes("a read is answered", |_, state| {
-                holds(state, |world: &World| world.seen.answered, false)
+                holds(state, |world: &World| world.observed.answered, false)
             }));
         }
         properties
@@ -484,7 +488,7 @@ fn two_terms_and_a_crash() {
 #[test]
 #[ignore = "a long search: ./dev prove runs it"]
 fn two_terms_and_slow_disks() {
-    prove("Raft: 2 terms, syncs take their time", Bounds { proposals: 0, slow_disks: true, ..SMALL });
+    prove("Raft: 2 terms, slow disks", Bounds { proposals: 0, slow_disks: true, ..SMALL });
 }
 
 /// §6.4: with the heartbeat round, a read sees every write that was acknowledged before it began.
@@ -511,13 +515,13 @@ fn two_terms_and_a_heartbeat() {
 /// §3.8: a disk loses a vote or an entry after syncing it.
 #[test]
 fn a_disk_that_loses_synced_writes_is_detected() {
-    let lies = Bounds { proposals: 0, crashes: 1, lying_disks: true, ..SMALL };
-    refute("Raft: a disk forgets what was synced", lies, &["election safety", "leader completeness", "log matching"]);
+    let bounds = Bounds { proposals: 0, crashes: 1, lying_disks: true, ..SMALL };
+    refute("Raft: a disk loses synced writes", bounds, &["election safety", "leader completeness", "log matching"]);
 }
 
 #[test]
 fn a_read_without_a_quorum_is_detected() {
     let config = Config { read_index_without_quorum: true, ..PAPER };
     let bounds = Bounds { config, proposals: 0, reads: 1, ..SMALL };
-    refute("Raft: a leader reads without asking", bounds, &["reads are fresh"]);
+    refute("Raft: a leader reads without a quorum", bounds, &["reads are fresh"]);
 }

@@ -67,7 +67,7 @@ struct Bounds {
     lying_disks: bool,
 }
 
-const CALM: Bounds = Bounds {
+const NO_FAULTS: Bounds = Bounds {
     established: true,
     initial_voters: 0b111,
     change: None,
@@ -101,7 +101,7 @@ struct Member {
 enum Item {
     Body(Message<Plain>),
     /// The end of the connection.
-    Over,
+    End,
 }
 
 /// One direction of the connection between two members.
@@ -135,8 +135,8 @@ pub struct World {
     members: Vec<Rc<Member>>,
     /// The direction from member *i* to member *j* has the index `MEMBERS * i + j`.
     directions: Vec<Rc<Direction>>,
-    left: Budget,
-    seen: Rc<Observed>,
+    budget: Budget,
+    observed: Rc<Observed>,
 }
 
 /// The remaining budget for each kind of action.
@@ -154,8 +154,8 @@ impl Hash for World {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.members.iter().for_each(|member| member.digest.hash(hasher));
         self.directions.hash(hasher);
-        self.left.hash(hasher);
-        self.seen.hash(hasher);
+        self.budget.hash(hasher);
+        self.observed.hash(hasher);
     }
 }
 
@@ -203,8 +203,8 @@ impl World {
         let mut world = Self {
             members: (0..MEMBERS).map(|index| Rc::new(member(index))).collect(),
             directions: vec![Rc::default(); MEMBERS * MEMBERS],
-            left: Budget { proposals, crashes, breaks, timeouts, half_ticks, notifies },
-            seen: Rc::new(Observed { leaders: vec![0; bounds.epochs as usize + 2], ..Observed::default() }),
+            budget: Budget { proposals, crashes, breaks, timeouts, half_ticks, notifies },
+            observed: Rc::new(Observed { leaders: vec![0; bounds.epochs as usize + 2], ..Observed::default() }),
         };
         (0..MEMBERS).for_each(|index| world.step(bounds, index, Input::Start));
         if bounds.established {
@@ -216,12 +216,13 @@ impl World {
     /// Runs until all members serve. A member ends its wait for better votes only when no message is in flight.
     fn establish(&mut self, bounds: &Bounds) {
         while !self.members.iter().all(|member| member.zab.serves()) {
-            let mut acts = Vec::new();
-            self.acts(bounds, &mut acts);
-            let urgent = |act: &&Action| matches!(act, Action::Deliver(..) | Action::Sync(_));
-            let next = acts.iter().find(urgent);
+            let mut actions = Vec::new();
+            self.actions(bounds, &mut actions);
+            let urgent = |action: &&Action| matches!(action, Action::Deliver(..) | Action::Sync(_));
+            let next = actions.iter().find(urgent);
             // The leader goes first, so that no follower connects too early.
-            let next = next.or_else(|| acts.iter().rfind(|act| matches!(act, Action::Timer(_, Timer::Finalize))));
+            let next =
+                next.or_else(|| actions.iter().rfind(|action| matches!(action, Action::Timer(_, Timer::Finalize))));
             self.apply(bounds, *next.expect("an ensemble without faults elects a leader"));
         }
     }
@@ -249,20 +250,20 @@ impl World {
                         member.disk.apply(write);
                         inputs.push_back(Input::Synced(ticket));
                     }
-                    Effect::Proposed { zxid, txn } => Rc::make_mut(&mut self.seen).proposed.push((zxid, txn)),
+                    Effect::Proposed { zxid, txn } => Rc::make_mut(&mut self.observed).proposed.push((zxid, txn)),
                     Effect::InstallSnapshot(_) => member.delivered = 0,
                     Effect::Delivered { zxid, txn } => {
                         self.delivered(member.delivered, (zxid, txn));
                         member.delivered += 1;
                     }
                     Effect::ServiceStarted { epoch, leading: true } => {
-                        let seen = Rc::make_mut(&mut self.seen);
-                        seen.leaders[epoch as usize] |= 1 << index;
-                        seen.incomplete |=
-                            seen.history.iter().skip(member.delivered).any(|(zxid, _)| zxid.epoch() < epoch);
+                        let observed = Rc::make_mut(&mut self.observed);
+                        observed.leaders[epoch as usize] |= 1 << index;
+                        observed.incomplete |=
+                            observed.history.iter().skip(member.delivered).any(|(zxid, _)| zxid.epoch() < epoch);
                     }
                     Effect::Note(ha_lab_consensus::zab::Note::Truncated { .. }) => {
-                        Rc::make_mut(&mut self.seen).truncated = true;
+                        Rc::make_mut(&mut self.observed).truncated = true;
                     }
                     _ => {}
                 }
@@ -272,16 +273,16 @@ impl World {
         self.members[index] = Rc::new(member);
     }
 
-    fn delivered(&mut self, before: usize, what: (Zxid, u8)) {
-        match self.seen.history.get(before) {
-            Some(known) if *known == what => {}
-            None if before == self.seen.history.len() => {
-                let seen = Rc::make_mut(&mut self.seen);
-                seen.forked |= seen.history.last().is_some_and(|(zxid, _)| *zxid >= what.0);
-                seen.invented |= !seen.proposed.contains(&what);
-                seen.history.push(what);
+    fn delivered(&mut self, before: usize, delivery: (Zxid, u8)) {
+        match self.observed.history.get(before) {
+            Some(known) if *known == delivery => {}
+            None if before == self.observed.history.len() => {
+                let observed = Rc::make_mut(&mut self.observed);
+                observed.forked |= observed.history.last().is_some_and(|(zxid, _)| *zxid >= delivery.0);
+                observed.invented |= !observed.proposed.contains(&delivery);
+                observed.history.push(delivery);
             }
-            _ => Rc::make_mut(&mut self.seen).forked = true,
+            _ => Rc::make_mut(&mut self.observed).forked = true,
         }
     }
 
@@ -290,7 +291,7 @@ impl World {
     fn send(&mut self, from: usize, to: usize, body: Message<Plain>) {
         if !self.directions[MEMBERS * from + to].open {
             // Opening a new connection discards what is left of one that the peer has closed.
-            self.forget_through_end(to, from);
+            self.discard_closed(to, from);
             let direction = self.direction(from, to);
             (direction.open, direction.dead) = (true, false);
         }
@@ -300,9 +301,9 @@ impl World {
         }
     }
 
-    fn forget_through_end(&mut self, from: usize, to: usize) {
+    fn discard_closed(&mut self, from: usize, to: usize) {
         let direction = self.direction(from, to);
-        if let Some(end) = direction.items.iter().rposition(|item| **item == Item::Over) {
+        if let Some(end) = direction.items.iter().rposition(|item| **item == Item::End) {
             direction.items.drain(..=end);
         }
     }
@@ -311,12 +312,12 @@ impl World {
         let direction = self.direction(me, peer);
         let (open, dead) = (std::mem::take(&mut direction.open), std::mem::take(&mut direction.dead));
         if dead {
-            self.forget_through_end(peer, me);
+            self.discard_closed(peer, me);
         } else if open {
-            direction.items.push_back(Rc::new(Item::Over));
-            let back = self.direction(peer, me);
-            back.items.clear();
-            back.dead = back.open;
+            direction.items.push_back(Rc::new(Item::End));
+            let reverse = self.direction(peer, me);
+            reverse.items.clear();
+            reverse.dead = reverse.open;
         }
     }
 
@@ -329,7 +330,7 @@ impl World {
         }
         for (from, to) in [(a, b), (b, a)] {
             if self.directions[MEMBERS * to + from].dead {
-                self.direction(from, to).items.push_back(Rc::new(Item::Over));
+                self.direction(from, to).items.push_back(Rc::new(Item::End));
             }
         }
     }
@@ -342,17 +343,17 @@ impl World {
             {
                 continue;
             }
-            self.direction(index, peer).items.push_back(Rc::new(Item::Over));
-            let back = self.direction(peer, index);
-            back.items.clear();
-            back.dead = back.open;
+            self.direction(index, peer).items.push_back(Rc::new(Item::End));
+            let reverse = self.direction(peer, index);
+            reverse.items.clear();
+            reverse.dead = reverse.open;
         }
         let mut member = Member::clone(&self.members[index]);
         for (_, write) in std::mem::take(&mut member.unsynced).into_iter().take(kept) {
             member.disk.apply(write);
         }
         if bounds.lying_disks {
-            let before = self.seen.history.iter().rev().map(|(zxid, _)| *zxid).nth(1).unwrap_or(Zxid::ZERO);
+            let before = self.observed.history.iter().rev().map(|(zxid, _)| *zxid).nth(1).unwrap_or(Zxid::ZERO);
             member.disk.log.truncate(before);
         }
         member.timers.clear();
@@ -364,59 +365,61 @@ impl World {
 
     // Actions.
 
-    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Action>) {
+    fn actions(&self, bounds: &Bounds, actions: &mut Vec<Action>) {
         for (at, direction) in self.directions.iter().enumerate() {
-            acts.extend((!direction.items.is_empty()).then_some(Action::Deliver(at / MEMBERS, at % MEMBERS)));
+            actions.extend((!direction.items.is_empty()).then_some(Action::Deliver(at / MEMBERS, at % MEMBERS)));
         }
         for (index, member) in self.members.iter().enumerate() {
             for timer in &member.timers {
-                let may = match timer {
+                let enabled = match timer {
                     Timer::Finalize | Timer::Connect | Timer::Restart => true,
-                    Timer::Notify => self.left.notifies > 0,
-                    Timer::Silence | Timer::Stage => self.left.timeouts > 0,
-                    Timer::HalfTick => self.left.half_ticks > 0,
+                    Timer::Notify => self.budget.notifies > 0,
+                    Timer::Silence | Timer::Stage => self.budget.timeouts > 0,
+                    Timer::HalfTick => self.budget.half_ticks > 0,
                 };
-                acts.extend((may && self.may_go_on(bounds, index, *timer)).then_some(Action::Timer(index, *timer)));
+                actions
+                    .extend((enabled && self.may_fire(bounds, index, *timer)).then_some(Action::Timer(index, *timer)));
             }
-            acts.extend((!member.unsynced.is_empty()).then_some(Action::Sync(index)));
-            if self.left.crashes > 0 {
-                acts.extend((0..=member.unsynced.len()).map(|kept| Action::CrashAndRestart(index, kept)));
+            actions.extend((!member.unsynced.is_empty()).then_some(Action::Sync(index)));
+            if self.budget.crashes > 0 {
+                actions.extend((0..=member.unsynced.len()).map(|kept| Action::CrashAndRestart(index, kept)));
             }
             let leads = member.zab.serves() && matches!(member.zab.state(), State::Leading { .. });
-            acts.extend((leads && self.left.proposals > 0).then_some(Action::Propose(index)));
-            for peer in (index + 1..MEMBERS).filter(|_| self.left.breaks > 0) {
-                let (there, back) =
+            actions.extend((leads && self.budget.proposals > 0).then_some(Action::Propose(index)));
+            for peer in (index + 1..MEMBERS).filter(|_| self.budget.breaks > 0) {
+                let (forward, reverse) =
                     (&self.directions[MEMBERS * index + peer], &self.directions[MEMBERS * peer + index]);
-                acts.extend(
-                    (there.open && back.open && !there.dead && !back.dead).then_some(Action::Break(index, peer)),
+                actions.extend(
+                    (forward.open && reverse.open && !forward.dead && !reverse.dead)
+                        .then_some(Action::Break(index, peer)),
                 );
             }
         }
     }
 
     /// Whether the timer may fire. A member may not start leading if it would need an epoch beyond the bounds.
-    fn may_go_on(&self, bounds: &Bounds, index: usize, timer: Timer) -> bool {
+    fn may_fire(&self, bounds: &Bounds, index: usize, timer: Timer) -> bool {
         let zab = &self.members[index].zab;
         timer != Timer::Finalize
             || zab.vote().leader != id(index)
             || self.members.iter().all(|member| member.disk.accepted_epoch < bounds.epochs)
     }
 
-    fn apply(&mut self, bounds: &Bounds, act: Action) {
-        match act {
+    fn apply(&mut self, bounds: &Bounds, action: Action) {
+        match action {
             Action::Begin => {}
             Action::Deliver(from, to) => {
-                let item = self.direction(from, to).items.pop_front().expect("something is under way");
-                let back = self.direction(to, from);
+                let item = self.direction(from, to).items.pop_front().expect("an item is in flight");
+                let reverse = self.direction(to, from);
                 match &*item {
                     Item::Body(body) => {
-                        back.open = true;
+                        reverse.open = true;
                         self.step(bounds, to, Input::Message { from: id(from), body: body.clone() });
                     }
-                    Item::Over => {
-                        let knew_it = std::mem::take(&mut back.open);
-                        back.dead = false;
-                        if knew_it {
+                    Item::End => {
+                        let was_open = std::mem::take(&mut reverse.open);
+                        reverse.dead = false;
+                        if was_open {
                             self.step(bounds, to, Input::Closed { peer: id(from), reason: CloseReason::Reset });
                         }
                     }
@@ -427,33 +430,33 @@ impl World {
                 member.timers.remove(&timer);
                 self.members[index] = Rc::new(member);
                 match timer {
-                    Timer::Notify => self.left.notifies -= 1,
-                    Timer::Silence | Timer::Stage => self.left.timeouts -= 1,
-                    Timer::HalfTick => self.left.half_ticks -= 1,
+                    Timer::Notify => self.budget.notifies -= 1,
+                    Timer::Silence | Timer::Stage => self.budget.timeouts -= 1,
+                    Timer::HalfTick => self.budget.half_ticks -= 1,
                     Timer::Finalize | Timer::Connect | Timer::Restart => {}
                 }
                 self.step(bounds, index, Input::Timer(timer));
             }
             Action::Sync(index) => {
                 let mut member = Member::clone(&self.members[index]);
-                let (ticket, write) = member.unsynced.pop_front().expect("one waits");
+                let (ticket, write) = member.unsynced.pop_front().expect("a write is pending");
                 member.disk.apply(write);
                 self.members[index] = Rc::new(member);
                 self.step(bounds, index, Input::Synced(ticket));
             }
             Action::CrashAndRestart(index, kept) => {
-                self.left.crashes -= 1;
+                self.budget.crashes -= 1;
                 self.crash_and_restart(bounds, index, kept);
             }
             Action::Break(a, b) => {
-                self.left.breaks -= 1;
+                self.budget.breaks -= 1;
                 self.break_connection(a, b);
             }
             Action::Propose(index) => {
-                let first = self.left.proposals == bounds.proposals;
+                let first = self.budget.proposals == bounds.proposals;
                 let change = bounds.change.filter(|_| first).map(|members| CHANGE | members);
-                let txn = change.unwrap_or(self.left.proposals);
-                self.left.proposals -= 1;
+                let txn = change.unwrap_or(self.budget.proposals);
+                self.budget.proposals -= 1;
                 self.step(bounds, index, Input::Propose(txn));
             }
         }
@@ -462,42 +465,42 @@ impl World {
     // Safety properties.
 
     fn one_leader_in_an_epoch(&self) -> bool {
-        self.seen.leaders.iter().all(|who| who.count_ones() <= 1)
+        self.observed.leaders.iter().all(|leaders| leaders.count_ones() <= 1)
     }
 
     fn total_order(&self) -> bool {
-        !self.seen.forked
+        !self.observed.forked
     }
 
     fn integrity(&self) -> bool {
-        !self.seen.invented
+        !self.observed.invented
     }
 
     fn primary_integrity(&self) -> bool {
-        !self.seen.incomplete
+        !self.observed.incomplete
     }
 
     /// Every delivered transaction stays on the disks of a quorum of the current voters.
     fn nothing_delivered_is_lost(&self, bounds: &Bounds) -> bool {
-        let changed = self.seen.history.iter().rev().find_map(|(_, txn)| Plain::members(txn));
+        let changed = self.observed.history.iter().rev().find_map(|(_, txn)| Plain::members(txn));
         let voters = changed.unwrap_or(members(bounds.initial_voters));
-        self.seen.history.iter().all(|(zxid, _)| {
+        self.observed.history.iter().all(|(zxid, _)| {
             let has = |member: &usize| self.members[*member].disk.log.contains(*zxid);
             voters.has_quorum(Members::of((0..MEMBERS).filter(has).map(id)))
         })
     }
 
     fn delivered_everywhere(&self) -> bool {
-        !self.seen.history.is_empty() && self.members.iter().all(|m| m.delivered == self.seen.history.len())
+        !self.observed.history.is_empty() && self.members.iter().all(|m| m.delivered == self.observed.history.len())
     }
 
     fn outlives_its_leader(&self) -> bool {
-        let first = self.seen.history.first().map_or(u32::MAX, |(zxid, _)| zxid.epoch());
-        self.seen.leaders.iter().enumerate().any(|(epoch, who)| epoch as u32 > first && *who != 0)
+        let first = self.observed.history.first().map_or(u32::MAX, |(zxid, _)| zxid.epoch());
+        self.observed.leaders.iter().enumerate().any(|(epoch, leaders)| epoch as u32 > first && *leaders != 0)
     }
 
     fn led(&self, epoch: u32) -> bool {
-        self.seen.leaders[epoch as usize] != 0
+        self.observed.leaders[epoch as usize] != 0
     }
 }
 
@@ -509,17 +512,17 @@ impl Model for Bounds {
         vec![SearchState::Initial]
     }
 
-    fn actions(&self, state: &SearchState, acts: &mut Vec<Action>) {
+    fn actions(&self, state: &SearchState, actions: &mut Vec<Action>) {
         match state {
-            SearchState::Initial => acts.push(Action::Begin),
-            SearchState::At(world) => world.get().acts(self, acts),
+            SearchState::Initial => actions.push(Action::Begin),
+            SearchState::At(world) => world.get().actions(self, actions),
         }
     }
 
-    fn next_state(&self, state: &SearchState, act: Action) -> Option<SearchState> {
+    fn next_state(&self, state: &SearchState, action: Action) -> Option<SearchState> {
         let SearchState::At(world) = state else { return Some(SearchState::At(Local::new(World::new(self)))) };
         let mut world = World::clone(&world.get());
-        world.apply(self, act);
+        world.apply(self, action);
         Some(SearchState::At(Local::new(world)))
     }
 
@@ -557,45 +560,45 @@ impl Model for Bounds {
 
 #[test]
 fn a_first_election() {
-    let bounds = Bounds { established: false, epochs: 1, rounds: 1, ..CALM };
+    let bounds = Bounds { established: false, epochs: 1, rounds: 1, ..NO_FAULTS };
     prove("Zab: from the start to epoch 1", bounds);
 }
 
 #[test]
 #[ignore = "a long search: ./dev prove runs it"]
 fn a_crash_around_a_transaction() {
-    prove("Zab: epoch 2 after a crash, 1 transaction", Bounds { proposals: 1, crashes: 1, ..CALM });
+    prove("Zab: epoch 2 after a crash, 1 transaction", Bounds { proposals: 1, crashes: 1, ..NO_FAULTS });
 }
 
 #[test]
 fn timeouts_around_a_transaction() {
-    prove("Zab: epoch 2 after timeouts, 1 transaction", Bounds { proposals: 1, timeouts: 2, ..CALM });
+    prove("Zab: epoch 2 after timeouts, 1 transaction", Bounds { proposals: 1, timeouts: 2, ..NO_FAULTS });
 }
 
 #[test]
 #[ignore = "a long search: ./dev prove runs it"]
 fn a_crash_around_a_new_member() {
-    let bounds = Bounds { initial_voters: 0b110, change: Some(0b111), proposals: 1, crashes: 1, ..CALM };
-    prove("Zab: epoch 2 after a crash, a member comes", bounds);
+    let bounds = Bounds { initial_voters: 0b110, change: Some(0b111), proposals: 1, crashes: 1, ..NO_FAULTS };
+    prove("Zab: epoch 2 after a crash, a member is added", bounds);
 }
 
 #[test]
 #[ignore = "a long search: ./dev prove runs it"]
 fn a_crash_around_the_removal_of_the_leader() {
-    let bounds = Bounds { change: Some(0b011), proposals: 1, crashes: 1, ..CALM };
+    let bounds = Bounds { change: Some(0b011), proposals: 1, crashes: 1, ..NO_FAULTS };
     prove("Zab: epoch 2 after a crash, the leader is removed", bounds);
 }
 
 #[test]
 #[ignore = "a long search: ./dev prove runs it"]
 fn a_first_election_in_two_rounds() {
-    let bounds = Bounds { established: false, epochs: 1, ..CALM };
+    let bounds = Bounds { established: false, epochs: 1, ..NO_FAULTS };
     prove("Zab: from the start to epoch 1, 2 rounds", bounds);
 }
 
 /// A deliberate defect, which the search must find.
 #[test]
 fn a_disk_that_loses_synced_writes_is_detected() {
-    let lies = Bounds { proposals: 1, crashes: 1, lying_disks: true, ..CALM };
-    refute("Zab: a disk forgets what was synced", lies, &["nothing delivered is lost"]);
+    let bounds = Bounds { proposals: 1, crashes: 1, lying_disks: true, ..NO_FAULTS };
+    refute("Zab: a disk loses synced writes", bounds, &["nothing delivered is lost"]);
 }

@@ -33,7 +33,7 @@ fn election(seed: u64, n: usize, s: usize, latency_us: u64) -> (u64, bool) {
     (s..n).for_each(|node| net.crash(node, Lost::Nothing));
     net.run(LO_US + RANGE_US + 2 * latency_us + 1);
     let first = net.notes.iter().find(|(.., note)| matches!(note, Note::BecameCandidate { term: 1, .. }));
-    let (at_us, ..) = *first.expect("within the range somebody times out");
+    let (at_us, ..) = *first.expect("a server times out within the range");
     let elected = net.notes.iter().any(|(.., note)| matches!(note, Note::BecameLeader { term: 1, .. }));
     assert_eq!(net.checks.violation, None, "seed {seed}");
     (at_us, elected)
@@ -66,8 +66,11 @@ fn split_votes_and_first_timeouts_match_their_closed_forms() {
             "  {n:>2} {s:>2} {latency_us:>7} µs   {p:>13.4}  {counted:.4}  {bound:.4}  {first:>13.0} µs  {measured:.0} µs  \
              {first_bound:.0} µs"
         );
-        let how = format!("n {n}, s {s}, latency {latency_us} µs, seeds 0..{runs}");
-        assert!((counted - p).abs() <= bound, "split votes: computed {p:.4}, counted {counted:.4}, {how}");
-        assert!((measured - first).abs() <= first_bound, "first timeout: computed {first:.0} µs, {measured:.0}, {how}");
+        let context = format!("n {n}, s {s}, latency {latency_us} µs, seeds 0..{runs}");
+        assert!((counted - p).abs() <= bound, "split votes: computed {p:.4}, counted {counted:.4}, {context}");
+        assert!(
+            (measured - first).abs() <= first_bound,
+            "first timeout: computed {first:.0} µs, {measured:.0}, {context}"
+        );
     }
 }

@@ -43,15 +43,15 @@ trait Server: Sized {
     fn new(me: usize, servers: usize, pre_vote: bool) -> Self;
     fn crash(&mut self);
     fn restart(&mut self);
-    fn seen(&self) -> Option<Observed>;
-    fn campaign(&mut self) -> Mail<Self::Message>;
-    fn propose(&mut self, value: u32) -> Mail<Self::Message>;
-    fn heartbeat(&mut self) -> Mail<Self::Message>;
-    fn receive(&mut self, from: usize, message: Self::Message) -> Mail<Self::Message>;
+    fn observed(&self) -> Option<Observed>;
+    fn campaign(&mut self) -> Outgoing<Self::Message>;
+    fn propose(&mut self, value: u32) -> Outgoing<Self::Message>;
+    fn heartbeat(&mut self) -> Outgoing<Self::Message>;
+    fn receive(&mut self, from: usize, message: Self::Message) -> Outgoing<Self::Message>;
 }
 
 /// Messages with their recipients.
-type Mail<M> = Vec<(usize, M)>;
+type Outgoing<M> = Vec<(usize, M)>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Value(u32);
@@ -69,12 +69,12 @@ struct Ours {
 }
 
 impl Ours {
-    fn step(&mut self, input: Input<Value>) -> Mail<Message<Value>> {
-        let (mut out, mut mail) = (Outbox::default(), Vec::new());
-        let Some(server) = &mut self.server else { return mail };
+    fn step(&mut self, input: Input<Value>) -> Outgoing<Message<Value>> {
+        let (mut out, mut outgoing) = (Outbox::default(), Vec::new());
+        let Some(server) = &mut self.server else { return outgoing };
         server.step(input, &mut out);
         out.each(|effect, out| match effect {
-            Effect::Send(to, message) => mail.push((to.index(), message)),
+            Effect::Send(to, message) => outgoing.push((to.index(), message)),
             Effect::Persist(id, write) => {
                 self.disk.apply(write);
                 server.step(Input::Synced(id), out);
@@ -83,7 +83,7 @@ impl Ours {
             Effect::Committed(..) => self.values.push(None),
             _ => {}
         });
-        mail
+        outgoing
     }
 }
 
@@ -112,7 +112,7 @@ impl Server for Ours {
         }
     }
 
-    fn seen(&self) -> Option<Observed> {
+    fn observed(&self) -> Option<Observed> {
         let server = self.server.as_ref()?;
         let last = server.log().last();
         Some(Observed {
@@ -125,19 +125,19 @@ impl Server for Ours {
         })
     }
 
-    fn campaign(&mut self) -> Mail<Self::Message> {
+    fn campaign(&mut self) -> Outgoing<Self::Message> {
         self.step(Input::Campaign)
     }
 
-    fn propose(&mut self, value: u32) -> Mail<Self::Message> {
+    fn propose(&mut self, value: u32) -> Outgoing<Self::Message> {
         self.step(Input::Propose(Value(value)))
     }
 
-    fn heartbeat(&mut self) -> Mail<Self::Message> {
+    fn heartbeat(&mut self) -> Outgoing<Self::Message> {
         self.step(Input::Timer(Timer::Heartbeat))
     }
 
-    fn receive(&mut self, from: usize, body: Self::Message) -> Mail<Self::Message> {
+    fn receive(&mut self, from: usize, body: Self::Message) -> Outgoing<Self::Message> {
         self.step(Input::Message { from: MachineId::from_index(from), body })
     }
 }
@@ -152,24 +152,24 @@ struct Theirs {
 
 impl Theirs {
     /// Processes all ready state, and returns the messages to send.
-    fn work(&mut self) -> Mail<TheirMessage> {
-        let mut mail: Vec<TheirMessage> = Vec::new();
+    fn process_ready(&mut self) -> Outgoing<TheirMessage> {
+        let mut outgoing: Vec<TheirMessage> = Vec::new();
         let Some(server) = &mut self.server else { return Vec::new() };
         while server.has_ready() {
             let mut ready = server.ready();
-            mail.extend(ready.take_messages());
+            outgoing.extend(ready.take_messages());
             self.values.extend(ready.take_committed_entries().iter().map(value));
-            self.disk.wl().append(ready.entries()).expect("entries follow on each other");
+            self.disk.wl().append(ready.entries()).expect("the entries are contiguous");
             if let Some(state) = ready.hs() {
                 self.disk.wl().set_hardstate(state.clone());
             }
-            mail.extend(ready.take_persisted_messages());
-            let mut more = server.advance(ready);
-            mail.extend(more.take_messages());
-            self.values.extend(more.take_committed_entries().iter().map(value));
+            outgoing.extend(ready.take_persisted_messages());
+            let mut light_ready = server.advance(ready);
+            outgoing.extend(light_ready.take_messages());
+            self.values.extend(light_ready.take_committed_entries().iter().map(value));
             server.advance_apply();
         }
-        mail.into_iter().map(|message| (message.to as usize - 1, without_commit(message))).collect()
+        outgoing.into_iter().map(|message| (message.to as usize - 1, without_commit(message))).collect()
     }
 }
 
@@ -220,68 +220,69 @@ impl Server for Theirs {
             self.values.clear();
             self.disk.wl().mut_hard_state().commit = 0;
             let logger = slog::Logger::root(slog::Discard, slog::o!());
-            self.server = Some(RawNode::new(&self.config, self.disk.clone(), &logger).expect("it starts"));
+            self.server =
+                Some(RawNode::new(&self.config, self.disk.clone(), &logger).expect("the configuration is valid"));
         }
     }
 
-    fn seen(&self) -> Option<Observed> {
+    fn observed(&self) -> Option<Observed> {
         let server = &self.server.as_ref()?.raft;
         let last = server.raft_log.last_index();
         Some(Observed {
             leads: server.state == StateRole::Leader,
             leader: (server.leader_id as usize).checked_sub(1),
             term: server.term,
-            last: (server.raft_log.term(last).expect("it is there"), last),
+            last: (server.raft_log.term(last).expect("the last entry is in the log"), last),
             commit: server.raft_log.committed,
             values: self.values.clone(),
         })
     }
 
-    fn campaign(&mut self) -> Mail<TheirMessage> {
+    fn campaign(&mut self) -> Outgoing<TheirMessage> {
         if let Some(server) = &mut self.server {
-            server.campaign().expect("it may");
+            server.campaign().expect("the server can campaign");
         }
-        self.work()
+        self.process_ready()
     }
 
-    fn propose(&mut self, value: u32) -> Mail<TheirMessage> {
+    fn propose(&mut self, value: u32) -> Outgoing<TheirMessage> {
         if let Some(server) = &mut self.server {
-            server.propose(Vec::new(), value.to_be_bytes().to_vec()).expect("a leader takes it");
+            server.propose(Vec::new(), value.to_be_bytes().to_vec()).expect("the leader accepts the proposal");
         }
-        self.work()
+        self.process_ready()
     }
 
-    fn heartbeat(&mut self) -> Mail<TheirMessage> {
+    fn heartbeat(&mut self) -> Outgoing<TheirMessage> {
         if let Some(server) = &mut self.server {
             server.ping();
         }
-        self.work()
+        self.process_ready()
     }
 
-    fn receive(&mut self, from: usize, message: TheirMessage) -> Mail<TheirMessage> {
+    fn receive(&mut self, from: usize, message: TheirMessage) -> Outgoing<TheirMessage> {
         let Some(server) = &mut self.server else { return Vec::new() };
         let kind = message.get_msg_type();
         let is_old = message.term != 0 && message.term < server.raft.term;
-        let mut answer = TheirMessage::default();
-        answer.set_msg_type(match kind {
+        let mut reply = TheirMessage::default();
+        reply.set_msg_type(match kind {
             MessageType::MsgRequestVote => MessageType::MsgRequestVoteResponse,
             _ => MessageType::MsgAppendResponse,
         });
-        answer.from = server.raft.id;
-        answer.to = from as u64 + 1;
-        answer.term = server.raft.term;
-        answer.reject = true;
-        server.step(message).expect("it understands");
-        let mut mail = self.work();
-        let left_out = match kind {
+        reply.from = server.raft.id;
+        reply.to = from as u64 + 1;
+        reply.term = server.raft.term;
+        reply.reject = true;
+        server.step(message).expect("the message is accepted");
+        let mut outgoing = self.process_ready();
+        let is_omitted = match kind {
             MessageType::MsgRequestVote => true,
             MessageType::MsgAppend | MessageType::MsgHeartbeat => !self.config.pre_vote,
             _ => false,
         };
-        if is_old && left_out {
-            mail.push((from, answer));
+        if is_old && is_omitted {
+            outgoing.push((from, reply));
         }
-        mail
+        outgoing
     }
 }
 
@@ -291,7 +292,7 @@ enum Action {
     Campaign(usize),
     /// Proposes at this server, if it is the leader.
     Propose(usize),
-    Beat,
+    Heartbeat,
     /// Cuts a link in both directions.
     Cut(usize, usize),
     CutOneWay(usize, usize),
@@ -305,26 +306,26 @@ enum Action {
 struct Ensemble<S: Server> {
     servers: Vec<S>,
     cut: Vec<u32>,
-    next_word: u32,
+    next_value: u32,
 }
 
 impl<S: Server> Ensemble<S> {
     fn new(servers: usize, pre_vote: bool) -> Self {
         let all = (0..servers).map(|me| S::new(me, servers, pre_vote)).collect();
-        Self { servers: all, cut: vec![0; servers], next_word: 0 }
+        Self { servers: all, cut: vec![0; servers], next_value: 0 }
     }
 
-    fn act(&mut self, act: Action) {
-        match act {
-            Action::Campaign(who) => self.deliver(who, S::campaign),
-            Action::Propose(who) => {
-                self.next_word += 1;
-                let value = self.next_word;
-                if self.servers[who].seen().is_some_and(|seen| seen.leads) {
-                    self.deliver(who, |server| server.propose(value));
+    fn apply(&mut self, action: Action) {
+        match action {
+            Action::Campaign(node) => self.deliver(node, S::campaign),
+            Action::Propose(node) => {
+                self.next_value += 1;
+                let value = self.next_value;
+                if self.servers[node].observed().is_some_and(|observed| observed.leads) {
+                    self.deliver(node, |server| server.propose(value));
                 }
             }
-            Action::Beat => self.heartbeat(),
+            Action::Heartbeat => self.heartbeat(),
             Action::Cut(a, b) => {
                 self.cut[a] |= 1 << b;
                 self.cut[b] |= 1 << a;
@@ -336,8 +337,8 @@ impl<S: Server> Ensemble<S> {
                 }
             }
             Action::Heal => self.cut.fill(0),
-            Action::Crash(who) => self.servers[who].crash(),
-            Action::Restart(who) => self.servers[who].restart(),
+            Action::Crash(node) => self.servers[node].crash(),
+            Action::Restart(node) => self.servers[node].restart(),
         }
         self.heartbeat();
         self.heartbeat();
@@ -345,45 +346,47 @@ impl<S: Server> Ensemble<S> {
 
     /// Every leader sends heartbeats.
     fn heartbeat(&mut self) {
-        for who in 0..self.servers.len() {
-            if self.servers[who].seen().is_some_and(|seen| seen.leads) {
-                self.deliver(who, S::heartbeat);
+        for node in 0..self.servers.len() {
+            if self.servers[node].observed().is_some_and(|observed| observed.leads) {
+                self.deliver(node, S::heartbeat);
             }
         }
     }
 
     /// Applies `first` to one server, and delivers the resulting messages in order until none is in flight.
-    fn deliver(&mut self, who: usize, first: impl FnOnce(&mut S) -> Mail<S::Message>) {
-        let mut under_way: VecDeque<(usize, usize, S::Message)> = VecDeque::new();
-        let post = |from: usize, mut mail: Mail<S::Message>, under_way: &mut VecDeque<_>| {
+    fn deliver(&mut self, node: usize, first: impl FnOnce(&mut S) -> Outgoing<S::Message>) {
+        let mut in_flight: VecDeque<(usize, usize, S::Message)> = VecDeque::new();
+        let enqueue = |from: usize, mut outgoing: Outgoing<S::Message>, in_flight: &mut VecDeque<_>| {
             // The crate iterates over its followers in hash map order.
-            mail.sort_by_key(|(to, _)| *to);
-            under_way.extend(mail.into_iter().map(|(to, message)| (from, to, message)));
+            outgoing.sort_by_key(|(to, _)| *to);
+            in_flight.extend(outgoing.into_iter().map(|(to, message)| (from, to, message)));
         };
-        post(who, first(&mut self.servers[who]), &mut under_way);
-        while let Some((from, to, message)) = under_way.pop_front() {
+        enqueue(node, first(&mut self.servers[node]), &mut in_flight);
+        while let Some((from, to, message)) = in_flight.pop_front() {
             if self.cut[from] >> to & 1 == 0 {
-                let mail = self.servers[to].receive(from, message);
-                post(to, mail, &mut under_way);
+                let outgoing = self.servers[to].receive(from, message);
+                enqueue(to, outgoing, &mut in_flight);
             }
         }
     }
 
-    fn seen(&self) -> Vec<Option<Observed>> {
-        self.servers.iter().map(S::seen).collect()
+    fn observed(&self) -> Vec<Option<Observed>> {
+        self.servers.iter().map(S::observed).collect()
     }
 }
 
 /// Describes the first divergence of the two implementations, if there is one.
 fn divergence(servers: usize, pre_vote: bool, script: &[Action]) -> Option<String> {
     let (mut ours, mut theirs) = (Ensemble::<Ours>::new(servers, pre_vote), Ensemble::<Theirs>::new(servers, pre_vote));
-    for (number, act) in script.iter().enumerate() {
-        ours.act(*act);
-        theirs.act(*act);
-        let (us, them) = (ours.seen(), theirs.seen());
-        if let Some(who) = (0..servers).find(|who| us[*who] != them[*who]) {
-            let (us, them) = (&us[who], &them[who]);
-            return Some(format!("after act {number}, {act:?}, server {who}\n  ours   {us:?}\n  theirs {them:?}"));
+    for (number, action) in script.iter().enumerate() {
+        ours.apply(*action);
+        theirs.apply(*action);
+        let (our_state, their_state) = (ours.observed(), theirs.observed());
+        if let Some(node) = (0..servers).find(|node| our_state[*node] != their_state[*node]) {
+            let (our_state, their_state) = (&our_state[node], &their_state[node]);
+            return Some(format!(
+                "after action {number}, {action:?}, server {node}\n  ours   {our_state:?}\n  theirs {their_state:?}"
+            ));
         }
     }
     None
@@ -393,14 +396,14 @@ fn script(seed: u64) -> (usize, bool, Vec<Action>) {
     let mut rng = Rng::keyed(seed, Domain::Schedule, 0, 0);
     let servers = [3, 5, 4, 2, 1][[0, 0, 0, 0, 1, 1, 1, 2, 3, 4][rng.below(10) as usize]];
     let pre_vote = rng.below(2) == 0;
-    let acts = 10 + rng.below(50);
-    let script = (0..acts)
+    let actions = 10 + rng.below(50);
+    let script = (0..actions)
         .map(|_| {
             let (a, b) = (rng.below(servers as u64) as usize, rng.below(servers as u64) as usize);
             match rng.below(20) {
                 0..=4 => Action::Campaign(a),
                 5..=10 => Action::Propose(a),
-                11 => Action::Beat,
+                11 => Action::Heartbeat,
                 12 if a != b => Action::Cut(a, b),
                 13 if a != b => Action::CutOneWay(a, b),
                 14 => Action::Partition(rng.below(1 << servers) as u32),
@@ -433,27 +436,27 @@ fn shrink(servers: usize, pre_vote: bool, mut script: Vec<Action>) -> Vec<Action
 #[test]
 fn both_implementations_agree_on_random_scripts() {
     let seeds = sampling::seeds(sample_or(500, 3_000));
-    let alone = seeds.end - seeds.start == 1;
+    let single_seed = seeds.end - seeds.start == 1;
     let mut committed = 0;
     for seed in seeds {
-        let (servers, pre_vote, acts) = script(seed);
-        if divergence(servers, pre_vote, &acts).is_some() {
-            let acts = shrink(servers, pre_vote, acts);
-            let how = divergence(servers, pre_vote, &acts).unwrap_or_default();
+        let (servers, pre_vote, actions) = script(seed);
+        if divergence(servers, pre_vote, &actions).is_some() {
+            let actions = shrink(servers, pre_vote, actions);
+            let report = divergence(servers, pre_vote, &actions).unwrap_or_default();
             panic!(
-                "seed {seed}: {servers} servers, pre-vote {pre_vote}, these actions reproduce it:\n  {acts:?}\n{how}\n\
+                "seed {seed}: {servers} servers, pre-vote {pre_vote}, these actions reproduce it:\n  {actions:?}\n{report}\n\
                  replay: HALAB_SEED={seed} cargo test --profile checked --test raft differential"
             );
         }
         if seed < 100 {
             let mut ours = Ensemble::<Ours>::new(servers, pre_vote);
-            for act in &acts {
-                ours.act(*act);
+            for action in &actions {
+                ours.apply(*action);
             }
-            committed += ours.seen().iter().flatten().map(|seen| seen.commit).max().unwrap_or(0);
+            committed += ours.observed().iter().flatten().map(|observed| observed.commit).max().unwrap_or(0);
         }
     }
-    assert!(alone || committed > 300, "the scripts do something: {committed} entries in a hundred of them");
+    assert!(single_seed || committed > 300, "100 scripts committed only {committed} entries");
 }
 
 /// Figure 3.7: an entry of an earlier term is not committed by counting replicas.

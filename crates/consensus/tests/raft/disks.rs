@@ -14,12 +14,12 @@ fn a_vote_is_not_answered_before_it_is_on_the_disk() {
     net.stall_disk(1, true);
     net.campaign(0);
     net.settle();
-    assert_eq!(net.server(1).vote(), Some(m(0)), "it has voted");
-    assert!(matches!(net.server(0).role(), Role::Candidate(_)), "but hasn't replied");
+    assert_eq!(net.server(1).vote(), Some(m(0)), "server 1 has voted");
+    assert!(matches!(net.server(0).role(), Role::Candidate(_)), "server 1 hasn't replied yet");
     net.crash(1, Lost::AllBut(0));
     net.nodes[1].stalled = false;
     net.start(1);
-    assert_eq!(net.server(1).vote(), None, "a power loss may take it back: nobody has relied on it");
+    assert_eq!(net.server(1).vote(), None, "a power loss may lose a vote that was never sent");
     net.campaign(0);
     net.settle();
     assert!(net.server(0).is_leader());
@@ -51,7 +51,7 @@ fn a_second_campaign_waits_for_its_own_sync() {
     assert_eq!(
         (net.server(0).term(), net.nodes[0].disk.term, net.server(1).term()),
         (2, 1, 0),
-        "it has requested no votes"
+        "the candidate has requested no votes"
     );
     net.sync_one(0);
     assert_eq!(net.server(1).vote(), Some(m(0)));
@@ -73,7 +73,7 @@ fn truncated_entries_do_not_count_as_synced() {
     assert_eq!(net.server(0).log(), net.server(1).log());
     assert_eq!((net.server(0).log().last_index(), net.server(0).synced_index()), (2, 1));
     (0..5).for_each(|_| net.sync_one(0));
-    assert_eq!(net.server(0).synced_index(), 1, "the old entries are on the disk, and they are not the log");
+    assert_eq!(net.server(0).synced_index(), 1, "the synced entries have been truncated");
     net.stall_disk(0, false);
     net.settle();
     assert_eq!(net.server(0).synced_index(), 2);
@@ -87,8 +87,8 @@ fn an_entry_is_not_acknowledged_before_it_is_on_the_disk() {
     net.stall_disk(1, true);
     let value = net.propose(0);
     net.settle();
-    assert_eq!(net.server(1).log().last_index(), 2, "the follower has it");
-    assert_eq!(net.server(0).commit(), 1, "and nobody may count on that");
+    assert_eq!(net.server(1).log().last_index(), 2, "the follower has the entry");
+    assert_eq!(net.server(0).commit(), 1, "an unsynced entry doesn't count");
     net.stall_disk(1, false);
     net.settle();
     assert_eq!(net.values(0), [value]);
@@ -102,12 +102,12 @@ fn a_leader_with_a_slow_disk_commits_through_the_others() {
     net.stall_disk(0, true);
     let value = net.propose(0);
     net.settle();
-    assert_eq!(net.values(0), [value], "two of three have it on their disks");
+    assert_eq!(net.values(0), [value], "two of three have the entry on disk");
     assert_eq!((net.server(0).synced_index(), net.server(0).log().last_index()), (1, 2));
     net.crash(2, Lost::Nothing);
     net.propose(0);
     net.settle();
-    assert_eq!(net.server(0).commit(), 2, "now its own disk is needed, and does not count yet");
+    assert_eq!(net.server(0).commit(), 2, "the quorum needs the leader's own sync");
     net.stall_disk(0, false);
     net.settle();
     assert_eq!(net.server(0).commit(), 3);
@@ -123,7 +123,7 @@ fn a_server_with_a_full_disk_withdraws_and_recovers() {
     net.propose(0);
     net.run(4 * election_time_us(&config));
     assert!(net.server(0).is_stuck() && !net.server(0).is_leader());
-    let leader = net.leader().expect("another leads");
+    let leader = net.leader().expect("another server is the leader");
     let value = net.propose(leader);
     net.run(100_000);
     assert!(net.values(leader).contains(&value));
@@ -134,7 +134,7 @@ fn a_server_with_a_full_disk_withdraws_and_recovers() {
     net.settle();
     net.crash(0, Lost::AllBut(0));
     net.start(0);
-    assert_eq!(net.server(0).log().last_index(), net.server(leader).log().last_index(), "it is all on its disk");
+    assert_eq!(net.server(0).log().last_index(), net.server(leader).log().last_index(), "the whole log is on disk");
     assert_safe(&net);
 }
 

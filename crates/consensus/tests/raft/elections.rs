@@ -18,13 +18,13 @@ fn an_ensemble_elects_a_leader_by_itself_and_another_when_it_dies() {
     net.run(2 * election_time_us(&config));
     let second = net.leader().expect("a new leader");
     assert_ne!(first, second);
-    assert_eq!(net.values(second), [value], "what was committed is there");
+    assert_eq!(net.values(second), [value], "the new leader has the committed value");
     assert_safe(&net);
 }
 
 /// §3.4: with equal timeouts, votes could split forever, which is why timeouts are random.
 #[test]
-fn a_split_vote_elects_nobody() {
+fn a_split_vote_elects_no_leader() {
     let mut net = Net::new(1, plain(), 4, 4);
     net.campaign(0);
     net.campaign(1);
@@ -54,7 +54,7 @@ fn a_server_with_an_older_log_gets_no_vote() {
     assert!(net.noted(1, refused) && net.noted(0, refused));
     assert!(
         net.noted(0, |note| matches!(note, Note::SteppedDown { why: RoleChangeReason::NewerTerm, .. })),
-        "its term counts"
+        "the candidate's newer term still deposes the leader"
     );
     net.campaign(1);
     net.settle();
@@ -97,7 +97,7 @@ fn with_pre_vote_an_isolated_server_does_not_depose_the_leader() {
         let deposed = net.noted(0, |note| matches!(note, Note::SteppedDown { .. }));
         assert_eq!(deposed, !config.pre_vote, "{config:?}");
         assert_eq!(net.server(0).term() > 1, !config.pre_vote);
-        assert_eq!(net.values(2), [value], "either way it catches up");
+        assert_eq!(net.values(2), [value], "the isolated server catches up in both cases");
         assert_safe(&net);
     }
 }
@@ -150,15 +150,15 @@ fn a_leader_that_cannot_receive_does_not_block_elections() {
 
 /// §3.3: an old leader learns of the newer term from the first reply.
 #[test]
-fn an_old_leader_steps_down_when_it_meets_a_newer_term() {
+fn an_old_leader_steps_down_when_it_sees_a_newer_term() {
     let mut net = with_leader(plain(), 3, 3);
     net.isolate(0);
     net.campaign(1);
     net.settle();
-    assert!(net.server(0).is_leader() && net.server(1).is_leader(), "two believe it, in different terms");
+    assert!(net.server(0).is_leader() && net.server(1).is_leader(), "two servers act as leader, in different terms");
     net.propose(0);
     net.settle();
-    assert_eq!(net.server(0).commit(), 1, "but only one can commit");
+    assert_eq!(net.server(0).commit(), 1, "the old leader cannot commit");
     net.heal();
     net.fire(0, Timer::Heartbeat);
     net.settle();

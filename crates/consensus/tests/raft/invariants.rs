@@ -26,9 +26,9 @@ pub struct Checks {
 }
 
 impl Checks {
-    fn expect(&mut self, holds: bool, what: impl FnOnce() -> String) {
+    fn expect(&mut self, holds: bool, message: impl FnOnce() -> String) {
         if !holds && self.violation.is_none() {
-            self.violation = Some(what());
+            self.violation = Some(message());
         }
     }
 
@@ -57,7 +57,7 @@ impl Checks {
             Effect::Note(Note::BecameLeader { term, last }) => self.elected(me, *term, *last, server),
             Effect::Send(candidate, Message::Vote { term, pre: false, granted: true }) => {
                 let first = *self.votes.entry((me, *term)).or_insert(*candidate);
-                self.expect(first == *candidate, || format!("{me:?} votes for two in term {term}"));
+                self.expect(first == *candidate, || format!("{me:?} votes for two candidates in term {term}"));
             }
             Effect::Persist(_, Write::Entries { after, entries }) => {
                 let mut before = *after;
@@ -75,12 +75,14 @@ impl Checks {
                 let last = self.committed.get(upto - 1).map(|(pos, ..)| *pos);
                 let values = self.values(upto);
                 let same = last == Some(snapshot.pos) && *snapshot.state == values;
-                self.expect(same, || format!("{me:?} restores a state that never was, at {:?}", snapshot.pos));
+                self.expect(same, || {
+                    format!("{me:?} restores a state that was never committed, at {:?}", snapshot.pos)
+                });
             }
             Effect::ReadReady { ctx, index } => {
                 let needed = self.reads.get(ctx).copied().unwrap_or(u32::MAX);
                 self.expect(*index >= needed && server.commit() >= *index, || {
-                    format!("stale read: {me:?} reads at {index} what was committed up to {needed} when asked")
+                    format!("stale read: {me:?} reads at {index}, but the commit index was {needed} at the request")
                 });
             }
             _ => {}
@@ -92,8 +94,11 @@ impl Checks {
         let mut before = disk.log.snapshot().pos;
         for (index, entry) in disk.log.entries() {
             let pos = Pos { term: entry.term, index };
-            let same = self.entries.get(&pos).is_some_and(|(prev, what)| *prev == before && *what == entry.payload);
-            self.expect(same, || format!("log matching: {me:?} finds {pos:?} behind {before:?} on its disk"));
+            let same = self
+                .entries
+                .get(&pos)
+                .is_some_and(|(prev, known_payload)| *prev == before && *known_payload == entry.payload);
+            self.expect(same, || format!("log matching: {me:?} finds {pos:?} after {before:?} on its disk"));
             before = pos;
         }
         self.expect(before.term <= disk.term, || format!("{me:?} finds {before:?} on its disk in term {}", disk.term));
@@ -104,9 +109,11 @@ impl Checks {
     fn elected(&mut self, me: MachineId, term: u32, last: Pos, server: &Raft<Value>) {
         let first = *self.leaders.entry(term).or_insert(me);
         self.expect(first == me, || format!("election safety: {first:?} and {me:?} lead in term {term}"));
-        if let Some(pos) = self.committed.iter().rev().find(|(.., by)| *by < term).map(|(pos, ..)| *pos) {
-            let has = last.index >= pos.index && (server.log().has(pos) || server.log().base() > pos.index);
-            self.expect(has, || format!("leader completeness: {me:?} leads in term {term} without {pos:?}"));
+        if let Some(pos) =
+            self.committed.iter().rev().find(|(.., commit_term)| *commit_term < term).map(|(pos, ..)| *pos)
+        {
+            let is_complete = last.index >= pos.index && (server.log().has(pos) || server.log().base() > pos.index);
+            self.expect(is_complete, || format!("leader completeness: {me:?} leads in term {term} without {pos:?}"));
         }
     }
 
@@ -116,7 +123,8 @@ impl Checks {
         if at == self.committed.len() {
             self.committed.push((pos, payload.clone(), term));
         }
-        let same = self.committed.get(at).is_some_and(|(known, what, _)| *known == pos && what == payload);
+        let same =
+            self.committed.get(at).is_some_and(|(known, known_payload, _)| *known == pos && known_payload == payload);
         let known = self.committed.get(at).map(|(known, ..)| *known);
         self.expect(same, || format!("state machine safety: {me:?} applies {pos:?} where {known:?} was applied"));
     }

@@ -38,7 +38,7 @@ struct Client {
     server: usize,
     key: u32,
     since_us: u64,
-    waits: Pending,
+    pending: Pending,
 }
 
 fn key_of(number: u32) -> u32 {
@@ -51,7 +51,7 @@ fn value(net: &Net, server: usize, key: u32) -> u32 {
 }
 
 /// Runs clients through a random fault schedule, and returns their history.
-fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
+fn client_history(seed: u64, config: Config) -> Vec<Event> {
     let mut rng = Rng::keyed(seed, Domain::Schedule, 1, 0);
     let mut net = Net::new(seed, config, SERVERS, SERVERS);
     net.latency_us = (500, [2, 20, 60][rng.below(3) as usize] * MS);
@@ -59,15 +59,15 @@ fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
     net.run(700 * MS);
     let mut events = Vec::new();
     let mut calls = 0;
-    let client = |name| Client { name, server: 0, key: 0, since_us: 0, waits: Pending::Nothing };
+    let client = |name| Client { name, server: 0, key: 0, since_us: 0, pending: Pending::Nothing };
     let mut clients: Vec<_> = (0..CLIENTS).map(client).collect();
     let mut next_name = CLIENTS;
     let end_us = net.now_us + 6_000 * MS;
     while net.now_us < end_us {
         net.run(rng.between(MS, 10 * MS));
         for client in &mut clients {
-            answers(&net, client, &mut next_name, &mut events);
-            if matches!(client.waits, Pending::Nothing) && calls < OPERATIONS && rng.below(6) == 0 {
+            record_response(&net, client, &mut next_name, &mut events);
+            if matches!(client.pending, Pending::Nothing) && calls < OPERATIONS && rng.below(6) == 0 {
                 calls += usize::from(call(&mut net, client, &mut rng, &mut events));
             }
         }
@@ -75,7 +75,7 @@ fn seen_by_clients(seed: u64, config: Config) -> Vec<Event> {
             fault(&mut net, &mut rng);
         }
     }
-    for client in clients.iter().filter(|client| !matches!(client.waits, Pending::Nothing)) {
+    for client in clients.iter().filter(|client| !matches!(client.pending, Pending::Nothing)) {
         let Client { name, server, key, .. } = *client;
         events.push(Event { at_us: net.now_us, client: name, server, key, what: What::GaveUp });
     }
@@ -97,51 +97,51 @@ fn call(net: &mut Net, client: &mut Client, rng: &mut Rng, events: &mut Vec<Even
         return false;
     }
     let writes = leads(net, server) && rng.below(2) == 0;
-    let (op, key, waits);
+    let (op, key, pending);
     if writes {
         let at_us = net.now_us;
         let number = net.propose(server);
-        (op, key, waits) = (Op::Write(number), key_of(number), Pending::Value(number));
+        (op, key, pending) = (Op::Write(number), key_of(number), Pending::Value(number));
         debug_assert_eq!(at_us, net.now_us);
     } else {
         key = rng.below(KEYS.into()) as u32;
-        let already = net.reads.len();
+        let reads_before = net.reads.len();
         let ticket = net.read(server);
-        if net.reads.len() > already && net.reads[already].2.is_none() {
-            return false; // it knows no leader, and says so at once
+        if net.reads.len() > reads_before && net.reads[reads_before].2.is_none() {
+            return false; // the server has no leader and refuses at once
         }
-        (op, waits) = (Op::Read, Pending::Ticket(ticket));
+        (op, pending) = (Op::Read, Pending::Ticket(ticket));
     }
-    (client.server, client.key, client.since_us, client.waits) = (server, key, net.now_us, waits);
+    (client.server, client.key, client.since_us, client.pending) = (server, key, net.now_us, pending);
     events.push(Event { at_us: net.now_us, client: client.name, server, key, what: What::Call(op) });
     true
 }
 
-fn answers(net: &Net, client: &mut Client, next_name: &mut usize, events: &mut Vec<Event>) {
+fn record_response(net: &Net, client: &mut Client, next_name: &mut usize, events: &mut Vec<Event>) {
     let Client { name, server, key, .. } = *client;
-    let mut tell = |what| events.push(Event { at_us: net.now_us, client: name, server, key, what });
-    let late = net.now_us > client.since_us + TIMEOUT_US;
-    match client.waits {
+    let mut record = |what| events.push(Event { at_us: net.now_us, client: name, server, key, what });
+    let timed_out = net.now_us > client.since_us + TIMEOUT_US;
+    match client.pending {
         Pending::Value(number) if net.nodes[server].server.is_some() && net.values(server).contains(&number) => {
-            tell(What::Written);
-            client.waits = Pending::Nothing;
+            record(What::Written);
+            client.pending = Pending::Nothing;
         }
         Pending::Ticket(ticket) => match net.reads.iter().find(|(_, read, _)| *read == ticket) {
             // The value comes from the state applied by now, which may be newer than the read requires.
             Some((_, _, Some(_))) if net.nodes[server].server.is_some() => {
-                tell(What::Read(value(net, server, key)));
-                client.waits = Pending::Nothing;
+                record(What::Read(value(net, server, key)));
+                client.pending = Pending::Nothing;
             }
-            None if !late => {}
+            None if !timed_out => {}
             _ => {
-                tell(What::GaveUp);
-                client.waits = Pending::Nothing;
+                record(What::GaveUp);
+                client.pending = Pending::Nothing;
                 (client.name, *next_name) = (*next_name, *next_name + 1);
             }
         },
-        Pending::Value(_) if late => {
-            tell(What::GaveUp);
-            client.waits = Pending::Nothing;
+        Pending::Value(_) if timed_out => {
+            record(What::GaveUp);
+            client.pending = Pending::Nothing;
             (client.name, *next_name) = (*next_name, *next_name + 1);
         }
         Pending::Nothing | Pending::Value(_) => {}
@@ -175,7 +175,7 @@ fn writes_and_read_index_reads_are_linearizable() {
     let seeds = seeds(400);
     let (mut operations, mut answered, mut open) = (0, 0, 0);
     for seed in seeds.clone() {
-        let events = seen_by_clients(seed, config(seed));
+        let events = client_history(seed, config(seed));
         for (key, events) in by_key(&events) {
             assert!(
                 is_linearizable(&events),
@@ -196,13 +196,13 @@ fn writes_and_read_index_reads_are_linearizable() {
 #[test]
 fn a_read_index_without_a_quorum_is_caught() {
     let found = (0..2_000).find_map(|seed| {
-        let events = seen_by_clients(seed, Config { read_index_without_quorum: true, ..config(seed) });
+        let events = client_history(seed, Config { read_index_without_quorum: true, ..config(seed) });
         let (key, events) = by_key(&events).into_iter().find(|(_, events)| !is_linearizable(events))?;
         Some((seed, key, events))
     });
     let (seed, key, events) = found.expect("a stale read, somewhere among 2000 schedules");
     println!("seed {seed}, key {key}: not linearizable, as it should be\n{}", tell(&events));
-    let intact: Vec<_> = by_key(&seen_by_clients(seed, config(seed))).into_values().collect();
+    let intact: Vec<_> = by_key(&client_history(seed, config(seed))).into_values().collect();
     assert!(intact.iter().all(|events| is_linearizable(events)), "the same schedule with the round of heartbeats");
 }
 
@@ -228,10 +228,10 @@ fn the_checker_tells_stale_reads_from_concurrent_ones() {
             event(7, 1, What::Read(4)),
         ]
     };
-    assert!(is_linearizable(&open(0)) && is_linearizable(&open(4)), "whether it happened, and when, is open");
-    let mut back = open(4);
-    back[7].what = What::Read(0);
-    assert!(!is_linearizable(&back), "but not that it is undone");
+    assert!(is_linearizable(&open(0)) && is_linearizable(&open(4)), "an unanswered write may take effect at any time");
+    let mut reverted = open(4);
+    reverted[7].what = What::Read(0);
+    assert!(!is_linearizable(&reverted), "a write that was read cannot be undone");
 }
 
 /// The newest values that a session has read.
@@ -242,15 +242,15 @@ struct Session {
 }
 
 /// Returns the position of a value among all committed values, or 0 for the initial value.
-fn place(net: &Net, number: u32) -> usize {
+fn position_of(net: &Net, number: u32) -> usize {
     net.checks.values(usize::MAX).iter().position(|known| *known == number).map_or(0, |at| at + 1)
 }
 
 impl Session {
     /// Records a read, and returns whether it is at least as new as the previous one.
-    fn sees(&mut self, key: u32, place: usize) -> bool {
-        let before = self.seen.insert(key, place).unwrap_or(0);
-        place >= before
+    fn record_read(&mut self, key: u32, position: usize) -> bool {
+        let before = self.seen.insert(key, position).unwrap_or(0);
+        position >= before
     }
 }
 
@@ -258,37 +258,40 @@ impl Session {
 /// read-your-writes. A session that changes servers doesn't.
 #[test]
 fn local_reads_of_a_session_never_go_back_unless_it_changes_servers() {
-    let (mut reads, mut own, mut back) = (0, 0, 0);
+    let (mut reads, mut own_writes, mut regressions) = (0, 0, 0);
     for seed in seeds(400) {
         let mut rng = Rng::keyed(seed, Domain::Schedule, 2, 0);
         let mut net = Net::new(seed, config(seed), SERVERS, SERVERS);
         net.latency_us = (500, 60 * MS);
         net.run(700 * MS);
-        let mut staying: Vec<Session> = (0..SERVERS).map(|_| Session::default()).collect();
+        let mut sticky: Vec<Session> = (0..SERVERS).map(|_| Session::default()).collect();
         let mut roaming = Session::default();
         let mut written: Vec<Option<u32>> = vec![None; SERVERS];
         for _ in 0..400 {
             net.run(rng.between(MS, 15 * MS));
             for server in 0..SERVERS {
                 if net.nodes[server].server.is_none() {
-                    (staying[server], written[server]) = (Session::default(), None);
+                    (sticky[server], written[server]) = (Session::default(), None);
                     continue;
                 }
                 if let Some(number) = written[server].filter(|number| net.values(server).contains(number)) {
                     // The write is acknowledged, so later reads of the session must see it.
-                    let (key, at) = (key_of(number), place(&net, number));
-                    let seen = staying[server].seen.entry(key).or_insert(0);
+                    let (key, at) = (key_of(number), position_of(&net, number));
+                    let seen = sticky[server].seen.entry(key).or_insert(0);
                     *seen = at.max(*seen);
                     written[server] = None;
-                    own += 1;
+                    own_writes += 1;
                 }
                 if written[server].is_none() && rng.below(8) == 0 && net.server(server).is_leader() {
                     written[server] = Some(net.propose(server));
                 }
                 let key = rng.below(KEYS.into()) as u32;
-                let at = place(&net, value(&net, server, key));
-                assert!(staying[server].sees(key, at), "seed {seed}: a session at server {server} goes back in {key}");
-                back += usize::from(!roaming.sees(key, at));
+                let at = position_of(&net, value(&net, server, key));
+                assert!(
+                    sticky[server].record_read(key, at),
+                    "seed {seed}: a session at server {server} reads older data for key {key}"
+                );
+                regressions += usize::from(!roaming.record_read(key, at));
                 reads += 1;
             }
             if rng.below(12) == 0 {
@@ -296,6 +299,6 @@ fn local_reads_of_a_session_never_go_back_unless_it_changes_servers() {
             }
         }
     }
-    println!("{reads} local reads, {own} own writes seen; roaming sessions went back {back} times");
-    assert!(own > 500 && back > 500, "the schedules exercise both cases: {own} {back}");
+    println!("{reads} local reads, {own_writes} own writes seen; roaming sessions went back {regressions} times");
+    assert!(own_writes > 500 && regressions > 500, "the schedules exercise both cases: {own_writes} {regressions}");
 }

@@ -16,7 +16,7 @@ fn refused(why: Busy) -> impl Fn(&Note) -> bool {
 fn members_change_one_by_one() {
     let mut net = with_leader(guarded(), 5, 3);
     net.change(0, Change::AddLearner(m(3)));
-    assert!(net.server(0).configuration().1.is_learner(m(3)), "at once");
+    assert!(net.server(0).configuration().1.is_learner(m(3)), "the change takes effect at once");
     net.change(0, Change::AddLearner(m(4)));
     assert!(net.noted(0, refused(Busy::ChangePending)));
     net.settle();
@@ -37,7 +37,7 @@ fn a_new_voter_catches_up_before_it_votes() {
     net.isolate(3);
     net.change(0, Change::AddVoter(m(3)));
     net.settle();
-    assert!(!net.server(0).configuration().1.contains(m(3)), "not yet");
+    assert!(!net.server(0).configuration().1.contains(m(3)), "the new server is not a member yet");
     let value = net.propose(0);
     net.settle();
     assert_eq!(net.values(0).last(), Some(&value), "two of three still decide");
@@ -57,7 +57,7 @@ fn adding_an_unreachable_voter_is_aborted() {
     net.change(0, Change::AddVoter(m(3)));
     net.run(3_000_000);
     assert!(net.noted(0, |note| *note == Note::CatchUpFailed { server: m(3) }));
-    assert!(net.server(0).as_leader().expect("it leads").progress.get(m(3)).is_none());
+    assert!(net.server(0).as_leader().expect("server 0 is the leader").progress.get(m(3)).is_none());
     net.change(0, Change::Remove(m(2)));
     net.settle();
     assert!(!net.server(0).configuration().1.contains(m(2)), "other changes are possible again");
@@ -113,7 +113,7 @@ fn a_leader_that_removes_itself_steps_down_when_that_is_committed() {
     net.stall_disk(1, true);
     net.change(0, Change::Remove(m(0)));
     net.settle();
-    assert!(net.server(0).is_leader(), "it goes on");
+    assert!(net.server(0).is_leader(), "the leader continues until the change commits");
     net.stall_disk(1, false);
     net.settle();
     assert!(net.server(0).is_leader(), "one of two, itself not counted, is not a majority");
@@ -174,7 +174,7 @@ fn a_learner_neither_votes_nor_campaigns_nor_counts() {
     assert_eq!(net.server(3).log().last(), net.server(0).log().last());
     assert!(!net.values(0).contains(&value), "leader and learner are not a majority of three");
     net.fire(3, Timer::Election);
-    assert_eq!(*net.server(3).role(), Role::Follower, "it doesn't campaign");
+    assert_eq!(*net.server(3).role(), Role::Follower, "a learner doesn't campaign");
     assert_safe(&net);
 }
 
@@ -197,7 +197,7 @@ fn a_learner_is_promoted() {
 fn a_wiped_server_votes_only_for_logs_as_long_as_its_old_one() {
     let mut disk = Durable::<Value>::new(Members::of([0, 1, 2].map(m)));
     disk.floor = Pos { term: 1, index: 5 };
-    let asked = |input| {
+    let outcome = |input| {
         let mut server = Raft::new(plain(), m(0), &disk);
         let mut out = Outbox::default();
         server.step(Input::Start, &mut out);
@@ -205,10 +205,10 @@ fn a_wiped_server_votes_only_for_logs_as_long_as_its_old_one() {
         let granted = |effect: &Effect<Value>| matches!(effect, Effect::Note(Note::VoteGranted { .. }));
         (server.term(), out.effects().any(granted))
     };
-    assert_eq!(asked(Input::Timer(Timer::Election)), (0, false), "it does not campaign");
-    let ask = |index| {
+    assert_eq!(outcome(Input::Timer(Timer::Election)), (0, false), "the server doesn't campaign");
+    let vote_request = |index| {
         let body = Message::RequestVote { term: 2, last: Pos { term: 1, index }, pre: false, transfer: false };
         Input::Message { from: m(1), body }
     };
-    assert_eq!((asked(ask(4)), asked(ask(5))), ((2, false), (2, true)));
+    assert_eq!((outcome(vote_request(4)), outcome(vote_request(5))), ((2, false), (2, true)));
 }

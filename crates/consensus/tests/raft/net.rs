@@ -88,7 +88,7 @@ pub struct Net {
     order: u64,
     drawn: BTreeMap<(u8, u64), u64>,
     next_read: u64,
-    next_word: u32,
+    next_value: u32,
 }
 
 impl Net {
@@ -126,7 +126,7 @@ impl Net {
             order: 0,
             drawn: BTreeMap::new(),
             next_read: 0,
-            next_word: 0,
+            next_value: 0,
         };
         (0..machines).for_each(|node| net.start(node));
         net
@@ -135,7 +135,7 @@ impl Net {
     // Observers.
 
     pub fn server(&self, node: usize) -> &Raft<Value> {
-        self.nodes[node].server.as_ref().expect("it is up")
+        self.nodes[node].server.as_ref().expect("the server is up")
     }
 
     /// The leader of the newest term that has one.
@@ -144,8 +144,8 @@ impl Net {
         (0..self.nodes.len()).filter(leads).max_by_key(|node| self.server(*node).term())
     }
 
-    pub fn noted(&self, node: usize, says: impl Fn(&Note) -> bool) -> bool {
-        self.notes.iter().any(|(_, who, note)| *who == node && says(note))
+    pub fn noted(&self, node: usize, predicate: impl Fn(&Note) -> bool) -> bool {
+        self.notes.iter().any(|(_, author, note)| *author == node && predicate(note))
     }
 
     pub fn values(&self, node: usize) -> &[u32] {
@@ -160,9 +160,9 @@ impl Net {
 
     /// Proposes a new value at this server, and returns it.
     pub fn propose(&mut self, node: usize) -> u32 {
-        self.next_word += 1;
-        self.step(node, Input::Propose(Value(self.next_word)));
-        self.next_word
+        self.next_value += 1;
+        self.step(node, Input::Propose(Value(self.next_value)));
+        self.next_value
     }
 
     pub fn read(&mut self, node: usize) -> u64 {
@@ -187,24 +187,24 @@ impl Net {
     }
 
     pub fn crash(&mut self, node: usize, lost: Lost) {
-        let it = &mut self.nodes[node];
-        if it.server.take().is_some() {
+        let machine = &mut self.nodes[node];
+        if machine.server.take().is_some() {
             let kept = if let Lost::AllBut(kept) = lost { kept } else { usize::MAX };
-            for (_, write) in std::mem::take(&mut it.unsynced).into_iter().take(kept) {
-                it.disk.apply(write);
+            for (_, write) in std::mem::take(&mut machine.unsynced).into_iter().take(kept) {
+                machine.disk.apply(write);
             }
-            it.timers.clear();
-            it.incarnation += 1;
+            machine.timers.clear();
+            machine.incarnation += 1;
         }
     }
 
     pub fn start(&mut self, node: usize) {
-        let it = &mut self.nodes[node];
-        if it.server.is_none() {
-            self.checks.restarts(m(node), &it.disk);
-            it.server = Some(Raft::new(self.config, m(node), &it.disk));
-            it.values = Rc::clone(&it.disk.log.snapshot().state);
-            it.applied = it.disk.log.base();
+        let machine = &mut self.nodes[node];
+        if machine.server.is_none() {
+            self.checks.restarts(m(node), &machine.disk);
+            machine.server = Some(Raft::new(self.config, m(node), &machine.disk));
+            machine.values = Rc::clone(&machine.disk.log.snapshot().state);
+            machine.applied = machine.disk.log.base();
             self.step(node, Input::Start);
         }
     }
@@ -302,7 +302,7 @@ impl Net {
                 self.order += 1;
                 let due = self.now_us + self.draw(Domain::Timer, node as u64).between(lo, hi);
                 self.nodes[node].timers.insert(timer, self.order);
-                self.later(
+                self.schedule(
                     due,
                     Event::Timer { node, incarnation: self.nodes[node].incarnation, timer, set: self.order },
                 );
@@ -311,7 +311,7 @@ impl Net {
                 self.nodes[node].timers.remove(&timer);
             }
             Effect::Persist(write, _) if self.nodes[node].full => {
-                self.later(self.now_us, Event::Failed { node, incarnation: self.nodes[node].incarnation, write });
+                self.schedule(self.now_us, Event::Failed { node, incarnation: self.nodes[node].incarnation, write });
             }
             Effect::Persist(id, write) => {
                 self.nodes[node].unsynced.push_back((id, write));
@@ -348,25 +348,25 @@ impl Net {
         for _ in 0..copies {
             let arrives = self.now_us + rng.between(self.latency_us.0, self.latency_us.1);
             if !dropped && self.connected(from, to) && !rng.chance_ppm(self.loss_ppm) {
-                self.later(arrives, Event::Deliver { from, to, message: message.clone() });
+                self.schedule(arrives, Event::Deliver { from, to, message: message.clone() });
             }
         }
     }
 
     fn sync_later(&mut self, node: usize, write: WriteId) {
-        let takes = self.draw(Domain::Step, node as u64).between(self.sync_us.0, self.sync_us.1);
-        let done = self.nodes[node].disk_busy_until.max(self.now_us) + takes;
+        let duration_us = self.draw(Domain::Step, node as u64).between(self.sync_us.0, self.sync_us.1);
+        let done = self.nodes[node].disk_busy_until.max(self.now_us) + duration_us;
         self.nodes[node].disk_busy_until = done;
-        self.later(done, Event::Synced { node, incarnation: self.nodes[node].incarnation, write });
+        self.schedule(done, Event::Synced { node, incarnation: self.nodes[node].incarnation, write });
     }
 
-    fn draw(&mut self, domain: Domain, who: u64) -> Rng {
-        let ordinal = self.drawn.entry((domain as u8, who)).or_default();
+    fn draw(&mut self, domain: Domain, owner: u64) -> Rng {
+        let ordinal = self.drawn.entry((domain as u8, owner)).or_default();
         *ordinal += 1;
-        Rng::keyed(self.seed, domain, who, *ordinal)
+        Rng::keyed(self.seed, domain, owner, *ordinal)
     }
 
-    fn later(&mut self, at: u64, event: Event) {
+    fn schedule(&mut self, at: u64, event: Event) {
         self.order += 1;
         self.queue.insert((at, self.order), event);
     }
@@ -380,18 +380,20 @@ impl Net {
             }
             Event::Deliver { .. } => {}
             Event::Timer { node, incarnation, timer, set } => {
-                let it = &mut self.nodes[node];
-                if it.incarnation == incarnation && it.timers.get(&timer) == Some(&set) {
-                    it.timers.remove(&timer);
+                let machine = &mut self.nodes[node];
+                if machine.incarnation == incarnation && machine.timers.get(&timer) == Some(&set) {
+                    machine.timers.remove(&timer);
                     self.step(node, Input::Timer(timer));
                 }
             }
             Event::Synced { node, incarnation, write } => {
-                let it = &mut self.nodes[node];
-                if it.incarnation == incarnation && it.unsynced.front().is_some_and(|(next, _)| *next <= write) {
-                    while it.unsynced.front().is_some_and(|(next, _)| *next <= write) {
-                        let (_, write) = it.unsynced.pop_front().expect("there is one");
-                        it.disk.apply(write);
+                let machine = &mut self.nodes[node];
+                if machine.incarnation == incarnation
+                    && machine.unsynced.front().is_some_and(|(next, _)| *next <= write)
+                {
+                    while machine.unsynced.front().is_some_and(|(next, _)| *next <= write) {
+                        let (_, write) = machine.unsynced.pop_front().expect("a write is pending");
+                        machine.disk.apply(write);
                     }
                     self.step(node, Input::Synced(write));
                 }

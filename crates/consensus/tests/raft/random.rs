@@ -49,7 +49,7 @@ struct Schedule {
     config: Config,
     machines: usize,
     voters: usize,
-    acts: Vec<(u64, Action)>,
+    actions: Vec<(u64, Action)>,
 }
 
 fn schedule(seed: u64) -> Schedule {
@@ -72,19 +72,19 @@ fn schedule(seed: u64) -> Schedule {
     // Some schedules use only a few kinds of action.
     let kinds: Vec<u64> = (0..5).map(|_| rng.below(20)).collect();
     let varied = rng.below(3) > 0;
-    let acts = 20 + rng.below(120);
-    let mut acts: Vec<_> = (0..acts)
+    let actions = 20 + rng.below(120);
+    let mut actions: Vec<_> = (0..actions)
         .map(|_| {
             let at = rng.below(HEALED_US);
             let kind = if varied { rng.below(20) } else { kinds[rng.below(5) as usize] };
-            (at, act(kind, machines, &mut rng))
+            (at, random_action(kind, machines, &mut rng))
         })
         .collect();
-    acts.sort_by_key(|(at, _)| *at);
-    Schedule { seed, config, machines, voters, acts }
+    actions.sort_by_key(|(at, _)| *at);
+    Schedule { seed, config, machines, voters, actions }
 }
 
-fn act(kind: u64, machines: usize, rng: &mut Rng) -> Action {
+fn random_action(kind: u64, machines: usize, rng: &mut Rng) -> Action {
     let server = rng.below(machines as u64) as usize;
     let other = rng.below(machines as u64) as usize;
     let lost = if rng.below(3) == 0 { Lost::Nothing } else { Lost::AllBut(rng.below(3) as usize) };
@@ -123,8 +123,8 @@ fn leaders(net: &Net) -> Vec<usize> {
     (0..net.nodes.len()).filter(leads).collect()
 }
 
-fn execute(net: &mut Net, act: Action) {
-    match act {
+fn execute(net: &mut Net, action: Action) {
+    match action {
         Action::Propose => leaders(net).into_iter().for_each(|leader| _ = net.propose(leader)),
         Action::Read(server) => _ = net.read(server),
         Action::Crash(server, lost) => net.crash(server, lost),
@@ -132,14 +132,14 @@ fn execute(net: &mut Net, act: Action) {
         Action::Start(server) => net.start(server),
         Action::CutOneWay(from, to) => net.cut(from, to),
         Action::Partition(side) => net.partition(side),
-        Action::CutOffLeader(with) => {
+        Action::CutOffLeader(companion) => {
             if let Some(leader) = net.leader() {
-                net.partition(1 << leader | with.map_or(0, |with| 1 << with));
+                net.partition(1 << leader | companion.map_or(0, |companion| 1 << companion));
             }
         }
         Action::Heal => net.heal(),
-        Action::Network(loss, doubled, slowest) => {
-            (net.loss_ppm, net.duplicate_ppm, net.latency_us) = (loss, doubled, (500, slowest));
+        Action::Network(loss, duplicates, slowest) => {
+            (net.loss_ppm, net.duplicate_ppm, net.latency_us) = (loss, duplicates, (500, slowest));
         }
         Action::Disks(slowest) => net.sync_us = (100, slowest),
         Action::Full(server, full) => net.nodes[server].full = full,
@@ -155,13 +155,13 @@ fn execute(net: &mut Net, act: Action) {
 }
 
 /// Runs a schedule, and returns its event counts or the first violation.
-fn run(schedule: &Schedule) -> Result<Tally, String> {
+fn run(schedule: &Schedule) -> Result<EventCounts, String> {
     let mut net = Net::new(schedule.seed, schedule.config, schedule.machines, schedule.voters);
-    for (at, act) in &schedule.acts {
+    for (at, action) in &schedule.actions {
         net.run(at - net.now_us);
-        execute(&mut net, *act);
+        execute(&mut net, *action);
         if let Some(violation) = &net.checks.violation {
-            return Err(format!("{violation}, at {at} µs, with or before {act:?}"));
+            return Err(format!("{violation}, at {at} µs, with or before {action:?}"));
         }
     }
     net.run(HEALED_US - net.now_us);
@@ -172,12 +172,12 @@ fn run(schedule: &Schedule) -> Result<Tally, String> {
         net.start(server);
     }
     check_recovery(&mut net)?;
-    net.checks.violation.take().map_or_else(|| Ok(Tally::of(&net)), Err)
+    net.checks.violation.take().map_or_else(|| Ok(EventCounts::from_net(&net)), Err)
 }
 
 /// Counts of the events that the schedules are meant to provoke.
 #[derive(Clone, Copy, Debug, Default)]
-struct Tally {
+struct EventCounts {
     committed: usize,
     elections: usize,
     conflicts: usize,
@@ -189,9 +189,9 @@ struct Tally {
     reads: usize,
 }
 
-impl Tally {
-    fn of(net: &Net) -> Self {
-        let count = |says: fn(&Note) -> bool| net.notes.iter().filter(|(.., note)| says(note)).count();
+impl EventCounts {
+    fn from_net(net: &Net) -> Self {
+        let count = |predicate: fn(&Note) -> bool| net.notes.iter().filter(|(.., note)| predicate(note)).count();
         Self {
             committed: net.checks.committed.len(),
             elections: count(|note| matches!(note, Note::BecameLeader { .. })),
@@ -232,11 +232,11 @@ fn check_recovery(net: &mut Net) -> Result<(), String> {
             return Ok(());
         }
     }
-    Err("healed, and nothing is committed everywhere".to_owned())
+    Err("the ensemble did not recover: no new value reached all members".to_owned())
 }
 
 /// Returns the violation, or the message of a failed assertion inside Raft.
-fn fails(schedule: &Schedule) -> Option<String> {
+fn failure(schedule: &Schedule) -> Option<String> {
     match catch_unwind(AssertUnwindSafe(|| run(schedule))) {
         Ok(result) => result.err(),
         Err(panic) => {
@@ -248,37 +248,37 @@ fn fails(schedule: &Schedule) -> Option<String> {
 
 /// Removes the actions that the failure doesn't need.
 fn shrink(schedule: &Schedule) -> Schedule {
-    let mut small = schedule.clone();
-    let mut step = small.acts.len().div_ceil(2).max(1);
+    let mut shrunk = schedule.clone();
+    let mut step = shrunk.actions.len().div_ceil(2).max(1);
     let mut tries = 0;
     loop {
         let mut at = 0;
-        while at < small.acts.len() && tries < 400 {
-            let mut fewer = small.clone();
-            fewer.acts.drain(at..(at + step).min(fewer.acts.len()));
+        while at < shrunk.actions.len() && tries < 400 {
+            let mut fewer = shrunk.clone();
+            fewer.actions.drain(at..(at + step).min(fewer.actions.len()));
             tries += 1;
-            if fails(&fewer).is_some() { small = fewer } else { at += step }
+            if failure(&fewer).is_some() { shrunk = fewer } else { at += step }
         }
         if step == 1 {
-            return small;
+            return shrunk;
         }
         step = step.div_ceil(2);
     }
 }
 
 fn report(schedule: &Schedule) -> ! {
-    let loud = std::panic::take_hook();
+    let hook = std::panic::take_hook();
     std::panic::set_hook(Box::new(|_| {}));
-    let small = shrink(schedule);
-    let what = fails(&small).unwrap_or_default();
-    std::panic::set_hook(loud);
-    let mut acts = String::new();
-    for (at, act) in &small.acts {
-        let _ = writeln!(acts, "  {at:>8} µs {act:?}");
+    let shrunk = shrink(schedule);
+    let violation = failure(&shrunk).unwrap_or_default();
+    std::panic::set_hook(hook);
+    let mut actions = String::new();
+    for (at, action) in &shrunk.actions {
+        let _ = writeln!(actions, "  {at:>8} µs {action:?}");
     }
-    let Schedule { seed, config, machines, voters, .. } = small;
+    let Schedule { seed, config, machines, voters, .. } = shrunk;
     panic!(
-        "{what}\nseed {seed}, {machines} machines, {voters} voters, {config:?}; these actions reproduce it:\n{acts}\
+        "{violation}\nseed {seed}, {machines} machines, {voters} voters, {config:?}; these actions reproduce it:\n{actions}\
          replay: HALAB_SEED={seed} cargo test --profile checked --test raft random::"
     );
 }
@@ -287,15 +287,15 @@ fn report(schedule: &Schedule) -> ! {
 fn random_faults_lose_no_committed_entry_and_the_ensemble_recovers() {
     let seeds = seeds(sample_or(2_000, 10_000));
     let tried = (seeds.end - seeds.start) as usize;
-    let mut tally = Tally::default();
+    let mut counts = EventCounts::default();
     for seed in seeds {
         let schedule = schedule(seed);
         if let Ok(Ok(more)) = catch_unwind(AssertUnwindSafe(|| run(&schedule))) {
-            tally.add(more);
+            counts.add(more);
         } else {
             report(&schedule);
         }
     }
-    let seldom = tally.fields().into_iter().any(|times| *times < tried / 50) || tally.committed < 5 * tried;
-    assert!(tried == 1 || !seldom, "in {tried} schedules, too little happened: {tally:?}");
+    let too_rare = counts.fields().into_iter().any(|times| *times < tried / 50) || counts.committed < 5 * tried;
+    assert!(tried == 1 || !too_rare, "in {tried} schedules, too little happened: {counts:?}");
 }

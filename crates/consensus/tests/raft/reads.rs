@@ -29,7 +29,7 @@ fn a_deposed_leader_does_not_answer_a_read() {
         net.settle();
         net.propose(1);
         net.settle();
-        assert!(matches!(net.server(0).role(), Role::Leader(_)), "it still believes");
+        assert!(matches!(net.server(0).role(), Role::Leader(_)), "the deposed leader hasn't noticed");
         let read = net.read(0);
         net.settle();
         let stale = net.checks.violation.clone();
@@ -37,7 +37,7 @@ fn a_deposed_leader_does_not_answer_a_read() {
         net.heal();
         net.heartbeat();
         if !broken {
-            assert_eq!(net.reads, [(0, read, None)], "refused, as soon as it knows");
+            assert_eq!(net.reads, [(0, read, None)], "the read is refused when the leader steps down");
         }
     }
 }
@@ -51,7 +51,7 @@ fn a_new_leader_delays_reads_until_its_first_entry_is_committed() {
         Some(|from, _, message| from == 0 && matches!(message, Message::Append { entries, .. } if entries.is_empty()));
     net.settle();
     assert_eq!(net.values(0), [value]);
-    assert_eq!(net.server(1).commit(), 1, "the others have it, and do not know that it is committed");
+    assert_eq!(net.server(1).commit(), 1, "the followers don't have the new commit index");
     net.crash(0, Lost::Nothing);
     net.drop_filter = Some(|from, _, message| from == 1 && matches!(message, Message::Append { .. }));
     net.campaign(1);
@@ -76,7 +76,7 @@ fn a_follower_waits_until_it_has_applied_the_read_index() {
     net.settle();
     let read = net.read(2);
     net.settle();
-    assert_eq!(net.reads, [], "it knows the index, and has not applied so much");
+    assert_eq!(net.reads, [], "the follower hasn't applied the read index yet");
     net.drop_filter = None;
     net.heartbeat();
     net.heartbeat();

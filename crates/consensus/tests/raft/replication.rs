@@ -17,7 +17,7 @@ fn an_entry_on_a_majority_is_committed_and_applied_everywhere() {
     let values = [net.propose(0), net.propose(0)];
     net.settle();
     assert_eq!(net.values(0), values);
-    assert_eq!(net.values(2), values, "the commit is told at once");
+    assert_eq!(net.values(2), values, "the commit index is sent at once");
     assert_eq!(net.values(4), [0; 0]);
     net.heal();
     net.heartbeat();
@@ -60,12 +60,8 @@ fn an_old_entry_on_a_majority_is_not_committed_by_counting() {
         net.step(follower, Input::Message { from: m(0), body: append });
     }
     net.settle();
-    assert!([0, 1, 2, 3].iter().all(|server| net.server(*server).log().has(old)), "four of five have it");
-    assert_eq!(
-        net.server(0).commit(),
-        0,
-        "and it is not committed; since its crash it does not know of anything that is"
-    );
+    assert!([0, 1, 2, 3].iter().all(|server| net.server(*server).log().has(old)), "four of five have the entry");
+    assert_eq!(net.server(0).commit(), 0, "the entry is not committed, and the restart reset the commit index");
     // In (d), S5 would be elected and overwrite it. This is (e): S1 replicates an entry of its own term, which commits
     // both.
     net.drop_filter = None;
@@ -87,7 +83,7 @@ fn an_old_entry_on_a_majority_can_be_overwritten() {
     net.drop_filter = Some(|from, _, message| from == 2 && matches!(message, Message::Append { .. }));
     net.campaign(2);
     net.settle();
-    assert!(net.server(2).is_leader(), "it leads in term 2, and its entry is on its own disk only");
+    assert!(net.server(2).is_leader(), "server 2 leads term 2 with an unreplicated entry");
     net.isolate(2);
     net.start(0);
     net.drop_filter = Some(|_, _, message| carries_newer(message, 2));
@@ -104,11 +100,11 @@ fn an_old_entry_on_a_majority_can_be_overwritten() {
     net.drop_filter = None;
     net.heal();
     net.heartbeat();
-    assert!(!net.server(2).is_leader(), "it learns of the newer term, and asks in the next one");
+    assert!(!net.server(2).is_leader(), "server 2 steps down on seeing the newer term");
     net.campaign(2);
     net.settle();
     assert!(net.server(2).is_leader());
-    assert!(net.server(1).log().has(Pos { term: 2, index: 2 }), "the newer one wins");
+    assert!(net.server(1).log().has(Pos { term: 2, index: 2 }), "the newer entry wins");
     assert!(net.noted(1, |note| matches!(note, Note::ConflictRepaired { .. })));
     assert_safe(&net);
 }
@@ -131,9 +127,9 @@ fn conflicts_are_found_in_one_step_for_each_term() {
     net.heartbeat();
     assert_eq!(net.server(0).log(), net.server(2).log());
     let refused = net.kinds[&Kind::AppendRefused];
-    assert!(refused <= 3, "one for the old term, one for the place, one spare: {refused}");
+    assert!(refused <= 3, "one for the old term, one for the index, one spare: {refused}");
     let repaired = |note: &Note| matches!(note, Note::ConflictRepaired { dropped: 400, .. });
-    assert!(net.noted(0, repaired), "all of the wrong tail goes at once");
+    assert!(net.noted(0, repaired), "the conflicting tail is truncated at once");
     assert_eq!(net.values(0), net.values(2));
     assert_safe(&net);
 }
@@ -162,7 +158,7 @@ fn a_follower_with_many_newer_terms_is_repaired_as_fast() {
 
 /// A delayed append must not truncate later entries, which may have been acknowledged.
 #[test]
-fn a_message_that_comes_late_or_twice_changes_nothing() {
+fn a_message_that_is_delayed_or_duplicated_changes_nothing() {
     let mut net = with_leader(plain(), 3, 3);
     let old = {
         let log = net.server(0).log();
@@ -224,17 +220,18 @@ fn a_reply_from_an_earlier_term_is_ignored() {
 #[test]
 fn a_follower_is_not_flooded() {
     let mut net = with_leader(Config { append_entries: 4, inflight: 3, ..guarded() }, 3, 3);
-    let (mut most, mut under_way) = (0, 0);
+    let (mut max_in_flight, mut in_flight) = (0, 0);
     net.stall_disk(1, true);
     for _ in 0..100 {
         net.propose(0);
-        let progress = net.server(0).as_leader().and_then(|leader| leader.progress.get(m(1))).expect("it leads");
+        let progress =
+            net.server(0).as_leader().and_then(|leader| leader.progress.get(m(1))).expect("server 0 is the leader");
         if let ha_lab_consensus::raft::Flow::Replicate { inflight } = &progress.flow {
-            under_way = inflight.len();
+            in_flight = inflight.len();
         }
-        most = most.max(under_way);
+        max_in_flight = max_in_flight.max(in_flight);
     }
-    assert_eq!(most, 3);
+    assert_eq!(max_in_flight, 3);
     net.settle();
     net.stall_disk(1, false);
     net.settle();

@@ -33,7 +33,7 @@ fn a_server_restarts_from_its_snapshot() {
     net.settle();
     net.crash(1, Lost::AllBut(0));
     net.start(1);
-    assert_eq!(net.values(1), values, "without asking anybody");
+    assert_eq!(net.values(1), values, "the state is restored from the local snapshot");
     assert_eq!(net.server(1).commit(), 6);
     assert_safe(&net);
 }

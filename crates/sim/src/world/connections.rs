@@ -19,11 +19,11 @@ impl<S: System> World<S> {
         self.next_message += 1;
         let brief = body.brief();
         let segment: Segment<S> = Segment { id, brief, body };
-        let Some(known) = self.connections.get_mut(pair).filter(|known| known.ends[side] == EndState::Open) else {
+        let Some(state) = self.connections.get_mut(pair).filter(|state| state.ends[side] == EndState::Open) else {
             return self.send_unconnected(pair, side, segment, sink);
         };
-        let connection = known.id;
-        let direction = &mut known.directions[side];
+        let connection = state.id;
+        let direction = &mut state.directions[side];
         let stalled = direction.stalled_since.is_some();
         let duration_us = if stalled { None } else { self.network.transmit(from, to) };
         if let Some(duration_us) = duration_us.filter(|duration_us| *duration_us < self.connection_timeout_us) {
@@ -45,15 +45,15 @@ impl<S: System> World<S> {
     fn send_unconnected(&mut self, pair: Pair, side: usize, segment: Segment<S>, sink: &mut impl Sink<S>) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
         let Segment { id, brief, .. } = segment;
-        let known = self.connections.get(pair).map(|known| (known.id, known.ends[side], known.stale[side]));
-        if let Some((connection, EndState::Closed, true)) = known {
+        let state = self.connections.get(pair).map(|state| (state.id, state.ends[side], state.stale[side]));
+        if let Some((connection, EndState::Closed, true)) = state {
             // The sender is using a connection that the other end has replaced, so it gets a reset.
             self.emit(sink, Event::Sent { id, from, to, wire: Wire::Connection, arrives: self.now, brief });
             self.emit(sink, Event::Lost { id, from, to, why: Loss::Closed });
             return self.send_close(connection, to, from, CloseReason::Reset);
         }
         self.emit(sink, Event::Sent { id, from, to, wire: Wire::Connection, arrives: SimTime::NEVER, brief });
-        if !matches!(known, Some((_, EndState::Opening, _))) {
+        if !matches!(state, Some((_, EndState::Opening, _))) {
             self.open(pair, from, sink);
         }
         self.hold(pair, side, segment, sink);
@@ -61,9 +61,9 @@ impl<S: System> World<S> {
 
     pub(super) fn hold(&mut self, pair: Pair, side: usize, segment: Segment<S>, sink: &mut impl Sink<S>) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
-        let known = self.connections.get_mut(pair).expect("the connection was just opened");
-        let connection = known.id;
-        let direction = &mut known.directions[side];
+        let state = self.connections.get_mut(pair).expect("the connection was just opened");
+        let connection = state.id;
+        let direction = &mut state.directions[side];
         let id = segment.id;
         if direction.held.len() < limits::LANE {
             // Keep send order: a segment in flight when the link was cut is held later than segments sent after it.
@@ -106,10 +106,10 @@ impl<S: System> World<S> {
     /// Sends the handshake, retrying on loss until the connection timeout.
     fn send_syn(&mut self, pair: Pair, side: usize) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
-        let known = self.connections.get(pair).expect("the connecting side has a connection");
-        let (connection, gives_up) = (known.id, known.opened_at.after(self.connection_timeout_us));
+        let state = self.connections.get(pair).expect("the connecting side has a connection");
+        let (connection, deadline) = (state.id, state.opened_at.after(self.connection_timeout_us));
         match self.segment_latency(from, to) {
-            Some(duration_us) if self.now.after(duration_us) < gives_up => {
+            Some(duration_us) if self.now.after(duration_us) < deadline => {
                 self.queue.push(self.now.after(duration_us), Scheduled::Syn { connection, from, to });
             }
             _ => self.schedule_retransmit(pair, side),
@@ -118,29 +118,30 @@ impl<S: System> World<S> {
 
     pub(super) fn syn_arrives(&mut self, id: u64, from: MachineId, to: MachineId, sink: &mut impl Sink<S>) {
         let pair = Pair::new(from, to);
-        let (caller, called) = (pair.side(from), pair.side(to));
-        let known = self.connections.get(pair).filter(|connection| connection.id == id);
-        if known.is_none_or(|connection| connection.ends[caller] != EndState::Opening) {
+        let (client_side, server_side) = (pair.side(from), pair.side(to));
+        let state = self.connections.get(pair).filter(|connection| connection.id == id);
+        if state.is_none_or(|connection| connection.ends[client_side] != EndState::Opening) {
             return;
         }
         let status = self.machines[to.index()].status;
         if !self.network.passes(from, to) || !status.has_os() {
-            return self.schedule_retransmit(pair, caller);
+            return self.schedule_retransmit(pair, client_side);
         }
         if !status.has_process() {
             return self.send_close(id, to, from, CloseReason::Refused);
         }
-        let answer = self.segment_latency(to, from).map(|duration_us| self.now.after(duration_us));
+        let syn_ack_at = self.segment_latency(to, from).map(|duration_us| self.now.after(duration_us));
         let connection = self.connections.get_mut(pair).expect("the connection exists");
-        let was_stale = std::mem::take(&mut connection.stale[called]);
-        let was_open = std::mem::replace(&mut connection.ends[called], EndState::Open) == EndState::Open;
-        match answer {
-            Some(answered) => {
-                // What this end sends from now on arrives behind its answer.
-                connection.directions[called].last_arrival = connection.directions[called].last_arrival.max(answered);
-                self.queue.push(answered, Scheduled::SynAck { connection: id, from: to, to: from });
+        let was_stale = std::mem::take(&mut connection.stale[server_side]);
+        let was_open = std::mem::replace(&mut connection.ends[server_side], EndState::Open) == EndState::Open;
+        match syn_ack_at {
+            Some(arrives) => {
+                // Later segments from this end must arrive after its SYN-ACK.
+                connection.directions[server_side].last_arrival =
+                    connection.directions[server_side].last_arrival.max(arrives);
+                self.queue.push(arrives, Scheduled::SynAck { connection: id, from: to, to: from });
             }
-            None => self.schedule_retransmit(pair, caller),
+            None => self.schedule_retransmit(pair, client_side),
         }
         if was_stale {
             self.notify_closed(to, from, CloseReason::Reset, sink);
@@ -173,26 +174,27 @@ impl<S: System> World<S> {
     /// acknowledgement reveals their loss (RFC 2018), so they need no timeout of their own.
     fn send_held(&mut self, pair: Pair, side: usize, sink: &mut impl Sink<S>) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
-        let Some(connection) = self.connections.get(pair).filter(|known| known.ends[side] == EndState::Open) else {
+        let Some(connection) = self.connections.get(pair).filter(|state| state.ends[side] == EndState::Open) else {
             return;
         };
         let id = connection.id;
         if connection.directions[side].held.is_empty() {
             return;
         }
-        let mut first = if self.machines[to.index()].status.has_os() { self.segment_latency(from, to) } else { None };
+        let mut first_latency_us =
+            if self.machines[to.index()].status.has_os() { self.segment_latency(from, to) } else { None };
         let direction = &mut self.connections.get_mut(pair).expect("the connection exists").directions[side];
-        if first.is_none() {
-            let gives_up =
+        if first_latency_us.is_none() {
+            let timed_out =
                 direction.stalled_since.is_some_and(|since| self.now.since(since) >= self.connection_timeout_us);
-            if gives_up {
+            if timed_out {
                 return self.close_end(id, to, from, CloseReason::TimedOut, sink);
             }
             return self.schedule_retransmit(pair, side);
         }
         direction.reset_backoff();
         for segment in std::mem::take(&mut direction.held) {
-            let duration_us = first.take().or_else(|| self.segment_latency(from, to)).unwrap_or(0);
+            let duration_us = first_latency_us.take().or_else(|| self.segment_latency(from, to)).unwrap_or(0);
             let direction = &mut self.connections.get_mut(pair).expect("the connection exists").directions[side];
             let arrives = self.now.after(duration_us).max(direction.last_arrival);
             direction.last_arrival = arrives;
@@ -210,16 +212,16 @@ impl<S: System> World<S> {
     #[cold]
     fn schedule_retransmit(&mut self, pair: Pair, side: usize) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
-        let known = self.connections.get_mut(pair).expect("a retransmission belongs to a connection");
-        let connection = known.id;
-        let direction = &mut known.directions[side];
+        let state = self.connections.get_mut(pair).expect("a retransmission belongs to a connection");
+        let connection = state.id;
+        let direction = &mut state.directions[side];
         let since = *direction.stalled_since.get_or_insert(self.now);
         let pause_us = direction.backoff_us;
         direction.backoff_us = (pause_us * 2).min(limits::RETRANSMIT_MAX_US);
-        let again = self.now.after(pause_us).min(since.after(self.connection_timeout_us));
+        let retry_at = self.now.after(pause_us).min(since.after(self.connection_timeout_us));
         // Wait for the segments in flight, so that they keep their order.
-        let again = again.max(direction.last_arrival).max(self.now);
-        self.queue.push(again, Scheduled::Retransmit { connection, from, to });
+        let retry_at = retry_at.max(direction.last_arrival).max(self.now);
+        self.queue.push(retry_at, Scheduled::Retransmit { connection, from, to });
     }
 
     pub(super) fn segment_arrives(
@@ -334,7 +336,7 @@ impl<S: System> World<S> {
         for (pair, id) in self.connections_of(machine) {
             let side = pair.side(machine);
             let is_flushed =
-                |known: &Connection<S>| known.ends[side] == EndState::Open && known.directions[side].held.is_empty();
+                |state: &Connection<S>| state.ends[side] == EndState::Open && state.directions[side].held.is_empty();
             if self.connections.get(pair).is_some_and(is_flushed) {
                 self.send_close(id, machine, pair.other(machine), CloseReason::Refused);
                 self.discard_end(pair, side, sink);
@@ -348,17 +350,17 @@ impl<S: System> World<S> {
             return;
         }
         let Delivery::Arrives(duration_us) = self.network.draw(from, to) else {
-            let again = self.now.after(limits::RETRANSMIT_FIRST_US);
-            return self.queue.push(again, Scheduled::CloseRetransmit { connection, from, to, reason });
+            let retry_at = self.now.after(limits::RETRANSMIT_FIRST_US);
+            return self.queue.push(retry_at, Scheduled::CloseRetransmit { connection, from, to, reason });
         };
         let pair = Pair::new(from, to);
         let mut at = self.now.after(duration_us);
-        if let Some(known) = self.connections.get_mut(pair).filter(|known| known.id == connection) {
+        if let Some(state) = self.connections.get_mut(pair).filter(|state| state.id == connection) {
             let side = pair.side(from);
-            at = at.max(known.directions[side].last_arrival);
-            if reason == CloseReason::Refused && known.ends[side] == EndState::Open {
+            at = at.max(state.directions[side].last_arrival);
+            if reason == CloseReason::Refused && state.ends[side] == EndState::Open {
                 // Segments still in flight will each be answered with a reset, which must not overtake the refusal.
-                known.directions[side].last_arrival = at;
+                state.directions[side].last_arrival = at;
             }
         }
         self.queue.push(at, Scheduled::Close { connection, peer: from, to, reason });

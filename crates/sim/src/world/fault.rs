@@ -170,21 +170,21 @@ impl<S: System> Fault<S> {
 impl<S: System> StableHash for Fault<S> {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let (tag, _, scope, detail) = self.describe();
-        let who = match scope {
+        let target = match scope {
             Scope::Machine(m) => u64::from(m.number()),
             Scope::Way(a, b) | Scope::Link(a, b) => u64::from(a.number()) << 8 | u64::from(b.number()),
             Scope::Network => 0,
         };
-        sink(tag << 32 | who);
-        let what = match detail {
+        sink(tag << 32 | target);
+        let parameters = match detail {
             Detail::None => 0,
             Detail::Number(_, number) => number.cast_unsigned(),
-            Detail::Numbers([(_, one), (_, other)]) => Micros::from(one) << 32 | Micros::from(other),
+            Detail::Numbers([(_, first), (_, second)]) => Micros::from(first) << 32 | Micros::from(second),
             Detail::Switch(_, on) => on.into(),
             Detail::Groups(groups) => groups,
             Detail::Command(command) => return command.words(sink),
         };
-        sink(what);
+        sink(parameters);
     }
 }
 

@@ -61,7 +61,7 @@ impl<S: System> World<S> {
 
     /// Every connection of a machine: (pair, connection id).
     pub(super) fn connections_of(&self, id: MachineId) -> Vec<(Pair, u64)> {
-        self.connections.of(id).map(|(pair, connection)| (pair, connection.id)).collect()
+        self.connections.of_machine(id).map(|(pair, connection)| (pair, connection.id)).collect()
     }
 
     pub(super) fn crash_process(&mut self, id: MachineId, sink: &mut impl Sink<S>) {
@@ -81,18 +81,18 @@ impl<S: System> World<S> {
     pub(super) fn crash_machine(
         &mut self,
         id: MachineId,
-        lose: impl Fn(&mut Machine<S>) -> usize,
+        drop_writes: impl Fn(&mut Machine<S>) -> usize,
         sink: &mut impl Sink<S>,
     ) {
         if self.machines[id.index()].status == Status::Down {
-            lose(&mut self.machines[id.index()]);
+            drop_writes(&mut self.machines[id.index()]);
             return;
         }
         for (pair, _) in self.connections_of(id) {
             self.discard_end(pair, pair.side(id), sink);
         }
         let machine = &mut self.machines[id.index()];
-        let lost = lose(machine);
+        let lost = drop_writes(machine);
         machine.clear_volatile_state();
         self.set_status(id, Status::Down, lost, sink);
     }

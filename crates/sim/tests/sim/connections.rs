@@ -25,7 +25,7 @@ fn a_machine_crash_is_silent() {
     let mut harness = connected(1);
     harness.fault(Fault::MachineCrash(B)).until(100_000);
     assert_eq!(harness.closed(A), []);
-    assert!(harness.world.believes_connected(A, B), "it has no way to know");
+    assert!(harness.world.believes_connected(A, B), "a silent crash sends no notification");
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn a_slow_handshake_times_out_on_time() {
     let mut harness = Harness::new(1, 2, 4_000, 4_000);
     harness.fault(Fault::MachineCrash(B)).command(A, Op::Stream { to: B, number: 1 }).until(60_000);
     assert_eq!(harness.closed(A), [(5_000 * MS, CloseReason::TimedOut)]);
-    // The reply leaves in time, but meets a cut after the timeout. The attempt must end then, not in the past.
+    // The reply leaves in time, but the link is cut while it is in flight, after the timeout. The attempt must end then, not in the past.
     let mut harness = Harness::new(1, 2, 3_000, 3_000);
     harness.command(A, Op::Stream { to: B, number: 1 }).until(4_000).fault(Fault::Cut(B, A)).until(60_000);
     assert_eq!(harness.closed(A), [(6_000 * MS, CloseReason::TimedOut)]);
@@ -70,7 +70,7 @@ fn messages_sent_before_a_crash_arrive_before_the_reset() {
         assert_eq!(harness.received(B), [0, 1], "{fault:?}");
         let closed = harness.closed(B);
         assert_eq!(closed.len(), usize::from(fault == Fault::ProcessCrash(A)));
-        assert!(closed.iter().all(|(at, _)| *at >= harness.when(B, received(A, 1)).expect("it was heard")));
+        assert!(closed.iter().all(|(at, _)| *at >= harness.when(B, received(A, 1)).expect("the message was received")));
     }
 }
 
@@ -89,7 +89,7 @@ fn on_a_connection_loss_becomes_delay() {
     let mut harness = Harness::new(3, 2, 1, 1);
     harness.fault(Fault::Loss(A, B, 300_000)).command(A, Op::Streams { to: B, count: 100 }).until(60_000);
     assert_eq!(harness.received(B), (0..100).collect::<Vec<_>>());
-    let last = harness.when(B, received(A, 99)).expect("it was heard");
+    let last = harness.when(B, received(A, 99)).expect("the message was received");
     assert!(last >= limits::RETRANSMIT_FIRST_US, "a hundred segments, three in ten lost: {last} µs");
 }
 
@@ -139,7 +139,7 @@ fn a_link_that_loses_everything_ends_its_connections_by_timeout() {
     assert_eq!(harness.closed(A), [(5_100 * MS, CloseReason::TimedOut)]);
     assert_eq!(harness.received(B), [0]);
     harness.command(A, Op::Stream { to: B, number: 9 }).until(120_000);
-    assert_eq!(harness.closed(A)[1..], [(65_000 * MS, CloseReason::TimedOut)], "nor can a new one be opened");
+    assert_eq!(harness.closed(A)[1..], [(65_000 * MS, CloseReason::TimedOut)], "a new connection times out too");
 }
 
 #[test]
@@ -149,18 +149,18 @@ fn a_cut_connection_stalls_and_resumes_by_retransmission() {
     assert_eq!(harness.received(B), [0]);
     harness.fault(Fault::Mend(A, B)).until(4_000);
     assert_eq!(harness.received(B), [0, 0, 1, 2]);
-    // Retransmissions after 200, 600 and 1400 ms; the third finds the link mended.
+    // Retransmissions after 200, 600 and 1400 ms; the third finds the link restored.
     assert_eq!(harness.when(B, received(A, 2)), Some(1_501 * MS));
     assert_eq!(harness.closed(A), []);
 }
 
 #[test]
-fn a_segment_that_meets_the_cut_on_its_way_is_sent_again() {
+fn a_segment_in_flight_when_the_link_is_cut_is_retransmitted() {
     let mut harness = Harness::new(1, 2, 50, 50);
     harness.command(A, Op::Stream { to: B, number: 0 }).until(1_000);
     harness.command(A, Op::Stream { to: B, number: 1 }).until(1_020).fault(Fault::Cut(A, B)).until(1_100);
     harness.fault(Fault::Mend(A, B)).until(3_000);
-    assert_eq!(harness.when(B, received(A, 1)), Some(1_300 * MS), "lost at 1050, again at 1250, 50 ms on its way");
+    assert_eq!(harness.when(B, received(A, 1)), Some(1_300 * MS), "lost at 1050, resent at 1250, 50 ms in flight");
 }
 
 #[test]
@@ -181,7 +181,7 @@ fn the_trace_gives_a_segments_arrival_time_when_it_is_sent() {
     let mut harness = connected(1);
     harness.command(A, Op::Stream { to: B, number: 1 }).until(200).fault(Fault::Cut(A, B));
     harness.command(A, Op::Stream { to: B, number: 2 }).until(300).fault(Fault::Mend(A, B)).until(1_000);
-    let told: Vec<_> = harness
+    let announced: Vec<_> = harness
         .trace
         .iter()
         .filter_map(|(at, event)| match event {
@@ -193,15 +193,15 @@ fn the_trace_gives_a_segments_arrival_time_when_it_is_sent() {
     let due = |at_ms| Some(SimTime::from_us(at_ms * MS));
     let never = Some(SimTime::NEVER);
     let expected = [
-        (0, 0, never), // it waits for the handshake
+        (0, 0, never), // held for the handshake
         (0, 0, None),
         (2 * MS, 0, due(3)),
-        (100 * MS, 1, due(101)), // told once
-        (200 * MS, 2, never),    // it waits for the link
+        (100 * MS, 1, due(101)), // announced once
+        (200 * MS, 2, never),    // held while the link is cut
         (200 * MS, 2, None),
         (400 * MS, 2, due(401)),
     ];
-    assert_eq!(told, expected);
+    assert_eq!(announced, expected);
 }
 
 #[test]
@@ -292,12 +292,12 @@ fn every_message_either_arrives_on_time_or_is_lost() {
         }
         harness.fault(Fault::Heal).fault(Fault::Loss(A, B, 0)).fault(Fault::Loss(B, C, 0)).fault(Fault::Loss(A, C, 0));
         harness.until(200_000);
-        let mut ends = std::collections::BTreeMap::new();
+        let mut outcomes = std::collections::BTreeMap::new();
         let mut due = std::collections::BTreeMap::new();
         for (at, event) in &harness.trace {
             match event {
                 Event::Sent { id, arrives, .. } => {
-                    assert!(ends.insert(*id, 0).is_none(), "seed {seed}: {id} sent twice");
+                    assert!(outcomes.insert(*id, 0).is_none(), "seed {seed}: {id} sent twice");
                     due.insert(*id, *arrives);
                 }
                 Event::Held { id, .. } => {
@@ -307,14 +307,18 @@ fn every_message_either_arrives_on_time_or_is_lost() {
                     assert_eq!(due.insert(*id, *arrives), Some(SimTime::NEVER), "seed {seed}: {id} was not held");
                 }
                 Event::Arrived { id, .. } | Event::Lost { id, .. } => {
-                    *ends.get_mut(id).unwrap_or_else(|| panic!("seed {seed}: {id} was never sent")) += 1;
-                    let came = matches!(event, Event::Arrived { .. });
-                    assert!(!came || due[id] == *at, "seed {seed}: {id} comes at {at:?}, but was due at {:?}", due[id]);
+                    *outcomes.get_mut(id).unwrap_or_else(|| panic!("seed {seed}: {id} was never sent")) += 1;
+                    let arrived = matches!(event, Event::Arrived { .. });
+                    assert!(
+                        !arrived || due[id] == *at,
+                        "seed {seed}: {id} arrives at {at:?}, but was due at {:?}",
+                        due[id]
+                    );
                 }
                 _ => {}
             }
         }
-        let odd: Vec<_> = ends.iter().filter(|(_, ends)| **ends != 1).collect();
-        assert!(odd.is_empty(), "seed {seed}: {odd:?}");
+        let unresolved: Vec<_> = outcomes.iter().filter(|(_, outcomes)| **outcomes != 1).collect();
+        assert!(unresolved.is_empty(), "seed {seed}: {unresolved:?}");
     }
 }

@@ -17,7 +17,7 @@ fn datagrams_can_overtake_each_other() {
 }
 
 #[test]
-fn a_datagram_is_lost_in_the_cut_that_it_meets_on_its_way() {
+fn a_datagram_in_flight_when_the_link_is_cut_is_lost() {
     let mut harness = Harness::new(1, 2, 50, 50);
     harness.command(A, Op::Datagram { to: B, number: 1 }).until(20).fault(Fault::Cut(A, B)).until(60);
     harness.fault(Fault::Mend(A, B)).until(5_000);

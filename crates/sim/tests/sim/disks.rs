@@ -41,8 +41,8 @@ fn a_power_loss_loses_unsynced_writes_and_a_process_crash_keeps_them() {
         (durable(&harness, A), lost)
     };
     assert_eq!(after(Fault::ProcessCrash(A)), (2, Some(0)), "the operating system writes everything out");
-    assert_eq!(after(Fault::MachineCrash(A)), (1, Some(1)), "the device finishes what it has");
-    assert_eq!(after(Fault::PowerLoss(A)), (0, Some(2)), "nothing is left of either");
+    assert_eq!(after(Fault::MachineCrash(A)), (1, Some(1)), "the sync in progress completes");
+    assert_eq!(after(Fault::PowerLoss(A)), (0, Some(2)), "both writes are lost");
 }
 
 #[test]

@@ -106,9 +106,9 @@ impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
         let to = |m: MachineId| u64::from(m.number());
         let (tag, a, b) = match *self {
-            Self::Did(what) => {
+            Self::Did(op) => {
                 sink(2);
-                return what.words(sink);
+                return op.words(sink);
             }
             Self::Received { from, number } => (3, to(from), number.into()),
             Self::Fired { id, local_us } => (4, id.into(), local_us),
@@ -167,8 +167,8 @@ impl Process<Scripted> for ScriptedProcess {
             Input::WriteFailed(ticket) => out.note(Note::Failed { ticket: ticket.number() }),
             Input::Opened { peer } => out.note(Note::Opened { peer }),
             Input::Closed { peer, reason } => out.note(Note::Closed { peer, reason }),
-            Input::Command(Command(what, _)) => {
-                match what {
+            Input::Command(Command(op, _)) => {
+                match op {
                     Op::Nothing => {}
                     Op::Datagram { to, number } => out.datagram(to, Number(number)),
                     Op::Stream { to, number } => out.stream(to, Number(number)),
@@ -181,7 +181,7 @@ impl Process<Scripted> for ScriptedProcess {
                     Op::Cancel { id } => out.cancel_timer(Number(id)),
                     Op::PowerOff { target } => out.power_off(target),
                 }
-                out.note(Note::Did(what));
+                out.note(Note::Did(op));
             }
         }
     }
@@ -195,9 +195,9 @@ pub struct Harness {
     pub hash: TraceHash,
 }
 
-pub struct Both<'a>(&'a mut Vec<(SimTime, Event<Scripted>)>, &'a mut TraceHash);
+pub struct TraceAndHash<'a>(&'a mut Vec<(SimTime, Event<Scripted>)>, &'a mut TraceHash);
 
-impl Sink<Scripted> for Both<'_> {
+impl Sink<Scripted> for TraceAndHash<'_> {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Scripted>) {
         self.0.push((at, *event));
         self.1.event(at, order, event);
@@ -230,7 +230,7 @@ impl Harness {
             connection_timeout_us: 5_000 * MS,
         };
         let mut harness = Self { world: World::new(seed, spec), trace: Vec::new(), hash: TraceHash::new(seed) };
-        harness.world.start(&mut Both(&mut harness.trace, &mut harness.hash));
+        harness.world.start(&mut TraceAndHash(&mut harness.trace, &mut harness.hash));
         harness
     }
 
@@ -240,49 +240,49 @@ impl Harness {
     }
 
     pub fn until_us(&mut self, us: u64) -> &mut Self {
-        self.world.run_until(SimTime::from_us(us), &mut Both(&mut self.trace, &mut self.hash));
+        self.world.run_until(SimTime::from_us(us), &mut TraceAndHash(&mut self.trace, &mut self.hash));
         self
     }
 
     pub fn fault(&mut self, fault: Fault<Scripted>) -> &mut Self {
-        self.world.apply(Origin::Hand, &fault, &mut Both(&mut self.trace, &mut self.hash));
+        self.world.apply(Origin::Hand, &fault, &mut TraceAndHash(&mut self.trace, &mut self.hash));
         self
     }
 
-    pub fn command(&mut self, on: MachineId, what: Op) -> &mut Self {
-        self.fault(Fault::Command(on, Command(what, 0)))
+    pub fn command(&mut self, machine: MachineId, op: Op) -> &mut Self {
+        self.fault(Fault::Command(machine, Command(op, 0)))
     }
 
     /// Gives a command whose step takes `cost_us`.
-    pub fn slow_command(&mut self, on: MachineId, what: Op, cost_us: u64) -> &mut Self {
-        self.fault(Fault::Command(on, Command(what, cost_us)))
+    pub fn slow_command(&mut self, machine: MachineId, op: Op, cost_us: u64) -> &mut Self {
+        self.fault(Fault::Command(machine, Command(op, cost_us)))
     }
 
     /// Returns a machine's notes, with times in microseconds.
-    pub fn notes(&self, by: MachineId) -> Vec<(u64, Note)> {
+    pub fn notes(&self, id: MachineId) -> Vec<(u64, Note)> {
         self.trace
             .iter()
             .filter_map(|(at, event)| match *event {
-                Event::Note { machine, note, .. } if machine == by => Some((at.us(), note)),
+                Event::Note { machine, note, .. } if machine == id => Some((at.us(), note)),
                 _ => None,
             })
             .collect()
     }
 
     /// Returns the numbers that a machine has received, in order.
-    pub fn received(&self, by: MachineId) -> Vec<u32> {
+    pub fn received(&self, id: MachineId) -> Vec<u32> {
         let received = |(_, note)| if let Note::Received { number, .. } = note { Some(number) } else { None };
-        self.notes(by).into_iter().filter_map(received).collect()
+        self.notes(id).into_iter().filter_map(received).collect()
     }
 
     /// Returns the time of a machine's first such note, in microseconds.
-    pub fn when(&self, by: MachineId, what: Note) -> Option<u64> {
-        self.notes(by).into_iter().find(|(_, note)| *note == what).map(|(at, _)| at)
+    pub fn when(&self, id: MachineId, expected: Note) -> Option<u64> {
+        self.notes(id).into_iter().find(|(_, note)| *note == expected).map(|(at, _)| at)
     }
 
     /// Returns when and why a machine's connections were closed.
-    pub fn closed(&self, by: MachineId) -> Vec<(u64, CloseReason)> {
+    pub fn closed(&self, id: MachineId) -> Vec<(u64, CloseReason)> {
         let closed = |(at, note)| if let Note::Closed { reason, .. } = note { Some((at, reason)) } else { None };
-        self.notes(by).into_iter().filter_map(closed).collect()
+        self.notes(id).into_iter().filter_map(closed).collect()
     }
 }

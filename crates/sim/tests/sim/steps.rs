@@ -14,7 +14,7 @@ fn simultaneous_events_run_in_fifo_order() {
 }
 
 #[test]
-fn the_effects_of_a_step_leave_at_its_end() {
+fn the_effects_of_a_step_are_applied_when_it_ends() {
     let mut harness = Harness::new(1, 2, 1, 1);
     harness.slow_command(A, Op::Datagram { to: B, number: 7 }, 10 * MS).until(10);
     assert_eq!(harness.received(B).len(), 0);

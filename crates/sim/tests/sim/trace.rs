@@ -47,17 +47,17 @@ fn the_hash_covers_every_event() {
 }
 
 #[test]
-fn a_world_runs_the_same_in_one_stride_or_event_by_event() {
-    let (_, stride) = greet(3, 5_000_000);
+fn a_world_runs_the_same_at_once_or_event_by_event() {
+    let (_, at_once) = greet(3, 5_000_000);
     let (mut world, mut hash) = greet(3, 0);
     while world.next_at().is_some_and(|at| at <= SimTime::from_us(5_000_000)) {
         assert!(world.advance(&mut hash));
     }
-    assert_eq!(hash, stride);
+    assert_eq!(hash, at_once);
 }
 
 #[test]
-fn a_cloned_world_goes_on_like_the_original() {
+fn a_cloned_world_continues_like_the_original() {
     for seed in 0..10 {
         let (mut original, mut hash) = greet(seed, 3_210_000);
         let (mut copy, mut copied_hash) = (original.clone(), hash);

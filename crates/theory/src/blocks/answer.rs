@@ -89,13 +89,13 @@ impl Block {
     /// Solves the diagram. Its values must already be validated.
     pub fn answer(&self) -> Result<Answer, BlockError> {
         let solved = solve(self, &mut Vec::new())?;
-        let whole = solved.share;
-        if whole.down < limits::SMALLEST || solved.per_hour.is_infinite() {
+        let system = solved.share;
+        if system.down < limits::SMALLEST || solved.per_hour.is_infinite() {
             return Err(BlockError { spot: Vec::new(), wrong: ValidationError::Digits });
         }
         let mut blocks = Vec::new();
         solved.rank(&solved, &mut Vec::new(), 1.0, &mut blocks);
-        let mut answer = Answer { availability: whole, per_hour: solved.per_hour, blocks, weakest: 0 };
+        let mut answer = Answer { availability: system, per_hour: solved.per_hour, blocks, weakest: 0 };
         answer.weakest = weakest(self, &answer);
         Ok(answer)
     }
@@ -109,16 +109,16 @@ impl Block {
 
 fn solve<'a>(block: &'a Block, path: &mut BlockPath) -> Result<Solved<'a>, BlockError> {
     let leaf = |share, per_hour| Ok(Solved { block, share, per_hour, children: Vec::new(), criticality: Vec::new() });
-    let refuse = |wrong| Err(BlockError { spot: path.clone(), wrong });
+    let refuse = |error| Err(BlockError { spot: path.clone(), wrong: error });
     match &block.kind {
         Kind::Part(part) => leaf(part.availability(), 1.0 / (part.mttf_hours + part.mttr_hours)),
         Kind::Known(known) => {
-            let lasts_hours = if known.mttr_hours > 0.0 { known.mttr_hours } else { f64::NAN };
-            leaf(known.availability, known.availability.down / lasts_hours)
+            let outage_hours = if known.mttr_hours > 0.0 { known.mttr_hours } else { f64::NAN };
+            leaf(known.availability, known.availability.down / outage_hours)
         }
         Kind::Built(inputs) => match inputs.answer() {
             Ok(answer) => leaf(answer.availability, answer.outages_per_year / YEAR_HOURS),
-            Err(errors) => refuse(errors.into_iter().next().map_or(ValidationError::Digits, |one| one.wrong)),
+            Err(errors) => refuse(errors.into_iter().next().map_or(ValidationError::Digits, |error| error.wrong)),
         },
         Kind::Series(_) | Kind::Parallel { .. } => {
             let (blocks, needed) = (block.blocks(), block.needed());
@@ -131,14 +131,14 @@ fn solve<'a>(block: &'a Block, path: &mut BlockPath) -> Result<Solved<'a>, Block
                 children.push(solve(block, path)?);
                 path.pop();
             }
-            let shares: Vec<_> = children.iter().map(|one| one.share).collect();
+            let shares: Vec<_> = children.iter().map(|child| child.share).collect();
             let criticality: Vec<_> = (0..shares.len())
                 .map(|index| {
                     let others = shares.iter().enumerate().filter(|(other, _)| *other != index);
                     exactly(&how_many_up(others.map(|(_, share)| *share)), needed - 1)
                 })
                 .collect();
-            let per_hour = children.iter().zip(&criticality).map(|(one, critical)| one.per_hour * critical).sum();
+            let per_hour = children.iter().zip(&criticality).map(|(child, critical)| child.per_hour * critical).sum();
             Ok(Solved { block, share: at_least(shares.into_iter(), needed), per_hour, children, criticality })
         }
     }
@@ -146,8 +146,8 @@ fn solve<'a>(block: &'a Block, path: &mut BlockPath) -> Result<Solved<'a>, Block
 
 /// Returns the probability that at least `needed` blocks are up.
 fn at_least(shares: impl Iterator<Item = Share>, needed: usize) -> Share {
-    let chances = how_many_up(shares);
-    let (too_few, enough) = chances.split_at(needed.min(chances.len()));
+    let probabilities = how_many_up(shares);
+    let (too_few, enough) = probabilities.split_at(needed.min(probabilities.len()));
     Share { up: enough.iter().sum(), down: too_few.iter().sum() }
 }
 
@@ -156,32 +156,32 @@ impl Solved<'_> {
     fn with(&self, path: &[usize], share: Share) -> Share {
         let Some((index, rest)) = path.split_first() else { return share };
         let shares = self.children.iter().enumerate();
-        let shares = shares.map(|(other, one)| if other == *index { one.with(rest, share) } else { one.share });
+        let shares = shares.map(|(other, child)| if other == *index { child.with(rest, share) } else { child.share });
         at_least(shares, self.block.needed())
     }
 
-    fn rank(&self, whole: &Self, path: &mut BlockPath, importance: f64, ranked: &mut Vec<RankedBlock>) {
+    fn rank(&self, system: &Self, path: &mut BlockPath, importance: f64, ranked: &mut Vec<RankedBlock>) {
         ranked.push(RankedBlock {
             spot: path.clone(),
             name: self.block.name.clone(),
             availability: self.share,
             per_hour: self.per_hour,
             importance,
-            without: whole.with(path, Share { up: 1.0, down: 0.0 }),
-            of_downtime: importance * self.share.down / whole.share.down,
-            of_outages: importance * self.per_hour / whole.per_hour,
+            without: system.with(path, Share { up: 1.0, down: 0.0 }),
+            of_downtime: importance * self.share.down / system.share.down,
+            of_outages: importance * self.per_hour / system.per_hour,
         });
-        for (index, (one, critical)) in self.children.iter().zip(&self.criticality).enumerate() {
+        for (index, (child, critical)) in self.children.iter().zip(&self.criticality).enumerate() {
             path.push(index);
-            one.rank(whole, path, importance * critical, ranked);
+            child.rank(system, path, importance * critical, ranked);
             path.pop();
         }
     }
 }
 
 /// Descends into the child that causes the most downtime, as long as all children are required.
-fn weakest(whole: &Block, answer: &Answer) -> usize {
-    let (mut block, mut path) = (whole, BlockPath::new());
+fn weakest(system: &Block, answer: &Answer) -> usize {
+    let (mut block, mut path) = (system, BlockPath::new());
     while block.is_group() && block.needed() == block.blocks().len() {
         let downtime_share = |index: usize| {
             let at: BlockPath = path.iter().copied().chain([index]).collect();

@@ -10,39 +10,39 @@ use crate::models::Single;
 use crate::problem::{Range, ValidationError};
 
 impl HasFields for Block {
-    fn fields(&mut self, at: &mut Fields) {
-        at.optional_text("name", &mut self.name, limits::NAME_CHARS);
-        if at.is_reading() {
-            self.kind = infer_kind(at);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.optional_text("name", &mut self.name, limits::NAME_CHARS);
+        if visitor.is_reading() {
+            self.kind = infer_kind(visitor);
         }
         match &mut self.kind {
-            Kind::Part(part) => part.fields(at),
+            Kind::Part(part) => part.fields(visitor),
             Kind::Known(known) => {
-                at.availability("availability", &mut known.availability);
+                visitor.availability("availability", &mut known.availability);
                 let mut mttr_hours = (known.mttr_hours > 0.0).then_some(known.mttr_hours);
-                at.optional_number("mttr_hours", &mut mttr_hours, Range::closed("hours", limits::HOURS));
+                visitor.optional_number("mttr_hours", &mut mttr_hours, Range::closed("hours", limits::HOURS));
                 known.mttr_hours = mttr_hours.unwrap_or_default();
             }
-            Kind::Built(inputs) => architecture_fields(inputs, at),
-            Kind::Series(blocks) => at.parts("series", blocks, limits::BLOCKS),
+            Kind::Built(inputs) => architecture_fields(inputs, visitor),
+            Kind::Series(blocks) => visitor.parts("series", blocks, limits::BLOCKS),
             Kind::Parallel { needed, blocks } => {
-                at.parts("parallel", blocks, limits::BLOCKS);
+                visitor.parts("parallel", blocks, limits::BLOCKS);
                 let most = if blocks.is_empty() { limits::BLOCKS } else { blocks.len() };
-                at.count("needed", needed, (1, most as u32));
+                visitor.count("needed", needed, (1, most as u32));
             }
         }
     }
 }
 
 /// Infers a block's kind from the fields present.
-fn infer_kind(at: &Fields) -> Kind {
-    if at.has("series") {
+fn infer_kind(visitor: &Fields) -> Kind {
+    if visitor.has("series") {
         Kind::Series(Vec::new())
-    } else if at.has("parallel") {
+    } else if visitor.has("parallel") {
         Kind::Parallel { needed: 1, blocks: Vec::new() }
-    } else if at.has("architecture") {
+    } else if visitor.has("architecture") {
         Kind::Built(Box::new(Inputs::of(Architecture::Pair)))
-    } else if at.has("availability") {
+    } else if visitor.has("availability") {
         Kind::Known(KnownPart::default())
     } else {
         Kind::Part(Single::default())
@@ -50,45 +50,49 @@ fn infer_kind(at: &Fields) -> Kind {
 }
 
 /// Reads the inputs of an architecture, under the names and in the units of the models.
-fn architecture_fields(inputs: &mut Inputs, at: &mut Fields) {
-    let words = ARCHITECTURES.map(|one| (one.name(), one));
-    at.word("architecture", &mut inputs.architecture, true, &words);
-    if !at.is_fine() {
-        return at.give_up();
+fn architecture_fields(inputs: &mut Inputs, visitor: &mut Fields) {
+    let words = ARCHITECTURES.map(|architecture| (architecture.name(), architecture));
+    visitor.word("architecture", &mut inputs.architecture, true, &words);
+    if !visitor.is_fine() {
+        return visitor.give_up();
     }
     for &input in inputs.architecture.inputs() {
         let (name, unit, factor) = input.field();
         if input.amount() == Amount::Count {
             let mut count = inputs.get(input) as u32;
-            at.count(name, &mut count, (1, limits::NODES));
+            visitor.count(name, &mut count, (1, limits::NODES));
             inputs.set(input, f64::from(count));
         } else {
             let range = input.range();
             let mut number = inputs.get(input) / factor;
-            at.number(name, &mut number, Range { unit, from: range.from / factor, to: range.to / factor, ..range });
+            visitor.number(
+                name,
+                &mut number,
+                Range { unit, from: range.from / factor, to: range.to / factor, ..range },
+            );
             inputs.set(input, number * factor);
         }
     }
-    if !at.is_fine() {
+    if !visitor.is_fine() {
         return;
     }
     for error in inputs.answer().err().unwrap_or_default() {
         match error.input {
-            Some(input) => at.wrong(input.field().0, error.wrong),
-            None => at.wrong_here(error.wrong),
+            Some(input) => visitor.wrong(input.field().0, error.wrong),
+            None => visitor.wrong_here(error.wrong),
         }
     }
 }
 
 /// Checks the number of blocks and their nesting depth.
-pub(crate) fn check_size(block: &Block, at: &mut Fields) {
+pub(crate) fn check_size(block: &Block, visitor: &mut Fields) {
     let (found, most) = (block.count(), limits::BLOCKS);
     if found > most {
-        at.wrong("block", ValidationError::Items { found, most });
+        visitor.wrong("block", ValidationError::Items { found, most });
     }
     let (found, most) = (block.depth(), limits::BLOCK_DEPTH);
     if found > most {
-        at.wrong("block", ValidationError::Deep { found, most });
+        visitor.wrong("block", ValidationError::Deep { found, most });
     }
 }
 

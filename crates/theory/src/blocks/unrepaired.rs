@@ -9,9 +9,9 @@ impl Block {
     /// working nodes.
     pub fn unrepaired(&self) -> Option<LifetimeBlock> {
         let kind = match &self.kind {
-            Kind::Part(part) => life(part.mttf_hours),
+            Kind::Part(part) => exponential(part.mttf_hours),
             Kind::Known(known) if known.mttr_hours > 0.0 => {
-                life(known.mttr_hours * known.availability.up / known.availability.down)
+                exponential(known.mttr_hours * known.availability.up / known.availability.down)
             }
             Kind::Known(_) => return None,
             Kind::Built(inputs) => nodes(inputs)?,
@@ -25,7 +25,7 @@ impl Block {
     }
 }
 
-fn life(mean_hours: f64) -> LifetimeKind {
+fn exponential(mean_hours: f64) -> LifetimeKind {
     LifetimeKind::Part(Distribution::Exponential(Mean { mean_hours }))
 }
 
@@ -38,14 +38,14 @@ fn nodes(inputs: &Inputs) -> Option<LifetimeKind> {
         Architecture::Quorum => n / 2 + 1,
         _ => return None,
     };
-    let piece = |kind| LifetimeBlock { name: String::new(), kind };
+    let unnamed = |kind| LifetimeBlock { name: String::new(), kind };
     // Common-cause failures are subtracted from each node's own failure rate.
     let common = inputs.in_series().1;
-    let rest = common.as_ref().map_or(0.0, |common| 1.0 / common.mttf_hours);
-    let mean_hours = 1.0 / (1.0 / inputs.up_hours(Input::Mttf) - rest);
-    let nodes = LifetimeKind::Parallel { needed, pieces: vec![piece(life(mean_hours)); n as usize] };
-    let common = common.map(|common| piece(life(common.mttf_hours)));
-    Some(LifetimeKind::Series([piece(nodes)].into_iter().chain(common).collect()))
+    let common_rate = common.as_ref().map_or(0.0, |common| 1.0 / common.mttf_hours);
+    let mean_hours = 1.0 / (1.0 / inputs.up_hours(Input::Mttf) - common_rate);
+    let nodes = LifetimeKind::Parallel { needed, pieces: vec![unnamed(exponential(mean_hours)); n as usize] };
+    let common = common.map(|common| unnamed(exponential(common.mttf_hours)));
+    Some(LifetimeKind::Series([unnamed(nodes)].into_iter().chain(common).collect()))
 }
 
 #[cfg(test)]
@@ -70,8 +70,8 @@ mod tests {
         assert!((mean(&two_of_three(0.0)) - 5_000.0 / 6.0).abs() < 1e-6);
         // One in ten failures takes down all three nodes at once. The others take down one node each.
         let (first, second) = (3.0 * 0.9e-3 + 0.1e-3, 2.0 * 0.9e-3 + 0.1e-3);
-        let right = 1.0 / first + 3.0 * 0.9e-3 / first / second;
-        assert!((mean(&two_of_three(0.1)) - right).abs() < 1e-6);
+        let expected = 1.0 / first + 3.0 * 0.9e-3 / first / second;
+        assert!((mean(&two_of_three(0.1)) - expected).abs() < 1e-6);
     }
 
     #[test]

@@ -150,15 +150,15 @@ impl Inputs {
         }
         let beta = self.common_cause();
         if let Err(problems) = self.model(1.0).solve() {
-            let record = problems
+            let errors = problems
                 .into_iter()
-                .map(|problem| InputError { input: of_field(&problem.field), wrong: problem.wrong });
-            return Err(record.collect());
+                .map(|problem| InputError { input: input_for_field(&problem.field), wrong: problem.wrong });
+            return Err(errors.collect());
         }
         let model = self.model(1.0 / decimal::complement(beta));
         let mut answer = match &model {
             Model::Series(series) => in_series(&series.components),
-            _ => of_chain(self.architecture, self.nodes() - needed(self), &model.chain().unwrap_or_default()),
+            _ => solve_chain(self.architecture, self.nodes() - needed(self), &model.chain().unwrap_or_default()),
         };
         if let Model::LoadShared(_) = &model
             && let Ok(outputs) = model.answer()
@@ -205,8 +205,8 @@ impl Inputs {
             Architecture::Failback => (1.0, 2.0),
             _ => (1.0, crews),
         };
-        let one = (1.0 + alpha) * ratio;
-        let two = one * ratio / crews;
+        let one_down = (1.0 + alpha) * ratio;
+        let two_down = one_down * ratio / crews;
         let mut parts = FormulaParts { own_up_hours, ratio, own, ..FormulaParts::default() };
         let [failover, manual, test, back, election] =
             [Input::Failover, Input::Manual, Input::Test, Input::Failback, Input::Election]
@@ -235,18 +235,18 @@ impl Inputs {
                 let nodes = vec![member; members as usize];
                 let majority = DistinctNodes { nodes, k: members / 2 + 1 }.availability().down;
                 // This many members are repaired in parallel until the majority is restored.
-                let away = self.hours(Input::Mttr) / f64::from(members.div_ceil(2));
+                let outage_hours = self.hours(Input::Mttr) / f64::from(members.div_ceil(2));
                 let [lease, promotion] = [Input::Lease, Input::Promotion].map(|input| self.hours(input));
-                let all = libm::pow(member.down, f64::from(self.nodes()));
-                let outlasts = majority * away / (away + lease);
-                (parts.majority, parts.away_hours) = (Some(majority), Some(away));
-                parts.classroom = Some((lease + promotion) / cycle + all + outlasts);
+                let all_down = libm::pow(member.down, f64::from(self.nodes()));
+                let outlasts_lease = majority * outage_hours / (outage_hours + lease);
+                (parts.majority, parts.away_hours) = (Some(majority), Some(outage_hours));
+                parts.classroom = Some((lease + promotion) / cycle + all_down + outlasts_lease);
                 return parts;
             }
             Architecture::Single | Architecture::Series | Architecture::KOfN | Architecture::Pool => return parts,
             Architecture::Pair => 0.0,
         };
-        let both = two / (1.0 + one + two);
+        let both = two_down / (1.0 + one_down + two_down);
         parts.both = Some(both);
         parts.classroom = (self.architecture != Architecture::Pair).then_some(outages + both);
         parts
@@ -271,22 +271,23 @@ fn in_series(parts: &[Single]) -> Answer {
     };
     let alone = shares.iter().enumerate().map(|(part, share)| (Cause::Part(part as u8), share.down * others_up(part)));
     let mut causes: Vec<_> = alone.collect();
-    let most = DistinctNodes { nodes: shares.clone(), k: (shares.len() - 1) as u32 };
-    causes.push((Cause::Parts, most.availability().down));
-    let breaks = parts.iter().enumerate().map(|(index, part)| others_up(index) / (part.mttf_hours + part.mttr_hours));
+    let all_but_one = DistinctNodes { nodes: shares.clone(), k: (shares.len() - 1) as u32 };
+    causes.push((Cause::Parts, all_but_one.availability().down));
+    let outage_rates =
+        parts.iter().enumerate().map(|(index, part)| others_up(index) / (part.mttf_hours + part.mttr_hours));
     Answer {
         availability: Share {
             up: shares.iter().map(|share| share.up).product(),
             down: causes.iter().map(|(_, down)| down).sum(),
         },
-        outages_per_year: breaks.sum::<f64>() * YEAR_HOURS,
+        outages_per_year: outage_rates.sum::<f64>() * YEAR_HOURS,
         causes,
         in_full: None,
         parts: FormulaParts::default(),
     }
 }
 
-fn of_chain(architecture: Architecture, spare: u32, chain: &Chain) -> Answer {
+fn solve_chain(architecture: Architecture, spare: u32, chain: &Chain) -> Answer {
     let steady = SteadyState::of(chain);
     let mut causes: Vec<(Cause, f64)> = Vec::new();
     for state in (0..chain.len()).filter(|state| !chain.is_up(*state)) {
@@ -329,7 +330,7 @@ fn cause(architecture: Architecture, spare: u32, state: &str) -> Cause {
 }
 
 /// Maps a model's field name to its input.
-fn of_field(field: &str) -> Option<Input> {
+fn input_for_field(field: &str) -> Option<Input> {
     Some(match field {
         "mttf_hours" | "mttf_hours_at_full_strength" | "components[0].mttf_hours" => Input::Mttf,
         "mttr_hours" | "components[0].mttr_hours" => Input::Mttr,
@@ -391,9 +392,9 @@ mod tests {
     fn the_textbook_approximation_is_close_to_the_chain() {
         for architecture in Architecture::ALL {
             let answer = Inputs::of(architecture).answer().expect("valid inputs");
-            if let Some(near) = answer.parts.approximation() {
-                let off = near / answer.availability.down - 1.0;
-                assert!(off.abs() < 0.05, "{architecture:?} is off by {off}");
+            if let Some(approximation) = answer.parts.approximation() {
+                let relative_error = approximation / answer.availability.down - 1.0;
+                assert!(relative_error.abs() < 0.05, "{architecture:?} is off by {relative_error}");
             }
         }
     }
@@ -413,12 +414,12 @@ mod tests {
     fn downtime_by_cause_of_a_managed_cluster_matches_the_formulas() {
         let cluster = Inputs::of(Architecture::Managed);
         let answer = cluster.answer().expect("valid");
-        let of = |wanted| answer.causes.iter().find(|(cause, _)| *cause == wanted).expect("a cause").1;
+        let downtime_of = |wanted| answer.causes.iter().find(|(cause, _)| *cause == wanted).expect("a cause").1;
         // MTTF 1000 h, MTTR 10 h: a machine is down for u = 1/101 of its time, two of three members for 3u² − 2u³.
         let u = 1.0 / 101.0_f64;
-        assert!((of(Cause::AllDown) / u.powi(3) - 1.0).abs() < 0.01, "{answer:?}");
-        assert!((of(Cause::NoManager) / (3.0 * u * u - 2.0 * u.powi(3)) - 1.0).abs() < 0.01, "{answer:?}");
-        assert!((of(Cause::Failover) / (32.0 / 3_600.0 / 1_010.0) - 1.0).abs() < 0.03, "{answer:?}");
+        assert!((downtime_of(Cause::AllDown) / u.powi(3) - 1.0).abs() < 0.01, "{answer:?}");
+        assert!((downtime_of(Cause::NoManager) / (3.0 * u * u - 2.0 * u.powi(3)) - 1.0).abs() < 0.01, "{answer:?}");
+        assert!((downtime_of(Cause::Failover) / (32.0 / 3_600.0 / 1_010.0) - 1.0).abs() < 0.03, "{answer:?}");
     }
 
     #[test]
@@ -439,11 +440,11 @@ mod tests {
             let before = inputs.get(input);
             inputs.set(input, value);
             let errors = inputs.answer().expect_err("invalid");
-            assert!(errors.iter().any(|one| one.input == Some(input)), "{input:?}: {errors:?}");
+            assert!(errors.iter().any(|error| error.input == Some(input)), "{input:?}: {errors:?}");
             inputs.set(input, before);
         }
-        for absurd in [f64::INFINITY, f64::NAN, 1e300] {
-            inputs.set(Input::Mttf, absurd);
+        for extreme in [f64::INFINITY, f64::NAN, 1e300] {
+            inputs.set(Input::Mttf, extreme);
             assert_eq!(inputs.answer().expect_err("out of range")[0].input, Some(Input::Mttf));
         }
     }

@@ -144,7 +144,7 @@ impl Inputs {
     pub fn nodes(&self) -> u32 {
         match self.architecture {
             Architecture::Managed => self.get(Input::Copies) as u32,
-            one if one.has_nodes() => self.get(Input::Nodes) as u32,
+            architecture if architecture.has_nodes() => self.get(Input::Nodes) as u32,
             _ => 2,
         }
     }
@@ -178,12 +178,12 @@ impl Inputs {
         let mut errors = Vec::new();
         for &input in self.architecture.inputs() {
             let found = self.get(input);
-            if let Err(wrong) = input.check(found) {
-                errors.push(InputError { input: Some(input), wrong });
+            if let Err(error) = input.check(found) {
+                errors.push(InputError { input: Some(input), wrong: error });
             } else if self.basis == Basis::Mtbf && input.is_up_time() && found <= self.get(input.repair()) {
                 let limit = self.get(input.repair());
-                let wrong = ValidationError::Order { found: limit, other: input.name(), limit: found, or_equal: false };
-                errors.push(InputError { input: Some(input.repair()), wrong });
+                let error = ValidationError::Order { found: limit, other: input.name(), limit: found, or_equal: false };
+                errors.push(InputError { input: Some(input.repair()), wrong: error });
             }
         }
         errors

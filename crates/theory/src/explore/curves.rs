@@ -31,10 +31,10 @@ pub fn sweep(inputs: &Inputs, input: Input) -> Vec<Point> {
     values.push(inputs.get(input));
     values.sort_by(f64::total_cmp);
     values.dedup();
-    values.into_iter().filter_map(|value| at(inputs, input, value)).collect()
+    values.into_iter().filter_map(|value| point_at(inputs, input, value)).collect()
 }
 
-fn at(inputs: &Inputs, input: Input, value: f64) -> Option<Point> {
+fn point_at(inputs: &Inputs, input: Input, value: f64) -> Option<Point> {
     let mut varied = inputs.clone();
     varied.set(input, value);
     varied.answer().ok().map(|answer| (value, answer.availability))
@@ -76,12 +76,12 @@ pub fn over_nodes(inputs: &Inputs) -> Vec<OverNodes> {
         Architecture::Managed => vec![Rule::Copies, Rule::Members],
         _ => return Vec::new(),
     };
-    let now = inputs.nodes();
+    let current = inputs.nodes();
     let managed = inputs.architecture == Architecture::Managed;
-    let most = if managed { limits::MANAGED } else { now.max(NODES_SHOWN) };
-    let step = most.div_ceil(MANY_NODES);
-    let own_crews = inputs.crews() == now;
-    let at = |rule: Rule, nodes: u32| {
+    let max_nodes = if managed { limits::MANAGED } else { current.max(NODES_SHOWN) };
+    let step = max_nodes.div_ceil(MANY_NODES);
+    let own_crews = inputs.crews() == current;
+    let point_at = |rule: Rule, nodes: u32| {
         let mut varied = inputs.clone();
         let input = match rule {
             Rule::Copies => Input::Copies,
@@ -100,10 +100,11 @@ pub fn over_nodes(inputs: &Inputs) -> Vec<OverNodes> {
         // A load that all nodes together cannot carry is never served in full.
         (share.up > 0.0).then_some((f64::from(nodes), share))
     };
-    let numbers: Vec<_> = (1..=most).filter(|nodes| (nodes - 1).is_multiple_of(step) || *nodes == now).collect();
+    let numbers: Vec<_> =
+        (1..=max_nodes).filter(|nodes| (nodes - 1).is_multiple_of(step) || *nodes == current).collect();
     let curves = rules
         .into_iter()
-        .map(|rule| OverNodes { rule, points: numbers.iter().filter_map(|nodes| at(rule, *nodes)).collect() });
+        .map(|rule| OverNodes { rule, points: numbers.iter().filter_map(|nodes| point_at(rule, *nodes)).collect() });
     curves.collect()
 }
 
@@ -129,11 +130,11 @@ mod tests {
     fn a_curve_includes_the_current_value() {
         for architecture in Architecture::ALL {
             let inputs = Inputs::of(architecture);
-            let here = inputs.answer().expect("valid").availability;
+            let current = inputs.answer().expect("valid").availability;
             for input in architecture.inputs() {
                 let curve = sweep(&inputs, *input);
-                assert!(curve.contains(&(inputs.get(*input), here)), "{architecture:?} over {input:?}");
-                assert!(curve.windows(2).all(|two| two[0].0 < two[1].0), "in order");
+                assert!(curve.contains(&(inputs.get(*input), current)), "{architecture:?} over {input:?}");
+                assert!(curve.windows(2).all(|pair| pair[0].0 < pair[1].0), "in order");
             }
         }
     }
@@ -153,7 +154,7 @@ mod tests {
     fn a_better_standby_lowers_the_articles_result_and_raises_the_true_one() {
         let row = Row { mtbf_master_hours: 1_000.0, mtbf_slave_hours: 1_000.0, mttr_hours: 1.0 };
         let (article, real) = article(&row);
-        assert!(article.windows(2).all(|two| two[1].1.up < two[0].1.up));
-        assert!(real.windows(2).all(|two| two[1].1.down < two[0].1.down));
+        assert!(article.windows(2).all(|pair| pair[1].1.up < pair[0].1.up));
+        assert!(real.windows(2).all(|pair| pair[1].1.down < pair[0].1.down));
     }
 }

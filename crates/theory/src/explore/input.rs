@@ -143,10 +143,10 @@ impl Span {
 
     /// Returns the value at a position from 0 to 1.
     pub fn at(&self, position: f64) -> f64 {
-        let even = self.from + (self.to - self.from) * position;
+        let linear = self.from + (self.to - self.from) * position;
         match self.scale {
-            Scale::Linear => even,
-            Scale::Whole => libm::round(even),
+            Scale::Linear => linear,
+            Scale::Whole => libm::round(linear),
             Scale::Log => self.from * libm::pow(self.to / self.from, position),
             Scale::Nines if position <= 0.0 => 0.0,
             Scale::Nines if position >= 1.0 => 1.0,
@@ -346,7 +346,7 @@ pub fn read(text: &str, percent: bool) -> Result<f64, ValidationError> {
 
 /// Parses user input of the `wanted` kind. Shares are returned from 0 to 1, times in seconds.
 pub fn read_as(text: &str, wanted: Quantity) -> Result<f64, ValidationError> {
-    let number = ha_lab_typed::read(text, wanted).map_err(|why| match why {
+    let number = ha_lab_typed::read(text, wanted).map_err(|error| match error {
         NumberError::Empty => ValidationError::Kind { found: String::new(), expected: Kind::Number },
         NumberError::NoNumber { found } => ValidationError::Kind { found, expected: Kind::Number },
         other => ValidationError::Typed(other),

@@ -14,11 +14,11 @@ pub struct Composite {
 }
 
 impl HasFields for Composite {
-    fn fields(&mut self, at: &mut Fields) {
-        at.part("block", &mut self.block);
-        check_size(&self.block, at);
-        if at.is_fine() && self.block.answer().is_err() {
-            at.wrong("block", ValidationError::Digits);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.part("block", &mut self.block);
+        check_size(&self.block, visitor);
+        if visitor.is_fine() && self.block.answer().is_err() {
+            visitor.wrong("block", ValidationError::Digits);
         }
     }
 }
@@ -37,37 +37,37 @@ impl Theory for Composite {
         }
         let mut outputs = outputs.text("weakest_block", self.path(&answer.blocks[answer.weakest].spot));
         // Omit the outermost block, which is the whole system, unless it is the only one.
-        let whole = usize::from(answer.blocks.len() > 1);
-        let rows = answer.blocks[whole..].iter().map(|one| self.row(one)).collect();
+        let first_row = usize::from(answer.blocks.len() > 1);
+        let rows = answer.blocks[first_row..].iter().map(|ranked| self.row(ranked)).collect();
         outputs.push("blocks", Value::Table(rows));
         outputs
     }
 }
 
 impl Composite {
-    fn row(&self, one: &RankedBlock) -> Outputs {
+    fn row(&self, ranked: &RankedBlock) -> Outputs {
         let mut row = Outputs::new()
-            .text("block", self.path(&one.spot))
-            .share("availability", one.availability)
-            .number("unavailability", one.availability.down);
-        if !one.per_hour.is_nan() {
-            row.push("outages_per_year_365d", Value::Number(one.per_hour * YEAR_HOURS));
+            .text("block", self.path(&ranked.spot))
+            .share("availability", ranked.availability)
+            .number("unavailability", ranked.availability.down);
+        if !ranked.per_hour.is_nan() {
+            row.push("outages_per_year_365d", Value::Number(ranked.per_hour * YEAR_HOURS));
         }
         row = row
-            .number("birnbaum_importance", one.importance)
-            .number("system_unavailability_if_never_down", one.without.down)
-            .number("share_of_downtime", one.of_downtime);
-        if !one.of_outages.is_nan() {
-            row.push("share_of_outages", Value::Number(one.of_outages));
+            .number("birnbaum_importance", ranked.importance)
+            .number("system_unavailability_if_never_down", ranked.without.down)
+            .number("share_of_downtime", ranked.of_downtime);
+        if !ranked.of_outages.is_nan() {
+            row.push("share_of_outages", Value::Number(ranked.of_outages));
         }
         row
     }
 
     /// Returns a block's path of names, without the outermost block. Unnamed blocks are numbered.
-    fn path(&self, spot: &[usize]) -> String {
-        let names = (1..=spot.len()).filter_map(|end| {
-            let block = self.block.at(&spot[..end])?;
-            Some(if block.name.is_empty() { format!("#{}", spot[end - 1] + 1) } else { block.name.clone() })
+    fn path(&self, indices: &[usize]) -> String {
+        let names = (1..=indices.len()).filter_map(|end| {
+            let block = self.block.at(&indices[..end])?;
+            Some(if block.name.is_empty() { format!("#{}", indices[end - 1] + 1) } else { block.name.clone() })
         });
         let path = names.collect::<Vec<_>>().join(" / ");
         if path.is_empty() { self.block.name.clone() } else { path }

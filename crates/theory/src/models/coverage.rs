@@ -27,34 +27,34 @@ pub struct Coverage {
 }
 
 impl HasFields for Coverage {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.seconds("failover_mean_seconds", &mut self.failover_mean_seconds);
-        at.probability("coverage", &mut self.coverage);
-        at.seconds("manual_failover_mean_seconds", &mut self.manual_failover_mean_seconds);
-        at.count("crews", &mut self.crews, (1, 2));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.seconds("failover_mean_seconds", &mut self.failover_mean_seconds);
+        visitor.probability("coverage", &mut self.coverage);
+        visitor.seconds("manual_failover_mean_seconds", &mut self.manual_failover_mean_seconds);
+        visitor.count("crews", &mut self.crews, (1, 2));
     }
 }
 
 impl Theory for Coverage {
     fn chain(&self) -> Option<Chain> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let mut chain = Chain::new();
-        let [both, automatic, one] = [chain.up("UU"), chain.down("FO"), chain.up("U1")];
-        let [by_hand, none] = [chain.down("UC"), chain.down("DD")];
-        chain.arc(both, automatic, self.coverage * fails);
-        chain.arc(both, one, fails);
-        chain.arc(both, by_hand, decimal::complement(self.coverage) * fails);
-        chain.arc(automatic, one, HOUR_S / self.failover_mean_seconds);
-        chain.arc(by_hand, one, HOUR_S / self.manual_failover_mean_seconds);
-        for waiting in [automatic, by_hand] {
-            chain.arc(waiting, none, fails);
-            chain.arc(waiting, both, repair);
+        let [both_up, automatic, one_up] = [chain.up("UU"), chain.down("FO"), chain.up("U1")];
+        let [manual, both_down] = [chain.down("UC"), chain.down("DD")];
+        chain.arc(both_up, automatic, self.coverage * failure_rate);
+        chain.arc(both_up, one_up, failure_rate);
+        chain.arc(both_up, manual, decimal::complement(self.coverage) * failure_rate);
+        chain.arc(automatic, one_up, HOUR_S / self.failover_mean_seconds);
+        chain.arc(manual, one_up, HOUR_S / self.manual_failover_mean_seconds);
+        for waiting in [automatic, manual] {
+            chain.arc(waiting, both_down, failure_rate);
+            chain.arc(waiting, both_up, repair_rate);
         }
-        chain.arc(one, both, repair);
-        chain.arc(one, none, fails);
-        chain.arc(none, one, f64::from(self.crews) * repair);
+        chain.arc(one_up, both_up, repair_rate);
+        chain.arc(one_up, both_down, failure_rate);
+        chain.arc(both_down, one_up, f64::from(self.crews) * repair_rate);
         Some(chain)
     }
 
@@ -89,26 +89,26 @@ pub struct TwoProcessors {
 }
 
 impl HasFields for TwoProcessors {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.probability("coverage", &mut self.coverage);
-        at.hours("reboot_mean_hours", &mut self.reboot_mean_hours);
-        at.count("crews", &mut self.crews, (1, 2));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.probability("coverage", &mut self.coverage);
+        visitor.hours("reboot_mean_hours", &mut self.reboot_mean_hours);
+        visitor.count("crews", &mut self.crews, (1, 2));
     }
 }
 
 impl Theory for TwoProcessors {
     fn chain(&self) -> Option<Chain> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let mut chain = Chain::new();
-        let [two, one, reboot, none] = [chain.up("2"), chain.up("1"), chain.down("1c"), chain.down("0")];
-        chain.arc(two, one, 2.0 * self.coverage * fails);
-        chain.arc(two, reboot, 2.0 * decimal::complement(self.coverage) * fails);
-        chain.arc(reboot, one, 1.0 / self.reboot_mean_hours);
-        chain.arc(one, two, repair);
-        chain.arc(one, none, fails);
-        chain.arc(none, one, f64::from(self.crews) * repair);
+        let [both_up, one_up, reboot, both_down] = [chain.up("2"), chain.up("1"), chain.down("1c"), chain.down("0")];
+        chain.arc(both_up, one_up, 2.0 * self.coverage * failure_rate);
+        chain.arc(both_up, reboot, 2.0 * decimal::complement(self.coverage) * failure_rate);
+        chain.arc(reboot, one_up, 1.0 / self.reboot_mean_hours);
+        chain.arc(one_up, both_up, repair_rate);
+        chain.arc(one_up, both_down, failure_rate);
+        chain.arc(both_down, one_up, f64::from(self.crews) * repair_rate);
         Some(chain)
     }
 
@@ -133,44 +133,44 @@ pub struct LatentFailure {
 }
 
 impl HasFields for LatentFailure {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.seconds("failover_mean_seconds", &mut self.failover_mean_seconds);
-        at.hours("standby_test_mean_hours", &mut self.standby_test_mean_hours);
-        at.count("crews", &mut self.crews, (1, 2));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.seconds("failover_mean_seconds", &mut self.failover_mean_seconds);
+        visitor.hours("standby_test_mean_hours", &mut self.standby_test_mean_hours);
+        visitor.count("crews", &mut self.crews, (1, 2));
     }
 }
 
 impl Theory for LatentFailure {
     fn chain(&self) -> Option<Chain> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let failover = HOUR_S / self.failover_mean_seconds;
         let mut chain = Chain::new();
-        let [both, failing_over, unseen] = [chain.up("UU"), chain.down("FO"), chain.up("UL")];
-        let [one, in_vain, none] = [chain.up("U1"), chain.down("DL"), chain.down("DD")];
-        chain.arc(both, failing_over, fails);
-        chain.arc(both, unseen, fails);
-        chain.arc(unseen, one, 1.0 / self.standby_test_mean_hours);
-        chain.arc(unseen, in_vain, fails);
-        chain.arc(in_vain, none, failover);
-        chain.arc(in_vain, unseen, repair);
-        chain.arc(failing_over, one, failover);
-        chain.arc(failing_over, in_vain, fails);
-        chain.arc(failing_over, both, repair);
-        chain.arc(one, both, repair);
-        chain.arc(one, none, fails);
-        chain.arc(none, one, f64::from(self.crews) * repair);
+        let [both_up, failing_over, latent] = [chain.up("UU"), chain.down("FO"), chain.up("UL")];
+        let [one_up, failed_failover, both_down] = [chain.up("U1"), chain.down("DL"), chain.down("DD")];
+        chain.arc(both_up, failing_over, failure_rate);
+        chain.arc(both_up, latent, failure_rate);
+        chain.arc(latent, one_up, 1.0 / self.standby_test_mean_hours);
+        chain.arc(latent, failed_failover, failure_rate);
+        chain.arc(failed_failover, both_down, failover);
+        chain.arc(failed_failover, latent, repair_rate);
+        chain.arc(failing_over, one_up, failover);
+        chain.arc(failing_over, failed_failover, failure_rate);
+        chain.arc(failing_over, both_up, repair_rate);
+        chain.arc(one_up, both_up, repair_rate);
+        chain.arc(one_up, both_down, failure_rate);
+        chain.arc(both_down, one_up, f64::from(self.crews) * repair_rate);
         Some(chain)
     }
 
     fn outputs(&self) -> Outputs {
         let chain = self.chain().unwrap_or_default();
         let steady = SteadyState::of(&chain);
-        let ended = |state| YEAR_HOURS * steady.probability(state) * HOUR_S / self.failover_mean_seconds;
+        let per_year = |state| YEAR_HOURS * steady.probability(state) * HOUR_S / self.failover_mean_seconds;
         summary(&chain, &steady)
-            .number("failed_failovers_per_year_365d", ended(4))
-            .number("failovers_completed_per_year_365d", ended(1))
+            .number("failed_failovers_per_year_365d", per_year(4))
+            .number("failovers_completed_per_year_365d", per_year(1))
     }
 }
 
@@ -192,14 +192,14 @@ pub struct Failback {
 }
 
 impl HasFields for Failback {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.seconds("failover_mean_seconds", &mut self.failover_mean_seconds);
-        at.hours("failback_wait_mean_hours", &mut self.failback_wait_mean_hours);
-        at.seconds("failback_mean_seconds", &mut self.failback_mean_seconds);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.seconds("failover_mean_seconds", &mut self.failover_mean_seconds);
+        visitor.hours("failback_wait_mean_hours", &mut self.failback_wait_mean_hours);
+        visitor.seconds("failback_mean_seconds", &mut self.failback_mean_seconds);
         // With one crew the repair order would matter, and the states do not record it.
-        at.count("crews", &mut 2, (2, 2));
+        visitor.count("crews", &mut 2, (2, 2));
     }
 }
 
@@ -210,28 +210,29 @@ impl Failback {
 
 impl Theory for Failback {
     fn chain(&self) -> Option<Chain> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let (failover, failback) = (HOUR_S / self.failover_mean_seconds, HOUR_S / self.failback_mean_seconds);
         let mut chain = Chain::new();
         let [ms, to_standby, m_alone, s_alone] = [chain.up("MS"), chain.down("FO"), chain.up("M1"), chain.up("S1")];
-        let [none, sm, back, to_master] = [chain.down("DD"), chain.up("SM"), chain.down("FB"), chain.down("FO2")];
+        let [both_down, sm, failing_back, to_master] =
+            [chain.down("DD"), chain.up("SM"), chain.down("FB"), chain.down("FO2")];
         // The same failure, failover and repair transitions apply whichever node is serving.
-        for (both, failing_over, survivor, alone) in
+        for (both_up, failing_over, survivor, alone) in
             [(ms, to_standby, s_alone, m_alone), (sm, to_master, m_alone, s_alone)]
         {
-            chain.arc(both, failing_over, fails);
-            chain.arc(both, alone, fails);
+            chain.arc(both_up, failing_over, failure_rate);
+            chain.arc(both_up, alone, failure_rate);
             chain.arc(failing_over, survivor, failover);
-            chain.arc(failing_over, none, fails);
-            chain.arc(failing_over, both, repair);
-            chain.arc(alone, both, repair);
-            chain.arc(alone, none, fails);
-            chain.arc(none, alone, repair);
+            chain.arc(failing_over, both_down, failure_rate);
+            chain.arc(failing_over, both_up, repair_rate);
+            chain.arc(alone, both_up, repair_rate);
+            chain.arc(alone, both_down, failure_rate);
+            chain.arc(both_down, alone, repair_rate);
         }
-        chain.arc(sm, back, 1.0 / self.failback_wait_mean_hours);
-        chain.arc(back, ms, failback);
-        chain.arc(back, s_alone, fails);
-        chain.arc(back, m_alone, fails);
+        chain.arc(sm, failing_back, 1.0 / self.failback_wait_mean_hours);
+        chain.arc(failing_back, ms, failback);
+        chain.arc(failing_back, s_alone, failure_rate);
+        chain.arc(failing_back, m_alone, failure_rate);
         Some(chain)
     }
 

@@ -17,10 +17,10 @@ pub struct HeartbeatPush {
 }
 
 impl HasFields for HeartbeatPush {
-    fn fields(&mut self, at: &mut Fields) {
-        at.seconds("heartbeat_seconds", &mut self.heartbeat_seconds);
-        at.seconds("timeout_seconds", &mut self.timeout_seconds);
-        at.not_above("heartbeat_seconds", self.heartbeat_seconds, "timeout_seconds", self.timeout_seconds);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.seconds("heartbeat_seconds", &mut self.heartbeat_seconds);
+        visitor.seconds("timeout_seconds", &mut self.timeout_seconds);
+        visitor.not_above("heartbeat_seconds", self.heartbeat_seconds, "timeout_seconds", self.timeout_seconds);
     }
 }
 
@@ -46,10 +46,10 @@ pub struct Poll {
 }
 
 impl HasFields for Poll {
-    fn fields(&mut self, at: &mut Fields) {
-        at.seconds("interval_seconds", &mut self.interval_seconds);
-        at.seconds("probe_timeout_seconds", &mut self.probe_timeout_seconds);
-        at.count("fall", &mut self.fall, (1, limits::MISSES));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.seconds("interval_seconds", &mut self.interval_seconds);
+        visitor.seconds("probe_timeout_seconds", &mut self.probe_timeout_seconds);
+        visitor.count("fall", &mut self.fall, (1, limits::MISSES));
     }
 }
 
@@ -77,10 +77,10 @@ pub struct FalseAlarm {
 }
 
 impl HasFields for FalseAlarm {
-    fn fields(&mut self, at: &mut Fields) {
-        at.chance("loss_probability", &mut self.loss_probability);
-        at.count("misses", &mut self.misses, (1, limits::MISSES));
-        at.seconds("heartbeat_seconds", &mut self.heartbeat_seconds);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.chance("loss_probability", &mut self.loss_probability);
+        visitor.count("misses", &mut self.misses, (1, limits::MISSES));
+        visitor.seconds("heartbeat_seconds", &mut self.heartbeat_seconds);
     }
 }
 
@@ -103,10 +103,10 @@ pub struct Vrrp {
 }
 
 impl HasFields for Vrrp {
-    fn fields(&mut self, at: &mut Fields) {
-        at.seconds("advert_int_seconds", &mut self.advert_int_seconds);
-        at.count("priority", &mut self.priority, (1, 255));
-        at.optional_count("version", &mut self.version, (2, 3));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.seconds("advert_int_seconds", &mut self.advert_int_seconds);
+        visitor.count("priority", &mut self.priority, (1, 255));
+        visitor.optional_count("version", &mut self.version, (2, 3));
     }
 }
 
@@ -132,28 +132,28 @@ pub struct RaftSplitVote {
 }
 
 impl RaftSplitVote {
-    /// The chance that the vote splits, and that it does not.
+    /// Returns the probability that the vote splits, and its complement.
     fn split(&self) -> (f64, f64) {
         let (s, l) = (self.available, self.latency);
         // This many simultaneous timeouts split the vote.
-        let spoilers = s - self.n / 2;
+        let threshold = s - self.n / 2;
         let (mut split, mut won) = (0.0, 0.0);
-        let mut ways = 1.0;
-        for together in 0..=s {
-            let l_power = libm::pow(l, f64::from(together));
-            let chance = ways * l_power * libm::pow(1.0 - l, f64::from(s - together));
-            *if together >= spoilers { &mut split } else { &mut won } += chance;
-            ways = ways * f64::from(s - together) / f64::from(together + 1);
+        let mut binomial = 1.0;
+        for simultaneous in 0..=s {
+            let l_power = libm::pow(l, f64::from(simultaneous));
+            let probability = binomial * l_power * libm::pow(1.0 - l, f64::from(s - simultaneous));
+            *if simultaneous >= threshold { &mut split } else { &mut won } += probability;
+            binomial = binomial * f64::from(s - simultaneous) / f64::from(simultaneous + 1);
         }
         (split, won)
     }
 }
 
 impl HasFields for RaftSplitVote {
-    fn fields(&mut self, at: &mut Fields) {
-        at.count("n", &mut self.n, (1, limits::NODES));
-        at.count("available", &mut self.available, (self.n / 2 + 1, up_to(self.n).1));
-        at.chance("one_way_latency_over_timeout_range", &mut self.latency);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.count("n", &mut self.n, (1, limits::NODES));
+        visitor.count("available", &mut self.available, (self.n / 2 + 1, up_to(self.n).1));
+        visitor.chance("one_way_latency_over_timeout_range", &mut self.latency);
     }
 }
 

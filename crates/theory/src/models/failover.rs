@@ -64,42 +64,42 @@ pub struct Failover {
 }
 
 impl HasFields for Failover {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.seconds("failover_mean_seconds", &mut self.failover_mean_seconds);
-        at.only("coverage", 1.0);
-        at.count("crews", &mut self.crews, (1, 2));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.seconds("failover_mean_seconds", &mut self.failover_mean_seconds);
+        visitor.only("coverage", 1.0);
+        visitor.count("crews", &mut self.crews, (1, 2));
         let words = [("resume", DuringFailover::Resume), ("norepair", DuringFailover::NoRepair)];
-        at.word("repair_during_failover", &mut self.during, false, &words);
-        at.optional_number("dormancy_factor", &mut self.dormancy_factor, Range::closed("", (0.0, 1.0)));
+        visitor.word("repair_during_failover", &mut self.during, false, &words);
+        visitor.optional_number("dormancy_factor", &mut self.dormancy_factor, Range::closed("", (0.0, 1.0)));
         let seconds = Range::closed("seconds", limits::SECONDS);
-        at.optional_number("restart_mean_seconds", &mut self.restart_mean_seconds, seconds);
+        visitor.optional_number("restart_mean_seconds", &mut self.restart_mean_seconds, seconds);
     }
 }
 
 impl Theory for Failover {
     fn chain(&self) -> Option<Chain> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
-        let idle = self.dormancy_factor.unwrap_or(1.0) * fails;
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let standby_failure_rate = self.dormancy_factor.unwrap_or(1.0) * failure_rate;
         let mut chain = Chain::new();
         let [uu, fo, u1, dd] = [chain.up("UU"), chain.down("FO"), chain.up("U1"), chain.down("DD")];
-        chain.arc(uu, fo, fails);
-        chain.arc(uu, u1, idle);
+        chain.arc(uu, fo, failure_rate);
+        chain.arc(uu, u1, standby_failure_rate);
         chain.arc(fo, u1, HOUR_S / self.failover_mean_seconds);
-        chain.arc(fo, dd, idle);
+        chain.arc(fo, dd, standby_failure_rate);
         if self.during == DuringFailover::Resume {
-            chain.arc(fo, uu, repair);
+            chain.arc(fo, uu, repair_rate);
         }
-        chain.arc(u1, uu, repair);
-        chain.arc(u1, dd, fails);
-        let repairs = f64::from(self.crews) * repair;
+        chain.arc(u1, uu, repair_rate);
+        chain.arc(u1, dd, failure_rate);
+        let repairs = f64::from(self.crews) * repair_rate;
         if let Some(restart_s) = self.restart_mean_seconds {
             let restart = chain.down("RS");
             chain.arc(dd, restart, repairs);
             chain.arc(restart, u1, HOUR_S / restart_s);
-            chain.arc(restart, dd, fails);
-            chain.arc(restart, uu, repair);
+            chain.arc(restart, dd, failure_rate);
+            chain.arc(restart, uu, repair_rate);
         } else {
             chain.arc(dd, u1, repairs);
         }
@@ -113,8 +113,8 @@ impl Theory for Failover {
         let outputs = summary(&chain, &steady)
             .number("failovers_started_per_year_365d", YEAR_HOURS * steady.probability(UU) / self.mttf_hours)
             .number("failovers_completed_per_year_365d", YEAR_HOURS * steady.probability(FO) / failover_hours);
-        let plain = self.dormancy_factor.is_none_or(|factor| factor >= 1.0) && self.restart_mean_seconds.is_none();
-        if !plain || self.during == DuringFailover::NoRepair {
+        let is_basic = self.dormancy_factor.is_none_or(|factor| factor >= 1.0) && self.restart_mean_seconds.is_none();
+        if !is_basic || self.during == DuringFailover::NoRepair {
             return outputs;
         }
         with_approximation(outputs, failover_hours, self.mttf_hours, self.mttr_hours, steady.availability().down)
@@ -137,33 +137,33 @@ pub struct TwoStage {
 }
 
 impl HasFields for TwoStage {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.seconds("detect_mean_seconds", &mut self.detect_mean_seconds);
-        at.seconds("promote_mean_seconds", &mut self.promote_mean_seconds);
-        at.only("coverage", 1.0);
-        at.count("crews", &mut self.crews, (1, 2));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.seconds("detect_mean_seconds", &mut self.detect_mean_seconds);
+        visitor.seconds("promote_mean_seconds", &mut self.promote_mean_seconds);
+        visitor.only("coverage", 1.0);
+        visitor.count("crews", &mut self.crews, (1, 2));
     }
 }
 
 impl Theory for TwoStage {
     fn chain(&self) -> Option<Chain> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let mut chain = Chain::new();
-        let [both, detecting, one] = [chain.up("UU"), chain.down("DE"), chain.up("U1")];
-        let [promoting, none] = [chain.down("FO"), chain.down("DD")];
-        chain.arc(both, detecting, fails);
-        chain.arc(both, one, fails);
+        let [both_up, detecting, one_up] = [chain.up("UU"), chain.down("DE"), chain.up("U1")];
+        let [promoting, both_down] = [chain.down("FO"), chain.down("DD")];
+        chain.arc(both_up, detecting, failure_rate);
+        chain.arc(both_up, one_up, failure_rate);
         chain.arc(detecting, promoting, HOUR_S / self.detect_mean_seconds);
-        chain.arc(promoting, one, HOUR_S / self.promote_mean_seconds);
+        chain.arc(promoting, one_up, HOUR_S / self.promote_mean_seconds);
         for stage in [detecting, promoting] {
-            chain.arc(stage, none, fails);
-            chain.arc(stage, both, repair);
+            chain.arc(stage, both_down, failure_rate);
+            chain.arc(stage, both_up, repair_rate);
         }
-        chain.arc(one, both, repair);
-        chain.arc(one, none, fails);
-        chain.arc(none, one, f64::from(self.crews) * repair);
+        chain.arc(one_up, both_up, repair_rate);
+        chain.arc(one_up, both_down, failure_rate);
+        chain.arc(both_down, one_up, f64::from(self.crews) * repair_rate);
         Some(chain)
     }
 
@@ -206,8 +206,8 @@ impl Delay {
                 let (fixed, spread) = (timeout_seconds - heartbeat_seconds + promote_seconds, heartbeat_seconds);
                 let fixed_survives = libm::exp(-per_second * fixed);
                 let in_spread = decimal::mean_decayed(per_second * spread);
-                let fails = -libm::expm1(-per_second * fixed) + fixed_survives * in_spread;
-                (fixed_survives * (1.0 - in_spread), fails)
+                let interrupted = -libm::expm1(-per_second * fixed) + fixed_survives * in_spread;
+                (fixed_survives * (1.0 - in_spread), interrupted)
             }
         }
     }
@@ -247,45 +247,45 @@ impl Default for TimedFailover {
 }
 
 impl HasFields for TimedFailover {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
         match &mut self.delay {
-            Delay::Constant { failover_seconds } => at.seconds("failover_seconds_constant", failover_seconds),
+            Delay::Constant { failover_seconds } => visitor.seconds("failover_seconds_constant", failover_seconds),
             Delay::Heartbeat { heartbeat_seconds, timeout_seconds, promote_seconds } => {
-                at.seconds("timeout_seconds", timeout_seconds);
-                at.seconds("heartbeat_seconds", heartbeat_seconds);
-                at.seconds("promote_seconds", promote_seconds);
-                at.not_above("heartbeat_seconds", *heartbeat_seconds, "timeout_seconds", *timeout_seconds);
+                visitor.seconds("timeout_seconds", timeout_seconds);
+                visitor.seconds("heartbeat_seconds", heartbeat_seconds);
+                visitor.seconds("promote_seconds", promote_seconds);
+                visitor.not_above("heartbeat_seconds", *heartbeat_seconds, "timeout_seconds", *timeout_seconds);
             }
         }
-        at.count("crews", &mut self.crews, (1, 2));
+        visitor.count("crews", &mut self.crews, (1, 2));
     }
 }
 
 impl Theory for TimedFailover {
     fn outputs(&self) -> Outputs {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
-        let (survives, interrupted) = self.delay.survives((fails + repair) / HOUR_S);
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let (survives, interrupted) = self.delay.survives((failure_rate + repair_rate) / HOUR_S);
         let mut chain = Chain::new();
         let [uu, fo, u1, dd] = [chain.up("UU"), chain.down("FO"), chain.up("U1"), chain.down("DD")];
-        chain.arc(uu, fo, fails);
-        chain.arc(uu, u1, fails);
-        // Match the odds of completing against being interrupted, which happens at rate fails + repair.
-        chain.arc(fo, u1, (fails + repair) * survives / interrupted);
-        chain.arc(fo, dd, fails);
-        chain.arc(fo, uu, repair);
-        chain.arc(u1, uu, repair);
-        chain.arc(u1, dd, fails);
-        chain.arc(dd, u1, f64::from(self.crews) * repair);
+        chain.arc(uu, fo, failure_rate);
+        chain.arc(uu, u1, failure_rate);
+        // Match the odds of completing against being interrupted, which happens at the sum of the two rates.
+        chain.arc(fo, u1, (failure_rate + repair_rate) * survives / interrupted);
+        chain.arc(fo, dd, failure_rate);
+        chain.arc(fo, uu, repair_rate);
+        chain.arc(u1, uu, repair_rate);
+        chain.arc(u1, dd, failure_rate);
+        chain.arc(dd, u1, f64::from(self.crews) * repair_rate);
         let steady = SteadyState::of(&chain);
-        let mut all = steady_outputs(&chain);
-        all.0.retain(|(name, _)| {
+        let mut outputs = steady_outputs(&chain);
+        outputs.0.retain(|(name, _)| {
             matches!(
                 &**name,
                 "availability" | "unavailability" | "downtime_minutes_per_year_365d" | "state_probabilities"
             )
         });
-        all.number("failovers_started_per_year_365d", YEAR_HOURS * steady.probability(UU) / self.mttf_hours)
+        outputs.number("failovers_started_per_year_365d", YEAR_HOURS * steady.probability(UU) / self.mttf_hours)
     }
 }

@@ -55,10 +55,10 @@ impl Default for LifetimeBlock {
 impl Distribution {
     /// Returns the survival function: the probability of lasting longer than `hours`.
     pub fn survives(&self, hours: f64) -> Share {
-        let fading = |exponent: f64| Share { up: libm::exp(-exponent), down: -libm::expm1(-exponent) };
+        let decay = |exponent: f64| Share { up: libm::exp(-exponent), down: -libm::expm1(-exponent) };
         match self {
-            Self::Exponential(Mean { mean_hours }) => fading(hours / mean_hours),
-            Self::Weibull(Weibull { shape, scale_hours }) => fading(libm::pow(hours / scale_hours, *shape)),
+            Self::Exponential(Mean { mean_hours }) => decay(hours / mean_hours),
+            Self::Weibull(Weibull { shape, scale_hours }) => decay(libm::pow(hours / scale_hours, *shape)),
             Self::Constant(Constant { hours: end }) if hours < *end => Share { up: 1.0, down: 0.0 },
             Self::Constant(_) => Share { up: 0.0, down: 1.0 },
             Self::Lognormal(Lognormal { mu_ln_hours, sigma }) => {
@@ -73,37 +73,39 @@ impl LifetimeBlock {
     /// Returns the probability of still working after `hours`.
     pub fn survives(&self, hours: f64) -> Share {
         let (pieces, needed) = match &self.kind {
-            LifetimeKind::Part(life) => return life.survives(hours),
+            LifetimeKind::Part(distribution) => return distribution.survives(hours),
             LifetimeKind::Series(pieces) => (pieces, pieces.len()),
             LifetimeKind::Parallel { needed, pieces } => (pieces, *needed as usize),
         };
-        let alive = how_many_up(pieces.iter().map(|piece| piece.survives(hours)));
-        let (too_few, enough) = alive.split_at(needed.min(alive.len()));
+        let survival = how_many_up(pieces.iter().map(|child| child.survives(hours)));
+        let (too_few, enough) = survival.split_at(needed.min(survival.len()));
         Share { up: enough.iter().sum(), down: too_few.iter().sum() }
     }
 
     /// Returns the mean lifetime in hours: the integral of the survival function.
     pub fn mean_hours(&self) -> f64 {
         // Integrate over log time, because lifetimes span many orders of magnitude.
-        let alive = |log: f64| self.survives(libm::exp(log)).up * libm::exp(log);
-        let mut ends: Vec<f64> = (-48..=75).map(f64::from).collect();
-        self.fixed_ends(&mut ends);
-        ends.sort_by(f64::total_cmp);
-        let pieces: Vec<_> =
-            ends.windows(2).map(|ends| ((ends[0], ends[1]), gauss_legendre(&alive, ends[0], ends[1]))).collect();
-        let nearly: f64 = pieces.iter().map(|(_, area)| area).sum();
-        pieces.into_iter().map(|(ends, whole)| integrate(&alive, ends, whole, 1e-13 * nearly, 40)).sum()
+        let integrand = |log: f64| self.survives(libm::exp(log)).up * libm::exp(log);
+        let mut bounds: Vec<f64> = (-48..=75).map(f64::from).collect();
+        self.collect_discontinuities(&mut bounds);
+        bounds.sort_by(f64::total_cmp);
+        let intervals: Vec<_> = bounds
+            .windows(2)
+            .map(|bounds| ((bounds[0], bounds[1]), gauss_legendre(&integrand, bounds[0], bounds[1])))
+            .collect();
+        let estimate: f64 = intervals.iter().map(|(_, area)| area).sum();
+        intervals.into_iter().map(|(bounds, whole)| integrate(&integrand, bounds, whole, 1e-13 * estimate, 40)).sum()
     }
 
     /// Collects the logarithms of constant lifetimes, where the survival function is discontinuous.
-    fn fixed_ends(&self, ends: &mut Vec<f64>) {
+    fn collect_discontinuities(&self, ends: &mut Vec<f64>) {
         if let LifetimeKind::Part(Distribution::Constant(Constant { hours })) = self.kind {
             ends.push(libm::log(hours));
         }
-        self.pieces().iter().for_each(|piece| piece.fixed_ends(ends));
+        self.children().iter().for_each(|child| child.collect_discontinuities(ends));
     }
 
-    fn pieces(&self) -> &[Self] {
+    fn children(&self) -> &[Self] {
         match &self.kind {
             LifetimeKind::Part(_) => &[],
             LifetimeKind::Series(pieces) | LifetimeKind::Parallel { pieces, .. } => pieces,
@@ -111,11 +113,11 @@ impl LifetimeBlock {
     }
 
     fn count(&self) -> usize {
-        1 + self.pieces().iter().map(Self::count).sum::<usize>()
+        1 + self.children().iter().map(Self::count).sum::<usize>()
     }
 
     fn depth(&self) -> usize {
-        1 + self.pieces().iter().map(Self::depth).max().unwrap_or(0)
+        1 + self.children().iter().map(Self::depth).max().unwrap_or(0)
     }
 }
 
@@ -146,54 +148,54 @@ fn gauss_legendre(curve: &impl Fn(f64) -> f64, from: f64, to: f64) -> f64 {
 }
 
 impl HasFields for LifetimeBlock {
-    fn fields(&mut self, at: &mut Fields) {
-        at.optional_text("name", &mut self.name, limits::NAME_CHARS);
-        if at.has("series") {
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.optional_text("name", &mut self.name, limits::NAME_CHARS);
+        if visitor.has("series") {
             self.kind = LifetimeKind::Series(Vec::new());
-        } else if at.has("parallel") {
+        } else if visitor.has("parallel") {
             self.kind = LifetimeKind::Parallel { needed: 1, pieces: Vec::new() };
         }
         match &mut self.kind {
-            LifetimeKind::Part(Distribution::Exponential(mean)) if at.has("mttf_hours") => {
-                at.hours("mttf_hours", &mut mean.mean_hours);
+            LifetimeKind::Part(Distribution::Exponential(mean)) if visitor.has("mttf_hours") => {
+                visitor.hours("mttf_hours", &mut mean.mean_hours);
             }
-            LifetimeKind::Part(life) => at.part("life", life),
-            LifetimeKind::Series(pieces) => at.parts("series", pieces, limits::BLOCKS),
+            LifetimeKind::Part(distribution) => visitor.part("life", distribution),
+            LifetimeKind::Series(pieces) => visitor.parts("series", pieces, limits::BLOCKS),
             LifetimeKind::Parallel { needed, pieces } => {
-                at.parts("parallel", pieces, limits::BLOCKS);
-                let most = if pieces.is_empty() { limits::BLOCKS } else { pieces.len() };
-                at.count("needed", needed, (1, most as u32));
+                visitor.parts("parallel", pieces, limits::BLOCKS);
+                let max = if pieces.is_empty() { limits::BLOCKS } else { pieces.len() };
+                visitor.count("needed", needed, (1, max as u32));
             }
         }
     }
 }
 
 impl HasFields for Lifetime {
-    fn fields(&mut self, at: &mut Fields) {
-        at.part("block", &mut self.block);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.part("block", &mut self.block);
         let (count, depth) = (self.block.count(), self.block.depth());
         if count > limits::BLOCKS {
-            at.wrong("block", ValidationError::Items { found: count, most: limits::BLOCKS });
+            visitor.wrong("block", ValidationError::Items { found: count, most: limits::BLOCKS });
         }
         if depth > limits::BLOCK_DEPTH {
-            at.wrong("block", ValidationError::Deep { found: depth, most: limits::BLOCK_DEPTH });
+            visitor.wrong("block", ValidationError::Deep { found: depth, most: limits::BLOCK_DEPTH });
         }
-        at.numbers("t_hours", &mut self.t_hours, limits::TIMES, Range::closed("hours", limits::HOURS));
+        visitor.numbers("t_hours", &mut self.t_hours, limits::TIMES, Range::closed("hours", limits::HOURS));
     }
 }
 
 impl Theory for Lifetime {
     fn outputs(&self) -> Outputs {
         let rows = self.t_hours.iter().map(|&hours| {
-            let alive = self.block.survives(hours);
+            let survival = self.block.survives(hours);
             let row = Outputs::new().number("t_hours", hours);
             // Before a constant lifetime ends, reliability is exactly 1, which would fail a share's precision check.
-            let row = if alive.down < limits::SMALLEST {
+            let row = if survival.down < limits::SMALLEST {
                 row.number("reliability", 1.0)
             } else {
-                row.share("reliability", alive)
+                row.share("reliability", survival)
             };
-            row.number("unreliability", alive.down)
+            row.number("unreliability", survival.down)
         });
         let mut outputs = Outputs::new().number("mttf_system_hours", self.block.mean_hours());
         outputs.push("table", Value::Table(rows.collect()));

@@ -50,7 +50,7 @@ enum Phase {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ClusterState {
     phase: Phase,
-    holders: u32,
+    data_nodes: u32,
     members: u32,
     has_leader: bool,
 }
@@ -64,7 +64,7 @@ impl ClusterState {
             Phase::AllDown => 'N',
         };
         let manager = if self.has_leader { 'L' } else { 'N' };
-        format!("({}, '{phase}', {}, '{manager}')", self.holders, self.members)
+        format!("({}, '{phase}', {}, '{manager}')", self.data_nodes, self.members)
     }
 }
 
@@ -76,42 +76,42 @@ impl ManagedCluster {
     /// Returns a state's successors and their rates per hour.
     fn next(&self, state: ClusterState) -> Vec<(ClusterState, f64)> {
         let mut next = self.next_of_manager(state);
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
-        let ClusterState { phase, holders, .. } = state;
-        let with = |phase: Phase, holders: u32| ClusterState {
-            phase: if holders == 0 { Phase::AllDown } else { phase },
-            holders,
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let ClusterState { phase, data_nodes, .. } = state;
+        let with = |phase: Phase, data_nodes: u32| ClusterState {
+            phase: if data_nodes == 0 { Phase::AllDown } else { phase },
+            data_nodes,
             ..state
         };
         if phase == Phase::Serving {
-            next.push((with(Phase::FailingOver, holders - 1), fails));
+            next.push((with(Phase::FailingOver, data_nodes - 1), failure_rate));
         }
-        let others = if phase == Phase::Serving { holders - 1 } else { holders };
+        let others = if phase == Phase::Serving { data_nodes - 1 } else { data_nodes };
         if others > 0 {
-            next.push((with(phase, holders - 1), f64::from(others) * fails));
+            next.push((with(phase, data_nodes - 1), f64::from(others) * failure_rate));
         }
-        if holders < self.copies {
+        if data_nodes < self.copies {
             let after = if phase == Phase::AllDown { Phase::Promoting } else { phase };
-            next.push((with(after, holders + 1), f64::from(self.copies - holders) * repair));
+            next.push((with(after, data_nodes + 1), f64::from(self.copies - data_nodes) * repair_rate));
         }
         // Only the manager gives leases, and only it renews them.
-        let takes_s = match phase {
+        let duration_s = match phase {
             Phase::FailingOver => self.lease_mean_seconds + self.promotion_mean_seconds,
             Phase::Promoting => self.promotion_mean_seconds,
             Phase::Serving | Phase::AllDown => self.lease_mean_seconds,
         };
         match (phase, state.has_leader) {
             (Phase::FailingOver | Phase::Promoting, true) => {
-                next.push((with(Phase::Serving, holders), HOUR_S / takes_s));
+                next.push((with(Phase::Serving, data_nodes), HOUR_S / duration_s));
             }
-            (Phase::Serving, false) => next.push((with(Phase::Promoting, holders), HOUR_S / takes_s)),
+            (Phase::Serving, false) => next.push((with(Phase::Promoting, data_nodes), HOUR_S / duration_s)),
             _ => {}
         }
         next
     }
 
     fn next_of_manager(&self, state: ClusterState) -> Vec<(ClusterState, f64)> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let ClusterState { members, has_leader, .. } = state;
         let with = |members: u32, has_leader: bool| ClusterState {
             members,
@@ -120,14 +120,14 @@ impl ManagedCluster {
         };
         let mut next = Vec::new();
         if has_leader {
-            next.push((with(members - 1, false), fails));
+            next.push((with(members - 1, false), failure_rate));
         }
         let others = if has_leader { members - 1 } else { members };
         if others > 0 {
-            next.push((with(members - 1, has_leader), f64::from(others) * fails));
+            next.push((with(members - 1, has_leader), f64::from(others) * failure_rate));
         }
         if members < self.members {
-            next.push((with(members + 1, has_leader), f64::from(self.members - members) * repair));
+            next.push((with(members + 1, has_leader), f64::from(self.members - members) * repair_rate));
         }
         if !has_leader && members >= self.majority() {
             next.push((with(members, true), HOUR_S / self.election_mean_seconds));
@@ -137,21 +137,21 @@ impl ManagedCluster {
 }
 
 impl HasFields for ManagedCluster {
-    fn fields(&mut self, at: &mut Fields) {
-        at.count("copies", &mut self.copies, (1, limits::MANAGED));
-        at.count("members", &mut self.members, (1, limits::MANAGED));
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.seconds("lease_mean_seconds", &mut self.lease_mean_seconds);
-        at.seconds("promotion_mean_seconds", &mut self.promotion_mean_seconds);
-        at.seconds("election_mean_seconds", &mut self.election_mean_seconds);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.count("copies", &mut self.copies, (1, limits::MANAGED));
+        visitor.count("members", &mut self.members, (1, limits::MANAGED));
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.seconds("lease_mean_seconds", &mut self.lease_mean_seconds);
+        visitor.seconds("promotion_mean_seconds", &mut self.promotion_mean_seconds);
+        visitor.seconds("election_mean_seconds", &mut self.election_mean_seconds);
     }
 }
 
 impl Theory for ManagedCluster {
     fn chain(&self) -> Option<Chain> {
         let first =
-            ClusterState { phase: Phase::Serving, holders: self.copies, members: self.members, has_leader: true };
+            ClusterState { phase: Phase::Serving, data_nodes: self.copies, members: self.members, has_leader: true };
         let describe = |state: ClusterState| (state.name(), state.phase == Phase::Serving);
         Some(Chain::explore(first, describe, |state| self.next(state)))
     }
@@ -179,7 +179,7 @@ mod tests {
         }
     }
 
-    fn down(theory: &impl Theory) -> f64 {
+    fn unavailability_of(theory: &impl Theory) -> f64 {
         SteadyState::of(&theory.chain().expect("a chain")).availability().down
     }
 
@@ -187,9 +187,9 @@ mod tests {
     fn endless_leases_block_failover_and_instant_ones_depend_on_the_manager() {
         let (years, at_once) = (1e9, 1e-6);
         let forever = ManagedCluster { lease_mean_seconds: years, ..cluster() };
-        let frozen = down(&forever);
+        let unavailability = unavailability_of(&forever);
         // An endless lease also blocks takeover for years.
-        assert!(frozen > 0.5, "{frozen}");
+        assert!(unavailability > 0.5, "{unavailability}");
         // A lease that expires at once makes the service depend on the manager at all times.
         let steady = ManagedCluster { copies: 3, members: 1, lease_mean_seconds: 30.0, ..cluster() };
         let quick = ManagedCluster { promotion_mean_seconds: at_once, lease_mean_seconds: at_once, ..steady };
@@ -202,17 +202,21 @@ mod tests {
             failures_while_down: true,
         });
         // With one member and no lease time, the service is down as much as the manager.
-        assert!((down(&quick) / down(&manager_alone) - 1.0).abs() < 1e-3, "{}", down(&quick));
+        assert!(
+            (unavailability_of(&quick) / unavailability_of(&manager_alone) - 1.0).abs() < 1e-3,
+            "{}",
+            unavailability_of(&quick)
+        );
     }
 
     #[test]
     fn with_a_reliable_manager_it_matches_a_leader_election() {
         // Seven members lose their majority once in a thousand years, so only the data nodes matter.
         let ours = ManagedCluster { members: 7, mttr_hours: 1.0, lease_mean_seconds: 30.0, ..cluster() };
-        let holders =
+        let data_nodes =
             QuorumLeader { n: 3, k: 1, mttf_hours: 1_000.0, mttr_hours: 1.0, election_mean_seconds: 32.0, crews: 3 };
-        let (ours, holders) = (down(&ours), down(&holders));
-        assert!((ours / holders - 1.0).abs() < 0.01, "{ours} {holders}");
+        let (ours, data_nodes) = (unavailability_of(&ours), unavailability_of(&data_nodes));
+        assert!((ours / data_nodes - 1.0).abs() < 0.01, "{ours} {data_nodes}");
     }
 
     /// With one-minute promotions, a manager election that outlasts the lease costs more downtime than its own duration.
@@ -221,9 +225,9 @@ mod tests {
         let at = |lease_mean_seconds: f64| {
             let slow =
                 ManagedCluster { promotion_mean_seconds: 60.0, election_mean_seconds: 20.0, members: 5, ..cluster() };
-            down(&ManagedCluster { lease_mean_seconds, ..slow })
+            unavailability_of(&ManagedCluster { lease_mean_seconds, ..slow })
         };
-        let (short, right, long) = (at(0.01), at(20.0), at(3_600.0));
-        assert!(short > 1.1 * right && long > 10.0 * right, "{short} {right} {long}");
+        let (short, optimal, long) = (at(0.01), at(20.0), at(3_600.0));
+        assert!(short > 1.1 * optimal && long > 10.0 * optimal, "{short} {optimal} {long}");
     }
 }

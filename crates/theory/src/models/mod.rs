@@ -100,9 +100,9 @@ macro_rules! models {
             }
 
             /// Visits its parameters.
-            pub(super) fn fields(&mut self, at: &mut Fields) {
+            pub(super) fn fields(&mut self, visitor: &mut Fields) {
                 match self {
-                    $(Self::$variant(model) => model.fields(at),)*
+                    $(Self::$variant(model) => model.fields(visitor),)*
                 }
             }
 
@@ -206,9 +206,9 @@ models! {
 impl Model {
     /// Validates the parameters and computes the results, usually for the steady state.
     pub fn solve(&mut self) -> Result<Outputs, Vec<compat::Problem>> {
-        let mut at = Fields::checking("");
-        self.fields(&mut at);
-        let problems = at.problems();
+        let mut visitor = Fields::checking("");
+        self.fields(&mut visitor);
+        let problems = visitor.problems();
         if problems.is_empty() { self.answer().map_err(compat::convert) } else { Err(problems) }
     }
 

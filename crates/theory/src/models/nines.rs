@@ -17,8 +17,8 @@ pub struct Nines {
 }
 
 impl HasFields for Nines {
-    fn fields(&mut self, at: &mut Fields) {
-        at.availabilities("availabilities", &mut self.availabilities, limits::ROWS);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.availabilities("availabilities", &mut self.availabilities, limits::ROWS);
     }
 }
 

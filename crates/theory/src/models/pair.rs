@@ -23,7 +23,7 @@ pub enum Standby {
 /// / (1 + (1+α)r + (1+α)r²).
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Pair {
-    /// Which of the three models it is.
+    /// The kind of standby.
     pub standby: Standby,
     /// Mean up time of a node that serves, in hours.
     pub mttf_hours: f64,
@@ -43,15 +43,15 @@ impl Pair {
 }
 
 impl HasFields for Pair {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.count("crews", &mut self.crews, (1, 2));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.count("crews", &mut self.crews, (1, 2));
         match self.standby {
-            Standby::Hot => at.only("dormancy_factor", 1.0),
-            Standby::Cold => at.only("dormancy_factor", 0.0),
+            Standby::Hot => visitor.only("dormancy_factor", 1.0),
+            Standby::Cold => visitor.only("dormancy_factor", 0.0),
             Standby::Warm => {
-                at.number("dormancy_factor", &mut self.dormancy_factor, Range::closed("", (0.0, 1.0)));
+                visitor.number("dormancy_factor", &mut self.dormancy_factor, Range::closed("", (0.0, 1.0)));
             }
         }
     }
@@ -60,13 +60,13 @@ impl HasFields for Pair {
 impl Theory for Pair {
     /// States count the nodes that are down.
     fn chain(&self) -> Option<Chain> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
         let mut chain = Chain::new();
-        let [none, one, both] = [chain.up("0"), chain.up("1"), chain.down("2")];
-        chain.arc(none, one, (1.0 + self.dormancy_factor) * fails);
-        chain.arc(one, none, repair);
-        chain.arc(one, both, fails);
-        chain.arc(both, one, f64::from(self.crews) * repair);
+        let [none_down, one_down, both_down] = [chain.up("0"), chain.up("1"), chain.down("2")];
+        chain.arc(none_down, one_down, (1.0 + self.dormancy_factor) * failure_rate);
+        chain.arc(one_down, none_down, repair_rate);
+        chain.arc(one_down, both_down, failure_rate);
+        chain.arc(both_down, one_down, f64::from(self.crews) * repair_rate);
         Some(chain)
     }
 
@@ -88,36 +88,36 @@ pub struct UnequalPair {
 }
 
 impl HasFields for UnequalPair {
-    fn fields(&mut self, at: &mut Fields) {
-        at.part("master", &mut self.master);
-        at.part("slave", &mut self.slave);
-        at.optional_count("crews", &mut self.crews, (1, 2));
-        at.word("discipline", &mut (), false, &[("FCFS", ())]);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.part("master", &mut self.master);
+        visitor.part("slave", &mut self.slave);
+        visitor.optional_count("crews", &mut self.crews, (1, 2));
+        visitor.word("discipline", &mut (), false, &[("FCFS", ())]);
     }
 }
 
 impl Theory for UnequalPair {
     fn chain(&self) -> Option<Chain> {
-        let [fails_m, fails_s] = [1.0 / self.master.mttf_hours, 1.0 / self.slave.mttf_hours];
-        let [repair_m, repair_s] = [1.0 / self.master.mttr_hours, 1.0 / self.slave.mttr_hours];
+        let [master_failure, slave_failure] = [1.0 / self.master.mttf_hours, 1.0 / self.slave.mttf_hours];
+        let [master_repair, slave_repair] = [1.0 / self.master.mttr_hours, 1.0 / self.slave.mttr_hours];
         let mut chain = Chain::new();
-        let [both, slave, master] = [chain.up("MS"), chain.up("S"), chain.up("M")];
-        chain.arc(both, slave, fails_m);
-        chain.arc(both, master, fails_s);
-        chain.arc(slave, both, repair_m);
-        chain.arc(master, both, repair_s);
+        let [both_up, slave, master] = [chain.up("MS"), chain.up("S"), chain.up("M")];
+        chain.arc(both_up, slave, master_failure);
+        chain.arc(both_up, master, slave_failure);
+        chain.arc(slave, both_up, master_repair);
+        chain.arc(master, both_up, slave_repair);
         if self.crews == Some(1) {
             let [m_first, s_first] = [chain.down("DD_m_first"), chain.down("DD_s_first")];
-            chain.arc(slave, m_first, fails_s);
-            chain.arc(master, s_first, fails_m);
-            chain.arc(m_first, master, repair_m);
-            chain.arc(s_first, slave, repair_s);
+            chain.arc(slave, m_first, slave_failure);
+            chain.arc(master, s_first, master_failure);
+            chain.arc(m_first, master, master_repair);
+            chain.arc(s_first, slave, slave_repair);
         } else {
-            let none = chain.down("DD");
-            chain.arc(slave, none, fails_s);
-            chain.arc(master, none, fails_m);
-            chain.arc(none, master, repair_m);
-            chain.arc(none, slave, repair_s);
+            let both_down = chain.down("DD");
+            chain.arc(slave, both_down, slave_failure);
+            chain.arc(master, both_down, master_failure);
+            chain.arc(both_down, master, master_repair);
+            chain.arc(both_down, slave, slave_repair);
         }
         Some(chain)
     }

@@ -54,8 +54,9 @@ pub enum KOfN {
 
 impl Default for KOfN {
     fn default() -> Self {
-        let none = IdenticalNodes { n: 0, k: 0, mttf_hours: 0.0, mttr_hours: 0.0, crews: 0, failures_while_down: true };
-        Self::Alike(none)
+        let empty =
+            IdenticalNodes { n: 0, k: 0, mttf_hours: 0.0, mttr_hours: 0.0, crews: 0, failures_while_down: true };
+        Self::Alike(empty)
     }
 }
 
@@ -71,8 +72,8 @@ pub fn how_many_up(nodes: impl Iterator<Item = Share>) -> Vec<f64> {
 }
 
 /// Returns the probability that exactly `up` nodes are up.
-pub fn exactly(chances: &[f64], up: usize) -> f64 {
-    chances.get(up).copied().unwrap_or(0.0)
+pub fn exactly(probabilities: &[f64], up: usize) -> f64 {
+    probabilities.get(up).copied().unwrap_or(0.0)
 }
 
 impl DistinctNodes {
@@ -85,22 +86,22 @@ impl DistinctNodes {
 }
 
 impl HasFields for KOfN {
-    fn fields(&mut self, at: &mut Fields) {
-        if at.has("node_availability") {
+    fn fields(&mut self, visitor: &mut Fields) {
+        if visitor.has("node_availability") {
             *self = Self::Different(DistinctNodes::default());
         }
         match self {
-            Self::Alike(alike) => {
-                at.count("n", &mut alike.n, (1, limits::NODES));
-                at.count("k", &mut alike.k, up_to(alike.n));
-                at.hours("mttf_hours", &mut alike.mttf_hours);
-                at.hours("mttr_hours", &mut alike.mttr_hours);
-                at.count("crews", &mut alike.crews, up_to(alike.n));
-                at.flag("failures_while_down", &mut alike.failures_while_down);
+            Self::Alike(identical) => {
+                visitor.count("n", &mut identical.n, (1, limits::NODES));
+                visitor.count("k", &mut identical.k, up_to(identical.n));
+                visitor.hours("mttf_hours", &mut identical.mttf_hours);
+                visitor.hours("mttr_hours", &mut identical.mttr_hours);
+                visitor.count("crews", &mut identical.crews, up_to(identical.n));
+                visitor.flag("failures_while_down", &mut identical.failures_while_down);
             }
-            Self::Different(different) => {
-                at.availabilities("node_availability", &mut different.nodes, limits::NODES as usize);
-                at.count("k", &mut different.k, up_to(different.nodes.len() as u32));
+            Self::Different(distinct) => {
+                visitor.availabilities("node_availability", &mut distinct.nodes, limits::NODES as usize);
+                visitor.count("k", &mut distinct.k, up_to(distinct.nodes.len() as u32));
             }
         }
     }
@@ -118,9 +119,9 @@ impl Theory for KOfN {
             chain.state(down.to_string().into(), n - down >= *k);
         }
         for down in 0..most_down {
-            let (here, next) = (down as usize, down as usize + 1);
-            chain.arc(here, next, f64::from(n - down) / mttf_hours);
-            chain.arc(next, here, f64::from((down + 1).min(*crews)) / mttr_hours);
+            let (state, next) = (down as usize, down as usize + 1);
+            chain.arc(state, next, f64::from(n - down) / mttf_hours);
+            chain.arc(next, state, f64::from((down + 1).min(*crews)) / mttr_hours);
         }
         Some(chain)
     }
@@ -128,7 +129,7 @@ impl Theory for KOfN {
     fn outputs(&self) -> Outputs {
         match self {
             Self::Alike(_) => steady_outputs(&self.chain().unwrap_or_default()),
-            Self::Different(different) => Outputs::new().share("availability", different.availability()),
+            Self::Different(distinct) => Outputs::new().share("availability", distinct.availability()),
         }
     }
 }
@@ -152,13 +153,13 @@ pub struct QuorumLeader {
 }
 
 impl HasFields for QuorumLeader {
-    fn fields(&mut self, at: &mut Fields) {
-        at.count("n", &mut self.n, (1, limits::NODES));
-        at.count("k", &mut self.k, up_to(self.n));
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.seconds("election_mean_seconds", &mut self.election_mean_seconds);
-        at.count("crews", &mut self.crews, up_to(self.n));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.count("n", &mut self.n, (1, limits::NODES));
+        visitor.count("k", &mut self.k, up_to(self.n));
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.seconds("election_mean_seconds", &mut self.election_mean_seconds);
+        visitor.count("crews", &mut self.crews, up_to(self.n));
     }
 }
 
@@ -169,12 +170,12 @@ impl Theory for QuorumLeader {
         let all = chain.up(format!("({n}, 'L')"));
         let too_few: Vec<_> = (0..k).map(|up| chain.down(format!("({up}, 'N')"))).collect();
         let mut electing = Vec::new();
-        let mut led = Vec::new();
+        let mut leading = Vec::new();
         for up in k..=n {
             electing.push(chain.down(format!("({up}, 'E')")));
-            led.push(if up == n { all } else { chain.up(format!("({up}, 'L')")) });
+            leading.push(if up == n { all } else { chain.up(format!("({up}, 'L')")) });
         }
-        let fails = |nodes: u32| f64::from(nodes) / mttf_hours;
+        let failure_rate = |nodes: u32| f64::from(nodes) / mttf_hours;
         let repair = |up: u32| f64::from((n - up).min(crews)) / mttr_hours;
         // The state with one node fewer. Without a quorum, leadership does not matter.
         let below = |up: u32, states: &[usize]| match up.checked_sub(k + 1) {
@@ -182,22 +183,22 @@ impl Theory for QuorumLeader {
             None => too_few[k as usize - 1],
         };
         for up in 0..k {
-            let here = too_few[up as usize];
+            let state = too_few[up as usize];
             if up > 0 {
-                chain.arc(here, too_few[up as usize - 1], fails(up));
+                chain.arc(state, too_few[up as usize - 1], failure_rate(up));
             }
-            chain.arc(here, too_few.get(up as usize + 1).copied().unwrap_or(electing[0]), repair(up));
+            chain.arc(state, too_few.get(up as usize + 1).copied().unwrap_or(electing[0]), repair(up));
         }
         for up in k..=n {
             let index = (up - k) as usize;
-            let (elects, leads) = (electing[index], led[index]);
-            chain.arc(leads, below(up, &electing), fails(1));
-            chain.arc(leads, below(up, &led), fails(up - 1));
-            chain.arc(elects, below(up, &electing), fails(up));
-            chain.arc(elects, leads, HOUR_S / election_mean_seconds);
+            let (in_election, with_leader) = (electing[index], leading[index]);
+            chain.arc(with_leader, below(up, &electing), failure_rate(1));
+            chain.arc(with_leader, below(up, &leading), failure_rate(up - 1));
+            chain.arc(in_election, below(up, &electing), failure_rate(up));
+            chain.arc(in_election, with_leader, HOUR_S / election_mean_seconds);
             if up < n {
-                chain.arc(leads, led[index + 1], repair(up));
-                chain.arc(elects, electing[index + 1], repair(up));
+                chain.arc(with_leader, leading[index + 1], repair(up));
+                chain.arc(in_election, electing[index + 1], repair(up));
             }
         }
         Some(chain)
@@ -259,14 +260,14 @@ impl LoadShared {
 }
 
 impl HasFields for LoadShared {
-    fn fields(&mut self, at: &mut Fields) {
-        at.count("n", &mut self.n, (1, limits::NODES));
-        at.hours("mttf_hours_at_full_strength", &mut self.mttf_hours_at_full_strength);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.number("gamma", &mut self.gamma, Range::closed("", (0.0, limits::GAMMA)));
-        at.number("node_capacity", &mut self.node_capacity, Range::closed("", limits::FACTOR));
-        at.number("demand", &mut self.demand, Range::closed("", limits::FACTOR));
-        at.count("crews", &mut self.crews, up_to(self.n));
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.count("n", &mut self.n, (1, limits::NODES));
+        visitor.hours("mttf_hours_at_full_strength", &mut self.mttf_hours_at_full_strength);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.number("gamma", &mut self.gamma, Range::closed("", (0.0, limits::GAMMA)));
+        visitor.number("node_capacity", &mut self.node_capacity, Range::closed("", limits::FACTOR));
+        visitor.number("demand", &mut self.demand, Range::closed("", limits::FACTOR));
+        visitor.count("crews", &mut self.crews, up_to(self.n));
     }
 }
 
@@ -278,10 +279,10 @@ impl Theory for LoadShared {
             chain.state(down.to_string().into(), down < self.n);
         }
         for down in 0..self.n {
-            let (here, next, up) = (down as usize, down as usize + 1, f64::from(self.n - down));
+            let (state, next, up) = (down as usize, down as usize + 1, f64::from(self.n - down));
             let stress = libm::pow(f64::from(self.n) / up, self.gamma);
-            chain.arc(here, next, up * stress / self.mttf_hours_at_full_strength);
-            chain.arc(next, here, f64::from((down + 1).min(self.crews)) / self.mttr_hours);
+            chain.arc(state, next, up * stress / self.mttf_hours_at_full_strength);
+            chain.arc(next, state, f64::from((down + 1).min(self.crews)) / self.mttr_hours);
         }
         Some(chain)
     }

@@ -61,8 +61,8 @@ impl Reliability {
 
     /// Returns the chain up to the first service failure.
     pub fn to_chain(&self) -> Chain {
-        let fails = 1.0 / self.mttf_hours;
-        let repair = self.mttr_hours.map_or(0.0, |hours| 1.0 / hours);
+        let failure_rate = 1.0 / self.mttf_hours;
+        let repair_rate = self.mttr_hours.map_or(0.0, |hours| 1.0 / hours);
         let mut chain = Chain::new();
         let (nodes, needed) = match self.system {
             System::Single => (1, 1),
@@ -77,9 +77,9 @@ impl Reliability {
         for down in 0..=nodes - needed {
             let (here, running) = (down as usize, f64::from(nodes - down));
             let rate = match self.system {
-                System::Cold => fails,
-                System::Spares { k, .. } => f64::from(k) * fails,
-                _ => running * fails,
+                System::Cold => failure_rate,
+                System::Spares { k, .. } => f64::from(k) * failure_rate,
+                _ => running * failure_rate,
             };
             match self.system {
                 System::Coverage { coverage } if down == 0 => {
@@ -89,7 +89,7 @@ impl Reliability {
                 _ => chain.arc(here, here + 1, rate),
             }
             if down > 0 {
-                chain.arc(here, here - 1, f64::from(down) * repair);
+                chain.arc(here, here - 1, f64::from(down) * repair_rate);
             }
         }
         chain
@@ -103,24 +103,24 @@ impl Default for Reliability {
 }
 
 impl HasFields for Reliability {
-    fn fields(&mut self, at: &mut Fields) {
+    fn fields(&mut self, visitor: &mut Fields) {
         match &mut self.system {
             System::KOfN { n, k } => {
-                at.count("n", n, (1, limits::NODES));
-                at.count("k", k, up_to(*n));
+                visitor.count("n", n, (1, limits::NODES));
+                visitor.count("k", k, up_to(*n));
             }
             System::Spares { k, spares } => {
-                at.count("k", k, (1, limits::NODES - 1));
-                at.count("spares", spares, (1, limits::NODES - (*k).clamp(1, limits::NODES - 1)));
+                visitor.count("k", k, (1, limits::NODES - 1));
+                visitor.count("spares", spares, (1, limits::NODES - (*k).clamp(1, limits::NODES - 1)));
             }
-            System::Coverage { coverage } => at.probability("coverage", coverage),
+            System::Coverage { coverage } => visitor.probability("coverage", coverage),
             System::Single | System::Parallel | System::Cold => {}
         }
-        at.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
         if self.system != System::Single {
-            at.optional_number("mttr_hours", &mut self.mttr_hours, Range::closed("hours", limits::HOURS));
+            visitor.optional_number("mttr_hours", &mut self.mttr_hours, Range::closed("hours", limits::HOURS));
         }
-        at.numbers("t_hours", &mut self.t_hours, limits::TIMES, Range::closed("hours", limits::HOURS));
+        visitor.numbers("t_hours", &mut self.t_hours, limits::TIMES, Range::closed("hours", limits::HOURS));
     }
 }
 

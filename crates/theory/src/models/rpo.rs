@@ -14,9 +14,9 @@ pub struct ConstantLag {
 }
 
 impl HasFields for ConstantLag {
-    fn fields(&mut self, at: &mut Fields) {
-        at.seconds("lag_seconds", &mut self.lag_seconds);
-        at.per_second("writes_per_second", &mut self.writes_per_second);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.seconds("lag_seconds", &mut self.lag_seconds);
+        visitor.per_second("writes_per_second", &mut self.writes_per_second);
     }
 }
 
@@ -43,10 +43,10 @@ pub struct Batch {
 }
 
 impl HasFields for Batch {
-    fn fields(&mut self, at: &mut Fields) {
-        at.seconds("batch_seconds", &mut self.batch_seconds);
-        at.seconds("transfer_seconds", &mut self.transfer_seconds);
-        at.per_second("writes_per_second", &mut self.writes_per_second);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.seconds("batch_seconds", &mut self.batch_seconds);
+        visitor.seconds("transfer_seconds", &mut self.transfer_seconds);
+        visitor.per_second("writes_per_second", &mut self.writes_per_second);
     }
 }
 
@@ -72,10 +72,10 @@ pub struct Backlog {
 }
 
 impl HasFields for Backlog {
-    fn fields(&mut self, at: &mut Fields) {
-        at.per_second("writes_per_second", &mut self.writes_per_second);
-        at.per_second("apply_per_second", &mut self.apply_per_second);
-        at.below("writes_per_second", self.writes_per_second, "apply_per_second", self.apply_per_second);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.per_second("writes_per_second", &mut self.writes_per_second);
+        visitor.per_second("apply_per_second", &mut self.apply_per_second);
+        visitor.below("writes_per_second", self.writes_per_second, "apply_per_second", self.apply_per_second);
     }
 }
 

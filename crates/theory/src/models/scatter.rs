@@ -32,13 +32,13 @@ impl Run {
     /// long runs nothing cancels. For short ones both terms are series of positive numbers.
     pub fn deviation(&self) -> f64 {
         let (x, Share { up, down }) = (self.length(), Share::of_times(self.mttf_hours, self.mttr_hours));
-        let gone = libm::exp(-x);
+        let decay = libm::exp(-x);
         let (own, mixed) = if x > 1.0 {
-            (1.0 - gone * gone - 2.0 * x * gone, x * (1.0 + gone) - 2.0 * (1.0 - gone))
+            (1.0 - decay * decay - 2.0 * x * decay, x * (1.0 + decay) - 2.0 * (1.0 - decay))
         } else {
             // 2e⁻ˣ(sinh x − x), and 4e⁻ʸ(y cosh y − sinh y) with y = x/2.
             let y = x / 2.0;
-            (2.0 * gone * odd_series(x, |_| 1.0), 4.0 * libm::exp(-y) * odd_series(y, |power| power - 1.0))
+            (2.0 * decay * odd_series(x, |_| 1.0), 4.0 * libm::exp(-y) * odd_series(y, |power| power - 1.0))
         };
         (down * down * own + 2.0 * up * down * mixed).sqrt() / x
     }
@@ -67,10 +67,10 @@ fn odd_series(x: f64, weight: impl Fn(f64) -> f64) -> f64 {
 }
 
 impl HasFields for Run {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.hours("T_hours", &mut self.run_hours);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.hours("T_hours", &mut self.run_hours);
     }
 }
 
@@ -82,8 +82,8 @@ pub struct Scatter {
 }
 
 impl HasFields for Scatter {
-    fn fields(&mut self, at: &mut Fields) {
-        at.parts("rows", &mut self.rows, limits::ROWS);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.parts("rows", &mut self.rows, limits::ROWS);
     }
 }
 
@@ -109,9 +109,9 @@ pub struct NoOutage {
 }
 
 impl HasFields for NoOutage {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("T_hours", &mut self.run_hours);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("T_hours", &mut self.run_hours);
     }
 }
 

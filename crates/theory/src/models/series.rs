@@ -42,10 +42,10 @@ impl Series {
 }
 
 impl HasFields for Series {
-    fn fields(&mut self, at: &mut Fields) {
-        at.parts("components", &mut self.components, limits::COMPONENTS);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.parts("components", &mut self.components, limits::COMPONENTS);
         let words = [("ageing", WhileDown::Ageing), ("frozen", WhileDown::Frozen)];
-        at.word("others_while_down", &mut self.while_down, true, &words);
+        visitor.word("others_while_down", &mut self.while_down, true, &words);
     }
 }
 
@@ -54,8 +54,8 @@ impl Theory for Series {
     /// there are few states: all up, or one down.
     fn outputs(&self) -> Outputs {
         let availability = self.availability();
-        let fails: f64 = self.components.iter().map(|part| 1.0 / part.mttf_hours).sum();
-        let mut outputs = up_and_down(availability, availability.up * fails);
+        let failure_rate: f64 = self.components.iter().map(|part| 1.0 / part.mttf_hours).sum();
+        let mut outputs = up_and_down(availability, availability.up * failure_rate);
         if self.while_down == WhileDown::Frozen {
             let down = self.components.iter().map(|part| availability.up * part.mttr_hours / part.mttf_hours);
             let down = (1..).zip(down).map(|(number, share)| (format!("{number}_down").into(), Value::Number(share)));

@@ -25,9 +25,9 @@ impl Single {
 }
 
 impl HasFields for Single {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
     }
 }
 
@@ -67,10 +67,10 @@ impl MtbfNaming {
 }
 
 impl HasFields for MtbfNaming {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mtbf_hours", &mut self.mtbf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.below("mttr_hours", self.mttr_hours, "mtbf_hours", self.mtbf_hours);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mtbf_hours", &mut self.mtbf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.below("mttr_hours", self.mttr_hours, "mtbf_hours", self.mtbf_hours);
     }
 }
 
@@ -146,33 +146,33 @@ impl Distribution {
 }
 
 impl HasFields for Mean {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("mean_hours", &mut self.mean_hours);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("mean_hours", &mut self.mean_hours);
     }
 }
 
 impl HasFields for Constant {
-    fn fields(&mut self, at: &mut Fields) {
-        at.hours("hours", &mut self.hours);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.hours("hours", &mut self.hours);
     }
 }
 
 impl HasFields for Weibull {
-    fn fields(&mut self, at: &mut Fields) {
-        at.number("shape", &mut self.shape, Range::closed("", limits::SHAPE));
-        at.hours("scale_hours", &mut self.scale_hours);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.number("shape", &mut self.shape, Range::closed("", limits::SHAPE));
+        visitor.hours("scale_hours", &mut self.scale_hours);
     }
 }
 
 impl HasFields for Lognormal {
-    fn fields(&mut self, at: &mut Fields) {
-        at.number("mu_ln_hours", &mut self.mu_ln_hours, Range::closed("", limits::MU));
-        at.number("sigma", &mut self.sigma, Range { unit: "", from: 0.0, to: limits::SIGMA, closed: false });
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.number("mu_ln_hours", &mut self.mu_ln_hours, Range::closed("", limits::MU));
+        visitor.number("sigma", &mut self.sigma, Range { unit: "", from: 0.0, to: limits::SIGMA, closed: false });
     }
 }
 
 impl HasFields for Distribution {
-    fn fields(&mut self, at: &mut Fields) {
+    fn fields(&mut self, visitor: &mut Fields) {
         let kinds = [
             ("exponential", Self::Exponential(Mean::default())),
             ("constant", Self::Constant(Constant::default())),
@@ -181,22 +181,22 @@ impl HasFields for Distribution {
         ];
         let mut found = 0;
         for (name, kind) in kinds {
-            if at.has(name) {
+            if visitor.has(name) {
                 (*self, found) = (kind, found + 1);
             }
-            if at.is_reading() {
-                at.known(name);
+            if visitor.is_reading() {
+                visitor.known(name);
             }
         }
-        if at.is_reading() && found != 1 {
-            let wrong = ValidationError::Kind { found: at.quoted(), expected: Kind::Distribution };
-            return at.wrong_here(wrong);
+        if visitor.is_reading() && found != 1 {
+            let error = ValidationError::Kind { found: visitor.quoted(), expected: Kind::Distribution };
+            return visitor.wrong_here(error);
         }
         match self {
-            Self::Exponential(part) => at.part("exponential", part),
-            Self::Constant(part) => at.part("constant", part),
-            Self::Weibull(part) => at.part("weibull", part),
-            Self::Lognormal(part) => at.part("lognormal", part),
+            Self::Exponential(part) => visitor.part("exponential", part),
+            Self::Constant(part) => visitor.part("constant", part),
+            Self::Weibull(part) => visitor.part("weibull", part),
+            Self::Lognormal(part) => visitor.part("lognormal", part),
         }
     }
 }
@@ -211,9 +211,9 @@ pub struct Renewal {
 }
 
 impl HasFields for Renewal {
-    fn fields(&mut self, at: &mut Fields) {
-        at.part("uptime", &mut self.uptime);
-        at.part("repair", &mut self.repair);
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.part("uptime", &mut self.uptime);
+        visitor.part("repair", &mut self.repair);
     }
 }
 

@@ -27,13 +27,13 @@ pub struct ColdSpares {
 }
 
 impl HasFields for ColdSpares {
-    fn fields(&mut self, at: &mut Fields) {
-        at.count("k", &mut self.k, (1, limits::NODES - 1));
-        at.count("spares", &mut self.spares, (1, limits::NODES - self.k.clamp(1, limits::NODES - 1)));
-        at.hours("mttf_hours", &mut self.mttf_hours);
-        at.hours("mttr_hours", &mut self.mttr_hours);
-        at.count("crews", &mut self.crews, (1, limits::NODES));
-        at.optional_number(
+    fn fields(&mut self, visitor: &mut Fields) {
+        visitor.count("k", &mut self.k, (1, limits::NODES - 1));
+        visitor.count("spares", &mut self.spares, (1, limits::NODES - self.k.clamp(1, limits::NODES - 1)));
+        visitor.hours("mttf_hours", &mut self.mttf_hours);
+        visitor.hours("mttr_hours", &mut self.mttr_hours);
+        visitor.count("crews", &mut self.crews, (1, limits::NODES));
+        visitor.optional_number(
             "start_mean_seconds",
             &mut self.start_mean_seconds,
             Range::closed("seconds", limits::SECONDS),
@@ -44,26 +44,26 @@ impl HasFields for ColdSpares {
 impl Theory for ColdSpares {
     /// States count the failed nodes and record whether a spare is starting.
     fn chain(&self) -> Option<Chain> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
-        let starts = self.start_mean_seconds.map(|seconds| HOUR_S / seconds);
-        // With one more broken there may be no spare to start.
-        let one_more = |broken: u32| (broken + 1, starts.is_some() && broken < self.spares);
-        let describe = |(broken, starting): (u32, bool)| {
-            let name = if starting { format!("{broken}_starting") } else { broken.to_string() };
-            (name, !starting && broken <= self.spares)
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let start_rate = self.start_mean_seconds.map(|seconds| HOUR_S / seconds);
+        // After another failure there may be no spare to start.
+        let after_failure = |failed: u32| (failed + 1, start_rate.is_some() && failed < self.spares);
+        let describe = |(failed, starting): (u32, bool)| {
+            let name = if starting { format!("{failed}_starting") } else { failed.to_string() };
+            (name, !starting && failed <= self.spares)
         };
-        let next = |(broken, starting): (u32, bool)| {
+        let next = |(failed, starting): (u32, bool)| {
             let mut arcs = Vec::new();
-            let runs = if broken > self.spares { 0 } else { self.k - u32::from(starting) };
-            if runs > 0 {
-                arcs.push((one_more(broken), f64::from(runs) * fails));
+            let running = if failed > self.spares { 0 } else { self.k - u32::from(starting) };
+            if running > 0 {
+                arcs.push((after_failure(failed), f64::from(running) * failure_rate));
             }
-            if let Some(starts) = starts.filter(|_| starting) {
-                arcs.push(((broken, false), starts));
+            if let Some(start_rate) = start_rate.filter(|_| starting) {
+                arcs.push(((failed, false), start_rate));
             }
-            if broken > 0 {
-                let waits = starting || starts.is_some() && broken > self.spares;
-                arcs.push(((broken - 1, waits), f64::from(broken.min(self.crews)) * repair));
+            if failed > 0 {
+                let still_starting = starting || start_rate.is_some() && failed > self.spares;
+                arcs.push(((failed - 1, still_starting), f64::from(failed.min(self.crews)) * repair_rate));
             }
             arcs
         };

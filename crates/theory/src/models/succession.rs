@@ -101,82 +101,85 @@ impl Succession {
     }
 
     /// Returns the state with a leader and `up` nodes up.
-    fn leads(&self, up: u32, phase: Phase) -> ClusterState {
+    fn with_leader(&self, up: u32, phase: Phase) -> ClusterState {
         // A failed node leaves the in-sync set if enough remain for writes, but not while writes still wait for it.
         let kept = (up + u32::from(phase == Phase::Stalled)).max(self.write).min(self.nodes);
         ClusterState { phase, in_sync_up: up, stale: 0, set_size: if self.in_sync { kept } else { self.nodes } }
     }
 
     /// Returns the state in which a leader serves, stalling first if it is short of standbys.
-    fn serves(&self, up: u32) -> ClusterState {
+    fn serving(&self, up: u32) -> ClusterState {
         let stalls = self.stall.is_some_and(|(below, _)| up < below) && up >= self.write;
-        self.leads(up, if stalls { Phase::Stalled } else { Phase::Serving })
+        self.with_leader(up, if stalls { Phase::Stalled } else { Phase::Serving })
     }
 
     /// Returns a state without a leader: `phase` if there is a candidate, otherwise waiting.
     fn leaderless(&self, phase: Phase, in_sync_up: u32, stale: u32, set_size: u32) -> ClusterState {
-        let chooses = in_sync_up >= 1 && in_sync_up + stale >= self.choose;
-        ClusterState { phase: if chooses { phase } else { Phase::NoCandidate }, in_sync_up, stale, set_size }
+        let has_candidate = in_sync_up >= 1 && in_sync_up + stale >= self.choose;
+        ClusterState { phase: if has_candidate { phase } else { Phase::NoCandidate }, in_sync_up, stale, set_size }
     }
 
     /// Returns a state's successors and their rates per hour.
     fn next(&self, state: ClusterState) -> Vec<(ClusterState, f64)> {
-        let (fails, repair) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
-        let ends = |seconds: f64| HOUR_S / seconds.max(1e-6);
+        let (failure_rate, repair_rate) = (1.0 / self.mttf_hours, 1.0 / self.mttr_hours);
+        let rate_of = |seconds: f64| HOUR_S / seconds.max(1e-6);
         let (up, ClusterState { phase, in_sync_up, stale, set_size }) = (state.up(), state);
         let mut next = match phase {
             Phase::Serving | Phase::NoCandidate => Vec::new(),
             Phase::Stalled => {
-                vec![(self.leads(up, Phase::Serving), ends(self.stall.map_or(0.0, |(_, seconds)| seconds)))]
+                vec![(self.with_leader(up, Phase::Serving), rate_of(self.stall.map_or(0.0, |(_, seconds)| seconds)))]
             }
-            Phase::Rejoining => vec![(self.leads(up, Phase::Serving), ends(self.rejoin_seconds))],
+            Phase::Rejoining => vec![(self.with_leader(up, Phase::Serving), rate_of(self.rejoin_seconds))],
             Phase::FailingOver => {
-                let back = u32::from(self.revives && up < self.nodes);
-                vec![(self.serves(up + back), ends(self.takeover_seconds))]
+                let revived = u32::from(self.revives && up < self.nodes);
+                vec![(self.serving(up + revived), rate_of(self.takeover_seconds))]
             }
-            Phase::Electing => vec![(self.serves(up), ends(self.again_seconds))],
+            Phase::Electing => vec![(self.serving(up), rate_of(self.again_seconds))],
         };
         if matches!(phase, Phase::FailingOver | Phase::Electing | Phase::NoCandidate) {
             // A node that returns while there is no candidate may allow an election.
             let after = if phase == Phase::NoCandidate { Phase::Electing } else { phase };
             if in_sync_up > 0 {
-                next.push((self.leaderless(phase, in_sync_up - 1, stale, set_size), f64::from(in_sync_up) * fails));
+                next.push((
+                    self.leaderless(phase, in_sync_up - 1, stale, set_size),
+                    f64::from(in_sync_up) * failure_rate,
+                ));
             }
             if stale > 0 {
-                next.push((self.leaderless(phase, in_sync_up, stale - 1, set_size), f64::from(stale) * fails));
+                next.push((self.leaderless(phase, in_sync_up, stale - 1, set_size), f64::from(stale) * failure_rate));
             }
             if in_sync_up < set_size {
                 next.push((
                     self.leaderless(after, in_sync_up + 1, stale, set_size),
-                    f64::from(set_size - in_sync_up) * repair,
+                    f64::from(set_size - in_sync_up) * repair_rate,
                 ));
             }
             if set_size + stale < self.nodes {
                 next.push((
                     self.leaderless(after, in_sync_up, stale + 1, set_size),
-                    f64::from(self.nodes - set_size - stale) * repair,
+                    f64::from(self.nodes - set_size - stale) * repair_rate,
                 ));
             }
             return next;
         }
         // The leader dies, or one of the others does.
-        next.push((self.leaderless(Phase::FailingOver, up - 1, 0, set_size), fails));
+        next.push((self.leaderless(Phase::FailingOver, up - 1, 0, set_size), failure_rate));
         let waits = |up: u32| phase == Phase::Rejoining && up >= self.write;
         if up > 1 {
             let below = match up - 1 {
-                left if !self.may_lead(left) => self.leaderless(Phase::FailingOver, left, 0, set_size),
-                left if waits(left) => self.leads(left, Phase::Rejoining),
-                left => self.serves(left),
+                remaining if !self.may_lead(remaining) => self.leaderless(Phase::FailingOver, remaining, 0, set_size),
+                remaining if waits(remaining) => self.with_leader(remaining, Phase::Rejoining),
+                remaining => self.serving(remaining),
             };
-            next.push((below, f64::from(up - 1) * fails));
+            next.push((below, f64::from(up - 1) * failure_rate));
         }
         if up < self.nodes {
             let above = match phase {
-                Phase::Stalled => self.serves(up + 1),
-                _ if waits(up + 1) || up + 1 == self.write => self.leads(up + 1, Phase::Rejoining),
-                _ => self.leads(up + 1, Phase::Serving),
+                Phase::Stalled => self.serving(up + 1),
+                _ if waits(up + 1) || up + 1 == self.write => self.with_leader(up + 1, Phase::Rejoining),
+                _ => self.with_leader(up + 1, Phase::Serving),
             };
-            next.push((above, f64::from(self.nodes - up) * repair));
+            next.push((above, f64::from(self.nodes - up) * repair_rate));
         }
         next
     }
@@ -185,7 +188,7 @@ impl Succession {
     pub fn chain(&self) -> Chain {
         let is_up = |state: ClusterState| state.phase == Phase::Serving && state.in_sync_up >= self.write;
         Chain::explore(
-            self.leads(self.nodes, Phase::Serving),
+            self.with_leader(self.nodes, Phase::Serving),
             |state| (state.name(), is_up(state)),
             |state| self.next(state),
         )
@@ -237,20 +240,20 @@ mod tests {
         assert!((down(&either.chain()) * 36.0 - 1.0).abs() < 1e-6);
         // With λ = 1/5, μ = 1: both up, one up, none up, only the stale one up.
         let mut chain = Chain::new();
-        let [both, one, none, stale] = [chain.up("2"), chain.up("1"), chain.down("0"), chain.down("stale")];
+        let [both_up, one_up, none_up, stale] = [chain.up("2"), chain.up("1"), chain.down("0"), chain.down("stale")];
         for (from, to, rate) in [
-            (both, one, 0.4),
-            (one, both, 1.0),
-            (one, none, 0.2),
-            (none, one, 1.0),
-            (none, stale, 1.0),
-            (stale, none, 0.2),
-            (stale, both, 1.0),
+            (both_up, one_up, 0.4),
+            (one_up, both_up, 1.0),
+            (one_up, none_up, 0.2),
+            (none_up, one_up, 1.0),
+            (none_up, stale, 1.0),
+            (stale, none_up, 0.2),
+            (stale, both_up, 1.0),
         ] {
             chain.arc(from, to, rate);
         }
-        let (ours, by_hand) = (down(&survivor.chain()), down(&chain));
-        assert!((ours / by_hand - 1.0).abs() < 1e-6 && by_hand > 1.0 / 20.0, "{ours} {by_hand}");
+        let (ours, expected) = (down(&survivor.chain()), down(&chain));
+        assert!((ours / expected - 1.0).abs() < 1e-6 && expected > 1.0 / 20.0, "{ours} {expected}");
     }
 
     /// With three nodes and majorities for elections and writes, any two include an in-sync node.
@@ -284,20 +287,20 @@ mod tests {
         // The same chain written out: UU, FO, FO with both up, U1 and DD. A repair during the failover doesn't shorten
         // it.
         let mut chain = Chain::new();
-        let (fails, repair, ends) = (1e-3, 0.1, 120.0);
-        let [both, over] = [chain.up("UU"), chain.down("FO")];
-        let [over_both, one, none] = [chain.down("FO2"), chain.up("U1"), chain.down("DD")];
+        let (failure_rate, repair_rate, failover_rate) = (1e-3, 0.1, 120.0);
+        let [both_up, failing_over] = [chain.up("UU"), chain.down("FO")];
+        let [failing_over_both_up, one_up, none_up] = [chain.down("FO2"), chain.up("U1"), chain.down("DD")];
         for (from, to, rate) in [
-            (both, over, fails),
-            (both, one, fails),
-            (over, one, ends),
-            (over, over_both, repair),
-            (over, none, fails),
-            (over_both, both, ends),
-            (over_both, over, 2.0 * fails),
-            (one, both, repair),
-            (one, none, fails),
-            (none, one, 2.0 * repair),
+            (both_up, failing_over, failure_rate),
+            (both_up, one_up, failure_rate),
+            (failing_over, one_up, failover_rate),
+            (failing_over, failing_over_both_up, repair_rate),
+            (failing_over, none_up, failure_rate),
+            (failing_over_both_up, both_up, failover_rate),
+            (failing_over_both_up, failing_over, 2.0 * failure_rate),
+            (one_up, both_up, repair_rate),
+            (one_up, none_up, failure_rate),
+            (none_up, one_up, 2.0 * repair_rate),
         ] {
             chain.arc(from, to, rate);
         }

@@ -15,11 +15,11 @@ fn random(seed: u64) -> Block {
     grow(&mut rng, parts, &mut 0)
 }
 
-fn grow(rng: &mut SplitMix64, parts: usize, named: &mut u32) -> Block {
+fn grow(rng: &mut SplitMix64, parts: usize, part_count: &mut u32) -> Block {
     if parts == 1 {
-        *named += 1;
+        *part_count += 1;
         let hours = |rng: &mut SplitMix64| f64::from(rng.random_range(1..=1_000_u32));
-        let name = format!("part {named}");
+        let name = format!("part {part_count}");
         if rng.random_range(0..4) == 0 {
             let availability = Share::of_times(hours(rng), hours(rng));
             return Block { name, kind: Kind::Known(KnownPart { availability, mttr_hours: hours(rng) }) };
@@ -30,14 +30,14 @@ fn grow(rng: &mut SplitMix64, parts: usize, named: &mut u32) -> Block {
     let mut blocks = Vec::new();
     while left > 0 {
         // No child gets all parts, so the recursion ends.
-        let some = rng.random_range(1..=left.min(parts - 1));
-        blocks.push(grow(rng, some, named));
-        left -= some;
+        let size = rng.random_range(1..=left.min(parts - 1));
+        blocks.push(grow(rng, size, part_count));
+        left -= size;
     }
     let needed = rng.random_range(1..=blocks.len() as u32);
     match rng.random_range(0..2) {
-        0 => Block::series("row", blocks),
-        _ => Block::parallel("side by side", needed, blocks),
+        0 => Block::series("series", blocks),
+        _ => Block::parallel("parallel", needed, blocks),
     }
 }
 
@@ -47,7 +47,7 @@ fn parts(block: &Block) -> Vec<&Block> {
 }
 
 /// Returns a part's availability and its failures per hour.
-fn facts(part: &Block) -> (f64, f64) {
+fn part_metrics(part: &Block) -> (f64, f64) {
     match &part.kind {
         Kind::Part(part) => {
             let cycle = part.mttf_hours + part.mttr_hours;
@@ -79,27 +79,27 @@ struct Enumerated {
 }
 
 fn enumerate_states(block: &Block) -> Enumerated {
-    let facts: Vec<_> = parts(block).into_iter().map(facts).collect();
-    let n = facts.len();
+    let part_metrics: Vec<_> = parts(block).into_iter().map(part_metrics).collect();
+    let n = part_metrics.len();
     let mut found = Enumerated { up: 0.0, down: 0.0, per_hour: 0.0, critical: vec![0.0; n], without: vec![0.0; n] };
     for states in 0..1_u32 << n {
-        let has = |part: usize| states >> part & 1 == 1;
+        let part_is_up = |part: usize| states >> part & 1 == 1;
         let works = |states: u32| is_up(block, &mut (0..n).map(|part| states >> part & 1 == 1));
-        let chance = |but: usize| -> f64 {
+        let probability = |excluded: usize| -> f64 {
             (0..n)
-                .filter(|part| *part != but)
-                .map(|part| if has(part) { facts[part].0 } else { 1.0 - facts[part].0 })
+                .filter(|part| *part != excluded)
+                .map(|part| if part_is_up(part) { part_metrics[part].0 } else { 1.0 - part_metrics[part].0 })
                 .product()
         };
-        *if works(states) { &mut found.up } else { &mut found.down } += chance(n);
-        for part in (0..n).filter(|part| has(*part)) {
+        *if works(states) { &mut found.up } else { &mut found.down } += probability(n);
+        for part in (0..n).filter(|part| part_is_up(*part)) {
             let (with, without) = (works(states), works(states & !(1 << part)));
             if with && !without {
-                found.critical[part] += chance(part);
-                found.per_hour += chance(part) * facts[part].1;
+                found.critical[part] += probability(part);
+                found.per_hour += probability(part) * part_metrics[part].1;
             }
             if !with {
-                found.without[part] += chance(part);
+                found.without[part] += probability(part);
             }
         }
     }
@@ -107,32 +107,35 @@ fn enumerate_states(block: &Block) -> Enumerated {
 }
 
 #[track_caller]
-fn assert_near(what: &str, found: f64, right: f64) {
-    assert!((found - right).abs() <= 1e-9 * right.abs().max(1e-6), "{what}: found {found:e}, expected {right:e}");
+fn assert_near(label: &str, found: f64, expected: f64) {
+    assert!(
+        (found - expected).abs() <= 1e-9 * expected.abs().max(1e-6),
+        "{label}: found {found:e}, expected {expected:e}"
+    );
 }
 
-fn answered(block: &Block) -> Answer {
-    block.answer().expect("good values")
+fn solve(block: &Block) -> Answer {
+    block.answer().expect("the values are valid")
 }
 
 #[test]
 fn every_result_matches_the_enumeration_of_all_states() {
     for seed in seeds(300) {
         let block = random(seed);
-        let (found, right) = (answered(&block), enumerate_states(&block));
-        let what =
-            |figure: &str| format!("{figure}, HALAB_SEED={seed} cargo test --test theory blocks::\n{block:#?}\n");
-        assert_near(&what("availability"), found.availability.up, right.up);
-        assert_near(&what("unavailability"), found.availability.down, right.down);
-        assert_near(&what("outages"), found.per_hour, right.per_hour);
-        let leaves = found.blocks.iter().filter(|one| !block.at(&one.spot).expect("it is there").is_group());
-        for (index, one) in leaves.enumerate() {
-            assert_eq!(one.name, parts(&block)[index].name);
-            assert_near(&what("importance"), one.importance, right.critical[index]);
-            assert_near(&what("without"), one.without.down, right.without[index]);
+        let (found, expected) = (solve(&block), enumerate_states(&block));
+        let label =
+            |metric: &str| format!("{metric}, HALAB_SEED={seed} cargo test --test theory blocks::\n{block:#?}\n");
+        assert_near(&label("availability"), found.availability.up, expected.up);
+        assert_near(&label("unavailability"), found.availability.down, expected.down);
+        assert_near(&label("outages"), found.per_hour, expected.per_hour);
+        let leaves = found.blocks.iter().filter(|ranked| !block.at(&ranked.spot).expect("the block exists").is_group());
+        for (index, ranked) in leaves.enumerate() {
+            assert_eq!(ranked.name, parts(&block)[index].name);
+            assert_near(&label("importance"), ranked.importance, expected.critical[index]);
+            assert_near(&label("without"), ranked.without.down, expected.without[index]);
             // A part's share of the downtime is what disappears if it never fails.
-            let gone = one.of_downtime * found.availability.down;
-            assert_near(&what("share of the downtime"), one.without.down + gone, found.availability.down);
+            let saved = ranked.of_downtime * found.availability.down;
+            assert_near(&label("share of the downtime"), ranked.without.down + saved, found.availability.down);
         }
     }
 }
@@ -141,9 +144,10 @@ fn every_result_matches_the_enumeration_of_all_states() {
 fn the_outages_are_shared_out_among_the_parts() {
     for seed in seeds(300) {
         let block = random(seed);
-        let answer = answered(&block);
-        let leaves = answer.blocks.iter().filter(|one| !block.at(&one.spot).expect("it is there").is_group());
-        let sum: f64 = leaves.map(|one| one.of_outages).sum();
+        let answer = solve(&block);
+        let leaves =
+            answer.blocks.iter().filter(|ranked| !block.at(&ranked.spot).expect("the block exists").is_group());
+        let sum: f64 = leaves.map(|ranked| ranked.of_outages).sum();
         assert!((sum - 1.0).abs() < 1e-9, "HALAB_SEED={seed}: {sum}");
     }
 }
@@ -176,10 +180,10 @@ fn dual(block: &Block) -> Block {
 fn the_dual_diagram_swaps_up_and_down() {
     for seed in seeds(300) {
         let block = random(seed);
-        let (one, other) = (answered(&block), answered(&dual(&block)));
-        assert_near(&format!("HALAB_SEED={seed}, up"), other.availability.down, one.availability.up);
-        assert_near(&format!("HALAB_SEED={seed}, down"), other.availability.up, one.availability.down);
-        assert_near(&format!("HALAB_SEED={seed}, how often"), other.per_hour, one.per_hour);
+        let (original, swapped) = (solve(&block), solve(&dual(&block)));
+        assert_near(&format!("HALAB_SEED={seed}, up"), swapped.availability.down, original.availability.up);
+        assert_near(&format!("HALAB_SEED={seed}, down"), swapped.availability.up, original.availability.down);
+        assert_near(&format!("HALAB_SEED={seed}, how often"), swapped.per_hour, original.per_hour);
     }
 }
 
@@ -188,34 +192,40 @@ fn series_and_parallel_blocks_match_their_models() {
     let parts = [(1_000.0, 10.0), (2_000.0, 4.0), (50.0, 1.0)];
     let blocks: Vec<_> = parts.iter().map(|(up, down)| Block::part("", *up, *down)).collect();
     let components: Vec<_> = parts.iter().map(|(up, down)| json!({"mttf_hours": up, "mttr_hours": down})).collect();
-    let row = json!({"family": "series", "params":
+    let series = json!({"family": "series", "params":
         {"model": "series", "components": components, "others_while_down": "ageing"}});
-    assert_near("row", answered(&Block::series("", blocks)).availability.down, down_of(&row));
+    assert_near("series", solve(&Block::series("", blocks)).availability.down, unavailability_of(&series));
 
-    let alike = vec![Block::part("", 1_000.0, 10.0); 5];
+    let identical = vec![Block::part("", 1_000.0, 10.0); 5];
     for needed in 1..=5 {
         let group = json!({"family": "k_of_n", "params":
             {"model": "k-of-n", "n": 5, "k": needed, "mttf_hours": 1000, "mttr_hours": 10, "crews": 5}});
-        let answer = answered(&Block::parallel("", needed, alike.clone()));
-        assert_near("group", answer.availability.down, down_of(&group));
-        let Ok(outputs) = Request::read(&group).and_then(|request| request.answer()) else { panic!("good") };
-        let Some(ha_lab_theory::Value::Number(outages)) = outputs.get("outages_per_year_365d") else { panic!("one") };
+        let answer = solve(&Block::parallel("", needed, identical.clone()));
+        assert_near("group", answer.availability.down, unavailability_of(&group));
+        let Ok(outputs) = Request::read(&group).and_then(|request| request.answer()) else {
+            panic!("the request is valid")
+        };
+        let Some(ha_lab_theory::Value::Number(outages)) = outputs.get("outages_per_year_365d") else {
+            panic!("the outage rate is missing")
+        };
         assert_near("outages", answer.per_year(), *outages);
     }
 }
 
-fn down_of(question: &Json) -> f64 {
-    let outputs = Request::read(question).and_then(|request| request.answer()).expect("good");
-    let Some(ha_lab_theory::Value::Share(share)) = outputs.get("availability") else { panic!("it has one") };
+fn unavailability_of(request_json: &Json) -> f64 {
+    let outputs = Request::read(request_json).and_then(|request| request.answer()).expect("the input is valid");
+    let Some(ha_lab_theory::Value::Share(share)) = outputs.get("availability") else {
+        panic!("the availability is missing")
+    };
     share.down
 }
 
 #[test]
-fn an_architecture_in_a_diagram_is_as_good_as_alone() {
+fn an_architecture_in_a_diagram_keeps_its_availability() {
     for architecture in ha_lab_theory::blocks::ARCHITECTURES {
         let inputs = Inputs::of(architecture);
-        let alone = inputs.answer().expect("good");
-        let found = answered(&Block::series("", vec![Block::built("it", inputs)]));
+        let alone = inputs.answer().expect("the input is valid");
+        let found = solve(&Block::series("", vec![Block::built("cluster", inputs)]));
         assert_near(architecture.name(), found.availability.down, alone.availability.down);
         assert_near(architecture.name(), found.per_year(), alone.outages_per_year);
     }
@@ -226,11 +236,11 @@ fn no_digit_of_a_tiny_unavailability_is_lost() {
     // Six parallel parts: u⁶ = (10⁻⁶)⁶. In a series of two, making one perfect must leave exactly the other's
     // unavailability.
     let part = Block::part("", 999_999.0, 1.0);
-    let six = answered(&Block::parallel("", 1, vec![part.clone(); 6]));
+    let six = solve(&Block::parallel("", 1, vec![part.clone(); 6]));
     assert!((six.availability.down / 1e-36 - 1.0).abs() < 1e-12, "{:e}", six.availability.down);
     let small = Block::parallel("small", 1, vec![part.clone(); 4]);
-    let row = answered(&Block::series("", vec![Block::part("large", 1.0, 1.0), small]));
-    let large = row.blocks.iter().find(|one| one.name == "large").expect("it is there");
+    let series = solve(&Block::series("", vec![Block::part("large", 1.0, 1.0), small]));
+    let large = series.blocks.iter().find(|ranked| ranked.name == "large").expect("the block exists");
     assert!((large.without.down / 1e-24 - 1.0).abs() < 1e-12, "{:e}", large.without.down);
 }
 
@@ -238,16 +248,16 @@ fn no_digit_of_a_tiny_unavailability_is_lost() {
 fn the_weakest_block_can_be_a_redundant_group() {
     let node = |name: &str| Block::part(name, 100.0, 10.0);
     let pair = Block::parallel("pair", 1, vec![node("a"), node("b")]);
-    let all = |pair: Block, up: f64| {
+    let weakest = |pair: Block, up: f64| {
         let block = Block::series("", vec![pair, Block::part("network", up, 1.0)]);
-        let answer = answered(&block);
+        let answer = solve(&block);
         answer.blocks[answer.weakest].name.clone()
     };
-    assert_eq!(all(pair.clone(), 10_000.0), "pair");
-    assert_eq!(all(pair.clone(), 50.0), "network");
+    assert_eq!(weakest(pair.clone(), 10_000.0), "pair");
+    assert_eq!(weakest(pair.clone(), 50.0), "network");
     let both = Block::parallel("both", 2, vec![node("a"), Block::part("b", 10.0, 10.0)]);
-    assert_eq!(all(both, 10_000.0), "b", "two of two are a row");
-    assert_eq!(answered(&pair).weakest, 0, "nothing but the pair is needed");
+    assert_eq!(weakest(both, 10_000.0), "b", "two of two are a series");
+    assert_eq!(solve(&pair).weakest, 0, "the pair is the only required block");
 }
 
 #[test]
@@ -264,41 +274,43 @@ fn a_diagram_is_read_as_it_was_written() {
         ],
     );
     let text = to_request(&block);
-    let request = Request::read(&serde_json::from_str(&text).expect("JSON")).expect("a question");
+    let request = Request::read(&serde_json::from_str(&text).expect("JSON")).expect("a valid request");
     let Model::Composite(found) = request.model else { panic!("a diagram") };
     assert_eq!(found.block, block);
-    let told = answer(&text).expect("an answer");
-    let told: Json = serde_json::from_str(&told).expect("JSON, names with quotes and all");
-    assert_eq!(told["outputs"]["blocks"].as_array().map(Vec::len), Some(5), "all but the whole itself");
-    assert_eq!(told["outputs"]["blocks"][2]["block"], "应用 / #2");
+    let response = answer(&text).expect("an answer");
+    let response: Json = serde_json::from_str(&response).expect("JSON, names with quotes and all");
+    assert_eq!(response["outputs"]["blocks"].as_array().map(Vec::len), Some(5), "all blocks except the outermost");
+    assert_eq!(response["outputs"]["blocks"][2]["block"], "应用 / #2");
 }
 
 #[test]
 fn an_sla_alone_gives_the_downtime_but_not_the_outages() {
     let own = json!({"name": "own", "mttf_hours": 1000, "mttr_hours": 1});
-    let of = |cloud: Json| {
-        let question = json!({"family": "composite", "params": {"model": "blocks", "block": {"series": [own, cloud]}}});
-        let told: Json = serde_json::from_str(&answer(&question.to_string()).expect("an answer")).expect("JSON");
-        told["outputs"].clone()
+    let outputs_for = |cloud: Json| {
+        let request_json =
+            json!({"family": "composite", "params": {"model": "blocks", "block": {"series": [own, cloud]}}});
+        let response: Json =
+            serde_json::from_str(&answer(&request_json.to_string()).expect("an answer")).expect("JSON");
+        response["outputs"].clone()
     };
     let [alone, with_mttr] =
-        [json!({"availability": "0.9995"}), json!({"availability": "0.9995", "mttr_hours": 2})].map(of);
+        [json!({"availability": "0.9995"}), json!({"availability": "0.9995", "mttr_hours": 2})].map(outputs_for);
     for known in ["availability", "unavailability", "downtime_minutes_per_year_365d", "weakest_block"] {
         assert_eq!(alone[known], with_mttr[known], "{known}");
     }
     for unknown in ["outages_per_year_365d", "mean_up_time_hours", "mean_down_time_hours"] {
         assert!(alone.get(unknown).is_none() && with_mttr[unknown].is_number(), "{unknown}");
     }
-    let shares = |told: &Json| {
-        told["blocks"].as_array().expect("rows").iter().map(|row| row["share_of_downtime"].clone()).collect()
+    let shares = |response: &Json| {
+        response["blocks"].as_array().expect("rows").iter().map(|row| row["share_of_downtime"].clone()).collect()
     };
     let [alone, with_mttr]: [Vec<Json>; 2] = [shares(&alone), shares(&with_mttr)];
     assert_eq!(alone, with_mttr);
 }
 
 fn problems(block: &Json) -> Vec<String> {
-    let question = json!({"family": "composite", "params": {"model": "blocks", "block": block}});
-    let found: Result<_, Vec<Problem>> = Request::read(&question).and_then(|request| request.answer());
+    let request_json = json!({"family": "composite", "params": {"model": "blocks", "block": block}});
+    let found: Result<_, Vec<Problem>> = Request::read(&request_json).and_then(|request| request.answer());
     found.err().unwrap_or_else(|| panic!("refused: {block}")).iter().map(Problem::to_string).collect()
 }
 
@@ -335,9 +347,9 @@ fn errors_name_the_field_of_the_block() {
             "params.block.mtbf_hours: is no parameter here",
         ),
     ];
-    for (block, right) in cases {
+    for (block, expected) in cases {
         let found = problems(&block);
-        assert!(found.len() == 1 && found[0].starts_with(right), "{block}: {found:?}, expected {right}");
+        assert!(found.len() == 1 && found[0].starts_with(expected), "{block}: {found:?}, expected {expected}");
     }
 }
 

@@ -8,13 +8,13 @@ fn cases() -> Vec<Json> {
     serde_json::from_str(include_str!("../../../../tests/oracles/availability.json")).expect("JSON")
 }
 
-fn problems(question: &Json) -> Vec<Problem> {
-    let answered = Request::read(question).and_then(|request| request.answer());
-    answered.err().unwrap_or_else(|| panic!("{question} should have been refused"))
+fn problems(request_json: &Json) -> Vec<Problem> {
+    let answered = Request::read(request_json).and_then(|request| request.answer());
+    answered.err().unwrap_or_else(|| panic!("{request_json} should have been refused"))
 }
 
 /// Returns all errors in the parameters, as text.
-fn said(family: &str, params: &Json) -> String {
+fn messages(family: &str, params: &Json) -> String {
     let all: Vec<_> = problems(&json!({"family": family, "params": params})).iter().map(Problem::to_string).collect();
     all.join("\n")
 }
@@ -43,21 +43,25 @@ fn field(pointer: &str) -> String {
 /// Replaces each number of each model with invalid values. The error must name that field.
 #[test]
 fn every_number_of_every_model_has_its_limits() {
-    let wrong = [json!(-1), json!(-0.001), json!(1e300), json!("1000"), json!(null), json!([1]), json!({})];
+    let invalid = [json!(-1), json!(-0.001), json!(1e300), json!("1000"), json!(null), json!([1]), json!({})];
     let mut tried = 0;
     for case in cases() {
         let mut pointers = Vec::new();
         numbers(&case["params"], "", &mut pointers);
         for pointer in pointers {
-            for value in &wrong {
+            for value in &invalid {
                 // The logarithm of a median below an hour is negative.
                 if pointer.ends_with("mu_ln_hours") && value.is_number() && value.as_f64() < Some(0.0) {
                     continue;
                 }
-                let mut question = case.clone();
-                *question["params"].pointer_mut(&pointer).unwrap() = value.clone();
-                let named: Vec<_> = problems(&question).into_iter().map(|problem| problem.field).collect();
-                assert!(named.contains(&field(&pointer)), "{}: {pointer} = {value}: {named:?}", case["id"]);
+                let mut request_json = case.clone();
+                *request_json["params"].pointer_mut(&pointer).unwrap() = value.clone();
+                let named_fields: Vec<_> = problems(&request_json).into_iter().map(|problem| problem.field).collect();
+                assert!(
+                    named_fields.contains(&field(&pointer)),
+                    "{}: {pointer} = {value}: {named_fields:?}",
+                    case["id"]
+                );
                 tried += 1;
             }
         }
@@ -75,10 +79,10 @@ fn zero_is_not_a_valid_time_or_count() {
             if may_be_zero.iter().any(|name| pointer.ends_with(name)) {
                 continue;
             }
-            let mut question = case.clone();
-            *question["params"].pointer_mut(&pointer).unwrap() = json!(0);
-            let named: Vec<_> = problems(&question).into_iter().map(|problem| problem.field).collect();
-            assert!(named.contains(&field(&pointer)), "{}: {pointer} = 0: {named:?}", case["id"]);
+            let mut request_json = case.clone();
+            *request_json["params"].pointer_mut(&pointer).unwrap() = json!(0);
+            let named_fields: Vec<_> = problems(&request_json).into_iter().map(|problem| problem.field).collect();
+            assert!(named_fields.contains(&field(&pointer)), "{}: {pointer} = 0: {named_fields:?}", case["id"]);
         }
     }
 }
@@ -96,22 +100,22 @@ fn missing_fields_are_named() {
     for case in cases() {
         let model = &case["params"]["model"];
         for name in case["params"].as_object().unwrap().keys() {
-            let mut question = case.clone();
-            question["params"].as_object_mut().unwrap().remove(name);
-            let read = Request::read(&question);
-            let may_lack = optional.contains(&&**name) && model != "pair-warm" && model != "pair-coverage"
+            let mut request_json = case.clone();
+            request_json["params"].as_object_mut().unwrap().remove(name);
+            let read = Request::read(&request_json);
+            let is_optional = optional.contains(&&**name) && model != "pair-warm" && model != "pair-coverage"
                 || name == "mttr_hours" && model.as_str().unwrap().starts_with("reliability")
                 || name == "crews" && model == "pair-hot-unequal";
             let coverage = name == "coverage"
                 && ["two-processors-coverage", "reliability-coverage-2"].contains(&model.as_str().unwrap());
-            if may_lack && !coverage {
+            if is_optional && !coverage {
                 assert!(read.is_ok(), "{}: {name} may be left out: {read:?}", case["id"]);
                 continue;
             }
-            let Err(problems) = read else { panic!("{}: {name} has to be there", case["id"]) };
+            let Err(problems) = read else { panic!("{}: {name} is required", case["id"]) };
             // Without its list, the request is read as the other form of k-of-n, whose fields are then missing.
-            let named = problems[0].field == format!("params.{name}") || name == "node_availability";
-            assert!(named, "{}: {name}: {problems:?}", case["id"]);
+            let is_named = problems[0].field == format!("params.{name}") || name == "node_availability";
+            assert!(is_named, "{}: {name}: {problems:?}", case["id"]);
         }
     }
 }
@@ -119,17 +123,20 @@ fn missing_fields_are_named() {
 #[test]
 fn a_parameter_that_no_model_knows_is_refused() {
     for case in cases() {
-        let mut question = case.clone();
-        question["params"]["mttf"] = json!(1000);
-        assert_eq!(problems(&question)[0].field, "params.mttf", "{}", case["id"]);
+        let mut request_json = case.clone();
+        request_json["params"]["mttf"] = json!(1000);
+        assert_eq!(problems(&request_json)[0].field, "params.mttf", "{}", case["id"]);
     }
 }
 
 #[test]
 fn mtbf_is_not_taken_for_mttf() {
-    let said = said("single", &json!({"model": "single", "mtbf_hours": 1000, "mttr_hours": 50}));
-    assert!(said.contains("params.mttf_hours: is missing"), "{said}");
-    assert!(said.contains("params.mtbf_hours: is no parameter here; this model takes the mean up time"), "{said}");
+    let messages = messages("single", &json!({"model": "single", "mtbf_hours": 1000, "mttr_hours": 50}));
+    assert!(messages.contains("params.mttf_hours: is missing"), "{messages}");
+    assert!(
+        messages.contains("params.mtbf_hours: is no parameter here; this model takes the mean up time"),
+        "{messages}"
+    );
 }
 
 #[test]
@@ -190,8 +197,8 @@ fn messages_give_the_expected_value() {
             "params.repair.gamma: is no parameter here; there are exponential, constant, weibull, lognormal",
         ),
     ] {
-        let said = said(family, &params);
-        assert!(said.contains(expected), "expected: {expected}\nsaid: {said}");
+        let messages = messages(family, &params);
+        assert!(messages.contains(expected), "expected: {expected}\nfound: {messages}");
     }
 }
 
@@ -210,7 +217,7 @@ fn models_built_in_code_are_validated_like_files() {
 #[test]
 fn a_result_that_underflows_is_refused() {
     let params = |mttf_hours: f64| json!({"model": "k-of-n", "n": 101, "k": 1, "mttf_hours": mttf_hours, "mttr_hours": 1, "crews": 101});
-    assert!(said("k_of_n", &params(1e6)).contains("take fewer nodes or less extreme times"));
+    assert!(messages("k_of_n", &params(1e6)).contains("take fewer nodes or less extreme times"));
     assert!(answer(&json!({"family": "k_of_n", "params": params(100.0)}).to_string()).is_ok());
     // A tiny availability is fine as long as it doesn't underflow.
     let never_up = Request::read(&json!({"family": "k_of_n", "params": {"model": "k-of-n", "n": 101, "k": 101,
@@ -220,7 +227,7 @@ fn a_result_that_underflows_is_refused() {
 }
 
 #[test]
-fn several_questions_are_answered_together_or_not_at_all() {
+fn several_requests_are_answered_together_or_not_at_all() {
     let node =
         |mttf: f64| json!({"family": "single", "params": {"model": "single", "mttf_hours": mttf, "mttr_hours": 1}});
     let text = answer(&json!([node(9.0), node(99.0)]).to_string()).unwrap();
@@ -237,9 +244,9 @@ fn several_questions_are_answered_together_or_not_at_all() {
 #[test]
 fn invalid_json_is_refused_with_its_position() {
     let node = |mttf: &str| format!(r#"{{"family": "single", "params": {{"model": "single", "mttf_hours": {mttf}}}}}"#);
-    for wrong in ["1e999", "Infinity", "NaN", "-Infinity", "1.", "01"] {
-        let problems = answer(&node(wrong)).unwrap_err();
-        assert!(problems[0].to_string().contains("mttf_hours: "), "{wrong}: {}", problems[0]);
+    for invalid in ["1e999", "Infinity", "NaN", "-Infinity", "1.", "01"] {
+        let problems = answer(&node(invalid)).unwrap_err();
+        assert!(problems[0].to_string().contains("mttf_hours: "), "{invalid}: {}", problems[0]);
     }
     assert!(answer("").unwrap_err()[0].to_string().contains("expected a JSON document"));
     assert!(answer(&" ".repeat(limits::REQUEST_BYTES + 1)).unwrap_err()[0].to_string().contains("longer than"));
@@ -248,19 +255,19 @@ fn invalid_json_is_refused_with_its_position() {
 /// `serde_json` would silently use the last value.
 #[test]
 fn a_duplicate_field_is_refused() {
-    let said = |text: &str| answer(text).unwrap_err().iter().map(Problem::to_string).collect::<Vec<_>>().join("\n");
+    let messages = |text: &str| answer(text).unwrap_err().iter().map(Problem::to_string).collect::<Vec<_>>().join("\n");
     let once = "found more than one; expected this field once";
     let single =
         r#"{"family": "single", "params": {"model": "single", "mttf_hours": 9, "mttr_hours": 1, "mttf_hours": 8}}"#;
-    assert_eq!(said(single), format!("params.mttf_hours: {once}"));
+    assert_eq!(messages(single), format!("params.mttf_hours: {once}"));
     assert_eq!(
-        said(&format!("[{}, {single}]", single.replace(", \"mttf_hours\": 8", ""))),
+        messages(&format!("[{}, {single}]", single.replace(", \"mttf_hours\": 8", ""))),
         format!("[1].params.mttf_hours: {once}")
     );
-    assert_eq!(said(r#"{"family": "single", "family": "series"}"#), format!("family: {once}"));
+    assert_eq!(messages(r#"{"family": "single", "family": "series"}"#), format!("family: {once}"));
     let parts = r#"{"family": "series", "params": {"components": [{"mttf_hours": 1, "mttr_hours": 1},
         {"mttf_hours": 1, "mttr_hours": 1, "mttr_hours": 1}]}}"#;
-    assert_eq!(said(parts), format!("params.components[1].mttr_hours: {once}"));
+    assert_eq!(messages(parts), format!("params.components[1].mttr_hours: {once}"));
     assert!(Request::parse(single).is_err());
     // The same name in another object is not a duplicate.
     let twice = r#"[{"family": "single", "params": {"model": "single", "mttf_hours": 9, "mttr_hours": 1}},

@@ -14,12 +14,12 @@ use ha_lab_theory::{
 };
 
 /// A deterministic random number generator (`SplitMix64`).
-struct Draw {
+struct Rng {
     seed: u64,
     state: u64,
 }
 
-impl Draw {
+impl Rng {
     fn new(seed: u64) -> Self {
         Self { seed, state: seed }
     }
@@ -37,26 +37,26 @@ impl Draw {
     }
 
     /// Returns a log-uniform number between two powers of ten.
-    fn decades(&mut self, from: f64, to: f64) -> f64 {
+    fn log_uniform(&mut self, from: f64, to: f64) -> f64 {
         let share = self.bits() as f64 / u64::MAX as f64;
         libm::pow(10.0, from + share * (to - from))
     }
 }
 
 /// Checks a law for many seeds.
-fn for_each_seed(count: u64, law: impl Fn(&mut Draw)) {
+fn for_each_seed(count: u64, law: impl Fn(&mut Rng)) {
     for seed in sampling::seeds(count) {
-        law(&mut Draw::new(seed));
+        law(&mut Rng::new(seed));
     }
 }
 
 #[track_caller]
-fn same(draw: &Draw, what: &str, found: f64, right: f64, relative: f64) {
+fn assert_close(rng: &Rng, label: &str, found: f64, expected: f64, relative: f64) {
     assert!(
-        (found - right).abs() <= relative * right.abs(),
-        "{what}: found {found:e}, expected {right:e}, off by {:e}; HALAB_SEED={} cargo test --test theory laws::",
-        (found / right - 1.0).abs(),
-        draw.seed
+        (found - expected).abs() <= relative * expected.abs(),
+        "{label}: found {found:e}, expected {expected:e}, off by {:e}; HALAB_SEED={} cargo test --test theory laws::",
+        (found / expected - 1.0).abs(),
+        rng.seed
     );
 }
 
@@ -86,14 +86,14 @@ fn determinant(rows: &[Vec<i128>]) -> i128 {
 /// arithmetic makes this an exact reference, even for rates that differ by a factor of a million.
 #[test]
 fn any_small_chain_is_solved_as_by_exact_arithmetic() {
-    for_each_seed(500, |draw| {
-        let states = 2 + draw.below(4) as usize;
+    for_each_seed(500, |rng| {
+        let states = 2 + rng.below(4) as usize;
         let mut rates = vec![vec![0_i128; states]; states];
         for (from, row) in rates.iter_mut().enumerate() {
             for (to, rate) in row.iter_mut().enumerate().filter(|(to, _)| *to != from) {
                 // A ring keeps the chain irreducible. Half of the other transitions exist too.
-                if to == (from + 1) % states || draw.below(2) == 0 {
-                    *rate = draw.decades(0.0, 6.0) as i128;
+                if to == (from + 1) % states || rng.below(2) == 0 {
+                    *rate = rng.log_uniform(0.0, 6.0) as i128;
                 }
             }
         }
@@ -118,38 +118,45 @@ fn any_small_chain_is_solved_as_by_exact_arithmetic() {
         let all: i128 = weights.iter().sum();
         let steady = SteadyState::of(&chain);
         for (state, weight) in weights.iter().enumerate() {
-            same(draw, &format!("state {state}"), steady.probability(state), *weight as f64 / all as f64, 1e-14);
+            assert_close(rng, &format!("state {state}"), steady.probability(state), *weight as f64 / all as f64, 1e-14);
         }
     });
 }
 
 #[test]
 fn a_pair_matches_its_closed_form() {
-    for_each_seed(300, |draw| {
-        let (mttf_hours, mttr_hours) = (draw.decades(0.0, 6.0), draw.decades(-3.0, 3.0));
+    for_each_seed(300, |rng| {
+        let (mttf_hours, mttr_hours) = (rng.log_uniform(0.0, 6.0), rng.log_uniform(-3.0, 3.0));
         let r = mttr_hours / mttf_hours;
         let pair = |standby, crews| Pair { mttf_hours, mttr_hours, crews, ..Pair::with(standby) };
-        let alpha = draw.below(1_000) as f64 / 1_000.0;
+        let alpha = rng.below(1_000) as f64 / 1_000.0;
         let warm = Pair { dormancy_factor: alpha, ..pair(Standby::Warm, 1) };
         let both = (1.0 + alpha) * r * r;
-        same(draw, "warm", unavailability(Model::PairWarm(warm)), both / (1.0 + (1.0 + alpha) * r + both), 1e-14);
+        assert_close(
+            rng,
+            "warm",
+            unavailability(Model::PairWarm(warm)),
+            both / (1.0 + (1.0 + alpha) * r + both),
+            1e-14,
+        );
         let cold = unavailability(Model::PairCold(pair(Standby::Cold, 1)));
-        same(draw, "cold", cold, r * r / (1.0 + r + r * r), 1e-14);
+        assert_close(rng, "cold", cold, r * r / (1.0 + r + r * r), 1e-14);
         let u = r / (1.0 + r);
         let hot = unavailability(Model::PairHot(pair(Standby::Hot, 2)));
-        same(draw, "hot", hot, u * u, 1e-14);
+        assert_close(rng, "hot", hot, u * u, 1e-14);
         let one_crew = unavailability(Model::PairHot(pair(Standby::Hot, 1)));
-        same(draw, "one crew", one_crew, 2.0 * r * r / (1.0 + 2.0 * r + 2.0 * r * r), 1e-14);
+        assert_close(rng, "one crew", one_crew, 2.0 * r * r / (1.0 + 2.0 * r + 2.0 * r * r), 1e-14);
         assert!(cold < one_crew && hot < one_crew);
     });
 }
 
 #[test]
 fn scaling_all_times_does_not_change_the_availability() {
-    for_each_seed(200, |draw| {
-        let (mttf_hours, mttr_hours) = (draw.decades(1.0, 4.0), draw.decades(-2.0, 2.0));
-        let (failover_mean_seconds, manual_failover_mean_seconds) = (draw.decades(-2.0, 3.0), draw.decades(2.0, 4.0));
-        let coverage = 1.0 - draw.decades(-6.0, -0.5);
+    for_each_seed(200, |rng| {
+        let (mttf_hours, mttr_hours) = (rng.log_uniform(1.0, 4.0), rng.log_uniform(-2.0, 2.0));
+        let (failover_mean_seconds, manual_failover_mean_seconds) =
+            (rng.log_uniform(-2.0, 3.0), rng.log_uniform(2.0, 4.0));
+        let coverage = 1.0 - rng.log_uniform(-6.0, -0.5);
         let at = |slow: f64| {
             Model::PairCoverage(Coverage {
                 mttf_hours: slow * mttf_hours,
@@ -160,22 +167,22 @@ fn scaling_all_times_does_not_change_the_availability() {
                 crews: 2,
             })
         };
-        same(draw, "a thousand times as slow", unavailability(at(1_000.0)), unavailability(at(1.0)), 1e-14);
+        assert_close(rng, "a thousand times as slow", unavailability(at(1_000.0)), unavailability(at(1.0)), 1e-14);
     });
 }
 
 #[test]
 fn k_of_n_is_the_binomial_and_needing_fewer_helps() {
-    for_each_seed(100, |draw| {
-        let (mttf_hours, mttr_hours) = (draw.decades(1.0, 4.0), draw.decades(-1.0, 2.0));
-        let n = 1 + draw.below(21) as u32;
+    for_each_seed(100, |rng| {
+        let (mttf_hours, mttr_hours) = (rng.log_uniform(1.0, 4.0), rng.log_uniform(-1.0, 2.0));
+        let n = 1 + rng.below(21) as u32;
         let node = Single { mttf_hours, mttr_hours }.availability();
         let mut before = 0.0;
         for k in 1..=n {
-            let alike = IdenticalNodes { n, k, mttf_hours, mttr_hours, crews: n, failures_while_down: true };
-            let found = unavailability(Model::KOfN(KOfN::Alike(alike)));
-            let different = DistinctNodes { nodes: vec![node; n as usize], k };
-            same(draw, &format!("{k} of {n}"), found, different.availability().down, 1e-13);
+            let identical = IdenticalNodes { n, k, mttf_hours, mttr_hours, crews: n, failures_while_down: true };
+            let found = unavailability(Model::KOfN(KOfN::Alike(identical)));
+            let distinct = DistinctNodes { nodes: vec![node; n as usize], k };
+            assert_close(rng, &format!("{k} of {n}"), found, distinct.availability().down, 1e-13);
             assert!(found > before, "{k} of {n} must be less available than {} of {n}", k - 1);
             before = found;
         }
@@ -191,7 +198,7 @@ fn majority(n: u32) -> Model {
 #[test]
 fn four_nodes_are_worse_than_three_and_five_are_better() {
     let [three, four, five] = [3, 4, 5].map(|n| unavailability(majority(n)));
-    assert!(four > 1.9 * three, "one node more that can fail, and still only one may");
+    assert!(four > 1.9 * three, "four nodes have more failures, but still tolerate only one");
     assert!(five < three / 20.0);
 }
 
@@ -214,85 +221,85 @@ fn more_nodes_do_not_make_elections_rarer() {
 
 /// The transient availability of independent nodes has a closed form. It is checked from a millisecond to a century.
 #[test]
-fn at_any_moment_a_chain_of_independent_nodes_is_their_product() {
-    for_each_seed(200, |draw| {
-        let (mttf_hours, mttr_hours) = (draw.decades(0.0, 5.0), draw.decades(-3.0, 2.0));
-        let hours = draw.decades(-6.0, 6.0);
+fn at_any_time_a_chain_of_independent_nodes_is_their_product() {
+    for_each_seed(200, |rng| {
+        let (mttf_hours, mttr_hours) = (rng.log_uniform(0.0, 5.0), rng.log_uniform(-3.0, 2.0));
+        let hours = rng.log_uniform(-6.0, 6.0);
         let rate = 1.0 / mttf_hours + 1.0 / mttr_hours;
         let down = -libm::expm1(-rate * hours) / mttf_hours / rate;
-        let n = 1 + draw.below(7) as u32;
-        let k = 1 + draw.below(u64::from(n)) as u32;
-        let alike = IdenticalNodes { n, k, mttf_hours, mttr_hours, crews: n, failures_while_down: true };
-        let chain = KOfN::Alike(alike).chain().unwrap();
-        let moment = TransientState::of(&chain, hours);
+        let n = 1 + rng.below(7) as u32;
+        let k = 1 + rng.below(u64::from(n)) as u32;
+        let identical = IdenticalNodes { n, k, mttf_hours, mttr_hours, crews: n, failures_while_down: true };
+        let chain = KOfN::Alike(identical).chain().unwrap();
+        let state = TransientState::of(&chain, hours);
         let nodes = vec![Share { up: 1.0 - down, down }; n as usize];
-        let right = DistinctNodes { nodes, k }.availability();
-        same(draw, &format!("{k} of {n} after {hours} h"), moment.now.down, right.down, 1e-12);
-        same(draw, "both together", moment.now.up + moment.now.down, 1.0, 1e-14);
-        assert!(moment.so_far.down <= moment.now.down * (1.0 + 1e-12), "it only gets worse, so it was better before");
-        same(draw, "all the time", moment.so_far.up + moment.so_far.down, 1.0, 1e-12);
+        let expected = DistinctNodes { nodes, k }.availability();
+        assert_close(rng, &format!("{k} of {n} after {hours} h"), state.now.down, expected.down, 1e-12);
+        assert_close(rng, "point up + down", state.now.up + state.now.down, 1.0, 1e-14);
+        assert!(state.so_far.down <= state.now.down * (1.0 + 1e-12), "unavailability grows over time");
+        assert_close(rng, "interval up + down", state.so_far.up + state.so_far.down, 1.0, 1e-12);
     });
 }
 
 #[test]
 fn the_interval_availability_of_a_single_node_matches_its_integral() {
-    for_each_seed(200, |draw| {
-        let node = Single { mttf_hours: draw.decades(0.0, 5.0), mttr_hours: draw.decades(-3.0, 2.0) };
-        let x = draw.decades(-0.2, 7.0);
+    for_each_seed(200, |rng| {
+        let node = Single { mttf_hours: rng.log_uniform(0.0, 5.0), mttr_hours: rng.log_uniform(-3.0, 2.0) };
+        let x = rng.log_uniform(-0.2, 7.0);
         let hours = x / (1.0 / node.mttf_hours + 1.0 / node.mttr_hours);
-        let right = node.availability().down * (1.0 + libm::expm1(-x) / x);
-        let moment = TransientState::of(&node.chain().unwrap(), hours);
-        same(draw, "down so far", moment.so_far.down, right, 1e-13);
+        let expected = node.availability().down * (1.0 + libm::expm1(-x) / x);
+        let state = TransientState::of(&node.chain().unwrap(), hours);
+        assert_close(rng, "down so far", state.so_far.down, expected, 1e-13);
     });
 }
 
 /// Failovers of a nanosecond and lifetimes of a century need seventy squarings, which must lose no digits.
 #[test]
 fn a_stiff_chain_converges_to_its_steady_state() {
-    for_each_seed(50, |draw| {
+    for_each_seed(50, |rng| {
         let pair = Failover {
-            mttf_hours: draw.decades(2.0, 6.0),
-            mttr_hours: draw.decades(-2.0, 2.0),
-            failover_mean_seconds: draw.decades(-9.0, 2.0),
+            mttf_hours: rng.log_uniform(2.0, 6.0),
+            mttr_hours: rng.log_uniform(-2.0, 2.0),
+            failover_mean_seconds: rng.log_uniform(-9.0, 2.0),
             crews: 2,
             ..Failover::default()
         };
         let chain = pair.chain().unwrap();
         let steady = SteadyState::of(&chain).availability().down;
-        same(draw, "in the end", TransientState::of(&chain, 1e7).now.down, steady, 1e-13);
-        same(draw, "on average", TransientState::of(&chain, 1e9).so_far.down, steady, 1e-6);
+        assert_close(rng, "in the end", TransientState::of(&chain, 1e7).now.down, steady, 1e-13);
+        assert_close(rng, "on average", TransientState::of(&chain, 1e9).so_far.down, steady, 1e-6);
     });
 }
 
 #[test]
 fn mean_times_to_failure_match_the_textbook_formulas() {
-    for_each_seed(300, |draw| {
-        let (mttf_hours, mttr_hours) = (draw.decades(0.0, 6.0), draw.decades(-4.0, 2.0));
+    for_each_seed(300, |rng| {
+        let (mttf_hours, mttr_hours) = (rng.log_uniform(0.0, 6.0), rng.log_uniform(-4.0, 2.0));
         let (l, m) = (1.0 / mttf_hours, 1.0 / mttr_hours);
-        let c = 1.0 - draw.decades(-4.0, -0.1);
-        for (system, right) in [
+        let c = 1.0 - rng.log_uniform(-4.0, -0.1);
+        for (system, expected) in [
             (System::Single, 1.0 / l),
             (System::Parallel, (3.0 * l + m) / (2.0 * l * l)),
             (System::Cold, (2.0 * l + m) / (l * l)),
             (System::KOfN { n: 3, k: 2 }, (5.0 * l + m) / (6.0 * l * l)),
             (System::Coverage { coverage: c }, (l * (1.0 + 2.0 * c) + m) / (2.0 * l * (l + m * (1.0 - c)))),
         ] {
-            let what = format!("{system:?}");
-            let lasts = Reliability { mttf_hours, mttr_hours: Some(mttr_hours), ..Reliability::of(system) };
+            let label = format!("{system:?}");
+            let model = Reliability { mttf_hours, mttr_hours: Some(mttr_hours), ..Reliability::of(system) };
             // The last formula subtracts, so it is the one that loses digits.
-            same(draw, &what, mean_hours_to_failure(&lasts.to_chain()), right, 1e-11);
+            assert_close(rng, &label, mean_hours_to_failure(&model.to_chain()), expected, 1e-11);
         }
     });
 }
 
 #[test]
 fn a_node_that_is_not_repaired_lasts_exponentially() {
-    for_each_seed(100, |draw| {
-        let node = Reliability { mttf_hours: draw.decades(-2.0, 5.0), ..Reliability::of(System::Single) };
-        let ages = draw.decades(-12.0, 2.0);
-        let share = reliability(&node.to_chain(), ages * node.mttf_hours);
-        same(draw, "lasts", share.up, libm::exp(-ages), 1e-12);
-        same(draw, "fails", share.down, -libm::expm1(-ages), 1e-13);
+    for_each_seed(100, |rng| {
+        let node = Reliability { mttf_hours: rng.log_uniform(-2.0, 5.0), ..Reliability::of(System::Single) };
+        let lifetimes = rng.log_uniform(-12.0, 2.0);
+        let share = reliability(&node.to_chain(), lifetimes * node.mttf_hours);
+        assert_close(rng, "reliability", share.up, libm::exp(-lifetimes), 1e-12);
+        assert_close(rng, "unreliability", share.down, -libm::expm1(-lifetimes), 1e-13);
     });
 }
 
@@ -375,9 +382,9 @@ fn a_better_standby_lowers_the_articles_result_but_raises_the_real_availability(
 
 #[test]
 fn one_node_with_one_cold_spare_is_a_cold_pair_and_more_spares_are_better() {
-    for_each_seed(200, |draw| {
-        let (mttf_hours, mttr_hours) = (draw.decades(3.0, 5.0), draw.decades(-2.0, 1.0));
-        let crews = 1 + draw.below(2) as u32;
+    for_each_seed(200, |rng| {
+        let (mttf_hours, mttr_hours) = (rng.log_uniform(3.0, 5.0), rng.log_uniform(-2.0, 1.0));
+        let crews = 1 + rng.below(2) as u32;
         let spares = |spares, start_mean_seconds| {
             unavailability(Model::ColdSpares(ColdSpares {
                 k: 1,
@@ -389,59 +396,74 @@ fn one_node_with_one_cold_spare_is_a_cold_pair_and_more_spares_are_better() {
             }))
         };
         let pair = Pair { mttf_hours, mttr_hours, crews, ..Pair::with(Standby::Cold) };
-        same(draw, "a pair", spares(1, None), unavailability(Model::PairCold(pair)), 1e-12);
-        assert!(spares(2, None) < spares(1, None), "HALAB_SEED={}", draw.seed);
+        assert_close(rng, "a pair", spares(1, None), unavailability(Model::PairCold(pair)), 1e-12);
+        assert!(spares(2, None) < spares(1, None), "HALAB_SEED={}", rng.seed);
         // A short start adds about its own length to each failure.
         let start = spares(3, Some(1.0)) - spares(3, None);
-        same(draw, "a start", start, 1.0 / 3_600.0 / mttf_hours, 2e-2);
+        assert_close(rng, "a start", start, 1.0 / 3_600.0 / mttf_hours, 2e-2);
     });
 }
 
 #[test]
 fn spares_without_repair_are_used_up_one_by_one() {
-    for_each_seed(100, |draw| {
-        let (k, spares) = (1 + draw.below(5) as u32, 1 + draw.below(5) as u32);
-        let mttf_hours = draw.decades(0.0, 5.0);
+    for_each_seed(100, |rng| {
+        let (k, spares) = (1 + rng.below(5) as u32, 1 + rng.below(5) as u32);
+        let mttf_hours = rng.log_uniform(0.0, 5.0);
         let nodes = Reliability { mttf_hours, ..Reliability::of(System::Spares { k, spares }) };
         let mean = f64::from(spares + 1) * mttf_hours / f64::from(k);
-        same(draw, "mean", mean_hours_to_failure(&nodes.to_chain()), mean, 1e-12);
+        assert_close(rng, "mean", mean_hours_to_failure(&nodes.to_chain()), mean, 1e-12);
         // The number of failures has a Poisson distribution, and the system survives up to `spares` of them.
-        let failures = draw.decades(-1.0, 1.0);
+        let failures = rng.log_uniform(-1.0, 1.0);
         let (mut term, mut sum) = (libm::exp(-failures), 0.0);
         for count in 0..=spares {
             sum += term;
             term *= failures / f64::from(count + 1);
         }
-        same(draw, "lasts", reliability(&nodes.to_chain(), failures * mttf_hours / f64::from(k)).up, sum, 1e-11);
+        assert_close(
+            rng,
+            "reliability",
+            reliability(&nodes.to_chain(), failures * mttf_hours / f64::from(k)).up,
+            sum,
+            1e-11,
+        );
     });
 }
 
 #[test]
 fn the_lifetime_of_a_diagram_without_repair_follows_from_its_parts() {
-    let part = |life| LifetimeBlock { kind: LifetimeKind::Part(life), ..LifetimeBlock::default() };
-    for_each_seed(60, |draw| {
-        let scale_hours = draw.decades(-3.0, 6.0);
+    let part = |distribution| LifetimeBlock { kind: LifetimeKind::Part(distribution), ..LifetimeBlock::default() };
+    for_each_seed(60, |rng| {
+        let scale_hours = rng.log_uniform(-3.0, 6.0);
         let exponential = part(Distribution::Exponential(Mean { mean_hours: scale_hours }));
         // k of n equal nodes can also be solved as a chain.
-        let n = 1 + draw.below(6) as u32;
-        let k = 1 + draw.below(u64::from(n)) as u32;
+        let n = 1 + rng.below(6) as u32;
+        let k = 1 + rng.below(u64::from(n)) as u32;
         let kind = LifetimeKind::Parallel { needed: k, pieces: vec![exponential; n as usize] };
-        let some = LifetimeBlock { kind, ..LifetimeBlock::default() };
+        let k_of_n = LifetimeBlock { kind, ..LifetimeBlock::default() };
         let chain = Reliability { mttf_hours: scale_hours, ..Reliability::of(System::KOfN { n, k }) }.to_chain();
-        same(draw, "k of n", some.mean_hours(), mean_hours_to_failure(&chain), 1e-9);
-        let hours = scale_hours * draw.decades(-3.0, 0.5);
-        same(draw, "k of n, later", some.survives(hours).down, reliability(&chain, hours).down, 1e-9);
+        assert_close(rng, "k of n", k_of_n.mean_hours(), mean_hours_to_failure(&chain), 1e-9);
+        let hours = scale_hours * rng.log_uniform(-3.0, 0.5);
+        assert_close(rng, "k of n, later", k_of_n.survives(hours).down, reliability(&chain, hours).down, 1e-9);
         // The minimum of Weibull lifetimes is a Weibull lifetime with a smaller scale.
-        let shape = draw.decades(-0.5, 1.5);
+        let shape = rng.log_uniform(-0.5, 1.5);
         let kind = LifetimeKind::Series(vec![part(Distribution::Weibull(Weibull { shape, scale_hours })); 5]);
         let first = Weibull { shape, scale_hours: scale_hours * libm::pow(5.0, -1.0 / shape) };
-        let right = Distribution::Weibull(first).mean_hours();
-        same(draw, "Weibull", LifetimeBlock { kind, ..LifetimeBlock::default() }.mean_hours(), right, 1e-9);
-        for life in [
+        let expected = Distribution::Weibull(first).mean_hours();
+        assert_close(rng, "Weibull", LifetimeBlock { kind, ..LifetimeBlock::default() }.mean_hours(), expected, 1e-9);
+        for distribution in [
             Distribution::Constant(Constant { hours: scale_hours }),
-            Distribution::Lognormal(Lognormal { mu_ln_hours: libm::log(scale_hours), sigma: draw.decades(-1.0, 0.5) }),
+            Distribution::Lognormal(Lognormal {
+                mu_ln_hours: libm::log(scale_hours),
+                sigma: rng.log_uniform(-1.0, 0.5),
+            }),
         ] {
-            same(draw, &format!("{life:?}"), part(life.clone()).mean_hours(), life.mean_hours(), 1e-9);
+            assert_close(
+                rng,
+                &format!("{distribution:?}"),
+                part(distribution.clone()).mean_hours(),
+                distribution.mean_hours(),
+                1e-9,
+            );
         }
     });
 }

@@ -28,12 +28,12 @@ fn every_reference_value_is_met_to_twelve_digits() {
 }
 
 /// Compares all outputs of a case, with none missing or extra. Returns the number of values.
-fn compare(place: &str, expected: &Json, found: &Outputs) -> usize {
-    let expected = expected.as_object().unwrap_or_else(|| panic!("{place} is no object"));
+fn compare(path: &str, expected: &Json, found: &Outputs) -> usize {
+    let expected = expected.as_object().unwrap_or_else(|| panic!("{path} is not an object"));
     let names: BTreeSet<_> = found.0.iter().map(|(name, _)| &**name).collect();
-    let more = names.iter().filter(|name| !expected.contains_key(**name)).copied().collect::<Vec<_>>();
+    let extra = names.iter().filter(|name| !expected.contains_key(**name)).copied().collect::<Vec<_>>();
     // These outputs are always reported, but some reference cases omit them.
-    let may_be_more: &[&str] = match place {
+    let allowed_extra: &[&str] = match path {
         "quorum-leader-onecrew" => &["leader_losses_per_year_365d"],
         "series-3-independent" | "hot2-asym-indep" => &[
             "downtime_minutes_per_year_365d",
@@ -44,64 +44,69 @@ fn compare(place: &str, expected: &Json, found: &Outputs) -> usize {
         ],
         _ => &[],
     };
-    assert_eq!(more, may_be_more, "{place}: nobody asked for these");
+    assert_eq!(extra, allowed_extra, "{path}: unexpected outputs");
     let values = expected.iter().map(|(name, expected)| {
-        let place = format!("{place}.{name}");
-        let found = found.get(name).unwrap_or_else(|| panic!("{place} is missing"));
-        compare_value(&place, expected, found)
+        let path = format!("{path}.{name}");
+        let found = found.get(name).unwrap_or_else(|| panic!("{path} is missing"));
+        compare_value(&path, expected, found)
     });
     values.sum()
 }
 
-fn compare_value(place: &str, expected: &Json, found: &Value) -> usize {
+fn compare_value(path: &str, expected: &Json, found: &Value) -> usize {
     match (found, expected) {
-        (Value::Group(group), expected) => compare(place, expected, group),
+        (Value::Group(group), expected) => compare(path, expected, group),
         (Value::Table(rows), Json::Array(expected)) => {
-            assert_eq!(rows.len(), expected.len(), "{place}");
+            assert_eq!(rows.len(), expected.len(), "{path}");
             let rows = expected.iter().zip(rows).enumerate();
-            rows.map(|(index, (expected, row))| compare(&format!("{place}[{index}]"), expected, row)).sum()
+            rows.map(|(index, (expected, row))| compare(&format!("{path}[{index}]"), expected, row)).sum()
         }
         (Value::Text(text), expected) => {
-            assert_eq!(&**text, expected, "{place}");
+            assert_eq!(&**text, expected, "{path}");
             1
         }
         (Value::Number(number), Json::String(expected)) => {
-            let right: f64 = expected.parse().unwrap();
-            assert_near(place, *number, right, TWELVE_DIGITS.max(rounding(expected)));
+            let value: f64 = expected.parse().unwrap();
+            assert_near(path, *number, value, TWELVE_DIGITS.max(rounding(expected)));
             1
         }
         // The hours of a table are echoed.
         (Value::Number(number), Json::Number(expected)) => {
-            assert_eq!(Some(*number), expected.as_f64(), "{place}");
+            assert_eq!(Some(*number), expected.as_f64(), "{path}");
             1
         }
         (Value::Share(share), Json::String(expected)) => {
-            compare_share(place, expected, *share);
+            compare_share(path, expected, *share);
             1
         }
-        other => panic!("{place}: {other:?}"),
+        other => panic!("{path}: {other:?}"),
     }
 }
 
 /// Compares an availability and its complement, which is computed from all digits of the text.
-fn compare_share(place: &str, expected: &str, share: Share) {
+fn compare_share(path: &str, expected: &str, share: Share) {
     let digits = expected.split_once('.').map_or(0, |(_, part)| part.len());
-    let right: f64 = expected.parse().unwrap();
-    assert_near(place, share.up, right, TWELVE_DIGITS.max(rounding(expected)));
-    let rest = one_minus(expected);
+    let value: f64 = expected.parse().unwrap();
+    assert_near(path, share.up, value, TWELVE_DIGITS.max(rounding(expected)));
+    let complement = one_minus(expected);
     // Some reference values are cut after 15 to 18 places.
-    let cut = if digits < 10 { 0.0 } else { 0.5 * tenths(digits) / rest };
-    assert_near(&format!("1 - {place}"), share.down, rest, TWELVE_DIGITS.max(cut));
-    assert_near(&format!("1 - the text of {place}"), one_minus(&share.text()), rest, TWELVE_DIGITS.max(cut));
+    let truncation = if digits < 10 { 0.0 } else { 0.5 * tenths(digits) / complement };
+    assert_near(&format!("1 - {path}"), share.down, complement, TWELVE_DIGITS.max(truncation));
+    assert_near(
+        &format!("1 - the text of {path}"),
+        one_minus(&share.text()),
+        complement,
+        TWELVE_DIGITS.max(truncation),
+    );
 }
 
 #[track_caller]
-fn assert_near(place: &str, found: f64, right: f64, relative: f64) {
-    let off = (found - right).abs();
+fn assert_near(path: &str, found: f64, expected: f64, relative: f64) {
+    let error = (found - expected).abs();
     assert!(
-        off <= relative * right.abs(),
-        "{place}: found {found:e}, expected {right:e}, off by {:e}",
-        off / right.abs()
+        error <= relative * expected.abs(),
+        "{path}: found {found:e}, expected {expected:e}, off by {:e}",
+        error / expected.abs()
     );
 }
 
@@ -126,16 +131,16 @@ fn one_minus(text: &str) -> f64 {
         return 1.0 - text.parse::<f64>().unwrap();
     }
     let part = text.strip_prefix("0.").unwrap_or_else(|| panic!("{text} is not below 1"));
-    let mut rest = Vec::new();
+    let mut complement = Vec::new();
     let mut borrow = 0;
     for digit in part.bytes().rev() {
         let digit = digit - b'0' + borrow;
-        rest.push((10 - digit) % 10 + b'0');
+        complement.push((10 - digit) % 10 + b'0');
         borrow = u8::from(digit > 0);
     }
-    rest.reverse();
+    complement.reverse();
     let whole = if borrow == 1 { "0" } else { "1" };
-    format!("{whole}.{}", String::from_utf8(rest).unwrap()).parse().unwrap()
+    format!("{whole}.{}", String::from_utf8(complement).unwrap()).parse().unwrap()
 }
 
 /// The reference lacks these outputs, so the closed forms are compared with other models of the same parts.
@@ -145,25 +150,28 @@ fn models_of_independent_parts_have_all_outputs() {
         Some(Value::Number(number)) => *number,
         other => panic!("{name}: {other:?}"),
     };
-    let ask = |family: &str, params: Json| answer(&serde_json::json!({ "family": family, "params": params }));
+    let solve = |family: &str, params: Json| answer(&serde_json::json!({ "family": family, "params": params }));
     let parts = serde_json::json!([{"mttf_hours": 100, "mttr_hours": 1}, {"mttf_hours": 50, "mttr_hours": 4}]);
-    let same = |one: &Outputs, other: &Outputs| {
+    let assert_same = |one: &Outputs, other: &Outputs| {
         for name in ["unavailability", "outages_per_year_365d", "mean_up_time_hours", "mean_down_time_hours"] {
             assert_near(name, number(one, name), number(other, name), TWELVE_DIGITS);
         }
     };
     let series = |others| {
-        ask("series", serde_json::json!({"model": "series", "components": parts, "others_while_down": others}))
+        solve("series", serde_json::json!({"model": "series", "components": parts, "others_while_down": others}))
     };
-    same(&series("ageing"), &ask("composite", serde_json::json!({"model": "blocks", "block": {"series": parts}})));
+    assert_same(
+        &series("ageing"),
+        &solve("composite", serde_json::json!({"model": "blocks", "block": {"series": parts}})),
+    );
     let pair = |crews: Json| {
         let mut params = serde_json::json!({"model": "pair-hot-unequal", "master": parts[0], "slave": parts[1]});
         if !crews.is_null() {
             params["crews"] = crews;
         }
-        ask("hot_standby_perfect", params)
+        solve("hot_standby_perfect", params)
     };
-    same(&pair(Json::Null), &pair(2.into()));
+    assert_same(&pair(Json::Null), &pair(2.into()));
     // Per hour of uptime, the parts are down for 0.01 and 0.08 hours, and fail 0.03 times.
     let frozen = series("frozen");
     assert_near("frozen", number(&frozen, "unavailability"), 0.09 / 1.09, TWELVE_DIGITS);

@@ -126,10 +126,10 @@ pub fn diagnose(text: &str) -> Option<Diagnosis> {
 /// Converts the parser's byte column to a character column. Lines and columns start at 1.
 pub fn column_of(text: &str, line: usize, bytes: usize) -> usize {
     let line = text.lines().nth(line.saturating_sub(1)).unwrap_or_default();
-    line.char_indices().take_while(|(place, _)| *place < bytes).count().max(1)
+    line.char_indices().take_while(|(index, _)| *index < bytes).count().max(1)
 }
 
-/// What may come next.
+/// The token that the scanner expects next.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Next {
     /// A value.
@@ -154,7 +154,7 @@ struct Scanner<'a> {
     at: usize,
     /// The position after the last token.
     end: usize,
-    /// Where the last comma between two items is.
+    /// The position of the last comma between two items.
     comma: usize,
     /// The open brackets and their positions.
     open: Vec<(char, usize)>,
@@ -181,8 +181,8 @@ impl Scanner<'_> {
 
     /// Reads one token and returns what may follow it.
     fn step(&mut self, next: Next, ch: char) -> Result<Next, Mistake> {
-        let here = self.at;
-        let fail = |cause| Err((here, cause));
+        let start = self.at;
+        let fail = |cause| Err((start, cause));
         match ch {
             '\'' => return fail(Cause::SingleQuotes),
             '“' | '”' | '„' | '‘' | '’' | '«' | '»' | '「' | '」' | '＂' => {
@@ -198,7 +198,7 @@ impl Scanner<'_> {
         match next {
             Next::More if self.open.is_empty() => fail(Cause::Behind),
             Next::More if ch == ',' => {
-                (self.comma, self.at) = (here, here + 1);
+                (self.comma, self.at) = (start, start + 1);
                 let in_object = self.open.last().is_some_and(|(bracket, _)| *bracket == '{');
                 Ok(if in_object { Next::Name } else { Next::Value })
             }
@@ -227,7 +227,7 @@ impl Scanner<'_> {
     }
 
     fn value(&mut self, ch: char) -> Result<Next, Mistake> {
-        let here = self.at;
+        let start = self.at;
         match ch {
             // Stop here: the JSON parser rejects this depth anyway.
             '{' | '[' if self.open.len() > 127 => {
@@ -236,22 +236,22 @@ impl Scanner<'_> {
                 Ok(Next::More)
             }
             '{' | '[' => {
-                self.open.push((ch, here));
+                self.open.push((ch, start));
                 Ok(self.advance(if ch == '{' { Next::Field } else { Next::Item }))
             }
             '"' => self.text().map(|()| Next::More),
-            ',' | ':' | ']' | '}' => Err((here, Cause::MissingValue)),
+            ',' | ':' | ']' | '}' => Err((start, Cause::MissingValue)),
             _ => {
-                let rest = self.chars[here..].iter();
+                let rest = self.chars[start..].iter();
                 let word: String = rest.take_while(|ch| ch.is_alphanumeric() || "+-._".contains(**ch)).collect();
                 self.at += word.chars().count().max(1);
                 match word.as_str() {
                     "true" | "false" | "null" => Ok(Next::More),
                     word if is_number(word) => Ok(Next::More),
                     word if word.starts_with(|first: char| first.is_ascii_digit() || "+-.".contains(first)) => {
-                        Err((here, Cause::Number))
+                        Err((start, Cause::Number))
                     }
-                    _ => Err((here, Cause::Word)),
+                    _ => Err((start, Cause::Word)),
                 }
             }
         }
@@ -259,7 +259,7 @@ impl Scanner<'_> {
 
     /// Whether the last comma is directly between two digits, as in 1,000.
     fn is_in_a_number(&self) -> bool {
-        let before = self.comma.checked_sub(1).map(|place| self.chars[place]);
+        let before = self.comma.checked_sub(1).map(|index| self.chars[index]);
         self.at == self.comma + 1 && before.is_some_and(|ch| ch.is_ascii_digit())
     }
 
@@ -288,11 +288,16 @@ impl Scanner<'_> {
 /// Whether `word` is a valid JSON number.
 fn is_number(word: &str) -> bool {
     let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    let (number, power) = word.split_once(['e', 'E']).map_or((word, None), |(number, power)| (number, Some(power)));
-    let (whole, part) = number.split_once('.').map_or((number, None), |(whole, part)| (whole, Some(part)));
-    let whole = whole.strip_prefix('-').unwrap_or(whole);
-    let power = power.map(|power| power.strip_prefix(['+', '-']).unwrap_or(power));
-    digits(whole) && (whole == "0" || !whole.starts_with('0')) && part.is_none_or(digits) && power.is_none_or(digits)
+    let (number, exponent) =
+        word.split_once(['e', 'E']).map_or((word, None), |(number, exponent)| (number, Some(exponent)));
+    let (integer, fraction) =
+        number.split_once('.').map_or((number, None), |(integer, fraction)| (integer, Some(fraction)));
+    let integer = integer.strip_prefix('-').unwrap_or(integer);
+    let exponent = exponent.map(|exponent| exponent.strip_prefix(['+', '-']).unwrap_or(exponent));
+    digits(integer)
+        && (integer == "0" || !integer.starts_with('0'))
+        && fraction.is_none_or(digits)
+        && exponent.is_none_or(digits)
 }
 
 #[cfg(test)]

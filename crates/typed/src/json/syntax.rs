@@ -7,9 +7,9 @@ use super::diagnose::{Cause, Diagnosis, column_of, diagnose};
 /// The reason a text is not valid JSON. Displays the reason in English, without the position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SyntaxError {
-    /// Where the mistake is.
+    /// The position of the mistake.
     pub position: Position,
-    /// What the mistake is.
+    /// The kind of mistake.
     pub kind: SyntaxErrorKind,
     message: String,
 }

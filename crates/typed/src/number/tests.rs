@@ -1,13 +1,13 @@
-//! What people type, and what it means.
+//! Tests of number parsing.
 
 use super::*;
 
 const HOURS: Quantity = Quantity::Time { unit_us: 3_600_000_000 };
 
 #[track_caller]
-fn all_mean(expected: f64, quantity: Quantity, texts: &[&str]) {
+fn assert_all_parse_to(expected: f64, quantity: Quantity, texts: &[&str]) {
     for text in texts {
-        let read = read(text, quantity).unwrap_or_else(|why| panic!("'{text}' as {quantity:?}: {why:?}"));
+        let read = read(text, quantity).unwrap_or_else(|error| panic!("'{text}' as {quantity:?}: {error:?}"));
         assert_eq!(read.to_f64().to_bits(), expected.to_bits(), "'{text}' as {quantity:?} is {read:?}");
     }
 }
@@ -41,57 +41,63 @@ fn a_thousand_is_written_in_many_ways() {
         "1000.0",
         "1000,0",
     ];
-    all_mean(1_000.0, Quantity::Number, &thousand);
-    all_mean(3.6e12, HOURS, &thousand);
-    all_mean(1_000_000.0, Quantity::Count, &["1,000,000", "1.000.000", "1 000 000", "1e6", "100万", "1 million"]);
-    all_mean(1_234.5, Quantity::Number, &["1,234.5", "1.234,5", "1 234,5", "1'234.50"]);
-    all_mean(-0.5, Quantity::Number, &["-.5", "−0.5", "－０．５", "-0,5"]);
+    assert_all_parse_to(1_000.0, Quantity::Number, &thousand);
+    assert_all_parse_to(3.6e12, HOURS, &thousand);
+    assert_all_parse_to(
+        1_000_000.0,
+        Quantity::Count,
+        &["1,000,000", "1.000.000", "1 000 000", "1e6", "100万", "1 million"],
+    );
+    assert_all_parse_to(1_234.5, Quantity::Number, &["1,234.5", "1.234,5", "1 234,5", "1'234.50"]);
+    assert_all_parse_to(-0.5, Quantity::Number, &["-.5", "−0.5", "－０．５", "-0,5"]);
 }
 
 #[test]
 fn a_share_is_in_percent_unless_it_says_otherwise() {
     let high = ["99.9", "99,9", "99.9%", "99.9 %", "９９．９", "９９。９％", "99.9 percent", "999‰", "99.90"];
-    all_mean(0.999, Quantity::Share, &high);
-    all_mean(0.999, Quantity::Availability, &high);
-    all_mean(0.999, Quantity::Availability, &["0.999", "0,999", ".999"]);
-    all_mean(0.999_999_877, Quantity::Availability, &["99.999 987 7", "99.9999877"]);
-    all_mean(0.005, Quantity::Share, &["0.5", "0.5%", "5000 ppm"]);
-    all_mean(0.005, Quantity::Availability, &["0.5%"]);
+    assert_all_parse_to(0.999, Quantity::Share, &high);
+    assert_all_parse_to(0.999, Quantity::Availability, &high);
+    assert_all_parse_to(0.999, Quantity::Availability, &["0.999", "0,999", ".999"]);
+    assert_all_parse_to(0.999_999_877, Quantity::Availability, &["99.999 987 7", "99.9999877"]);
+    assert_all_parse_to(0.005, Quantity::Share, &["0.5", "0.5%", "5000 ppm"]);
+    assert_all_parse_to(0.005, Quantity::Availability, &["0.5%"]);
 }
 
 #[test]
 fn a_time_may_have_a_unit() {
     let half_an_hour =
         ["0.5", "0,5", "30 min", "30min", "30 minutes", "30m", "1800 s", "30 分钟", "30分", "0.5小时", "３０ ｍｉｎ"];
-    all_mean(1.8e9, HOURS, &half_an_hour);
-    all_mean(1.8e9, Quantity::Duration, &half_an_hour[2..]);
-    all_mean(5.0e5, HOURS, &["500 ms", "500毫秒", "0.5 s", "500,000 us"]);
-    all_mean(7.2e9, HOURS, &["2 h", "2 小时", "2 hours", "2H", "2 个小时", "1 h 60 min"]);
-    all_mean(8.64e11, HOURS, &["10 days", "10 天", "10天", "10d", "1 week 3 days"]);
-    all_mean(5.4e9, HOURS, &["1 h 30 min", "1h30m", "1小时30分", "1.5 hour"]);
-    all_mean(3.6e14, HOURS, &["10万", "10 万小时", "10万小时", "100k hours", "100,000 h"]);
-    all_mean(3.1536e13, HOURS, &["1 year", "1年", "365 days"]);
+    assert_all_parse_to(1.8e9, HOURS, &half_an_hour);
+    assert_all_parse_to(1.8e9, Quantity::Duration, &half_an_hour[2..]);
+    assert_all_parse_to(5.0e5, HOURS, &["500 ms", "500毫秒", "0.5 s", "500,000 us"]);
+    assert_all_parse_to(7.2e9, HOURS, &["2 h", "2 小时", "2 hours", "2H", "2 个小时", "1 h 60 min"]);
+    assert_all_parse_to(8.64e11, HOURS, &["10 days", "10 天", "10天", "10d", "1 week 3 days"]);
+    assert_all_parse_to(5.4e9, HOURS, &["1 h 30 min", "1h30m", "1小时30分", "1.5 hour"]);
+    assert_all_parse_to(3.6e14, HOURS, &["10万", "10 万小时", "10万小时", "100k hours", "100,000 h"]);
+    assert_all_parse_to(3.1536e13, HOURS, &["1 year", "1年", "365 days"]);
 }
 
 #[test]
 fn ambiguous_input_returns_both_readings() {
-    for (text, quantity, one, other) in [
+    for (text, quantity, first, second) in [
         ("1,500", HOURS, "1500", "1.5"),
         ("8,760 h", HOURS, "8760", "8.76"),
         ("12,345", Quantity::Number, "12345", "12.345"),
         ("1", Quantity::Availability, "1%", "100%"),
     ] {
-        let Err(NumberError::Ambiguous { found, readings }) = read(text, quantity) else { panic!("'{text}' is clear") };
-        assert_eq!((found.as_str(), readings.each_ref().map(String::as_str)), (text, [one, other]));
+        let Err(NumberError::Ambiguous { found, readings }) = read(text, quantity) else {
+            panic!("'{text}' should be ambiguous")
+        };
+        assert_eq!((found.as_str(), readings.each_ref().map(String::as_str)), (text, [first, second]));
         assert!(
             readings.iter().all(|reading| read(reading, quantity).is_ok()),
-            "'{text}': an answer is no question again"
+            "'{text}': each reading must be unambiguous"
         );
     }
-    // Where only one makes sense, that one is meant.
-    all_mean(0.999_99, Quantity::Availability, &["99,999"]);
-    all_mean(0.125, Quantity::Number, &["0,125"]);
-    all_mean(1_500.0, Quantity::Count, &["1,500"]);
+    // If only one reading is plausible, it is used.
+    assert_all_parse_to(0.999_99, Quantity::Availability, &["99,999"]);
+    assert_all_parse_to(0.125, Quantity::Number, &["0,125"]);
+    assert_all_parse_to(1_500.0, Quantity::Count, &["1,500"]);
 }
 
 /// A prefix of a number is not mistaken for a smaller number, where the two can be distinguished.
@@ -138,7 +144,11 @@ fn other_text_is_refused() {
         assert!(matches!(found, Err(NumberError::NoNumber { .. } | NumberError::Unit { .. })), "'{text}': {found:?}");
     }
     assert_eq!(read("  ", HOURS), Err(NumberError::Empty));
-    assert_eq!(read("5", Quantity::Duration), Err(NumberError::NoNumber { found: "5".into() }), "of what?");
+    assert_eq!(
+        read("5", Quantity::Duration),
+        Err(NumberError::NoNumber { found: "5".into() }),
+        "a duration needs a unit"
+    );
     for (text, quantity, unit) in [("30 kg", HOURS, "kg"), ("30%", HOURS, "%"), ("3 h", Quantity::Count, "h")] {
         assert_eq!(read(text, quantity), Err(NumberError::Unit { found: unit.into() }));
     }
@@ -168,8 +178,8 @@ impl Rng {
         (mixed ^ (mixed >> 31)) % limit
     }
 
-    fn one<T: Copy>(&mut self, of: &[T]) -> T {
-        of[self.below(of.len() as u64) as usize]
+    fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+        choices[self.below(choices.len() as u64) as usize]
     }
 }
 
@@ -180,15 +190,15 @@ fn any_number_can_be_written_in_any_way() {
         let mut rng = Rng(seed);
         let digits = rng.below(9) as u32 + 1;
         let whole = rng.below(10_u64.pow(digits));
-        let part = (0..rng.below(5)).map(|_| rng.one(&['0', '1', '5', '9'])).collect::<String>();
-        let separator = rng.one(&["", "", ",", " ", "'", "\u{a0}", "\u{202f}"]);
-        // Nobody writes only noughts behind a decimal comma.
-        let is_nothing = part.chars().all(|digit| digit == '0');
-        let point = if separator == "," || is_nothing { "." } else { rng.one(&[".", ","]) };
+        let part = (0..rng.below(5)).map(|_| rng.pick(&['0', '1', '5', '9'])).collect::<String>();
+        let separator = rng.pick(&["", "", ",", " ", "'", "\u{a0}", "\u{202f}"]);
+        // A decimal comma followed only by zeros would be read as a thousands separator.
+        let all_zeros = part.chars().all(|digit| digit == '0');
+        let point = if separator == "," || all_zeros { "." } else { rng.pick(&[".", ","]) };
         let mut text = String::new();
-        for (place, digit) in whole.to_string().chars().enumerate() {
-            let left = whole.to_string().len() - place;
-            if place > 0 && left.is_multiple_of(3) {
+        for (index, digit) in whole.to_string().chars().enumerate() {
+            let left = whole.to_string().len() - index;
+            if index > 0 && left.is_multiple_of(3) {
                 text.push_str(separator);
             }
             text.push(digit);
@@ -199,16 +209,16 @@ fn any_number_can_be_written_in_any_way() {
         if rng.below(4) == 0 {
             text = text
                 .chars()
-                .map(|one| if one.is_ascii_digit() { char::from_u32(one as u32 + 0xfee0).unwrap() } else { one })
+                .map(|ch| if ch.is_ascii_digit() { char::from_u32(ch as u32 + 0xfee0).unwrap() } else { ch })
                 .collect();
         }
         let plain = format!("{whole}.{part}0");
-        // With a unit behind it nobody is still typing.
+        // The unit marks the number as complete.
         match read(&format!("{text} h"), HOURS) {
             Ok(found) => assert_eq!(found, read(&plain, HOURS).unwrap(), "seed {seed}: '{text}'"),
             Err(NumberError::Ambiguous { readings, .. }) => {
-                let right = readings.iter().any(|one| read(one, HOURS) == read(&plain, HOURS));
-                assert!(right, "seed {seed}: '{text}' is none of {readings:?}");
+                let has_expected = readings.iter().any(|reading| read(reading, HOURS) == read(&plain, HOURS));
+                assert!(has_expected, "seed {seed}: '{text}' is none of {readings:?}");
             }
             Err(other) => panic!("seed {seed}: '{text}': {other:?}"),
         }
@@ -218,13 +228,13 @@ fn any_number_can_be_written_in_any_way() {
 /// Any input is parsed or rejected, without a panic.
 #[test]
 fn no_input_panics() {
-    let letters: Vec<char> = "0159.,' -+eE%‰×x^³hms年天万百kµİ９．。：\u{a0}\t/".chars().collect();
+    let chars: Vec<char> = "0159.,' -+eE%‰×x^³hms年天万百kµİ９．。：\u{a0}\t/".chars().collect();
     let quantity =
         [Quantity::Count, Quantity::Number, Quantity::Share, Quantity::Availability, HOURS, Quantity::Duration];
     for seed in 0..100_000 {
         let mut rng = Rng(seed);
-        let text: String = (0..rng.below(9)).map(|_| rng.one(&letters)).collect();
-        if let Ok(number) = read(&text, rng.one(&quantity)) {
+        let text: String = (0..rng.below(9)).map(|_| rng.pick(&chars)).collect();
+        if let Ok(number) = read(&text, rng.pick(&quantity)) {
             let _ = (number.whole(), number.before_the_point());
             assert!(!number.to_f64().is_nan(), "seed {seed}: '{text}'");
         }

@@ -63,31 +63,31 @@ fn schedule(seed: u64) -> (Setup, Vec<(u64, Action)>) {
     (config.snapshot_every, config.log_tail) = if rng.below(3) == 0 { (7, 0) } else { (40, 40) };
     let (mut at, mut actions) = (rng.between(0, 800 * MS), Vec::new());
     while at < HEALED_US {
-        let any = |rng: &mut Rng| rng.below(machines as u64) as usize;
+        let any_node = |rng: &mut Rng| rng.below(machines as u64) as usize;
         let action = match rng.below(24 + 8 * busy) {
             _ if spares > 0 && rng.below(5) == 0 => {
                 if rng.below(2) == 0 {
-                    Action::Add(any(rng))
+                    Action::Add(any_node(rng))
                 } else {
-                    Action::Remove(any(rng))
+                    Action::Remove(any_node(rng))
                 }
             }
-            0 => Action::CrashProcess(any(rng)),
-            1 => Action::CrashMachine(any(rng), rng.below(4) as usize),
+            0 => Action::CrashProcess(any_node(rng)),
+            1 => Action::CrashMachine(any_node(rng), rng.below(4) as usize),
             2 if rng.below(2) == 0 => Action::PowerLoss(rng.below(4) as usize),
-            3..=5 => Action::Start(any(rng)),
+            3..=5 => Action::Start(any_node(rng)),
             6 => Action::StartAll,
-            7 => Action::Freeze(any(rng)),
-            8 | 9 => Action::Thaw(any(rng)),
-            10 => Action::Cut(any(rng), any(rng)),
+            7 => Action::Freeze(any_node(rng)),
+            8 | 9 => Action::Thaw(any_node(rng)),
+            10 => Action::Cut(any_node(rng), any_node(rng)),
             11 => Action::Partition(rng.below(1 << machines)),
             12..=15 => Action::Heal,
-            16 | 17 => Action::Break(any(rng), any(rng)),
+            16 | 17 => Action::Break(any_node(rng), any_node(rng)),
             18 => Action::Latency([3 * MS, 30 * MS, 300 * MS][rng.below(3) as usize]),
-            19 => Action::SlowDisk(any(rng), [5 * MS, 100 * MS, S][rng.below(3) as usize]),
-            20 => Action::DiskFull(any(rng), rng.below(3) == 0),
-            21 => Action::Sync(any(rng)),
-            _ => Action::Propose(any(rng)),
+            19 => Action::SlowDisk(any_node(rng), [5 * MS, 100 * MS, S][rng.below(3) as usize]),
+            20 => Action::DiskFull(any_node(rng), rng.below(3) == 0),
+            21 => Action::Sync(any_node(rng)),
+            _ => Action::Propose(any_node(rng)),
         };
         actions.push((at, action));
         at += rng.between(MS, 2 * pause_us);

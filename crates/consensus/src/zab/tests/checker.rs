@@ -3,11 +3,11 @@
 //! | property | how it is checked |
 //! | --- | --- |
 //! | integrity | what is delivered was broadcast, and appears in the history once |
-//! | total order, agreement, prefix | everybody's deliveries are a prefix of one history; so are snapshots |
+//! | total order, agreement, prefix | all members' deliveries are a prefix of one history; so are snapshots |
 //! | local primary order | the transactions of an epoch are its leader's proposals, from the first, without gaps |
 //! | global primary order | zxids only grow |
-//! | primary integrity | a leader is established only after it delivered all of older epochs that anybody ever does |
-//! | one leader | nobody else is established in its epoch |
+//! | primary integrity | a leader is established only after it delivered all of older epochs that any member ever delivers |
+//! | one leader | no other member is established in its epoch |
 //! | durability | what is delivered first is on the disks of a quorum; so is the epoch of an established leader |
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,9 +42,9 @@ impl Checker {
         Self { members, ..Self::default() }
     }
 
-    fn check(&mut self, right: bool, what: impl FnOnce() -> String) {
-        if !right && self.violation.is_none() {
-            self.violation = Some(what());
+    fn check(&mut self, holds: bool, message: impl FnOnce() -> String) {
+        if !holds && self.violation.is_none() {
+            self.violation = Some(message());
         }
     }
 
@@ -61,8 +61,8 @@ impl Checker {
     pub fn on_proposed(&mut self, zxid: Zxid, value: u32) {
         let proposals = self.proposals.entry(zxid.epoch()).or_default();
         proposals.push(value);
-        let right = proposals.len() == zxid.counter() as usize;
-        self.check(right, || format!("{zxid:?} is not the next proposal of its epoch"));
+        let holds = proposals.len() == zxid.counter() as usize;
+        self.check(holds, || format!("{zxid:?} is not the next proposal of its epoch"));
     }
 
     /// Checks a delivery by `node`, which had delivered `before` transactions.
@@ -85,7 +85,7 @@ impl Checker {
         let newer = self.established.range(zxid.epoch() + 1..).find(|(_, (_, upto))| *upto <= before);
         let newer = newer.map(|(epoch, _)| *epoch);
         self.check(newer.is_none(), || format!("primary integrity: {applied:?} is missed by the leader of {newer:?}"));
-        let synced = those(disks, |disk| has(disk, zxid));
+        let synced = members_where(disks, |disk| contains(disk, zxid));
         let members = Lab::members(&value).unwrap_or(self.members);
         let safe = members.has_quorum(synced) && self.members.has_quorum(synced);
         self.check(safe, || format!("durability: {applied:?} is committed with {synced:?}"));
@@ -95,8 +95,8 @@ impl Checker {
     }
 
     pub fn on_installed(&mut self, node: usize, state: &[Applied]) {
-        let right = self.history.get(..state.len()) == Some(state);
-        self.check(right, || format!("prefix: member {node} installs a state that is not a prefix of the history"));
+        let holds = self.history.get(..state.len()) == Some(state);
+        self.check(holds, || format!("prefix: member {node} installs a state that is not a prefix of the history"));
     }
 
     /// Checks the establishment of `node` as leader of `epoch`, after it delivered `upto` transactions.
@@ -108,16 +108,16 @@ impl Checker {
         self.check(missed.is_none(), || {
             format!("primary integrity: {node} is established in epoch {epoch} without {missed:?}")
         });
-        let promised = those(disks, |disk| disk.accepted_epoch >= epoch && disk.current_epoch >= epoch);
-        let safe = self.members.has_quorum(promised);
-        self.check(safe, || format!("durability: epoch {epoch} is on {promised:?} only"));
+        let persisted = members_where(disks, |disk| disk.accepted_epoch >= epoch && disk.current_epoch >= epoch);
+        let safe = self.members.has_quorum(persisted);
+        self.check(safe, || format!("durability: epoch {epoch} is on {persisted:?} only"));
     }
 }
 
-fn those(disks: &[&Durable<Lab>], which: impl Fn(&Durable<Lab>) -> bool) -> Members {
-    Members::of(disks.iter().zip(0..).filter(|(disk, _)| which(disk)).map(|(_, node)| id(node)))
+fn members_where(disks: &[&Durable<Lab>], predicate: impl Fn(&Durable<Lab>) -> bool) -> Members {
+    Members::of(disks.iter().zip(0..).filter(|(disk, _)| predicate(disk)).map(|(_, node)| id(node)))
 }
 
-fn has(disk: &Durable<Lab>, zxid: Zxid) -> bool {
+fn contains(disk: &Durable<Lab>, zxid: Zxid) -> bool {
     disk.log.contains(zxid) || disk.log.snapshot().zxid >= zxid
 }

@@ -36,25 +36,25 @@ impl Net {
 
     pub fn send(&mut self, from: usize, to: usize, body: Message<Lab>) {
         self.ordinal += 1;
-        let fresh = self.ordinal;
+        let new_id = self.ordinal;
         let (connection, side) = self.connection(from, to);
         if connection.ends[side].is_none() {
             let joins = connection.ends[1 - side] == Some(connection.newest) && !connection.joined[side];
             if !joins {
-                connection.newest = fresh;
+                connection.newest = new_id;
                 connection.joined = [false; 2];
             }
             connection.ends[side] = Some(connection.newest);
             connection.joined[side] = true;
         }
         let id = connection.ends[side].expect("the connection was just opened");
-        let takes_us = self.draw(self.latency_us);
-        let arrives = self.now + takes_us;
+        let duration_us = self.draw(self.latency_us);
+        let arrives = self.now + duration_us;
         let (connection, side) = self.connection(from, to);
         let direction = &mut connection.directions[side];
         direction.waiting.push_back((arrives, id, body));
         if !std::mem::replace(&mut direction.pumping, true) {
-            self.schedule(takes_us, Scheduled::Pump { from, to });
+            self.schedule(duration_us, Scheduled::Pump { from, to });
         }
     }
 
@@ -70,7 +70,7 @@ impl Net {
         if !passes || !up {
             if now - *direction.stalled_since.get_or_insert(now) >= timeout_us {
                 direction.stalled_since = None;
-                direction.waiting.retain(|(_, of, _)| *of != id);
+                direction.waiting.retain(|(_, connection_id, _)| *connection_id != id);
                 self.schedule(0, Scheduled::Hangup { from: to, to: from, id, reason: CloseReason::TimedOut });
                 self.pump_next(from, to);
             } else {
@@ -122,11 +122,11 @@ impl Net {
 
     /// Sends a close notification from `from` to `to`, after all earlier messages.
     fn hang_up(&mut self, from: usize, to: usize, id: u64, reason: CloseReason) {
-        let takes_us = self.draw(self.latency_us);
+        let duration_us = self.draw(self.latency_us);
         let now = self.now;
         let (connection, side) = self.connection(from, to);
         let last = connection.directions[side].waiting.back().map_or(0, |(arrives, ..)| arrives.saturating_sub(now));
-        self.schedule(takes_us.max(last), Scheduled::Hangup { from, to, id, reason });
+        self.schedule(duration_us.max(last), Scheduled::Hangup { from, to, id, reason });
     }
 
     pub fn discard_end(&mut self, me: usize, peer: usize) {

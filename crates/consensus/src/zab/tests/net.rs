@@ -149,9 +149,9 @@ impl Net {
         Rng::keyed(self.seed, Domain::Message, 0, self.ordinal).between(lo, hi)
     }
 
-    pub fn schedule(&mut self, after_us: u64, due: Scheduled) {
+    pub fn schedule(&mut self, after_us: u64, event: Scheduled) {
         self.ordinal += 1;
-        self.queue.insert((self.now + after_us, self.ordinal), due);
+        self.queue.insert((self.now + after_us, self.ordinal), event);
     }
 
     // ---- running --------------------------------------------------------------------------------------------
@@ -167,9 +167,9 @@ impl Net {
         while !done(self) {
             match self.queue.first_key_value() {
                 Some(((at, _), _)) if *at <= end => {
-                    let ((at, _), due) = self.queue.pop_first().expect("checked above");
+                    let ((at, _), event) = self.queue.pop_first().expect("checked above");
                     self.now = at;
-                    self.handle(due);
+                    self.handle(event);
                 }
                 _ => {
                     self.now = end;
@@ -180,8 +180,8 @@ impl Net {
         true
     }
 
-    fn handle(&mut self, due: Scheduled) {
-        match due {
+    fn handle(&mut self, event: Scheduled) {
+        match event {
             Scheduled::Timer { node, timer, version } => {
                 if self.nodes[node].timers.get(&timer) == Some(&version) {
                     self.nodes[node].timers.remove(&timer);
@@ -289,10 +289,10 @@ impl Net {
         let machine = &self.nodes[node];
         if let (None, Some((upto, _))) = (machine.syncing, machine.unsynced.back()) {
             let upto = *upto;
-            let takes_us = self.draw(machine.sync_us);
+            let duration_us = self.draw(machine.sync_us);
             let version = self.ordinal;
             self.nodes[node].syncing = Some(version);
-            self.schedule(takes_us, Scheduled::Synced { node, version, upto });
+            self.schedule(duration_us, Scheduled::Synced { node, version, upto });
         }
     }
 
@@ -324,7 +324,7 @@ impl Net {
         }
     }
 
-    fn process_gone(&mut self, node: usize) {
+    fn clear_process(&mut self, node: usize) {
         let machine = &mut self.nodes[node];
         machine.zab = None;
         machine.frozen = false;
@@ -338,7 +338,7 @@ impl Net {
         if self.nodes[node].zab.is_none() {
             return;
         }
-        self.process_gone(node);
+        self.clear_process(node);
         for peer in (0..self.nodes.len()).filter(|peer| *peer != node) {
             self.close(node, peer);
         }
@@ -351,7 +351,7 @@ impl Net {
 
     /// The machine dies, silently: all but the first `kept` unsynced writes are lost.
     pub fn crash_machine(&mut self, node: usize, kept: usize) {
-        self.process_gone(node);
+        self.clear_process(node);
         self.cut.insert((node, node));
         for peer in (0..self.nodes.len()).filter(|peer| *peer != node) {
             self.discard_end(node, peer);
@@ -468,8 +468,8 @@ impl Node {
         self.zab.as_ref().map(Zab::state)
     }
 
-    /// Returns the time of the member's first note since `since` that matches `which`.
-    pub fn first_note(&self, since: u64, which: impl Fn(&Note) -> bool) -> Option<u64> {
-        self.notes.iter().find(|(at, note)| *at >= since && which(note)).map(|(at, _)| *at)
+    /// Returns the time of the member's first note since `since` that matches `predicate`.
+    pub fn first_note(&self, since: u64, predicate: impl Fn(&Note) -> bool) -> Option<u64> {
+        self.notes.iter().find(|(at, note)| *at >= since && predicate(note)).map(|(at, _)| *at)
     }
 }

@@ -63,7 +63,7 @@ fn half_of_an_even_ensemble_cannot_elect_a_leader() {
 fn an_ensemble_of_one_needs_only_its_disk() {
     let mut net = Net::established(1);
     let value = net.propose(0);
-    assert!(net.values(0).is_empty(), "it is not synced yet");
+    assert!(net.values(0).is_empty(), "the proposal is not synced yet");
     net.run(10 * MS);
     assert_eq!(net.values(0), [value]);
 }
@@ -102,46 +102,53 @@ fn a_restarted_leader_does_not_resume_on_stale_notifications() {
 #[test]
 fn a_leader_process_crash_is_detected_at_once() {
     let mut net = Net::established(3);
-    let died = net.now;
+    let crashed_at = net.now;
     net.crash_process(2);
     assert!(net.run_until(S, |net| net.leader().is_some()), "{}", net.format_notes());
     let closed = |note: &Note| matches!(note, Note::LostLeader { why: LookingReason::LeaderClosed, .. });
     assert!(
-        net.nodes[0].first_note(died, closed).expect("the follower detects the failure") - died < 5 * MS,
+        net.nodes[0].first_note(crashed_at, closed).expect("the follower detects the failure") - crashed_at < 5 * MS,
         "{}",
         net.format_notes()
     );
     // The election takes the time: 200 ms of `finalizeWait`, up to 200 ms more if one member notified the other while
     // that was still following, and one connection retry, because a follower finishes before its leader.
-    assert!((200 * MS..600 * MS).contains(&(net.now - died)), "{} us\n{}", net.now - died, net.format_notes());
+    assert!(
+        (200 * MS..600 * MS).contains(&(net.now - crashed_at)),
+        "{} us\n{}",
+        net.now - crashed_at,
+        net.format_notes()
+    );
 }
 
 #[test]
 fn a_leader_machine_crash_is_detected_after_sync_limit() {
     let mut net = Net::established(3);
-    let died = net.now;
+    let crashed_at = net.now;
     net.crash_machine(2, 0);
     assert!(net.run_until(10 * S, |net| net.leader().is_some()), "{}", net.format_notes());
     let silent = |note: &Note| matches!(note, Note::LostLeader { why: LookingReason::LeaderSilent, .. });
-    let missed_us = net.nodes[0].first_note(died, silent).expect("the follower detects the failure") - died;
+    let detection_us =
+        net.nodes[0].first_note(crashed_at, silent).expect("the follower detects the failure") - crashed_at;
     let limit_us = net.config.sync_us();
-    assert!((limit_us - 200 * MS..=limit_us).contains(&missed_us), "{missed_us} us\n{}", net.format_notes());
+    assert!((limit_us - 200 * MS..=limit_us).contains(&detection_us), "{detection_us} us\n{}", net.format_notes());
 }
 
 #[test]
 fn a_follower_is_dropped_after_sync_limit_or_at_once_if_its_process_crashes() {
-    for machine in [true, false] {
+    for is_machine_crash in [true, false] {
         let mut net = Net::established(3);
-        let died = net.now;
-        if machine {
+        let crashed_at = net.now;
+        if is_machine_crash {
             net.crash_machine(0, 0);
         } else {
             net.crash_process(0);
         }
         net.run(5 * S);
         let dropped = |note: &Note| matches!(note, Note::FollowerDropped { .. });
-        let missed_us = net.nodes[2].first_note(died, dropped).expect("the leader drops the follower") - died;
-        let why = if machine { DropReason::Silent } else { DropReason::Closed };
+        let detection_us =
+            net.nodes[2].first_note(crashed_at, dropped).expect("the leader drops the follower") - crashed_at;
+        let why = if is_machine_crash { DropReason::Silent } else { DropReason::Closed };
         assert!(
             net.nodes[2]
                 .notes
@@ -149,8 +156,8 @@ fn a_follower_is_dropped_after_sync_limit_or_at_once_if_its_process_crashes() {
                 .any(|(_, note)| matches!(note, Note::FollowerDropped { why: w, .. } if *w == why))
         );
         let limit_us = net.config.sync_us();
-        let expected = if machine { limit_us - 200 * MS..limit_us + 200 * MS } else { 0..5 * MS };
-        assert!(expected.contains(&missed_us), "{missed_us} us\n{}", net.format_notes());
+        let expected = if is_machine_crash { limit_us - 200 * MS..limit_us + 200 * MS } else { 0..5 * MS };
+        assert!(expected.contains(&detection_us), "{detection_us} us\n{}", net.format_notes());
         assert!(net.nodes[2].serves(), "two of three are a quorum");
     }
 }
@@ -159,12 +166,12 @@ fn a_follower_is_dropped_after_sync_limit_or_at_once_if_its_process_crashes() {
 fn a_partitioned_leader_steps_down() {
     let mut net = Net::established(5);
     net.partition(&[4]);
-    let cut = net.now;
+    let partitioned_at = net.now;
     let value = net.propose(4);
     assert!(net.run_until(10 * S, |net| !net.nodes[4].serves()), "{}", net.format_notes());
-    assert!(net.now - cut <= net.config.sync_us() + 2 * net.config.tick_us, "{}", net.format_notes());
+    assert!(net.now - partitioned_at <= net.config.sync_us() + 2 * net.config.tick_us, "{}", net.format_notes());
     let lost = |note: &Note| matches!(note, Note::SteppedDown { epoch: 1, why: LookingReason::QuorumLost });
-    assert!(net.nodes[4].first_note(cut, lost).is_some());
+    assert!(net.nodes[4].first_note(partitioned_at, lost).is_some());
     assert!(net.run_until(10 * S, |net| net.leader() == Some(3)), "{}", net.format_notes());
     assert!(!net.values(4).contains(&value), "no other member has the proposal");
 }
@@ -191,11 +198,12 @@ fn a_resumed_leader_cannot_commit() {
 fn a_follower_with_a_stalled_disk_is_dropped() {
     let mut net = Net::established(3);
     net.nodes[0].sync_us = (60 * S, 60 * S);
-    let began = net.now;
+    let started_at = net.now;
     net.propose(2);
     net.run(3 * S);
     let slow = |note: &Note| matches!(note, Note::FollowerDropped { why: DropReason::Slow, .. });
-    let dropped_us = net.nodes[2].first_note(began, slow).expect("it answers pings, but acknowledges nothing") - began;
+    let dropped_us =
+        net.nodes[2].first_note(started_at, slow).expect("the leader drops the stalled follower") - started_at;
     assert!(dropped_us <= net.config.sync_us() + 2 * net.config.tick_us, "{dropped_us} us");
     assert!(net.nodes[2].serves(), "{}", net.format_notes());
 }
@@ -224,7 +232,7 @@ fn a_follower_forwards_to_its_leader() {
     let mut delivered = net.values(0);
     assert!(net.values(1) == delivered && net.values(2) == delivered);
     delivered.sort_unstable();
-    assert_eq!(delivered, values, "all of them once, in one order");
+    assert_eq!(delivered, values, "every value is delivered once, in the same order");
 }
 
 #[test]
@@ -250,10 +258,10 @@ fn sync_waits_for_outstanding_proposals() {
     net.run_until(S, |net| !net.nodes[0].synced.is_empty());
     assert_eq!((net.nodes[0].synced.as_slice(), net.values(0)), (&[77][..], vec![value]));
     // With no outstanding proposals, it takes one round trip.
-    let asked = net.now;
+    let requested_at = net.now;
     net.sync(0, 78);
     net.run_until(S, |net| net.nodes[0].synced.len() == 2);
-    assert!(net.now - asked < 10 * MS);
+    assert!(net.now - requested_at < 10 * MS);
 }
 
 #[test]

@@ -15,7 +15,7 @@ fn members(net: &Net, node: usize) -> Members {
     net.voters(node).now.members
 }
 
-fn of(machines: &[usize]) -> Members {
+fn member_set(machines: &[usize]) -> Members {
     Members::of(machines.iter().copied().map(id))
 }
 
@@ -44,7 +44,7 @@ fn a_new_member_counts_when_the_change_is_committed() {
     net.run(S);
     net.change(|members| members.insert(id(4)));
     net.run(S);
-    assert!((0..5).all(|node| members(&net, node) == of(&[0, 1, 2, 3, 4])), "{}", net.format_notes());
+    assert!((0..5).all(|node| members(&net, node) == member_set(&[0, 1, 2, 3, 4])), "{}", net.format_notes());
     // Five members survive two losses.
     (0..2).for_each(|node| net.crash_machine(node, 0));
     net.run(20 * S);
@@ -59,7 +59,7 @@ fn a_removed_leader_designates_its_successor_without_an_election() {
     let mut net = three_and_two();
     let (leader, before) = (net.leader().expect("there is a leader"), net.now);
     net.change(|members| members.remove(id(leader)));
-    assert!(net.run_until(S, |net| net.leader().is_some_and(|now| now != leader)), "{}", net.format_notes());
+    assert!(net.run_until(S, |net| net.leader().is_some_and(|current| current != leader)), "{}", net.format_notes());
     let successor = net.leader().expect("checked above");
     let designated = |note: &Note| matches!(note, Note::Elected { how: LeaderDiscovery::Designated, .. });
     assert!(net.nodes[successor].first_note(before, designated).is_some());
@@ -81,7 +81,7 @@ fn a_reconfiguration_waits_for_the_previous_one() {
     net.change(|members| members.insert(id(4)));
     net.run(S);
     assert!(refused(&net, Refusal::ReconfigInProgress));
-    assert_eq!(members(&net, leader), of(&[0, 1, 2, 3]));
+    assert_eq!(members(&net, leader), member_set(&[0, 1, 2, 3]));
 }
 
 #[test]
@@ -89,11 +89,11 @@ fn a_reconfiguration_needs_a_connected_quorum_of_the_new_members() {
     let mut net = three_and_two();
     (3..5).for_each(|node| net.crash_process(node));
     net.run(100 * MS);
-    net.change(|members| *members = of(&[2, 3, 4]));
+    net.change(|members| *members = member_set(&[2, 3, 4]));
     assert!(refused(&net, Refusal::NewConfigNoQuorum), "one of three is not enough");
-    net.change(|members| *members = of(&[2]));
+    net.change(|members| *members = member_set(&[2]));
     assert!(refused(&net, Refusal::BadMembers), "a single member has no successor");
-    net.change(|members| *members = of(&[0, 1, 2, 3, 4]));
+    net.change(|members| *members = member_set(&[0, 1, 2, 3, 4]));
     net.run(S);
     assert_eq!(members(&net, 0).len(), 5, "three of five are synchronised");
 }
@@ -102,8 +102,8 @@ fn a_reconfiguration_needs_a_connected_quorum_of_the_new_members() {
 fn a_returning_member_learns_the_new_configuration_in_the_election() {
     let mut net = three_and_two();
     let leader = net.leader().expect("there is a leader");
-    let away = (leader + 1) % 3;
-    net.crash_process(away);
+    let absent = (leader + 1) % 3;
+    net.crash_process(absent);
     for new in [3, 4] {
         net.change(|members| members.insert(id(new)));
         net.run(S);
@@ -113,13 +113,13 @@ fn a_returning_member_learns_the_new_configuration_in_the_election() {
     net.run(2 * S);
     net.crash_process(leader);
     let before = net.now;
-    net.start(away);
-    assert!(net.run_until(5 * S, |net| net.nodes[away].serves()), "{}", net.format_notes());
-    let learnt = |note: &Note| matches!(note, Note::Looking { why: crate::zab::LookingReason::NewMembers, .. });
-    assert!(net.nodes[away].first_note(before, learnt).is_some(), "{}", net.format_notes());
-    assert_eq!(members(&net, away).len(), 4);
+    net.start(absent);
+    assert!(net.run_until(5 * S, |net| net.nodes[absent].serves()), "{}", net.format_notes());
+    let learned = |note: &Note| matches!(note, Note::Looking { why: crate::zab::LookingReason::NewMembers, .. });
+    assert!(net.nodes[absent].first_note(before, learned).is_some(), "{}", net.format_notes());
+    assert_eq!(members(&net, absent).len(), 4);
     net.run(S);
-    assert_eq!(net.nodes[away].disk.in_force, net.voters(away).now.version, "the configuration is on disk");
+    assert_eq!(net.nodes[absent].disk.in_force, net.voters(absent).now.version, "the configuration is on disk");
 }
 
 /// Member 2 crashes with a reconfiguration on its disk that members 0 and 1 haven't received.

@@ -72,7 +72,7 @@ fn fault(net: &mut Net, rng: &mut Rng) {
 }
 
 /// Runs a random schedule with clients. Returns their history and the number of leaders.
-fn client_history(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
+fn client_history(seed: u64, read_mode: Reads, faults: bool) -> (Vec<Event>, usize) {
     let rng = &mut Rng::keyed(seed, Domain::Schedule, 3, 0);
     let mut net = Net::new(config(MEMBERS), seed);
     net.start_all();
@@ -88,30 +88,30 @@ fn client_history(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
         for client in &mut clients {
             let Client { name, member, key, .. } = *client;
             let at_us = net.now;
-            let mut say = |key, what| events.push(Event { at_us, client: name, server: member, key, what });
+            let mut record = |key, what| events.push(Event { at_us, client: name, server: member, key, what });
             // A crashed member never answers its pending requests, even after a restart.
-            let late = at_us > client.since_us + TIMEOUT_US || net.nodes[member].zab.is_none();
+            let timed_out = at_us > client.since_us + TIMEOUT_US || net.nodes[member].zab.is_none();
             match client.awaiting {
                 Awaiting::Write(write, reads) if net.nodes[member].applied.iter().any(|(_, w)| *w == write) => {
-                    say(key_of(write), What::Written);
+                    record(key_of(write), What::Written);
                     if reads {
-                        say(key, What::Read(value(&net, member, key)));
+                        record(key, What::Read(value(&net, member, key)));
                     }
                     client.awaiting = Awaiting::Nothing;
                 }
                 Awaiting::Sync(ctx) if net.nodes[member].zab.is_some() && net.nodes[member].synced.contains(&ctx) => {
-                    say(key, What::Read(value(&net, member, key)));
+                    record(key, What::Read(value(&net, member, key)));
                     client.awaiting = Awaiting::Nothing;
                 }
-                Awaiting::Write(write, reads) if late => {
-                    say(key_of(write), What::GaveUp);
+                Awaiting::Write(write, reads) if timed_out => {
+                    record(key_of(write), What::GaveUp);
                     if reads {
-                        say(key, What::GaveUp);
+                        record(key, What::GaveUp);
                     }
                     (client.awaiting, client.name, next_name) = (Awaiting::Nothing, next_name, next_name + 1);
                 }
-                Awaiting::Sync(_) if late => {
-                    say(key, What::GaveUp);
+                Awaiting::Sync(_) if timed_out => {
+                    record(key, What::GaveUp);
                     (client.awaiting, client.name, next_name) = (Awaiting::Nothing, next_name, next_name + 1);
                 }
                 Awaiting::Nothing if calls < OPERATIONS && rng.below(6) == 0 => {
@@ -124,7 +124,7 @@ fn client_history(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
                     let mut call =
                         |key, op| events.push(Event { at_us, client: name, server: member, key, what: What::Call(op) });
                     let reads = rng.below(2) == 0;
-                    if reads && how == Reads::Sync {
+                    if reads && read_mode == Reads::Sync {
                         ctx += 1;
                         client.key = rng.below(KEYS.into()) as u32;
                         call(client.key, Op::Read);
@@ -167,7 +167,7 @@ fn client_history(seed: u64, how: Reads, faults: bool) -> (Vec<Event>, usize) {
     (events, net.checker.epochs())
 }
 
-fn first_fault(events: &[Event]) -> Option<(u32, Vec<Event>)> {
+fn first_violation(events: &[Event]) -> Option<(u32, Vec<Event>)> {
     by_key(events).into_iter().find(|(_, events)| !is_linearizable(events))
 }
 
@@ -176,7 +176,7 @@ fn writes_and_reads_after_a_write_are_linearizable() {
     let (mut reads, mut epochs) = (0, 0);
     for seed in seeds(150) {
         let (events, leaders) = client_history(seed, Reads::Write, true);
-        if let Some((key, events)) = first_fault(&events) {
+        if let Some((key, events)) = first_violation(&events) {
             panic!("seed {seed}, key {key}: not linearizable\n{}", tell(&events));
         }
         reads += events.iter().filter(|event| matches!(event.what, What::Read(_))).count();
@@ -191,7 +191,7 @@ fn sync_then_read_is_linearizable_without_a_leader_change() {
     for seed in seeds(150) {
         let (events, leaders) = client_history(seed, Reads::Sync, false);
         assert_eq!(leaders, 1, "seed {seed}");
-        if let Some((key, events)) = first_fault(&events) {
+        if let Some((key, events)) = first_violation(&events) {
             panic!("seed {seed}, key {key}: not linearizable\n{}", tell(&events));
         }
         reads += events.iter().filter(|event| matches!(event.what, What::Read(_))).count();
@@ -210,21 +210,21 @@ fn a_stale_leader_answers_a_sync() {
     assert!(net.run_until(20 * S, |net| net.leader().is_some_and(|leader| leader != old)), "{}", net.format_notes());
     let new = net.leader().expect("checked above");
     let event = |at_us, client, server, key, what| Event { at_us, client, server, key, what };
-    let begun = net.now;
+    let write_started = net.now;
     let write = net.propose(new);
     let key = key_of(write);
     assert!(net.run_until(S, |net| net.values(new).contains(&write)));
     let written = net.now;
     net.run(MS);
     net.thaw(old);
-    let asked = net.now;
+    let read_started = net.now;
     net.sync(old, 1);
     assert_eq!(net.nodes[old].synced, [1], "the stale leader answers without a quorum");
     let read = value(&net, old, key);
     let events = [
-        event(begun, 0, new, key, What::Call(Op::Write(write))),
+        event(write_started, 0, new, key, What::Call(Op::Write(write))),
         event(written, 0, new, key, What::Written),
-        event(asked, 1, old, key, What::Call(Op::Read)),
+        event(read_started, 1, old, key, What::Call(Op::Read)),
         event(net.now, 1, old, key, What::Read(read)),
     ];
     assert!(!is_linearizable(&events), "{}", tell(&events));
@@ -239,7 +239,7 @@ fn position_of(net: &Net, write: u32) -> usize {
 
 #[test]
 fn a_session_on_one_member_has_monotonic_reads() {
-    let (mut own, mut roaming_back) = (0, 0);
+    let (mut own_writes, mut roaming_regressions) = (0, 0);
     for seed in seeds(100) {
         let rng = &mut Rng::keyed(seed, Domain::Schedule, 4, 0);
         let mut net = Net::new(config(MEMBERS), seed);
@@ -261,7 +261,7 @@ fn a_session_on_one_member_has_monotonic_reads() {
                 if let Some(write) = written[member].filter(applied) {
                     let key = key_of(write) as usize;
                     seen[member][key] = seen[member][key].max(position_of(&net, write));
-                    (written[member], own) = (None, own + 1);
+                    (written[member], own_writes) = (None, own_writes + 1);
                 } else if written[member].is_none() && rng.below(6) == 0 {
                     written[member] = Some(net.propose(member));
                 }
@@ -269,7 +269,7 @@ fn a_session_on_one_member_has_monotonic_reads() {
                 let at = position_of(&net, value(&net, member, key));
                 let key = key as usize;
                 assert!(at >= seen[member][key], "seed {seed}: a session at member {member} read older data");
-                roaming_back += usize::from(at < roaming[key]);
+                roaming_regressions += usize::from(at < roaming[key]);
                 (seen[member][key], roaming[key]) = (at, at);
             }
             if rng.below(25) == 0 {
@@ -277,5 +277,5 @@ fn a_session_on_one_member_has_monotonic_reads() {
             }
         }
     }
-    assert!(own > 300 && roaming_back > 50, "{own} {roaming_back}");
+    assert!(own_writes > 300 && roaming_regressions > 50, "{own_writes} {roaming_regressions}");
 }

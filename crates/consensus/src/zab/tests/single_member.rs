@@ -23,10 +23,10 @@ struct Harness {
 impl Harness {
     /// Member `me` of `members`, started from `disk`.
     fn start(members: usize, me: usize, disk: &Durable<Lab>) -> (Self, Effects) {
-        Self::of(config(members), me, disk)
+        Self::with_config(config(members), me, disk)
     }
 
-    fn of(config: Config, me: usize, disk: &Durable<Lab>) -> (Self, Effects) {
+    fn with_config(config: Config, me: usize, disk: &Durable<Lab>) -> (Self, Effects) {
         let zab = Zab::new(config, id(me), disk);
         let mut member = Self { zab, next_ticket: Ticket::FIRST, unsynced: Vec::new() };
         let effects = member.step(Input::Start);
@@ -106,16 +106,16 @@ pub fn disk(counters: &[u32]) -> Durable<Lab> {
 
 /// Returns the messages sent to a member.
 fn sent(effects: &Effects, to: usize) -> Vec<&Message<Lab>> {
-    let to_it = |effect| match effect {
+    let to_member = |effect| match effect {
         &Effect::Send(peer, ref body) if peer == id(to) => Some(body),
         _ => None,
     };
-    effects.iter().filter_map(to_it).collect()
+    effects.iter().filter_map(to_member).collect()
 }
 
-fn timer_us(effects: &Effects, which: Timer) -> Option<u64> {
+fn timer_us(effects: &Effects, wanted: Timer) -> Option<u64> {
     effects.iter().find_map(|effect| match effect {
-        Effect::SetTimer(timer, us, _) if *timer == which => Some(*us),
+        Effect::SetTimer(timer, us, _) if *timer == wanted => Some(*us),
         _ => None,
     })
 }
@@ -178,8 +178,8 @@ fn a_member_joins_a_later_round_and_notifies_peers_in_an_earlier_one() {
 #[test]
 fn a_member_joins_only_a_leader_that_confirms_it_leads() {
     let (mut member, _) = Harness::start(3, 0, &Durable::default());
-    let heard = vote(2, Zxid::new(4, 1), 4, 9);
-    member.receive(1, notification(heard, PeerState::Following));
+    let leader_vote = vote(2, Zxid::new(4, 1), 4, 9);
+    member.receive(1, notification(leader_vote, PeerState::Following));
     assert_eq!(member.zab.state(), State::Looking);
     // Member 2 has restarted and is looking too. The notifications of its former followers are stale.
     let (mut five, _) = Harness::start(5, 0, &Durable::default());
@@ -229,7 +229,7 @@ fn a_vote_is_resent_after_a_connection_reset() {
 fn processing_delays_apply_at_every_step() {
     let work =
         ProcessingDelays { stop_us: 20 * MS, cold_us: 10 * MS, vote_us: 4 * MS, listen_us: 8 * MS, serve_us: 40 * MS };
-    let (mut member, effects) = Harness::of(Config { work, ..config(3) }, 2, &disk(&[1]));
+    let (mut member, effects) = Harness::with_config(Config { work, ..config(3) }, 2, &disk(&[1]));
     assert!(sent(&effects, 0).is_empty() && timer_us(&effects, Timer::Restart) == Some(2 * MS), "up to half less");
     assert_eq!(sent(&member.step(Input::Timer(Timer::Restart)), 0).len(), 1, "the vote is sent after the delay");
     member.receive(0, notification(vote(2, Zxid::new(1, 1), 1, 1), PeerState::Looking));
@@ -351,7 +351,7 @@ fn a_follower_acknowledges_newleader_after_its_sync_and_serves_after_uptodate() 
     let effects = member.sync();
     assert_eq!(sent(&effects, 2), [&Message::Ack(Zxid::new(2, 0))]);
     assert_eq!(member.zab.storage().stable().current_epoch, 2);
-    assert_eq!(member.zab.delivered(), Zxid::ZERO, "it is not committed yet");
+    assert_eq!(member.zab.delivered(), Zxid::ZERO, "the history is not committed yet");
     let effects = member.receive(2, Message::UpToDate);
     let delivered = effects.iter().filter(|effect| matches!(effect, Effect::Delivered { .. })).count();
     assert_eq!((delivered, member.zab.serves()), (3, true));
@@ -377,7 +377,7 @@ fn the_current_epoch_is_written_after_the_history() {
     });
     // A crash in between finds the new history under the old epoch, never the other way round (ZOOKEEPER-4643).
     member.receive(2, Message::NewLeader { epoch: 2 });
-    member.step(Input::Synced(log.expect("it is logged")));
+    member.step(Input::Synced(log.expect("the history is written")));
     let stable = member.zab.storage().stable();
     assert_eq!((stable.log.last(), stable.current_epoch), (Zxid::new(1, 3), 1));
 }
@@ -445,7 +445,7 @@ fn a_leader_counts_itself_when_its_own_log_is_synced() {
     let effects = member.step(Input::Propose(7));
     assert_eq!(sent(&effects, 0), [&Message::Propose(Record { zxid: Zxid::new(2, 1), txn: 7 })]);
     let effects = member.receive(0, Message::Ack(Zxid::new(2, 1)));
-    assert!(sent(&effects, 0).is_empty(), "one of three has it");
+    assert!(sent(&effects, 0).is_empty(), "only one of three members has the proposal");
     let effects = member.sync();
     assert_eq!(sent(&effects, 0), [&Message::Commit(Zxid::new(2, 1))]);
     assert!(effects.contains(&Effect::Delivered { zxid: Zxid::new(2, 1), txn: 7 }));

@@ -3,15 +3,15 @@
 use super::net::{MS, Net, Node, S};
 use crate::zab::{Note, SyncMode, Zxid};
 
-/// How the leader brought `follower` up to date since `since`, and from where.
+/// Returns the mode and starting zxid of each synchronisation of `follower` since `since`.
 fn mode(net: &Net, follower: usize, since: u64) -> Vec<(SyncMode, Zxid)> {
-    let of_it = |(at, note): &(u64, Note)| match *note {
+    let for_follower = |(at, note): &(u64, Note)| match *note {
         Note::Synchronising { follower: to, mode, from } if *at >= since && to.index() == follower => {
             Some((mode, from))
         }
         _ => None,
     };
-    net.nodes.iter().flat_map(|node| node.notes.iter().filter_map(of_it)).collect()
+    net.nodes.iter().flat_map(|node| node.notes.iter().filter_map(for_follower)).collect()
 }
 
 fn propose(net: &mut Net, node: usize, values: u32) {
@@ -129,7 +129,7 @@ fn a_crashed_leaders_proposal_is_kept_if_its_successor_has_it() {
     net.cut(0, 2);
     let value = net.propose(2);
     net.run(50 * MS);
-    assert!((0..3).all(|node| !net.values(node).contains(&value)), "it is not committed");
+    assert!((0..3).all(|node| !net.values(node).contains(&value)), "the proposal is not committed");
     net.crash_machine(2, 0);
     net.heal();
     assert!(net.run_until(10 * S, |net| net.leader().is_some()), "{}", net.format_notes());
@@ -171,7 +171,7 @@ fn a_leader_that_dies_before_it_is_established_leaves_its_epoch_unused() {
     assert!(!net.nodes[1].serves() && net.nodes[0].disk.accepted_epoch == 2 && net.nodes[0].disk.current_epoch == 1);
     net.start(2);
     assert!(net.run_until(20 * S, |net| net.leader().is_some()), "{}", net.format_notes());
-    let leader = net.leader().expect("a write is pending");
+    let leader = net.leader().expect("checked above");
     assert_eq!(net.nodes[leader].disk.current_epoch, 3, "{}", net.format_notes());
     net.start(1);
     all_serve(&mut net);

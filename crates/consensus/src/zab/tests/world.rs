@@ -156,14 +156,14 @@ impl Run {
         let seed = self.seed;
         for (machine, member) in self.world.machines() {
             let Some(member) = member.process() else { continue };
-            let both = self.history.len().min(member.applied.len());
+            let common = self.history.len().min(member.applied.len());
             assert_eq!(
-                self.history[..both],
-                member.applied[..both],
+                self.history[..common],
+                member.applied[..common],
                 "seed {seed}: {machine:?} at {:?}",
                 self.world.now()
             );
-            if member.applied.len() > both {
+            if member.applied.len() > common {
                 self.history.clone_from(&member.applied);
             }
         }
@@ -181,8 +181,8 @@ impl Run {
         members.filter(leads).map(|(id, _)| id).next()
     }
 
-    fn first_note(&self, since: u64, which: impl Fn(&Note) -> bool) -> Option<u64> {
-        self.notes.0.iter().find(|(at, _, note)| *at >= since && which(note)).map(|(at, ..)| at - since)
+    fn first_note(&self, since: u64, predicate: impl Fn(&Note) -> bool) -> Option<u64> {
+        self.notes.0.iter().find(|(at, _, note)| *at >= since && predicate(note)).map(|(at, ..)| at - since)
     }
 }
 
@@ -196,14 +196,14 @@ fn a_process_crash_is_detected_at_once_and_a_machine_crash_after_sync_limit() {
         assert_eq!(run.leader(), Some(id(2)), "{:?}", run.notes.0);
         run.apply(&fault(id(2)));
         run.run(10 * S);
-        let missed = run.first_note(5 * S, lost).expect("the leader is lost");
-        (missed, run.first_note(5 * S, established).expect("a new leader is established"))
+        let detected = run.first_note(5 * S, lost).expect("the leader is lost");
+        (detected, run.first_note(5 * S, established).expect("a new leader is established"))
     };
-    let (process_missed, process_back) = outage(Fault::ProcessCrash);
-    let (machine_missed, machine_back) = outage(Fault::MachineCrash);
-    assert!(process_missed < 5 * MS && process_back < S, "{process_missed} {process_back}");
-    assert!((800 * MS..=1_000 * MS).contains(&machine_missed), "{machine_missed}");
-    assert!((machine_missed + 200 * MS..machine_missed + S).contains(&machine_back), "{machine_back}");
+    let (process_detected, process_recovered) = outage(Fault::ProcessCrash);
+    let (machine_detected, machine_recovered) = outage(Fault::MachineCrash);
+    assert!(process_detected < 5 * MS && process_recovered < S, "{process_detected} {process_recovered}");
+    assert!((800 * MS..=1_000 * MS).contains(&machine_detected), "{machine_detected}");
+    assert!((machine_detected + 200 * MS..machine_detected + S).contains(&machine_recovered), "{machine_recovered}");
 }
 
 #[test]
@@ -215,22 +215,22 @@ fn random_faults_keep_one_history_and_the_ensemble_recovers() {
         let mut value = 0;
         while run.world.now().us() < 12 * S {
             run.run(rng.between(MS, 250 * MS));
-            let any = id(rng.below(members as u64) as usize);
+            let target = id(rng.below(members as u64) as usize);
             let other = id(rng.below(members as u64) as usize);
             value += 1;
             run.apply(&match rng.below(20) {
-                0 => Fault::ProcessCrash(any),
-                1 => Fault::MachineCrash(any),
-                2 => Fault::PowerLoss(any),
-                3..=5 => Fault::Restart(any),
-                6 => Fault::Freeze(any),
-                7 | 8 => Fault::Thaw(any),
-                9 if any != other => Fault::Cut(any, other),
+                0 => Fault::ProcessCrash(target),
+                1 => Fault::MachineCrash(target),
+                2 => Fault::PowerLoss(target),
+                3..=5 => Fault::Restart(target),
+                6 => Fault::Freeze(target),
+                7 | 8 => Fault::Thaw(target),
+                9 if target != other => Fault::Cut(target, other),
                 10 => Fault::partition(members, |machine| machine.number() & 1),
                 11 | 12 => Fault::Heal,
-                13 => Fault::DiskFull(any, true),
-                14 => Fault::DiskFull(any, false),
-                _ => Fault::Command(any, Propose(value)),
+                13 => Fault::DiskFull(target, true),
+                14 => Fault::DiskFull(target, false),
+                _ => Fault::Command(target, Propose(value)),
             });
         }
         run.apply(&Fault::Heal);
