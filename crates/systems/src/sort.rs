@@ -13,7 +13,7 @@ use std::cmp::Ordering;
 /// ```
 pub fn by<T>(list: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     let mut order: Vec<usize> = (0..list.len()).collect();
-    places(&mut order, &|one, other| compare(&list[one], &list[other]));
+    sort_indexes(&mut order, &|a, b| compare(&list[a], &list[b]));
     for position in 0..list.len() {
         // An earlier swap may have moved the item that belongs here.
         let mut from = order[position];
@@ -26,20 +26,20 @@ pub fn by<T>(list: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
 
 /// Sorts by a key. The sort is stable.
 pub fn by_key<T, K: Ord>(list: &mut [T], key: impl Fn(&T) -> K) {
-    by(list, |one, other| key(one).cmp(&key(other)));
+    by(list, |a, b| key(a).cmp(&key(b)));
 }
 
 /// Returns the distinct items, sorted.
-pub fn distinct<T: Ord>(all: impl IntoIterator<Item = T>) -> Vec<T> {
-    let mut list: Vec<T> = all.into_iter().collect();
+pub fn distinct<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut list: Vec<T> = items.into_iter().collect();
     by(&mut list, T::cmp);
     list.dedup();
     list
 }
 
 #[inline(never)]
-fn places(order: &mut [usize], compare: &dyn Fn(usize, usize) -> Ordering) {
-    order.sort_by(|one, other| compare(*one, *other));
+fn sort_indexes(order: &mut [usize], compare: &dyn Fn(usize, usize) -> Ordering) {
+    order.sort_by(|a, b| compare(*a, *b));
 }
 
 #[cfg(test)]
@@ -53,10 +53,10 @@ mod tests {
         let mut rng = Rng::keyed(1, Domain::Step, 0, 0);
         for length in 0..200 {
             let list: Vec<(u64, usize)> = (0..length).map(|position| (rng.below(20), position)).collect();
-            let (mut here, mut there) = (list.clone(), list.clone());
-            by_key(&mut here, |(key, _)| *key);
-            there.sort_by_key(|(key, _)| *key);
-            assert_eq!(here, there, "{list:?}");
+            let (mut actual, mut expected) = (list.clone(), list.clone());
+            by_key(&mut actual, |(key, _)| *key);
+            expected.sort_by_key(|(key, _)| *key);
+            assert_eq!(actual, expected, "{list:?}");
         }
     }
 }

@@ -38,7 +38,7 @@ struct Bounds {
     ticks: u64,
     /// How many ticks the first master's clock may be behind.
     lag: u64,
-    /// Messages may arrive a tick later.
+    /// Whether messages may arrive a tick later.
     late: bool,
     crashes: u8,
 }
@@ -114,9 +114,9 @@ struct Packet {
     from: usize,
     to: usize,
     body: Message,
-    /// It is delayed until the next tick.
+    /// Whether the message is delayed until the next tick.
     delayed: bool,
-    /// It has already been delayed once.
+    /// Whether the message has already been delayed once.
     was_delayed: bool,
 }
 
@@ -159,7 +159,7 @@ enum Action {
 type SearchState = ha_lab_test_support::model::SearchState<World>;
 
 /// Rounds up to a whole tick.
-fn whole(us: u64) -> u64 {
+fn round_up_to_tick(us: u64) -> u64 {
     us.div_ceil(TICK_US) * TICK_US
 }
 
@@ -200,7 +200,8 @@ impl World {
                         self.packets.push_back(Packet { from: index, to, body, delayed: false, was_delayed: false });
                     }
                     Output::SetTimer(timer, lo, hi) => {
-                        let (lo, hi) = (whole(machine.clock_us + lo), whole(machine.clock_us + hi));
+                        let (lo, hi) =
+                            (round_up_to_tick(machine.clock_us + lo), round_up_to_tick(machine.clock_us + hi));
                         machine.timers.insert(timer, (lo, hi));
                     }
                     Output::CancelTimer(timer) => _ = machine.timers.remove(&timer),
@@ -213,57 +214,57 @@ impl World {
             }
             inputs.extend(written.map(Input::Synced));
         }
-        self.seal(index, machine);
+        self.store_machine(index, machine);
     }
 
-    fn seal(&mut self, index: usize, mut machine: Machine) {
+    fn store_machine(&mut self, index: usize, mut machine: Machine) {
         machine.digest = digest(&(&machine.node, &machine.disk, &machine.timers, machine.clock_us));
         self.machines[index] = Rc::new(machine);
     }
 
-    fn acts(&self, bounds: &Bounds, acts: &mut Vec<Action>) {
+    fn actions(&self, bounds: &Bounds, actions: &mut Vec<Action>) {
         let quiet = self.packets.iter().all(|packet| packet.delayed);
         if let Some(packet) = self.packets.iter().find(|packet| !packet.delayed) {
             let packet = || Box::new(packet.clone());
-            acts.extend([Action::Deliver(packet()), Action::Lose(packet())]);
-            acts.extend((bounds.late && !packet().was_delayed).then(|| Action::Delay(packet())));
+            actions.extend([Action::Deliver(packet()), Action::Lose(packet())]);
+            actions.extend((bounds.late && !packet().was_delayed).then(|| Action::Delay(packet())));
         }
         for (index, machine) in self.machines.iter().enumerate() {
             let due = machine.timers.iter().filter(|(_, (lo, _))| quiet && *lo <= machine.clock_us);
-            acts.extend(due.map(|(timer, _)| Action::Timer(index, *timer)));
-            acts.extend((self.crashes > 0).then_some(Action::CrashAndRestart(index)));
+            actions.extend(due.map(|(timer, _)| Action::Timer(index, *timer)));
+            actions.extend((self.crashes > 0).then_some(Action::CrashAndRestart(index)));
         }
         let all = (1 << self.machines.len()) - 1;
         let behind = (self.machines[1].clock_us - self.machines[0].clock_us) / TICK_US;
         let ticks = [(all, true), (all - 1, behind < bounds.lag), (1, behind > 0)];
-        acts.extend(
+        actions.extend(
             ticks
                 .iter()
-                .filter(|(who, may)| quiet && *may && self.may_tick(bounds, *who))
-                .map(|(who, _)| Action::Tick(*who)),
+                .filter(|(clocks, is_allowed)| quiet && *is_allowed && self.may_tick(bounds, *clocks))
+                .map(|(clocks, _)| Action::Tick(*clocks)),
         );
     }
 
     /// Clocks advance only when no timer is overdue.
-    fn may_tick(&self, bounds: &Bounds, who: u8) -> bool {
+    fn may_tick(&self, bounds: &Bounds, clocks: u8) -> bool {
         let end_us = (100 + bounds.ticks) * TICK_US;
-        self.machines.iter().enumerate().filter(|(index, _)| who >> index & 1 == 1).all(|(_, machine)| {
+        self.machines.iter().enumerate().filter(|(index, _)| clocks >> index & 1 == 1).all(|(_, machine)| {
             machine.clock_us < end_us && machine.timers.values().all(|(_, hi)| *hi > machine.clock_us)
         })
     }
 
-    fn apply(&mut self, act: Action) {
+    fn apply(&mut self, action: Action) {
         let id = MachineId::from_index;
-        match act {
+        match action {
             Action::Begin => {}
             Action::Deliver(packet) => {
-                self.take_out(&packet);
+                self.remove_packet(&packet);
                 let Packet { from, to, body, .. } = *packet;
                 self.step(to, Input::Message { from: id(from), wire: Wire::Datagram, body });
             }
-            Action::Lose(packet) => self.take_out(&packet),
+            Action::Lose(packet) => self.remove_packet(&packet),
             Action::Delay(packet) => {
-                let at = self.packets.iter().position(|other| *other == *packet).expect("it is under way");
+                let at = self.packets.iter().position(|other| *other == *packet).expect("the packet is in flight");
                 self.packets[at].delayed = true;
             }
             Action::Timer(index, timer) => {
@@ -272,11 +273,11 @@ impl World {
                 self.machines[index] = Rc::new(machine);
                 self.step(index, Input::Timer(timer));
             }
-            Action::Tick(who) => {
-                for index in (0..self.machines.len()).filter(|index| who >> index & 1 == 1) {
+            Action::Tick(clocks) => {
+                for index in (0..self.machines.len()).filter(|index| clocks >> index & 1 == 1) {
                     let mut machine = Machine::clone(&self.machines[index]);
                     machine.clock_us += TICK_US;
-                    self.seal(index, machine);
+                    self.store_machine(index, machine);
                 }
                 for packet in self.packets.iter_mut().filter(|packet| packet.delayed) {
                     (packet.delayed, packet.was_delayed) = (false, true);
@@ -293,8 +294,8 @@ impl World {
         }
     }
 
-    fn take_out(&mut self, packet: &Packet) {
-        let at = self.packets.iter().position(|other| other == packet).expect("it is under way");
+    fn remove_packet(&mut self, packet: &Packet) {
+        let at = self.packets.iter().position(|other| other == packet).expect("the packet is in flight");
         self.packets.remove(at);
     }
 
@@ -302,7 +303,7 @@ impl World {
 
     /// Whether this node could acknowledge a write now: it is master, its lease is valid by its own clock, and enough
     /// standbys would accept its log.
-    fn is_able(&self, bounds: &Bounds, index: usize) -> bool {
+    fn can_acknowledge(&self, bounds: &Bounds, index: usize) -> bool {
         let machine = &self.machines[index];
         let Some(master) = machine.node.data().and_then(|data| data.as_master()) else { return false };
         let holds = bounds.lease.is_none() || master.lease_until.is_some_and(|until| machine.clock_us < until.us());
@@ -317,8 +318,8 @@ impl World {
         holds && (0..bounds.data).filter(follows).count() >= usize::from(needed)
     }
 
-    fn able(&self, bounds: &Bounds) -> usize {
-        (0..bounds.data).filter(|index| self.is_able(bounds, *index)).count()
+    fn writable_masters(&self, bounds: &Bounds) -> usize {
+        (0..bounds.data).filter(|index| self.can_acknowledge(bounds, *index)).count()
     }
 
     fn has_been_replaced(&self) -> bool {
@@ -335,35 +336,35 @@ impl Model for Bounds {
         vec![SearchState::Initial]
     }
 
-    fn actions(&self, state: &SearchState, acts: &mut Vec<Action>) {
+    fn actions(&self, state: &SearchState, actions: &mut Vec<Action>) {
         match state {
-            SearchState::Initial => acts.push(Action::Begin),
-            SearchState::At(world) => world.get().acts(self, acts),
+            SearchState::Initial => actions.push(Action::Begin),
+            SearchState::At(world) => world.get().actions(self, actions),
         }
     }
 
-    fn next_state(&self, state: &SearchState, act: Action) -> Option<SearchState> {
+    fn next_state(&self, state: &SearchState, action: Action) -> Option<SearchState> {
         let SearchState::At(world) = state else { return Some(SearchState::At(Local::new(World::new(self)))) };
         let mut world = World::clone(&world.get());
-        world.apply(act);
+        world.apply(action);
         Some(SearchState::At(Local::new(world)))
     }
 
-    fn format_action(&self, act: &Action) -> String {
-        let said = |packet: &Packet| {
+    fn format_action(&self, action: &Action) -> String {
+        let describe = |packet: &Packet| {
             let text = format!("{:?}", packet.body);
             let kind = text.split(' ').next().unwrap_or_default();
             format!("{kind} from {} to {}", packet.from, packet.to)
         };
-        match act {
+        match action {
             Action::Begin => "machine 0 is master".to_owned(),
-            Action::Deliver(packet) => format!("{} arrives", said(packet)),
-            Action::Lose(packet) => format!("{} is lost", said(packet)),
-            Action::Delay(packet) => format!("{} is late", said(packet)),
+            Action::Deliver(packet) => format!("{} arrives", describe(packet)),
+            Action::Lose(packet) => format!("{} is lost", describe(packet)),
+            Action::Delay(packet) => format!("{} is late", describe(packet)),
             Action::Timer(index, timer) => format!("machine {index}: {timer:?} runs out"),
-            Action::Tick(who) => {
-                let who: Vec<_> = (0..8).filter(|index| who >> index & 1 == 1).collect();
-                format!("a tick on the clocks of {who:?}")
+            Action::Tick(clocks) => {
+                let clocks: Vec<_> = (0..8).filter(|index| clocks >> index & 1 == 1).collect();
+                format!("a tick on the clocks of {clocks:?}")
             }
             Action::CrashAndRestart(index) => format!("machine {index} crashes and is started again"),
         }
@@ -372,10 +373,10 @@ impl Model for Bounds {
     fn properties(&self) -> Vec<Property<Self>> {
         vec![
             Property::always("one node at most is able to acknowledge", |bounds: &Self, state| {
-                holds(state, |world: &World| world.able(bounds) <= 1, true)
+                holds(state, |world: &World| world.writable_masters(bounds) <= 1, true)
             }),
             Property::sometimes("a standby becomes master and is able to acknowledge", |bounds: &Self, state| {
-                holds(state, |world: &World| world.has_been_replaced() && world.able(bounds) == 1, false)
+                holds(state, |world: &World| world.has_been_replaced() && world.writable_masters(bounds) == 1, false)
             }),
         ]
     }

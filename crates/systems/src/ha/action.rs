@@ -332,7 +332,7 @@ impl<'a> TargetsMut<'a> {
         match self {
             Self::Machine(on) | Self::Node(on) | Self::Server(on) => vec![on],
             Self::Way(from, to, _) => vec![from, to],
-            Self::Link((one, other)) => vec![one, other],
+            Self::Link((first, second)) => vec![first, second],
             Self::Groups(groups) => groups.iter_mut().flatten().collect(),
             Self::Heir(to) => to.iter_mut().collect(),
             Self::Zone(_)
@@ -358,7 +358,7 @@ fn repair(fault: Fault<Ha>, targets: TargetsMut<'_>) -> Row<'_> {
     Row { kind: Kind::Repair, fault: Some(fault), undo: None, whom: targets }
 }
 
-fn order(undo: impl Into<Option<Action>>, targets: TargetsMut<'_>) -> Row<'_> {
+fn operator_command(undo: impl Into<Option<Action>>, targets: TargetsMut<'_>) -> Row<'_> {
     Row { kind: Kind::Order, fault: None, undo: undo.into(), whom: targets }
 }
 
@@ -368,14 +368,14 @@ impl Action {
         use TargetsMut::{
             Client, Clients, Groups, Heir, Link, Machine, Manager, Network, Node, Nodes, Server, Shard, Way, Zone,
         };
-        let tell = |command| Fault::Command(m, command);
+        let inject = |command| Fault::Command(m, command);
         match self {
             Self::ProcessCrash { on } => one_shot(Fault::ProcessCrash(m), Self::Restart { on: *on }, Machine(on)),
             Self::MachineCrash { on } => one_shot(Fault::MachineCrash(m), Self::Restart { on: *on }, Machine(on)),
             Self::PowerLoss { on } => one_shot(Fault::PowerLoss(m), Self::Restart { on: *on }, Machine(on)),
             Self::WipeDisk { on } => one_shot(Fault::WipeDisk(m), Self::Restart { on: *on }, Machine(on)),
-            Self::Stop { on } => one_shot(tell(Command::Stop), Self::Restart { on: *on }, Machine(on)),
-            Self::DatabaseCrash { on } => one_shot(tell(Command::DatabaseCrash), Self::Restart { on: *on }, Node(on)),
+            Self::Stop { on } => one_shot(inject(Command::Stop), Self::Restart { on: *on }, Machine(on)),
+            Self::DatabaseCrash { on } => one_shot(inject(Command::DatabaseCrash), Self::Restart { on: *on }, Node(on)),
             Self::Restart { on } => repair(Fault::Restart(m), Machine(on)),
             Self::Freeze { on } => one_shot(Fault::Freeze(m), Self::Thaw { on: *on }, Machine(on)),
             Self::Thaw { on } => repair(Fault::Thaw(m), Machine(on)),
@@ -414,27 +414,27 @@ impl Action {
                 adjustable(Fault::ClockRate(m, *ppb), Self::ClockRate { on: *on, ppb: 0 }, Machine(on))
             }
             Self::Gray { on, hang } => {
-                one_shot(tell(Command::Gray { hang: *hang }), Self::Recover { on: *on }, Node(on))
+                one_shot(inject(Command::Gray { hang: *hang }), Self::Recover { on: *on }, Node(on))
             }
-            Self::Recover { on } => repair(tell(Command::Recover), Node(on)),
-            Self::BadRelease => one_shot(tell(Command::BadRelease), Self::RollBack, Nodes),
-            Self::RollBack => repair(tell(Command::Recover), Nodes),
+            Self::Recover { on } => repair(inject(Command::Recover), Node(on)),
+            Self::BadRelease => one_shot(inject(Command::BadRelease), Self::RollBack, Nodes),
+            Self::RollBack => repair(inject(Command::Recover), Nodes),
             Self::ManagerFull { full: true } => {
-                adjustable(tell(Command::NoSpace(true)), Self::ManagerFull { full: false }, Manager)
+                adjustable(inject(Command::NoSpace(true)), Self::ManagerFull { full: false }, Manager)
             }
-            Self::ManagerFull { full: false } => repair(tell(Command::NoSpace(false)), Manager),
-            Self::PoisonWrite => one_shot(tell(Command::SendPoison), None, Client),
-            Self::RestoreBackup { on } => repair(tell(Command::Restore), Node(on)),
+            Self::ManagerFull { full: false } => repair(inject(Command::NoSpace(false)), Manager),
+            Self::PoisonWrite => one_shot(inject(Command::SendPoison), None, Client),
+            Self::RestoreBackup { on } => repair(inject(Command::Restore), Node(on)),
             Self::Load { permille } => {
-                adjustable(tell(Command::Load(*permille)), Self::Load { permille: USUAL }, Clients)
+                adjustable(inject(Command::Load(*permille)), Self::Load { permille: USUAL }, Clients)
             }
-            Self::Promote { on } | Self::Ready { on } | Self::Join { on } => order(None, Node(on)),
-            Self::Switchover { to } => order(None, Heir(to)),
-            Self::Drain { on } => order(Self::Ready { on: *on }, Node(on)),
-            Self::Leave { on } => order(Self::Join { on: *on }, Node(on)),
-            Self::AcceptLoss { shard } => order(None, Shard(*shard)),
-            Self::AddMember { on } | Self::ForceNewCluster { on } => order(None, Server(on)),
-            Self::RemoveMember { on } => order(Self::AddMember { on: *on }, Server(on)),
+            Self::Promote { on } | Self::Ready { on } | Self::Join { on } => operator_command(None, Node(on)),
+            Self::Switchover { to } => operator_command(None, Heir(to)),
+            Self::Drain { on } => operator_command(Self::Ready { on: *on }, Node(on)),
+            Self::Leave { on } => operator_command(Self::Join { on: *on }, Node(on)),
+            Self::AcceptLoss { shard } => operator_command(None, Shard(*shard)),
+            Self::AddMember { on } | Self::ForceNewCluster { on } => operator_command(None, Server(on)),
+            Self::RemoveMember { on } => operator_command(Self::AddMember { on: *on }, Server(on)),
         }
     }
 
@@ -496,7 +496,7 @@ impl Action {
     pub fn listed(menu: Menu) -> Vec<(Group, Vec<Self>)> {
         let Menu { on, other, node, server, heir: successor, zones, shards } = menu;
         let between = (on, other);
-        let ways = [(on, other, true), (on, other, false), (other, on, false)];
+        let directions = [(on, other, true), (on, other, false), (other, on, false)];
         vec![
             (Group::Machines, vec![Self::Stop { on }]),
             (Group::Machines, vec![Self::ProcessCrash { on }]),
@@ -512,8 +512,8 @@ impl Action {
             (Group::Disk, vec![Self::WipeDisk { on }]),
             (Group::Disk, [true, false].map(|full| Self::DiskFull { on, full }).into()),
             (Group::Disk, [10_000, 100_000, 1_000_000, USUAL].map(|permille| Self::SlowDisk { on, permille }).into()),
-            (Group::Network, ways.map(|(from, to, both_ways)| Self::Cut { from, to, both_ways }).into()),
-            (Group::Network, ways.map(|(from, to, both_ways)| Self::Mend { from, to, both_ways }).into()),
+            (Group::Network, directions.map(|(from, to, both_ways)| Self::Cut { from, to, both_ways }).into()),
+            (Group::Network, directions.map(|(from, to, both_ways)| Self::Mend { from, to, both_ways }).into()),
             (Group::Network, vec![Self::Partition { groups: vec![vec![other], vec![on]] }]),
             (Group::Network, vec![Self::Heal]),
             (Group::Network, [300_000, 100_000, 900_000, 0].map(|ppm| Self::Loss { between, ppm }).into()),

@@ -25,7 +25,7 @@ pub struct Brief {
     pub lane: u8,
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes it so")]
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_first(lane: &u8) -> bool {
     *lane == 0
 }
@@ -121,11 +121,11 @@ impl StableHash for Brief {
 
 impl MessageBrief<Brief> for Message {
     fn brief(&self) -> Brief {
-        let of = |kind, epoch, number, count| Brief { kind, canary: false, epoch, number, count, lane: 0 };
+        let summary = |kind, epoch, number, count| Brief { kind, canary: false, epoch, number, count, lane: 0 };
         match self {
             Self::Request { id, attempt, op, epoch } => {
                 let kind = if op.kind == OpKind::Read { Kind::ReadRequest } else { Kind::WriteRequest };
-                Brief { canary: id.canary, ..of(kind, *epoch, id.ordinal, u32::from(*attempt)) }
+                Brief { canary: id.canary, ..summary(kind, *epoch, id.ordinal, u32::from(*attempt)) }
             }
             Self::Response { id, attempt, answer, epoch } => {
                 let kind = match answer {
@@ -133,48 +133,52 @@ impl MessageBrief<Brief> for Message {
                     Answer::NotMaster(_) => Kind::NotMaster,
                     Answer::Failed | Answer::Unknown | Answer::Refused => Kind::Failed,
                 };
-                Brief { canary: id.canary, ..of(kind, *epoch, id.ordinal, u32::from(*attempt)) }
+                Brief { canary: id.canary, ..summary(kind, *epoch, id.ordinal, u32::from(*attempt)) }
             }
-            Self::Check { round, deep } => of(Kind::Check, 0, *round, u32::from(*deep)),
+            Self::Check { round, deep } => summary(Kind::Check, 0, *round, u32::from(*deep)),
             Self::CheckReply { round, epoch, well: healthy, .. } => {
-                of(Kind::CheckReply, *epoch, *round, u32::from(*healthy))
+                summary(Kind::CheckReply, *epoch, *round, u32::from(*healthy))
             }
-            Self::Announce { asked } => of(Kind::Announce, 0, 0, u32::from(*asked)),
-            Self::WhoHas => of(Kind::WhoHas, 0, 0, 0),
-            Self::DnsUpdate { epoch } => of(Kind::DnsUpdate, *epoch, 0, 0),
-            Self::DnsQuery => of(Kind::DnsQuery, 0, 0, 0),
-            Self::DnsAnswer { node, epoch } => of(Kind::DnsAnswer, *epoch, u32::from(node.number()), 0),
-            Self::Heartbeat { epoch, round, last, .. } => of(Kind::Heartbeat, *epoch, *round, last.index),
-            Self::HeartbeatReply { epoch, round, .. } => of(Kind::HeartbeatReply, *epoch, *round, 0),
-            Self::Follow { epoch, last, .. } => of(Kind::Follow, *epoch, last.index, last.epoch),
-            Self::Append { epoch, before, entries, .. } => of(Kind::Append, *epoch, before.index, entries.len() as u32),
-            Self::AppendReply { epoch, received, synced } => of(Kind::AppendReply, *epoch, *received, *synced),
-            Self::AppendRefused { epoch, last, .. } => of(Kind::AppendRefused, *epoch, last.index, last.epoch),
-            Self::Mount { epoch } => of(Kind::Mount, *epoch, 0, 0),
-            Self::Mounted { epoch, log } => of(Kind::Mounted, *epoch, log.last_index(), log.last().epoch),
-            Self::Copy { epoch, snapshot, .. } => of(Kind::Copy, *epoch, snapshot.pos.index, snapshot.pos.epoch),
-            Self::Canvass { epoch, last, pre, .. } => of(Kind::Canvass, *epoch, last.index, u32::from(*pre)),
+            Self::Announce { asked } => summary(Kind::Announce, 0, 0, u32::from(*asked)),
+            Self::WhoHas => summary(Kind::WhoHas, 0, 0, 0),
+            Self::DnsUpdate { epoch } => summary(Kind::DnsUpdate, *epoch, 0, 0),
+            Self::DnsQuery => summary(Kind::DnsQuery, 0, 0, 0),
+            Self::DnsAnswer { node, epoch } => summary(Kind::DnsAnswer, *epoch, u32::from(node.number()), 0),
+            Self::Heartbeat { epoch, round, last, .. } => summary(Kind::Heartbeat, *epoch, *round, last.index),
+            Self::HeartbeatReply { epoch, round, .. } => summary(Kind::HeartbeatReply, *epoch, *round, 0),
+            Self::Follow { epoch, last, .. } => summary(Kind::Follow, *epoch, last.index, last.epoch),
+            Self::Append { epoch, before, entries, .. } => {
+                summary(Kind::Append, *epoch, before.index, entries.len() as u32)
+            }
+            Self::AppendReply { epoch, received, synced } => summary(Kind::AppendReply, *epoch, *received, *synced),
+            Self::AppendRefused { epoch, last, .. } => summary(Kind::AppendRefused, *epoch, last.index, last.epoch),
+            Self::Mount { epoch } => summary(Kind::Mount, *epoch, 0, 0),
+            Self::Mounted { epoch, log } => summary(Kind::Mounted, *epoch, log.last_index(), log.last().epoch),
+            Self::Copy { epoch, snapshot, .. } => summary(Kind::Copy, *epoch, snapshot.pos.index, snapshot.pos.epoch),
+            Self::Canvass { epoch, last, pre, .. } => summary(Kind::Canvass, *epoch, last.index, u32::from(*pre)),
             Self::Ballot { epoch, pre, why, .. } => {
                 let kind = if *why == Refusal::None { Kind::VoteGranted } else { Kind::VoteRefused };
-                of(kind, *epoch, *why as u32, u32::from(*pre))
+                summary(kind, *epoch, *why as u32, u32::from(*pre))
             }
-            Self::SetInSync { epoch, set } => of(Kind::SetInSync, *epoch, set.version, set.members.into()),
-            Self::InSyncRecorded { epoch, set } => of(Kind::InSyncRecorded, *epoch, set.version, set.members.into()),
-            Self::Handover { epoch, last } => of(Kind::Handover, *epoch, last.index, last.epoch),
-            Self::Fence { target, epoch, order } => of(Kind::Fence, *epoch, target.number().into(), *order),
+            Self::SetInSync { epoch, set } => summary(Kind::SetInSync, *epoch, set.version, set.members.into()),
+            Self::InSyncRecorded { epoch, set } => {
+                summary(Kind::InSyncRecorded, *epoch, set.version, set.members.into())
+            }
+            Self::Handover { epoch, last } => summary(Kind::Handover, *epoch, last.index, last.epoch),
+            Self::Fence { target, epoch, order } => summary(Kind::Fence, *epoch, target.number().into(), *order),
             Self::FenceReply { target, epoch, confirmed, .. } => {
-                of(Kind::FenceReply, *epoch, target.number().into(), u32::from(*confirmed))
+                summary(Kind::FenceReply, *epoch, target.number().into(), u32::from(*confirmed))
             }
-            Self::Page { epoch, last, .. } => of(Kind::Page, *epoch, last.index, last.epoch),
-            Self::Decline { order } => of(Kind::Decline, 0, *order, 0),
-            Self::Stopping { epoch } => of(Kind::Stopping, *epoch, 0, 0),
-            Self::Cooldown { left_us } => of(Kind::Cooldown, 0, (left_us / 1_000) as u32, 0),
+            Self::Page { epoch, last, .. } => summary(Kind::Page, *epoch, last.index, last.epoch),
+            Self::Decline { order } => summary(Kind::Decline, 0, *order, 0),
+            Self::Stopping { epoch } => summary(Kind::Stopping, *epoch, 0, 0),
+            Self::Cooldown { left_us } => summary(Kind::Cooldown, 0, (left_us / 1_000) as u32, 0),
             Self::Raft(message) => briefs::raft_brief(message),
             Self::Zab(message) => briefs::zab_brief(message),
             Self::Shard(shard, body) => Brief { lane: *shard, ..body.brief() },
             Self::Registry(message) => briefs::registry_brief(message),
             Self::Sentinel(message) => sentinel::brief(message),
-            Self::Promote { epoch, fenced, .. } => of(Kind::Promote, *epoch, u32::from(*fenced), 0),
+            Self::Promote { epoch, fenced, .. } => summary(Kind::Promote, *epoch, u32::from(*fenced), 0),
         }
     }
 }

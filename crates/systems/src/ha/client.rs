@@ -152,7 +152,7 @@ impl Client {
                     }
                     self.answered(id, attempt, answer, epoch, out);
                 }
-                Message::Announce { asked } => self.announced(from, asked, out),
+                Message::Announce { asked: is_reply } => self.announced(from, is_reply, out),
                 Message::DnsAnswer { node, epoch } => self.resolved(node, epoch, out),
                 _ => {}
             },
@@ -201,8 +201,8 @@ impl Client {
 
     /// Handles an announcement of the virtual IP. The latest one wins, except for a late reply to a request that is
     /// already resolved, whose sender was frozen.
-    fn announced(&mut self, from: MachineId, asked: bool, out: &mut Outbox<Ha>) {
-        if std::mem::take(&mut self.lookup_pending) || !asked {
+    fn announced(&mut self, from: MachineId, is_reply: bool, out: &mut Outbox<Ha>) {
+        if std::mem::take(&mut self.lookup_pending) || !is_reply {
             self.set_route(from, 0, out);
         }
     }
@@ -249,8 +249,8 @@ impl Client {
         if anywhere {
             let data = &self.config.layout.data;
             let first = self.round_robin as usize + 1 + usize::from(self.site);
-            let answers = |node: &MachineId| self.avoided.get(node).is_none_or(|avoidance| !avoidance.silent);
-            let steps = (0..data.len()).find(|step| answers(&data[(first + step) % data.len()]));
+            let is_responsive = |node: &MachineId| self.avoided.get(node).is_none_or(|avoidance| !avoidance.silent);
+            let steps = (0..data.len()).find(|step| is_responsive(&data[(first + step) % data.len()]));
             self.round_robin = self.round_robin.wrapping_add(1 + steps.unwrap_or(0) as u32);
             return Some(data[(first + steps.unwrap_or(0)) % data.len()]);
         }
@@ -307,8 +307,8 @@ impl Client {
         }
         let index = self.config.layout.data_index(failed).unwrap_or(0);
         let others = || (1..data.len()).map(|step| data[(index + step) % data.len()]);
-        let answers = |node: &MachineId| self.avoided.get(node).is_some_and(|avoidance| !avoidance.silent);
-        others().find(is_healthy).or_else(|| others().find(answers)).or_else(|| others().next())
+        let is_responsive = |node: &MachineId| self.avoided.get(node).is_some_and(|avoidance| !avoidance.silent);
+        others().find(is_healthy).or_else(|| others().find(is_responsive)).or_else(|| others().next())
     }
 
     // ---- requests ------------------------------------------------------------------------------------
@@ -357,8 +357,8 @@ impl Client {
                 self.issue(id, Op { kind, key }, out);
             }
         }
-        if let Some(pace) = self.config.clients.canary_us {
-            out.set_timer(Timer::Canary, pace, pace);
+        if let Some(interval_us) = self.config.clients.canary_us {
+            out.set_timer(Timer::Canary, interval_us, interval_us);
         }
     }
 
@@ -409,13 +409,13 @@ impl Client {
         if self.config.router != Router::Vip {
             self.newest_epoch = self.newest_epoch.max(epoch);
         }
-        let found = |pending: &Option<Pending>| pending.is_some_and(|p| p.id == id && p.attempt == attempt);
-        let Some(slot) = self.slots.iter().position(found) else { return };
+        let is_match = |pending: &Option<Pending>| pending.is_some_and(|p| p.id == id && p.attempt == attempt);
+        let Some(slot) = self.slots.iter().position(is_match) else { return };
         let target = self.slots[slot].and_then(|pending| pending.target);
         match answer {
             Answer::Done(version) => {
-                let wrote = self.slots[slot].filter(|pending| pending.op.kind != OpKind::Read);
-                if let Some(target) = wrote.and_then(|pending| pending.target) {
+                let write_request = self.slots[slot].filter(|pending| pending.op.kind != OpKind::Read);
+                if let Some(target) = write_request.and_then(|pending| pending.target) {
                     self.avoided.remove(&target);
                     if self.route == Some(target) {
                         self.set_route(target, self.newest_epoch, out);
@@ -484,9 +484,12 @@ impl Client {
         let Some(pending) = &mut self.slots[slot] else { return };
         pending.unknown |= unknown && pending.op.kind != OpKind::Read;
         pending.target = None;
-        let over = pending.id.canary || pending.attempt + 1 >= limit;
-        let grant =
-            if over { Grant::Refused } else { self.tokens.as_mut().map_or(Grant::Given, RetryTokens::withdraw) };
+        let is_last_attempt = pending.id.canary || pending.attempt + 1 >= limit;
+        let grant = if is_last_attempt {
+            Grant::Refused
+        } else {
+            self.tokens.as_mut().map_or(Grant::Given, RetryTokens::withdraw)
+        };
         if grant == Grant::RunOut {
             out.note(Note::RetriesStopped { on: true });
         }
@@ -495,13 +498,13 @@ impl Client {
             return self.finish(slot, outcome, Pos::default(), out);
         }
         pending.attempt += 1;
-        let pause: Micros = backoff << (pending.attempt - 1).min(10);
+        let delay_us: Micros = backoff << (pending.attempt - 1).min(10);
         // Jitter of up to half the backoff keeps retries from synchronizing.
-        let who = u64::from(self.site) << 32 | u64::from(pending.id.ordinal);
-        let mut rng = Rng::keyed(self.config.seed, Domain::Attempt, who, pending.attempt.into());
-        let pause = rng.between(pause, pause + pause / 2);
+        let request_key = u64::from(self.site) << 32 | u64::from(pending.id.ordinal);
+        let mut rng = Rng::keyed(self.config.seed, Domain::Attempt, request_key, pending.attempt.into());
+        let delay_us = rng.between(delay_us, delay_us + delay_us / 2);
         out.cancel_timer(Timer::Request(slot as u16));
-        out.set_timer(Timer::Retry(slot as u16), pause, pause);
+        out.set_timer(Timer::Retry(slot as u16), delay_us, delay_us);
     }
 
     fn finish(&mut self, slot: usize, outcome: Outcome, version: Pos, out: &mut Outbox<Ha>) {

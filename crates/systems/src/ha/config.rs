@@ -70,11 +70,11 @@ impl Config {
 
     /// Returns how many standbys a master needs in order to accept writes, if it needs any.
     pub fn min_replicas(&self) -> Option<MinReplicas> {
-        let of_sentinels = match &self.nodes.decision {
+        let from_sentinels = match &self.nodes.decision {
             Decision::Sentinels(sentinels) => sentinels.min_replicas,
             _ => None,
         };
-        of_sentinels.or(self.nodes.min_replicas)
+        from_sentinels.or(self.nodes.min_replicas)
     }
 
     /// Returns the options of the agent beside each database, if there is one.
@@ -158,7 +158,7 @@ pub enum Part {
 impl Layout {
     /// Lays out the machines in a fixed order: data nodes, witness, proxies, DNS server, fencing device, operator,
     /// client groups.
-    #[expect(clippy::fn_params_excessive_bools, reason = "one for each machine that there may be")]
+    #[expect(clippy::fn_params_excessive_bools, reason = "one flag per optional machine")]
     pub fn new(
         data: usize,
         witness: bool,
@@ -279,8 +279,10 @@ impl Layout {
     /// no two nodes are ever master in the same epoch, however they were chosen.
     pub fn epoch_after(&self, newest: u32, index: usize) -> u32 {
         let nodes = self.data.len() as u32;
-        let mine = (index as u32 + 1) % nodes;
-        (newest + 1..=newest + nodes).find(|epoch| epoch % nodes == mine).expect("each node owns one of every N epochs")
+        let remainder = (index as u32 + 1) % nodes;
+        (newest + 1..=newest + nodes)
+            .find(|epoch| epoch % nodes == remainder)
+            .expect("each node owns one of every N epochs")
     }
 
     /// Returns a data node's index.

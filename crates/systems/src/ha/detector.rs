@@ -105,14 +105,14 @@ mod tests {
     #[test]
     fn phi_adapts_to_irregular_heartbeats() {
         let detection = phi(8_000);
-        let (mut steady, mut shaky) = (Detector::default(), Detector::default());
+        let (mut steady, mut irregular) = (Detector::default(), Detector::default());
         let mut now = 0;
         for i in 0..40_u64 {
             steady.hear(LocalTime::from_us(i * 1_000_000), &detection);
             now += if i % 2 == 0 { 400_000 } else { 1_600_000 };
-            shaky.hear(LocalTime::from_us(now), &detection);
+            irregular.hear(LocalTime::from_us(now), &detection);
         }
-        assert!(shaky.limit_us(&detection) > 2 * steady.limit_us(&detection));
+        assert!(irregular.limit_us(&detection) > 2 * steady.limit_us(&detection));
     }
 
     #[test]

@@ -122,7 +122,7 @@ impl Durable {
             Write::Backup(snapshot) => self.backup = Some(snapshot),
             Write::Name(node, epoch) => self.name = Some((node, epoch)),
             Write::NewMember(disk) => self.member = Some(disk),
-            Write::Sentinel(memory) => self.sentinel = Some(memory),
+            Write::Sentinel(saved) => self.sentinel = Some(saved),
             Write::Cooldown(until) => self.cooldown_until = until,
             Write::Shard(shard, write) => {
                 if let Some(disk) = self.shards.get_mut(usize::from(shard)) {

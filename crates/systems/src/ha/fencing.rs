@@ -122,13 +122,13 @@ pub struct Call {
 
 impl Operator {
     pub(super) fn new(config: Rc<Config>, durable: &Durable) -> Self {
-        let (in_sync, given_up) = (durable.in_sync, durable.epoch);
-        let given_up = if durable.voted_for.is_some() { given_up } else { 0 };
+        let (in_sync, lost_epoch) = (durable.in_sync, durable.epoch);
+        let lost_epoch = if durable.voted_for.is_some() { lost_epoch } else { 0 };
         Self {
             config,
             in_sync,
-            lost_epoch: given_up,
-            previous_lost_epoch: given_up,
+            lost_epoch,
+            previous_lost_epoch: lost_epoch,
             chosen: durable.name,
             orders: 0,
             activity: Activity::Idle,
@@ -155,8 +155,8 @@ impl Operator {
             Input::Timer(Timer::Operator) if self.activity == Activity::Responding => self.investigate(out),
             Input::Timer(Timer::Operator) => self.act(out),
             Input::Synced(ticket) => {
-                while let Some(safe) = self.pending.synced(ticket) {
-                    if let AfterSync::Stream(to, message) = safe {
+                while let Some(action) = self.pending.synced(ticket) {
+                    if let AfterSync::Stream(to, message) = action {
                         out.stream(to, message);
                     }
                 }
@@ -184,8 +184,8 @@ impl Operator {
             Decision::Operator { reaction_lo_us, reaction_hi_us } => (reaction_lo_us, reaction_hi_us),
             // Paged only because the fencing device failed, to check the machine and power it off.
             Decision::Alone { .. } | Decision::Majority | Decision::Manager(_) | Decision::Sentinels(_) => {
-                let takes = self.config.nodes.fencing.stonith.map_or(0, |stonith| stonith.operator_us);
-                (takes, takes)
+                let duration_us = self.config.nodes.fencing.stonith.map_or(0, |stonith| stonith.operator_us);
+                (duration_us, duration_us)
             }
         };
         // A node that needs help pages with every heartbeat.
@@ -195,21 +195,21 @@ impl Operator {
     fn on_page(&mut self, call: Call, out: &mut Outbox<Ha>) {
         if self.activity == Activity::Idle {
             self.activity = Activity::Responding;
-            let (lo, hi, look) = self.reaction_us();
+            let (lo, hi, investigation_us) = self.reaction_us();
             out.note(Note::OperatorCalled { by: call.node, fencing: call.targets != 0 });
-            out.set_timer(Timer::Operator, lo - look, hi - look);
+            out.set_timer(Timer::Operator, lo - investigation_us, hi - investigation_us);
         }
-        self.calls.retain(|known| known.node != call.node);
+        self.calls.retain(|earlier| earlier.node != call.node);
         self.calls.push(call);
     }
 
     fn investigate(&mut self, out: &mut Outbox<Ha>) {
-        let (_, _, look) = self.reaction_us();
+        let (_, _, investigation_us) = self.reaction_us();
         self.activity = Activity::Investigating;
-        if look > 0 {
+        if investigation_us > 0 {
             self.calls.clear();
         }
-        out.set_timer(Timer::Operator, look, look);
+        out.set_timer(Timer::Operator, investigation_us, investigation_us);
     }
 
     fn act(&mut self, out: &mut Outbox<Ha>) {
@@ -225,15 +225,15 @@ impl Operator {
             let order = Message::Promote { epoch: call.epoch, order: 0, fenced: true, may_be_master: 0 };
             out.stream(call.node, order);
         }
-        let calls_for_help = |node: &MachineId| calls.iter().any(|call| call.node == *node);
-        let others = self.config.layout.data.iter().enumerate().filter(|(_, node)| !calls_for_help(node));
+        let has_paged = |node: &MachineId| calls.iter().any(|call| call.node == *node);
+        let others = self.config.layout.data.iter().enumerate().filter(|(_, node)| !has_paged(node));
         let may_be_master = others.fold(0, |set, (index, _)| set | 1 << index);
-        let may = |call: &&Call| {
+        let is_eligible = |call: &&Call| {
             let index = self.config.layout.data_index(call.node);
-            let has_all = |index| !self.config.agrees_in_sync() || self.in_sync.has(index);
-            call.targets == 0 && index.is_some_and(|index| self.config.is_candidate(index) && has_all(index))
+            let is_in_sync = |index| !self.config.agrees_in_sync() || self.in_sync.has(index);
+            call.targets == 0 && index.is_some_and(|index| self.config.is_candidate(index) && is_in_sync(index))
         };
-        let best = calls.iter().filter(may).max_by_key(|call| (call.last, std::cmp::Reverse(call.node)));
+        let best = calls.iter().filter(is_eligible).max_by_key(|call| (call.last, std::cmp::Reverse(call.node)));
         if let Some(call) = best {
             // From now on the lost master must not record a set that excludes the chosen node.
             let lost = self.in_sync.epoch.max(call.epoch).max(self.chosen.map_or(0, |(_, epoch)| epoch));
@@ -242,10 +242,10 @@ impl Operator {
             self.orders += 1;
             let newest = calls.iter().map(|call| call.newest).max().unwrap_or(0).max(self.lost_epoch);
             let index = self.config.layout.data_index(call.node).expect("only data nodes may be chosen");
-            let begins = self.config.layout.epoch_after(newest, index);
-            self.chosen = Some((call.node, begins));
+            let first_epoch = self.config.layout.epoch_after(newest, index);
+            self.chosen = Some((call.node, first_epoch));
             out.note(Note::OperatorActs { node: call.node, epoch: call.epoch });
-            out.persist(Write::Name(call.node, begins));
+            out.persist(Write::Name(call.node, first_epoch));
             let order = Message::Promote { epoch: self.lost_epoch, order: self.orders, fenced: false, may_be_master };
             let order = AfterSync::Stream(call.node, order);
             self.pending.persist(self.decision_write(), order, out);

@@ -42,7 +42,7 @@ impl Gray {
 
     /// Starts or ends a gray failure or a bad release. `persist` stores the release on the node's disk.
     pub fn command(&mut self, command: Command, out: &mut Outbox<Ha>, persist: impl FnOnce(Write, &mut Outbox<Ha>)) {
-        let (trouble, bad_release) = match command {
+        let (failure, bad_release) = match command {
             Command::Gray { hang: true } => (GrayFailure::Hangs, self.bad_release),
             Command::Gray { hang: false } => (GrayFailure::Fails, self.bad_release),
             Command::BadRelease => (GrayFailure::Fails, true),
@@ -52,11 +52,11 @@ impl Gray {
         if bad_release != self.bad_release {
             persist(Write::Release { bad: bad_release }, out);
         }
-        if trouble != GrayFailure::None {
-            out.note(Note::TurnedGray { hang: trouble == GrayFailure::Hangs });
+        if failure != GrayFailure::None {
+            out.note(Note::TurnedGray { hang: failure == GrayFailure::Hangs });
         } else if self.trouble != GrayFailure::None {
             out.note(Note::Recovered);
         }
-        *self = Self { trouble, bad_release };
+        *self = Self { trouble: failure, bad_release };
     }
 }

@@ -30,17 +30,17 @@ fn look_up(fault: &Fault<Ha>) -> Option<(Kind, Option<Fault<Ha>>)> {
     let mut actions =
         Action::listed(Menu::of(Target::Master)).into_iter().filter_map(|(_, amounts)| amounts.into_iter().next());
     actions.find_map(|mut action| {
-        let Row { kind, undo, fault: like, .. } = action.row(m, n);
-        like.filter(|like| is_like(like, fault))?;
+        let Row { kind, undo, fault: listed, .. } = action.row(m, n);
+        listed.filter(|listed| is_same_kind(listed, fault))?;
         Some((kind, undo.and_then(|mut undo| undo.row(m, n).fault)))
     })
 }
 
 /// Whether two faults differ only in their target and amount.
-fn is_like(one: &Fault<Ha>, other: &Fault<Ha>) -> bool {
-    match (one, other) {
-        (Fault::Command(_, one), Fault::Command(_, other)) => discriminant(one) == discriminant(other),
-        _ => discriminant(one) == discriminant(other),
+fn is_same_kind(first: &Fault<Ha>, second: &Fault<Ha>) -> bool {
+    match (first, second) {
+        (Fault::Command(_, first), Fault::Command(_, second)) => discriminant(first) == discriminant(second),
+        _ => discriminant(first) == discriminant(second),
     }
 }
 
@@ -65,7 +65,7 @@ pub fn remedy(fault: &Fault<Ha>) -> Option<Fault<Ha>> {
     match (kind, undo) {
         (Kind::Repair, _) => Some(*fault),
         // Another jump doesn't repair a clock jump.
-        (Kind::Stroke, Some(undo)) if is_like(&undo, fault) => None,
+        (Kind::Stroke, Some(undo)) if is_same_kind(&undo, fault) => None,
         (_, undo) => undo,
     }
 }
@@ -75,8 +75,11 @@ pub fn about(fault: &Fault<Ha>) -> Option<MachineId> {
     match *fault {
         Fault::Command(
             _,
-            Command::AddMember(who) | Command::RemoveMember(who) | Command::Drain(who) | Command::Ready(who),
-        ) => Some(who),
+            Command::AddMember(machine)
+            | Command::RemoveMember(machine)
+            | Command::Drain(machine)
+            | Command::Ready(machine),
+        ) => Some(machine),
         // A shard is not a machine, and load concerns all clients.
         Fault::Command(_, Command::AcceptLoss(_) | Command::Load(_)) => None,
         _ => fault.machine(),
@@ -118,9 +121,9 @@ mod tests {
     #[test]
     fn faults_with_the_same_remedy_are_alike() {
         let [m, n] = [0, 3].map(MachineId::from_index);
-        let tell = |command| remedy(&Fault::Command(m, command));
+        let remedy_of = |command| remedy(&Fault::Command(m, command));
         assert_eq!(remedy(&Fault::Delay(n, m, 5, 1)), remedy(&Fault::Delay(m, n, 0, 0)));
-        assert_eq!(tell(Command::Gray { hang: true }), tell(Command::BadRelease));
+        assert_eq!(remedy_of(Command::Gray { hang: true }), remedy_of(Command::BadRelease));
         assert_ne!(remedy(&Fault::Cut(m, n)), remedy(&Fault::Cut(n, m)));
         assert_eq!(remedy(&Fault::ClockJump(m, 5)), None, "a second jump does not repair a clock");
     }

@@ -148,19 +148,19 @@ impl Node {
 
     /// Whether the process has a gray failure: it looks healthy, but requests fail or hang.
     pub fn is_gray(&self) -> bool {
-        let trouble = match &self.kind {
+        let failure = match &self.kind {
             NodeKind::Member(member) => member.trouble(),
             NodeKind::Worker(worker) => worker.trouble(),
             _ => return self.data_nodes().any(|node| node.trouble() != GrayFailure::None),
         };
-        trouble != GrayFailure::None
+        failure != GrayFailure::None
     }
 
     /// Returns the data nodes in this process: itself, or one for each shard that it holds.
     pub fn data_nodes(&self) -> impl Iterator<Item = &DataNode> {
-        let holder = self.holder();
-        let shards = holder.map_or(0, |worker| worker.config().shards());
-        let held = (0..shards).filter_map(move |shard| holder?.node(shard));
+        let shard_worker = self.holder();
+        let shards = shard_worker.map_or(0, |worker| worker.config().shards());
+        let held = (0..shards).filter_map(move |shard| shard_worker?.node(shard));
         self.data().into_iter().chain(held)
     }
 

@@ -120,10 +120,10 @@ impl Log {
 
     /// Returns the newest version of `key` among the entries up to `index`.
     pub fn version(&self, key: u8, index: u32) -> Pos {
-        let writes = |entry: &Entry| entry.request.is_some() && entry.op.key == key;
+        let writes_key = |entry: &Entry| entry.request.is_some() && entry.op.key == key;
         (self.base.pos.index + 1..=index.min(self.last_index()))
             .rev()
-            .find(|index| self.get(*index).is_some_and(writes))
+            .find(|index| self.get(*index).is_some_and(writes_key))
             .and_then(|index| self.pos(index))
             .unwrap_or(self.base.versions[usize::from(key)])
     }
@@ -166,11 +166,11 @@ mod tests {
             log.push(write(1 + i / 700, (i % 7) as u8));
         }
         let before: Vec<_> = (0..7).map(|key| log.version(key, end)).collect();
-        let whole = log.snapshot(end);
+        let snapshot = log.snapshot(end);
         log.compact(end);
         assert!((limits::LOG_TAIL..limits::LOG_TAIL + CHUNK as usize).contains(&log.entries().count()));
         assert_eq!(log.last_index(), end);
-        assert_eq!(log.snapshot(end), whole);
+        assert_eq!(log.snapshot(end), snapshot);
         assert_eq!((0..7).map(|key| log.version(key, end)).collect::<Vec<_>>(), before);
     }
 
@@ -207,8 +207,8 @@ mod tests {
         behind.share(&ahead);
         assert_eq!(behind, before);
         let shared = behind.entries.shared_with(&ahead.entries);
-        let whole_and_equal = (end - 100) / CHUNK - ahead.base_index() / CHUNK;
-        assert_eq!(shared, whole_and_equal as usize, "all equal chunks are shared");
+        let equal_chunks = (end - 100) / CHUNK - ahead.base_index() / CHUNK;
+        assert_eq!(shared, equal_chunks as usize, "all equal chunks are shared");
     }
 
     #[test]

@@ -408,7 +408,7 @@ pub enum Command {
 
 impl StableHash for Timer {
     fn words(&self, sink: &mut impl FnMut(u64)) {
-        let (tag, which) = match *self {
+        let (tag, detail) = match *self {
             Self::Heartbeat => (1, 0),
             Self::Silence => (2, 0),
             Self::Canvass => (3, 0),
@@ -448,13 +448,13 @@ impl StableHash for Timer {
             Self::Shutdown => (60, 0),
             Self::DatabaseStart => (61, 0),
         };
-        sink(tag << 32 | which);
+        sink(tag << 32 | detail);
     }
 }
 
 impl StableHash for Command {
     fn words(&self, sink: &mut impl FnMut(u64)) {
-        let (tag, what) = match *self {
+        let (tag, detail) = match *self {
             Self::Promote => (1, 0),
             Self::Switchover(to) => (2, to.map_or(0, |id| 1 + u64::from(id.number()))),
             Self::Gray { hang } => (3, u64::from(hang)),
@@ -480,7 +480,7 @@ impl StableHash for Command {
             Self::ForceNewCluster => (28, 0),
             Self::NoSpace(on) => (29, on.into()),
         };
-        sink(tag << 32 | what);
+        sink(tag << 32 | detail);
     }
 }
 

@@ -49,6 +49,6 @@ impl NodeTimer {
 
     /// Converts back to the plain timer.
     pub fn plain(self) -> Timer {
-        Self::ALL.iter().find(|(_, of_shard)| *of_shard == self).expect("ALL lists every timer").0
+        Self::ALL.iter().find(|(_, node_timer)| *node_timer == self).expect("ALL lists every timer").0
     }
 }

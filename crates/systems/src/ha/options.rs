@@ -87,8 +87,8 @@ impl Field {
     }
 }
 
-const fn field(name: &'static str, holds: FieldType) -> Field {
-    Field { name, holds, when_on: None }
+const fn field(name: &'static str, field_type: FieldType) -> Field {
+    Field { name, holds: field_type, when_on: None }
 }
 
 /// A number in a unit.
@@ -102,7 +102,7 @@ pub const fn count(name: &'static str, min: i64, max: i64) -> Field {
 }
 
 /// A count with an upper limit.
-#[expect(clippy::cast_possible_wrap, reason = "no limit comes near")]
+#[expect(clippy::cast_possible_wrap, reason = "all limits fit in an i64")]
 pub const fn up_to(name: &'static str, min: i64, limit: usize) -> Field {
     count(name, min, limit as i64)
 }
@@ -123,8 +123,8 @@ pub const fn flag(name: &'static str) -> Field {
 }
 
 /// A list or string with a maximum length.
-pub const fn length(name: &'static str, most: usize) -> Field {
-    field(name, FieldType::Length(most))
+pub const fn length(name: &'static str, max: usize) -> Field {
+    field(name, FieldType::Length(max))
 }
 
 /// A field whose type has options of its own.

@@ -155,13 +155,13 @@ impl Proxy {
         backend.answered = true;
         backend.heard_at = now;
         out.cancel_timer(Timer::CheckTimeout(index as u8));
-        let known = std::mem::replace(&mut backend.epoch, epoch);
+        let previous_epoch = std::mem::replace(&mut backend.epoch, epoch);
         // A node that follows a newer master is no longer master.
-        backend.master &= master || !self.config.nodes.fencing.epochs || epoch <= known;
+        backend.master &= master || !self.config.nodes.fencing.epochs || epoch <= previous_epoch;
         if master && self.config.nodes.fencing.epochs && epoch < self.newest_epoch {
             master = false;
             backend.master = false;
-            if known != epoch || backend.up {
+            if previous_epoch != epoch || backend.up {
                 let newest = self.newest_epoch;
                 out.note(Note::StaleRefused { from, epoch, newest, what: Stale::Route });
             }
@@ -234,10 +234,12 @@ impl Proxy {
     /// Picks the node for writes among those that are up and report being master: the newest epoch with epoch fencing,
     /// otherwise the one already in use.
     fn choose(&mut self, out: &mut Outbox<Ha>) {
-        let fit = |index: &usize| self.backends[*index].up && self.backends[*index].master;
-        let before = self.target.filter(fit);
+        let is_live_master = |index: &usize| self.backends[*index].up && self.backends[*index].master;
+        let before = self.target.filter(is_live_master);
         let best = if self.config.nodes.fencing.epochs || before.is_none() {
-            (0..self.backends.len()).filter(fit).max_by_key(|index| (self.backends[*index].epoch, usize::MAX - index))
+            (0..self.backends.len())
+                .filter(is_live_master)
+                .max_by_key(|index| (self.backends[*index].epoch, usize::MAX - index))
         } else {
             before
         };

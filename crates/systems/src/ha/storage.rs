@@ -97,8 +97,8 @@ impl Storage {
                 self.write(from, epoch, before, &entries, committed, out);
             }
             Input::Synced(ticket) => {
-                while let Some(safe) = self.pending.synced(ticket) {
-                    match safe {
+                while let Some(action) = self.pending.synced(ticket) {
+                    match action {
                         AfterSync::Log(upto) => self.log_synced(upto),
                         AfterSync::Recovered(upto) => {
                             self.log_synced(upto);

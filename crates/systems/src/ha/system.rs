@@ -145,14 +145,14 @@ impl System for Ha {
             let index = config.members().iter().position(|member| *member == machine)?;
             Some(Box::new(MemberDisk::provision(config, options, index)))
         });
-        let all = ((1_u16 << config.layout.data.len()) - 1) as u8;
+        let all_nodes = ((1_u16 << config.layout.data.len()) - 1) as u8;
         let votes = matches!(config.layout.part(machine), Part::Data(_) | Part::Witness);
         Durable {
             provisioned: true,
             // The cluster was set up with its first data node as master of epoch 1.
             epoch: u32::from(!config.cold_start),
             voted_for: config.layout.data.first().copied().filter(|_| votes && !config.cold_start),
-            in_sync: InSync { epoch: 1, version: 0, members: all },
+            in_sync: InSync { epoch: 1, version: 0, members: all_nodes },
             member,
             shards: config.cluster().map_or(Vec::new(), |cluster| shards::provision(config, cluster, machine)),
             ..Durable::default()
@@ -190,8 +190,8 @@ impl System for Ha {
             (Message::Append { entries, .. }, NodeKind::Storage(storage)) => {
                 // Probe writes are ordered with the others, so they can't be served in parallel; they cost no time
                 // instead.
-                let is_probes = |entry: &Entry| entry.request.is_some_and(|id| id.canary);
-                if entries.iter().all(is_probes) { 0 } else { storage.cost_us() }
+                let is_probe = |entry: &Entry| entry.request.is_some_and(|id| id.canary);
+                if entries.iter().all(is_probe) { 0 } else { storage.cost_us() }
             }
             _ => 0,
         }

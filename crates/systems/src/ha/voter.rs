@@ -84,7 +84,7 @@ impl Voter {
             || (request.epoch == self.epoch && self.voted_for.is_some_and(|voted| voted != candidate))
         {
             Refusal::AlreadyVoted
-        } else if !me.yields && me.last.is_some_and(|mine| mine > request.last) {
+        } else if !me.yields && me.last.is_some_and(|own_last| own_last > request.last) {
             Refusal::BehindMe
         } else if config.agrees_in_sync() && !member {
             Refusal::NotInSync
@@ -232,8 +232,8 @@ impl Voter {
         pending: &mut PendingWrites,
         out: &mut Outbox<Ha>,
     ) -> bool {
-        let new = self.master != Some(master) || self.master_epoch != epoch;
-        if new {
+        let is_new_master = self.master != Some(master) || self.master_epoch != epoch;
+        if is_new_master {
             self.detector = Detector::new(now);
         } else {
             self.detector.hear(now, &config.nodes.detection);
@@ -241,7 +241,7 @@ impl Voter {
                 out.note(Note::Trusted { master });
             }
         }
-        if let (true, Some(index)) = (new, config.layout.data_index(master)) {
+        if let (true, Some(index)) = (is_new_master, config.layout.data_index(master)) {
             // This master has fenced the earlier ones, unless it has itself been replaced.
             let others = if epoch >= self.epoch { 0 } else { self.may_be_master };
             self.may_be_master = others | 1 << index;
@@ -258,7 +258,7 @@ impl Voter {
         let limit = self.detector.limit_us(&config.nodes.detection);
         out.set_timer(Timer::Silence, limit, limit);
         out.cancel_timer(Timer::Canvass);
-        new
+        is_new_master
     }
 
     /// Handles a master's announcement that it has stopped. Returns false if that isn't the master this voter follows.
@@ -310,7 +310,7 @@ impl Voter {
     }
 
     /// Answers a vote request. A vote is on disk before the reply is sent.
-    #[expect(clippy::too_many_arguments, reason = "the question, the asker, and what the answer depends on")]
+    #[expect(clippy::too_many_arguments, reason = "a vote depends on the request, the candidate and the voter's state")]
     pub fn answer(
         &mut self,
         config: &Config,
@@ -366,8 +366,8 @@ impl Voter {
         if epoch >= self.epoch && set >= self.in_sync {
             self.in_sync = set;
             // A voter that lost its disk learns the set, but its confirmation doesn't count yet.
-            let counts = AfterSync::Stream(master, Message::InSyncRecorded { epoch, set });
-            let then = if self.remembers { counts } else { AfterSync::Log(0) };
+            let confirmation = AfterSync::Stream(master, Message::InSyncRecorded { epoch, set });
+            let then = if self.remembers { confirmation } else { AfterSync::Log(0) };
             pending.persist(Write::InSync(set), then, out);
         }
     }

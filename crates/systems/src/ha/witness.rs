@@ -32,8 +32,8 @@ impl Witness {
     }
 
     /// Returns how the witness would answer a vote request now, for inspection.
-    pub fn would_say(&self, candidate: MachineId, ask: VoteRequest) -> Refusal {
-        self.voter.consider(&self.config, candidate, ask, Respondent { last: None, busy: false, yields: false })
+    pub fn would_say(&self, candidate: MachineId, request: VoteRequest) -> Refusal {
+        self.voter.consider(&self.config, candidate, request, Respondent { last: None, busy: false, yields: false })
     }
 
     pub(super) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
@@ -47,8 +47,8 @@ impl Witness {
             Input::Message { from, body, .. } => self.message(now, from, &body, out),
             Input::Timer(Timer::Silence) => self.voter.suspect(now, out),
             Input::Synced(ticket) => {
-                while let Some(safe) = self.pending.synced(ticket) {
-                    match safe {
+                while let Some(action) = self.pending.synced(ticket) {
+                    match action {
                         AfterSync::Stream(to, message) => out.stream(to, message),
                         AfterSync::Datagram(to, message) => out.datagram(to, message),
                         AfterSync::Log(_)
@@ -95,9 +95,9 @@ impl Witness {
                 }
             }
             Message::Canvass { epoch, last, handover, pre } => {
-                let ask = VoteRequest { epoch, last, handover, pre };
+                let request = VoteRequest { epoch, last, handover, pre };
                 let me = Respondent { last: None, busy: false, yields: false };
-                self.voter.answer(&self.config, now, from, ask, me, &mut self.pending, out);
+                self.voter.answer(&self.config, now, from, request, me, &mut self.pending, out);
             }
             Message::SetInSync { epoch, set } => self.voter.record(from, epoch, set, &mut self.pending, out),
             _ => {}

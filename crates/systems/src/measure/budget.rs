@@ -50,7 +50,7 @@ impl Budget {
     /// Returns the burn rate: at 1 the budget lasts exactly one window. `None` before any time has passed, and for an
     /// objective that allows no downtime.
     pub fn burn_rate(&self) -> Option<f64> {
-        let even = self.allowed_us as f64 * (self.passed_us as f64 / self.window_us.max(1) as f64);
-        (even > 0.0).then(|| self.used_us as f64 / even)
+        let steady_us = self.allowed_us as f64 * (self.passed_us as f64 / self.window_us.max(1) as f64);
+        (steady_us > 0.0).then(|| self.used_us as f64 / steady_us)
     }
 }

@@ -60,12 +60,12 @@ impl<T: Clone> Capped<T> {
         T: PartialEq,
     {
         let items = std::mem::take(&mut self.items);
-        let known = |position: usize| -> Option<&Rc<[T]>> {
+        let earlier_chunk = |position: usize| -> Option<&Rc<[T]>> {
             let earlier = earlier?;
             earlier.chunks.get((self.dropped / CHUNK + position).checked_sub(earlier.dropped / CHUNK)?)
         };
-        let chunk = |(position, items): (usize, &[T])| match known(position) {
-            Some(known) if **known == *items => Rc::clone(known),
+        let chunk = |(position, items): (usize, &[T])| match earlier_chunk(position) {
+            Some(earlier_chunk) if **earlier_chunk == *items => Rc::clone(earlier_chunk),
             _ => items.into(),
         };
         Archive { dropped: self.dropped, chunks: items.chunks(CHUNK).enumerate().map(chunk).collect() }
@@ -102,10 +102,10 @@ mod tests {
                 versions.push((list.clone(), chunks));
             }
         }
-        for (as_it_was, chunks) in &versions {
-            let mut again = list.clone();
-            again.restore(chunks);
-            assert_eq!(again, *as_it_was);
+        for (expected, chunks) in &versions {
+            let mut restored = list.clone();
+            restored.restore(chunks);
+            assert_eq!(restored, *expected);
         }
         // Only the last chunk of a version differs from the previous version.
         let all = versions.iter().flat_map(|(_, chunks)| &chunks.chunks);

@@ -153,8 +153,8 @@ mod tests {
         SimTime::from_us(ms * 1_000)
     }
 
-    fn tell(elections: &mut Elections, ms: u64, who: usize, note: Note) {
-        elections.event(at(ms), 0, &Event::Note { machine: machine(who), lane: 0, note });
+    fn add_note(elections: &mut Elections, ms: u64, index: usize, note: Note) {
+        elections.event(at(ms), 0, &Event::Note { machine: machine(index), lane: 0, note });
     }
 
     /// Three nodes, of which the first is the initial leader unless `cold`.
@@ -164,7 +164,7 @@ mod tests {
         Elections::new(&config)
     }
 
-    fn stands(epoch: u32) -> Note {
+    fn campaigns(epoch: u32) -> Note {
         Note::Canvassing { epoch, last: Pos::default() }
     }
 
@@ -172,25 +172,25 @@ mod tests {
         Note::Decided { epoch, votes: 2, needed: 2, logs_read: 2 }
     }
 
-    fn leads(epoch: u32) -> Note {
+    fn became_master(epoch: u32) -> Note {
         Note::BecameMaster { epoch, base: Pos::default(), logs_read: 2 }
     }
 
-    fn status(elections: &mut Elections, ms: u64, who: usize, status: Status) {
-        elections.event(at(ms), 0, &Event::Machine { machine: machine(who), status, lost_writes: 0 });
+    fn status(elections: &mut Elections, ms: u64, index: usize, status: Status) {
+        elections.event(at(ms), 0, &Event::Machine { machine: machine(index), status, lost_writes: 0 });
     }
 
     #[test]
     fn an_election_lasts_from_the_crash_to_the_decision_and_counts_its_terms() {
         let mut elections = elections(false);
-        tell(&mut elections, 0, 0, leads(1));
+        add_note(&mut elections, 0, 0, became_master(1));
         assert!(elections.list().is_empty(), "a warm start has no first election");
         status(&mut elections, 100, 0, Status::Down);
-        tell(&mut elections, 400, 1, stands(2));
-        tell(&mut elections, 401, 2, stands(2));
-        tell(&mut elections, 700, 2, stands(3));
-        tell(&mut elections, 710, 2, decided(3));
-        tell(&mut elections, 730, 2, leads(3));
+        add_note(&mut elections, 400, 1, campaigns(2));
+        add_note(&mut elections, 401, 2, campaigns(2));
+        add_note(&mut elections, 700, 2, campaigns(3));
+        add_note(&mut elections, 710, 2, decided(3));
+        add_note(&mut elections, 730, 2, became_master(3));
         let expected = Election { started: at(100), elected: at(710), terms: 2, leader: machine(2) };
         assert_eq!(elections.list(), [expected]);
     }
@@ -198,8 +198,8 @@ mod tests {
     #[test]
     fn a_cold_start_begins_with_an_election() {
         let mut elections = elections(true);
-        tell(&mut elections, 170, 1, stands(1));
-        tell(&mut elections, 180, 1, leads(1));
+        add_note(&mut elections, 170, 1, campaigns(1));
+        add_note(&mut elections, 180, 1, became_master(1));
         let expected = Election { started: at(0), elected: at(180), terms: 1, leader: machine(1) };
         assert_eq!(elections.list(), [expected]);
     }
@@ -207,27 +207,27 @@ mod tests {
     #[test]
     fn a_partitioned_leader_counts_as_lost_only_if_it_is_replaced() {
         let mut elections = elections(false);
-        tell(&mut elections, 0, 0, leads(1));
-        tell(&mut elections, 50, 1, Note::Suspected { master: machine(0), silent_us: 50_000 });
-        tell(&mut elections, 60, 1, Note::Trusted { master: machine(0) });
-        tell(&mut elections, 500, 1, Note::Suspected { master: machine(0), silent_us: 50_000 });
-        tell(&mut elections, 510, 1, stands(2));
-        tell(&mut elections, 520, 1, decided(2));
-        tell(&mut elections, 530, 1, leads(2));
+        add_note(&mut elections, 0, 0, became_master(1));
+        add_note(&mut elections, 50, 1, Note::Suspected { master: machine(0), silent_us: 50_000 });
+        add_note(&mut elections, 60, 1, Note::Trusted { master: machine(0) });
+        add_note(&mut elections, 500, 1, Note::Suspected { master: machine(0), silent_us: 50_000 });
+        add_note(&mut elections, 510, 1, campaigns(2));
+        add_note(&mut elections, 520, 1, decided(2));
+        add_note(&mut elections, 530, 1, became_master(2));
         assert_eq!(elections.list()[0].started, at(500));
-        tell(&mut elections, 600, 1, Note::SteppedDown { epoch: 2, why: StepDown::NewerEpoch });
-        tell(&mut elections, 700, 2, leads(3));
+        add_note(&mut elections, 600, 1, Note::SteppedDown { epoch: 2, why: StepDown::NewerEpoch });
+        add_note(&mut elections, 700, 2, became_master(3));
         assert_eq!(elections.list()[1].started, at(600));
     }
 
     #[test]
     fn a_leader_that_resumes_in_time_still_leads() {
         let mut elections = elections(false);
-        tell(&mut elections, 0, 0, leads(1));
+        add_note(&mut elections, 0, 0, became_master(1));
         status(&mut elections, 10, 0, Status::Frozen);
         status(&mut elections, 20, 0, Status::Up);
         status(&mut elections, 90, 0, Status::Down);
-        tell(&mut elections, 95, 1, leads(2));
+        add_note(&mut elections, 95, 1, became_master(2));
         assert_eq!(elections.list()[0].started, at(90));
     }
 }

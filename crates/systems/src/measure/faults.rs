@@ -68,8 +68,8 @@ impl TrackedFault {
 impl Faults {
     /// Records a fault or its repair. `status` is that of the target machine, if there is one. `harmful` says whether the
     /// fault can break the service in its current state.
-    pub(super) fn record(&mut self, is: FaultRef, status: Option<Status>, harmful: bool) {
-        let FaultRef { at, fault, origin } = is;
+    pub(super) fn record(&mut self, injected: FaultRef, status: Option<Status>, harmful: bool) {
+        let FaultRef { at, fault, origin } = injected;
         let remedy = remedy(&fault);
         for tracked in &mut self.tracked {
             if tracked.ended.is_none() && tracked.ends_with(&fault, remedy) {
@@ -78,17 +78,17 @@ impl Faults {
         }
         // A machine that hasn't appeared in the trace yet runs nothing.
         let status = status.unwrap_or(Status::Crashed);
-        let idle = match fault {
+        let has_no_effect = match fault {
             // A bad release waits on the disk of a node that is down.
             Fault::Command(_, Command::BadRelease | Command::NoSpace(_)) => false,
             Fault::Command(..) => !status.has_process(),
             _ => !fault.changes(status),
         };
-        if origin == Origin::Process || idle || Impact::of(&fault) != Impact::Harm {
+        if origin == Origin::Process || has_no_effect || Impact::of(&fault) != Impact::Harm {
             return;
         }
         self.prune(at);
-        self.tracked.push_back(TrackedFault { fault: is, harmful, remedy, ended: None });
+        self.tracked.push_back(TrackedFault { fault: injected, harmful, remedy, ended: None });
     }
 
     /// Records that a machine has started or thawed.
@@ -104,12 +104,12 @@ impl Faults {
     fn prune(&mut self, now: SimTime) {
         let jump = |fault: &Fault<Ha>| matches!(fault, Fault::ClockJump(..));
         self.tracked.retain(|tracked| {
-            let over = tracked.ended.or(jump(&tracked.fault.fault).then_some(tracked.fault.at));
-            over.is_none_or(|over| now.since(over) <= limits::CAUSE_WINDOW_US)
+            let ended_at = tracked.ended.or(jump(&tracked.fault.fault).then_some(tracked.fault.at));
+            ended_at.is_none_or(|ended_at| now.since(ended_at) <= limits::CAUSE_WINDOW_US)
         });
         if self.tracked.len() == limits::FAULTS {
-            let oldest_over = self.tracked.iter().position(|tracked| tracked.ended.is_some()).unwrap_or(0);
-            self.tracked.remove(oldest_over);
+            let oldest_ended = self.tracked.iter().position(|tracked| tracked.ended.is_some()).unwrap_or(0);
+            self.tracked.remove(oldest_ended);
         }
     }
 
@@ -121,12 +121,12 @@ impl Faults {
     pub(super) fn trigger(&self, last_good: SimTime, issued: SimTime, completed: SimTime) -> Option<FaultRef> {
         let between =
             || self.tracked.iter().filter(|tracked| last_good < tracked.fault.at && tracked.fault.at <= issued);
-        let under_way =
+        let in_flight =
             || self.tracked.iter().filter(|tracked| issued < tracked.fault.at && tracked.fault.at <= completed);
         let found = between()
             .rfind(|tracked| tracked.harmful)
             .or_else(|| between().next_back())
-            .or_else(|| under_way().find(|tracked| tracked.harmful));
+            .or_else(|| in_flight().find(|tracked| tracked.harmful));
         found.map(|tracked| tracked.fault)
     }
 
@@ -134,21 +134,26 @@ impl Faults {
     pub(super) fn active_at(&self, at: SimTime) -> Option<FaultRef> {
         let before = || self.tracked.iter().filter(|tracked| tracked.fault.at <= at);
         let is_active =
-            |tracked: &&TrackedFault| tracked.ended.is_none_or(|over| over > at) && !tracked.fault.is_load();
+            |tracked: &&TrackedFault| tracked.ended.is_none_or(|ended_at| ended_at > at) && !tracked.fault.is_load();
         let was_active = |tracked: &&TrackedFault| {
-            tracked.ended.is_some_and(|over| at.since(over) <= limits::CAUSE_WINDOW_US) && !tracked.fault.is_load()
+            tracked.ended.is_some_and(|ended_at| at.since(ended_at) <= limits::CAUSE_WINDOW_US)
+                && !tracked.fault.is_load()
         };
-        let lasts = |tracked: &&TrackedFault| {
+        let is_recent_enough = |tracked: &&TrackedFault| {
             !matches!(tracked.fault.fault, Fault::ClockJump(..))
                 || at.since(tracked.fault.at) <= limits::CAUSE_WINDOW_US
         };
-        before().filter(lasts).rfind(is_active).or_else(|| before().rfind(was_active)).map(|tracked| tracked.fault)
+        before()
+            .filter(is_recent_enough)
+            .rfind(is_active)
+            .or_else(|| before().rfind(was_active))
+            .map(|tracked| tracked.fault)
     }
 
     /// Returns the load increase in effect at `at`.
     pub(super) fn load(&self, at: SimTime) -> Option<FaultRef> {
         let loaded = |tracked: &&TrackedFault| {
-            tracked.fault.is_load() && tracked.fault.at <= at && tracked.ended.is_none_or(|over| over > at)
+            tracked.fault.is_load() && tracked.fault.at <= at && tracked.ended.is_none_or(|ended_at| ended_at > at)
         };
         self.tracked.iter().rfind(loaded).map(|tracked| tracked.fault)
     }
@@ -157,7 +162,7 @@ impl Faults {
     pub(super) fn active_since(&self, from: SimTime) -> impl Iterator<Item = FaultRef> {
         self.tracked
             .iter()
-            .filter(move |tracked| tracked.ended.is_none_or(|over| over >= from))
+            .filter(move |tracked| tracked.ended.is_none_or(|ended_at| ended_at >= from))
             .map(|tracked| tracked.fault)
     }
 

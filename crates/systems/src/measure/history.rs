@@ -96,11 +96,11 @@ impl WriteSet {
         old + self.pages.iter().map(|page| u64::from(page.upto(last))).sum::<u64>()
     }
 
-    /// Replaces up to `most` pages with a count of their writes up to `last`. Returns the number of pages removed.
-    fn compact(&mut self, most: usize, last: u32) -> usize {
-        let gone = most.min(self.pages.len());
-        self.old += self.pages.drain(..gone).map(|page| u64::from(page.upto(last))).sum::<u64>();
-        gone
+    /// Replaces up to `max_pages` pages with a count of their writes up to `last`. Returns the number of pages removed.
+    fn compact(&mut self, max_pages: usize, last: u32) -> usize {
+        let removed = max_pages.min(self.pages.len());
+        self.old += self.pages.drain(..removed).map(|page| u64::from(page.upto(last))).sum::<u64>();
+        removed
     }
 }
 
@@ -165,10 +165,10 @@ impl History {
     /// Returns the newest branch of an epoch, preferring this master's if there are several.
     fn find(&self, epoch: u32, master: Option<MachineId>) -> Option<u32> {
         let number = |position: usize| self.first + position as u32;
-        let is_of = |branch: &Rc<Branch>| branch.epoch == epoch && master.is_none_or(|m| m == branch.master);
+        let is_match = |branch: &Rc<Branch>| branch.epoch == epoch && master.is_none_or(|m| m == branch.master);
         self.branches
             .iter()
-            .rposition(is_of)
+            .rposition(is_match)
             .or_else(|| self.branches.iter().rposition(|branch| branch.epoch == epoch))
             .map(number)
     }
@@ -193,9 +193,9 @@ impl History {
         let mut last = u32::MAX;
         let mut at = self.current;
         while let Some(number) = at.filter(|number| *number != branch) {
-            let Some(here) = self.branch(number) else { return branch < self.first };
-            last = last.min(here.base.index);
-            at = here.parent;
+            let Some(current) = self.branch(number) else { return branch < self.first };
+            last = last.min(current.base.index);
+            at = current.parent;
         }
         branch < self.first || at.is_some() && index <= last
     }
@@ -243,11 +243,12 @@ impl History {
         self.current = newest;
         let mut lost = 0;
         for (branch, (before, after)) in self.branches.iter().zip(before.into_iter().zip(after)) {
-            let [was, is] = [before, after].map(|last| branch.written.upto(branch.base.index, last));
-            lost += was.saturating_sub(is);
-            self.lost = self.lost + was - is;
-            let [was, is] = [before, after].map(|last| branch.during_dual_master.upto(branch.base.index, last));
-            self.conflicting = self.conflicting + was - is;
+            let [old_count, new_count] = [before, after].map(|last| branch.written.upto(branch.base.index, last));
+            lost += old_count.saturating_sub(new_count);
+            self.lost = self.lost + old_count - new_count;
+            let [old_count, new_count] =
+                [before, after].map(|last| branch.during_dual_master.upto(branch.base.index, last));
+            self.conflicting = self.conflicting + old_count - new_count;
         }
         Some(lost)
     }
@@ -262,18 +263,18 @@ impl History {
         followed: Option<MachineId>,
     ) -> u32 {
         let last = (self.first + self.branches.len() as u32).wrapping_sub(1);
-        let has_begun = |branch: &Rc<Branch>| {
+        let is_already_started = |branch: &Rc<Branch>| {
             let is_same = (branch.master, branch.epoch, branch.base) == (master, epoch, base);
             is_same && branch.written == WriteSet::default()
         };
-        if self.branches.last().is_some_and(has_begun) {
+        if self.branches.last().is_some_and(is_already_started) {
             return last;
         }
         if self.branches.len() == limits::BRANCHES {
-            let gone = limits::BRANCHES / 4;
+            let removed = limits::BRANCHES / 4;
             let pages = |branch: Rc<Branch>| branch.written.pages.len() + branch.during_dual_master.pages.len();
-            self.pages -= self.branches.drain(..gone).map(pages).sum::<usize>();
-            self.first += gone as u32;
+            self.pages -= self.branches.drain(..removed).map(pages).sum::<usize>();
+            self.first += removed as u32;
         }
         let number = self.first + self.branches.len() as u32;
         let parent = self.find(base.epoch, followed);
@@ -330,7 +331,7 @@ impl History {
     /// Whether a stale holder acknowledged this write in flight.
     pub(super) fn is_by_stale_holder(&self, id: RequestId, version: Pos) -> bool {
         let acknowledged =
-            self.pending.get(&id).and_then(|one| one.acknowledged.iter().rfind(|ack| ack.pos == version));
+            self.pending.get(&id).and_then(|request| request.acknowledged.iter().rfind(|ack| ack.pos == version));
         acknowledged.is_some_and(|ack| ack.by_stale_holder)
     }
 
@@ -367,9 +368,9 @@ impl History {
             if left > 0 && !branch.written.pages.is_empty() {
                 let branch = Rc::make_mut(branch);
                 for positions in [&mut branch.written, &mut branch.during_dual_master] {
-                    let gone = positions.compact(left, last);
-                    self.pages -= gone;
-                    left -= gone;
+                    let removed = positions.compact(left, last);
+                    self.pages -= removed;
+                    left -= removed;
                 }
             }
         }
@@ -428,7 +429,7 @@ mod tests {
             history.promoted((A, epoch), Pos { epoch: epoch - 1, index: index - 1 }, Some(A), true);
             history.written(RequestId { site: 0, ordinal: index, canary: false }, 0, Pos { epoch, index });
             let mut pairs = before.branches.iter().zip(&history.branches);
-            assert!(pairs.all(|(then, now)| Rc::ptr_eq(then, now)), "epoch {epoch}");
+            assert!(pairs.all(|(old, new)| Rc::ptr_eq(old, new)), "epoch {epoch}");
         }
     }
 

@@ -169,22 +169,24 @@ impl InvariantChecker {
         }
     }
 
-    fn record_leader(&mut self, at: SimTime, shard: Option<u8>, epoch: u32, who: MachineId) {
-        let other = self.leaders.iter().find(|(of, known, first)| (*of, *known) == (shard, epoch) && *first != who);
+    fn record_leader(&mut self, at: SimTime, shard: Option<u8>, epoch: u32, leader: MachineId) {
+        let other = self.leaders.iter().find(|(known_shard, known_epoch, first)| {
+            (*known_shard, *known_epoch) == (shard, epoch) && *first != leader
+        });
         match (other, shard) {
             (Some((_, _, first)), None) => {
                 let first = *first;
-                self.record_violation(at, Invariant::OneLeader { epoch, first, second: who });
+                self.record_violation(at, Invariant::OneLeader { epoch, first, second: leader });
             }
             (Some((_, _, first)), Some(shard)) => {
                 let first = *first;
-                self.record_violation(at, Invariant::OneOwner { shard, token: epoch, first, second: who });
+                self.record_violation(at, Invariant::OneOwner { shard, token: epoch, first, second: leader });
             }
             (None, _) => {
                 if self.leaders.len() == limits::REIGNS {
                     self.leaders.pop_front();
                 }
-                self.leaders.push_back((shard, epoch, who));
+                self.leaders.push_back((shard, epoch, leader));
             }
         }
     }
@@ -216,8 +218,8 @@ pub fn audit(world: &World<Ha>) -> Option<Invariant> {
             let index = a.committed().min(b.committed());
             // Entries that either member has compacted can't be compared.
             let differs = |at: u32| {
-                let positions = a.log().pos(at).zip(b.log().pos(at)).is_some_and(|(mine, theirs)| mine != theirs);
-                positions || a.log().get(at).zip(b.log().get(at)).is_some_and(|(mine, theirs)| mine != theirs)
+                let positions = a.log().pos(at).zip(b.log().pos(at)).is_some_and(|(left, right)| left != right);
+                positions || a.log().get(at).zip(b.log().get(at)).is_some_and(|(left, right)| left != right)
             };
             let same_index = a.committed() == b.committed();
             let oldest = index.saturating_sub(limits::AUDITED).max(1);
@@ -259,7 +261,7 @@ mod tests {
 
     #[test]
     fn two_leaders_in_one_term_violate_election_safety() {
-        let leads = |who: usize, term: u32| became_master(member(who), 0, term);
+        let leads = |leader: usize, term: u32| became_master(member(leader), 0, term);
         assert_eq!(
             check(&[leads(0, 1), leads(1, 2), leads(0, 3), leads(0, 3)]),
             None,

@@ -2,7 +2,7 @@
 //!
 //! There is one `ShardRecorder` per shard. A system that is not a cluster has one shard.
 //!
-//! 1. Machine events and faults go to every account. A process's note goes to one: a client's by the shard of the
+//! 1. Machine events and faults go to every shard. A process's note goes to one: a client's by the shard of the
 //!    request's key, and a worker's or balancer's by its lane. From the members of a cluster's manager, only registry
 //!    notes count, since their own leadership isn't that of the data.
 //! 2. Probe results are finalized in time order across all client groups and shards. A state change waits until no
@@ -42,7 +42,7 @@ pub struct MetricsRecorder {
     /// Whether probes are sent.
     probes: bool,
     /// The kind of probe that decides whether the service is down.
-    lead: usize,
+    primary_kind: usize,
     now: SimTime,
     nodes: Vec<NodeTally>,
     /// One for each shard.
@@ -77,17 +77,17 @@ impl MetricsRecorder {
     /// Creates the recorder before a run.
     pub fn new(config: &Config) -> Self {
         let parts: Rc<[Part]> = config.layout.parts().into_iter().map(|(_, part)| part).collect();
-        let lead = if config.clients.read_permille >= 1000 { READS } else { WRITES };
+        let primary_kind = if config.clients.read_permille >= 1000 { READS } else { WRITES };
         let shards = config.shards();
         Self {
             shard_of: std::array::from_fn(|key| config.shard_of(key as u8)),
             probes: config.clients.canary_us.is_some() && !config.layout.clients.is_empty(),
-            lead,
+            primary_kind,
             now: SimTime::ZERO,
             nodes: vec![NodeTally::default(); parts.len()],
-            shards: (0..shards).map(|shard| ShardRecorder::new(config, &parts, shard, lead)).collect(),
+            shards: (0..shards).map(|shard| ShardRecorder::new(config, &parts, shard, primary_kind)).collect(),
             records: Records::new(),
-            overall: Overall::new(shards.into(), lead),
+            overall: Overall::new(shards.into(), primary_kind),
             parts,
         }
     }
@@ -177,10 +177,10 @@ impl MetricsRecorder {
     }
 
     fn affected_shards(&self, kind: usize) -> AffectedShards {
-        let each = self.shards.iter().map(|recorder| recorder.groups.down_state(kind));
-        each.fold(AffectedShards::default(), |all, (down, degraded)| AffectedShards {
-            down: all.down + usize::from(down),
-            degraded: all.degraded + usize::from(degraded),
+        let states = self.shards.iter().map(|recorder| recorder.groups.down_state(kind));
+        states.fold(AffectedShards::default(), |total, (down, degraded)| AffectedShards {
+            down: total.down + usize::from(down),
+            degraded: total.degraded + usize::from(degraded),
         })
     }
 
@@ -234,13 +234,14 @@ impl MetricsRecorder {
     /// Returns the time up to which a live display should count an outage at `now`. An outage's end is recorded with a
     /// delay, so a counter that ran up to `now` would have to go backwards.
     pub fn counted_until(&self, incident: &Incident, now: SimTime) -> SimTime {
-        let sites = &self.shards[usize::from(incident.shard)].groups;
-        incident.ended.unwrap_or_else(|| sites.surely_down_until(now).max(incident.started))
+        let groups = &self.shards[usize::from(incident.shard)].groups;
+        incident.ended.unwrap_or_else(|| groups.surely_down_until(now).max(incident.started))
     }
 
     /// Returns the downtime, counted in the same way.
     pub fn counted_downtime_us(&self, now: SimTime) -> Micros {
-        self.sum(|one| one.groups.down_us(self.lead, one.groups.surely_down_until(now))) / u64::from(self.shards())
+        self.sum(|recorder| recorder.groups.down_us(self.primary_kind, recorder.groups.surely_down_until(now)))
+            / u64::from(self.shards())
     }
 
     /// Returns the timeline of the service's state, as far as it is final.
@@ -283,30 +284,32 @@ impl MetricsRecorder {
     }
 
     /// Sums a value over all shards.
-    fn sum(&self, of: impl Fn(&ShardRecorder) -> u64) -> u64 {
-        self.shards.iter().map(of).sum()
+    fn sum(&self, value: impl Fn(&ShardRecorder) -> u64) -> u64 {
+        self.shards.iter().map(value).sum()
     }
 
     /// Returns all metrics at `now`, which must not be before the last event.
     pub fn metrics(&self, now: SimTime) -> Metrics {
         let shards = u64::from(self.shards());
         let all_us = now.us() * shards;
-        let [down_us, down_reads_us] = [self.lead, READS].map(|kind| self.sum(|one| one.groups.down_us(kind, now)));
+        let [down_us, down_reads_us] =
+            [self.primary_kind, READS].map(|kind| self.sum(|recorder| recorder.groups.down_us(kind, now)));
         let (any_down_us, partial_us) = self.overall.until(now);
         let outages = self.sum(ShardRecorder::outages);
         let time = |down_us: Micros| Share::of(all_us.saturating_sub(down_us), all_us).filter(|_| self.probes);
         let writes = self.shards.iter().map(ShardRecorder::writes).fold(Writes::default(), Writes::plus);
-        let reads = self.shards.iter().map(|one| one.reads).fold(Reads::default(), Reads::plus);
+        let reads = self.shards.iter().map(|recorder| recorder.reads).fold(Reads::default(), Reads::plus);
         let Writes { acked, failed, unknown, .. } = writes;
         let Reads { served, failed: unserved, .. } = reads;
-        let longest_us = self.shards.iter().map(|one| one.longest_us(now)).max();
+        let longest_us = self.shards.iter().map(|recorder| recorder.longest_us(now)).max();
         let ended_by = [0, 1, 2].map(|remedy: usize| {
-            let of = |one: &ShardRecorder| one.closed.ended_by[remedy];
-            (self.sum(|one| of(one).0), self.sum(|one| of(one).1))
+            let totals = |recorder: &ShardRecorder| recorder.closed.ended_by[remedy];
+            (self.sum(|recorder| totals(recorder).0), self.sum(|recorder| totals(recorder).1))
         });
         let [failover_us, planned_us, repair_us] = ended_by.map(|(count, us)| mean(us, count));
-        let [write_response, read_response] = self.responses().map(|all| all.figures());
-        let stale_holders = self.shards.iter().filter_map(|one| one.ownership).map(|ownership| ownership.episodes());
+        let [write_response, read_response] = self.responses().map(|histogram| histogram.figures());
+        let stale_holders =
+            self.shards.iter().filter_map(|recorder| recorder.ownership).map(|ownership| ownership.episodes());
         Metrics {
             availability: Availability {
                 time: time(down_us),
@@ -323,7 +326,10 @@ impl MetricsRecorder {
             mttf_us: mean(all_us.saturating_sub(down_us), outages),
             mttr_us: mean(ended_by.iter().map(|(_, us)| us).sum(), ended_by.iter().map(|(count, _)| count).sum()),
             mttr_by: MeansByRemedy { failover_us, planned_us, repair_us },
-            mttd_us: mean(self.sum(|one| one.closed.detect_us), self.sum(|one| one.closed.detected)),
+            mttd_us: mean(
+                self.sum(|recorder| recorder.closed.detect_us),
+                self.sum(|recorder| recorder.closed.detected),
+            ),
             failovers: self.records.failover_count,
             switchovers: self.records.switchover_count,
             split_brains: self.records.split_brains.count(),

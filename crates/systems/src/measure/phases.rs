@@ -52,16 +52,16 @@ impl Phases {
         let mut reached = started;
         let mut until = |milestone: Option<SimTime>| {
             let next = milestone.map_or(reached, |at| at.clamp(reached, ended));
-            let passed = next.since(reached);
+            let elapsed = next.since(reached);
             reached = next;
-            passed
+            elapsed
         };
         let Some(promotion) = promotion else {
             return Self { detect_us: until(noticed), repair_us: until(Some(ended)), ..Self::default() };
         };
         let repair_us = if promotion.from == Some(promotion.to) {
-            let alone = promotion.decided.is_none().then_some(promotion.at);
-            until(promotion.up.filter(|up| *up >= started).or(alone))
+            let without_election = promotion.decided.is_none().then_some(promotion.at);
+            until(promotion.up.filter(|up| *up >= started).or(without_election))
         } else {
             0
         };

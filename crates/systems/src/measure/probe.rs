@@ -171,19 +171,19 @@ impl Detector {
         let pairs = self.waiting.iter().zip(self.waiting.iter().skip(1));
         let found = pairs
             .enumerate()
-            .find_map(|(position, (one, next))| Some((position, *one, *next, good(one)?, good(next)?)));
-        if let Some((position, one, next, first, second)) = found {
+            .find_map(|(position, (earlier, next))| Some((position, *earlier, *next, good(earlier)?, good(next)?)));
+        if let Some((position, earlier, next, first, second)) = found {
             self.waiting.drain(..position + 2);
-            self.served(one.issued, first);
+            self.served(earlier.issued, first);
             self.served(next.issued, second);
             self.state = State::Up;
-            return Some(Transition::Up(Success { completed: first.at, by: one.by }));
+            return Some(Transition::Up(Success { completed: first.at, by: earlier.by }));
         }
-        let is_over = |waiting: &VecDeque<Probe>| match waiting.front() {
+        let is_obsolete = |waiting: &VecDeque<Probe>| match waiting.front() {
             Some(first) => failed(first) || good(first).is_some() && waiting.get(1).is_some_and(failed),
             None => false,
         };
-        while is_over(&self.waiting) {
+        while is_obsolete(&self.waiting) {
             self.waiting.pop_front();
         }
         None
@@ -205,29 +205,30 @@ impl Detector {
 
     /// Returns the earliest success among the pending probes, or `limit` if that is earlier.
     fn earliest_good(&self, limit: SimTime) -> SimTime {
-        let known = self.waiting.iter().filter_map(|probe| probe.result);
-        known.filter(|result| result.good).map(|result| result.at).fold(limit, SimTime::min)
+        let results = self.waiting.iter().filter_map(|probe| probe.result);
+        results.filter(|result| result.good).map(|result| result.at).fold(limit, SimTime::min)
     }
 
     /// Returns the send time of the oldest probe that has gone unanswered for 1.5 times the usual duration. A single
     /// hanging probe doesn't count while later ones are answered.
     fn overdue(&self, now: SimTime) -> Option<SimTime> {
         let is_good = |probe: &Probe| probe.result.is_some_and(|result| result.good);
-        let behind = self.waiting.iter().rposition(is_good).map_or(0, |position| position + 1);
+        let after_last_success = self.waiting.iter().rposition(is_good).map_or(0, |position| position + 1);
         let timeout_us = self.usual_us + self.usual_us / 2;
         let is_late = |position: &usize| {
             let probe = self.waiting.get(*position);
             probe.is_some_and(|probe| probe.result.is_none() && now.since(probe.issued) > timeout_us)
         };
-        let hangs = |position: &usize| is_late(position) && (*position >= behind || is_late(&(position + 1)));
+        let hangs =
+            |position: &usize| is_late(position) && (*position >= after_last_success || is_late(&(position + 1)));
         let oldest = (0..self.waiting.len()).filter(|_| self.usual_us > 0).find(hangs)?;
         Some(self.waiting[oldest].issued)
     }
 
     /// Whether any probe sent at `from` or later has a result.
     pub(super) fn has_result_since(&self, from: SimTime) -> bool {
-        let tells = |probe: &Probe| probe.issued >= from && probe.result.is_some();
-        self.state != State::Up || self.last_good >= from || self.waiting.iter().any(tells)
+        let is_result_since = |probe: &Probe| probe.issued >= from && probe.result.is_some();
+        self.state != State::Up || self.last_good >= from || self.waiting.iter().any(is_result_since)
     }
 
     pub(super) fn health(&self, now: SimTime) -> Health {

@@ -81,7 +81,7 @@ impl Promotions {
 
     /// Records that the master's lease expired at the manager, which counts as the detection for the next promotion.
     pub(super) fn lease_expired(&mut self, at: SimTime, master: MachineId, false_alarm: bool) {
-        if self.expired.is_none_or(|(_, whose, _)| whose != master) {
+        if self.expired.is_none_or(|(_, suspect, _)| suspect != master) {
             self.expired = Some((at, master, false_alarm));
         }
         self.problem_detected(at);
@@ -89,7 +89,7 @@ impl Promotions {
 
     /// Records that a suspected master is responding again.
     pub(super) fn suspicion_cleared(&mut self, master: MachineId) {
-        self.expired = self.expired.filter(|(_, whose, _)| *whose != master);
+        self.expired = self.expired.filter(|(_, suspect, _)| *suspect != master);
     }
 
     /// Records that the master continues without a lease, so a later promotion isn't caused by its expiry.
@@ -114,8 +114,8 @@ impl Promotions {
     pub(super) fn decided(&mut self, at: SimTime, node: usize) {
         let attempt = &mut self.attempts[node];
         attempt.decided = Some(at);
-        if let (Some((expired, whose, false_alarm)), Some((master, _))) = (self.expired, self.newest)
-            && whose == master
+        if let (Some((expired, suspect, false_alarm)), Some((master, _))) = (self.expired, self.newest)
+            && suspect == master
         {
             (attempt.suspected, attempt.false_alarm) = (Some(expired), false_alarm);
         }
@@ -174,7 +174,9 @@ impl Promotions {
         self.expired = None;
         let is_routed_to = self.balancer_routes.contains(&Some(to));
         // Clients that discover the master may have been sending to this node before its promotion.
-        let there = (0..SITES).filter(|site| self.routes[*site] == Some(to)).fold(0, |there, site| there | 1 << site);
+        let routed_groups = (0..SITES)
+            .filter(|site| self.routes[*site] == Some(to))
+            .fold(0, |routed_groups, site| routed_groups | 1 << site);
         let promotion = Promotion {
             at,
             epoch,
@@ -184,10 +186,10 @@ impl Promotions {
             false_alarm: attempt.false_alarm,
             decided: attempt.decided,
             fenced: attempt.fenced,
-            routed: (is_routed_to || is_half(there, sites)).then_some(at),
+            routed: (is_routed_to || is_half(routed_groups, sites)).then_some(at),
             planned,
             up: attempt.up,
-            sites: there,
+            sites: routed_groups,
         };
         if self.newest.is_none_or(|(_, newest)| epoch >= newest) {
             self.newest = Some((to, epoch));
@@ -254,10 +256,10 @@ impl Promotions {
         machine_of: impl Fn(usize) -> Option<MachineId>,
     ) -> Option<Promotion> {
         let (master, _) = self.newest?;
-        let begun = |attempt: &Attempt| attempt.decided.or(attempt.suspected).is_some_and(|at| at >= since);
-        let attempts = self.attempts.iter().enumerate().filter(|(_, attempt)| begun(attempt));
-        let ahead = attempts.max_by_key(|(_, attempt)| (attempt.decided.is_some(), Reverse(attempt.suspected)));
-        let (to, attempt) = match (ahead, self.expired) {
+        let has_started = |attempt: &Attempt| attempt.decided.or(attempt.suspected).is_some_and(|at| at >= since);
+        let attempts = self.attempts.iter().enumerate().filter(|(_, attempt)| has_started(attempt));
+        let furthest = attempts.max_by_key(|(_, attempt)| (attempt.decided.is_some(), Reverse(attempt.suspected)));
+        let (to, attempt) = match (furthest, self.expired) {
             (Some((node, attempt)), _) => (machine_of(node), *attempt),
             // The manager has detected the failure, and no node has taken over yet.
             (None, Some((at, ..))) if at >= since => (None, Attempt { suspected: Some(at), ..Attempt::default() }),

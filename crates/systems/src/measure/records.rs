@@ -33,7 +33,7 @@ pub struct Failover {
     pub lost: u64,
 }
 
-/// The lists that all accounts write into.
+/// The lists that all shard recorders write into.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Records {
     pub(super) incidents: Capped<Rc<Incident>>,

@@ -65,11 +65,11 @@ impl Responses {
     pub fn figures(&self) -> Option<Response> {
         let all: u64 = self.counts.iter().map(|(_, count)| u64::from(*count)).sum();
         let quantile = |percent: u64| {
-            let wanted = (all * percent).div_ceil(100);
+            let rank = (all * percent).div_ceil(100);
             let mut seen = 0;
             let bucket = self.counts.iter().find(|(_, count)| {
                 seen += u64::from(*count);
-                seen >= wanted
+                seen >= rank
             });
             bucket.map(|(bucket, _)| midpoint(*bucket))
         };
@@ -85,8 +85,8 @@ mod tests {
     fn every_time_is_within_half_a_percent_of_its_bucket_midpoint() {
         let mut last = 0;
         for us in (0..100_000).chain((17..47).map(|log| (1 << log) - 1)).chain((17..47).map(|log| 1 << log)) {
-            let there = midpoint(bucket_of(us));
-            assert!(there.abs_diff(us) * 250 <= us, "{us} counts as {there}");
+            let rounded = midpoint(bucket_of(us));
+            assert!(rounded.abs_diff(us) * 250 <= us, "{us} counts as {rounded}");
             if us < 100_000 {
                 assert!(bucket_of(us) >= last, "{us}");
                 last = bucket_of(us);

@@ -121,19 +121,19 @@ pub(super) struct ClientGroups {
     transitions: Vec<GroupTransition>,
     tallies: [Tally; 2],
     /// The kind of probe that decides whether the service is down.
-    lead: usize,
+    primary_kind: usize,
 }
 
 impl ClientGroups {
     /// Creates the detectors. `spread` says whether reads may go to any node.
-    pub(super) fn new(count: usize, lead: usize, spread: bool) -> Self {
+    pub(super) fn new(count: usize, primary_kind: usize, spread: bool) -> Self {
         Self {
             count,
             detectors: vec![[Detector::new(false), Detector::new(spread)]; count],
             last_transition: [[SimTime::ZERO; 2]; SITES],
             transitions: Vec::new(),
             tallies: [Tally::default(); 2],
-            lead,
+            primary_kind,
         }
     }
 
@@ -162,26 +162,26 @@ impl ClientGroups {
         &mut self,
         site: u8,
         kind: usize,
-        turn: Transition,
-        (fresh, ordered): (Option<FaultRef>, Option<SimTime>),
+        change: Transition,
+        (trigger, ordered): (Option<FaultRef>, Option<SimTime>),
     ) {
-        let (at, direction) = match turn {
+        let (at, direction) = match change {
             Transition::Down(Failure { last_good, issued, .. }) => {
-                let at = fresh.map(|fault| fault.at).or(ordered).map_or(issued, |at| issued.max(at));
-                (at, Direction::Down(Onset { last_good, trigger: fresh, ordered }))
+                let at = trigger.map(|fault| fault.at).or(ordered).map_or(issued, |at| issued.max(at));
+                (at, Direction::Down(Onset { last_good, trigger, ordered }))
             }
             Transition::Up(Success { completed, by }) => (completed, Direction::Up(by)),
         };
         let site = usize::from(site);
-        let turned = &mut self.last_transition[site][kind];
-        *turned = at.max(*turned);
-        let transition = GroupTransition { at: *turned, site, kind, direction };
+        let last_at = &mut self.last_transition[site][kind];
+        *last_at = at.max(*last_at);
+        let transition = GroupTransition { at: *last_at, site, kind, direction };
         // Slow responses and fast rejections overtake each other, so drop a state that lasted no time.
-        let same = |known: &GroupTransition| (known.at, known.site, known.kind) == (transition.at, site, kind);
+        let same = |queued: &GroupTransition| (queued.at, queued.site, queued.kind) == (transition.at, site, kind);
         if let Some(before) = self.transitions.iter().rposition(same) {
             self.transitions.remove(before);
         } else {
-            let position = self.transitions.partition_point(|known| known.order() <= transition.order());
+            let position = self.transitions.partition_point(|queued| queued.order() <= transition.order());
             self.transitions.insert(position, transition);
         }
     }
@@ -205,8 +205,8 @@ impl ClientGroups {
     /// Returns the earliest time at which any client group can still report a change. It never decreases.
     pub(super) fn horizon(&self, soon: SimTime) -> SimTime {
         let pairs = self.detectors.iter().zip(&self.last_transition);
-        let each = pairs.flat_map(|(detectors, turned)| detectors.iter().zip(turned));
-        each.map(|(detector, turned)| detector.horizon(soon).max(*turned)).fold(soon, SimTime::min)
+        let entries = pairs.flat_map(|(detectors, last_at)| detectors.iter().zip(last_at));
+        entries.map(|(detector, last_at)| detector.horizon(soon).max(*last_at)).fold(soon, SimTime::min)
     }
 
     fn apply(&mut self, transition: GroupTransition) -> Option<ServiceTransition> {
@@ -220,10 +220,10 @@ impl ClientGroups {
         }
         let is_down = tally.is_down(sites);
         match transition.direction {
-            Direction::Down(opening) if transition.kind == self.lead && is_down && !was_down => {
-                Some(ServiceTransition::WentDown(transition.at, opening))
+            Direction::Down(onset) if transition.kind == self.primary_kind && is_down && !was_down => {
+                Some(ServiceTransition::WentDown(transition.at, onset))
             }
-            Direction::Up(by) if transition.kind == self.lead && was_down && !is_down => {
+            Direction::Up(by) if transition.kind == self.primary_kind && was_down && !is_down => {
                 Some(ServiceTransition::CameUp(transition.at, by))
             }
             _ => None,
@@ -245,28 +245,32 @@ impl ClientGroups {
 
     /// During a recorded outage: returns until when the service was certainly down, whatever is still to be finalized.
     pub(super) fn surely_down_until(&self, now: SimTime) -> SimTime {
-        let of_site = |site: usize| {
-            let detector = &self.detectors[site][self.lead];
-            match self.transitions.iter().find(|transition| (transition.site, transition.kind) == (site, self.lead)) {
+        let down_until = |site: usize| {
+            let detector = &self.detectors[site][self.primary_kind];
+            match self
+                .transitions
+                .iter()
+                .find(|transition| (transition.site, transition.kind) == (site, self.primary_kind))
+            {
                 Some(GroupTransition { at, direction: Direction::Up(_), .. }) => *at,
                 None if detector.health(now) == Health::Down => detector.horizon(now),
                 _ => SimTime::ZERO,
             }
         };
-        let sites = || (0..self.count).map(of_site);
+        let sites = || (0..self.count).map(down_until);
         let half_were_down = |at: &SimTime| 2 * sites().filter(|until| until >= at).count() >= self.count;
         sites().filter(half_were_down).max().unwrap_or(now)
     }
 
     /// Whether any client group has a probe result from `from` or later.
     pub(super) fn has_result_since(&self, from: SimTime) -> bool {
-        self.detectors.iter().any(|pair| pair[self.lead].has_result_since(from))
+        self.detectors.iter().any(|pair| pair[self.primary_kind].has_result_since(from))
     }
 
     /// Returns the current state according to the deciding kind of probe.
     pub(super) fn current_health(&self, now: SimTime) -> Health {
         let Service { writes, reads } = self.health(now);
-        if self.lead == WRITES { writes } else { reads }
+        if self.primary_kind == WRITES { writes } else { reads }
     }
 
     pub(super) fn health(&self, now: SimTime) -> Service {

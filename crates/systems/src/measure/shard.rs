@@ -83,8 +83,8 @@ pub(super) struct ShardRecorder {
 }
 
 impl ShardRecorder {
-    /// Creates the account of a shard before the run. `lead` is the kind of probe that decides whether it is down.
-    pub(super) fn new(config: &Config, parts: &Rc<[Part]>, shard: u8, lead: usize) -> Self {
+    /// Creates the recorder of a shard before the run. `primary_kind` is the kind of probe that decides whether it is down.
+    pub(super) fn new(config: &Config, parts: &Rc<[Part]>, shard: u8, primary_kind: usize) -> Self {
         let shape = config.shape();
         Self {
             shard,
@@ -95,7 +95,7 @@ impl ShardRecorder {
             now: SimTime::ZERO,
             statuses: vec![None; parts.len()],
             faults: Faults::default(),
-            groups: ClientGroups::new(config.layout.clients.len(), lead, config.clients.reads_anywhere),
+            groups: ClientGroups::new(config.layout.clients.len(), primary_kind, config.clients.reads_anywhere),
             promotions: Promotions::default(),
             nodes: NodeViews::new(config, shard),
             ownership: shape.is_managed().then(Ownership::default),

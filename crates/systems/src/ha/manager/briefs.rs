@@ -18,36 +18,45 @@ fn is_probe(cmd: &Cmd) -> bool {
 
 pub(in crate::ha) fn raft_brief(message: &raft::Message<Cmd>) -> Brief {
     use raft::Message as M;
-    let of = |kind, number, count| Brief { kind, canary: false, epoch: message.term(), number, count, lane: 0 };
+    let summary = |kind, number, count| Brief { kind, canary: false, epoch: message.term(), number, count, lane: 0 };
     match message {
-        M::RequestVote { last, pre, .. } => of(Kind::Canvass, last.index, u32::from(*pre)),
-        M::Vote { granted: true, pre, .. } => of(Kind::VoteGranted, 0, u32::from(*pre)),
-        M::Vote { granted: false, pre, .. } => of(Kind::VoteRefused, Refusal::None as u32, u32::from(*pre)),
+        M::RequestVote { last, pre, .. } => summary(Kind::Canvass, last.index, u32::from(*pre)),
+        M::Vote { granted: true, pre, .. } => summary(Kind::VoteGranted, 0, u32::from(*pre)),
+        M::Vote { granted: false, pre, .. } => summary(Kind::VoteRefused, Refusal::None as u32, u32::from(*pre)),
         M::Append { prev, entries, .. } => {
-            let probes = |entry: &raft::Entry<Cmd>| match &entry.payload {
+            let is_probe_entry = |entry: &raft::Entry<Cmd>| match &entry.payload {
                 raft::Payload::Command(cmd) => is_probe(cmd),
                 raft::Payload::Noop | raft::Payload::Members(_) => false,
             };
-            let canary = !entries.is_empty() && entries.iter().all(probes);
-            Brief { canary, ..of(Kind::Append, prev.index, entries.len() as u32) }
+            let canary = !entries.is_empty() && entries.iter().all(is_probe_entry);
+            Brief { canary, ..summary(Kind::Append, prev.index, entries.len() as u32) }
         }
-        M::Appended { matched, .. } => of(Kind::AppendReply, *matched, *matched),
-        M::AppendRefused { hint, .. } => of(Kind::AppendRefused, hint.index, hint.term),
-        M::Heartbeat { commit, round, .. } => of(Kind::Heartbeat, *round, *commit),
-        M::HeartbeatReply { round, .. } => of(Kind::HeartbeatReply, *round, 0),
-        M::InstallSnapshot { snapshot, .. } => of(Kind::Copy, snapshot.pos.index, snapshot.pos.term),
-        M::TimeoutNow { .. } => of(Kind::Handover, 0, 0),
-        M::ReadIndex { ctx, .. } => of(Kind::ReadIndex, *ctx as u32, 0),
-        M::Hello { answer, .. } => of(if *answer { Kind::CheckReply } else { Kind::Check }, 0, 0),
-        M::Propose { command, .. } => Brief { canary: is_probe(command), ..of(Kind::Forward, 0, 0) },
-        M::ReadIndexReply { index, .. } => of(Kind::ReadIndexReply, index.unwrap_or(0), u32::from(index.is_some())),
+        M::Appended { matched, .. } => summary(Kind::AppendReply, *matched, *matched),
+        M::AppendRefused { hint, .. } => summary(Kind::AppendRefused, hint.index, hint.term),
+        M::Heartbeat { commit, round, .. } => summary(Kind::Heartbeat, *round, *commit),
+        M::HeartbeatReply { round, .. } => summary(Kind::HeartbeatReply, *round, 0),
+        M::InstallSnapshot { snapshot, .. } => summary(Kind::Copy, snapshot.pos.index, snapshot.pos.term),
+        M::TimeoutNow { .. } => summary(Kind::Handover, 0, 0),
+        M::ReadIndex { ctx, .. } => summary(Kind::ReadIndex, *ctx as u32, 0),
+        M::Hello { answer, .. } => summary(if *answer { Kind::CheckReply } else { Kind::Check }, 0, 0),
+        M::Propose { command, .. } => Brief { canary: is_probe(command), ..summary(Kind::Forward, 0, 0) },
+        M::ReadIndexReply { index, .. } => {
+            summary(Kind::ReadIndexReply, index.unwrap_or(0), u32::from(index.is_some()))
+        }
     }
 }
 
 pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
     use zab::Message as M;
-    let short = message.brief();
-    let of = |kind| Brief { kind, canary: false, epoch: short.epoch, number: short.zxid.counter(), count: 0, lane: 0 };
+    let zab_summary = message.brief();
+    let summary = |kind| Brief {
+        kind,
+        canary: false,
+        epoch: zab_summary.epoch,
+        number: zab_summary.zxid.counter(),
+        count: 0,
+        lane: 0,
+    };
     match message {
         M::Notification(notification) => Brief {
             kind: Kind::Notification,
@@ -57,56 +66,58 @@ pub(in crate::ha) fn zab_brief(message: &zab::Message<Ensemble>) -> Brief {
             count: notification.state as u32 | notification.vote.round << 8,
             lane: 0,
         },
-        M::FollowerInfo { .. } => of(Kind::FollowerInfo),
-        M::Refused => of(Kind::NotLeading),
-        M::LeaderInfo { .. } => of(Kind::LeaderInfo),
-        M::AckEpoch { .. } => of(Kind::AckEpoch),
-        M::Diff { .. } => of(Kind::Diff),
-        M::Trunc { .. } => of(Kind::Trunc),
-        M::Snap { .. } => of(Kind::Copy),
-        M::History(records) => Brief { count: records.len() as u32, ..of(Kind::History) },
-        M::NewLeader { .. } => of(Kind::NewLeader),
-        M::UpToDate => of(Kind::UpToDate),
-        M::Propose(record) => Brief { canary: is_probe(&record.txn), ..of(Kind::Propose) },
-        M::Ack(_) => of(Kind::Ack),
-        M::Commit(_) => of(Kind::Commit),
-        M::Designate(leader) => Brief { number: leader.number().into(), ..of(Kind::Designate) },
-        M::Ping => of(Kind::Heartbeat),
-        M::Pong(_) => of(Kind::HeartbeatReply),
-        M::Request(cmd) => Brief { canary: is_probe(cmd), ..of(Kind::Forward) },
-        M::SyncRequest(ctx) => Brief { number: *ctx as u32, ..of(Kind::SyncRequest) },
-        M::SyncReply(ctx) => Brief { number: *ctx as u32, ..of(Kind::SyncReply) },
+        M::FollowerInfo { .. } => summary(Kind::FollowerInfo),
+        M::Refused => summary(Kind::NotLeading),
+        M::LeaderInfo { .. } => summary(Kind::LeaderInfo),
+        M::AckEpoch { .. } => summary(Kind::AckEpoch),
+        M::Diff { .. } => summary(Kind::Diff),
+        M::Trunc { .. } => summary(Kind::Trunc),
+        M::Snap { .. } => summary(Kind::Copy),
+        M::History(records) => Brief { count: records.len() as u32, ..summary(Kind::History) },
+        M::NewLeader { .. } => summary(Kind::NewLeader),
+        M::UpToDate => summary(Kind::UpToDate),
+        M::Propose(record) => Brief { canary: is_probe(&record.txn), ..summary(Kind::Propose) },
+        M::Ack(_) => summary(Kind::Ack),
+        M::Commit(_) => summary(Kind::Commit),
+        M::Designate(leader) => Brief { number: leader.number().into(), ..summary(Kind::Designate) },
+        M::Ping => summary(Kind::Heartbeat),
+        M::Pong(_) => summary(Kind::HeartbeatReply),
+        M::Request(cmd) => Brief { canary: is_probe(cmd), ..summary(Kind::Forward) },
+        M::SyncRequest(ctx) => Brief { number: *ctx as u32, ..summary(Kind::SyncRequest) },
+        M::SyncReply(ctx) => Brief { number: *ctx as u32, ..summary(Kind::SyncReply) },
     }
 }
 
 pub(in crate::ha) fn registry_brief(message: &registry::Message) -> Brief {
     use registry::Message as M;
-    let of = |kind, number, count| Brief { kind, canary: false, epoch: 0, number, count, lane: 0 };
+    let summary = |kind, number, count| Brief { kind, canary: false, epoch: 0, number, count, lane: 0 };
     match message {
-        M::Watch { has, .. } => of(Kind::Watch, *has, 0),
-        M::Map(map) => of(Kind::Map, map.revision(), 0),
-        M::Fired { revision } => of(Kind::WatchFired, *revision, 0),
-        M::KeepAlive { round, claim, .. } => of(Kind::KeepAlive, *round, claim.map_or(0, |(_, lease)| lease)),
-        M::ForwardKeepAlive { round, claim, .. } => of(Kind::KeepAlive, *round, claim.1),
-        M::Kept { round } | M::ForwardKept { round, kept: true, .. } => of(Kind::Kept, *round, 0),
-        M::ForwardKept { claim, kept: false, .. } => of(Kind::ClaimGone, claim.1, 0),
-        M::Gone { lease } => of(Kind::ClaimGone, *lease, 0),
-        M::Order { order, .. } | M::ForwardOrder { order, .. } => command_brief(*order),
-        M::Ordered { outcome: Outcome::Done(revision), .. } => of(Kind::Ordered, *revision, 1),
-        M::Ordered { outcome: Outcome::Refused, .. } => of(Kind::Ordered, 0, 0),
-        M::Look { path, watch, .. } => of(Kind::Look, path.number().map_or(0, |number| number + 1), u32::from(*watch)),
-        M::Found { found, .. } => of(Kind::Found, found.children.len() as u32, u32::from(found.node.is_some())),
-        M::NodeFired { path, event } => {
-            of(Kind::NodeFired, path.number().map_or(0, |number| number + 1), *event as u32)
+        M::Watch { has, .. } => summary(Kind::Watch, *has, 0),
+        M::Map(map) => summary(Kind::Map, map.revision(), 0),
+        M::Fired { revision } => summary(Kind::WatchFired, *revision, 0),
+        M::KeepAlive { round, claim, .. } => summary(Kind::KeepAlive, *round, claim.map_or(0, |(_, lease)| lease)),
+        M::ForwardKeepAlive { round, claim, .. } => summary(Kind::KeepAlive, *round, claim.1),
+        M::Kept { round } | M::ForwardKept { round, kept: true, .. } => summary(Kind::Kept, *round, 0),
+        M::ForwardKept { claim, kept: false, .. } => summary(Kind::ClaimGone, claim.1, 0),
+        M::Gone { lease } => summary(Kind::ClaimGone, *lease, 0),
+        M::Order { order: command, .. } | M::ForwardOrder { order: command, .. } => command_brief(*command),
+        M::Ordered { outcome: Outcome::Done(revision), .. } => summary(Kind::Ordered, *revision, 1),
+        M::Ordered { outcome: Outcome::Refused, .. } => summary(Kind::Ordered, 0, 0),
+        M::Look { path, watch, .. } => {
+            summary(Kind::Look, path.number().map_or(0, |number| number + 1), u32::from(*watch))
         }
-        M::Unavailable => of(Kind::Unavailable, 0, 0),
-        M::TooNew => of(Kind::TooNew, 0, 0),
+        M::Found { found, .. } => summary(Kind::Found, found.children.len() as u32, u32::from(found.node.is_some())),
+        M::NodeFired { path, event } => {
+            summary(Kind::NodeFired, path.number().map_or(0, |number| number + 1), *event as u32)
+        }
+        M::Unavailable => summary(Kind::Unavailable, 0, 0),
+        M::TooNew => summary(Kind::TooNew, 0, 0),
     }
 }
 
 /// Summarizes a registry command: its token, its worker or shard, and its kind.
-fn command_brief(order: RegistryCommand) -> Brief {
-    let (epoch, number, count) = match order {
+fn command_brief(command: RegistryCommand) -> Brief {
+    let (epoch, number, count) = match command {
         RegistryCommand::Grant { worker, .. } => (0, worker, 1),
         RegistryCommand::Revoke { worker, lease } => (lease, worker, 2),
         RegistryCommand::Record { shard, token, .. } => (token, shard, 3),

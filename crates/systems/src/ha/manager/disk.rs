@@ -30,7 +30,7 @@ impl MemberDisk {
         let data = config.members();
         let entries = |index: usize| ensemble.logs.get(index).copied().unwrap_or(0);
         let longest = (0..data.len()).max_by_key(|index| (entries(*index), usize::MAX - index)).unwrap_or(0);
-        let began = !config.cold_start || entries(longest) > 0;
+        let has_first_term = !config.cold_start || entries(longest) > 0;
         let state = Rc::new(State::provision(config));
         match ensemble.protocol {
             _ if index >= usize::from(ensemble.founders) => {
@@ -41,15 +41,15 @@ impl MemberDisk {
                 let snapshot = raft::Snapshot { pos: raft::Pos::default(), members, state };
                 let mut disk = raft::Durable::new(members);
                 disk.log = raft::Log::from_snapshot(Rc::new(snapshot));
-                disk.term = u32::from(began);
-                disk.vote = began.then(|| data[longest]);
+                disk.term = u32::from(has_first_term);
+                disk.vote = has_first_term.then(|| data[longest]);
                 for _ in 0..entries(index) {
                     disk.log.push(raft::Entry { term: 1, payload: raft::Payload::Noop });
                 }
                 Self::Raft(disk)
             }
             Protocol::Zab(_) => {
-                let epoch = u32::from(began);
+                let epoch = u32::from(has_first_term);
                 let log = zab::TxnLog::from_snapshot(zab::Snapshot { state, ..zab::Snapshot::default() });
                 let mut disk = zab::Durable { accepted_epoch: epoch, current_epoch: epoch, log, ..Default::default() };
                 for counter in 1..=entries(index) {
@@ -67,24 +67,24 @@ impl MemberDisk {
     ///
     /// The server's previous disk may have held votes and acknowledgements that this one lacks. It therefore starts
     /// from the ensemble's current state: it follows no older leader, and votes for no candidate with a shorter log.
-    pub fn to_be_added(config: &Config, who: MachineId, standing: EnsembleStatus) -> Self {
+    pub fn to_be_added(config: &Config, server: MachineId, status: EnsembleStatus) -> Self {
         let state = Rc::new(State::provision(config));
         if let Some(Protocol::Zab(options)) = config.ensemble().map(|ensemble| ensemble.protocol) {
-            let bits = if standing.members == 0 { options.members.bits() } else { standing.members };
+            let bits = if status.members == 0 { options.members.bits() } else { status.members };
             let mut members = zab::Members::of_bits(bits);
-            members.remove(who);
+            members.remove(server);
             let others = zab::Configuration { version: zab::Zxid::ZERO, members };
             let configuration = (members != options.members).then_some(others);
             let snapshot = zab::Snapshot { zxid: zab::Zxid::ZERO, configuration, state };
             let log = zab::TxnLog::from_snapshot(snapshot);
-            return Self::Zab(zab::Durable { accepted_epoch: standing.epoch, log, ..Default::default() });
+            return Self::Zab(zab::Durable { accepted_epoch: status.epoch, log, ..Default::default() });
         }
         let (pos, members) = Default::default();
         let mut disk = raft::Durable::new(members);
         disk.log = raft::Log::from_snapshot(Rc::new(raft::Snapshot { pos, members, state }));
-        disk.floor = raft::Pos { term: standing.committed.epoch, index: standing.committed.index };
+        disk.floor = raft::Pos { term: status.committed.epoch, index: status.committed.index };
         // The server may already have voted in this term.
-        (disk.term, disk.vote) = (standing.epoch, (standing.epoch > 0).then_some(who));
+        (disk.term, disk.vote) = (status.epoch, (status.epoch > 0).then_some(server));
         Self::Raft(disk)
     }
 
@@ -117,8 +117,8 @@ impl MemberDisk {
     /// Shares memory with the equal parts of another disk's log, without changing the contents.
     pub fn share(&mut self, other: &Self) {
         match (self, other) {
-            (Self::Raft(mine), Self::Raft(theirs)) => mine.log.share(&theirs.log),
-            (Self::Zab(mine), Self::Zab(theirs)) => mine.log.share(&theirs.log),
+            (Self::Raft(own), Self::Raft(other_disk)) => own.log.share(&other_disk.log),
+            (Self::Zab(own), Self::Zab(other_disk)) => own.log.share(&other_disk.log),
             _ => {}
         }
     }

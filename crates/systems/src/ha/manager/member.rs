@@ -116,7 +116,7 @@ struct Leadership {
     handing_to: Option<MachineId>,
 }
 
-/// A request, and whom to answer.
+/// A request, and the client to reply to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct ClientRequest {
     from: MachineId,
@@ -278,9 +278,9 @@ impl Member {
 
     fn command(&mut self, now: LocalTime, command: Command, out: &mut Outbox<Ha>) {
         match command {
-            Command::AddMember(who) => self.change(now, Change::AddVoter(who), out),
-            Command::BeAdded(standing) => self.rejoin_empty(standing, out),
-            Command::RemoveMember(who) => self.change(now, Change::Remove(who), out),
+            Command::AddMember(server) => self.change(now, Change::AddVoter(server), out),
+            Command::BeAdded(status) => self.rejoin_empty(status, out),
+            Command::RemoveMember(server) => self.change(now, Change::Remove(server), out),
             Command::NoSpace(full) => self.quota_reached(full, out),
             Command::ForceNewCluster => self.force_new_cluster(out),
             Command::Promote => self.campaign(now, out),
@@ -300,9 +300,9 @@ impl Member {
     }
 
     /// Prepares a member whose disk was wiped to be added as a new server, with an empty disk.
-    fn rejoin_empty(&mut self, standing: EnsembleStatus, out: &mut Outbox<Ha>) {
+    fn rejoin_empty(&mut self, status: EnsembleStatus, out: &mut Outbox<Ha>) {
         if self.outside {
-            self.restart_with(MemberDisk::to_be_added(&self.config, self.me, standing), out);
+            self.restart_with(MemberDisk::to_be_added(&self.config, self.me, status), out);
         }
     }
 
@@ -343,7 +343,7 @@ impl Member {
         match &self.core {
             _ if self.outside => {}
             Core::Raft(core) => match core.change_refusal(now, self.me, change) {
-                Some(why) => out.note(Note::Raft(super::raft::Note::Refused { why })),
+                Some(reason) => out.note(Note::Raft(super::raft::Note::Refused { why: reason })),
                 None => self.step_raft(now, super::raft::Input::Change(change), None, out),
             },
             Core::Zab(_) => {
@@ -359,11 +359,11 @@ impl Member {
     fn propose_pending_change(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let (Core::Zab(core), Some(change)) = (&self.core, self.pending_change) else { return };
         let mut members = core.zab.voters().newest();
-        if let Change::Remove(who) = change {
-            members.remove(who);
+        if let Change::Remove(server) = change {
+            members.remove(server);
         } else {
-            let serves = |learner: &super::zab::Learner| learner.phase == super::zab::LearnerPhase::Serving;
-            if !core.zab.learners().any(|(id, learner)| id == change.server() && serves(learner)) {
+            let is_serving = |learner: &super::zab::Learner| learner.phase == super::zab::LearnerPhase::Serving;
+            if !core.zab.learners().any(|(id, learner)| id == change.server() && is_serving(learner)) {
                 return;
             }
             members.insert(change.server());
@@ -531,11 +531,11 @@ impl Member {
     }
 
     /// Gives up leadership and answers the pending writes. Returns whether the leader had been serving.
-    fn stop_leading(&mut self, why: StepDown, out: &mut Outbox<Ha>) -> bool {
+    fn stop_leading(&mut self, reason: StepDown, out: &mut Outbox<Ha>) -> bool {
         let Some(leadership) = self.leadership.take() else { return false };
         self.pending_change = None;
         if leadership.serves {
-            out.note(Note::SteppedDown { epoch: leadership.epoch, why });
+            out.note(Note::SteppedDown { epoch: leadership.epoch, why: reason });
         }
         self.fail_pending_writes(out);
         self.stop_lease_timers(out);

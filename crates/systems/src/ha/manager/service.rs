@@ -108,37 +108,37 @@ impl State {
     /// Applies the registry command at `pos`.
     pub fn carry_out(&mut self, pos: Pos, logged: LoggedCommand) -> Outcome {
         self.applied = pos.index;
-        if let RegistryCommand::Tree { by, op } = logged.order {
-            return self.change_tree(pos, by, op);
+        if let RegistryCommand::Tree { by: session, op } = logged.order {
+            return self.change_tree(pos, session, op);
         }
         let outcome = Rc::make_mut(&mut self.registry).apply_asked(logged.ask, logged.order, logged.ahead);
         let registry = &self.registry;
-        let lives = |(worker, lease): Session| registry.has_lease(worker, lease);
-        if self.tree.has_orphans(lives) {
-            Rc::make_mut(&mut self.tree).close_sessions(lives);
+        let is_alive = |(worker, lease): Session| registry.has_lease(worker, lease);
+        if self.tree.has_orphans(is_alive) {
+            Rc::make_mut(&mut self.tree).close_sessions(is_alive);
         }
         outcome
     }
 
     /// Applies a session's change to the tree. The reply carries the log index, so that the client avoids members that
     /// have applied less.
-    fn change_tree(&mut self, pos: Pos, by: Session, op: tree::Op) -> Outcome {
-        if !self.registry.has_lease(by.0, by.1) {
+    fn change_tree(&mut self, pos: Pos, session: Session, op: tree::Op) -> Outcome {
+        if !self.registry.has_lease(session.0, session.1) {
             return Outcome::Refused;
         }
-        match Rc::make_mut(&mut self.tree).apply(pos, by, op) {
+        match Rc::make_mut(&mut self.tree).apply(pos, session, op) {
             Ok(_) => Outcome::Done(pos.index),
             Err(_) => Outcome::Refused,
         }
     }
 
-    /// Applies the write at `pos`. With `once`, a request that was applied before is skipped.
-    pub fn apply(&mut self, pos: Pos, request: Option<RequestId>, op: Op, once: bool) -> Applied {
+    /// Applies the write at `pos`. With `is_idempotent`, a request that was applied before is skipped.
+    pub fn apply(&mut self, pos: Pos, request: Option<RequestId>, op: Op, is_idempotent: bool) -> Applied {
         self.applied = pos.index;
         let Some(id) = request else { return Applied { version: pos, before: None } };
         let seen = self.seen.get(usize::from(id.site)).filter(|_| !id.canary);
         let before = seen.and_then(|site| site.get(&id.ordinal)).copied();
-        if let (Some(first), true) = (before, once) {
+        if let (Some(first), true) = (before, is_idempotent) {
             return Applied { version: first, before };
         }
         self.versions[usize::from(op.key)] = pos;
@@ -172,9 +172,9 @@ impl State {
 mod tests {
     use super::*;
 
-    fn write(state: &mut State, index: u32, (ordinal, key): (u32, u8), once: bool) -> Applied {
+    fn write(state: &mut State, index: u32, (ordinal, key): (u32, u8), is_idempotent: bool) -> Applied {
         let request = Some(RequestId { site: 0, ordinal, canary: false });
-        state.apply(at(index), request, Op { kind: OpKind::Write, key }, once)
+        state.apply(at(index), request, Op { kind: OpKind::Write, key }, is_idempotent)
     }
 
     fn at(index: u32) -> Pos {
@@ -183,14 +183,17 @@ mod tests {
 
     #[test]
     fn a_retried_request_is_applied_twice_unless_it_is_idempotent() {
-        for once in [true, false] {
+        for is_idempotent in [true, false] {
             let mut state = State::default();
-            assert_eq!(write(&mut state, 1, (7, 3), once), Applied { version: at(1), before: None });
-            write(&mut state, 2, (8, 3), once);
-            let again = write(&mut state, 3, (7, 3), once);
-            assert_eq!(again.before, Some(at(1)));
+            assert_eq!(write(&mut state, 1, (7, 3), is_idempotent), Applied { version: at(1), before: None });
+            write(&mut state, 2, (8, 3), is_idempotent);
+            let retried = write(&mut state, 3, (7, 3), is_idempotent);
+            assert_eq!(retried.before, Some(at(1)));
             // Applied a second time, it would overwrite request 8.
-            assert_eq!((again.version, state.version(3)), if once { (at(1), at(2)) } else { (at(3), at(3)) });
+            assert_eq!(
+                (retried.version, state.version(3)),
+                if is_idempotent { (at(1), at(2)) } else { (at(3), at(3)) }
+            );
         }
     }
 

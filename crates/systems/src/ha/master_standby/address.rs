@@ -26,11 +26,12 @@ impl DataNode {
     pub(super) fn announce(&mut self, out: &mut Outbox<Ha>) {
         let State::Master(master) = &mut self.state else { return };
         let epoch = master.epoch;
-        let beat = self.config.nodes.detection.heartbeat_us;
-        let is_again_due = |us: Micros| master.round > 0 && u64::from(master.round).is_multiple_of(us.div_ceil(beat));
-        let again = self.config.nodes.announce_again_us.is_some_and(is_again_due);
+        let heartbeat_us = self.config.nodes.detection.heartbeat_us;
+        let is_refresh_due =
+            |us: Micros| master.round > 0 && u64::from(master.round).is_multiple_of(us.div_ceil(heartbeat_us));
+        let refresh = self.config.nodes.announce_again_us.is_some_and(is_refresh_due);
         match self.config.router {
-            Router::Vip if master.announcements > 0 || again => {
+            Router::Vip if master.announcements > 0 || refresh => {
                 master.announcements = master.announcements.saturating_sub(1);
                 for client in &self.config.layout.clients {
                     out.datagram(*client, Message::Announce { asked: false });

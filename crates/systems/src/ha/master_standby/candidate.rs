@@ -58,11 +58,11 @@ impl DataNode {
                 self.request_votes(now, self.waits_for_all, 0, out);
             }
             (State::Candidate(candidate), Decision::Alone { .. }) if candidate.pre => {
-                let everybody = (1 << self.config.layout.data.len()) - 1;
-                self.waits_for_all = candidate.logs != everybody;
+                let all_nodes = (1 << self.config.layout.data.len()) - 1;
+                self.waits_for_all = candidate.logs != all_nodes;
                 self.state = State::Standby;
-                let beat = self.config.nodes.detection.heartbeat_us;
-                let pause = if self.waits_for_all { beat } else { 0 };
+                let heartbeat_us = self.config.nodes.detection.heartbeat_us;
+                let pause = if self.waits_for_all { heartbeat_us } else { 0 };
                 out.set_timer(Timer::Canvass, pause, 2 * pause);
             }
             (State::Candidate(candidate), Decision::Alone { .. }) if !candidate.better => {
@@ -79,9 +79,9 @@ impl DataNode {
         let needed = if self.config.votes() { self.config.layout.majority() as u8 } else { 1 };
         let votes = candidate.votes.count_ones() as u8;
         out.note(Note::CanvassFailed { epoch: candidate.epoch, votes, needed });
-        let beat = self.config.nodes.detection.heartbeat_us;
+        let heartbeat_us = self.config.nodes.detection.heartbeat_us;
         self.voter.suspects = true;
-        out.set_timer(Timer::Canvass, beat, 2 * beat);
+        out.set_timer(Timer::Canvass, heartbeat_us, 2 * heartbeat_us);
     }
 
     /// Sends a vote request to every voter.
@@ -107,11 +107,11 @@ impl DataNode {
         for voter in self.other_voters() {
             out.datagram(voter, Message::Canvass { epoch, last, handover, pre });
         }
-        let beat = self.config.nodes.detection.heartbeat_us;
+        let heartbeat_us = self.config.nodes.detection.heartbeat_us;
         let (lo, hi) = match self.config.nodes.decision {
             Decision::Alone { canvass_us } => (canvass_us, canvass_us),
             Decision::Majority | Decision::Operator { .. } | Decision::Manager(_) | Decision::Sentinels(_) => {
-                (beat, beat + beat / 2)
+                (heartbeat_us, heartbeat_us + heartbeat_us / 2)
             }
         };
         out.set_timer(Timer::Canvass, lo, hi);
@@ -122,10 +122,10 @@ impl DataNode {
     /// at once). Without fencing the whole wait applies, as the skew time does in VRRP.
     fn end_election_if_complete(&self, out: &mut Outbox<Ha>) {
         let State::Candidate(candidate) = &self.state else { return };
-        let everybody = (1 << self.config.layout.data.len()) - 1;
+        let all_nodes = (1 << self.config.layout.data.len()) - 1;
         if self.config.duels()
             && self.voter.master_has_stopped()
-            && candidate.logs | u32::from(self.absent) == everybody
+            && candidate.logs | u32::from(self.absent) == all_nodes
         {
             out.set_timer(Timer::Canvass, 0, 0);
         }
@@ -159,49 +159,55 @@ impl DataNode {
         let busy =
             matches!(self.state, State::Master(_) | State::Promoting(_) | State::Fencing(_) | State::Restoring(..));
         // Extra entries on a node outside the agreed in-sync set were never acknowledged, so its log doesn't count.
-        let counts = !self.config.agrees_in_sync() || self.voter.in_sync.has(self.index);
+        let log_counts = !self.config.agrees_in_sync() || self.voter.in_sync.has(self.index);
         let yields = !self.config.is_candidate(self.index);
-        Respondent { last: counts.then(|| self.log.last()), busy, yields }
+        Respondent { last: log_counts.then(|| self.log.last()), busy, yields }
     }
 
     /// Returns how this node would answer a vote request now, for inspection.
-    pub fn would_say(&self, candidate: MachineId, ask: VoteRequest) -> Refusal {
-        self.voter.consider(&self.config, candidate, ask, self.respondent())
+    pub fn would_say(&self, candidate: MachineId, request: VoteRequest) -> Refusal {
+        self.voter.consider(&self.config, candidate, request, self.respondent())
     }
 
     /// Handles a vote request.
-    pub(super) fn on_vote_request(&mut self, now: LocalTime, from: MachineId, ask: VoteRequest, out: &mut Outbox<Ha>) {
-        self.newest_epoch = self.newest_epoch.max(ask.epoch);
+    pub(super) fn on_vote_request(
+        &mut self,
+        now: LocalTime,
+        from: MachineId,
+        request: VoteRequest,
+        out: &mut Outbox<Ha>,
+    ) {
+        self.newest_epoch = self.newest_epoch.max(request.epoch);
         if let Some(index) = self.config.layout.data_index(from) {
             self.absent &= !(1 << index);
         }
         let me = self.respondent();
-        self.voter.answer(&self.config, now, from, ask, me, &mut self.pending, out);
+        self.voter.answer(&self.config, now, from, request, me, &mut self.pending, out);
         if self.voter.chosen == Some(from) && matches!(self.state, State::Candidate(_)) {
             self.state = State::Standby; // it voted for the other candidate
         }
     }
 
-    pub(super) fn on_vote_reply(&mut self, now: LocalTime, from: MachineId, ballot: VoteReply, out: &mut Outbox<Ha>) {
-        let mine = self.log.last();
+    pub(super) fn on_vote_reply(&mut self, now: LocalTime, from: MachineId, reply: VoteReply, out: &mut Outbox<Ha>) {
+        let own_last = self.log.last();
         let State::Candidate(candidate) = &mut self.state else { return };
-        if candidate.epoch != ballot.epoch || candidate.pre != ballot.pre {
+        if candidate.epoch != reply.epoch || candidate.pre != reply.pre {
             return;
         }
-        self.voter.in_sync = self.voter.in_sync.max(ballot.in_sync);
+        self.voter.in_sync = self.voter.in_sync.max(reply.in_sync);
         // A voter that refuses may still have granted a lease, and a node that decides alone must wait for it to
         // expire.
-        if candidate.handover == 0 && (ballot.why == Refusal::None || !self.config.votes()) {
-            candidate.lease_left_us = candidate.lease_left_us.max(ballot.lease_left_us);
+        if candidate.handover == 0 && (reply.why == Refusal::None || !self.config.votes()) {
+            candidate.lease_left_us = candidate.lease_left_us.max(reply.lease_left_us);
         }
-        if let (Some(last), Some(index)) = (ballot.last, self.config.layout.data_index(from)) {
+        if let (Some(last), Some(index)) = (reply.last, self.config.layout.data_index(from)) {
             candidate.logs |= 1 << index;
-            candidate.better |= last > mine && self.config.is_candidate(index);
+            candidate.better |= last > own_last && self.config.is_candidate(index);
         }
-        match ballot.why {
+        match reply.why {
             Refusal::None => {
                 candidate.votes |= 1 << from.index();
-                candidate.rivals |= ballot.may_be_master;
+                candidate.rivals |= reply.may_be_master;
             }
             Refusal::AlreadyVoted | Refusal::NotInSync => candidate.better = true,
             Refusal::HearsMaster | Refusal::Leads | Refusal::Waits | Refusal::BehindMe | Refusal::Amnesia => {}
@@ -235,8 +241,8 @@ impl DataNode {
         let targets = if let State::Fencing(state) = &self.state { state.targets as u8 } else { 0 };
         let newest = self.newest_epoch.max(self.voter.epoch);
         out.datagram(operator, Message::Page { epoch, newest, last: self.log.last(), targets });
-        let beat = self.config.nodes.detection.heartbeat_us;
-        out.set_timer(Timer::Canvass, beat, beat);
+        let heartbeat_us = self.config.nodes.detection.heartbeat_us;
+        out.set_timer(Timer::Canvass, heartbeat_us, heartbeat_us);
     }
 
     /// Handles the operator's response to a page.

@@ -53,8 +53,8 @@ impl DataNode {
     }
 
     pub(super) fn other_holders(&self) -> Vec<MachineId> {
-        let held = |index: &usize| self.holders >> index & 1 == 1 && *index != self.index;
-        (0..self.config.layout.data.len()).filter(held).map(|index| self.config.layout.data[index]).collect()
+        let is_other_holder = |index: &usize| self.holders >> index & 1 == 1 && *index != self.index;
+        (0..self.config.layout.data.len()).filter(is_other_holder).map(|index| self.config.layout.data[index]).collect()
     }
 
     /// Performs a warm start: the shard's owner is already master, with its fencing token as the epoch.
@@ -69,13 +69,13 @@ impl DataNode {
         }
     }
 
-    /// Applies the shard's current registry record. `handed` means that the previous owner is alive and handed the
+    /// Applies the shard's current registry record. `handed_over` means that the previous owner is alive and handed the
     /// shard over. Bit *i* of `emptied` means that data node *i* has lost its disk since the last call.
     pub(in crate::ha) fn apply_shard_record(
         &mut self,
         now: LocalTime,
         shard: &Shard,
-        (handed, emptied): (bool, u8),
+        (handed_over, emptied): (bool, u8),
         out: &mut Outbox<Ha>,
     ) {
         self.holders = shard.holders;
@@ -113,7 +113,7 @@ impl DataNode {
             // which it may have written, so it hands over to itself to get a new one.
             self.handed_over = Some((shard.token, self.index as u8));
         } else if self.may_take_over(now) && master_epoch.is_none_or(|epoch| epoch < shard.token) {
-            self.take_over(now, shard.token, handed, out);
+            self.take_over(now, shard.token, handed_over, out);
         }
     }
 
@@ -132,8 +132,8 @@ impl DataNode {
     fn cancel_handover(&mut self, shard: &Shard) {
         let me = self.index as u8;
         let Some((epoch, to)) = self.handed_over else { return };
-        let whole = self.config.agrees_in_sync() && shard.is_held_by(to) && shard.in_sync.has(to.into());
-        if shard.owner == Some(me) && shard.token == epoch && shard.successor != Some(to) && !whole {
+        let is_in_sync = self.config.agrees_in_sync() && shard.is_held_by(to) && shard.in_sync.has(to.into());
+        if shard.owner == Some(me) && shard.token == epoch && shard.successor != Some(to) && !is_in_sync {
             self.handed_over = Some((epoch, me));
         }
     }
@@ -216,9 +216,9 @@ impl DataNode {
     /// Records that the worker's lease is valid until `until`.
     pub(in crate::ha) fn renewed(&mut self, now: LocalTime, until: LocalTime, out: &mut Outbox<Ha>) {
         self.lease_until = Some(until);
-        let heeds = self.config.checks_claims();
+        let enforces_lease = self.config.checks_claims();
         let State::Master(master) = &mut self.state else { return };
-        if heeds && master.lease_until.is_none_or(|old| until > old) {
+        if enforces_lease && master.lease_until.is_none_or(|old| until > old) {
             master.lease_until = Some(until);
             self.arm_lease_expiry(now, out);
             self.commit(now, out);
@@ -321,8 +321,8 @@ impl DataNode {
         attempt: u8,
         out: &mut Outbox<Ha>,
     ) -> bool {
-        let is_it = |(_, entry): &(Pos, &Entry)| entry.request == Some(id);
-        let Some(first) = self.log.entries().rev().find(is_it).map(|(pos, _)| pos) else { return false };
+        let is_same_request = |(_, entry): &(Pos, &Entry)| entry.request == Some(id);
+        let Some(first) = self.log.entries().rev().find(is_same_request).map(|(pos, _)| pos) else { return false };
         let is_idempotent = self.config.ensemble().is_some_and(|ensemble| ensemble.idempotence);
         let committed = self.committed;
         let State::Master(master) = &mut self.state else { return false };
@@ -333,10 +333,10 @@ impl DataNode {
             out.stream(from, Message::Response { id, attempt, answer: Answer::Done(first), epoch: master.epoch });
         } else {
             let waiting = Waiting { index: first.index, id, attempt, from };
-            let position = master.waiting.partition_point(|known| known.index <= first.index);
-            let alone = master.waiting.is_empty();
+            let position = master.waiting.partition_point(|queued| queued.index <= first.index);
+            let was_empty = master.waiting.is_empty();
             master.waiting.insert(position, waiting);
-            if alone {
+            if was_empty {
                 self.arm_degrade(false, out);
             }
         }

@@ -106,7 +106,8 @@ impl Peer {
     /// that points further back counts (etcd's `MaybeDecrTo`). The next heartbeat resets this, because the batches may
     /// have been silently ignored.
     pub(super) fn probes(&mut self, round: u32, index: u32) -> bool {
-        let is_new = self.probed.is_none_or(|(then, behind)| then != round || index < behind);
+        let is_new =
+            self.probed.is_none_or(|(probed_round, probed_index)| probed_round != round || index < probed_index);
         if is_new {
             self.probed = Some((round, index));
         }
@@ -186,8 +187,8 @@ impl DataNode {
         }
         if !first_epoch {
             // Append a no-op to open the epoch, so that logs of older epochs differ from here on.
-            let open = Op { kind: OpKind::Read, key: 0 };
-            self.write_log(base.index, [Entry { epoch, request: None, op: open }].into(), out);
+            let no_op = Op { kind: OpKind::Read, key: 0 };
+            self.write_log(base.index, [Entry { epoch, request: None, op: no_op }].into(), out);
             self.store(out);
             self.propose_initial_in_sync(now, out);
             self.exclude_absent(now, out);
@@ -195,8 +196,8 @@ impl DataNode {
         self.announce(out);
         if first_epoch {
             // Warm start: offset the heartbeats from the whole seconds at which scenarios inject faults.
-            let beat = self.config.nodes.detection.heartbeat_us;
-            out.set_timer(Timer::Heartbeat, 1, beat / 8);
+            let heartbeat_us = self.config.nodes.detection.heartbeat_us;
+            out.set_timer(Timer::Heartbeat, 1, heartbeat_us / 8);
         } else {
             self.heartbeat_timer(now, out);
         }
@@ -218,8 +219,8 @@ impl DataNode {
         for voter in self.other_voters() {
             out.datagram(voter, Message::Heartbeat { epoch, round, last, committed, open: true });
         }
-        let beat = self.config.nodes.detection.heartbeat_us;
-        out.set_timer(Timer::Heartbeat, beat, beat);
+        let heartbeat_us = self.config.nodes.detection.heartbeat_us;
+        out.set_timer(Timer::Heartbeat, heartbeat_us, heartbeat_us);
         let State::Master(master) = &mut self.state else { return };
         if leased {
             if master.rounds.len() == LEASE_ROUNDS {
@@ -231,7 +232,7 @@ impl DataNode {
             self.announce(out);
         }
         if fence_each_other {
-            self.watch_standbys(now, out);
+            self.schedule_standby_fencing(now, out);
         }
         self.count_standbys(now, out);
         self.resend_in_sync(out);
@@ -277,8 +278,8 @@ impl DataNode {
             let until = sent_at.after(lease.length_us);
             if master.lease_until.is_none_or(|old| until > old) {
                 master.lease_until = Some(until);
-                let left = until.since(now);
-                out.set_timer(Timer::Lease, left, left);
+                let left_us = until.since(now);
+                out.set_timer(Timer::Lease, left_us, left_us);
             }
             master.rounds.retain(|(number, ..)| *number > round);
             self.commit(now, out);
@@ -357,9 +358,9 @@ impl DataNode {
     /// may have been lost with a connection.
     fn resend_in_sync(&self, out: &mut Outbox<Ha>) {
         let State::Master(master) = &self.state else { return };
-        let Some((set, who)) = master.proposed else { return };
+        let Some((set, recorded_by)) = master.proposed else { return };
         if master.round % PROPOSAL_RETRY_BEATS == 0 {
-            for recorder in self.recorders().into_iter().filter(|recorder| who >> recorder.index() & 1 == 0) {
+            for recorder in self.recorders().into_iter().filter(|recorder| recorded_by >> recorder.index() & 1 == 0) {
                 out.stream(recorder, Message::SetInSync { epoch: set.epoch, set });
             }
         }
@@ -391,14 +392,14 @@ impl DataNode {
         let decision = &self.config.nodes.decision;
         let operator = self.config.layout.operator;
         let State::Master(master) = &mut self.state else { return };
-        let Some((proposed, who)) = &mut master.proposed else { return };
+        let Some((proposed, recorded_by)) = &mut master.proposed else { return };
         if master.epoch != epoch || *proposed != set {
             return;
         }
-        *who |= 1 << from.index();
+        *recorded_by |= 1 << from.index();
         let enough = match decision {
-            Decision::Majority => who.count_ones() >= majority,
-            Decision::Operator { .. } => operator.is_some_and(|operator| *who >> operator.index() & 1 == 1),
+            Decision::Majority => recorded_by.count_ones() >= majority,
+            Decision::Operator { .. } => operator.is_some_and(|operator| *recorded_by >> operator.index() & 1 == 1),
             Decision::Alone { .. } | Decision::Sentinels(_) => true,
             Decision::Manager(_) => false,
         };
@@ -413,12 +414,12 @@ impl DataNode {
             master.in_sync = set;
             master.proposed = None;
             out.note(Note::InSyncSet { set });
-            let lone = set.members.is_power_of_two();
+            let is_alone = set.members.is_power_of_two();
             let degrades = matches!(self.config.nodes.replication.fallback, Fallback::Degrade { .. });
-            if lone && degrades && !master.degraded {
+            if is_alone && degrades && !master.degraded {
                 master.degraded = true;
                 out.note(Note::Degraded { on: true, needed: 1 });
-            } else if !lone && master.degraded {
+            } else if !is_alone && master.degraded {
                 master.degraded = false;
                 out.note(Note::Degraded { on: false, needed: 1 });
             }
@@ -445,9 +446,9 @@ impl DataNode {
             }
             ReplicationMode::Sync => {
                 master.joining = 0; // stop waiting for joining standbys that delay writes
-                let keeps = |index: usize| index == me || master.peers[index].has >= oldest;
+                let is_caught_up = |index: usize| index == me || master.peers[index].has >= oldest;
                 let members = master.in_sync.members;
-                let kept = (0..master.peers.len()).filter(|i| members >> i & 1 == 1 && keeps(*i));
+                let kept = (0..master.peers.len()).filter(|i| members >> i & 1 == 1 && is_caught_up(*i));
                 let kept = kept.fold(0_u8, |set, index| set | 1 << index);
                 // In strict mode a master that is alone blocks writes anyway. Keep the others in the set: they have
                 // every acknowledged write and should stay eligible.
@@ -463,14 +464,14 @@ impl DataNode {
     }
 
     /// Sets the replication timeout, after which the master stops waiting for unresponsive standbys.
-    pub(super) fn arm_degrade(&mut self, again: bool, out: &mut Outbox<Ha>) {
+    pub(super) fn arm_degrade(&mut self, is_restart: bool, out: &mut Outbox<Ha>) {
         let timeout_us = match self.config.write_quorum().timeout() {
             None => return,
             Some(ReplicationTimeout::After(after_us)) => after_us,
             Some(ReplicationTimeout::Detector) => self.silence_limit_us(),
         };
         let State::Master(master) = &self.state else { return };
-        if again && master.waiting.is_empty() {
+        if is_restart && master.waiting.is_empty() {
             out.cancel_timer(Timer::Degrade);
         } else {
             out.set_timer(Timer::Degrade, timeout_us, timeout_us);
@@ -505,8 +506,8 @@ impl DataNode {
         let index = self.config.layout.data_index(to).expect("the target was checked when the switchover began");
         let peer = master.peers[index];
         let eligible = !self.config.agrees_in_sync() || master.in_sync.has(index);
-        let has = if self.storage().is_some() { master.stored.has } else { peer.has };
-        if eligible && peer.linked && has == last.index && master.waiting.is_empty() {
+        let replicated = if self.storage().is_some() { master.stored.has } else { peer.has };
+        if eligible && peer.linked && replicated == last.index && master.waiting.is_empty() {
             let epoch = master.epoch;
             if self.is_managed() {
                 self.handed_over = Some((epoch, index as u8));
@@ -549,7 +550,7 @@ impl DataNode {
 
     // ---- mutual fencing --------------------------------------------------------------------------------
 
-    fn watch_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    fn schedule_standby_fencing(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let limit = self.silence_limit_us();
         let stagger = self.config.nodes.fencing.stonith.map_or(0, |stonith| stonith.stagger_us);
         let State::Master(master) = &self.state else { return };

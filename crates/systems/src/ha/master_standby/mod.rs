@@ -141,7 +141,7 @@ impl DataNode {
     pub(super) fn new(config: Rc<Config>, me: MachineId, index: usize, durable: &Durable) -> Self {
         let log = durable.log.clone();
         let last = log.last();
-        let all = ((1_u16 << config.layout.data.len()) - 1) as u8;
+        let all_nodes = ((1_u16 << config.layout.data.len()) - 1) as u8;
         Self {
             config,
             me,
@@ -165,7 +165,7 @@ impl DataNode {
             read_only: false,
             pending: PendingWrites::default(),
             refused: None,
-            holders: all,
+            holders: all_nodes,
             lease_until: None,
             handed_over: None,
             stopping: false,
@@ -218,7 +218,7 @@ impl DataNode {
             return;
         }
         self.waits_for_all =
-            self.config.duels() && self.config.nodes.fencing.stonith.is_some_and(|how| how.wait_for_all);
+            self.config.duels() && self.config.nodes.fencing.stonith.is_some_and(|stonith| stonith.wait_for_all);
         if !first {
             self.voter.forget_grant(&self.config, now);
         }
@@ -263,8 +263,8 @@ impl DataNode {
             }
             Message::Ballot { epoch, pre, why, promised, last, lease_left_us, in_sync, may_be_master } => {
                 self.newest_epoch = self.newest_epoch.max(promised);
-                let ballot = candidate::VoteReply { epoch, pre, why, last, lease_left_us, in_sync, may_be_master };
-                self.on_vote_reply(now, from, ballot, out);
+                let reply = candidate::VoteReply { epoch, pre, why, last, lease_left_us, in_sync, may_be_master };
+                self.on_vote_reply(now, from, reply, out);
             }
             Message::SetInSync { epoch, set } => self.voter.record(from, epoch, set, &mut self.pending, out),
             Message::InSyncRecorded { epoch, set } => self.in_sync_recorded(now, from, epoch, set, out),
@@ -351,8 +351,8 @@ impl DataNode {
     }
 
     fn synced(&mut self, now: LocalTime, ticket: Ticket, out: &mut Outbox<Ha>) {
-        while let Some(safe) = self.pending.synced(ticket) {
-            match safe {
+        while let Some(action) = self.pending.synced(ticket) {
+            match action {
                 AfterSync::Log(upto) => self.log_synced(now, upto, out),
                 AfterSync::Recovered(upto) => {
                     self.log_synced(now, upto, out);
@@ -379,8 +379,8 @@ impl DataNode {
 
     /// Returns the last index that may be compacted: committed, on disk, and matching the master's log.
     fn compactable(&self) -> u32 {
-        let safe = self.committed.min(self.synced);
-        if self.as_master().is_some() { safe } else { safe.min(self.matched) }
+        let durable = self.committed.min(self.synced);
+        if self.as_master().is_some() { durable } else { durable.min(self.matched) }
     }
 
     /// Sends a reply that was waiting for the disk. The log may since have been truncated, or a write may have failed,

@@ -65,9 +65,9 @@ impl DataNode {
     ) {
         let (answered, rivals) = match &self.state {
             State::Candidate(candidate) => {
-                let agree = |index: usize| candidate.votes >> self.config.layout.data[index].index() & 1 == 1;
+                let has_voted = |index: usize| candidate.votes >> self.config.layout.data[index].index() & 1 == 1;
                 let rivals = (0..self.config.layout.data.len())
-                    .filter(|index| candidate.rivals >> index & 1 == 1 && *index != self.index && !agree(*index));
+                    .filter(|index| candidate.rivals >> index & 1 == 1 && *index != self.index && !has_voted(*index));
                 (candidate.logs, Some(rivals.fold(0, |set, index| set | 1 << index)))
             }
             _ => (1 << self.index, None),
@@ -126,8 +126,8 @@ impl DataNode {
         for voter in self.other_voters() {
             out.datagram(voter, Message::Heartbeat { epoch, round: 0, last, committed, open: false });
         }
-        let beat = self.config.nodes.detection.heartbeat_us;
-        out.set_timer(Timer::Heartbeat, beat, beat);
+        let heartbeat_us = self.config.nodes.detection.heartbeat_us;
+        out.set_timer(Timer::Heartbeat, heartbeat_us, heartbeat_us);
         self.retry_mount(out);
     }
 

@@ -186,8 +186,8 @@ impl DataNode {
         if Some(from) == self.storage() {
             self.refused_by_storage(epoch, out);
         }
-        let Some(mine) = self.as_master().map(|master| master.epoch) else { return };
-        if epoch > mine {
+        let Some(own_epoch) = self.as_master().map(|master| master.epoch) else { return };
+        if epoch > own_epoch {
             if self.config.nodes.fencing.epochs || self.is_managed() {
                 self.step_down(now, StepDown::NewerEpoch, out);
             } else if self.owner(epoch) > self.index {
@@ -195,7 +195,7 @@ impl DataNode {
             } else {
                 self.step_down(now, StepDown::Outranked, out);
             }
-        } else if epoch == mine
+        } else if epoch == own_epoch
             && let Some(index) = self.config.layout.data_index(from)
         {
             if let State::Master(master) = &mut self.state {
@@ -301,17 +301,17 @@ impl DataNode {
     /// Checks whether enough standbys are connected to accept writes (`min-replicas-to-write`). Runs on each heartbeat;
     /// Redis does it once a second.
     pub(super) fn count_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let Some(MinReplicas { to_write: least, max_lag_us }) = self.config.min_replicas() else { return };
+        let Some(MinReplicas { to_write: min_standbys, max_lag_us }) = self.config.min_replicas() else { return };
         let has_sentinels = self.has_sentinels();
         let State::Master(master) = &mut self.state else { return };
         if master.epoch == 1 && master.round == 1 && !has_sentinels {
             return; // warm start: the standbys are still connecting
         }
         // A standby in a full resync doesn't count yet.
-        let copies = |peer: &Peer| self.config.nodes.copy_us > 0 && peer.behind_us.is_none();
-        let is_near = |peer: &&Peer| peer.linked && now.since(peer.heard_at) <= max_lag_us && !copies(peer);
-        let near = master.peers.iter().filter(is_near).count();
-        let short_of_standbys = near < usize::from(least);
+        let is_resyncing = |peer: &Peer| self.config.nodes.copy_us > 0 && peer.behind_us.is_none();
+        let is_connected = |peer: &&Peer| peer.linked && now.since(peer.heard_at) <= max_lag_us && !is_resyncing(peer);
+        let connected = master.peers.iter().filter(is_connected).count();
+        let short_of_standbys = connected < usize::from(min_standbys);
         if std::mem::replace(&mut master.short_of_standbys, short_of_standbys) != short_of_standbys {
             out.note(Note::ShortOfStandbys { on: short_of_standbys });
         }

@@ -31,8 +31,8 @@ impl DataNode {
     /// Starts a full resync if necessary. Returns true while it is in progress, when other data from the master is
     /// useless.
     pub(super) fn resync_if_needed(&mut self, master: MachineId, out: &mut Outbox<Ha>) -> bool {
-        let takes_us = self.config.nodes.copy_us;
-        if takes_us == 0 || self.rebuild == Rebuild::Done {
+        let copy_us = self.config.nodes.copy_us;
+        if copy_us == 0 || self.rebuild == Rebuild::Done {
             return false;
         }
         if self.rebuild == Rebuild::None {
@@ -40,8 +40,8 @@ impl DataNode {
         }
         if self.rebuild != Rebuild::UnderWay {
             self.rebuild = Rebuild::UnderWay;
-            out.note(Note::Copying { from: master, takes_us });
-            out.set_timer(Timer::Restore, takes_us, takes_us);
+            out.note(Note::Copying { from: master, takes_us: copy_us });
+            out.set_timer(Timer::Restore, copy_us, copy_us);
         }
         true
     }

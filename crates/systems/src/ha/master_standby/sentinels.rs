@@ -61,7 +61,7 @@ impl DataNode {
             SentinelMessage::ReplicaOf { master: Some(master), epoch } if master != self.me => {
                 self.replicate(now, master, epoch, out);
             }
-            // It is already carrying out an earlier order.
+            // The node is already being promoted by an earlier command.
             SentinelMessage::ReplicaOf { master: None, .. }
                 if matches!(self.state, State::Promoting(_)) && self.voter.master.is_some() => {}
             // Sentinels may choose an old master that has restarted and was never made a replica. Redis has nothing to do

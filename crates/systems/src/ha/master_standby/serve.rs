@@ -57,8 +57,8 @@ impl DataNode {
         epoch: u32,
         out: &mut Outbox<Ha>,
     ) -> Option<Answer> {
-        if let Some(mine) = self.as_master().map(|master| master.epoch) {
-            if self.config.nodes.fencing.epochs && epoch > mine {
+        if let Some(own_epoch) = self.as_master().map(|master| master.epoch) {
+            if self.config.nodes.fencing.epochs && epoch > own_epoch {
                 // The client has seen a newer master.
                 self.newest_epoch = self.newest_epoch.max(epoch);
                 self.step_down(now, StepDown::NewerEpoch, out);

@@ -53,8 +53,8 @@ impl DataNode {
             promotion.stage = Stage::Reading;
             let epoch = promotion.epoch;
             out.stream(storage, Message::Mount { epoch });
-            let beat = self.config.nodes.detection.heartbeat_us;
-            out.set_timer(Timer::Heartbeat, beat, beat);
+            let heartbeat_us = self.config.nodes.detection.heartbeat_us;
+            out.set_timer(Timer::Heartbeat, heartbeat_us, heartbeat_us);
         }
     }
 

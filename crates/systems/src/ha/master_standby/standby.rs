@@ -108,15 +108,15 @@ impl DataNode {
         &mut self,
         from: MachineId,
         epoch: u32,
-        what: Stale,
+        stale: Stale,
         out: &mut Outbox<Ha>,
     ) -> bool {
         let newest = self.voter.epoch;
         if !self.config.nodes.fencing.epochs || epoch >= newest {
             return false;
         }
-        if self.refused.replace((from, epoch, what)) != Some((from, epoch, what)) {
-            out.note(Note::StaleRefused { from, epoch, newest, what });
+        if self.refused.replace((from, epoch, stale)) != Some((from, epoch, stale)) {
+            out.note(Note::StaleRefused { from, epoch, newest, what: stale });
         }
         out.datagram(from, Message::AppendRefused { epoch: newest, last: self.log.last(), base: 0 });
         true
@@ -130,8 +130,8 @@ impl DataNode {
         for timer in [Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat] {
             out.cancel_timer(timer);
         }
-        let new = self.voter.hear(&self.config, now, master, epoch, &mut self.pending, out);
-        if new {
+        let is_new_master = self.voter.hear(&self.config, now, master, epoch, &mut self.pending, out);
+        if is_new_master {
             self.abort_resync();
             self.absent = 0; // only the master sees which nodes return
             self.linked = false;
@@ -176,11 +176,11 @@ impl DataNode {
                     out.note(Note::WaitsForAll);
                 }
                 // The most preferred remaining node goes first. Redis Cluster also delays by rank.
-                let beat = self.config.nodes.detection.heartbeat_us;
+                let heartbeat_us = self.config.nodes.detection.heartbeat_us;
                 let data = &self.config.layout.data;
                 let rank = data[..self.index].iter().filter(|node| Some(**node) != self.voter.master).count() as u64;
-                let jitter = if self.voter.master_has_stopped() { 0 } else { beat / 8 };
-                out.set_timer(Timer::Canvass, rank * beat / 2, rank * beat / 2 + jitter);
+                let jitter = if self.voter.master_has_stopped() { 0 } else { heartbeat_us / 8 };
+                out.set_timer(Timer::Canvass, rank * heartbeat_us / 2, rank * heartbeat_us / 2 + jitter);
             }
         }
     }
@@ -205,13 +205,13 @@ impl DataNode {
             return; // the full copy includes these entries
         }
         let base = self.log.base();
-        let agrees = if before.index >= base.index {
+        let logs_match = if before.index >= base.index {
             self.log.pos(before.index) == Some(before)
         } else {
             // The last compacted entry must match the incoming one, or the logs have diverged.
             entries.get((base.index - before.index - 1) as usize).is_none_or(|entry| entry.epoch == base.epoch)
         };
-        if !agrees {
+        if !logs_match {
             let last = self.conflict_hint(before);
             return out.stream(from, Message::AppendRefused { epoch, last, base: base.index });
         }
@@ -226,13 +226,13 @@ impl DataNode {
         let upto = before.index + entries.len() as u32;
         let is_empty = self.log.last_index() == 0 && !self.voter.remembers;
         let has_diverged = self.log.last_index() > before.index + known as u32;
-        let is_needed = known < entries.len() && (is_empty || has_diverged);
-        if (is_needed || self.is_outdated()) && self.resync_if_needed(from, out) {
+        let needs_resync = known < entries.len() && (is_empty || has_diverged);
+        if (needs_resync || self.is_outdated()) && self.resync_if_needed(from, out) {
             return;
         }
         if known < entries.len() {
-            let fresh = if known == 0 { Rc::clone(entries) } else { entries[known..].into() };
-            self.write_log(before.index + known as u32, fresh, out);
+            let new_entries = if known == 0 { Rc::clone(entries) } else { entries[known..].into() };
+            self.write_log(before.index + known as u32, new_entries, out);
         }
         if self.is_outdated() {
             out.note(Note::Copied { pos: self.log.last() });
@@ -257,11 +257,11 @@ impl DataNode {
     fn conflict_hint(&self, before: Pos) -> Pos {
         match self.log.pos(before.index) {
             None => self.log.last(),
-            Some(mine) if mine.epoch <= before.epoch => mine,
-            Some(mine) => (self.log.base_index()..before.index)
+            Some(local) if local.epoch <= before.epoch => local,
+            Some(local) => (self.log.base_index()..before.index)
                 .rev()
                 .filter_map(|index| self.log.pos(index))
-                .find(|pos| pos.epoch < mine.epoch)
+                .find(|pos| pos.epoch < local.epoch)
                 .unwrap_or(self.log.base()),
         }
     }
@@ -324,15 +324,15 @@ impl DataNode {
             return;
         }
         let other_index = self.config.layout.data_index(other).expect("only data nodes are masters");
-        let mine = self.voter.epoch;
+        let own_epoch = self.voter.epoch;
         if other_index > self.index {
             self.resolve_by_priority(now, epoch, out);
-        } else if epoch > mine {
+        } else if epoch > own_epoch {
             self.step_down(now, StepDown::Outranked, out);
             self.heard_from_master(now, other, epoch, out);
         } else {
             // The other master wins, but must start an epoch newer than this node's, or no other node would follow it.
-            out.datagram(other, Message::AppendRefused { epoch: mine, last: self.log.last(), base: 0 });
+            out.datagram(other, Message::AppendRefused { epoch: own_epoch, last: self.log.last(), base: 0 });
             self.step_down(now, StepDown::Outranked, out);
         }
     }

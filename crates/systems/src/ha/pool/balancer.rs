@@ -101,8 +101,8 @@ impl Backend {
     }
 
     /// Whether the worker gets new requests. In panic mode, only draining excludes it.
-    fn takes_requests(&self, panics: bool) -> bool {
-        self.is_in() || panics && !self.draining
+    fn takes_requests(&self, panic_mode: bool) -> bool {
+        self.is_in() || panic_mode && !self.draining
     }
 
     /// Returns the worker's current share of its full weight, in thousandths. It is below 1000 during slow start.
@@ -203,11 +203,13 @@ impl Balancer {
             Message::Response { id, attempt, answer, .. } => {
                 let Some(index) = self.config.layout.data_index(from) else { return };
                 self.backends[index].link.responded();
-                let is_it = |slot: &Option<Forwarded>| {
-                    slot.is_some_and(|one| (one.id, one.attempt) == (id, attempt) && one.is_at(index))
+                let is_match = |slot: &Option<Forwarded>| {
+                    slot.is_some_and(|forwarded| {
+                        (forwarded.id, forwarded.attempt) == (id, attempt) && forwarded.is_at(index)
+                    })
                 };
                 // A response that arrives after its timeout is dropped.
-                if let Some(slot) = self.slots.iter().position(is_it) {
+                if let Some(slot) = self.slots.iter().position(is_match) {
                     self.attempt_ended(now, slot, answer, out);
                 }
             }
@@ -248,20 +250,21 @@ impl Balancer {
     /// out, the checks themselves may be at fault.
     fn update_panic_mode(&mut self, out: &mut Outbox<Ha>) {
         let threshold = options(&self.config).panic_permille as usize;
-        let there = || self.backends.iter().filter(|backend| !backend.draining);
-        let panics = there().filter(|backend| backend.is_in()).count() * 1_000 < there().count() * threshold;
-        if std::mem::replace(&mut self.panic_mode, panics) != panics {
-            out.note(Note::Panics { on: panics });
+        let not_draining = || self.backends.iter().filter(|backend| !backend.draining);
+        let panic_mode =
+            not_draining().filter(|backend| backend.is_in()).count() * 1_000 < not_draining().count() * threshold;
+        if std::mem::replace(&mut self.panic_mode, panic_mode) != panic_mode {
+            out.note(Note::Panics { on: panic_mode });
         }
     }
 
     /// Records the result of a user request. Enough consecutive failures eject the worker, within the limit on
     /// ejections.
-    fn record_result(&mut self, index: usize, done: bool, out: &mut Outbox<Ha>) {
+    fn record_result(&mut self, index: usize, succeeded: bool, out: &mut Outbox<Ha>) {
         let Some(ejection) = options(&self.config).ejection else { return };
-        let out_already = self.backends.iter().filter(|backend| backend.outlier.is_out()).count();
-        let has_room = out_already < most_ejected(self.backends.len(), ejection);
-        if let Some((failures, for_us)) = self.backends[index].outlier.record(done, has_room, ejection) {
+        let ejected = self.backends.iter().filter(|backend| backend.outlier.is_out()).count();
+        let has_room = ejected < most_ejected(self.backends.len(), ejection);
+        if let Some((failures, for_us)) = self.backends[index].outlier.record(succeeded, has_room, ejection) {
             out.note(Note::Ejected { node: self.config.layout.data[index], failures, for_us });
             out.set_timer(Timer::Ejection(index as u8), for_us, for_us);
             self.update_panic_mode(out);
@@ -326,7 +329,7 @@ impl Balancer {
             out.note(Note::RetriesStopped { on: false });
         }
         let link = Link::default();
-        let one =
+        let forwarded =
             Forwarded { client, id, attempt, op, at: 0, delayed: false, tries: 0, tried: 0, unknown: false, link };
         let slot = match self.slots.iter().position(Option::is_none) {
             Some(slot) => slot,
@@ -336,13 +339,13 @@ impl Balancer {
             }
             None => return out.stream(client, Message::Response { id, attempt, answer: Answer::Failed, epoch: 0 }),
         };
-        self.slots[slot] = Some(one);
-        let picked = self.pick(now, &one);
+        self.slots[slot] = Some(forwarded);
+        let picked = self.pick(now, &forwarded);
         self.send(slot, picked, out);
     }
 
     /// Picks an available worker that has not been tried yet.
-    fn pick(&mut self, now: LocalTime, one: &Forwarded) -> Option<u8> {
+    fn pick(&mut self, now: LocalTime, forwarded: &Forwarded) -> Option<u8> {
         let BalancerConfig { strategy, weights, slow_start_us, .. } = options(&self.config);
         let mut candidates = Vec::with_capacity(self.backends.len());
         for (index, backend) in (0_u8..).zip(&mut self.backends) {
@@ -350,20 +353,24 @@ impl Balancer {
             if share == 1_000 {
                 backend.warming_since = None;
             }
-            if backend.takes_requests(self.panic_mode) && one.tried >> index & 1 == 0 {
-                let own = if *strategy == Strategy::Weighted { weights.get(usize::from(index)) } else { None };
-                let weight_milli = own.map_or(share, |own| own.saturating_mul(share)).max(1);
+            if backend.takes_requests(self.panic_mode) && forwarded.tried >> index & 1 == 0 {
+                let weight = if *strategy == Strategy::Weighted { weights.get(usize::from(index)) } else { None };
+                let weight_milli = weight.map_or(share, |weight| weight.saturating_mul(share)).max(1);
                 candidates.push(Candidate { index, weight_milli, active: backend.active[0] });
             }
         }
         // Probes cycle through all keys, whereas a user request has its own.
-        let key = if one.id.canary { u64::from(one.id.ordinal) % (KEYS as u64 - 1) } else { one.op.key.into() };
-        let mut rng = attempt_rng(self.config.seed, one.id, one.attempt, one.tries.into());
-        self.pickers[usize::from(one.id.canary)].pick(&candidates, key, &mut rng)
+        let key = if forwarded.id.canary {
+            u64::from(forwarded.id.ordinal) % (KEYS as u64 - 1)
+        } else {
+            forwarded.op.key.into()
+        };
+        let mut rng = attempt_rng(self.config.seed, forwarded.id, forwarded.attempt, forwarded.tries.into());
+        self.pickers[usize::from(forwarded.id.canary)].pick(&candidates, key, &mut rng)
     }
 
     fn send(&mut self, slot: usize, to: Option<u8>, out: &mut Outbox<Ha>) {
-        let Some(one) = &mut self.slots[slot] else { return };
+        let Some(forwarded) = &mut self.slots[slot] else { return };
         let Some(to) = to else {
             // No worker is available, so fail at once, as HAProxy does with a 503.
             if !std::mem::replace(&mut self.no_worker_available, true) {
@@ -373,11 +380,11 @@ impl Balancer {
         };
         self.no_worker_available = false;
         let index = usize::from(to);
-        (one.at, one.delayed) = (to, false);
-        one.tries += 1;
-        one.tried |= 1 << to;
-        one.link = self.backends[index].link;
-        let Forwarded { id, attempt, op, .. } = *one;
+        (forwarded.at, forwarded.delayed) = (to, false);
+        forwarded.tries += 1;
+        forwarded.tried |= 1 << to;
+        forwarded.link = self.backends[index].link;
+        let Forwarded { id, attempt, op, .. } = *forwarded;
         self.backends[index].active[usize::from(id.canary)] += 1;
         self.sending += u32::from(!id.canary);
         out.stream(self.config.layout.data[index], Message::Request { id, attempt, op, epoch: 0 });
@@ -386,17 +393,17 @@ impl Balancer {
     }
 
     fn timed_out(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
-        let Some(one) = self.slots[slot] else { return };
-        let index = usize::from(one.at);
+        let Some(forwarded) = self.slots[slot] else { return };
+        let index = usize::from(forwarded.at);
         // If nothing has arrived on the connection since the request was sent, the worker may be dead.
         let link = &mut self.backends[index].link;
-        if link.is_silent_since(one.link) {
+        if link.is_silent_since(forwarded.link) {
             link.closed();
             out.close(self.config.layout.data[index]);
         }
         // Only a balancer that retries by the kind of failure tells a connect timeout from a response timeout.
         let by_kind = options(&self.config).retries.is_some_and(|retries| retries.only_failed_connections);
-        let answer = if by_kind && link.never_connected(one.link) { Answer::Refused } else { Answer::Unknown };
+        let answer = if by_kind && link.never_connected(forwarded.link) { Answer::Refused } else { Answer::Unknown };
         self.attempt_ended(now, slot, answer, out);
     }
 
@@ -409,8 +416,9 @@ impl Balancer {
         let link = self.backends[index].link;
         self.backends[index].link.closed();
         for slot in 0..self.slots.len() {
-            if let Some(one) = self.slots[slot].filter(|one| one.is_at(index)) {
-                let answer = if refused && link.refusal_covers(one.link) { Answer::Refused } else { Answer::Unknown };
+            if let Some(forwarded) = self.slots[slot].filter(|forwarded| forwarded.is_at(index)) {
+                let answer =
+                    if refused && link.refusal_covers(forwarded.link) { Answer::Refused } else { Answer::Unknown };
                 self.attempt_ended(now, slot, answer, out);
             }
         }
@@ -418,18 +426,18 @@ impl Balancer {
 
     /// Finishes an attempt by answering the client or retrying. [`Answer::Refused`] means any failed connection.
     fn attempt_ended(&mut self, now: LocalTime, slot: usize, answer: Answer, out: &mut Outbox<Ha>) {
-        let Some(one) = &mut self.slots[slot] else { return };
-        let done = matches!(answer, Answer::Done(_));
-        one.unknown |= answer == Answer::Unknown && one.op.kind != OpKind::Read;
-        let one = *one;
-        let index = usize::from(one.at);
-        let active = &mut self.backends[index].active[usize::from(one.id.canary)];
+        let Some(forwarded) = &mut self.slots[slot] else { return };
+        let succeeded = matches!(answer, Answer::Done(_));
+        forwarded.unknown |= answer == Answer::Unknown && forwarded.op.kind != OpKind::Read;
+        let forwarded = *forwarded;
+        let index = usize::from(forwarded.at);
+        let active = &mut self.backends[index].active[usize::from(forwarded.id.canary)];
         *active = active.saturating_sub(1);
-        if !one.id.canary {
-            self.record_result(index, done, out);
+        if !forwarded.id.canary {
+            self.record_result(index, succeeded, out);
         }
         self.check_drained(index, out);
-        match if done { None } else { self.retry_target(now, &one, answer, out) } {
+        match if succeeded { None } else { self.retry_target(now, &forwarded, answer, out) } {
             Some(to) => self.retry(slot, to, out),
             None => self.answer(slot, answer, out),
         }
@@ -437,10 +445,10 @@ impl Balancer {
 
     fn retry(&mut self, slot: usize, to: u8, out: &mut Outbox<Ha>) {
         let delay_us = options(&self.config).retries.and_then(|retries| retries.same_worker_after_us);
-        let (Some(delay_us), Some(one)) = (delay_us, &mut self.slots[slot]) else {
+        let (Some(delay_us), Some(forwarded)) = (delay_us, &mut self.slots[slot]) else {
             return self.send(slot, Some(to), out);
         };
-        one.delayed = true;
+        forwarded.delayed = true;
         out.cancel_timer(Timer::Upstream(slot as u16));
         out.set_timer(Timer::Retry(slot as u16), delay_us, delay_us);
     }
@@ -448,23 +456,36 @@ impl Balancer {
     /// Retries on the same worker even if health checks have since marked it down, like HAProxy. A draining worker is
     /// the exception, because the operator has been told that it gets no more requests.
     fn retry_after_delay(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
-        let Some(one) = self.slots[slot] else { return };
-        let to = if self.backends[usize::from(one.at)].draining { self.pick(now, &one) } else { Some(one.at) };
+        let Some(forwarded) = self.slots[slot] else { return };
+        let to = if self.backends[usize::from(forwarded.at)].draining {
+            self.pick(now, &forwarded)
+        } else {
+            Some(forwarded.at)
+        };
         self.send(slot, to, out);
     }
 
     /// Returns the worker on which to retry a failed request, if it is retried.
-    fn retry_target(&mut self, now: LocalTime, one: &Forwarded, failure: Answer, out: &mut Outbox<Ha>) -> Option<u8> {
+    fn retry_target(
+        &mut self,
+        now: LocalTime,
+        forwarded: &Forwarded,
+        failure: Answer,
+        out: &mut Outbox<Ha>,
+    ) -> Option<u8> {
         let Retries { most, writes, only_failed_connections, same_worker_after_us, .. } =
             options(&self.config).retries?;
-        if one.tries > most || one.unknown && !writes || only_failed_connections && failure != Answer::Refused {
+        if forwarded.tries > most
+            || forwarded.unknown && !writes
+            || only_failed_connections && failure != Answer::Refused
+        {
             return None;
         }
-        let to = if same_worker_after_us.is_some() { one.at } else { self.pick(now, one)? };
+        let to = if same_worker_after_us.is_some() { forwarded.at } else { self.pick(now, forwarded)? };
         let grant = match &mut self.tokens {
             None => Grant::Given,
             // A probe is retried if a user request would be, but takes no token.
-            Some(tokens) if one.id.canary => return tokens.has_one().then_some(to),
+            Some(tokens) if forwarded.id.canary => return tokens.has_one().then_some(to),
             Some(tokens) => tokens.withdraw(),
         };
         if grant == Grant::RunOut {
@@ -473,7 +494,7 @@ impl Balancer {
         if grant != Grant::Given {
             return None;
         }
-        self.retries += u32::from(!one.id.canary);
+        self.retries += u32::from(!forwarded.id.canary);
         Some(to)
     }
 

@@ -36,7 +36,7 @@ pub struct RetryTokens {
     budget: RetryBudget,
     milli: u32,
     /// Whether a retry has been refused, and the bucket has not been half full since.
-    spent: bool,
+    exhausted: bool,
 }
 
 /// The result of asking for a retry.
@@ -51,18 +51,18 @@ pub enum Grant {
 }
 
 impl RetryTokens {
-    /// A full bucket.
+    /// Creates a full bucket.
     pub fn new(budget: RetryBudget) -> Self {
-        Self { budget, milli: u32::from(budget.burst) * 1_000, spent: false }
+        Self { budget, milli: u32::from(budget.burst) * 1_000, exhausted: false }
     }
 
     /// Deposits a request's share. Returns true if retries were stopped and now resume.
     pub fn deposit(&mut self) -> bool {
-        let most = u32::from(self.budget.burst) * 1_000;
-        self.milli = self.milli.saturating_add(self.budget.share_permille).min(most);
-        let goes_on = self.spent && self.milli > 0 && self.milli * 2 >= most;
-        self.spent &= !goes_on;
-        goes_on
+        let max_milli = u32::from(self.budget.burst) * 1_000;
+        self.milli = self.milli.saturating_add(self.budget.share_permille).min(max_milli);
+        let resumes = self.exhausted && self.milli > 0 && self.milli * 2 >= max_milli;
+        self.exhausted &= !resumes;
+        resumes
     }
 
     /// Asks for a retry.
@@ -71,7 +71,7 @@ impl RetryTokens {
             self.milli -= 1_000;
             return Grant::Given;
         }
-        if std::mem::replace(&mut self.spent, true) { Grant::Refused } else { Grant::RunOut }
+        if std::mem::replace(&mut self.exhausted, true) { Grant::Refused } else { Grant::RunOut }
     }
 
     /// Whether a retry could be made now.
@@ -86,7 +86,7 @@ impl RetryTokens {
 
     /// Whether retries are stopped, since one was refused.
     pub fn is_spent(self) -> bool {
-        self.spent
+        self.exhausted
     }
 }
 
@@ -110,8 +110,11 @@ mod tests {
                 } else {
                     retries += u64::from(tokens.withdraw() == Grant::Given);
                 }
-                let most = u64::from(budget.burst) * 1_000 + u64::from(budget.share_permille) * requests;
-                assert!(retries * 1_000 <= most, "seed {seed}: {retries} retries for {requests} requests, {budget:?}");
+                let max_milli = u64::from(budget.burst) * 1_000 + u64::from(budget.share_permille) * requests;
+                assert!(
+                    retries * 1_000 <= max_milli,
+                    "seed {seed}: {retries} retries for {requests} requests, {budget:?}"
+                );
             }
         }
     }
@@ -121,7 +124,7 @@ mod tests {
         let mut tokens = RetryTokens::new(RetryBudget { share_permille: 500, burst: 2 });
         assert_eq!([0; 4].map(|_| tokens.withdraw()), [Grant::Given, Grant::Given, Grant::RunOut, Grant::Refused]);
         assert!(!tokens.deposit(), "half a token");
-        assert!(tokens.deposit(), "one of two");
+        assert!(tokens.deposit(), "the bucket is half full");
         assert_eq!(tokens.withdraw(), Grant::Given);
         assert_eq!(tokens.withdraw(), Grant::RunOut);
     }

@@ -104,16 +104,21 @@ impl Outlier {
 
     /// Counts one request, and ejects the worker after too many consecutive failures if `has_room`. Returns the number
     /// of failures and the ejection time in that case.
-    pub(in crate::ha) fn record(&mut self, done: bool, has_room: bool, ejection: Ejection) -> Option<(u8, Micros)> {
-        (self.count(done, ejection) && has_room).then(|| {
+    pub(in crate::ha) fn record(
+        &mut self,
+        succeeded: bool,
+        has_room: bool,
+        ejection: Ejection,
+    ) -> Option<(u8, Micros)> {
+        (self.count(succeeded, ejection) && has_room).then(|| {
             let failures = self.failures;
             (failures, self.eject(ejection))
         })
     }
 
     /// Counts one request. Returns true if the worker has too many consecutive failures.
-    fn count(&mut self, done: bool, ejection: Ejection) -> bool {
-        self.failures = if done { 0 } else { self.failures.saturating_add(1) };
+    fn count(&mut self, succeeded: bool, ejection: Ejection) -> bool {
+        self.failures = if succeeded { 0 } else { self.failures.saturating_add(1) };
         !self.ejected && self.failures >= ejection.failures
     }
 
@@ -186,7 +191,7 @@ mod tests {
         assert!(outlier.period_ended());
         assert_eq!(outlier.eject(EJECTION), 60);
         assert!(outlier.period_ended() && !outlier.period_ended() && !outlier.period_ended());
-        assert_eq!(outlier.pause_us(EJECTION), 0, "forgiven");
+        assert_eq!(outlier.pause_us(EJECTION), 0, "all probations are passed");
     }
 
     #[test]

@@ -79,8 +79,8 @@ pub fn options(world: &World<Ha>) -> Option<&PoolConfig> {
 
 /// Returns the running balancers.
 pub fn balancers(world: &World<Ha>) -> impl Iterator<Item = (MachineId, &Balancer)> {
-    let all = world.config().layout.balancers.iter();
-    all.filter_map(|id| Some((*id, world.machine(*id).process()?.balancer()?)))
+    let ids = world.config().layout.balancers.iter();
+    ids.filter_map(|id| Some((*id, world.machine(*id).process()?.balancer()?)))
 }
 
 /// Returns a worker's status at the first running balancer.
@@ -119,11 +119,15 @@ pub fn load(world: &World<Ha>) -> Option<Load> {
     }
     let sent_milli = 1_000 * balancers(world).map(|(_, balancer)| u64::from(balancer.sent_lately())).sum::<u64>();
     let workers = first.backends().iter().filter(|backend| first.sends_to(backend)).count();
-    let of = |workers: usize| {
+    let utilization = |workers: usize| {
         let capacity_milli = options.capacity_milli(workers, window_us);
         (workers > 0).then(|| (sent_milli * 1_000 / capacity_milli.max(1)).min(99_999) as u32)
     };
-    Some(Load { permille: of(workers).unwrap_or(0), one_less_permille: of(workers.saturating_sub(1)), workers })
+    Some(Load {
+        permille: utilization(workers).unwrap_or(0),
+        one_less_permille: utilization(workers.saturating_sub(1)),
+        workers,
+    })
 }
 
 // Released names.

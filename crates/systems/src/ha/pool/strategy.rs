@@ -28,7 +28,7 @@ impl Candidate {
     /// Whether this worker's load per weight is at most the other's. The new request is included, so that weights
     /// matter between idle workers too.
     fn is_no_busier_than(self, other: Self) -> bool {
-        let load = |of: Self, with: Self| (u64::from(of.active) + 1) * u64::from(with.weight_milli);
+        let load = |candidate: Self, rival: Self| (u64::from(candidate.active) + 1) * u64::from(rival.weight_milli);
         load(self, other) <= load(other, self)
     }
 }
@@ -47,8 +47,8 @@ pub struct Picker {
 
 /// Returns the random number generator for one attempt of a request at a balancer.
 pub(in crate::ha) fn attempt_rng(seed: u64, id: RequestId, attempt: u8, tried: u32) -> Rng {
-    let who = u64::from(id.site) << 32 | u64::from(id.ordinal) | 1 << 40 | u64::from(id.canary) << 41;
-    Rng::keyed(seed, Domain::Attempt, who, u64::from(attempt) << 8 | u64::from(tried))
+    let request_key = u64::from(id.site) << 32 | u64::from(id.ordinal) | 1 << 40 | u64::from(id.canary) << 41;
+    Rng::keyed(seed, Domain::Attempt, request_key, u64::from(attempt) << 8 | u64::from(tried))
 }
 
 /// Mixes all bits, with the finalizer of `SplitMix64`.
@@ -101,7 +101,7 @@ impl Picker {
 
     /// Picks the least loaded candidate, breaking ties round-robin.
     fn least_loaded(&self, candidates: &[Candidate]) -> u8 {
-        let is_least = |one: &&Candidate| candidates.iter().all(|other| one.is_no_busier_than(*other));
+        let is_least = |worker: &&Candidate| candidates.iter().all(|other| worker.is_no_busier_than(*other));
         let least = || candidates.iter().filter(is_least).map(|candidate| candidate.index);
         least().find(|index| *index > self.last).or_else(|| least().next()).unwrap_or(candidates[0].index)
     }
@@ -111,9 +111,9 @@ impl Picker {
     fn consistent_hash(&self, candidates: &[Candidate], key: u64) -> u8 {
         let position = hash(key ^ 0x6b65_7973_6b65_7973); // hash keys differently from ring points
         let from = self.ring.partition_point(|(point, _)| *point < position);
-        let around = self.ring[from..].iter().chain(&self.ring[..from]);
-        let is_there = |worker: u8| candidates.iter().any(|candidate| candidate.index == worker);
-        around.map(|(_, worker)| *worker).find(|worker| is_there(*worker)).unwrap_or(candidates[0].index)
+        let clockwise = self.ring[from..].iter().chain(&self.ring[..from]);
+        let is_candidate = |worker: u8| candidates.iter().any(|candidate| candidate.index == worker);
+        clockwise.map(|(_, worker)| *worker).find(|worker| is_candidate(*worker)).unwrap_or(candidates[0].index)
     }
 }
 
@@ -135,9 +135,9 @@ fn weighted_random<'a>(
 }
 
 fn two_choices(candidates: &[Candidate], rng: &mut Rng) -> u8 {
-    let one = weighted_random(candidates, rng);
-    let other = weighted_random(candidates.iter().filter(|candidate| candidate.index != one.index), rng);
-    if one.is_no_busier_than(other) { one.index } else { other.index }
+    let first = weighted_random(candidates, rng);
+    let second = weighted_random(candidates.iter().filter(|candidate| candidate.index != first.index), rng);
+    if first.is_no_busier_than(second) { first.index } else { second.index }
 }
 
 #[cfg(test)]
@@ -165,19 +165,19 @@ mod tests {
     fn every_strategy_is_fair_with_instant_requests() {
         for strategy in ALL {
             let mut picker = Picker::new(strategy, 4);
-            let mut got = [0_u32; 4];
+            let mut counts = [0_u32; 4];
             for request in 0..40_000 {
                 let picked = picker.pick(&candidates(&[1_000; 4]), request, &mut rng(request)).unwrap();
-                got[usize::from(picked)] += 1;
+                counts[usize::from(picked)] += 1;
             }
             // Round robin is exact. Random strategies get four standard deviations of 87. A ring is inherently uneven:
             // with 160 points, a share's standard deviation is 1/√160 = 8%, and it gets three.
-            let far = match strategy {
+            let tolerance = match strategy {
                 Strategy::RoundRobin | Strategy::Weighted | Strategy::LeastConnections => 0,
                 Strategy::Random | Strategy::TwoChoices => 350,
                 Strategy::ConsistentHash => 2_400,
             };
-            assert!(got.iter().all(|count| count.abs_diff(10_000) <= far), "{strategy:?}: {got:?}");
+            assert!(counts.iter().all(|count| count.abs_diff(10_000) <= tolerance), "{strategy:?}: {counts:?}");
         }
     }
 
@@ -225,10 +225,10 @@ mod tests {
         for strategy in [Strategy::RoundRobin, Strategy::Random, Strategy::LeastConnections, Strategy::TwoChoices] {
             let mut picker = Picker::new(strategy, 3);
             let mut pool = candidates(&[1_000, 1_000, 100]);
-            let mut got = [0_u32; 3];
+            let mut counts = [0_u32; 3];
             for request in 0..2_100 {
                 let picked = usize::from(picker.pick(&pool, 0, &mut rng(request)).unwrap());
-                got[picked] += 1;
+                counts[picked] += 1;
                 // Requests stay in flight for a while, so that strategies that count them have something to count.
                 pool[picked].active += 1;
                 if request % 21 == 20 {
@@ -237,7 +237,7 @@ mod tests {
                     }
                 }
             }
-            assert!(got[2] * 3 < got[0].min(got[1]), "{strategy:?}: {got:?}");
+            assert!(counts[2] * 3 < counts[0].min(counts[1]), "{strategy:?}: {counts:?}");
         }
     }
 

@@ -38,7 +38,7 @@ pub struct Worker {
     overflows: bool,
 }
 
-/// Something to be served.
+/// A request or deep check that is queued or being served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Job {
     from: MachineId,
@@ -58,14 +58,14 @@ impl Job {
         matches!(self.kind, JobKind::Request(id, _) if !id.canary)
     }
 
-    fn answer(self, done: bool, out: &mut Outbox<Ha>) {
+    fn answer(self, succeeded: bool, out: &mut Outbox<Ha>) {
         match self.kind {
             JobKind::Request(id, attempt) => {
-                let answer = if done { Answer::Done(Pos::default()) } else { Answer::Failed };
+                let answer = if succeeded { Answer::Done(Pos::default()) } else { Answer::Failed };
                 out.stream(self.from, Message::Response { id, attempt, answer, epoch: 0 });
             }
             JobKind::Check(round) => {
-                out.datagram(self.from, Message::CheckReply { round, master: false, epoch: 0, well: done });
+                out.datagram(self.from, Message::CheckReply { round, master: false, epoch: 0, well: succeeded });
             }
         }
     }
@@ -198,8 +198,8 @@ impl Worker {
         let drawn = match (service, job.kind) {
             // The service time belongs to the request, whichever worker serves it and however often it is retried.
             (Service::Exponential, JobKind::Request(id, _)) => {
-                let who = u64::from(id.site) | 1 << 16 | u64::from(id.canary) << 17;
-                Rng::keyed(self.config.seed, Domain::Request, who, id.ordinal.into()).exponential(service_us)
+                let request_key = u64::from(id.site) | 1 << 16 | u64::from(id.canary) << 17;
+                Rng::keyed(self.config.seed, Domain::Request, request_key, id.ordinal.into()).exponential(service_us)
             }
             (Service::Fixed, _) | (_, JobKind::Check(_)) => service_us,
         };

@@ -113,20 +113,20 @@ impl Sentinel {
     /// `sentinelAskMasterStateToOtherSentinels`: asks the others whether the master is down, and for their votes.
     fn ask_others(&mut self, now: LocalTime, at_once: bool, out: &mut Outbox<Ha>) {
         let is_down = self.node(self.saved.master).is_down;
-        let ask =
+        let query =
             Message::IsMasterDown { master: self.saved.master, epoch: self.saved.epoch, vote: self.failover.is_some() };
-        let mut asked = Vec::new();
+        let mut recipients = Vec::new();
         for other in &mut self.others {
             let elapsed = now.since(other.replied_at);
             if elapsed > 5 * ASK_PERIOD_US {
                 (other.agrees, other.vote) = (false, None);
             }
             if is_down && other.connected && (at_once || elapsed >= ASK_PERIOD_US) {
-                asked.push(other.machine);
+                recipients.push(other.machine);
             }
         }
-        for other in asked {
-            self.send_after_save(other, ask, out);
+        for other in recipients {
+            self.send_after_save(other, query, out);
         }
     }
 
@@ -164,7 +164,7 @@ impl Sentinel {
     fn advance(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let Some(failover) = self.failover else { return };
         let timeout_us = self.options().failover_timeout_us;
-        let late = now.since(failover.since) > timeout_us;
+        let timed_out = now.since(failover.since) > timeout_us;
         match failover.phase {
             Phase::WaitStart => {
                 let needed = (self.others.len().div_ceil(2) + 1).max(self.options().quorum.into());
@@ -192,8 +192,8 @@ impl Sentinel {
                 self.nodes[node].send(Message::ReplicaOf { master: None, epoch }, out);
                 self.enter(now, Phase::WaitPromotion(node));
             }
-            Phase::Promote(_) | Phase::WaitPromotion(_) if late => self.abort(Abort::ReplicaTimeout, out),
-            Phase::Move(node) => self.reconfigure_replicas(now, node, late, out),
+            Phase::Promote(_) | Phase::WaitPromotion(_) if timed_out => self.abort(Abort::ReplicaTimeout, out),
+            Phase::Move(node) => self.reconfigure_replicas(now, node, timed_out, out),
             Phase::Promote(_) | Phase::WaitPromotion(_) | Phase::Update(_) => {}
         }
     }
@@ -214,19 +214,21 @@ impl Sentinel {
     fn select_replica(&self, now: LocalTime) -> Option<usize> {
         let master = self.node(self.saved.master);
         let down_us = master.down_at.filter(|_| master.is_down).map_or(0, |at| now.since(at));
-        let longest_us = down_us + 10 * self.options().down_after_us;
-        let informed_us = if master.is_down { 5 * PING_US } else { 3 * INFO_US };
-        let is_good = |node: &Instance| {
-            let may = self.config.layout.data_index(node.machine).is_some_and(|index| self.config.is_candidate(index));
-            may && node.machine != master.machine
+        let max_disconnected_us = down_us + 10 * self.options().down_after_us;
+        let max_info_age_us = if master.is_down { 5 * PING_US } else { 3 * INFO_US };
+        let is_eligible = |node: &Instance| {
+            let is_candidate =
+                self.config.layout.data_index(node.machine).is_some_and(|index| self.config.is_candidate(index));
+            is_candidate
+                && node.machine != master.machine
                 && !node.is_down
                 && node.connected
                 && now.since(node.answered_at) <= 5 * PING_US
-                && node.info_at.is_some_and(|at| now.since(at) <= informed_us)
-                && u64::from(node.report.down_s.max(0).unsigned_abs()) * 1_000_000 <= longest_us
+                && node.info_at.is_some_and(|at| now.since(at) <= max_info_age_us)
+                && u64::from(node.report.down_s.max(0).unsigned_abs()) * 1_000_000 <= max_disconnected_us
         };
-        let good = self.nodes.iter().enumerate().filter(|(_, node)| is_good(node));
-        good.max_by_key(|(index, node)| (node.report.offset, Reverse(*index))).map(|(index, _)| index)
+        let eligible = self.nodes.iter().enumerate().filter(|(_, node)| is_eligible(node));
+        eligible.max_by_key(|(index, node)| (node.report.offset, Reverse(*index))).map(|(index, _)| index)
     }
 
     /// Handles a node's `INFO` reply (`sentinelRefreshInstanceInfo`).
@@ -243,16 +245,16 @@ impl Sentinel {
         };
         let grace_us = if report.is_master { 4 * HELLO_US } else { self.options().failover_timeout_us };
         let node = &self.nodes[index];
-        let strays_since = if report.is_master { node.role_at } else { node.master_at };
-        let strays = report.is_master || report.follows != Some(self.saved.master);
+        let misconfigured_since = if report.is_master { node.role_at } else { node.master_at };
+        let is_misconfigured = report.is_master || report.follows != Some(self.saved.master);
         if report.is_master && promoted == Some(index) {
             if let Some(Failover { phase: Phase::WaitPromotion(_), epoch, .. }) = self.failover {
                 self.promoted(now, index, epoch, out);
             }
-        } else if strays
+        } else if is_misconfigured
             && self.master_looks_sane(now)
             && node.not_down_for(now, grace_us)
-            && now.since(strays_since) > grace_us
+            && now.since(misconfigured_since) > grace_us
         {
             self.make_replica(index, self.saved.master, out);
         }
@@ -283,18 +285,18 @@ impl Sentinel {
     /// Whether the master responds and reports itself as master (`sentinelMasterLooksSane`).
     fn master_looks_sane(&self, now: LocalTime) -> bool {
         let master = self.node(self.saved.master);
-        let informed = master.info_at.is_some_and(|at| now.since(at) < 2 * INFO_US);
-        master.report.is_master && !master.is_down && !self.objectively_down && informed
+        let has_recent_info = master.info_at.is_some_and(|at| now.since(at) < 2 * INFO_US);
+        master.report.is_master && !master.is_down && !self.objectively_down && has_recent_info
     }
 
-    fn make_replica(&mut self, index: usize, of: MachineId, out: &mut Outbox<Ha>) {
+    fn make_replica(&mut self, index: usize, master: MachineId, out: &mut Outbox<Ha>) {
         let node = &self.nodes[index];
-        out.note(HaNote::Sentinel(Note::MadeReplica { node: node.machine, of }));
-        node.send(Message::ReplicaOf { master: Some(of), epoch: self.node(of).report.epoch }, out);
+        out.note(HaNote::Sentinel(Note::MadeReplica { node: node.machine, of: master }));
+        node.send(Message::ReplicaOf { master: Some(master), epoch: self.node(master).report.epoch }, out);
     }
 
     /// `sentinelFailoverReconfNextSlave` and `sentinelFailoverDetectEnd`: `parallel-syncs` at a time.
-    fn reconfigure_replicas(&mut self, now: LocalTime, promoted: usize, late: bool, out: &mut Outbox<Ha>) {
+    fn reconfigure_replicas(&mut self, now: LocalTime, promoted: usize, timed_out: bool, out: &mut Outbox<Ha>) {
         let old = self.index(self.saved.master);
         let parallel = usize::from(self.options().parallel_syncs);
         let is_moving = |node: &Instance| matches!(node.reconfig, ReconfigState::Told(_) | ReconfigState::Begun);
@@ -305,14 +307,14 @@ impl Sentinel {
             if matches!(node.reconfig, ReconfigState::Told(at) if now.since(at) > RECONF_TIMEOUT_US) {
                 node.reconfig = ReconfigState::Done; // a replica with the wrong master is corrected later
             }
-            if node.reconfig == ReconfigState::None && node.connected && (moving < parallel || late) {
+            if node.reconfig == ReconfigState::None && node.connected && (moving < parallel || timed_out) {
                 node.reconfig = ReconfigState::Told(now);
                 moving += 1;
                 self.make_replica(index, self.nodes[promoted].machine, out);
             }
         }
         let is_done = |index: usize| self.nodes[index].reconfig == ReconfigState::Done || self.nodes[index].is_down;
-        if !self.nodes[promoted].is_down && (late || (0..self.nodes.len()).filter(replicas).all(is_done)) {
+        if !self.nodes[promoted].is_down && (timed_out || (0..self.nodes.len()).filter(replicas).all(is_done)) {
             self.enter(now, Phase::Update(promoted));
         }
     }

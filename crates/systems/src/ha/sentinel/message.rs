@@ -152,21 +152,23 @@ pub enum Abort {
 
 /// Summarizes a message.
 pub(in crate::ha) fn brief(message: &Message) -> Brief {
-    let of = |kind, epoch, number, count| Brief { kind, canary: false, epoch, number, count, lane: 0 };
+    let summary = |kind, epoch, number, count| Brief { kind, canary: false, epoch, number, count, lane: 0 };
     let id = |machine: MachineId| u32::from(machine.number());
     match *message {
-        Message::Ping => of(Kind::Ping, 0, 0, 0),
-        Message::Pong => of(Kind::Pong, 0, 0, 0),
-        Message::Info => of(Kind::Info, 0, 0, 0),
-        Message::Report(report) => of(Kind::Report, report.epoch, report.offset, report.is_master.into()),
+        Message::Ping => summary(Kind::Ping, 0, 0, 0),
+        Message::Pong => summary(Kind::Pong, 0, 0, 0),
+        Message::Info => summary(Kind::Info, 0, 0, 0),
+        Message::Report(report) => summary(Kind::Report, report.epoch, report.offset, report.is_master.into()),
         // Machines are numbered from 1 here, so that 0 means none.
-        Message::ReplicaOf { master, epoch } => of(Kind::ReplicaOf, epoch, master.map_or(0, |id_| id(id_) + 1), 0),
-        Message::IsMasterDown { master, epoch, vote } => of(Kind::IsMasterDown, epoch, id(master), vote.into()),
+        Message::ReplicaOf { master, epoch } => {
+            summary(Kind::ReplicaOf, epoch, master.map_or(0, |machine| id(machine) + 1), 0)
+        }
+        Message::IsMasterDown { master, epoch, vote } => summary(Kind::IsMasterDown, epoch, id(master), vote.into()),
         Message::MasterDown { down, vote } => {
             let (candidate, epoch) = vote.map_or((0, 0), |(candidate, epoch)| (id(candidate) + 1, epoch));
-            of(Kind::MasterDown, epoch, candidate, down.into())
+            summary(Kind::MasterDown, epoch, candidate, down.into())
         }
-        Message::Hello { epoch, master, since } => of(Kind::Hello, epoch, id(master), since),
+        Message::Hello { epoch, master, since } => summary(Kind::Hello, epoch, id(master), since),
     }
 }
 
@@ -183,7 +185,7 @@ impl StableHash for Note {
             Self::Selected { node } => (5, id(node), 0),
             Self::Aborted { why } => (6, why as u64, 0),
             Self::Promoted { node } => (7, id(node), 0),
-            Self::MadeReplica { node, of } => (8, id(node), id(of)),
+            Self::MadeReplica { node, of: summary } => (8, id(node), id(summary)),
             Self::Switched { to, epoch } => (9, id(to), epoch.into()),
             Self::Tilt { on } => (10, on.into(), 0),
         };

@@ -11,7 +11,7 @@
 //! ```
 //!
 //! 1. Each Sentinel's timer fires 10 to 19 times a second, at random intervals, and drives all of its work
-//!    ([`watched`], and [`failover`] for the master).
+//!    (`instance`, and [`failover`] for the master).
 //! 2. A Sentinel that finds the master down asks the others. A quorum allows a failover, but leading it takes the votes
 //!    of a majority. Each Sentinel has one vote per epoch.
 //! 3. The leader promotes a replica, confirms that in its next `INFO`, and tells the other Sentinels. From then on,
@@ -121,8 +121,8 @@ impl Sentinel {
                 out.datagram(from, HaMessage::DnsAnswer { node, epoch: self.node(node).report.epoch });
             }
             Input::Closed { peer, .. } => {
-                if let Some(watched) = self.find(peer) {
-                    watched.connected = false;
+                if let Some(instance) = self.find(peer) {
+                    instance.connected = false;
                 }
             }
             // If the disk fails, Redis logs that and continues.
@@ -142,7 +142,7 @@ impl Sentinel {
         let master = self.saved.master;
         let warm = first && !self.config.cold_start;
         let info_us = self.options().info_us;
-        let mut watch = |machine, report| {
+        let mut monitor = |machine, report| {
             if warm {
                 Instance::already_monitored(machine, now, report, info_us, rng)
             } else {
@@ -153,9 +153,10 @@ impl Sentinel {
         let is_master = Report { is_master: true, epoch, newest: epoch, ..Report::default() };
         let replica = Report { follows: Some(master).filter(|_| warm), linked: warm, ..is_master };
         let replica = Report { is_master: false, ..replica };
-        self.nodes = layout.data.iter().map(|id| watch(*id, if *id == master { is_master } else { replica })).collect();
+        self.nodes =
+            layout.data.iter().map(|id| monitor(*id, if *id == master { is_master } else { replica })).collect();
         let others = layout.sentinels.iter().filter(|id| **id != self.me);
-        self.others = others.map(|id| watch(*id, Report::default())).collect();
+        self.others = others.map(|id| monitor(*id, Report::default())).collect();
         self.last_tick = now;
         out.set_timer(Timer::Sentinel, 1, 1_000_000 / HZ);
     }
@@ -196,16 +197,16 @@ impl Sentinel {
 
     /// Checks one node.
     fn check_node(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
-        let Sentinels { down_after_us: limit_us, info_us: calm_us, .. } = self.options();
-        let in_trouble = self.objectively_down || self.failover.is_some();
+        let Sentinels { down_after_us: limit_us, info_us: normal_info_us, .. } = self.options();
+        let is_failing_over = self.objectively_down || self.failover.is_some();
         let tilted = self.tilted_at.is_some();
         let node = &mut self.nodes[index];
         let master = node.machine;
         let is_master = master == self.saved.master;
         let info_us = match is_master {
             true => INFO_US,
-            false if in_trouble || node.report.down_s != 0 => PING_US,
-            false => calm_us,
+            false if is_failing_over || node.report.down_s != 0 => PING_US,
+            false => normal_info_us,
         };
         node.send_periodic(now, limit_us.min(PING_US), Some(info_us), out);
         if tilted {
@@ -213,8 +214,8 @@ impl Sentinel {
         }
         let silent_us = node.check_link(now, limit_us, out);
         // A master that reports itself as a replica counts as down.
-        let deserted = is_master && !node.report.is_master && now.since(node.role_at) > limit_us + 2 * INFO_US;
-        let is_down = silent_us > limit_us || deserted;
+        let reports_replica = is_master && !node.report.is_master && now.since(node.role_at) > limit_us + 2 * INFO_US;
+        let is_down = silent_us > limit_us || reports_replica;
         if node.set_down(now, is_down) && is_master {
             out.note(if is_down { HaNote::Suspected { master, silent_us } } else { HaNote::Trusted { master } });
         }
@@ -224,15 +225,15 @@ impl Sentinel {
         match message {
             Message::Ping => out.stream(from, HaMessage::Sentinel(Message::Pong)),
             Message::Pong => {
-                if let Some(watched) = self.find(from) {
-                    watched.on_pong(now);
+                if let Some(instance) = self.find(from) {
+                    instance.on_pong(now);
                 }
             }
             Message::Report(report) => self.on_info(now, self.index(from), report, out),
             Message::IsMasterDown { master, epoch, vote } => {
-                let known = master == self.saved.master;
-                let down = known && self.tilted_at.is_none() && self.node(master).is_down;
-                let vote = if known && vote { self.vote(now, from, epoch, rng, out) } else { None };
+                let is_same_master = master == self.saved.master;
+                let down = is_same_master && self.tilted_at.is_none() && self.node(master).is_down;
+                let vote = if is_same_master && vote { self.vote(now, from, epoch, rng, out) } else { None };
                 self.send_after_save(from, Message::MasterDown { down, vote }, out);
             }
             Message::MasterDown { down, vote } => {
@@ -285,7 +286,7 @@ impl Sentinel {
     }
 
     fn find(&mut self, machine: MachineId) -> Option<&mut Instance> {
-        self.nodes.iter_mut().chain(&mut self.others).find(|watched| watched.machine == machine)
+        self.nodes.iter_mut().chain(&mut self.others).find(|instance| instance.machine == machine)
     }
 
     // ---- inspection ----------------------------------------------------------------------------------

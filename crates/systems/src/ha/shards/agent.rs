@@ -59,7 +59,7 @@ impl Agent {
         &mut self,
         now: LocalTime,
         node: &DataNode,
-        map: &Registry,
+        registry: &Registry,
         out: &mut Outbox<Ha>,
     ) -> Option<RegistryCommand> {
         if self.database == Database::Crashed {
@@ -71,34 +71,34 @@ impl Agent {
         if let Database::Restarting(since) = self.database
             && now.since(since) >= self.options.primary_start_timeout_us
             && !self.releases
-            && self.owns(map)
-            && map.can_fail_over(map.shard(0)?)
+            && self.owns(registry)
+            && registry.can_fail_over(registry.shard(0)?)
         {
             self.releases = true;
             out.note(Note::Agent(AgentNote::ReleasesLock));
         }
         let (token, index) = (node.as_master()?.epoch, node.committed());
-        (self.options.maximum_lag_on_failover > 0 && index > 0 && index != map.position())
+        (self.options.maximum_lag_on_failover > 0 && index > 0 && index != registry.position())
             .then_some(RegistryCommand::Position { token, index })
     }
 
     /// Whether the registry names this worker as the owner.
-    fn owns(&self, map: &Registry) -> bool {
-        map.shard(0).is_some_and(|shard| shard.owner == Some(self.worker))
+    fn owns(&self, registry: &Registry) -> bool {
+        registry.shard(0).is_some_and(|shard| shard.owner == Some(self.worker))
     }
 
     /// Returns how many writes the database is behind the recorded position, if that exceeds the limit.
-    pub(super) fn excess_lag(&self, node: &DataNode, map: &Registry) -> Option<u32> {
+    pub(super) fn excess_lag(&self, node: &DataNode, registry: &Registry) -> Option<u32> {
         let limit = self.options.maximum_lag_on_failover;
-        let behind = map.position().saturating_sub(node.log_end().index);
+        let behind = registry.position().saturating_sub(node.log_end().index);
         (limit > 0 && behind > limit && node.epoch_as_master().is_none()).then_some(behind)
     }
 
     /// Whether the database may be, or become, master. One that is down keeps the role only if it already had it.
-    pub(super) fn is_fit(&self, node: &DataNode, map: &Registry) -> bool {
-        let was_master = map.shard(0).is_some_and(|shard| shard.token == node.voter().epoch);
-        let is_available = self.database == Database::Running || self.owns(map) && was_master && !self.releases;
-        is_available && self.excess_lag(node, map).is_none()
+    pub(super) fn is_fit(&self, node: &DataNode, registry: &Registry) -> bool {
+        let was_master = registry.shard(0).is_some_and(|shard| shard.token == node.voter().epoch);
+        let is_available = self.database == Database::Running || self.owns(registry) && was_master && !self.releases;
+        is_available && self.excess_lag(node, registry).is_none()
     }
 
     /// Returns the command that corrects the fitness in the registry: once, and again with `repeat` until the registry
@@ -106,14 +106,14 @@ impl Agent {
     pub(super) fn report(
         &mut self,
         node: &DataNode,
-        map: &Registry,
+        registry: &Registry,
         repeat: bool,
         out: &mut Outbox<Ha>,
     ) -> Option<RegistryCommand> {
-        let fit = self.is_fit(node, map);
-        let due = (fit != map.is_fit(self.worker)).then_some(fit);
+        let fit = self.is_fit(node, registry);
+        let due = (fit != registry.is_fit(self.worker)).then_some(fit);
         let is_new = std::mem::replace(&mut self.reported, due) != due;
-        if let (Some(false), true, Some(behind)) = (due, is_new, self.excess_lag(node, map)) {
+        if let (Some(false), true, Some(behind)) = (due, is_new, self.excess_lag(node, registry)) {
             out.note(Note::Agent(AgentNote::Lagging { behind, limit: self.options.maximum_lag_on_failover }));
         }
         due.filter(|_| is_new || repeat).map(|fit| RegistryCommand::Fitness { worker: self.worker, fit })

@@ -3,7 +3,7 @@
 //! The balancer knows the workers only through the registry, so it learns that one is down only when the manager
 //! revokes its lease. Without the manager it keeps using its last routes (static stability).
 //!
-//! Reads that may be stale can go to any replica of the shard, and are load-balanced ([`spread`](super::spread)).
+//! Reads that may be stale can go to any replica of the shard, and are load-balanced (see `read_balancing`).
 //!
 //! A request without a route fails immediately. If the worker is declared dead, closes the connection, or times out
 //! (HAProxy's `timeout server`), the outcome is reported as unknown, and the client's policy decides on a retry. A
@@ -56,9 +56,9 @@ struct Forwarded {
 }
 
 /// Tags the balancer's trace notes with a shard.
-struct OfShard(u8);
+struct ShardLane(u8);
 
-impl Lane<Ha> for OfShard {
+impl Lane<Ha> for ShardLane {
     fn number(&self) -> u8 {
         self.0
     }
@@ -116,9 +116,9 @@ impl Gateway {
 
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         self.now = now;
-        let waits_for = self.deadlines.front().copied();
-        let news = self.registrar.step(now, input, first, out);
-        if news.map || matches!(input, Input::Start) && first && !self.config.cold_start {
+        let previous_deadline = self.deadlines.front().copied();
+        let update = self.registrar.step(now, input, first, out);
+        if update.map || matches!(input, Input::Start) && first && !self.config.cold_start {
             self.update_routes(out);
         }
         match *input {
@@ -140,7 +140,7 @@ impl Gateway {
             Input::Timer(Timer::Upstream(_)) => self.expire_requests(out),
             _ => {}
         }
-        self.arm_deadline(waits_for, out);
+        self.arm_deadline(previous_deadline, out);
     }
 
     /// Sets the timer for the oldest request in flight.
@@ -170,23 +170,23 @@ impl Gateway {
 
     /// Updates the routes from the registry.
     fn update_routes(&mut self, out: &mut Outbox<Ha>) {
-        let map = Rc::clone(self.registrar.map());
-        for (number, shard) in (0..).zip(map.shards()) {
+        let registry = Rc::clone(self.registrar.map());
+        for (number, shard) in (0..).zip(registry.shards()) {
             let position = usize::from(number);
-            let known = std::mem::replace(&mut self.routes[position], (shard.owner, shard.token));
-            if let (Some(owner), true) = (shard.owner, known != self.routes[position]) {
+            let previous = std::mem::replace(&mut self.routes[position], (shard.owner, shard.token));
+            if let (Some(owner), true) = (shard.owner, previous != self.routes[position]) {
                 let to = self.config.layout.data[usize::from(owner)];
-                out.within(&OfShard(number), |out| out.note(Note::Routed { to, epoch: shard.token }));
+                out.within(&ShardLane(number), |out| out.note(Note::Routed { to, epoch: shard.token }));
             }
         }
         let config = Rc::clone(&self.config);
         // An owner in failsafe mode has no lease, but still responds.
         let owns = |forwarded: &Forwarded| {
-            let owner = map.shards().get(usize::from(forwarded.shard)).and_then(|shard| shard.owner);
+            let owner = registry.shards().get(usize::from(forwarded.shard)).and_then(|shard| shard.owner);
             owner.is_some_and(|owner| config.layout.data[usize::from(owner)] == forwarded.worker)
         };
         self.fail_forwarded(
-            |forwarded| is_gone(&config, &map, forwarded.worker) && !owns(forwarded),
+            |forwarded| is_revoked(&config, &registry, forwarded.worker) && !owns(forwarded),
             Answer::Unknown,
             out,
         );
@@ -223,8 +223,8 @@ impl Gateway {
         self.config.layout.data_index(worker).expect("requests go to workers only")
     }
 
-    fn find(&self, which: impl Fn(&Forwarded) -> bool) -> Option<(RequestId, u8)> {
-        self.forwarded.iter().find(|(_, forwarded)| which(forwarded)).map(|(key, _)| *key)
+    fn find(&self, predicate: impl Fn(&Forwarded) -> bool) -> Option<(RequestId, u8)> {
+        self.forwarded.iter().find(|(_, forwarded)| predicate(forwarded)).map(|(key, _)| *key)
     }
 
     /// Removes a request from those in flight.
@@ -235,9 +235,9 @@ impl Gateway {
     }
 
     /// Reports a load-balanced read's result to outlier detection.
-    fn record_result(&mut self, (id, forwarded): (RequestId, Forwarded), done: bool, out: &mut Outbox<Ha>) {
+    fn record_result(&mut self, (id, forwarded): (RequestId, Forwarded), succeeded: bool, out: &mut Outbox<Ha>) {
         if forwarded.spread && !id.canary {
-            self.readers.record_result(&self.config, self.index(forwarded.worker), done, out);
+            self.readers.record_result(&self.config, self.index(forwarded.worker), succeeded, out);
         }
     }
 
@@ -252,11 +252,11 @@ impl Gateway {
 
     /// Picks a live worker that holds a replica of the shard.
     fn pick_replica(&mut self, shard: u8, id: RequestId, attempt: u8, op: Op) -> Option<MachineId> {
-        let map = self.registrar.map();
-        let holders = map.shards().get(usize::from(shard))?.holders;
-        let lives = |index: &u8| holders >> index & 1 == 1 && map.worker(*index).is_some();
-        let living: Vec<u8> = (0..self.config.layout.data.len() as u8).filter(lives).collect();
-        let index = self.readers.pick(&self.config, (shard, &living), (id, attempt, op))?;
+        let registry = self.registrar.map();
+        let holders = registry.shards().get(usize::from(shard))?.holders;
+        let is_live_holder = |index: &u8| holders >> index & 1 == 1 && registry.worker(*index).is_some();
+        let live_holders: Vec<u8> = (0..self.config.layout.data.len() as u8).filter(is_live_holder).collect();
+        let index = self.readers.pick(&self.config, (shard, &live_holders), (id, attempt, op))?;
         Some(self.config.layout.data[usize::from(index)])
     }
 
@@ -278,7 +278,7 @@ impl Gateway {
             Answer::Done(_) if superseded => {
                 if self.refused.replace((from, epoch)) != Some((from, epoch)) {
                     let what = Stale::Response;
-                    out.within(&OfShard(shard), |out| out.note(Note::StaleRefused { from, epoch, newest, what }));
+                    out.within(&ShardLane(shard), |out| out.note(Note::StaleRefused { from, epoch, newest, what }));
                 }
                 Answer::Unknown
             }
@@ -290,8 +290,8 @@ impl Gateway {
     }
 
     /// Abandons the matching requests, and replies to their clients with `answer`.
-    fn fail_forwarded(&mut self, which: impl Fn(&Forwarded) -> bool, answer: Answer, out: &mut Outbox<Ha>) {
-        let lost: Vec<_> = self.forwarded.iter().filter(|(_, f)| which(f)).map(|(key, f)| (*key, *f)).collect();
+    fn fail_forwarded(&mut self, predicate: impl Fn(&Forwarded) -> bool, answer: Answer, out: &mut Outbox<Ha>) {
+        let lost: Vec<_> = self.forwarded.iter().filter(|(_, f)| predicate(f)).map(|(key, f)| (*key, *f)).collect();
         for (key, forwarded) in lost {
             self.fail_request(key, forwarded, answer, out);
         }
@@ -313,6 +313,6 @@ impl Gateway {
 }
 
 /// Whether the manager has revoked the worker's lease.
-fn is_gone(config: &Config, map: &Registry, worker: MachineId) -> bool {
-    config.layout.data_index(worker).is_none_or(|index| map.worker(index as u8).is_none())
+fn is_revoked(config: &Config, registry: &Registry, worker: MachineId) -> bool {
+    config.layout.data_index(worker).is_none_or(|index| registry.worker(index as u8).is_none())
 }

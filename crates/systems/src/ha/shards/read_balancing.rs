@@ -35,7 +35,8 @@ pub(super) struct Readers {
 
 impl Readers {
     pub(super) fn new(config: &Config) -> Self {
-        let Spread { strategy, ejection, .. } = config.cluster().map(|of| of.workers.spread()).unwrap_or_default();
+        let Spread { strategy, ejection, .. } =
+            config.cluster().map(|cluster| cluster.workers.spread()).unwrap_or_default();
         let workers = config.layout.data.len();
         let picker = Picker::new(strategy, workers);
         let pickers = vec![[picker.clone(), picker]; usize::from(config.shards())];
@@ -51,16 +52,17 @@ impl Readers {
     pub(super) fn pick(
         &mut self,
         config: &Config,
-        (shard, living): (u8, &[u8]),
+        (shard, live_holders): (u8, &[u8]),
         (id, attempt, op): (RequestId, u8, Op),
     ) -> Option<u8> {
-        let is_in = |worker: &&u8| !self.outliers[usize::from(**worker)].is_out();
-        let nobody = !living.iter().any(|worker| is_in(&worker));
+        let is_available = |worker: &&u8| !self.outliers[usize::from(**worker)].is_out();
+        let all_ejected = !live_holders.iter().any(|worker| is_available(&worker));
         let candidate = |worker: &u8| {
             let active = self.active[usize::from(*worker)][0];
             Candidate { index: *worker, weight_milli: 1_000, active }
         };
-        let candidates: Vec<_> = living.iter().filter(|worker| nobody || is_in(worker)).map(candidate).collect();
+        let candidates: Vec<_> =
+            live_holders.iter().filter(|worker| all_ejected || is_available(worker)).map(candidate).collect();
         let key = if id.canary { u64::from(id.ordinal) % (KEYS as u64 - 1) } else { op.key.into() };
         let mut rng = attempt_rng(config.seed, id, attempt, 0);
         self.pickers[usize::from(shard)][usize::from(id.canary)].pick(&candidates, key, &mut rng)
@@ -79,11 +81,11 @@ impl Readers {
 
     /// Records the result of a user's read. Enough consecutive failures eject the replica, within the limit on
     /// ejections.
-    pub(super) fn record_result(&mut self, config: &Config, worker: usize, done: bool, out: &mut Outbox<Ha>) {
+    pub(super) fn record_result(&mut self, config: &Config, worker: usize, succeeded: bool, out: &mut Outbox<Ha>) {
         let Some(ejection) = self.ejection else { return };
-        let out_already = self.outliers.iter().filter(|outlier| outlier.is_out()).count();
-        let has_room = out_already < most_ejected(self.outliers.len(), ejection);
-        if let Some((failures, for_us)) = self.outliers[worker].record(done, has_room, ejection) {
+        let ejected = self.outliers.iter().filter(|outlier| outlier.is_out()).count();
+        let has_room = ejected < most_ejected(self.outliers.len(), ejection);
+        if let Some((failures, for_us)) = self.outliers[worker].record(succeeded, has_room, ejection) {
             out.note(Note::Ejected { node: config.layout.data[worker], failures, for_us });
             out.set_timer(Timer::Ejection(worker as u8), for_us, for_us);
         }

@@ -87,8 +87,8 @@ impl ShardRecorder {
     ) {
         self.now = at;
         if self.promotions.newest().is_some_and(|(master, _)| master == machine) {
-            let runs = self.statuses[machine.index()] == Some(Status::Up);
-            self.promotions.lease_expired(at, machine, runs && self.faults.is_unaffected(by, machine));
+            let is_running = self.statuses[machine.index()] == Some(Status::Up);
+            self.promotions.lease_expired(at, machine, is_running && self.faults.is_unaffected(by, machine));
             self.outage_detected(at, records);
         }
     }
@@ -160,8 +160,8 @@ impl ShardRecorder {
                 self.promotions.machine_up(at, node);
             }
             Note::Suspected { master, .. } => {
-                let runs = self.statuses[master.index()] == Some(Status::Up);
-                self.promotions.suspected(at, node, runs && self.faults.is_unaffected(machine, master));
+                let is_running = self.statuses[master.index()] == Some(Status::Up);
+                self.promotions.suspected(at, node, is_running && self.faults.is_unaffected(machine, master));
                 self.outage_detected(at, records);
             }
             Note::NoMaster { .. } => self.promotions.suspected(at, node, false),
@@ -276,12 +276,12 @@ impl ShardRecorder {
     }
 
     /// Records the writes lost by a change of the surviving log, if there was one, and returns their number.
-    pub(super) fn record_loss(&mut self, by_another_log: Option<u64>) -> u64 {
-        if let Some(lost) = by_another_log {
+    pub(super) fn record_loss(&mut self, lost_writes: Option<u64>) -> u64 {
+        if let Some(lost) = lost_writes {
             self.worst_loss = self.worst_loss.max(self.lost_now);
             self.lost_now = lost;
         }
-        by_another_log.unwrap_or(0)
+        lost_writes.unwrap_or(0)
     }
 
     /// Switches to the remaining master's log when one of two masters has stopped.

@@ -62,9 +62,9 @@ impl ShardRecorder {
 
     /// Records a wiped disk. If it held the last copy, all data is lost.
     fn wiped(&mut self, machine: MachineId) {
-        let shares = self.parts.contains(&Part::Storage);
+        let has_shared_storage = self.parts.contains(&Part::Storage);
         let is_last = match self.data_index(machine) {
-            Some(node) if !shares => {
+            Some(node) if !has_shared_storage => {
                 self.nodes.has_data(node, false);
                 !self.nodes.any_data()
             }
@@ -146,14 +146,14 @@ impl ShardRecorder {
     /// Collects the state changes that one client group's probes show.
     pub(super) fn collect_transitions(&mut self, site: u8, kind: usize) {
         while let Some(transition) = self.groups.next_transition(site, kind) {
-            let why = match transition {
+            let cause = match transition {
                 Transition::Down(Failure { last_good, issued, completed }) => {
-                    let fresh = self.faults.trigger(last_good, issued, completed);
-                    (fresh, self.promotions.order_between(last_good, completed).filter(|_| fresh.is_none()))
+                    let trigger = self.faults.trigger(last_good, issued, completed);
+                    (trigger, self.promotions.order_between(last_good, completed).filter(|_| trigger.is_none()))
                 }
                 Transition::Up(_) => (None, None),
             };
-            self.groups.add(site, kind, transition, why);
+            self.groups.add(site, kind, transition, cause);
         }
     }
 
@@ -174,12 +174,12 @@ impl ShardRecorder {
     }
 
     fn cause(&self, started: SimTime, until: SimTime, onset: &Onset) -> (Cause, Option<SimTime>) {
-        if let Some(fresh) = onset.trigger {
-            return (if fresh.is_load() { Cause::Overload } else { Cause::Fault }, Some(fresh.at));
+        if let Some(trigger) = onset.trigger {
+            return (if trigger.is_load() { Cause::Overload } else { Cause::Fault }, Some(trigger.at));
         }
-        let back = |us: Micros| SimTime::from_us(started.us().saturating_sub(us)).max(self.closed.last_end);
+        let window_start = |us: Micros| SimTime::from_us(started.us().saturating_sub(us)).max(self.closed.last_end);
         if onset.ordered.is_some()
-            || self.promotions.any_requested(back(limits::ORDER_WINDOW_US).min(onset.last_good), until)
+            || self.promotions.any_requested(window_start(limits::ORDER_WINDOW_US).min(onset.last_good), until)
         {
             return (Cause::Planned, None);
         }
@@ -187,7 +187,9 @@ impl ShardRecorder {
         let load = self.faults.load(started);
         match (active, load) {
             (None, Some(load)) => (Cause::Overload, Some(load.at)),
-            _ if self.promotions.any_false_alarm(back(limits::CAUSE_WINDOW_US), until) => (Cause::FalseAlarm, None),
+            _ if self.promotions.any_false_alarm(window_start(limits::CAUSE_WINDOW_US), until) => {
+                (Cause::FalseAlarm, None)
+            }
             (Some(active), _) => (Cause::Fault, Some(active.at)),
             (None, None) => (Cause::Unknown, None),
         }
@@ -195,10 +197,10 @@ impl ShardRecorder {
 
     /// Whether the master is unreachable: it isn't running, or is partitioned from another node.
     fn is_master_unreachable(&self, master: MachineId) -> bool {
-        let runs = self.statuses[master.index()] == Some(Status::Up);
+        let is_running = self.statuses[master.index()] == Some(Status::Up);
         let parts = self.parts.iter().enumerate().filter(|(_, part)| matches!(part, Part::Data(_) | Part::Member(_)));
         let mut others = parts.map(|(index, _)| MachineId::from_index(index)).filter(|id| *id != master);
-        others.any(|other| !runs || self.faults.separates(master, other))
+        others.any(|other| !is_running || self.faults.separates(master, other))
     }
 
     /// Returns the breakdown of the outage in progress as if it ended at `now`. The current phase is still growing.
@@ -212,8 +214,8 @@ impl ShardRecorder {
                 promotion = self.promotions.in_progress(since, now, self.fences, |node| self.machine_of(node as u8));
             }
         }
-        let missed = self.promotions.newest().is_some_and(|(master, _)| self.is_master_unreachable(master));
-        Phases::of(incident.started, now, promotion.as_ref(), incident.noticed.or(missed.then_some(now)))
+        let is_unreachable = self.promotions.newest().is_some_and(|(master, _)| self.is_master_unreachable(master));
+        Phases::of(incident.started, now, promotion.as_ref(), incident.noticed.or(is_unreachable.then_some(now)))
     }
 
     fn outage_begins(&mut self, started: SimTime, onset: Onset, records: &mut Records) {
@@ -259,8 +261,8 @@ impl ShardRecorder {
         let outage_us = ended.since(started);
         let remedy = Remedy::of(incident.cause, promotion.as_ref());
         incident.remedy = Some(remedy);
-        let ended_so = &mut self.closed.ended_by[remedy as usize];
-        *ended_so = (ended_so.0 + 1, ended_so.1 + outage_us);
+        let totals = &mut self.closed.ended_by[remedy as usize];
+        *totals = (totals.0 + 1, totals.1 + outage_us);
         self.closed.longest_us = self.closed.longest_us.max(outage_us);
         if promotion.map_or(incident.noticed, |promotion| promotion.suspected).is_some() {
             self.closed.detected += 1;

@@ -52,13 +52,13 @@ fn the_service_is_unanswered_while_probes_are_overdue() {
     let mut trace = trace();
     trace.probes(0, 0, 1_000, Outcome::Done); // answered after 2 ms
     trace.probes(0, 1_000, 3_000, Outcome::Unknown); // hang for 1 s
-    let seems = |at| trace.recorder_at(at).service(ms(at)).writes;
-    assert_eq!(seems(1_000), Health::Up, "a recent probe is not overdue");
+    let health_at = |at| trace.recorder_at(at).service(ms(at)).writes;
+    assert_eq!(health_at(1_000), Health::Up, "a recent probe is not overdue");
     for at in [1_010, 1_900] {
-        assert_eq!(seems(at), Health::Unanswered { since: ms(1_000) });
+        assert_eq!(health_at(at), Health::Unanswered { since: ms(1_000) });
     }
-    assert_eq!(seems(2_010), Health::Failing, "the first has timed out");
-    assert_eq!(seems(2_200), Health::Down);
+    assert_eq!(health_at(2_010), Health::Failing, "the first has timed out");
+    assert_eq!(health_at(2_200), Health::Down);
 }
 
 #[test]
@@ -70,7 +70,7 @@ fn after_a_fault_the_state_is_unknown_until_a_later_probe_returns() {
     trace.kill(1_001, A);
     let unsure = |at| trace.recorder_at(at).is_unsure();
     assert_eq!([399, 401, 460].map(unsure), [false, true, false], "losing a standby doesn't affect the service");
-    assert_eq!([1_002, 1_900, 2_300].map(unsure), [true, true, false], "then it is known to be down");
+    assert_eq!([1_002, 1_900, 2_300].map(unsure), [true, true, false], "the state is known once probes fail");
 }
 
 #[test]
@@ -426,7 +426,7 @@ fn an_old_fault_elsewhere_does_not_make_a_switchover_a_fault() {
     trace.note(80_010, A, Note::SwitchoverBegan { to: B });
     let recorder = trace.recorder();
     assert_eq!(recorder.incidents()[0].cause, Cause::Planned);
-    assert_eq!(recorder.incidents()[0].faults.len(), 1, "it was active all the same");
+    assert_eq!(recorder.incidents()[0].faults.len(), 1, "the old fault is still listed");
 }
 
 #[test]
@@ -457,8 +457,8 @@ fn a_fault_that_has_ended_can_cause_a_later_outage() {
     let mut trace = trace();
     trace.served_except(9000, &[(5000, 6000)]);
     trace.fault(2000, Fault::partition(4, |machine| u8::from(machine == A)));
-    let standing = trace.recorder().incidents()[0].clone();
-    assert_eq!((standing.cause, standing.notice_us()), (Cause::Fault, Some(3_000_000)));
+    let ongoing = trace.recorder().incidents()[0].clone();
+    assert_eq!((ongoing.cause, ongoing.notice_us()), (Cause::Fault, Some(3_000_000)));
     trace.fault(4000, Fault::Heal);
     assert_eq!(trace.recorder().incidents()[0].cause, Cause::Fault);
 }
@@ -509,8 +509,8 @@ fn an_error_budget_counts_only_downtime_in_its_window() {
     assert_eq!((budget.allowed_us, budget.used_us, budget.left_us()), (450_000, 1_002_000, -552_000));
     assert!((budget.burn_rate().unwrap() - 1002.0 / 450.0).abs() < 1e-9);
     assert_eq!(recorder.budget(ms(10_000), 1_000_000, 4_500_000).burn_rate(), None);
-    let young: Budget = recorder.budget(SimTime::ZERO, 900_000, 4_500_000);
-    assert_eq!((young.passed_us, young.burn_rate()), (0, None));
+    let at_start: Budget = recorder.budget(SimTime::ZERO, 900_000, 4_500_000);
+    assert_eq!((at_start.passed_us, at_start.burn_rate()), (0, None));
 }
 
 #[test]
@@ -526,19 +526,19 @@ fn a_clone_continues_like_the_original() {
     let trace = failover();
     let events = trace.events();
     for cut in (0..events.len()).step_by(7) {
-        let mut straight = crate::measure::MetricsRecorder::new(&trace.config);
+        let mut original = crate::measure::MetricsRecorder::new(&trace.config);
         let mut resumed = None;
         for (order, (at, event)) in events.iter().enumerate() {
             if order == cut {
-                resumed = Some(straight.clone());
+                resumed = Some(original.clone());
             }
-            ha_lab_sim::Sink::event(&mut straight, *at, order as u64, event);
+            ha_lab_sim::Sink::event(&mut original, *at, order as u64, event);
         }
         let mut resumed = resumed.unwrap();
         for (order, (at, event)) in events.iter().enumerate().skip(cut) {
             ha_lab_sim::Sink::event(&mut resumed, *at, order as u64, event);
         }
-        assert_eq!(straight, resumed);
+        assert_eq!(original, resumed);
     }
 }
 
@@ -546,20 +546,20 @@ fn a_clone_continues_like_the_original() {
 fn a_long_run_keeps_exact_totals_and_the_newest_list_entries() {
     use crate::measure::limits::{FAILOVERS, INCIDENTS};
     let mut trace = trace();
-    let lives = INCIDENTS as u64 + 10;
-    for life in 0..lives {
-        let from = life * 400;
+    let cycles = INCIDENTS as u64 + 10;
+    for cycle in 0..cycles {
+        let from = cycle * 400;
         trace.probes(0, from, from + 200, Outcome::Done);
         trace.probes(0, from + 200, from + 400, Outcome::Failed);
-        trace.promoted(from + 300, if life % 2 == 0 { B } else { A }, life as u32 + 2, pos(1, 0));
+        trace.promoted(from + 300, if cycle % 2 == 0 { B } else { A }, cycle as u32 + 2, pos(1, 0));
     }
     let recorder = trace.recorder();
-    let metrics = recorder.metrics(ms(lives * 400));
-    assert_eq!((metrics.outages, u64::from(metrics.failovers)), (lives, lives));
+    let metrics = recorder.metrics(ms(cycles * 400));
+    assert_eq!((metrics.outages, u64::from(metrics.failovers)), (cycles, cycles));
     assert!(recorder.incidents().len() <= INCIDENTS && recorder.failovers().len() <= FAILOVERS);
     assert_eq!(metrics.mttr_us, Some(202_000));
     for failover in recorder.failovers() {
-        let incident = &recorder.incidents()[failover.outage.expect("each of them was an outage")];
+        let incident = &recorder.incidents()[failover.outage.expect("every failover belongs to an outage")];
         assert!(incident.started <= failover.at && incident.ended.is_none_or(|ended| failover.at <= ended));
         assert!(incident.promoted.is_none_or(|by| by == (failover.to, failover.epoch)));
     }

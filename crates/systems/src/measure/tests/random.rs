@@ -47,16 +47,16 @@ fn check_sums(recorder: &MetricsRecorder, now: SimTime, seed: u64) {
     assert_eq!(outages / shards, metrics.downtime_us, "seed {seed}: the outages add up to the downtime");
     assert!(metrics.downtime_us <= metrics.any_down_us, "seed {seed}: a mean does not exceed the total");
     for incident in recorder.incidents() {
-        let whole = if incident.open() { 0 } else { incident.outage_us(now) };
-        assert_eq!(incident.phases.sum_us(), whole, "seed {seed}: the phases add up to the outage: {incident:?}");
+        let expected_us = if incident.open() { 0 } else { incident.outage_us(now) };
+        assert_eq!(incident.phases.sum_us(), expected_us, "seed {seed}: the phases add up to the outage: {incident:?}");
         if incident.open() {
             assert_eq!(incident.phases, Phases::default());
         }
     }
     let by = metrics.mttr_by;
     for (remedy, mean) in Remedy::ALL.into_iter().zip([by.failover_us, by.planned_us, by.repair_us]) {
-        let like = recorder.incidents().iter().filter(|incident| incident.remedy == Some(remedy));
-        let lengths: Vec<u64> = like.map(|incident| incident.outage_us(now)).collect();
+        let matching = recorder.incidents().iter().filter(|incident| incident.remedy == Some(remedy));
+        let lengths: Vec<u64> = matching.map(|incident| incident.outage_us(now)).collect();
         assert_eq!(mean, lengths.iter().sum::<u64>().checked_div(lengths.len() as u64), "seed {seed}: {remedy:?}");
     }
     let splits = recorder.split_brains().iter().map(|split| split.until.unwrap_or(now).since(split.from)).sum::<u64>();
@@ -123,14 +123,14 @@ fn add_probes(rng: &mut Rng, config: &Config, events: &mut Events) {
                     ordinal += 1;
                     let good = *bad == (rng.below(8) == 0);
                     let outcome = if good { Outcome::Done } else { Outcome::Failed };
-                    let takes = match rng.below(6) {
+                    let duration_us = match rng.below(6) {
                         0 if !good => 1_000_000, // it hangs
                         0 => rng.between(100, 400_000),
                         _ => rng.between(100, 30_000),
                     };
                     add(at, Event::Note { machine, lane: 0, note: Note::Issued { id, kind, key } });
                     let note = Note::Finished { id, kind, key, outcome, version: Pos::default() };
-                    add(at + takes, Event::Note { machine, lane: 0, note });
+                    add(at + duration_us, Event::Note { machine, lane: 0, note });
                 }
             }
             at += 50_000;
@@ -155,8 +155,8 @@ fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut
         let note = match rng.below(16) {
             0 | 1 => {
                 let any = rng.below(epochs.len() as u64) as usize;
-                let back = any.max(epochs.len() - 1 - rng.below(2) as usize % epochs.len());
-                let base = Pos { epoch: epochs[back].0, index: rng.below(ends[back] + 1) as u32 };
+                let parent = any.max(epochs.len() - 1 - rng.below(2) as usize % epochs.len());
+                let base = Pos { epoch: epochs[parent].0, index: rng.below(ends[parent] + 1) as u32 };
                 epoch += 1 + rng.below(3) as u32;
                 epochs.push((epoch, node));
                 ends.push(u64::from(base.index) + 100);
@@ -178,8 +178,8 @@ fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut
             14 if lane == 0 => {
                 let machine = MachineId::from_index(rng.below(config.layout.machines() as u64) as usize);
                 let up = statuses[machine.index()] == Status::Up;
-                let dies = rng.below(2) == 0;
-                let (fault, status) = match (up, dies) {
+                let crashes = rng.below(2) == 0;
+                let (fault, status) = match (up, crashes) {
                     (true, true) => (Fault::MachineCrash(machine), Status::Down),
                     (true, false) => (Fault::Freeze(machine), Status::Frozen),
                     (false, _) => (Fault::Restart(machine), Status::Up),
@@ -205,7 +205,7 @@ fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut
     let promoted: Vec<(u64, u32)> = events
         .iter()
         .filter_map(|(at, event)| match event {
-            Event::Note { lane: of, note: Note::BecameMaster { epoch, .. }, .. } if *of == lane => {
+            Event::Note { lane: note_lane, note: Note::BecameMaster { epoch, .. }, .. } if *note_lane == lane => {
                 Some((at.us(), *epoch))
             }
             _ => None,
@@ -216,7 +216,7 @@ fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut
     let shards = config.shards();
     for ordinal in 0..150 {
         let at = rng.below(LENGTH_US);
-        let (takes, key) = (rng.between(1_000, 400_000), rng.below(3) as u8 * shards + lane);
+        let (duration_us, key) = (rng.between(1_000, 400_000), rng.below(3) as u8 * shards + lane);
         let known: Vec<u32> = promoted.iter().filter(|(when, _)| *when < at).map(|(_, epoch)| *epoch).collect();
         let position = known.len() - 1 - (rng.below(3) as usize).min(known.len() - 1);
         let (epoch, node) = epochs[epochs.iter().position(|(epoch, _)| *epoch == known[position]).unwrap()];
@@ -228,10 +228,10 @@ fn add_roles_and_requests(rng: &mut Rng, config: &Config, lane: u8, events: &mut
         add(at, Event::Note { machine: client, lane: 0, note: Note::Issued { id, kind, key } });
         if kind == OpKind::Write && outcome == Outcome::Done {
             let note = Note::Acknowledged { id, pos: version, standbys: 0 };
-            add(at + rng.between(1, takes - 1), Event::Note { machine: MachineId::from_index(node), lane, note });
+            add(at + rng.between(1, duration_us - 1), Event::Note { machine: MachineId::from_index(node), lane, note });
         }
         add(
-            at + takes,
+            at + duration_us,
             Event::Note { machine: client, lane: 0, note: Note::Finished { id, kind, key, outcome, version } },
         );
     }
@@ -265,12 +265,12 @@ fn add_manager(rng: &mut Rng, config: &Config, events: &mut Events) {
 }
 
 /// A sink that keeps the events that the metrics recorder uses.
-struct Keep<'a>(&'a mut Vec<(SimTime, Event<Ha>)>);
+struct EventCollector<'a>(&'a mut Vec<(SimTime, Event<Ha>)>);
 
-impl Sink<Ha> for Keep<'_> {
+impl Sink<Ha> for EventCollector<'_> {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
-        let beats = matches!(event, Event::Sent { brief, .. } if brief.kind == Kind::Heartbeat);
-        if beats || matches!(event, Event::Note { .. } | Event::Machine { .. } | Event::Fault { .. }) {
+        let is_heartbeat = matches!(event, Event::Sent { brief, .. } if brief.kind == Kind::Heartbeat);
+        if is_heartbeat || matches!(event, Event::Note { .. } | Event::Machine { .. } | Event::Fault { .. }) {
             self.0.push((at, *event));
         }
     }
@@ -325,17 +325,17 @@ fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
         connection_timeout_us: 2_000_000,
     };
     let mut events = Vec::new();
-    let mut keep = Keep(&mut events);
+    let mut collector = EventCollector(&mut events);
     let mut world = World::<Ha>::new(seed, spec);
-    world.start(&mut keep);
-    let mut mending: Vec<(SimTime, Fault<Ha>)> = Vec::new();
+    world.start(&mut collector);
+    let mut repairs: Vec<(SimTime, Fault<Ha>)> = Vec::new();
     let mut next = SimTime::from_us(rng.between(1_000_000, 4_000_000));
     while world.now() < SimTime::from_us(seconds * 1_000_000) {
-        mending.sort_by_key(|(at, _)| std::cmp::Reverse(*at));
-        let (at, fault) = match mending.last() {
+        repairs.sort_by_key(|(at, _)| std::cmp::Reverse(*at));
+        let (at, fault) = match repairs.last() {
             Some((at, fault)) if *at < next => {
                 let due = (*at, *fault);
-                mending.pop();
+                repairs.pop();
                 due
             }
             _ => {
@@ -350,29 +350,29 @@ fn real_run(seed: u64, seconds: u64) -> (Config, Vec<(SimTime, Event<Ha>)>) {
                     3 | 4 => (Fault::Freeze(machine), Fault::Thaw(machine)),
                     _ => (Fault::partition(machines, |m| u8::from(m == machine)), Fault::Heal),
                 };
-                mending.push((at.after(rng.between(100_000, 6_000_000)), end));
+                repairs.push((at.after(rng.between(100_000, 6_000_000)), end));
                 (at, fault)
             }
         };
-        world.run_until(at, &mut keep);
-        world.apply(Origin::Random, &fault, &mut keep);
+        world.run_until(at, &mut collector);
+        world.apply(Origin::Random, &fault, &mut collector);
     }
     (config, events)
 }
 
 #[test]
 fn real_runs_match_the_reference() {
-    count_real_runs(10, 30);
+    compare_real_runs(10, 30);
 }
 
 #[test]
 #[ignore = "minutes: ./dev prove"]
 fn many_real_runs_match_the_reference() {
-    count_real_runs(300, 60);
+    compare_real_runs(300, 60);
 }
 
-fn count_real_runs(all: u64, seconds: u64) {
-    for seed in seeds(all) {
+fn compare_real_runs(runs: u64, seconds: u64) {
+    for seed in seeds(runs) {
         let (config, events) = real_run(seed, seconds);
         println!("HALAB_SEED={seed} cargo test --lib real_runs: {} events", events.len());
         compare(&config, &events, seed, 4);
@@ -383,17 +383,17 @@ fn count_real_runs(all: u64, seconds: u64) {
 fn a_checkpoint_continues_like_the_original_run() {
     for seed in seeds(6) {
         let (config, events) = real_run(seed, 30);
-        let mut straight = MetricsRecorder::new(&config);
-        let mut from_checkpoint = straight.clone();
+        let mut original = MetricsRecorder::new(&config);
+        let mut from_checkpoint = original.clone();
         for (position, (at, event)) in events.iter().enumerate() {
             if position % 100 == 0 {
-                assert_eq!(straight, from_checkpoint, "HALAB_SEED={seed}");
-                from_checkpoint = straight.clone();
+                assert_eq!(original, from_checkpoint, "HALAB_SEED={seed}");
+                from_checkpoint = original.clone();
             }
-            straight.event(*at, position as u64, event);
+            original.event(*at, position as u64, event);
             from_checkpoint.event(*at, position as u64, event);
         }
-        assert_eq!(straight, from_checkpoint, "HALAB_SEED={seed}");
+        assert_eq!(original, from_checkpoint, "HALAB_SEED={seed}");
     }
 }
 

@@ -127,12 +127,12 @@ fn every_member_of_the_in_sync_set_must_follow() {
     trace.note(1100, B, set_of_two(0b110));
     assert!(trace.recorder().split_brains().is_empty(), "A waits for B and C");
     trace.note(2000, A, set(0b001));
-    assert!(trace.recorder().split_brains().is_empty(), "strict: alone it acknowledges nothing");
+    assert!(trace.recorder().split_brains().is_empty(), "a strict master acknowledges nothing alone");
 
     let mut trace = two_masters(ReplicationMode::Sync, Fallback::Degrade { after_us: 1 });
     trace.note(1100, B, set_of_two(0b110));
     trace.note(2000, A, set(0b001));
-    assert_eq!(split_us(&trace), 3_000_000, "degrade: it continues alone");
+    assert_eq!(split_us(&trace), 3_000_000, "a degraded master continues alone");
 }
 
 #[test]
@@ -143,7 +143,7 @@ fn a_switchover_leaves_no_instant_with_two_masters() {
     trace.note(1200, A, Note::SteppedDown { epoch: 1, why: StepDown::Handover });
     assert!(trace.recorder().split_brains().is_empty());
     assert!(trace.recorder().failovers()[0].planned);
-    assert_eq!(trace.recorder().failovers()[0].outage, None, "and no client noticed");
+    assert_eq!(trace.recorder().failovers()[0].outage, None, "no client noticed");
 }
 
 #[test]

@@ -17,8 +17,8 @@ fn trace() -> TraceBuilder {
 fn one_owner_lost() -> TraceBuilder {
     let mut trace = trace();
     trace.served_except(4000, &[(1050, 2500)]);
-    trace.of(1).served_except(4000, &[]);
-    trace.of(0).kill(1000, A);
+    trace.on_shard(1).served_except(4000, &[]);
+    trace.on_shard(0).kill(1000, A);
     trace.lease_expired(1900, 0);
     trace.registry(1950, registry::Note::Assigned { shard: 0, worker: 1, token: 7 });
     trace.balancer_routes(1980, B, 7); // the balancer switches before B is ready
@@ -32,7 +32,7 @@ fn one_owner_lost() -> TraceBuilder {
 fn the_time_availability_is_that_of_an_average_key() {
     let metrics = one_owner_lost().recorder().metrics(ms(4000));
     assert_eq!(metrics.any_down_us, 1_452_000, "from the first failed probe to the first successful one");
-    assert_eq!(metrics.downtime_us, 726_000, "but only for half of the keys");
+    assert_eq!(metrics.downtime_us, 726_000, "only half of the keys were down");
     assert_eq!(metrics.partial_us, 1_452_000, "the other shard was served throughout");
     let time = metrics.availability.time.unwrap();
     assert_eq!((time.good, time.all), (2 * 4_000_000 - 1_452_000, 2 * 4_000_000));
@@ -67,13 +67,13 @@ fn an_outage_records_its_shard_and_its_phases() {
 #[test]
 fn a_balancer_that_follows_late_redirects_late() {
     let mut trace = TraceBuilder::new(cluster(1, 2));
-    trace.of(1).served_except(4000, &[(1050, 3000)]);
+    trace.on_shard(1).served_except(4000, &[(1050, 3000)]);
     trace.kill(1000, B);
     trace.lease_expired(1900, 1);
     trace.decided(2000, C, 7);
     trace.promoted(2000, C, 7, pos(1, 0));
-    trace.of(0).balancer_routes(2100, C, 7); // of another shard
-    trace.of(1).balancer_routes(2600, C, 7);
+    trace.on_shard(0).balancer_routes(2100, C, 7); // of another shard
+    trace.on_shard(1).balancer_routes(2600, C, 7);
     let recorder = trace.recorder();
     let incident = &recorder.incidents()[0];
     assert_eq!((incident.shard, incident.promoted), (1, Some((C, 7))));
@@ -84,7 +84,7 @@ fn a_balancer_that_follows_late_redirects_late() {
 fn the_timeline_is_down_only_if_all_shards_are() {
     let mut trace = trace();
     trace.served_except(4000, &[(1000, 2000)]);
-    trace.of(1).served_except(4000, &[(1500, 3000)]);
+    trace.on_shard(1).served_except(4000, &[(1500, 3000)]);
     let recorder = trace.recorder();
     let expected = [(0, State::Up), (1000, State::PartlyDown), (1500, State::Down), (2002, State::PartlyDown)];
     let expected = expected.into_iter().chain([(3002, State::Up)]);
@@ -98,10 +98,10 @@ fn the_timeline_is_down_only_if_all_shards_are() {
     let outages: Vec<_> = recorder.incidents().iter().map(|incident| (incident.shard, incident.started)).collect();
     assert_eq!(outages, [(0, ms(1000)), (1, ms(1500))], "ordered by start time");
 
-    let seems = |at| trace.recorder_at(at).service(ms(at)).writes;
+    let health_at = |at| trace.recorder_at(at).service(ms(at)).writes;
     let expected = [(900, Health::Up), (1300, Health::PartlyDown), (1800, Health::Down), (2500, Health::PartlyDown)];
-    for (at, live) in expected.into_iter().chain([(3500, Health::Up)]) {
-        assert_eq!(seems(at), live, "at {at} ms");
+    for (at, health) in expected.into_iter().chain([(3500, Health::Up)]) {
+        assert_eq!(health_at(at), health, "at {at} ms");
     }
 }
 
@@ -109,7 +109,7 @@ fn the_timeline_is_down_only_if_all_shards_are() {
 fn a_shards_late_result_is_backdated() {
     let mut trace = trace();
     trace.served_except(2500, &[(1000, 1200)]); // refused at once
-    trace.of(1).probes(0, 0, 900, Outcome::Done);
+    trace.on_shard(1).probes(0, 0, 900, Outcome::Done);
     trace.probes(0, 900, 1500, Outcome::Unknown); // hang for 1 s
     trace.probes(0, 1500, 3500, Outcome::Done);
     assert!(trace.recorder_at(1800).incidents().is_empty(), "the order of the outages is not known yet");
@@ -122,12 +122,12 @@ fn a_shards_late_result_is_backdated() {
 fn each_outage_has_the_fault_and_the_failover_of_its_shard() {
     let mut trace = trace();
     trace.served_except(5000, &[(1050, 2000)]);
-    trace.of(1).served_except(5000, &[(1550, 3000)]);
-    trace.of(0).kill(1000, A);
+    trace.on_shard(1).served_except(5000, &[(1550, 3000)]);
+    trace.on_shard(0).kill(1000, A);
     trace.lease_expired(1400, 0);
     trace.decided(1700, C, 7);
     trace.promoted(1800, C, 7, pos(1, 0));
-    trace.of(1).kill(1500, B);
+    trace.on_shard(1).kill(1500, B);
     trace.lease_expired(1900, 1);
     trace.decided(2700, C, 7); // the same token as in the other shard: it says nothing about this one
     trace.promoted(2800, C, 7, pos(1, 0));
@@ -147,8 +147,8 @@ fn each_outage_has_the_fault_and_the_failover_of_its_shard() {
 fn a_worker_that_returns_before_its_lease_expires_counts_as_a_repair() {
     let mut trace = trace();
     trace.served_except(4000, &[(1050, 1600)]);
-    trace.of(1).served_except(4000, &[]);
-    trace.of(0).kill(1000, A);
+    trace.on_shard(1).served_except(4000, &[]);
+    trace.on_shard(0).kill(1000, A);
     trace.restart(1400, A);
     let recorder = trace.recorder();
     let [incident] = recorder.incidents() else { panic!("one outage") };
@@ -160,7 +160,11 @@ fn a_worker_that_returns_before_its_lease_expires_counts_as_a_repair() {
     trace.promoted(1500, A, 1, pos(1, 0));
     let recorder = trace.recorder();
     let phases = recorder.incidents()[0].phases;
-    assert_eq!((phases.repair_us, phases.decide_us, phases.detect_us), (350_000, 0, 0), "until it ran again");
+    assert_eq!(
+        (phases.repair_us, phases.decide_us, phases.detect_us),
+        (350_000, 0, 0),
+        "repair lasts until the restart"
+    );
     assert!(recorder.failovers().is_empty());
 }
 
@@ -169,12 +173,12 @@ fn a_healthy_workers_expired_lease_is_a_false_alarm() {
     for (frozen, cause) in [(false, Cause::FalseAlarm), (true, Cause::Fault)] {
         let mut trace = trace();
         trace.served_except(4000, &[(2000, 2500)]);
-        trace.of(1).served_except(4000, &[]);
+        trace.on_shard(1).served_except(4000, &[]);
         if frozen {
             trace.fault(900, Fault::Freeze(A));
             trace.status(900, A, Status::Frozen);
         }
-        trace.of(0).lease_expired(1950, 0);
+        trace.on_shard(0).lease_expired(1950, 0);
         trace.decided(2200, B, 7);
         trace.promoted(2400, B, 7, pos(1, 0));
         assert_eq!(trace.recorder().incidents()[0].cause, cause);
@@ -186,7 +190,7 @@ fn a_leader_change_in_the_manager_is_not_a_failover() {
     let mut trace = one_owner_lost();
     let before = trace.recorder().metrics(ms(4000));
     let member = trace.config.layout.members[1];
-    trace.of(0).suspects(1200, member, A);
+    trace.on_shard(0).suspects(1200, member, A);
     trace.decided(1300, member, 900);
     trace.promoted(1400, member, 900, pos(0, 0));
     let id = RequestId { site: 0, ordinal: 0, canary: false };
@@ -198,7 +202,7 @@ fn a_leader_change_in_the_manager_is_not_a_failover() {
 fn the_elections_of_a_cluster_are_its_managers() {
     let mut trace = one_owner_lost();
     let [first, second, _] = trace.config.layout.members[..] else { panic!("three members") };
-    trace.of(0).kill(1200, first);
+    trace.on_shard(0).kill(1200, first);
     trace.decided(1500, second, 2);
     trace.promoted(1600, second, 2, pos(0, 0));
     let mut elections = Elections::new(&trace.config);
@@ -216,13 +220,13 @@ fn each_shard_has_its_own_history() {
     // Both shards are in epoch 1 and then in epoch 7, but their logs are unrelated.
     let mut trace = trace();
     for index in 1..=5 {
-        trace.of(0).write(u64::from(index) * 100, 2 * index, 0, A, pos(1, index));
-        trace.of(1).write(u64::from(index) * 100, 2 * index + 1, 1, B, pos(1, index));
+        trace.on_shard(0).write(u64::from(index) * 100, 2 * index, 0, A, pos(1, index));
+        trace.on_shard(1).write(u64::from(index) * 100, 2 * index + 1, 1, B, pos(1, index));
     }
-    trace.of(0).promoted(1000, B, 7, pos(1, 3));
+    trace.on_shard(0).promoted(1000, B, 7, pos(1, 3));
     let metrics = trace.recorder().metrics(ms(1100));
     assert_eq!((metrics.writes.acked, metrics.writes.lost, metrics.achieved_loss), (10, 2, 2));
-    trace.of(1).promoted(2000, C, 7, pos(1, 1));
+    trace.on_shard(1).promoted(2000, C, 7, pos(1, 1));
     let recorder = trace.recorder();
     let metrics = recorder.metrics(ms(2100));
     assert_eq!((metrics.writes.acked, metrics.writes.lost), (10, 6));
@@ -230,20 +234,20 @@ fn each_shard_has_its_own_history() {
     assert_eq!(recorder.failovers().iter().map(|f| (f.shard, f.lost)).collect::<Vec<_>>(), [(0, 2), (1, 4)]);
 
     // A read of one shard misses nothing that was written to the other.
-    trace.of(0).read(3000, 2, 100, 0, pos(1, 5));
-    trace.of(1).read(3000, 2, 101, 1, pos(1, 5));
+    trace.on_shard(0).read(3000, 2, 100, 0, pos(1, 5));
+    trace.on_shard(1).read(3000, 2, 101, 1, pos(1, 5));
     assert_eq!(trace.recorder().metrics(ms(3100)).reads.stale, 0);
-    trace.of(1).read(3200, 2, 102, 3, pos(0, 0)); // another key of the shard: nothing was written to it
-    trace.of(1).read(3200, 2, 103, 1, pos(1, 4));
+    trace.on_shard(1).read(3200, 2, 102, 3, pos(0, 0)); // another key of the shard: nothing was written to it
+    trace.on_shard(1).read(3200, 2, 103, 1, pos(1, 4));
     assert_eq!(trace.recorder().metrics(ms(3300)).reads.stale, 1);
 }
 
 #[test]
 fn a_write_that_is_lost_late_belongs_to_its_shards_failover() {
     let mut trace = trace();
-    trace.of(0).write_slowly(900, 50, 300, 0, 0, A, pos(1, 1)); // the acknowledgement is in flight
-    trace.of(0).promoted(1000, B, 7, Pos::default());
-    trace.of(1).promoted(1100, C, 8, Pos::default());
+    trace.on_shard(0).write_slowly(900, 50, 300, 0, 0, A, pos(1, 1)); // the acknowledgement is in flight
+    trace.on_shard(0).promoted(1000, B, 7, Pos::default());
+    trace.on_shard(1).promoted(1100, C, 8, Pos::default());
     let recorder = trace.recorder();
     assert_eq!(recorder.failovers().iter().map(|f| (f.shard, f.lost)).collect::<Vec<_>>(), [(0, 1), (1, 0)]);
 }
@@ -253,9 +257,9 @@ fn masters_of_different_shards_are_not_a_split_brain() {
     let mut trace = trace();
     let recorder = trace.recorder_at(900);
     assert!(!recorder.dual_master() && recorder.split_brains().is_empty());
-    trace.of(1).promoted(1000, C, 7, Pos::default());
-    trace.of(0).promoted(1200, C, 8, Pos::default());
-    trace.of(1).note(2000, B, Note::SteppedDown { epoch: 1, why: StepDown::LeaseLost });
+    trace.on_shard(1).promoted(1000, C, 7, Pos::default());
+    trace.on_shard(0).promoted(1200, C, 8, Pos::default());
+    trace.on_shard(1).note(2000, B, Note::SteppedDown { epoch: 1, why: StepDown::LeaseLost });
     let recorder = trace.recorder();
     let found: Vec<_> = recorder.split_brains().iter().map(|s| (s.shard, s.from, s.until, s.nodes)).collect();
     assert_eq!(found, [(1, ms(1000), Some(ms(2000)), [B, C]), (0, ms(1200), None, [A, C])]);
@@ -268,14 +272,14 @@ fn masters_of_different_shards_are_not_a_split_brain() {
 #[test]
 fn a_master_that_acts_without_its_lease_is_a_stale_holder_until_it_stops() {
     let mut trace = trace();
-    trace.of(0).heartbeat(900, A, 1);
+    trace.on_shard(0).heartbeat(900, A, 1);
     trace.lease_expired(1000, 0);
-    assert_eq!(trace.recorder_at(1100).metrics(ms(1100)).stale_holders, 0, "it does nothing");
+    assert_eq!(trace.recorder_at(1100).metrics(ms(1100)).stale_holders, 0, "A has not acted since its lease expired");
     for at in [1200, 1300, 1400] {
         trace.heartbeat(at, A, 1);
     }
-    trace.of(0).write(1250, 0, 0, A, pos(1, 1));
-    trace.of(0).write(1350, 1, 0, A, pos(1, 2));
+    trace.on_shard(0).write(1250, 0, 0, A, pos(1, 1));
+    trace.on_shard(0).write(1350, 1, 0, A, pos(1, 2));
     trace.registry(1450, registry::Note::Assigned { shard: 0, worker: 1, token: 7 });
     trace.decided(1500, B, 7);
     trace.promoted(1500, B, 7, pos(1, 2));
@@ -297,11 +301,11 @@ fn stale_holders_are_counted_per_shard() {
     let mut trace = trace();
     // B owns the second shard and is a standby of the first. It sends heartbeats under a valid lease.
     trace.lease_expired(1000, 0);
-    trace.of(1).heartbeat(1100, B, 1);
+    trace.on_shard(1).heartbeat(1100, B, 1);
     // A owned only the first shard, so acting as master of the second would be stale.
-    trace.of(0).heartbeat(1200, A, 1);
+    trace.on_shard(0).heartbeat(1200, A, 1);
     assert_eq!(trace.recorder().metrics(ms(2000)).stale_holders, 1);
-    trace.of(1).heartbeat(1300, A, 1);
+    trace.on_shard(1).heartbeat(1300, A, 1);
     assert_eq!(trace.recorder().metrics(ms(2000)).stale_holders, 2);
 }
 
@@ -312,7 +316,7 @@ fn a_repeated_assignment_note_creates_no_stale_holder() {
     for at in [1100, 1500] {
         trace.registry(at, registry::Note::Revoked { worker: 0, lease: 1 });
         trace.registry(at + 1, registry::Note::Assigned { shard: 0, worker: 0, token: 7 });
-        trace.of(0).heartbeat(at + 100, A, 7);
+        trace.on_shard(0).heartbeat(at + 100, A, 7);
     }
     assert_eq!(trace.recorder().metrics(ms(2000)).stale_holders, 0);
     trace.registry(1900, registry::Note::HandedOver { shard: 0, from: 0, to: 2, token: 9 });
@@ -334,7 +338,7 @@ fn there_are_no_stale_holders_without_a_manager() {
 /// Compares the same events in a master-standby system and in a cluster with one shard.
 #[test]
 fn a_cluster_with_one_shard_has_the_metrics_of_a_master_with_standbys() {
-    let story = |mut trace: TraceBuilder| {
+    let record = |mut trace: TraceBuilder| {
         trace.served_except(4000, &[(1050, 2500)]);
         trace.kill(1000, A);
         trace.suspects(1300, B, A);
@@ -354,7 +358,7 @@ fn a_cluster_with_one_shard_has_the_metrics_of_a_master_with_standbys() {
         );
         trace.recorder()
     };
-    let (pair, cluster) = (story(TraceBuilder::new(config(1))), story(TraceBuilder::new(cluster(1, 1))));
+    let (pair, cluster) = (record(TraceBuilder::new(config(1))), record(TraceBuilder::new(cluster(1, 1))));
     let mut metrics = [pair.metrics(ms(4000)), cluster.metrics(ms(4000))];
     metrics[1].per_node.truncate(metrics[0].per_node.len());
     metrics[0].mttd_us = None; // a node's own suspicion is ignored when a manager decides

@@ -22,7 +22,7 @@ pub const C: MachineId = MachineId::from_index(2);
 /// The interval between two probes of one client group.
 pub const PROBE_MS: u64 = 50;
 
-/// Three data nodes and some client groups.
+/// Returns a configuration with three data nodes and some client groups.
 pub fn config(sites: usize) -> Config {
     Config {
         seed: 1,
@@ -59,7 +59,7 @@ pub fn config(sites: usize) -> Config {
     }
 }
 
-/// A cluster of three workers that all hold all shards, with one balancer and a manager of three members.
+/// Returns a cluster of three workers that all hold all shards, with one balancer and a manager of three members.
 pub fn cluster(sites: usize, shards: u8) -> Config {
     let mut config = config(sites);
     config.layout = config.layout.with_balancers(1).with_members(3);
@@ -118,7 +118,7 @@ impl TraceBuilder {
     }
 
     /// Makes the following events belong to this shard.
-    pub fn of(&mut self, shard: u8) -> &mut Self {
+    pub fn on_shard(&mut self, shard: u8) -> &mut Self {
         self.shard = shard;
         self
     }
@@ -159,7 +159,7 @@ impl TraceBuilder {
     pub fn request(
         &mut self,
         at: u64,
-        takes: u64,
+        duration_ms: u64,
         id: RequestId,
         kind: OpKind,
         key: u8,
@@ -168,32 +168,32 @@ impl TraceBuilder {
     ) {
         let client = self.client(id.site);
         self.note(at, client, Note::Issued { id, kind, key });
-        self.note(at + takes, client, Note::Finished { id, kind, key, outcome, version });
+        self.note(at + duration_ms, client, Note::Finished { id, kind, key, outcome, version });
     }
 
     /// Adds a write probe and a read probe.
-    pub fn probe(&mut self, site: u8, at: u64, takes: u64, outcome: Outcome) {
-        self.probe_of(site, OpKind::Write, at, takes, outcome);
-        self.probe_of(site, OpKind::Read, at, takes, outcome);
+    pub fn probe(&mut self, site: u8, at: u64, duration_ms: u64, outcome: Outcome) {
+        self.probe_of(site, OpKind::Write, at, duration_ms, outcome);
+        self.probe_of(site, OpKind::Read, at, duration_ms, outcome);
     }
 
-    pub fn probe_of(&mut self, site: u8, kind: OpKind, at: u64, takes: u64, outcome: Outcome) {
+    pub fn probe_of(&mut self, site: u8, kind: OpKind, at: u64, duration_ms: u64, outcome: Outcome) {
         let shards = u32::from(self.config.shards());
         let pair = (at / PROBE_MS) as u32 * shards + u32::from(self.shard);
         let id = RequestId { site, ordinal: 2 * pair + u32::from(kind == OpKind::Read), canary: true };
-        self.request(at, takes, id, kind, self.shard, outcome, Pos::default());
+        self.request(at, duration_ms, id, kind, self.shard, outcome, Pos::default());
     }
 
     /// Adds a client group's probes from `from` until just before `to`. Successes take 2 ms, failures 3 ms, and
     /// timeouts 1 s.
     pub fn probes(&mut self, site: u8, from: u64, to: u64, outcome: Outcome) {
-        let takes = match outcome {
+        let duration_ms = match outcome {
             Outcome::Done => 2,
             Outcome::Failed => 3,
             Outcome::Unknown => 1000,
         };
         for n in from.div_ceil(PROBE_MS)..to.div_ceil(PROBE_MS) {
-            self.probe(site, n * PROBE_MS, takes, outcome);
+            self.probe(site, n * PROBE_MS, duration_ms, outcome);
         }
     }
 
@@ -233,7 +233,7 @@ impl TraceBuilder {
         self.probes(0, from, until, Outcome::Done);
     }
 
-    /// A write of a client at `at`, acknowledged by `master` 1 ms later and known to the client after 2 ms.
+    /// Adds a client's write at `at`, acknowledged by `master` 1 ms later and known to the client after 2 ms.
     pub fn write(&mut self, at: u64, ordinal: u32, key: u8, master: MachineId, version: Pos) {
         self.write_slowly(at, 1, 2, ordinal, key, master, version);
     }
@@ -242,21 +242,21 @@ impl TraceBuilder {
     pub fn write_slowly(
         &mut self,
         at: u64,
-        answered: u64,
-        takes: u64,
+        ack_delay_ms: u64,
+        duration_ms: u64,
         ordinal: u32,
         key: u8,
         master: MachineId,
         version: Pos,
     ) {
         let id = RequestId { site: 0, ordinal, canary: false };
-        self.request(at, takes, id, OpKind::Write, key, Outcome::Done, version);
-        self.note(at + answered, master, Note::Acknowledged { id, pos: version, standbys: 0 });
+        self.request(at, duration_ms, id, OpKind::Write, key, Outcome::Done, version);
+        self.note(at + ack_delay_ms, master, Note::Acknowledged { id, pos: version, standbys: 0 });
     }
 
-    pub fn read(&mut self, at: u64, takes: u64, ordinal: u32, key: u8, version: Pos) {
+    pub fn read(&mut self, at: u64, duration_ms: u64, ordinal: u32, key: u8, version: Pos) {
         let id = RequestId { site: 0, ordinal, canary: false };
-        self.request(at, takes, id, OpKind::Read, key, Outcome::Done, version);
+        self.request(at, duration_ms, id, OpKind::Read, key, Outcome::Done, version);
     }
 
     pub fn suspects(&mut self, at: u64, node: MachineId, master: MachineId) {

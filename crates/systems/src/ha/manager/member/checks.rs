@@ -34,8 +34,8 @@ mod tests {
     #[test]
     fn a_follower_times_out_after_one_to_three_timeouts_and_16_ninths_on_average() {
         let mut checks = Checks::default();
-        let who = (7, MachineId::from_index(1));
-        let contact = |beat: u64| checks.contact(LocalTime::from_us(beat * 50_000), TIMEOUT_US, who);
+        let rng_key = (7, MachineId::from_index(1));
+        let contact = |beat: u64| checks.contact(LocalTime::from_us(beat * 50_000), TIMEOUT_US, rng_key);
         let waits: Vec<Micros> = (0..100_000).map(contact).collect();
         assert!(waits.iter().all(|us| (TIMEOUT_US..3 * TIMEOUT_US).contains(us)));
         let mean_us = waits.iter().sum::<Micros>() / 100_000;

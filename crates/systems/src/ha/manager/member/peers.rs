@@ -32,7 +32,8 @@ impl Peer {
     }
 
     fn is_healthy(&self, now: LocalTime, read_timeout_us: Micros) -> bool {
-        self.is_active(now, read_timeout_us) && self.restored_at.is_none_or(|back| now.since(back) >= HEALTH_US)
+        self.is_active(now, read_timeout_us)
+            && self.restored_at.is_none_or(|restored_at| now.since(restored_at) >= HEALTH_US)
     }
 }
 
@@ -43,37 +44,37 @@ fn read_timeout_us(heartbeat_us: Micros) -> Micros {
 
 impl Peers {
     /// Records a message from a peer.
-    pub(super) fn heard(&mut self, now: LocalTime, who: MachineId, heartbeat_us: Micros) {
-        match self.0.iter_mut().find(|peer| peer.machine == who) {
+    pub(super) fn record_message(&mut self, now: LocalTime, machine: MachineId, heartbeat_us: Micros) {
+        match self.0.iter_mut().find(|peer| peer.machine == machine) {
             Some(peer) => {
                 if !peer.is_active(now, read_timeout_us(heartbeat_us)) {
                     (peer.closed, peer.restored_at) = (false, Some(now));
                 }
                 peer.heard_at = now;
             }
-            None => self.0.push(Peer { machine: who, heard_at: now, closed: false, restored_at: None }),
+            None => self.0.push(Peer { machine, heard_at: now, closed: false, restored_at: None }),
         }
     }
 
     /// Records that the connection to a peer was closed.
-    pub(super) fn closed(&mut self, who: MachineId) {
-        if let Some(peer) = self.0.iter_mut().find(|peer| peer.machine == who) {
+    pub(super) fn closed(&mut self, machine: MachineId) {
+        if let Some(peer) = self.0.iter_mut().find(|peer| peer.machine == machine) {
             peer.closed = true;
         }
     }
 
     /// Starts tracking all voters when this member becomes leader.
     pub(super) fn track_voters(&mut self, now: LocalTime, members: Members) {
-        for who in members.voters() {
-            if !self.0.iter().any(|peer| peer.machine == who) {
-                self.0.push(Peer { machine: who, heard_at: now, closed: false, restored_at: None });
+        for machine in members.voters() {
+            if !self.0.iter().any(|peer| peer.machine == machine) {
+                self.0.push(Peer { machine, heard_at: now, closed: false, restored_at: None });
             }
         }
     }
 
     /// Whether the connection to a peer is up.
-    pub(super) fn is_connected(&self, now: LocalTime, who: MachineId, heartbeat_us: Micros) -> bool {
-        self.0.iter().any(|peer| peer.machine == who && peer.is_active(now, read_timeout_us(heartbeat_us)))
+    pub(super) fn is_connected(&self, now: LocalTime, machine: MachineId, heartbeat_us: Micros) -> bool {
+        self.0.iter().any(|peer| peer.machine == machine && peer.is_active(now, read_timeout_us(heartbeat_us)))
     }
 
     /// Returns why the change must wait for more healthy members, if it must. A dead member or a learner can always be
@@ -86,16 +87,17 @@ impl Peers {
         heartbeat_us: Micros,
     ) -> Option<Busy> {
         let read_timeout_us = read_timeout_us(heartbeat_us);
-        let peer = |who: MachineId| self.0.iter().find(|peer| peer.machine == who);
-        let is_well =
-            |who: &MachineId| *who == me || peer(*who).is_none_or(|peer| peer.is_healthy(now, read_timeout_us));
+        let peer = |machine: MachineId| self.0.iter().find(|peer| peer.machine == machine);
+        let is_healthy = |machine: &MachineId| {
+            *machine == me || peer(*machine).is_none_or(|peer| peer.is_healthy(now, read_timeout_us))
+        };
         let voters = members.voters().count();
-        let healthy = members.voters().filter(is_well).count();
+        let healthy = members.voters().filter(is_healthy).count();
         let allowed = match change {
             Change::AddVoter(_) | Change::AddLearner(_) => healthy == voters,
-            Change::Remove(who) => {
-                let is_down = who != me && peer(who).is_some_and(|peer| !peer.is_active(now, read_timeout_us));
-                !members.is_voter(who) || is_down || healthy > 1 + (voters - 1) / 2
+            Change::Remove(machine) => {
+                let is_down = machine != me && peer(machine).is_some_and(|peer| !peer.is_active(now, read_timeout_us));
+                !members.is_voter(machine) || is_down || healthy > 1 + (voters - 1) / 2
             }
         };
         (!allowed).then_some(Busy::Unhealthy)
@@ -121,7 +123,7 @@ mod tests {
         peers.track_voters(LocalTime::from_us(S), members);
         for second in 1..=20 {
             for other in [1, 2].into_iter().filter(|other| second <= 14 || !silent.contains(other)) {
-                peers.heard(LocalTime::from_us(second * S), m(other), HEARTBEAT_US);
+                peers.record_message(LocalTime::from_us(second * S), m(other), HEARTBEAT_US);
             }
         }
         peers.change_refusal(LocalTime::from_us(20 * S), (m(0), members), change, HEARTBEAT_US)
@@ -147,12 +149,12 @@ mod tests {
         let members = Members::of((0..3).map(m));
         let mut peers = Peers::default();
         let at = |second: Micros| LocalTime::from_us(second * S);
-        peers.heard(at(1), m(1), HEARTBEAT_US);
+        peers.record_message(at(1), m(1), HEARTBEAT_US);
         peers.closed(m(1));
         for second in 10..=16 {
-            peers.heard(at(second), m(1), HEARTBEAT_US);
-            let objection = peers.change_refusal(at(second), (m(0), members), Change::AddVoter(m(3)), HEARTBEAT_US);
-            assert_eq!(objection.is_none(), second >= 15, "second {second}");
+            peers.record_message(at(second), m(1), HEARTBEAT_US);
+            let refusal = peers.change_refusal(at(second), (m(0), members), Change::AddVoter(m(3)), HEARTBEAT_US);
+            assert_eq!(refusal.is_none(), second >= 15, "second {second}");
         }
     }
 }

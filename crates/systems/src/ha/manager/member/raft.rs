@@ -94,8 +94,8 @@ impl RaftCore {
     pub(super) fn change_refusal(&self, now: LocalTime, me: MachineId, change: Change) -> Option<Busy> {
         let config = self.raft.config();
         let members = self.raft.configuration().1;
-        let checks = config.strict_reconfig_check && self.raft.is_leader();
-        checks.then(|| self.peers.change_refusal(now, (me, members), change, config.timing.heartbeat_us())).flatten()
+        let is_strict = config.strict_reconfig_check && self.raft.is_leader();
+        is_strict.then(|| self.peers.change_refusal(now, (me, members), change, config.timing.heartbeat_us())).flatten()
     }
 
     /// On a leader: returns the most up-to-date connected voter, to transfer leadership to.
@@ -103,8 +103,9 @@ impl RaftCore {
         let progress = &self.raft.as_leader()?.progress;
         let heartbeat_us = self.raft.config().timing.heartbeat_us();
         let members = self.raft.configuration().1;
-        let others = members.voters().filter(|who| *who != me && self.peers.is_connected(now, *who, heartbeat_us));
-        others.max_by_key(|who| (progress.get(*who).map(|progress| progress.matched), std::cmp::Reverse(*who)))
+        let others =
+            members.voters().filter(|voter| *voter != me && self.peers.is_connected(now, *voter, heartbeat_us));
+        others.max_by_key(|voter| (progress.get(*voter).map(|progress| progress.matched), std::cmp::Reverse(*voter)))
     }
 
     /// Whether a message comes from the former leader of what is now a single-member ensemble. It may still have been
@@ -125,15 +126,15 @@ impl RaftCore {
         (lo, hi): (Micros, Micros),
         out: &mut Outbox<Ha>,
     ) {
-        let who = (seed, self.raft.me());
+        let rng_key = (seed, self.raft.me());
         let (lo, hi) = match self.raft.config().timing {
             Timing::Hashicorp { heartbeat_timeout_us, .. }
                 if timer == RaftTimer::Election && *self.raft.role() == Role::Follower =>
             {
-                let us = self.checks.contact(now, heartbeat_timeout_us, who);
+                let us = self.checks.contact(now, heartbeat_timeout_us, rng_key);
                 (us, us)
             }
-            timing => self.ticker.range(now, timing, who, (timer, lo, hi)),
+            timing => self.ticker.range(now, timing, rng_key, (timer, lo, hi)),
         };
         out.set_timer(Timer::Raft(timer), lo, hi);
     }
@@ -174,7 +175,7 @@ impl Member {
             core.ticker.start(now);
         }
         if let Some(from) = from {
-            core.peers.heard(now, from, core.raft.config().timing.heartbeat_us());
+            core.peers.record_message(now, from, core.raft.config().timing.heartbeat_us());
         }
         if before.stage != Stage::Follower {
             core.checks = Checks::default();
@@ -274,8 +275,8 @@ impl Member {
             }
             Effect::Dropped(busy) => {
                 if let Some(request) = request {
-                    let elsewhere = busy == Busy::Transferring;
-                    self.answer(request, if elsewhere { Answer::NotMaster(None) } else { Answer::Failed }, out);
+                    let should_redirect = busy == Busy::Transferring;
+                    self.answer(request, if should_redirect { Answer::NotMaster(None) } else { Answer::Failed }, out);
                 }
             }
             Effect::ReadReady { ctx, .. } => self.read_ready(ctx, true, out),

@@ -85,12 +85,12 @@ impl Member {
 
     /// On the leader: returns the worker and ID of each lease being timed.
     pub fn claims(&self) -> impl Iterator<Item = (u8, Revision)> {
-        self.registry_server.leases.iter().map(|(worker, timed)| (*worker, timed.lease))
+        self.registry_server.leases.iter().map(|(worker, lease_timer)| (*worker, lease_timer.lease))
     }
 
     /// On a ZooKeeper leader: returns the ticks until this worker's session expires without a keep-alive.
     pub fn ticks_left(&self, worker: u8) -> Option<u32> {
-        self.registry_server.leases.get(&worker).filter(|_| self.is_zab()).map(|timed| timed.ticks)
+        self.registry_server.leases.get(&worker).filter(|_| self.is_zab()).map(|lease_timer| lease_timer.ticks)
     }
 
     /// Returns the workers and balancers connected to this member.
@@ -126,36 +126,36 @@ impl Member {
         match *body {
             Message::Watch { has, seen } => self.watch(from, has, seen, out),
             // A client that has seen a newer revision was already rejected when it connected.
-            Message::KeepAlive { round, claim: lease_config, seen, ref logs } if !self.is_behind(seen) => {
-                self.on_keep_alive(now, from, round, lease_config.map(|lease_config| (lease_config, logs)), out);
+            Message::KeepAlive { round, claim: worker_lease, seen, ref logs } if !self.is_behind(seen) => {
+                self.on_keep_alive(now, from, round, worker_lease.map(|worker_lease| (worker_lease, logs)), out);
                 if !self.is_zab() {
-                    self.free_unheard(now, out); // ZooKeeper's leader checks on every tick
+                    self.release_unconfirmed_shards(now, out); // ZooKeeper's leader checks on every tick
                 }
             }
-            Message::Order { number, seen, order } => {
-                self.on_command(now, CommandId { client: from, number, seen }, order, out);
+            Message::Order { number, seen, order: command } => {
+                self.on_command(now, CommandId { client: from, number, seen }, command, out);
             }
-            Message::Look { number, applied, path, what, watch } if self.is_zab() => {
-                self.read_znode(from, (number, applied), (path, what), watch, out);
+            Message::Look { number, applied, path, what: read_kind, watch } if self.is_zab() => {
+                self.read_znode(from, (number, applied), (path, read_kind), watch, out);
             }
-            Message::ForwardOrder { ask, order } => {
+            Message::ForwardOrder { ask: command_id, order: command } => {
                 if matches!(&self.core, Core::Raft(core) if core.raft.is_leader()) {
-                    self.propose(now, Some(ask), order, out);
+                    self.propose(now, Some(command_id), command, out);
                 }
             }
-            Message::ForwardKeepAlive { client, round, claim: lease_config, ref logs } => {
-                if let Some(kept) = self.renew(now, lease_config, logs, out) {
-                    self.relay(from, Message::ForwardKept { client, round, claim: lease_config, kept }, out);
+            Message::ForwardKeepAlive { client, round, claim: worker_lease, ref logs } => {
+                if let Some(renewed) = self.renew(now, worker_lease, logs, out) {
+                    self.relay(from, Message::ForwardKept { client, round, claim: worker_lease, kept: renewed }, out);
                 }
-                self.free_unheard(now, out);
+                self.release_unconfirmed_shards(now, out);
             }
-            Message::ForwardKept { client, round, claim: (_, lease), kept }
+            Message::ForwardKept { client, round, claim: (_, lease), kept: renewed }
                 if self.registry_server.clients.contains_key(&client) =>
             {
-                if kept && self.is_zab() {
+                if renewed && self.is_zab() {
                     self.registry_server.sessions.insert(client, lease);
                 }
-                send_registry(client, if kept { Message::Kept { round } } else { Message::Gone { lease } }, out);
+                send_registry(client, if renewed { Message::Kept { round } } else { Message::Gone { lease } }, out);
             }
             _ => {}
         }
@@ -174,7 +174,7 @@ impl Member {
         self.registry_server.clients.remove(&peer);
         self.registry_server.sessions.remove(&peer);
         self.registry_server.watches.forget(peer);
-        self.registry_server.pending.retain(|ask| ask.client != peer);
+        self.registry_server.pending.retain(|command_id| command_id.client != peer);
     }
 
     /// Disconnects all clients because the member has stopped serving, as ZooKeeper does.
@@ -189,26 +189,32 @@ impl Member {
 
     // ---- commands ------------------------------------------------------------------------------------
 
-    fn on_command(&mut self, now: LocalTime, ask: CommandId, order: RegistryCommand, out: &mut Outbox<Ha>) {
-        if !self.registry_server.pending.contains(&ask) {
-            self.registry_server.pending.push_back(ask);
+    fn on_command(&mut self, now: LocalTime, command_id: CommandId, command: RegistryCommand, out: &mut Outbox<Ha>) {
+        if !self.registry_server.pending.contains(&command_id) {
+            self.registry_server.pending.push_back(command_id);
         }
         if self.registry_server.pending.len() > ORDERS {
             self.registry_server.pending.pop_front();
         }
         match (&self.core, self.hint()) {
             (Core::Raft(core), Some(leader)) if !core.raft.is_leader() => {
-                self.relay(leader, Message::ForwardOrder { ask, order }, out);
+                self.relay(leader, Message::ForwardOrder { ask: command_id, order: command }, out);
             }
-            _ => self.propose(now, Some(ask), order, out),
+            _ => self.propose(now, Some(command_id), command, out),
         }
     }
 
-    fn propose(&mut self, now: LocalTime, ask: Option<CommandId>, order: RegistryCommand, out: &mut Outbox<Ha>) {
+    fn propose(
+        &mut self,
+        now: LocalTime,
+        command_id: Option<CommandId>,
+        command: RegistryCommand,
+        out: &mut Outbox<Ha>,
+    ) {
         if self.no_space {
             return; // the client will retry
         }
-        let cmd = Cmd::Order(Rc::new(LoggedCommand { ask, order, ahead: self.most_up_to_date() }));
+        let cmd = Cmd::Order(Rc::new(LoggedCommand { ask: command_id, order: command, ahead: self.most_up_to_date() }));
         match self.core {
             Core::Raft(_) => self.step_raft(now, super::super::raft::Input::Propose(cmd), None, out),
             Core::Zab(_) => self.step_zab(now, super::super::zab::Input::Propose(cmd), None, out),
@@ -218,41 +224,46 @@ impl Member {
     /// Returns each shard's most up-to-date live replicas, according to their keep-alives. Only a leader receives them
     /// all, and a new leader knows nothing until the next ones arrive.
     fn most_up_to_date(&self) -> MostUpToDate {
-        let mut ahead = UNHEARD;
+        let mut up_to_date = UNHEARD;
         if self.serves_as_leader().is_none() {
-            return ahead;
+            return up_to_date;
         }
         for (position, shard) in self.state.registry.shards().iter().enumerate() {
-            let lives = |worker: u8| self.registry_server.leases.get(&worker).is_some_and(|timed| !timed.expired);
-            let report =
-                self.registry_server.reports.iter().filter(|(worker, _)| shard.is_held_by(**worker) && lives(**worker));
+            let is_alive =
+                |worker: u8| self.registry_server.leases.get(&worker).is_some_and(|lease_timer| !lease_timer.expired);
+            let report = self
+                .registry_server
+                .reports
+                .iter()
+                .filter(|(worker, _)| shard.is_held_by(**worker) && is_alive(**worker));
             let ends = report.filter_map(|(worker, logs)| Some((*worker, logs.get(position)?.end)));
-            let most = ends.clone().map(|(_, end)| end).max();
-            ahead[position] =
-                ends.filter(|(_, end)| Some(*end) == most).fold(0, |bits, (worker, _)| bits | 1 << worker);
+            let newest_end = ends.clone().map(|(_, end)| end).max();
+            up_to_date[position] =
+                ends.filter(|(_, end)| Some(*end) == newest_end).fold(0, |bits, (worker, _)| bits | 1 << worker);
         }
-        ahead
+        up_to_date
     }
 
     /// Failsafe mode: returns the shards (a bit set) whose other live replicas all report hearing this worker as
     /// master. Patroni's replicas don't race for the lock either while they hear the leader.
-    fn heard_shards(&self, worker: u8) -> u8 {
-        let lives = |other: &u8| self.registry_server.leases.get(other).is_some_and(|timed| !timed.expired);
-        let hears = |other: &u8, position: usize, token: Revision| {
+    fn failsafe_shards(&self, worker: u8) -> u8 {
+        let is_alive =
+            |other: &u8| self.registry_server.leases.get(other).is_some_and(|lease_timer| !lease_timer.expired);
+        let hears_owner = |other: &u8, position: usize, token: Revision| {
             let report = self.registry_server.reports.get(other).and_then(|logs| logs.get(position));
             report.is_none_or(|report| report.hears == token) // a new leader hasn't heard from every worker yet
         };
         let owned = self.state.registry.shards().iter().enumerate().filter(|(_, shard)| shard.owner == Some(worker));
-        let heard = owned.filter(|(position, shard)| {
+        let confirmed_shards = owned.filter(|(position, shard)| {
             let others = (0..u8::BITS as u8).filter(|other| *other != worker && shard.is_held_by(*other));
-            let mut others = others.filter(lives).peekable();
-            others.peek().is_some() && others.all(|other| hears(&other, *position, shard.token))
+            let mut others = others.filter(is_alive).peekable();
+            others.peek().is_some() && others.all(|other| hears_owner(&other, *position, shard.token))
         });
-        heard.fold(0, |bits, (position, _)| bits | 1 << position)
+        confirmed_shards.fold(0, |bits, (position, _)| bits | 1 << position)
     }
 
     /// Failsafe mode: takes a shard from an owner without a lease once any replica stops hearing it.
-    fn free_unheard(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    fn release_unconfirmed_shards(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         if !self.is_failsafe() || self.serves_as_leader().is_none() {
             return;
         }
@@ -263,9 +274,9 @@ impl Member {
             if owned == 0 {
                 continue;
             }
-            let heard = self.heard_shards(worker);
-            if owned & !heard != 0 {
-                self.propose(now, None, RegistryCommand::Lapse { worker, lease: 0, heard }, out);
+            let confirmed_shards = self.failsafe_shards(worker);
+            if owned & !confirmed_shards != 0 {
+                self.propose(now, None, RegistryCommand::Lapse { worker, lease: 0, heard: confirmed_shards }, out);
             }
         }
     }
@@ -277,11 +288,13 @@ impl Member {
         let Some(cluster) = self.config.cluster() else { return false };
         let tick_us = if let Protocol::Zab(zab) = cluster.manager.protocol { zab.tick_us } else { 0 };
         let limit_us = 2 * cluster.workers.claim.keep_alive_us + tick_us;
-        let lease_config = |other: u8| self.registry_server.leases.get(&other).filter(|timed| !timed.expired);
+        let live_lease = |other: u8| self.registry_server.leases.get(&other).filter(|lease_timer| !lease_timer.expired);
         self.state.registry.shards().iter().filter(|shard| shard.owner == Some(worker)).any(|shard| {
             let successors = (0..u8::BITS as u8).filter(|other| *other != worker && shard.in_sync.has((*other).into()));
-            let mut silent =
-                successors.filter_map(lease_config).map(|timed| now.since(timed.heard_at) > limit_us).peekable();
+            let mut silent = successors
+                .filter_map(live_lease)
+                .map(|lease_timer| now.since(lease_timer.heard_at) > limit_us)
+                .peekable();
             silent.peek().is_some() && silent.all(|silent| silent)
         })
     }
@@ -307,18 +320,18 @@ impl Member {
 
     /// Applies a committed registry command, and notifies its sender and all watchers.
     pub(super) fn apply_command(&mut self, now: LocalTime, pos: Pos, logged: LoggedCommand, out: &mut Outbox<Ha>) {
-        let LoggedCommand { ask, order, .. } = logged;
+        let LoggedCommand { ask: command_id, order: command, .. } = logged;
         let (before, tree) = (Rc::clone(&self.state.registry), Rc::clone(&self.state.tree));
         let outcome = Rc::make_mut(&mut self.state).carry_out(pos, logged);
         if self.leadership.is_some() {
-            for note in registry::changes(&before, &self.state.registry, order) {
+            for note in registry::changes(&before, &self.state.registry, command) {
                 out.note(note::Note::Registry(note));
             }
         }
-        if let Some(at) = self.registry_server.pending.iter().position(|waiting| Some(*waiting) == ask)
+        if let Some(at) = self.registry_server.pending.iter().position(|waiting| Some(*waiting) == command_id)
             && let Some(CommandId { client, number, .. }) = self.registry_server.pending.remove(at)
         {
-            if let (RegistryCommand::Grant { .. }, Outcome::Done(lease), true) = (order, outcome, self.is_zab()) {
+            if let (RegistryCommand::Grant { .. }, Outcome::Done(lease), true) = (command, outcome, self.is_zab()) {
                 self.registry_server.sessions.insert(client, lease);
             }
             send_registry(client, Message::Ordered { number, outcome }, out);
@@ -330,10 +343,10 @@ impl Member {
 
     // ---- watches -------------------------------------------------------------------------------------
 
-    fn watch(&mut self, from: MachineId, has: Revision, seen: Revision, out: &mut Outbox<Ha>) {
+    fn watch(&mut self, from: MachineId, client_revision: Revision, seen: Revision, out: &mut Outbox<Ha>) {
         if self.is_behind(seen) {
-            let mine = self.state.registry.revision();
-            out.note(note::Note::Registry(Note::TooNew { client: from, seen, mine }));
+            let own_revision = self.state.registry.revision();
+            out.note(note::Note::Registry(Note::TooNew { client: from, seen, mine: own_revision }));
             return send_registry(from, Message::TooNew, out);
         }
         self.registry_server.clients.insert(from, true);
@@ -343,8 +356,8 @@ impl Member {
         if self.registry_server.recent.is_empty() {
             self.registry_server.recent.push_back(Rc::clone(&self.state.registry));
         }
-        for map in self.registry_server.recent.iter().filter(|map| map.revision() > has) {
-            send_registry(from, Message::Map(Rc::clone(map)), out);
+        for registry in self.registry_server.recent.iter().filter(|registry| registry.revision() > client_revision) {
+            send_registry(from, Message::Map(Rc::clone(registry)), out);
         }
     }
 
@@ -356,12 +369,12 @@ impl Member {
 
     /// Notifies watchers after a command or a snapshot has changed the registry.
     pub(super) fn registry_changed(&mut self, out: &mut Outbox<Ha>) {
-        let map = Rc::clone(&self.state.registry);
-        let revision = map.revision();
+        let registry = Rc::clone(&self.state.registry);
+        let revision = registry.revision();
         if self.registry_server.recent.back().is_some_and(|newest| newest.revision() == revision) {
             return;
         }
-        self.registry_server.recent.push_back(Rc::clone(&map));
+        self.registry_server.recent.push_back(Rc::clone(&registry));
         if self.registry_server.recent.len() > WATCH_HISTORY {
             self.registry_server.recent.pop_front();
         }
@@ -373,7 +386,7 @@ impl Member {
             *watches = !is_one_shot;
             send_registry(
                 *client,
-                if is_one_shot { Message::Fired { revision } } else { Message::Map(Rc::clone(&map)) },
+                if is_one_shot { Message::Fired { revision } } else { Message::Map(Rc::clone(&registry)) },
                 out,
             );
         }
@@ -391,7 +404,7 @@ impl Member {
         &mut self,
         from: MachineId,
         (number, applied): (u32, u32),
-        (path, what): (Path, ReadKind),
+        (path, read_kind): (Path, ReadKind),
         watch: bool,
         out: &mut Outbox<Ha>,
     ) {
@@ -399,9 +412,9 @@ impl Member {
             return send_registry(from, Message::TooNew, out);
         }
         if watch {
-            self.registry_server.watches.set(from, path, what);
+            self.registry_server.watches.set(from, path, read_kind);
         }
-        let found = Rc::new(self.state.tree.read(path, what, self.state.applied));
+        let found = Rc::new(self.state.tree.read(path, read_kind, self.state.applied));
         send_registry(from, Message::Found { number, found }, out);
     }
 
@@ -429,33 +442,33 @@ impl Member {
         now: LocalTime,
         from: MachineId,
         round: u32,
-        lease_config: Option<((u8, Revision), &ShardReports)>,
+        worker_lease: Option<((u8, Revision), &ShardReports)>,
         out: &mut Outbox<Ha>,
     ) {
-        let Some((lease_config, logs)) = lease_config else { return send_registry(from, Message::Kept { round }, out) };
+        let Some((worker_lease, logs)) = worker_lease else { return send_registry(from, Message::Kept { round }, out) };
         let leader = self.hint();
-        let known = self.state.registry.has_lease(lease_config.0, lease_config.1);
-        let is_mine = self.registry_server.sessions.get(&from) == Some(&lease_config.1);
-        let kept = match (&mut self.core, leader) {
-            (Core::Zab(core), Some(_)) if is_mine => {
-                if known {
-                    core.zab.touched().insert(lease_config, Rc::clone(logs));
+        let lease_exists = self.state.registry.has_lease(worker_lease.0, worker_lease.1);
+        let is_local_session = self.registry_server.sessions.get(&from) == Some(&worker_lease.1);
+        let renewed = match (&mut self.core, leader) {
+            (Core::Zab(core), Some(_)) if is_local_session => {
+                if lease_exists {
+                    core.zab.touched().insert(worker_lease, Rc::clone(logs));
                 }
-                Some(known)
+                Some(lease_exists)
             }
             (Core::Raft(_) | Core::Zab(_), Some(leader)) => {
                 let logs = Rc::clone(logs);
                 return self.relay(
                     leader,
-                    Message::ForwardKeepAlive { client: from, round, claim: lease_config, logs },
+                    Message::ForwardKeepAlive { client: from, round, claim: worker_lease, logs },
                     out,
                 );
             }
-            (Core::Raft(_) | Core::Zab(_), None) => self.renew(now, lease_config, logs, out),
+            (Core::Raft(_) | Core::Zab(_), None) => self.renew(now, worker_lease, logs, out),
         };
-        match kept {
+        match renewed {
             Some(true) => send_registry(from, Message::Kept { round }, out),
-            Some(false) => send_registry(from, Message::Gone { lease: lease_config.1 }, out),
+            Some(false) => send_registry(from, Message::Gone { lease: worker_lease.1 }, out),
             None => {}
         }
     }
@@ -474,8 +487,8 @@ impl Member {
             return None; // such a lease is renewed by a write
         }
         match self.registry_server.leases.get(&worker) {
-            Some(timed) if timed.lease == lease && timed.expired => None,
-            Some(timed) if timed.lease == lease => {
+            Some(lease_timer) if lease_timer.lease == lease && lease_timer.expired => None,
+            Some(lease_timer) if lease_timer.lease == lease => {
                 self.start_lease_timer(now, worker, lease, 0, out);
                 self.registry_server.reports.insert(worker, Rc::clone(logs));
                 Some(true)
@@ -502,14 +515,14 @@ impl Member {
         if self.config.cluster().is_none() {
             return;
         }
-        let raft = !self.is_zab();
+        let is_raft = !self.is_zab();
         self.registry_server.reports.clear();
         for worker in
-            std::mem::take(&mut self.registry_server.leases).into_iter().map(|(worker, _)| worker).filter(|_| raft)
+            std::mem::take(&mut self.registry_server.leases).into_iter().map(|(worker, _)| worker).filter(|_| is_raft)
         {
             out.cancel_timer(timer(Timer::Lease(worker)));
         }
-        if !raft {
+        if !is_raft {
             out.cancel_timer(timer(Timer::Tick));
         }
     }
@@ -520,18 +533,19 @@ impl Member {
             return;
         }
         let registry = Rc::clone(&self.state.registry);
-        let is_gone = |(worker, timed): &(&u8, &LeaseTimer)| !registry.has_lease(**worker, timed.lease);
-        let gone: Vec<u8> = self.registry_server.leases.iter().filter(is_gone).map(|(worker, _)| *worker).collect();
-        for worker in gone {
+        let is_revoked = |(worker, lease_timer): &(&u8, &LeaseTimer)| !registry.has_lease(**worker, lease_timer.lease);
+        let revoked: Vec<u8> =
+            self.registry_server.leases.iter().filter(is_revoked).map(|(worker, _)| *worker).collect();
+        for worker in revoked {
             self.registry_server.leases.remove(&worker);
             self.registry_server.reports.remove(&worker);
             if !self.is_zab() {
                 out.cancel_timer(timer(Timer::Lease(worker)));
             }
         }
-        for (worker, known) in registry.workers() {
+        for (worker, registration) in registry.workers() {
             if !self.registry_server.leases.contains_key(&worker) {
-                self.start_lease_timer(now, worker, known.lease, extra_us, out);
+                self.start_lease_timer(now, worker, registration.lease, extra_us, out);
             }
         }
     }
@@ -547,8 +561,8 @@ impl Member {
         let ttl_us = ttl_us(&self.config);
         let ticks = match self.options().protocol {
             Protocol::Raft(_) => {
-                let least_us = ttl_us + extra_us;
-                out.set_timer(timer(Timer::Lease(worker)), least_us, least_us + EXPIRY_CHECK_US);
+                let min_us = ttl_us + extra_us;
+                out.set_timer(timer(Timer::Lease(worker)), min_us, min_us + EXPIRY_CHECK_US);
                 0
             }
             // The next tick may come at once.
@@ -563,54 +577,55 @@ impl Member {
     fn tick(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let Protocol::Zab(zab) = self.options().protocol else { return };
         out.set_timer(timer(Timer::Tick), zab.tick_us, zab.tick_us);
-        let mut over = Vec::new();
-        for (worker, timed) in &mut self.registry_server.leases {
-            timed.ticks = timed.ticks.saturating_sub(1);
-            if timed.ticks == 0 {
-                timed.ticks = zab.sync_limit.max(1);
-                over.push(*worker);
+        let mut expired_workers = Vec::new();
+        for (worker, lease_timer) in &mut self.registry_server.leases {
+            lease_timer.ticks = lease_timer.ticks.saturating_sub(1);
+            if lease_timer.ticks == 0 {
+                lease_timer.ticks = zab.sync_limit.max(1);
+                expired_workers.push(*worker);
             }
         }
-        for worker in over {
+        for worker in expired_workers {
             self.expire(now, worker, out);
         }
-        self.free_unheard(now, out);
+        self.release_unconfirmed_shards(now, out);
     }
 
     /// Proposes to revoke an expired lease, and retries until it is gone.
     fn expire(&mut self, now: LocalTime, worker: u8, out: &mut Outbox<Ha>) {
-        let raft = !self.is_zab();
-        let Some(timed) = self.registry_server.leases.get_mut(&worker) else { return };
-        let LeaseTimer { lease, heard_at, .. } = *timed;
-        if !std::mem::replace(&mut timed.expired, true) {
+        let is_raft = !self.is_zab();
+        let Some(lease_timer) = self.registry_server.leases.get_mut(&worker) else { return };
+        let LeaseTimer { lease, heard_at, .. } = *lease_timer;
+        if !std::mem::replace(&mut lease_timer.expired, true) {
             out.note(note::Note::Registry(Note::Expired { worker, lease, silent_us: now.since(heard_at) }));
         }
         if self.waits_for_successors(now, worker) {
             let pause_us = self.config.cluster().map_or(0, |cluster| cluster.workers.claim.keep_alive_us);
-            if let Some(timed) = self.registry_server.leases.get_mut(&worker) {
-                (timed.deferred, timed.ticks) = (true, 1);
+            if let Some(lease_timer) = self.registry_server.leases.get_mut(&worker) {
+                (lease_timer.deferred, lease_timer.ticks) = (true, 1);
             }
-            if raft {
+            if is_raft {
                 out.set_timer(timer(Timer::Lease(worker)), pause_us, pause_us);
             }
             return;
         }
-        if raft {
+        if is_raft {
             out.set_timer(timer(Timer::Lease(worker)), REVOKE_RETRY_US, REVOKE_RETRY_US);
         }
         // Leases whose revocation waited for this worker are revoked with it.
-        let waiting = self.registry_server.leases.iter().filter(|(other, timed)| **other != worker && timed.deferred);
+        let waiting =
+            self.registry_server.leases.iter().filter(|(other, lease_timer)| **other != worker && lease_timer.deferred);
         let waiting = waiting.map(|(other, _)| *other).filter(|other| !self.waits_for_successors(now, *other));
         let waiting = waiting.fold(0, |bits, other| bits | 1 << other);
-        let order = if waiting != 0 {
+        let command = if waiting != 0 {
             RegistryCommand::RevokeAll { workers: waiting | 1 << worker, upto: self.state.registry.revision() }
         } else if self.is_failsafe() {
-            RegistryCommand::Lapse { worker, lease, heard: self.heard_shards(worker) }
+            RegistryCommand::Lapse { worker, lease, heard: self.failsafe_shards(worker) }
         } else {
             RegistryCommand::Revoke { worker, lease }
         };
-        self.propose(now, None, order, out);
-        self.free_unheard(now, out);
+        self.propose(now, None, command, out);
+        self.release_unconfirmed_shards(now, out);
     }
 }
 

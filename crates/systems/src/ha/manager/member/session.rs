@@ -23,17 +23,17 @@ pub(super) enum Session {
 
 impl Member {
     /// Whether a request has to wait for its client's session.
-    pub(super) fn awaits_session(&mut self, from: MachineId, arrived: QueuedRequest, out: &mut Outbox<Ha>) -> bool {
-        let takes_us = self.options().session_us;
-        if takes_us == 0 || !matches!(&self.core, Core::Zab(core) if core.zab.serves()) {
+    pub(super) fn awaits_session(&mut self, from: MachineId, request: QueuedRequest, out: &mut Outbox<Ha>) -> bool {
+        let setup_us = self.options().session_us;
+        if setup_us == 0 || !matches!(&self.core, Core::Zab(core) if core.zab.serves()) {
             return false;
         }
         match self.sessions.get_mut(&from) {
             Some(Session::Open) => return false,
-            Some(Session::Opening(waiting)) => waiting.push(arrived),
+            Some(Session::Opening(waiting)) => waiting.push(request),
             None => {
-                self.sessions.insert(from, Session::Opening(vec![arrived]));
-                out.set_timer(Timer::Session(from.number()), takes_us / 2, takes_us + takes_us / 2);
+                self.sessions.insert(from, Session::Opening(vec![request]));
+                out.set_timer(Timer::Session(from.number()), setup_us / 2, setup_us + setup_us / 2);
             }
         }
         true

@@ -11,25 +11,26 @@ use ha_lab_sim::{LocalTime, MachineId, Micros};
 use super::super::raft::{Config, Message, Timer, Timing};
 use super::super::service::Cmd;
 
-/// The most messages that wait for a sync. Raft tolerates the loss of the others.
+/// The maximum number of messages that wait for a sync. Raft tolerates the loss of the others.
 const HELD: usize = 256;
 
 /// The sync in progress, and the messages that wait for it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Stall {
-    sync_began: Option<LocalTime>,
+    sync_started_at: Option<LocalTime>,
     held: Vec<(MachineId, Message<Cmd>)>,
 }
 
 impl Stall {
     /// Records a write. It starts a sync unless one is in progress.
     pub(super) fn wrote(&mut self, now: LocalTime) {
-        self.sync_began.get_or_insert(now);
+        self.sync_started_at.get_or_insert(now);
     }
 
     /// Whether the member is blocked.
     pub(super) fn blocks(&self, now: LocalTime, config: &Config) -> bool {
-        config.blocks_on_disk && self.sync_began.is_some_and(|began| now.since(began) > config.timing.heartbeat_us())
+        config.blocks_on_disk
+            && self.sync_started_at.is_some_and(|started_at| now.since(started_at) > config.timing.heartbeat_us())
     }
 
     /// Keeps a message until the sync completes.
@@ -41,7 +42,7 @@ impl Stall {
 
     /// Ends the sync, and returns the messages that waited for it. If more writes are pending, their sync begins.
     pub(super) fn end(&mut self, now: LocalTime, writes_pending: bool) -> Vec<(MachineId, Message<Cmd>)> {
-        self.sync_began = writes_pending.then_some(now);
+        self.sync_started_at = writes_pending.then_some(now);
         std::mem::take(&mut self.held)
     }
 }

@@ -15,7 +15,7 @@ const CONNECTS_WITHIN_US: Micros = 5_000_000;
 /// A member's tick clock, from process start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Ticker {
-    began: LocalTime,
+    started_at: LocalTime,
     /// The number of role changes since the start.
     role_changes: u32,
     /// When the election timeout expires.
@@ -27,7 +27,7 @@ pub(super) struct Ticker {
 impl Ticker {
     /// Resets the clock at process start.
     pub(super) fn start(&mut self, now: LocalTime) {
-        *self = Self { began: now, ..Self::default() };
+        *self = Self { started_at: now, ..Self::default() };
     }
 
     /// Records a role change, which draws a new election timeout.
@@ -41,7 +41,7 @@ impl Ticker {
         let Timing::Ticks { tick_us, election_ticks, .. } = timing else { return None };
         let skipped = match (others, reached) {
             (0, _) => election_ticks.saturating_sub(1),
-            (_, 2..) if now.since(self.began) <= CONNECTS_WITHIN_US => election_ticks.saturating_sub(2),
+            (_, 2..) if now.since(self.started_at) <= CONNECTS_WITHIN_US => election_ticks.saturating_sub(2),
             _ => return None,
         };
         if std::mem::replace(&mut self.advanced, true) {
@@ -59,8 +59,8 @@ impl Ticker {
         (timer, lo_us, hi_us): (Timer, Micros, Micros),
     ) -> (Micros, Micros) {
         let Timing::Ticks { tick_us, election_ticks, heartbeat_ticks } = timing else { return (lo_us, hi_us) };
-        let rng = |roles: u32| {
-            let incarnation = self.began.us() << 16 | u64::from(roles & 0xffff);
+        let rng = |role_changes: u32| {
+            let incarnation = self.started_at.us() << 16 | u64::from(role_changes & 0xffff);
             Rng::keyed(seed, Domain::Tick, me.number().into(), incarnation)
         };
         let election_ticks = election_ticks.max(1);
@@ -71,7 +71,7 @@ impl Ticker {
             Timer::Lease | Timer::Quorum | Timer::Transfer | Timer::CatchUp => election_ticks,
         };
         // Real processes don't start in the same microsecond, even if the simulated ones do.
-        let since_tick_us = (now.since(self.began) + rng(0).below(tick_us)) % tick_us;
+        let since_tick_us = (now.since(self.started_at) + rng(0).below(tick_us)) % tick_us;
         let us = Micros::from(ticks) * tick_us - since_tick_us;
         if timer == Timer::Election {
             self.election_deadline = now.after(us);
@@ -88,8 +88,8 @@ mod tests {
 
     fn range(ticker: &mut Ticker, at_us: Micros, me: usize, timer: Timer) -> Micros {
         let timing = Timing::Ticks { tick_us: TICK_US, election_ticks: 10, heartbeat_ticks: 1 };
-        let who = (7, MachineId::from_index(me));
-        let (lo, hi) = ticker.range(LocalTime::from_us(at_us), timing, who, (timer, 0, 0));
+        let rng_key = (7, MachineId::from_index(me));
+        let (lo, hi) = ticker.range(LocalTime::from_us(at_us), timing, rng_key, (timer, 0, 0));
         assert_eq!(lo, hi);
         lo
     }
@@ -113,9 +113,9 @@ mod tests {
         let mut seen = std::collections::BTreeSet::new();
         for _ in 0..200 {
             ticker.on_role_change();
-            let waits = range(&mut ticker, 0, 0, Timer::Election);
-            assert_eq!(waits, range(&mut ticker, 3 * TICK_US, 0, Timer::Election));
-            seen.insert(waits / TICK_US);
+            let timeout_us = range(&mut ticker, 0, 0, Timer::Election);
+            assert_eq!(timeout_us, range(&mut ticker, 3 * TICK_US, 0, Timer::Election));
+            seen.insert(timeout_us / TICK_US);
         }
         assert_eq!(seen.len(), 10, "from ten ticks to nineteen: {seen:?}");
     }
@@ -124,9 +124,9 @@ mod tests {
     fn initial_tick_advance_skips_eight_ticks_once() {
         let timing = Timing::Ticks { tick_us: TICK_US, election_ticks: 10, heartbeat_ticks: 1 };
         let mut ticker = Ticker::default();
-        let (waits, now) = (range(&mut ticker, 0, 0, Timer::Election), LocalTime::from_us(2_000));
-        assert_eq!(ticker.advance(now, timing, (1, 2)), None, "one other is not enough");
-        assert_eq!(ticker.advance(now, timing, (2, 2)), Some(waits - 2_000 - 8 * TICK_US));
+        let (timeout_us, now) = (range(&mut ticker, 0, 0, Timer::Election), LocalTime::from_us(2_000));
+        assert_eq!(ticker.advance(now, timing, (1, 2)), None, "one peer is not enough");
+        assert_eq!(ticker.advance(now, timing, (2, 2)), Some(timeout_us - 2_000 - 8 * TICK_US));
         assert_eq!(ticker.advance(now, timing, (2, 2)), None);
     }
 }

@@ -185,12 +185,12 @@ impl Member {
     }
 
     /// Whether a server is a voter, or may still be one because its removal is not committed.
-    pub fn may_be_member(&self, who: MachineId) -> bool {
+    pub fn may_be_member(&self, server: MachineId) -> bool {
         match &self.core {
             Core::Raft(core) => {
-                core.raft.configuration().1.contains(who) || core.raft.committed_members().contains(who)
+                core.raft.configuration().1.contains(server) || core.raft.committed_members().contains(server)
             }
-            Core::Zab(core) => core.zab.voters().all().contains(who),
+            Core::Zab(core) => core.zab.voters().all().contains(server),
         }
     }
 

@@ -15,7 +15,7 @@ use crate::ha::message::{Answer, Message, Pos, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::system::Ha;
 
-/// The core.
+/// The Zab core of a member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct ZabCore {
     pub(super) zab: Box<Zab<Ensemble>>,
@@ -55,21 +55,21 @@ impl Member {
         let mut next = Some(input);
         while let Some(input) = next.take() {
             let Core::Zab(core) = &mut self.core else { return };
-            let served = core.zab.serves();
+            let was_serving = core.zab.serves();
             let mut effects = Effects::new(out.next_ticket());
             core.zab.step(input, &mut effects);
             if from.is_some() && core.zab.leader() == from {
                 self.heard_at = now;
             }
-            let mut places = effects.take_places().into_iter();
+            let mut locations = effects.take_places().into_iter();
             for effect in effects.into_parts().0 {
                 if let Effect::Note(note) = &effect {
-                    out.speak_for(if note.is_story() { places.next() } else { None });
+                    out.speak_for(if note.is_story() { locations.next() } else { None });
                 }
                 if let Effect::CheckpointDue { zxid } = effect {
                     next = Some(Input::Checkpoint { zxid, state: Rc::clone(&self.state) });
                 } else {
-                    self.zab_effect(now, effect, served, out);
+                    self.zab_effect(now, effect, was_serving, out);
                 }
                 out.speak_for(None);
             }
@@ -77,7 +77,7 @@ impl Member {
         self.propose_pending_change(now, out);
     }
 
-    fn zab_effect(&mut self, now: LocalTime, effect: Effect<Ensemble>, served: bool, out: &mut Outbox<Ha>) {
+    fn zab_effect(&mut self, now: LocalTime, effect: Effect<Ensemble>, was_serving: bool, out: &mut Outbox<Ha>) {
         match effect {
             Effect::Send(to, message) => out.stream(to, Message::Zab(message)),
             Effect::Close(peer) => out.close(peer),
@@ -95,8 +95,12 @@ impl Member {
             Effect::Delivered { zxid, txn } => self.delivered(now, zxid, &txn, out),
             Effect::ProposalRefused { txn, why } => {
                 if let Some(request) = self.take_write(&txn) {
-                    let elsewhere = why != Refusal::Busy;
-                    self.answer(request, if elsewhere { Answer::NotMaster(self.hint()) } else { Answer::Failed }, out);
+                    let should_redirect = why != Refusal::Busy;
+                    self.answer(
+                        request,
+                        if should_redirect { Answer::NotMaster(self.hint()) } else { Answer::Failed },
+                        out,
+                    );
                 }
             }
             Effect::ServiceStopped => {
@@ -106,7 +110,7 @@ impl Member {
             }
             Effect::SyncDone(ctx) => self.read_ready(ctx, true, out),
             Effect::SyncDropped(ctx) => self.read_ready(ctx, false, out),
-            Effect::Note(note) => self.translate_zab_note(now, note, served, out),
+            Effect::Note(note) => self.translate_zab_note(now, note, was_serving, out),
             Effect::Touched { touched, .. } => {
                 for (session, logs) in touched.iter() {
                     self.renew(now, *session, logs, out);
@@ -131,7 +135,7 @@ impl Member {
     }
 
     /// Translates an event of the core to the common trace notes where they exist.
-    fn translate_zab_note(&mut self, now: LocalTime, note: ZabNote, served: bool, out: &mut Outbox<Ha>) {
+    fn translate_zab_note(&mut self, now: LocalTime, note: ZabNote, was_serving: bool, out: &mut Outbox<Ha>) {
         match note {
             ZabNote::EpochProposed { epoch } => {
                 let needed = self.quorum();
@@ -149,7 +153,7 @@ impl Member {
                 }
             }
             ZabNote::LostLeader { leader, why: LookingReason::LeaderSilent | LookingReason::LeaderClosed }
-                if served =>
+                if was_serving =>
             {
                 self.note_leader_timeout(now, Some(leader), out);
             }

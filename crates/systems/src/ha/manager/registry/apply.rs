@@ -18,18 +18,18 @@ pub enum Outcome {
 
 impl Registry {
     /// Applies a command and reassigns any shards that it frees.
-    pub fn apply(&mut self, order: RegistryCommand) -> Outcome {
-        self.apply_knowing(order, UNHEARD)
+    pub fn apply(&mut self, command: RegistryCommand) -> Outcome {
+        self.apply_knowing(command, UNHEARD)
     }
 
     /// Like `apply`, given the most up-to-date replicas of each shard.
-    pub fn apply_knowing(&mut self, order: RegistryCommand, ahead: MostUpToDate) -> Outcome {
+    pub fn apply_knowing(&mut self, command: RegistryCommand, up_to_date: MostUpToDate) -> Outcome {
         let mut next = self.clone();
         next.revision = self.revision.checked_add(1).expect("the revision fits in a u32");
-        if next.execute(order, ahead).is_none() {
+        if next.execute(command, up_to_date).is_none() {
             return Outcome::Refused;
         }
-        next.settle(ahead);
+        next.settle(up_to_date);
         let newest = std::mem::replace(&mut next.revision, self.revision);
         if next != *self {
             next.revision = newest;
@@ -40,28 +40,35 @@ impl Registry {
 
     /// Like `apply_knowing`, for a command that may be duplicated or delayed. A worker that retries a successful grant
     /// keeps its lease, and a delayed grant doesn't replace a newer lease.
-    pub fn apply_asked(&mut self, ask: Option<CommandId>, order: RegistryCommand, ahead: MostUpToDate) -> Outcome {
-        let (RegistryCommand::Grant { worker, .. } | RegistryCommand::Resume { worker, .. }, Some(ask)) = (order, ask)
+    pub fn apply_asked(
+        &mut self,
+        command_id: Option<CommandId>,
+        command: RegistryCommand,
+        up_to_date: MostUpToDate,
+    ) -> Outcome {
+        let (RegistryCommand::Grant { worker, .. } | RegistryCommand::Resume { worker, .. }, Some(command_id)) =
+            (command, command_id)
         else {
-            return self.apply_knowing(order, ahead);
+            return self.apply_knowing(command, up_to_date);
         };
         let position = usize::from(worker);
-        if let (Some(known), true) = (self.worker(worker), self.granted.get(position) == Some(&Some(ask))) {
-            return Outcome::Done(known.lease);
+        if let (Some(registration), true) = (self.worker(worker), self.granted.get(position) == Some(&Some(command_id)))
+        {
+            return Outcome::Done(registration.lease);
         }
-        if self.worker(worker).is_some_and(|known| known.lease > ask.seen) {
+        if self.worker(worker).is_some_and(|registration| registration.lease > command_id.seen) {
             return Outcome::Refused;
         }
-        let outcome = self.apply_knowing(order, ahead);
+        let outcome = self.apply_knowing(command, up_to_date);
         if outcome != Outcome::Refused {
-            self.granted[position] = Some(ask);
+            self.granted[position] = Some(command_id);
         }
         outcome
     }
 
     /// Returns `None` if the command must be rejected.
-    fn execute(&mut self, order: RegistryCommand, ahead: MostUpToDate) -> Option<()> {
-        match order {
+    fn execute(&mut self, command: RegistryCommand, up_to_date: MostUpToDate) -> Option<()> {
+        match command {
             RegistryCommand::Grant { worker, lost } => self.grant(worker, lost, 0),
             RegistryCommand::Resume { worker, lost, reigns: still_master } => {
                 self.grant(worker, lost, still_master & !lost)
@@ -84,14 +91,15 @@ impl Registry {
                 Some(())
             }
             RegistryCommand::RevokeAll { workers, upto } => {
-                let begun = |worker: &u8| self.worker(*worker).is_some_and(|known| known.lease <= upto);
-                let all: Vec<u8> =
-                    self.indexes().filter(|worker| workers & bit(*worker) != 0 && begun(worker)).collect();
-                for worker in &all {
+                let is_covered =
+                    |worker: &u8| self.worker(*worker).is_some_and(|registration| registration.lease <= upto);
+                let revoked: Vec<u8> =
+                    self.indexes().filter(|worker| workers & bit(*worker) != 0 && is_covered(worker)).collect();
+                for worker in &revoked {
                     self.release(*worker, 0);
                     self.workers[usize::from(*worker)] = None;
                 }
-                for worker in all {
+                for worker in revoked {
                     self.remove_from_in_sync(worker);
                 }
                 Some(())
@@ -101,12 +109,12 @@ impl Registry {
             RegistryCommand::Drain { worker, on } => {
                 self.workers.get(usize::from(worker))?;
                 self.leaving = if on { self.leaving | bit(worker) } else { self.leaving & !bit(worker) };
-                if let Some(known) = &mut self.workers[usize::from(worker)] {
-                    known.draining = on;
+                if let Some(registration) = &mut self.workers[usize::from(worker)] {
+                    registration.draining = on;
                 }
                 Some(())
             }
-            RegistryCommand::AcceptLoss { shard } => self.accept_loss(shard, ahead),
+            RegistryCommand::AcceptLoss { shard } => self.accept_loss(shard, up_to_date),
             RegistryCommand::Tree { .. } => None,
             RegistryCommand::Fitness { worker, fit } => {
                 self.workers.get(usize::from(worker))?;
@@ -148,8 +156,8 @@ impl Registry {
             }
         }
         let sequence = self.take_sequence();
-        let known = Registration { lease: self.revision, draining: self.is_leaving(worker), sequence };
-        self.workers[usize::from(worker)] = Some(known);
+        let registration = Registration { lease: self.revision, draining: self.is_leaving(worker), sequence };
+        self.workers[usize::from(worker)] = Some(registration);
         Some(())
     }
 
@@ -179,11 +187,11 @@ impl Registry {
     /// Accepts data loss, like Elasticsearch's `allocate_stale_primary` and `allocate_empty_primary`, or Kafka's
     /// unclean election. The chosen worker becomes the only in-sync replica. Other replicas that return discard their
     /// extra entries when they follow it.
-    fn accept_loss(&mut self, shard: u8, ahead: MostUpToDate) -> Option<()> {
-        let successor = self.heir(shard, ahead)?;
-        let lagged = std::mem::take(&mut self.position) > 0 && !self.is_fit(successor);
+    fn accept_loss(&mut self, shard: u8, up_to_date: MostUpToDate) -> Option<()> {
+        let successor = self.heir(shard, up_to_date)?;
+        let was_lagging = std::mem::take(&mut self.position) > 0 && !self.is_fit(successor);
         let shard = self.shards.get_mut(usize::from(shard))?;
-        if lagged && shard.in_sync.has(successor.into()) {
+        if was_lagging && shard.in_sync.has(successor.into()) {
             // Only the lag limit kept it from being promoted. The other standbys stay candidates for later failovers.
             self.unfit &= !bit(successor);
             return Some(());
@@ -195,13 +203,14 @@ impl Registry {
 
     /// Returns the worker that would own an ownerless shard if data loss were accepted: the most up-to-date live
     /// replica, or else an empty worker.
-    pub fn heir(&self, shard: u8, ahead: MostUpToDate) -> Option<u8> {
+    pub fn heir(&self, shard: u8, up_to_date: MostUpToDate) -> Option<u8> {
         let position = usize::from(shard);
-        let known = self.shards.get(position).filter(|shard| shard.owner.is_none())?;
-        let may = |worker: &u8| self.is_active(*worker) || self.is_registered(*worker) && known.is_held_by(*worker);
-        self.indexes()
-            .filter(may)
-            .min_by_key(|worker| (!known.is_held_by(*worker), ahead[position] & bit(*worker) == 0, self.rank(*worker)))
+        let current = self.shards.get(position).filter(|shard| shard.owner.is_none())?;
+        let is_candidate =
+            |worker: &u8| self.is_active(*worker) || self.is_registered(*worker) && current.is_held_by(*worker);
+        self.indexes().filter(is_candidate).min_by_key(|worker| {
+            (!current.is_held_by(*worker), up_to_date[position] & bit(*worker) == 0, self.rank(*worker))
+        })
     }
 
     /// Records an in-sync set. Versions only increase, so a delayed set can't bring back a removed member. A set with a
@@ -214,16 +223,16 @@ impl Registry {
         let index = usize::from(shard);
         let shard = self.shards.get(index)?;
         let owner = shard.owner.filter(|_| shard.token == token && set.epoch == token)?;
-        let sound = set.members & bit(owner) != 0 && set.members & !shard.holders == 0;
-        let (known, newer) = (shard.in_sync, |set: InSync| (set.epoch, set.version));
-        (sound && (set == known || newer(set) > newer(known))).then(|| self.set_in_sync(index, set))
+        let is_valid = set.members & bit(owner) != 0 && set.members & !shard.holders == 0;
+        let (recorded, version_of) = (shard.in_sync, |set: InSync| (set.epoch, set.version));
+        (is_valid && (set == recorded || version_of(set) > version_of(recorded))).then(|| self.set_in_sync(index, set))
     }
 
     fn hand_over(&mut self, shard: u8, token: Revision, to: u8) -> Option<()> {
-        let known = *self.shards.get(usize::from(shard))?;
-        let owner = known.owner.filter(|_| known.token == token)?;
+        let current = *self.shards.get(usize::from(shard))?;
+        let owner = current.owner.filter(|_| current.token == token)?;
         // An owner hands over to itself when the intended successor is no longer eligible.
-        if !self.is_registered(to) || owner != to && !self.may_follow(&known, to) {
+        if !self.is_registered(to) || owner != to && !self.may_follow(&current, to) {
             return None;
         }
         let (sync, revision) = (self.sync, self.revision);

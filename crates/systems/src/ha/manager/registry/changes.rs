@@ -2,15 +2,15 @@
 
 use super::{Note, Registry, RegistryCommand};
 
-/// Returns the changes that `order` made between two consecutive registries.
-pub fn changes(before: &Registry, after: &Registry, order: RegistryCommand) -> Vec<Note> {
+/// Returns the changes that `command` made between two consecutive registries.
+pub fn changes(before: &Registry, after: &Registry, command: RegistryCommand) -> Vec<Note> {
     let mut notes = Vec::new();
     for worker in 0..after.workers.len() as u8 {
         match (before.worker(worker), after.worker(worker)) {
-            (was, Some(is)) if was.is_none_or(|was| was.lease != is.lease) => {
-                notes.push(Note::Registered { worker, lease: is.lease, sequence: is.sequence });
+            (old, Some(new)) if old.is_none_or(|old| old.lease != new.lease) => {
+                notes.push(Note::Registered { worker, lease: new.lease, sequence: new.sequence });
             }
-            (Some(was), None) => notes.push(Note::Revoked { worker, lease: was.lease }),
+            (Some(old), None) => notes.push(Note::Revoked { worker, lease: old.lease }),
             _ => {}
         }
         if before.emptied(worker) != after.emptied(worker) {
@@ -22,39 +22,39 @@ pub fn changes(before: &Registry, after: &Registry, order: RegistryCommand) -> V
             _ => {}
         }
     }
-    for (shard, (was, is)) in (0..).zip(before.shards.iter().zip(&after.shards)) {
-        let lapsed = |worker: &u8| before.is_registered(*worker) && !after.is_registered(*worker);
-        if let Some(worker) = is.owner.filter(lapsed) {
-            notes.push(Note::Spared { shard, worker, token: is.token });
+    for (shard, (old, new)) in (0..).zip(before.shards.iter().zip(&after.shards)) {
+        let lost_lease = |worker: &u8| before.is_registered(*worker) && !after.is_registered(*worker);
+        if let Some(worker) = new.owner.filter(lost_lease) {
+            notes.push(Note::Spared { shard, worker, token: new.token });
         }
-        match (was.owner, is.owner) {
+        match (old.owner, new.owner) {
             (Some(from), Some(to))
-                if from != to && was.token != is.token && matches!(order, RegistryCommand::HandOver { .. }) =>
+                if from != to && old.token != new.token && matches!(command, RegistryCommand::HandOver { .. }) =>
             {
-                notes.push(Note::HandedOver { shard, from, to, token: is.token });
+                notes.push(Note::HandedOver { shard, from, to, token: new.token });
             }
-            (_, Some(worker)) if was.token != is.token => {
-                notes.push(Note::Assigned { shard, worker, token: is.token });
+            (_, Some(worker)) if old.token != new.token => {
+                notes.push(Note::Assigned { shard, worker, token: new.token });
             }
-            (Some(_), None) => notes.push(Note::Vacant { shard, token: is.token }),
+            (Some(_), None) => notes.push(Note::Vacant { shard, token: new.token }),
             _ => {}
         }
-        if let (RegistryCommand::AcceptLoss { shard: of }, Some(worker)) = (order, is.owner)
-            && of == shard
-            && was.owner.is_none()
+        if let (RegistryCommand::AcceptLoss { shard: accepted }, Some(worker)) = (command, new.owner)
+            && accepted == shard
+            && old.owner.is_none()
         {
             notes.push(Note::LossAccepted { shard, worker });
         }
-        if is.is_lost() && !was.is_lost() {
+        if new.is_lost() && !old.is_lost() {
             notes.push(Note::Lost { shard });
         }
-        if let (RegistryCommand::Record { .. }, true) = (order, was.in_sync.version != is.in_sync.version) {
-            notes.push(Note::Recorded { shard, set: is.in_sync });
+        if let (RegistryCommand::Record { .. }, true) = (command, old.in_sync.version != new.in_sync.version) {
+            notes.push(Note::Recorded { shard, set: new.in_sync });
         }
-        if was.holders != is.holders {
-            notes.push(Note::Placed { shard, holders: is.holders });
+        if old.holders != new.holders {
+            notes.push(Note::Placed { shard, holders: new.holders });
         }
-        if let (Some(to), true) = (is.successor, was.successor != is.successor) {
+        if let (Some(to), true) = (new.successor, old.successor != new.successor) {
             notes.push(Note::Moving { shard, to });
         }
     }

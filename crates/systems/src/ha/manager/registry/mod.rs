@@ -272,10 +272,10 @@ impl Registry {
             cluster.workers.copies,
             sync,
         );
-        let barred = (0..config.layout.data.len()).filter(|index| !config.is_candidate(*index));
-        let barred = barred.fold(0, |bits, index| bits | bit(index as u8));
+        let never_promoted = (0..config.layout.data.len()).filter(|index| !config.is_candidate(*index));
+        let never_promoted = never_promoted.fold(0, |bits, index| bits | bit(index as u8));
         let keeps_owner = config.agent().is_some_and(|agent| agent.primary_start_timeout_us > 0);
-        let registry = Self { durable, strict, no_failover: barred, keeps_owner, ..registry };
+        let registry = Self { durable, strict, no_failover: never_promoted, keeps_owner, ..registry };
         if matches!(cluster.manager.protocol, Protocol::Zab(_)) { registry.with_sequences() } else { registry }
     }
 
@@ -296,12 +296,12 @@ impl Registry {
             Shard { owner: None, token: 0, holders, in_sync, eligible: 0, successor: None }
         };
         let shards = (0..shards).map(shard).collect();
-        let (nobody, granted) = (vec![None; workers.into()], vec![None; workers.into()]);
+        let (registrations, granted) = (vec![None; workers.into()], vec![None; workers.into()]);
         let emptied = vec![0; workers.into()];
         let next_sequence = None;
         Self {
             revision: 0,
-            workers: nobody,
+            workers: registrations,
             shards,
             copies,
             sync,
@@ -361,12 +361,12 @@ impl Registry {
 
     /// Returns the registered workers with their registrations.
     pub fn workers(&self) -> impl Iterator<Item = (u8, &Registration)> {
-        (0..).zip(&self.workers).filter_map(|(index, known)| Some((index, known.as_ref()?)))
+        (0..).zip(&self.workers).filter_map(|(index, registration)| Some((index, registration.as_ref()?)))
     }
 
     /// Whether a worker is registered under this lease.
     pub fn has_lease(&self, worker: u8, lease: Revision) -> bool {
-        self.worker(worker).is_some_and(|known| known.lease == lease)
+        self.worker(worker).is_some_and(|registration| registration.lease == lease)
     }
 
     /// Takes the next sequence number. The counter belongs to the parent znode, so deleting children doesn't reset it.
@@ -430,9 +430,9 @@ impl Registry {
     fn set_in_sync(&mut self, shard: usize, set: InSync) {
         let (durable, strict) = (self.sync && self.durable, self.strict);
         let shard = &mut self.shards[shard];
-        let silent = shard.owner.is_none() || strict && set.members.count_ones() < 2;
-        let was = shard.eligible | shard.in_sync.members;
-        shard.eligible = if durable && silent { was & !set.members & shard.holders } else { 0 };
+        let writes_blocked = shard.owner.is_none() || strict && set.members.count_ones() < 2;
+        let previous = shard.eligible | shard.in_sync.members;
+        shard.eligible = if durable && writes_blocked { previous & !set.members & shard.holders } else { 0 };
         shard.in_sync = set;
     }
 }

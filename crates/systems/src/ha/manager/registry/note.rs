@@ -190,19 +190,21 @@ pub enum Note {
 
 impl StableHash for Note {
     fn words(&self, sink: &mut impl FnMut(u64)) {
-        let of = |which: u8, revision: Revision| u64::from(which) | u64::from(revision) << 8;
+        let pack = |index: u8, revision: Revision| u64::from(index) | u64::from(revision) << 8;
         let id = |machine: MachineId| u64::from(machine.number());
         let (tag, a, b): (u64, u64, u64) = match *self {
             Self::Registered { worker, lease, sequence } => {
-                (1, of(worker, lease), sequence.map_or(0, |sequence| u64::from(sequence) + 1))
+                (1, pack(worker, lease), sequence.map_or(0, |sequence| u64::from(sequence) + 1))
             }
-            Self::Expired { worker, lease, silent_us } => (2, of(worker, lease), silent_us),
-            Self::Revoked { worker, lease } => (3, of(worker, lease), 0),
-            Self::Assigned { shard, worker, token } => (4, of(shard, token), worker.into()),
-            Self::Vacant { shard, token } => (5, of(shard, token), 0),
-            Self::HandedOver { shard, from, to, token } => (6, of(shard, token), u64::from(from) | u64::from(to) << 8),
+            Self::Expired { worker, lease, silent_us } => (2, pack(worker, lease), silent_us),
+            Self::Revoked { worker, lease } => (3, pack(worker, lease), 0),
+            Self::Assigned { shard, worker, token } => (4, pack(shard, token), worker.into()),
+            Self::Vacant { shard, token } => (5, pack(shard, token), 0),
+            Self::HandedOver { shard, from, to, token } => {
+                (6, pack(shard, token), u64::from(from) | u64::from(to) << 8)
+            }
             Self::Recorded { shard, set } => {
-                (7, of(shard, set.epoch), u64::from(set.version) << 32 | u64::from(set.members))
+                (7, pack(shard, set.epoch), u64::from(set.version) << 32 | u64::from(set.members))
             }
             Self::Placed { shard, holders } => (8, shard.into(), holders.into()),
             Self::Moving { shard, to } => (9, shard.into(), to.into()),
@@ -212,7 +214,7 @@ impl StableHash for Note {
             Self::WatchFired { revision } => (13, revision.into(), 0),
             Self::SessionMoved { member } => (14, id(member), 0),
             Self::TooNew { client, seen, mine } => (15, id(client), u64::from(seen) << 32 | u64::from(mine)),
-            Self::ClaimLost { lease, told } => (16, lease.into(), told.into()),
+            Self::ClaimLost { lease, told: reported } => (16, lease.into(), reported.into()),
             Self::Emptied { worker } => (17, worker.into(), 0),
             Self::Lost { shard } => (18, shard.into(), 0),
             Self::LossAccepted { shard, worker } => (19, shard.into(), worker.into()),
@@ -220,7 +222,7 @@ impl StableHash for Note {
             Self::Waits { on } => (21, on.code(), 0),
             Self::NodeFired { path, event } => (22, path.code(), event as u64),
             Self::Coordinates { node, on } => (23, node.code(), on.into()),
-            Self::Spared { shard, worker, token } => (24, of(shard, token), worker.into()),
+            Self::Spared { shard, worker, token } => (24, pack(shard, token), worker.into()),
             Self::RenewalFailed { lease, tried_us } => (25, lease.into(), tried_us),
         };
         sink(tag << 56 ^ a);

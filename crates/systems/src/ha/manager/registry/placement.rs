@@ -32,9 +32,9 @@ const ROUNDS: usize = 64;
 
 impl Registry {
     /// Applies the placement rules until nothing changes. Idempotent.
-    pub(super) fn settle(&mut self, ahead: MostUpToDate) {
+    pub(super) fn settle(&mut self, up_to_date: MostUpToDate) {
         for _ in 0..ROUNDS {
-            self.assign(ahead);
+            self.assign(up_to_date);
             let added = self.add_missing();
             self.choose_successors();
             if !(added || self.add_balancing_replica() || self.trim()) {
@@ -51,7 +51,7 @@ impl Registry {
 
     /// Whether a worker is registered and not draining.
     pub(super) fn is_active(&self, worker: u8) -> bool {
-        self.worker(worker).is_some_and(|known| !known.draining)
+        self.worker(worker).is_some_and(|registration| !registration.draining)
     }
 
     /// Whether a worker's data allows it to become owner without a handover.
@@ -87,12 +87,12 @@ impl Registry {
     /// Returns the sort key among workers with equal data: not draining first, then fewest shards owned, then sequence
     /// number (or index, if the manager has no sequential nodes).
     pub(super) fn rank(&self, worker: u8) -> (bool, usize, Option<u32>, u8) {
-        let sequence = self.worker(worker).and_then(|known| known.sequence);
+        let sequence = self.worker(worker).and_then(|registration| registration.sequence);
         (!self.is_active(worker), self.owned_by(worker), sequence, worker)
     }
 
-    fn assign(&mut self, ahead: MostUpToDate) {
-        for (index, ahead) in (0..self.shards.len()).zip(ahead) {
+    fn assign(&mut self, up_to_date: MostUpToDate) {
+        for (index, up_to_date) in (0..self.shards.len()).zip(up_to_date) {
             let shard = self.shards[index];
             if shard.owner.is_some() {
                 continue;
@@ -100,7 +100,7 @@ impl Registry {
             let best = self
                 .indexes()
                 .filter(|worker| self.may_own(&shard, *worker))
-                .min_by_key(|worker| (!self.sync && ahead & bit(*worker) == 0, self.rank(*worker)));
+                .min_by_key(|worker| (!self.sync && up_to_date & bit(*worker) == 0, self.rank(*worker)));
             let eligible = |worker: &u8| shard.eligible & bit(*worker) != 0 && self.may_be_chosen(*worker);
             let best = best.or_else(|| self.indexes().filter(eligible).min_by_key(|worker| self.rank(*worker)));
             if let Some(worker) = best {
@@ -151,8 +151,8 @@ impl Registry {
             if self.is_active(owner) || !self.is_registered(owner) {
                 continue; // an unregistered owner can't be told to hand over
             }
-            let follows = |worker: &u8| self.is_active(*worker) && self.may_follow(&shard, *worker);
-            let best = self.indexes().filter(|worker| self.may_be_chosen(*worker) && follows(worker));
+            let can_succeed = |worker: &u8| self.is_active(*worker) && self.may_follow(&shard, *worker);
+            let best = self.indexes().filter(|worker| self.may_be_chosen(*worker) && can_succeed(worker));
             self.shards[index].successor = best.min_by_key(|worker| {
                 let behind = !shard.in_sync.has((*worker).into());
                 (behind, self.planned(*worker), *worker)
@@ -182,13 +182,13 @@ impl Registry {
 
     /// Adds a replica for rebalancing. Only one is added at a time, because copying is expensive.
     fn add_balancing_replica(&mut self) -> bool {
-        let waits = |shard: &Shard| shard.owner.is_none() && !shard.is_lost();
-        let moving = self.shards.iter().any(|shard| self.remaining_replicas(shard) > self.copies || waits(shard));
+        let is_waiting = |shard: &Shard| shard.owner.is_none() && !shard.is_lost();
+        let moving = self.shards.iter().any(|shard| self.remaining_replicas(shard) > self.copies || is_waiting(shard));
         if moving {
             return false;
         }
-        let position = self.copy_for_ownership().or_else(|| self.copy_for_new_worker());
-        let Some((index, to)) = position else { return false };
+        let placement = self.copy_for_ownership().or_else(|| self.copy_for_new_worker());
+        let Some((index, to)) = placement else { return false };
         self.shards[index].holders |= bit(to);
         true
     }
@@ -201,8 +201,8 @@ impl Registry {
         let from = owners().max_by_key(|worker| (self.planned(*worker), std::cmp::Reverse(*worker)))?;
         let mut shards = self.shards.iter().enumerate().filter(|(_, shard)| shard.owner == Some(from));
         // An existing replica will do, once it is in sync.
-        let waits = shards.clone().any(|(_, shard)| shard.is_held_by(to) && shard.successor.is_none());
-        if waits || self.planned(from) <= self.planned(to) + 1 {
+        let is_waiting = shards.clone().any(|(_, shard)| shard.is_held_by(to) && shard.successor.is_none());
+        if is_waiting || self.planned(from) <= self.planned(to) + 1 {
             return None;
         }
         shards.find(|(_, shard)| !shard.is_held_by(to) && shard.successor.is_none()).map(|(index, _)| (index, to))
@@ -214,15 +214,15 @@ impl Registry {
         if !self.sync {
             return None;
         }
-        let joined = |worker: &u8| self.worker(*worker).is_some_and(|known| known.lease > 1);
+        let joined = |worker: &u8| self.worker(*worker).is_some_and(|registration| registration.lease > 1);
         let to =
             self.indexes().find(|worker| self.is_active(*worker) && joined(worker) && self.held_by(*worker) == 0)?;
         let is_overloaded = |worker: u8| self.is_active(worker) && self.held_by(worker) > 1;
-        let gives = |shard: &Shard| {
+        let has_movable_replica = |shard: &Shard| {
             let mut holders = self.indexes().filter(|worker| shard.is_held_by(*worker));
             holders.any(|worker| shard.owner != Some(worker) && is_overloaded(worker))
         };
-        self.shards.iter().position(gives).map(|index| (index, to))
+        self.shards.iter().position(has_movable_replica).map(|index| (index, to))
     }
 
     /// Removes one surplus replica.
@@ -242,20 +242,22 @@ impl Registry {
 
     fn surplus_replica(&self, shard: &Shard) -> Option<u8> {
         shard.owner?;
-        let free =
+        let is_removable =
             |worker: &u8| shard.is_held_by(*worker) && shard.owner != Some(*worker) && shard.successor != Some(*worker);
-        let whole = self.indexes().filter(|worker| self.is_active(*worker) && self.may_follow(shard, *worker)).count();
-        let possible = self.indexes().filter(|worker| self.is_active(*worker)).count();
+        let complete_replicas =
+            self.indexes().filter(|worker| self.is_active(*worker) && self.may_follow(shard, *worker)).count();
+        let active_workers = self.indexes().filter(|worker| self.is_active(*worker)).count();
         let copies = usize::from(self.copies);
-        let leaving = self.indexes().find(|worker| free(worker) && self.is_leaving(*worker));
-        if leaving.is_some() && whole >= copies.min(possible) && whole > 0 {
+        let leaving = self.indexes().find(|worker| is_removable(worker) && self.is_leaving(*worker));
+        if leaving.is_some() && complete_replicas >= copies.min(active_workers) && complete_replicas > 0 {
             return leaving;
         }
-        if self.remaining_replicas(shard) <= self.copies || shard.successor.is_some() || whole <= copies {
+        if self.remaining_replicas(shard) <= self.copies || shard.successor.is_some() || complete_replicas <= copies {
             return None;
         }
-        let spare = |worker: &u8| free(worker) && (!self.is_registered(*worker) || self.may_follow(shard, *worker));
-        self.indexes().filter(spare).max_by_key(|worker| {
+        let is_surplus =
+            |worker: &u8| is_removable(worker) && (!self.is_registered(*worker) || self.may_follow(shard, *worker));
+        self.indexes().filter(is_surplus).max_by_key(|worker| {
             let behind = !shard.in_sync.has((*worker).into());
             (!self.is_registered(*worker), behind, self.held_by(*worker), *worker)
         })

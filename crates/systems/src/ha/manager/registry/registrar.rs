@@ -162,21 +162,27 @@ impl Registrar {
     }
 
     /// Sends a command to the manager. It may be lost, so the caller must retry until the registry shows the change.
-    pub fn ask(&mut self, order: RegistryCommand, out: &mut Outbox<Ha>) {
-        self.order(order, out);
+    pub fn ask(&mut self, command: RegistryCommand, out: &mut Outbox<Ha>) {
+        self.order(command, out);
     }
 
     /// Like `ask`, but returns the request number that the reply will carry.
-    pub fn order(&mut self, order: RegistryCommand, out: &mut Outbox<Ha>) -> u32 {
+    pub fn order(&mut self, command: RegistryCommand, out: &mut Outbox<Ha>) -> u32 {
         let number = self.take_number();
-        self.send(Message::Order { number, seen: self.seen, order }, out);
+        self.send(Message::Order { number, seen: self.seen, order: command }, out);
         number
     }
 
     /// Reads a znode from a ZooKeeper-like manager. Only a member that has applied at least `applied` may answer.
-    pub fn look(&mut self, (path, what): (Path, ReadKind), watch: bool, applied: u32, out: &mut Outbox<Ha>) -> u32 {
+    pub fn look(
+        &mut self,
+        (path, read_kind): (Path, ReadKind),
+        watch: bool,
+        applied: u32,
+        out: &mut Outbox<Ha>,
+    ) -> u32 {
         let number = self.take_number();
-        self.send(Message::Look { number, applied, path, what, watch }, out);
+        self.send(Message::Look { number, applied, path, what: read_kind, watch }, out);
         number
     }
 
@@ -288,15 +294,15 @@ impl Registrar {
             // Warm start: delay the watch until the first keep-alive, by which time the members know their leader.
             self.session.unwatched = true;
         } else {
-            self.hello(out);
+            self.open_session(out);
         }
         let pause_us = self.keep_alive_us();
         out.set_timer(message::Timer::Registry(Timer::KeepAlive), pause_us.div_ceil(2), pause_us);
     }
 
-    // ---- the member ----------------------------------------------------------------------------------
+    // ---- connection ----------------------------------------------------------------------------------
 
-    fn hello(&mut self, out: &mut Outbox<Ha>) {
+    fn open_session(&mut self, out: &mut Outbox<Ha>) {
         self.watch(out);
         self.keep_alive(out);
         self.register(out);
@@ -353,25 +359,25 @@ impl Registrar {
     /// Requests a lease if one is needed. Retries reuse the request number as long as the resulting lease would still
     /// be valid.
     fn register(&mut self, out: &mut Outbox<Ha>) {
-        let (LeaseState::Registering(asked), Some(worker)) = (self.lease_state, self.worker) else { return };
-        let fresh = asked.filter(|asked| self.now < asked.sent.after(ttl_us(&self.config)));
+        let (LeaseState::Registering(pending), Some(worker)) = (self.lease_state, self.worker) else { return };
+        let reusable = pending.filter(|pending| self.now < pending.sent.after(ttl_us(&self.config)));
         let (seen, sent) = (self.seen, self.now);
-        let asked = fresh.unwrap_or_else(|| PendingRegistration { number: self.take_number(), seen, sent });
-        self.lease_state = LeaseState::Registering(Some(asked));
-        let PendingRegistration { number, seen, .. } = asked;
+        let pending = reusable.unwrap_or_else(|| PendingRegistration { number: self.take_number(), seen, sent });
+        self.lease_state = LeaseState::Registering(Some(pending));
+        let PendingRegistration { number, seen, .. } = pending;
         let lost = self.lost;
-        let order = match self.master_of {
+        let command = match self.master_of {
             0 => RegistryCommand::Grant { worker, lost },
             master_of => RegistryCommand::Resume { worker, lost, reigns: master_of },
         };
-        self.send(Message::Order { number, seen, order }, out);
+        self.send(Message::Order { number, seen, order: command }, out);
     }
 
     fn on_keep_alive_timer(&mut self, out: &mut Outbox<Ha>) {
         let pause_us = self.keep_alive_us();
         out.set_timer(message::Timer::Registry(Timer::KeepAlive), pause_us, pause_us);
-        let all = self.config.members().len();
-        let all_failed = usize::from(self.session.failed) >= all;
+        let member_count = self.config.members().len();
+        let all_failed = usize::from(self.session.failed) >= member_count;
         if all_failed || self.session.silent >= MAX_UNANSWERED {
             self.session.failed = 0;
             self.next_member(out);
@@ -393,10 +399,10 @@ impl Registrar {
 
     fn next_member(&mut self, out: &mut Outbox<Ha>) {
         out.close(self.member());
-        let all = self.config.members().len();
-        let member = ((usize::from(self.session.member) + 1) % all) as u8;
-        self.session = Session { member, silent: 0, moved: all > 1, unwatched: false, ..self.session };
-        self.hello(out);
+        let member_count = self.config.members().len();
+        let member = ((usize::from(self.session.member) + 1) % member_count) as u8;
+        self.session = Session { member, silent: 0, moved: member_count > 1, unwatched: false, ..self.session };
+        self.open_session(out);
     }
 
     fn on_message(&mut self, body: &Message, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
@@ -471,21 +477,21 @@ impl Registrar {
     }
 
     fn on_command_result(&mut self, number: u32, outcome: Outcome, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
-        let LeaseState::Registering(Some(asked)) = self.lease_state else { return };
-        if asked.number != number {
+        let LeaseState::Registering(Some(pending)) = self.lease_state else { return };
+        if pending.number != number {
             return;
         }
         match outcome {
             Outcome::Done(lease) => {
                 self.seen = self.seen.max(lease);
-                self.lease_state = LeaseState::Held { lease, until: asked.sent.after(ttl_us(&self.config)) };
+                self.lease_state = LeaseState::Held { lease, until: pending.sent.after(ttl_us(&self.config)) };
                 if self.expired_lease().is_some() {
                     // The lease expired before the reply arrived.
                     self.lease_state = LeaseState::Registering(None);
                     return self.register(out);
                 }
                 // The lease counts from the first attempt, so after a long outage it could expire before the next keep-alive.
-                let (age_us, pause_us) = (self.now.since(asked.sent), self.keep_alive_us());
+                let (age_us, pause_us) = (self.now.since(pending.sent), self.keep_alive_us());
                 if self.config.checks_claims() && age_us >= pause_us && age_us + pause_us >= ttl_us(&self.config) {
                     self.lease_state = LeaseState::Granted(lease);
                     return self.keep_alive(out);
@@ -496,7 +502,7 @@ impl Registrar {
             Outcome::Refused => {
                 // The manager has a newer lease, from before a restart or from a delayed request.
                 self.lease_state = LeaseState::Registering(None);
-                if self.seen > asked.seen {
+                if self.seen > pending.seen {
                     self.register(out);
                 }
             }
@@ -504,8 +510,8 @@ impl Registrar {
     }
 
     fn on_keep_alive_reply(&mut self, round: u32, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
-        let heard = self.rounds.iter().find(|(sent, ..)| *sent == round).copied();
-        let (Some(lease), Some((_, claim, sent))) = (self.lease(), heard) else { return };
+        let answered = self.rounds.iter().find(|(sent, ..)| *sent == round).copied();
+        let (Some(lease), Some((_, claim, sent))) = (self.lease(), answered) else { return };
         let until = self.claim().map_or(sent, |(_, until)| until);
         if claim == Some(lease) {
             self.lease_state = LeaseState::Held { lease, until: until.max(sent.after(ttl_us(&self.config))) };
@@ -518,8 +524,8 @@ impl Registrar {
     }
 
     /// Drops the lease for good. The worker's shards will be reassigned.
-    fn lose_lease(&mut self, lease: Revision, told: bool, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
-        Self::note(Note::ClaimLost { lease, told }, out);
+    fn lose_lease(&mut self, lease: Revision, reported: bool, update: &mut RegistrarUpdate, out: &mut Outbox<Ha>) {
+        Self::note(Note::ClaimLost { lease, told: reported }, out);
         self.drop_lease(update, out);
     }
 

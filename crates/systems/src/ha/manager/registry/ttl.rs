@@ -12,16 +12,16 @@ use crate::ha::manager::{Protocol, raft};
 /// - *ZooKeeper-like*: 2 to 20 ticks (`minSessionTimeout`, `maxSessionTimeout`).
 pub fn ttl_us(config: &Config) -> Micros {
     let Some(cluster) = config.cluster() else { return 0 };
-    let asked = cluster.workers.claim.ttl_us;
+    let requested_us = cluster.workers.claim.ttl_us;
     match cluster.manager.protocol {
         Protocol::Raft(raft) => {
-            let least = 3 * raft.timing.base_us() / 2;
-            asked.max(match raft.timing {
-                raft::Timing::Ticks { .. } => least.div_ceil(SECOND_US) * SECOND_US,
-                raft::Timing::Continuous { .. } | raft::Timing::Hashicorp { .. } => least,
+            let min_us = 3 * raft.timing.base_us() / 2;
+            requested_us.max(match raft.timing {
+                raft::Timing::Ticks { .. } => min_us.div_ceil(SECOND_US) * SECOND_US,
+                raft::Timing::Continuous { .. } | raft::Timing::Hashicorp { .. } => min_us,
             })
         }
-        Protocol::Zab(zab) => asked.clamp(2 * zab.tick_us, 20 * zab.tick_us),
+        Protocol::Zab(zab) => requested_us.clamp(2 * zab.tick_us, 20 * zab.tick_us),
     }
 }
 

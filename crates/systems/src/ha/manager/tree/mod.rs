@@ -228,14 +228,15 @@ impl Tree {
         {
             let at = Pos::default();
             let registry = Registry::provision(config);
-            let registered: Vec<Session> = registry.workers().map(|(worker, known)| (worker, known.lease)).collect();
-            let made = registered.iter().try_for_each(|session| {
-                let first = Op::Create { path: Path::ELECTION, mode: Mode::Persistent, data: 0 };
-                let mine = Op::Create { path: Path::CANDIDATE, mode: Mode::EphemeralSequential, data: 0 };
-                let _exists = tree.apply(at, *session, first);
-                tree.apply(at, *session, mine).map(|_| ())
+            let registered: Vec<Session> =
+                registry.workers().map(|(worker, registration)| (worker, registration.lease)).collect();
+            let created = registered.iter().try_for_each(|session| {
+                let create_parent = Op::Create { path: Path::ELECTION, mode: Mode::Persistent, data: 0 };
+                let create_candidate = Op::Create { path: Path::CANDIDATE, mode: Mode::EphemeralSequential, data: 0 };
+                let _exists = tree.apply(at, *session, create_parent);
+                tree.apply(at, *session, create_candidate).map(|_| ())
             });
-            debug_assert!(made.is_ok(), "there is room for all workers");
+            debug_assert!(created.is_ok(), "there is room for all workers");
         }
         Rc::new(tree)
     }
@@ -263,9 +264,9 @@ impl Tree {
     }
 
     fn create(&mut self, at: Pos, path: Path, (mode, data): (Mode, u32), by: Session) -> Result<Path, Error> {
-        let above = path.parent().ok_or(Error::NodeExists)?;
+        let parent_path = path.parent().ok_or(Error::NodeExists)?;
         let full = self.nodes.len() >= ZNODES;
-        let parent = self.nodes.get_mut(&above).ok_or(Error::NoNode)?;
+        let parent = self.nodes.get_mut(&parent_path).ok_or(Error::NoNode)?;
         if parent.owner.is_some() {
             return Err(Error::NoChildrenForEphemerals);
         }
@@ -276,7 +277,7 @@ impl Tree {
         if full {
             return Err(Error::Full);
         }
-        let parent = self.nodes.get_mut(&above).ok_or(Error::NoNode)?;
+        let parent = self.nodes.get_mut(&parent_path).ok_or(Error::NoNode)?;
         (parent.children, parent.ever) = (parent.children + 1, parent.ever + 1);
         let owner = mode.is_ephemeral().then_some(by);
         self.nodes.insert(path, Znode { data, created: at, modified: at, owner, ..Znode::default() });
@@ -291,26 +292,26 @@ impl Tree {
 
     fn remove(&mut self, path: Path) {
         // The root is never deleted.
-        let Some(above) = path.parent() else { return };
+        let Some(parent_path) = path.parent() else { return };
         if self.nodes.remove(&path).is_some()
-            && let Some(parent) = self.nodes.get_mut(&above)
+            && let Some(parent) = self.nodes.get_mut(&parent_path)
         {
             parent.children -= 1;
         }
     }
 
     /// Deletes the ephemeral nodes of sessions that have ended.
-    pub fn close_sessions(&mut self, lives: impl Fn(Session) -> bool) {
-        let is_over = |node: &Znode| node.owner.is_some_and(|owner| !lives(owner));
-        let over: Vec<Path> = self.nodes.iter().filter(|(_, node)| is_over(node)).map(|(path, _)| *path).collect();
-        for path in over {
+    pub fn close_sessions(&mut self, is_alive: impl Fn(Session) -> bool) {
+        let is_orphan = |node: &Znode| node.owner.is_some_and(|owner| !is_alive(owner));
+        let orphans: Vec<Path> = self.nodes.iter().filter(|(_, node)| is_orphan(node)).map(|(path, _)| *path).collect();
+        for path in orphans {
             self.remove(path);
         }
     }
 
     /// Whether any ephemeral node belongs to a session that has ended.
-    pub(super) fn has_orphans(&self, lives: impl Fn(Session) -> bool) -> bool {
-        self.nodes.values().any(|node| node.owner.is_some_and(|owner| !lives(owner)))
+    pub(super) fn has_orphans(&self, is_alive: impl Fn(Session) -> bool) -> bool {
+        self.nodes.values().any(|node| node.owner.is_some_and(|owner| !is_alive(owner)))
     }
 
     /// Returns a node.
@@ -324,22 +325,24 @@ impl Tree {
     }
 
     /// Reads a node.
-    pub(super) fn read(&self, path: Path, what: ReadKind, applied: u32) -> ReadResult {
-        let children = self.nodes().filter(|(child, _)| what == ReadKind::Children && child.parent() == Some(path));
+    pub(super) fn read(&self, path: Path, read_kind: ReadKind, applied: u32) -> ReadResult {
+        let children =
+            self.nodes().filter(|(child, _)| read_kind == ReadKind::Children && child.parent() == Some(path));
         let children = children.map(|(child, node)| (child, node.owner)).collect();
         ReadResult { applied, node: self.get(path).copied(), children }
     }
 
     /// Returns the changes since an earlier tree.
     pub fn changes_since(&self, before: &Self) -> Vec<(Path, Change)> {
-        let gone = before.nodes().filter(|(path, node)| self.get(*path).is_none_or(|now| now.created != node.created));
-        let mut changes: Vec<_> = gone.map(|(path, _)| (path, Change::Deleted)).collect();
+        let deleted =
+            before.nodes().filter(|(path, node)| self.get(*path).is_none_or(|current| current.created != node.created));
+        let mut changes: Vec<_> = deleted.map(|(path, _)| (path, Change::Deleted)).collect();
         changes.extend(self.nodes().filter_map(|(path, node)| {
-            let was = before.get(path).filter(|was| was.created == node.created);
+            let previous = before.get(path).filter(|previous| previous.created == node.created);
             let version = node.version;
-            let change = match was {
+            let change = match previous {
                 None => Change::Created { owner: node.owner.map(|(worker, _)| worker) },
-                Some(was) if was.version != version => Change::Set { version },
+                Some(previous) if previous.version != version => Change::Set { version },
                 Some(_) => return None,
             };
             Some((path, change))

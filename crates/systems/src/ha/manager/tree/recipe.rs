@@ -98,14 +98,20 @@ impl Contender {
     }
 
     /// Processes an input, after the worker's registrar has done so.
-    pub fn step(&mut self, input: &Input<Ha>, news: RegistrarUpdate, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
-        let with = registrar.claim().map(|(lease, _)| ((self.worker, lease), registrar.member()));
-        let session = |with: Option<(Session, MachineId)>| with.map(|(session, _)| session);
-        if news.lost || session(with) != session(self.session) {
+    pub fn step(
+        &mut self,
+        input: &Input<Ha>,
+        update: RegistrarUpdate,
+        registrar: &mut Registrar,
+        out: &mut Outbox<Ha>,
+    ) {
+        let connection = registrar.claim().map(|(lease, _)| ((self.worker, lease), registrar.member()));
+        let session = |connection: Option<(Session, MachineId)>| connection.map(|(session, _)| session);
+        if update.lost || session(connection) != session(self.session) {
             self.withdraw(out);
         }
-        if with != self.session {
-            self.session = with;
+        if connection != self.session {
+            self.session = connection;
             if self.node.is_some() {
                 // The member has changed, and the watches stayed with the old one.
                 return self.list_children_again(registrar, out);
@@ -145,7 +151,7 @@ impl Contender {
         }
     }
 
-    fn asked(&mut self, number: u32, purpose: Purpose) {
+    fn await_reply(&mut self, number: u32, purpose: Purpose) {
         (self.step, self.waited) = (Step::Requested(number, purpose), 0);
     }
 
@@ -156,28 +162,28 @@ impl Contender {
         }
         let watch = self.recipe == Recipe::WatchAll;
         let number = registrar.look((Path::ELECTION, ReadKind::Children), watch, self.applied, out);
-        self.asked(number, Purpose::ListChildren);
+        self.await_reply(number, Purpose::ListChildren);
     }
 
     /// Lists the children again, which also renews the naive recipe's watch. A coordinator stays one, whatever the
     /// reply.
     fn list_children_again(&mut self, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
-        let leads = self.leads();
+        let was_leading = self.leads();
         self.list_children(registrar, out);
-        if leads {
+        if was_leading {
             self.step = Step::Leading;
         }
     }
 
-    fn order(&self, op: Op, registrar: &mut Registrar, out: &mut Outbox<Ha>) -> Option<u32> {
+    fn send_op(&self, op: Op, registrar: &mut Registrar, out: &mut Outbox<Ha>) -> Option<u32> {
         let (by, _) = self.session?;
         Some(registrar.order(RegistryCommand::Tree { by, op }, out))
     }
 
     /// Sends an operation and waits for its result.
-    fn ask(&mut self, op: Op, purpose: Purpose, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
-        if let Some(number) = self.order(op, registrar, out) {
-            self.asked(number, purpose);
+    fn request(&mut self, op: Op, purpose: Purpose, registrar: &mut Registrar, out: &mut Outbox<Ha>) {
+        if let Some(number) = self.send_op(op, registrar, out) {
+            self.await_reply(number, purpose);
         }
     }
 
@@ -186,17 +192,19 @@ impl Contender {
             (Message::Found { number, found }, step) => {
                 self.applied = self.applied.max(found.applied);
                 match step {
-                    Step::Requested(asked, Purpose::ListChildren) if asked == *number => {
+                    Step::Requested(pending, Purpose::ListChildren) if pending == *number => {
                         self.on_children(found, registrar, out);
                     }
-                    Step::Requested(asked, Purpose::WatchPredecessor(before)) if asked == *number => match found.node {
-                        Some(_) => self.wait(before, out),
-                        None => self.list_children(registrar, out),
-                    },
+                    Step::Requested(pending, Purpose::WatchPredecessor(predecessor)) if pending == *number => {
+                        match found.node {
+                            Some(_) => self.wait(predecessor, out),
+                            None => self.list_children(registrar, out),
+                        }
+                    }
                     _ => {}
                 }
             }
-            (Message::Ordered { number, outcome }, Step::Requested(asked, purpose)) if asked == *number => {
+            (Message::Ordered { number, outcome }, Step::Requested(pending, purpose)) if pending == *number => {
                 self.on_command_result(*outcome, purpose, registrar, out);
             }
             (Message::NodeFired { path, event }, _) => self.on_watch(*path, *event, registrar, out),
@@ -244,28 +252,28 @@ impl Contender {
         let Some((session, _)) = self.session else { return };
         let Some(parent) = found.node else {
             let op = Op::Create { path: Path::ELECTION, mode: Mode::Persistent, data: 0 };
-            return self.ask(op, Purpose::CreateNode, registrar, out);
+            return self.request(op, Purpose::CreateNode, registrar, out);
         };
         // The children are sorted by sequence number.
-        let mut mine = found.children.iter().filter(|(_, owner)| *owner == Some(session)).map(|(path, _)| *path);
-        let Some(node) = mine.next() else {
+        let mut own_nodes = found.children.iter().filter(|(_, owner)| *owner == Some(session)).map(|(path, _)| *path);
+        let Some(node) = own_nodes.next() else {
             let op = Op::Create { path: Path::CANDIDATE, mode: Mode::EphemeralSequential, data: 0 };
-            return self.ask(op, Purpose::CreateNode, registrar, out);
+            return self.request(op, Purpose::CreateNode, registrar, out);
         };
         self.node = Some(node);
-        for path in mine {
-            self.order(Op::Delete { path, version: None }, registrar, out);
+        for path in own_nodes {
+            self.send_op(Op::Delete { path, version: None }, registrar, out);
         }
         match found.children.iter().map(|(path, _)| *path).take_while(|path| *path < node).last() {
             None => {
                 let data = u32::from(self.worker) + 1;
                 let op = Op::Set { path: Path::ELECTION, data, version: Some(parent.version) };
-                self.ask(op, Purpose::RecordLeader, registrar, out);
+                self.request(op, Purpose::RecordLeader, registrar, out);
             }
             Some(_) if self.recipe == Recipe::WatchAll => self.wait(Path::ELECTION, out),
-            Some(before) => {
-                let number = registrar.look((before, ReadKind::Exists), true, self.applied, out);
-                self.asked(number, Purpose::WatchPredecessor(before));
+            Some(predecessor) => {
+                let number = registrar.look((predecessor, ReadKind::Exists), true, self.applied, out);
+                self.await_reply(number, Purpose::WatchPredecessor(predecessor));
             }
         }
     }

@@ -20,12 +20,12 @@ fn create(path: Path, mode: Mode) -> Op {
 fn candidates(count: u8) -> (Tree, Vec<Path>) {
     let mut tree = Tree::default();
     tree.apply(at(1), A, create(Path::ELECTION, Mode::Persistent)).unwrap();
-    let made = (0..count).map(|worker| {
-        let mine = create(Path::CANDIDATE, Mode::EphemeralSequential);
-        tree.apply(at(2 + u32::from(worker)), (worker, 1), mine).unwrap()
+    let paths = (0..count).map(|worker| {
+        let op = create(Path::CANDIDATE, Mode::EphemeralSequential);
+        tree.apply(at(2 + u32::from(worker)), (worker, 1), op).unwrap()
     });
-    let made = made.collect();
-    (tree, made)
+    let paths = paths.collect();
+    (tree, paths)
 }
 
 #[test]
@@ -60,13 +60,13 @@ fn a_conditional_write_fails_on_a_version_mismatch() {
 
 #[test]
 fn sequence_numbers_are_unique_and_an_ephemeral_node_ends_with_its_session() {
-    let (mut tree, made) = candidates(3);
+    let (mut tree, nodes) = candidates(3);
     let numbers = |paths: &[Path]| paths.iter().map(|path| path.number().unwrap()).collect::<Vec<_>>();
-    assert_eq!(numbers(&made), [0, 1, 2]);
-    assert_eq!(tree.apply(at(9), A, create(made[2], Mode::Persistent)), Err(Error::NodeExists));
+    assert_eq!(numbers(&nodes), [0, 1, 2]);
+    assert_eq!(tree.apply(at(9), A, create(nodes[2], Mode::Persistent)), Err(Error::NodeExists));
     let before = tree.clone();
     tree.close_sessions(|session| session != (2, 1));
-    assert_eq!(tree.changes_since(&before), [(made[2], Change::Deleted)]);
+    assert_eq!(tree.changes_since(&before), [(nodes[2], Change::Deleted)]);
     let again = tree.apply(at(10), (2, 9), create(Path::CANDIDATE, Mode::EphemeralSequential)).unwrap();
     assert_eq!(again.number(), Some(3), "the parent's counter is not reset");
     let parent = tree.get(Path::ELECTION).unwrap();
@@ -88,18 +88,18 @@ fn an_ephemeral_node_has_no_children() {
 #[test]
 fn the_number_of_nodes_is_limited() {
     let (mut tree, _) = candidates(0);
-    let more = || create(Path::CANDIDATE, Mode::PersistentSequential);
-    let made = (0..).map_while(|index| tree.apply(at(index), A, more()).ok()).count();
-    assert_eq!(made + 2, crate::ha::limits::ZNODES);
-    assert_eq!(tree.apply(at(99), A, more()), Err(Error::Full));
+    let create_another = || create(Path::CANDIDATE, Mode::PersistentSequential);
+    let paths = (0..).map_while(|index| tree.apply(at(index), A, create_another()).ok()).count();
+    assert_eq!(paths + 2, crate::ha::limits::ZNODES);
+    assert_eq!(tree.apply(at(99), A, create_another()), Err(Error::Full));
 }
 
 #[test]
 fn a_watch_fires_once() {
-    let (mut tree, made) = candidates(2);
+    let (mut tree, paths) = candidates(2);
     let mut watches = Watches::default();
     let client = MachineId::from_index(5);
-    watches.set(client, made[1], ReadKind::Exists);
+    watches.set(client, paths[1], ReadKind::Exists);
     watches.set(client, Path::ELECTION, ReadKind::Exists);
     watches.set(client, Path::ELECTION, ReadKind::Children);
     let before = tree.clone();
@@ -108,29 +108,29 @@ fn a_watch_fires_once() {
     assert_eq!(watches.fire(&before, &tree), [], "the watch is removed once it has fired");
     let before = tree.clone();
     tree.close_sessions(|session| session == A);
-    let fired = [(client, made[1], Event::Deleted), (client, Path::ELECTION, Event::Children)];
+    let fired = [(client, paths[1], Event::Deleted), (client, Path::ELECTION, Event::Children)];
     assert_eq!(watches.fire(&before, &tree), fired);
-    assert_eq!((watches.on(made[1]), watches.on(Path::ELECTION)), (0, 0));
+    assert_eq!((watches.on(paths[1]), watches.on(Path::ELECTION)), (0, 0));
 }
 
 /// The herd effect: a deletion wakes all workers that watch the parent, but only one if each watches its predecessor.
 #[test]
 fn a_deletion_wakes_only_the_next_candidate_or_all_of_them() {
-    let (tree, made) = candidates(8);
+    let (tree, paths) = candidates(8);
     for dead in 0..8_u8 {
         let mut after = tree.clone();
         after.close_sessions(|(worker, _)| worker != dead);
-        let (mut herd, mut line) = (Watches::default(), Watches::default());
+        let (mut herd, mut predecessors) = (Watches::default(), Watches::default());
         for worker in (0..8_u8).filter(|worker| *worker != dead) {
             let client = MachineId::from_index(worker.into());
             herd.set(client, Path::ELECTION, ReadKind::Children);
             if let Some(before) = worker.checked_sub(1) {
-                line.set(client, made[usize::from(before)], ReadKind::Exists);
+                predecessors.set(client, paths[usize::from(before)], ReadKind::Exists);
             }
         }
         assert_eq!(herd.fire(&tree, &after).len(), 7, "candidate {dead}");
         assert_eq!(
-            line.fire(&tree, &after).len(),
+            predecessors.fire(&tree, &after).len(),
             usize::from(dead < 7),
             "candidate {dead}: the last one has no watcher"
         );

@@ -34,8 +34,8 @@ pub struct Watches {
 
 impl Watches {
     /// Sets a client's watch on a read.
-    pub fn set(&mut self, client: MachineId, path: Path, what: ReadKind) {
-        match what {
+    pub fn set(&mut self, client: MachineId, path: Path, read_kind: ReadKind) {
+        match read_kind {
             ReadKind::Exists => self.nodes.insert((path, client)),
             ReadKind::Children => self.children.insert((path, client)),
         };
@@ -43,8 +43,8 @@ impl Watches {
 
     /// Removes a disconnected client's watches.
     pub fn forget(&mut self, client: MachineId) {
-        self.nodes.retain(|(_, whose)| *whose != client);
-        self.children.retain(|(_, whose)| *whose != client);
+        self.nodes.retain(|(_, watcher)| *watcher != client);
+        self.children.retain(|(_, watcher)| *watcher != client);
     }
 
     /// Returns the number of watches on this node.
@@ -59,7 +59,7 @@ impl Watches {
             let event = match (before.get(*path), after.get(*path)) {
                 (None, Some(_)) => Event::Created,
                 (Some(_), None) => Event::Deleted,
-                (Some(was), Some(is)) if was.modified != is.modified || was.version != is.version => Event::Changed,
+                (Some(old), Some(new)) if old.modified != new.modified || old.version != new.version => Event::Changed,
                 _ => return true,
             };
             fired.push((*client, *path, event));
@@ -68,7 +68,7 @@ impl Watches {
         self.children.retain(|(path, client)| {
             let event = match (before.get(*path), after.get(*path)) {
                 (Some(_), None) => Event::Deleted,
-                (Some(was), Some(is)) if was.child_version() != is.child_version() => Event::Children,
+                (Some(old), Some(new)) if old.child_version() != new.child_version() => Event::Children,
                 _ => return true,
             };
             fired.push((*client, *path, event));

@@ -11,9 +11,9 @@ use crate::measure::{Availability, MeansByRemedy, Metrics, Reads, Response, Shar
 
 /// Rounds a time to its bucket in the recorder's histogram.
 fn bucket_of(us: u64) -> u64 {
-    let mut alone = Responses::default();
-    alone.add(us);
-    alone.figures().expect("a write is pending").median_us
+    let mut histogram = Responses::default();
+    histogram.add(us);
+    histogram.figures().expect("the histogram has a sample").median_us
 }
 
 /// The events of each shard, from which the system's metrics are computed.
@@ -26,15 +26,15 @@ pub struct System<'a> {
 
 impl<'a> System<'a> {
     pub fn new(config: &'a Config, events: &[(SimTime, Event<Ha>)], now: SimTime) -> Self {
-        let of = |shard| events.iter().filter(|(_, event)| concerns(config, shard, event)).copied().collect();
-        Self { config, now, events: (0..config.shards()).map(of).collect() }
+        let events_of = |shard| events.iter().filter(|(_, event)| concerns(config, shard, event)).copied().collect();
+        Self { config, now, events: (0..config.shards()).map(events_of).collect() }
     }
 
     fn shards(&self) -> Vec<Reference<'_>> {
         (0..).zip(&self.events).map(|(shard, events)| Reference::new(self.config, shard, events, self.now)).collect()
     }
 
-    fn leads(&self) -> bool {
+    fn measures_writes(&self) -> bool {
         self.config.clients.read_permille < 1000
     }
 
@@ -46,8 +46,13 @@ impl<'a> System<'a> {
     pub fn outages(&self) -> Vec<(SimTime, u8, Option<SimTime>)> {
         let horizon = self.horizon();
         let mut outages = Vec::new();
-        for one in self.shards() {
-            outages.extend(one.outages(self.leads(), horizon).into_iter().map(|(from, to)| (from, one.shard, to)));
+        for reference in self.shards() {
+            outages.extend(
+                reference
+                    .outages(self.measures_writes(), horizon)
+                    .into_iter()
+                    .map(|(from, to)| (from, reference.shard, to)),
+            );
         }
         outages.sort();
         outages
@@ -57,15 +62,17 @@ impl<'a> System<'a> {
     fn any_and_partial_us(&self) -> (u64, u64) {
         let horizon = self.horizon();
         let shards = self.shards();
-        let sites: Vec<Span> = shards.iter().flat_map(|one| one.sites_down(self.leads(), horizon)).collect();
-        let outages: Vec<Vec<Span>> = shards.iter().map(|one| one.outages(self.leads(), horizon)).collect();
+        let sites: Vec<Span> =
+            shards.iter().flat_map(|reference| reference.sites_down(self.measures_writes(), horizon)).collect();
+        let outages: Vec<Vec<Span>> =
+            shards.iter().map(|reference| reference.outages(self.measures_writes(), horizon)).collect();
         let (mut any_us, mut partial_us) = (0, 0);
         for pair in boundaries(sites.iter().chain(outages.iter().flatten()), self.now).windows(2) {
             let down = outages.iter().filter(|spans| spans.iter().any(|span| covers(span, pair))).count();
-            let hurt = sites.iter().any(|span| covers(span, pair));
+            let is_degraded = sites.iter().any(|span| covers(span, pair));
             let passed = pair[1].since(pair[0]);
             any_us += if down > 0 { passed } else { 0 };
-            partial_us += if hurt && down < shards.len() { passed } else { 0 };
+            partial_us += if is_degraded && down < shards.len() { passed } else { 0 };
         }
         (any_us, partial_us)
     }
@@ -76,14 +83,16 @@ impl<'a> System<'a> {
         let horizon = self.horizon();
         let (count, now) = (shards.len() as u64, self.now);
         let us = |span: &Span| span.1.unwrap_or(now).since(span.0);
-        let outages: Vec<Span> = shards.iter().flat_map(|one| one.outages(self.leads(), horizon)).collect();
+        let outages: Vec<Span> =
+            shards.iter().flat_map(|reference| reference.outages(self.measures_writes(), horizon)).collect();
         let down_us: u64 = outages.iter().map(us).sum();
-        let down_reads_us: u64 = shards.iter().flat_map(|one| one.outages(false, horizon)).map(|span| us(&span)).sum();
+        let down_reads_us: u64 =
+            shards.iter().flat_map(|reference| reference.outages(false, horizon)).map(|span| us(&span)).sum();
         let closed: Vec<u64> = outages.iter().filter(|(_, to)| to.is_some()).map(us).collect();
         let failures = outages.len() as u64;
         let finished: Vec<_> = shards.iter().flat_map(Reference::finished).collect();
-        let share = |of: &dyn Fn(OpKind) -> bool| {
-            let all = finished.iter().filter(|(_, _, kind, ..)| of(*kind));
+        let share = |select: &dyn Fn(OpKind) -> bool| {
+            let all = finished.iter().filter(|(_, _, kind, ..)| select(*kind));
             let good = all.clone().filter(|(_, _, _, _, outcome, _)| *outcome == Outcome::Done).count();
             Share::of(good as u64, all.count() as u64)
         };
@@ -91,10 +100,10 @@ impl<'a> System<'a> {
         let splits: Vec<(u32, u64)> = shards.iter().map(Reference::split_brains).collect();
         let written: Vec<(Writes, u64)> = shards.iter().map(Reference::writes).collect();
         let read: Vec<Reads> = shards.iter().map(Reference::reads).collect();
-        let writes = |of: fn(&Writes) -> u64| written.iter().map(|(writes, _)| of(writes)).sum();
-        let reads = |of: fn(&Reads) -> u64| read.iter().map(of).sum();
+        let writes = |select: fn(&Writes) -> u64| written.iter().map(|(writes, _)| select(writes)).sum();
+        let reads = |select: fn(&Reads) -> u64| read.iter().map(select).sum();
         let response = |reads: bool| {
-            let mut all: Vec<u64> = shards.iter().flat_map(|one| one.responses(reads)).collect();
+            let mut all: Vec<u64> = shards.iter().flat_map(|reference| reference.responses(reads)).collect();
             all.sort_unstable();
             let within =
                 |percent: usize| all.get((all.len() * percent).div_ceil(100).max(1) - 1).map(|us| bucket_of(*us));
@@ -121,7 +130,7 @@ impl<'a> System<'a> {
             switchovers: 0,
             split_brains: splits.iter().map(|(count, _)| count).sum(),
             split_brain_us: splits.iter().map(|(_, us)| us).sum(),
-            stale_holders: shards.iter().map(|one| one.stale_holders().0).sum(),
+            stale_holders: shards.iter().map(|reference| reference.stale_holders().0).sum(),
             writes: Writes {
                 acked: writes(|w| w.acked),
                 failed: writes(|w| w.failed),

@@ -36,15 +36,15 @@ fn a_silent_worker_loses_its_shards_when_its_lease_expires() {
         harness.until("the shard is reassigned", |harness| {
             harness.registry().shard(0).is_some_and(|shard| shard.token > 1)
         });
-        let took = harness.world.now().since(crashed);
-        assert!((2 * S..4 * S).contains(&took), "{flavor:?}: {took} µs");
+        let elapsed_us = harness.world.now().since(crashed);
+        assert!((2 * S..4 * S).contains(&elapsed_us), "{flavor:?}: {elapsed_us} µs");
         harness.run(S);
-        let notes: Vec<_> = harness.notes().map(|(_, _, notes)| notes).collect();
-        let occurs_once = |what: &Note| notes.iter().filter(|note| *note == what).count() == 1;
+        let notes: Vec<_> = harness.notes().map(|(_, _, note)| note).collect();
+        let occurs_once = |expected: &Note| notes.iter().filter(|note| *note == expected).count() == 1;
         assert!(occurs_once(&Note::Revoked { worker: 0, lease: 1 }), "{notes:?}");
         assert!(occurs_once(&Note::Assigned { shard: 0, worker: 1, token: 2 }), "{notes:?}");
         assert!(occurs_once(&Note::WatchFired { revision: 2 }), "the balancer is notified: {notes:?}");
-        let expired = notes.iter().find_map(|notes| match notes {
+        let expired = notes.iter().find_map(|note| match note {
             Note::Expired { worker: 0, lease: 1, silent_us } => Some(*silent_us),
             _ => None,
         });
@@ -74,7 +74,7 @@ fn a_restarted_worker_registers_again_and_loses_its_old_tokens() {
         harness.run(S);
         let registry = harness.registry();
         assert_eq!(
-            registry.worker(0).map(|known| known.lease),
+            registry.worker(0).map(|registration| registration.lease),
             Some(2),
             "{flavor:?}: well before the old lease expires"
         );
@@ -91,10 +91,10 @@ fn a_spare_joins_and_leaves_on_command() {
         let spare = harness.worker(3);
         assert_eq!(harness.registry().worker(3), None);
         harness.apply(Fault::Command(spare, Command::Ready(spare)));
-        harness.until("it is registered", |harness| harness.registry().worker(3).is_some());
+        harness.until("the spare is registered", |harness| harness.registry().worker(3).is_some());
         harness.run(10 * S);
         assert_eq!(
-            harness.registry().worker(3).map(|known| known.lease),
+            harness.registry().worker(3).map(|registration| registration.lease),
             Some(2),
             "{flavor:?}: the spare keeps its lease"
         );
@@ -105,20 +105,20 @@ fn a_spare_joins_and_leaves_on_command() {
             None,
             "{flavor:?}: the lease is revoked without waiting for its expiry"
         );
-        assert_eq!(harness.when(|notes| matches!(notes, Note::Expired { .. })), None);
+        assert_eq!(harness.when(|note| matches!(note, Note::Expired { .. })), None);
     }
 }
 
 #[test]
 fn any_member_accepts_a_command() {
     for flavor in BOTH {
-        for asker in 0..3 {
+        for sender in 0..3 {
             let mut harness = Harness::new(flavor, 5);
             harness.run(S);
-            let (who, leaver) = (harness.worker(asker), harness.worker(2));
-            harness.apply(Fault::Command(who, Command::Drain(leaver)));
+            let (sender_id, drained) = (harness.worker(sender), harness.worker(2));
+            harness.apply(Fault::Command(sender_id, Command::Drain(drained)));
             harness.run(S);
-            assert!(harness.registry().is_leaving(2), "{flavor:?}, asked by {asker}");
+            assert!(harness.registry().is_leaving(2), "{flavor:?}, sent by worker {sender}");
             let successor = harness.registry().shard(2).and_then(|shard| shard.successor);
             assert_eq!(successor, Some(0), "{flavor:?}: the other replica is the successor");
         }
@@ -143,18 +143,18 @@ fn a_cold_start_begins_with_an_empty_registry() {
 /// With two simultaneous changes, a watch stream shows both, and a one-shot watch only the last.
 #[test]
 fn a_watch_stream_shows_every_revision_and_a_one_shot_watch_skips_some() {
-    let shown = |flavor| -> Vec<Revision> {
+    let revisions = |flavor| -> Vec<Revision> {
         let mut harness = Harness::of(config(flavor, 3, 0, 3), 7, (10 * MS, 10 * MS));
         harness.run(5 * S);
         for worker in 0..3 {
-            let who = harness.worker(worker);
-            harness.apply(Fault::Command(who, Command::Drain(who)));
+            let sender_id = harness.worker(worker);
+            harness.apply(Fault::Command(sender_id, Command::Drain(sender_id)));
         }
         harness.run(S);
         assert_eq!(harness.registry().revision(), 4);
-        harness.client(harness.balancer()).expect("the process is running").shown.clone()
+        harness.client(harness.balancer()).expect("the process is running").revisions.clone()
     };
-    assert_eq!(shown(Flavor::Etcd), [2, 3, 4]);
-    let seen = shown(Flavor::Zookeeper);
+    assert_eq!(revisions(Flavor::Etcd), [2, 3, 4]);
+    let seen = revisions(Flavor::Zookeeper);
     assert!(seen.len() < 3 && seen.last() == Some(&4), "{seen:?}");
 }

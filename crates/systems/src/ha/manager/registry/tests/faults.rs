@@ -28,10 +28,11 @@ fn a_new_leader_restarts_all_lease_timers() {
         harness.until("a new leader is elected", |harness| harness.leader().is_some_and(|leader| leader != old));
         let elected = harness.world.now();
         harness.until("the dead worker's lease is revoked", |harness| harness.registry().worker(0).is_none());
-        let took = harness.world.now().since(elected);
-        assert!(took >= 3 * S, "{flavor:?}: only {took} µs after the election");
-        let gone: Vec<_> = harness.notes().filter(|(_, _, note)| revoked(note)).map(|(_, _, note)| note).collect();
-        assert_eq!(gone, [Note::Revoked { worker: 0, lease: 1 }], "{flavor:?}: no live worker lost its lease");
+        let elapsed_us = harness.world.now().since(elected);
+        assert!(elapsed_us >= 3 * S, "{flavor:?}: only {elapsed_us} µs after the election");
+        let revocations: Vec<_> =
+            harness.notes().filter(|(_, _, note)| revoked(note)).map(|(_, _, note)| note).collect();
+        assert_eq!(revocations, [Note::Revoked { worker: 0, lease: 1 }], "{flavor:?}: no live worker lost its lease");
     }
 }
 
@@ -82,7 +83,7 @@ fn a_leader_in_the_minority_revokes_nothing() {
         assert_eq!(
             harness.when(revoked),
             None,
-            "{flavor:?}: all have moved to the others in time\n{}",
+            "{flavor:?}: all clients switched members in time\n{}",
             harness.format_events()
         );
         assert!(harness.leader().is_some_and(|newer| newer != leader), "{flavor:?}");
@@ -103,11 +104,11 @@ fn a_client_switches_member_after_a_machine_or_process_crash() {
             assert_ne!(client.registrar.member(), member, "{flavor:?}");
             assert!(
                 client.registrar.claim().is_some(),
-                "{flavor:?}, aloud {process_only}\n{}",
+                "{flavor:?}, process crash: {process_only}\n{}",
                 harness.format_events()
             );
             let moved = |note: &Note| matches!(note, Note::SessionMoved { .. });
-            assert!(harness.when(moved).is_some(), "{flavor:?}, aloud {process_only}");
+            assert!(harness.when(moved).is_some(), "{flavor:?}, process crash: {process_only}");
             assert!(!process_only || client.lost == 0, "{flavor:?}: the client switched before its lease expired");
         }
     }
@@ -132,18 +133,22 @@ fn a_partitioned_worker_learns_that_its_lease_is_gone_and_registers_again() {
         harness.until("the worker has registered again", |harness| {
             harness.client(harness.worker(0)).is_some_and(|c| c.registrar.claim().is_some())
         });
-        assert_eq!(harness.client(worker).map(|client| client.lost), Some(1), "{flavor:?}: once is enough");
+        assert_eq!(
+            harness.client(worker).map(|client| client.lost),
+            Some(1),
+            "{flavor:?}: the lease is lost only once"
+        );
     }
 }
 
 #[test]
 fn a_worker_that_does_not_check_its_lease_continues_until_notified() {
     for flavor in BOTH {
-        let mut trusting = config(flavor, 3, 0, 3);
-        if let crate::ha::config::SystemKind::Cluster(cluster) = &mut trusting.system {
+        let mut unchecked = config(flavor, 3, 0, 3);
+        if let crate::ha::config::SystemKind::Cluster(cluster) = &mut unchecked.system {
             cluster.workers.claim.checked = false;
         }
-        let mut harness = Harness::of(trusting, 16, (MS, 5 * MS));
+        let mut harness = Harness::of(unchecked, 16, (MS, 5 * MS));
         harness.run(5 * S);
         let worker = harness.worker(0);
         harness.cut_off(&[worker]);
@@ -172,8 +177,8 @@ fn a_member_refuses_a_client_that_has_seen_a_newer_revision() {
     assert!(next != leader && first != leader, "another seed is needed");
     harness.apply(Fault::Cut(leader, next));
     harness.apply(Fault::Cut(next, leader));
-    let order = crate::ha::message::Command::Drain(harness.worker(2));
-    harness.apply(Fault::Command(worker, order));
+    let command = crate::ha::message::Command::Drain(harness.worker(2));
+    harness.apply(Fault::Command(worker, command));
     harness.run(100 * MS);
     assert_eq!(harness.client(worker).map(|client| client.registrar.map().revision()), Some(2));
     harness.apply(Fault::ProcessCrash(first));
@@ -212,9 +217,9 @@ fn with_etcd_a_holder_stops_before_its_lease_is_revoked() {
                     let Some(client) = harness.client(harness.worker(worker.into())) else { continue };
                     // All local clocks equal simulated time.
                     let Some((lease, until)) = client.registrar.claim() else { continue };
-                    let holds = until.us() > now_us;
+                    let is_valid = until.us() > now_us;
                     assert!(
-                        !holds || registry.has_lease(worker, lease),
+                        !is_valid || registry.has_lease(worker, lease),
                         "worker {worker} holds a revoked lease; {replay}"
                     );
                 }
@@ -269,9 +274,9 @@ fn with_zookeeper_a_session_can_expire_while_its_member_still_answers() {
     harness.apply(Fault::Cut(leader, member));
     harness.apply(Fault::Cut(member, leader));
     harness.until("the session expires", |harness| harness.registry().worker(worker as u8).is_none());
-    let lease_config = harness.client(harness.worker(worker)).expect("the process is running").registrar.claim();
+    let lease = harness.client(harness.worker(worker)).expect("the process is running").registrar.claim();
     assert!(
-        lease_config.is_some_and(|(_, until)| until.us() > harness.world.now().us()),
+        lease.is_some_and(|(_, until)| until.us() > harness.world.now().us()),
         "the worker still considers its session valid"
     );
 }
@@ -289,21 +294,21 @@ fn a_member_without_a_leader_does_not_renew_a_moved_session() {
     let mut harness = Harness::of(slow, 18, (MS, 5 * MS));
     harness.run(2 * S);
     let leader = harness.leader().expect("there is a leader");
-    let position = (0..3).find(|position| harness.member_id(*position) == leader).expect("it is a member");
-    let (left, lonely) = (harness.member_id((position + 1) % 3), harness.member_id((position + 2) % 3));
+    let position = (0..3).find(|position| harness.member_id(*position) == leader).expect("the leader is a member");
+    let (crashed, partitioned) = (harness.member_id((position + 1) % 3), harness.member_id((position + 2) % 3));
     let member = |harness: &Harness, worker| {
         harness.client(harness.worker(worker)).expect("the process is running").registrar.member()
     };
     let until =
         |harness: &Harness, worker| harness.client(harness.worker(worker)).and_then(|client| client.registrar.claim());
-    let worker = (0..3).find(|worker| member(&harness, *worker) == left).expect("each member has a worker");
-    harness.apply(Fault::Cut(leader, lonely));
-    harness.apply(Fault::Cut(lonely, leader));
-    harness.apply(Fault::MachineCrash(left));
-    harness.until("the worker moves to the partitioned member", |harness| member(harness, worker) == lonely);
-    let lease_config = until(&harness, worker);
-    while member(&harness, worker) == lonely {
-        assert_eq!(until(&harness, worker), lease_config, "the session is not revalidated");
+    let worker = (0..3).find(|worker| member(&harness, *worker) == crashed).expect("each member has a worker");
+    harness.apply(Fault::Cut(leader, partitioned));
+    harness.apply(Fault::Cut(partitioned, leader));
+    harness.apply(Fault::MachineCrash(crashed));
+    harness.until("the worker moves to the partitioned member", |harness| member(harness, worker) == partitioned);
+    let lease = until(&harness, worker);
+    while member(&harness, worker) == partitioned {
+        assert_eq!(until(&harness, worker), lease, "the session is not revalidated");
         harness.run(10 * MS);
     }
 }

@@ -44,7 +44,7 @@ enum Kind {
 pub struct Client {
     pub registrar: Registrar,
     /// The revisions received, in order.
-    pub shown: Vec<Revision>,
+    pub revisions: Vec<Revision>,
     pub lost: u32,
     pub renewed: u32,
 }
@@ -67,7 +67,7 @@ impl System for TestSystem {
             part => {
                 let worker = if let Part::Data(index) = part { Some(index) } else { None };
                 let registrar = Registrar::new(shared, machine, worker);
-                Kind::Client(Box::new(Client { registrar, shown: Vec::new(), lost: 0, renewed: 0 }))
+                Kind::Client(Box::new(Client { registrar, revisions: Vec::new(), lost: 0, renewed: 0 }))
             }
         };
         Actor { kind, first }
@@ -75,8 +75,8 @@ impl System for TestSystem {
 
     fn provision(config: &Rc<Config>, machine: MachineId) -> Durable {
         let index = config.members().iter().position(|member| *member == machine);
-        let disk =
-            index.map(|index| MemberDisk::provision(config, config.ensemble().expect("a write is pending"), index));
+        let disk = index
+            .map(|index| MemberDisk::provision(config, config.ensemble().expect("the system has an ensemble"), index));
         Durable { provisioned: true, member: disk.map(Box::new), ..Durable::default() }
     }
 
@@ -146,7 +146,7 @@ impl Client {
         self.lost += u32::from(update.lost);
         self.renewed += u32::from(update.renewed);
         if update.map {
-            self.shown.push(self.registrar.map().revision());
+            self.revisions.push(self.registrar.map().revision());
         }
         match input {
             Input::Command(Command::Ready(_)) => self.registrar.join(out),
@@ -245,9 +245,9 @@ impl Harness {
             links: vec![LinkSpec { latency_lo_us, latency_hi_us, loss_ppm: 0 }; count * count],
             connection_timeout_us: 20 * S,
         };
-        let mut lab = Self { world: World::new(seed, spec), events: Vec::new(), workers, members };
-        lab.world.start(&mut lab.events);
-        lab
+        let mut harness = Self { world: World::new(seed, spec), events: Vec::new(), workers, members };
+        harness.world.start(&mut harness.events);
+        harness
     }
 
     pub fn run(&mut self, for_us: Micros) {
@@ -256,10 +256,10 @@ impl Harness {
     }
 
     /// Runs until the condition holds. Panics after 30 s.
-    pub fn until(&mut self, what: &str, holds: impl Fn(&Self) -> bool) {
+    pub fn until(&mut self, description: &str, condition: impl Fn(&Self) -> bool) {
         let end = self.world.now().after(30 * S);
-        while !holds(self) {
-            assert!(self.world.now() < end, "{what}: never\n{}", self.format_events());
+        while !condition(self) {
+            assert!(self.world.now() < end, "timed out waiting until {description}\n{}", self.format_events());
             self.run(MS);
         }
     }
@@ -303,8 +303,8 @@ impl Harness {
 
     /// Returns the newest registry that any live member has applied.
     pub fn newest(&self) -> Option<Rc<Registry>> {
-        let known = (0..self.members).filter_map(|index| self.member(self.member_id(index)));
-        known.map(Member::registry).max_by_key(|registry| registry.revision()).cloned()
+        let members = (0..self.members).filter_map(|index| self.member(self.member_id(index)));
+        members.map(Member::registry).max_by_key(|registry| registry.revision()).cloned()
     }
 
     /// Like `newest`, but panics if no member is alive.
@@ -321,8 +321,8 @@ impl Harness {
     }
 
     /// Returns the time of the first matching note.
-    pub fn when(&self, is: impl Fn(&Note) -> bool) -> Option<SimTime> {
-        self.notes().find(|(_, _, note)| is(note)).map(|(at, ..)| at)
+    pub fn when(&self, predicate: impl Fn(&Note) -> bool) -> Option<SimTime> {
+        self.notes().find(|(_, _, note)| predicate(note)).map(|(at, ..)| at)
     }
 
     /// Formats all events except messages, for a test failure.
@@ -332,8 +332,8 @@ impl Harness {
     }
 
     /// Partitions some machines from all others.
-    pub fn cut_off(&mut self, apart: &[MachineId]) {
+    pub fn cut_off(&mut self, isolated: &[MachineId]) {
         let count = self.workers + 1 + self.members;
-        self.apply(sim::Fault::partition(count, |id| u8::from(apart.contains(&id))));
+        self.apply(sim::Fault::partition(count, |id| u8::from(isolated.contains(&id))));
     }
 }
